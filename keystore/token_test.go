@@ -79,7 +79,7 @@ func testTokenKeys(t *testing.T, shared *softhsm.Token) {
 				t.Fatal(err)
 			}
 			other := *k
-			other.PublicKey = append([]byte{1}, k.PublicKey[1:]...)
+			other.PublicKey = append([]byte{^k.PublicKey[0]}, k.PublicKey[1:]...)
 			if _, err := openToken(t, shared).Signer(&other); err == nil || !strings.Contains(err.Error(), "another one") {
 				t.Errorf("a key under another public half: %v", err)
 			}
