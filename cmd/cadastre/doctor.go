@@ -17,6 +17,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
+	"cadastre/health"
 	"cadastre/registry"
 )
 
@@ -55,7 +56,7 @@ The exit status is that of "cadastre status".`,
 					resolver = ownResolver()
 				}
 				checks := checkups(found, tlds.GetTlds(), resolver)
-				out := examine(ctx, found.overview(time.Now()).ToDo, checks)
+				out := examine(ctx, overviewOf(found, time.Now()).ToDo, checks)
 				if err := a.result(out, out.text()); err != nil {
 					return err
 				}
@@ -79,9 +80,9 @@ func ownResolver() string {
 
 // diagnosis is what "cadastre doctor --json" prints.
 type diagnosis struct {
-	Status string    `json:"status"`
-	Checks int       `json:"checks"`
-	ToDo   []finding `json:"to_do"`
+	Status string           `json:"status"`
+	Checks int              `json:"checks"`
+	ToDo   []health.Finding `json:"to_do"`
 }
 
 func (d *diagnosis) text() string {
@@ -93,11 +94,11 @@ func (d *diagnosis) text() string {
 }
 
 // checkup tries one thing; nil means that it is well.
-type checkup func(ctx context.Context) *finding
+type checkup func(ctx context.Context) *health.Finding
 
 // examine does all checkups beside each other and puts their findings behind those that are known, by urgency.
-func examine(ctx context.Context, known []finding, checks []checkup) *diagnosis {
-	results := make([]*finding, len(checks))
+func examine(ctx context.Context, known []health.Finding, checks []checkup) *diagnosis {
+	results := make([]*health.Finding, len(checks))
 	places := make(chan struct{}, maxCheckups)
 	var trying sync.WaitGroup
 	for i, check := range checks {
@@ -114,13 +115,13 @@ func examine(ctx context.Context, known []finding, checks []checkup) *diagnosis 
 			out.ToDo = append(out.ToDo, *f)
 		}
 	}
-	sortFindings(out.ToDo)
-	out.Status = statusOf(out.ToDo)
+	health.Sort(out.ToDo)
+	out.Status = health.StatusOf(out.ToDo)
 	return out
 }
 
-func checkups(g *gathered, tlds []*clusterpb.TLD, resolver string) (checks []checkup) {
-	for _, m := range g.members.GetMembers() {
+func checkups(g *health.Reading, tlds []*clusterpb.TLD, resolver string) (checks []checkup) {
+	for _, m := range g.Members.GetMembers() {
 		checks = append(checks, checkPort(m.GetId(), "Raft", m.GetRaftAddress(), "raft.advertise"), checkPort(m.GetId(), "admin", m.GetGrpcAddress(), "grpc.advertise"))
 		if epp := besides(m.GetGrpcAddress(), m.GetEppAddress()); epp != "" {
 			checks = append(checks, checkPort(m.GetId(), "EPP", epp, "epp.listen"))
@@ -132,7 +133,7 @@ func checkups(g *gathered, tlds []*clusterpb.TLD, resolver string) (checks []che
 			checks = append(checks, serverCheckups(tld.GetName(), server, resolver)...)
 		}
 		if resolver != noResolver {
-			checks = append(checks, checkDelegation(tld, resolver), checkParentDS(tld, g.keys[tld.GetName()], resolver))
+			checks = append(checks, checkDelegation(tld, resolver), checkParentDS(tld, g.Keys[tld.GetName()], resolver))
 		}
 	}
 	return checks
@@ -151,10 +152,10 @@ func besides(known, listen string) string {
 }
 
 func checkPort(node, what, address, key string) checkup {
-	return func(ctx context.Context) *finding {
+	return func(ctx context.Context) *health.Finding {
 		conn, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", address)
 		if err != nil {
-			return &finding{urgencySoon, node, fmt.Sprintf("its %s port does not answer at %s from here: %v", what, address, err), "look at " + key + " in its configuration, and at firewalls"}
+			return finding(health.Soon, node, fmt.Sprintf("its %s port does not answer at %s from here: %v", what, address, err), "look at "+key+" in its configuration, and at firewalls")
 		}
 		_ = conn.Close() // nothing was sent
 		return nil
@@ -162,21 +163,21 @@ func checkPort(node, what, address, key string) checkup {
 }
 
 func checkDisk(m *clusterpb.Member) checkup {
-	return func(context.Context) *finding {
+	return func(context.Context) *health.Finding {
 		took := time.Duration(m.GetAppendMicroseconds()) * time.Microsecond
 		if took < slowDisk {
 			return nil
 		}
-		return &finding{urgencySoon, m.GetId(), fmt.Sprintf("writing to its log takes %s on average, and registrars wait for that", took.Round(time.Millisecond)), "put its data folder on a faster disk"}
+		return finding(health.Soon, m.GetId(), fmt.Sprintf("writing to its log takes %s on average, and registrars wait for that", took.Round(time.Millisecond)), "put its data folder on a faster disk")
 	}
 }
 
 func checkGossip(m *clusterpb.Member) checkup {
-	return func(context.Context) *finding {
+	return func(context.Context) *health.Finding {
 		if m.GetGossip() != "" || !m.GetReachable() {
 			return nil
 		}
-		return &finding{urgencySoon, m.GetId(), "the node asked does not hear its gossip", "look at gossip.listen and gossip.advertise, and let UDP and TCP through on that port"}
+		return finding(health.Soon, m.GetId(), "the node asked does not hear its gossip", "look at gossip.listen and gossip.advertise, and let UDP and TCP through on that port")
 	}
 }
 
@@ -187,8 +188,8 @@ func serverCheckups(tld string, server *fsmpb.ApexServer, resolver string) (chec
 		switch {
 		case !ok:
 		case isForDocumentation(ip):
-			checks = append(checks, func(context.Context) *finding {
-				return &finding{urgencySoon, tld, fmt.Sprintf("its name server %s has the address %s, which is for documentation only", server.GetName(), ip), "give it its own address (cadastre tld apply)"}
+			checks = append(checks, func(context.Context) *health.Finding {
+				return finding(health.Soon, tld, fmt.Sprintf("its name server %s has the address %s, which is for documentation only", server.GetName(), ip), "give it its own address (cadastre tld apply)")
 			})
 		default:
 			for _, network := range []string{"udp", "tcp"} {
@@ -199,13 +200,13 @@ func serverCheckups(tld string, server *fsmpb.ApexServer, resolver string) (chec
 	if len(checks) > 0 || resolver == noResolver {
 		return checks
 	}
-	return []checkup{func(ctx context.Context) *finding {
+	return []checkup{func(ctx context.Context) *health.Finding {
 		for _, rrtype := range []uint16{dns.TypeA, dns.TypeAAAA} {
 			if answer, err := askResolver(ctx, resolver, server.GetName(), rrtype); err == nil && len(answer.Answer) > 0 {
 				return nil
 			}
 		}
-		return &finding{urgencyNow, tld, "its name server " + server.GetName() + " has no address", "give it one where its domain is, or another name server to the TLD (cadastre tld apply)"}
+		return finding(health.Now, tld, "its name server "+server.GetName()+" has no address", "give it one where its domain is, or another name server to the TLD (cadastre tld apply)")
 	}}
 }
 
@@ -217,7 +218,7 @@ func isForDocumentation(ip netip.Addr) bool {
 }
 
 func checkServer(tld, name, address, network string) checkup {
-	return func(ctx context.Context) *finding {
+	return func(ctx context.Context) *health.Finding {
 		answer, _, err := (&dns.Client{Net: network, Timeout: probeTimeout}).ExchangeContext(ctx, new(dns.Msg).SetQuestion(dns.Fqdn(tld), dns.TypeSOA), address)
 		problem := ""
 		switch {
@@ -228,7 +229,7 @@ func checkServer(tld, name, address, network string) checkup {
 		default:
 			return nil
 		}
-		return &finding{urgencySoon, tld, fmt.Sprintf("its name server %s does not answer over %s at %s: %s", name, strings.ToUpper(network), address, problem), "look at dns.listen of the node there, and let UDP and TCP through on port 53"}
+		return finding(health.Soon, tld, fmt.Sprintf("its name server %s does not answer over %s at %s: %s", name, strings.ToUpper(network), address, problem), "look at dns.listen of the node there, and let UDP and TCP through on port 53")
 	}
 }
 
@@ -244,10 +245,10 @@ func askResolver(ctx context.Context, resolver, name string, rrtype uint16) (*dn
 
 // checkDelegation compares the name servers at the parent with those of the policy.
 func checkDelegation(tld *clusterpb.TLD, resolver string) checkup {
-	return func(ctx context.Context) *finding {
+	return func(ctx context.Context) *health.Finding {
 		answer, err := askResolver(ctx, resolver, tld.GetName(), dns.TypeNS)
 		if err != nil {
-			return &finding{urgencyNote, tld.GetName(), fmt.Sprintf("the resolver %s does not tell its name servers: %v", resolver, err), "name another with --resolver"}
+			return finding(health.Note, tld.GetName(), fmt.Sprintf("the resolver %s does not tell its name servers: %v", resolver, err), "name another with --resolver")
 		}
 		var have, want []string
 		for _, rr := range answer.Answer {
@@ -263,13 +264,13 @@ func checkDelegation(tld *clusterpb.TLD, resolver string) checkup {
 		if slices.Equal(have, want) {
 			return nil
 		}
-		return &finding{urgencySoon, tld.GetName(), fmt.Sprintf("the world knows the name servers %s, the policy has %s", cmp.Or(strings.Join(have, ", "), "none"), strings.Join(want, ", ")), "have the parent delegate to the latter, or correct apex_servers (cadastre tld apply)"}
+		return finding(health.Soon, tld.GetName(), fmt.Sprintf("the world knows the name servers %s, the policy has %s", cmp.Or(strings.Join(have, ", "), "none"), strings.Join(want, ", ")), "have the parent delegate to the latter, or correct apex_servers (cadastre tld apply)")
 	}
 }
 
 // checkParentDS sees that the parent points to a key that signs the DNSKEY set.
 func checkParentDS(tld *clusterpb.TLD, keys []*clusterpb.ZoneKey, resolver string) checkup {
-	return func(ctx context.Context) *finding {
+	return func(ctx context.Context) *health.Finding {
 		answer, err := askResolver(ctx, resolver, tld.GetName(), dns.TypeDS)
 		if err != nil {
 			return nil // checkDelegation says it
@@ -292,9 +293,13 @@ func checkParentDS(tld *clusterpb.TLD, keys []*clusterpb.ZoneKey, resolver strin
 		case len(tags) == 0 && len(keys) == 0:
 			return nil
 		case len(tags) == 0:
-			return &finding{urgencySoon, tld.GetName(), "the zone is signed, but the parent has no DS record: nobody validates it", "cadastre key ds " + tld.GetName()}
+			return finding(health.Soon, tld.GetName(), "the zone is signed, but the parent has no DS record: nobody validates it", "cadastre key ds "+tld.GetName())
 		default:
-			return &finding{urgencyNow, tld.GetName(), "the parent's DS records (" + strings.Join(tags, ", ") + ") point to no key in use: validating resolvers answer SERVFAIL", "cadastre key ds " + tld.GetName()}
+			return finding(health.Now, tld.GetName(), "the parent's DS records ("+strings.Join(tags, ", ")+") point to no key in use: validating resolvers answer SERVFAIL", "cadastre key ds "+tld.GetName())
 		}
 	}
+}
+
+func finding(urgency, about, text, command string) *health.Finding {
+	return &health.Finding{Urgency: urgency, About: about, Text: text, Command: command}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/health"
 	"cadastre/registry"
 )
 
@@ -35,7 +36,7 @@ Ends with status 0 if all is well, 3 if something needs attention, 4 if it is ur
 				if err != nil {
 					return err
 				}
-				out := found.overview(time.Now())
+				out := overviewOf(found, time.Now())
 				if err := a.result(out, out.text()); err != nil {
 					return err
 				}
@@ -47,41 +48,31 @@ Ends with status 0 if all is well, 3 if something needs attention, 4 if it is ur
 	return cmd
 }
 
-// gathered is what the nodes say.
-type gathered struct {
-	members     *clusterpb.MembersResponse
-	zones       []*clusterpb.ZoneStatus
-	keys        map[string][]*clusterpb.ZoneKey // by TLD
-	secondaries []*clusterpb.ZoneSecondary
-	// unread is why zones and keys are not known: they are read where a majority confirms them.
-	unread error
-}
-
-func gather(ctx context.Context, client *admin) (*gathered, error) {
+func gather(ctx context.Context, client *admin) (*health.Reading, error) {
 	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
 	if err != nil {
 		return nil, plainError(err)
 	}
-	found := &gathered{members: members, keys: make(map[string][]*clusterpb.ZoneKey)}
+	found := &health.Reading{Members: members, Keys: make(map[string][]*clusterpb.ZoneKey)}
 	if secondaries, err := client.ZoneSecondaries(ctx, &clusterpb.ZoneSecondariesRequest{}); err == nil { // a node without a name server has none
-		found.secondaries = secondaries.GetSecondaries()
+		found.Secondaries = secondaries.GetSecondaries()
 	}
 	zones, err := client.ZoneStatus(ctx, &clusterpb.ZoneStatusRequest{})
 	if err != nil {
-		found.unread = plainError(err)
+		found.Unread = plainError(err)
 		return found, nil
 	}
-	found.zones = zones.GetZones()
-	for _, z := range found.zones {
+	found.Zones = zones.GetZones()
+	for _, z := range found.Zones {
 		if z.GetSignedAs() == "" {
 			continue
 		}
 		keys, err := client.KeyList(ctx, &clusterpb.KeyListRequest{Tld: z.GetTld()})
 		if err != nil {
-			found.unread = plainError(err)
+			found.Unread = plainError(err)
 			return found, nil
 		}
-		found.keys[z.GetTld()] = keys.GetKeys()
+		found.Keys[z.GetTld()] = keys.GetKeys()
 	}
 	return found, nil
 }
@@ -92,11 +83,11 @@ type overview struct {
 	Leader    string `json:"leader"`
 	Voters    int    `json:"voters"`
 	// CanLose is how many voters more may fail before registrations stop.
-	CanLose int            `json:"can_lose"`
-	Status  string         `json:"status"`
-	ToDo    []finding      `json:"to_do"`
-	Nodes   []nodeOverview `json:"nodes"`
-	Zones   []zoneOverview `json:"zones"`
+	CanLose int              `json:"can_lose"`
+	Status  string           `json:"status"`
+	ToDo    []health.Finding `json:"to_do"`
+	Nodes   []nodeOverview   `json:"nodes"`
+	Zones   []zoneOverview   `json:"zones"`
 }
 
 type nodeOverview struct {
@@ -129,55 +120,42 @@ type keyOverview struct {
 	Until    string `json:"until,omitempty"`
 }
 
-func (g *gathered) overview(now time.Time) *overview {
-	out := &overview{ClusterID: g.members.GetClusterId(), Leader: g.members.GetLeaderId(), Nodes: []nodeOverview{}, Zones: []zoneOverview{}}
-	up := 0
-	newest := g.newestIndex()
-	for _, m := range g.members.GetMembers() {
-		if m.GetVotes() {
-			out.Voters++
-			if m.GetReachable() && !m.GetRaftSilent() {
-				up++
-			}
-		}
+func overviewOf(g *health.Reading, now time.Time) *overview {
+	out := &overview{ClusterID: g.Members.GetClusterId(), Leader: g.Members.GetLeaderId(), Nodes: []nodeOverview{}, Zones: []zoneOverview{}}
+	_, out.Voters = g.Voters()
+	newest := g.NewestIndex()
+	for _, m := range g.Members.GetMembers() {
 		n := nodeOverview{ID: m.GetId(), Role: cmp.Or(roleName(m.GetRole()), "not a member"), Up: m.GetReachable(), DiskFreeBytes: m.GetDiskFreeBytes(),
 			LastBackupAt: instant(m.GetBackup().GetLastAtMs()), Version: m.GetVersion()}
 		if m.GetReachable() {
 			n.BehindEntries = newest - m.GetAppliedIndex()
 		}
-		if first := firstExpiry(m); !first.IsZero() {
-			n.CertificateDays = wholeDays(first.Sub(now))
+		if first := health.FirstExpiry(m); !first.IsZero() {
+			n.CertificateDays = health.WholeDays(first.Sub(now))
 		}
 		out.Nodes = append(out.Nodes, n)
 	}
-	out.CanLose = max(0, up-(out.Voters/2+1))
-	for _, z := range g.zones {
-		out.Zones = append(out.Zones, g.zone(z, now))
+	out.CanLose = g.CanLose()
+	for _, z := range g.Zones {
+		out.Zones = append(out.Zones, zoneOverviewOf(g, z, now))
 	}
-	out.ToDo = g.findings(now, up, out.Voters)
-	out.Status = statusOf(out.ToDo)
+	out.ToDo = g.Findings(now)
+	out.Status = health.StatusOf(out.ToDo)
 	return out
 }
 
-func (g *gathered) newestIndex() (newest uint64) {
-	for _, m := range g.members.GetMembers() {
-		newest = max(newest, m.GetAppliedIndex())
-	}
-	return newest
-}
-
-func (g *gathered) zone(z *clusterpb.ZoneStatus, now time.Time) zoneOverview {
+func zoneOverviewOf(g *health.Reading, z *clusterpb.ZoneStatus, now time.Time) zoneOverview {
 	document := documentOfZone(z)
 	out := zoneOverview{TLD: z.GetTld(), Serial: z.GetSerial(), State: document.state(), SignedAs: z.GetSignedAs(), SignaturesUntil: instant(z.GetFirstExpiryMs())}
-	for _, s := range g.secondaries {
+	for _, s := range g.Secondaries {
 		if s.GetZone() == z.GetTld() {
 			out.Secondaries++
-			if isLate(s, now) {
+			if health.IsLate(s, now) {
 				out.SecondariesLate++
 			}
 		}
 	}
-	for _, k := range g.keys[z.GetTld()] {
+	for _, k := range g.Keys[z.GetTld()] {
 		if registry.KeyState(k.GetState()) == registry.KeyRemoved {
 			continue
 		}
@@ -186,29 +164,6 @@ func (g *gathered) zone(z *clusterpb.ZoneStatus, now time.Time) zoneOverview {
 	}
 	return out
 }
-
-// isLate says whether a secondary cannot be reached, or has an older zone a minute after it was told of the present one, or one
-// that is far behind. On a busy registry every secondary is some publications behind.
-func isLate(s *clusterpb.ZoneSecondary, now time.Time) bool {
-	const farBehind = 1000 // publications, or seconds where serials are times
-	if s.GetError() != "" || s.GetHeldAtMs() == 0 || s.GetHeld() == s.GetSerial() {
-		return s.GetError() != ""
-	}
-	toldAt := time.UnixMilli(s.GetAcknowledgedAtMs())
-	return s.GetSerial()-s.GetHeld() > farBehind || s.GetAcknowledgedAtMs() != 0 && now.Sub(toldAt) > time.Minute
-}
-
-// firstExpiry returns when the first certificate of a node ends, zero if it did not say.
-func firstExpiry(m *clusterpb.Member) (first time.Time) {
-	for _, c := range m.GetCertificates() {
-		if at := time.UnixMilli(c.GetExpiresAtMs()); first.IsZero() || at.Before(first) {
-			first = at
-		}
-	}
-	return first
-}
-
-func wholeDays(d time.Duration) int { return int(d / (24 * time.Hour)) }
 
 func (o *overview) exitStatus() error {
 	switch o.Status {
@@ -250,6 +205,16 @@ func (o *overview) text() string {
 	}
 	if len(keys) > 1 {
 		text += "\n" + table(keys)
+	}
+	return text
+}
+
+func findingsText(list []health.Finding) (text string) {
+	for _, f := range list {
+		text += fmt.Sprintf("%-6s %s: %s\n", f.Urgency, f.About, f.Text)
+		if f.Command != "" {
+			text += "       " + f.Command + "\n"
+		}
 	}
 	return text
 }

@@ -1,0 +1,220 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+)
+
+// Urgencies of findings, the first comes first.
+const (
+	Now  = "now"
+	Soon = "soon"
+	Note = "note" // no trouble yet
+)
+
+const (
+	lagWarning         = 10000           // entries; a registry writes some hundred a second at most
+	clockWarning       = 5 * time.Second // between nodes that were asked within two seconds
+	backupWarning      = 26 * time.Hour  // since the last daily one
+	certificateSoon    = 30              // days
+	certificateNow     = 3               // days
+	signaturesWarning  = 48 * time.Hour  // before the first ends; they are renewed days earlier
+	addMemberCommand   = "cadastre cluster token, then cadastre cluster join on a new machine"
+	backupFolderAdvice = "set backup.folder in a node's configuration, or run cadastre backup daily"
+)
+
+// Finding is something that a person should know or do.
+type Finding struct {
+	Urgency string `json:"urgency"`
+	About   string `json:"about"`
+	Text    string `json:"text"`
+	// Command mends it or tells more, "" if there is none.
+	Command string `json:"command,omitempty"`
+	Topic   Topic  `json:"-"`
+}
+
+// Topic is what a finding is about, for those who link to where it is mended.
+type Topic int
+
+// The topics. About names the node of TopicNode and TopicCertificate, and the TLD of TopicHeld, TopicKeys and TopicEscrow.
+const (
+	TopicOther Topic = iota
+	TopicVoters
+	TopicNode
+	TopicCertificate
+	TopicBackup
+	TopicEscrow
+	TopicHeld
+	TopicKeys
+)
+
+// Findings lists what needs a person, the most urgent first.
+func (r *Reading) Findings(now time.Time) []Finding {
+	up, voters := r.Voters()
+	out := []Finding{}
+	on := func(topic Topic) addFinding {
+		return func(urgency, about, text, command string) {
+			out = append(out, Finding{urgency, about, text, command, topic})
+		}
+	}
+	add := on(TopicVoters)
+	switch {
+	case r.Members.GetLeaderId() == "":
+		add(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters answer", up, voters), `bring voters back; if they are lost for good, see docs/operations.md, "Lost quorum"`)
+	case voters > 1 && up <= voters/2+1 && up < voters:
+		add(Now, "cluster", "one more voter that fails stops registrations", "bring the missing voter back, or replace it: "+addMemberCommand)
+	case voters < 3:
+		add(Soon, "cluster", fmt.Sprintf("with %d voters no node may fail", voters), addMemberCommand)
+	}
+	if r.Unread != nil && r.Members.GetLeaderId() != "" {
+		on(TopicOther)(Soon, "cluster", "zones and keys cannot be read: "+r.Unread.Error(), "")
+	}
+	if low, fit := r.disksOfVoters(); low > 0 && fit < voters/2+1 {
+		add(Now, "cluster", fmt.Sprintf("registrations are refused: only %d of %d voters answer and have room on their disks", fit, voters), "make room on a disk, or bring a voter back")
+	}
+	r.nodeFindings(now, on)
+	r.backupFindings(now, on(TopicBackup))
+	r.zoneFindings(now, on)
+	Sort(out)
+	return out
+}
+
+// Sort puts the most urgent first.
+func Sort(list []Finding) {
+	slices.SortStableFunc(list, func(a, b Finding) int { return cmp.Compare(urgencyRank(a.Urgency), urgencyRank(b.Urgency)) })
+}
+
+// StatusOf sums findings up for programs.
+func StatusOf(list []Finding) string {
+	status := "ok"
+	for _, f := range list {
+		switch {
+		case f.Urgency == Now:
+			return "urgent"
+		case f.Urgency == Soon:
+			status = "attention"
+		}
+	}
+	return status
+}
+
+// disksOfVoters counts the voters that are short of disk, and those that answer and are not.
+func (r *Reading) disksOfVoters() (low, fit int) {
+	for _, m := range r.Members.GetMembers() {
+		switch {
+		case !m.GetVotes() || !m.GetReachable():
+		case m.GetDiskLow():
+			low++
+		default:
+			fit++
+		}
+	}
+	return low, fit
+}
+
+func urgencyRank(urgency string) int {
+	return slices.Index([]string{Now, Soon, Note}, urgency)
+}
+
+type addFinding func(urgency, about, text, command string)
+
+func (r *Reading) nodeFindings(now time.Time, on func(Topic) addFinding) {
+	add := on(TopicNode)
+	newest := r.NewestIndex()
+	var earliest, latest int64
+	for _, m := range r.Members.GetMembers() {
+		if !m.GetReachable() {
+			add(Soon, m.GetId(), "does not answer: "+m.GetProblem(), "look at its log; if it is lost: cadastre cluster remove "+m.GetId())
+			continue
+		}
+		if m.GetProblem() != "" {
+			urgency := Soon
+			if m.GetDiskLow() {
+				urgency = Now
+			}
+			add(urgency, m.GetId(), m.GetProblem(), "")
+		}
+		if behind := newest - m.GetAppliedIndex(); behind > lagWarning {
+			add(Soon, m.GetId(), fmt.Sprintf("is %d entries behind: its answers over WHOIS, RDAP and DNS are old", behind), "")
+		}
+		for _, c := range m.GetCertificates() {
+			certificateFinding(now, m.GetId(), c, on(TopicCertificate))
+		}
+		if at := m.GetClockMs(); at != 0 {
+			if earliest == 0 || at < earliest {
+				earliest = at
+			}
+			latest = max(latest, at)
+		}
+	}
+	if apart := time.Duration(latest-earliest) * time.Millisecond; apart > clockWarning {
+		on(TopicOther)(Soon, "clocks", fmt.Sprintf("those of the nodes are %s apart", apart.Round(time.Second)), "let all machines follow the same time servers (chronyc tracking)")
+	}
+}
+
+func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertificate, add addFinding) {
+	expires := time.UnixMilli(c.GetExpiresAtMs())
+	days := WholeDays(expires.Sub(now))
+	command := fmt.Sprintf("cadastre ca node %s --dir CA --out %s, with the folders of your authority and of the node's files", node, node)
+	if c.GetService() != "node" {
+		command = "renew the files that the configuration names; they are read again by themselves"
+	}
+	switch {
+	case !expires.After(now):
+		add(Now, node, fmt.Sprintf("the certificate of its service %q has expired", c.GetService()), command)
+	case days < certificateNow:
+		add(Now, node, fmt.Sprintf("the certificate of its service %q expires within %d days", c.GetService(), days+1), command)
+	case days < certificateSoon:
+		add(Soon, node, fmt.Sprintf("the certificate of its service %q expires within %d days", c.GetService(), days+1), command)
+	}
+}
+
+func (r *Reading) backupFindings(now time.Time, add addFinding) {
+	saves := false
+	for _, m := range r.Members.GetMembers() {
+		state := m.GetBackup()
+		if state == nil {
+			continue
+		}
+		saves = true
+		last := time.UnixMilli(state.GetLastAtMs())
+		switch {
+		case state.GetProblem() != "":
+			add(Soon, m.GetId(), "cannot save its daily backup: "+state.GetProblem(), "")
+		case state.GetLastAtMs() != 0 && now.Sub(last) > backupWarning:
+			add(Soon, m.GetId(), "saved its last backup at "+last.UTC().Format(time.RFC3339), "look at its log")
+		}
+	}
+	if !saves {
+		add(Note, "backups", "no node saves any by itself", backupFolderAdvice)
+	}
+}
+
+func (r *Reading) zoneFindings(now time.Time, on func(Topic) addFinding) {
+	add := on(TopicKeys)
+	for _, z := range r.Zones {
+		if z.GetHeldAtMs() != 0 {
+			on(TopicHeld)(Now, z.GetTld(), "the zone is held: "+z.GetLimit(), "cadastre zone release "+z.GetTld()+", once it is clear that the names are to leave")
+		}
+		for _, trouble := range z.GetKeyTroubles() {
+			add(Now, z.GetTld(), trouble, "")
+		}
+		if first := time.UnixMilli(z.GetFirstExpiryMs()); z.GetFirstExpiryMs() != 0 && first.Sub(now) < signaturesWarning {
+			add(Now, z.GetTld(), "signatures end from "+first.UTC().Format(time.RFC3339)+" on and are not renewed", "cadastre key list "+z.GetTld())
+		}
+		var late []string
+		for _, s := range r.Secondaries {
+			if s.GetZone() == z.GetTld() && IsLate(s, now) {
+				late = append(late, s.GetName())
+			}
+		}
+		if len(late) > 0 {
+			on(TopicOther)(Soon, z.GetTld(), "these secondaries do not have the present zone: "+strings.Join(late, ", "), "cadastre zone secondaries")
+		}
+	}
+}

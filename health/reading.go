@@ -1,0 +1,69 @@
+// Package health judges what the nodes say of themselves and of the zones, so that the command line and the console find the same.
+package health
+
+import (
+	"time"
+
+	"cadastre/cluster/clusterpb"
+)
+
+// Reading is what the nodes say.
+type Reading struct {
+	Members     *clusterpb.MembersResponse
+	Zones       []*clusterpb.ZoneStatus
+	Keys        map[string][]*clusterpb.ZoneKey // by TLD
+	Secondaries []*clusterpb.ZoneSecondary
+	// Unread is why zones and keys are not known: they are read where a majority confirms them.
+	Unread error
+}
+
+// Voters counts those that answer, and all.
+func (r *Reading) Voters() (up, all int) {
+	for _, m := range r.Members.GetMembers() {
+		if m.GetVotes() {
+			all++
+			if m.GetReachable() && !m.GetRaftSilent() {
+				up++
+			}
+		}
+	}
+	return up, all
+}
+
+// CanLose is how many voters more may fail before registrations stop.
+func (r *Reading) CanLose() int {
+	up, all := r.Voters()
+	return max(0, up-(all/2+1))
+}
+
+// NewestIndex is how far the most current node has applied the log.
+func (r *Reading) NewestIndex() (newest uint64) {
+	for _, m := range r.Members.GetMembers() {
+		newest = max(newest, m.GetAppliedIndex())
+	}
+	return newest
+}
+
+// IsLate says whether a secondary cannot be reached, or has an older zone a minute after it was told of the present one, or one
+// that is far behind. On a busy registry every secondary is some publications behind.
+func IsLate(s *clusterpb.ZoneSecondary, now time.Time) bool {
+	const farBehind = 1000 // publications, or seconds where serials are times
+	if s.GetError() != "" || s.GetHeldAtMs() == 0 || s.GetHeld() == s.GetSerial() {
+		return s.GetError() != ""
+	}
+	toldAt := time.UnixMilli(s.GetAcknowledgedAtMs())
+	return s.GetSerial()-s.GetHeld() > farBehind || s.GetAcknowledgedAtMs() != 0 && now.Sub(toldAt) > time.Minute
+}
+
+// FirstExpiry returns when the first certificate of a node ends, zero if it did not say.
+func FirstExpiry(m *clusterpb.Member) (first time.Time) {
+	for _, c := range m.GetCertificates() {
+		if at := time.UnixMilli(c.GetExpiresAtMs()); first.IsZero() || at.Before(first) {
+			first = at
+		}
+	}
+	return first
+}
+
+// WholeDays counts the days that fit into a time.
+func WholeDays(d time.Duration) int { return int(d / (24 * time.Hour)) }
