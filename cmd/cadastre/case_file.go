@@ -14,6 +14,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/rowfile"
 )
 
 // caseBatch is how many names go with one command.
@@ -95,12 +96,12 @@ func (a *app) readCaseNames(file string) (names []string, err error) {
 		return nil, err
 	}
 	defer closeFile()
-	rows, err := newRowReader(in, []listColumn{{name: "name", others: []string{"domain", "domainname"}}})
+	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "name", Others: []string{"domain", "domainname"}}})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	for {
-		row, _, err := rows.next()
+		row, _, err := rows.Next()
 		if errors.Is(err, io.EOF) {
 			return names, nil
 		}

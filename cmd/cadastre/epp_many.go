@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"cadastre/epp/eppxml"
+	"cadastre/internal/rowfile"
 )
 
 // previewNames is how many names a preview shows.
@@ -147,14 +148,14 @@ func (a *app) readManyFile(file string) ([]manyItem, error) {
 		return nil, err
 	}
 	defer closeFile()
-	rows, err := newRowReader(in, []listColumn{{name: "name", others: []string{"domain", "domainname"}}, {name: "expiresat", isOptional: true}})
+	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "name", Others: []string{"domain", "domainname"}}, {Name: "expiresat", IsOptional: true}})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	var items []manyItem
 	lines := map[string]int{}
 	for {
-		row, line, err := rows.next()
+		row, line, err := rows.Next()
 		if errors.Is(err, io.EOF) {
 			break
 		}

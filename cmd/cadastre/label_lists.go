@@ -12,15 +12,16 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
+	"cadastre/labellist"
 	"cadastre/policy/document"
 	"cadastre/registry"
 )
 
 const (
 	// listBatch is how many labels one command carries.
-	listBatch = 500
+	listBatch = labellist.Batch
 	// maxListNames bounds what one file may hold, which is read into memory.
-	maxListNames = 1000000
+	maxListNames = labellist.MaxNames
 	// maxListBytes bounds the file itself: a hundred characters a name.
 	maxListBytes = 100 * maxListNames
 )

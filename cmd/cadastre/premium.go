@@ -2,15 +2,11 @@ package main
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
-	"cadastre/policy/document"
+	"cadastre/labellist"
 	"cadastre/registry"
 )
 
@@ -59,67 +55,11 @@ be repeated. Labels that the file does not name stay as they are.`,
 	return cmd
 }
 
-// premiumColumns are those of a list of premium names, in their usual order.
-func premiumColumns() []listColumn {
-	return []listColumn{
-		{name: "label", others: []string{"name", "domain", "domainname"}}, {name: "class", others: []string{"tier", "priceclass", "category"}},
-		{name: "create", others: []string{"createprice", "registration", "registrationprice"}, isAmount: true},
-		{name: "renew", others: []string{"renewprice", "renewal", "renewalprice"}, isAmount: true},
-		{name: "restore", others: []string{"restoreprice"}, isAmount: true},
-	}
-}
-
 func (a *app) readPremiumFile(file string, tld registry.DomainName) ([]*fsmpb.PremiumName, error) {
 	in, closeFile, err := a.openList(file)
 	if err != nil {
 		return nil, err
 	}
 	defer closeFile()
-	rows, err := newRowReader(in, premiumColumns())
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
-	}
-	var names []*fsmpb.PremiumName
-	lines := map[string]int{}
-	for {
-		row, line, err := rows.next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w; a line is: label,class,create,renew,restore", file, err)
-		}
-		name, err := premiumOfRow(row, tld)
-		if err != nil {
-			return nil, fmt.Errorf("%s, line %d: %w", file, line, err)
-		}
-		if first, twice := lines[name.GetLabel()]; twice {
-			return nil, fmt.Errorf("%s names %q in line %d and in line %d: leave one of them", file, name.GetLabel(), first, line)
-		}
-		if len(names) == maxListNames {
-			return nil, fmt.Errorf("%s: more than %d names; divide the file", file, maxListNames)
-		}
-		lines[name.GetLabel()], names = line, append(names, name)
-	}
-	if len(names) == 0 {
-		return nil, fmt.Errorf("%s names no label", file)
-	}
-	return names, nil
-}
-
-func premiumOfRow(row []string, tld registry.DomainName) (*fsmpb.PremiumName, error) {
-	label, err := document.ParseLabel(row[0], tld)
-	if err != nil {
-		return nil, err
-	}
-	name := &registry.PremiumName{Label: label, Class: row[1]}
-	for i, minor := range []*int64{&name.CreatePriceMinor, &name.RenewPriceMinor, &name.RestorePriceMinor} {
-		if *minor, err = document.ParseAmount(row[2+i]); err != nil {
-			return nil, err
-		}
-	}
-	if err := policy.CheckPremiumName(name); err != nil {
-		return nil, err
-	}
-	return &fsmpb.PremiumName{Label: name.Label, Class: name.Class, CreatePriceMinor: name.CreatePriceMinor, RenewPriceMinor: name.RenewPriceMinor, RestorePriceMinor: name.RestorePriceMinor}, nil
+	return labellist.ReadPremium(in, file, tld)
 }

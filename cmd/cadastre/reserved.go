@@ -2,14 +2,11 @@ package main
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy/document"
+	"cadastre/labellist"
 	"cadastre/registry"
 )
 
@@ -62,34 +59,5 @@ func (a *app) readLabelFile(file string, tld registry.DomainName) ([]string, err
 		return nil, err
 	}
 	defer closeFile()
-	rows, err := newRowReader(in, []listColumn{{name: "label", others: []string{"name", "domain", "domainname"}}})
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
-	}
-	var labels []string
-	seen := map[string]bool{}
-	for {
-		row, line, err := rows.next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
-		}
-		label, err := document.ParseLabel(row[0], tld)
-		if err != nil {
-			return nil, fmt.Errorf("%s, line %d: %w", file, line, err)
-		}
-		if seen[label] {
-			continue
-		}
-		if len(labels) == maxListNames {
-			return nil, fmt.Errorf("%s: more than %d labels; divide the file", file, maxListNames)
-		}
-		seen[label], labels = true, append(labels, label)
-	}
-	if len(labels) == 0 {
-		return nil, fmt.Errorf("%s names no label", file)
-	}
-	return labels, nil
+	return labellist.ReadReserved(in, file, tld)
 }

@@ -17,7 +17,7 @@ type rule struct {
 func rules() []rule {
 	level1 := []string{"registry", "idn", "internal", "policy", "store"}
 	level2 := slices.Concat(level1, []string{"fsm", "zone", "dnssec", "disclose", "listing", "escrow"})
-	level2 = append(level2, "health")
+	level2 = append(level2, "health", "labellist")
 	level3 := slices.Concat(level2, []string{"raftnode"})
 	return []rule{
 		{"registry", []string{"idn"}, "nouns know no storage, protocol or rule"},
@@ -33,6 +33,7 @@ func rules() []rule {
 		{"escrow", []string{"registry", "idn", "internal", "policy", "store", "disclose"}, "a deposit is made from the state alone, so that every node makes the same"},
 		{"dnssec", []string{"registry", "idn", "internal", "policy", "store", "zone"}, "signing knows zones, not how they are agreed on"},
 		{"health", slices.Concat(level2, []string{"cluster/clusterpb"}), "the command line and the console judge alike what nodes say"},
+		{"labellist", slices.Concat(level1, []string{"fsm/fsmpb"}), "a file of labels means the same wherever it is handed in"},
 		{"keystore", []string{"registry", "idn", "internal", "policy", "store", "zone", "dnssec"}, "what keeps private keys knows no network and no log"},
 		{"raftnode/segments", []string{"internal"}, "the files of the log know nothing of what is in an entry"},
 		{"raftnode", level2, "replication knows no edge"},

@@ -1,4 +1,5 @@
-package main
+// Package rowfile reads lists as people and spreadsheets save them.
+package rowfile
 
 import (
 	"bufio"
@@ -13,32 +14,33 @@ import (
 // rowSniffBytes is how much of a list is looked at to find what divides its columns.
 const rowSniffBytes = 64 << 10
 
-// listColumn is a column of a list.
-type listColumn struct {
-	name     string
-	others   []string // that people and their programs call it, in lower case without spaces
-	isAmount bool
-	// isOptional says that a file, or a row without headings, may lack the last columns.
-	isOptional bool
+// Column is a column of a list.
+type Column struct {
+	Name     string
+	Others   []string // that people and their programs call it, in lower case without spaces
+	IsAmount bool
+	// IsOptional says that a file, or a row without headings, may lack the last columns.
+	IsOptional bool
 }
 
-// rowReader reads a list as people and spreadsheets save it: values that commas, semicolons or tabs divide, quoted or not, with
+// Reader reads a list as people and spreadsheets save it: values that commas, semicolons or tabs divide, quoted or not, with
 // or without a row of headings, in the order of which they may then be. Comments begin with #.
-type rowReader struct {
+type Reader struct {
 	rows    *csv.Reader
-	columns []listColumn
+	columns []Column
 	place   []int // of each column in the file
 	begun   bool
 	named   bool // by headings: there may be more columns
 }
 
-func newRowReader(in io.Reader, columns []listColumn) (*rowReader, error) {
+// NewReader returns a reader of the columns.
+func NewReader(in io.Reader, columns []Column) (*Reader, error) {
 	buffered := bufio.NewReaderSize(in, rowSniffBytes)
 	start, err := buffered.Peek(rowSniffBytes)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
-	r := &rowReader{rows: csv.NewReader(buffered), columns: columns}
+	r := &Reader{rows: csv.NewReader(buffered), columns: columns}
 	r.rows.Comma, r.rows.Comment, r.rows.TrimLeadingSpace, r.rows.FieldsPerRecord = dividerOf(string(start), len(columns)), '#', true, -1
 	for i := range columns {
 		r.place = append(r.place, i)
@@ -66,8 +68,8 @@ func dividerOf(start string, columns int) rune {
 	return ','
 }
 
-// next returns the values of the next row by column, and its line; io.EOF after the last.
-func (r *rowReader) next() ([]string, int, error) {
+// Next returns the values of the next row by column, and its line; io.EOF after the last.
+func (r *Reader) Next() ([]string, int, error) {
 	for {
 		fields, err := r.rows.Read()
 		if err != nil {
@@ -102,14 +104,14 @@ func (r *rowReader) next() ([]string, int, error) {
 	}
 }
 
-func (r *rowReader) row(fields []string) ([]string, error) {
+func (r *Reader) row(fields []string) ([]string, error) {
 	row := make([]string, len(r.columns))
 	for i, at := range r.place {
-		if r.columns[i].isOptional && (at < 0 || at >= len(fields)) {
+		if r.columns[i].IsOptional && (at < 0 || at >= len(fields)) {
 			continue
 		}
 		if at >= len(fields) {
-			return nil, fmt.Errorf("the row has %d values and none for %q", len(fields), r.columns[i].name)
+			return nil, fmt.Errorf("the row has %d values and none for %q", len(fields), r.columns[i].Name)
 		}
 		row[i] = fields[at]
 	}
@@ -121,20 +123,20 @@ func (r *rowReader) row(fields []string) ([]string, error) {
 
 // heading takes a first row that names all columns for their headings. One without a digit where an amount should be is one too,
 // but nobody can tell the order of its columns.
-func (r *rowReader) heading(fields []string) (bool, error) {
+func (r *Reader) heading(fields []string) (bool, error) {
 	place := make([]int, 0, len(r.columns))
 	unnamed, isText := "", false
 	for i := range r.columns {
 		c := &r.columns[i]
 		at := slices.IndexFunc(fields, func(field string) bool {
 			name := strings.NewReplacer(" ", "", "_", "", "-", "").Replace(strings.ToLower(field))
-			return name == c.name || slices.Contains(c.others, name)
+			return name == c.Name || slices.Contains(c.Others, name)
 		})
-		if at < 0 && unnamed == "" && !c.isOptional {
-			unnamed = c.name
+		if at < 0 && unnamed == "" && !c.IsOptional {
+			unnamed = c.Name
 		}
 		place = append(place, at)
-		isText = isText || c.isAmount && i < len(fields) && !strings.ContainsAny(fields[i], "0123456789")
+		isText = isText || c.IsAmount && i < len(fields) && !strings.ContainsAny(fields[i], "0123456789")
 	}
 	if unnamed == "" && len(fields) > 1 { // the single word "name" is a label like others
 		r.place, r.named = place, true
