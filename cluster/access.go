@@ -112,6 +112,7 @@ func operatorMethods() []string {
 		clusterpb.Admin_Features_FullMethodName,
 		clusterpb.Admin_ZoneSecondaries_FullMethodName,
 		clusterpb.Admin_ZoneStatus_FullMethodName,
+		clusterpb.Admin_EscrowStatus_FullMethodName,
 		clusterpb.Admin_ExplainName_FullMethodName,
 		clusterpb.Admin_Audit_FullMethodName,
 		clusterpb.Admin_ZoneExport_FullMethodName,

@@ -65,6 +65,7 @@ func methodsOfOneTLD() []string {
 		clusterpb.Admin_Applications_FullMethodName,
 		clusterpb.Admin_ExplainName_FullMethodName,
 		clusterpb.Admin_ZoneStatus_FullMethodName,
+		clusterpb.Admin_EscrowStatus_FullMethodName,
 		clusterpb.Admin_ZoneExport_FullMethodName,
 		clusterpb.Admin_KeyList_FullMethodName,
 		clusterpb.Admin_ListObjects_FullMethodName,

@@ -74,6 +74,9 @@ func (d *deposit) open(since string) {
 	if since != "" {
 		attributes[1] = "DIFF"
 	}
+	if d.request.Resend > 0 {
+		attributes = append(attributes, "resend", strconv.FormatUint(uint64(d.request.Resend), 10))
+	}
 	for _, prefix := range []string{"rde", "domain", "contact", "secDNS", "epp"} {
 		version := "-1.0"
 		if prefix == "secDNS" {
@@ -104,14 +107,10 @@ func (d *deposit) open(since string) {
 // end writes the header, which is last because it counts what came before, and ends the deposit.
 func (d *deposit) end() (*Summary, error) {
 	summary := &Summary{ID: depositID(d.content.watermark), Type: d.request.Type, Watermark: d.content.watermark, Omitted: d.content.omitted}
-	d.w.prefix = kindHeader.prefix()
-	d.w.open("header")
-	d.w.leaf("tld", string(d.content.tld.Name))
 	for _, k := range d.content.kinds() {
 		summary.Counts = append(summary.Counts, Count{URI: k.uri(), Objects: d.counts[k]})
-		d.w.leaf("count", strconv.FormatUint(d.counts[k], 10), "uri", k.uri())
 	}
-	d.w.close("header")
+	d.w.header(d.content.tld.Name, summary.Counts)
 	d.flush()
 	d.w.prefix = "rde"
 	d.w.close("contents")

@@ -1,8 +1,11 @@
 package escrow
 
 import (
+	"cmp"
 	"fmt"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,7 +25,7 @@ type FileName struct {
 
 // NameOf returns the name of the file for a deposit.
 func NameOf(request *Request, watermark time.Time) FileName {
-	return FileName{TLD: request.TLD, Date: watermark.UTC().Format(time.DateOnly), Type: request.Type, Part: 1, Registrar: request.Registrar}
+	return FileName{TLD: request.TLD, Date: watermark.UTC().Format(time.DateOnly), Type: request.Type, Part: 1, Resend: uint64(request.Resend), Registrar: request.Registrar}
 }
 
 // String returns the name without its ending.
@@ -47,4 +50,36 @@ func ParseFileName(name string) (FileName, error) {
 	out := FileName{TLD: registry.DomainName(match[1]), Date: match[2], Type: Type(match[3]), Registrar: registry.RegistrarID(match[6])}
 	_, err := fmt.Sscan(strings.Join(match[4:6], " "), &out.Part, &out.Resend)
 	return out, err
+}
+
+// GroupFiles returns the files of each deposit, in the order in which the deposits are first named. The parts of a packed one (.ryde)
+// are pieces of one message, and come in their order; a missing one before the last is an error. Signatures (.sig) are left out.
+func GroupFiles(paths []string) ([][]string, error) {
+	var groups [][]string
+	places, parts := map[string]int{}, map[string]uint64{}
+	for _, path := range paths {
+		name, err := ParseFileName(filepath.Base(path))
+		if filepath.Ext(path) == ".sig" || parts[path] != 0 {
+			continue
+		}
+		if err != nil || filepath.Ext(path) != ".ryde" {
+			groups, parts[path] = append(groups, []string{path}), 1
+			continue
+		}
+		parts[path], name.Part = name.Part, 1
+		first := filepath.Join(filepath.Dir(path), name.String())
+		if _, found := places[first]; !found {
+			places[first], groups = len(groups), append(groups, nil)
+		}
+		groups[places[first]] = append(groups[places[first]], path)
+	}
+	for _, group := range groups {
+		slices.SortFunc(group, func(a, b string) int { return cmp.Compare(parts[a], parts[b]) })
+		for i, path := range group {
+			if parts[path] != uint64(i+1) {
+				return nil, fmt.Errorf("%s is a part of a deposit whose part S%d is missing: name all of them", path, i+1)
+			}
+		}
+	}
+	return groups, nil
 }

@@ -49,13 +49,13 @@ func pathSafe(s string) string {
 	}, s)
 }
 
-// eachReserved writes the names that nobody can register, by name. The list of a TLD has no history: it is as it is now.
+// eachReserved writes the names that nobody can register, by label.
 func (c *content) eachReserved(emit func(key string) bool) {
 	if c.request.Registrar != "" {
 		return
 	}
 	own := c.ownReserved()
-	next, stop := iter.Pull(func(yield func(string) bool) { c.tx.EachReserved(c.tld.Name, "", yield) })
+	next, stop := iter.Pull(func(yield func(string) bool) { c.register.EachReserved(c.tld.Name, "", yield) })
 	defer stop()
 	listed, more := next()
 	for more || len(own) > 0 {
@@ -81,7 +81,7 @@ func (c *content) eachReserved(emit func(key string) bool) {
 		}
 		c.w.leaf("nameState", "blocked")
 		c.w.close("NNDN")
-		if !emit(string(name)) {
+		if !emit(label) {
 			return
 		}
 	}

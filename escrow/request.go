@@ -8,13 +8,13 @@ import (
 )
 
 // Type is what a deposit holds.
-type Type string
+type Type = registry.DepositType
 
 // The types, in the words of file names.
 const (
-	Full Type = "full" // everything
-	Diff Type = "diff" // what changed since the midnight before
-	Thin Type = "thin" // names and their registrars alone, for bulk registration data access
+	Full = registry.DepositFull // everything
+	Diff = registry.DepositDiff // what changed since the midnight before
+	Thin = registry.DepositThin // names and their registrars alone, for bulk registration data access
 )
 
 // ParseType reads the name of a type.
@@ -37,6 +37,8 @@ type Request struct {
 	Registrar registry.RegistrarID
 	// AllRegistrars takes in registrars without a number of IANA, with their names.
 	AllRegistrars bool
+	// Resend is how often the deposit was made before.
+	Resend uint32
 	// EPP is what the servers offer.
 	EPP Services
 	// Dir is where what does not fit into memory goes meanwhile; "": that of the system.
@@ -49,10 +51,7 @@ type Services struct {
 }
 
 // Count is how many objects of a namespace there are.
-type Count struct {
-	URI     string
-	Objects uint64
-}
+type Count = registry.DepositCount
 
 // Summary says what a deposit holds.
 type Summary struct {

@@ -139,6 +139,10 @@ func rowOf(command *fsmpb.Command) commandRow {
 		return row(4, fromOperator|forPolicy, c.TldPut, (*checker).tldPut, (*applier).tldPut)
 	case *fsmpb.Command_TldRemove:
 		return row(5, fromOperator|forPolicy, c.TldRemove, checkTLD, (*applier).tldRemove)
+	case *fsmpb.Command_EscrowSend:
+		return row(5, fromOperator, c.EscrowSend, (*checker).escrowSend, (*applier).escrowSend)
+	case *fsmpb.Command_EscrowStep:
+		return row(5, fromCluster, c.EscrowStep, (*checker).escrowStep, (*applier).escrowStep)
 	case *fsmpb.Command_PremiumLoad:
 		return row(4, fromOperator|forPolicy, c.PremiumLoad, (*checker).premiumLoad, (*applier).premiumLoad)
 	case *fsmpb.Command_PremiumRemove:

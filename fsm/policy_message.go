@@ -35,6 +35,10 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 			RenewPriceMinor: name.GetRenewPriceMinor(), RestorePriceMinor: name.GetRestorePriceMinor(),
 		})
 	}
+	for i, recipient := range p.GetEscrow() {
+		out.Escrow = append(out.Escrow, registry.EscrowRecipient{})
+		copyAlike(&out.Escrow[i], recipient)
+	}
 	for _, server := range p.GetApexServers() {
 		out.ApexServers = append(out.ApexServers, registry.ApexServer{
 			Name: registry.DomainName(server.GetName()), Addresses: addressesFromProto(server.GetAddresses()),
@@ -61,6 +65,10 @@ func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 			Label: name.Label, Class: name.Class, CreatePriceMinor: name.CreatePriceMinor,
 			RenewPriceMinor: name.RenewPriceMinor, RestorePriceMinor: name.RestorePriceMinor,
 		})
+	}
+	for i := range p.Escrow {
+		out.Escrow = append(out.Escrow, &fsmpb.EscrowRecipient{})
+		copyAlike(out.Escrow[i], &p.Escrow[i])
 	}
 	for _, server := range p.ApexServers {
 		out.ApexServers = append(out.ApexServers, &fsmpb.ApexServer{

@@ -53,6 +53,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 			r.carryOnMoves()
 		}
 		r.forgetLists()
+		more = r.orderDeposits() || more
 		if done == 0 {
 			r.carryOnCases()
 			r.relock()

@@ -25,13 +25,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	if exists {
-		if err := r.checkIDNChange(old, tld); err != nil {
-			return nil, err
-		}
-		if err := r.checkSigningChange(old, tld); err != nil {
-			return nil, err
-		}
-		if err := r.checkCurrencyChange(old, tld); err != nil {
+		if err := r.checkPolicyChange(old, tld); err != nil {
 			return nil, err
 		}
 		tld.ROID, tld.CreatedAt = old.ROID, old.CreatedAt
@@ -58,6 +52,9 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	if err := r.checkOwnNames(old, tld); err != nil {
 		return nil, err
 	}
+	if err := r.followEscrow(old, tld); err != nil {
+		return nil, err
+	}
 	neighbours := r.neighbours(tld)
 	r.tx.PutTLD(tld)
 	r.markApexDirty(tld)
@@ -79,6 +76,17 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	result := ok()
 	result.Roid, result.CreatedAtMs = string(tld.ROID), tld.CreatedAt.UnixMilli()
 	return result, nil
+}
+
+// checkPolicyChange says whether what is there under a TLD allows its next policy.
+func (r *applier) checkPolicyChange(old, next *registry.TLD) error {
+	if err := r.checkIDNChange(old, next); err != nil {
+		return err
+	}
+	if err := r.checkSigningChange(old, next); err != nil {
+		return err
+	}
+	return r.checkCurrencyChange(old, next)
 }
 
 // checkSacrificialDomain says whether the sacrificial domain of a TLD can become another one:

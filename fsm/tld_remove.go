@@ -45,6 +45,7 @@ func (r *applier) tldRemove(c *fsmpb.TLDRemove) (*fsmpb.Result, error) {
 		}
 	}
 	r.tx.RemoveTLD(tld)
+	r.redirectDeposits(&registry.TLD{Name: tld.Name})
 	r.tx.EndTask(store.TaskRepublish, string(tld.Name))
 	r.tx.PutTask(store.TaskForgetLists, string(tld.Name), "")
 	for _, other := range neighbours {

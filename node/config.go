@@ -34,6 +34,7 @@ type Config struct {
 	Disk      DiskConfig      `toml:"disk" reload:"yes"`
 	Seed      SeedConfig      `toml:"seed" reload:"yes"`
 	Backup    BackupConfig    `toml:"backup,omitempty"`
+	Escrow    EscrowConfig    `toml:"escrow,omitempty"`
 	Keys      KeysConfig      `toml:"keys"`
 	Autopilot AutopilotConfig `toml:"autopilot"`
 	EPP       EPPConfig       `toml:"epp"`
@@ -267,7 +268,7 @@ func (c *Config) validate() error {
 	if c.Gossip.Listen != "" && c.Gossip.KeyFile == "" {
 		return errors.New(`key "gossip.key_file" is required while "gossip.listen" is set`)
 	}
-	if err := errors.Join(c.Keys.PKCS11.validate(), c.Backup.validate()); err != nil {
+	if err := errors.Join(c.Keys.PKCS11.validate(), c.Backup.validate(), c.Escrow.validate()); err != nil {
 		return err
 	}
 	for _, a := range []addressKey{{"raft.advertise", c.advertisedRaft()}, {"grpc.advertise", c.advertisedGRPC()}} {

@@ -4,6 +4,7 @@
 package policy
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -260,7 +261,7 @@ func CheckPolicy(name registry.DomainName, p *registry.TLDPolicy) error {
 	case p.ApexTTLSeconds == 0 || p.DelegationTTLSeconds == 0:
 		return bad("apex_ttl_seconds", "the TTLs are above zero")
 	}
-	if err := checkDeletionPolicy(name, p); err != nil {
+	if err := cmp.Or(checkDeletionPolicy(name, p), checkEscrow(name, p.Escrow)); err != nil {
 		return err
 	}
 	if reason := checkPremiumNames(p.PremiumNames); reason != "" {

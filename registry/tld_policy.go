@@ -88,4 +88,6 @@ type TLDPolicy struct {
 	SOAMinimumSeconds uint32     `toml:"soa.minimum_seconds"`
 
 	ApexServers []ApexServer `toml:"apex_servers" comment:"the name servers of the TLD itself"`
+
+	Escrow []EscrowRecipient `toml:"escrow,omitempty" comment:"who gets deposits"`
 }

@@ -101,6 +101,7 @@ func policyFields(f *fields, p *registry.TLDPolicy) {
 	policyNamesFields(f, p)
 	message(f, 200, &p.Signing, p.Signing != registry.SigningPolicy{}, signingFields)
 	message(f, 240, &p.RDDS, !p.RDDS.IsZero(), rddsFields)
+	messages(f, 300, &p.Escrow, escrowRecipientFields)
 }
 
 func policyMoneyFields(f *fields, p *registry.TLDPolicy) {
@@ -164,8 +165,8 @@ func policyNamesFields(f *fields, p *registry.TLDPolicy) {
 	numbers(f, 137, &p.Approval.NeededFor)
 	number(f, 138, &p.Approval.People)
 	number(f, 139, &p.Approval.Days)
-	f.flag(140, &p.Approval.VerifiedPasses)
-	f.flag(141, &p.Approval.IsGiven)
+	f.flag(301, &p.Approval.VerifiedPasses)
+	f.flag(302, &p.Approval.IsGiven)
 	numbers(f, 135, &p.ExpiryNoticeDays)
 	messages(f, 110, &p.LaunchPhases, launchPhaseFields)
 	number(f, 210, &p.KeepApplicationDays)

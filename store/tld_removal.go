@@ -31,7 +31,7 @@ func (tx *Tx) RemoveTLD(t *registry.TLD) {
 
 // ForgetLists deletes up to limit rows of the lists of labels of a TLD that is gone, and says whether there are more.
 func (tx *Tx) ForgetLists(tld registry.DomainName, limit int) (more bool) {
-	for _, list := range []table{tablePremium, tableReserved} {
+	for _, list := range []table{tablePremium, tableReserved, tableReservedWas} {
 		more = tx.delSome(list.key().str(string(tld)), limit) == limit || more
 	}
 	return more

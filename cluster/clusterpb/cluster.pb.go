@@ -1744,6 +1744,8 @@ type StatusResponse struct {
 	Certificates  []*ServiceCertificate `protobuf:"bytes,163,rep,name=certificates,proto3" json:"certificates,omitempty"`
 	// Unset where the node saves no backups by itself.
 	Backup *BackupState `protobuf:"bytes,164,opt,name=backup,proto3" json:"backup,omitempty"`
+	// The node has the key that signs deposits.
+	SendsDeposits bool `protobuf:"varint,300,opt,name=sends_deposits,json=sendsDeposits,proto3" json:"sends_deposits,omitempty"`
 	// Where the node gossips, "" if it does not.
 	GossipAddress string `protobuf:"bytes,165,opt,name=gossip_address,json=gossipAddress,proto3" json:"gossip_address,omitempty"`
 	// The free space is a little above the low-water mark, or below.
@@ -1935,6 +1937,13 @@ func (x *StatusResponse) GetBackup() *BackupState {
 		return x.Backup
 	}
 	return nil
+}
+
+func (x *StatusResponse) GetSendsDeposits() bool {
+	if x != nil {
+		return x.SendsDeposits
+	}
+	return false
 }
 
 func (x *StatusResponse) GetGossipAddress() string {
@@ -3897,6 +3906,7 @@ type Member struct {
 	DiskFreeBytes      uint64                `protobuf:"varint,202,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
 	Certificates       []*ServiceCertificate `protobuf:"bytes,203,rep,name=certificates,proto3" json:"certificates,omitempty"`
 	Backup             *BackupState          `protobuf:"bytes,204,opt,name=backup,proto3" json:"backup,omitempty"`
+	SendsDeposits      bool                  `protobuf:"varint,300,opt,name=sends_deposits,json=sendsDeposits,proto3" json:"sends_deposits,omitempty"`
 	ClockMs            int64                 `protobuf:"varint,205,opt,name=clock_ms,json=clockMs,proto3" json:"clock_ms,omitempty"`
 	Unready            []string              `protobuf:"bytes,206,rep,name=unready,proto3" json:"unready,omitempty"`
 	AppendMicroseconds uint64                `protobuf:"varint,207,opt,name=append_microseconds,json=appendMicroseconds,proto3" json:"append_microseconds,omitempty"`
@@ -4080,6 +4090,13 @@ func (x *Member) GetBackup() *BackupState {
 		return x.Backup
 	}
 	return nil
+}
+
+func (x *Member) GetSendsDeposits() bool {
+	if x != nil {
+		return x.SendsDeposits
+	}
+	return false
 }
 
 func (x *Member) GetClockMs() int64 {
@@ -11578,6 +11595,8 @@ type EscrowWriteRequest struct {
 	Registrar string `protobuf:"bytes,4,opt,name=registrar,proto3" json:"registrar,omitempty"`
 	// Also registrars without a number of IANA, with their names.
 	AllRegistrars bool `protobuf:"varint,5,opt,name=all_registrars,json=allRegistrars,proto3" json:"all_registrars,omitempty"`
+	// How often the deposit was made before.
+	Resend        uint32 `protobuf:"varint,6,opt,name=resend,proto3" json:"resend,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11647,6 +11666,362 @@ func (x *EscrowWriteRequest) GetAllRegistrars() bool {
 	return false
 }
 
+func (x *EscrowWriteRequest) GetResend() uint32 {
+	if x != nil {
+		return x.Resend
+	}
+	return 0
+}
+
+type EscrowStatusRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty: all.
+	Tld string `protobuf:"bytes,1,opt,name=tld,proto3" json:"tld,omitempty"`
+	// Only the deposits of this midnight; 0: the open and the latest ones.
+	DayMs         int64 `protobuf:"varint,2,opt,name=day_ms,json=dayMs,proto3" json:"day_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EscrowStatusRequest) Reset() {
+	*x = EscrowStatusRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EscrowStatusRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EscrowStatusRequest) ProtoMessage() {}
+
+func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EscrowStatusRequest.ProtoReflect.Descriptor instead.
+func (*EscrowStatusRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
+}
+
+func (x *EscrowStatusRequest) GetTld() string {
+	if x != nil {
+		return x.Tld
+	}
+	return ""
+}
+
+func (x *EscrowStatusRequest) GetDayMs() int64 {
+	if x != nil {
+		return x.DayMs
+	}
+	return 0
+}
+
+type EscrowStatusResponse struct {
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Recipients []*EscrowStanding      `protobuf:"bytes,1,rep,name=recipients,proto3" json:"recipients,omitempty"`
+	// Registry time.
+	NowMs         int64 `protobuf:"varint,2,opt,name=now_ms,json=nowMs,proto3" json:"now_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EscrowStatusResponse) Reset() {
+	*x = EscrowStatusResponse{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EscrowStatusResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EscrowStatusResponse) ProtoMessage() {}
+
+func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EscrowStatusResponse.ProtoReflect.Descriptor instead.
+func (*EscrowStatusResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
+}
+
+func (x *EscrowStatusResponse) GetRecipients() []*EscrowStanding {
+	if x != nil {
+		return x.Recipients
+	}
+	return nil
+}
+
+func (x *EscrowStatusResponse) GetNowMs() int64 {
+	if x != nil {
+		return x.NowMs
+	}
+	return 0
+}
+
+type EscrowStanding struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Tld    string                 `protobuf:"bytes,1,opt,name=tld,proto3" json:"tld,omitempty"`
+	To     string                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
+	Type   string                 `protobuf:"bytes,3,opt,name=type,proto3" json:"type,omitempty"`
+	NextMs int64                  `protobuf:"varint,4,opt,name=next_ms,json=nextMs,proto3" json:"next_ms,omitempty"`
+	// By day.
+	Deposits      []*EscrowDeposit `protobuf:"bytes,5,rep,name=deposits,proto3" json:"deposits,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EscrowStanding) Reset() {
+	*x = EscrowStanding{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EscrowStanding) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EscrowStanding) ProtoMessage() {}
+
+func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EscrowStanding.ProtoReflect.Descriptor instead.
+func (*EscrowStanding) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
+}
+
+func (x *EscrowStanding) GetTld() string {
+	if x != nil {
+		return x.Tld
+	}
+	return ""
+}
+
+func (x *EscrowStanding) GetTo() string {
+	if x != nil {
+		return x.To
+	}
+	return ""
+}
+
+func (x *EscrowStanding) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *EscrowStanding) GetNextMs() int64 {
+	if x != nil {
+		return x.NextMs
+	}
+	return 0
+}
+
+func (x *EscrowStanding) GetDeposits() []*EscrowDeposit {
+	if x != nil {
+		return x.Deposits
+	}
+	return nil
+}
+
+// EscrowDeposit is a registry.Deposit, with the words of package escrow.
+type EscrowDeposit struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	DayMs         int64                  `protobuf:"varint,1,opt,name=day_ms,json=dayMs,proto3" json:"day_ms,omitempty"`
+	Type          string                 `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
+	Resend        uint32                 `protobuf:"varint,3,opt,name=resend,proto3" json:"resend,omitempty"`
+	State         string                 `protobuf:"bytes,4,opt,name=state,proto3" json:"state,omitempty"`
+	Open          bool                   `protobuf:"varint,5,opt,name=open,proto3" json:"open,omitempty"`
+	DueAtMs       int64                  `protobuf:"varint,6,opt,name=due_at_ms,json=dueAtMs,proto3" json:"due_at_ms,omitempty"`
+	ArrivedAtMs   int64                  `protobuf:"varint,7,opt,name=arrived_at_ms,json=arrivedAtMs,proto3" json:"arrived_at_ms,omitempty"`
+	ReportedAtMs  int64                  `protobuf:"varint,8,opt,name=reported_at_ms,json=reportedAtMs,proto3" json:"reported_at_ms,omitempty"`
+	Node          string                 `protobuf:"bytes,9,opt,name=node,proto3" json:"node,omitempty"`
+	Failures      uint32                 `protobuf:"varint,10,opt,name=failures,proto3" json:"failures,omitempty"`
+	Problem       string                 `protobuf:"bytes,11,opt,name=problem,proto3" json:"problem,omitempty"`
+	RetrySeconds  uint32                 `protobuf:"varint,12,opt,name=retry_seconds,json=retrySeconds,proto3" json:"retry_seconds,omitempty"`
+	Parts         uint32                 `protobuf:"varint,13,opt,name=parts,proto3" json:"parts,omitempty"`
+	Octets        uint64                 `protobuf:"varint,14,opt,name=octets,proto3" json:"octets,omitempty"`
+	Domains       uint64                 `protobuf:"varint,15,opt,name=domains,proto3" json:"domains,omitempty"`
+	Omitted       uint64                 `protobuf:"varint,16,opt,name=omitted,proto3" json:"omitted,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EscrowDeposit) Reset() {
+	*x = EscrowDeposit{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EscrowDeposit) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EscrowDeposit) ProtoMessage() {}
+
+func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EscrowDeposit.ProtoReflect.Descriptor instead.
+func (*EscrowDeposit) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
+}
+
+func (x *EscrowDeposit) GetDayMs() int64 {
+	if x != nil {
+		return x.DayMs
+	}
+	return 0
+}
+
+func (x *EscrowDeposit) GetType() string {
+	if x != nil {
+		return x.Type
+	}
+	return ""
+}
+
+func (x *EscrowDeposit) GetResend() uint32 {
+	if x != nil {
+		return x.Resend
+	}
+	return 0
+}
+
+func (x *EscrowDeposit) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *EscrowDeposit) GetOpen() bool {
+	if x != nil {
+		return x.Open
+	}
+	return false
+}
+
+func (x *EscrowDeposit) GetDueAtMs() int64 {
+	if x != nil {
+		return x.DueAtMs
+	}
+	return 0
+}
+
+func (x *EscrowDeposit) GetArrivedAtMs() int64 {
+	if x != nil {
+		return x.ArrivedAtMs
+	}
+	return 0
+}
+
+func (x *EscrowDeposit) GetReportedAtMs() int64 {
+	if x != nil {
+		return x.ReportedAtMs
+	}
+	return 0
+}
+
+func (x *EscrowDeposit) GetNode() string {
+	if x != nil {
+		return x.Node
+	}
+	return ""
+}
+
+func (x *EscrowDeposit) GetFailures() uint32 {
+	if x != nil {
+		return x.Failures
+	}
+	return 0
+}
+
+func (x *EscrowDeposit) GetProblem() string {
+	if x != nil {
+		return x.Problem
+	}
+	return ""
+}
+
+func (x *EscrowDeposit) GetRetrySeconds() uint32 {
+	if x != nil {
+		return x.RetrySeconds
+	}
+	return 0
+}
+
+func (x *EscrowDeposit) GetParts() uint32 {
+	if x != nil {
+		return x.Parts
+	}
+	return 0
+}
+
+func (x *EscrowDeposit) GetOctets() uint64 {
+	if x != nil {
+		return x.Octets
+	}
+	return 0
+}
+
+func (x *EscrowDeposit) GetDomains() uint64 {
+	if x != nil {
+		return x.Domains
+	}
+	return 0
+}
+
+func (x *EscrowDeposit) GetOmitted() uint64 {
+	if x != nil {
+		return x.Omitted
+	}
+	return 0
+}
+
 type EscrowWriteChunk struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Data  []byte                 `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
@@ -11658,7 +12033,7 @@ type EscrowWriteChunk struct {
 
 func (x *EscrowWriteChunk) Reset() {
 	*x = EscrowWriteChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11670,7 +12045,7 @@ func (x *EscrowWriteChunk) String() string {
 func (*EscrowWriteChunk) ProtoMessage() {}
 
 func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11683,7 +12058,7 @@ func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteChunk.ProtoReflect.Descriptor instead.
 func (*EscrowWriteChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *EscrowWriteChunk) GetData() []byte {
@@ -11713,7 +12088,7 @@ type EscrowSummary struct {
 
 func (x *EscrowSummary) Reset() {
 	*x = EscrowSummary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11725,7 +12100,7 @@ func (x *EscrowSummary) String() string {
 func (*EscrowSummary) ProtoMessage() {}
 
 func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11738,7 +12113,7 @@ func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSummary.ProtoReflect.Descriptor instead.
 func (*EscrowSummary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *EscrowSummary) GetId() string {
@@ -11779,7 +12154,7 @@ type EscrowCount struct {
 
 func (x *EscrowCount) Reset() {
 	*x = EscrowCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11791,7 +12166,7 @@ func (x *EscrowCount) String() string {
 func (*EscrowCount) ProtoMessage() {}
 
 func (x *EscrowCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11804,7 +12179,7 @@ func (x *EscrowCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowCount.ProtoReflect.Descriptor instead.
 func (*EscrowCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *EscrowCount) GetUri() string {
@@ -11913,7 +12288,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x0fRemovedResponse\".\n" +
 	"\rStatusRequest\x12\x1d\n" +
 	"\n" +
-	"about_node\x18\x01 \x01(\tR\taboutNode\"\xcf\t\n" +
+	"about_node\x18\x01 \x01(\tR\taboutNode\"\xf7\t\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12#\n" +
 	"\rapplied_index\x18\x02 \x01(\x04R\fappliedIndex\x12!\n" +
@@ -11937,6 +12312,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x0fdisk_free_bytes\x18\xa2\x01 \x01(\x04R\rdiskFreeBytes\x12L\n" +
 	"\fcertificates\x18\xa3\x01 \x03(\v2'.cadastre.cluster.v1.ServiceCertificateR\fcertificates\x129\n" +
 	"\x06backup\x18\xa4\x01 \x01(\v2 .cadastre.cluster.v1.BackupStateR\x06backup\x12&\n" +
+	"\x0esends_deposits\x18\xac\x02 \x01(\bR\rsendsDeposits\x12&\n" +
 	"\x0egossip_address\x18\xa5\x01 \x01(\tR\rgossipAddress\x12\x1e\n" +
 	"\n" +
 	"disk_short\x18\xa6\x01 \x01(\bR\tdiskShort\x12#\n" +
@@ -12076,7 +12452,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x0fExecuteResponse\x12/\n" +
 	"\x06result\x18\x01 \x01(\v2\x17.cadastre.fsm.v1.ResultR\x06result\"&\n" +
 	"\x0eMembersRequest\x12\x14\n" +
-	"\x05local\x18\x01 \x01(\bR\x05local\"\xec\x06\n" +
+	"\x05local\x18\x01 \x01(\bR\x05local\"\x94\a\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12!\n" +
@@ -12104,7 +12480,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bdisk_low\x18\xc9\x01 \x01(\bR\adiskLow\x12'\n" +
 	"\x0fdisk_free_bytes\x18\xca\x01 \x01(\x04R\rdiskFreeBytes\x12L\n" +
 	"\fcertificates\x18\xcb\x01 \x03(\v2'.cadastre.cluster.v1.ServiceCertificateR\fcertificates\x129\n" +
-	"\x06backup\x18\xcc\x01 \x01(\v2 .cadastre.cluster.v1.BackupStateR\x06backup\x12\x1a\n" +
+	"\x06backup\x18\xcc\x01 \x01(\v2 .cadastre.cluster.v1.BackupStateR\x06backup\x12&\n" +
+	"\x0esends_deposits\x18\xac\x02 \x01(\bR\rsendsDeposits\x12\x1a\n" +
 	"\bclock_ms\x18\xcd\x01 \x01(\x03R\aclockMs\x12\x19\n" +
 	"\aunready\x18\xce\x01 \x03(\tR\aunready\x120\n" +
 	"\x13append_microseconds\x18\xcf\x01 \x01(\x04R\x12appendMicroseconds\x12A\n" +
@@ -12662,13 +13039,46 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x18\n" +
 	"\asponsor\x18\x02 \x01(\tR\asponsor\x12\x16\n" +
 	"\x06status\x18\x03 \x01(\tR\x06status\x12\x18\n" +
-	"\adomains\x18\x04 \x01(\x04R\adomains\"\x94\x01\n" +
+	"\adomains\x18\x04 \x01(\x04R\adomains\"\xac\x01\n" +
 	"\x12EscrowWriteRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x13\n" +
 	"\x05at_ms\x18\x03 \x01(\x03R\x04atMs\x12\x1c\n" +
 	"\tregistrar\x18\x04 \x01(\tR\tregistrar\x12%\n" +
-	"\x0eall_registrars\x18\x05 \x01(\bR\rallRegistrars\"d\n" +
+	"\x0eall_registrars\x18\x05 \x01(\bR\rallRegistrars\x12\x16\n" +
+	"\x06resend\x18\x06 \x01(\rR\x06resend\">\n" +
+	"\x13EscrowStatusRequest\x12\x10\n" +
+	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x15\n" +
+	"\x06day_ms\x18\x02 \x01(\x03R\x05dayMs\"r\n" +
+	"\x14EscrowStatusResponse\x12C\n" +
+	"\n" +
+	"recipients\x18\x01 \x03(\v2#.cadastre.cluster.v1.EscrowStandingR\n" +
+	"recipients\x12\x15\n" +
+	"\x06now_ms\x18\x02 \x01(\x03R\x05nowMs\"\x9f\x01\n" +
+	"\x0eEscrowStanding\x12\x10\n" +
+	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\tR\x02to\x12\x12\n" +
+	"\x04type\x18\x03 \x01(\tR\x04type\x12\x17\n" +
+	"\anext_ms\x18\x04 \x01(\x03R\x06nextMs\x12>\n" +
+	"\bdeposits\x18\x05 \x03(\v2\".cadastre.cluster.v1.EscrowDepositR\bdeposits\"\xb3\x03\n" +
+	"\rEscrowDeposit\x12\x15\n" +
+	"\x06day_ms\x18\x01 \x01(\x03R\x05dayMs\x12\x12\n" +
+	"\x04type\x18\x02 \x01(\tR\x04type\x12\x16\n" +
+	"\x06resend\x18\x03 \x01(\rR\x06resend\x12\x14\n" +
+	"\x05state\x18\x04 \x01(\tR\x05state\x12\x12\n" +
+	"\x04open\x18\x05 \x01(\bR\x04open\x12\x1a\n" +
+	"\tdue_at_ms\x18\x06 \x01(\x03R\adueAtMs\x12\"\n" +
+	"\rarrived_at_ms\x18\a \x01(\x03R\varrivedAtMs\x12$\n" +
+	"\x0ereported_at_ms\x18\b \x01(\x03R\freportedAtMs\x12\x12\n" +
+	"\x04node\x18\t \x01(\tR\x04node\x12\x1a\n" +
+	"\bfailures\x18\n" +
+	" \x01(\rR\bfailures\x12\x18\n" +
+	"\aproblem\x18\v \x01(\tR\aproblem\x12#\n" +
+	"\rretry_seconds\x18\f \x01(\rR\fretrySeconds\x12\x14\n" +
+	"\x05parts\x18\r \x01(\rR\x05parts\x12\x16\n" +
+	"\x06octets\x18\x0e \x01(\x04R\x06octets\x12\x18\n" +
+	"\adomains\x18\x0f \x01(\x04R\adomains\x12\x18\n" +
+	"\aomitted\x18\x10 \x01(\x04R\aomitted\"d\n" +
 	"\x10EscrowWriteChunk\x12\x12\n" +
 	"\x04data\x18\x01 \x01(\fR\x04data\x12<\n" +
 	"\asummary\x18\x02 \x01(\v2\".cadastre.cluster.v1.EscrowSummaryR\asummary\"\x96\x01\n" +
@@ -12713,7 +13123,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\aKeyHeld\x12#.cadastre.cluster.v1.KeyHeldRequest\x1a$.cadastre.cluster.v1.KeyHeldResponse\x12K\n" +
 	"\x04Meet\x12 .cadastre.cluster.v1.MeetRequest\x1a!.cadastre.cluster.v1.MeetResponse\x12T\n" +
 	"\aHasCopy\x12#.cadastre.cluster.v1.HasCopyRequest\x1a$.cadastre.cluster.v1.HasCopyResponse\x12N\n" +
-	"\x05Reach\x12!.cadastre.cluster.v1.ReachRequest\x1a\".cadastre.cluster.v1.ReachResponse2\xe0'\n" +
+	"\x05Reach\x12!.cadastre.cluster.v1.ReachRequest\x1a\".cadastre.cluster.v1.ReachResponse2\xc5(\n" +
 	"\x05Admin\x12T\n" +
 	"\aExecute\x12#.cadastre.cluster.v1.ExecuteRequest\x1a$.cadastre.cluster.v1.ExecuteResponse\x12T\n" +
 	"\aMembers\x12#.cadastre.cluster.v1.MembersRequest\x1a$.cadastre.cluster.v1.MembersResponse\x12F\n" +
@@ -12773,7 +13183,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x05Audit\x12!.cadastre.cluster.v1.AuditRequest\x1a\".cadastre.cluster.v1.AuditResponse\x12Z\n" +
 	"\tFindPeers\x12%.cadastre.cluster.v1.FindPeersRequest\x1a&.cadastre.cluster.v1.FindPeersResponse\x12_\n" +
 	"\vListObjects\x12'.cadastre.cluster.v1.ListObjectsRequest\x1a%.cadastre.cluster.v1.ListObjectsChunk0\x01\x12c\n" +
-	"\fCountDomains\x12(.cadastre.cluster.v1.CountDomainsRequest\x1a).cadastre.cluster.v1.CountDomainsResponse\x12_\n" +
+	"\fCountDomains\x12(.cadastre.cluster.v1.CountDomainsRequest\x1a).cadastre.cluster.v1.CountDomainsResponse\x12c\n" +
+	"\fEscrowStatus\x12(.cadastre.cluster.v1.EscrowStatusRequest\x1a).cadastre.cluster.v1.EscrowStatusResponse\x12_\n" +
 	"\vEscrowWrite\x12'.cadastre.cluster.v1.EscrowWriteRequest\x1a%.cadastre.cluster.v1.EscrowWriteChunk0\x01B\x1cZ\x1acadastre/cluster/clusterpbb\x06proto3"
 
 var (
@@ -12789,7 +13200,7 @@ func file_cluster_clusterpb_cluster_proto_rawDescGZIP() []byte {
 }
 
 var file_cluster_clusterpb_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 192)
+var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 196)
 var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(GossipKeyChange)(0),               // 0: cadastre.cluster.v1.GossipKeyChange
 	(*ErrorDetail)(nil),                // 1: cadastre.cluster.v1.ErrorDetail
@@ -12981,31 +13392,35 @@ var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(*CountDomainsResponse)(nil),       // 187: cadastre.cluster.v1.CountDomainsResponse
 	(*DomainCount)(nil),                // 188: cadastre.cluster.v1.DomainCount
 	(*EscrowWriteRequest)(nil),         // 189: cadastre.cluster.v1.EscrowWriteRequest
-	(*EscrowWriteChunk)(nil),           // 190: cadastre.cluster.v1.EscrowWriteChunk
-	(*EscrowSummary)(nil),              // 191: cadastre.cluster.v1.EscrowSummary
-	(*EscrowCount)(nil),                // 192: cadastre.cluster.v1.EscrowCount
-	(*fsmpb.Command)(nil),              // 193: cadastre.fsm.v1.Command
-	(*fsmpb.Result)(nil),               // 194: cadastre.fsm.v1.Result
-	(*fsmpb.Node)(nil),                 // 195: cadastre.fsm.v1.Node
-	(*fsmpb.Actor)(nil),                // 196: cadastre.fsm.v1.Actor
-	(*fsmpb.TLDPolicy)(nil),            // 197: cadastre.fsm.v1.TLDPolicy
-	(*fsmpb.PremiumName)(nil),          // 198: cadastre.fsm.v1.PremiumName
-	(*fsmpb.RegistrarPublic)(nil),      // 199: cadastre.fsm.v1.RegistrarPublic
-	(*fsmpb.DisclosureGrant)(nil),      // 200: cadastre.fsm.v1.DisclosureGrant
-	(*fsmpb.MaintenanceItem)(nil),      // 201: cadastre.fsm.v1.MaintenanceItem
-	(*fsmpb.ApprovalRules)(nil),        // 202: cadastre.fsm.v1.ApprovalRules
+	(*EscrowStatusRequest)(nil),        // 190: cadastre.cluster.v1.EscrowStatusRequest
+	(*EscrowStatusResponse)(nil),       // 191: cadastre.cluster.v1.EscrowStatusResponse
+	(*EscrowStanding)(nil),             // 192: cadastre.cluster.v1.EscrowStanding
+	(*EscrowDeposit)(nil),              // 193: cadastre.cluster.v1.EscrowDeposit
+	(*EscrowWriteChunk)(nil),           // 194: cadastre.cluster.v1.EscrowWriteChunk
+	(*EscrowSummary)(nil),              // 195: cadastre.cluster.v1.EscrowSummary
+	(*EscrowCount)(nil),                // 196: cadastre.cluster.v1.EscrowCount
+	(*fsmpb.Command)(nil),              // 197: cadastre.fsm.v1.Command
+	(*fsmpb.Result)(nil),               // 198: cadastre.fsm.v1.Result
+	(*fsmpb.Node)(nil),                 // 199: cadastre.fsm.v1.Node
+	(*fsmpb.Actor)(nil),                // 200: cadastre.fsm.v1.Actor
+	(*fsmpb.TLDPolicy)(nil),            // 201: cadastre.fsm.v1.TLDPolicy
+	(*fsmpb.PremiumName)(nil),          // 202: cadastre.fsm.v1.PremiumName
+	(*fsmpb.RegistrarPublic)(nil),      // 203: cadastre.fsm.v1.RegistrarPublic
+	(*fsmpb.DisclosureGrant)(nil),      // 204: cadastre.fsm.v1.DisclosureGrant
+	(*fsmpb.MaintenanceItem)(nil),      // 205: cadastre.fsm.v1.MaintenanceItem
+	(*fsmpb.ApprovalRules)(nil),        // 206: cadastre.fsm.v1.ApprovalRules
 }
 var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	7,   // 0: cadastre.cluster.v1.MeetRequest.nodes:type_name -> cadastre.cluster.v1.NodeAddress
 	7,   // 1: cadastre.cluster.v1.FindPeersRequest.peers:type_name -> cadastre.cluster.v1.NodeAddress
 	7,   // 2: cadastre.cluster.v1.FindPeersResponse.found:type_name -> cadastre.cluster.v1.NodeAddress
-	193, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
+	197, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
 	18,  // 4: cadastre.cluster.v1.ProposeResponse.outcomes:type_name -> cadastre.cluster.v1.ProposeOutcome
-	194, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
+	198, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
 	1,   // 6: cadastre.cluster.v1.ProposeOutcome.error:type_name -> cadastre.cluster.v1.ErrorDetail
 	2,   // 7: cadastre.cluster.v1.ProposeOutcome.not_leader:type_name -> cadastre.cluster.v1.NotLeader
-	195, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
-	196, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	199, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
+	200, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
 	37,  // 10: cadastre.cluster.v1.StatusResponse.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
 	38,  // 11: cadastre.cluster.v1.StatusResponse.backup:type_name -> cadastre.cluster.v1.BackupState
 	36,  // 12: cadastre.cluster.v1.StatusResponse.old_clients:type_name -> cadastre.cluster.v1.SeenClient
@@ -13018,22 +13433,22 @@ var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	56,  // 19: cadastre.cluster.v1.KeyListResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
 	56,  // 20: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
 	63,  // 21: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
-	193, // 22: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
-	194, // 23: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
+	197, // 22: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
+	198, // 23: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
 	37,  // 24: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
 	38,  // 25: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
 	36,  // 26: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
 	67,  // 27: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
-	197, // 28: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	198, // 29: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
+	201, // 28: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	202, // 29: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
 	76,  // 30: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
 	69,  // 31: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
-	199, // 32: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	203, // 32: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
 	81,  // 33: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
-	200, // 34: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	204, // 34: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
 	84,  // 35: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
 	78,  // 36: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
-	194, // 37: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
+	198, // 37: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
 	103, // 38: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
 	106, // 39: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
 	107, // 40: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
@@ -13043,191 +13458,195 @@ var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	123, // 44: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
 	123, // 45: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
 	124, // 46: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
-	201, // 47: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	205, // 47: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
 	123, // 48: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	196, // 49: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	200, // 49: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
 	136, // 50: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
 	139, // 51: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
 	142, // 52: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
-	202, // 53: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	206, // 53: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
 	145, // 54: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
 	147, // 55: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
 	150, // 56: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
 	0,   // 57: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
-	196, // 58: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	200, // 58: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
 	166, // 59: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
 	169, // 60: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	193, // 61: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
-	194, // 62: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
+	197, // 61: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
+	198, // 62: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
 	178, // 63: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
 	181, // 64: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
 	182, // 65: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
 	185, // 66: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
 	182, // 67: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
 	188, // 68: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
-	191, // 69: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
-	192, // 70: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
-	16,  // 71: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
-	19,  // 72: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
-	21,  // 73: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
-	23,  // 74: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
-	25,  // 75: cadastre.cluster.v1.Peer.Seed:input_type -> cadastre.cluster.v1.SeedRequest
-	27,  // 76: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
-	29,  // 77: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
-	90,  // 78: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	31,  // 79: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
-	33,  // 80: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
-	125, // 81: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
-	128, // 82: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
-	158, // 83: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
-	160, // 84: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
-	39,  // 85: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
-	42,  // 86: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
-	45,  // 87: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
-	47,  // 88: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
-	49,  // 89: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
-	51,  // 90: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
-	12,  // 91: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
-	14,  // 92: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
-	8,   // 93: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
-	5,   // 94: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
-	3,   // 95: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
-	64,  // 96: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
-	66,  // 97: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
-	70,  // 98: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
-	71,  // 99: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
-	72,  // 100: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
-	74,  // 101: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
-	85,  // 102: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
-	86,  // 103: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
-	88,  // 104: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
-	90,  // 105: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	92,  // 106: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
-	94,  // 107: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
-	96,  // 108: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
-	98,  // 109: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
-	100, // 110: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
-	101, // 111: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
-	104, // 112: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
-	108, // 113: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
-	111, // 114: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
-	114, // 115: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
-	117, // 116: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
-	79,  // 117: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
-	82,  // 118: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
-	119, // 119: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
-	121, // 120: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
-	127, // 121: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
-	130, // 122: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
-	132, // 123: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
-	133, // 124: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
-	134, // 125: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
-	137, // 126: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
-	140, // 127: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
-	143, // 128: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
-	149, // 129: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
-	152, // 130: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
-	162, // 131: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
-	154, // 132: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
-	156, // 133: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
-	54,  // 134: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
-	57,  // 135: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
-	59,  // 136: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
-	61,  // 137: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
-	164, // 138: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
-	167, // 139: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
-	170, // 140: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
-	172, // 141: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
-	174, // 142: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
-	176, // 143: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
-	179, // 144: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
-	10,  // 145: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
-	183, // 146: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
-	186, // 147: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
-	189, // 148: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
-	17,  // 149: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
-	20,  // 150: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
-	22,  // 151: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
-	24,  // 152: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
-	26,  // 153: cadastre.cluster.v1.Peer.Seed:output_type -> cadastre.cluster.v1.CheckpointChunk
-	28,  // 154: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
-	30,  // 155: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
-	91,  // 156: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	32,  // 157: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
-	34,  // 158: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
-	126, // 159: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	129, // 160: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
-	159, // 161: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
-	161, // 162: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
-	40,  // 163: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
-	43,  // 164: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
-	46,  // 165: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
-	48,  // 166: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
-	50,  // 167: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
-	52,  // 168: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
-	13,  // 169: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
-	15,  // 170: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
-	9,   // 171: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
-	6,   // 172: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
-	4,   // 173: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
-	65,  // 174: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
-	68,  // 175: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
-	69,  // 176: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
-	77,  // 177: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
-	73,  // 178: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
-	75,  // 179: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
-	78,  // 180: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
-	87,  // 181: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
-	89,  // 182: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
-	91,  // 183: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	93,  // 184: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
-	95,  // 185: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
-	97,  // 186: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
-	99,  // 187: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
-	26,  // 188: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
-	102, // 189: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
-	105, // 190: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
-	109, // 191: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
-	112, // 192: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
-	116, // 193: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
-	118, // 194: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
-	80,  // 195: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
-	83,  // 196: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
-	120, // 197: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
-	122, // 198: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
-	126, // 199: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	131, // 200: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
-	148, // 201: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
-	146, // 202: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
-	135, // 203: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
-	138, // 204: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
-	141, // 205: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
-	144, // 206: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
-	151, // 207: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
-	153, // 208: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
-	163, // 209: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
-	155, // 210: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
-	157, // 211: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
-	55,  // 212: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
-	58,  // 213: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
-	60,  // 214: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
-	62,  // 215: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
-	165, // 216: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
-	168, // 217: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
-	171, // 218: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
-	173, // 219: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
-	175, // 220: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
-	177, // 221: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
-	180, // 222: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
-	11,  // 223: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
-	184, // 224: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
-	187, // 225: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
-	190, // 226: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
-	149, // [149:227] is the sub-list for method output_type
-	71,  // [71:149] is the sub-list for method input_type
-	71,  // [71:71] is the sub-list for extension type_name
-	71,  // [71:71] is the sub-list for extension extendee
-	0,   // [0:71] is the sub-list for field type_name
+	192, // 69: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
+	193, // 70: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
+	195, // 71: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
+	196, // 72: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
+	16,  // 73: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
+	19,  // 74: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
+	21,  // 75: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
+	23,  // 76: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
+	25,  // 77: cadastre.cluster.v1.Peer.Seed:input_type -> cadastre.cluster.v1.SeedRequest
+	27,  // 78: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
+	29,  // 79: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
+	90,  // 80: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	31,  // 81: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
+	33,  // 82: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
+	125, // 83: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
+	128, // 84: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
+	158, // 85: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
+	160, // 86: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
+	39,  // 87: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
+	42,  // 88: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
+	45,  // 89: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
+	47,  // 90: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
+	49,  // 91: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
+	51,  // 92: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
+	12,  // 93: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
+	14,  // 94: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
+	8,   // 95: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
+	5,   // 96: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
+	3,   // 97: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
+	64,  // 98: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
+	66,  // 99: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
+	70,  // 100: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
+	71,  // 101: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
+	72,  // 102: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
+	74,  // 103: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
+	85,  // 104: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
+	86,  // 105: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
+	88,  // 106: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
+	90,  // 107: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	92,  // 108: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
+	94,  // 109: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
+	96,  // 110: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
+	98,  // 111: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
+	100, // 112: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
+	101, // 113: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
+	104, // 114: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
+	108, // 115: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
+	111, // 116: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
+	114, // 117: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
+	117, // 118: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
+	79,  // 119: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
+	82,  // 120: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
+	119, // 121: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
+	121, // 122: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
+	127, // 123: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
+	130, // 124: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
+	132, // 125: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
+	133, // 126: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
+	134, // 127: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
+	137, // 128: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
+	140, // 129: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
+	143, // 130: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
+	149, // 131: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
+	152, // 132: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
+	162, // 133: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
+	154, // 134: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
+	156, // 135: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
+	54,  // 136: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
+	57,  // 137: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
+	59,  // 138: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
+	61,  // 139: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
+	164, // 140: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
+	167, // 141: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
+	170, // 142: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
+	172, // 143: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
+	174, // 144: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
+	176, // 145: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
+	179, // 146: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
+	10,  // 147: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
+	183, // 148: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
+	186, // 149: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
+	190, // 150: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
+	189, // 151: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
+	17,  // 152: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
+	20,  // 153: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
+	22,  // 154: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
+	24,  // 155: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
+	26,  // 156: cadastre.cluster.v1.Peer.Seed:output_type -> cadastre.cluster.v1.CheckpointChunk
+	28,  // 157: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
+	30,  // 158: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
+	91,  // 159: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	32,  // 160: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
+	34,  // 161: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
+	126, // 162: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	129, // 163: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
+	159, // 164: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
+	161, // 165: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
+	40,  // 166: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
+	43,  // 167: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
+	46,  // 168: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
+	48,  // 169: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
+	50,  // 170: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
+	52,  // 171: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
+	13,  // 172: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
+	15,  // 173: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
+	9,   // 174: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
+	6,   // 175: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
+	4,   // 176: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
+	65,  // 177: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
+	68,  // 178: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
+	69,  // 179: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
+	77,  // 180: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
+	73,  // 181: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
+	75,  // 182: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
+	78,  // 183: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
+	87,  // 184: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
+	89,  // 185: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
+	91,  // 186: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	93,  // 187: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
+	95,  // 188: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
+	97,  // 189: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
+	99,  // 190: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
+	26,  // 191: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
+	102, // 192: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
+	105, // 193: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
+	109, // 194: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
+	112, // 195: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
+	116, // 196: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
+	118, // 197: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
+	80,  // 198: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
+	83,  // 199: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
+	120, // 200: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
+	122, // 201: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
+	126, // 202: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	131, // 203: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
+	148, // 204: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
+	146, // 205: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
+	135, // 206: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
+	138, // 207: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
+	141, // 208: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
+	144, // 209: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
+	151, // 210: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
+	153, // 211: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
+	163, // 212: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
+	155, // 213: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
+	157, // 214: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
+	55,  // 215: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
+	58,  // 216: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
+	60,  // 217: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
+	62,  // 218: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
+	165, // 219: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
+	168, // 220: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
+	171, // 221: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
+	173, // 222: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
+	175, // 223: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
+	177, // 224: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
+	180, // 225: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
+	11,  // 226: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
+	184, // 227: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
+	187, // 228: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
+	191, // 229: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
+	194, // 230: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
+	152, // [152:231] is the sub-list for method output_type
+	73,  // [73:152] is the sub-list for method input_type
+	73,  // [73:73] is the sub-list for extension type_name
+	73,  // [73:73] is the sub-list for extension extendee
+	0,   // [0:73] is the sub-list for field type_name
 }
 
 func init() { file_cluster_clusterpb_cluster_proto_init() }
@@ -13249,7 +13668,7 @@ func file_cluster_clusterpb_cluster_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_clusterpb_cluster_proto_rawDesc), len(file_cluster_clusterpb_cluster_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   192,
+			NumMessages:   196,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

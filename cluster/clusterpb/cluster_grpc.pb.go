@@ -1161,6 +1161,7 @@ const (
 	Admin_FindPeers_FullMethodName          = "/cadastre.cluster.v1.Admin/FindPeers"
 	Admin_ListObjects_FullMethodName        = "/cadastre.cluster.v1.Admin/ListObjects"
 	Admin_CountDomains_FullMethodName       = "/cadastre.cluster.v1.Admin/CountDomains"
+	Admin_EscrowStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/EscrowStatus"
 	Admin_EscrowWrite_FullMethodName        = "/cadastre.cluster.v1.Admin/EscrowWrite"
 )
 
@@ -1271,6 +1272,8 @@ type AdminClient interface {
 	ListObjects(ctx context.Context, in *ListObjectsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ListObjectsChunk], error)
 	// CountDomains counts the domains that pass a filter by TLD, registrar and status.
 	CountDomains(ctx context.Context, in *CountDomainsRequest, opts ...grpc.CallOption) (*CountDomainsResponse, error)
+	// EscrowStatus says how the deposits for the recipients go.
+	EscrowStatus(ctx context.Context, in *EscrowStatusRequest, opts ...grpc.CallOption) (*EscrowStatusResponse, error)
 	// EscrowWrite sends a deposit of a TLD.
 	EscrowWrite(ctx context.Context, in *EscrowWriteRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[EscrowWriteChunk], error)
 }
@@ -1866,6 +1869,16 @@ func (c *adminClient) CountDomains(ctx context.Context, in *CountDomainsRequest,
 	return out, nil
 }
 
+func (c *adminClient) EscrowStatus(ctx context.Context, in *EscrowStatusRequest, opts ...grpc.CallOption) (*EscrowStatusResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(EscrowStatusResponse)
+	err := c.cc.Invoke(ctx, Admin_EscrowStatus_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *adminClient) EscrowWrite(ctx context.Context, in *EscrowWriteRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[EscrowWriteChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[7], Admin_EscrowWrite_FullMethodName, cOpts...)
@@ -1992,6 +2005,8 @@ type AdminServer interface {
 	ListObjects(*ListObjectsRequest, grpc.ServerStreamingServer[ListObjectsChunk]) error
 	// CountDomains counts the domains that pass a filter by TLD, registrar and status.
 	CountDomains(context.Context, *CountDomainsRequest) (*CountDomainsResponse, error)
+	// EscrowStatus says how the deposits for the recipients go.
+	EscrowStatus(context.Context, *EscrowStatusRequest) (*EscrowStatusResponse, error)
 	// EscrowWrite sends a deposit of a TLD.
 	EscrowWrite(*EscrowWriteRequest, grpc.ServerStreamingServer[EscrowWriteChunk]) error
 	mustEmbedUnimplementedAdminServer()
@@ -2159,6 +2174,9 @@ func (UnimplementedAdminServer) ListObjects(*ListObjectsRequest, grpc.ServerStre
 }
 func (UnimplementedAdminServer) CountDomains(context.Context, *CountDomainsRequest) (*CountDomainsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method CountDomains not implemented")
+}
+func (UnimplementedAdminServer) EscrowStatus(context.Context, *EscrowStatusRequest) (*EscrowStatusResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method EscrowStatus not implemented")
 }
 func (UnimplementedAdminServer) EscrowWrite(*EscrowWriteRequest, grpc.ServerStreamingServer[EscrowWriteChunk]) error {
 	return status.Error(codes.Unimplemented, "method EscrowWrite not implemented")
@@ -3071,6 +3089,24 @@ func _Admin_CountDomains_Handler(srv interface{}, ctx context.Context, dec func(
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Admin_EscrowStatus_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(EscrowStatusRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).EscrowStatus(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_EscrowStatus_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).EscrowStatus(ctx, req.(*EscrowStatusRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Admin_EscrowWrite_Handler(srv interface{}, stream grpc.ServerStream) error {
 	m := new(EscrowWriteRequest)
 	if err := stream.RecvMsg(m); err != nil {
@@ -3268,6 +3304,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "CountDomains",
 			Handler:    _Admin_CountDomains_Handler,
+		},
+		{
+			MethodName: "EscrowStatus",
+			Handler:    _Admin_EscrowStatus_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

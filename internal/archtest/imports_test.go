@@ -18,11 +18,14 @@ func rules() []rule {
 	level1 := []string{"registry", "idn", "internal", "policy", "store"}
 	level2 := slices.Concat(level1, []string{"fsm", "zone", "dnssec", "disclose", "listing", "escrow"})
 	level2 = append(level2, "health", "labellist")
+	level2 = append(level2, "icann", "courier") // what leaves the registry
 	level3 := slices.Concat(level2, []string{"raftnode"})
 	return []rule{
 		{"registry", []string{"idn"}, "nouns know no storage, protocol or rule"},
 		{"idn", nil, "label rules stand alone"},
 		{"internal", nil, "a leaf has one idea and no friends"},
+		{"icann", []string{"registry", "internal"}, "what delivers reports does not know what is in them"},
+		{"courier", level2, "deposits are sent from any node, which proposes through an interface"},
 		{"policy/document", []string{"registry", "idn", "internal", "policy"}, "what operators write and read knows no commands"},
 		{"policy", []string{"registry", "idn", "internal"}, "rules are pure functions of the TLD record"},
 		{"store", []string{"registry", "idn", "internal"}, "the state knows no commands"},

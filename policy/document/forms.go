@@ -37,6 +37,7 @@ func formsUnder(tld registry.DomainName) map[reflect.Type]form {
 	add(forms, launchPhases, parseLaunchPhases)
 	add(forms, ttlBoundsOf, parseTTLBounds)
 	add(forms, apexServers, parseApexServers)
+	add(forms, present[registry.EscrowRecipient], parseEscrow)
 	return forms
 }
 

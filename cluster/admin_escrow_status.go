@@ -1,0 +1,78 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/escrow"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// recentDeposits are shown for each recipient where one TLD is asked for: a week, with its full deposit.
+const recentDeposits = 7
+
+// EscrowStatus says how the deposits go.
+func (s *adminService) EscrowStatus(ctx context.Context, req *clusterpb.EscrowStatusRequest) (*clusterpb.EscrowStatusResponse, error) {
+	out := &clusterpb.EscrowStatusResponse{}
+	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+		out.NowMs = unixMilli(tx.Now())
+		tlds := tx.TLDs()
+		if req.GetTld() != "" {
+			tld, found := tx.TLD(registry.DomainName(req.GetTld()))
+			if !found {
+				return refuse(registry.CodeObjectDoesNotExist, "tld", req.GetTld(), "there is no such TLD here")
+			}
+			tlds = []*registry.TLD{tld}
+		}
+		for _, tld := range tlds {
+			for _, standing := range escrow.Standings(tx, tld) {
+				recipient := &clusterpb.EscrowStanding{Tld: string(tld.Name), To: standing.Recipient.To, Type: string(standing.Recipient.Type), NextMs: unixMilli(standing.Next)}
+				for _, d := range shownDeposits(tx, tld.Name, &standing, req) {
+					recipient.Deposits = append(recipient.Deposits, depositMessage(tx, d))
+				}
+				out.Recipients = append(out.Recipients, recipient)
+			}
+		}
+		return nil
+	})
+	return out, err
+}
+
+// shownDeposits returns those of a recipient that the request is about, by day.
+func shownDeposits(tx *store.ReadTx, tld registry.DomainName, standing *escrow.Standing, req *clusterpb.EscrowStatusRequest) (shown []*registry.Deposit) {
+	if req.GetDayMs() != 0 {
+		if d, found := tx.Deposit(standing.Recipient.Key(tld, time.UnixMilli(req.GetDayMs()))); found {
+			shown = append(shown, d)
+		}
+		return shown
+	}
+	tx.DepositsBack(standing.Recipient.Key(tld, policy.Midnight(tx.Now())), func(d *registry.Deposit) bool {
+		shown = append(shown, d)
+		return req.GetTld() != "" && len(shown) < recentDeposits
+	})
+	if standing.Last != nil {
+		shown = append(shown, standing.Last)
+	}
+	shown = append(shown, standing.Open...)
+	slices.SortFunc(shown, func(a, b *registry.Deposit) int { return a.Day.Compare(b.Day) })
+	return slices.CompactFunc(shown, func(a, b *registry.Deposit) bool { return a.Day.Equal(b.Day) })
+}
+
+func depositMessage(tx *store.ReadTx, d *registry.Deposit) *clusterpb.EscrowDeposit {
+	out := &clusterpb.EscrowDeposit{
+		DayMs: unixMilli(d.Day), Type: string(d.Type), Resend: d.Resend, State: escrow.Progress(tx, d), Open: d.IsOpen(),
+		DueAtMs: unixMilli(d.DueAt), ArrivedAtMs: unixMilli(d.ArrivedAt), ReportedAtMs: unixMilli(d.ReportedAt),
+		Node: d.Node, Failures: d.Failures, Problem: escrow.Problem(d), Parts: d.Upload.Parts, Octets: d.Upload.Octets, Omitted: d.Upload.Omitted,
+	}
+	if len(d.Upload.Counts) > 0 { // domains come first
+		out.Domains = d.Upload.Counts[0].Objects
+	}
+	if d.IsOpen() {
+		out.RetrySeconds = uint32(max(0, d.RetryAt.Sub(tx.LeaderNow())) / time.Second)
+	}
+	return out
+}

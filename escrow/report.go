@@ -1,0 +1,40 @@
+package escrow
+
+import (
+	"strconv"
+
+	"cadastre/registry"
+)
+
+// ICANNReport returns the report that tells ICANN of a deposit that was uploaded, and the id of the deposit.
+func ICANNReport(d *registry.Deposit) (id string, report []byte) {
+	id = depositID(d.Day)
+	w := writer{b: []byte(xmlOpen), prefix: "rdeReport"}
+	w.open("report", "xmlns:rdeReport", namespaceStart+"rdeReport-1.0", "xmlns:"+kindHeader.prefix(), kindHeader.uri())
+	w.leaf("id", id)
+	w.leaf("version", "1")
+	w.leaf("rydeSpecEscrow", "RFC8909")
+	w.leaf("rydeSpecMapping", "RFC9022")
+	w.number("resend", uint64(d.Resend))
+	w.time("crDate", d.Upload.At)
+	if d.Type == Diff {
+		w.leaf("kind", "DIFF")
+	} else {
+		w.leaf("kind", "FULL")
+	}
+	w.time("watermark", d.Day)
+	w.header(d.TLD, d.Upload.Counts)
+	w.close("rdeReport:report")
+	return id, append(w.b, '\n')
+}
+
+// header writes the counts, as a deposit and its report have them.
+func (w *writer) header(tld registry.DomainName, counts []Count) {
+	w.prefix = kindHeader.prefix()
+	w.open("header")
+	w.leaf("tld", string(tld))
+	for _, count := range counts {
+		w.leaf("count", strconv.FormatUint(count.Objects, 10), "uri", count.URI)
+	}
+	w.close("header")
+}

@@ -1,0 +1,135 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"cadastre/registry"
+)
+
+const (
+	// maxEscrowRecipients is an agent, its successor, ICANN, and some more.
+	maxEscrowRecipients = 8
+	// Bounds of what a recipient has: keys with many signatures fit.
+	maxEscrowAddressOctets, maxHostKeyOctets, maxPGPKeyOctets = 400, 8 << 10, 64 << 10
+	// MaxDepositParts bounds the files of a deposit: ten million names fit in parts of one megabyte.
+	MaxDepositParts = 10_000
+	// MaxResend is what the schema of deposits allows.
+	MaxResend = 1<<16 - 1
+	// EscrowLease is how long a silent node keeps the deposit that it works on: longer than an election.
+	EscrowLease = 20 * time.Second
+	// The wait after a failed attempt is doubled each time. Agents do not like to be pressed, and a day still has dozens of attempts.
+	escrowRetryMin, escrowRetryMax = 5 * time.Second, 30 * time.Minute
+)
+
+// EscrowAddress is where deposits go.
+type EscrowAddress struct {
+	// User and HostPort are empty for a folder of the node.
+	User, HostPort string
+	// Folder is absolute, or relative to the user's home.
+	Folder string
+}
+
+// ParseEscrowAddress reads the address of a recipient. It does without net/url, whose verdicts change with the version of Go.
+func ParseEscrowAddress(to string) (address EscrowAddress, ok bool) {
+	form := regexp.MustCompile(`^(?:file://|sftp://([\w.+@-]+)@([\w.-]+|\[[\w:.]+\])(?::(\d{1,5}))?)(/[^\x00-\x1f\x7f%?#]*)?$`)
+	match := form.FindStringSubmatch(to)
+	if match == nil || len(to) > maxEscrowAddressOctets {
+		return address, false
+	}
+	user, host, port, folder := match[1], match[2], cmp.Or(match[3], "22"), match[4]
+	if host == "" {
+		return EscrowAddress{Folder: folder}, folder != ""
+	}
+	if folder == "" || strings.HasPrefix(folder+"/", "/~/") {
+		folder = "." + strings.TrimPrefix(folder, "/~")
+	}
+	number, err := strconv.ParseUint(port, 10, 16)
+	if err == nil && host[0] == '[' {
+		_, err = netip.ParseAddrPort(host + ":" + port)
+	}
+	return EscrowAddress{User: user, HostPort: host + ":" + port, Folder: folder}, err == nil && number != 0
+}
+
+// checkEscrow checks the recipients but for what is in their keys. Errors repeat no value: a password or private key may have been pasted.
+func checkEscrow(name registry.DomainName, recipients []registry.EscrowRecipient) error {
+	for i := range recipients {
+		r := &recipients[i]
+		key, reason := wrongInRecipient(r)
+		if slices.ContainsFunc(recipients[:i], func(other registry.EscrowRecipient) bool {
+			return strings.TrimRight(other.To, "/") == strings.TrimRight(r.To, "/") && (other.Type == registry.DepositThin) == (r.Type == registry.DepositThin)
+		}) {
+			key, reason = "to", "another recipient gets files of the same names there"
+		}
+		if i == maxEscrowRecipients {
+			key, reason = "to", fmt.Sprintf("a TLD has at most %d", maxEscrowRecipients)
+		}
+		if key != "" {
+			return &registry.Error{Code: registry.CodeParameterPolicy, Field: "escrow." + key, Value: string(name), Reason: fmt.Sprintf("recipient %d: %s", i+1, reason)}
+		}
+	}
+	return nil
+}
+
+func wrongInRecipient(r *registry.EscrowRecipient) (key, reason string) {
+	address, isAddress := ParseEscrowAddress(r.To)
+	switch {
+	case !slices.Contains([]registry.DepositType{registry.DepositFull, registry.DepositDiff, registry.DepositThin}, r.Type):
+		return "type", "the types of deposits are full, diff and thin"
+	case !isAddress:
+		return "to", "want sftp://user@host:22/folder/ or file:///folder/, without a password and without escapes such as %20"
+	case address.HostPort != "" && r.HostKey == "", len(r.HostKey) > maxHostKeyOctets, strings.Contains(r.HostKey, "PRIVATE KEY"):
+		return "host_key", "want the public key of the SFTP server, such as 'ssh-ed25519 AAAA...': ask the recipient for it"
+	case thinDay(r) < 0:
+		return "day", "want a day of the week in lower case, such as tuesday"
+	case strings.Contains(r.PGPKey, "PRIVATE KEY"):
+		return "pgp_key", "this is a private key, which all staff could read in the policy: want the recipient's public one"
+	case !strings.Contains(r.PGPKey, "-----BEGIN PGP PUBLIC KEY BLOCK-----") || len(r.PGPKey) > maxPGPKeyOctets:
+		return "pgp_key", fmt.Sprintf("want the recipient's public key as gpg --armor --export writes it, of at most %d octets", maxPGPKeyOctets)
+	default:
+		return "", ""
+	}
+}
+
+// thinDay is negative if the recipient's is no day.
+func thinDay(r *registry.EscrowRecipient) time.Weekday {
+	return time.Weekday(slices.Index([]string{"sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"}, cmp.Or(r.Day, "tuesday")))
+}
+
+// Midnight returns the beginning of the day (UTC) of an instant.
+func Midnight(at time.Time) time.Time { return at.UTC().Truncate(24 * time.Hour) }
+
+// DepositOn returns the type of the recipient's deposit of a day, and whether one is due.
+func DepositOn(r *registry.EscrowRecipient, day time.Time) (_ registry.DepositType, isDue bool) {
+	if r.Type == registry.DepositDiff && day.UTC().Weekday() == time.Sunday {
+		return registry.DepositFull, true
+	}
+	return r.Type, r.Type != registry.DepositThin || day.UTC().Weekday() == thinDay(r)
+}
+
+// RecipientOf returns for whom a deposit of the TLD is.
+func RecipientOf(tld *registry.TLD, k registry.DepositKey) (*registry.EscrowRecipient, bool) {
+	for i := range tld.Policy.Escrow {
+		if r := &tld.Policy.Escrow[i]; r.Key(tld.Name, k.Day).Is(k) {
+			return r, true
+		}
+	}
+	return nil, false
+}
+
+// IsReported says whether ICANN hears of the deposit. It takes one report a day: that for the first recipient of more than thin deposits.
+func IsReported(tld *registry.TLD, k registry.DepositKey) bool {
+	first := slices.IndexFunc(tld.Policy.Escrow, func(r registry.EscrowRecipient) bool { return r.Type != registry.DepositThin })
+	return first >= 0 && tld.Policy.Escrow[first].Key(tld.Name, k.Day).Is(k)
+}
+
+// EscrowRetry returns the wait after so many failed attempts in a row.
+func EscrowRetry(failures uint32) time.Duration {
+	return min(escrowRetryMin<<min(failures-1, 16), escrowRetryMax)
+}

@@ -1,0 +1,129 @@
+package registry
+
+import "time"
+
+// DepositType is what a deposit holds, in the words of its file's name.
+type DepositType string
+
+// The types.
+const (
+	DepositFull DepositType = "full"
+	DepositDiff DepositType = "diff"
+	DepositThin DepositType = "thin"
+)
+
+// EscrowRecipient is somebody who gets the deposits of a TLD.
+type EscrowRecipient struct {
+	Type          DepositType `toml:"type" json:"type" comment:"full: daily; diff: full on Sunday, else differential; thin: weekly (BRDA)"`
+	To            string      `toml:"to" json:"to" comment:"sftp://user@host:22/folder/ or file:///folder/"`
+	HostKey       string      `toml:"host_key" json:"host_key" comment:"of the SFTP server, one a line"`
+	Day           string      `toml:"day" json:"day" comment:"of thin; empty: tuesday"`
+	PartMB        uint32      `toml:"part_mb" json:"part_mb" comment:"larger files are split; 0: never"`
+	PGPKey        string      `toml:"pgp_key,multiline" json:"pgp_key" comment:"the recipient's public key, armoured"`
+	AllRegistrars bool        `toml:"all_registrars" json:"all_registrars" comment:"also those without an IANA number, with their names"`
+}
+
+// DepositKey tells the deposits that are sent apart. One address may get thin deposits and others.
+type DepositKey struct {
+	TLD    DomainName
+	To     string
+	IsThin bool
+	// Day is the midnight (UTC) whose state the deposit has.
+	Day time.Time
+}
+
+// Key returns that of the recipient's deposit of a day.
+func (r *EscrowRecipient) Key(tld DomainName, day time.Time) DepositKey {
+	return DepositKey{TLD: tld, To: r.To, IsThin: r.Type == DepositThin, Day: day}
+}
+
+// Is says whether both are of the same deposit.
+func (k DepositKey) Is(other DepositKey) bool {
+	return k.TLD == other.TLD && k.To == other.To && k.IsThin == other.IsThin && k.Day.Equal(other.Day)
+}
+
+// DepositStage is how far a deposit has come. Stored and append-only.
+type DepositStage uint8
+
+// The stages.
+const (
+	DepositWaiting  DepositStage = 1
+	DepositUploaded DepositStage = 2 // all files lie whole at the recipient, under provisional names
+	DepositArrived  DepositStage = 3 // they have their names; ICANN is yet to be told
+	DepositDone     DepositStage = 4
+	DepositGivenUp  DepositStage = 5
+)
+
+// DepositProblem is why an attempt failed. Stored and append-only.
+type DepositProblem uint8
+
+// The problems.
+const (
+	ProblemWrite DepositProblem = iota + 1
+	ProblemRoom
+	ProblemCheck
+	ProblemOwnKey
+	ProblemRecipientKey
+	ProblemConnect
+	ProblemHostKey
+	ProblemLogin
+	ProblemUpload
+	ProblemStall
+	ProblemICANN
+	ProblemICANNLogin
+	ProblemICANNRefusal
+	// ProblemNodeLost: the node ended or fell silent in the middle. It is the last one.
+	ProblemNodeLost
+)
+
+// Deposit is the task of bringing the deposit of a day to a recipient, and afterwards the record of it.
+type Deposit struct {
+	DepositKey
+	Type DepositType
+	// Resend is the number after R in the names of its files.
+	Resend        uint32
+	AllRegistrars bool
+	Stage         DepositStage
+	// ArrivedAt stays while the deposit is sent anew.
+	DueAt, ArrivedAt, ReportedAt time.Time
+	Upload                       DepositUpload
+
+	// Node made the last attempt. Failures counts those that failed in a row, the last for Problem, with ICANN's code if it gave one.
+	Node      string
+	Failures  uint32
+	Problem   DepositProblem
+	ICANNCode uint32
+	// RetryAt is by the leader's clock.
+	RetryAt time.Time
+}
+
+// IsOpen says whether something is left to do.
+func (d *Deposit) IsOpen() bool { return d.Stage != DepositDone && d.Stage != DepositGivenUp }
+
+// DepositUpload is what another node needs to finish a deposit whose files lie at the recipient.
+type DepositUpload struct {
+	// Attempt is in their provisional names.
+	Attempt uint64
+	At      time.Time
+	Parts   uint32
+	Octets  uint64
+	Counts  []DepositCount
+	// Omitted are the names left out because their registrars have no number of IANA.
+	Omitted uint64
+}
+
+// DepositCount is how many objects of a namespace there are.
+type DepositCount struct {
+	URI     string
+	Objects uint64
+}
+
+// EscrowLease is the right of a node to work on a deposit. A cluster has one, so that deposits go one after another.
+type EscrowLease struct {
+	DepositKey
+	Node string
+	// Attempt is the index of the entry that gave it.
+	Attempt uint64
+	// Until is when another node may take over, by the leader's clock.
+	Until time.Time
+}
