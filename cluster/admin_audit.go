@@ -58,7 +58,7 @@ func (s *adminService) Audit(ctx context.Context, req *clusterpb.AuditRequest) (
 }
 
 func isAsked(req *clusterpb.AuditRequest, c *store.Change) bool {
-	return (req.GetActor() == "" || req.GetActor() == c.Actor) &&
+	return (req.GetActor() == "" || req.GetActor() == c.Actor || req.GetActor() == c.Person) &&
 		(req.GetKind() == 0 || req.GetKind() == uint32(c.Kind)) && (!req.GetCluster() || c.Kind == 0)
 }
 
@@ -87,7 +87,7 @@ func auditObject(tx *store.ReadTx, req *clusterpb.AuditRequest, add func(*store.
 
 func auditedChange(c *store.Change) *clusterpb.AuditedChange {
 	return &clusterpb.AuditedChange{
-		Index: c.Index, InEntry: c.InEntry, AtMs: unixMilli(c.At), ActorKind: c.ActorKind, Actor: c.Actor, Verb: fsm.VerbOf(&c.Cause),
+		Index: c.Index, InEntry: c.InEntry, AtMs: unixMilli(c.At), ActorKind: c.ActorKind, Actor: c.Actor, Person: c.Person, Verb: fsm.VerbOf(&c.Cause),
 		Reason: c.Reason, Cltrid: c.CLTRID, Kind: uint32(c.Kind), Name: c.Key, Roid: string(c.ROID), Deleted: c.Deleted,
 	}
 }

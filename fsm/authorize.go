@@ -16,7 +16,7 @@ func (r *applier) admit(command *fsmpb.Command, from senders) error {
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR:
 		admitted = fromRegistrar
 		if r.actor.GetPerson() != "" {
-			admitted = fromPerson
+			admitted |= fromPerson
 		}
 	}
 	if from&admitted == 0 {
@@ -32,7 +32,7 @@ func (r *applier) admit(command *fsmpb.Command, from senders) error {
 		return err
 	}
 	if r.actor.GetPerson() != "" {
-		if err := r.requirePersonOfRegistrar(command); err != nil {
+		if err := r.requirePersonOfRegistrar(command, from); err != nil {
 			return err
 		}
 	}

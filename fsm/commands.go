@@ -15,7 +15,7 @@ const (
 	fromOperatorCall
 	// viaExecute: operators' tools send the command as it is.
 	viaExecute
-	// fromRegistrar: an active registrar.
+	// fromRegistrar: an active registrar, by its software or by those of its people who look after its names.
 	fromRegistrar
 	// fromSuspended: a suspended one too, because nothing changes but its own queue or count of failures.
 	fromSuspended
@@ -112,7 +112,7 @@ func rowOf(command *fsmpb.Command) commandRow {
 	case *fsmpb.Command_RegistrarCreate:
 		return row(4, fromOperator|forPolicy, c.RegistrarCreate, (*checker).registrarCreate, (*applier).registrarCreate)
 	case *fsmpb.Command_RegistrarUpdate:
-		return row(4, fromOperator|forPolicy, c.RegistrarUpdate, (*checker).registrarUpdate, (*applier).registrarUpdate)
+		return row(4, fromOperator|forPolicy|fromPerson, c.RegistrarUpdate, (*checker).registrarUpdate, (*applier).registrarUpdate)
 	case *fsmpb.Command_RegistrarMove:
 		return row(5, fromOperator|forPolicy, c.RegistrarMove, (*checker).registrarMove, (*applier).registrarMove)
 	case *fsmpb.Command_RegistrarPassword:

@@ -161,7 +161,7 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 	}
 	at := tx.At()
 	r := &applier{tx: tx, now: now, actor: command.GetActor(), reason: command.GetReason(), clTRID: command.GetCltrid(), effects: effects}
-	cause := store.Cause{ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now}
+	cause := store.Cause{ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), Person: r.actor.GetPerson(), CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now}
 	causeVerb(&cause, command, tx.FeatureLevel())
 	tx.SetCause(cause)
 	result, err := r.apply(command)

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/reflect/protoreflect"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -18,7 +20,7 @@ const (
 )
 
 // requirePersonOfRegistrar says whether one of a registrar's people may send the command.
-func (r *applier) requirePersonOfRegistrar(command *fsmpb.Command) error {
+func (r *applier) requirePersonOfRegistrar(command *fsmpb.Command, from senders) error {
 	person, found := r.tx.Person(r.registrarID(), r.actor.GetPerson())
 	if !found {
 		return refuse(registry.CodeAuthorization, "person", r.actor.GetPerson(), "the registrar has no such person")
@@ -26,7 +28,7 @@ func (r *applier) requirePersonOfRegistrar(command *fsmpb.Command) error {
 	isManager, registrar := person.Has(registry.ManagerRole), string(r.registrarID())
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_DomainUnlock:
-		if isManager || person.Has(registry.TechnicalRole) {
+		if keepsNames(person) {
 			return nil
 		}
 	case *fsmpb.Command_PersonSet:
@@ -37,8 +39,39 @@ func (r *applier) requirePersonOfRegistrar(command *fsmpb.Command) error {
 		if isManager && c.PersonRemove.GetRegistrar() == registrar {
 			return nil
 		}
+	case *fsmpb.Command_RegistrarUpdate:
+		if c.RegistrarUpdate.GetId() == registrar && maySetOwn(person, c.RegistrarUpdate) {
+			return nil
+		}
+	case *fsmpb.Command_RegistrarPassword: // for who knows the old one
+	default:
+		if from&fromRegistrar != 0 && keepsNames(person) {
+			return nil
+		}
 	}
 	return refuse(registry.CodeAuthorization, "role", person.Name, "the roles of %s do not allow this", person.Name)
+}
+
+func keepsNames(p *registry.Person) bool {
+	return p.Has(registry.TechnicalRole) || p.Has(registry.ManagerRole)
+}
+
+// maySetOwn says whether all that the update sets is the person's to set at its own registrar. What is not named here is the registry's.
+func maySetOwn(p *registry.Person, c *fsmpb.RegistrarUpdate) bool {
+	may := true
+	c.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
+		switch field.Name() {
+		case "id":
+		case "add_certificate_sha256", "remove_certificate_sha256", "add_sources", "remove_sources":
+			may = keepsNames(p)
+		case "low_balance_minor":
+			may = p.Has(registry.BillingRole) || p.Has(registry.ManagerRole)
+		default:
+			may = false
+		}
+		return may
+	})
+	return may
 }
 
 // requireRoom bounds the people of one registrar.
@@ -88,7 +121,7 @@ func (r *applier) unlockByTwo(old *registry.Domain, c *fsmpb.DomainUnlock) (*fsm
 func (r *applier) unlockersOf(registrar registry.RegistrarID) []string {
 	var names []string
 	for _, p := range r.tx.People() {
-		if p.Registrar == registrar && (p.Has(registry.TechnicalRole) || p.Has(registry.ManagerRole)) && !r.now.Before(p.UnlocksFrom) {
+		if p.Registrar == registrar && keepsNames(p) && !r.now.Before(p.UnlocksFrom) {
 			names = append(names, p.Name)
 		}
 	}

@@ -49,6 +49,7 @@ func entryChangeFields(f *fields, c *Change) {
 	text(f, 6, &c.Actor)
 	text(f, 7, &c.CLTRID)
 	text(f, 8, &c.Reason)
+	text(f, 350, &c.Person)
 }
 
 // NoteClusterChange keeps what the present command did to something that has no versions, unless it changed an object.

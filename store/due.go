@@ -83,3 +83,23 @@ func (tx *ReadTx) DueNow() bool {
 	}
 	return goal.After(tx.Now()) || len(tx.NextDue(goal)) > 0 || tx.HasWork()
 }
+
+// EachDueDomain calls fn for the domains in the order in which time next changes them, after the one given, until it returns false.
+func (tx *ReadTx) EachDueDomain(at time.Time, after registry.DomainName, fn func(time.Time, registry.DomainName) bool) {
+	tx.scan(tableDue.key(), append(dueKey(at, after), 0), func(rest, _ []byte) bool {
+		if len(rest) < 8 {
+			corrupt("due row", errRow)
+		}
+		return fn(time.UnixMilli(int64(decodeUint("due row", rest[:8]))).UTC(), registry.DomainName(rest[8:]))
+	})
+}
+
+// EachDueContact calls fn for the contacts whose transfer is pending, until it returns false.
+func (tx *ReadTx) EachDueContact(fn func(registry.ContactID) bool) {
+	tx.scan(tableDueContact.key(), nil, func(rest, _ []byte) bool {
+		if len(rest) < 8 {
+			corrupt("due row", errRow)
+		}
+		return fn(registry.ContactID(rest[8:]))
+	})
+}

@@ -17,6 +17,8 @@ type Cause struct {
 	At        time.Time
 	// VerbNumber is that of the command in the language of the log, in the place of Verb.
 	VerbNumber uint32
+	// Person is who of a registrar's people acted for it, "" if its software did.
+	Person string
 	// Approver is the second person, where one was asked.
 	Approver string
 	// Report is what the registrar said to explain a restore, nil for all else.
@@ -126,6 +128,7 @@ func versionFields(f *fields, v *Version) {
 	optional(f, 12, &v.Report, restoreReportFields)
 	number(f, 15, &v.VerbNumber) // 13 and 14 are those of packed versions
 	text(f, 16, &v.Approver)
+	text(f, 350, &v.Person)
 }
 
 // restoreReportFields are those of the report that a version of a domain came with.

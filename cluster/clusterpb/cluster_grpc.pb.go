@@ -23,31 +23,32 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Peer_Propose_FullMethodName         = "/cadastre.cluster.v1.Peer/Propose"
-	Peer_ReadIndex_FullMethodName       = "/cadastre.cluster.v1.Peer/ReadIndex"
-	Peer_ConfirmTerm_FullMethodName     = "/cadastre.cluster.v1.Peer/ConfirmTerm"
-	Peer_Join_FullMethodName            = "/cadastre.cluster.v1.Peer/Join"
-	Peer_Seed_FullMethodName            = "/cadastre.cluster.v1.Peer/Seed"
-	Peer_AddMember_FullMethodName       = "/cadastre.cluster.v1.Peer/AddMember"
-	Peer_RemoveMember_FullMethodName    = "/cadastre.cluster.v1.Peer/RemoveMember"
-	Peer_TransferLeader_FullMethodName  = "/cadastre.cluster.v1.Peer/TransferLeader"
-	Peer_Removed_FullMethodName         = "/cadastre.cluster.v1.Peer/Removed"
-	Peer_Status_FullMethodName          = "/cadastre.cluster.v1.Peer/Status"
-	Peer_ChangeRole_FullMethodName      = "/cadastre.cluster.v1.Peer/ChangeRole"
-	Peer_Announce_FullMethodName        = "/cadastre.cluster.v1.Peer/Announce"
-	Peer_ChangeGossipKey_FullMethodName = "/cadastre.cluster.v1.Peer/ChangeGossipKey"
-	Peer_GossipKeys_FullMethodName      = "/cadastre.cluster.v1.Peer/GossipKeys"
-	Peer_SeedSources_FullMethodName     = "/cadastre.cluster.v1.Peer/SeedSources"
-	Peer_SeedManifest_FullMethodName    = "/cadastre.cluster.v1.Peer/SeedManifest"
-	Peer_SeedRead_FullMethodName        = "/cadastre.cluster.v1.Peer/SeedRead"
-	Peer_SeedRelease_FullMethodName     = "/cadastre.cluster.v1.Peer/SeedRelease"
-	Peer_SeedHold_FullMethodName        = "/cadastre.cluster.v1.Peer/SeedHold"
-	Peer_SeedHash_FullMethodName        = "/cadastre.cluster.v1.Peer/SeedHash"
-	Peer_KeyFetch_FullMethodName        = "/cadastre.cluster.v1.Peer/KeyFetch"
-	Peer_KeyHeld_FullMethodName         = "/cadastre.cluster.v1.Peer/KeyHeld"
-	Peer_Meet_FullMethodName            = "/cadastre.cluster.v1.Peer/Meet"
-	Peer_HasCopy_FullMethodName         = "/cadastre.cluster.v1.Peer/HasCopy"
-	Peer_Reach_FullMethodName           = "/cadastre.cluster.v1.Peer/Reach"
+	Peer_Propose_FullMethodName           = "/cadastre.cluster.v1.Peer/Propose"
+	Peer_ReadIndex_FullMethodName         = "/cadastre.cluster.v1.Peer/ReadIndex"
+	Peer_ConfirmTerm_FullMethodName       = "/cadastre.cluster.v1.Peer/ConfirmTerm"
+	Peer_Join_FullMethodName              = "/cadastre.cluster.v1.Peer/Join"
+	Peer_Seed_FullMethodName              = "/cadastre.cluster.v1.Peer/Seed"
+	Peer_AddMember_FullMethodName         = "/cadastre.cluster.v1.Peer/AddMember"
+	Peer_RemoveMember_FullMethodName      = "/cadastre.cluster.v1.Peer/RemoveMember"
+	Peer_TransferLeader_FullMethodName    = "/cadastre.cluster.v1.Peer/TransferLeader"
+	Peer_Removed_FullMethodName           = "/cadastre.cluster.v1.Peer/Removed"
+	Peer_Status_FullMethodName            = "/cadastre.cluster.v1.Peer/Status"
+	Peer_RegistrarActivity_FullMethodName = "/cadastre.cluster.v1.Peer/RegistrarActivity"
+	Peer_ChangeRole_FullMethodName        = "/cadastre.cluster.v1.Peer/ChangeRole"
+	Peer_Announce_FullMethodName          = "/cadastre.cluster.v1.Peer/Announce"
+	Peer_ChangeGossipKey_FullMethodName   = "/cadastre.cluster.v1.Peer/ChangeGossipKey"
+	Peer_GossipKeys_FullMethodName        = "/cadastre.cluster.v1.Peer/GossipKeys"
+	Peer_SeedSources_FullMethodName       = "/cadastre.cluster.v1.Peer/SeedSources"
+	Peer_SeedManifest_FullMethodName      = "/cadastre.cluster.v1.Peer/SeedManifest"
+	Peer_SeedRead_FullMethodName          = "/cadastre.cluster.v1.Peer/SeedRead"
+	Peer_SeedRelease_FullMethodName       = "/cadastre.cluster.v1.Peer/SeedRelease"
+	Peer_SeedHold_FullMethodName          = "/cadastre.cluster.v1.Peer/SeedHold"
+	Peer_SeedHash_FullMethodName          = "/cadastre.cluster.v1.Peer/SeedHash"
+	Peer_KeyFetch_FullMethodName          = "/cadastre.cluster.v1.Peer/KeyFetch"
+	Peer_KeyHeld_FullMethodName           = "/cadastre.cluster.v1.Peer/KeyHeld"
+	Peer_Meet_FullMethodName              = "/cadastre.cluster.v1.Peer/Meet"
+	Peer_HasCopy_FullMethodName           = "/cadastre.cluster.v1.Peer/HasCopy"
+	Peer_Reach_FullMethodName             = "/cadastre.cluster.v1.Peer/Reach"
 )
 
 // PeerClient is the client API for Peer service.
@@ -79,6 +80,8 @@ type PeerClient interface {
 	Removed(ctx context.Context, in *RemovedRequest, opts ...grpc.CallOption) (*RemovedResponse, error)
 	// Status asks how far a node is.
 	Status(ctx context.Context, in *StatusRequest, opts ...grpc.CallOption) (*StatusResponse, error)
+	// RegistrarActivity asks what a node remembers of a registrar's use of EPP.
+	RegistrarActivity(ctx context.Context, in *RegistrarActivityRequest, opts ...grpc.CallOption) (*RegistrarActivityResponse, error)
 	// ChangeRole asks the leader to change whether a node is to vote.
 	ChangeRole(ctx context.Context, in *ChangeRoleRequest, opts ...grpc.CallOption) (*ChangeRoleResponse, error)
 	// Announce tells the leader the calling node's present addresses.
@@ -223,6 +226,16 @@ func (c *peerClient) Status(ctx context.Context, in *StatusRequest, opts ...grpc
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(StatusResponse)
 	err := c.cc.Invoke(ctx, Peer_Status_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *peerClient) RegistrarActivity(ctx context.Context, in *RegistrarActivityRequest, opts ...grpc.CallOption) (*RegistrarActivityResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(RegistrarActivityResponse)
+	err := c.cc.Invoke(ctx, Peer_RegistrarActivity_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -426,6 +439,8 @@ type PeerServer interface {
 	Removed(context.Context, *RemovedRequest) (*RemovedResponse, error)
 	// Status asks how far a node is.
 	Status(context.Context, *StatusRequest) (*StatusResponse, error)
+	// RegistrarActivity asks what a node remembers of a registrar's use of EPP.
+	RegistrarActivity(context.Context, *RegistrarActivityRequest) (*RegistrarActivityResponse, error)
 	// ChangeRole asks the leader to change whether a node is to vote.
 	ChangeRole(context.Context, *ChangeRoleRequest) (*ChangeRoleResponse, error)
 	// Announce tells the leader the calling node's present addresses.
@@ -496,6 +511,9 @@ func (UnimplementedPeerServer) Removed(context.Context, *RemovedRequest) (*Remov
 }
 func (UnimplementedPeerServer) Status(context.Context, *StatusRequest) (*StatusResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Status not implemented")
+}
+func (UnimplementedPeerServer) RegistrarActivity(context.Context, *RegistrarActivityRequest) (*RegistrarActivityResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method RegistrarActivity not implemented")
 }
 func (UnimplementedPeerServer) ChangeRole(context.Context, *ChangeRoleRequest) (*ChangeRoleResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ChangeRole not implemented")
@@ -732,6 +750,24 @@ func _Peer_Status_Handler(srv interface{}, ctx context.Context, dec func(interfa
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(PeerServer).Status(ctx, req.(*StatusRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Peer_RegistrarActivity_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RegistrarActivityRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeerServer).RegistrarActivity(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Peer_RegistrarActivity_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeerServer).RegistrarActivity(ctx, req.(*RegistrarActivityRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -1034,6 +1070,10 @@ var Peer_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Status",
 			Handler:    _Peer_Status_Handler,
+		},
+		{
+			MethodName: "RegistrarActivity",
+			Handler:    _Peer_RegistrarActivity_Handler,
 		},
 		{
 			MethodName: "ChangeRole",

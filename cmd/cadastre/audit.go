@@ -62,7 +62,7 @@ operators). The history of one object with every fact is "cadastre history".`,
 	f := cmd.Flags()
 	f.StringVar(&since, "since", "", "only later changes: a time, a date, or a span such as 24h")
 	f.StringVar(&until, "until", "", "only changes up to then")
-	f.StringVar(&req.Actor, "actor", "", "only what this operator or registrar did")
+	f.StringVar(&req.Actor, "actor", "", "only what this operator, registrar or person of a registrar did")
 	f.StringVar(&req.Object, "object", "", "only changes of the objects with this name, id or ROID")
 	f.StringVar(&kind, "kind", "", "only domain, host, contact, org, registrar, tld, or cluster")
 	f.Uint32Var(&req.Limit, "limit", 100, "the latest so many, at most 10000")
@@ -88,6 +88,7 @@ type auditedDocument struct {
 	At        string `json:"at"`
 	ActorKind string `json:"actor_kind"`
 	Actor     string `json:"actor"`
+	Person    string `json:"person,omitempty"`
 	Verb      string `json:"verb"`
 	Kind      string `json:"kind"`
 	Name      string `json:"name"`
@@ -102,7 +103,7 @@ func auditDocument(r *clusterpb.AuditResponse) any {
 	changes := []auditedDocument{}
 	for _, c := range r.GetChanges() {
 		changes = append(changes, auditedDocument{
-			At: instant(c.GetAtMs()), ActorKind: strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(c.GetActorKind()).String(), "ACTOR_KIND_")), Actor: c.GetActor(), Verb: c.GetVerb(),
+			At: instant(c.GetAtMs()), ActorKind: strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(c.GetActorKind()).String(), "ACTOR_KIND_")), Actor: c.GetActor(), Person: c.GetPerson(), Verb: c.GetVerb(),
 			Kind: kindOf(c), Name: c.GetName(), ROID: c.GetRoid(), Deleted: c.GetDeleted(), Reason: c.GetReason(), ClTRID: c.GetCltrid(), RaftIndex: c.GetIndex(),
 		})
 	}
@@ -123,7 +124,7 @@ func auditText(r *clusterpb.AuditResponse) string {
 		if c.GetDeleted() {
 			name += " (deleted)"
 		}
-		rows = append(rows, []string{instant(c.GetAtMs()), cmp.Or(c.GetActor(), "registry"), c.GetVerb(), kindOf(c), cmp.Or(name, "-"), cmp.Or(c.GetReason(), "-")})
+		rows = append(rows, []string{instant(c.GetAtMs()), cmp.Or(withPerson(c.GetActor(), c.GetPerson()), "registry"), c.GetVerb(), kindOf(c), cmp.Or(name, "-"), cmp.Or(c.GetReason(), "-")})
 	}
 	text := table(rows)
 	if r.GetMore() {
@@ -133,4 +134,12 @@ func auditText(r *clusterpb.AuditResponse) string {
 		text += "\nChanges from before the last upgrade are still being indexed: some are missing."
 	}
 	return text
+}
+
+// withPerson names beside a registrar who of its people acted.
+func withPerson(actor, person string) string {
+	if person == "" {
+		return actor
+	}
+	return actor + " (" + person + ")"
 }

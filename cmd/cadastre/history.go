@@ -26,6 +26,7 @@ type versionDocument struct {
 	Verb      string         `json:"verb"`
 	ActorKind string         `json:"actor_kind"`
 	Actor     string         `json:"actor"`
+	Person    string         `json:"person,omitempty"`
 	SvTRID    string         `json:"svtrid"`
 	ClTRID    string         `json:"cltrid"`
 	Reason    string         `json:"reason"`
@@ -149,7 +150,7 @@ func readHistory(ctx context.Context, client *admin, request *clusterpb.HistoryR
 func versionDocumentOf(v *clusterpb.ObjectVersion) versionDocument {
 	d := versionDocument{
 		Kind: registry.ObjectKind(v.GetKind()).String(), Name: v.GetName(), ROID: v.GetRoid(), At: instant(v.GetAtMs()), Verb: v.GetVerb(),
-		Actor: v.GetActor(), SvTRID: fmt.Sprintf("%d-%d-%d", v.GetTerm(), v.GetIndex(), v.GetInEntry()), ClTRID: v.GetCltrid(),
+		Actor: v.GetActor(), Person: v.GetPerson(), SvTRID: fmt.Sprintf("%d-%d-%d", v.GetTerm(), v.GetIndex(), v.GetInEntry()), ClTRID: v.GetCltrid(),
 		Reason: v.GetReason(), Approver: v.GetApprover(), Deleted: v.GetDeleted(), Facts: []factDocument{},
 	}
 	d.ActorKind = strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(v.GetActorKind()).String(), "ACTOR_KIND_"))
@@ -177,7 +178,7 @@ func historyText(versions []versionDocument) string {
 			fmt.Fprintf(&b, "%s %s (%s)\n", v.Kind, v.Name, v.ROID)
 			before, roid = nil, v.ROID
 		}
-		fmt.Fprintf(&b, "  %s  %s by %s %s  svTRID %s", v.At, v.Verb, v.ActorKind, v.Actor, v.SvTRID)
+		fmt.Fprintf(&b, "  %s  %s by %s %s  svTRID %s", v.At, v.Verb, v.ActorKind, withPerson(v.Actor, v.Person), v.SvTRID)
 		if v.ClTRID != "" {
 			fmt.Fprintf(&b, "  clTRID %s", v.ClTRID)
 		}

@@ -1,0 +1,58 @@
+package store
+
+import "slices"
+
+// LedgerAfter calls fn for the rows of all accounts after the one of the number, oldest first, until it returns false.
+func (tx *ReadTx) LedgerAfter(number uint64, fn func(*LedgerRow) bool) {
+	tx.scan(tablePostings.key(), tablePostings.key().uint(number+1), func(rest, value []byte) bool {
+		rows := decodePostings(decodeUint("postings of an entry", rest), value)
+		for i := range rows {
+			if rows[i].Number > number && !fn(&rows[i]) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// AccountRowsAfter is LedgerAfter for one account, which is not the revenue.
+func (tx *ReadTx) AccountRowsAfter(account Account, number uint64, fn func(*LedgerRow) bool) {
+	tx.scan(tablePostingsByAcc.key().str(string(account)), postingsByAccountKey(account, number+1), func(rest, _ []byte) bool {
+		rows := tx.postingsOf(account, rest)
+		for i := range rows {
+			if rows[i].Number > number && !fn(&rows[i]) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// AccountRowsBefore calls fn for the rows of such an account before the one of the number, newest first, until it returns false.
+func (tx *ReadTx) AccountRowsBefore(account Account, number uint64, fn func(*LedgerRow) bool) {
+	prefix := tablePostingsByAcc.key().str(string(account))
+	var end key // after the entry that may hold the row and some before it
+	tx.scan(prefix, postingsByAccountKey(account, number), func(rest, _ []byte) bool {
+		end = postingsByAccountKey(account, decodeUint("index of postings", rest)+1)
+		return false
+	})
+	tx.scanBack(prefix, end, func(rest, _ []byte) bool {
+		rows := tx.postingsOf(account, rest)
+		for i := range slices.Backward(rows) {
+			if rows[i].Number < number && !fn(&rows[i]) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// postingsOf returns the account's rows of the entry that a row of the index ends with.
+func (tx *ReadTx) postingsOf(account Account, indexed []byte) []LedgerRow {
+	last := decodeUint("index of postings", indexed)
+	value, found := tx.get(tablePostings.key().uint(last))
+	if !found {
+		corrupt("index of postings", errRow)
+	}
+	return slices.DeleteFunc(decodePostings(last, value), func(r LedgerRow) bool { return r.From != account && r.To != account })
+}
