@@ -29,6 +29,8 @@ type access struct {
 func methodAccess() map[string]access {
 	member := access{kinds: []identity.Kind{identity.KindNode}, members: true}
 	methods := map[string]access{
+		clusterpb.Peer_RegistrarActivity_FullMethodName: member,
+
 		clusterpb.Peer_Propose_FullMethodName:   member,
 		clusterpb.Peer_ReadIndex_FullMethodName: member,
 		// Raft itself knows who leads, also before this node's state knows the leader.

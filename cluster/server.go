@@ -62,6 +62,8 @@ type ServerConfig struct {
 	Tell func(*clusterpb.StatusResponse)
 	// Secondaries returns what the node's name server knows of its secondaries; nil without one.
 	Secondaries func() []*clusterpb.ZoneSecondary
+	// Activity returns what the node's EPP server remembers of a registrar; nil: nothing.
+	Activity func(registry.RegistrarID) *clusterpb.RegistrarActivityResponse
 	// MaxFeatureLevel is the highest that the program supports; 0 means that of registry.
 	MaxFeatureLevel uint32
 	// Seed says how this node gives its state to others; without a Holder it does not.
@@ -103,6 +105,7 @@ type Server struct {
 	escrow   EscrowConfig
 	deposits chan struct{} // a place for each deposit being written
 
+	activity    func(registry.RegistrarID) *clusterpb.RegistrarActivityResponse
 	secondaries func() []*clusterpb.ZoneSecondary
 	// removalCheck and leaderless are the times of watchRemoval.
 	removalCheck, leaderless time.Duration
@@ -114,7 +117,7 @@ func NewServer(cfg ServerConfig) *Server {
 		nodeID: cfg.NodeID, creds: cfg.Credentials, raft: cfg.Raft, store: cfg.Store,
 		forwarder: cfg.Forwarder, peers: cfg.Peers, hints: cfg.Hints, onRemoved: cfg.Removed,
 		log: cfg.Log, gossip: cfg.Gossip, version: cfg.Version, tell: cfg.Tell, maxLevel: cfg.MaxFeatureLevel, requested: &requestedKey{}, refused: &refusedClones{}, checkpoints: make(chan struct{}, maxCheckpoints), seeds: newSeeder(cfg.Seed),
-		zoneExports: make(chan struct{}, maxZoneExports), lists: make(chan struct{}, maxLists), secondaries: cfg.Secondaries,
+		zoneExports: make(chan struct{}, maxZoneExports), lists: make(chan struct{}, maxLists), secondaries: cfg.Secondaries, activity: cfg.Activity,
 		escrow: cfg.Escrow, deposits: make(chan struct{}, maxDeposits),
 		removalCheck: removalCheckInterval, leaderless: leaderlessBeforeAsking,
 	}

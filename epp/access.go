@@ -50,6 +50,8 @@ func (s *session) denial(registrar *registry.Registrar) string {
 		return "there is no such registrar"
 	case registrar.State == registry.RegistrarDisabled:
 		return "the registrar is disabled"
+	case s.person != nil: // certificates and networks are those of its software
+		return ""
 	case s.certRegistrar != string(registrar.ID):
 		return "the client certificate is of another registrar"
 	case !s.isPinned(registrar):

@@ -16,6 +16,8 @@ type call struct {
 	server    *Server
 	registrar registry.RegistrarID
 	clTRID    string
+	// person is who sends the command for the registrar, nil if its software does.
+	person *Person
 	// extensions is what the command carries beside its body.
 	extensions commandExtensions
 	// services are what the session may use.
@@ -57,6 +59,9 @@ func (c *call) view(ctx context.Context, fn func(tx *store.ReadTx) error) error 
 func (c *call) carryOut(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
 	command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(c.registrar)}
 	command.Cltrid = c.clTRID
+	if c.person != nil {
+		c.person.sign(command)
+	}
 	if err := fsm.Validate(command); err != nil {
 		return nil, err
 	}

@@ -14,51 +14,47 @@ func (c *call) poll(ctx context.Context, q *eppxml.Poll) (*answer, error) {
 	if q.Op == eppxml.PollAck {
 		return c.pollAck(ctx, q)
 	}
-	var message *registry.PollMessage
-	var data []byte
-	var text string
-	var extensions []extensionData
-	err := c.view(ctx, func(tx *store.ReadTx) error {
+	a := &answer{code: codeOKNoMessages}
+	err := c.view(ctx, func(tx *store.ReadTx) (err error) {
 		if c.queue.Count == 0 {
 			return nil
 		}
-		var found bool
-		if message, found = tx.PollMessage(c.registrar, c.queue.Head); !found {
+		message, found := tx.PollMessage(c.registrar, c.queue.Head)
+		if !found {
 			return refuse(registry.CodeInternal, "", "", "the queue of %s has lost message %d", c.registrar, c.queue.Head)
 		}
-		if message.Object == registry.KindMaintenance {
-			var err error
-			data, text, err = maintenanceMessage(tx, message)
-			return err
-		}
-		text = messageText(message)
-		if message.Change != nil {
-			var err error
-			data, extensions, err = c.changeMessage(tx, message)
-			return err
-		}
-		data = messageData(message)
-		switch {
-		case message.Application != nil:
-			extensions = shownStep(message.Application)
-		case message.Kind == registry.PollLowBalance:
-			// In the form of the fee extension: ICANN's tests do not let a server offer lowbalance-poll-1.0.
-			extensions = []extensionData{shownBalance(message.LowBalance)}
-		default:
-			extensions = shownStepOfTime(tx, message)
-		}
-		return nil
+		a, err = c.deliver(tx, message)
+		return err
 	})
-	switch {
-	case err != nil:
-		return nil, err
-	case message == nil:
-		return &answer{code: codeOKNoMessages}, nil
+	return a, err
+}
+
+// deliver returns the answer that carries a message.
+func (c *call) deliver(tx *store.ReadTx, message *registry.PollMessage) (a *answer, err error) {
+	a = &answer{
+		code: codeOKMessage, dataURI: messageURI(message),
+		msgQ: &eppxml.MsgQ{Count: c.queue.Count, ID: messageID(message.Sequence), Date: message.At, Values: messageValues(message)},
 	}
-	return &answer{
-		code: codeOKMessage, data: data, dataURI: messageURI(message), extensions: extensions,
-		msgQ: &eppxml.MsgQ{Count: c.queue.Count, ID: messageID(message.Sequence), Date: message.At, Msg: text, Values: messageValues(message)},
-	}, nil
+	if message.Object == registry.KindMaintenance {
+		a.data, a.msgQ.Msg, err = maintenanceMessage(tx, message)
+		return a, err
+	}
+	a.msgQ.Msg = messageText(message)
+	if message.Change != nil {
+		a.data, a.extensions, err = c.changeMessage(tx, message)
+		return a, err
+	}
+	a.data = messageData(message)
+	switch {
+	case message.Application != nil:
+		a.extensions = shownStep(message.Application)
+	case message.Kind == registry.PollLowBalance:
+		// In the form of the fee extension: ICANN's tests do not let a server offer lowbalance-poll-1.0.
+		a.extensions = []extensionData{shownBalance(message.LowBalance)}
+	default:
+		a.extensions = shownStepOfTime(tx, message)
+	}
+	return a, nil
 }
 
 // messageURI is the object service that the data of the message belongs to.

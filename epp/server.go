@@ -81,6 +81,7 @@ type Server struct {
 	loginsRefused atomic.Uint64
 	rateRefused   atomic.Uint64 // commands
 	commands      commandStats
+	activities    activities
 	panics        *panics.Guard
 	refused       atomic.Uint64 // connections over a limit since the last log line
 	refusedLogged atomic.Int64  // when that line was written, Unix nanoseconds

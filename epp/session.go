@@ -27,6 +27,8 @@ type session struct {
 	certRegistrar string
 	fingerprint   []byte
 	certNotAfter  time.Time
+	// person stands in their place in a session without a connection.
+	person *Person
 
 	registrar    registry.RegistrarID // empty before login
 	record       *registry.Registrar  // of the registrar, as of the present command
@@ -127,7 +129,7 @@ func (s *session) answer(working context.Context, frame []byte) (response []byte
 	}
 	ctx, cancel := context.WithTimeout(working, s.server.cfg.Limits.CommandTimeout)
 	defer cancel()
-	c := &call{server: s.server, registrar: s.registrar}
+	c := &call{server: s.server, registrar: s.registrar, person: s.person}
 	var verb eppxml.Verb
 	var a *answer
 	switch {
@@ -159,6 +161,7 @@ func (s *session) answer(working context.Context, frame []byte) (response []byte
 	}
 	s.server.commands.note(verb, a.code, time.Since(started))
 	s.note(c, verb, a, time.Since(started))
+	s.remember(c, verb, a)
 	return s.response(a, c), !endsSession(a.code)
 }
 

@@ -79,3 +79,9 @@ func (s *slots) releaseSession(registrar registry.RegistrarID) {
 		delete(s.byRegistrar, registrar)
 	}
 }
+
+func (s *slots) sessionsOf(registrar registry.RegistrarID) int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.byRegistrar[registrar]
+}

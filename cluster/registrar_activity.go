@@ -1,0 +1,76 @@
+package cluster
+
+import (
+	"context"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"google.golang.org/grpc"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// activityTimeout is a few round trips around the globe; a page waits for it.
+	activityTimeout = time.Second
+	// maxActivityBytes is a full ring with the longest texts.
+	maxActivityBytes = 256 << 10
+)
+
+// RegistrarActivity tells another node what this one remembers of a registrar.
+func (s *peerService) RegistrarActivity(_ context.Context, req *clusterpb.RegistrarActivityRequest) (*clusterpb.RegistrarActivityResponse, error) {
+	return s.activityHere(registry.RegistrarID(req.GetRegistrarId()))
+}
+
+func (s *Server) activityHere(id registry.RegistrarID) (*clusterpb.RegistrarActivityResponse, error) {
+	found := false
+	err := s.store.View(func(tx *store.ReadTx) error {
+		_, found = tx.Registrar(id)
+		return nil
+	})
+	if !found || s.activity == nil {
+		return &clusterpb.RegistrarActivityResponse{}, err
+	}
+	return s.activity(id), nil
+}
+
+// ActivityOf asks every node what it remembers of a registrar. It needs no leader; who may know is the caller's to say.
+func (s *Server) ActivityOf(ctx context.Context, id registry.RegistrarID) ([]*clusterpb.RegistrarActivityResponse, error) {
+	var nodes []registry.Node
+	err := s.store.View(func(tx *store.ReadTx) error {
+		nodes = tx.Nodes()
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	var group errgroup.Group
+	group.SetLimit(maxStatusCalls)
+	told := make([]*clusterpb.RegistrarActivityResponse, len(nodes))
+	for i := range nodes {
+		group.Go(func() error {
+			answer, err := s.askActivity(ctx, nodes[i].ID, id)
+			if err != nil {
+				answer = &clusterpb.RegistrarActivityResponse{Silent: true}
+			}
+			answer.NodeId, told[i] = nodes[i].ID, answer
+			return nil
+		})
+	}
+	return told, group.Wait()
+}
+
+func (s *Server) askActivity(ctx context.Context, nodeID string, id registry.RegistrarID) (*clusterpb.RegistrarActivityResponse, error) {
+	if nodeID == s.nodeID {
+		return s.activityHere(id)
+	}
+	ctx, cancel := context.WithTimeout(ctx, activityTimeout)
+	defer cancel()
+	client, err := s.peers.client(ctx, nodeID)
+	if err != nil {
+		return nil, err
+	}
+	return client.RegistrarActivity(ctx, &clusterpb.RegistrarActivityRequest{RegistrarId: string(id)}, grpc.MaxCallRecvMsgSize(maxActivityBytes))
+}

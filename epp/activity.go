@@ -1,0 +1,138 @@
+package epp
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"cadastre/epp/eppxml"
+	"cadastre/registry"
+)
+
+const (
+	// keptRefusals is the size of a registrar's ring, some 50 KB. Each has its own, so that none pushes out those of another.
+	keptRefusals = 200
+	// keptTextOctets bounds each text of a refusal; a domain name fits.
+	keptTextOctets = 256
+	// keptCertificates is as many as a registrar can pin.
+	keptCertificates = 16
+	// maxActivities is more registrars than ICANN has accredited.
+	maxActivities = 5000
+)
+
+// Refusal is a command that was answered with an error. It holds nothing that the client was not told.
+type Refusal struct {
+	At                   time.Time
+	Code                 int
+	Verb, Object, Reason string
+	ClTRID, SvTRID       string
+	// Sender is the client's address, or the person.
+	Sender string
+}
+
+// UsedCertificate is one with which a registrar logged in.
+type UsedCertificate struct {
+	SHA256            []byte
+	ExpiresAt, UsedAt time.Time
+}
+
+// Activity is what a server remembers of a registrar since it started.
+type Activity struct {
+	Sessions int
+	Limits   Limits
+	// Refused are the latest refusals, oldest first; RefusedToday counts all since midnight UTC by result code.
+	Refused      []Refusal
+	RefusedToday map[int]uint64
+	Certificates []UsedCertificate
+}
+
+type activity struct {
+	ring         []Refusal
+	oldest       int
+	day          time.Time
+	byCode       map[int]uint64
+	certificates []UsedCertificate // the last used last
+}
+
+type activities struct {
+	mu          sync.Mutex
+	byRegistrar map[registry.RegistrarID]*activity // guarded by mu
+}
+
+// with runs fn on the activity of a registrar, unless there is no room for another.
+func (all *activities) with(id registry.RegistrarID, now time.Time, fn func(*activity)) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	a := all.byRegistrar[id]
+	if a == nil {
+		if len(all.byRegistrar) == maxActivities {
+			return
+		}
+		if all.byRegistrar == nil {
+			all.byRegistrar = map[registry.RegistrarID]*activity{}
+		}
+		a = &activity{}
+		all.byRegistrar[id] = a
+	}
+	if day := now.Truncate(24 * time.Hour); a.byCode == nil || day.After(a.day) {
+		a.day, a.byCode = day, map[int]uint64{}
+	}
+	fn(a)
+}
+
+func (a *activity) refused(r *Refusal) {
+	a.byCode[r.Code]++
+	if len(a.ring) < keptRefusals {
+		a.ring = append(a.ring, *r)
+		return
+	}
+	a.ring[a.oldest], a.oldest = *r, (a.oldest+1)%keptRefusals
+}
+
+func (a *activity) used(c UsedCertificate) {
+	others := slices.DeleteFunc(a.certificates, func(old UsedCertificate) bool { return bytes.Equal(old.SHA256, c.SHA256) })
+	a.certificates = append(others[max(0, len(others)+1-keptCertificates):], c)
+}
+
+// Activity returns what the server remembers of a registrar.
+func (s *Server) Activity(id registry.RegistrarID) Activity {
+	out := Activity{Sessions: s.slots.sessionsOf(id), Limits: s.cfg.Limits}
+	s.activities.with(id, s.cfg.Now(), func(a *activity) {
+		out.Refused = slices.Concat(a.ring[a.oldest:], a.ring[:a.oldest])
+		out.RefusedToday, out.Certificates = maps.Clone(a.byCode), slices.Clone(a.certificates)
+	})
+	return out
+}
+
+// remember keeps logins and refusals. Before a login they go to the registrar of the certificate, whomever the client claims to be.
+func (s *session) remember(c *call, verb eppxml.Verb, a *answer) {
+	isRefused := a.code >= codeUnknownCommand
+	if !isRefused && verb != eppxml.VerbLogin {
+		return
+	}
+	id, now := cmp.Or(s.registrar, registry.RegistrarID(s.certRegistrar)), s.server.cfg.Now()
+	if !isRefused {
+		s.server.activities.with(id, now, func(own *activity) { own.used(UsedCertificate{s.fingerprint, s.certNotAfter, now}) })
+		return
+	}
+	r := &Refusal{
+		At: now, Code: a.code, Verb: keptText(string(verb)), Object: keptText(c.object.Text), Reason: message(a.code),
+		ClTRID: keptText(c.clTRID), SvTRID: a.svTRID, Sender: s.source.String(),
+	}
+	if len(a.extValues) > 0 { // not its value, which may be a password or a holder's data
+		r.Reason = keptText(a.extValues[0].Reason)
+	}
+	if s.person != nil {
+		r.Sender = s.person.Name
+	}
+	s.server.activities.with(id, now, func(own *activity) { own.refused(r) })
+}
+
+// keptText returns a bounded copy: a part of a frame would keep all of it in memory.
+func keptText(text string) string {
+	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), keptTextOctets)], ""))
+}

@@ -1,0 +1,50 @@
+package epp
+
+import (
+	"context"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Person is one of a registrar's people, whom another door has let in, with what goes with one command.
+type Person struct {
+	Registrar registry.RegistrarID
+	Name      string
+	Reason    string
+	// Request makes a command that is sent again happen once; nil: each is a new one.
+	Request *fsmpb.RequestID
+}
+
+func (p *Person) sign(command *fsmpb.Command) {
+	command.Actor.Person = p.Name
+	if command.GetAuthInfoFailure() == nil { // every wrong guess counts, also under the same request
+		command.Reason, command.RequestId = p.Reason, p.Request
+	}
+}
+
+// Exchange answers a frame as a session of the registrar with all extensions would, within the same rates. The person's roles are
+// judged where a command is applied; who may query is the caller's to say. The server need not listen.
+func (s *Server) Exchange(ctx context.Context, from *Person, frame []byte) []byte {
+	response, _ := s.sessionOf(from).answer(ctx, frame)
+	return response
+}
+
+// Message returns the sentence of a message anywhere in a queue, and the frame that a poll would bring.
+func (s *Server) Message(tx *store.ReadTx, m *registry.PollMessage) (text string, frame []byte, err error) {
+	reader := s.sessionOf(&Person{Registrar: m.Registrar})
+	c := &call{server: s, registrar: m.Registrar, services: &reader.services, queue: tx.PollQueue(m.Registrar)}
+	a, err := c.deliver(tx, m)
+	if err != nil {
+		return "", nil, err
+	}
+	return a.msgQ.Msg, reader.response(a, c), nil
+}
+
+func (s *Server) sessionOf(p *Person) *session {
+	return &session{
+		server: s, log: s.log.With("person", p.Name), person: p, registrar: p.Registrar,
+		services: services{objects: objectURIs(), extensions: extensionURIs()},
+	}
+}
