@@ -53,6 +53,8 @@ func methodAccess() map[string]access {
 		clusterpb.Peer_SeedRelease_FullMethodName:     member,
 		clusterpb.Peer_SeedHold_FullMethodName:        member,
 		clusterpb.Peer_SeedHash_FullMethodName:        member,
+		clusterpb.Peer_Activity_FullMethodName:        member,
+		clusterpb.Peer_GatherActivity_FullMethodName:  member,
 		// Besides, private halves are for voters only: see requireVoter.
 		clusterpb.Peer_KeyFetch_FullMethodName: member,
 		clusterpb.Peer_KeyHeld_FullMethodName:  member,
@@ -90,6 +92,8 @@ func keeperMethods() []string {
 		clusterpb.Admin_InstallCertificate_FullMethodName,
 		clusterpb.Admin_KeyGenerate_FullMethodName,
 		clusterpb.Admin_KeyRoll_FullMethodName,
+		clusterpb.Admin_KeyImport_FullMethodName,
+		clusterpb.Admin_ReportSend_FullMethodName,
 		clusterpb.Admin_ClockConfirm_FullMethodName,
 		clusterpb.Admin_FindPeers_FullMethodName,
 	}
@@ -110,6 +114,7 @@ func operatorMethods() []string {
 		clusterpb.Admin_WaitSettled_FullMethodName,
 		clusterpb.Admin_StateHash_FullMethodName,
 		clusterpb.Admin_Ledger_FullMethodName,
+		clusterpb.Admin_ReportShow_FullMethodName,
 		clusterpb.Admin_History_FullMethodName,
 		clusterpb.Admin_Features_FullMethodName,
 		clusterpb.Admin_ZoneSecondaries_FullMethodName,

@@ -8,6 +8,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/registry"
+	"cadastre/report"
 	"cadastre/store"
 )
 
@@ -28,63 +29,32 @@ func (s *adminService) Ledger(req *clusterpb.LedgerRequest, stream grpc.ServerSt
 	if from, to := req.GetFromMs(), req.GetToMs(); to != 0 && to < from {
 		return refuse(registry.CodeParameterRange, "to", "", "a statement ends after it begins")
 	}
+	var to time.Time
+	if req.GetToMs() != 0 {
+		to = time.UnixMilli(req.GetToMs())
+	}
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
 	return s.readNewest(ctx, func(tx *store.ReadTx) error {
-		registrar, found := tx.Registrar(id)
-		if !found {
-			return refuse(registry.CodeObjectDoesNotExist, "registrar", string(id), "there is no such registrar")
-		}
-		st := &statement{chunk: &clusterpb.LedgerChunk{}, account: store.RegistrarAccount(id), from: req.GetFromMs(), to: req.GetToMs()}
-		var sendErr error
-		tx.EachLedgerRow(st.account, func(row *store.LedgerRow) bool {
-			if row.Currency == registrar.Currency {
-				st.add(row)
+		chunk := &clusterpb.LedgerChunk{}
+		st, err := report.ReadStatement(ctx, tx, id, time.UnixMilli(req.GetFromMs()), to, func(e *report.Entry) error {
+			chunk.Entries = append(chunk.Entries, &clusterpb.LedgerEntry{
+				Number: e.Number, AtMs: e.At.UnixMilli(), Kind: uint32(e.Kind), AmountMinor: e.ChangeMinor, BalanceMinor: e.BalanceMinor,
+				Counterparty: string(e.Counterparty), Object: e.Object, Years: e.Years, Undoes: e.Undoes, Index: e.Index,
+			})
+			if len(chunk.GetEntries()) < rowsPerChunk {
+				return nil
 			}
-			if len(st.chunk.GetEntries()) == rowsPerChunk {
-				sendErr = sendChunk(ctx, stream, st.chunk)
-				st.chunk = &clusterpb.LedgerChunk{}
-			}
-			return sendErr == nil && !st.over
+			full := chunk
+			chunk = &clusterpb.LedgerChunk{}
+			return sendChunk(ctx, stream, full)
 		})
-		if sendErr != nil {
-			return sendErr
+		if err != nil {
+			return err
 		}
-		st.chunk.Done, st.chunk.Currency = true, registrar.Currency
-		st.chunk.OpeningMinor, st.chunk.ClosingMinor = st.opening, st.running
-		st.chunk.BalanceMinor = tx.BalanceMinor(st.account, registrar.Currency)
-		return sendChunk(ctx, stream, st.chunk)
-	})
-}
-
-// statement is a statement being made; its rows come oldest first.
-type statement struct {
-	account  store.Account
-	from, to int64 // Unix milliseconds; 0: no bound
-	opening  int64
-	running  int64
-	over     bool
-	chunk    *clusterpb.LedgerChunk
-}
-
-func (s *statement) add(row *store.LedgerRow) {
-	at := row.At.UnixMilli()
-	if s.to != 0 && at >= s.to {
-		s.over = true
-		return
-	}
-	amount, counterparty := row.AmountMinor, row.From
-	if row.From == s.account {
-		amount, counterparty = -amount, row.To
-	}
-	s.running += amount
-	if at < s.from {
-		s.opening = s.running
-		return
-	}
-	s.chunk.Entries = append(s.chunk.Entries, &clusterpb.LedgerEntry{
-		Number: row.Number, AtMs: at, Kind: uint32(row.Kind), AmountMinor: amount, BalanceMinor: s.running, Counterparty: string(counterparty),
-		Object: row.Object, Years: row.Years, Undoes: row.Undoes, Index: row.Index,
+		chunk.Done, chunk.Currency = true, st.Currency
+		chunk.OpeningMinor, chunk.ClosingMinor, chunk.BalanceMinor = st.OpeningMinor, st.ClosingMinor, st.BalanceMinor
+		return sendChunk(ctx, stream, chunk)
 	})
 }
 

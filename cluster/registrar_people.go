@@ -22,6 +22,7 @@ func peopleMethods() map[string][]registry.PersonRole {
 		clusterpb.Admin_ListObjects_FullMethodName:  names,
 		clusterpb.Admin_CountDomains_FullMethodName: names,
 		clusterpb.Admin_Ledger_FullMethodName:       {registry.BillingRole, registry.ManagerRole},
+		clusterpb.Admin_ReportShow_FullMethodName:   {registry.BillingRole, registry.ManagerRole},
 	}
 }
 
@@ -72,6 +73,8 @@ func confine(registrar registry.RegistrarID, request any) error {
 		r.Parameters, asked = withRegistrar(r.GetParameters(), asked)
 	case *clusterpb.CountDomainsRequest:
 		r.Parameters, asked = withRegistrar(r.GetParameters(), asked)
+	case *clusterpb.ReportRequest: // only statements may name a registrar
+		asked = r.GetRegistrarId()
 	case *clusterpb.LedgerRequest:
 		asked = r.GetRegistrarId()
 	}

@@ -68,6 +68,7 @@ func methodsOfOneTLD() []string {
 		clusterpb.Admin_EscrowStatus_FullMethodName,
 		clusterpb.Admin_ZoneExport_FullMethodName,
 		clusterpb.Admin_KeyList_FullMethodName,
+		clusterpb.Admin_ReportShow_FullMethodName, // a statement that names a TLD is refused
 		clusterpb.Admin_ListObjects_FullMethodName,
 		clusterpb.Admin_CountDomains_FullMethodName,
 	}

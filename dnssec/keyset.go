@@ -35,6 +35,16 @@ type KeySet struct {
 	Away []error
 }
 
+// PublishForeign adds keys of other signers to the DNSKEY set, but for those of an algorithm that the zone has left: it bears signatures
+// of each algorithm of the set (RFC 4035 section 2.2).
+func (s *KeySet) PublishForeign(tld *registry.TLD, keys []registry.ZoneKey) {
+	for i := range keys {
+		if slices.ContainsFunc(s.Apex, func(own Key) bool { return own.Record.Algorithm == keys[i].Algorithm }) {
+			s.Published = append(s.Published, Record(tld, &keys[i]))
+		}
+	}
+}
+
 // isAway says whether the signature is by a key that cannot renew it.
 func (s *KeySet) isAway(sig *dns.RRSIG) bool {
 	return slices.ContainsFunc(slices.Concat(s.Apex, s.Zone), func(k Key) bool {

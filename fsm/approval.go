@@ -146,7 +146,7 @@ func otherGroupOf(command *fsmpb.Command, rules *registry.ApprovalRules) registr
 		return moneyGroup(rules, c.RegistrarUpdate.GetDepositMinor(), c.RegistrarUpdate.GetCreditLimitMinor())
 	case *fsmpb.Command_PersonSet, *fsmpb.Command_PersonRemove, *fsmpb.Command_ApprovalRules:
 		return registry.ApprovePeople
-	case *fsmpb.Command_ZoneKeyRetire, *fsmpb.Command_ZoneDsGone, *fsmpb.Command_ZoneKeyDsSeen, *fsmpb.Command_ZoneSerialRaise:
+	case *fsmpb.Command_ZoneKeyRetire, *fsmpb.Command_ZoneDsGone, *fsmpb.Command_ZoneKeyDsSeen, *fsmpb.Command_ZoneSerialRaise, *fsmpb.Command_ZoneKeyImport:
 		return registry.ApproveKeys
 	}
 	if rows > 0 && rows >= int(rules.ListRows) {

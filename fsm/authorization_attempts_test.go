@@ -21,6 +21,7 @@ func clusterAttempts() []attempt {
 		{"node_update", "a node", rightSystem, `{"node_id": "n2", "raft_address": "n2:3", "grpc_address": "n2:4"}`},
 		{"node_role", "a node", rightOperator, `{"node_id": "n2", "role": 1}`},
 		{"trust_put", "the authorities", rightOperator, `{"authorities": ["MIIBhDCCASmgAwIBAgIUA8DEaoHw+CLck+P+Gre6kGcz+1cwCgYIKoZIzj0EAwIwFjEUMBIGA1UEAwwLY2FkYXN0cmUgQ0EwIBcNMjYxMjIwMTYwMzAyWhgPMjEyNjExMjYxNjAzMDJaMBYxFDASBgNVBAMMC2NhZGFzdHJlIENBMFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEJHjFogIhaQjXZLP9+7oMZhDEJ1eLKAK2xcc84kVJipZaK23fgdLj3fpmaHUCHktbDozU6sZes0NCzhExGSzvKqNTMFEwHQYDVR0OBBYEFCZgwZI4byQvVXh64pMmKM1Mf8A8MB8GA1UdIwQYMBaAFCZgwZI4byQvVXh64pMmKM1Mf8A8MA8GA1UdEwEB/wQFMAMBAf8wCgYIKoZIzj0EAwIDSQAwRgIhAMSpg6aLAR64S+C+hGQs3weFPZMhF5YfgSEG48+ioSPgAiEA9tQykTIyTg2bexfBVZIf3AU0xtBwhQi31d8qN9sOAnc="]}`},
+		{"report_sent", "a month", rightOperator, `{"tld": "example", "month_ms": 1798761600000, "kind": 1, "sha256": "AwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwM="}`},
 		{"zone_serial_raise", "a zone", rightOperator, `{"tld": "example", "beyond": 7}`},
 		{"person_set", "a person", rightOperator, `{"name": "ann", "roles": [5]}`},
 		{"person_remove", "a missing person", rightOperator, `{"name": "nobody"}`},

@@ -29,6 +29,7 @@ func keyAttempts() []attempt {
 	return []attempt{
 		{"zone_key_add", "a new key", rightAutomatic, `{"tld": "example", "id": "` + freshKey + `", "role": 2, "algorithm": 15, "public_key": "AwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwM="}`},
 		{"zone_key_add", "a key of no zone", rightAutomatic, `{"tld": "absent", "id": "` + freshKey + `", "role": 2, "algorithm": 15, "public_key": "AwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwM="}`},
+		{"zone_key_import", "a key of another signer", rightOperator, `{"tld": "example", "foreign": [{"id": "` + freshKey + `", "role": 2, "algorithm": 15, "public_key": "AwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwMDAwM="}]}`},
 		{"zone_key_step", "a key that stands by", rightSystem, `{"tld": "example", "moves": [{"id": "` + standbyKey + `", "from": 1, "to": 3}]}`},
 		{"zone_key_step", "the key that the zone rests on", rightSystem, `{"tld": "example", "moves": [{"id": "` + activeKey + `", "from": 5, "to": 6}]}`},
 		{"zone_key_ds_seen", "a key that signs", rightAutomatic, `{"tld": "example", "id": "` + activeKey + `"}`},

@@ -104,7 +104,9 @@ func rowOf(command *fsmpb.Command) commandRow {
 	case *fsmpb.Command_Freeze:
 		return row(5, fromOperator, c.Freeze, (*checker).freeze, (*applier).freeze)
 	case *fsmpb.Command_Tick:
-		return row(4, fromCluster, c.Tick, nil, (*applier).tick)
+		return row(4, fromCluster, c.Tick, (*checker).tick, (*applier).tick)
+	case *fsmpb.Command_ReportSent:
+		return row(5, fromOperatorCall, c.ReportSent, (*checker).reportSent, (*applier).reportSent)
 	case *fsmpb.Command_ClockSet:
 		return row(4, fromOperator, c.ClockSet, (*checker).clockSet, (*applier).clockSet)
 
@@ -173,6 +175,8 @@ func rowOf(command *fsmpb.Command) commandRow {
 		return row(5, fromOperator, c.ZoneSerialRaise, (*checker).zoneSerialRaise, (*applier).zoneSerialRaise)
 	case *fsmpb.Command_ZoneKeyAdd:
 		return row(4, fromCluster|fromOperatorCall, c.ZoneKeyAdd, (*checker).zoneKeyAdd, (*applier).zoneKeyAdd)
+	case *fsmpb.Command_ZoneKeyImport:
+		return row(5, fromOperatorCall, c.ZoneKeyImport, (*checker).zoneKeyImport, (*applier).zoneKeyImport)
 	case *fsmpb.Command_ZoneKeyStep:
 		return row(4, fromCluster, c.ZoneKeyStep, (*checker).zoneKeyStep, (*applier).zoneKeyStep)
 	case *fsmpb.Command_ZoneKeyDsSeen:

@@ -30,6 +30,9 @@ const autoRenewYears = 1
 
 // tick compares state hashes and does what time has made due.
 func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
+	if c.GetActivity() != nil {
+		return r.addActivity(c.GetActivity()), nil
+	}
 	mine, known := r.tx.StateHashAt(c.GetHashIndex())
 	known = known && len(c.GetHash()) > 0
 	if known && !bytes.Equal(mine, c.GetHash()) {

@@ -24,6 +24,17 @@ func (k *checker) zoneKeyAdd(c *fsmpb.ZoneKeyAdd) {
 	if c.GetReplaces() != "" {
 		k.zoneKeyID("replaces", c.GetReplaces())
 	}
+	k.publicHalf(c)
+}
+
+// publicHalf is a key of a zone as commands name it.
+type publicHalf interface {
+	GetRole() uint32
+	GetAlgorithm() uint32
+	GetPublicKey() []byte
+}
+
+func (k *checker) publicHalf(c publicHalf) {
 	role := registry.KeyRole(c.GetRole())
 	k.require(role >= registry.KeyKSK && role <= registry.KeyCSK && c.GetRole() <= uint32(registry.KeyCSK), "role", role.String(), "a key is a KSK, a ZSK or a CSK")
 	k.require(c.GetAlgorithm() < 256 && policy.IsZoneAlgorithm(uint8(c.GetAlgorithm())), "algorithm", "", "zones are signed with algorithm 8, 13 or 15")

@@ -114,6 +114,9 @@ func (r *applier) followSigning(old, tld *registry.TLD) {
 	if r.tx.FeatureLevel() >= registry.Level5 && (begins || is.Denial == registry.DenialNone || was.Layout != is.Layout) {
 		r.dropKeys(tld)
 	}
+	if r.tx.FeatureLevel() >= registry.Level5 && was.Denial != registry.DenialNone && is.Denial == registry.DenialNone {
+		r.dropForeignKeys(tld, func(registry.ZoneKey) bool { return true })
+	}
 	if begins {
 		r.resumeSigning(tld)
 	}

@@ -28,6 +28,7 @@ func (r *applier) zoneKeyAdd(c *fsmpb.ZoneKeyAdd) (*fsmpb.Result, error) {
 	if len(keys) >= maxZoneKeys {
 		return nil, refuse(registry.CodeParameterRange, "tld", c.GetTld(), "a zone has at most %d keys; those removed are forgotten after a month", maxZoneKeys)
 	}
+	keys = append(keys, r.tx.ForeignKeys(tld.Name)...)
 	for i := range keys {
 		if keys[i].Tag == k.Tag { // of whatever algorithm: validators may look at the tag first
 			return nil, refuse(registry.CodeKeyTagTaken, "tag", fmt.Sprint(k.Tag), "key %s of the zone has the same tag; make another key", keys[i].ID)

@@ -14,6 +14,9 @@ func (r *applier) zoneKeyRetire(c *fsmpb.ZoneKeyRetire) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if r.dropForeignKeys(tld, func(k registry.ZoneKey) bool { return k.ID == c.GetId() }) {
+		return ok(), nil
+	}
 	k, found := r.tx.ZoneKey(tld.Name, c.GetId())
 	switch {
 	case !found:

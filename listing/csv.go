@@ -21,7 +21,7 @@ func NewCSV(w io.Writer) *CSV {
 func (c *CSV) Write(cells []string) error {
 	c.row = c.row[:0]
 	for _, cell := range cells {
-		c.row = append(c.row, inert(cell))
+		c.row = append(c.row, Inert(cell))
 	}
 	return c.out.Write(c.row)
 }
@@ -32,8 +32,8 @@ func (c *CSV) Flush() error {
 	return c.out.Error()
 }
 
-// inert puts an apostrophe before a cell that a spreadsheet would take for a formula, which has it shown as it is.
-func inert(cell string) string {
+// Inert puts an apostrophe before a cell that a spreadsheet would take for a formula, which has it shown as it is.
+func Inert(cell string) string {
 	if cell != "" && strings.IndexByte("=+-@\t\r\n", cell[0]) >= 0 {
 		return "'" + cell
 	}

@@ -51,5 +51,8 @@ func (r *Keyring) Keys(tx *store.ReadTx, tld *registry.TLD) (*dnssec.KeySet, err
 	if set != nil && !tx.ZoneGuard(tld.Name).DSGoneAt.IsZero() {
 		set.Parent = nil // the zone is on its way out of signing
 	}
+	if set != nil {
+		set.PublishForeign(tld, tx.ForeignKeys(tld.Name))
+	}
 	return set, err
 }

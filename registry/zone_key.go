@@ -74,11 +74,12 @@ const (
 	KeyRetiring  KeyState = 6 // signs nothing more, in the DNSKEY set for the signatures that are about
 	KeyWithdrawn KeyState = 7 // of an old algorithm: out of the DNSKEY set, still signs the zone
 	KeyRemoved   KeyState = 8 // the zone shows nothing of it any more; its private half may go
+	KeyForeign   KeyState = 9 // of another signer of the zone: in the DNSKEY set, and never in another state
 )
 
 // String returns the state's name.
 func (s KeyState) String() string {
-	names := []string{"unknown", "standby", "signing", "published", "ready", "active", "retiring", "withdrawn", "removed"}
+	names := []string{"unknown", "standby", "signing", "published", "ready", "active", "retiring", "withdrawn", "removed", "foreign"}
 	if int(s) < len(names) {
 		return names[s]
 	}
@@ -118,6 +119,14 @@ func (k *ZoneKey) Flags() uint16 {
 		return 257
 	}
 	return 256
+}
+
+// MaxImportedKeys bounds the keys of another signer: a KSK and a ZSK, each in a rollover, and room.
+const MaxImportedKeys = 8
+
+// SameAs says whether both have the same DNSKEY record.
+func (k *ZoneKey) SameAs(other ZoneKey) bool {
+	return k.Flags() == other.Flags() && k.Algorithm == other.Algorithm && slices.Equal(k.PublicKey, other.PublicKey)
 }
 
 // IsSuccessor says whether the key is on its way to replace another.

@@ -20,7 +20,7 @@ func (tx *ReadTx) CountPublished(tld registry.DomainName, limit int) (count int)
 func (tx *Tx) RemoveTLD(t *registry.TLD) {
 	tx.del(tableTLD.key().tail(string(t.Name)))
 	tx.addHistory(registry.KindTLD, t.ROID, string(t.Name), nil)
-	for _, part := range []table{tableZone, tableZoneChain, tableResign, tableResignOf, tableJournal} {
+	for _, part := range []table{tableZone, tableZoneChain, tableResign, tableResignOf, tableJournal, tableForeignKey} {
 		tx.delSome(part.key().str(string(t.Name)), journalWindow)
 	}
 	state := tx.ZoneState(t.Name)

@@ -9,8 +9,12 @@ import (
 
 // ZoneKeys returns the keys of the zone, the oldest first.
 func (tx *ReadTx) ZoneKeys(tld registry.DomainName) []registry.ZoneKey {
+	return tx.keysIn(tableZoneKey, tld)
+}
+
+func (tx *ReadTx) keysIn(t table, tld registry.DomainName) []registry.ZoneKey {
 	var keys []registry.ZoneKey
-	tx.scan(tableZoneKey.key().str(string(tld)), nil, func(_, value []byte) bool {
+	tx.scan(t.key().str(string(tld)), nil, func(_, value []byte) bool {
 		keys = append(keys, decodeZoneKey(value))
 		return true
 	})

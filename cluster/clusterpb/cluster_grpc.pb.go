@@ -46,6 +46,8 @@ const (
 	Peer_SeedHash_FullMethodName          = "/cadastre.cluster.v1.Peer/SeedHash"
 	Peer_KeyFetch_FullMethodName          = "/cadastre.cluster.v1.Peer/KeyFetch"
 	Peer_KeyHeld_FullMethodName           = "/cadastre.cluster.v1.Peer/KeyHeld"
+	Peer_Activity_FullMethodName          = "/cadastre.cluster.v1.Peer/Activity"
+	Peer_GatherActivity_FullMethodName    = "/cadastre.cluster.v1.Peer/GatherActivity"
 	Peer_Meet_FullMethodName              = "/cadastre.cluster.v1.Peer/Meet"
 	Peer_HasCopy_FullMethodName           = "/cadastre.cluster.v1.Peer/HasCopy"
 	Peer_Reach_FullMethodName             = "/cadastre.cluster.v1.Peer/Reach"
@@ -107,6 +109,10 @@ type PeerClient interface {
 	KeyFetch(ctx context.Context, in *KeyFetchRequest, opts ...grpc.CallOption) (*KeyFetchResponse, error)
 	// KeyHeld tells a voter which keys of zones this one has.
 	KeyHeld(ctx context.Context, in *KeyHeldRequest, opts ...grpc.CallOption) (*KeyHeldResponse, error)
+	// Activity asks for the node's counts of queries and commands that the state does not have yet.
+	Activity(ctx context.Context, in *ActivityRequest, opts ...grpc.CallOption) (*ActivityResponse, error)
+	// GatherActivity has the leader bring the counts of all nodes into the state now.
+	GatherActivity(ctx context.Context, in *GatherActivityRequest, opts ...grpc.CallOption) (*GatherActivityResponse, error)
 	// Meet tells a member where others are by an operator's word. Nothing of it is kept beyond the process.
 	Meet(ctx context.Context, in *MeetRequest, opts ...grpc.CallOption) (*MeetResponse, error)
 	// HasCopy tells a node that another with its certificate asked for its place.
@@ -380,6 +386,26 @@ func (c *peerClient) KeyHeld(ctx context.Context, in *KeyHeldRequest, opts ...gr
 	return out, nil
 }
 
+func (c *peerClient) Activity(ctx context.Context, in *ActivityRequest, opts ...grpc.CallOption) (*ActivityResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ActivityResponse)
+	err := c.cc.Invoke(ctx, Peer_Activity_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *peerClient) GatherActivity(ctx context.Context, in *GatherActivityRequest, opts ...grpc.CallOption) (*GatherActivityResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GatherActivityResponse)
+	err := c.cc.Invoke(ctx, Peer_GatherActivity_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *peerClient) Meet(ctx context.Context, in *MeetRequest, opts ...grpc.CallOption) (*MeetResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(MeetResponse)
@@ -466,6 +492,10 @@ type PeerServer interface {
 	KeyFetch(context.Context, *KeyFetchRequest) (*KeyFetchResponse, error)
 	// KeyHeld tells a voter which keys of zones this one has.
 	KeyHeld(context.Context, *KeyHeldRequest) (*KeyHeldResponse, error)
+	// Activity asks for the node's counts of queries and commands that the state does not have yet.
+	Activity(context.Context, *ActivityRequest) (*ActivityResponse, error)
+	// GatherActivity has the leader bring the counts of all nodes into the state now.
+	GatherActivity(context.Context, *GatherActivityRequest) (*GatherActivityResponse, error)
 	// Meet tells a member where others are by an operator's word. Nothing of it is kept beyond the process.
 	Meet(context.Context, *MeetRequest) (*MeetResponse, error)
 	// HasCopy tells a node that another with its certificate asked for its place.
@@ -550,6 +580,12 @@ func (UnimplementedPeerServer) KeyFetch(context.Context, *KeyFetchRequest) (*Key
 }
 func (UnimplementedPeerServer) KeyHeld(context.Context, *KeyHeldRequest) (*KeyHeldResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method KeyHeld not implemented")
+}
+func (UnimplementedPeerServer) Activity(context.Context, *ActivityRequest) (*ActivityResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Activity not implemented")
+}
+func (UnimplementedPeerServer) GatherActivity(context.Context, *GatherActivityRequest) (*GatherActivityResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method GatherActivity not implemented")
 }
 func (UnimplementedPeerServer) Meet(context.Context, *MeetRequest) (*MeetResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Meet not implemented")
@@ -974,6 +1010,42 @@ func _Peer_KeyHeld_Handler(srv interface{}, ctx context.Context, dec func(interf
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Peer_Activity_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ActivityRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeerServer).Activity(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Peer_Activity_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeerServer).Activity(ctx, req.(*ActivityRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Peer_GatherActivity_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GatherActivityRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeerServer).GatherActivity(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Peer_GatherActivity_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeerServer).GatherActivity(ctx, req.(*GatherActivityRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Peer_Meet_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(MeetRequest)
 	if err := dec(in); err != nil {
@@ -1116,6 +1188,14 @@ var Peer_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _Peer_KeyHeld_Handler,
 		},
 		{
+			MethodName: "Activity",
+			Handler:    _Peer_Activity_Handler,
+		},
+		{
+			MethodName: "GatherActivity",
+			Handler:    _Peer_GatherActivity_Handler,
+		},
+		{
 			MethodName: "Meet",
 			Handler:    _Peer_Meet_Handler,
 		},
@@ -1165,6 +1245,9 @@ const (
 	Admin_StateHash_FullMethodName          = "/cadastre.cluster.v1.Admin/StateHash"
 	Admin_Backup_FullMethodName             = "/cadastre.cluster.v1.Admin/Backup"
 	Admin_Ledger_FullMethodName             = "/cadastre.cluster.v1.Admin/Ledger"
+	Admin_ReportShow_FullMethodName         = "/cadastre.cluster.v1.Admin/ReportShow"
+	Admin_ReportSend_FullMethodName         = "/cadastre.cluster.v1.Admin/ReportSend"
+	Admin_KeyImport_FullMethodName          = "/cadastre.cluster.v1.Admin/KeyImport"
 	Admin_History_FullMethodName            = "/cadastre.cluster.v1.Admin/History"
 	Admin_AllocationTokens_FullMethodName   = "/cadastre.cluster.v1.Admin/AllocationTokens"
 	Admin_Applications_FullMethodName       = "/cadastre.cluster.v1.Admin/Applications"
@@ -1241,6 +1324,12 @@ type AdminClient interface {
 	Backup(ctx context.Context, in *BackupRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckpointChunk], error)
 	// Ledger sends the statement of a registrar's account, oldest row first.
 	Ledger(ctx context.Context, in *LedgerRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[LedgerChunk], error)
+	// ReportShow sends a monthly report as CSV.
+	ReportShow(ctx context.Context, in *ReportRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReportChunk], error)
+	// ReportSend delivers a monthly report to ICANN from this node.
+	ReportSend(ctx context.Context, in *ReportRequest, opts ...grpc.CallOption) (*ReportSendResponse, error)
+	// KeyImport takes over keys from another signer of a zone.
+	KeyImport(ctx context.Context, in *KeyImportRequest, opts ...grpc.CallOption) (*KeyImportResponse, error)
 	// History sends every version of the domains, hosts and contacts that ever had a name.
 	History(ctx context.Context, in *HistoryRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[HistoryChunk], error)
 	// AllocationTokens sends all allocation tokens: their hashes and what they are for.
@@ -1504,9 +1593,48 @@ func (c *adminClient) Ledger(ctx context.Context, in *LedgerRequest, opts ...grp
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_LedgerClient = grpc.ServerStreamingClient[LedgerChunk]
 
+func (c *adminClient) ReportShow(ctx context.Context, in *ReportRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReportChunk], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[2], Admin_ReportShow_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[ReportRequest, ReportChunk]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Admin_ReportShowClient = grpc.ServerStreamingClient[ReportChunk]
+
+func (c *adminClient) ReportSend(ctx context.Context, in *ReportRequest, opts ...grpc.CallOption) (*ReportSendResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ReportSendResponse)
+	err := c.cc.Invoke(ctx, Admin_ReportSend_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) KeyImport(ctx context.Context, in *KeyImportRequest, opts ...grpc.CallOption) (*KeyImportResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(KeyImportResponse)
+	err := c.cc.Invoke(ctx, Admin_KeyImport_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *adminClient) History(ctx context.Context, in *HistoryRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[HistoryChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[2], Admin_History_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[3], Admin_History_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -1525,7 +1653,7 @@ type Admin_HistoryClient = grpc.ServerStreamingClient[HistoryChunk]
 
 func (c *adminClient) AllocationTokens(ctx context.Context, in *AllocationTokensRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[AllocationTokensChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[3], Admin_AllocationTokens_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[4], Admin_AllocationTokens_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -1544,7 +1672,7 @@ type Admin_AllocationTokensClient = grpc.ServerStreamingClient[AllocationTokensC
 
 func (c *adminClient) Applications(ctx context.Context, in *ApplicationsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ApplicationsChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[4], Admin_Applications_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[5], Admin_Applications_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -1813,7 +1941,7 @@ func (c *adminClient) ZoneStatus(ctx context.Context, in *ZoneStatusRequest, opt
 
 func (c *adminClient) ZoneExport(ctx context.Context, in *ZoneExportRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ZoneExportChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[5], Admin_ZoneExport_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[6], Admin_ZoneExport_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -1882,7 +2010,7 @@ func (c *adminClient) FindPeers(ctx context.Context, in *FindPeersRequest, opts 
 
 func (c *adminClient) ListObjects(ctx context.Context, in *ListObjectsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ListObjectsChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[6], Admin_ListObjects_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[7], Admin_ListObjects_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -1921,7 +2049,7 @@ func (c *adminClient) EscrowStatus(ctx context.Context, in *EscrowStatusRequest,
 
 func (c *adminClient) EscrowWrite(ctx context.Context, in *EscrowWriteRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[EscrowWriteChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[7], Admin_EscrowWrite_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[8], Admin_EscrowWrite_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -1974,6 +2102,12 @@ type AdminServer interface {
 	Backup(*BackupRequest, grpc.ServerStreamingServer[CheckpointChunk]) error
 	// Ledger sends the statement of a registrar's account, oldest row first.
 	Ledger(*LedgerRequest, grpc.ServerStreamingServer[LedgerChunk]) error
+	// ReportShow sends a monthly report as CSV.
+	ReportShow(*ReportRequest, grpc.ServerStreamingServer[ReportChunk]) error
+	// ReportSend delivers a monthly report to ICANN from this node.
+	ReportSend(context.Context, *ReportRequest) (*ReportSendResponse, error)
+	// KeyImport takes over keys from another signer of a zone.
+	KeyImport(context.Context, *KeyImportRequest) (*KeyImportResponse, error)
 	// History sends every version of the domains, hosts and contacts that ever had a name.
 	History(*HistoryRequest, grpc.ServerStreamingServer[HistoryChunk]) error
 	// AllocationTokens sends all allocation tokens: their hashes and what they are for.
@@ -2106,6 +2240,15 @@ func (UnimplementedAdminServer) Backup(*BackupRequest, grpc.ServerStreamingServe
 }
 func (UnimplementedAdminServer) Ledger(*LedgerRequest, grpc.ServerStreamingServer[LedgerChunk]) error {
 	return status.Error(codes.Unimplemented, "method Ledger not implemented")
+}
+func (UnimplementedAdminServer) ReportShow(*ReportRequest, grpc.ServerStreamingServer[ReportChunk]) error {
+	return status.Error(codes.Unimplemented, "method ReportShow not implemented")
+}
+func (UnimplementedAdminServer) ReportSend(context.Context, *ReportRequest) (*ReportSendResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ReportSend not implemented")
+}
+func (UnimplementedAdminServer) KeyImport(context.Context, *KeyImportRequest) (*KeyImportResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method KeyImport not implemented")
 }
 func (UnimplementedAdminServer) History(*HistoryRequest, grpc.ServerStreamingServer[HistoryChunk]) error {
 	return status.Error(codes.Unimplemented, "method History not implemented")
@@ -2515,6 +2658,53 @@ func _Admin_Ledger_Handler(srv interface{}, stream grpc.ServerStream) error {
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_LedgerServer = grpc.ServerStreamingServer[LedgerChunk]
+
+func _Admin_ReportShow_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(ReportRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(AdminServer).ReportShow(m, &grpc.GenericServerStream[ReportRequest, ReportChunk]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Admin_ReportShowServer = grpc.ServerStreamingServer[ReportChunk]
+
+func _Admin_ReportSend_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ReportRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).ReportSend(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_ReportSend_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).ReportSend(ctx, req.(*ReportRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_KeyImport_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(KeyImportRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).KeyImport(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_KeyImport_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).KeyImport(ctx, req.(*KeyImportRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
 
 func _Admin_History_Handler(srv interface{}, stream grpc.ServerStream) error {
 	m := new(HistoryRequest)
@@ -3222,6 +3412,14 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _Admin_StateHash_Handler,
 		},
 		{
+			MethodName: "ReportSend",
+			Handler:    _Admin_ReportSend_Handler,
+		},
+		{
+			MethodName: "KeyImport",
+			Handler:    _Admin_KeyImport_Handler,
+		},
+		{
 			MethodName: "Features",
 			Handler:    _Admin_Features_Handler,
 		},
@@ -3359,6 +3557,11 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			StreamName:    "Ledger",
 			Handler:       _Admin_Ledger_Handler,
+			ServerStreams: true,
+		},
+		{
+			StreamName:    "ReportShow",
+			Handler:       _Admin_ReportShow_Handler,
 			ServerStreams: true,
 		},
 		{

@@ -16,7 +16,7 @@ type rule struct {
 // rules lists the packages by level; what is not listed for a package is forbidden to it.
 func rules() []rule {
 	level1 := []string{"registry", "idn", "internal", "policy", "store"}
-	level2 := slices.Concat(level1, []string{"fsm", "zone", "dnssec", "disclose", "listing", "escrow"})
+	level2 := slices.Concat(level1, []string{"fsm", "zone", "dnssec", "disclose", "listing", "report", "escrow"})
 	level2 = append(level2, "health", "labellist")
 	level2 = append(level2, "icann", "courier") // what leaves the registry
 	level3 := slices.Concat(level2, []string{"raftnode"})
@@ -34,6 +34,7 @@ func rules() []rule {
 		{"disclose", []string{"registry", "idn", "internal", "policy", "store", "zone"}, "who sees what is decided once, below the protocols that show it"},
 		{"listing", []string{"registry", "idn", "internal", "policy", "store", "disclose"}, "a list is the same on every edge and on the command line"},
 		{"escrow", []string{"registry", "idn", "internal", "policy", "store", "disclose"}, "a deposit is made from the state alone, so that every node makes the same"},
+		{"report", []string{"registry", "idn", "internal", "store", "disclose", "listing"}, "every edge counts for reports, and every node makes the same of the state"},
 		{"dnssec", []string{"registry", "idn", "internal", "policy", "store", "zone"}, "signing knows zones, not how they are agreed on"},
 		{"health", slices.Concat(level2, []string{"cluster/clusterpb"}), "the command line and the console judge alike what nodes say"},
 		{"labellist", slices.Concat(level1, []string{"fsm/fsmpb"}), "a file of labels means the same wherever it is handed in"},

@@ -1,0 +1,75 @@
+package fsm
+
+import (
+	"crypto/sha256"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func (k *checker) tick(c *fsmpb.Tick) {
+	k.count("counts", len(c.GetActivity().GetCounts()), registry.MaxActivityCounts)
+	for _, count := range c.GetActivity().GetCounts() {
+		if count.GetTld() != "" {
+			k.name("tld", count.GetTld())
+		}
+		if count.GetRegistrar() != "" {
+			k.registrarID("registrar", count.GetRegistrar())
+		}
+	}
+}
+
+// addActivity adds a node's counts to those of their months, once.
+func (r *applier) addActivity(batch *fsmpb.ActivityBatch) *fsmpb.Result {
+	if _, isMember := r.tx.Node(batch.GetNodeId()); !isMember || batch.GetNumber() <= r.tx.LastActivityBatch(batch.GetNodeId()) {
+		return ok()
+	}
+	r.tx.PutLastActivityBatch(batch.GetNodeId(), batch.GetNumber())
+	for _, c := range batch.GetCounts() {
+		if r.isCountable(c) {
+			r.tx.AddActivity(registry.DomainName(c.GetTld()), time.UnixMilli(c.GetMonthMs()), registry.Activity(c.GetActivity()),
+				registry.RegistrarID(c.GetRegistrar()), c.GetCount())
+		}
+	}
+	return ok()
+}
+
+// activityYears is how late counts may come: from a node that was down, or after a manual clock jumped.
+const activityYears = 10
+
+// isCountable says whether a count is about what exists, so that no node fills the state with rows. Others are left out: a refusal
+// would have the node offer its batch for ever.
+func (r *applier) isCountable(c *fsmpb.ActivityCount) bool {
+	month := time.UnixMilli(c.GetMonthMs())
+	if month.Before(r.now.AddDate(-activityYears, 0, 0)) || month.After(r.tx.ClockGoal().AddDate(0, 0, 1)) { // the node's clock may be ahead
+		return false
+	}
+	if _, found := r.tx.TLD(registry.DomainName(c.GetTld())); !found && c.GetTld() != "" {
+		return false
+	}
+	if c.GetRegistrar() != "" {
+		_, found := r.tx.Registrar(registry.RegistrarID(c.GetRegistrar()))
+		return found && c.GetActivity() == uint32(registry.ActivityDomainCreate)
+	}
+	return c.GetActivity() >= 1 && c.GetActivity() <= uint32(registry.LastActivity)
+}
+
+func (k *checker) reportSent(c *fsmpb.ReportSent) {
+	k.name("tld", c.GetTld())
+	k.instant("month", c.GetMonthMs())
+	k.require(c.GetKind() == uint32(registry.ReportTransactions) || c.GetKind() == uint32(registry.ReportActivity), "kind", "", "ICANN takes reports of transactions and of activity")
+	k.require(len(c.GetSha256()) == sha256.Size, "sha256", "", "a digest has %d octets", sha256.Size)
+}
+
+// reportSent notes that ICANN has accepted a monthly report.
+func (r *applier) reportSent(c *fsmpb.ReportSent) (*fsmpb.Result, error) {
+	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
+	if err != nil {
+		return nil, err
+	}
+	delivery := &store.ReportDelivery{At: r.now, By: r.actor.GetId(), SHA256: c.GetSha256()}
+	r.tx.PutReportDelivery(tld.Name, time.UnixMilli(c.GetMonthMs()), registry.ReportKind(c.GetKind()), delivery)
+	return ok(), nil
+}

@@ -1,0 +1,129 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// charge is a registration, renewal or transfer in its grace period. It is reported when that ends, so that nothing is ever taken back and
+// no count is negative.
+type charge struct {
+	registry.Grace
+	losing registry.RegistrarID // of a transfer
+}
+
+// follower goes through the life of one domain.
+type follower struct {
+	*tally
+	charges             []charge
+	isDeletedInAddGrace bool
+}
+
+// follow counts what happened to a domain in the month and returns it as it was at the end, nil if it was not there.
+func (t *tally) follow(life store.Life) (last *registry.Domain) {
+	f := follower{tally: t}
+	for at, d := range life {
+		if !at.Before(t.end) {
+			break
+		}
+		if last != nil {
+			f.change(at, last, d)
+		}
+		if d != nil {
+			f.noteCharges(at, last, d)
+		}
+		last = d
+	}
+	for _, c := range f.charges {
+		f.settle(c.EndsAt, c)
+	}
+	return last
+}
+
+func (t *tally) isInMonth(at time.Time) bool { return !at.Before(t.begin) && at.Before(t.end) }
+
+func (t *tally) count(at time.Time, id registry.RegistrarID, c column) {
+	if t.isInMonth(at) {
+		t.line(id)[c]++
+	}
+}
+
+func hasCharge(d *registry.Domain, row uint64) bool {
+	return d != nil && slices.ContainsFunc(d.Graces, func(g registry.Grace) bool { return g.ChargeRow == row })
+}
+
+// noteCharges takes up the grace periods that begin with a version. Those without a charge came from another registry.
+func (f *follower) noteCharges(at time.Time, old, next *registry.Domain) {
+	for _, g := range next.Graces {
+		if g.ChargeRow == 0 || hasCharge(old, g.ChargeRow) {
+			continue
+		}
+		c := charge{Grace: g}
+		if c.EndsAt.Before(at) { // the renewal of a name that had expired long before it was imported
+			c.EndsAt = at
+		}
+		if old != nil {
+			c.losing = old.Sponsor
+		}
+		f.charges = append(f.charges, c)
+	}
+}
+
+// change counts what lies between two versions; next is nil for the purge.
+func (f *follower) change(at time.Time, old, next *registry.Domain) {
+	isDeletion := old.Phase == registry.PhaseNone && (next == nil || next.Phase != registry.PhaseNone)
+	if isDeletion {
+		f.isDeletedInAddGrace = slices.ContainsFunc(old.Graces, func(g registry.Grace) bool { return g.Kind == registry.GraceAdd && g.EndsAt.After(at) })
+	}
+	f.charges = slices.DeleteFunc(f.charges, func(c charge) bool {
+		if hasCharge(next, c.ChargeRow) {
+			return false
+		}
+		// A deletion undoes all that runs. A transfer undoes automatic renewals, and ends the other periods early.
+		if !c.EndsAt.After(at) || !isDeletion && c.Kind != registry.GraceAutoRenew {
+			f.settle(earlier(at, c.EndsAt), c)
+		}
+		return true
+	})
+	switch {
+	case old.Statuses.Has(registry.StatusPendingCreate):
+	case next == nil && f.isDeletedInAddGrace:
+		f.count(at, old.Sponsor, deletedGrace)
+	case next == nil:
+		f.count(at, old.Sponsor, deletedNoGrace)
+	case old.Phase == registry.PhaseRedemption && next.Phase == registry.PhasePendingRestore:
+		f.count(at, next.Sponsor, restored)
+	case old.Phase == registry.PhasePendingRestore && next.Phase == registry.PhaseRedemption:
+		f.count(at, next.Sponsor, restoredNoReport)
+	case old.Phase == registry.PhasePendingRestore && next.ExpiresAt.After(old.ExpiresAt): // by a year, without a grace period
+		f.count(at, next.Sponsor, netRenews)
+	case old.Transfer.IsPending() && next.Transfer != nil && next.Transfer.Status == registry.TransferClientRejected:
+		f.count(at, next.Transfer.Requester, gainingNacked)
+		f.count(at, next.Transfer.Losing, losingNacked)
+	}
+}
+
+// settle counts a charge that stands, for the registrar that paid it.
+func (t *tally) settle(at time.Time, c charge) {
+	if !t.isInMonth(at) {
+		return
+	}
+	row, found := t.tx.LedgerRow(c.ChargeRow)
+	if !found {
+		return
+	}
+	payer, _ := row.From.Registrar()
+	moreYears := column(min(max(row.Years, 1), maxYears) - 1)
+	switch c.Kind {
+	case registry.GraceAdd:
+		t.count(at, payer, netAdds+moreYears)
+	case registry.GraceRenew, registry.GraceAutoRenew:
+		t.count(at, payer, netRenews+moreYears)
+	case registry.GraceTransfer:
+		t.count(at, payer, gainingSuccessful)
+		t.count(at, c.losing, losingSuccessful)
+	}
+}

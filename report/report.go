@@ -1,0 +1,103 @@
+// Package report makes the monthly reports: transactions and activity of a TLD as ICANN's registry agreement asks for them
+// (specification 3), and the statement of a registrar's account. They follow from the state alone. What the history cannot tell, how many
+// queries and commands were answered, each node counts in its Meter until a tick has carried it into the state.
+package report
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Kind names a report.
+type Kind = registry.ReportKind
+
+// The reports.
+const (
+	Transactions     = registry.ReportTransactions
+	Activity         = registry.ReportActivity
+	AccountStatement = registry.ReportStatement
+)
+
+// ParseKind reads the name of a report.
+func ParseKind(text string) (Kind, error) {
+	for _, kind := range []Kind{Transactions, Activity, AccountStatement} {
+		if kind.String() == text {
+			return kind, nil
+		}
+	}
+	return 0, refuse(registry.CodeParameterSyntax, "report", text, "the reports are transactions, activity and statement")
+}
+
+// Request says what to write: a statement is of a registrar, the others are of a TLD.
+type Request struct {
+	Kind      Kind
+	TLD       registry.DomainName
+	Registrar registry.RegistrarID
+	Month     Month
+	// Dir is where what does not fit into memory goes meanwhile; "": that of the system.
+	Dir string
+}
+
+// FileName returns the name of the report, such as example-activity-202703.csv.
+func (r *Request) FileName() string {
+	return fmt.Sprintf("%s-%s-%s.csv", cmp.Or(string(r.TLD), string(r.Registrar)), r.Kind, r.Month.Begin().Format("200601"))
+}
+
+// Check refuses a request that names anything but what its report is of. Who may see a report is decided by what the request names.
+func (r *Request) Check() error {
+	switch {
+	case r.Kind == AccountStatement && (r.Registrar == "" || r.TLD != ""):
+		return refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "it is of one registrar and all TLDs: give --registrar and no --tld")
+	case r.Kind != AccountStatement && (r.TLD == "" || r.Registrar != ""):
+		return refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "it is of one TLD and all registrars: give --tld and no --registrar")
+	}
+	return nil
+}
+
+// Write writes a report as CSV (RFC 4180). That of the present month reaches up to now.
+func Write(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) error {
+	if err := r.Check(); err != nil {
+		return err
+	}
+	if tx.Now().Before(r.Month.Begin()) {
+		return refuse(registry.CodeParameterRange, "month", r.Month.String(), "registry time is "+tx.Now().UTC().Format(time.RFC3339)+": that month has not begun")
+	}
+	if r.Kind == AccountStatement {
+		return writeStatement(ctx, tx, r, w)
+	}
+	end, err := r.end(tx)
+	if err != nil {
+		return err
+	}
+	if r.Kind == Activity {
+		return writeActivity(tx, r, end, w)
+	}
+	return writeTransactions(ctx, tx, r, end, w)
+}
+
+// end returns the instant before which the report of a TLD ends.
+func (r *Request) end(tx *store.ReadTx) (time.Time, error) {
+	tld, found := tx.TLD(r.TLD)
+	switch end := r.Month.End(); {
+	case !found:
+		return end, refuse(registry.CodeObjectDoesNotExist, "tld", string(r.TLD), "there is no such TLD here")
+	case !tld.CreatedAt.Before(end):
+		return end, refuse(registry.CodeParameterRange, "month", r.Month.String(), fmt.Sprintf("the first month of %s here is %s", r.TLD, MonthOf(tld.CreatedAt)))
+	case tx.Now().Before(end):
+		return tx.Now().Add(time.Millisecond), nil
+	case len(tx.DueUntil(end.Add(-time.Millisecond), 1)) > 0:
+		return end, refuse(registry.CodeUnavailable, "month", r.Month.String(), "the registry is still busy with what was due in that month; ask again in a minute")
+	default:
+		return end, nil
+	}
+}
+
+func refuse(code registry.Code, field, value, reason string) error {
+	return &registry.Error{Code: code, Field: field, Value: value, Reason: reason}
+}

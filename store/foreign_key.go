@@ -1,0 +1,21 @@
+package store
+
+import "cadastre/registry"
+
+// tableForeignKey is apart from the zone's own keys, whose private halves voters look for. Zone, id → public half.
+const tableForeignKey table = 0xcb
+
+// ForeignKeys returns the keys of other signers that the zone publishes, the oldest first.
+func (tx *ReadTx) ForeignKeys(tld registry.DomainName) []registry.ZoneKey {
+	return tx.keysIn(tableForeignKey, tld)
+}
+
+// PutForeignKey writes a key of another signer.
+func (tx *Tx) PutForeignKey(k *registry.ZoneKey) {
+	tx.set(tableForeignKey.key().str(string(k.TLD)).tail(k.ID), writeRow(k, zoneKeyFields))
+}
+
+// DeleteForeignKey forgets a key of another signer.
+func (tx *Tx) DeleteForeignKey(k *registry.ZoneKey) {
+	tx.del(tableForeignKey.key().str(string(k.TLD)).tail(k.ID))
+}
