@@ -37,7 +37,6 @@ func methodAccess() map[string]access {
 		clusterpb.Peer_ConfirmTerm_FullMethodName: {kinds: []identity.Kind{identity.KindNode}},
 		// The token is what admits here.
 		clusterpb.Peer_Join_FullMethodName:            {kinds: []identity.Kind{identity.KindNode}},
-		clusterpb.Peer_Seed_FullMethodName:            member,
 		clusterpb.Peer_AddMember_FullMethodName:       member,
 		clusterpb.Peer_RemoveMember_FullMethodName:    member,
 		clusterpb.Peer_TransferLeader_FullMethodName:  member,

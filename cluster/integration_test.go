@@ -395,7 +395,7 @@ func trySeed(ctx context.Context, creds *identity.Credentials, address string) e
 		return err
 	}
 	defer func() { _ = conn.Close() }()
-	stream, err := clusterpb.NewPeerClient(conn).Seed(ctx, &clusterpb.SeedRequest{})
+	stream, err := clusterpb.NewPeerClient(conn).SeedManifest(ctx, &clusterpb.SeedManifestRequest{})
 	if err != nil {
 		return clusterpb.ErrorFromStatus(err)
 	}

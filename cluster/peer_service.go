@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"google.golang.org/grpc"
-
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/fsm"
@@ -122,11 +120,6 @@ func (s *peerService) Join(ctx context.Context, req *clusterpb.JoinRequest) (*cl
 	return &clusterpb.JoinResponse{
 		ClusterId: s.creds.ClusterID(), Role: result.GetNodeRole(), Index: result.GetIndex(),
 	}, nil
-}
-
-// Seed sends the state to a member.
-func (s *peerService) Seed(_ *clusterpb.SeedRequest, stream grpc.ServerStreamingServer[clusterpb.CheckpointChunk]) error {
-	return s.sendCheckpoint(stream.Context(), stream)
 }
 
 // AddMember works on the leader only.

@@ -27,7 +27,6 @@ const (
 	Peer_ReadIndex_FullMethodName         = "/cadastre.cluster.v1.Peer/ReadIndex"
 	Peer_ConfirmTerm_FullMethodName       = "/cadastre.cluster.v1.Peer/ConfirmTerm"
 	Peer_Join_FullMethodName              = "/cadastre.cluster.v1.Peer/Join"
-	Peer_Seed_FullMethodName              = "/cadastre.cluster.v1.Peer/Seed"
 	Peer_AddMember_FullMethodName         = "/cadastre.cluster.v1.Peer/AddMember"
 	Peer_RemoveMember_FullMethodName      = "/cadastre.cluster.v1.Peer/RemoveMember"
 	Peer_TransferLeader_FullMethodName    = "/cadastre.cluster.v1.Peer/TransferLeader"
@@ -70,8 +69,6 @@ type PeerClient interface {
 	// Join admits the calling node with a one-time token. A repetition by the same node with
 	// the same token succeeds.
 	Join(ctx context.Context, in *JoinRequest, opts ...grpc.CallOption) (*JoinResponse, error)
-	// Seed sends a checkpoint of the state to a node that has joined.
-	Seed(ctx context.Context, in *SeedRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckpointChunk], error)
 	// AddMember asks the leader to take a node of the state into the Raft configuration.
 	AddMember(ctx context.Context, in *AddMemberRequest, opts ...grpc.CallOption) (*AddMemberResponse, error)
 	// RemoveMember asks the leader to remove a node for good.
@@ -168,25 +165,6 @@ func (c *peerClient) Join(ctx context.Context, in *JoinRequest, opts ...grpc.Cal
 	}
 	return out, nil
 }
-
-func (c *peerClient) Seed(ctx context.Context, in *SeedRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckpointChunk], error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Peer_ServiceDesc.Streams[0], Peer_Seed_FullMethodName, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	x := &grpc.GenericClientStream[SeedRequest, CheckpointChunk]{ClientStream: stream}
-	if err := x.ClientStream.SendMsg(in); err != nil {
-		return nil, err
-	}
-	if err := x.ClientStream.CloseSend(); err != nil {
-		return nil, err
-	}
-	return x, nil
-}
-
-// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
-type Peer_SeedClient = grpc.ServerStreamingClient[CheckpointChunk]
 
 func (c *peerClient) AddMember(ctx context.Context, in *AddMemberRequest, opts ...grpc.CallOption) (*AddMemberResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
@@ -300,7 +278,7 @@ func (c *peerClient) SeedSources(ctx context.Context, in *SeedSourcesRequest, op
 
 func (c *peerClient) SeedManifest(ctx context.Context, in *SeedManifestRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[SeedManifestPart], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Peer_ServiceDesc.Streams[1], Peer_SeedManifest_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Peer_ServiceDesc.Streams[0], Peer_SeedManifest_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -319,7 +297,7 @@ type Peer_SeedManifestClient = grpc.ServerStreamingClient[SeedManifestPart]
 
 func (c *peerClient) SeedRead(ctx context.Context, in *SeedReadRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[SeedChunk], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Peer_ServiceDesc.Streams[2], Peer_SeedRead_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Peer_ServiceDesc.Streams[1], Peer_SeedRead_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -453,8 +431,6 @@ type PeerServer interface {
 	// Join admits the calling node with a one-time token. A repetition by the same node with
 	// the same token succeeds.
 	Join(context.Context, *JoinRequest) (*JoinResponse, error)
-	// Seed sends a checkpoint of the state to a node that has joined.
-	Seed(*SeedRequest, grpc.ServerStreamingServer[CheckpointChunk]) error
 	// AddMember asks the leader to take a node of the state into the Raft configuration.
 	AddMember(context.Context, *AddMemberRequest) (*AddMemberResponse, error)
 	// RemoveMember asks the leader to remove a node for good.
@@ -523,9 +499,6 @@ func (UnimplementedPeerServer) ConfirmTerm(context.Context, *ConfirmTermRequest)
 }
 func (UnimplementedPeerServer) Join(context.Context, *JoinRequest) (*JoinResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Join not implemented")
-}
-func (UnimplementedPeerServer) Seed(*SeedRequest, grpc.ServerStreamingServer[CheckpointChunk]) error {
-	return status.Error(codes.Unimplemented, "method Seed not implemented")
 }
 func (UnimplementedPeerServer) AddMember(context.Context, *AddMemberRequest) (*AddMemberResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method AddMember not implemented")
@@ -688,17 +661,6 @@ func _Peer_Join_Handler(srv interface{}, ctx context.Context, dec func(interface
 	}
 	return interceptor(ctx, in, info, handler)
 }
-
-func _Peer_Seed_Handler(srv interface{}, stream grpc.ServerStream) error {
-	m := new(SeedRequest)
-	if err := stream.RecvMsg(m); err != nil {
-		return err
-	}
-	return srv.(PeerServer).Seed(m, &grpc.GenericServerStream[SeedRequest, CheckpointChunk]{ServerStream: stream})
-}
-
-// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
-type Peer_SeedServer = grpc.ServerStreamingServer[CheckpointChunk]
 
 func _Peer_AddMember_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(AddMemberRequest)
@@ -1209,11 +1171,6 @@ var Peer_ServiceDesc = grpc.ServiceDesc{
 		},
 	},
 	Streams: []grpc.StreamDesc{
-		{
-			StreamName:    "Seed",
-			Handler:       _Peer_Seed_Handler,
-			ServerStreams: true,
-		},
 		{
 			StreamName:    "SeedManifest",
 			Handler:       _Peer_SeedManifest_Handler,
