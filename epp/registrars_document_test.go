@@ -16,7 +16,7 @@ import (
 
 // registrarsDocuments are what registrars read. Their frames are sent, and their answers compared.
 func registrarsDocuments() []string {
-	return []string{"../docs/registrars.md", "../docs/registrars-extensions.md"}
+	return []string{"../docs/registrars.md", "testdata/extensions.md"}
 }
 
 // TestRegistrarsDocument runs each document against a real server of its own: every command is sent
