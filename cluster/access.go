@@ -167,17 +167,21 @@ type gatekeeper struct {
 
 // admit returns the context in which the call may go on, or a *registry.Error.
 func (g *gatekeeper) admit(ctx context.Context, method string) (context.Context, error) {
-	cert, err := callerCertificate(ctx)
-	var id identity.Identity
-	if err == nil {
-		id, err = identity.ParseIdentity(cert)
+	if local := localConnOf(ctx); local != nil {
+		return local.admit(ctx, method)
 	}
+	cert, err := callerCertificate(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return g.admitHolder(ctx, cert, method)
+}
+
+// admitHolder is admit for the holder of a certificate.
+func (g *gatekeeper) admitHolder(ctx context.Context, cert *x509.Certificate, method string) (context.Context, error) {
+	id, err := identity.ParseIdentity(cert)
 	if err != nil {
 		return nil, &registry.Error{Code: registry.CodeAuthentication, Reason: "no valid client certificate", Err: err}
-	}
-	rule, ok := g.methods[method]
-	if !ok || id.ClusterID != g.clusterID || !slices.Contains(rule.kinds, id.Kind) {
-		return nil, refuse(registry.CodeAuthorization, "method", method, "this certificate may not call it")
 	}
 	if id.Kind == identity.KindOperator && g.isRevoked != nil {
 		revoked, err := g.isRevoked(id.Name, cert)
@@ -187,6 +191,15 @@ func (g *gatekeeper) admit(ctx context.Context, method string) (context.Context,
 		if revoked {
 			return nil, refuse(registry.CodeAuthentication, "operator", id.Name, "the certificate was revoked")
 		}
+	}
+	return g.admitAs(ctx, id, method, func() (*registry.Person, error) { return g.personWith(cert) })
+}
+
+// admitAs is admit for a caller who is known. find returns who of a registrar's people a requester is.
+func (g *gatekeeper) admitAs(ctx context.Context, id identity.Identity, method string, find func() (*registry.Person, error)) (_ context.Context, err error) {
+	rule, ok := g.methods[method]
+	if !ok || id.ClusterID != g.clusterID || !slices.Contains(rule.kinds, id.Kind) {
+		return nil, refuse(registry.CodeAuthorization, "method", method, "this certificate may not call it")
 	}
 	if id.Kind == identity.KindOperator && g.staff != nil {
 		person, err := g.staff(id.Name)
@@ -199,7 +212,7 @@ func (g *gatekeeper) admit(ctx context.Context, method string) (context.Context,
 		ctx = context.WithValue(ctx, staffKey{}, person)
 	}
 	if id.Kind == identity.KindRequester {
-		if ctx, err = g.admitPerson(ctx, cert, method); err != nil {
+		if ctx, err = admitPerson(ctx, find, method); err != nil {
 			return nil, err
 		}
 	}

@@ -103,6 +103,9 @@ func (f *Forwarder) Run(ctx context.Context) error {
 // cluster has is refused with CodeFeatureLevel.
 func (f *Forwarder) Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
 	if command.RequestId == nil {
+		command.RequestId = localConnOf(ctx).nextRequestID()
+	}
+	if command.RequestId == nil {
 		command.RequestId = &fsmpb.RequestID{
 			OriginNode: f.nodeID, BootEpoch: f.bootEpoch, Counter: f.counter.Add(1),
 		}

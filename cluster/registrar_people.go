@@ -50,8 +50,8 @@ func (s *Server) personWith(cert *x509.Certificate) (person *registry.Person, er
 }
 
 // admitPerson lets one of a registrar's people make the calls of its roles.
-func (g *gatekeeper) admitPerson(ctx context.Context, cert *x509.Certificate, method string) (context.Context, error) {
-	person, err := g.personWith(cert)
+func admitPerson(ctx context.Context, find func() (*registry.Person, error), method string) (context.Context, error) {
+	person, err := find()
 	if err != nil {
 		return nil, err
 	}

@@ -129,6 +129,9 @@ func (c *Checked) checkServices(n *node) {
 		_, err := n.cfg.RDAP.openIDProviders()
 		c.fail(err)
 	}
+	if n.cfg.Console.Listen != "" {
+		certificate("console", n.cfg.Console.TLSCert, n.cfg.Console.TLSKey)
+	}
 	if len(n.cfg.DNS.Listen) > 0 {
 		_, err := n.newDNS()
 		c.fail(err)

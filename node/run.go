@@ -88,6 +88,9 @@ func (n *node) startEdges(edges *stage) {
 	if n.rdap != nil {
 		edges.start(n.afterCatchingUp("rdap", n.rdap.Run))
 	}
+	if n.console != nil {
+		edges.start(n.afterCatchingUp("console", n.serveConsole))
+	}
 	if n.dns != nil {
 		edges.start(n.dns.Run)
 	}

@@ -36,6 +36,10 @@ func (c *Config) listening() (list []listener) {
 	add("whois.listen", "tcp", c.WHOIS.Listen)
 	add("rdap.listen", "tcp", c.RDAP.Listen)
 	add("rdap.redirect_listen", "tcp", c.RDAP.RedirectListen)
+	if c.Console.Listen != "" {
+		add("console.listen", "tcp", c.Console.Listen)
+		add("console.cert_listen", "tcp", c.Console.CertListen)
+	}
 	add("metrics.listen", "tcp", c.Metrics.Listen)
 	for _, address := range c.DNS.Listen {
 		add("dns.listen", "tcp", address)

@@ -16,6 +16,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/identity"
+	"cadastre/console"
 	"cadastre/dnsedge"
 	"cadastre/epp"
 	"cadastre/fsm"
@@ -66,6 +67,9 @@ type node struct {
 	rdap    *rdap.Server
 	dns     *dnsedge.Server
 	metrics net.Listener
+	console *console.Server
+	// consolePorts are open from the start on.
+	consolePorts []console.Port
 	// published wakes the DNS edge; it lives as long as the node.
 	published *raftnode.Subscription
 
@@ -229,6 +233,11 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	if n.cfg.Console.Listen != "" {
+		if err := n.openConsole(); err != nil {
+			return err
+		}
+	}
 	if len(n.cfg.DNS.Listen) > 0 {
 		n.published = n.raft.Subscribe()
 		if n.dns, err = n.newDNS(); err != nil {
@@ -259,6 +268,9 @@ func (n *node) closeListeners() {
 		if listener != nil {
 			_ = listener.Close() // nothing was accepted
 		}
+	}
+	for _, port := range n.consolePorts {
+		_ = port.Listener.Close() // nothing was accepted
 	}
 	if n.raft != nil {
 		_ = n.raft.Close() // it never ran

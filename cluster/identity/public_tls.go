@@ -9,10 +9,24 @@ import (
 // suites of RFC 9325 section 4.2. A client may show a certificate of this cluster, of a registrar or a requester; one that
 // is shown must be valid. getCertificate gives the server's own, nil for the node's.
 func (c *Credentials) PublicServerTLS(getCertificate func(*tls.ClientHelloInfo) (*tls.Certificate, error)) *tls.Config {
+	return c.webServerTLS(getCertificate, tls.VerifyClientCertIfGiven, AdmitKinds(KindRegistrar, KindRequester))
+}
+
+// ConsoleServerTLS is PublicServerTLS for the console, whose clients are people. Only one of its ports asks for their certificates, because
+// browsers pass the question on.
+func (c *Credentials) ConsoleServerTLS(getCertificate func(*tls.ClientHelloInfo) (*tls.Certificate, error), asksForCertificate bool) *tls.Config {
+	clientAuth := tls.NoClientCert
+	if asksForCertificate {
+		clientAuth = tls.VerifyClientCertIfGiven
+	}
+	return c.webServerTLS(getCertificate, clientAuth, AdmitKinds(KindOperator, KindRequester))
+}
+
+func (c *Credentials) webServerTLS(getCertificate func(*tls.ClientHelloInfo) (*tls.Certificate, error), clientAuth tls.ClientAuthType, admit Admit) *tls.Config {
 	cfg := c.serverTLS(nil)
 	cfg.MinVersion = tls.VersionTLS12
 	cfg.CipherSuites = publicCipherSuites()
-	cfg.ClientAuth = tls.VerifyClientCertIfGiven
+	cfg.ClientAuth = clientAuth
 	cfg.NextProtos = []string{http2Protocol, "http/1.1"}
 	cfg.DynamicRecordSizingDisabled = true // answers are short and of no use before they are whole
 	if getCertificate != nil {
@@ -22,7 +36,7 @@ func (c *Credentials) PublicServerTLS(getCertificate func(*tls.ClientHelloInfo) 
 		if len(cs.PeerCertificates) == 0 {
 			return nil
 		}
-		return c.checkPeer(cs, x509.ExtKeyUsageClientAuth, AdmitKinds(KindRegistrar, KindRequester))
+		return c.checkPeer(cs, x509.ExtKeyUsageClientAuth, admit)
 	}
 	fixed := cfg.Clone()
 	cfg.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {

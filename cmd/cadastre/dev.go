@@ -33,7 +33,7 @@ func newDevCommand(a *app) *cobra.Command {
 with certificates and credit, keeps them running until Ctrl-C, and prints what to try. When all
 is ready, DIR/dev.json says where everything is. Started again on the same folder it resumes the
 cluster. Node I (from 1) has the ports BASE+100*I for EPP, then +1 DNS, +2 WHOIS, +3 RDAP,
-+4 admin, +5 metrics, +6 Raft, +7 gossip.
++4 admin, +5 metrics, +6 Raft, +7 gossip, +8 console, +9 console with a certificate.
 
 A node that is killed from outside stays down until "cadastre dev --dir DIR --start NODE" in
 another shell brings it back.`,

@@ -121,6 +121,7 @@ func (d *devCluster) prepareNode(ca *identity.CA, m devMember) error {
 		},
 		WHOIS:   node.WHOISConfig{Listen: d.settings.address(m, devcluster.PortWHOIS), RateLimit: devRDDSLimit()},
 		RDAP:    node.RDAPConfig{Listen: d.settings.address(m, devcluster.PortRDAP), RateLimit: devRDDSLimit()},
+		Console: d.consoleConfig(m),
 		Metrics: node.MetricsConfig{Listen: d.settings.address(m, devcluster.PortMetrics), Profiles: true},
 		Log:     node.LogConfig{Level: "info", Format: "text"},
 	}
@@ -219,7 +220,7 @@ func (d *devCluster) info() *devcluster.Info {
 	operator := identity.PathsIn(d.path(devCertsDir), devOperator)
 	info := &devcluster.Info{
 		TLDs: d.settings.TLDs, CA: operator.CA, ClusterID: d.settings.ClusterID, Clock: d.settings.Clock,
-		Operator: devcluster.Files{Cert: operator.Certificate, Key: operator.Key},
+		Operator: devcluster.Files{Cert: operator.Certificate, Key: operator.Key}, People: d.people(),
 	}
 	for _, m := range d.settings.Members {
 		pid := 0
@@ -227,8 +228,8 @@ func (d *devCluster) info() *devcluster.Info {
 			pid = p.pid()
 		}
 		info.Nodes = append(info.Nodes, devcluster.Node{
-			RDAP: "https://" + d.settings.address(m, devcluster.PortRDAP) + "/",
-			ID:   m.id(), Role: m.Role.String(), PID: pid, Data: d.path(m.id(), "data"), Log: d.logPath(m), Config: d.configPath(m),
+			RDAP: "https://" + d.settings.address(m, devcluster.PortRDAP) + "/", Console: d.consoleURL(m),
+			ID: m.id(), Role: m.Role.String(), PID: pid, Data: d.path(m.id(), "data"), Log: d.logPath(m), Config: d.configPath(m),
 			EPP: d.settings.address(m, devcluster.PortEPP), DNS: d.settings.address(m, devcluster.PortDNS), WHOIS: d.settings.address(m, devcluster.PortWHOIS),
 			Admin: d.settings.address(m, devcluster.PortAdmin), Metrics: "http://" + d.settings.address(m, devcluster.PortMetrics) + "/metrics",
 			Raft: d.settings.address(m, devcluster.PortRaft), Gossip: d.settings.address(m, devcluster.PortGossip),

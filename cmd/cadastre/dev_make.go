@@ -62,6 +62,9 @@ func (d *devCluster) makeCluster(ctx context.Context, tlds []*registry.TLD, cloc
 	if err := d.fillCluster(ctx, client, tlds); err != nil {
 		return err
 	}
+	if err := d.makeManagers(ctx, client, ca); err != nil {
+		return err
+	}
 	for _, m := range d.members()[1:] {
 		if err := d.join(ctx, client, m, d.settings.address(first, devcluster.PortAdmin)); err != nil {
 			return fmt.Errorf("node %s: %w", m.id(), err)

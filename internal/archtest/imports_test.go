@@ -44,7 +44,7 @@ func rules() []rule {
 		{"epp", level2, "edges never import each other, raftnode or cluster"},
 		{"whois", level2, "edges never import each other, raftnode or cluster"},
 		{"rdap", level2, "edges never import each other, raftnode or cluster"},
-		{"console", level2, "edges never import each other, raftnode or cluster"},
+		{"console", slices.Concat(level2, []string{"cluster/clusterpb"}), "of the cluster and of other edges the console knows only the messages"},
 		{"dnsedge", level2, "edges never import each other, raftnode or cluster"},
 		{"publisher", level2, "the publisher proposes through an interface of its own"},
 		{"cluster/identity", []string{"registry", "idn", "internal"}, "who is who needs neither the state nor a connection"},

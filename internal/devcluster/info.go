@@ -22,6 +22,7 @@ type Info struct {
 	Nodes      []Node      `json:"nodes"`
 	Registrars []Registrar `json:"registrars"`
 	Operator   Files       `json:"operator"`
+	People     []Person    `json:"people"`
 }
 
 // Node is one node: its process, its files and the addresses of its services.
@@ -40,12 +41,21 @@ type Node struct {
 	Metrics string `json:"metrics"`
 	Raft    string `json:"raft"`
 	Gossip  string `json:"gossip"`
+	Console string `json:"console"`
 }
 
 // Registrar is a registrar with what it logs in with.
 type Registrar struct {
 	ID       string `json:"id"`
 	Password string `json:"password"`
+	Files
+}
+
+// Person is one of the people of a registrar.
+type Person struct {
+	Name      string `json:"name"`
+	Registrar string `json:"registrar"`
+	Role      string `json:"role"`
 	Files
 }
 

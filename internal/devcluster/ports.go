@@ -17,6 +17,8 @@ const (
 	PortMetrics
 	PortRaft
 	PortGossip
+	PortConsole
+	PortConsoleCert
 	PortsUsed
 )
 

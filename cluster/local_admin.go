@@ -1,0 +1,173 @@
+package cluster
+
+import (
+	"context"
+	"crypto/x509"
+	"io"
+	"path"
+	"sync/atomic"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/identity"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// LocalCaller is a person whom another part of this node has identified: of a registrar, or without one of staff.
+type LocalCaller struct {
+	Registrar registry.RegistrarID
+	Name      string
+	// ReadsLocally has reads take this node's state as it is, and so need no leader.
+	ReadsLocally bool
+	IsUrgent     bool
+	// FirstRequest, if set, is the id of the first command that the calls propose; the others count on from it.
+	FirstRequest *fsmpb.RequestID
+}
+
+// LocalAdmin returns the Admin service without a connection. Calls pass the same gatekeeper as those of the command line.
+func (s *Server) LocalAdmin(who LocalCaller) clusterpb.AdminClient {
+	return clusterpb.NewAdminClient(&localConn{LocalCaller: who, server: s})
+}
+
+// Identify says which person has a certificate that TLS has verified.
+func (s *Server) Identify(cert *x509.Certificate) (registrar registry.RegistrarID, name string, err error) {
+	ctx, err := s.gate.admitHolder(context.Background(), cert, clusterpb.Admin_Execute_FullMethodName)
+	if err != nil {
+		return "", "", err
+	}
+	if person := registrarPerson(ctx); person != nil {
+		return person.Registrar, person.Name, nil
+	}
+	return "", caller(ctx).Name, nil
+}
+
+// localConn is the grpc.ClientConnInterface of a LocalCaller.
+type localConn struct {
+	LocalCaller
+	server   *Server
+	proposed atomic.Uint64
+}
+
+type localKey struct{}
+
+// localConnOf returns through what a call has come, nil if over the network.
+func localConnOf(ctx context.Context) *localConn {
+	c, _ := ctx.Value(localKey{}).(*localConn)
+	return c
+}
+
+func (c *localConn) context(ctx context.Context) context.Context {
+	if c.IsUrgent {
+		ctx = metadata.NewIncomingContext(ctx, metadata.Pairs(UrgentKey, "1"))
+	}
+	return context.WithValue(ctx, localKey{}, c)
+}
+
+// nextRequestID returns nil where the caller does not name its commands.
+func (c *localConn) nextRequestID() *fsmpb.RequestID {
+	if c == nil || c.FirstRequest == nil {
+		return nil
+	}
+	id := proto.CloneOf(c.FirstRequest)
+	id.Counter += c.proposed.Add(1) - 1
+	return id
+}
+
+// admit is gatekeeper.admit for a caller who is known without a certificate.
+func (c *localConn) admit(ctx context.Context, method string) (context.Context, error) {
+	gate := c.server.gate
+	id := identity.Identity{ClusterID: gate.clusterID, Kind: identity.KindOperator, Name: c.Name}
+	if c.Registrar != "" {
+		id.Kind = identity.KindRequester
+	}
+	return gate.admitAs(ctx, id, method, func() (person *registry.Person, err error) {
+		err = c.server.store.View(func(tx *store.ReadTx) error {
+			person, _ = tx.Person(c.Registrar, c.Name)
+			return nil
+		})
+		return person, err
+	})
+}
+
+func copyMessage(to, from any) error {
+	proto.Merge(to.(proto.Message), from.(proto.Message))
+	return nil
+}
+
+func (c *localConn) Invoke(ctx context.Context, method string, request, reply any, _ ...grpc.CallOption) error {
+	for _, known := range clusterpb.Admin_ServiceDesc.Methods {
+		if known.MethodName != path.Base(method) {
+			continue
+		}
+		response, err := known.Handler(&adminService{Server: c.server}, c.context(ctx), func(m any) error { return copyMessage(m, request) }, c.server.unary)
+		if err != nil {
+			return clusterpb.ErrorFromStatus(err)
+		}
+		return copyMessage(reply, response)
+	}
+	return refuse(registry.CodeUnimplementedOption, "method", method, "there is no such call")
+}
+
+// NewStream makes a call that has one request and many answers. It runs until they are read or ctx ends.
+func (c *localConn) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, _ ...grpc.CallOption) (grpc.ClientStream, error) {
+	if desc.ClientStreams {
+		return nil, refuse(registry.CodeUnimplementedOption, "method", method, "this call needs a connection")
+	}
+	return &localStream{ctx: c.context(ctx), answers: make(chan proto.Message), serve: func(stream grpc.ServerStream) error {
+		return c.server.stream(&adminService{Server: c.server}, stream, &grpc.StreamServerInfo{FullMethod: method, IsServerStream: true}, desc.Handler)
+	}}, nil
+}
+
+// localStream is the caller's end of a stream. Like the other end it has no headers and trailers.
+type localStream struct {
+	grpc.ClientStream
+	ctx     context.Context
+	serve   func(grpc.ServerStream) error
+	answers chan proto.Message
+	err     error // written before answers is closed
+}
+
+func (s *localStream) CloseSend() error { return nil }
+
+func (s *localStream) SendMsg(request any) error {
+	go func() {
+		defer close(s.answers)
+		s.err = s.serve(&localServerStream{caller: s, request: request})
+	}()
+	return nil
+}
+
+func (s *localStream) RecvMsg(m any) error {
+	answer, isOpen := <-s.answers
+	switch {
+	case isOpen:
+		return copyMessage(m, answer)
+	case s.err != nil:
+		return clusterpb.ErrorFromStatus(s.err)
+	default:
+		return io.EOF
+	}
+}
+
+type localServerStream struct {
+	grpc.ServerStream
+	caller  *localStream
+	request any
+}
+
+func (s *localServerStream) Context() context.Context { return s.caller.ctx }
+func (s *localServerStream) RecvMsg(m any) error      { return copyMessage(m, s.request) }
+
+func (s *localServerStream) SendMsg(m any) error {
+	select {
+	case s.caller.answers <- proto.Clone(m.(proto.Message)): // the sender may use it again
+		return nil
+	case <-s.caller.ctx.Done():
+		return s.caller.ctx.Err()
+	}
+}

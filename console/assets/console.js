@@ -1,0 +1,162 @@
+// @ts-check
+// The console works without this script, except for passkeys. It looks for:
+//   id and data-live    a part that is replaced when the page is fetched again: every few seconds if the page has the button #pause
+//   form data-filter    fetches the page again while somebody types
+//   data-copy="ID"      a hidden button that copies the text of that element
+//   data-print          a hidden button that prints
+//   data-passkey="JSON" a button that has a passkey made or shown before its form is sent
+//   #ending             the warning that the login ends in data-seconds
+
+const refreshMs = 5000;
+const typingMs = 250;
+const warningMs = 5 * 60 * 1000;
+
+/** @type {{createHTML(text: string): string}} Only pages of this server pass through it. */
+const ownPages = /** @type {any} */ (window).trustedTypes?.createPolicy("console", { createHTML: String }) ?? { createHTML: String };
+
+/** @param {string} selector @param {ParentNode} within @returns {HTMLElement[]} */
+const all = (selector, within = document) => Array.from(within.querySelectorAll(selector));
+
+/** @param {string} text what went wrong, "" if nothing any more */
+function complain(text) {
+  const notice = document.getElementById("trouble");
+  if (notice && notice.textContent !== text) Object.assign(notice, { textContent: text, hidden: !text });
+}
+
+/** @param {ParentNode} page */
+function reveal(page) {
+  for (const element of all("[data-copy], [data-print], [data-passkey], [data-scripted]", page)) element.hidden = false;
+}
+
+/** Replaces a part, and keeps what is unfolded and where the focus is. @param {HTMLElement} old @param {HTMLElement} fresh */
+function replace(old, fresh) {
+  const folds = all("details", old);
+  all("details", fresh).forEach((fold, i) => fold.toggleAttribute("open", folds[i]?.hasAttribute("open") ?? false));
+  const active = /** @type {HTMLElement} */ (document.activeElement);
+  if (old.isEqualNode(fresh) || (old.contains(active) && active.matches("input, select, textarea"))) return;
+  const focusable = "a, button, summary, [tabindex]";
+  const place = all(focusable, old).indexOf(active);
+  old.replaceWith(fresh);
+  if (place < 0) return;
+  const candidates = all(focusable, fresh);
+  const same = [candidates[place], ...candidates].find((element) => element?.isEqualNode(active));
+  (same ?? candidates[place] ?? candidates.at(-1))?.focus({ preventScroll: true });
+}
+
+/** Fetches a page, which does not count as being at work. @param {string} address @param {AbortSignal} signal */
+async function fetchPage(address, signal) {
+  const response = await fetch(address, { signal, headers: { "Console-Refresh": "1" } });
+  const page = new DOMParser().parseFromString(ownPages.createHTML(await response.text()), "text/html");
+  reveal(page);
+  return { page, isLoggedIn: !page.body.classList.contains("bare") };
+}
+
+let refreshing = new AbortController();
+
+/** @param {string} address */
+async function refresh(address) {
+  refreshing.abort();
+  const { signal } = (refreshing = new AbortController());
+  try {
+    const { page, isLoggedIn } = await fetchPage(address, AbortSignal.any([signal, AbortSignal.timeout(4 * refreshMs)]));
+    if (!isLoggedIn) return complain("Your login has ended, and what you see is old. Reload the page to log in.");
+    for (const old of all("[id][data-live]")) {
+      const fresh = page.getElementById(old.id);
+      if (fresh) replace(old, fresh);
+    }
+    history.replaceState(null, "", address);
+    complain("");
+  } catch {
+    if (!signal.aborted) complain("The node does not answer, and what you see is old.");
+  }
+}
+
+/** @param {HTMLElement} pause */
+function keepFresh(pause) {
+  let isPaused = false;
+  pause.addEventListener("click", () => {
+    isPaused = !isPaused;
+    pause.textContent = isPaused ? "Resume" : "Pause";
+  });
+  const again = async () => {
+    if (!isPaused && !document.hidden) await refresh(location.href);
+    setTimeout(again, refreshMs);
+  };
+  setTimeout(again, refreshMs);
+}
+
+/** @param {HTMLElement} element */
+function filterWhileTyping(element) {
+  const form = /** @type {HTMLFormElement} */ (element);
+  let timer = 0;
+  form.addEventListener("submit", () => clearTimeout(timer));
+  form.addEventListener("input", () => {
+    clearTimeout(timer);
+    const filled = Array.from(new FormData(form), ([name, value]) => [name, String(value)]).filter(([, value]) => value);
+    timer = setTimeout(() => refresh(`${location.pathname}?${new URLSearchParams(filled)}`), typingMs);
+  });
+}
+
+/** Asks the server before it warns: work in another tab prolongs the login. @param {HTMLElement} notice */
+function warnBeforeEnd(notice) {
+  /** @param {HTMLElement | null} told */
+  const follow = (told) => {
+    const leftMs = Number(told?.dataset.seconds ?? 0) * 1000;
+    notice.hidden = leftMs > warningMs;
+    if (!told) notice.textContent = "Your login has ended. Send your form all the same: it is kept while you log in.";
+    const ask = () => fetchPage("/me", AbortSignal.timeout(warningMs)).then(({ page }) => follow(page.getElementById("ending")), () => follow(told));
+    setTimeout(ask, Math.max(leftMs - warningMs, warningMs / 10));
+  };
+  follow(notice);
+}
+
+/** @param {HTMLButtonElement} button */
+async function usePasskey(button) {
+  const options = JSON.parse(button.dataset.passkey ?? "");
+  const form = /** @type {HTMLFormElement} */ (button.form);
+  try {
+    const credential = options.user
+      ? await navigator.credentials.create({ publicKey: PublicKeyCredential.parseCreationOptionsFromJSON(options) })
+      : await navigator.credentials.get({ publicKey: PublicKeyCredential.parseRequestOptionsFromJSON(options) });
+    /** @type {HTMLInputElement} */ (form.elements.namedItem("_passkey")).value = JSON.stringify(credential);
+    form.requestSubmit(button);
+  } catch (error) {
+    complain(`The passkey was not used: ${/** @type {Error} */ (error).message}`);
+  }
+}
+
+document.addEventListener("click", async (event) => {
+  const button = /** @type {Element} */ (event.target).closest("button");
+  if (!button) return;
+  const { passkey, copy, print } = button.dataset;
+  if ((passkey ?? copy ?? print) !== undefined) event.preventDefault();
+  if (passkey) await usePasskey(button);
+  if (print !== undefined) window.print();
+  if (copy) {
+    await navigator.clipboard.writeText(document.getElementById(copy)?.textContent?.trim() ?? "");
+    button.textContent = "Copied";
+  }
+});
+
+document.addEventListener("keydown", (event) => {
+  const isTyping = /** @type {Element} */ (event.target).matches("input, select, textarea");
+  if (isTyping || event.ctrlKey || event.metaKey || event.altKey || localStorage.getItem("keys") === "off") return;
+  if (event.key === "p") document.getElementById("pause")?.click();
+  if (event.key === "/") {
+    event.preventDefault();
+    document.getElementById("search")?.focus();
+  }
+});
+
+/** @param {HTMLElement} element */
+function switchKeys(element) {
+  const box = /** @type {HTMLInputElement} */ (element);
+  box.checked = localStorage.getItem("keys") !== "off";
+  box.addEventListener("change", () => localStorage.setItem("keys", box.checked ? "on" : "off"));
+}
+
+reveal(document);
+all("#pause").forEach(keepFresh);
+all("form[data-filter]").forEach(filterWhileTyping);
+all("#ending").forEach(warnBeforeEnd);
+all("#single-keys").forEach(switchKeys);

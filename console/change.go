@@ -1,0 +1,238 @@
+package console
+
+import (
+	"cmp"
+	"errors"
+	"html/template"
+	"net/http"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// change is a form that shows what it will do before it does it. Without fields to fill in first, or with ?preview=1, it opens with the
+// preview. The query, or a form of another page, fills in fields of the same names.
+type change struct {
+	Head   head
+	Fields []field
+	// Back is where it leads when it is done or given up.
+	Back string
+	// About is the object that is changed, and Seen any text that stands for the version of what has no history. Whoever opened the form
+	// before either changed is told so.
+	About registry.ROID
+	Seen  string
+	// Plan reads the form and the state, and changes nothing. It is called for the preview and again before the change, which is made only if
+	// the rows are the same. Its error is shown above the form.
+	Plan func() (*plan, error)
+}
+
+// plan is what a change will do.
+type plan struct {
+	// Button names the deed: "Lock 214 names". Without one there is nothing to do.
+	Button string
+	Rows   []difference
+	// Notes say who is affected, from when, and what it costs.
+	Notes []string
+	// Template, if any, is executed with Data below the rows.
+	Template string
+	Data     any
+	// Lines do the same on the command line; see commandLine.
+	Lines []string
+	// Reason is offered as the reason, which staff must give unless NoReason is set. For a registrar's people it is optional.
+	Reason   string
+	NoReason bool
+	// Dangerous has those who own a passkey confirm with it.
+	Dangerous bool
+	// MayBeUrgent offers to do it now, and have the second person confirm it later.
+	MayBeUrgent bool
+	// Commands are executed in turn, and then Done is said.
+	Commands []*fsmpb.Command
+	Done     string
+	// Do stands in the place of Commands. What it proposes through the visit, one after the other, is done once however often the form is sent.
+	Do func() (*outcome, error)
+}
+
+// difference is a row of a preview.
+type difference struct {
+	What, Before, After string
+	// Key gives the row a box that can be unticked: see visit.isTicked.
+	Key string
+	// Problem says why this one will be left out.
+	Problem string
+}
+
+// outcome is what a change has done. With nothing but a sentence, that is said on the next page.
+type outcome struct {
+	Sentence string
+	// Next stands in the place of the change's Back.
+	Next string
+	// Secret is shown this once.
+	Secret string
+	// Results has a row for each of many things.
+	Results *table
+	// Template, if any, is executed with Data.
+	Template string
+	Data     any
+}
+
+// changePage is what change.html shows.
+type changePage struct {
+	Action, Back, Problem string
+	Early, Late           []field
+	Plan                  *plan
+	More                  template.HTML
+	// Version, Entries and Rows are digests of what the viewer has before the eyes; Once names the attempt.
+	Version, Entries, Rows, Once string
+	Unticked                     map[string]bool
+	// IsAsked says that there are fields to fill in before the preview.
+	IsAsked, HasFile, IsUrgent bool
+}
+
+// isTicked says, within plan.Do, whether the row of the preview was left ticked.
+func (v *visit) isTicked(key string) bool { return slices.Contains(v.values("_tick"), key) }
+
+// isConfirmed says whether the button below a preview was pressed.
+func (v *visit) isConfirmed() bool { return v.r.PostForm.Has("_do") }
+
+// serveChange takes a change one step further.
+func (v *visit) serveChange(describe func(*visit) (*change, error)) error {
+	if v.isConfirmed() {
+		release, err := v.server.attempts.enter(v.ctx, v.attempt())
+		if err != nil {
+			return err
+		}
+		defer release()
+		if isRepeated, err := v.answerRepeated(); isRepeated || err != nil {
+			return err
+		}
+	}
+	c, err := describe(v)
+	if err != nil || c == nil {
+		return err
+	}
+	page, conflict, err := v.openChange(c)
+	if err != nil {
+		return err
+	}
+	if page.IsAsked && v.r.Method != http.MethodPost && v.value("preview") == "" {
+		return v.showChange(c, page, nil)
+	}
+	if err := cmp.Or(v.preview(c, page), conflict); err != nil || !v.isConfirmed() {
+		return v.showChange(c, page, cmp.Or(conflict, err))
+	}
+	if err := v.checkConfirmed(page); err != nil {
+		return v.showChange(c, page, err)
+	}
+	done, err := v.carryOut(page.Plan)
+	if errors.Is(err, registry.CodeOutcomeUnknown) {
+		page.Once = v.value("_once") // another click asks for the same deed
+	}
+	if err != nil {
+		return v.showChange(c, page, err)
+	}
+	done.Next = cmp.Or(done.Next, c.Back, "/")
+	return v.showOutcome(c.Head.Crumbs, done)
+}
+
+// openChange fills in the form. conflict says that somebody else has changed the object since the form was opened.
+func (v *visit) openChange(c *change) (page *changePage, conflict, err error) {
+	isShown := v.r.PostForm.Has("_version")
+	if !isShown {
+		v.prefill(c.Fields)
+	}
+	query := v.r.URL.Query()
+	page = &changePage{Back: cmp.Or(c.Back, "/"), Once: newOnce(), IsUrgent: v.r.PostForm.Has("_urgent")}
+	for _, f := range v.filled(c.Fields) {
+		query.Del(f.Name) // or a box could not be unticked
+		page.HasFile = page.HasFile || f.Kind == fieldFile
+		if f.Late {
+			page.Late = append(page.Late, f)
+		} else {
+			page.Early = append(page.Early, f)
+			page.IsAsked = page.IsAsked || f.Kind != fieldHidden
+		}
+	}
+	page.Action = addressWith(v.r.URL.EscapedPath(), query)
+	last, err := v.lastChangeOf(c.About)
+	if err != nil {
+		return nil, nil, err
+	}
+	page.Version = digest(c.Seen, c.About, last.Index, last.InEntry)
+	if isShown && v.value("_version") != page.Version {
+		conflict = v.changedMeanwhile(last)
+	}
+	return page, conflict, nil
+}
+
+// preview adds the plan to the page.
+func (v *visit) preview(c *change, page *changePage) error {
+	if err := requireFilled(page.Early); err != nil {
+		return err
+	}
+	p, err := c.Plan()
+	if err != nil {
+		return err
+	}
+	page.Plan, page.Entries, page.Rows = p, digestOfEntries(page.Early), digest(p.Rows)
+	if !p.NoReason {
+		reason := field{Name: "reason", Label: "Why", Hint: "It is kept in the log, with your name.", Value: v.reason(), Required: v.isStaff()}
+		if !v.isConfirmed() {
+			reason.Value = cmp.Or(reason.Value, p.Reason)
+		}
+		page.Late = append(page.Late, reason)
+	}
+	if v.value("_entries") == page.Entries {
+		page.Unticked = map[string]bool{}
+		for _, r := range p.Rows {
+			page.Unticked[r.Key] = true
+		}
+		for _, key := range v.values("_tick") {
+			delete(page.Unticked, key)
+		}
+	}
+	page.More, err = v.server.fragment(cmp.Or(p.Template, "nothing"), p.Data)
+	return err
+}
+
+func requireFilled(fields []field) error {
+	for _, f := range fields {
+		if f.Required && f.Value == "" {
+			return invalid(f.Name, "Fill in “"+cmp.Or(f.Label, f.Name)+"”")
+		}
+	}
+	return nil
+}
+
+// showChange shows the form with all that was typed, and the problem, if there is one.
+func (v *visit) showChange(c *change, page *changePage, problem error) error {
+	if page.Plan == nil && v.reason() != "" {
+		page.Late = append(page.Late, field{Name: "reason", Label: "Why", Value: v.reason()})
+	}
+	if problem != nil {
+		page.Problem, c.Head.Status = v.explain(problem), httpStatusOf(problem)
+	}
+	if refused, isRefusal := errors.AsType[*registry.Error](problem); isRefusal {
+		for _, fields := range [][]field{page.Early, page.Late} {
+			for i := range fields {
+				fields[i].IsWrong = fields[i].Name == refused.Field
+			}
+		}
+	}
+	return v.render("change.html", c.Head, page)
+}
+
+func (v *visit) showOutcome(crumbs []link, done *outcome) error {
+	if done.Secret == "" && done.Results == nil && done.Template == "" {
+		v.say(done.Sentence)
+		return v.redirect(done.Next)
+	}
+	more, err := v.server.fragment(cmp.Or(done.Template, "nothing"), done.Data)
+	if err != nil {
+		return err
+	}
+	return v.render("outcome.html", head{Title: done.Sentence, Crumbs: crumbs}, struct {
+		*outcome
+		More template.HTML
+	}{done, more})
+}

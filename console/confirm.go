@@ -1,0 +1,210 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// previewLifetime is shorter than the quarter of an hour for which the state keeps results, by which a repeated form is known.
+	previewLifetime = 12 * time.Minute
+	// changeTimeout bounds a change of many objects, which goes on when the browser leaves.
+	changeTimeout = 5 * time.Minute
+	// formOrigin stands in request ids where other commands have their node, and can be no node's name.
+	formOrigin = "/console"
+)
+
+func digest(parts ...any) string {
+	sum := sha256.New()
+	_, _ = fmt.Fprintf(sum, "%#v", parts) // a hash takes everything
+	return base64.RawURLEncoding.EncodeToString(sum.Sum(nil)[:16])
+}
+
+// digestOfEntries is the same for the fields as they are shown and as a browser sends them back.
+func digestOfEntries(fields []field) string {
+	var entries []string
+	for _, f := range fields {
+		switch {
+		case f.Kind == fieldTicks:
+			for _, o := range f.Options {
+				entries = append(entries, strconv.FormatBool(f.Holds(o.Value)))
+			}
+		case f.Kind == fieldHidden:
+			entries = append(entries, strings.Fields(strings.Join(f.Values, " "))...)
+		default:
+			entries = append(entries, f.Value)
+		}
+	}
+	return digest(entries)
+}
+
+// newOnce names one attempt at a change, and says when its preview was made.
+func newOnce() string { return fmt.Sprintf("%d-%s", time.Now().Unix(), rand.Text()) }
+
+// attempt is the same on every node for a form that this person sends again.
+func (v *visit) attempt() uint64 {
+	sum := sha256.Sum256([]byte(digest(v.Registrar, v.Name, v.r.URL.Path, v.value("_once"))))
+	return binary.BigEndian.Uint64(sum[:])
+}
+
+// requestID returns the id of a form's n-th command, from 1.
+func (v *visit) requestID(n uint64) *fsmpb.RequestID {
+	return &fsmpb.RequestID{OriginNode: formOrigin, BootEpoch: v.attempt(), Counter: n}
+}
+
+// attempts are the forms that this node is carrying out.
+type attempts struct{ running sync.Map }
+
+// enter has a second click wait for the first.
+func (a *attempts) enter(ctx context.Context, attempt uint64) (release func(), err error) {
+	ended := make(chan struct{})
+	for {
+		first, isRunning := a.running.LoadOrStore(attempt, ended)
+		if !isRunning {
+			return func() { a.running.Delete(attempt); close(ended) }, nil
+		}
+		select {
+		case <-first.(chan struct{}):
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// answerRepeated answers a form whose first command has taken effect before.
+func (v *visit) answerRepeated() (isRepeated bool, err error) {
+	result := &fsmpb.Result{}
+	err = v.view(func(tx *store.ReadTx) error {
+		var kept []byte
+		kept, isRepeated = tx.Result(fsm.RequestID(&fsmpb.Command{RequestId: v.requestID(1)}))
+		return proto.Unmarshal(kept, result)
+	})
+	if err != nil || !isRepeated || !registry.Code(result.GetCode()).IsSuccess() {
+		return false, err
+	}
+	v.say("This form has arrived before. Nothing was done twice; here is how things stand.")
+	return true, v.redirect(v.value("_back"))
+}
+
+// lastChangeOf returns the newest version of an object, an empty one if it has none.
+func (v *visit) lastChangeOf(roid registry.ROID) (*store.Version, error) {
+	last := &store.Version{}
+	if roid == "" {
+		return last, nil
+	}
+	err := v.view(func(tx *store.ReadTx) error {
+		tx.HistoryBack(roid, func(version *store.Version) bool {
+			last = version
+			return false
+		})
+		return nil
+	})
+	return last, err
+}
+
+func (v *visit) changedMeanwhile(last *store.Version) error {
+	what := "this has changed since you opened the form"
+	if last.Actor != "" && (v.isStaff() || last.Actor == string(v.Registrar)) {
+		what = fmt.Sprintf("%s changed %s at %s", last.Actor, last.Key, formatTime(last.At, time.TimeOnly))
+	}
+	return conflicting("Not changed: " + what + ". Compare, then try again")
+}
+
+func conflicting(sentence string) error {
+	return &registry.Error{Code: registry.CodeConflict, Reason: sentence}
+}
+
+func errReadOnly() error {
+	return &registry.Error{Code: registry.CodeUnavailable, Reason: "Not done: the cluster has no leader. Try again when it has one"}
+}
+
+// checkConfirmed says whether what would be done is what the viewer has seen and agreed to.
+func (v *visit) checkConfirmed(page *changePage) error {
+	seconds, _, _ := strings.Cut(v.value("_once"), "-")
+	shownAt, _ := strconv.ParseInt(seconds, 10, 64) // what is no number is long ago
+	switch {
+	case v.isReadOnly:
+		return errReadOnly()
+	case v.value("_entries") != page.Entries:
+		return conflicting("Not done yet: you have changed the entries. Look at what will change now")
+	case v.value("_rows") != page.Rows || page.Plan.Button == "":
+		return v.changedMeanwhile(&store.Version{})
+	case time.Since(time.Unix(shownAt, 0)).Abs() > previewLifetime:
+		return conflicting("Not done now: the preview was too old. If you have not sent it before, confirm this one")
+	}
+	return requireFilled(page.Late)
+}
+
+// carryOut does what the plan says.
+func (v *visit) carryOut(p *plan) (*outcome, error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(v.ctx), changeTimeout)
+	defer cancel()
+	defer func(before context.Context) { v.ctx = before }(v.ctx)
+	v.ctx, v.admin = ctx, v.server.cfg.Cluster.Admin(Caller{
+		Registrar: v.Registrar, Name: v.Name, FirstRequest: v.requestID(1), IsUrgent: p.MayBeUrgent && v.r.PostForm.Has("_urgent"),
+	})
+	if p.Do == nil {
+		return v.executeAll(p)
+	}
+	done, err := p.Do()
+	if number, waits := proposalOf(err); waits {
+		return awaitingSecond([]string{number}), nil
+	}
+	return done, err
+}
+
+func (v *visit) executeAll(p *plan) (*outcome, error) {
+	var proposals []string
+	for i, command := range p.Commands {
+		_, err := v.execute(command)
+		number, waits := proposalOf(err)
+		switch {
+		case waits:
+			proposals = append(proposals, number)
+		case err != nil && i > 0:
+			return nil, conflicting(fmt.Sprintf("Only %d of %d steps were taken. %s", i, len(p.Commands), v.explain(err)))
+		case err != nil:
+			return nil, err
+		}
+	}
+	if len(proposals) == 0 {
+		return &outcome{Sentence: cmp.Or(p.Done, "Done.")}, nil
+	}
+	done := awaitingSecond(proposals)
+	if len(proposals) < len(p.Commands) {
+		done.Sentence += " The other steps are done."
+	}
+	return done, nil
+}
+
+// proposalOf returns the number of the proposal, if the error says that one waits for a second person.
+func proposalOf(err error) (number string, waits bool) {
+	if refused, isRefusal := errors.AsType[*registry.Error](err); isRefusal && refused.Code == registry.CodeSecondPerson {
+		return refused.Value, true
+	}
+	return "", false
+}
+
+func awaitingSecond(proposals []string) *outcome {
+	if len(proposals) > 1 {
+		return &outcome{Sentence: fmt.Sprintf("Not done yet: %d proposals wait for a second person.", len(proposals))}
+	}
+	return &outcome{Sentence: "Not done yet: proposal " + proposals[0] + " waits for a second person."}
+}

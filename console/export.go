@@ -1,0 +1,110 @@
+package console
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"strings"
+
+	"cadastre/listing"
+	"cadastre/registry"
+)
+
+const (
+	// rowsPerBatch is how many rows of an export are in memory: a megabyte or two.
+	rowsPerBatch = 2000
+	// maxExports is how many exports a node makes at once, maxExportsOfOne how many of them for one registrar or for staff.
+	maxExports, maxExportsOfOne = 8, 3
+)
+
+// rowWriter writes the names of the columns, and then rows.
+type rowWriter interface {
+	Write(cells []string) error
+	Flush() error
+}
+
+// export sends all rows of the filter.
+func (v *visit) export(l *list, ending string) error {
+	if !v.server.exports.take(v.Registrar) {
+		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many exports are under way. Try again when one has ended"}
+	}
+	defer v.server.exports.release(v.Registrar)
+	b, err := l.read("", rowsPerBatch)
+	if err != nil {
+		return err
+	}
+	var out rowWriter
+	if name := strings.TrimPrefix(v.r.URL.Path, "/"); ending == ".csv" {
+		out = listing.NewCSV(v.download(name, "text/csv; charset=utf-8"))
+	} else {
+		out = &jsonRows{out: bufio.NewWriter(v.download(name, "application/json"))}
+	}
+	if err := out.Write(l.exported(func(i int) string { return l.Columns[i].Name })); err != nil {
+		return err
+	}
+	for {
+		for _, r := range b.rows {
+			if err := out.Write(l.exported(func(i int) string { return r.Cells[i].exported() })); err != nil {
+				return err
+			}
+		}
+		if b.next == "" {
+			return out.Flush()
+		}
+		if err := v.ctx.Err(); err != nil {
+			return err
+		}
+		if b, err = l.read(b.next, rowsPerBatch); err != nil {
+			return err
+		}
+	}
+}
+
+// exported returns a text for each column that exports have.
+func (l *list) exported(text func(column int) string) []string {
+	texts := make([]string, 0, len(l.Columns))
+	for i := range l.Columns {
+		if l.Columns[i].Name != "" {
+			texts = append(texts, text(i))
+		}
+	}
+	return texts
+}
+
+func (c *cell) exported() string {
+	if c.Blank {
+		return ""
+	}
+	return cmp.Or(c.Value, c.Text)
+}
+
+// jsonRows writes an array with an object for each row.
+type jsonRows struct {
+	out       *bufio.Writer
+	names     []string
+	separator string
+}
+
+func (j *jsonRows) Write(cells []string) error {
+	if j.names == nil {
+		j.names = cells
+		return j.out.WriteByte('[')
+	}
+	line := append(j.out.AvailableBuffer(), j.separator+"\n{"...)
+	j.separator = ","
+	for i, text := range cells {
+		value, err := json.Marshal(text)
+		if err != nil {
+			return err
+		}
+		line = append(append(append(line, `"`+j.names[i]+`":`...), value...), ',')
+	}
+	line[len(line)-1] = '}'
+	_, err := j.out.Write(line)
+	return err
+}
+
+func (j *jsonRows) Flush() error {
+	_, _ = j.out.WriteString("\n]\n") // Flush returns its error
+	return j.out.Flush()
+}

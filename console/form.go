@@ -1,0 +1,85 @@
+package console
+
+import (
+	"encoding/base64"
+	"errors"
+	"io"
+	"maps"
+	"mime/multipart"
+	"net/http"
+	"net/url"
+	"strings"
+)
+
+const (
+	// maxUploadOctets is a list of some two hundred thousand labels; longer ones are for the command line.
+	maxUploadOctets = 4 << 20
+	// maxFormOctets has room for a file that is kept, and the one that takes its place.
+	maxFormOctets = 10 << 20
+	// maxFormValues is above the rows that a preview has ticks for.
+	maxFormValues = 20_000
+	// keptFilePrefix is before the name of the value in which a file travels from the preview to the change, to whichever node.
+	keptFilePrefix = "_file_"
+)
+
+func errTooLarge() error {
+	return invalid("", "The form is too large. A file has at most 4 MB; the command line takes larger ones")
+}
+
+// readForm reads query and body. An uploaded file becomes a value, in base64.
+func (v *visit) readForm(mostOctets int64) error {
+	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, mostOctets)
+	err := v.r.ParseForm()
+	files := url.Values{}
+	if parts, notMultipart := v.r.MultipartReader(); err == nil && notMultipart == nil && v.r.Method == http.MethodPost {
+		err = readParts(parts, v.r.PostForm, files)
+	}
+	if _, isTooLarge := errors.AsType[*http.MaxBytesError](err); isTooLarge {
+		return errTooLarge()
+	}
+	if err != nil {
+		return invalid("", "The address or the form cannot be read")
+	}
+	for name, values := range v.r.PostForm {
+		if name, isKept := strings.CutPrefix(name, keptFilePrefix); isKept && !files.Has(name) {
+			files[name] = values
+		}
+	}
+	maps.Copy(v.r.PostForm, files)
+	maps.Copy(v.r.Form, v.r.PostForm)
+	return nil
+}
+
+// readParts is used in the place of ParseMultipartForm, which takes a thousand values only.
+func readParts(parts *multipart.Reader, values, files url.Values) error {
+	for range maxFormValues {
+		part, err := parts.NextRawPart()
+		if err == io.EOF { //nolint:errorlint // a wrapped one says that the form was cut off
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		content, err := io.ReadAll(part)
+		switch {
+		case err != nil:
+			return err
+		case part.FileName() == "":
+			values.Add(part.FormName(), string(content))
+		case len(content) > maxUploadOctets:
+			return &http.MaxBytesError{Limit: maxUploadOctets}
+		default:
+			files.Set(part.FormName(), base64.RawURLEncoding.EncodeToString(content))
+		}
+	}
+	return &http.MaxBytesError{Limit: maxFormValues}
+}
+
+// file returns the content of an uploaded file, nothing if there is none.
+func (v *visit) file(name string) []byte {
+	content, err := base64.RawURLEncoding.DecodeString(v.value(name))
+	if err != nil {
+		return nil
+	}
+	return content
+}

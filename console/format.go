@@ -1,0 +1,83 @@
+package console
+
+import (
+	"fmt"
+	"html/template"
+	"strings"
+	"time"
+
+	"cadastre/registry"
+)
+
+// templateFunctions are what all templates may call.
+func templateFunctions() template.FuncMap {
+	return template.FuncMap{
+		"day": formatDay, "minute": formatMinute, "iso": formatISO, "amount": formatAmount, "join": strings.Join, "query": withQuery,
+		"count": func(n any) string { return groupDigits(fmt.Sprint(n)) },
+		"path": func(segments ...any) (path string) {
+			for _, segment := range segments {
+				path += pathTo(fmt.Sprint(segment))
+			}
+			return path
+		},
+	}
+}
+
+func formatDay(t time.Time) string    { return formatTime(t, "2 Jan 2006") }
+func formatMinute(t time.Time) string { return formatTime(t, "2 Jan 2006, 15:04") }
+func formatISO(t time.Time) string    { return formatTime(t, time.RFC3339) }
+
+// formatTime writes a time in UTC, "" for never.
+func formatTime(t time.Time, layout string) string {
+	if t.IsZero() {
+		return ""
+	}
+	return t.UTC().Format(layout)
+}
+
+// formatAmount writes minor units as −4,114.00.
+func formatAmount(minor int64) string { return groupDigits(registry.FormatMinorUnits(minor)) }
+
+type integer interface {
+	~int | ~int32 | ~int64 | ~uint32 | ~uint64
+}
+
+// formatCount writes 1,204.
+func formatCount[N integer](n N) string { return groupDigits(fmt.Sprint(n)) }
+
+// counted writes "1 name" and "1,204 names".
+func counted[N integer](n N, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return formatCount(n) + " " + many
+}
+
+func groupDigits(number string) string {
+	if digits, isNegative := strings.CutPrefix(number, "-"); isNegative {
+		return "−" + groupDigits(digits)
+	}
+	whole, _, _ := strings.Cut(number, ".")
+	for at := len(whole) - 3; at > 0; at -= 3 {
+		number = number[:at] + "," + number[at:]
+	}
+	return number
+}
+
+// commandLine writes a call of cadastre so that a shell takes each argument as it is.
+func commandLine(arguments ...string) string {
+	line := "cadastre"
+	for _, argument := range arguments {
+		line += " " + shellWord(argument)
+	}
+	return line
+}
+
+func shellWord(word string) string {
+	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.,:/=@+"
+	if word != "" && strings.Trim(word, plain) == "" {
+		return word
+	}
+	word = strings.Map(func(r rune) rune { return max(r, ' ') }, word) // a terminal acts on pasted control characters, quoted or not
+	return "'" + strings.NewReplacer("'", `'\''`, "\x7f", " ").Replace(word) + "'"
+}

@@ -1,0 +1,196 @@
+package console
+
+import (
+	"cmp"
+	"errors"
+	"html/template"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const (
+	// rowsPerPage keeps a page of a list below 30 KB.
+	rowsPerPage = 50
+	// maxTrail is how many pages "Earlier" leads back one by one, before it leads to the first.
+	maxTrail = 20
+)
+
+// list is rows that are shown page by page, and exported as a whole.
+type list struct {
+	Head head
+	// Tabs lead to other views of the same things.
+	Tabs    []link
+	Filters []field
+	Columns []column
+	// Each yields the rows behind the cursor, "" for all, until yield returns false. It may end with a *scanStop. An export calls it again and
+	// again, so that no view of the state waits for a slow browser.
+	Each func(after string, yield func(row) bool) error
+	// Rows stands in the place of Each for a short list. They need no cursors, and ?q= keeps those in which a word begins with it.
+	Rows []row
+	// NewestFirst says that the next page is the earlier one.
+	NewestFirst bool
+	// Empty says what would stand here, First leads to where the first is made.
+	Empty string
+	First link
+	// Bulk are changes that get the keys of the ticked rows as the values of "key".
+	Bulk []link
+	// Above and Below name templates that are executed with Data.
+	Above, Below string
+	Data         any
+}
+
+// column has a Name in exports and a Label on the screen, and is left out where it has none.
+type column struct {
+	Name, Label string
+	// Right is for numbers.
+	Right bool
+}
+
+// row has a cell for each column.
+type row struct {
+	Cursor, Key, Class string
+	Cells              []cell
+}
+
+// cell shows Text, and exports Value or, without one, Text.
+type cell struct {
+	Text, Value, URL string
+	// Class is of the style sheet, such as "m", "soft", "nw" or "st warn".
+	Class string
+	// Blank exports nothing, whatever Text says.
+	Blank bool
+}
+
+// scanStop ends a search that has read its share of rows. A page offers to go on behind Cursor; an export does so.
+type scanStop struct{ Cursor, Sentence string }
+
+func (s *scanStop) Error() string { return s.Sentence }
+
+// table is what the template "table" shows, on any page.
+type table struct {
+	Label   string
+	Columns []column
+	Rows    []row
+	// Ticks gives rows with a key a box to tick.
+	Ticks bool
+}
+
+// listPage is what list.html shows.
+type listPage struct {
+	*list
+	Table            table
+	Path, CSV, JSON  string
+	Previous, Next   link
+	Stopped, Problem string
+	Top, Bottom      template.HTML
+}
+
+// batch is consecutive rows of a list.
+type batch struct {
+	rows []row
+	// next is the cursor at which the list goes on, "" at its end; stopped is the sentence of a scanStop.
+	next, stopped string
+}
+
+func (l *list) read(after string, limit int) (batch, error) {
+	var b batch
+	err := l.Each(after, func(r row) bool {
+		if len(b.rows) == limit {
+			b.next = b.rows[limit-1].Cursor
+			return false
+		}
+		b.rows = append(b.rows, r)
+		return true
+	})
+	stop, isStopped := errors.AsType[*scanStop](err)
+	if !isStopped {
+		return b, err
+	}
+	if b.next == "" {
+		b.next, b.stopped = stop.Cursor, stop.Sentence
+	}
+	return b, nil
+}
+
+// eachOfRows is list.Each for rows in memory, whose cursors are their places.
+func eachOfRows(rows []row, search string) func(string, func(row) bool) error {
+	search = " " + strings.ToLower(search)
+	matches := func(c cell) bool { return strings.Contains(" "+strings.ToLower(c.Text), search) }
+	return func(after string, yield func(row) bool) error {
+		first, err := strconv.Atoi(cmp.Or(after, "0"))
+		if err != nil || first < 0 {
+			return invalid("after", "The address names no place in this list")
+		}
+		for i := first; i < len(rows); i++ {
+			rows[i].Cursor = strconv.Itoa(i + 1)
+			if slices.ContainsFunc(rows[i].Cells, matches) && !yield(rows[i]) {
+				break
+			}
+		}
+		return nil
+	}
+}
+
+// serveList answers with a page of the list or, for the endings ".csv" and ".json", with all of it.
+func (v *visit) serveList(l *list, ending string) error {
+	if l.Each == nil {
+		l.Each = eachOfRows(l.Rows, v.value("q"))
+	}
+	if ending != "" {
+		return v.export(l, ending)
+	}
+	page := &listPage{list: l, Path: v.r.URL.EscapedPath()}
+	b, err := l.read(v.r.Form.Get("after"), rowsPerPage)
+	if err != nil {
+		if l.Head.Status = httpStatusOf(err); l.Head.Status >= http.StatusInternalServerError {
+			return err
+		}
+		page.Problem = v.explain(err)
+	}
+	l.Filters, l.Bulk, l.Tabs = v.filled(l.Filters), v.allowed(l.Bulk), v.allowed(l.Tabs)
+	if !v.may(l.First.URL) {
+		l.First = link{}
+	}
+	page.Table, page.Stopped = table{Label: l.Head.Title, Columns: l.Columns, Rows: b.rows, Ticks: len(l.Bulk) > 0}, b.stopped
+	v.linkPages(page, b.next)
+	if page.Top, err = v.server.fragment(cmp.Or(l.Above, "nothing"), l.Data); err != nil {
+		return err
+	}
+	if page.Bottom, err = v.server.fragment(cmp.Or(l.Below, "nothing"), l.Data); err != nil {
+		return err
+	}
+	return v.render("list.html", l.Head, page)
+}
+
+// linkPages adds the links to exports and neighbouring pages. Cursors only lead on, so the address keeps the trail of those before.
+func (v *visit) linkPages(page *listPage, next string) {
+	query := v.r.URL.Query()
+	trail := query["trail"]
+	if after := query.Get("after"); after != "" {
+		trail = append(trail, after)
+	}
+	at := func(path string, cursors []string) string {
+		query.Del("after")
+		query.Del("trail")
+		if last := len(cursors) - 1; last >= 0 {
+			query["after"], query["trail"] = cursors[last:], cursors[max(0, last-maxTrail):last]
+		}
+		return addressWith(path, query)
+	}
+	page.CSV, page.JSON = at(page.Path+".csv", nil), at(page.Path+".json", nil)
+	page.Previous.Text, page.Next.Text = "Earlier", "Later"
+	if page.NewestFirst {
+		page.Previous.Text, page.Next.Text = "Later", "Earlier"
+	}
+	if page.Stopped != "" {
+		page.Next.Text = "Go on"
+	}
+	if len(trail) > 0 {
+		page.Previous.URL = at(page.Path, trail[:len(trail)-1])
+	}
+	if next != "" {
+		page.Next.URL = at(page.Path, append(trail, next))
+	}
+}

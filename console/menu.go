@@ -1,0 +1,124 @@
+package console
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// menuGroup is a part of the menu under one heading.
+type menuGroup struct {
+	Heading string
+	Items   []menuItem
+}
+
+// menuItem is shown to those whom the route of its URL admits.
+type menuItem struct {
+	Text, URL string
+	// count says how many things wait there. Every page calls it, so its work is small and bounded.
+	count     func(*visit, *store.ReadTx) int
+	Waiting   int
+	IsCurrent bool
+}
+
+func registerMenu() menuGroup {
+	return menuGroup{"Register", []menuItem{
+		{Text: "Domains", URL: "/domains"},
+		{Text: "Hosts", URL: "/hosts"},
+		{Text: "Contacts", URL: "/contacts"},
+		{Text: "Organisations", URL: "/orgs"},
+	}}
+}
+
+func staffMenu() []menuGroup {
+	return []menuGroup{
+		{"", []menuItem{{Text: "Cluster", URL: "/cluster"}}},
+		registerMenu(),
+		{"Accounts", []menuItem{
+			{Text: "Registrars", URL: "/registrars"},
+			{Text: "People", URL: "/people"},
+		}},
+		{"To decide", []menuItem{
+			{Text: "Approvals", URL: "/approvals"},
+			{Text: "Disputes, locks", URL: "/cases"},
+			{Text: "Launch", URL: "/launch"},
+		}},
+		{"Rules", []menuItem{
+			{Text: "TLDs", URL: "/tlds"},
+			{Text: "Tokens", URL: "/tokens"},
+		}},
+		{"Records", []menuItem{
+			{Text: "Audit log", URL: "/audit"},
+			{Text: "Reports, escrow", URL: "/reports"},
+			{Text: "Maintenance", URL: "/maintenance"},
+		}},
+	}
+}
+
+// registrarMenu is that of the registrar whose page is at home.
+func registrarMenu(home string) []menuGroup {
+	return []menuGroup{
+		{"", []menuItem{{Text: "Account", URL: home}}},
+		registerMenu(),
+		{"To do", []menuItem{
+			{Text: "Messages", URL: home + "/messages"},
+			{Text: "Transfers", URL: home + "/transfers"},
+		}},
+		{"Connection", []menuItem{
+			{Text: "Access", URL: home + "/access"},
+			{Text: "Commands", URL: home + "/commands"},
+			{Text: "People", URL: "/people"},
+			{Text: "Maintenance", URL: "/maintenance"},
+			{Text: "Test registry", URL: "/test"},
+		}},
+	}
+}
+
+// menu returns what the viewer may open, with the item marked that is nearest to the page.
+func (v *visit) menu(tx *store.ReadTx) (shown []menuGroup) {
+	groups := staffMenu()
+	if !v.isStaff() {
+		groups = registrarMenu(pathTo("registrars", string(v.Registrar)))
+	}
+	current := &menuItem{}
+	for _, group := range groups {
+		items := make([]menuItem, 0, len(group.Items))
+		for _, item := range group.Items {
+			if !v.may(item.URL) {
+				continue
+			}
+			if item.count != nil {
+				item.Waiting = item.count(v, tx)
+			}
+			items = append(items, item)
+			if strings.HasPrefix(v.r.URL.EscapedPath()+"/", item.URL+"/") && len(item.URL) > len(current.URL) {
+				current = &items[len(items)-1]
+			}
+		}
+		if len(items) > 0 {
+			shown = append(shown, menuGroup{group.Heading, items})
+		}
+	}
+	current.IsCurrent = true
+	return shown
+}
+
+// firstPage leads to the first item of the viewer's menu, and those who only read to the audit log.
+func firstPage(v *visit) error {
+	if slices.Equal(v.Roles, []registry.PersonRole{registry.ViewerRole}) && v.may("/audit") {
+		return v.redirect("/audit")
+	}
+	address := "/me"
+	err := v.view(func(tx *store.ReadTx) error {
+		if groups := v.menu(tx); len(groups) > 0 {
+			address = groups[0].Items[0].URL
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return v.redirect(address)
+}

@@ -1,0 +1,286 @@
+package console
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"crypto/x509"
+	"encoding/hex"
+	"encoding/pem"
+	"slices"
+	"strings"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/textfile"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func peopleRoutes() []route {
+	managers := []registry.PersonRole{registry.ManagerRole}
+	keepers := access{Staff: registry.KeeperRole, Registrar: managers}
+	return []route{
+		{Path: "/people", Who: access{Staff: registry.ViewerRole, Registrar: managers}, List: peopleList},
+		{Path: "/people/set", Who: keepers, Change: setPerson},
+		{Path: "/people/remove", Who: keepers, Change: removePerson},
+	}
+}
+
+func personURL(path string, p *registry.Person) string {
+	if p.Name == registry.Others {
+		return withQuery(path, "others", "1")
+	}
+	return withQuery(path, "person", p.Name, "of", string(p.Registrar))
+}
+
+func personName(p *registry.Person) string { return cmp.Or(p.Name, "all other staff") }
+
+func personRoles(p *registry.Person) (names []string) {
+	for _, role := range p.Roles {
+		names = append(names, role.String())
+	}
+	return names
+}
+
+func personTLDs(p *registry.Person) (names []string) {
+	for _, tld := range p.TLDs {
+		names = append(names, string(tld))
+	}
+	return names
+}
+
+func (v *visit) peopleTabs() []link {
+	tabs := []link{{Text: "People", URL: "/people"}, {Text: "Logged in", URL: "/people/sessions"}, {Text: "Refused logins", URL: "/people/refused"}, {Text: "Roles as of a date", URL: "/audit/roles"}}
+	for i := range tabs {
+		tabs[i].Main = tabs[i].URL == v.r.URL.Path
+	}
+	return tabs
+}
+
+func peopleList(v *visit) (*list, error) {
+	add := link{Text: "Add a person", URL: "/people/set"}
+	l := &list{
+		Head: head{Title: "People", Actions: []link{add}}, Tabs: v.peopleTabs(), Empty: "Nobody is found.", First: add,
+		Filters: []field{{Name: "q", Label: "Name or role"}},
+		Columns: []column{{Name: "name", Label: "Name"}, {Name: "registrar", Label: "Works for"}, {Name: "roles", Label: "Roles"}, {Name: "tlds", Label: "TLDs"}, {Name: "logins", Label: "Logs in by"}},
+	}
+	return l, v.view(func(tx *store.ReadTx) error {
+		for _, p := range tx.People() {
+			if v.seesRegistrar(p.Registrar) {
+				l.Rows = append(l.Rows, personRow(p))
+			}
+		}
+		l.Head.How = counted(len(l.Rows), "person has", "people have") + " roles."
+		if _, areLimited := tx.Person("", registry.Others); !areLimited && v.isStaff() {
+			l.Head.How += " Whoever else holds an operator's certificate may do everything."
+			l.Head.Actions = append(l.Head.Actions, link{Text: "Limit all others", URL: "/people/set?others=1"})
+		}
+		return nil
+	})
+}
+
+func personRow(p *registry.Person) row {
+	var ways []string
+	if p.Registrar == "" || len(p.CertificateSHA256) > 0 {
+		ways = append(ways, "certificate")
+	}
+	if p.OpenID.Subject != "" {
+		ways = append(ways, "OpenID")
+	}
+	return row{Cells: []cell{
+		{Text: personName(p), URL: personURL("/people/show", p)},
+		{Text: cmp.Or(string(p.Registrar), "the registry"), Blank: p.Registrar == ""},
+		{Text: strings.Join(personRoles(p), ", "), Value: strings.Join(personRoles(p), " ")},
+		{Text: cmp.Or(strings.Join(personTLDs(p), " "), "all"), Blank: len(p.TLDs) == 0},
+		{Text: strings.Join(ways, ", ")},
+	}}
+}
+
+// namedPerson returns whom the address names. It is nil, without an error, if the address names nobody.
+func (v *visit) namedPerson() (person *registry.Person, err error) {
+	registrar, name := registry.RegistrarID(v.value("of")), v.value("person")
+	if name == "" && v.value("others") == "" {
+		return nil, nil
+	}
+	err = v.view(func(tx *store.ReadTx) error {
+		var found bool
+		if person, found = tx.Person(registrar, name); !found && registrar == "" {
+			person, found = &registry.Person{Name: name}, true // staff need no more than a certificate
+		}
+		if !found || !v.seesRegistrar(registrar) {
+			return errNoPerson()
+		}
+		return nil
+	})
+	return person, err
+}
+
+func errNoPerson() error { return notFound("There is no such person") }
+
+func peopleCrumbs() []link { return []link{{Text: "People", URL: "/people"}} }
+
+func setPerson(v *visit) (*change, error) {
+	old, err := v.namedPerson()
+	if err != nil {
+		return nil, err
+	}
+	c := &change{Head: head{Title: "Add a person", Crumbs: peopleCrumbs()}, Back: "/people"}
+	isNew := old == nil
+	if isNew {
+		old = &registry.Person{Registrar: v.Registrar}
+		c.Fields = []field{{Name: "name", Label: "Name", Required: true}}
+	} else {
+		c.Head.Title, c.Seen = "Change "+personName(old), digest(personDifferences(old, old))
+	}
+	isAnyKind := isNew && v.isStaff()
+	if isAnyKind {
+		c.Fields = append(c.Fields, field{Name: "registrar", Label: "Registrar", Hint: "Its id. Empty for staff, whose name is the one in their certificate."})
+	}
+	c.Fields = append(c.Fields, personFields(old, isAnyKind)...)
+	c.Plan = func() (*plan, error) {
+		next := &registry.Person{Name: old.Name, Registrar: old.Registrar}
+		if isNew {
+			next.Name, next.Registrar = v.value("name"), cmp.Or(v.Registrar, registry.RegistrarID(v.value("registrar")))
+			if err := v.requireNewPerson(next); err != nil {
+				return nil, err
+			}
+		}
+		if err := v.readPerson(next); err != nil {
+			return nil, err
+		}
+		return personPlan(old, next), nil
+	}
+	return c, nil
+}
+
+func (v *visit) requireNewPerson(p *registry.Person) error {
+	return v.view(func(tx *store.ReadTx) error {
+		if _, exists := tx.Person(p.Registrar, p.Name); exists {
+			return invalid("name", "There is a person of this name already")
+		}
+		return nil
+	})
+}
+
+func personFields(p *registry.Person, isAnyKind bool) []field {
+	var roles []option
+	var more []field
+	if p.Registrar == "" {
+		roles = []option{
+			{"viewer", "viewer: reads, as all staff do"}, {"support", "support: locks, holds and cases"}, {"policy", "policy: TLDs, lists, launches and registrars"},
+			{"finance", "finance: deposits and credit"}, {"keeper", "keeper: people, keys and nodes"},
+		}
+	}
+	if p.Registrar != "" || isAnyKind {
+		roles = append(roles, option{"technical", "technical: a registrar's names and messages"}, option{"billing", "billing: its money"}, option{"manager", "manager: both, and its people"})
+		more = []field{
+			{Name: "certificate", Label: "New certificate", Kind: fieldFile, Hint: "For a registrar's people: a requester's certificate from the registry, without the key."},
+			{Name: "sha256", Label: "Or its SHA-256", Mono: true, Value: hex.EncodeToString(p.CertificateSHA256)},
+		}
+	}
+	return append([]field{
+		{Name: "role", Label: "Roles", Kind: fieldTicks, Options: roles, Values: personRoles(p), Required: true},
+		{Name: "tlds", Label: "Only for these TLDs", Hint: "With spaces between them. Empty for all.", Value: strings.Join(personTLDs(p), " ")},
+		{Name: "issuer", Label: "OpenID provider", Hint: "Its address: https://…", Value: p.OpenID.Issuer},
+		{Name: "subject", Label: "OpenID subject", Hint: "The console shows it to somebody whose login it refuses.", Value: p.OpenID.Subject},
+	}, more...)
+}
+
+func (v *visit) readPerson(p *registry.Person) (err error) {
+	for _, name := range v.values("role") {
+		role, err := registry.ParsePersonRole(name)
+		if err != nil {
+			return err
+		}
+		if slices.Contains(registry.StaffRoles(), role) != (p.Registrar == "") {
+			return invalid("role", "Technical, billing and manager are for a registrar's people, the other roles for staff")
+		}
+		p.Roles = append(p.Roles, role)
+	}
+	for name := range strings.FieldsSeq(v.value("tlds")) {
+		tld, err := registry.ParseDomainName(strings.Trim(name, ".,"))
+		if err != nil {
+			return err
+		}
+		p.TLDs = append(p.TLDs, tld)
+	}
+	p.OpenID = registry.OpenIDRequester{Issuer: v.value("issuer"), Subject: v.value("subject")}
+	if file := v.file("certificate"); len(file) > 0 {
+		p.CertificateSHA256, err = fingerprintOfFile(file)
+		return err
+	}
+	if p.CertificateSHA256, err = hex.DecodeString(strings.ReplaceAll(v.value("sha256"), ":", "")); err != nil {
+		return invalid("sha256", "A SHA-256 is 64 hexadecimal digits")
+	}
+	return nil
+}
+
+// fingerprintOfFile reads a certificate in PEM or DER.
+func fingerprintOfFile(content []byte) ([]byte, error) {
+	if text, err := textfile.Text(content); err == nil {
+		if block, _ := pem.Decode([]byte(text)); block != nil {
+			content = block.Bytes
+		}
+	}
+	if _, err := x509.ParseCertificate(content); err != nil {
+		return nil, invalid("certificate", "The file does not begin with a certificate")
+	}
+	sum := sha256.Sum256(content)
+	return sum[:], nil
+}
+
+func personDifferences(old, next *registry.Person) []difference {
+	return slices.DeleteFunc([]difference{
+		{What: "Roles", Before: strings.Join(personRoles(old), ", "), After: strings.Join(personRoles(next), ", ")},
+		{What: "Limit to TLDs", Before: strings.Join(personTLDs(old), ", "), After: strings.Join(personTLDs(next), ", ")},
+		{What: "OpenID provider", Before: old.OpenID.Issuer, After: next.OpenID.Issuer},
+		{What: "OpenID subject", Before: old.OpenID.Subject, After: next.OpenID.Subject},
+		{What: "Certificate", Before: hex.EncodeToString(old.CertificateSHA256), After: hex.EncodeToString(next.CertificateSHA256)},
+	}, func(d difference) bool { return d.Before == "" && d.After == "" })
+}
+
+// personLine is the command line of a verb of `person`, with the pairs of flag and value that have a value.
+func personLine(verb string, p *registry.Person, flags ...string) []string {
+	words := []string{"person", verb}
+	for pair := range slices.Chunk(append(flags, "--registrar", string(p.Registrar)), 2) {
+		if pair[1] != "" {
+			words = append(words, pair...)
+		}
+	}
+	if strings.HasPrefix(p.Name, "-") {
+		words = append(words, "--")
+	}
+	return []string{commandLine(append(words, cmp.Or(p.Name, "--others"))...)}
+}
+
+func personPlan(old, next *registry.Person) *plan {
+	set := &fsmpb.PersonSet{
+		Name: next.Name, Registrar: string(next.Registrar), Tlds: personTLDs(next), CertificateSha256: next.CertificateSHA256,
+		OpenidIssuer: next.OpenID.Issuer, OpenidSubject: next.OpenID.Subject,
+	}
+	for _, role := range next.Roles {
+		set.Roles = append(set.Roles, uint32(role))
+	}
+	flags := []string{"--role", strings.Join(personRoles(next), ","), "--tld", strings.Join(set.GetTlds(), ","), "--openid-issuer", next.OpenID.Issuer, "--openid-subject", next.OpenID.Subject}
+	if len(next.CertificateSHA256) > 0 {
+		flags = append(flags, "--requester-cert", "FILE")
+	}
+	return &plan{
+		Button: "Give " + personName(next) + " these roles", Rows: personDifferences(old, next), Lines: personLine("set", next, flags...), Dangerous: true,
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonSet{PersonSet: set}}}, Done: "The roles of " + personName(next) + " hold from now on.",
+	}
+}
+
+func removePerson(v *visit) (*change, error) {
+	p, err := v.namedPerson()
+	if err != nil || p == nil {
+		return nil, cmp.Or(err, errNoPerson())
+	}
+	removal := &plan{
+		Button: "Remove " + personName(p), Rows: personDifferences(p, &registry.Person{}), Lines: personLine("remove", p), Dangerous: true, Done: "Removed " + personName(p) + ".",
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: p.Name, Registrar: string(p.Registrar)}}}},
+	}
+	if p.Registrar == "" {
+		removal.Notes = []string{"An operator's certificate stays valid, with the roles of all other staff, which may be all roles. To shut somebody out, also run: cadastre operator revoke"}
+	}
+	return &change{Head: head{Title: removal.Button, Crumbs: peopleCrumbs()}, Back: "/people", Plan: func() (*plan, error) { return removal, nil }}, nil
+}

@@ -1,0 +1,135 @@
+package console
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+)
+
+// route is an address of the console, with one of Page, Post, List and Change.
+type route struct {
+	// Path is a pattern of http.ServeMux without a method. The wildcards {registrar} and {tld} match only what the viewer may see; all other
+	// identifiers are for the page to check.
+	Path string
+	Who  access
+	// Page answers GET, and changes nothing.
+	Page func(*visit) error
+	// Post answers a form that needs no preview. It may stand beside Page or List.
+	Post func(*visit) error
+	// List also answers at Path.csv and Path.json. It returns nil if it has answered by itself.
+	List   func(*visit) (*list, error)
+	Change func(*visit) (*change, error)
+}
+
+// access says who may open a route; the zero value admits nobody. Commands are judged again where they are applied.
+type access struct {
+	// Staff is the role that staff need. All staff have registry.ViewerRole.
+	Staff registry.PersonRole
+	// Scoped also admits those whose roles are for some TLDs only: the page keeps to viewer.seesTLD.
+	Scoped bool
+	// Registrar has the roles of which a registrar's people need one, where a manager has all: the page keeps to viewer.seesRegistrar.
+	Registrar []registry.PersonRole
+	// Public needs no login.
+	Public bool
+}
+
+// everybody admits all who are logged in.
+func everybody() access {
+	return access{Staff: registry.ViewerRole, Scoped: true, Registrar: registry.RegistrarRoles()}
+}
+
+func routes() []route {
+	return slices.Concat(
+		frameRoutes(),
+		peopleRoutes(),
+	)
+}
+
+func (a *access) admits(w *viewer) bool {
+	switch {
+	case a.Public:
+		return true
+	case w == nil:
+		return false
+	case w.isStaff():
+		return a.Staff != 0 && w.has(a.Staff) && (a.Scoped || len(w.TLDs) == 0)
+	default:
+		return slices.ContainsFunc(a.Registrar, w.has)
+	}
+}
+
+// refusal names the role that a viewer lacks.
+func (a *access) refusal(w *viewer) error {
+	switch {
+	case w.isStaff() && a.Staff == 0:
+		return forbidden("This page is for the people of registrars")
+	case w.isStaff() && !w.has(a.Staff):
+		return forbidden("This takes the role " + a.Staff.String())
+	case w.isStaff():
+		return forbidden("Your roles are for some TLDs only, and this page is about all of them")
+	case len(a.Registrar) > 0:
+		return forbidden("This takes the role " + a.Registrar[0].String())
+	default:
+		return forbidden("This page is for the registry's staff")
+	}
+}
+
+// admit refuses a visit that the route is not for.
+func (v *visit) admit(r *route) error {
+	if !r.Who.admits(v.viewer) {
+		return r.Who.refusal(v.viewer)
+	}
+	if id := v.path("registrar"); id != "" && !v.seesRegistrar(registry.RegistrarID(id)) {
+		return notFound("There is no such registrar")
+	}
+	if tld := v.path("tld"); tld != "" && !v.seesTLD(registry.DomainName(tld)) {
+		return notFound("There is no such TLD")
+	}
+	return nil
+}
+
+// routeOf returns the route of a link within the console, nil for none.
+func (s *Server) routeOf(address string) *route {
+	target, err := url.Parse(address)
+	if err != nil {
+		return nil
+	}
+	_, pattern := s.mux.Handler(&http.Request{Method: http.MethodGet, URL: target})
+	return s.routes[pattern]
+}
+
+// may says whether the viewer's roles allow the page at the address.
+func (v *visit) may(address string) bool {
+	r := v.server.routeOf(address)
+	return r != nil && r.Who.admits(v.viewer)
+}
+
+// pathTo joins segments, which may hold any text, to an address: pathTo("contacts", id).
+func pathTo(segments ...string) string {
+	var b strings.Builder
+	for _, segment := range segments {
+		b.WriteString("/" + url.PathEscape(segment))
+	}
+	return b.String()
+}
+
+// withQuery adds pairs of name and value to a path, without those whose value is empty.
+func withQuery(path string, pairs ...string) string {
+	query := url.Values{}
+	for pair := range slices.Chunk(pairs, 2) {
+		if pair[1] != "" {
+			query.Add(pair[0], pair[1])
+		}
+	}
+	return addressWith(path, query)
+}
+
+func addressWith(path string, query url.Values) string {
+	if len(query) == 0 {
+		return path
+	}
+	return path + "?" + query.Encode()
+}

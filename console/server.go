@@ -1,0 +1,167 @@
+package console
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"html/template"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/netip"
+	"sync"
+	"time"
+
+	"golang.org/x/net/netutil"
+	"golang.org/x/sync/errgroup"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/panics"
+	"cadastre/internal/prefixlimit"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// maxConnections bounds a port, maxConnectionsOfClient an office behind one address.
+	maxConnections, maxConnectionsOfClient = 2048, 128
+	// maxStreams bounds the requests of one connection; a page loads five files.
+	maxStreams = 16
+	// headerTimeout and maxHeaderOctets bound what a stranger can hold.
+	headerTimeout   = 10 * time.Second
+	maxHeaderOctets = 64 << 10
+	// transferTimeout bounds an upload, each write of an answer, and the silence between requests.
+	transferTimeout = 2 * time.Minute
+	// drainTimeout is how long a node that stops waits for pages under way.
+	drainTimeout = 3 * time.Second
+)
+
+// State is the node's copy of the registry.
+type State interface {
+	View(func(*store.ReadTx) error) error
+}
+
+// Cluster is the way to the other nodes and to the log.
+type Cluster interface {
+	// Admin returns the Admin service as it is to the caller.
+	Admin(Caller) clusterpb.AdminClient
+	// CatchUp returns once the state holds all that was acknowledged anywhere. It fails without a leader.
+	CatchUp(context.Context) error
+	// Identify says whose a certificate is that TLS has verified.
+	Identify(*x509.Certificate) (registrar registry.RegistrarID, name string, err error)
+}
+
+// Caller is a person who is logged in, and how that one calls.
+type Caller struct {
+	Registrar registry.RegistrarID
+	Name      string
+	// ReadsLocally has reads take the node's state as it is.
+	ReadsLocally bool
+	IsUrgent     bool
+	// FirstRequest, if set, is the id of the first command; the others count on from it.
+	FirstRequest *fsmpb.RequestID
+}
+
+// Config says what a Server works with.
+type Config struct {
+	NodeID string
+	// BaseURL is where people reach the console, with a slash at its end.
+	BaseURL string
+	State   State
+	Cluster Cluster
+	Logger  *slog.Logger
+	Panics  *panics.Guard
+}
+
+// Port is an open port with its TLS.
+type Port struct {
+	Listener net.Listener
+	TLS      *tls.Config
+}
+
+// Server is the console of one node.
+type Server struct {
+	cfg       Config
+	mux       *http.ServeMux
+	routes    map[string]*route // by the patterns of mux
+	templates *template.Template
+	assets    *assets
+	attempts  attempts
+	exports   *places
+	requests  *places
+}
+
+// New returns a console that does not serve yet.
+func New(cfg Config) (_ *Server, err error) {
+	s := &Server{
+		cfg: cfg, mux: http.NewServeMux(), routes: map[string]*route{},
+		exports: newPlaces(maxExports, maxExportsOfOne), requests: newPlaces(maxRequests, maxRequestsOfOne),
+	}
+	if s.templates, err = template.New("").Funcs(templateFunctions()).ParseFS(templateFiles, "templates/*.html"); err != nil {
+		return nil, fmt.Errorf("read the console's templates: %w", err)
+	}
+	if s.assets, err = loadAssets(); err != nil {
+		return nil, fmt.Errorf("read the console's files: %w", err)
+	}
+	s.mux.Handle("GET /assets/{version}/{file}", s.assets)
+	s.mux.Handle("/", s.handler(&route{Who: everybody()}, func(*visit) error { return notFound("The console has no page at this address") }))
+	for _, r := range routes() {
+		s.add(&r)
+	}
+	return s, nil
+}
+
+// Serve answers on the ports until ctx ends.
+func (s *Server) Serve(ctx context.Context, ports []Port) error {
+	server := &http.Server{
+		Handler:           withHeaders(http.NewCrossOriginProtection().Handler(s.mux)),
+		ReadHeaderTimeout: headerTimeout, IdleTimeout: transferTimeout, MaxHeaderBytes: maxHeaderOctets,
+		HTTP2:     &http.HTTP2Config{MaxConcurrentStreams: maxStreams, WriteByteTimeout: transferTimeout},
+		ErrorLog:  slog.NewLogLogger(s.cfg.Logger.Handler(), slog.LevelDebug),
+		ConnState: shareConnections(),
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	for _, port := range ports {
+		group.Go(func() error {
+			err := server.Serve(tls.NewListener(netutil.LimitListener(port.Listener, maxConnections), port.TLS))
+			if errors.Is(err, http.ErrServerClosed) {
+				return nil
+			}
+			return fmt.Errorf("serve the console on %s: %w", port.Listener.Addr(), err)
+		})
+	}
+	<-ctx.Done()
+	draining, cancel := context.WithTimeout(context.WithoutCancel(ctx), drainTimeout)
+	defer cancel()
+	if server.Shutdown(draining) != nil {
+		_ = server.Close() // the ports are closed already
+	}
+	return group.Wait()
+}
+
+// shareConnections closes the connections of a client that has too many.
+func shareConnections() func(net.Conn, http.ConnState) {
+	shares := prefixlimit.NewConnections(maxConnectionsOfClient)
+	var admitted sync.Map
+	return func(conn net.Conn, state http.ConnState) {
+		client := clientOf(conn.RemoteAddr().String())
+		switch {
+		case state == http.StateNew && shares.Enter(client):
+			admitted.Store(conn, nil)
+		case state == http.StateNew:
+			_ = conn.Close() // nothing was read
+		case state == http.StateClosed:
+			if _, wasAdmitted := admitted.LoadAndDelete(conn); wasAdmitted {
+				shares.Leave(client)
+			}
+		}
+	}
+}
+
+func clientOf(hostPort string) netip.Addr {
+	address, _ := netip.ParseAddrPort(hostPort) // that of a TCP connection
+	return address.Addr().Unmap()
+}

@@ -1,0 +1,30 @@
+package console
+
+import (
+	"slices"
+
+	"cadastre/registry"
+)
+
+// viewer is who is logged in, with the roles that the state has for that person now.
+type viewer struct {
+	registry.Person
+}
+
+func (w *viewer) isStaff() bool { return w.Registrar == "" }
+
+// has says whether the viewer has the role, or one that includes it.
+func (w *viewer) has(role registry.PersonRole) bool {
+	if w.isStaff() {
+		return role == registry.ViewerRole || w.Has(role)
+	}
+	return w.Has(role) || w.Has(registry.ManagerRole) && slices.Contains(registry.RegistrarRoles(), role)
+}
+
+// seesTLD says whether the viewer's roles hold for the TLD.
+func (w *viewer) seesTLD(tld registry.DomainName) bool {
+	return len(w.TLDs) == 0 || slices.Contains(w.TLDs, tld)
+}
+
+// seesRegistrar says whether the viewer may see what is the registrar's.
+func (w *viewer) seesRegistrar(id registry.RegistrarID) bool { return w.isStaff() || w.Registrar == id }

@@ -1,0 +1,105 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"io"
+	"mime"
+	"net/http"
+	"strings"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/store"
+)
+
+// visit is one request of somebody who is logged in.
+type visit struct {
+	*viewer
+	server *Server
+	w      http.ResponseWriter
+	r      *http.Request
+	ctx    context.Context
+	// admin is what the command line calls, with the viewer's rights. Refusals are *registry.Error. Without a leader it reads the node's state.
+	admin clusterpb.AdminClient
+	// now is the registry's time.
+	now time.Time
+	// isReadOnly says that no leader has confirmed the node's state.
+	isReadOnly bool
+}
+
+// view reads the node's state. It is not to be called within itself, nor are render and calls of admin.
+func (v *visit) view(read func(tx *store.ReadTx) error) error { return v.server.cfg.State.View(read) }
+
+// path returns what a wildcard of the route has matched.
+func (v *visit) path(name string) string { return v.r.PathValue(name) }
+
+// value returns a field of the form, or else of the query, without space around it.
+func (v *visit) value(name string) string {
+	if all := v.values(name); len(all) > 0 {
+		return strings.TrimSpace(strings.ReplaceAll(all[0], "\r\n", "\n"))
+	}
+	return ""
+}
+
+// values returns all that was ticked under one name.
+func (v *visit) values(name string) []string { return v.r.Form[name] }
+
+// reason is why the viewer makes the change.
+func (v *visit) reason() string { return v.value("reason") }
+
+// execute has the command done in the viewer's name, with the reason of the form. A refusal is an error, and so is that it waits for a second
+// person.
+func (v *visit) execute(command *fsmpb.Command) (*fsmpb.Result, error) {
+	if command.GetReason() == "" {
+		command.Reason = v.reason()
+	}
+	response, err := v.admin.Execute(v.ctx, &clusterpb.ExecuteRequest{Command: command})
+	if err != nil {
+		return nil, err
+	}
+	return response.GetResult(), fsm.ResultError(response.GetResult())
+}
+
+// receive calls each with the messages of a stream of admin, until it returns false.
+func receive[T any](stream interface{ Recv() (*T, error) }, each func(*T) bool) error {
+	for {
+		message, err := stream.Recv()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil || !each(message) {
+			return err
+		}
+	}
+}
+
+// redirect sends the browser to another page of the console.
+func (v *visit) redirect(address string) error {
+	http.Redirect(v.w, v.r, ownAddress(address), http.StatusSeeOther)
+	return nil
+}
+
+// ownAddress returns the address if browsers take it for one of this server, and else that of the first page.
+func ownAddress(address string) string {
+	isOdd := func(r rune) bool { return r == '\\' || r < ' ' || r == 0x7f }
+	if !strings.HasPrefix(address, "/") || strings.HasPrefix(address, "//") || strings.ContainsFunc(address, isOdd) {
+		return "/"
+	}
+	return address
+}
+
+// download begins an answer that is saved as a file; name may be any text.
+func (v *visit) download(name, contentType string) io.Writer {
+	name = strings.Map(func(r rune) rune {
+		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '_' {
+			return r
+		}
+		return '-'
+	}, name)
+	v.w.Header().Set("Content-Type", contentType)
+	v.w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": strings.TrimLeft(name, ".-")}))
+	return v.w
+}

@@ -1,0 +1,56 @@
+package node
+
+import (
+	"context"
+	"crypto/x509"
+	"net"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/console"
+	"cadastre/registry"
+)
+
+// openConsole builds the console and takes its ports.
+func (n *node) openConsole() error {
+	c := &n.cfg.Console
+	getCertificate, err := n.ownCertificate("console", c.TLSCert, c.TLSKey)
+	if err != nil {
+		return err
+	}
+	for _, l := range []listener{{"console.listen", "tcp", c.Listen}, {"console.cert_listen", "tcp", c.CertListen}} {
+		if l.address == "" {
+			continue
+		}
+		port, err := net.Listen(l.network, l.address)
+		if err != nil {
+			return portError("console", l.key, l.address, err)
+		}
+		n.consolePorts = append(n.consolePorts, console.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, l.address == c.CertListen)})
+	}
+	n.console, err = console.New(console.Config{
+		NodeID: n.cfg.NodeID, BaseURL: c.BaseURL, State: n.store, Cluster: consoleCluster{n},
+		Logger: n.logger.With("service", "console"), Panics: n.panics,
+	})
+	return err
+}
+
+func (n *node) serveConsole(ctx context.Context) error { return n.console.Serve(ctx, n.consolePorts) }
+
+// consoleCluster is the cluster as the console sees it.
+type consoleCluster struct{ n *node }
+
+func (c consoleCluster) Admin(who console.Caller) clusterpb.AdminClient {
+	return c.n.server.LocalAdmin(cluster.LocalCaller(who))
+}
+
+func (c consoleCluster) CatchUp(ctx context.Context) error {
+	if leader, _ := c.n.raft.Leader(); leader == "" {
+		return registry.CodeUnavailable
+	}
+	return c.n.forwarder.Linearizable(ctx)
+}
+
+func (c consoleCluster) Identify(cert *x509.Certificate) (registry.RegistrarID, string, error) {
+	return c.n.server.Identify(cert)
+}

@@ -1,0 +1,34 @@
+package node
+
+import (
+	"errors"
+	"net/url"
+)
+
+// ConsoleConfig is about the registry in a browser.
+type ConsoleConfig struct {
+	// Listen is the host:port for HTTPS; "" switches it off.
+	Listen string `toml:"listen" is:"address"`
+	// CertListen has the same pages for people with a certificate.
+	CertListen string `toml:"cert_listen,omitempty" is:"address"`
+	// BaseURL is where people reach it, by one name for all nodes.
+	BaseURL string `toml:"base_url,omitempty"`
+	// TLSCert and TLSKey are as for RDAP.
+	TLSCert string `toml:"tls_cert,omitempty" is:"file"`
+	TLSKey  string `toml:"tls_key,omitempty" is:"file"`
+}
+
+func (c *ConsoleConfig) validate() error {
+	switch {
+	case (c.TLSCert == "") != (c.TLSKey == ""):
+		return errors.New(`keys "console.tls_cert" and "console.tls_key" come together`)
+	case c.Listen == "":
+		return nil
+	case c.Listen == c.CertListen:
+		return errors.New(`key "console.cert_listen": it has an address of its own, other than "console.listen"`)
+	}
+	if base, err := url.Parse(c.BaseURL); err != nil || base.Hostname() == "" || c.BaseURL != "https://"+base.Host+"/" {
+		return errors.New(`key "console.base_url": say where people reach the console, without a path, such as https://console.nic.example:8443/`)
+	}
+	return nil
+}
