@@ -60,14 +60,9 @@ func (s *adminService) makeKey(ctx context.Context, tld *registry.TLD, role regi
 	if err := checkReason(reason); err != nil {
 		return nil, err
 	}
-	now, err := s.custodian.read()
-	switch {
-	case err != nil:
+	err := s.requireCustody()
+	if err != nil {
 		return nil, err
-	case !now.isVoter:
-		return nil, refuse(registry.CodeStatusProhibits, "node", s.nodeID, "keys of zones are made and kept on voters: ask one of "+strings.Join(now.voters, ", "))
-	case !s.custodian.enabled():
-		return nil, refuse(registry.CodeStatusProhibits, "node", s.nodeID, `this node keeps no keys: set "keys.seal_file" in its configuration`)
 	}
 	if algorithm == 0 {
 		algorithm = policy.ZoneAlgorithm(tld)
@@ -93,6 +88,20 @@ func (s *adminService) makeKey(ctx context.Context, tld *registry.TLD, role regi
 		}
 	}
 	return nil, err
+}
+
+// requireCustody says whether this node may keep private halves.
+func (s *adminService) requireCustody() error {
+	now, err := s.custodian.read()
+	switch {
+	case err != nil:
+		return err
+	case !now.isVoter:
+		return refuse(registry.CodeStatusProhibits, "node", s.nodeID, "keys of zones are made and kept on voters: ask one of "+strings.Join(now.voters, ", "))
+	case !s.custodian.enabled():
+		return refuse(registry.CodeStatusProhibits, "node", s.nodeID, `this node keeps no keys: set "keys.seal_file" in its configuration`)
+	}
+	return nil
 }
 
 func (s *adminService) proposeKey(ctx context.Context, add *fsmpb.ZoneKeyAdd, reason string) error {
@@ -127,6 +136,9 @@ func (s *adminService) KeyList(ctx context.Context, req *clusterpb.KeyListReques
 			}
 		}
 		out.Keys = append(out.Keys, k)
+	}
+	for i := range zone.Foreign {
+		out.Keys = append(out.Keys, keyMessage(zone.TLD, &zone.Foreign[i]))
 	}
 	return out, nil
 }

@@ -16,6 +16,12 @@ import (
 // verifier checks signatures of one key.
 type verifier func(data, signature []byte) bool
 
+// CheckPublicKey says whether signatures can be checked with the record.
+func CheckPublicKey(record *dns.DNSKEY) error {
+	_, err := newVerifier(record)
+	return err
+}
+
 // newVerifier makes a verifier of a DNSKEY record: ECDSA P-256 (RFC 6605), Ed25519 (RFC 8080) and RSA with SHA-256 or
 // SHA-512 (RFC 5702).
 func newVerifier(record *dns.DNSKEY) (verifier, error) {

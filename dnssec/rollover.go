@@ -45,6 +45,8 @@ type Situation struct {
 	Keys  []registry.ZoneKey
 	Shown Shown
 	Now   time.Time
+	// Foreign are the keys of other signers that the zone publishes.
+	Foreign []registry.ZoneKey
 	// Guard tells what caches may have from before a change of policy.
 	Guard store.ZoneGuard
 	// Parent is the TLD served here whose zone delegates this one, "" if there is none: what its DS set says follows from the keys.
@@ -66,6 +68,7 @@ type Situation struct {
 func ReadSituation(tx *store.ReadTx, tld *registry.TLD) (Situation, error) {
 	shown, err := ReadShown(tx, tld.Name, tx.ZoneState(tld.Name).SignedAs)
 	s := Situation{TLD: tld, Keys: tx.ZoneKeys(tld.Name), Shown: shown, Now: tx.Now(), Guard: tx.ZoneGuard(tld.Name), Level: tx.FeatureLevel()}
+	s.Foreign = tx.ForeignKeys(tld.Name)
 	if parent, found := tx.TLDOf(tld.Name); found {
 		s.Parent = parent.Name
 	}

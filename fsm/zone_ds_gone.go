@@ -62,6 +62,9 @@ func (r *applier) hasPublishedDS(parent, tld *registry.TLD) bool {
 // checkSigningChange says whether a zone can be signed in another way from now on. Resolvers that have the parent's DS
 // record expect signatures, so that they may end only after it has left caches.
 func (r *applier) checkSigningChange(old, next *registry.TLD) error {
+	if err := r.keepImportedLayout(old, next); err != nil {
+		return err
+	}
 	inUse := false
 	for _, k := range r.tx.ZoneKeys(old.Name) {
 		inUse = inUse || k.State != registry.KeyStandby && k.State != registry.KeyRemoved

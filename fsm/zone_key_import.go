@@ -61,7 +61,7 @@ func (r *applier) presentKeys(tld *registry.TLD) []registry.ZoneKey {
 
 // takeOverKeys makes the keys the first ones of the zone. As others, they sign once a majority of the voters has them.
 func (r *applier) takeOverKeys(tld *registry.TLD, keys []registry.ZoneKey, replace bool) error {
-	if err := requireLayout(tld, keys); err != nil {
+	if err := r.adoptLayout(tld, keys); err != nil {
 		return err
 	}
 	if len(r.forgetRemoved(tld))+len(keys) > maxZoneKeys {
@@ -86,8 +86,9 @@ func (r *applier) takeOverKeys(tld *registry.TLD, keys []registry.ZoneKey, repla
 	return nil
 }
 
-// requireLayout says whether the keys are all that the zone is signed with: one that was made here beside them would be unknown to caches.
-func requireLayout(tld *registry.TLD, keys []registry.ZoneKey) error {
+// adoptLayout gives the policy the layout of the keys, which must be all that the zone is signed with: one that was made here beside them
+// would be unknown to caches.
+func (r *applier) adoptLayout(tld *registry.TLD, keys []registry.ZoneKey) error {
 	var roles []registry.KeyRole
 	for i := range keys {
 		roles = append(roles, keys[i].Role)
@@ -96,9 +97,27 @@ func requireLayout(tld *registry.TLD, keys []registry.ZoneKey) error {
 		}
 	}
 	slices.Sort(roles)
-	if layout := tld.Policy.Signing.Layout; !slices.Equal(roles, layout.Roles()) {
-		return refuse(registry.CodeParameterPolicy, "signing.layout", layout.String(),
-			"this layout signs with the keys %v, and those given are %v: give one of each role and others with --public, or change the layout in the policy", layout.Roles(), roles)
+	layout := registry.LayoutCSK
+	if len(roles) > 1 {
+		layout = registry.LayoutSplit
+	}
+	if !slices.Equal(roles, layout.Roles()) {
+		return refuse(registry.CodeParameterPolicy, "keys", fmt.Sprint(roles), "give a KSK and a ZSK, or one key for both where signing.layout is csk; others are imported with --public")
+	}
+	if layout == tld.Policy.Signing.Layout {
+		return nil
+	}
+	next := *tld
+	next.Policy.Signing.Layout, next.Revision, next.UpdatedAt = layout, tld.Revision+1, r.now
+	r.tx.PutTLD(&next)
+	return policy.CheckPolicy(next.Name, &next.Policy)
+}
+
+// keepImportedLayout refuses another layout while imported keys wait to sign: others would be made, to which the parent does not point.
+func (r *applier) keepImportedLayout(old, next *registry.TLD) error {
+	was, is := old.Policy.Signing.Layout, next.Policy.Signing.Layout
+	if was != is && slices.ContainsFunc(r.presentKeys(old), func(k registry.ZoneKey) bool { return k.State == registry.KeyStandby && !k.DSSeenAt.IsZero() }) {
+		return refuse(registry.CodeParameterPolicy, "signing.layout", is.String(), "the imported keys of the zone are of the layout %s: keep it, or give them up with cadastre key retire", was)
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -25,7 +26,7 @@ first keys of a zone are made once its policy says that it is signed ("cadastre 
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newKeyListCommand(a, flags), newKeyDSCommand(a, flags), newKeyGenerateCommand(a, flags), newKeyRollCommand(a, flags),
-		newKeyDSSeenCommand(a, flags), newKeyDSGoneCommand(a, flags), newKeyRetireCommand(a, flags), newKeyNewSealCommand(a))
+		newKeyDSSeenCommand(a, flags), newKeyDSGoneCommand(a, flags), newKeyRetireCommand(a, flags), newKeyImportCommand(a, flags), newKeyNewSealCommand(a))
 	return cmd
 }
 
@@ -254,7 +255,7 @@ func keyOf(ctx context.Context, client *admin, tld, name string) (*clusterpb.Zon
 	if err != nil {
 		return nil, plainError(err)
 	}
-	for _, k := range response.GetKeys() {
+	for _, k := range slices.Backward(response.GetKeys()) { // a removed key may have been imported again
 		if k.GetId() == name || fmt.Sprint(k.GetTag()) == name {
 			return k, nil
 		}
@@ -317,7 +318,7 @@ func newKeyRetireCommand(a *app, flags *connFlags) *cobra.Command {
 		Short: "Give up a key that has not taken over yet",
 		Long: `Gives up a key, named by tag or id, that stands by or is on its way to replace another, and so ends that rollover; the voters
 delete its private half. Keys of a new algorithm go together. An active key is rolled instead, and one that the parent points to stays
-until the parent points to the old one again.`,
+until the parent points to the old one again. A key of another signer leaves the DNSKEY set.`,
 		Example: "  cadastre key retire example 12345 --dev /tmp/cadastre",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
