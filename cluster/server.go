@@ -68,6 +68,8 @@ type ServerConfig struct {
 	MaxFeatureLevel uint32
 	// Seed says how this node gives its state to others; without a Holder it does not.
 	Seed SeedConfig
+	// Reports says how monthly reports are counted for and delivered.
+	Reports ReportConfig
 	// Custodian keeps private keys of zones; nil: none are kept.
 	Custodian *KeyCustodian
 	// Escrow says how deposits are made.
@@ -105,7 +107,10 @@ type Server struct {
 	escrow   EscrowConfig
 	deposits chan struct{} // a place for each deposit being written
 
-	activity    func(registry.RegistrarID) *clusterpb.RegistrarActivityResponse
+	activity  func(registry.RegistrarID) *clusterpb.RegistrarActivityResponse
+	reports   ReportConfig
+	reporting chan struct{} // a place for each report being made
+
 	secondaries func() []*clusterpb.ZoneSecondary
 	// removalCheck and leaderless are the times of watchRemoval.
 	removalCheck, leaderless time.Duration
@@ -119,6 +124,7 @@ func NewServer(cfg ServerConfig) *Server {
 		log: cfg.Log, gossip: cfg.Gossip, version: cfg.Version, tell: cfg.Tell, maxLevel: cfg.MaxFeatureLevel, requested: &requestedKey{}, refused: &refusedClones{}, checkpoints: make(chan struct{}, maxCheckpoints), seeds: newSeeder(cfg.Seed),
 		zoneExports: make(chan struct{}, maxZoneExports), lists: make(chan struct{}, maxLists), secondaries: cfg.Secondaries, activity: cfg.Activity,
 		escrow: cfg.Escrow, deposits: make(chan struct{}, maxDeposits),
+		reports: cfg.Reports, reporting: make(chan struct{}, maxReports),
 		removalCheck: removalCheckInterval, leaderless: leaderlessBeforeAsking,
 	}
 	if s.custodian = cfg.Custodian; s.custodian == nil {

@@ -123,7 +123,7 @@ func TestOptions(t *testing.T) {
 		q := newQuery("a.example", dns.TypeA)
 		q.SetEdns0(1232, false)
 		q.IsEdns0().Option = []dns.EDNS0{&dns.EDNS0_COOKIE{Code: dns.EDNS0COOKIE, Cookie: show.cookie}}
-		reply, o := r.respond(nil, pack(t, q), exampleView(t), &from)
+		reply, o, _ := r.respond(nil, pack(t, q), exampleView(t), &from)
 		if len(reply) == 0 || o.cookie != show.good {
 			t.Errorf("%s: good %t", show.cookie, o.cookie)
 		}
@@ -286,7 +286,7 @@ func TestOptionsDoNotAllocate(t *testing.T) {
 	dst := make([]byte, 0, udpReplyRoom)
 	for _, query := range [][]byte{pack(t, q), pack(t, chaos)} {
 		if n := testing.AllocsPerRun(200, func() {
-			reply, o := r.respond(dst, query, view, from)
+			reply, o, _ := r.respond(dst, query, view, from)
 			l.limit(reply, &o, from.Addr, 1)
 		}); n != 0 {
 			t.Errorf("%v allocations", n)

@@ -41,7 +41,7 @@ func TestBatchAnswersAsOne(t *testing.T) {
 				lookAhead(batch)
 				for i := range batch {
 					got, o := r.reply(nil, queries[i], view, &Client{}, &batch[i])
-					want, alone := r.respond(nil, queries[i], view, &Client{})
+					want, alone, _ := r.respond(nil, queries[i], view, &Client{})
 					if string(got) != string(want) || o != alone {
 						t.Fatalf("query %x gets\n%x in a batch and\n%x alone", queries[i], got, want)
 					}

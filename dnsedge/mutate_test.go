@@ -129,7 +129,7 @@ func (m *mutator) execute() error {
 	if from.Addr = netip.AddrFrom4([4]byte{192, 0, 2, byte(r >> 8)}); r&4 > 0 {
 		from.Addr = netip.AddrFrom16([16]byte{0x20, 1, 15: byte(r >> 8)})
 	}
-	reply, o := m.responder.respond(m.reply[:0], m.query, m.views[int(r>>16)%len(m.views)], &from)
+	reply, o, _ := m.responder.respond(m.reply[:0], m.query, m.views[int(r>>16)%len(m.views)], &from)
 	if cap(reply) > cap(m.reply) {
 		m.reply = reply
 	}

@@ -85,7 +85,7 @@ func TestRateLimitSlips(t *testing.T) {
 		l := newTestLimiter(t, RateLimit{PerSecond: 1, Burst: 5, Slip: tt.slip})
 		var whole, truncated, none int
 		for range 100 {
-			reply, o := r.respond(nil, query, exampleView(t), &Client{Addr: addr})
+			reply, o, _ := r.respond(nil, query, exampleView(t), &Client{Addr: addr})
 			reply = l.limit(reply, &o, addr, 0)
 			var m dns.Msg
 			if len(reply) == 0 {
@@ -110,7 +110,7 @@ func TestRateLimitSlips(t *testing.T) {
 	}
 	l := newTestLimiter(t, RateLimit{PerSecond: 1, Burst: 1})
 	for range 100 {
-		reply, o := r.respond(nil, query, exampleView(t), &Client{Addr: addr})
+		reply, o, _ := r.respond(nil, query, exampleView(t), &Client{Addr: addr})
 		if o.cookie = true; len(l.limit(reply, &o, addr, 0)) != len(reply) {
 			t.Fatal("a client with a cookie is limited")
 		}

@@ -43,17 +43,18 @@ type outcome struct {
 // arguments, all records in it come from one serial of one zone, and it is never longer than the transport and the
 // client's EDNS size allow. It does not allocate if dst has room for 2304 octets over UDP, and never panics.
 func (r *Responder) Respond(dst, query []byte, view *View, from Client) []byte {
-	reply, _ := r.respond(dst, query, view, &from)
+	reply, _, _ := r.respond(dst, query, view, &from)
 	return reply
 }
 
-func (r *Responder) respond(dst, query []byte, view *View, from *Client) ([]byte, outcome) {
+func (r *Responder) respond(dst, query []byte, view *View, from *Client) ([]byte, outcome, *tally) {
 	var a lookahead
 	a.read(query, view)
 	a.locate()
 	a.touch()
 	a.find()
-	return r.reply(dst, query, view, from, &a)
+	reply, o := r.reply(dst, query, view, from, &a)
+	return reply, o, a.zone.tally(from.Transport, 0)
 }
 
 // reply is respond for a query whose place is known.

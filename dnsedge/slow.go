@@ -142,6 +142,7 @@ func (p *slowPath) enqueue(c *counters, q *slowQuery, send func(reply []byte) er
 	default:
 		p.shed.Add(1)
 		c.dropped.Add(1)
+		q.tally().note(false)
 	}
 }
 
@@ -176,13 +177,16 @@ func (p *slowPath) answer(ctx context.Context, job *slowJob) {
 // serve has a handler answer. After a fault of the program there is no answer.
 func (p *slowPath) serve(ctx context.Context, handler slowHandler, q *slowQuery, send func(reply []byte) error) (answered bool) {
 	defer p.panics.Catch(nil, "client", q.client)
-	return handler.serve(ctx, q, send)
+	answered = handler.serve(ctx, q, send)
+	q.tally().note(answered)
+	return answered
 }
 
 // serveStream begins to answer one query of a connection. It waits while the connection has as many under way as it may. It returns
 // false if the connection is done with.
 func (p *slowPath) serveStream(ctx context.Context, t *tcpListener, c *tcpConn, query []byte, view *View) bool {
 	t.counters.received(len(query))
+	q := &slowQuery{transport: TCP, encrypted: t.tls != nil, client: c.client, message: bytes.Clone(query), view: view}
 	select {
 	case c.free <- struct{}{}:
 	case <-ctx.Done():
@@ -194,12 +198,12 @@ func (p *slowPath) serveStream(ctx context.Context, t *tcpListener, c *tcpConn, 
 		<-c.free
 		p.shed.Add(1)
 		t.counters.dropped.Add(1)
+		q.tally().note(false)
 		return false
 	}
 	var k peeked
 	k.read(query)
 	handler := p.handler(k)
-	q := &slowQuery{transport: TCP, encrypted: t.tls != nil, client: c.client, message: bytes.Clone(query), view: view}
 	var frame []byte
 	send := func(reply []byte) error {
 		if err := ctx.Err(); err != nil {

@@ -31,6 +31,7 @@ type tcpConn struct {
 	start, end int
 	out        []byte
 	reply      []byte
+	tallies    []*tally // one for each reply in out
 
 	slow sync.WaitGroup // answers on the slow path
 	free chan struct{}  // places for them
@@ -156,15 +157,15 @@ func (t *tcpListener) answerBuffered(ctx context.Context, c *tcpConn) (goesOn bo
 	if c.reply == nil {
 		c.reply = make([]byte, 0, tcpReplyOctets)
 	}
-	valid, replies := true, 0
-	for replies < maxTCPPipelined && len(c.out) < tcpFlushOctets {
+	valid := true
+	for len(c.tallies) < maxTCPPipelined && len(c.out) < tcpFlushOctets {
 		query, complete, ok := c.frame()
 		if valid = ok; !complete {
 			break
 		}
 		if t.server.slow.wants(query) {
 			// What is ready goes out before a place on the slow path is waited for.
-			if len(c.free) == cap(c.free) && !t.flush(c, &replies) {
+			if len(c.free) == cap(c.free) && !t.flush(c) {
 				return false
 			}
 			if tap := t.server.tap; tap != nil {
@@ -175,7 +176,7 @@ func (t *tcpListener) answerBuffered(ctx context.Context, c *tcpConn) (goesOn bo
 			}
 			continue
 		}
-		reply, o := t.server.responder.respond(c.reply, query, view, &c.from)
+		reply, o, tally := t.server.responder.respond(c.reply, query, view, &c.from)
 		t.counters.count(len(query), reply, o)
 		if tap := t.server.tap; tap != nil {
 			tap.note(c.from.Transport, c.client, t.local, time.Now(), query, reply)
@@ -187,22 +188,24 @@ func (t *tcpListener) answerBuffered(ctx context.Context, c *tcpConn) (goesOn bo
 		c.reply = reply
 		c.out = binary.BigEndian.AppendUint16(c.out, uint16(len(reply)))
 		c.out = append(c.out, reply...)
-		replies++
+		c.tallies = append(c.tallies, tally)
 	}
-	return t.flush(c, &replies) && valid
+	return t.flush(c) && valid
 }
 
 // flush writes the gathered replies. It returns false if the connection is done with.
-func (t *tcpListener) flush(c *tcpConn, replies *int) bool {
-	n := uint64(*replies)
+func (t *tcpListener) flush(c *tcpConn) bool {
+	n := uint64(len(c.tallies))
 	if n == 0 {
 		return true
 	}
 	if !c.write(c.out, t.server.cfg.TCPIOTimeout) {
 		t.counters.failed.Add(n)
+		noteDropped(c.tallies)
 		return false
 	}
-	c.out, *replies = c.out[:0], 0
+	noteResponded(c.tallies)
+	c.out, c.tallies = c.out[:0], c.tallies[:0]
 	t.counters.responses.Add(n)
 	return true
 }

@@ -38,6 +38,8 @@ type Zone struct {
 	apexLink, wildLink link
 
 	signedSOA, plainSOA, apexProof, wildProof *template
+
+	tallies *zoneTallies // nil until a server serves it
 }
 
 // denial is how a zone proves absence in its answers.

@@ -17,6 +17,7 @@ import (
 	"cadastre/internal/panics"
 	"cadastre/internal/pause"
 	"cadastre/internal/prefixlimit"
+	"cadastre/report/meter"
 	"cadastre/store"
 )
 
@@ -59,6 +60,8 @@ type Config struct {
 	Reader    reader
 	Viewer    viewer
 	Logger    *slog.Logger
+	// Meter counts for the monthly reports; nil: nothing does.
+	Meter *meter.Meter
 	// Now is the time that greetings show.
 	Now    func() time.Time
 	Limits Limits

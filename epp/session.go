@@ -146,8 +146,9 @@ func (s *session) answer(working context.Context, frame []byte) (response []byte
 		a = ending
 	}
 	if a == nil {
-		if a, err = s.execute(ctx, c, request.Command); err != nil {
-			a = c.failure(err)
+		var failed error
+		if a, failed = s.execute(ctx, c, request.Command); failed != nil {
+			a = c.failure(failed)
 		}
 	}
 	if a.svTRID == "" {
@@ -159,6 +160,7 @@ func (s *session) answer(working context.Context, frame []byte) (response []byte
 	if a.msgQ == nil && c.queue.Count > 0 {
 		a.msgQ = &eppxml.MsgQ{Count: c.queue.Count, ID: messageID(c.queue.Head)}
 	}
+	c.countActivity(request, err)
 	s.server.commands.note(verb, a.code, time.Since(started))
 	s.note(c, verb, a, time.Since(started))
 	s.remember(c, verb, a)

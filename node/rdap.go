@@ -24,7 +24,7 @@ func (n *node) openRDAP() (err error) {
 	n.rdap, err = rdap.New(rdap.Config{
 		Address: c.Listen, RedirectAddress: c.RedirectListen, TLS: n.creds.PublicServerTLS(getCertificate), BaseURL: c.BaseURL,
 		Viewer: n.store, Recorder: &disclosureRecorder{forwarder: n.forwarder, nodeID: n.cfg.NodeID}, Identify: identifyClient, OpenID: providers,
-		Limit: c.RateLimit.limit(), Logger: n.logger.With("service", "rdap"),
+		Meter: n.meter, Limit: c.RateLimit.limit(), Logger: n.logger.With("service", "rdap"),
 	})
 	if err != nil {
 		return err

@@ -33,11 +33,12 @@ func (n *node) run(ctx context.Context) error {
 	raft.start(n.raft.Run)
 	base.start(n.forwarder.Run)
 	base.start(n.fillFilter)
+	base.start(n.meter.Run)
 	if n.gossip != nil {
 		base.start(n.gossip.Run)
 	}
 	n.server = cluster.NewServer(cluster.ServerConfig{
-		NodeID: n.cfg.NodeID, Credentials: n.creds, Raft: n.raft, Store: n.store, Forwarder: n.forwarder, Activity: n.registrarActivity,
+		NodeID: n.cfg.NodeID, Credentials: n.creds, Raft: n.raft, Store: n.store, Forwarder: n.forwarder, Reports: n.reportConfig(), Activity: n.registrarActivity,
 		Peers: n.peers, Hints: n.hints(), Removed: n.markRemoved, Log: n.logger.With("service", "grpc"),
 		Version: BuildVersion(), Tell: n.tellStatus, Gossip: n.gossip, Custodian: n.custodian, Secondaries: n.secondaries, Told: &n.told,
 		Seed:   cluster.SeedConfig{Holder: n.raft, Refuse: n.refuseToSeed, BytesPerSecond: n.cfg.Seed.sendBytes()},
@@ -194,6 +195,7 @@ func (n *node) lead(ctx context.Context) error {
 			watch := cluster.DiskWatch{NodeID: n.cfg.NodeID, Raft: n.raft, Peers: n.peers, Log: n.logger}
 			watch.Run(ctx, n.raft.SetOthersLow)
 		})
+		keepAt("activity", n.server.CarryActivity)
 		keepAt("ticker", func(ctx context.Context) {
 			ticker := publisher.NewTicker(n.raft, n.store, time.Now, n.logger.With("part", "ticker"))
 			ticker.ConfirmHashes(n.confirmHash)

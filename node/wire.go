@@ -27,6 +27,7 @@ import (
 	"cadastre/publisher"
 	"cadastre/raftnode"
 	"cadastre/rdap"
+	"cadastre/report/meter"
 	"cadastre/store"
 	"cadastre/whois"
 )
@@ -59,6 +60,8 @@ type node struct {
 	custodian *cluster.KeyCustodian
 	alarms    publisher.Alarms
 	keyAlarms publisher.Alarms
+	// meter counts what the edges answer.
+	meter *meter.Meter
 	// panics guards the leader's loops.
 	panics *panics.Guard
 	// Edges are nil if switched off.
@@ -200,6 +203,7 @@ func (n *node) openAll(ctx context.Context) error {
 	if err := n.openGossip(); err != nil {
 		return err
 	}
+	n.openMeter()
 	return n.openEdges(ctx)
 }
 
@@ -212,7 +216,7 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 		n.epp, err = epp.New(epp.Config{
 			Addr: n.cfg.EPP.Listen, TLS: n.creds.RegistrarServerTLS(getCertificate), Identify: identifyRegistrar,
 			ServerID: eppServerID(n.cfg.NodeID), NodeID: n.cfg.NodeID, BootEpoch: n.bootEpoch,
-			Proposer: n.forwarder, Reader: n.forwarder, Viewer: n.store,
+			Proposer: n.forwarder, Reader: n.forwarder, Viewer: n.store, Meter: n.meter,
 			Logger: n.logger.With("service", "epp"), Now: time.Now,
 		})
 		if err != nil {
@@ -223,7 +227,7 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 		}
 	}
 	if n.cfg.WHOIS.Listen != "" {
-		n.whois = whois.New(whois.Config{Address: n.cfg.WHOIS.Listen, Viewer: n.store, Logger: n.logger.With("service", "whois"), Limit: n.cfg.WHOIS.RateLimit.limit()})
+		n.whois = whois.New(whois.Config{Address: n.cfg.WHOIS.Listen, Viewer: n.store, Meter: n.meter, Logger: n.logger.With("service", "whois"), Limit: n.cfg.WHOIS.RateLimit.limit()})
 		if err := n.whois.Listen(); err != nil {
 			return portError("whois", "whois.listen", n.cfg.WHOIS.Listen, err)
 		}

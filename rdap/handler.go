@@ -74,6 +74,7 @@ func (s *Server) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 		s.answerFailure(rw, r, fail(http.StatusTooManyRequests, "your network asks too often; try again later"))
 		return
 	}
+	s.countActivity(r, path)
 	if q.counter != nil {
 		q.counter.Add(1)
 	}

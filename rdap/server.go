@@ -22,6 +22,7 @@ import (
 	"cadastre/internal/panics"
 	"cadastre/internal/prefixlimit"
 	"cadastre/registry"
+	"cadastre/report/meter"
 	"cadastre/store"
 )
 
@@ -65,6 +66,8 @@ type Config struct {
 	// each request.
 	BaseURL string
 	Viewer  viewer
+	// Meter counts for the monthly reports; nil: nothing does.
+	Meter *meter.Meter
 	// Recorder takes what is disclosed to authorised requesters; nil: nothing is.
 	Recorder recorder
 	// Identify tells from a verified client certificate which registrar it is of, "" for none, and its

@@ -1,6 +1,6 @@
 // Package report makes the monthly reports: transactions and activity of a TLD as ICANN's registry agreement asks for them
 // (specification 3), and the statement of a registrar's account. They follow from the state alone. What the history cannot tell, how many
-// queries and commands were answered, each node counts in its Meter until a tick has carried it into the state.
+// queries and commands were answered, each node counts in package meter until a tick has carried it into the state.
 package report
 
 import (

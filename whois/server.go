@@ -18,6 +18,8 @@ import (
 	"cadastre/internal/panics"
 	"cadastre/internal/pause"
 	"cadastre/internal/prefixlimit"
+	"cadastre/registry"
+	"cadastre/report/meter"
 	"cadastre/store"
 )
 
@@ -43,6 +45,8 @@ type Config struct {
 	Address string // host:port
 	Viewer  viewer
 	Logger  *slog.Logger
+	// Meter counts for the monthly reports; nil: nothing does.
+	Meter *meter.Meter
 	// Limit is how often a client may ask.
 	Limit prefixlimit.Config
 	// Now is this machine's clock; nil stands for time.Now.
@@ -217,6 +221,11 @@ func (s *Server) answer(client netip.Addr, line string) (out []byte, err error) 
 		return fmt.Appendf(nil, "%% Too many queries from your network; try again in %s.\r\n", wait.Truncate(time.Second)+time.Second), nil
 	}
 	s.queries.Add(1)
+	if keyword == "domain" || keyword == "das" {
+		s.cfg.Meter.Count(registry.ActivityWHOIS, "", name)
+	} else {
+		s.cfg.Meter.CountShared(registry.ActivityWHOIS, name)
+	}
 	if keyword == "das" {
 		s.availability.Add(1)
 	}

@@ -127,7 +127,7 @@ CADASTRE_CONTEXT, or the default of ~/.config/cadastre/contexts.toml or /etc/cad
 		newBackupCommand(a), newRestoreCommand(a), newNodeCommand(a), newOverviewCommand(a), newDoctorCommand(a), newAuditCommand(a),
 	)
 	root.AddCommand(newObjectCommands(a)...)
-	root.AddCommand(newHistoryCommand(a), newShowCommand(a), newMaintenanceCommand(a), newDisclosureCommand(a), newOperatorCommand(a), newPersonCommand(a), newApprovalCommand(a), newCaseCommand(a), newFreezeCommand(a), newNoteCommand(a), newGossipCommand(a), newKeyCommand(a))
+	root.AddCommand(newHistoryCommand(a), newShowCommand(a), newMaintenanceCommand(a), newDisclosureCommand(a), newOperatorCommand(a), newPersonCommand(a), newApprovalCommand(a), newCaseCommand(a), newFreezeCommand(a), newNoteCommand(a), newGossipCommand(a), newKeyCommand(a), newReportCommand(a))
 	root.AddCommand(newZoneCommand(a), newEscrowCommand(a), newImportCommand(a), newPackageFilesCommand(a))
 	prepare(a, root)
 	return root

@@ -1,0 +1,94 @@
+package epp
+
+import (
+	"errors"
+
+	"cadastre/epp/eppxml"
+	"cadastre/registry"
+)
+
+// countActivity counts an answered command for the monthly reports, whatever its result. A frame that could not be decoded counts if it shows
+// which command it was to be.
+func (c *call) countActivity(request *eppxml.Request, err error) {
+	meter := c.server.cfg.Meter
+	if bad, is := errors.AsType[*eppxml.Error](err); is {
+		if what := activityOf(bad.NS, bad.Verb); what != 0 {
+			meter.Count(what, c.registrar)
+		}
+	}
+	if err != nil || request.Hello {
+		return
+	}
+	what, names := activityOf(c.object.NS, request.Command.Body.Verb()), []string{c.object.Text}
+	switch body := request.Command.Body.(type) {
+	case *eppxml.DomainCheck:
+		names = body.Names
+	case *eppxml.HostCheck:
+		names = body.Names
+	case *eppxml.DomainTransfer:
+		what, _ = transferActivities(body.Op)
+	case *eppxml.ContactTransfer:
+		_, what = transferActivities(body.Op)
+	case *eppxml.DomainUpdate:
+		if restore := c.extensions.restore; restore != nil && restore.Op == eppxml.RestoreReport {
+			what = registry.ActivityDomainRestoreReport
+		} else if restore != nil {
+			what = registry.ActivityDomainRestoreRequest
+		}
+	}
+	switch c.object.NS {
+	case eppxml.NSDomain:
+		meter.Count(what, c.registrar, names...)
+	case eppxml.NSHost:
+		meter.CountShared(what, names...)
+	case eppxml.NSContact:
+		meter.CountShared(what)
+	}
+}
+
+// activityOf returns as what a command other than a transfer counts, 0 for one that is not reported.
+func activityOf(ns string, verb eppxml.Verb) registry.Activity {
+	of := func(domain, host, contact registry.Activity) registry.Activity {
+		switch ns {
+		case eppxml.NSDomain:
+			return domain
+		case eppxml.NSHost:
+			return host
+		case eppxml.NSContact:
+			return contact
+		default:
+			return 0
+		}
+	}
+	switch verb {
+	case eppxml.VerbCheck:
+		return of(registry.ActivityDomainCheck, registry.ActivityHostCheck, registry.ActivityContactCheck)
+	case eppxml.VerbCreate:
+		return of(registry.ActivityDomainCreate, registry.ActivityHostCreate, registry.ActivityContactCreate)
+	case eppxml.VerbDelete:
+		return of(registry.ActivityDomainDelete, registry.ActivityHostDelete, registry.ActivityContactDelete)
+	case eppxml.VerbInfo:
+		return of(registry.ActivityDomainInfo, registry.ActivityHostInfo, registry.ActivityContactInfo)
+	case eppxml.VerbUpdate:
+		return of(registry.ActivityDomainUpdate, registry.ActivityHostUpdate, registry.ActivityContactUpdate)
+	case eppxml.VerbRenew:
+		return of(registry.ActivityDomainRenew, 0, 0)
+	default:
+		return 0
+	}
+}
+
+func transferActivities(op eppxml.TransferOp) (domain, contact registry.Activity) {
+	switch op {
+	case eppxml.TransferApprove:
+		return registry.ActivityDomainTransferApprove, registry.ActivityContactTransferApprove
+	case eppxml.TransferCancel:
+		return registry.ActivityDomainTransferCancel, registry.ActivityContactTransferCancel
+	case eppxml.TransferQuery:
+		return registry.ActivityDomainTransferQuery, registry.ActivityContactTransferQuery
+	case eppxml.TransferReject:
+		return registry.ActivityDomainTransferReject, registry.ActivityContactTransferReject
+	default:
+		return registry.ActivityDomainTransferRequest, registry.ActivityContactTransferRequest
+	}
+}

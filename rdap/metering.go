@@ -1,0 +1,26 @@
+package rdap
+
+import (
+	"net/http"
+	"strings"
+
+	"cadastre/registry"
+)
+
+// countActivity counts a question that is answered for the monthly reports; path is one that was routed.
+func (s *Server) countActivity(r *http.Request, path []string) {
+	switch meter := s.cfg.Meter; path[0] {
+	case "domain":
+		meter.Count(registry.ActivityRDAP, "", path[1])
+	case "nameserver":
+		meter.CountShared(registry.ActivityRDAP, path[1])
+	case "domains", "nameservers":
+		meter.CountShared(registry.ActivityRDAP, r.URL.Query().Get("name"))
+	case "entity", "entities", "help":
+		meter.CountShared(registry.ActivityRDAP)
+	case "lookup":
+		if name := strings.TrimSpace(r.URL.Query().Get("name")); name != "" {
+			meter.Count(registry.ActivityWebWHOIS, "", name)
+		}
+	}
+}
