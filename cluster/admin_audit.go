@@ -1,13 +1,13 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -29,60 +29,27 @@ func (s *adminService) Audit(ctx context.Context, req *clusterpb.AuditRequest) (
 	out := &clusterpb.AuditResponse{}
 	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
 		out.Incomplete = !tx.IsAuditComplete()
-		add := func(c *store.Change) bool {
-			if err := ctx.Err(); err != nil || !isAsked(req, c) {
-				return err == nil
+		_, err := auditQuery(req).Each(ctx, tx, func(c *store.Change, _ history.Place) bool {
+			if out.More = len(out.GetChanges()) == limit; !out.GetMore() {
+				out.Changes = append(out.Changes, auditedChange(c))
 			}
-			if len(out.GetChanges()) == limit {
-				out.More = true
-				return false
-			}
-			out.Changes = append(out.Changes, auditedChange(c))
-			return true
-		}
-		if req.GetObject() != "" {
-			return auditObject(tx, req, add)
-		}
-		since, until := uint64(0), ^uint64(0)
-		if req.GetSinceMs() != 0 {
-			since = tx.EntryAfter(time.UnixMilli(req.GetSinceMs()))
-		}
-		if req.GetUntilMs() != 0 {
-			until = tx.EntryAfter(time.UnixMilli(req.GetUntilMs()))
-		}
-		tx.ChangesBack(until, func(c *store.Change) bool { return c.Index >= since && add(c) })
-		return ctx.Err()
+			return !out.GetMore()
+		})
+		return err
 	})
 	slices.Reverse(out.Changes)
 	return out, err
 }
 
-func isAsked(req *clusterpb.AuditRequest, c *store.Change) bool {
-	return (req.GetActor() == "" || req.GetActor() == c.Actor || req.GetActor() == c.Person) &&
-		(req.GetKind() == 0 || req.GetKind() == uint32(c.Kind)) && (!req.GetCluster() || c.Kind == 0)
-}
-
-// auditObject tells of all objects that ever had the name.
-func auditObject(tx *store.ReadTx, req *clusterpb.AuditRequest, add func(*store.Change) bool) error {
-	var changes []store.Change
-	for _, o := range historyObjects(tx, req.GetObject()) {
-		tx.History(o.roid, func(v *store.Version) bool {
-			at := v.At.UnixMilli()
-			if (req.GetSinceMs() == 0 || at > req.GetSinceMs()) && (req.GetUntilMs() == 0 || at <= req.GetUntilMs()) {
-				changes = append(changes, store.Change{Cause: v.Cause, Index: v.Index, InEntry: v.InEntry, Kind: v.Kind, Key: v.Key, ROID: o.roid, Deleted: v.Deleted})
-			}
-			return true
-		})
+func auditQuery(req *clusterpb.AuditRequest) *history.Query {
+	q := &history.Query{Actor: req.GetActor(), Object: req.GetObject(), Kind: registry.ObjectKind(min(req.GetKind(), 255)), OfCluster: req.GetCluster()}
+	if req.GetSinceMs() != 0 {
+		q.Since = time.UnixMilli(req.GetSinceMs())
 	}
-	slices.SortStableFunc(changes, func(a, b store.Change) int {
-		return cmp.Or(cmp.Compare(b.Index, a.Index), cmp.Compare(b.InEntry, a.InEntry))
-	})
-	for i := range changes {
-		if !add(&changes[i]) {
-			break
-		}
+	if req.GetUntilMs() != 0 {
+		q.Until = time.UnixMilli(req.GetUntilMs())
 	}
-	return nil
+	return q
 }
 
 func auditedChange(c *store.Change) *clusterpb.AuditedChange {

@@ -2,13 +2,11 @@ package cluster
 
 import (
 	"context"
-	"net/netip"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/policy"
 	"cadastre/registry"
 	"cadastre/store"
-	"cadastre/zone"
+	"cadastre/why"
 )
 
 // ExplainName tells what decides whether a name resolves.
@@ -17,63 +15,10 @@ func (s *adminService) ExplainName(ctx context.Context, req *clusterpb.ExplainNa
 	if err != nil {
 		return nil, err
 	}
-	out := &clusterpb.ExplainNameResponse{}
-	err = s.readNewest(ctx, func(tx *store.ReadTx) error {
-		tld, found := tx.TLDOf(name)
-		if !found {
-			return nil
-		}
-		if name == tld.Name {
-			return refuse(registry.CodeParameterPolicy, "name", string(name), "this is a TLD: see cadastre zone status")
-		}
-		out.Tld, out.Domain = string(tld.Name), string(name.AncestorWithLabels(tld.Name.Labels()+1))
-		explainDomain(tx, tld, out)
-		return explainZone(tx, tld, out)
+	var out *clusterpb.ExplainNameResponse
+	err = s.readNewest(ctx, func(tx *store.ReadTx) (err error) {
+		out, err = why.Facts(tx, name)
+		return err
 	})
 	return out, err
-}
-
-func explainDomain(tx *store.ReadTx, tld *registry.TLD, out *clusterpb.ExplainNameResponse) {
-	name := registry.DomainName(out.GetDomain())
-	domain, found := tx.Domain(name)
-	if !found {
-		if _, err := policy.CheckName(tx, &policy.Wish{TLD: tld, Name: name, OnlyAsks: true}); err != nil {
-			out.Obstacle = err.Error()
-		}
-		return
-	}
-	out.Registered, out.Sponsor, out.Delegated = true, string(domain.Sponsor), domain.IsDelegated()
-	for _, status := range domain.Statuses {
-		out.Statuses = append(out.Statuses, string(status))
-	}
-	for _, p := range domain.RGPPeriods(tx.Now()) {
-		out.Statuses = append(out.Statuses, string(p.Status))
-	}
-	for _, server := range domain.NameServers {
-		if host, found := tx.Host(server); found {
-			out.Servers = append(out.Servers, delegatedServer(server, host.Addresses))
-		}
-	}
-	for _, attribute := range domain.HostAttributes {
-		out.Servers = append(out.Servers, delegatedServer(attribute.Name, attribute.Addresses))
-	}
-}
-
-func delegatedServer(name registry.DomainName, addresses []netip.Addr) *clusterpb.DelegatedServer {
-	out := &clusterpb.DelegatedServer{Name: string(name)}
-	for _, address := range addresses {
-		out.Addresses = append(out.Addresses, address.String())
-	}
-	return out
-}
-
-// explainZone compares what the zone is to have at the domain with what it has.
-func explainZone(tx *store.ReadTx, tld *registry.TLD, out *clusterpb.ExplainNameResponse) error {
-	name, state := registry.DomainName(out.GetDomain()), tx.ZoneState(tld.Name)
-	out.Serial, out.ZoneHeldAtMs = state.Serial, milliseconds(tx.ZoneGuard(tld.Name).HeldAt)
-	out.Wanted = zone.Texts(zone.Content(tx, tld, name, state.Serial))
-	packed, _ := tx.Published(tld.Name, name)
-	rrs, err := zone.Unpack(packed)
-	out.Published = zone.Texts(rrs)
-	return err
 }

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"slices"
 	"strconv"
 
 	"google.golang.org/grpc"
@@ -11,6 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -25,8 +25,8 @@ func (s *adminService) History(req *clusterpb.HistoryRequest, stream grpc.Server
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
 	return s.readNewest(ctx, func(tx *store.ReadTx) error {
-		h := &history{ctx: ctx, stream: stream, at: req.GetAtMs(), chunk: &clusterpb.HistoryChunk{}}
-		objects := historyObjects(tx, req.GetName())
+		h := &sentHistory{ctx: ctx, stream: stream, at: req.GetAtMs(), chunk: &clusterpb.HistoryChunk{}}
+		objects := history.Objects(tx, req.GetName())
 		switch {
 		case len(objects) == 0 && !isHistoryName(req.GetName()):
 			return refuse(registry.CodeParameterSyntax, "name", req.GetName(), "the value is neither a domain name nor an id")
@@ -52,57 +52,8 @@ func isHistoryName(name string) bool {
 	return notDomain == nil || notID == nil
 }
 
-// historyObject is an object that had a name; hostName is that of a host, which may have others.
-type historyObject struct {
-	roid     registry.ROID
-	hostName registry.DomainName
-}
-
-// historyObjects returns all that the name stands for or stood for: domains, hosts, contacts and
-// organisations of the name, the TLD or registrar, applications for it, or the object of that ROID.
-func historyObjects(tx *store.ReadTx, name string) []historyObject {
-	var objects []historyObject
-	add := func(hostName registry.DomainName, roids ...registry.ROID) {
-		for _, roid := range roids {
-			if !slices.ContainsFunc(objects, func(o historyObject) bool { return o.roid == roid }) {
-				objects = append(objects, historyObject{roid: roid, hostName: hostName})
-			}
-		}
-	}
-	if canonical, err := registry.ParseDomainName(name); err == nil {
-		if tld, found := tx.TLD(canonical); found {
-			add("", tld.ROID)
-		}
-		add("", tx.ROIDsOf(registry.KindDomain, string(canonical))...)
-		add(canonical, tx.ROIDsOf(registry.KindHost, string(canonical))...)
-		tx.EachApplicationFor(canonical, func(a *registry.Application) bool {
-			add("", registry.ROID(a.ID))
-			return len(objects) < maxHistoryObjects
-		})
-	}
-	if id, err := registry.ParseRegistrarID(name); err == nil {
-		if registrar, found := tx.Registrar(id); found {
-			add("", registrar.ROID)
-		}
-	}
-	if id, err := registry.ParseContactID(name); err == nil {
-		add("", tx.ROIDsOf(registry.KindContact, id.Key())...)
-	}
-	if id, err := registry.ParseOrgID(name); err == nil {
-		add("", tx.ROIDsOf(registry.KindOrg, id.Key())...)
-	}
-	tx.History(registry.ROID(name), func(*store.Version) bool { // what is gone, too
-		add("", registry.ROID(name))
-		return false
-	})
-	return objects
-}
-
-// maxHistoryObjects bounds the objects whose history is sent at once because of applications.
-const maxHistoryObjects = 1000
-
-// history is a history being sent.
-type history struct {
+// sentHistory is a history being sent.
+type sentHistory struct {
 	ctx    context.Context
 	stream grpc.ServerStreamingServer[clusterpb.HistoryChunk]
 	at     int64 // Unix milliseconds; 0: all versions
@@ -114,7 +65,7 @@ type history struct {
 const maxShownNotes = 1000
 
 // addNotes adds what staff wrote about the name, as versions without facts.
-func (h *history) addNotes(tx *store.ReadTx, name string) {
+func (h *sentHistory) addNotes(tx *store.ReadTx, name string) {
 	for _, note := range tx.NotesOf(name, maxShownNotes) {
 		h.chunk.Versions = append(h.chunk.Versions, &clusterpb.ObjectVersion{
 			Name: name, AtMs: unixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By, Reason: note.Text,
@@ -123,12 +74,12 @@ func (h *history) addNotes(tx *store.ReadTx, name string) {
 }
 
 // send adds the versions of one object and sends what makes a whole chunk.
-func (h *history) send(tx *store.ReadTx, o historyObject) error {
+func (h *sentHistory) send(tx *store.ReadTx, o history.Object) error {
 	var err error
 	var inForce *store.Version
-	tx.History(o.roid, func(v *store.Version) bool {
+	tx.History(o.ROID, func(v *store.Version) bool {
 		if h.at == 0 {
-			err = h.add(v, o.roid, depositFacts(tx, v)...)
+			err = h.add(v, o.ROID, depositFacts(tx, v)...)
 			return err == nil
 		}
 		if v.At.UnixMilli() > h.at {
@@ -140,13 +91,13 @@ func (h *history) send(tx *store.ReadTx, o historyObject) error {
 	if err != nil || inForce == nil || inForce.Deleted {
 		return err
 	}
-	if o.hostName != "" && inForce.Key != string(o.hostName) {
+	if o.HostName != "" && inForce.Key != string(o.HostName) {
 		return nil // the host had another name then
 	}
-	return h.add(inForce, o.roid)
+	return h.add(inForce, o.ROID)
 }
 
-func (h *history) add(v *store.Version, roid registry.ROID, of ...*clusterpb.ObjectFact) error {
+func (h *sentHistory) add(v *store.Version, roid registry.ROID, of ...*clusterpb.ObjectFact) error {
 	version := versionMessage(v, roid)
 	version.Facts = append(version.Facts, of...)
 	h.chunk.Versions = append(h.chunk.Versions, version)
@@ -168,50 +119,33 @@ func versionMessage(v *store.Version, roid registry.ROID) *clusterpb.ObjectVersi
 		out.Reason = v.Report.Reason
 	}
 	if !v.Deleted {
-		out.Facts = versionFacts(v, roid)
+		out.Facts = factMessages(history.FactsOf(v, roid))
 	}
 	return out
 }
 
 // depositFacts tells what a registrar paid in with the change that made the version: the money is in the ledger, not in the
 // registrar's row.
-func depositFacts(tx *store.ReadTx, v *store.Version) (f facts) {
+func depositFacts(tx *store.ReadTx, v *store.Version) (f []*clusterpb.ObjectFact) {
 	if v.Kind != registry.KindRegistrar || v.Deleted {
 		return nil
 	}
 	account := store.RegistrarAccount(v.Registrar().ID)
-	for number := firstLedgerRow(tx, v.Index); ; number++ {
-		row, found := tx.LedgerRow(number)
-		if !found || row.Index != v.Index {
-			return f
-		}
+	for _, row := range tx.PostingsOf(v.Index) {
 		amount := row.AmountMinor
 		if row.From == account {
 			amount = -amount
 		}
 		if row.Kind == store.LedgerDeposit && (row.From == account || row.To == account) {
-			f.add("deposit_minor", strconv.FormatInt(amount, 10))
+			f = append(f, &clusterpb.ObjectFact{Name: "deposit_minor", Value: strconv.FormatInt(amount, 10)})
 		}
 	}
+	return f
 }
 
-// firstLedgerRow returns the number of the first row of the entry or a later one; numbers have no gaps.
-func firstLedgerRow(tx *store.ReadTx, index uint64) uint64 {
-	isBefore := func(number uint64) bool {
-		row, found := tx.LedgerRow(number)
-		return found && row.Index < index
+func factMessages(facts history.Facts) (out []*clusterpb.ObjectFact) {
+	for _, f := range facts {
+		out = append(out, &clusterpb.ObjectFact{Name: f.Name, Value: f.Value})
 	}
-	last := uint64(1) // of those known to be before, and then one that is not
-	for isBefore(last) {
-		last *= 2
-	}
-	first := last / 2
-	for first+1 < last {
-		if middle := first + (last-first)/2; isBefore(middle) {
-			first = middle
-		} else {
-			last = middle
-		}
-	}
-	return last
+	return out
 }

@@ -4,18 +4,17 @@ import (
 	"context"
 	"fmt"
 	"path"
-	"strings"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -155,63 +154,13 @@ func (s *adminService) ListProposals(ctx context.Context, _ *clusterpb.ListPropo
 }
 
 func proposalMessage(p *registry.Proposal) *clusterpb.Proposal {
-	verb, details := shownCommand(p)
+	verb, says := history.Proposed(p)
+	details, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(says)
+	if err != nil || says == nil {
+		details = nil
+	}
 	return &clusterpb.Proposal{
 		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: p.Reason, AtMs: unixMilli(p.At),
-		Verb: verb, Details: details, DecidedBy: p.DecidedBy, DecidedAtMs: unixMilli(p.DecidedAt),
+		Verb: verb, Details: string(details), DecidedBy: p.DecidedBy, DecidedAtMs: unixMilli(p.DecidedAt),
 	}
-}
-
-// shownCommand returns what somebody proposed, as its name and as JSON without secrets.
-func shownCommand(p *registry.Proposal) (verb, details string) {
-	if p.Method != "" {
-		return strings.ToLower(path.Base(p.Method)), shownCall(p)
-	}
-	command := &fsmpb.Command{}
-	if err := proto.Unmarshal(p.Command, command); err != nil {
-		return "unknown", ""
-	}
-	message := command.ProtoReflect()
-	body := message.Get(message.WhichOneof(message.Descriptor().Oneofs().ByName("body"))).Message()
-	return fsm.Verb(command), withoutSecrets(body)
-}
-
-func shownCall(p *registry.Proposal) string {
-	for i := range clusterpb.Admin_ServiceDesc.Methods {
-		method := &clusterpb.Admin_ServiceDesc.Methods[i]
-		if method.MethodName != path.Base(p.Method) {
-			continue
-		}
-		shown := ""
-		read := func(request any) error {
-			message := request.(proto.Message)
-			if err := proto.Unmarshal(p.Command, message); err != nil {
-				return err
-			}
-			shown = withoutSecrets(message.ProtoReflect())
-			return errShown
-		}
-		_, _ = method.Handler(nil, context.Background(), read, nil) // ends with errShown, before it does anything
-		return shown
-	}
-	return ""
-}
-
-// errShown keeps a call from being made whose request was only to be read.
-var errShown = fmt.Errorf("only read")
-
-// withoutSecrets returns a message as JSON, without what nobody is to read.
-func withoutSecrets(message protoreflect.Message) string {
-	shown := proto.Clone(message.Interface()).ProtoReflect()
-	shown.Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
-		if name := string(field.Name()); strings.Contains(name, "password") || strings.Contains(name, "auth_info") || strings.Contains(name, "key") && field.Kind() == protoreflect.BytesKind {
-			shown.Clear(field)
-		}
-		return true
-	})
-	data, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(shown.Interface())
-	if err != nil {
-		return ""
-	}
-	return string(data)
 }

@@ -3,12 +3,11 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/disclose"
+	"cadastre/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -126,43 +125,7 @@ func (s *adminService) ReadObject(ctx context.Context, req *clusterpb.ReadObject
 }
 
 func readObject(tx *store.ReadTx, req *clusterpb.ReadObjectRequest, out *clusterpb.ReadObjectResponse) error {
-	var f facts
-	kind, found := registry.ObjectKind(req.GetKind()), false
-	switch kind {
-	case registry.KindDomain:
-		if domain, ok := tx.Domain(registry.DomainName(req.GetName())); ok {
-			found, out.Name, out.Roid = true, string(domain.Name), string(domain.ROID)
-			f.domain(domain)
-			var cases []string
-			for _, c := range tx.CasesOf(domain.Name) {
-				cases = append(cases, c.ID)
-			}
-			f.add("cases", strings.Join(cases, " "))
-			if tld, ok := tx.TLD(domain.TLD); ok {
-				f.time("free_at", disclose.FreeAt(tld, domain))
-			}
-		}
-	case registry.KindHost:
-		if host, ok := tx.Host(registry.DomainName(req.GetName())); ok {
-			found, out.Name, out.Roid = true, string(host.Name), string(host.ROID)
-			f.host(host)
-		}
-	case registry.KindContact:
-		if contact, ok := tx.Contact(registry.ContactID(req.GetName())); ok {
-			found, out.Name, out.Roid = true, string(contact.ID), string(contact.ROID)
-			f.contact(contact)
-		}
-	case registry.KindOrg:
-		if org, ok := tx.Org(registry.OrgID(req.GetName())); ok {
-			found, out.Name, out.Roid = true, string(org.ID), string(org.ROID)
-			f.org(org)
-		}
-	default:
-		return refuse(registry.CodeParameterPolicy, "kind", "", "want a domain, host, contact or organisation")
-	}
-	if !found {
-		return refuse(registry.CodeObjectDoesNotExist, "name", req.GetName(), "there is no such "+kind.String())
-	}
-	out.Facts = f
-	return nil
+	name, roid, facts, err := history.Present(tx, registry.ObjectKind(req.GetKind()), req.GetName())
+	out.Name, out.Roid, out.Facts = name, string(roid), factMessages(facts)
+	return err
 }

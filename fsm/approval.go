@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -168,7 +167,7 @@ func moneyGroup(rules *registry.ApprovalRules, amountsMinor ...int64) registry.A
 // allowed, and is to be confirmed.
 func (r *applier) propose(command *fsmpb.Command, known commandRow, group registry.ApprovalGroup) (*fsmpb.Result, error) {
 	isUrgent := command.GetUrgent() && slices.Contains([]registry.ApprovalGroup{registry.ApproveHold, registry.ApproveKeys, registry.ApproveNodes}, group)
-	seen := r.versionOf(command)
+	seen := versionOf(&r.tx.ReadTx, command)
 	result, err := known.body.apply(r)
 	if err != nil {
 		return nil, err
@@ -219,8 +218,7 @@ func (r *applier) approvalDecide(c *fsmpb.ApprovalDecide) (*fsmpb.Result, error)
 	if !found {
 		return nil, refuse(registry.CodeObjectDoesNotExist, "proposal", number, "there is no such proposal; see: cadastre approval list")
 	}
-	rules := r.tx.ApprovalRules()
-	lapsesAt := p.At.AddDate(0, 0, int(cmp.Or(rules.LapseDays, defaultLapseDays)))
+	lapsesAt := LapsesAt(&r.tx.ReadTx, p)
 	switch {
 	case p.State == registry.ProposalRefused, p.State == registry.ProposalApproved && (p.Method == "" || !c.GetApprove()): // a call can fail, and be approved again
 		return nil, refuse(registry.CodeStatusProhibits, "proposal", number, "%s has decided on it already", p.DecidedBy)
@@ -285,7 +283,7 @@ func proposedCommand(p *registry.Proposal) *fsmpb.Command {
 // applyProposed does what the author wanted, in the author's name, unless the object has changed since.
 func (r *applier) applyProposed(p *registry.Proposal) (*fsmpb.Result, error) {
 	command := proposedCommand(p)
-	if seen := r.versionOf(command); seen != p.Seen {
+	if seen := versionOf(&r.tx.ReadTx, command); seen != p.Seen {
 		return nil, refuse(registry.CodeConflict, "proposal", fmt.Sprint(p.Number), "%s has changed since it was proposed: refuse it, look again, and send the command anew", subjectOf(command))
 	}
 	cause := r.tx.Cause()
@@ -301,51 +299,6 @@ func (r *applier) applyProposed(p *registry.Proposal) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	return known.body.apply(r)
-}
-
-// versionOf names the version of the object that a command is about, "" where it is about none.
-func (r *applier) versionOf(command *fsmpb.Command) string {
-	roid := r.roidOfSubject(command)
-	if roid == "" {
-		return ""
-	}
-	version := string(roid)
-	r.tx.HistoryBack(roid, func(v *store.Version) bool {
-		version = fmt.Sprintf("%s %d.%d", roid, v.Index, v.InEntry)
-		return false
-	})
-	return version
-}
-
-func (r *applier) roidOfSubject(command *fsmpb.Command) registry.ROID {
-	name := subjectOf(command)
-	switch command.GetBody().(type) {
-	case *fsmpb.Command_DomainServerUpdate, *fsmpb.Command_DomainServerTransfer, *fsmpb.Command_DomainServerDelete, *fsmpb.Command_DomainServerSet:
-		if d, found := r.tx.Domain(registry.DomainName(name)); found {
-			return d.ROID
-		}
-	case *fsmpb.Command_HostServerUpdate:
-		if h, found := r.tx.Host(registry.DomainName(name)); found {
-			return h.ROID
-		}
-	case *fsmpb.Command_ContactServerUpdate:
-		if c, found := r.tx.Contact(registry.ContactID(name)); found {
-			return c.ROID
-		}
-	case *fsmpb.Command_OrgServerUpdate:
-		if o, found := r.tx.Org(registry.OrgID(name)); found {
-			return o.ROID
-		}
-	case *fsmpb.Command_RegistrarUpdate, *fsmpb.Command_RegistrarMove:
-		if g, found := r.tx.Registrar(registry.RegistrarID(name)); found {
-			return g.ROID
-		}
-	case *fsmpb.Command_TldPut, *fsmpb.Command_TldRemove:
-		if t, found := r.tx.TLD(registry.DomainName(name)); found {
-			return t.ROID
-		}
-	}
-	return ""
 }
 
 func (k *checker) approvalRules(c *fsmpb.ApprovalRules) {

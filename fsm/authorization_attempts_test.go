@@ -62,6 +62,7 @@ func operatorAttempts() []attempt {
 		{"contact_verify", "a contact", rightOperator, `{"id": "c-free", "until_ms": 4102444800000, "evidence_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="}`},
 		{"freeze", "a TLD", rightOperator, `{"tld": "example", "on": true}`},
 		{"note_add", "a domain", rightOperator, `{"name": "plain.example", "text": "x"}`},
+		{"contact_disclose", "a contact", rightOperator, `{"id": "c-linked"}`},
 		{"host_server_update", "a host", rightOperator, `{"name": "ns3.parent.example", "add_statuses": ["serverDeleteProhibited"]}`},
 		{"contact_server_update", "a contact", rightOperator, `{"id": "c-free", "add_statuses": ["serverDeleteProhibited"]}`},
 		{"registrar_password", "the sender", rightAnyone, `{"password_hash": "$argon2id$v=19$m=65536,t=1,p=4$c2FsdHNhbHRzYWx0c2FsdA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"}`},

@@ -1,8 +1,6 @@
 package fsm
 
-import (
-	"cadastre/fsm/fsmpb"
-)
+import "cadastre/fsm/fsmpb"
 
 // senders are those who may send a command. What is admitted by no row is refused; which objects a registrar may touch is
 // decided by each command from the sponsor.
@@ -229,6 +227,8 @@ func rowOf(command *fsmpb.Command) commandRow {
 		return row(5, fromOperator|forSupport|fromPerson, c.DomainUnlock, (*checker).domainUnlock, (*applier).domainUnlock)
 	case *fsmpb.Command_ContactVerify:
 		return row(5, fromOperator|forSupport, c.ContactVerify, (*checker).contactVerify, (*applier).contactVerify)
+	case *fsmpb.Command_ContactDisclose:
+		return row(5, fromOperator|forSupport, c.ContactDisclose, (*checker).contactDisclose, (*applier).contactDisclose)
 	case *fsmpb.Command_NoteAdd:
 		return row(5, fromOperator|forSupport, c.NoteAdd, (*checker).noteAdd, (*applier).noteAdd)
 	case *fsmpb.Command_DomainImport:

@@ -4,7 +4,7 @@ import "testing"
 
 // createRows is how many rows applying the create of a domain writes, with a contact and two name servers, next to what its entry writes
 // once. Each further row makes all creates dearer.
-const createRows = 19
+const createRows = 20
 
 func TestCreateWritesFewRows(t *testing.T) {
 	w := registryWith(t, "tld.json")

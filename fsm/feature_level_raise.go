@@ -26,6 +26,7 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 	isFirst := r.tx.FeatureLevel() < registry.Level5 && c.GetLevel() >= registry.Level5
 	if isFirst {
 		r.tx.BeginNameCounts()
+		r.tx.BeginSponsored()
 		r.seekAdoption()
 		r.tx.BeginContactNames()
 		r.tx.BeginAudit()

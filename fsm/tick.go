@@ -66,6 +66,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 		r.carryOnAdoption()
 		r.carryOnFollowing()
 		r.carryOnHosts()
+		r.tx.CarryOnSponsored()
 		r.tx.CarryOnContactNames()
 		r.tx.CarryOnAudit()
 	}

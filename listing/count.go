@@ -29,7 +29,7 @@ func (f *Filter) Count(ctx context.Context, tx *store.ReadTx) ([]Count, error) {
 	if err := f.checkNamed(tx); err != nil {
 		return nil, err
 	}
-	w := &walk{ctx: ctx}
+	w := &walk{ctx: ctx, Part: &Part{}}
 	counted := map[Count]uint64{}
 	f.eachDomain(tx, w, func(d *registry.Domain, statuses []string) bool {
 		counted[Count{TLD: d.TLD, Sponsor: d.Sponsor, Status: AnyStatus}]++

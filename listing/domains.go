@@ -13,35 +13,44 @@ import (
 func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domain, statuses []string) bool) {
 	now := tx.Now()
 	look := func(d *registry.Domain) bool {
-		if !w.goesOn() {
-			return false
-		}
-		if !f.passesDomain(d) {
+		if !f.passesDomain(d) || !w.isWithin(d.TLD) || w.Keeps != nil && !w.Keeps(d) {
 			return true
 		}
 		statuses := disclose.DomainStatuses(d, now)
 		return f.status != "" && !slices.Contains(statuses, f.status) || fn(d, statuses)
 	}
-	named := func(name registry.DomainName) bool {
+	lookUp := func(name registry.DomainName) bool {
+		w.read += lookUpRows
 		d, found := tx.Domain(name)
 		return !found || look(d)
 	}
+	named := func(name registry.DomainName) bool { return w.comesToName(string(name)) && lookUp(name) }
 	switch {
 	case f.nameServer != "":
-		eachDelegatedTo(tx, f.nameServer, named)
+		eachDelegatedTo(tx, f.nameServer, w.start(), named)
 	case f.contact != "":
-		tx.EachContactUser(f.contact, "", named)
+		tx.EachContactUser(f.contact, w.start(), named)
+	case f.IsAsTheyCame(tx, w.Part):
+		tx.EachNameOf(f.registrar, w.After, func(place string, name registry.DomainName) bool {
+			return w.comesTo(place) && (f.tld != "" && name.Parent() != f.tld || lookUp(name))
+		})
 	default:
-		tx.EachDomain(look)
+		tx.EachDomainAfter(w.start(), func(d *registry.Domain) bool { return w.comesToName(string(d.Name)) && look(d) })
 	}
+}
+
+// IsAsTheyCame says whether the part has a registrar's domains in the order of their creation, not by name.
+func (f *Filter) IsAsTheyCame(tx *store.ReadTx, part *Part) bool {
+	return part.AsTheyCame && f.kind == registry.KindDomain && f.registrar != "" && f.nameServer == "" && f.contact == "" && part.Prefix == "" && tx.HasNamesByRegistrar()
 }
 
 // eachDelegatedTo calls fn for the domains that are delegated to the name server, by name, until it returns false. The index has
 // those with host objects before those with host attributes.
-func eachDelegatedTo(tx *store.ReadTx, server registry.DomainName, fn func(registry.DomainName) bool) {
-	objects, stopObjects := iter.Pull(func(yield func(registry.DomainName) bool) { tx.EachHostUser(server, yield) })
+func eachDelegatedTo(tx *store.ReadTx, server registry.DomainName, after string, fn func(registry.DomainName) bool) {
+	ofObjects, ofAttributes := tx.Delegations(server, after)
+	objects, stopObjects := iter.Pull(ofObjects)
 	defer stopObjects()
-	attributes, stopAttributes := iter.Pull(func(yield func(registry.DomainName) bool) { tx.EachAttributeUser(server, yield) })
+	attributes, stopAttributes := iter.Pull(ofAttributes)
 	defer stopAttributes()
 	a, hasA := objects()
 	b, hasB := attributes()

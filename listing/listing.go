@@ -11,9 +11,6 @@ import (
 	"cadastre/store"
 )
 
-// contextInterval is how many objects are looked at between two looks at the context: some milliseconds' worth.
-const contextInterval = 1024
-
 // Columns returns the names of the cells of a row, which are those of the facts of an object. They are a promise: further
 // ones come last.
 func Columns(kind registry.ObjectKind) []string {
@@ -35,27 +32,8 @@ func Columns(kind registry.ObjectKind) []string {
 // Each calls fn with the cells of each object that passes, by name, until it returns false. It ends with ctx, and refuses a
 // filter that names what is not there.
 func (f *Filter) Each(ctx context.Context, tx *store.ReadTx, fn func(cells []string) bool) error {
-	if err := f.checkNamed(tx); err != nil {
-		return err
-	}
-	w := &walk{ctx: ctx}
-	switch f.kind {
-	case registry.KindDomain:
-		f.eachDomain(tx, w, func(d *registry.Domain, statuses []string) bool { return fn(domainCells(tx, d, statuses)) })
-	case registry.KindHost:
-		tx.EachHost(func(h *registry.Host) bool {
-			return w.goesOn() && (!f.passes(&h.Provenance) || fn(hostCells(tx, h)))
-		})
-	case registry.KindContact:
-		tx.EachContactFrom("", "", func(c *registry.Contact) bool {
-			return w.goesOn() && (!f.passes(&c.Provenance) || fn(contactCells(tx, c)))
-		})
-	case registry.KindOrg:
-		tx.EachOrg(func(o *registry.Org) bool {
-			return w.goesOn() && (!f.passes(&o.Provenance) || fn(orgCells(tx, o)))
-		})
-	}
-	return w.err
+	_, err := f.EachIn(ctx, tx, &Part{}, func(r *Row) bool { return fn(r.Cells) })
+	return err
 }
 
 // checkNamed refuses a TLD, registrar or contact that does not exist: an empty list would hide a slip of the pen.
@@ -77,20 +55,6 @@ func (f *Filter) checkNamed(tx *store.ReadTx) error {
 		return absent("contact", string(f.contact), "contact")
 	}
 	return nil
-}
-
-// walk is a way through many objects that ends with its context.
-type walk struct {
-	ctx  context.Context
-	seen int
-	err  error
-}
-
-func (w *walk) goesOn() bool {
-	if w.seen++; w.seen%contextInterval == 1 {
-		w.err = w.ctx.Err()
-	}
-	return w.err == nil
 }
 
 func commonCells(p *registry.Provenance, name string, statuses []string, further int) []string {

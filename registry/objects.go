@@ -20,6 +20,7 @@ const (
 	KindOrg         ObjectKind = 120
 	KindMaintenance ObjectKind = 100
 	KindApplication ObjectKind = 110 // for a name in the launch of a TLD
+	KindCase        ObjectKind = 130
 )
 
 // String returns the kind's name.
@@ -41,6 +42,8 @@ func (k ObjectKind) String() string {
 		return "maintenance"
 	case KindApplication:
 		return "application"
+	case KindCase:
+		return "case"
 	default:
 		return "object"
 	}

@@ -26,6 +26,10 @@ type Change struct {
 	Key     string
 	ROID    registry.ROID
 	Deleted bool
+	// IsFirst says that it made the object, and was read with its entry.
+	IsFirst bool
+	// Content is the version that it made of an object.
+	Content *Version
 }
 
 // entryChanges are those of one entry that have no first version.
@@ -120,7 +124,6 @@ func (tx *Tx) CarryOnAudit() {
 
 // cutVersionKey parts the key of a version, without its table, into the object and the place in the log.
 func cutVersionKey(rest []byte) (roid registry.ROID, place []byte) {
-	const placeOctets = 12
 	if len(rest) < placeOctets+1 || rest[len(rest)-placeOctets-1] != separator {
 		corrupt("history", errRow)
 	}
@@ -155,7 +158,7 @@ func (tx *ReadTx) ChangesBack(before uint64, fn func(*Change) bool) {
 // firstChanges returns what the entry made.
 func firstChanges(index uint64, value []byte) (changes []Change) {
 	eachFirstVersion(value, func(roid registry.ROID, v *Version) bool {
-		changes = append(changes, Change{Cause: v.Cause, Index: index, InEntry: v.InEntry, Kind: v.Kind, Key: v.Key, ROID: roid, Deleted: v.Deleted})
+		changes = append(changes, Change{Cause: v.Cause, Index: index, InEntry: v.InEntry, Kind: v.Kind, Key: v.Key, ROID: roid, Deleted: v.Deleted, IsFirst: true, Content: v})
 		return true
 	})
 	return changes
@@ -186,7 +189,7 @@ func (tx *ReadTx) laterChanges(index uint64, row entryRow) (changes []Change) {
 			corrupt("changes", errRow)
 		}
 		v := decodeVersion(value)
-		c.Cause, c.Kind, c.Key, c.Deleted = v.Cause, v.Kind, v.Key, v.Deleted
+		c.Cause, c.Kind, c.Key, c.Deleted, c.Content = v.Cause, v.Kind, v.Key, v.Deleted, v
 	}
 	return changes
 }
@@ -206,23 +209,23 @@ type entriesBack struct {
 	ended  bool
 }
 
-// entriesAtOnce bounds what is read ahead.
-const entriesAtOnce = 256
+// entriesAtOnce and octetsAtOnce bound what is read ahead.
+const entriesAtOnce, octetsAtOnce = 256, 256 << 10
 
 func (e *entriesBack) fill() {
 	if len(e.rows) > 0 || e.ended {
 		return
 	}
-	last := uint64(0)
+	last, octets := uint64(0), 0
 	e.tx.scanBack(e.table.key(), e.table.key().uint(e.before), func(rest, value []byte) bool {
 		if len(rest) < 8 {
 			corrupt("changes", errRow)
 		}
 		index := binary.BigEndian.Uint64(rest)
-		if len(e.rows) >= entriesAtOnce && index != last {
+		if (len(e.rows) >= entriesAtOnce || octets >= octetsAtOnce) && index != last {
 			return false // an entry is read as a whole
 		}
-		last = index
+		last, octets = index, octets+len(value)
 		e.rows = append(e.rows, entryRow{index: index, rest: append([]byte(nil), rest[8:]...), value: append([]byte(nil), value...)})
 		return true
 	})

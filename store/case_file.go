@@ -50,11 +50,22 @@ func (tx *Tx) PutCaseFile(c *CaseFile) {
 		}
 		tx.count(tableMeta.key().tail(metaOpenCases), by)
 	}
-	tx.set(tableCase.key().tail(c.ID), writeRow(c, caseFields))
+	row := writeRow(c, caseFields)
+	tx.set(tableCase.key().tail(c.ID), row)
+	tx.addHistory(registry.KindCase, CaseROID(c.ID), c.ID, row)
 }
 
+// CaseROID returns under what history keeps a case. No ROID has a slash.
+func CaseROID(id string) registry.ROID { return registry.ROID("case/" + id) }
+
+// CaseFile returns the case as of this version.
+func (v *Version) CaseFile() *CaseFile { return decodeCase(v.Key, v.row) }
+
 // HasOpenCases says whether any case is open.
-func (tx *ReadTx) HasOpenCases() bool { return tx.counted(tableMeta.key().tail(metaOpenCases)) > 0 }
+func (tx *ReadTx) HasOpenCases() bool { return tx.OpenCases() > 0 }
+
+// OpenCases returns how many are.
+func (tx *ReadTx) OpenCases() uint64 { return tx.counted(tableMeta.key().tail(metaOpenCases)) }
 
 // IsInCase says whether an open case is about the name.
 func (tx *ReadTx) IsInCase(name registry.DomainName) bool {

@@ -11,8 +11,3 @@ func (tx *ReadTx) EachDomain(fn func(*registry.Domain) bool) {
 func (tx *ReadTx) EachHost(fn func(*registry.Host) bool) {
 	tx.scan(tableHost.key(), nil, func(_, value []byte) bool { return fn(decodeHost(value)) })
 }
-
-// EachOrg calls fn for the organisations, by id, until it returns false.
-func (tx *ReadTx) EachOrg(fn func(*registry.Org) bool) {
-	tx.scan(tableOrg.key(), nil, func(_, value []byte) bool { return fn(decodeOrg(value)) })
-}

@@ -39,11 +39,15 @@ func (tx *ReadTx) People() []*registry.Person {
 
 // PutPerson writes somebody's roles.
 func (tx *Tx) PutPerson(p *registry.Person) {
+	tx.noteRoles(p, false)
 	tx.set(personKey(p.Registrar, p.Name), writeRow(p, personFields))
 }
 
 // DeletePerson forgets somebody.
-func (tx *Tx) DeletePerson(p *registry.Person) { tx.del(personKey(p.Registrar, p.Name)) }
+func (tx *Tx) DeletePerson(p *registry.Person) {
+	tx.noteRoles(p, true)
+	tx.del(personKey(p.Registrar, p.Name))
+}
 
 func decodePerson(value []byte) *registry.Person {
 	p := &registry.Person{}

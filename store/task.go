@@ -16,6 +16,7 @@ const (
 	TaskRepublish      TaskKind = 2  // has all of a TLD's zone computed anew
 	TaskHostReturn     TaskKind = 3  // gives a host under a sacrificial domain its former name
 	TaskNameCounts     TaskKind = 5  // counts the names that were there before
+	TaskSponsored      TaskKind = 34 // has the domains from before registry.Level5 found by their registrar
 	TaskHostsFollow    TaskKind = 10 // gives the hosts below a domain to its sponsor
 	TaskHostsAdopt     TaskKind = 11 // looks for hosts that lie in a TLD by now
 	TaskHostsWait      TaskKind = 12 // notes that there are hosts below a name that is not registered
@@ -71,7 +72,7 @@ func (tx *ReadTx) Tasks(kind TaskKind, limit int) []Task {
 
 // HasWork says whether there is a task that the next tick carries on.
 func (tx *ReadTx) HasWork() bool {
-	for _, kind := range []TaskKind{TaskRepublish, TaskHostReturn, TaskNameCounts, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase} {
+	for _, kind := range []TaskKind{TaskRepublish, TaskHostReturn, TaskNameCounts, TaskSponsored, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase} {
 		if _, found := tx.FirstTask(kind); found {
 			return true
 		}

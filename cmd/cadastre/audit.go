@@ -18,7 +18,7 @@ import (
 // auditKinds are the words for --kind.
 func auditKinds() map[string]registry.ObjectKind {
 	kinds := make(map[string]registry.ObjectKind)
-	for _, k := range []registry.ObjectKind{registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD} {
+	for _, k := range []registry.ObjectKind{registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase} {
 		kinds[k.String()] = k
 	}
 	return kinds
@@ -45,7 +45,7 @@ operators). The history of one object with every fact is "cadastre history".`,
 			if req.Cluster = kind == "cluster"; kind != "" && !req.GetCluster() {
 				found, ok := auditKinds()[kind]
 				if !ok {
-					return &usageError{fmt.Sprintf("--kind %q is none of domain, host, contact, org, registrar, tld and cluster", kind)}
+					return &usageError{fmt.Sprintf("--kind %q is none of domain, host, contact, org, registrar, tld, case and cluster", kind)}
 				}
 				req.Kind = uint32(found)
 			}
@@ -63,8 +63,8 @@ operators). The history of one object with every fact is "cadastre history".`,
 	f.StringVar(&since, "since", "", "only later changes: a time, a date, or a span such as 24h")
 	f.StringVar(&until, "until", "", "only changes up to then")
 	f.StringVar(&req.Actor, "actor", "", "only what this operator, registrar or person of a registrar did")
-	f.StringVar(&req.Object, "object", "", "only changes of the objects with this name, id or ROID")
-	f.StringVar(&kind, "kind", "", "only domain, host, contact, org, registrar, tld, or cluster")
+	f.StringVar(&req.Object, "object", "", "only changes of the objects or the case with this name, id or ROID")
+	f.StringVar(&kind, "kind", "", "only domain, host, contact, org, registrar, tld, case, or cluster")
 	f.Uint32Var(&req.Limit, "limit", 100, "the latest so many, at most 10000")
 	return cmd
 }

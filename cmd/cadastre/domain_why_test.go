@@ -9,35 +9,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/cluster/clusterpb"
+	"cadastre/why"
 )
-
-// TestWhy: each cause has its word, and the first that bites is told.
-func TestWhy(t *testing.T) {
-	registered := func(change func(*clusterpb.ExplainNameResponse)) *clusterpb.ExplainNameResponse {
-		f := &clusterpb.ExplainNameResponse{Tld: "example", Domain: "shop.example", Registered: true, Delegated: true, Serial: 7,
-			Servers: []*clusterpb.DelegatedServer{{Name: "ns.shop.example", Addresses: []string{"192.0.2.1"}}}, Wanted: []string{"NS ns.shop.example."}, Published: []string{"NS ns.shop.example."}}
-		change(f)
-		return f
-	}
-	for want, f := range map[string]*clusterpb.ExplainNameResponse{
-		"not_here":      {},
-		"absent":        {Tld: "example", Domain: "shop.example"},
-		"not_available": {Tld: "example", Domain: "shop.example", Obstacle: "the label is reserved"},
-		"hold": registered(func(f *clusterpb.ExplainNameResponse) {
-			f.Statuses, f.Wanted = []string{"clientHold", "pendingDelete"}, nil
-		}),
-		"deleted":         registered(func(f *clusterpb.ExplainNameResponse) { f.Statuses = []string{"pendingDelete", "redemptionPeriod"} }),
-		"no_name_servers": registered(func(f *clusterpb.ExplainNameResponse) { f.Servers = nil }),
-		"not_published":   registered(func(f *clusterpb.ExplainNameResponse) { f.Published = nil }),
-		"zone_held":       registered(func(f *clusterpb.ExplainNameResponse) { f.Published, f.ZoneHeldAtMs = nil, 1 }),
-		"":                registered(func(f *clusterpb.ExplainNameResponse) { f.Statuses = []string{"pendingDelete", "pendingRestore"} }),
-	} {
-		if got := explain("shop.example", f); got.Reason != want || want != "" && got.Sentence == "" {
-			t.Errorf("reason %q (%s), want %q", got.Reason, got.Sentence, want)
-		}
-	}
-}
 
 // TestProbes asks real name servers: one that is well, one that refuses, one that is silent, and DS records that fit or do not.
 func TestProbes(t *testing.T) {
@@ -80,8 +53,8 @@ func TestProbes(t *testing.T) {
 		{"one of two", []serverAnswer{{address: well}, {address: refuses}}, nil, ""},
 		{"none", []serverAnswer{{address: silent.LocalAddr().String()}, {address: refuses}}, nil, "servers_silent"},
 	} {
-		e := &explanation{Domain: "shop.example"}
-		e.judge(&outside{servers: probeServers(t.Context(), "shop.example", c.servers, c.ds)})
+		e := &why.Explanation{Domain: "shop.example"}
+		judgeOutside(e, &outside{servers: probeServers(t.Context(), "shop.example", c.servers, c.ds)})
 		if e.Reason != c.want || e.Resolves != (c.want == "") || len(e.Evidence) != len(c.servers) {
 			t.Errorf("%s: %+v, want the reason %q", c.name, e, c.want)
 		}

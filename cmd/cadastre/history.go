@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
+	"cadastre/history"
 	"cadastre/internal/timetext"
 	"cadastre/registry"
 )
@@ -42,25 +42,8 @@ type factDocument struct {
 
 // text shows amounts of money as people write them.
 func (f factDocument) text() string {
-	name, value := amountText(f.Name, f.Value)
-	parts := strings.Split(value, " ")
-	for i, part := range parts {
-		if inner, amount, ok := strings.Cut(part, "="); ok {
-			inner, amount = amountText(inner, amount)
-			parts[i] = inner + "=" + amount
-		}
-	}
-	return name + ": " + strings.Join(parts, " ")
-}
-
-// amountText turns minor units, which the name ends with, into an amount.
-func amountText(name, value string) (string, string) {
-	short, isMinor := strings.CutSuffix(name, "_minor")
-	minor, err := strconv.ParseInt(value, 10, 64)
-	if !isMinor || err != nil {
-		return name, value
-	}
-	return short, registry.FormatMinorUnits(minor)
+	shown := history.Fact(f).Readable()
+	return shown.Name + ": " + shown.Value
 }
 
 func newHistoryCommand(a *app) *cobra.Command {

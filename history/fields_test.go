@@ -1,13 +1,11 @@
-package cluster
+package history
 
 import (
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
-	"cadastre/cluster/clusterpb"
 	"cadastre/internal/filled"
 	"cadastre/registry"
 )
@@ -19,22 +17,22 @@ func TestEveryFieldOfAnObjectIsShown(t *testing.T) {
 	beside := map[string]bool{"Name": true, "ID": true, "ROID": true, "Provenance": true, "Action": true, "TLD": true, "Rules": true}
 	for _, test := range []struct {
 		object any
-		facts  func(f *facts, object any)
+		facts  func(f *Facts, object any)
 	}{
-		{registry.Domain{}, func(f *facts, o any) { f.domain(o.(*registry.Domain)) }},
-		{registry.Host{}, func(f *facts, o any) { f.host(o.(*registry.Host)) }},
-		{registry.Contact{}, func(f *facts, o any) { f.contact(o.(*registry.Contact)) }},
-		{registry.Org{}, func(f *facts, o any) { f.org(o.(*registry.Org)) }},
-		{registry.Registrar{}, func(f *facts, o any) { f.registrar(o.(*registry.Registrar)) }},
-		{registry.TLD{}, func(f *facts, o any) { f.tld(o.(*registry.TLD)) }},
-		{registry.Maintenance{}, func(f *facts, o any) { f.rest(o) }},
-		{registry.Application{}, func(f *facts, o any) { f.application(o.(*registry.Application)) }},
+		{registry.Domain{}, func(f *Facts, o any) { f.domain(o.(*registry.Domain)) }},
+		{registry.Host{}, func(f *Facts, o any) { f.host(o.(*registry.Host)) }},
+		{registry.Contact{}, func(f *Facts, o any) { f.contact(o.(*registry.Contact)) }},
+		{registry.Org{}, func(f *Facts, o any) { f.org(o.(*registry.Org)) }},
+		{registry.Registrar{}, func(f *Facts, o any) { f.registrar(o.(*registry.Registrar)) }},
+		{registry.TLD{}, func(f *Facts, o any) { f.tld(o.(*registry.TLD)) }},
+		{registry.Maintenance{}, func(f *Facts, o any) { f.rest(o) }},
+		{registry.Application{}, func(f *Facts, o any) { f.application(o.(*registry.Application)) }},
 	} {
 		kind := reflect.TypeOf(test.object)
 		text := func(object reflect.Value) string {
-			var f facts
+			var f Facts
 			test.facts(&f, object.Interface())
-			return (&clusterpb.ObjectVersion{Facts: f}).String()
+			return fmt.Sprint(f)
 		}
 		for i := range kind.NumField() {
 			object, name := reflect.New(kind), kind.Field(i).Name
@@ -45,10 +43,10 @@ func TestEveryFieldOfAnObjectIsShown(t *testing.T) {
 			}
 		}
 	}
-	var f facts
+	var f Facts
 	f.registrar(&registry.Registrar{PasswordHash: "$argon2id$secret"})
 	f.authInfo(registry.AuthInfo{Salt: []byte("secret"), Hash: []byte("secret")})
-	if shown := (&clusterpb.ObjectVersion{Facts: f}).String(); strings.Contains(shown, "secret") || proto.Size(&clusterpb.ObjectVersion{Facts: f}) == 0 {
+	if shown := fmt.Sprint(f); strings.Contains(shown, "secret") || len(f) == 0 {
 		t.Errorf("history shows %s", shown)
 	}
 }

@@ -1,4 +1,6 @@
-package cluster
+// Package history reads what the objects of the register were like, who changed them, and what is proposed: the same for the
+// command line and the console.
+package history
 
 import (
 	"encoding/base64"
@@ -7,30 +9,32 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/cluster/clusterpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
-// facts lists what an object was like, for people. Authorisation information is never among
-// them, only whether it was set.
-type facts []*clusterpb.ObjectFact
+// Fact is one thing that holds for an object.
+type Fact struct{ Name, Value string }
 
-func (f *facts) add(name, value string) {
+// Facts lists what an object was like, for people. Authorisation information is never among
+// them, only whether it was set.
+type Facts []Fact
+
+func (f *Facts) add(name, value string) {
 	if value != "" {
-		*f = append(*f, &clusterpb.ObjectFact{Name: name, Value: value})
+		*f = append(*f, Fact{Name: name, Value: value})
 	}
 }
 
-func (f *facts) time(name string, at time.Time) {
+func (f *Facts) time(name string, at time.Time) {
 	if !at.IsZero() {
 		f.add(name, at.UTC().Format(time.RFC3339))
 	}
 }
 
-// versionFacts returns the facts of a version that is not a deletion.
-func versionFacts(v *store.Version, roid registry.ROID) facts {
-	var f facts
+// FactsOf returns the facts of a version that is not a deletion.
+func FactsOf(v *store.Version, roid registry.ROID) Facts {
+	var f Facts
 	switch v.Kind {
 	case registry.KindDomain:
 		f.domain(v.Domain())
@@ -46,13 +50,15 @@ func versionFacts(v *store.Version, roid registry.ROID) facts {
 		f.tld(v.TLD())
 	case registry.KindMaintenance:
 		f.rest(v.Maintenance(), "ID", "ROID")
+	case registry.KindCase:
+		f.rest(&v.CaseFile().CaseFile, "ID")
 	case registry.KindApplication:
 		f.application(v.Application(string(roid)))
 	}
 	return f
 }
 
-func (f *facts) provenance(p *registry.Provenance, statuses registry.Statuses) {
+func (f *Facts) provenance(p *registry.Provenance, statuses registry.Statuses) {
 	f.add("sponsor", string(p.Sponsor))
 	f.add("creator", string(p.Creator))
 	f.time("created_at", p.CreatedAt)
@@ -62,7 +68,7 @@ func (f *facts) provenance(p *registry.Provenance, statuses registry.Statuses) {
 	f.add("statuses", joined(statuses))
 }
 
-func (f *facts) domain(d *registry.Domain) {
+func (f *Facts) domain(d *registry.Domain) {
 	f.provenance(&d.Provenance, d.Statuses)
 	f.time("expires_at", d.ExpiresAt)
 	f.add("registrant", string(d.Registrant))
@@ -90,12 +96,12 @@ func (f *facts) domain(d *registry.Domain) {
 }
 
 // authInfo shows that there is authorisation information, and until when; never what.
-func (f *facts) authInfo(a registry.AuthInfo) {
+func (f *Facts) authInfo(a registry.AuthInfo) {
 	f.add("auth_info_set", strconv.FormatBool(len(a.Hash) > 0))
 	f.time("auth_info_expires_at", a.ExpiresAt)
 }
 
-func (f *facts) transfer(t *registry.Transfer) {
+func (f *Facts) transfer(t *registry.Transfer) {
 	if t != nil {
 		f.add("transfer", fmt.Sprintf("%s, %s to %s", t.Status, t.Losing, t.Requester))
 		f.time("transfer_requested_at", t.RequestedAt)
@@ -104,7 +110,7 @@ func (f *facts) transfer(t *registry.Transfer) {
 	}
 }
 
-func (f *facts) host(h *registry.Host) {
+func (f *Facts) host(h *registry.Host) {
 	f.provenance(&h.Provenance, h.Statuses)
 	f.add("superordinate", string(h.Superordinate))
 	var addresses []string
@@ -116,7 +122,7 @@ func (f *facts) host(h *registry.Host) {
 	f.rest(h, "Provenance", "Name", "Addresses", "Statuses", "Superordinate", "Orgs")
 }
 
-func (f *facts) contact(c *registry.Contact) {
+func (f *Facts) contact(c *registry.Contact) {
 	f.provenance(&c.Provenance, c.Statuses)
 	f.postal(c.Postal)
 	f.phones(c.Voice, c.Fax)
@@ -132,14 +138,14 @@ func (f *facts) contact(c *registry.Contact) {
 	f.rest(c, "Provenance", "ID", "Postal", "Voice", "Fax", "Email", "Statuses", "AuthInfo", "Disclose", "Transfer", "Orgs")
 }
 
-func (f *facts) phones(voice, fax registry.Phone) {
+func (f *Facts) phones(voice, fax registry.Phone) {
 	f.add("voice", voice.Number)
 	f.add("voice_extension", voice.Extension)
 	f.add("fax", fax.Number)
 	f.add("fax_extension", fax.Extension)
 }
 
-func (f *facts) postal(forms []registry.PostalInfo) {
+func (f *Facts) postal(forms []registry.PostalInfo) {
 	for _, p := range forms {
 		f.add("name_"+p.Type, p.Name)
 		f.add("organization_"+p.Type, p.Organization)
@@ -154,13 +160,13 @@ func (f *facts) postal(forms []registry.PostalInfo) {
 }
 
 // orgs lists the organisations of an object by role.
-func (f *facts) orgs(links []registry.OrgLink) {
+func (f *Facts) orgs(links []registry.OrgLink) {
 	for _, link := range links {
 		f.add("org_"+string(link.Role), string(link.ID))
 	}
 }
 
-func (f *facts) org(o *registry.Org) {
+func (f *Facts) org(o *registry.Org) {
 	f.provenance(&o.Provenance, o.Statuses)
 	for _, role := range o.Roles {
 		f.add("role", strings.TrimSpace(fmt.Sprintf("%s %s %s", role.Type, role.ID, joined(role.Statuses))))

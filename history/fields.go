@@ -1,4 +1,4 @@
-package cluster
+package history
 
 import (
 	"crypto/sha256"
@@ -16,7 +16,7 @@ import (
 
 // rest lists the fields of a struct but for those named, under the names that documents use. What a
 // later version adds to an object is thus shown without more.
-func (f *facts) rest(object any, shown ...string) {
+func (f *Facts) rest(object any, shown ...string) {
 	fields := reflect.Indirect(reflect.ValueOf(object))
 	for i := range fields.NumField() {
 		name, value := fields.Type().Field(i).Name, fields.Field(i)
@@ -56,11 +56,11 @@ func fieldText(value reflect.Value) string {
 		}
 		return strings.Join(all, " ")
 	case reflect.Struct:
-		var parts facts
+		var parts Facts
 		parts.rest(value.Interface())
 		var all []string
 		for _, part := range parts {
-			all = append(all, part.GetName()+"="+part.GetValue())
+			all = append(all, part.Name+"="+part.Value)
 		}
 		return strings.Join(all, " ")
 	default:
@@ -94,7 +94,7 @@ func factName(field string) string {
 }
 
 // registrar shows of the password only which one it is, so that a change can be seen.
-func (f *facts) registrar(r *registry.Registrar) {
+func (f *Facts) registrar(r *registry.Registrar) {
 	f.rest(r, "ID", "ROID", "PasswordHash", "Public")
 	f.rest(&r.Public)
 	if r.PasswordHash != "" {
@@ -103,19 +103,19 @@ func (f *facts) registrar(r *registry.Registrar) {
 	}
 }
 
-func (f *facts) tld(t *registry.TLD) {
+func (f *Facts) tld(t *registry.TLD) {
 	f.rest(t, "Name", "ROID", "Policy", "Rules")
 	f.rest(&t.Policy)
 }
 
-func (f *facts) application(a *registry.Application) {
+func (f *Facts) application(a *registry.Application) {
 	f.rest(a, "ID", "Domain", "Action")
 	f.add("name", string(a.Domain.Name))
 	f.domain(&a.Domain)
 }
 
 // graces lists the grace periods with the rows of the ledger that a deletion would undo.
-func (f *facts) graces(graces []registry.Grace) {
+func (f *Facts) graces(graces []registry.Grace) {
 	for _, g := range graces {
 		kind := map[registry.GraceKind]string{
 			registry.GraceAdd: "add", registry.GraceRenew: "renew", registry.GraceAutoRenew: "auto-renew", registry.GraceTransfer: "transfer",

@@ -1,0 +1,137 @@
+package listing
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// contextInterval is how many objects are looked at between two looks at the context: some milliseconds' worth.
+	contextInterval = 1024
+	// lookUpRows is how many rows of a scan take as long as looking up one object that an index names.
+	lookUpRows = 9
+)
+
+// Part says which of the objects that pass a filter are wanted; the zero value is all of them.
+type Part struct {
+	// Prefix is what their names or ids begin with, in the form in which they are compared.
+	Prefix string
+	// After is the place of a row, or where a walk stopped.
+	After string
+	// TLDs confine it to the domains and hosts in them; none: it is not confined.
+	TLDs []registry.DomainName
+	// AsTheyCame asks for a registrar's domains in the order of their creation, which needs no scan.
+	AsTheyCame bool
+	// Keeps is a further condition for domains.
+	Keeps func(*registry.Domain) bool
+	// MaxRead is after how many rows the walk stops; 0: never.
+	MaxRead int
+}
+
+// Row is an object in a list.
+type Row struct {
+	Place string
+	Cells []string
+	// Domain is the object, in a list of domains.
+	Domain *registry.Domain
+}
+
+// EachIn is Each for a part. Where it has read as much as it may, it returns the place after which to go on.
+func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn func(*Row) bool) (stoppedAt string, err error) {
+	if err := f.checkNamed(tx); err != nil {
+		return "", err
+	}
+	w, row := &walk{ctx: ctx, Part: part}, &Row{}
+	emit := func(cells []string) bool {
+		row.Place, row.Cells = w.place, cells
+		return fn(row)
+	}
+	switch {
+	case f.kind == registry.KindDomain:
+		f.eachDomain(tx, w, func(d *registry.Domain, statuses []string) bool {
+			row.Domain = d
+			return emit(domainCells(tx, d, statuses))
+		})
+	case f.kind == registry.KindHost:
+		tx.EachHostAfter(w.start(), func(h *registry.Host) bool {
+			return w.comesToName(string(h.Name)) && (!f.passes(&h.Provenance) || !w.isWithin(h.Superordinate.Parent()) || emit(hostCells(tx, h)))
+		})
+	case len(part.TLDs) > 0: // the others are in no TLD
+	case f.kind == registry.KindContact && f.registrar != "":
+		tx.EachContactNamed(store.IDsSponsoredBy(f.registrar), "", w.start(), func(place string, id registry.ContactID) bool {
+			c, found := tx.Contact(id)
+			return w.comesToName(place) && (!found || emit(contactCells(tx, c)))
+		})
+	case f.kind == registry.KindContact:
+		tx.EachContactFrom("", w.start(), func(c *registry.Contact) bool { return w.comesToName(c.ID.Key()) && emit(contactCells(tx, c)) })
+	default:
+		tx.EachOrgAfter(w.start(), func(o *registry.Org) bool {
+			return w.comesToName(o.ID.Key()) && (!f.passes(&o.Provenance) || emit(orgCells(tx, o)))
+		})
+	}
+	if !w.isStopped {
+		return "", w.err
+	}
+	return max(row.Place, w.vaguePlace(f.IsAsTheyCame(tx, part))), w.err
+}
+
+// walk is a way through many objects that ends with its context, or when it has read enough.
+type walk struct {
+	*Part
+	ctx        context.Context
+	seen, read int
+	// place is where it is, and halfway where it was after half of what it may read.
+	place, halfway string
+	isStopped      bool
+	err            error
+}
+
+// start returns after which name the walk begins.
+func (w *walk) start() string {
+	if w.After >= w.Prefix {
+		return w.After
+	}
+	before := []byte(w.Prefix)
+	before[len(before)-1]--
+	return string(before) + "\xff"
+}
+
+func (w *walk) comesToName(name string) bool {
+	return strings.HasPrefix(name, w.Prefix) && w.comesTo(name)
+}
+
+// comesTo says whether the walk goes on to the place.
+func (w *walk) comesTo(place string) bool {
+	if w.isStopped = w.MaxRead > 0 && w.read >= w.MaxRead; w.isStopped {
+		return false
+	}
+	if w.read <= w.MaxRead/2 {
+		w.halfway = place
+	}
+	w.place, w.read = place, w.read+1
+	if w.seen++; w.seen%contextInterval == 1 {
+		w.err = w.ctx.Err()
+	}
+	return w.err == nil
+}
+
+// vaguePlace returns as little of where the walk is as takes it beyond halfway: the name there may be one that the reader is not to
+// learn of. A place in the order of creation is of use only with all that comes before the name.
+func (w *walk) vaguePlace(isAsTheyCame bool) string {
+	length := 1
+	if isAsTheyCame {
+		length += store.PlaceDigits
+	}
+	for length < len(w.place) && w.place[:length] <= w.halfway {
+		length++
+	}
+	return w.place[:length]
+}
+
+func (w *walk) isWithin(tld registry.DomainName) bool {
+	return len(w.TLDs) == 0 || slices.Contains(w.TLDs, tld)
+}

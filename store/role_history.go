@@ -1,0 +1,67 @@
+package store
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/registry"
+)
+
+// tableRoleChange has which roles people were given, and lost.
+const tableRoleChange table = 0xD1 // registrar or nothing, name, place in the log → roles from then on
+
+// RoleChange is what somebody could do from a time on.
+type RoleChange struct {
+	Name      string
+	Registrar registry.RegistrarID
+	Roles     []registry.PersonRole
+	TLDs      []registry.DomainName
+	IsRemoved bool
+	At        time.Time
+	// By made the change for the Reason, and Approver was the second person, where one was asked.
+	By, Approver, Reason string
+}
+
+// noteRoles keeps the roles that somebody is about to get, unless they stay the same.
+func (tx *Tx) noteRoles(p *registry.Person, isRemoved bool) {
+	old, found := tx.Person(p.Registrar, p.Name)
+	if found && !isRemoved && slices.Equal(old.Roles, p.Roles) && slices.Equal(old.TLDs, p.TLDs) {
+		return
+	}
+	c := &RoleChange{
+		Name: p.Name, Registrar: p.Registrar, Roles: p.Roles, TLDs: p.TLDs, IsRemoved: isRemoved,
+		At: tx.cause.At, By: tx.cause.Actor, Approver: tx.cause.Approver, Reason: tx.cause.Reason,
+	}
+	tx.set(tableRoleChange.key().str(string(p.Registrar)).str(p.Name).uint(tx.at.Index).uint32(tx.at.InEntry), writeRow(c, roleChangeFields))
+}
+
+// RolesAt returns who had which roles at the instant: staff first, by registrar and name.
+func (tx *ReadTx) RolesAt(instant time.Time) []RoleChange {
+	var all []RoleChange
+	tx.scan(tableRoleChange.key(), nil, func(_, value []byte) bool {
+		var c RoleChange
+		if readRow("roles", value, &c, roleChangeFields); c.At.After(instant) {
+			return true
+		}
+		if last := len(all) - 1; last >= 0 && all[last].Registrar == c.Registrar && all[last].Name == c.Name {
+			all = all[:last]
+		}
+		if !c.IsRemoved {
+			all = append(all, c)
+		}
+		return true
+	})
+	return all
+}
+
+func roleChangeFields(f *fields, c *RoleChange) {
+	text(f, 1, &c.Name)
+	text(f, 2, &c.Registrar)
+	numbers(f, 3, &c.Roles)
+	texts(f, 4, &c.TLDs)
+	f.flag(5, &c.IsRemoved)
+	f.time(6, &c.At)
+	text(f, 7, &c.By)
+	text(f, 8, &c.Approver)
+	text(f, 9, &c.Reason)
+}

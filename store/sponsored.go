@@ -1,0 +1,96 @@
+package store
+
+import (
+	"encoding/hex"
+
+	"cadastre/registry"
+)
+
+// tableSponsored has the domains of each registrar in the order of their creation, from registry.Level5 on. A new row comes at the
+// end of its registrar's, which costs a create far less than one in the order of names. Domains whose ROIDs were made elsewhere have
+// no place in the log and come first.
+const tableSponsored table = 0xD0 // registrar, place in the log, name
+
+const (
+	// sponsoredStep bounds the domains from before that one tick adds. With five ticks a second a million take seven minutes.
+	sponsoredStep = 500
+	// placeOctets is the length of a place in the log in a key: the entry, and the command in it.
+	placeOctets = 12
+	// PlaceDigits is how much of a place of EachNameOf comes before the name.
+	PlaceDigits = 2 * placeOctets
+)
+
+func sponsoredKey(d *registry.Domain) key {
+	index, inEntry, isPlace := placeOf(d.ROID)
+	if !isPlace {
+		index, inEntry = 0, 0
+	}
+	return tableSponsored.key().str(string(d.Sponsor)).uint(index).uint32(inEntry).tail(string(d.Name))
+}
+
+// moveSponsored keeps the row of a domain with its sponsor; old or d is nil where there is none.
+func (tx *Tx) moveSponsored(old, d *registry.Domain) {
+	if old != nil && d != nil && old.Sponsor == d.Sponsor && old.ROID == d.ROID || tx.FeatureLevel() < registry.Level5 {
+		return
+	}
+	if old == nil {
+		tx.insert(sponsoredKey(d), nil)
+		return
+	}
+	tx.del(sponsoredKey(old))
+	if d != nil {
+		tx.set(sponsoredKey(d), nil)
+	}
+}
+
+// BeginSponsored has the following ticks add the domains that are there when the level is raised.
+func (tx *Tx) BeginSponsored() {
+	if tx.anyRow(tableDomain.key()) {
+		tx.PutTask(TaskSponsored, "", "")
+	}
+}
+
+// CarryOnSponsored adds further ones. Those that came or moved meanwhile have their row already, and get the same again.
+func (tx *Tx) CarryOnSponsored() {
+	cursor, found := tx.Task(TaskSponsored, "")
+	if !found {
+		return
+	}
+	var rows []key // what is written is not to disturb the scan
+	tx.EachDomainAfter(cursor, func(d *registry.Domain) bool {
+		rows, cursor = append(rows, sponsoredKey(d)), string(d.Name)
+		return len(rows) < sponsoredStep
+	})
+	for _, row := range rows {
+		tx.set(row, nil)
+	}
+	if len(rows) < sponsoredStep {
+		tx.EndTask(TaskSponsored, "")
+		return
+	}
+	tx.PutTask(TaskSponsored, "", cursor)
+}
+
+// HasNamesByRegistrar says whether EachNameOf knows all domains, which it does some time after the level was raised.
+func (tx *ReadTx) HasNamesByRegistrar() bool {
+	_, underway := tx.Task(TaskSponsored, "")
+	return tx.FeatureLevel() >= registry.Level5 && !underway
+}
+
+// EachNameOf calls fn for the domains of a registrar in the order of their creation, until it returns false. It begins after a
+// place that fn was given; what is no such place stands for the beginning.
+func (tx *ReadTx) EachNameOf(id registry.RegistrarID, after string, fn func(place string, name registry.DomainName) bool) {
+	var start key
+	if len(after) > PlaceDigits {
+		if place, err := hex.DecodeString(after[:PlaceDigits]); err == nil {
+			start = tableSponsored.key().str(string(id)).bytes(place).str(after[PlaceDigits:])
+		}
+	}
+	tx.scan(tableSponsored.key().str(string(id)), start, func(rest, _ []byte) bool {
+		if len(rest) <= placeOctets {
+			corrupt("domain of a registrar", errRow)
+		}
+		name := string(rest[placeOctets:])
+		return fn(hex.EncodeToString(rest[:placeOctets])+name, registry.DomainName(name))
+	})
+}
