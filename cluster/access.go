@@ -262,7 +262,7 @@ func mayPropose(command *fsmpb.Command) error {
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
 		return nil
 	case fsmpb.ActorKind_ACTOR_KIND_SYSTEM:
-		if command.GetNodeJoin() != nil || command.GetDisclosureRecord() != nil {
+		if command.GetNodeJoin() != nil || command.GetDisclosureRecord() != nil || command.GetEscrowStep() != nil {
 			return nil
 		}
 	}

@@ -2,14 +2,22 @@ package cluster
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"google.golang.org/grpc"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/courier"
 	"cadastre/escrow"
+	"cadastre/escrow/sealed"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -27,6 +35,8 @@ type EscrowConfig struct {
 	Services escrow.Services
 	// Dir takes what does not fit into memory meanwhile.
 	Dir string
+	// Packer is nil on a node without the key that signs deposits.
+	Packer *courier.Packer
 }
 
 // EscrowWrite sends a deposit of a TLD.
@@ -37,6 +47,7 @@ func (s *adminService) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grp
 	}
 	request := &escrow.Request{
 		TLD: tld, Registrar: registry.RegistrarID(req.GetRegistrar()), AllRegistrars: req.GetAllRegistrars(), EPP: s.escrow.Services, Dir: s.escrow.Dir,
+		Resend: min(req.GetResend(), policy.MaxResend),
 	}
 	if request.Type, err = escrow.ParseType(req.GetType()); err != nil {
 		return err
@@ -55,22 +66,82 @@ func (s *adminService) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grp
 	if err := s.forwarder.Linearizable(ctx); err != nil {
 		return err
 	}
+	if len(req.GetPgpKey()) > 0 {
+		return s.sendPacked(ctx, request, req, depositStream{stream})
+	}
 	return s.store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error {
 		summary, err := escrow.Write(ctx, tx, request, depositStream{stream})
 		if err != nil {
 			return err
 		}
-		out := &clusterpb.EscrowSummary{Id: summary.ID, WatermarkMs: summary.Watermark.UnixMilli(), Omitted: summary.Omitted}
-		for _, count := range summary.Counts {
-			out.Counts = append(out.Counts, &clusterpb.EscrowCount{Uri: count.URI, Objects: count.Objects})
-		}
-		return stream.Send(&clusterpb.EscrowWriteChunk{Summary: out})
+		return depositStream{stream}.end(summary)
 	})
+}
+
+// sendPacked sends the files that a recipient would get.
+func (s *adminService) sendPacked(ctx context.Context, request *escrow.Request, req *clusterpb.EscrowWriteRequest, out depositStream) error {
+	if s.escrow.Packer == nil {
+		return refuse(registry.CodeParameterMissing, "node", s.nodeID, "this node has no escrow.pgp_key_file to sign with: ask one that has, or give --sign-key or --plain")
+	}
+	to, err := sealed.ParseRecipient(req.GetPgpKey(), "pgp_key")
+	if err != nil {
+		return refuse(registry.CodeParameterSyntax, "pgp_key", "", err.Error())
+	}
+	parcel, err := s.escrow.Packer.Pack(ctx, request, to, req.GetPartMb())
+	if refused, is := errors.AsType[*registry.Error](err); is {
+		return refused
+	}
+	if err != nil {
+		return refuse(registry.CodeStatusProhibits, "node", s.nodeID, err.Error())
+	}
+	defer parcel.Close()
+	for _, file := range parcel.Files {
+		if err := out.stream.Send(&clusterpb.EscrowWriteChunk{NextFile: true}); err != nil {
+			return err
+		}
+		if _, err := io.Copy(out, file); err != nil {
+			return err
+		}
+	}
+	return out.end(parcel.Summary)
+}
+
+// checkRecipients refuses a policy with keys that could not be used at midnight.
+func (s *Server) checkRecipients(put *fsmpb.TLDPut) error {
+	if len(put.GetPolicy().GetEscrow()) == 0 {
+		return nil
+	}
+	var old []registry.EscrowRecipient
+	err := s.store.View(func(tx *store.ReadTx) error {
+		if tld, found := tx.TLD(registry.DomainName(put.GetName())); found {
+			old = tld.Policy.Escrow
+		}
+		return nil
+	})
+	return cmp.Or(err, courier.CheckRecipients(old, fsm.PolicyFromProto(put.GetPolicy()).Escrow))
+}
+
+// requireOwnSteps refuses what a node says of deposits in the name of another.
+func requireOwnSteps(nodeID string, commands []*fsmpb.Command) error {
+	for _, command := range commands {
+		if step := command.GetEscrowStep(); step != nil && step.GetNode() != nodeID {
+			return refuse(registry.CodeAuthorization, "node", step.GetNode(), "a node can speak for itself only")
+		}
+	}
+	return nil
 }
 
 // depositStream sends what is written to it.
 type depositStream struct {
 	stream grpc.ServerStreamingServer[clusterpb.EscrowWriteChunk]
+}
+
+func (s depositStream) end(summary *escrow.Summary) error {
+	out := &clusterpb.EscrowSummary{Id: summary.ID, WatermarkMs: summary.Watermark.UnixMilli(), Omitted: summary.Omitted}
+	for _, count := range summary.Counts {
+		out.Counts = append(out.Counts, &clusterpb.EscrowCount{Uri: count.URI, Objects: count.Objects})
+	}
+	return s.stream.Send(&clusterpb.EscrowWriteChunk{Summary: out})
 }
 
 // Write implements io.Writer.

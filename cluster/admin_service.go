@@ -57,6 +57,9 @@ func (s *adminService) Execute(ctx context.Context, req *clusterpb.ExecuteReques
 	if err := checkReason(command.GetReason()); err != nil {
 		return nil, err
 	}
+	if err := s.checkRecipients(command.GetTldPut()); err != nil {
+		return nil, err
+	}
 	if err := s.requireKeepers(ctx, command.GetTldPut()); err != nil {
 		return nil, err
 	}

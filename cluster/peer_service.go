@@ -33,6 +33,9 @@ func (s *peerService) Propose(ctx context.Context, req *clusterpb.ProposeRequest
 	if len(commands) > maxForwardedCommands {
 		return nil, refuse(registry.CodeParameterRange, "commands", fmt.Sprint(len(commands)), "too many commands in one call")
 	}
+	if err := requireOwnSteps(caller(ctx).Name, commands); err != nil {
+		return nil, err
+	}
 	waits := make([]func(context.Context) (*fsmpb.Result, error), len(commands))
 	for i, command := range commands {
 		waits[i] = s.submitForwarded(command)

@@ -87,7 +87,11 @@ func (c *content) kinds() []kind {
 	if c.tld.Policy.DataModel != registry.DataModelThin {
 		all = append(all, kindContact)
 	}
-	all = append(all, kindRegistrar, kindIDN, kindNNDN, kindEPPParams)
+	all = append(all, kindRegistrar)
+	if len(c.tld.Policy.IDNTables)+len(c.tld.Policy.IDNCustomTables) > 0 {
+		all = append(all, kindIDN)
+	}
+	all = append(all, kindNNDN, kindEPPParams)
 	if c.requiresRegistrant() {
 		all = append(all, kindPolicy)
 	}

@@ -78,11 +78,7 @@ func (d *deposit) open(since string) {
 		attributes = append(attributes, "resend", strconv.FormatUint(uint64(d.request.Resend), 10))
 	}
 	for _, prefix := range []string{"rde", "domain", "contact", "secDNS", "epp"} {
-		version := "-1.0"
-		if prefix == "secDNS" {
-			version = "-1.1"
-		}
-		attributes = append(attributes, "xmlns:"+prefix, namespaceStart+prefix+version)
+		attributes = append(attributes, "xmlns:"+prefix, namespaceOf(prefix))
 	}
 	for k := range kinds {
 		attributes = append(attributes, "xmlns:"+k.prefix(), k.uri())

@@ -37,6 +37,17 @@ func (n FileName) String() string {
 	return name
 }
 
+// Files returns the names of the files of a packed deposit in the order in which they are to appear: the signatures first, since
+// recipients look for the others.
+func (n FileName) Files(parts uint32) (names []string) {
+	for _, ending := range []string{".sig", ".ryde"} {
+		for n.Part = 1; n.Part <= uint64(parts); n.Part++ {
+			names = append(names, n.String()+ending)
+		}
+	}
+	return names
+}
+
 // ParseFileName reads the name of a file, with its ending or without.
 func ParseFileName(name string) (FileName, error) {
 	form := regexp.MustCompile(`^([a-z0-9.-]+)_(\d{4}-\d\d-\d\d)_(full|diff|thin)_S([1-9]\d{0,5})_R(\d{1,5})(?:_([A-Za-z0-9_-]{3,16}))?(?:\.\w+)*$`)

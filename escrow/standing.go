@@ -86,6 +86,7 @@ func Problem(d *registry.Deposit) string {
 		registry.ProblemICANN:        "ICANN did not answer the report",
 		registry.ProblemICANNLogin:   "the password in escrow.icann_password_dir is missing, or ICANN refuses it",
 		registry.ProblemICANNRefusal: fmt.Sprintf("ICANN refuses the report with code %d", d.ICANNCode),
+		registry.ProblemName:         "the recipient has, or may have had, files of these names, so it is sent anew",
 		registry.ProblemNodeLost:     "a node stopped while sending it",
 	}[d.Problem]
 }

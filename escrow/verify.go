@@ -1,11 +1,12 @@
 package escrow
 
 import (
+	"bufio"
+	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -35,15 +36,31 @@ type Report struct {
 	Findings []Finding         `json:"findings"`
 	// More is how many findings are not listed.
 	More int `json:"more,omitempty"`
+	// Broken is the first finding against XML, the schema or the counts, listed or not: no recipient would take the deposit.
+	Broken *Finding `json:"-"`
 }
 
 // Verify checks a deposit: its form, its counts, and that what is named in it is there. name is that of its file, dir takes what does not
 // fit into memory. The error is one of reading; what is wrong with the deposit is in the report.
 func Verify(r io.Reader, name FileName, dir string) (*Report, error) {
+	return Check{Name: name, Dir: dir}.Verify(r)
+}
+
+// Check is what is known of a deposit beforehand.
+type Check struct {
+	Name FileName
+	Dir  string
+	// TLD has the policy to which the deposit is held, as ICANN's tests hold it to what the registry says of itself; nil: to none.
+	TLD *registry.TLD
+}
+
+// Verify is the function of that name, with all that is known.
+func (c Check) Verify(r io.Reader) (*Report, error) {
 	v := &verifier{
-		report: Report{Objects: map[string]uint64{}, Findings: []Finding{}}, name: name, grammar: grammar(), d: xml.NewDecoder(r),
-		names: linesort.Sorter{Dir: dir, Run: sortOctets}, recent: map[string]bool{}, having: map[string]uint64{}, counted: map[string]uint64{},
+		Check: c, report: Report{Objects: map[string]uint64{}, Findings: []Finding{}}, grammar: grammar(), in: objectReader{r, maxObjectOctets},
+		names: linesort.Sorter{Dir: c.Dir, Run: sortOctets}, recent: map[string]bool{}, having: map[string]uint64{}, counted: map[string]uint64{}, tables: map[string]bool{},
 	}
+	v.d = xml.NewDecoder(bufio.NewReaderSize(&v.in, bufferOctets))
 	defer v.names.Remove()
 	err := v.read()
 	if syntax, isSyntax := errors.AsType[*xml.SyntaxError](err); isSyntax {
@@ -54,17 +71,18 @@ func Verify(r io.Reader, name FileName, dir string) (*Report, error) {
 		return nil, fmt.Errorf("read the deposit: %w", err)
 	}
 	v.checkWhole()
-	if err := v.checkNames(); err != nil {
+	if err := cmp.Or(v.err, v.checkNames()); err != nil {
 		return nil, err
 	}
 	return &v.report, nil
 }
 
 type verifier struct {
+	Check
 	report  Report
-	name    FileName
+	in      objectReader
 	d       *xml.Decoder
-	grammar map[string][]part
+	grammar map[string]*shape
 	// names are those of objects, and what refers to them; recent are references noted lately.
 	names  linesort.Sorter
 	recent map[string]bool
@@ -74,11 +92,16 @@ type verifier struct {
 	hasCount bool
 	having   map[string]uint64
 	policies []string
-	roidForm *regexp.Regexp
-	err      error
+	// tables are those of the policy that were found.
+	tables map[string]bool
+	err    error
 }
 
 func (v *verifier) find(code, format string, args ...any) {
+	breaking := []string{"XML_PARSE_ERROR", "SCHEMA_VALIDATION_ERROR", "OBJECT_COUNT_MISMATCH", "UNEXPECTED_OBJECT", "MENU_AND_HEADER_URIS_DIFFER", "INVALID_FILENAME"}
+	if v.report.Broken == nil && slices.Contains(breaking, code) {
+		v.report.Broken = &Finding{Code: code, Text: fmt.Sprintf(format, args...)}
+	}
 	if len(v.report.Findings) == maxFindings {
 		v.report.More++
 		return
@@ -97,13 +120,13 @@ func (v *verifier) read() error {
 		return nil
 	}
 	v.report.Type, v.report.ID = attribute(root, "type"), attribute(root, "id")
-	if !slices.Contains([]string{"FULL", "DIFF", "INCR"}, v.report.Type) || !isDepositID(v.report.ID) {
-		v.find("SCHEMA_VALIDATION_ERROR", "the deposit has the type %q and the id %q", v.report.Type, v.report.ID)
-	}
+	outline := &element{space: root.Name.Space, name: root.Name.Local, attributes: root.Attr}
 	section := "" // deletes or contents
 	for {
+		v.in.left = maxObjectOctets
 		token, err := v.d.Token()
 		if errors.Is(err, io.EOF) {
+			v.checkOutline(outline)
 			return nil
 		}
 		if err != nil {
@@ -115,6 +138,9 @@ func (v *verifier) read() error {
 		}
 		if !isStart {
 			continue
+		}
+		if section == "" && len(outline.children) < maxFindings {
+			outline.children = append(outline.children, &element{space: start.Name.Space, name: start.Name.Local})
 		}
 		if section == "" && (start.Name.Local == "deletes" || start.Name.Local == "contents") {
 			section = start.Name.Local
@@ -129,10 +155,41 @@ func (v *verifier) read() error {
 			v.preface(object)
 		case "contents":
 			v.object(object)
+		default:
+			v.deletion(object)
 		}
 		if v.err != nil {
 			return v.err
 		}
+	}
+}
+
+// checkOutline checks the deposit's own attributes and the order of its sections.
+func (v *verifier) checkOutline(e *element) {
+	v.checkShape(e, "the deposit")
+	if v.report.Type == "DIFF" && e.attribute("prevId") == "" {
+		v.find("SCHEMA_VALIDATION_ERROR", "a differential deposit names the one before it in prevId (RFC 8909 section 5.1)")
+	}
+	if resend, _ := strconv.ParseUint(e.attribute("resend"), 10, 16); v.Name.TLD != "" && resend != v.Name.Resend {
+		v.find("INVALID_FILENAME", "the name says R%d, and the deposit says resend %d", v.Name.Resend, resend)
+	}
+}
+
+// checkShape holds an element to the schema, and says whether that knows it.
+func (v *verifier) checkShape(e *element, what string) bool {
+	shape, known := v.grammar[e.space+" "+e.name]
+	if !known {
+		v.find("SCHEMA_VALIDATION_ERROR", "<%s> of %s has no place in a deposit (RFC 9022)", e.name, e.space)
+	} else if wrong := shape.breaks(e); wrong != "" {
+		v.find("SCHEMA_VALIDATION_ERROR", "%s: %s", what, wrong)
+	}
+	return known
+}
+
+// deletion checks one of the deletes.
+func (v *verifier) deletion(e *element) {
+	if !isCSV(e.space) && v.checkShape(e, v.what(e)) && e.name != "delete" {
+		v.find("SCHEMA_VALIDATION_ERROR", "<%s> has no place among the deletions", e.name)
 	}
 }
 
@@ -153,26 +210,31 @@ func (v *verifier) nextStart() (xml.StartElement, error) {
 
 // preface checks what stands before the contents.
 func (v *verifier) preface(e *element) {
+	v.checkShape(e, "the deposit")
 	switch e.name {
 	case "watermark":
-		at, err := time.Parse(time.RFC3339, e.text)
-		if err != nil {
-			v.find("SCHEMA_VALIDATION_ERROR", "the watermark %q is not a time", e.text)
-		}
+		at, _ := time.Parse(time.RFC3339, e.text) // the shape has told
 		v.report.Watermark = at.UTC()
 	case "rdeMenu":
+		v.menu = nil
 		for _, uri := range e.all("objURI") {
 			v.menu = append(v.menu, uri.text)
 		}
-	default:
-		v.find("SCHEMA_VALIDATION_ERROR", "<%s> has no place in a deposit", e.name)
 	}
 }
 
 // checkWhole compares what was counted while reading.
 func (v *verifier) checkWhole() {
-	if v.name.TLD != "" {
+	if v.Name.TLD != "" {
 		v.checkName()
+	}
+	if v.TLD != nil {
+		v.wholeByPolicy()
+	}
+	for k := range kinds {
+		if _, inCSV := v.report.Objects[k.csvURI()]; inCSV && v.report.Objects[k.uri()] > 0 {
+			v.find("OBJECT_HAS_MIXED_TYPES", "there are objects of both %s and %s", k.uri(), k.csvURI())
+		}
 	}
 	if !v.hasCount {
 		v.find("OBJECT_COUNT_MISMATCH", "there is no header with counts")
@@ -195,7 +257,7 @@ func (v *verifier) checkWhole() {
 			v.find("UNEXPECTED_OBJECT", "there are objects of %s, which the header does not count", uri)
 		}
 	}
-	if n := v.report.Objects[kindEPPParams.uri()]; v.report.Type == "FULL" && v.name.Type != Thin && n != 1 {
+	if n := v.report.Objects[kindEPPParams.uri()]; v.report.Type == "FULL" && v.Name.Type != Thin && n != 1 {
 		v.find(map[bool]string{true: "MISSING_EPP_PARAMS_OBJECT", false: "MULTIPLE_EPP_PARAMS_OBJECTS"}[n == 0], "there are %d objects with EPP parameters, not one", n)
 	}
 	for _, name := range v.policies {
@@ -207,10 +269,10 @@ func (v *verifier) checkWhole() {
 
 // checkName compares the name of the file with the deposit.
 func (v *verifier) checkName() {
-	isFull := v.name.Type != Diff
-	if string(v.name.TLD) != v.report.TLD || v.name.Date != v.report.Watermark.Format(time.DateOnly) || isFull != (v.report.Type == "FULL") {
+	isFull := v.Name.Type != Diff
+	if string(v.Name.TLD) != v.report.TLD || v.Name.Date != v.report.Watermark.Format(time.DateOnly) || isFull != (v.report.Type == "FULL") {
 		v.find("INVALID_FILENAME", "the name says %s of .%s at %s, and the deposit is %s of .%s at %s",
-			v.name.Type, v.name.TLD, v.name.Date, v.report.Type, v.report.TLD, v.report.Watermark.Format(time.RFC3339))
+			v.Name.Type, v.Name.TLD, v.Name.Date, v.report.Type, v.report.TLD, v.report.Watermark.Format(time.RFC3339))
 	}
 }
 
@@ -238,15 +300,6 @@ func (v *verifier) checkDate(code, what, text string) time.Time {
 
 // isCSV says that the objects are in files beside the document.
 func isCSV(uri string) bool { return strings.HasPrefix(uri, namespaceStart+"csv") }
-
-func isDepositID(id string) bool {
-	for i := range len(id) {
-		if c := id[i]; (c < '0' || c > '9') && (c|0x20 < 'a' || c|0x20 > 'z') && c != '_' {
-			return false
-		}
-	}
-	return id != "" && len(id) <= 13
-}
 
 func isDomainName(name string) bool {
 	parsed, err := registry.ParseDomainName(name)

@@ -3,12 +3,14 @@ package escrow
 import (
 	"cmp"
 	"fmt"
+	"net/mail"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"golang.org/x/text/language"
 )
 
 // object checks one of the contents.
@@ -16,18 +18,20 @@ func (v *verifier) object(e *element) {
 	if e.space != kindHeader.uri() {
 		v.report.Objects[e.space]++
 	}
-	parts, known := v.grammar[e.space+" "+e.name]
 	if isCSV(e.space) {
-		v.find("CSV_NOT_CHECKED", "the objects of %s are in CSV files, which are not checked", e.space)
-		return
-	}
-	if !known {
-		v.find("SCHEMA_VALIDATION_ERROR", "<%s> of %s is not an object of deposits (RFC 9022)", e.name, e.space)
+		v.csv(e)
 		return
 	}
 	what := v.what(e)
-	if wrong := breaks(e, parts); wrong != "" {
-		v.find("SCHEMA_VALIDATION_ERROR", "%s: %s", what, wrong)
+	if !v.checkShape(e, what) {
+		return
+	}
+	if e.name == "delete" || e.space == namespaceOf("rde") {
+		v.find("SCHEMA_VALIDATION_ERROR", "<%s> has no place among the contents", e.name)
+		return
+	}
+	if v.TLD != nil {
+		v.objectByPolicy(e, what)
 	}
 	switch e.space {
 	case kindHeader.uri():
@@ -50,13 +54,20 @@ func (v *verifier) object(e *element) {
 	case kindNNDN.uri():
 		v.define("name", e.one("aName"), "NNDN_HAS_NON_UNIQUE_NAME")
 		v.refer("table", e.one("idnTableId"), "IDN_OBJECT_MISSING", what)
-		if state := e.one("nameState"); !slices.Contains([]string{"blocked", "withheld", "mirrored"}, state) {
-			v.find("SCHEMA_VALIDATION_ERROR", "%s has the state %q", what, state)
-		}
 	case kindPolicy.uri():
 		if strings.HasSuffix(e.attribute("scope"), "/rdeDomain:domain") {
 			_, name, _ := strings.Cut(e.attribute("element"), ":")
 			v.policies = append(v.policies, name)
+		}
+	}
+}
+
+// csv checks what the document says of objects in CSV files.
+func (v *verifier) csv(e *element) {
+	v.find("CSV_NOT_CHECKED", "the objects of %s are in CSV files, which are not checked", e.space)
+	for _, table := range e.all("csv") {
+		if v.TLD != nil && table.attribute("name") == "domain" {
+			v.registrantColumn(table)
 		}
 	}
 }
@@ -73,7 +84,7 @@ func (v *verifier) what(e *element) string {
 
 func (v *verifier) domain(e *element, what string) {
 	name := e.one("name")
-	if tld := cmp.Or(string(v.name.TLD), v.report.TLD); !isDomainName(name) || tld != "" && !strings.HasSuffix(name, "."+tld) {
+	if tld := cmp.Or(string(v.Name.TLD), v.report.TLD); !isDomainName(name) || tld != "" && !strings.HasSuffix(name, "."+tld) {
 		v.find("DOMAIN_HAS_INVALID_NAME", "%s is not a domain name of the TLD", what)
 	}
 	v.define("name", name, "DOMAIN_HAS_NON_UNIQUE_NAME")
@@ -120,7 +131,7 @@ func (v *verifier) host(e *element, what string) {
 	v.define("host", e.one("name"), "HOST_HAS_NON_UNIQUE_NAME")
 	v.roid(e, what, "HOST")
 	for _, addr := range e.all("addr") {
-		if _, err := netip.ParseAddr(addr.text); err != nil {
+		if ip, err := netip.ParseAddr(addr.text); err != nil || ip.Is6() != (addr.attribute("ip") == "v6") {
 			v.find("HOST_HAS_INVALID_IP_ADDRESS", "%s has the address %q", what, addr.text)
 		}
 	}
@@ -136,44 +147,52 @@ func (v *verifier) contact(e *element, what string) {
 			v.find("CONTACT_HAS_MULTIPLE_POSTALINFO_TYPES", "%s has two addresses of one type", what)
 		}
 		for _, address := range form.all("addr") {
-			if cc := address.one("cc"); len(cc) != 2 || strings.ToUpper(cc) != cc {
+			if cc := address.one("cc"); !isCountry(cc) {
 				v.find("CONTACT_HAS_INVALID_CC", "%s has the country %q", what, cc)
 			}
 		}
 	}
-	if email := e.one("email"); !strings.Contains(email, "@") {
+	if email := e.one("email"); !isEmail(email) {
 		v.find("CONTACT_HAS_INVALID_EMAIL", "%s has the e-mail address %q", what, email)
 	}
 	v.registrars(e, what, "CONTACT_HAS_UNKNOWN_")
 }
 
+func isCountry(code string) bool {
+	region, err := language.ParseRegion(code)
+	return err == nil && region.IsCountry() && region.Canonicalize().String() == code
+}
+
+func isEmail(text string) bool {
+	_, err := mail.ParseAddress("<" + text + ">")
+	return err == nil
+}
+
 func (v *verifier) registrar(e *element, what string) {
 	v.define("registrar", e.one("id"), "REGISTRAR_HAS_NON_UNIQUE_ID")
-	if e.one("name") == "" {
-		v.find("REGISTRAR_HAS_MISSING_NAME", "%s has no name", what)
-	}
-	switch number := e.one("gurid"); {
-	case number == "":
-		v.find("REGISTRAR_HAS_MISSING_GURID", "%s has no number of IANA, which ICANN asks for", what)
-	case strings.Trim(number, "0123456789") != "" || strings.TrimLeft(number, "0") == "":
-		v.find("REGISTRAR_HAS_INVALID_GURID", "%s has the number %q", what, number)
-	}
+	v.require(e, what, "REGISTRAR", "id", "name", "gurid")
 }
 
-// roid checks the identifier of an object (RFC 5730 section 2.8).
+// roid checks what domains, hosts and contacts all have.
 func (v *verifier) roid(e *element, what, kind string) {
-	roid := e.one("roid")
-	if !v.roids().MatchString(roid) {
-		v.find(kind+"_HAS_INVALID_ROID", "%s has the identifier %q", what, roid)
-	}
-	v.define("roid", roid, kind+"_HAS_NON_UNIQUE_ROID")
+	v.require(e, what, kind, "roid", "status", "clID")
+	v.define("roid", e.one("roid"), kind+"_HAS_NON_UNIQUE_ROID")
 }
 
-func (v *verifier) roids() *regexp.Regexp {
-	if v.roidForm == nil {
-		v.roidForm = regexp.MustCompile(`^\w{1,80}-\w{1,8}$`)
+// require finds children that are missing or not of their type, for which ICANN's tests have codes of their own.
+func (v *verifier) require(e *element, what, kind string, names ...string) {
+	object := v.grammar[e.space+" "+e.name]
+	for _, name := range names {
+		children := e.all(name)
+		if len(children) == 0 {
+			v.find(kind+"_HAS_MISSING_"+strings.ToUpper(name), "%s has no <%s>, which ICANN asks for", what, name)
+		}
+		for _, child := range children {
+			if object.child(name).breaks(child) != "" {
+				v.find(kind+"_HAS_INVALID_"+strings.ToUpper(name), "%s has the <%s> %q", what, name, cmp.Or(child.attribute("s"), child.text))
+			}
+		}
 	}
-	return v.roidForm
 }
 
 // registrars checks that those who did something with the object are there.

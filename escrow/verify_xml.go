@@ -2,15 +2,17 @@ package escrow
 
 import (
 	"encoding/xml"
+	"io"
 	"iter"
 	"maps"
 	"strings"
 )
 
 const (
-	// maxObjectElements and maxObjectDepth bound an object of a deposit, which is read whole: far more than any has.
+	// These bound an object of a deposit, which is read whole: far more than any has.
 	maxObjectElements = 100_000
 	maxObjectDepth    = 16
+	maxObjectOctets   = 16 << 20
 )
 
 // element is one with what is in it.
@@ -87,64 +89,19 @@ func (v *verifier) elementWithin(start xml.StartElement, depth int, seen *int) (
 	}
 }
 
-// part is a child that an object may have, at a fixed place among the others.
-type part struct {
-	name     string
-	min, max int
+// objectReader ends an object that does not end, before the decoder has gathered it.
+type objectReader struct {
+	r    io.Reader
+	left int
 }
 
-// grammar says which children objects have, by namespace and name, in their order (RFC 9022): ? is for at most one, * for any number and +
-// for one or more.
-func grammar() map[string][]part {
-	const provenance = " clID crRr? crDate?"
-	texts := map[kind]string{
-		kindDomain: "name roid uName? idnTableId? originalName? status+ rgpStatus* registrant? contact* ns?" + provenance +
-			" exDate? upRr? upDate? secDNS? trDate? trnData?",
-		kindHost:      "name roid status+ addr*" + provenance + " upRr? upDate? trDate?",
-		kindContact:   "id roid status+ postalInfo+ voice? fax? email" + provenance + " upRr? upDate? trDate? trnData? disclose?",
-		kindRegistrar: "id name gurid? status? postalInfo* voice? fax? email? url? whoisInfo? crDate? upDate?",
-		kindIDN:       "url urlPolicy",
-		kindNNDN:      "aName uName? idnTableId? originalName? nameState crDate?",
-		kindEPPParams: "version+ lang+ objURI+ svcExtension? dcp",
-		kindPolicy:    "",
-		kindHeader:    "tld? registrar? ppsp? reseller? count+ contentTag?",
+func (r *objectReader) Read(p []byte) (int, error) {
+	if r.left <= 0 {
+		return 0, &xml.SyntaxError{Msg: "an object is larger than any of a registry"}
 	}
-	all := map[string][]part{}
-	for k, text := range texts {
-		parts := []part{}
-		for _, word := range strings.Fields(text) {
-			p := part{name: strings.TrimRight(word, "?*+"), min: 1, max: 1}
-			switch word[len(word)-1] {
-			case '?':
-				p.min = 0
-			case '*':
-				p.min, p.max = 0, maxObjectElements
-			case '+':
-				p.max = maxObjectElements
-			}
-			parts = append(parts, p)
-		}
-		all[k.uri()+" "+k.element()] = parts
-	}
-	return all
-}
-
-// breaks returns what is wrong with the order and number of children, "" if nothing is.
-func breaks(e *element, parts []part) string {
-	at := 0
-	for _, p := range parts {
-		n := 0
-		for at < len(e.children) && e.children[at].name == p.name && n < p.max {
-			at, n = at+1, n+1
-		}
-		if n < p.min {
-			return "<" + p.name + "> is missing, or not in its place"
-		}
-	}
-	if at < len(e.children) {
-		return "<" + e.children[at].name + "> is not in its place"
-	}
-	return ""
+	n, err := r.r.Read(p)
+	r.left -= n
+	return n, err
 }
 
 func keysOf(m map[string]uint64) iter.Seq[string] { return maps.Keys(m) }

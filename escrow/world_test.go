@@ -223,7 +223,7 @@ func (w *world) command() *fsmpb.Command {
 		return &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: c}}
 	case 3, 4, 18:
 		return &fsmpb.Command{Body: &fsmpb.Command_ContactCreate{ContactCreate: &fsmpb.ContactCreate{
-			Id: w.contactID(), Roid: w.roid(), Email: "a<b>@example.com", Voice: &fsmpb.Phone{Number: "+49.221", Extension: "7"}, AuthInfo: &fsmpb.AuthInfo{Salt: salt, Hash: hash},
+			Id: w.contactID(), Roid: w.roid(), Email: `"a<b>"@example.com`, Voice: &fsmpb.Phone{Number: "+49.221", Extension: "7"}, AuthInfo: &fsmpb.AuthInfo{Salt: salt, Hash: hash},
 			Postal:   []*fsmpb.PostalInfo{{Type: "loc", Name: "Jürgen \"J\" Groß", Street: []string{"Weg 1"}, City: "Köln", PostalCode: "50667", CountryCode: "DE"}},
 			Disclose: &fsmpb.Disclose{Fields: []string{"email", "name.loc", "voice"}},
 		}}}

@@ -80,6 +80,7 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	r.nodeFindings(now, on)
 	r.backupFindings(now, on(TopicBackup))
 	r.zoneFindings(now, on)
+	r.escrowFindings(on)
 	Sort(out)
 	return out
 }

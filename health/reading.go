@@ -13,6 +13,7 @@ type Reading struct {
 	Zones       []*clusterpb.ZoneStatus
 	Keys        map[string][]*clusterpb.ZoneKey // by TLD
 	Secondaries []*clusterpb.ZoneSecondary
+	Escrow      *clusterpb.EscrowStatusResponse
 	// Unread is why zones and keys are not known: they are read where a majority confirms them.
 	Unread error
 }

@@ -40,6 +40,9 @@ func Check(cfg *Config) *Checked {
 	}
 	c.checkData(cfg)
 	c.checkKeys(cfg)
+	if err := cfg.Escrow.checkKeys(); err != nil {
+		c.note("table %q: no deposit can be sent: %v", "escrow", err)
+	}
 	if cfg.Gossip.Listen != "" {
 		_, err := cluster.LoadGossipKeys(cfg.Gossip.KeyFile)
 		c.fail(err)

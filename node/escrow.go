@@ -1,12 +1,71 @@
 package node
 
 import (
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+
+	"cadastre/cluster"
+	"cadastre/courier"
 	"cadastre/epp"
 	"cadastre/escrow"
+	"cadastre/escrow/sealed"
+	"cadastre/raftnode"
 )
 
 // escrowServices is what deposits say of the EPP server.
 func escrowServices() escrow.Services {
 	objects, extensions := epp.Services()
 	return escrow.Services{Objects: objects, Extensions: extensions}
+}
+
+// escrowConfig says how this node makes the deposits that operators ask for.
+func (n *node) escrowConfig() cluster.EscrowConfig {
+	return cluster.EscrowConfig{Services: escrowServices(), Dir: n.cfg.DataDir, Packer: n.packer()}
+}
+
+// packer is nil on a node without the key that signs deposits.
+func (n *node) packer() *courier.Packer {
+	if n.cfg.Escrow.PGPKeyFile == "" {
+		return nil
+	}
+	dir := filepath.Join(cmp.Or(n.cfg.Escrow.Dir, n.cfg.DataDir), "deposits-of-"+n.cfg.NodeID) // its own, since it is emptied
+	return &courier.Packer{
+		Store: n.store, Services: escrowServices(), Dir: dir, PGPKeyFile: n.cfg.Escrow.PGPKeyFile,
+		Room: func() (uint64, error) {
+			free, err := raftnode.FreeBytes(dir)
+			return free - min(free, n.raft.Disk().LowWaterBytes), err
+		},
+	}
+}
+
+// startCourier has deposits sent, if this node has the key for them.
+func (n *node) startCourier(s *stage) {
+	packer := n.packer()
+	if packer == nil {
+		return
+	}
+	c := &courier.Courier{
+		Packer: *packer, NodeID: n.cfg.NodeID, Cluster: n.forwarder, SSHKeyFile: n.cfg.Escrow.SSHKeyFile, ICANN: n.cfg.Escrow.icann(),
+		Log: n.logger.With("part", "escrow"),
+	}
+	if err := cmp.Or(os.RemoveAll(packer.Dir), n.cfg.Escrow.checkKeys()); err != nil { // no reason to keep names from resolving
+		c.Log.Error("this node will fail to send deposits", "error", err)
+	}
+	s.start(func(ctx context.Context) error {
+		n.keepAt(ctx, "escrow", c.Run)
+		return nil
+	})
+}
+
+// checkKeys says whether the keys that are named can be used now.
+func (c *EscrowConfig) checkKeys() (err error) {
+	if c.PGPKeyFile != "" {
+		_, err = sealed.ReadSigner(c.PGPKeyFile)
+	}
+	if err == nil && c.SSHKeyFile != "" {
+		_, err = courier.ReadSSHKey(c.SSHKeyFile)
+	}
+	return err
 }

@@ -39,6 +39,7 @@ type nodeCollector struct {
 	node      *node
 	storage   *storageDescs
 	backup    *backupDescs
+	escrow    *escrowDescs
 	work      *raftDescs
 	epp       *eppDescs
 	seed      *seedDescs
@@ -66,7 +67,7 @@ func newNodeCollector(n *node) *nodeCollector {
 	}
 	return &nodeCollector{
 		node:    n,
-		storage: newStorageDescs(desc), backup: newBackupDescs(desc),
+		storage: newStorageDescs(desc), backup: newBackupDescs(desc), escrow: newEscrowDescs(desc),
 		work:               newRaftDescs(desc),
 		transfers:          newTransferDescs(desc),
 		dnsVolume:          newDNSDescs(desc),
@@ -126,6 +127,7 @@ func (c *nodeCollector) Collect(out chan<- prometheus.Metric) {
 	c.collectPart(out, "proposals", c.collectProposals)
 	c.collectPart(out, "storage", func(out chan<- prometheus.Metric) { c.storage.collect(out, n) })
 	c.collectPart(out, "backup", func(out chan<- prometheus.Metric) { c.backup.collect(out, n) })
+	c.collectPart(out, "escrow", func(out chan<- prometheus.Metric) { c.escrow.collect(out, n) })
 	c.collectPart(out, "work", func(out chan<- prometheus.Metric) { c.work.collect(out, n) })
 	c.collectPart(out, "epp", func(out chan<- prometheus.Metric) { c.epp.collect(out, n) })
 	c.collectPart(out, "seed", func(out chan<- prometheus.Metric) { c.seed.collect(out, n) })

@@ -42,7 +42,7 @@ func (n *node) run(ctx context.Context) error {
 		Peers: n.peers, Hints: n.hints(), Removed: n.markRemoved, Log: n.logger.With("service", "grpc"),
 		Version: BuildVersion(), Tell: n.tellStatus, Gossip: n.gossip, Custodian: n.custodian, Secondaries: n.secondaries, Told: &n.told,
 		Seed:   cluster.SeedConfig{Holder: n.raft, Refuse: n.refuseToSeed, BytesPerSecond: n.cfg.Seed.sendBytes()},
-		Escrow: cluster.EscrowConfig{Services: escrowServices(), Dir: n.cfg.DataDir},
+		Escrow: n.escrowConfig(),
 	})
 	base.start(n.custodian.Run)
 	inbound.start(func(ctx context.Context) error { return n.server.Serve(ctx, n.grpc) })
@@ -80,6 +80,7 @@ func (n *node) run(ctx context.Context) error {
 
 // startEdges starts the services for the world.
 func (n *node) startEdges(edges *stage) {
+	n.startCourier(edges)
 	if n.epp != nil {
 		edges.start(n.epp.Run)
 	}

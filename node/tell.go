@@ -15,6 +15,7 @@ func (n *node) tellStatus(status *clusterpb.StatusResponse) {
 		expires, _ := files.state()
 		status.Certificates = append(status.Certificates, &clusterpb.ServiceCertificate{Service: files.service, ExpiresAtMs: expires.UnixMilli()})
 	}
+	status.SendsDeposits = n.cfg.Escrow.PGPKeyFile != ""
 	status.Backup, status.BootEpoch = n.backups.state(), n.bootEpoch
 	status.RaftAddress, status.GrpcAddress = n.cfg.advertisedRaft(), n.cfg.advertisedGRPC()
 	if written := n.raft.Stats().AppendSeconds; written.Count > 0 {

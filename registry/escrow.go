@@ -72,6 +72,8 @@ const (
 	ProblemICANN
 	ProblemICANNLogin
 	ProblemICANNRefusal
+	// ProblemName: the recipient has, or may have, files of these names.
+	ProblemName
 	// ProblemNodeLost: the node ended or fell silent in the middle. It is the last one.
 	ProblemNodeLost
 )

@@ -60,6 +60,15 @@ func (tx *Tx) PutDeposit(d *registry.Deposit) {
 	}
 }
 
+// NamesUnder returns how many names all registrars have under the TLD, as far as names are counted.
+func (tx *ReadTx) NamesUnder(tld registry.DomainName) (names uint64) {
+	tx.scan(tableNameCount.key().str(string(tld)), nil, func(_, value []byte) bool {
+		names += decodeUint("count of names", value)
+		return true
+	})
+	return names
+}
+
 // EscrowLease returns who works on a deposit, or did until the lease ran out.
 func (tx *ReadTx) EscrowLease() (lease registry.EscrowLease, found bool) {
 	value, found := tx.get(tableEscrowLease.key())

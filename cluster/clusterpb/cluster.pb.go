@@ -12548,7 +12548,10 @@ type EscrowWriteRequest struct {
 	// Also registrars without a number of IANA, with their names.
 	AllRegistrars bool `protobuf:"varint,5,opt,name=all_registrars,json=allRegistrars,proto3" json:"all_registrars,omitempty"`
 	// How often the deposit was made before.
-	Resend        uint32 `protobuf:"varint,6,opt,name=resend,proto3" json:"resend,omitempty"`
+	Resend uint32 `protobuf:"varint,6,opt,name=resend,proto3" json:"resend,omitempty"`
+	// The recipient's key, if the node is to pack the deposit and sign its parts.
+	PgpKey        []byte `protobuf:"bytes,7,opt,name=pgp_key,json=pgpKey,proto3" json:"pgp_key,omitempty"`
+	PartMb        uint32 `protobuf:"varint,8,opt,name=part_mb,json=partMb,proto3" json:"part_mb,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12621,6 +12624,20 @@ func (x *EscrowWriteRequest) GetAllRegistrars() bool {
 func (x *EscrowWriteRequest) GetResend() uint32 {
 	if x != nil {
 		return x.Resend
+	}
+	return 0
+}
+
+func (x *EscrowWriteRequest) GetPgpKey() []byte {
+	if x != nil {
+		return x.PgpKey
+	}
+	return nil
+}
+
+func (x *EscrowWriteRequest) GetPartMb() uint32 {
+	if x != nil {
+		return x.PartMb
 	}
 	return 0
 }
@@ -12978,7 +12995,9 @@ type EscrowWriteChunk struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Data  []byte                 `protobuf:"bytes,1,opt,name=data,proto3" json:"data,omitempty"`
 	// Comes last: without it the deposit is not whole.
-	Summary       *EscrowSummary `protobuf:"bytes,2,opt,name=summary,proto3" json:"summary,omitempty"`
+	Summary *EscrowSummary `protobuf:"bytes,2,opt,name=summary,proto3" json:"summary,omitempty"`
+	// The next file of a packed deposit begins: first the signatures, then the parts.
+	NextFile      bool `protobuf:"varint,3,opt,name=next_file,json=nextFile,proto3" json:"next_file,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -13025,6 +13044,13 @@ func (x *EscrowWriteChunk) GetSummary() *EscrowSummary {
 		return x.Summary
 	}
 	return nil
+}
+
+func (x *EscrowWriteChunk) GetNextFile() bool {
+	if x != nil {
+		return x.NextFile
+	}
+	return false
 }
 
 type EscrowSummary struct {
@@ -14060,14 +14086,16 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x18\n" +
 	"\asponsor\x18\x02 \x01(\tR\asponsor\x12\x16\n" +
 	"\x06status\x18\x03 \x01(\tR\x06status\x12\x18\n" +
-	"\adomains\x18\x04 \x01(\x04R\adomains\"\xac\x01\n" +
+	"\adomains\x18\x04 \x01(\x04R\adomains\"\xde\x01\n" +
 	"\x12EscrowWriteRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x13\n" +
 	"\x05at_ms\x18\x03 \x01(\x03R\x04atMs\x12\x1c\n" +
 	"\tregistrar\x18\x04 \x01(\tR\tregistrar\x12%\n" +
 	"\x0eall_registrars\x18\x05 \x01(\bR\rallRegistrars\x12\x16\n" +
-	"\x06resend\x18\x06 \x01(\rR\x06resend\">\n" +
+	"\x06resend\x18\x06 \x01(\rR\x06resend\x12\x17\n" +
+	"\apgp_key\x18\a \x01(\fR\x06pgpKey\x12\x17\n" +
+	"\apart_mb\x18\b \x01(\rR\x06partMb\">\n" +
 	"\x13EscrowStatusRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x15\n" +
 	"\x06day_ms\x18\x02 \x01(\x03R\x05dayMs\"r\n" +
@@ -14099,10 +14127,11 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x05parts\x18\r \x01(\rR\x05parts\x12\x16\n" +
 	"\x06octets\x18\x0e \x01(\x04R\x06octets\x12\x18\n" +
 	"\adomains\x18\x0f \x01(\x04R\adomains\x12\x18\n" +
-	"\aomitted\x18\x10 \x01(\x04R\aomitted\"d\n" +
+	"\aomitted\x18\x10 \x01(\x04R\aomitted\"\x81\x01\n" +
 	"\x10EscrowWriteChunk\x12\x12\n" +
 	"\x04data\x18\x01 \x01(\fR\x04data\x12<\n" +
-	"\asummary\x18\x02 \x01(\v2\".cadastre.cluster.v1.EscrowSummaryR\asummary\"\x96\x01\n" +
+	"\asummary\x18\x02 \x01(\v2\".cadastre.cluster.v1.EscrowSummaryR\asummary\x12\x1b\n" +
+	"\tnext_file\x18\x03 \x01(\bR\bnextFile\"\x96\x01\n" +
 	"\rEscrowSummary\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12!\n" +
 	"\fwatermark_ms\x18\x02 \x01(\x03R\vwatermarkMs\x128\n" +

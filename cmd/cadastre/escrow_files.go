@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"time"
 
+	"cadastre/escrow"
 	"cadastre/escrow/sealed"
 )
 
@@ -25,12 +27,18 @@ func (n *newFiles) create() (*os.File, error) {
 	return f, nil
 }
 
-// name gives a file, which is on disk then, its name.
-func (n *newFiles) name(f *os.File, path string) error {
-	if err := errors.Join(f.Sync(), os.Rename(f.Name(), path)); err != nil {
-		return fmt.Errorf("write the deposit: %w", err)
+// name gives the files that were made last, which are on disk then, their names, and returns their paths.
+func (n *newFiles) name(names ...string) (paths []string, _ error) {
+	if len(names) == 0 || len(names) > len(n.open) {
+		return nil, errors.New("write the deposit: the node sent too few files")
 	}
-	return nil
+	for i, f := range n.open[len(n.open)-len(names):] {
+		paths = append(paths, filepath.Join(n.dir, names[i]))
+		if err := errors.Join(f.Sync(), os.Rename(f.Name(), paths[i])); err != nil {
+			return nil, fmt.Errorf("write the deposit: %w", err)
+		}
+	}
+	return paths, nil
 }
 
 // remove closes all and removes those that have no name of their own.
@@ -44,27 +52,27 @@ func (n *newFiles) remove() {
 // depositKeys are the recipient's and our own.
 type depositKeys struct{ to, by sealed.Keys }
 
-// seal packs the deposit in f. The signature gets its name first: who looks for deposits looks for the other file.
-func (k *depositKeys) seal(files *newFiles, f *os.File, name string, at time.Time, done *writtenDeposit) error {
+// seal packs the deposit in the first of the files into further ones, and returns how many parts it has.
+func (k *depositKeys) seal(files *newFiles, name escrow.FileName, at time.Time, partMB uint32) (parts int, _ error) {
 	message, err := files.create()
 	if err != nil {
-		return err
+		return 0, err
 	}
-	signature, err := files.create()
+	if err := sealed.Seal(message, files.open[0], name.String()+".xml", at, k.to); err != nil {
+		return 0, err
+	}
+	packed, err := sealed.Split(message, partMB, name.Files, k.by)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	if err := sealed.Seal(message, f, name+".xml", at, k.to); err != nil {
-		return err
+	for _, content := range packed {
+		f, err := files.create()
+		if err != nil {
+			return 0, err
+		}
+		if _, err := io.Copy(f, content); err != nil {
+			return 0, fmt.Errorf("write the deposit: %w", err)
+		}
 	}
-	if _, err := message.Seek(0, io.SeekStart); err != nil {
-		return fmt.Errorf("sign the deposit: %w", err)
-	}
-	if err := sealed.Sign(signature, message, k.by); err != nil {
-		return err
-	}
-	if err := files.name(signature, done.Signature); err != nil {
-		return err
-	}
-	return files.name(message, done.File)
+	return len(packed) / 2, nil
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +14,8 @@ import (
 
 	"cadastre/escrow"
 	"cadastre/escrow/sealed"
+	"cadastre/policy/document"
+	"cadastre/registry"
 )
 
 // verifiedDeposit is what "cadastre escrow verify --json" prints for each file.
@@ -22,24 +25,33 @@ type verifiedDeposit struct {
 }
 
 func newEscrowVerifyCommand(a *app) *cobra.Command {
-	var keyFile, signerFile string
+	var keyFile, signerFile, policyFile string
 	cmd := &cobra.Command{
 		Use:   "verify FILE...",
 		Short: "Check deposits, without a cluster",
 		Long: `Checks the form of deposits, their counts, and that all that their objects name is there, as ICANN's tests of registries do; findings have the codes
 of those tests. The exit status is 1 if there are any. An encrypted file (.ryde) needs the private key that it is for; with --signer the signature beside
-it (.sig) is checked too.`,
+it (.sig) is checked too. Name all parts of a deposit that was split. Some of ICANN's tests depend on the data model, the host model and the
+IDN tables: --policy adds them.`,
 		Example: "  cadastre escrow verify example_2027-03-01_full_S1_R0.xml\n  cadastre escrow verify example_2027-03-01_full_S1_R0.ryde --pgp-key agent-private.asc --signer registry-public.asc",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			check := &depositCheck{}
-			if err := check.readKeys(keyFile, signerFile); err != nil {
+			if err := errors.Join(check.readKeys(keyFile, signerFile), check.readPolicy(policyFile)); err != nil {
 				return err
+			}
+			deposits, err := escrow.GroupFiles(args)
+			if err != nil {
+				return err
+			}
+			if len(deposits) == 0 {
+				return &usageError{"these are signatures: name the deposits (.ryde) beside them"}
 			}
 			findings := 0
 			documents, text := []verifiedDeposit{}, ""
-			for _, file := range args {
-				report, err := check.file(file)
+			for _, parts := range deposits {
+				file := parts[0]
+				report, err := check.deposit(parts)
 				if err != nil {
 					return err
 				}
@@ -58,11 +70,26 @@ it (.sig) is checked too.`,
 	}
 	cmd.Flags().StringVar(&keyFile, "pgp-key", "", "file with the private OpenPGP key for which the deposits are encrypted")
 	cmd.Flags().StringVar(&signerFile, "signer", "", "file with the OpenPGP key that signed them")
+	cmd.Flags().StringVar(&policyFile, "policy", "", "file with the TLD's policy, as \"tld show\" prints it")
 	return cmd
 }
 
 // depositCheck checks files with the keys for them.
-type depositCheck struct{ key, signer sealed.Keys }
+type depositCheck struct {
+	key, signer sealed.Keys
+	tld         *registry.TLD
+}
+
+func (c *depositCheck) readPolicy(file string) error {
+	if file == "" {
+		return nil
+	}
+	text, err := os.ReadFile(file)
+	if err == nil {
+		c.tld, err = document.Read(bytes.NewReader(text), file)
+	}
+	return err
+}
 
 func (c *depositCheck) readKeys(keyFile, signerFile string) (err error) {
 	if keyFile != "" {
@@ -74,34 +101,43 @@ func (c *depositCheck) readKeys(keyFile, signerFile string) (err error) {
 	return err
 }
 
-func (c *depositCheck) file(file string) (report *escrow.Report, err error) {
-	name, nameErr := escrow.ParseFileName(filepath.Base(file))
-	f, err := os.Open(file)
-	if err != nil {
-		return nil, fmt.Errorf("check the deposit: %w", err)
+// deposit checks one, of one file or of several parts.
+func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error) {
+	found := []escrow.Finding{}
+	note := func(code string, err error) {
+		if err != nil {
+			found = append(found, escrow.Finding{Code: code, Text: err.Error()})
+		}
 	}
-	defer func() { err = errors.Join(err, f.Close()) }()
+	name, err := escrow.ParseFileName(filepath.Base(parts[0]))
+	note("INVALID_FILENAME", err)
+	isPacked := filepath.Ext(parts[0]) == ".ryde"
+	if isPacked && len(c.key) == 0 {
+		return nil, &usageError{parts[0] + " is encrypted: --pgp-key FILE is required"}
+	}
+	var pieces []io.Reader
+	for _, file := range parts {
+		f, err := os.Open(file)
+		if err != nil {
+			return nil, fmt.Errorf("check the deposit: %w", err)
+		}
+		defer func() { _ = f.Close() }() // only read
+		if pieces = append(pieces, f); isPacked {
+			note("INVALID_SIGNATURE", c.signature(file, f))
+		}
+	}
 	read := func(_ string, r io.Reader) (err error) {
-		report, err = escrow.Verify(bufio.NewReaderSize(r, 1<<16), name, "")
+		report, err = escrow.Check{Name: name, TLD: c.tld}.Verify(r)
 		return err
 	}
-	var found []escrow.Finding
-	note := func(code, text string) { found = append(found, escrow.Finding{Code: code, Text: text}) }
-	if nameErr != nil {
-		note("INVALID_FILENAME", nameErr.Error())
+	if isPacked {
+		err = sealed.Open(io.MultiReader(pieces...), c.key, read)
+	} else {
+		err = read("", pieces[0])
 	}
-	switch {
-	case filepath.Ext(file) != ".ryde":
-		err = read("", f)
-	case len(c.key) == 0:
-		return nil, &usageError{file + " is encrypted: --pgp-key FILE is required"}
-	default:
-		if err := c.signature(file, f); err != nil {
-			note("INVALID_SIGNATURE", err.Error())
-		}
-		err = sealed.Open(f, c.key, read)
-		if errors.Is(err, sealed.ErrDecryption) || errors.Is(err, sealed.ErrFiles) {
-			note("DECRYPTION_FAILED", err.Error())
+	for _, known := range []error{sealed.ErrDecryption, sealed.ErrFiles} {
+		if errors.Is(err, known) {
+			note(known.Error(), err)
 			report, err = &escrow.Report{}, nil
 		}
 	}

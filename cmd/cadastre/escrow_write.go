@@ -1,12 +1,12 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
+	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,6 +15,8 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/escrow"
 	"cadastre/escrow/sealed"
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
 	"cadastre/registry"
 )
 
@@ -39,12 +41,12 @@ func newEscrowWriteCommand(a *app) *cobra.Command {
 midnight (UTC) with which that day began; every node writes the same octets. Types: full; diff, what changed since the midnight before; thin, names and
 registrars alone, as for ICANN's bulk access. The file is compressed and encrypted for the recipient (.ryde), with a signature beside it (.sig).
 Registrars without a number of IANA are left out with their names, unless --all-registrars is given.
-Lists of reserved names have no history and are always written as they are now.`,
+--pgp-key, --part-mb and --all-registrars default to those of the policy's first [[escrow]] for such deposits. Without --sign-key the node
+signs, with its escrow.pgp_key_file.`,
 		Example: "  cadastre escrow write example --dev /tmp/cadastre --out /tmp --plain --all-registrars\n  cadastre escrow write example --date 2027-03-01 --type diff --out /srv/escrow --pgp-key agent.asc --sign-key registry.asc",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			w.request.Tld = args[0]
-			if err := w.check(); err != nil {
+			if err := w.check(args[0]); err != nil {
 				return err
 			}
 			client, err := flags.dial(cmd.Context())
@@ -52,6 +54,9 @@ Lists of reserved names have no history and are always written as they are now.`
 				return err
 			}
 			defer client.close()
+			if err := w.followPolicy(cmd, client); err != nil {
+				return err
+			}
 			done, err := w.run(cmd.Context(), client)
 			if err != nil {
 				return err
@@ -68,30 +73,62 @@ Lists of reserved names have no history and are always written as they are now.`
 	cmd.Flags().StringVar(&w.by, "sign-key", "", "file with the private OpenPGP key of the registry")
 	cmd.Flags().StringVar(&w.request.Registrar, "registrar", "", "only the names of this registrar, with what they use")
 	cmd.Flags().BoolVar(&w.request.AllRegistrars, "all-registrars", false, "also registrars without a number of IANA, with their names")
+	cmd.Flags().Uint32Var(&w.request.PartMb, "part-mb", 0, "split the packed file into parts of so many million octets; 0: never")
+	cmd.Flags().Uint32Var(&w.request.Resend, "resend", 0, "how often this deposit was sent before: the R in its name")
 	return cmd
 }
 
 // check refuses what makes no sense before anybody is asked.
-func (w *depositWrite) check() error {
+func (w *depositWrite) check(tld string) (err error) {
 	if _, err := escrow.ParseType(w.request.GetType()); err != nil {
 		return &usageError{"--type: " + err.Error()}
 	}
-	if w.date != "" {
-		day, err := time.Parse(time.DateOnly, w.date)
-		if err != nil {
-			return &usageError{fmt.Sprintf("--date %q is not a day such as 2027-03-01", w.date)}
-		}
-		w.request.AtMs = day.UnixMilli()
+	if w.request.Tld, err = typedName(tld); err != nil {
+		return err
 	}
-	if w.plain != (w.to == "" && w.by == "") || !w.plain && (w.to == "" || w.by == "") {
-		return &usageError{"want either --plain, or --pgp-key FILE and --sign-key FILE"}
+	if w.plain && (w.to != "" || w.by != "" || w.request.GetPartMb() != 0) {
+		return &usageError{"--plain goes without --pgp-key, --sign-key and --part-mb"}
 	}
-	if w.plain {
+	if w.request.GetResend() > policy.MaxResend {
+		return &usageError{fmt.Sprintf("--resend is at most %d (RFC 8909)", policy.MaxResend)}
+	}
+	if w.request.AtMs, err = depositDay(w.date); err == nil && w.to != "" {
+		w.keys.to, err = sealed.ReadKeys(w.to)
+	}
+	if err == nil && w.by != "" {
+		w.keys.by, err = sealed.ReadSigner(w.by)
+	}
+	return err
+}
+
+// followPolicy takes what the flags leave open from the first recipient of such deposits, or else from the first of all.
+func (w *depositWrite) followPolicy(cmd *cobra.Command, client *admin) error {
+	tld, err := client.GetTLD(cmd.Context(), &clusterpb.GetTLDRequest{Name: w.request.GetTld()})
+	if err != nil {
+		return plainError(err)
+	}
+	var recipient *fsmpb.EscrowRecipient
+	if all := tld.GetPolicy().GetEscrow(); len(all) > 0 {
+		recipient = all[max(0, slices.IndexFunc(all, func(r *fsmpb.EscrowRecipient) bool {
+			return (r.GetType() == string(escrow.Thin)) == (w.request.GetType() == string(escrow.Thin))
+		}))]
+	}
+	if !cmd.Flags().Changed("all-registrars") {
+		w.request.AllRegistrars = recipient.GetAllRegistrars()
+	}
+	if !cmd.Flags().Changed("part-mb") {
+		w.request.PartMb = recipient.GetPartMb()
+	}
+	switch {
+	case w.plain:
 		return nil
+	case w.to == "" && recipient == nil:
+		return &usageError{"the policy has no [[escrow]] with a key to encrypt for: want --pgp-key FILE or --plain"}
+	case w.to == "":
+		w.keys.to, err = sealed.ParseRecipient([]byte(recipient.GetPgpKey()), "the policy's pgp_key")
 	}
-	var err error
-	if w.keys.to, err = sealed.ReadKeys(w.to); err == nil {
-		w.keys.by, err = sealed.ReadPrivateKeys(w.by)
+	if err == nil && w.by == "" {
+		w.request.PgpKey, err = sealed.Public(w.keys.to)
 	}
 	return err
 }
@@ -100,6 +137,7 @@ func (w *depositWrite) check() error {
 type writtenDeposit struct {
 	File      string            `json:"file"`
 	Signature string            `json:"signature,omitempty"`
+	Parts     int               `json:"parts"`
 	ID        string            `json:"id"`
 	Watermark string            `json:"watermark"`
 	Objects   map[string]uint64 `json:"objects"`
@@ -109,6 +147,9 @@ type writtenDeposit struct {
 
 func (d *writtenDeposit) text() string {
 	text := fmt.Sprintf("Wrote %s: %s at %s.\n", d.File, strings.Join(d.counts, ", "), d.Watermark)
+	if d.Parts > 1 {
+		text += fmt.Sprintf("It is the first of %d parts.\n", d.Parts)
+	}
 	if d.Omitted > 0 {
 		text += fmt.Sprintf("Left out %d names of registrars without a number of IANA; --all-registrars takes them in.\n", d.Omitted)
 	}
@@ -119,24 +160,33 @@ func (d *writtenDeposit) text() string {
 func (w *depositWrite) run(ctx context.Context, client *admin) (*writtenDeposit, error) {
 	files := &newFiles{dir: w.dir}
 	defer files.remove()
-	f, err := files.create()
+	summary, err := w.receive(ctx, client, files)
 	if err != nil {
 		return nil, err
 	}
-	summary, err := w.receive(ctx, client, f)
-	if err != nil {
-		return nil, err
-	}
-	request := &escrow.Request{TLD: registry.DomainName(strings.ToLower(w.request.GetTld())), Type: escrow.Type(w.request.GetType()), Registrar: registry.RegistrarID(w.request.GetRegistrar())}
 	watermark := time.UnixMilli(summary.GetWatermarkMs()).UTC()
-	name := escrow.NameOf(request, watermark).String()
-	done := documentOfDeposit(summary, watermark)
-	if w.plain {
-		done.File = filepath.Join(w.dir, name+".xml")
-		return done, files.name(f, done.File)
+	name := escrow.NameOf(&escrow.Request{
+		TLD: registry.DomainName(w.request.GetTld()), Type: escrow.Type(w.request.GetType()), Registrar: registry.RegistrarID(w.request.GetRegistrar()), Resend: w.request.GetResend(),
+	}, watermark)
+	done, parts := documentOfDeposit(summary, watermark), len(files.open)/2
+	if w.by != "" {
+		if parts, err = w.keys.seal(files, name, watermark, w.request.GetPartMb()); err != nil {
+			return nil, err
+		}
 	}
-	done.File, done.Signature = filepath.Join(w.dir, name+".ryde"), filepath.Join(w.dir, name+".sig")
-	return done, w.keys.seal(files, f, name, watermark, done)
+	names := name.Files(uint32(parts))
+	if w.plain {
+		names = []string{name.String() + ".xml"}
+	}
+	paths, err := files.name(names...)
+	if err != nil {
+		return nil, err
+	}
+	done.File, done.Parts = paths[len(paths)/2], max(1, parts)
+	if !w.plain {
+		done.Signature = paths[0]
+	}
+	return done, nil
 }
 
 func documentOfDeposit(summary *clusterpb.EscrowSummary, watermark time.Time) *writtenDeposit {
@@ -150,14 +200,14 @@ func documentOfDeposit(summary *clusterpb.EscrowSummary, watermark time.Time) *w
 }
 
 // receive writes what the node sends.
-func (w *depositWrite) receive(ctx context.Context, client *admin, out io.Writer) (*clusterpb.EscrowSummary, error) {
+func (w *depositWrite) receive(ctx context.Context, client *admin, files *newFiles) (*clusterpb.EscrowSummary, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, err := client.EscrowWrite(ctx, w.request)
 	if err != nil {
 		return nil, plainError(err)
 	}
-	buffered := bufio.NewWriterSize(out, 1<<16)
+	var out *os.File
 	for {
 		chunk, err := stream.Recv()
 		if errors.Is(err, io.EOF) {
@@ -166,13 +216,15 @@ func (w *depositWrite) receive(ctx context.Context, client *admin, out io.Writer
 		if err != nil {
 			return nil, plainError(err)
 		}
-		if _, err := buffered.Write(chunk.GetData()); err != nil {
+		if out == nil || chunk.GetNextFile() {
+			if out, err = files.create(); err != nil {
+				return nil, err
+			}
+		}
+		if _, err := out.Write(chunk.GetData()); err != nil {
 			return nil, fmt.Errorf("write the deposit: %w", err)
 		}
 		if chunk.GetSummary() != nil {
-			if err := buffered.Flush(); err != nil {
-				return nil, fmt.Errorf("write the deposit: %w", err)
-			}
 			return chunk.GetSummary(), nil
 		}
 	}

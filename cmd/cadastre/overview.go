@@ -63,6 +63,7 @@ func gather(ctx context.Context, client *admin) (*health.Reading, error) {
 		return found, nil
 	}
 	found.Zones = zones.GetZones()
+	found.Escrow, _ = client.EscrowStatus(ctx, &clusterpb.EscrowStatusRequest{}) // a node of the first release does not know the call
 	for _, z := range found.Zones {
 		if z.GetSignedAs() == "" {
 			continue
@@ -88,6 +89,7 @@ type overview struct {
 	ToDo    []health.Finding `json:"to_do"`
 	Nodes   []nodeOverview   `json:"nodes"`
 	Zones   []zoneOverview   `json:"zones"`
+	Escrow  string           `json:"escrow,omitempty"`
 }
 
 type nodeOverview struct {
@@ -135,7 +137,7 @@ func overviewOf(g *health.Reading, now time.Time) *overview {
 		}
 		out.Nodes = append(out.Nodes, n)
 	}
-	out.CanLose = g.CanLose()
+	out.CanLose, out.Escrow = g.CanLose(), g.EscrowLine()
 	for _, z := range g.Zones {
 		out.Zones = append(out.Zones, zoneOverviewOf(g, z, now))
 	}
@@ -205,6 +207,9 @@ func (o *overview) text() string {
 	}
 	if len(keys) > 1 {
 		text += "\n" + table(keys)
+	}
+	if o.Escrow != "" {
+		text += "\nEscrow: " + o.Escrow + ".\n"
 	}
 	return text
 }

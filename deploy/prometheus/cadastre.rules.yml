@@ -271,6 +271,30 @@ groups:
           summary: "{{ $labels.instance }} has saved no backup for more than a day"
           description: "`cadastre status` says why. See docs/operations.md, \"Backup\"."
 
+      - alert: CadastreEscrowFailing
+        expr: max by (job, tld, to) (cadastre_escrow_failed_attempts) > 0 or min by (job, tld, to) (cadastre_escrow_time_left_seconds) < 18 * 3600
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "a deposit of {{ $labels.tld }} for {{ $labels.to }} fails or is slow"
+          description: "`cadastre escrow status` says why. See docs/escrow.md, \"When a deposit fails\"."
+
+      - alert: CadastreEscrowDeadline
+        expr: min by (job, tld, to) (cadastre_escrow_time_left_seconds) < 8 * 3600
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "a deposit of {{ $labels.tld }} for {{ $labels.to }} is overdue, or due within 8 hours"
+          description: "It has not arrived, or ICANN has not been told. See docs/escrow.md, \"When a deposit fails\"."
+
+      - alert: CadastreEscrowNoSender
+        expr: count by (job) (cadastre_escrow_open_deposits) > 0 and on (job) sum by (job) (cadastre_escrow_sender) == 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "policies ask for deposits, and no running node sends any"
+          description: "See docs/escrow.md, \"Setting it up\"."
+
       - alert: CadastreCertificateNotRenewed
         expr: cadastre_certificate_renewal_failed == 1
         for: 10m

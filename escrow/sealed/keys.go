@@ -4,12 +4,18 @@ package sealed
 
 import (
 	"bytes"
+	"cmp"
 	"crypto"
 	"fmt"
+	"io"
 	"os"
+	"strings"
+	"time"
 
 	"github.com/ProtonMail/go-crypto/openpgp"
 	"github.com/ProtonMail/go-crypto/openpgp/packet"
+
+	"cadastre/internal/textfile"
 )
 
 // maxKeyFileOctets is far more than a file with some keys has.
@@ -33,13 +39,51 @@ func ReadKeys(file string) (Keys, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the key: %w", err)
 	}
+	return parseKeys(data, file)
+}
+
+func parseKeys(data []byte, source string) (Keys, error) {
 	read := openpgp.ReadKeyRing
-	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("-----BEGIN")) {
-		read = openpgp.ReadArmoredKeyRing
+	if text, err := textfile.Text(data); err == nil && strings.Contains(text, "-----BEGIN PGP") {
+		read, data = openpgp.ReadArmoredKeyRing, []byte(text)
 	}
 	keys, err := read(bytes.NewReader(data))
 	if err != nil || len(keys) == 0 {
-		return nil, fmt.Errorf("%s has no OpenPGP key: %w", file, err)
+		return nil, fmt.Errorf("%s has no OpenPGP key: %w", source, cmp.Or(err, io.ErrUnexpectedEOF))
+	}
+	return keys, nil
+}
+
+// ParseRecipient reads keys to which deposits can be encrypted now; source is for messages.
+func ParseRecipient(data []byte, source string) (Keys, error) {
+	keys, err := parseKeys(data, source)
+	for _, key := range keys {
+		if _, can := key.EncryptionKey(time.Now()); !can {
+			return nil, fmt.Errorf("the key %s in %s has expired, is revoked or is not for encryption", key.PrimaryKey.KeyIdString(), source)
+		}
+	}
+	return keys, err
+}
+
+// Public returns the public halves of keys, as ParseRecipient reads them.
+func Public(keys Keys) ([]byte, error) {
+	var out bytes.Buffer
+	for _, key := range keys {
+		if err := key.Serialize(&out); err != nil {
+			return nil, fmt.Errorf("write the key: %w", err)
+		}
+	}
+	return out.Bytes(), nil
+}
+
+// ReadSigner reads a file whose first key can sign now.
+func ReadSigner(file string) (Keys, error) {
+	keys, err := ReadPrivateKeys(file)
+	if err != nil {
+		return nil, err
+	}
+	if _, can := keys[0].SigningKey(time.Now()); !can {
+		return nil, fmt.Errorf("the key in %s has expired, is revoked or is not for signing", file)
 	}
 	return keys, nil
 }

@@ -98,6 +98,7 @@ func TestOnlyOwnersImportLibraries(t *testing.T) {
 		{"github.com/hashicorp/memberlist", []string{"cluster"}, "gossip carries hints for the cluster package alone"},
 		{"google.golang.org/grpc", []string{"cluster", "cmd"}, "edges are reached by their own protocols"},
 		{"github.com/spf13/cobra", []string{"cmd"}, "the command line is built in cmd"},
+		{"github.com/pkg/sftp", []string{"courier"}, "deposits alone leave over SFTP"},
 		{"github.com/ProtonMail/go-crypto", []string{"escrow/sealed"}, "OpenPGP is for deposits alone"},
 		{"github.com/miekg/dns", []string{"zone", "dnssec", "dnsedge", "node", "cmd", "bench"}, "DNS records are made in zone and dnssec"},
 	}

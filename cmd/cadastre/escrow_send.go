@@ -1,0 +1,93 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/pause"
+)
+
+// depositPoll is how often "escrow send" asks how far the deposits are.
+const depositPoll = 500 * time.Millisecond
+
+func newEscrowSendCommand(a *app) *cobra.Command {
+	flags, send := &connFlags{}, &fsmpb.EscrowSend{}
+	var date, reason string
+	var wait time.Duration
+	cmd := &cobra.Command{
+		Use:   "send TLD",
+		Short: "Send the deposit of a day now, or anew",
+		Long: `Has a node send the deposit of a day to the recipients in the TLD's policy, and waits for the outcome. One that failed is tried at once,
+under the same name. One that had arrived is made anew, with resend and the R in its name one higher. The exit status is 1 if an
+attempt fails or --wait is over; the cluster goes on trying.`,
+		Example: "  cadastre escrow send example --date 2027-03-01\n  cadastre escrow send example --date 2027-03-01 --full --to sftp://example@sftp.agent.example/in/",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if date == "" {
+				return &usageError{"--date is required: the day of the deposit, such as 2027-03-01"}
+			}
+			if send.DayMs, err = depositDay(date); err != nil {
+				return err
+			}
+			if send.Tld, err = typedName(args[0]); err != nil {
+				return err
+			}
+			if err := flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+				_, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_EscrowSend{EscrowSend: send}})
+				return err
+			}); err != nil {
+				return err
+			}
+			return a.awaitDeposits(cmd, flags, send, wait)
+		},
+	}
+	flags.register(cmd)
+	cmd.Flags().StringVar(&date, "date", "", "the day of the deposit, such as 2027-03-01")
+	cmd.Flags().StringVar(&send.To, "to", "", "only for the recipient with this address, also on a day that is not its own")
+	cmd.Flags().BoolVar(&send.Full, "full", false, "a full deposit in the place of a differential one")
+	cmd.Flags().BoolVar(&send.GiveUp, "give-up", false, "stop trying an open deposit, which ends its alarms")
+	cmd.Flags().DurationVar(&wait, "wait", 10*time.Minute, "how long to wait for the outcome; 0: not at all")
+	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	return cmd
+}
+
+// awaitDeposits shows the deposits once each is closed or has failed. It connects anew each time: the node that it asked may die.
+func (a *app) awaitDeposits(cmd *cobra.Command, flags *connFlags, send *fsmpb.EscrowSend, wait time.Duration) error {
+	for end := time.Now().Add(wait); ; {
+		var recipients []escrowRecipient
+		var members *clusterpb.MembersResponse
+		if err := flags.withAdmin(cmd, func(ctx context.Context, client *admin) (err error) {
+			members, _ = client.Members(ctx, &clusterpb.MembersRequest{}) // not for staff of some TLDs
+			recipients, err = readEscrowStatus(ctx, client, &clusterpb.EscrowStatusRequest{Tld: send.GetTld(), DayMs: send.GetDayMs()})
+			return err
+		}); err != nil {
+			return fmt.Errorf("the order stands, but its outcome is not known (cadastre escrow status %s): %w", send.GetTld(), err)
+		}
+		recipients = slices.DeleteFunc(recipients, func(r escrowRecipient) bool {
+			return len(r.Deposits) == 0 || send.GetTo() != "" && r.To != send.GetTo()
+		})
+		isOpen := slices.ContainsFunc(recipients, func(r escrowRecipient) bool { return r.Deposits[0].Open })
+		isUnderWay := slices.ContainsFunc(recipients, func(r escrowRecipient) bool {
+			d := &r.Deposits[0]
+			return d.Open && d.Failures == 0 || d.State == "sending"
+		})
+		var outcome error
+		switch {
+		case !isOpen || wait == 0:
+		case members != nil && !slices.ContainsFunc(members.GetMembers(), func(m *clusterpb.Member) bool { return m.GetSendsDeposits() || !m.GetReachable() }):
+			outcome = errors.New(`the deposit waits: no node has [escrow] in its configuration; see docs/escrow.md, "Setting it up"`)
+		case isUnderWay && time.Now().Before(end) && pause.For(cmd.Context(), depositPoll) == nil:
+			continue
+		default:
+			outcome = fmt.Errorf("the deposit is not through yet, and the cluster goes on trying; see: cadastre escrow status %s", send.GetTld())
+		}
+		return errors.Join(a.result(recipients, escrowText(recipients)), outcome)
+	}
+}

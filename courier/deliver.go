@@ -1,0 +1,187 @@
+package courier
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"strconv"
+	"strings"
+	"time"
+
+	"cadastre/escrow"
+	"cadastre/escrow/sealed"
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
+	"cadastre/registry"
+)
+
+// provisionalEnding keeps a file from those who look for deposits.
+const provisionalEnding = ".part"
+
+// folder is that of a recipient.
+type folder interface {
+	// put writes a file, durably where it can.
+	put(name string, content io.Reader) error
+	stat(name string) (fs.FileInfo, error)
+	rename(from, to string) error
+	remove(name string) error
+	list(ctx context.Context) ([]string, error)
+}
+
+// watchdog aborts an attempt unless it is fed.
+type watchdog struct {
+	*time.Timer
+	patience time.Duration
+}
+
+func (a *attempt) watch(problem registry.DepositProblem) watchdog {
+	patience := cmp.Or(a.Stall, stallTimeout)
+	return watchdog{time.AfterFunc(patience, func() { a.abort(failed(problem, fmt.Errorf("nothing has moved for %s", patience))) }), patience}
+}
+
+func (w watchdog) feed() { w.Reset(w.patience) }
+
+// Write feeds it with what passes by.
+func (w watchdog) Write(p []byte) (int, error) {
+	w.feed()
+	return len(p), nil
+}
+
+// visit is the time of an attempt at the recipient's folder.
+type visit struct {
+	*attempt
+	folder folder
+	dog    watchdog
+}
+
+// deliver brings a deposit to the stage registry.DepositArrived.
+func (a *attempt) deliver(ctx context.Context) error {
+	var parcel *Parcel
+	if a.deposit.Stage == registry.DepositWaiting {
+		to, err := sealed.ParseRecipient([]byte(a.recipient.PGPKey), "escrow.pgp_key")
+		if err != nil {
+			return failed(registry.ProblemRecipientKey, err)
+		}
+		if parcel, err = a.Pack(ctx, a.request(), to, a.recipient.PartMB); err != nil {
+			return err
+		}
+		defer parcel.Close()
+		if len(parcel.Findings) > 0 { // their texts may have personal data
+			a.log.Warn("ICANN's tests would find fault with the deposit; cadastre escrow write and verify say where", "first_code", parcel.Findings[0].Code)
+		}
+	}
+	ctx, leave := context.WithCancel(ctx)
+	defer leave()
+	address, _ := policy.ParseEscrowAddress(a.key.To) // the policy was checked
+	v := &visit{attempt: a, folder: localFolder(address.Folder), dog: a.watch(registry.ProblemStall)}
+	defer v.dog.Stop()
+	if address.HostPort != "" {
+		var err error
+		if v.folder, err = dialSFTP(ctx, address, a.recipient.HostKey, a.SSHKeyFile); err != nil {
+			return err
+		}
+	}
+	if parcel != nil {
+		if err := v.upload(ctx, parcel); err != nil {
+			return err
+		}
+	}
+	if err := v.name(); err != nil {
+		return failed(registry.ProblemUpload, err)
+	}
+	a.log.Info("deposit arrived", "file", a.fileName().String(), "parts", a.deposit.Upload.Parts, "bytes", a.deposit.Upload.Octets)
+	return a.advance(ctx, &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_ARRIVED})
+}
+
+func (a *attempt) request() *escrow.Request {
+	d := a.deposit
+	return &escrow.Request{TLD: d.TLD, Type: d.Type, At: d.Day, AllRegistrars: d.AllRegistrars, Resend: d.Resend}
+}
+
+func (a *attempt) fileName() escrow.FileName { return escrow.NameOf(a.request(), a.key.Day) }
+
+func provisional(name string, attempt uint64) string {
+	return fmt.Sprintf("%s.%d%s", name, attempt, provisionalEnding)
+}
+
+// upload puts all files there under provisional names, and has the log say that they are the ones.
+func (v *visit) upload(ctx context.Context, parcel *Parcel) error {
+	v.sweep(ctx, v.number-1)
+	step := &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_UPLOADED, Parts: uint32(len(parcel.Files) / 2), Omitted: parcel.Omitted}
+	for _, file := range parcel.Files {
+		if err := v.put(ctx, file); err != nil {
+			v.sweep(ctx, v.number) // a full disk needs the room
+			return failed(registry.ProblemUpload, fmt.Errorf("upload %s: %w", file.Name, err))
+		}
+		step.Octets += uint64(file.Size())
+	}
+	for _, count := range parcel.Counts {
+		step.Counts = append(step.Counts, &fsmpb.EscrowStep_Count{Uri: count.URI, Objects: count.Objects})
+	}
+	err := v.advance(ctx, step)
+	v.dog.feed()
+	return err
+}
+
+func (v *visit) put(ctx context.Context, file sealed.File) error {
+	if _, err := v.folder.stat(file.Name); err == nil { // from a person, or from before the cluster was restored
+		return failed(registry.ProblemName, fs.ErrExist)
+	}
+	name := provisional(file.Name, v.number)
+	if err := v.folder.put(name, io.TeeReader(endingReader{ctx, file}, v.dog)); err != nil {
+		return err
+	}
+	info, err := v.folder.stat(name)
+	if err == nil && info.Size() != file.Size() {
+		return fmt.Errorf("the recipient has %d of %d octets", info.Size(), file.Size())
+	}
+	return err
+}
+
+// sweep removes what attempts at this deposit have left, up to one of them. It is a courtesy, which not every server allows.
+func (v *visit) sweep(ctx context.Context, last uint64) {
+	names, _ := v.folder.list(ctx)
+	own := v.fileName()
+	for _, name := range names {
+		rest, isProvisional := strings.CutSuffix(name, provisionalEnding)
+		attempt, err := strconv.ParseUint(rest[strings.LastIndexByte(rest, '.')+1:], 10, 64)
+		if !isProvisional || err != nil || attempt > last {
+			continue
+		}
+		if of, err := escrow.ParseFileName(name); err == nil && of.TLD == own.TLD && of.Date == own.Date && (of.Type == escrow.Thin) == v.key.IsThin {
+			_ = v.folder.remove(name)
+			v.dog.feed()
+		}
+	}
+}
+
+// name gives the uploaded files their names, as far as an earlier attempt has not.
+func (v *visit) name() error {
+	upload := &v.deposit.Upload
+	var left []string
+	for _, name := range v.fileName().Files(upload.Parts) {
+		_, err := v.folder.stat(provisional(name, upload.Attempt))
+		if errors.Is(err, fs.ErrNotExist) {
+			_, err = v.folder.stat(name)
+		} else {
+			left = append(left, name)
+		}
+		if errors.Is(err, fs.ErrNotExist) {
+			return failed(registry.ProblemName, fmt.Errorf("%s is gone, and nobody can tell whether the recipient took or lost it", name))
+		}
+		if err != nil {
+			return fmt.Errorf("look for %s: %w", name, err)
+		}
+		v.dog.feed()
+	}
+	for _, name := range left {
+		if err := v.folder.rename(provisional(name, upload.Attempt), name); err != nil {
+			return fmt.Errorf("give %s its name: %w", name, err)
+		}
+		v.dog.feed()
+	}
+	return nil
+}

@@ -1,0 +1,47 @@
+package sealed
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+
+	"cadastre/policy"
+)
+
+// megabyte is the smaller one, so that a part keeps the recipient's limit whichever it means.
+const megabyte = 1_000_000
+
+// File is one that a recipient gets.
+type File struct {
+	Name string
+	*io.SectionReader
+}
+
+// Split cuts a sealed deposit into parts, into one if partMB is 0, and signs each. The files come in the order of names: the signatures,
+// then the parts. They can be read while message is open.
+func Split(message *os.File, partMB uint32, names func(parts uint32) []string, by Keys) ([]File, error) {
+	info, err := message.Stat()
+	if err != nil {
+		return nil, fmt.Errorf("split the deposit: %w", err)
+	}
+	step := int64(partMB) * megabyte
+	if step == 0 {
+		step = max(1, info.Size())
+	}
+	parts := (info.Size() + step - 1) / step
+	if parts > policy.MaxDepositParts {
+		return nil, fmt.Errorf("the deposit would have %d parts, and %d are the most: raise part_mb", parts, policy.MaxDepositParts)
+	}
+	files, called := make([]File, 2*parts), names(uint32(parts))
+	for i := range parts {
+		part := io.NewSectionReader(message, i*step, min(step, info.Size()-i*step))
+		var signature bytes.Buffer
+		if err := Sign(&signature, io.NewSectionReader(part, 0, part.Size()), by); err != nil {
+			return nil, err
+		}
+		files[i] = File{called[i], io.NewSectionReader(bytes.NewReader(signature.Bytes()), 0, int64(signature.Len()))}
+		files[parts+i] = File{called[parts+i], part}
+	}
+	return files, nil
+}

@@ -1,0 +1,153 @@
+package escrow
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/policy"
+	"cadastre/registry"
+)
+
+// ICANN's tests are told the data model, the host model and the IDN tables of the TLD, and want a deposit that shows all of them. Here
+// its policy tells them.
+
+// isMaximum says that every domain has a registrant.
+func (v *verifier) isMaximum() bool {
+	return v.TLD.Policy.DataModel == registry.DataModelThick && v.TLD.Policy.RegistrantRequired
+}
+
+// csvURI is the namespace of the kind in the CSV model.
+func (k kind) csvURI() string { return namespaceOf("csv" + strings.TrimPrefix(k.prefix(), "rde")) }
+
+func (v *verifier) isOnMenu(k kind) bool {
+	return slices.Contains(v.menu, k.uri()) || slices.Contains(v.menu, k.csvURI())
+}
+
+// objectByPolicy checks one of the contents.
+func (v *verifier) objectByPolicy(e *element, what string) {
+	switch e.space {
+	case kindDomain.uri():
+		if v.isMaximum() && v.Name.Type != Thin && e.one("registrant") == "" {
+			v.find("DOMAIN_HAS_MISSING_REGISTRANT", "%s has no registrant", what)
+		}
+		for _, servers := range e.all("ns") {
+			if v.TLD.Policy.HostAttributes && len(servers.all("hostObj")) > 0 {
+				v.find("DOMAIN_HAS_UNEXPECTED_HOST_OBJECTS", "%s has host objects", what)
+			}
+			if !v.TLD.Policy.HostAttributes && len(servers.all("hostAttr")) > 0 {
+				v.find("DOMAIN_HAS_UNEXPECTED_HOST_ATTRIBUTES", "%s has host attributes", what)
+			}
+		}
+	case kindHost.uri():
+		if strings.HasSuffix(e.one("name"), "."+string(v.TLD.Name)) && e.one("addr") == "" {
+			v.find("HOST_HAS_MISSING_IP_ADDRESS", "%s lies in the TLD and has no address", what)
+		}
+	case kindIDN.uri():
+		v.table(e.attribute("id"))
+	case kindEPPParams.uri():
+		v.services(e)
+	}
+}
+
+func (v *verifier) offeredTables() []string {
+	set, err := policy.IDNSet(v.TLD)
+	if err != nil {
+		v.err = err
+		return nil
+	}
+	return set.Tags()
+}
+
+func (v *verifier) table(tag string) {
+	if slices.Contains(v.offeredTables(), tag) {
+		v.tables[tag] = true
+	} else {
+		v.find("IDN_OBJECT_UNEXPECTED", "the TLD does not offer the table %q", tag)
+	}
+}
+
+// services checks the EPP parameters.
+func (v *verifier) services(e *element) {
+	objects := []string{"domain"}
+	if !v.TLD.Policy.HostAttributes {
+		objects = append(objects, "host")
+	}
+	if v.TLD.Policy.DataModel != registry.DataModelThin {
+		objects = append(objects, "contact")
+	}
+	var extensions []*element
+	for _, list := range e.all("svcExtension") {
+		extensions = append(extensions, list.children...)
+	}
+	v.namespaces("OBJURI", e.all("objURI"), objects...)
+	v.namespaces("EXTURI", extensions, "secDNS", "rgp")
+}
+
+func (v *verifier) namespaces(code string, offered []*element, needed ...string) {
+	for _, prefix := range needed {
+		if !slices.ContainsFunc(offered, func(uri *element) bool { return uri.text == namespaceOf(prefix) }) {
+			v.find("EPP_PARAMS_MISSING_"+code, "the EPP parameters lack %s", namespaceOf(prefix))
+		}
+	}
+	for _, uri := range offered {
+		if !strings.HasPrefix(uri.text, namespaceStart) {
+			v.find("EPP_PARAMS_UNEXPECTED_"+code, "%q is no namespace of the IETF: it passes only if IANA lists the extension", uri.text)
+		}
+	}
+}
+
+// wholeByPolicy checks that the deposit has the kinds of objects that the TLD has, and no others.
+func (v *verifier) wholeByPolicy() {
+	p, isThick, isFull := &v.TLD.Policy, v.Name.Type != Thin, v.report.Type == "FULL"
+	if v.report.TLD != string(v.TLD.Name) {
+		v.find("INVALID_FILENAME", "the deposit is of .%s, the policy of .%s", v.report.TLD, v.TLD.Name)
+	}
+	wanted := map[kind]bool{
+		kindDomain: true, kindRegistrar: true, kindEPPParams: isThick, kindHost: isThick && !p.HostAttributes,
+		kindContact: isThick && p.DataModel != registry.DataModelThin, kindIDN: isThick && len(v.offeredTables()) > 0,
+	}
+	for k := range kinds {
+		switch isWanted, matters := wanted[k]; {
+		case isWanted && !v.isOnMenu(k):
+			v.find("MISSING_OBJECT_URI", "the menu lacks %s", k.uri())
+		case matters && !isWanted && v.isOnMenu(k):
+			v.find("UNEXPECTED_OBJECT_URI", "the menu has %s, of which the TLD has none", k.uri())
+		case isWanted && k <= kindRegistrar && v.counted[k.uri()]+v.counted[k.csvURI()] == 0:
+			v.find(strings.ToUpper(k.element())+"_OBJECT_MISSING", "there is no %s", k.element())
+		}
+	}
+	if !isThick || !isFull {
+		return
+	}
+	for _, tag := range v.offeredTables() {
+		if !v.tables[tag] && slices.Contains(v.menu, kindIDN.uri()) {
+			v.find("IDN_OBJECT_MISSING", "the table %s of the TLD is not there", tag)
+		}
+	}
+	switch {
+	case !v.isMaximum() || !slices.Contains(v.menu, kindDomain.uri()):
+	case v.report.Objects[kindPolicy.uri()] == 0:
+		v.find("POLICY_OBJECT_MISSING", "no policy object says that domains have a registrant")
+	case !slices.Contains(v.policies, "registrant"):
+		v.find("POLICY_OBJECT_MISSING_OBJECTS", "none of the policy objects is about the registrant")
+	}
+}
+
+// registrantColumn checks that a table of domains in the CSV model says of the registrant what the policy says.
+func (v *verifier) registrantColumn(table *element) {
+	required := ""
+	for _, fields := range table.all("fields") {
+		for _, field := range fields.all("fRegistrant") {
+			required = field.attribute("isRequired")
+		}
+	}
+	switch isRequired := required == "true" || required == "1"; {
+	case isRequired == v.isMaximum():
+	case isRequired:
+		v.find("ISREQUIRED_ATTRIBUTE_IS_TRUE", "fRegistrant is required, and the TLD has domains without")
+	case required == "":
+		v.find("ISREQUIRED_ATTRIBUTE_IS_ABSENT", "fRegistrant does not say that it is required")
+	default:
+		v.find("ISREQUIRED_ATTRIBUTE_IS_FALSE", "fRegistrant says that it is not required")
+	}
+}

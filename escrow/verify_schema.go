@@ -1,0 +1,238 @@
+package escrow
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/hex"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+)
+
+// schemaTypes restates the schemas of RFC 8909 and RFC 9022, with what they take from EPP. A type lists its children in their order as
+// name:type, with ? for at most one, * for any number and + for one or more, and perhaps a bound after that. @name:type is an attribute and
+// =type the text. in:prefix is the namespace of the children where it is not their parent's; "either" asks for exactly one of the kinds
+// of children that can be repeated. Types that are not listed here are those of simpleType.
+func schemaTypes() map[string]string {
+	const (
+		made       = " clID:3..16 crRr:rr? crDate:time?"
+		updated    = " upRr:rr? upDate:time?"
+		phones     = " voice:phone? fax:phone?"
+		transfer   = "trStatus:clientApproved|clientCancelled|clientRejected|pending|serverApproved|serverCancelled reRr:rr reDate:time acRr:rr acDate:time"
+		noTransfer = "|clientTransferProhibited|serverTransferProhibited"
+		status     = "=text @lang:1..? @s:ok|clientDeleteProhibited|clientUpdateProhibited|serverDeleteProhibited|serverUpdateProhibited|" +
+			"pendingCreate|pendingDelete|pendingTransfer|pendingUpdate"
+	)
+	return map[string]string{
+		"rde:deposit":   "@type:FULL|DIFF|INCR @id:depositID @prevId:depositID? @resend:uint16? watermark:any rdeMenu:any deletes:any? contents:any?",
+		"rde:watermark": "=time",
+		"rde:rdeMenu":   "version:1.0 objURI:text+",
+		"rdeDomain:domain": "name:1..255 roid:roid uName:1..255? idnTableId:1..64? originalName:1..255? status:domainStatus+11 rgpStatus:rgpStatus*" +
+			" registrant:3..16? contact:link* ns:ns?" + made + " exDate:time?" + updated + " secDNS:secDNS? trDate:time? trnData:domainTransfer?",
+		"rdeHost:host": "name:1..255 roid:roid status:hostStatus+7 addr:ip*" + made + updated + " trDate:time?",
+		"rdeContact:contact": "id:3..16 roid:roid status:contactStatus+7 postalInfo:postal+2" + phones + " email:1.." + made + updated +
+			" trDate:time? trnData:transfer? disclose:disclose?",
+		"rdeRegistrar:registrar": "id:3..16 name:1..255 gurid:positive? status:ok|readonly|terminated? postalInfo:seat*2" + phones +
+			" email:1..? url:text? whoisInfo:whois? crDate:time? upDate:time?",
+		"rdeIDN:idnTableRef":     "@id:1..64 url:text urlPolicy:text",
+		"rdeNNDN:NNDN":           "aName:1..255 uName:1..255? idnTableId:1..64? originalName:1..255? nameState:nameState crDate:time?",
+		"rdeEppParams:eppParams": "version:1.0+ lang:1..+ objURI:text+ svcExtension:extensions? dcp:any",
+		"rdePolicy:policy":       "@scope:text @element:text",
+		"rdeHeader:header":       "tld:1..255? registrar:positive? ppsp:text? reseller:text? count:count+ contentTag:text?",
+		"rdeDomain:delete":       "name:1..255*",
+		"rdeHost:delete":         "name:1..255* roid:roid*",
+		"rdeContact:delete":      "id:3..16*",
+		"rdeRegistrar:delete":    "id:3..16*",
+		"rdeIDN:delete":          "id:1..64",
+		"rdeNNDN:delete":         "aName:1..255*",
+
+		"domainStatus":   status + noTransfer + "|clientHold|serverHold|clientRenewProhibited|serverRenewProhibited|inactive|pendingRenew",
+		"hostStatus":     status + "|linked",
+		"contactStatus":  status + noTransfer + "|linked",
+		"rgpStatus":      "=text @lang:1..? @s:addPeriod|autoRenewPeriod|renewPeriod|transferPeriod|pendingDelete|pendingRestore|redemptionPeriod",
+		"rr":             "=3..16 @client:3..16?",
+		"link":           "=3..16 @type:admin|billing|tech?",
+		"ns":             "in:domain either hostObj:1..255* hostAttr:hostAttr*",
+		"hostAttr":       "hostName:1..255 hostAddr:ip*",
+		"ip":             "=3..45 @ip:v4|v6?",
+		"secDNS":         "in:secDNS either maxSigLife:positive? dsData:ds* keyData:key*",
+		"ds":             "keyTag:uint16 alg:uint8 digestType:uint8 digest:hex keyData:key?",
+		"key":            "flags:uint16 protocol:uint8 alg:uint8 pubKey:base64",
+		"transfer":       transfer,
+		"domainTransfer": transfer + " exDate:time?",
+		"postal":         "in:contact @type:int|loc name:1..255 org:0..255? addr:address",
+		"seat":           "@type:int|loc addr:address",
+		"address":        "street:0..255*3 city:1..255 sp:0..255? pc:0..16? cc:2..2",
+		"phone":          "=e164 @x:text?",
+		"disclose":       "in:contact @flag:0|1|true|false name:form*2 org:form*2 addr:form*2 voice:any? fax:any? email:any?",
+		"form":           "@type:int|loc",
+		"whois":          "name:1..255? url:text?",
+		"nameState":      "=blocked|withheld|mirrored @mirroringNS:0|1|true|false?",
+		"extensions":     "in:epp extURI:text+",
+		"count":          "=uint63 @uri:text @rcdn:1..255? @registrarId:positive?",
+	}
+}
+
+// simpleType returns the check of a text: a named one, a range of lengths such as 3..16, or alternatives such as int|loc.
+func simpleType(name string) func(string) bool {
+	const word = `[^\p{P}\p{Z}\p{C}]` // \w of XML Schema
+	switch name {
+	case "text":
+		return func(string) bool { return true }
+	case "time":
+		return func(s string) bool { _, err := time.Parse(time.RFC3339, s); return err == nil }
+	case "roid":
+		return regexp.MustCompile(`^(?:` + word + `|_){1,80}-(?:` + word + `|_){1,8}$`).MatchString
+	case "depositID":
+		return regexp.MustCompile(`^` + word + `{1,13}$`).MatchString
+	case "e164":
+		form := regexp.MustCompile(`^(\+\d{1,3}\.\d{1,14})?$`)
+		return func(s string) bool { return len(s) <= 17 && form.MatchString(s) }
+	case "positive":
+		return regexp.MustCompile(`^\+?0*[1-9]\d*$`).MatchString
+	case "uint8", "uint16", "uint63":
+		bits, _ := strconv.Atoi(strings.TrimPrefix(name, "uint"))
+		return func(s string) bool { _, err := strconv.ParseUint(s, 10, bits); return err == nil }
+	case "hex":
+		return func(s string) bool { _, err := hex.DecodeString(s); return err == nil }
+	case "base64":
+		return func(s string) bool {
+			_, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(s), ""))
+			return err == nil && s != ""
+		}
+	}
+	if from, to, isRange := strings.Cut(name, ".."); isRange {
+		least, _ := strconv.Atoi(from)
+		most, _ := strconv.Atoi(to)
+		return func(s string) bool { n := utf8.RuneCountInString(s); return n >= least && (n <= most || to == "") }
+	}
+	words := strings.Split(name, "|")
+	return func(s string) bool { return slices.Contains(words, s) }
+}
+
+// shape is a type of the schema; nil allows anything.
+type shape struct {
+	space                string
+	attributes, children []part
+	isEither             bool
+	// text is nil where there is none.
+	text func(string) bool
+}
+
+// part is an attribute, or a child at a fixed place among the others.
+type part struct {
+	name     string
+	min, max int
+	shape    *shape
+}
+
+// grammar returns the shapes of what stands by itself in a deposit, by namespace and name.
+func grammar() map[string]*shape {
+	types, all := schemaTypes(), map[string]*shape{}
+	for name := range types {
+		if prefix, element, standsAlone := strings.Cut(name, ":"); standsAlone {
+			all[namespaceOf(prefix)+" "+element] = shapeOf(types, name)
+		}
+	}
+	return all
+}
+
+func namespaceOf(prefix string) string {
+	if prefix == "secDNS" {
+		return namespaceStart + prefix + "-1.1"
+	}
+	return namespaceStart + prefix + "-1.0"
+}
+
+func shapeOf(types map[string]string, name string) *shape {
+	if name == "any" {
+		return nil
+	}
+	s := &shape{}
+	for word := range strings.FieldsSeq(cmp.Or(types[name], "="+name)) {
+		switch name, of, _ := strings.Cut(word, ":"); {
+		case word == "either":
+			s.isEither = true
+		case word[0] == '=':
+			s.text = simpleType(word[1:])
+		case name == "in":
+			s.space = namespaceOf(of)
+		case word[0] == '@':
+			s.attributes = append(s.attributes, partOf(types, name[1:], of))
+		default:
+			s.children = append(s.children, partOf(types, name, of))
+		}
+	}
+	return s
+}
+
+func partOf(types map[string]string, name, of string) part {
+	p := part{name: name, min: 1, max: 1}
+	if at := strings.IndexAny(of, "?*+"); at >= 0 {
+		if of[at] != '+' {
+			p.min = 0
+		}
+		if bound, _ := strconv.Atoi(of[at+1:]); of[at] != '?' {
+			p.max = cmp.Or(bound, maxObjectElements)
+		}
+		of = of[:at]
+	}
+	p.shape = shapeOf(types, of)
+	return p
+}
+
+// breaks returns the first thing in which an element is not of the shape, "" if there is none. It repeats no value: nodes log it.
+func (s *shape) breaks(e *element) string {
+	if s == nil {
+		return ""
+	}
+	if s.text == nil && e.text != "" || s.text != nil && !s.text(e.text) {
+		return "<" + e.name + "> has a text that its type does not allow"
+	}
+	at, kinds, space := 0, 0, cmp.Or(s.space, e.space)
+	for _, p := range s.children {
+		n := 0
+		for ; at < len(e.children) && e.children[at].name == p.name && e.children[at].space == space && n < p.max; at, n = at+1, n+1 {
+			if wrong := p.shape.breaks(e.children[at]); wrong != "" {
+				return wrong
+			}
+		}
+		if n < p.min {
+			return "<" + p.name + "> is missing, or not in its place"
+		}
+		if n > 0 && p.max > 1 {
+			kinds++
+		}
+	}
+	if at < len(e.children) {
+		return "<" + e.children[at].name + "> is not in its place"
+	}
+	if s.isEither && kinds != 1 {
+		return "<" + e.name + "> is empty, or mixes two forms"
+	}
+	return s.breaksAttributes(e)
+}
+
+func (s *shape) breaksAttributes(e *element) string {
+	for _, a := range e.attributes {
+		at := slices.IndexFunc(s.attributes, func(p part) bool { return p.name == a.Name.Local })
+		if a.Name.Space == "" && a.Name.Local != "xmlns" && (at < 0 || !s.attributes[at].shape.text(strings.TrimSpace(a.Value))) {
+			return fmt.Sprintf("<%s> cannot have this %s", e.name, a.Name.Local)
+		}
+	}
+	for _, p := range s.attributes {
+		if p.min > 0 && e.attribute(p.name) == "" {
+			return fmt.Sprintf("<%s> has no %s", e.name, p.name)
+		}
+	}
+	return ""
+}
+
+// child returns the shape of the children of a name.
+func (s *shape) child(name string) *shape {
+	return s.children[slices.IndexFunc(s.children, func(p part) bool { return p.name == name })].shape
+}

@@ -1,0 +1,82 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+)
+
+// Times before the deadline of an open deposit, which has a day. The alerts have the same.
+const (
+	depositSoon = 18 * time.Hour
+	depositNow  = 8 * time.Hour
+)
+
+// EscrowLine sums the deposits up; "" where no TLD has a recipient.
+func (r *Reading) EscrowLine() string {
+	recipients := r.Escrow.GetRecipients()
+	if len(recipients) == 0 {
+		return ""
+	}
+	open, last := 0, int64(0)
+	for _, recipient := range recipients {
+		for _, d := range recipient.GetDeposits() {
+			last = max(last, d.GetArrivedAtMs())
+			if d.GetOpen() {
+				open++
+			}
+		}
+	}
+	arrival := "none yet"
+	if last != 0 {
+		arrival = time.UnixMilli(last).UTC().Format(time.RFC3339)
+	}
+	return fmt.Sprintf("recipients %d, open deposits %d, last arrival %s", len(recipients), open, arrival)
+}
+
+// escrowFindings go by registry time, as deadlines do.
+func (r *Reading) escrowFindings(on func(Topic) addFinding) {
+	if len(r.Escrow.GetRecipients()) > 0 && !slices.ContainsFunc(r.Members.GetMembers(), (*clusterpb.Member).GetSendsDeposits) {
+		on(TopicOther)(Soon, "cluster", "policies ask for escrow deposits, and no node that answers sends any", `set [escrow] in a node's configuration; see docs/escrow.md, "Setting it up"`)
+	}
+	for _, recipient := range r.Escrow.GetRecipients() {
+		var found []Finding
+		for _, d := range recipient.GetDeposits() {
+			if urgency, text := judgeDeposit(d, time.UnixMilli(r.Escrow.GetNowMs())); urgency != "" {
+				day := time.UnixMilli(d.GetDayMs()).UTC().Format(time.DateOnly)
+				found = append(found, Finding{Urgency: urgency, Text: fmt.Sprintf("the escrow deposit of %s for %s %s", day, recipient.GetTo(), text)})
+			}
+		}
+		if Sort(found); len(found) > 0 {
+			on(TopicEscrow)(found[0].Urgency, recipient.GetTld(), found[0].Text, "cadastre escrow status "+recipient.GetTld())
+		}
+	}
+}
+
+func judgeDeposit(d *clusterpb.EscrowDeposit, now time.Time) (urgency, text string) {
+	if !d.GetOpen() {
+		if d.GetOmitted() > d.GetDomains() {
+			return Soon, "lacks most names: their registrars have no IANA number, and all_registrars is not set"
+		}
+		return "", ""
+	}
+	due := time.UnixMilli(d.GetDueAtMs()).UTC()
+	text = "has not arrived"
+	if d.GetState() == "reporting" {
+		text = "is not reported to ICANN"
+	}
+	text += ", due by " + due.Format(time.RFC3339)
+	if d.GetProblem() != "" {
+		text += ": " + d.GetProblem()
+	}
+	switch left := due.Sub(now); {
+	case left < depositNow:
+		return Now, text
+	case left < depositSoon || d.GetFailures() > 0:
+		return Soon, text
+	default:
+		return "", ""
+	}
+}

@@ -1,0 +1,58 @@
+package node
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"cadastre/escrow"
+	"cadastre/store"
+)
+
+// escrowDescs describes the numbers about deposits. They come from the state, so that every node tells when the sending one is dead.
+type escrowDescs struct{ sender, open, failures, left, last, octets *prometheus.Desc }
+
+func newEscrowDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *escrowDescs {
+	recipient := []string{"tld", "to", "type"}
+	return &escrowDescs{
+		sender:   desc("escrow_sender", "1 if this node is set up to send deposits, else 0."),
+		open:     desc("escrow_open_deposits", "Deposits that have not arrived, or of which ICANN has not been told.", recipient...),
+		failures: desc("escrow_failed_attempts", "The most attempts in a row that failed at one open deposit.", recipient...),
+		left:     desc("escrow_time_left_seconds", "Time until the first deadline of the open deposits, negative after it; absent while none is open.", recipient...),
+		last:     desc("escrow_last_watermark_seconds", "Midnight of the newest deposit that has arrived, Unix time.", recipient...),
+		octets:   desc("escrow_last_deposit_bytes", "Size of the files of that deposit.", recipient...),
+	}
+}
+
+func (d *escrowDescs) collect(out chan<- prometheus.Metric, n *node) {
+	gauges(out)(d.sender, boolValue(n.cfg.Escrow.PGPKeyFile != ""))
+	_ = n.store.View(func(tx *store.ReadTx) error { // it fails while the state is replaced
+		for _, tld := range tx.TLDs() {
+			for _, s := range escrow.Standings(tx, tld) {
+				d.collectStanding(out, &s, tx.Now(), string(tld.Name), s.Recipient.To, string(s.Recipient.Type))
+			}
+		}
+		return nil
+	})
+}
+
+func (d *escrowDescs) collectStanding(out chan<- prometheus.Metric, s *escrow.Standing, now time.Time, labels ...string) {
+	gauge := gauges(out)
+	var failures uint32
+	var due time.Time
+	for _, open := range s.Open {
+		failures = max(failures, open.Failures)
+		if due.IsZero() || open.DueAt.Before(due) {
+			due = open.DueAt
+		}
+	}
+	gauge(d.open, float64(len(s.Open)), labels...)
+	gauge(d.failures, float64(failures), labels...)
+	if !due.IsZero() {
+		gauge(d.left, due.Sub(now).Seconds(), labels...)
+	}
+	if s.Last != nil {
+		gauge(d.last, float64(s.Last.Day.Unix()), labels...)
+		gauge(d.octets, float64(s.Last.Upload.Octets), labels...)
+	}
+}
