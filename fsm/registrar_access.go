@@ -14,9 +14,9 @@ const (
 	maxRegistrarRate = 1_000_000
 )
 
-// parseSource reads a network in CIDR notation, or an address, which is a network of one.
+// ParseSource reads a network in CIDR notation, or an address, which is a network of one.
 // The form returned is the only one of that network.
-func parseSource(text string) (netip.Prefix, error) {
+func ParseSource(text string) (netip.Prefix, error) {
 	if addr, err := netip.ParseAddr(text); err == nil && addr.Zone() == "" {
 		addr = addr.Unmap()
 		return netip.PrefixFrom(addr, addr.BitLen()), nil
@@ -34,7 +34,7 @@ func (k *checker) registrarAccess(addSources, removeSources, thinTLDs []string, 
 	k.count("source", len(addSources), maxRegistrarSources)
 	k.count("source", len(removeSources), maxRegistrarSources)
 	for _, text := range slices.Concat(addSources, removeSources) {
-		if _, err := parseSource(text); err != nil && k.err == nil {
+		if _, err := ParseSource(text); err != nil && k.err == nil {
 			k.err = err
 		}
 	}
@@ -52,12 +52,12 @@ func (k *checker) registrarAccess(addSources, removeSources, thinTLDs []string, 
 func changeSources(have []netip.Prefix, add, remove []string) []netip.Prefix {
 	next := slices.Clone(have)
 	for _, text := range remove {
-		if prefix, err := parseSource(text); err == nil {
+		if prefix, err := ParseSource(text); err == nil {
 			next = slices.DeleteFunc(next, func(p netip.Prefix) bool { return p == prefix })
 		}
 	}
 	for _, text := range add {
-		if prefix, err := parseSource(text); err == nil && !slices.Contains(next, prefix) {
+		if prefix, err := ParseSource(text); err == nil && !slices.Contains(next, prefix) {
 			next = append(next, prefix)
 		}
 	}

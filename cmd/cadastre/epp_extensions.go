@@ -1,9 +1,7 @@
 package main
 
 import (
-	"encoding/hex"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -51,24 +49,11 @@ const dsFormat = "'KEYTAG ALGORITHM DIGESTTYPE DIGEST'"
 func parseDS(flag string, values []string) ([]eppxml.DSData, error) {
 	var records []eppxml.DSData
 	for _, value := range values {
-		wrong := &usageError{fmt.Sprintf("--%s %q: want %s, such as '12345 13 2 49FD46E6…'", flag, value, dsFormat)}
-		parts := strings.Fields(value)
-		if len(parts) < 4 {
-			return nil, wrong
+		record, ok := eppxml.ParseDS(value)
+		if !ok {
+			return nil, &usageError{fmt.Sprintf("--%s %q: want %s, such as '12345 13 2 49FD46E6…'", flag, value, dsFormat)}
 		}
-		var numbers [3]uint64
-		for i, bits := range []int{16, 8, 8} {
-			n, err := strconv.ParseUint(parts[i], 10, bits)
-			if err != nil {
-				return nil, wrong
-			}
-			numbers[i] = n
-		}
-		digest, err := hex.DecodeString(strings.Join(parts[3:], ""))
-		if err != nil || len(digest) == 0 {
-			return nil, wrong
-		}
-		records = append(records, eppxml.DSData{KeyTag: uint16(numbers[0]), Alg: uint8(numbers[1]), DigestType: uint8(numbers[2]), Digest: digest})
+		records = append(records, record)
 	}
 	return records, nil
 }

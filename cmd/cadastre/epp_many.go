@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -12,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"cadastre/epp/eppxml"
-	"cadastre/internal/rowfile"
+	"cadastre/listing"
 )
 
 // previewNames is how many names a preview shows.
@@ -148,42 +147,10 @@ func (a *app) readManyFile(file string) ([]manyItem, error) {
 		return nil, err
 	}
 	defer closeFile()
-	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "name", Others: []string{"domain", "domainname"}}, {Name: "expiresat", IsOptional: true}})
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
+	names, err := listing.ReadNames(in, file, maxListNames)
+	items := make([]manyItem, len(names))
+	for i, n := range names {
+		items[i] = manyItem{name: string(n.Name), expires: n.ExpiresAt}
 	}
-	var items []manyItem
-	lines := map[string]int{}
-	for {
-		row, line, err := rows.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
-		}
-		if len(lines) == 0 && strings.EqualFold(row[0], "name") { // the heading of a single column
-			continue
-		}
-		item := manyItem{}
-		if item.name, err = typedName(row[0]); err != nil {
-			return nil, fmt.Errorf("%s, line %d: %w", file, line, err)
-		}
-		if row[1] != "" {
-			if item.expires, err = parseInstant("expires_at", row[1]); err != nil {
-				return nil, fmt.Errorf("%s, line %d: %w", file, line, err)
-			}
-		}
-		if first, twice := lines[item.name]; twice {
-			return nil, fmt.Errorf("%s names %s in line %d and in line %d: leave one of them", file, item.name, first, line)
-		}
-		if len(items) == maxListNames {
-			return nil, fmt.Errorf("%s: more than %d names; divide the file", file, maxListNames)
-		}
-		lines[item.name], items = line, append(items, item)
-	}
-	if len(items) == 0 {
-		return nil, fmt.Errorf("%s names no domain", file)
-	}
-	return items, nil
+	return items, err
 }

@@ -50,7 +50,7 @@ or of an application that is named by --phase and --application.` + manyHelp,
 					return err
 				}
 				if len(part.ns)+len(part.status)+len(contacts) > 0 {
-					*part.into = &eppxml.DomainAddRem{NS: nameServers(part.ns), Contacts: contacts, Statuses: statuses(part.status)}
+					*part.into = &eppxml.DomainAddRem{NS: nameServers(part.ns), Contacts: contacts, Statuses: eppxml.StatusesOf(part.status)}
 				}
 			}
 			if cmd.Flags().Changed("registrant") || auth != "" {
@@ -151,7 +151,7 @@ func newEPPUpdateHostCommand(a *app, flags *eppFlags) *cobra.Command {
 					return err
 				}
 				if len(addrs)+len(part.status) > 0 {
-					*part.into = &eppxml.HostAddRem{Addrs: addrs, Statuses: statuses(part.status)}
+					*part.into = &eppxml.HostAddRem{Addrs: addrs, Statuses: eppxml.StatusesOf(part.status)}
 				}
 			}
 			return a.eppSend(cmd.Context(), flags, update)
@@ -178,7 +178,7 @@ func newEPPUpdateContactCommand(a *app, flags *eppFlags) *cobra.Command {
 		Example: "  cadastre epp --dev /tmp/cadastre update contact jd1 --email new@host.invalid",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			update := &eppxml.ContactUpdate{ID: args[0], Add: statuses(addStatus), Rem: statuses(remStatus)}
+			update := &eppxml.ContactUpdate{ID: args[0], Add: eppxml.StatusesOf(addStatus), Rem: eppxml.StatusesOf(remStatus)}
 			if voice+email+auth != "" {
 				update.Chg = &eppxml.ContactChg{Voice: optionalPhone(voice), Email: email, AuthInfo: optionalAuthInfo(auth)}
 			}

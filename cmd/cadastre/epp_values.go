@@ -49,21 +49,9 @@ func parseAddrs(flag string, values []string) ([]eppxml.HostAddr, error) {
 		if err != nil {
 			return nil, &usageError{fmt.Sprintf("--%s %s: want an IP address", flag, value)}
 		}
-		version := "v6"
-		if ip.Is4() {
-			version = "v4"
-		}
-		addrs = append(addrs, eppxml.HostAddr{IP: version, Addr: value})
+		addrs = append(addrs, eppxml.HostAddrOf(ip))
 	}
 	return addrs, nil
-}
-
-func statuses(values []string) []eppxml.Status {
-	var list []eppxml.Status
-	for _, value := range values {
-		list = append(list, eppxml.Status{Value: value})
-	}
-	return list
 }
 
 // nameServers returns the element for hosts, nil for none.

@@ -1,21 +1,15 @@
 package main
 
 import (
-	"fmt"
 	"unicode/utf8"
 
-	"cadastre/idn"
-	"cadastre/registry"
+	"cadastre/listing"
 )
 
 // typedName returns the canonical form of a domain or host name that somebody typed: labels
 // that are not ASCII become A-labels.
 func typedName(text string) (string, error) {
-	ascii, err := idn.ASCII(text)
-	if err != nil {
-		return "", fmt.Errorf("%s: %w", text, err)
-	}
-	name, err := registry.ParseDomainName(ascii)
+	name, err := listing.TypedName(text)
 	return string(name), err
 }
 

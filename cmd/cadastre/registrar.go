@@ -3,23 +3,18 @@ package main
 import (
 	"bufio"
 	"context"
-	"crypto/rand"
-	"crypto/x509"
 	"encoding/hex"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
-	"cadastre/internal/argon2id"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
 )
@@ -147,21 +142,9 @@ func checkPassword(password string) (string, error) {
 	return password, nil
 }
 
-// hashPassword hashes with a random salt.
-func hashPassword(password string) string {
-	salt := make([]byte, argon2id.SaltBytes)
-	_, _ = rand.Read(salt) // never fails: crypto/rand ends the process instead
-	return argon2id.Hash(password, salt)
-}
-
 // readRegistrarFingerprints is readFingerprints for what the registrar is to log in with.
 func readRegistrarFingerprints(files []string, registrarID string) ([][]byte, error) {
-	return readFingerprints(files, func(id identity.Identity) error {
-		if id.Kind != identity.KindRegistrar || id.Name != registrarID {
-			return fmt.Errorf("it is of the %s %s, not of the registrar %s", id.Kind, id.Name, registrarID)
-		}
-		return nil
-	})
+	return readFingerprints(files, identity.AdmitRegistrar(registrarID))
 }
 
 // readFingerprints returns the fingerprints of certificates in PEM files. One of another authority than a cluster's would
@@ -173,24 +156,9 @@ func readFingerprints(files []string, suits func(identity.Identity) error) ([][]
 		if err != nil {
 			return nil, fmt.Errorf("read the certificate: %w", err)
 		}
-		text, _ := textfile.Text(content) // what is no text is no PEM
-		block, _ := pem.Decode([]byte(text))
-		if block == nil {
-			return nil, fmt.Errorf("%s holds no PEM certificate", file)
-		}
-		cert, err := x509.ParseCertificate(block.Bytes)
+		cert, err := identity.ReadClientCertificate(file, content, suits)
 		if err != nil {
-			return nil, fmt.Errorf("read %s: %w", file, err)
-		}
-		if time.Now().After(cert.NotAfter) {
-			return nil, fmt.Errorf("%s expired on %s", file, cert.NotAfter.UTC().Format(time.DateOnly))
-		}
-		id, err := identity.ParseIdentity(cert)
-		if err != nil {
-			return nil, fmt.Errorf("%s was not issued by the cluster's authority (\"cadastre ca\" does that, with --request for a key that others keep): %w", file, err)
-		}
-		if err := suits(id); err != nil {
-			return nil, fmt.Errorf("%s cannot be used: %w", file, err)
+			return nil, err
 		}
 		fingerprints = append(fingerprints, identity.Fingerprint(cert))
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/argon2id"
 	"cadastre/policy/document"
 )
 
@@ -100,7 +101,7 @@ func createRegistrar(ctx context.Context, client *admin, spec *registrarSpec) (*
 	}
 	return client.execute(ctx, &fsmpb.Command{Reason: spec.reason, Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
 		Id: spec.id, Name: cmp.Or(spec.name, spec.id), Email: spec.email, Url: spec.url, IanaId: spec.ianaID,
-		PasswordHash: hashPassword(spec.password), CertificateSha256: fingerprints, Tlds: spec.tlds,
+		PasswordHash: argon2id.New(spec.password), CertificateSha256: fingerprints, Tlds: spec.tlds,
 		Currency: spec.currency, CreditLimitMinor: credit, OpeningDepositMinor: deposit, LowBalanceMinor: lowBalance, Roid: newROIDPart(),
 		Sources: spec.sources, ThinTlds: spec.thinTLDs, QueryRate: spec.queryRate, TransformRate: spec.transformRate, Public: spec.publicMessage,
 	}}})

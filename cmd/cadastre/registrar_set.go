@@ -9,6 +9,7 @@ import (
 
 	"cadastre/disclose"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/argon2id"
 	"cadastre/policy/document"
 	"cadastre/registry"
 )
@@ -153,7 +154,7 @@ func (a *app) registrarUpdate(cmd *cobra.Command, id string, c *registrarChange)
 		if err != nil {
 			return nil, err
 		}
-		hash := hashPassword(password)
+		hash := argon2id.New(password)
 		update.PasswordHash = &hash
 	}
 	if update.AddCertificateSha256, err = readRegistrarFingerprints(c.addCerts, id); err != nil {

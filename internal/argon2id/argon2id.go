@@ -3,6 +3,7 @@
 package argon2id
 
 import (
+	"crypto/rand"
 	"crypto/subtle"
 	"encoding/base64"
 	"errors"
@@ -88,4 +89,11 @@ func parse(phc string) (*parsed, error) {
 		return nil, fmt.Errorf("%w: the hash is not 16 to %d octets in base64", ErrFormat, maxHashBytes)
 	}
 	return h, nil
+}
+
+// New is Hash with a random salt.
+func New(password string) string {
+	salt := make([]byte, SaltBytes)
+	_, _ = rand.Read(salt) // never fails: crypto/rand ends the process instead
+	return Hash(password, salt)
 }

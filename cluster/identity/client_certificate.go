@@ -1,0 +1,44 @@
+package identity
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"time"
+
+	"cadastre/internal/textfile"
+)
+
+// AdmitRegistrar admits the certificates of one registrar.
+func AdmitRegistrar(registrarID string) Admit {
+	return func(id Identity) error {
+		if id.Kind != KindRegistrar || id.Name != registrarID {
+			return fmt.Errorf("it is of the %s %s, not of the registrar %s", id.Kind, id.Name, registrarID)
+		}
+		return nil
+	}
+}
+
+// ReadClientCertificate reads the content of a PEM file by which somebody is to be known. Who signed it is for handshakes to judge.
+func ReadClientCertificate(file string, content []byte, suits Admit) (*x509.Certificate, error) {
+	text, _ := textfile.Text(content) // what is no text is no PEM
+	block, _ := pem.Decode([]byte(text))
+	if block == nil {
+		return nil, fmt.Errorf("%s holds no PEM certificate", file)
+	}
+	cert, err := x509.ParseCertificate(block.Bytes)
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", file, err)
+	}
+	if time.Now().After(cert.NotAfter) {
+		return nil, fmt.Errorf("%s expired on %s", file, cert.NotAfter.UTC().Format(time.DateOnly))
+	}
+	id, err := ParseIdentity(cert)
+	if err != nil {
+		return nil, fmt.Errorf("%s was not issued by the cluster's authority (\"cadastre ca\" does that, with --request for a key that others keep): %w", file, err)
+	}
+	if err := suits(id); err != nil {
+		return nil, fmt.Errorf("%s cannot be used: %w", file, err)
+	}
+	return cert, nil
+}
