@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"cadastre/epp/eppxml"
@@ -22,6 +23,9 @@ func (s *session) login(ctx context.Context, c *call, l *eppxml.Login) (*answer,
 	password, newPassword, err := credentials(l, c.extensions.loginSec)
 	if err != nil {
 		return nil, err
+	}
+	if s.isRelayed {
+		s.certRegistrar = strings.Clone(l.ClID)
 	}
 	a, err := s.applicant(ctx, c, l.ClID)
 	if err != nil {

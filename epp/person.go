@@ -2,6 +2,7 @@ package epp
 
 import (
 	"context"
+	"strings"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -20,7 +21,7 @@ type Person struct {
 func (p *Person) sign(command *fsmpb.Command) {
 	command.Actor.Person = p.Name
 	if command.GetAuthInfoFailure() == nil { // every wrong guess counts, also under the same request
-		command.Reason, command.RequestId = p.Reason, p.Request
+		command.Reason, command.RequestId = strings.ToValidUTF8(p.Reason, "\uFFFD"), p.Request
 	}
 }
 

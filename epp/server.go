@@ -97,8 +97,17 @@ func New(cfg Config) (*Server, error) {
 		return nil, errors.New("epp: the TLS configuration must require client certificates (RFC 5734 section 8)")
 	case cfg.TLS.MinVersion < tls.VersionTLS12:
 		return nil, errors.New("epp: the TLS configuration must start at TLS 1.2 (RFC 9325 section 3.1.1)")
-	case cfg.Proposer == nil || cfg.Reader == nil || cfg.Viewer == nil || cfg.Logger == nil || cfg.Now == nil || cfg.Identify == nil:
-		return nil, errors.New("epp: Proposer, Reader, Logger, Now and Identify must be set")
+	case cfg.Identify == nil:
+		return nil, errors.New("epp: Identify must be set")
+	}
+	return NewWithoutPort(cfg)
+}
+
+// NewWithoutPort is New for a server that never listens and only answers through Exchange and Relay. It needs no Addr, TLS or Identify.
+func NewWithoutPort(cfg Config) (*Server, error) {
+	switch {
+	case cfg.Proposer == nil || cfg.Reader == nil || cfg.Viewer == nil || cfg.Logger == nil || cfg.Now == nil:
+		return nil, errors.New("epp: Proposer, Reader, Viewer, Logger and Now must be set")
 	case len(cfg.ServerID) < 3 || len(cfg.ServerID) > 64:
 		return nil, fmt.Errorf("epp: server id %q: want 3 to 64 characters (RFC 5730 section 2.4)", cfg.ServerID)
 	case cfg.NodeID == "":

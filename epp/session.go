@@ -29,6 +29,8 @@ type session struct {
 	certNotAfter  time.Time
 	// person stands in their place in a session without a connection.
 	person *Person
+	// isRelayed says that another process has judged the certificate: see Relayed.
+	isRelayed bool
 
 	registrar    registry.RegistrarID // empty before login
 	record       *registry.Registrar  // of the registrar, as of the present command
