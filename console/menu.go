@@ -60,11 +60,11 @@ func staffMenu() []menuGroup {
 // registrarMenu is that of the registrar whose page is at home.
 func registrarMenu(home string) []menuGroup {
 	return []menuGroup{
-		{"", []menuItem{{Text: "Account", URL: home}}},
+		{"", []menuItem{{Text: "Account", URL: home}, {Text: "Orders", URL: "/do"}}},
 		registerMenu(),
 		{"To do", []menuItem{
-			{Text: "Messages", URL: home + "/messages"},
-			{Text: "Transfers", URL: home + "/transfers"},
+			{Text: "Messages", URL: home + "/messages", count: waitingMessages},
+			{Text: "Transfers", URL: home + "/transfers", count: waitingTransfers},
 		}},
 		{"Connection", []menuItem{
 			{Text: "Access", URL: home + "/access"},

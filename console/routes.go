@@ -43,6 +43,7 @@ func everybody() access {
 
 func routes() []route {
 	return slices.Concat(
+		registrarRoutes(),
 		frameRoutes(),
 		peopleRoutes(),
 	)

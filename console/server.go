@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/console/books"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
 	"cadastre/internal/prefixlimit"
@@ -67,6 +68,11 @@ type Caller struct {
 
 // Config says what a Server works with.
 type Config struct {
+	// Desk is for the commands of registrars; Tests is nil on a node without test registries; PayIn says how registrars pay.
+	Desk  Desk
+	Tests TestRegistries
+	PayIn string
+
 	NodeID string
 	// BaseURL is where people reach the console, with a slash at its end.
 	BaseURL string
@@ -84,6 +90,9 @@ type Port struct {
 
 // Server is the console of one node.
 type Server struct {
+	books       books.Books
+	connections connectionMemory
+
 	cfg       Config
 	mux       *http.ServeMux
 	routes    map[string]*route // by the patterns of mux
@@ -124,6 +133,7 @@ func (s *Server) Serve(ctx context.Context, ports []Port) error {
 		ConnState: shareConnections(),
 	}
 	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { s.keepBooks(ctx); return nil })
 	for _, port := range ports {
 		group.Go(func() error {
 			err := server.Serve(tls.NewListener(netutil.LimitListener(port.Listener, maxConnections), port.TLS))

@@ -278,7 +278,7 @@ func (c *Config) validate() error {
 			return fmt.Errorf("key %q is required: %q is no address at which other nodes could reach this one", a.key, a.address)
 		}
 	}
-	if err := errors.Join(c.EPP.validate(), c.DNS.validate(), c.RDAP.validate(), c.Console.validate(), c.WHOIS.RateLimit.validate("whois")); err != nil {
+	if err := errors.Join(c.EPP.validate(), c.DNS.validate(), c.RDAP.validate(), c.Console.validate(), c.Console.validateTests(), c.WHOIS.RateLimit.validate("whois")); err != nil {
 		return err
 	}
 	if _, err := c.Log.level(); err != nil {

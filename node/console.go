@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"net"
@@ -28,7 +29,12 @@ func (n *node) openConsole() error {
 		}
 		n.consolePorts = append(n.consolePorts, console.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, l.address == c.CertListen)})
 	}
+	tests, err := n.openTestRegistries()
+	if err := cmp.Or(err, n.openDesk()); err != nil {
+		return err
+	}
 	n.console, err = console.New(console.Config{
+		Desk: consoleDesk{n}, Tests: tests, PayIn: c.PayIn,
 		NodeID: n.cfg.NodeID, BaseURL: c.BaseURL, State: n.store, Cluster: consoleCluster{n},
 		Logger: n.logger.With("service", "console"), Panics: n.panics,
 	})

@@ -13,6 +13,12 @@ type ConsoleConfig struct {
 	CertListen string `toml:"cert_listen,omitempty" is:"address"`
 	// BaseURL is where people reach it, by one name for all nodes.
 	BaseURL string `toml:"base_url,omitempty"`
+	// PayIn has the bank details that registrars are shown.
+	PayIn string `toml:"pay_in,omitempty"`
+	// TestRegistries is how many the node may run for registrars; best on a replica.
+	TestRegistries int `toml:"test_registries"`
+	// TestPort is where their EPP ports begin.
+	TestPort int `toml:"test_port,omitempty"`
 	// TLSCert and TLSKey are as for RDAP.
 	TLSCert string `toml:"tls_cert,omitempty" is:"file"`
 	TLSKey  string `toml:"tls_key,omitempty" is:"file"`

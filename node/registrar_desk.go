@@ -1,16 +1,26 @@
 package node
 
 import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"errors"
+
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/identity"
+	"cadastre/console"
+	"cadastre/epp"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // registrarActivity is what the node's EPP server remembers of a registrar, as nodes tell each other.
 func (n *node) registrarActivity(id registry.RegistrarID) *clusterpb.RegistrarActivityResponse {
-	if n.epp == nil {
+	server := cmp.Or(n.epp, n.desk)
+	if server == nil {
 		return &clusterpb.RegistrarActivityResponse{}
 	}
-	a := n.epp.Activity(id)
+	a := server.Activity(id)
 	out := &clusterpb.RegistrarActivityResponse{
 		Sessions: uint32(a.Sessions), MaxSessions: uint32(a.Limits.SessionsPerRegistrar),
 		QueryRate: uint32(a.Limits.QueryRate), TransformRate: uint32(a.Limits.TransformRate),
@@ -28,4 +38,36 @@ func (n *node) registrarActivity(id registry.RegistrarID) *clusterpb.RegistrarAc
 		out.Certificates = append(out.Certificates, &clusterpb.UsedCertificate{Sha256: c.SHA256, ExpiresAtMs: c.ExpiresAt.UnixMilli(), UsedAtMs: c.UsedAt.UnixMilli()})
 	}
 	return out
+}
+
+// openDesk gives the console the node's EPP server, or one without a port where that service is off.
+func (n *node) openDesk() (err error) {
+	if n.desk = n.epp; n.desk == nil {
+		n.desk, err = epp.NewWithoutPort(n.eppConfig())
+	}
+	return err
+}
+
+// consoleDesk is the EPP server as the console sees it.
+type consoleDesk struct{ n *node }
+
+func (d consoleDesk) Exchange(ctx context.Context, from *console.DeskSender, frame []byte) []byte {
+	return d.n.desk.Exchange(ctx, (*epp.Person)(from), frame)
+}
+
+func (d consoleDesk) Message(tx *store.ReadTx, m *registry.PollMessage) (string, []byte, error) {
+	return d.n.desk.Message(tx, m)
+}
+
+func (d consoleDesk) Activity(ctx context.Context, id registry.RegistrarID) ([]*clusterpb.RegistrarActivityResponse, error) {
+	return d.n.server.ActivityOf(ctx, id)
+}
+
+func (d consoleDesk) Certificate(id registry.RegistrarID, content []byte) (*x509.Certificate, error) {
+	return identity.ReadClientCertificate("the file", content, func(named identity.Identity) error {
+		if named.ClusterID != d.n.creds.ClusterID() {
+			return errors.New("it is for another registry")
+		}
+		return identity.AdmitRegistrar(string(id))(named)
+	})
 }

@@ -84,6 +84,9 @@ func (n *node) startEdges(edges *stage) {
 	if n.epp != nil {
 		edges.start(n.epp.Run)
 	}
+	if n.tests != nil {
+		edges.start(n.tests.Run)
+	}
 	if n.whois != nil {
 		edges.start(n.afterCatchingUp("whois", n.whois.Run))
 	}

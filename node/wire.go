@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -29,6 +30,7 @@ import (
 	"cadastre/rdap"
 	"cadastre/report/meter"
 	"cadastre/store"
+	"cadastre/testregistry"
 	"cadastre/whois"
 )
 
@@ -73,6 +75,10 @@ type node struct {
 	console *console.Server
 	// consolePorts are open from the start on.
 	consolePorts []console.Port
+	// desk takes the commands of registrars' people; tests, nil if there are none, use the TLS of EPP.
+	desk   *epp.Server
+	tests  *testregistry.Keeper
+	eppTLS *tls.Config
 	// published wakes the DNS edge; it lives as long as the node.
 	published *raftnode.Subscription
 
@@ -213,12 +219,8 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 		if err != nil {
 			return err
 		}
-		n.epp, err = epp.New(epp.Config{
-			Addr: n.cfg.EPP.Listen, TLS: n.creds.RegistrarServerTLS(getCertificate), Identify: identifyRegistrar,
-			ServerID: eppServerID(n.cfg.NodeID), NodeID: n.cfg.NodeID, BootEpoch: n.bootEpoch,
-			Proposer: n.forwarder, Reader: n.forwarder, Viewer: n.store, Meter: n.meter,
-			Logger: n.logger.With("service", "epp"), Now: time.Now,
-		})
+		n.eppTLS = n.creds.RegistrarServerTLS(getCertificate)
+		n.epp, err = epp.New(n.eppConfig())
 		if err != nil {
 			return err
 		}
@@ -259,6 +261,15 @@ func (n *node) openEdges(ctx context.Context) (err error) {
 	return nil
 }
 
+func (n *node) eppConfig() epp.Config {
+	return epp.Config{
+		Addr: n.cfg.EPP.Listen, TLS: n.eppTLS, Identify: identifyRegistrar,
+		ServerID: eppServerID(n.cfg.NodeID), NodeID: n.cfg.NodeID, BootEpoch: n.bootEpoch,
+		Proposer: n.forwarder, Reader: n.forwarder, Viewer: n.store,
+		Logger: n.logger.With("service", "epp"), Now: time.Now,
+	}
+}
+
 // eppServerID names the server in greetings: 3 to 64 characters (RFC 5730 section 2.4), of
 // which a node id may take 63.
 func eppServerID(nodeID string) string {
@@ -281,6 +292,9 @@ func (n *node) closeListeners() {
 	}
 	if n.epp != nil {
 		n.epp.Close()
+	}
+	if n.tests != nil {
+		n.tests.Close()
 	}
 	if n.rdap != nil {
 		n.rdap.Close()

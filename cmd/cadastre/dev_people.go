@@ -25,7 +25,9 @@ func (d *devCluster) consoleConfig(m devMember) node.ConsoleConfig {
 	listen := d.settings.address(m, devcluster.PortConsole)
 	return node.ConsoleConfig{
 		Listen: listen, CertListen: d.settings.address(m, devcluster.PortConsoleCert),
-		BaseURL: "https://" + strings.Replace(listen, "127.0.0.1", "localhost", 1) + "/",
+		BaseURL:        "https://" + strings.Replace(listen, "127.0.0.1", "localhost", 1) + "/",
+		TestRegistries: devcluster.TestRegistries, TestPort: d.settings.BasePort + devcluster.PortsPerNode*m.Number + devcluster.PortTest,
+		PayIn: "Example Bank\nIBAN XX00 0000 0000 0000",
 	}
 }
 

@@ -6,12 +6,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/node"
+	"cadastre/testregistry"
 )
 
 func newServerCommand(a *app) *cobra.Command {
 	var (
-		config string
-		check  bool
+		config, testDir string
+		check           bool
 	)
 	cmd := &cobra.Command{
 		Use:   "server --config FILE",
@@ -27,6 +28,9 @@ or is being rebuilt.`,
 		Example: "  cadastre server --config /etc/cadastre/node.toml\n  cadastre server --config /etc/cadastre/node.toml --check",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if testDir != "" {
+				return testregistry.Serve(cmd.Context(), testDir, a.stdin, a.stdout)
+			}
 			if check {
 				return a.checkNode(config)
 			}
@@ -44,6 +48,8 @@ or is being rebuilt.`,
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
 	cmd.Flags().BoolVar(&check, "check", false, "only say whether the node would start, and what is odd")
+	cmd.Flags().StringVar(&testDir, node.TestRegistryFlag, "", "be the test registry in this folder; nodes start these themselves")
+	cmd.Flags().Lookup(node.TestRegistryFlag).Hidden = true
 	return cmd
 }
 

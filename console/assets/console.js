@@ -3,7 +3,7 @@
 //   id and data-live    a part that is replaced when the page is fetched again: every few seconds if the page has the button #pause
 //   form data-filter    fetches the page again while somebody types
 //   data-copy="ID"      a hidden button that copies the text of that element
-//   data-print          a hidden button that prints
+//   data-print          a hidden button that prints; a link to #print presses it
 //   data-passkey="JSON" a button that has a passkey made or shown before its form is sent
 //   #ending             the warning that the login ends in data-seconds
 
@@ -160,3 +160,5 @@ all("#pause").forEach(keepFresh);
 all("form[data-filter]").forEach(filterWhileTyping);
 all("#ending").forEach(warnBeforeEnd);
 all("#single-keys").forEach(switchKeys);
+
+if (location.hash === "#print" && document.querySelector("[data-print]")) void document.fonts.ready.then(() => window.print());

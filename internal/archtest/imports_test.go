@@ -48,13 +48,14 @@ func rules() []rule {
 		{"epp", level2, "edges never import each other, raftnode or cluster"},
 		{"whois", level2, "edges never import each other, raftnode or cluster"},
 		{"rdap", level2, "edges never import each other, raftnode or cluster"},
-		{"console", slices.Concat(level2, []string{"cluster/clusterpb"}), "of the cluster and of other edges the console knows only the messages"},
+		{"console", slices.Concat(level2, []string{"cluster/clusterpb", "epp/eppxml"}), "of the cluster and of other edges the console knows only the messages"},
 		{"dnsedge", level2, "edges never import each other, raftnode or cluster"},
+		{"testregistry", slices.Concat(level2, []string{"epp"}), "a test registry is the state machine behind EPP, without a cluster"},
 		{"publisher", level2, "the publisher proposes through an interface of its own"},
 		{"cluster/identity", []string{"registry", "idn", "internal"}, "who is who needs neither the state nor a connection"},
 		{"cluster/seed", slices.Concat(level3, []string{"cluster/clusterpb"}), "a copy of the state is made without the server"},
 		{"cluster", level3, "the cluster knows no edge"},
-		{"node", slices.Concat(level3, []string{"cluster", "console", "dnsedge", "epp", "keystore", "publisher", "rdap", "whois"}), "a node is put together of all parts and knows no verbs"},
+		{"node", slices.Concat(level3, []string{"cluster", "console", "dnsedge", "epp", "keystore", "publisher", "rdap", "testregistry", "whois"}), "a node is put together of all parts and knows no verbs"},
 	}
 }
 

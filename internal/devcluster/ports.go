@@ -19,8 +19,12 @@ const (
 	PortGossip
 	PortConsole
 	PortConsoleCert
-	PortsUsed
+	PortTest
+	PortsUsed = PortTest + TestRegistries
 )
+
+// TestRegistries is how many a node runs: one for each registrar.
+const TestRegistries = 2
 
 const (
 	// PortsPerNode is the size of a node's block; node I, from 1, has the I-th one after

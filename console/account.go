@@ -1,0 +1,191 @@
+package console
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"cadastre/console/books"
+	"cadastre/idn"
+	"cadastre/internal/pause"
+	"cadastre/registry"
+	"cadastre/report"
+	"cadastre/store"
+)
+
+const (
+	// bookStepRows is how many rows of the ledger are added up at a time: some milliseconds. A page takes up to bookPageSteps such steps.
+	bookStepRows, bookPageSteps = 5000, 20
+	// bookStepPause leaves most of a processor to the services while a long ledger is read after a start.
+	bookStepPause, bookIdlePause = 10 * time.Millisecond, time.Second
+	// accountRows is how many entries, and accountTransfers how many transfers, a registrar's first page shows.
+	accountRows, accountTransfers = 16, 5
+)
+
+// keepBooks follows the ledger until ctx ends.
+func (s *Server) keepBooks(ctx context.Context) {
+	for wait := time.Duration(0); pause.For(ctx, wait) == nil; {
+		wait = bookStepPause
+		if isComplete, err := s.readBooksOn(); isComplete || err != nil { // pages tell of a state that cannot be read
+			wait = bookIdlePause
+		}
+	}
+}
+
+func (s *Server) readBooksOn() (isComplete bool, err error) {
+	err = s.cfg.State.View(func(tx *store.ReadTx) error {
+		isComplete = s.books.ReadOn(tx, bookStepRows)
+		return nil
+	})
+	return isComplete, err
+}
+
+// account returns the registrar's account as of now.
+func (v *visit) account(r *registry.Registrar) (*books.Account, error) {
+	for range bookPageSteps {
+		if isComplete, err := v.server.readBooksOn(); isComplete || err != nil {
+			return v.server.books.Account(r), err
+		}
+	}
+	return nil, &registry.Error{Code: registry.CodeUnavailable, Reason: "This node has just started and is still adding up the ledger. Reload in a moment"}
+}
+
+// accountView is what account.html shows.
+type accountView struct {
+	*registry.Registrar
+	Home string
+	// Money and Connection are nil for those whose roles do not cover them.
+	Money      *accountMoney
+	Connection *registrarConnection
+	Asked      []*registry.Domain
+	Names      []link
+	Messages   uint64
+	// The viewer may send orders, change access, set the warning, and the credit limit.
+	MayOrder, MayAccess, MayWarn, MayCredit bool
+}
+
+type accountMoney struct {
+	Plot     *balancePlot
+	Latest   table
+	Earlier  string
+	Month    monthSums
+	Previous report.Month
+	Warning  string
+}
+
+func accountPage(v *visit) error {
+	r, err := v.pathRegistrar()
+	if err != nil {
+		return err
+	}
+	home := accountPath(r)
+	page := &accountView{
+		Registrar: r, Home: home,
+		MayOrder: v.may("/do"), MayAccess: v.may(home + "/access/networks"), MayWarn: v.may(home + "/warning"), MayCredit: v.may(home + "/credit"),
+	}
+	if v.may(home + "/access") {
+		if page.Connection, err = v.connectionOf(r, false); err != nil {
+			return err
+		}
+	}
+	account, unread := v.account(r)
+	h := head{Tab: r.Name, Crumbs: []link{{Text: r.Name + ", account in " + r.Currency}}, Actions: v.accountActions(home)}
+	err = v.view(func(tx *store.ReadTx) error {
+		names := page.readNames(v, tx)
+		switch {
+		case !v.may(home + "/ledger"):
+			h.Title, h.How = counted(names, "name", "names")+", "+counted(page.Messages, "message waits", "messages wait"), page.Connection.Sentence+"."
+		case unread != nil:
+			h.Title, h.How = formatAmount(tx.Balance(r.ID))+" "+r.Currency, v.explain(unread)
+		default:
+			h.Title, h.How = v.accountSentences(r, account)
+			page.Money = v.accountMoney(tx, r, account)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return v.render("account.html", h, page)
+}
+
+func (v *visit) accountActions(home string) []link {
+	if v.isStaff() {
+		return []link{{Text: "Change", URL: home + "/change"}, {Text: "Pay in", URL: home + "/deposit", Main: true}}
+	}
+	return []link{{Text: "Register a name", URL: "/do/domain/create", Main: !v.has(registry.BillingRole)}, {Text: "Pay in", URL: home + "/pay-in", Main: true}}
+}
+
+// readNames adds the registrar's names and what waits for it, and returns how many names it has.
+func (page *accountView) readNames(v *visit, tx *store.ReadTx) (sum uint64) {
+	for _, tld := range tx.TLDs() {
+		if count := tx.NamesOf(tld.Name, page.ID); count > 0 || slices.Contains(page.TLDs, tld.Name) {
+			sum += count
+			page.Names = append(page.Names, link{
+				Text: counted(count, "name", "names") + " in ." + idn.Display(string(tld.Name)),
+				URL:  withQuery("/domains", "registrar", string(page.ID), "tld", string(tld.Name)),
+			})
+		}
+	}
+	page.Messages = tx.PollQueue(page.ID).Count
+	asked := v.server.books.AskedOf(page.ID)
+	slices.Sort(asked)
+	for _, name := range asked[:min(len(asked), accountTransfers)] {
+		if d, found := tx.Domain(name); found && d.Sponsor == page.ID && d.Transfer.IsPending() {
+			page.Asked = append(page.Asked, d)
+		}
+	}
+	return sum
+}
+
+// accountSentences say how much there is and how long it lasts.
+func (v *visit) accountSentences(r *registry.Registrar, a *books.Account) (title, how string) {
+	title, how = formatAmount(a.BalanceMinor)+" "+r.Currency, "Nothing was spent lately."
+	pace, left := a.PaceMinor(v.now), a.BalanceMinor+r.CreditLimit
+	if pace > 0 {
+		how = "About " + formatAmount(pace) + " is spent a day."
+	}
+	switch {
+	case left <= 0:
+		title += ", nothing left to spend"
+	case pace <= 0:
+	case left/pace > 330: // a day without its year would mislead
+		title += ", enough for about a year or more"
+	default:
+		title += ", enough until about " + formatTime(v.now.AddDate(0, 0, int(left/pace)), "2 January")
+	}
+	if r.CreditLimit == 0 {
+		return title, how + " Below zero nothing can be registered or renewed: no credit is agreed."
+	}
+	return title, how + " With the agreed credit the balance may go down to " + formatAmount(-r.CreditLimit) + "."
+}
+
+func (v *visit) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *books.Account) *accountMoney {
+	month := report.MonthOf(v.now)
+	m := &accountMoney{
+		Plot: plotBalance(r, a, v.now), Latest: table{Label: "Latest entries", Columns: entryColumns()},
+		Month: sumsOfMonth(r, a.Month(month), v.now), Previous: month.Add(-1), Warning: registry.FormatMinorUnits(r.LowBalanceMinor),
+	}
+	isLinked := v.may("/domains")
+	a.Before(tx, a.Last+1, func(e *report.Entry) bool {
+		if len(m.Latest.Rows) == accountRows {
+			m.Earlier = withQuery(accountPath(r, "ledger"), "after", m.Latest.Rows[accountRows-1].Cursor)
+			return false
+		}
+		m.Latest.Rows = append(m.Latest.Rows, entryRow(e, isLinked))
+		return true
+	})
+	return m
+}
+
+func accountPayIn(v *visit) error {
+	r, err := v.pathRegistrar()
+	if err != nil {
+		return err
+	}
+	h := accountHead(r, "How to pay in", "The registry books a payment when it has arrived. It can be spent from then on.")
+	return v.render("account_pay_in.html", h, struct {
+		*registry.Registrar
+		Details string
+	}{r, v.server.cfg.PayIn})
+}

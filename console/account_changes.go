@@ -1,0 +1,69 @@
+package console
+
+import (
+	"cmp"
+	"strings"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy/document"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func (v *visit) typedAmount() (int64, error) {
+	minor, err := document.ParseAmount(strings.Replace(v.value("amount"), "−", "-", 1))
+	if err != nil {
+		return 0, invalid("amount", "An amount is written as 1500.00, without commas")
+	}
+	return minor, nil
+}
+
+func accountDeposit(v *visit, r *registry.Registrar) (*change, error) {
+	return &change{
+		Head:   accountHead(r, "Pay in", "Book a payment that has arrived. Entries are never changed: correct one with a negative amount."),
+		Fields: []field{{Name: "amount", Label: "Amount in " + r.Currency, Required: true}}, Back: accountPath(r), About: r.ROID,
+		Plan: func() (*plan, error) {
+			minor, err := v.typedAmount()
+			if err != nil || minor == 0 {
+				return nil, cmp.Or(err, invalid("amount", "There is nothing to book"))
+			}
+			amount := signedAmount(minor) + " " + r.Currency
+			p := registrarPlan(r, &fsmpb.RegistrarUpdate{DepositMinor: &minor}, "Book "+amount, "Booked "+amount+".",
+				[]difference{{What: "Payment", After: amount}}, "--deposit="+registry.FormatMinorUnits(minor))
+			p.Dangerous = true
+			return p, v.view(func(tx *store.ReadTx) error { // not a row, or every registration meanwhile would be a conflict
+				p.Notes = []string{"The balance goes from " + formatAmount(tx.Balance(r.ID)) + " to " + formatAmount(tx.Balance(r.ID)+minor) + "."}
+				return nil
+			})
+		},
+	}, nil
+}
+
+func accountCredit(v *visit, r *registry.Registrar) (*change, error) {
+	update := &fsmpb.RegistrarUpdate{CreditLimitMinor: new(r.CreditLimit)}
+	return v.accountLimit(r, "credit limit", "How far the balance may go below zero.", "--credit-limit", update, update.CreditLimitMinor), nil
+}
+
+func accountWarning(v *visit, r *registry.Registrar) (*change, error) {
+	update := &fsmpb.RegistrarUpdate{LowBalanceMinor: new(r.LowBalanceMinor)}
+	return v.accountLimit(r, "warning", "A message is queued when the balance falls below this amount; with 0, never.", "--low-balance", update, update.LowBalanceMinor), nil
+}
+
+// accountLimit changes the one amount that the update has.
+func (v *visit) accountLimit(r *registry.Registrar, what, how, flag string, update *fsmpb.RegistrarUpdate, minor *int64) *change {
+	before := *minor
+	return &change{
+		Head: accountHead(r, "Change the "+what, how), Back: accountPath(r), About: r.ROID,
+		Fields: []field{{Name: "amount", Label: "Amount in " + r.Currency, Value: registry.FormatMinorUnits(before), Required: true}},
+		Plan: func() (_ *plan, err error) {
+			if *minor, err = v.typedAmount(); err != nil || *minor < 0 {
+				return nil, cmp.Or(err, invalid("amount", "The amount cannot be negative"))
+			}
+			var rows []difference
+			if *minor != before {
+				rows = []difference{{What: "The " + what, Before: formatAmount(before), After: formatAmount(*minor)}}
+			}
+			return registrarPlan(r, update, "Change the "+what, "The "+what+" is changed.", rows, flag, registry.FormatMinorUnits(*minor)), nil
+		},
+	}
+}

@@ -1,0 +1,196 @@
+package console
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"cadastre/console/books"
+	"cadastre/idn"
+	"cadastre/registry"
+	"cadastre/report"
+	"cadastre/store"
+)
+
+const (
+	// maxAccountScan is after how many rows a search of an account stops, and offers to go on.
+	maxAccountScan = 100_000
+	// statementRows is how many entries a part of a statement has: some six sheets of A4.
+	statementRows = 300
+)
+
+// entryWords names one entry of a kind, and all of a month.
+func entryWords(kind store.LedgerKind) (one, all string) {
+	switch kind {
+	case store.LedgerDeposit:
+		return "Payment", "Payments"
+	case store.LedgerCreate:
+		return "Registration", "Registrations"
+	case store.LedgerRenew:
+		return "Renewal", "Renewals"
+	case store.LedgerAutoRen:
+		return "Automatic renewal", "Automatic renewals"
+	case store.LedgerTransfer:
+		return "Transfer", "Transfers"
+	case store.LedgerRestore:
+		return "Restored", "Restored"
+	case store.LedgerRefund:
+		return "Refund", "Refunds"
+	case store.LedgerReserve:
+		return "Set aside", "Set aside"
+	case store.LedgerRelease:
+		return "Release", "Released"
+	case store.LedgerRecharge:
+		return "Reversal", "Refunds reversed"
+	default:
+		return kind.String(), kind.String()
+	}
+}
+
+func moneyCell(minor int64) cell {
+	return cell{Text: formatAmount(minor), Value: registry.FormatMinorUnits(minor), Class: "nw"}
+}
+
+func signedAmount(minor int64) string {
+	if minor > 0 {
+		return "+" + formatAmount(minor)
+	}
+	return formatAmount(minor)
+}
+
+// entryColumns are named as in the statement of the command line.
+func entryColumns() []column {
+	return []column{
+		{Name: "number", Label: "No."}, {Name: "at", Label: "Time"}, {Name: "kind", Label: "What"}, {Name: "object", Label: "Name"}, {Name: "years", Label: "For"},
+		{Name: "amount", Label: "Amount", Right: true}, {Name: "balance", Label: "Balance", Right: true}, {Name: "currency"}, {Name: "undoes"},
+	}
+}
+
+func entryRow(e *report.Entry, isLinked bool) row {
+	number := strconv.FormatUint(e.Number, 10)
+	what, _ := entryWords(e.Kind)
+	name, amount := cell{Text: idn.Display(e.Object), Value: e.Object, Class: "m"}, moneyCell(e.ChangeMinor)
+	amount.Text = signedAmount(e.ChangeMinor)
+	if isLinked && e.Object != "" {
+		name.URL = pathTo("domains", e.Object)
+	}
+	var years, undoes cell
+	if e.Years > 0 {
+		years = cell{Text: counted(e.Years, "year", "years"), Value: formatCount(e.Years), Class: "nw"}
+	}
+	if e.Undoes > 0 {
+		undoes.Text = strconv.FormatUint(e.Undoes, 10)
+		what += " of no. " + undoes.Text
+	}
+	return row{Cursor: number, Cells: []cell{
+		{Text: number, Class: "soft"}, {Text: formatMinute(e.At), Value: formatISO(e.At), Class: "soft nw"}, {Text: what, Value: e.Kind.String()},
+		name, years, amount, moneyCell(e.BalanceMinor), {Text: e.Currency}, undoes,
+	}}
+}
+
+// numberCursor reads a cursor that is a number; none stands for first.
+func numberCursor(after string, first uint64) (uint64, error) {
+	if after == "" {
+		return first, nil
+	}
+	number, err := strconv.ParseUint(after, 10, 63)
+	if err != nil {
+		return 0, invalid("after", "The address names no place in this list")
+	}
+	return number, nil
+}
+
+func accountLedger(v *visit, r *registry.Registrar) (*list, error) {
+	a, err := v.account(r)
+	if err != nil {
+		return nil, err
+	}
+	kinds := []option{{Label: "All"}}
+	for kind := store.LedgerDeposit; kind <= store.LedgerRecharge; kind++ {
+		_, words := entryWords(kind)
+		kinds = append(kinds, option{kind.String(), words})
+	}
+	return &list{
+		Head: accountHead(r, "Ledger", "Every entry with the balance after it, in "+r.Currency+". A refund names the charge that it undoes."),
+		Filters: []field{
+			{Name: "q", Label: "Name or no."}, {Name: "kind", Label: "What", Kind: fieldSelect, Options: kinds},
+			{Name: "month", Label: "Month", Hint: report.MonthOf(v.now).String()},
+		},
+		Columns: entryColumns(), NewestFirst: true, Empty: "No such entries.",
+		Each: func(after string, yield func(row) bool) error { return v.searchLedger(a, after, yield) },
+	}, nil
+}
+
+func (v *visit) searchLedger(a *books.Account, after string, yield func(row) bool) error {
+	span := books.Month{Last: a.Last}
+	if text := v.value("month"); text != "" {
+		month, err := report.ParseMonth(text)
+		if err != nil {
+			return err
+		}
+		span = a.Month(month)
+	}
+	before, err := numberCursor(after, span.Last+1)
+	if err != nil {
+		return err
+	}
+	search, kind, isLinked, read := strings.ToLower(v.value("q")), v.value("kind"), v.may("/domains"), 0
+	if ascii, err := idn.ASCII(search); err == nil {
+		search = ascii
+	}
+	number, _ := strconv.ParseUint(search, 10, 64) // 0 for a name
+	return v.view(func(tx *store.ReadTx) (stop error) {
+		a.Before(tx, before, func(e *report.Entry) bool {
+			isMeant := strings.HasPrefix(e.Object, search) || number > 0 && (e.Number == number || e.Undoes == number)
+			if e.Number <= span.After || isMeant && (kind == "" || kind == e.Kind.String()) && !yield(entryRow(e, isLinked)) {
+				return false
+			}
+			if read++; read == maxAccountScan {
+				stop = &scanStop{strconv.FormatUint(e.Number, 10), "Read " + formatCount(read) + " entries, back to " + formatMinute(e.At) + "."}
+			}
+			return stop == nil
+		})
+		return stop
+	})
+}
+
+// monthSums is a month by kind of entry.
+type monthSums struct {
+	books.Month
+	Kinds  []kindSum
+	IsOpen bool
+}
+
+type kindSum struct {
+	Text, URL, Amount string
+	Count             int64
+}
+
+func sumsOfMonth(r *registry.Registrar, m books.Month, now time.Time) monthSums {
+	sums := monthSums{Month: m, IsOpen: m.End().After(now)}
+	for i, sum := range m.ByKind {
+		if kind := store.LedgerKind(i); sum.Count > 0 {
+			_, words := entryWords(kind)
+			address := withQuery(accountPath(r, "ledger"), "kind", kind.String(), "month", m.String())
+			sums.Kinds = append(sums.Kinds, kindSum{words, address, signedAmount(sum.Minor), sum.Count})
+		}
+	}
+	return sums
+}
+
+func accountMonths(v *visit, r *registry.Registrar) (*list, error) {
+	a, err := v.account(r)
+	if err != nil {
+		return nil, err
+	}
+	l := &list{
+		Head: accountHead(r, "Statements", "One for each calendar month in UTC, in "+r.Currency+"."), NewestFirst: true,
+		Columns: []column{{Name: "month", Label: "Month"}, {Name: "opening", Label: "Opening", Right: true}, {Name: "closing", Label: "Closing", Right: true}},
+	}
+	for month := report.MonthOf(v.now); month >= report.MonthOf(r.CreatedAt); month-- {
+		m := a.Month(month)
+		name := cell{Text: formatTime(m.Begin(), "January 2006"), Value: m.String(), URL: accountPath(r, "statements", m.String())}
+		l.Rows = append(l.Rows, row{Cells: []cell{name, moneyCell(m.OpeningMinor), moneyCell(m.ClosingMinor)}})
+	}
+	return l, nil
+}

@@ -1,0 +1,89 @@
+package console
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/console/books"
+	"cadastre/registry"
+)
+
+const (
+	// The plot of the balance looks three months back, and ahead far enough to pay in time.
+	balancePastDays, balanceComingDays = 90, 20
+	// Its area within the picture.
+	balanceWidth, balanceTop, balanceBottom = 880, 14, 128
+)
+
+// balancePlot is the balance of the last months, and where it is heading.
+type balancePlot struct {
+	Label, Line, Area, Forecast string
+	Today                       int
+	Levels, Months              []balanceMark
+	Warning                     *balanceMark
+	// Weeks has the same in figures.
+	Weeks table
+}
+
+// balanceMark is a text at a place of an axis.
+type balanceMark struct {
+	At   int
+	Text string
+}
+
+func plotBalance(r *registry.Registrar, a *books.Account, now time.Time) *balancePlot {
+	first := now.UTC().Truncate(24*time.Hour).AddDate(0, 0, -balancePastDays)
+	balances := make([]int64, balancePastDays+1)
+	for i := range balances {
+		balances[i] = a.ClosingMinor(first.AddDate(0, 0, i))
+	}
+	pace, ahead := max(0, a.PaceMinor(now)), int64(balanceComingDays)
+	if pace > 0 {
+		ahead = min(ahead, max(0, a.BalanceMinor+r.CreditLimit)/pace)
+	}
+	expected := a.BalanceMinor - pace*ahead
+	low, high := -roundBalanceUp(-min(0, slices.Min(balances), expected)), roundBalanceUp(max(100_00, slices.Max(balances), r.LowBalanceMinor))
+	x := func(day int) int { return day * balanceWidth / (balancePastDays + balanceComingDays) }
+	y := func(minor int64) int {
+		return balanceBottom - int(float64(minor-low)/float64(high-low)*(balanceBottom-balanceTop))
+	}
+	short := func(minor int64) string { return strings.TrimSuffix(formatAmount(minor), ".00") }
+	p := &balancePlot{
+		Label: fmt.Sprintf("Balance since %s: between %s and %s %s, %s now",
+			formatDay(first), short(slices.Min(balances)), short(slices.Max(balances)), r.Currency, short(a.BalanceMinor)),
+		Today: x(balancePastDays), Weeks: table{Label: "Balance by week", Columns: []column{{Label: "Day"}, {Label: "Balance", Right: true}}},
+	}
+	var points []string
+	for i, minor := range balances {
+		points = append(points, fmt.Sprint(x(i), y(minor)))
+		if (balancePastDays-i)%7 == 0 {
+			p.Weeks.Rows = append(p.Weeks.Rows, row{Cells: []cell{{Text: formatDay(first.AddDate(0, 0, i))}, moneyCell(minor)}})
+		}
+	}
+	p.Line = "M" + strings.Join(points, "L")
+	p.Area = fmt.Sprintf("%sV%dH0Z", p.Line, y(0))
+	p.Forecast = fmt.Sprintf("M%sL%d %d", points[balancePastDays], x(balancePastDays+int(ahead)), y(expected))
+	for _, level := range []int64{low, (low + high) / 2, high} {
+		p.Levels = append(p.Levels, balanceMark{y(level), short(level)})
+	}
+	for i := 2; i < balancePastDays+balanceComingDays-1; i++ {
+		if day := first.AddDate(0, 0, i); day.Day() == 1 {
+			p.Months = append(p.Months, balanceMark{x(i), day.Format("2 Jan")})
+		}
+	}
+	if r.LowBalanceMinor > 0 {
+		p.Warning = &balanceMark{y(r.LowBalanceMinor), "warning below " + short(r.LowBalanceMinor)}
+	}
+	return p
+}
+
+// roundBalanceUp returns the next number with one digit before its zeros.
+func roundBalanceUp(minor int64) int64 {
+	unit := int64(1)
+	for minor/unit >= 10 {
+		unit *= 10
+	}
+	return (minor + unit - 1) / unit * unit
+}

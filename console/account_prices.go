@@ -1,0 +1,117 @@
+package console
+
+import (
+	"cmp"
+	"time"
+
+	"cadastre/idn"
+	"cadastre/internal/timetext"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// renewalDays is how far the list of coming renewals looks unless it is asked for more.
+const renewalDays = 60
+
+// dayFilter reads a field with a date; an empty one stands for fallback.
+func (v *visit) dayFilter(name string, fallback time.Time) (time.Time, error) {
+	if v.value(name) == "" {
+		return fallback, nil
+	}
+	day, err := timetext.Parse(v.value(name))
+	if err != nil {
+		return day, invalid(name, "A day is written as 2027-03-16")
+	}
+	return day, nil
+}
+
+func accountPrices(v *visit, r *registry.Registrar) (*list, error) {
+	return &list{
+		Head:    accountHead(r, "Prices", "What holds now, and every change that is announced. The price of a premium name is shown before it is registered."),
+		Filters: []field{{Name: "from", Label: "From", Hint: formatTime(v.now, time.DateOnly)}},
+		Columns: []column{
+			{Name: "tld", Label: "TLD"}, {Name: "from", Label: "From"}, {Name: "class", Label: "Names"}, {Name: "currency", Label: "Currency"},
+			{Name: "create", Label: "Register, a year", Right: true}, {Name: "renew", Label: "Renew, a year", Right: true},
+			{Name: "transfer", Label: "Transfer", Right: true}, {Name: "restore", Label: "Restore", Right: true},
+		},
+		Empty: "The registrar is accredited for no TLD.",
+		Each: func(after string, yield func(row) bool) error {
+			from, err := v.dayFilter("from", v.now)
+			if err != nil {
+				return err
+			}
+			if from.Before(v.now) { // the policy does not keep what held before
+				from = v.now
+			}
+			return v.view(func(tx *store.ReadTx) error {
+				var rows []row
+				for _, name := range r.TLDs {
+					if tld, found := tx.TLD(name); found {
+						rows = append(rows, accountPriceRows(tld, from)...)
+					}
+				}
+				return eachOfRows(rows, v.value("q"))(after, yield)
+			})
+		},
+	}, nil
+}
+
+func accountPriceRows(tld *registry.TLD, from time.Time) (rows []row) {
+	usual := policy.UsualPrices(tld, from)
+	holding := registry.PriceChange{
+		From: from, CreatePriceMinor: usual.CreateMinor(1), RenewPriceMinor: usual.RenewMinor(1),
+		TransferPriceMinor: usual.TransferMinor(1), RestorePriceMinor: usual.RestoreMinor(),
+	}
+	for i, c := range append([]registry.PriceChange{holding}, tld.Policy.PriceChanges...) {
+		if i > 0 && !c.From.After(from) {
+			continue
+		}
+		if c.Class != "" {
+			c.TransferPriceMinor = c.RenewPriceMinor
+		}
+		rows = append(rows, row{Cells: []cell{
+			{Text: idn.Display(string(tld.Name)), Value: string(tld.Name), Class: "m"}, {Text: formatDay(c.From), Value: formatISO(c.From)},
+			{Text: cmp.Or(c.Class, "standard")}, {Text: tld.Policy.Currency},
+			moneyCell(c.CreatePriceMinor), moneyCell(c.RenewPriceMinor), moneyCell(c.TransferPriceMinor), moneyCell(c.RestorePriceMinor),
+		}})
+	}
+	return rows
+}
+
+func accountRenewals(v *visit, r *registry.Registrar) (*list, error) {
+	usual, isLinked := v.now.AddDate(0, 0, renewalDays), v.may("/domains")
+	return &list{
+		Head:    accountHead(r, "Coming renewals", "Names that are paid until before the day below, and what another year costs then, in "+r.Currency+"."),
+		Filters: []field{{Name: "before", Label: "Before", Hint: formatTime(usual, time.DateOnly)}},
+		Columns: []column{
+			{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Paid until"}, {Name: "then", Label: "Then"},
+			{Name: "price", Label: "A year", Right: true}, {Name: "sum", Label: "Sum so far", Right: true},
+		},
+		Empty: "No name expires in that time.", Bulk: []link{{Text: "Renew", URL: "/do/domain/renew"}, {Text: "Delete", URL: "/do/domain/delete"}},
+		Each: func(after string, yield func(row) bool) error {
+			before, err := v.dayFilter("before", usual)
+			if err != nil {
+				return err
+			}
+			return v.eachDue(after, before, func(tx *store.ReadTx, d *registry.Domain, at *duePlace) bool {
+				if d.Sponsor != r.ID || d.Phase != registry.PhaseNone || !d.ExpiresAt.Before(before) {
+					return true
+				}
+				tld, _ := tx.TLD(d.TLD) // none with names is removed
+				prices, then := policy.PricesOf(tx, tld, d, d.ExpiresAt), cell{Text: "Renewed automatically"}
+				if !tld.Policy.AutoRenew {
+					then = cell{Text: "Deleted unless renewed", Class: "st warn"}
+				}
+				name := cell{Text: idn.Display(string(d.Name)), Value: string(d.Name), Class: "m"}
+				if isLinked {
+					name.URL = pathTo("domains", string(d.Name))
+				}
+				at.sumMinor += prices.RenewMinor(1)
+				return yield(row{Cursor: at.shown(d.Name), Key: string(d.Name), Cells: []cell{
+					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, moneyCell(prices.RenewMinor(1)), moneyCell(at.sumMinor),
+				}})
+			})
+		},
+	}, nil
+}

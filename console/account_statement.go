@@ -1,0 +1,108 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/console/books"
+	"cadastre/registry"
+	"cadastre/report"
+	"cadastre/store"
+)
+
+// statementView is what account_statement.html shows: a part of a month, which adds up by itself.
+type statementView struct {
+	Registrar  *registry.Registrar
+	Month      monthSums
+	Entries    table
+	Path, Next string
+}
+
+func accountStatement(v *visit) error {
+	text, ending, _ := strings.Cut(v.path("month"), ".")
+	month, err := report.ParseMonth(text)
+	if err != nil || month.Begin().After(v.now) || !slices.Contains([]string{"", "csv", "json"}, ending) {
+		return notFound("There is no such statement. A month is written as 2027-03")
+	}
+	r, err := v.pathRegistrar()
+	if err != nil {
+		return err
+	}
+	a, err := v.account(r)
+	if err != nil {
+		return err
+	}
+	m := a.Month(month)
+	if ending == "csv" {
+		return v.sendStatement(r, month)
+	}
+	if ending == "json" {
+		return v.export(&list{Columns: entryColumns(), Each: func(after string, yield func(row) bool) error {
+			return v.eachEntryOf(a, &m, after, func(e *report.Entry) bool { return yield(entryRow(e, false)) })
+		}}, ".json")
+	}
+	page := &statementView{Registrar: r, Month: sumsOfMonth(r, m, v.now), Path: accountPath(r, "statements", text)}
+	if err := page.readEntries(v, a); err != nil {
+		return err
+	}
+	how := fmt.Sprintf("From %s to %s %s. Times are UTC.", formatAmount(m.OpeningMinor), formatAmount(m.ClosingMinor), r.Currency)
+	if page.Month.IsOpen {
+		how += " The month has not ended."
+	}
+	h := accountHead(r, "Statement for "+formatTime(month.Begin(), "January 2006"), how, link{Text: "Other months", URL: accountPath(r, "statements")})
+	return v.render("account_statement.html", h, page)
+}
+
+func (v *visit) eachEntryOf(a *books.Account, m *books.Month, after string, fn func(*report.Entry) bool) error {
+	number, err := numberCursor(after, 0)
+	if err != nil {
+		return err
+	}
+	return v.view(func(tx *store.ReadTx) error {
+		a.After(tx, max(number, m.After), func(e *report.Entry) bool { return e.Number <= m.Last && fn(e) })
+		return nil
+	})
+}
+
+func (page *statementView) readEntries(v *visit, a *books.Account) error {
+	balance := func(text string, minor int64) row {
+		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: moneyCell(minor), 8: {}}}
+	}
+	m, first := &page.Month.Month, "Opening balance"
+	if v.value("after") != "" {
+		first = "Brought forward"
+	}
+	rows, last := []row{balance(first, m.ClosingMinor)}, balance("Closing balance", m.ClosingMinor)
+	err := v.eachEntryOf(a, m, v.value("after"), func(e *report.Entry) bool {
+		switch before := e.BalanceMinor - e.ChangeMinor; len(rows) - 1 {
+		case 0:
+			rows[0] = balance(first, before)
+		case statementRows:
+			last, page.Next = balance("Carried forward", before), withQuery(page.Path, "after", rows[statementRows].Cursor)
+			return false
+		}
+		rows = append(rows, entryRow(e, false))
+		return true
+	})
+	page.Entries = table{Label: "Entries of the month", Columns: entryColumns(), Rows: append(rows, last)}
+	return err
+}
+
+// sendStatement answers with the very file that the command line writes.
+func (v *visit) sendStatement(r *registry.Registrar, month report.Month) error {
+	request := &report.Request{Kind: report.AccountStatement, Registrar: r.ID, Month: month}
+	stream, err := v.admin.ReportShow(v.ctx, &clusterpb.ReportRequest{Kind: "statement", RegistrarId: string(r.ID), Month: month.String()})
+	if err != nil {
+		return err
+	}
+	out := v.download(request.FileName(), "text/csv; charset=utf-8")
+	var unsent error
+	err = receive(stream, func(chunk *clusterpb.ReportChunk) bool {
+		_, unsent = out.Write(chunk.GetData())
+		return unsent == nil
+	})
+	return cmp.Or(err, unsent)
+}

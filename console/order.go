@@ -1,0 +1,242 @@
+package console
+
+import (
+	"bytes"
+	"io"
+	"net/url"
+	"slices"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/internal/textfile"
+	"cadastre/listing"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxOrderNames is how many names one form takes: well within changeTimeout, one after the other, with the leader on another continent.
+const maxOrderNames = 1000
+
+// order is something that a registrar's people have done to one object or to many. Each becomes an EPP command.
+type order struct {
+	kind registry.ObjectKind
+	// verb ends the address. deed and done stand before the name, or the number of names.
+	verb, title, how, deed, done string
+	// line is how the same begins on the command line, after "cadastre epp".
+	line string
+	// fee is the command whose price is shown and agreed to, "" for one that costs nothing.
+	fee eppxml.FeeCommandName
+	// isForeign admits objects that are not the registrar's; isEdit begins with one object as it is.
+	isForeign, isEdit, isDangerous bool
+	// fields are those beside the names. The item is that of an edit, and else empty.
+	fields func(*ordering, *orderItem) []field
+	// find returns the names, where they are not typed.
+	find func(*ordering) ([]listing.NamedDomain, error)
+	// compose gives the item its command and its row, or a problem. Its error is about the form.
+	compose func(*ordering, *orderItem) error
+}
+
+// ordering is an order that somebody is filling in.
+type ordering struct {
+	*visit
+	*order
+	registrar *registry.Registrar
+	// own are the fields beside the names.
+	own []field
+	// tx is open while fields, find and compose run.
+	tx    *store.ReadTx
+	years uint32
+	// newHosts are name servers elsewhere that are created first.
+	newHosts []string
+	notes    []string
+	// next is where to go on afterwards, if not to the object.
+	next string
+}
+
+// orderItem is one object of an order.
+type orderItem struct {
+	name   string
+	listed listing.NamedDomain
+	// What the state has, if it is the registrar's own.
+	roid     registry.ROID
+	statuses registry.Statuses
+	domain   *registry.Domain
+	host     *registry.Host
+	contact  *registry.Contact
+	// transfer is a pending one, whoever's it is.
+	transfer *registry.Transfer
+	tld      *registry.TLD
+
+	priceMinor int64
+	priceClass string
+	changes    []difference
+	problem    string
+	body       eppxml.Body
+	extensions [][]byte
+	// flags do the same on the command line, unless it has none for that.
+	flags     []string
+	hasNoLine bool
+	secret    string
+}
+
+func (i *orderItem) shows(what, before, after string) {
+	if before != after {
+		i.changes = append(i.changes, difference{What: what, Before: before, After: after})
+	}
+}
+
+// unless foretells the refusal that a status will bring.
+func (i *orderItem) unless(statuses ...registry.Status) {
+	for _, status := range statuses {
+		if i.statuses.Has(status) {
+			i.problem = "The status " + string(status) + " forbids it"
+		}
+	}
+}
+
+func allOrders() []order {
+	return slices.Concat(domainOrders(), domainUpdateOrders(), hostOrders(), contactOrders(), transferOrders())
+}
+
+func (o *order) address() string { return pathTo("do", o.kind.String(), o.verb) }
+
+func orderRoutes() []route {
+	all := []route{{Path: "/do", Who: forTechnicians(0), Page: orderIndex}, {Path: "/do/domain/unlock", Who: forTechnicians(0), Change: orderUnlock}}
+	for _, o := range allOrders() {
+		all = append(all, route{Path: o.address(), Who: forTechnicians(0), Change: ofRegistrar(func(v *visit, r *registry.Registrar) (*change, error) {
+			return (&ordering{visit: v, order: &o, registrar: r}).describe()
+		})})
+	}
+	return all
+}
+
+func orderIndex(v *visit) error {
+	byKind := map[string][]link{}
+	for _, o := range allOrders() {
+		byKind[o.kind.String()] = append(byKind[o.kind.String()], link{Text: o.title, URL: o.address()})
+	}
+	return v.render("order_index.html", head{Title: "Orders", How: "What a program does over EPP. You see what changes, and what it costs, before anything is done."}, byKind)
+}
+
+func orderHead(title, how string) head {
+	return head{Title: title, How: how, Crumbs: []link{{Text: "Orders", URL: "/do"}}}
+}
+
+func (o *ordering) within(fn func() error) error {
+	return o.view(func(tx *store.ReadTx) error {
+		o.tx = tx
+		return fn()
+	})
+}
+
+// entry is value for a field that only some forms have: an address cannot slip in what the form does not show.
+func (o *ordering) entry(name string) string {
+	if !slices.ContainsFunc(o.own, func(f field) bool { return f.Name == name }) {
+		return ""
+	}
+	return o.value(name)
+}
+
+func (o *ordering) takesMany() bool { return o.kind == registry.KindDomain && !o.isEdit }
+
+func (o *ordering) describe() (*change, error) {
+	names := slices.Concat(o.values("name"), o.values("key")) // lists send what was ticked
+	o.r.PostForm.Del("name")
+	o.r.Form.Set("name", strings.Join(names, "\n"))
+	c := &change{Head: orderHead(o.title, o.how), Fields: o.nameFields(), Back: pathTo(o.kind.String() + "s"), Plan: o.plan}
+	switch {
+	case o.isEdit && o.value("name") == "":
+		return nil, o.render("order_which.html", c.Head, field{Name: "name", Label: "Which " + o.kind.String() + "?", Mono: true})
+	case o.address() == "/do/domain/update" && len(names) > 1:
+		return nil, o.redirect(addressWith("/do/domain/change", url.Values{"name": names}))
+	}
+	return c, o.within(func() error {
+		one := &orderItem{name: o.value("name")}
+		if o.load(one); one.roid != "" {
+			c.Back = pathTo(o.kind.String()+"s", one.name)
+		}
+		if o.isEdit {
+			if one.roid == "" {
+				return notFound("You have no such " + o.kind.String())
+			}
+			c.About, c.Head.Crumbs = one.roid, append(c.Head.Crumbs, link{Text: one.name, URL: c.Back})
+		} else {
+			one = &orderItem{}
+		}
+		if o.fields != nil {
+			o.own = o.fields(o, one)
+			c.Fields = append(c.Fields, o.own...)
+		}
+		return nil
+	})
+}
+
+func (o *ordering) nameFields() []field {
+	switch {
+	case o.find != nil:
+		return nil
+	case o.isEdit:
+		return []field{{Name: "name", Kind: fieldHidden}}
+	case o.kind == registry.KindContact:
+		return []field{{Name: "name", Label: "Contact id", Required: true, Mono: true}}
+	case o.kind == registry.KindHost:
+		return []field{{Name: "name", Label: "Host name", Required: true, Mono: true}}
+	default:
+		return []field{
+			{Name: "name", Label: "Names", Hint: "One a line.", Kind: fieldLines},
+			{Name: "file", Label: "Or a file", Hint: "Names, or CSV with a column “name”; up to " + formatCount(maxOrderNames) + ".", Kind: fieldFile},
+		}
+	}
+}
+
+// load finds the item's object. Another registrar's looks like none.
+func (o *ordering) load(i *orderItem) {
+	if o.kind == registry.KindContact {
+		if c, found := o.tx.Contact(registry.ContactID(i.name)); found {
+			if i.transfer = c.Transfer; c.Sponsor == o.Registrar {
+				i.contact, i.roid, i.statuses = c, c.ROID, c.Statuses
+			}
+		}
+		return
+	}
+	name, err := listing.TypedName(i.name)
+	if err != nil {
+		i.problem = "This is no valid name"
+		return
+	}
+	i.name = string(name)
+	i.tld, _ = o.tx.TLDOf(name)
+	if o.kind == registry.KindHost {
+		if h, found := o.tx.Host(name); found && h.Sponsor == o.Registrar {
+			i.host, i.roid, i.statuses = h, h.ROID, h.Statuses
+		}
+	} else if d, found := o.tx.Domain(name); found {
+		if i.transfer = d.Transfer; d.Sponsor == o.Registrar {
+			i.domain, i.roid, i.statuses = d, d.ROID, d.Statuses
+		}
+	}
+}
+
+func (o *ordering) typedNames() ([]listing.NamedDomain, error) {
+	typed, file := o.value("name"), o.file("file")
+	in, from := io.Reader(strings.NewReader(typed)), "The list"
+	switch {
+	case o.find != nil:
+		return o.find(o)
+	case !o.takesMany():
+		return []listing.NamedDomain{{Name: registry.DomainName(typed)}}, nil
+	case (typed == "") == (len(file) == 0):
+		return nil, invalid("name", "Give either names or a file")
+	case typed == "":
+		in, from = textfile.Reader(bytes.NewReader(file)), "The file"
+	}
+	read := listing.ReadNames
+	if o.fee == eppxml.FeeTransfer {
+		read = listing.ReadTransfers
+	}
+	names, err := read(in, from, maxOrderNames)
+	if err != nil {
+		return nil, invalid("name", err.Error())
+	}
+	return names, nil
+}

@@ -1,0 +1,231 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"cadastre/epp/eppxml"
+	"cadastre/fsm/fsmpb"
+	"cadastre/idn"
+	"cadastre/listing"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// maxOrderYears is the longest registration that any TLD allows.
+	maxOrderYears = 10
+	// maxRestoreVersions is how far back the deletion of a restored name is looked for.
+	maxRestoreVersions = 100
+)
+
+func domainOrders() []order {
+	const kind = registry.KindDomain
+	return []order{{
+		kind: kind, verb: "create", title: "Check and register names", how: "You see whether each is free, and its price, before you register it.",
+		deed: "Register", done: "Registered", line: "create", fee: eppxml.FeeCreate, isForeign: true, fields: registrationFields, compose: composeRegistration,
+	}, {
+		kind: kind, verb: "renew", title: "Renew names", how: "A file with the column “expires_at” renews each name once, however often it is sent.",
+		deed: "Renew", done: "Renewed", line: "renew", fee: eppxml.FeeRenew, compose: composeRenewal,
+		fields: func(*ordering, *orderItem) []field { return []field{yearsField()} },
+	}, {
+		kind: kind, verb: "delete", title: "Delete names", how: "A deleted name leaves the DNS at once.",
+		deed: "Delete", done: "Deleted", line: "delete", isDangerous: true, compose: composeDeletion,
+	}, {
+		kind: kind, verb: "restore", title: "Restore deleted names", how: "A restored name is back in the DNS at once, and stays if the report follows in time.",
+		deed: "Restore", done: "Now send the report. Restored", line: "restore request", fee: eppxml.FeeRestore, compose: composeRestore,
+	}, {
+		kind: kind, verb: "report", title: "Report on restored names", how: "Without a report a restored name is deleted again.",
+		deed: "Send the report on", done: "Reported on", line: "restore report", compose: composeRestoreReport,
+		fields: func(*ordering, *orderItem) []field {
+			return []field{{Name: "cause", Label: "Why was it restored?", Hint: "Such as: deleted by mistake.", Required: true}}
+		},
+	}}
+}
+
+func yearsField() field {
+	f := field{Name: "years", Label: "For", Kind: fieldSelect, Options: []option{{Label: "The shortest period"}}}
+	for years := 1; years <= maxOrderYears; years++ {
+		f.Options = append(f.Options, option{strconv.Itoa(years), counted(years, "year", "years")})
+	}
+	return f
+}
+
+func registrationFields(o *ordering, _ *orderItem) []field {
+	fields := slices.Concat([]field{yearsField(), {Name: "registrant", Label: "Holder", Hint: "The id of a contact."}}, domainPartFields("", &registry.Domain{})[:3])
+	phases, needsTable := []option{{Label: "None"}}, false
+	for _, name := range o.registrar.TLDs {
+		tld, found := o.tx.TLD(name)
+		if !found {
+			continue
+		}
+		needsTable = needsTable || tld.Policy.IDNTableRequired
+		for _, phase := range tld.Policy.LaunchPhases {
+			if _, err := policy.RunningPhase(tld, phase.Phase, o.now); err == nil && !slices.Contains(phases, option{Value: phase.String()}) {
+				phases = append(phases, option{Value: phase.String()})
+			}
+		}
+	}
+	if len(phases) > 1 {
+		fields = append(fields, field{Name: "phase", Label: "Phase of the launch", Kind: fieldSelect, Options: phases})
+	}
+	if needsTable {
+		fields = append(fields, field{Name: "table", Label: "IDN table", Hint: "For internationalised names."})
+	}
+	return append(fields, field{Name: "token", Label: "Allocation token", Hint: "Only if the registry gave you one."})
+}
+
+func (o *ordering) tokenElement() [][]byte {
+	if o.entry("token") == "" {
+		return nil
+	}
+	return [][]byte{eppxml.AppendAllocationToken(nil, &eppxml.AllocationToken{Token: o.entry("token")})}
+}
+
+func (o *ordering) launchPhase() *eppxml.LaunchPhase {
+	kind, name, _ := strings.Cut(o.entry("phase"), "/")
+	if kind == "" {
+		return nil
+	}
+	return &eppxml.LaunchPhase{Type: kind, Name: name}
+}
+
+// paidUntil returns the end of the order's period. One that the TLD does not allow is refused by the quote.
+func (o *ordering) paidUntil(i *orderItem, from time.Time) string {
+	years, _ := policy.PeriodYears(i.tld, o.years)
+	return formatDay(policy.AddYears(from, years))
+}
+
+// composeRegistration sets no transfer code: one is made when it is needed (RFC 9154 section 5.1).
+func composeRegistration(o *ordering, i *orderItem) error {
+	parts, err := o.typedParts("", i.tld)
+	if err != nil {
+		return err
+	}
+	parts[partStatuses] = nil // a create has none
+	o.foretell(i, parts[partServers], o.value("registrant"))
+	add, security := o.partElements(i, parts, "--")
+	holder := o.value("registrant")
+	i.body = &eppxml.DomainCreate{Name: i.name, Period: o.period(), NS: add.NS, Registrant: holder, Contacts: add.Contacts, AuthInfo: &eppxml.AuthInfo{}}
+	i.flags = slices.Concat(i.flags, flagEach("--registrant", []string{holder}), flagEach("--phase", o.values("phase")), flagEach("--token", o.values("token")))
+	if i.extensions = o.tokenElement(); security != nil {
+		i.extensions = append(i.extensions, eppxml.AppendSecDNSCreate(nil, security))
+	}
+	if phase := o.launchPhase(); phase != nil {
+		i.extensions, o.next = append(i.extensions, eppxml.AppendLaunchCreate(nil, &eppxml.LaunchCreate{Phase: *phase})), "/domains"
+	}
+	if table := o.entry("table"); table != "" && idn.HasPrefix(i.name) {
+		i.extensions = append(i.extensions, eppxml.AppendIDNData(nil, &eppxml.IDNData{Table: table}))
+	}
+	i.shows("Paid until", "", o.paidUntil(i, o.now))
+	if i.shows("Holder", "", holder); holder == "" && i.tld.Policy.RegistrantRequired && i.tld.Policy.DataModel == registry.DataModelThick {
+		o.notes = []string{"It takes a holder to register it: name one under “Change the entries”."}
+	}
+	i.showParts(domainParts{}, parts)
+	return nil
+}
+
+func composeRenewal(o *ordering, i *orderItem) error {
+	expires := i.domain.ExpiresAt
+	i.unless(registry.StatusClientRenewProhibited, registry.StatusServerRenewProhibited, registry.StatusPendingDelete, registry.StatusPendingTransfer)
+	if known := i.listed.ExpiresAt; !known.IsZero() && formatDay(known) != formatDay(expires) {
+		i.problem = "It is paid until " + formatDay(expires) + " by now"
+	}
+	i.body, i.flags = &eppxml.DomainRenew{Name: i.name, CurExpDate: expires, Period: o.period()}, []string{"--expires", formatTime(expires, time.DateOnly)}
+	i.shows("Paid until", formatDay(expires), o.paidUntil(i, expires))
+	return nil
+}
+
+func composeDeletion(o *ordering, i *orderItem) error {
+	i.unless(registry.StatusClientDeleteProhibited, registry.StatusServerDeleteProhibited, registry.StatusPendingDelete, registry.StatusPendingTransfer)
+	after := "Deleted; can be restored until " + formatDay(policy.AddDays(o.now, i.tld.Policy.RedemptionDays))
+	if slices.ContainsFunc(i.domain.Graces, func(g registry.Grace) bool { return g.Kind == registry.GraceAdd && g.EndsAt.After(o.now) }) {
+		after, o.next = "Free for anybody at once; refunded within the month's limit", "/domains"
+	}
+	i.body = &eppxml.DomainDelete{Name: i.name}
+	i.shows("State", "Registered as "+string(i.roid), after)
+	return nil
+}
+
+func (i *orderItem) restores(restore *eppxml.RGPRestore) {
+	i.body, i.extensions = &eppxml.DomainUpdate{Name: i.name, Chg: &eppxml.DomainChg{}}, [][]byte{eppxml.AppendRGPUpdate(nil, restore)}
+}
+
+func composeRestore(o *ordering, i *orderItem) error {
+	if i.domain.Phase != registry.PhaseRedemption {
+		i.problem = "It is not deleted, or can no longer be restored"
+		return nil
+	}
+	o.next = cmp.Or(o.next, "/do/domain/report?") + "&name=" + i.name
+	i.restores(&eppxml.RGPRestore{Op: eppxml.RestoreRequest})
+	i.shows("State", "Deleted", "Restored, if the report comes by "+formatDay(policy.AddDays(o.now, policy.RestoreReportDays(i.tld))))
+	return nil
+}
+
+// composeRestoreReport takes data and times from the history. The statements are those that RFC 3915 section 4.2.5 asks for.
+func composeRestoreReport(o *ordering, i *orderItem) error {
+	if i.domain.Phase != registry.PhasePendingRestore {
+		i.problem = "No restore waits for a report"
+		return nil
+	}
+	data := func(d *registry.Domain) string {
+		return fmt.Sprintf("holder: %s; name servers: %s", d.Registrant, strings.Join(asTexts(d.NameServerNames()), " "))
+	}
+	o.notes = []string{"We have not restored the name to use or sell it ourselves.", "This report is true as far as we know."}
+	r := &eppxml.RGPReport{PostData: data(i.domain), ResTime: i.domain.RestoreRequestedAt, ResReason: o.value("cause"), Statements: o.notes}
+	r.PreData, r.DelTime = r.PostData, r.ResTime
+	read := 0
+	o.tx.HistoryBack(i.roid, func(version *store.Version) bool {
+		if read++; version.Deleted || version.Domain().Phase == registry.PhaseNone {
+			return false
+		}
+		if version.At.Before(r.DelTime) {
+			r.PreData, r.DelTime = data(version.Domain()), version.At
+		}
+		return read < maxRestoreVersions
+	})
+	i.restores(&eppxml.RGPRestore{Op: eppxml.RestoreReport, Report: r})
+	i.flags = append(flagEach("--statement", r.Statements),
+		"--deleted", formatISO(r.DelTime), "--restored", formatISO(r.ResTime), "--reason", r.ResReason, "--pre", r.PreData, "--post", r.PostData)
+	i.shows("State", "Waits for the report", "Registered")
+	if expires := i.domain.ExpiresAt; !expires.After(o.now) {
+		i.shows("Paid until", formatDay(expires), formatDay(policy.AddYears(expires, 1))+", charged now")
+	}
+	return nil
+}
+
+// orderUnlock is the one order that EPP does not have.
+func orderUnlock(v *visit) (*change, error) {
+	spans := []option{{"1", "An hour"}, {"24", "A day"}, {"168", "A week"}}
+	return &change{
+		Head: orderHead("Lift a registry lock", "It takes two of your people who ask for the same time within a day. Then the lock comes back by itself."),
+		Fields: []field{
+			{Name: "name", Label: "Name", Required: true, Mono: true}, {Name: "hours", Label: "For", Kind: fieldSelect, Options: spans, Value: "1"},
+		},
+		Back: "/do",
+		Plan: func() (*plan, error) {
+			name, wrongName := listing.TypedName(v.value("name"))
+			hours, wrongHours := strconv.ParseUint(v.value("hours"), 10, 16)
+			if wrongName != nil || wrongHours != nil {
+				return nil, invalid("name", "Give the name of a domain and a number of hours")
+			}
+			return &plan{
+				Button: "Ask to lift the lock", Dangerous: true, Lines: []string{commandLine("domain", "unlock", string(name), "--for", fmt.Sprint(hours, "h"))},
+				Rows: []difference{{What: string(name), Before: "Under registry lock", After: "Open for " + counted(hours, "hour", "hours")}},
+				Do: func() (*outcome, error) {
+					result, err := v.execute(&fsmpb.Command{Body: &fsmpb.Command_DomainUnlock{DomainUnlock: &fsmpb.DomainUnlock{Name: string(name), Seconds: uint32(hours) * 3600}}})
+					done := &outcome{Sentence: "The lock is lifted.", Next: pathTo("domains", string(name))}
+					if registry.Code(result.GetCode()) == registry.CodeOKPending {
+						done.Sentence = "Not lifted yet: a colleague has to ask for the same."
+					}
+					return done, err
+				},
+			}, nil
+		},
+	}, nil
+}

@@ -1,0 +1,94 @@
+package console
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/listing"
+	"cadastre/registry"
+)
+
+func hostOrders() []order {
+	const kind = registry.KindHost
+	addresses := field{Name: "addresses", Label: "IP addresses", Hint: "Only of a host below one of your names, with spaces between them.", Mono: true}
+	return []order{{
+		kind: kind, verb: "create", title: "Create a host", how: "A name server that names can use.",
+		deed: "Create", done: "Created", line: "create", isForeign: true, compose: composeNewHost,
+		fields: func(*ordering, *orderItem) []field { return []field{addresses} },
+	}, {
+		kind: kind, verb: "update", title: "Change a host", how: "It changes for every name that uses it.",
+		deed: "Change", done: "Changed", line: "update", isEdit: true, compose: composeHostUpdate,
+		fields: func(_ *ordering, i *orderItem) []field {
+			have := addresses
+			have.Value = strings.Join(asTexts(i.host.Addresses), " ")
+			return []field{{Name: "new", Label: "Host name", Value: i.name, Required: true, Mono: true}, have, clientStatusField(kind, i.statuses)}
+		},
+	}, {
+		kind: kind, verb: "delete", title: "Delete a host", how: "No name may use it.", deed: "Delete", done: "Deleted", line: "delete",
+		compose: func(o *ordering, i *orderItem) error {
+			o.composeRemoval(i, &eppxml.HostDelete{Name: i.name}, o.tx.HostUsers(i.host.Name, 1))
+			return nil
+		},
+	}}
+}
+
+// composeRemoval deletes a host or a contact.
+func (o *ordering) composeRemoval(i *orderItem, body eppxml.Body, users []registry.DomainName) {
+	i.body, o.next = body, pathTo(o.kind.String()+"s")
+	i.shows("State", "Exists as "+string(i.roid), "Deleted")
+	if i.unless(registry.StatusClientDeleteProhibited, registry.StatusServerDeleteProhibited); len(users) > 0 {
+		i.problem = "A name still uses it"
+	}
+}
+
+func (o *ordering) typedAddresses() ([]string, error) {
+	words := typedWords(o.value("addresses"))
+	for i, word := range words {
+		addr, err := netip.ParseAddr(word)
+		if err != nil {
+			return nil, invalid("addresses", "“"+word+"” is no IP address")
+		}
+		words[i] = addr.String()
+	}
+	return words, nil
+}
+
+func addressElements(checked []string) (elements []eppxml.HostAddr) {
+	for _, text := range checked {
+		elements = append(elements, eppxml.HostAddrOf(netip.MustParseAddr(text)))
+	}
+	return elements
+}
+
+func composeNewHost(o *ordering, i *orderItem) error {
+	addresses, err := o.typedAddresses()
+	i.body, i.flags = &eppxml.HostCreate{Name: i.name, Addrs: addressElements(addresses)}, flagEach("--ip", addresses)
+	i.shows("Host", "", i.name)
+	i.showsList("Addresses", nil, addresses)
+	return err
+}
+
+// changeLocks compares the statuses of a host or a contact with those that are ticked.
+func (o *ordering) changeLocks(i *orderItem) (add, remove []eppxml.Status) {
+	added, removed := i.showsList("Locks", clientStatuses(o.kind, i.statuses), o.values("status"))
+	i.flags = slices.Concat(i.flags, flagEach("--add-status", added), flagEach("--rem-status", removed))
+	return eppxml.StatusesOf(added), eppxml.StatusesOf(removed)
+}
+
+func composeHostUpdate(o *ordering, i *orderItem) error {
+	name, err := listing.TypedName(o.value("new"))
+	if err != nil {
+		return invalid("new", err.Error())
+	}
+	want, err := o.typedAddresses()
+	added, removed := i.showsList("Addresses", asTexts(i.host.Addresses), want)
+	update := &eppxml.HostUpdate{Name: i.name, Add: &eppxml.HostAddRem{Addrs: addressElements(added)}, Rem: &eppxml.HostAddRem{Addrs: addressElements(removed)}}
+	i.body, i.flags = update, append(flagEach("--add-addr", added), flagEach("--rem-addr", removed)...)
+	if update.Add.Statuses, update.Rem.Statuses = o.changeLocks(i); name != i.host.Name {
+		update.NewName, i.flags, o.next = string(name), append(i.flags, "--new-name", string(name)), pathTo("hosts", string(name))
+		i.shows("Host name", i.name, string(name))
+	}
+	return err
+}

@@ -1,0 +1,236 @@
+package console
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/fsm/fsmpb"
+	"cadastre/idn"
+	"cadastre/registry"
+)
+
+const (
+	// namesPerCheck is the most that the EPP server takes.
+	namesPerCheck = 100
+	// maxOrderWords and maxOrderOctets bound a field that is read anew for each name; eight long keys fit.
+	maxOrderWords, maxOrderOctets = 200, 8 << 10
+	// Result codes of RFC 5730 section 3. From eppClosing on, the next command would fare no better.
+	eppPending, eppNoSuchObject, eppClosing = 1001, 2303, 2500
+)
+
+// exchange sends an EPP command in the viewer's name. A refusal is an error beside its answer.
+func (v *visit) exchange(request *fsmpb.RequestID, body eppxml.Body, extensions ...[]byte) (*eppxml.ParsedResponse, error) {
+	command := &eppxml.Command{Body: body, ClTRID: "console"}
+	for _, xml := range extensions {
+		element, err := eppxml.ParseElement(xml)
+		if err != nil {
+			return nil, invalid("", "An entry is too long, or has characters that EPP cannot carry")
+		}
+		command.Extensions = append(command.Extensions, element)
+	}
+	from := &DeskSender{Registrar: v.Registrar, Name: v.Name, Reason: v.reason(), Request: request}
+	answer, err := eppxml.ParseResponse(v.server.cfg.Desk.Exchange(v.ctx, from, eppxml.AppendCommand(nil, command)))
+	if err != nil || answer.OK() {
+		return answer, err
+	}
+	result := &answer.Results[0]
+	refusal := &registry.Error{Code: registry.CodeParameterPolicy, Reason: "Not done: " + cmp.Or(strings.Join(result.Reasons, "; "), result.Msg)}
+	if len(result.Values) > 0 {
+		refusal.Value = result.Values[0].Text
+	}
+	if result.Code == eppClosing {
+		refusal.Code, refusal.Reason = registry.CodeOutcomeUnknown, strings.TrimPrefix(refusal.Reason, "Not done: ")
+	}
+	return answer, refusal
+}
+
+func (o *ordering) period() eppxml.Period {
+	if o.years == 0 {
+		return eppxml.Period{}
+	}
+	return eppxml.Period{Count: int(o.years), Unit: eppxml.UnitYear}
+}
+
+func (o *ordering) plan() (*plan, error) {
+	for _, f := range o.own {
+		if text := strings.Join(o.values(f.Name), " "); len(text) > maxOrderOctets || len(typedWords(text)) > maxOrderWords {
+			return nil, invalid(f.Name, "“"+f.Label+"” is too long")
+		}
+	}
+	years, err := strconv.ParseUint(cmp.Or(o.entry("years"), "0"), 10, 6)
+	if err != nil {
+		return nil, invalid("years", "A period is a number of years")
+	}
+	o.years = uint32(years)
+	var items []*orderItem
+	var balanceMinor int64
+	err = o.within(func() error {
+		names, err := o.typedNames()
+		for _, listed := range names {
+			items = append(items, &orderItem{name: string(listed.Name), listed: listed})
+			if err := o.prepare(items[len(items)-1]); err != nil {
+				return err
+			}
+		}
+		balanceMinor = o.tx.Balance(o.Registrar)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	for some := range slices.Chunk(possibleItems(items), namesPerCheck) {
+		if err := o.quote(some); err != nil {
+			return nil, err
+		}
+	}
+	return o.planOf(items, balanceMinor), nil
+}
+
+func possibleItems(items []*orderItem) []*orderItem {
+	return slices.DeleteFunc(slices.Clone(items), func(i *orderItem) bool { return i.problem != "" })
+}
+
+func (o *ordering) prepare(i *orderItem) error {
+	switch o.load(i); {
+	case i.problem != "":
+	case i.roid == "" && !o.isForeign:
+		i.problem = "You have no such " + o.kind.String()
+	case o.fee != "" && (i.tld == nil || !slices.Contains(o.registrar.TLDs, i.tld.Name)):
+		i.problem = "You are not accredited for its TLD"
+	default:
+		if err := o.compose(o, i); err != nil {
+			return err
+		}
+		if len(i.changes) == 0 {
+			i.problem = cmp.Or(i.problem, "Nothing would change")
+		}
+	}
+	return nil
+}
+
+// quote asks what the items cost, and has their commands agree to no more than that (RFC 8748).
+func (o *ordering) quote(items []*orderItem) error {
+	if o.fee == "" {
+		return nil
+	}
+	check := &eppxml.DomainCheck{}
+	for _, i := range items {
+		check.Names = append(check.Names, i.name)
+	}
+	extensions := append(o.tokenElement(), eppxml.AppendFeeCheck(nil, &eppxml.FeeCheck{Commands: []eppxml.FeeCommand{{Name: o.fee, Period: o.period()}}}))
+	if phase := o.launchPhase(); phase != nil {
+		extensions = append(extensions, eppxml.AppendLaunchCheck(nil, &eppxml.LaunchCheck{Form: eppxml.LaunchAvail, Phase: phase}))
+	}
+	answer, err := o.exchange(nil, check, extensions...)
+	if err != nil {
+		return err
+	}
+	at := slices.IndexFunc(answer.Extensions, func(e eppxml.Element) bool { return e.NS == eppxml.NSFee })
+	names := answer.Data(eppxml.NSDomain, "chkData")
+	if at < 0 || names == nil || len(names.Children) != len(items) || len(answer.Extensions[at].Children) != 1+len(items) {
+		return errors.New("a check was not answered for each name")
+	}
+	for n, i := range items {
+		if o.fee == eppxml.FeeCreate {
+			i.problem = childText(&names.Children[n], "reason")
+		}
+		if err := o.agree(i, &answer.Extensions[at].Children[1+n]); err != nil { // the currency comes first
+			return err
+		}
+	}
+	return nil
+}
+
+func childText(e *eppxml.Element, name string) string {
+	return cmp.Or(e.Child(name), &eppxml.Element{}).Text
+}
+
+func (o *ordering) agree(i *orderItem, fees *eppxml.Element) error {
+	quote := cmp.Or(fees.Child("command"), fees)
+	i.problem, i.priceClass = cmp.Or(i.problem, childText(quote, "reason")), childText(fees, "class")
+	for _, part := range quote.Children {
+		if part.Name != "fee" {
+			continue
+		}
+		minor, err := registry.ParseMinorUnits(part.Text)
+		if err != nil {
+			return err
+		}
+		i.priceMinor += minor
+	}
+	amount, verb, currency := registry.FormatMinorUnits(i.priceMinor), string(o.fee), i.tld.Policy.Currency
+	if o.fee == eppxml.FeeRestore {
+		verb = "update"
+	}
+	price := formatAmount(i.priceMinor) + " " + currency
+	if i.priceClass != "standard" {
+		price += " (" + i.priceClass + ")"
+	}
+	i.shows("Price", "", price)
+	i.extensions = append(i.extensions, eppxml.AppendFeeTransform(nil, verb, &eppxml.FeeTransform{Currency: currency, Fees: []eppxml.Fee{{Amount: amount}}}))
+	if i.flags = append(i.flags, "--fee", amount); o.years > 0 {
+		i.flags = append(i.flags, "--period", fmt.Sprint(o.years, "y"))
+	}
+	return nil
+}
+
+// rows returns a row for each change of an item that is alone, and one that can be unticked among many.
+func (i *orderItem) rows(isAlone bool) []difference {
+	if i.problem != "" {
+		return []difference{{What: shownOrderName(i.name), Problem: i.problem}}
+	}
+	if isAlone {
+		return i.changes
+	}
+	var before, after []string
+	for _, c := range i.changes {
+		if after = append(after, c.What+": "+cmp.Or(c.After, "none")); c.Before != "" {
+			before = append(before, c.What+": "+c.Before)
+		}
+	}
+	return []difference{{What: shownOrderName(i.name), Key: i.name, Before: strings.Join(before, "\n"), After: strings.Join(after, "\n")}}
+}
+
+// shownOrderName has both forms of an internationalised name, so that nobody pays for one that only looks alike.
+func shownOrderName(name string) string {
+	if shown := idn.Display(name); shown != name {
+		return shown + " (" + name + ")"
+	}
+	return name
+}
+
+func (o *ordering) planOf(items []*orderItem, balanceMinor int64) *plan {
+	p, possible, sum := &plan{Notes: o.notes, Dangerous: o.isDangerous}, possibleItems(items), int64(0)
+	for _, i := range items {
+		p.Rows = append(p.Rows, i.rows(len(items) == 1)...)
+	}
+	if len(possible) == 0 {
+		return p
+	}
+	for _, name := range o.newHosts {
+		p.Notes, p.Lines = append(p.Notes, "The host "+name+" is created first."), append(p.Lines, commandLine("epp", "create", "host", name))
+	}
+	for _, i := range possible {
+		sum += i.priceMinor
+		if i.hasNoLine {
+			continue
+		}
+		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{"epp"}, strings.Fields(o.line), []string{o.kind.String(), i.name}, i.flags)...))
+	}
+	p.Button = o.deed + " " + counted(len(possible), "name", "names")
+	if p.Do = func() (*outcome, error) { return o.sendMany(items) }; len(items) == 1 {
+		p.Button, p.Do = o.deed+" "+shownOrderName(items[0].name), func() (*outcome, error) { return o.sendOne(items[0]) }
+	}
+	if o.fee != "" {
+		p.Button += " for " + formatAmount(sum) + " " + o.registrar.Currency
+		if sum > max(0, balanceMinor+o.registrar.CreditLimit) {
+			p.Notes = append(p.Notes, "The account does not cover this. What cannot be paid will be refused.")
+		}
+	}
+	return p
+}

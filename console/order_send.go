@@ -1,0 +1,72 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+
+	"cadastre/epp/eppxml"
+)
+
+// createHosts makes the name servers that are missing. A second try finds them there, so they need no request ids.
+func (o *ordering) createHosts() error {
+	for _, name := range o.newHosts {
+		if _, err := o.exchange(nil, &eppxml.HostCreate{Name: name}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isWaiting tells what waits for the registry from deletions and transfers, which are pending by nature.
+func (o *ordering) isWaiting(answer *eppxml.ParsedResponse) bool {
+	return answer.Code() == eppPending && o.verb != "delete" && o.verb != "transfer"
+}
+
+func (o *ordering) sendOne(i *orderItem) (*outcome, error) {
+	if err := o.createHosts(); err != nil {
+		return nil, err
+	}
+	answer, err := o.exchange(o.requestID(1), i.body, i.extensions...)
+	if err != nil {
+		return nil, err
+	}
+	done := &outcome{Sentence: o.done + " " + shownOrderName(i.name) + ".", Secret: i.secret, Next: cmp.Or(o.next, pathTo(o.kind.String()+"s", i.name))}
+	if o.isWaiting(answer) {
+		done.Sentence = "Not done yet: the registry has to agree. A message will say what became of " + i.name + "."
+	}
+	return done, nil
+}
+
+func (o *ordering) sendMany(items []*orderItem) (*outcome, error) {
+	if !slices.ContainsFunc(items, func(i *orderItem) bool { return o.isTicked(i.name) }) {
+		return nil, invalid("", "No name is ticked")
+	}
+	if err := o.createHosts(); err != nil {
+		return nil, err
+	}
+	results := &table{Label: "Results", Columns: []column{{Label: "Name"}, {Label: "Result"}}}
+	sent, done, hasStopped := 0, 0, false
+	for place, i := range items {
+		result := cell{Text: "Left out. " + i.problem, Class: "soft"}
+		switch {
+		case i.problem != "" || !o.isTicked(i.name):
+		case hasStopped:
+			result = cell{Text: "Not sent: the registry takes no commands now.", Class: "st warn"}
+		default:
+			request := o.requestID(uint64(place) + 2)
+			if sent++; sent == 1 { // by which a repeated form is known
+				request = o.requestID(1)
+			}
+			switch answer, err := o.exchange(request, i.body, i.extensions...); {
+			case err != nil:
+				result, hasStopped = cell{Text: o.explain(err), Class: "st stop"}, answer == nil || answer.Code() >= eppClosing
+			case o.isWaiting(answer):
+				result = cell{Text: "Waits for the registry.", Class: "st wait"}
+			default:
+				result, done = cell{Text: "Done.", Class: "st"}, done+1
+			}
+		}
+		results.Rows = append(results.Rows, row{Cells: []cell{{Text: shownOrderName(i.name), Class: "m"}, result}})
+	}
+	return &outcome{Sentence: o.done + " " + formatCount(done) + " of " + counted(len(items), "name", "names"), Results: results, Next: o.next}, nil
+}

@@ -1,0 +1,91 @@
+package console
+
+import (
+	"cmp"
+	"crypto/rand"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/policy"
+	"cadastre/registry"
+)
+
+func transferOrders() (all []order) {
+	for _, kind := range []registry.ObjectKind{registry.KindDomain, registry.KindContact} {
+		code := field{Name: "code", Label: "Transfer code", Kind: fieldPassword, Late: true}
+		request := order{
+			kind: kind, verb: "transfer", title: "Ask for a transfer", how: "You need the transfer code that the holder got from the present registrar.",
+			deed: "Request", done: "Asked for", line: "transfer request", isForeign: true, compose: composeTransferRequest,
+			fields: func(*ordering, *orderItem) []field { return []field{code} },
+		}
+		if kind == registry.KindDomain {
+			request.fee, request.how = eppxml.FeeTransfer, request.how+" With many names, put each code behind its name, after a comma."
+			request.fields = func(*ordering, *orderItem) []field { return []field{yearsField(), code} }
+		}
+		all = append(all, request, order{
+			kind: kind, verb: "code", title: "Make a transfer code", how: "Whoever has it can ask for a transfer. The registry keeps only its hash.",
+			deed: "Make a code for", done: "Made a transfer code for", line: "update", isEdit: true, isDangerous: true, compose: composeTransferCode,
+		})
+		for _, words := range [][2]string{{"Approve", "Approved"}, {"Reject", "Rejected"}, {"Cancel", "Cancelled"}} {
+			verb := strings.ToLower(words[0])
+			all = append(all, order{
+				kind: kind, verb: verb, title: words[0] + " a transfer", how: "The other registrar gets a message.",
+				deed: words[0] + " the transfer of", done: words[1] + " the transfer of", line: "transfer " + verb,
+				isForeign: verb == "cancel", isDangerous: verb == "approve", compose: composeTransferAnswer,
+			})
+		}
+	}
+	return all
+}
+
+func (o *ordering) composeTransfer(i *orderItem, op eppxml.TransferOp, code *eppxml.AuthInfo) {
+	i.body, o.next = &eppxml.DomainTransfer{Op: op, Name: i.name, Period: o.period(), AuthInfo: code}, accountPath(o.registrar, "transfers")
+	if o.kind == registry.KindContact {
+		i.body, o.next = &eppxml.ContactTransfer{Op: op, ID: i.name, AuthInfo: code}, o.next+"?of=contacts"
+	}
+}
+
+func composeTransferRequest(o *ordering, i *orderItem) error {
+	if i.roid != "" {
+		i.problem = "It is yours already"
+	}
+	o.composeTransfer(i, eppxml.TransferRequest, &eppxml.AuthInfo{Password: cmp.Or(i.listed.AuthInfo, o.value("code"))})
+	i.flags = []string{"--auth", "CODE"}
+	i.shows("Registrar", "Another", string(o.Registrar)+", unless the other rejects it")
+	return nil
+}
+
+func composeTransferAnswer(o *ordering, i *orderItem) error {
+	t, op := i.transfer, eppxml.TransferOp(o.verb)
+	if !t.IsPending() || op == eppxml.TransferCancel && t.Requester != o.Registrar {
+		i.problem = "No such transfer waits"
+		return nil
+	}
+	after := "It stays with " + string(t.Losing)
+	if op == eppxml.TransferApprove {
+		after = "It goes to " + string(t.Requester) + " at once"
+	}
+	o.composeTransfer(i, op, nil)
+	i.shows("Transfer", string(t.Requester)+" asked for it on "+formatMinute(t.RequestedAt), after)
+	return nil
+}
+
+func composeTransferCode(o *ordering, i *orderItem) error {
+	tlds := o.tx.TLDs() // a contact belongs to none, and keeps the rules of all
+	if i.tld != nil {
+		tlds = []*registry.TLD{i.tld}
+	}
+	i.secret, i.flags = rand.Text(), []string{"--auth", "CODE"}
+	for _, tld := range tlds {
+		for len(i.secret) < int(tld.Policy.AuthInfoCharacters) {
+			i.secret += rand.Text()[:1]
+		}
+	}
+	code := &eppxml.AuthInfo{Password: i.secret}
+	if i.body = (&eppxml.DomainUpdate{Name: i.name, Chg: &eppxml.DomainChg{AuthInfo: code}}); i.contact != nil {
+		i.body = &eppxml.ContactUpdate{ID: i.name, Chg: &eppxml.ContactChg{AuthInfo: code}}
+	}
+	i.unless(registry.StatusClientUpdateProhibited, registry.StatusServerUpdateProhibited)
+	i.shows("Transfer code", "Any earlier one", "A new one, valid until "+formatDay(policy.AuthInfoExpiry(o.now, tlds...)))
+	return nil
+}

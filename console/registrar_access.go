@@ -1,0 +1,161 @@
+package console
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+func registrarAccess(v *visit) error {
+	r, err := v.pathRegistrar()
+	if err != nil {
+		return err
+	}
+	page := &accountView{Registrar: r, Home: accountPath(r), MayAccess: v.may(accountPath(r, "access", "networks"))}
+	if page.Connection, err = v.connectionOf(r, true); err != nil {
+		return err
+	}
+	h := accountHead(r, "Access", page.Connection.Sentence+". Certificates and networks hold for EPP, not for this console.",
+		link{Text: "New EPP password", URL: accountPath(r, "password")})
+	return v.render("registrar_access.html", h, page)
+}
+
+// registrarPlan is the plan of one update of a registrar; flags are those of "cadastre registrar set".
+func registrarPlan(r *registry.Registrar, update *fsmpb.RegistrarUpdate, button, done string, rows []difference, flags ...string) *plan {
+	if len(rows) == 0 {
+		return &plan{Notes: []string{"Nothing would change."}, NoReason: true}
+	}
+	update.Id = string(r.ID)
+	return &plan{
+		Button: button, Done: done, Rows: rows, Lines: []string{commandLine(append([]string{"registrar", "set", update.GetId()}, flags...)...)},
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: update}}},
+	}
+}
+
+func (v *visit) uploadedCertificate(id registry.RegistrarID) (sum []byte, shown difference, err error) {
+	cert, err := v.server.cfg.Desk.Certificate(id, v.file("certificate"))
+	if err != nil {
+		return nil, shown, invalid("certificate", err.Error())
+	}
+	fingerprint := sha256.Sum256(cert.Raw)
+	return fingerprint[:], difference{What: "Certificate, valid until " + formatDay(cert.NotAfter), After: hex.EncodeToString(fingerprint[:])}, nil
+}
+
+func pinCertificate(v *visit, r *registry.Registrar) (*change, error) {
+	return &change{
+		Head:   accountHead(r, "Add the next certificate", "The registry issues it. Pin it here before your programs use it, and remove the old one afterwards."),
+		Fields: []field{{Name: "certificate", Label: "Certificate", Hint: "PEM, without its key.", Kind: fieldFile, Required: true}},
+		Back:   accountPath(r, "access"), About: r.ROID,
+		Plan: func() (*plan, error) {
+			sum, shown, err := v.uploadedCertificate(r.ID)
+			if err != nil {
+				return nil, err
+			}
+			isFirst := r.HasCertificate(nil)
+			if !isFirst && r.HasCertificate(sum) {
+				return nil, invalid("certificate", "This certificate is pinned already")
+			}
+			update := &fsmpb.RegistrarUpdate{AddCertificateSha256: [][]byte{sum}}
+			p := registrarPlan(r, update, "Pin the certificate", "The certificate is pinned.", []difference{shown}, "--add-epp-cert", "FILE")
+			if p.Dangerous = true; isFirst {
+				p.Rows = append(p.Rows, difference{What: "All other certificates", Before: "Admitted", After: "Refused"})
+				p.Notes = []string{"None is pinned so far. Pin the one that your programs use now first, or their sessions end."}
+			}
+			return p, nil
+		},
+	}, nil
+}
+
+func unpinCertificate(v *visit, r *registry.Registrar) (*change, error) {
+	return &change{
+		Head:   accountHead(r, "Remove a certificate", "Sessions that were opened with it end at their next command."),
+		Fields: []field{{Name: "sha256", Kind: fieldHidden}}, Back: accountPath(r, "access"), About: r.ROID,
+		Plan: func() (*plan, error) {
+			text := v.value("sha256")
+			sum, err := hex.DecodeString(text)
+			if err != nil || len(r.CertificateSHA256) == 0 || !r.HasCertificate(sum) {
+				return nil, notFound("No such certificate is pinned")
+			}
+			update := &fsmpb.RegistrarUpdate{RemoveCertificateSha256: [][]byte{sum}}
+			p := registrarPlan(r, update, "Remove the certificate", "The certificate is removed.", []difference{{What: "Certificate", Before: text}}, "--remove-epp-cert", text)
+			if p.Dangerous = true; len(r.CertificateSHA256) == 1 {
+				p.Notes = []string{"It is the last one: no program can log in until another is pinned."}
+			}
+			return p, nil
+		},
+	}, nil
+}
+
+func networksOf(r *registry.Registrar) []string { return asTexts(r.Sources) }
+
+func registrarNetworks(v *visit, r *registry.Registrar) (*change, error) {
+	have := networksOf(r)
+	return &change{
+		Head: accountHead(r, "Change networks", "Programs may log in from these only. Sessions from elsewhere end at their next command."),
+		Fields: []field{{
+			Name: "networks", Label: "Networks", Hint: "Such as 192.0.2.0/24 2001:db8::/48. None: from anywhere.", Value: strings.Join(have, " "), Mono: true,
+		}},
+		Back: accountPath(r, "access"), About: r.ROID,
+		Plan: func() (*plan, error) {
+			want := typedWords(v.value("networks"))
+			for i, text := range want {
+				network, err := fsm.ParseSource(text)
+				if err != nil {
+					return nil, invalid("networks", v.explain(err))
+				}
+				want[i] = network.String()
+			}
+			update := &fsmpb.RegistrarUpdate{AddSources: lacking(have, want), RemoveSources: lacking(want, have)}
+			flags := append(flagEach("--source", update.AddSources), flagEach("--remove-source", update.RemoveSources)...)
+			var rows []difference
+			if len(flags) > 0 {
+				rows = []difference{{What: "Logins from", Before: cmp.Or(strings.Join(have, ", "), "Anywhere"), After: cmp.Or(strings.Join(want, ", "), "Anywhere")}}
+			}
+			p := registrarPlan(r, update, "Change the networks", "The networks are changed.", rows, flags...)
+			p.Dangerous = true
+			return p, nil
+		},
+	}, nil
+}
+
+// typedWords splits a field at white space and commas.
+func typedWords(text string) []string { return strings.Fields(strings.ReplaceAll(text, ",", " ")) }
+
+// typedLines returns the lines of a field that are not empty.
+func typedLines(text string) (lines []string) {
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// lacking returns what have lacks of want.
+func lacking(have, want []string) []string {
+	return slices.DeleteFunc(slices.Clone(want), func(text string) bool { return slices.Contains(have, text) })
+}
+
+func asTexts[T any](values []T) (texts []string) {
+	for _, value := range values {
+		texts = append(texts, fmt.Sprint(value))
+	}
+	return texts
+}
+
+// flagEach repeats a flag for each value that is not empty.
+func flagEach(flag string, values []string) (arguments []string) {
+	for _, value := range values {
+		if value != "" {
+			arguments = append(arguments, flag, value)
+		}
+	}
+	return arguments
+}

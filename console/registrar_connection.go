@@ -1,0 +1,199 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/singleflight"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
+)
+
+const (
+	// certificateWarningDays is time enough to have another one issued.
+	certificateWarningDays = 30
+	// connectionPatience is how long a registrar's first page waits for distant or dead nodes, if it has answers younger than connectionMaxAge.
+	connectionPatience, connectionMaxAge = 25 * time.Millisecond, 5 * time.Minute
+	// connectionCodes is how many result codes that page names.
+	connectionCodes = 6
+)
+
+// nodeActivities is what each node remembers of a registrar.
+type nodeActivities = []*clusterpb.RegistrarActivityResponse
+
+// connectionMemory has the last answers of the nodes, without the rings.
+type connectionMemory struct {
+	asking singleflight.Group
+	last   sync.Map // by registry.RegistrarID, of connectionAnswers
+}
+
+type connectionAnswers struct {
+	at    time.Time
+	nodes nodeActivities
+}
+
+func (v *visit) askConnections(id registry.RegistrarID, needsFresh bool) (nodeActivities, error) {
+	memory, desk, ctx := &v.server.connections, v.server.cfg.Desk, context.WithoutCancel(v.ctx)
+	fresh := memory.asking.DoChan(string(id), func() (any, error) {
+		nodes, err := desk.Activity(ctx, id) // which has its own time limit
+		for _, n := range nodes {
+			n.Refused = nil
+		}
+		memory.last.Store(id, connectionAnswers{time.Now(), nodes})
+		return nodes, err
+	})
+	kept, _ := memory.last.Load(id)
+	last, _ := kept.(connectionAnswers)
+	var impatient <-chan time.Time
+	if !needsFresh && time.Since(last.at) < connectionMaxAge {
+		impatient = time.After(connectionPatience)
+	}
+	select {
+	case <-impatient:
+		return last.nodes, nil
+	case result := <-fresh:
+		nodes, _ := result.Val.(nodeActivities)
+		return nodes, result.Err
+	}
+}
+
+// registrarConnection is how a registrar's programs get on, over all nodes.
+type registrarConnection struct {
+	Nodes                     nodeActivities
+	Sentence, Silent, Warning string
+	Networks                  string
+	Certificates              []registrarCertificate
+	Refused                   []refusedSum
+}
+
+// registrarCertificate is one that admits the registrar. The state has fingerprints only, so its times are known once it was used.
+type registrarCertificate struct {
+	SHA256            string
+	IsPinned          bool
+	ExpiresAt, UsedAt time.Time
+}
+
+type refusedSum struct {
+	Words string
+	Code  uint32
+	Count uint64
+}
+
+func (v *visit) connectionOf(r *registry.Registrar, needsFresh bool) (*registrarConnection, error) {
+	nodes, err := v.askConnections(r.ID, needsFresh)
+	if err != nil {
+		return nil, err
+	}
+	c := &registrarConnection{
+		Nodes: nodes, Sentence: "No EPP session is open", Silent: silentAbout(nodes),
+		Networks: strings.Join(networksOf(r), " "), Certificates: admittingCertificates(r, nodes),
+	}
+	sessions, busy, byCode := uint32(0), 0, map[uint32]uint64{}
+	for _, n := range nodes {
+		if n.GetSessions() > 0 {
+			sessions, busy = sessions+n.GetSessions(), busy+1
+			c.Sentence = counted(sessions, "session", "sessions") + " on " + counted(busy, "node", "nodes")
+		}
+		for _, refused := range n.GetRefusedToday() {
+			byCode[refused.GetCode()] += refused.GetCount()
+		}
+	}
+	for code, count := range byCode {
+		c.Refused = append(c.Refused, refusedSum{resultWords(code), code, count})
+	}
+	slices.SortFunc(c.Refused, func(a, b refusedSum) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Code, b.Code)) })
+	c.Refused, c.Warning = c.Refused[:min(len(c.Refused), connectionCodes)], certificateWarning(r, c.Certificates, time.Now())
+	return c, nil
+}
+
+func silentAbout(nodes nodeActivities) string {
+	var silent []string
+	for _, n := range nodes {
+		if n.GetSilent() {
+			silent = append(silent, n.GetNodeId())
+		}
+	}
+	if len(silent) == 0 {
+		return ""
+	}
+	return "No answer from " + strings.Join(silent, ", ") + ": what happened there is missing."
+}
+
+func admittingCertificates(r *registry.Registrar, nodes nodeActivities) []registrarCertificate {
+	known := map[string]registrarCertificate{}
+	for _, sum := range r.CertificateSHA256 {
+		known[string(sum)] = registrarCertificate{SHA256: hex.EncodeToString(sum), IsPinned: true}
+	}
+	for _, n := range nodes {
+		for _, used := range n.GetCertificates() {
+			sum, at := used.GetSha256(), time.UnixMilli(used.GetUsedAtMs())
+			if before := known[string(sum)]; len(sum) == sha256.Size && r.HasCertificate(sum) && at.After(before.UsedAt) {
+				known[string(sum)] = registrarCertificate{hex.EncodeToString(sum), before.IsPinned, time.UnixMilli(used.GetExpiresAtMs()), at}
+			}
+		}
+	}
+	return slices.SortedFunc(maps.Values(known), func(a, b registrarCertificate) int { return cmp.Compare(a.SHA256, b.SHA256) })
+}
+
+func certificateWarning(r *registry.Registrar, certificates []registrarCertificate, now time.Time) string {
+	if len(certificates) == 0 {
+		if r.PinsCertificates {
+			return "No certificate is pinned: no program can log in."
+		}
+		return ""
+	}
+	end := slices.MaxFunc(certificates, func(a, b registrarCertificate) int { return a.ExpiresAt.Compare(b.ExpiresAt) }).ExpiresAt
+	switch {
+	case end.IsZero() || end.After(now.AddDate(0, 0, certificateWarningDays)):
+		return ""
+	case slices.ContainsFunc(certificates, func(c registrarCertificate) bool { return c.UsedAt.IsZero() }):
+		return "The certificate in use is valid until " + formatDay(end) + ". Another one is pinned and not in use yet."
+	default:
+		return "The certificate in use is valid until " + formatDay(end) + ". The next one is not pinned yet."
+	}
+}
+
+// resultWords says what a result code of RFC 5730 section 3 means to a registrar.
+func resultWords(code uint32) string {
+	return cmp.Or(map[uint32]string{
+		2001: "Malformed command", 2002: "Out of order", 2003: "Value is missing", 2004: "Value is out of range", 2005: "Malformed value",
+		2104: "Not enough money", 2105: "Cannot be renewed", 2106: "Cannot be transferred", 2200: "Login failed", 2201: "Not allowed",
+		2202: "Wrong transfer code", 2300: "Transfer is under way", 2301: "No transfer waits", 2302: "Name is taken", 2303: "Does not exist",
+		2304: "Name is locked", 2305: "Still in use", 2306: "Against the rules", 2308: "Against the data policy", 2400: "Try again later",
+		2500: "Connection closed", 2501: "Not admitted", 2502: "Too many sessions",
+	}[code], "Not offered")
+}
+
+func registrarRefusals(v *visit, r *registry.Registrar) (*list, error) {
+	nodes, err := v.server.cfg.Desk.Activity(v.ctx, r.ID)
+	l := &list{
+		Head:    accountHead(r, "Refused commands", "Each node remembers the latest ones since it started. "+silentAbout(nodes)),
+		Filters: []field{{Name: "q", Label: "Name, code or transaction"}},
+		Columns: []column{
+			{Name: "at", Label: "Time"}, {Name: "command", Label: "Command"}, {Name: "object", Label: "Name"}, {Name: "code", Label: "Code"},
+			{Name: "reason", Label: "Why"}, {Name: "sender", Label: "From"}, {Name: "node", Label: "Node"}, {Name: "cltrid", Label: "clTRID"}, {Name: "svtrid"},
+		},
+		NewestFirst: true, Empty: "No such command was refused.",
+	}
+	for _, n := range nodes {
+		for _, c := range slices.Backward(n.GetRefused()) {
+			at := time.UnixMilli(c.GetAtMs())
+			l.Rows = append(l.Rows, row{Cells: []cell{
+				{Text: formatTime(at, "2 Jan, 15:04:05"), Value: formatISO(at), Class: "soft nw"}, {Text: c.GetVerb()}, {Text: c.GetObject(), Class: "m"},
+				{Text: fmt.Sprint(c.GetCode()), Class: "m soft"}, {Text: resultWords(c.GetCode()) + ": " + c.GetReason()},
+				{Text: c.GetSender()}, {Text: n.GetNodeId()}, {Text: c.GetCltrid(), Class: "m soft"}, {Text: c.GetSvtrid()},
+			}})
+		}
+	}
+	slices.SortStableFunc(l.Rows, func(a, b row) int { return cmp.Compare(b.Cells[0].Value, a.Cells[0].Value) })
+	return l, err
+}

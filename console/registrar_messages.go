@@ -1,0 +1,107 @@
+package console
+
+import (
+	"strconv"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// messageView is a message as a sentence and as EPP brings it. Only the registrar gets the latter, which may hold a holder's data.
+type messageView struct {
+	*registry.PollMessage
+	Text, XML, Path string
+	IsFirst         bool
+}
+
+func waitingMessages(v *visit, tx *store.ReadTx) int { return int(tx.PollQueue(v.Registrar).Count) }
+
+func (v *visit) readMessage(tx *store.ReadTx, r *registry.Registrar, number uint64) (*messageView, error) {
+	m, found := tx.PollMessage(r.ID, number)
+	if !found {
+		return nil, notFound("No such message waits: it may have been acknowledged")
+	}
+	text, frame, err := v.server.cfg.Desk.Message(tx, m)
+	return &messageView{
+		PollMessage: m, Text: text + ".", XML: strings.ReplaceAll(string(frame), "><", ">\n<"),
+		Path: accountPath(r, "messages", strconv.FormatUint(number, 10)), IsFirst: number == tx.PollQueue(r.ID).Head,
+	}, err
+}
+
+func registrarMessages(v *visit, r *registry.Registrar) (*list, error) {
+	l := &list{
+		Head:    accountHead(r, "Messages", "This is the queue that EPP polls. Only the first message can be acknowledged; it is then gone for programs too."),
+		Columns: []column{{Name: "number", Label: "No."}, {Name: "at", Label: "Time"}, {Name: "object"}, {Name: "text", Label: "Message"}},
+		Empty:   "Nothing waits.",
+		Each:    func(after string, yield func(row) bool) error { return v.eachMessage(r, after, yield) },
+	}
+	return l, v.view(func(tx *store.ReadTx) (err error) {
+		queue := tx.PollQueue(r.ID)
+		if queue.Count == 0 {
+			return nil
+		}
+		l.Head.Title = counted(queue.Count, "message waits", "messages wait")
+		if !v.isStaff() {
+			l.Above = "registrar_message.html"
+			l.Data, err = v.readMessage(tx, r, queue.Head)
+		}
+		return err
+	})
+}
+
+func (v *visit) eachMessage(r *registry.Registrar, after string, yield func(row) bool) error {
+	last, err := numberCursor(after, 0)
+	if err != nil {
+		return err
+	}
+	return v.view(func(tx *store.ReadTx) error {
+		queue := tx.PollQueue(r.ID)
+		for n := max(queue.Head, last+1); n < queue.Head+queue.Count; n++ {
+			m, err := v.readMessage(tx, r, n)
+			if err != nil {
+				return err
+			}
+			number, text := strconv.FormatUint(n, 10), cell{Text: m.Text}
+			if !v.isStaff() {
+				text.URL = m.Path
+			}
+			at := cell{Text: formatMinute(m.At), Value: formatISO(m.At), Class: "soft nw"}
+			if !yield(row{Cursor: number, Cells: []cell{{Text: number, Class: "soft"}, at, {Text: m.Key}, text}}) {
+				break
+			}
+		}
+		return nil
+	})
+}
+
+func registrarMessage(v *visit) error {
+	r, err := v.pathRegistrar()
+	if err != nil {
+		return err
+	}
+	number, _ := strconv.ParseUint(v.path("number"), 10, 64) // no message has the number 0
+	var m *messageView
+	err = v.view(func(tx *store.ReadTx) (err error) {
+		m, err = v.readMessage(tx, r, number)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return v.render("registrar_message.html", accountHead(r, "Message "+formatCount(number), "", link{Text: "All messages", URL: accountPath(r, "messages")}), m)
+}
+
+func acknowledgeMessage(v *visit) error {
+	answer, err := v.exchange(nil, &eppxml.Poll{Op: eppxml.PollAck, MsgID: v.path("number")})
+	switch {
+	case err == nil:
+		v.say("Acknowledged.")
+	case answer != nil && answer.Code() == eppNoSuchObject:
+		v.say("This one is no longer the first: your program or a colleague has acknowledged it meanwhile.")
+	default:
+		return err
+	}
+	return v.redirect(pathTo("registrars", string(v.Registrar), "messages"))
+}

@@ -1,0 +1,231 @@
+package console
+
+import (
+	"cmp"
+	"crypto/rand"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"cadastre/disclose"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/argon2id"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// eppPasswordChars is the most that EPP allows.
+const eppPasswordChars = 16
+
+func registrarList(v *visit) (*list, error) {
+	if !v.isStaff() {
+		return nil, v.redirect(pathTo("registrars", string(v.Registrar)))
+	}
+	create := link{Text: "Add a registrar", URL: "/new/registrar", Main: true}
+	l := &list{
+		Head: head{Title: "Registrars", Actions: []link{create}}, Filters: []field{{Name: "q", Label: "Name or id"}},
+		Columns: []column{
+			{Name: "id", Label: "Id"}, {Name: "name", Label: "Name"}, {Name: "state", Label: "State"}, {Name: "domains", Label: "Names", Right: true},
+			{Name: "messages", Label: "Messages", Right: true}, {Name: "credit_limit", Label: "Credit", Right: true},
+			{Name: "balance", Label: "Balance", Right: true}, {Name: "currency", Label: "Currency"},
+		},
+		Empty: "No such registrar.", First: create,
+	}
+	search := " " + strings.ToLower(v.value("q"))
+	l.Each = func(after string, yield func(row) bool) error {
+		return v.view(func(tx *store.ReadTx) error {
+			all := tx.Registrars()
+			l.Head.How = counted(len(all), "registrar has", "registrars have") + " an account."
+			for _, r := range all {
+				if string(r.ID) > after && strings.Contains(strings.ToLower(" "+string(r.ID)+" "+r.Name), search) && !yield(registrarRow(tx, r)) {
+					break
+				}
+			}
+			return nil
+		})
+	}
+	return l, nil
+}
+
+func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
+	balance, messages, names := tx.Balance(r.ID), tx.PollQueue(r.ID).Count, uint64(0)
+	for _, tld := range tx.TLDs() {
+		names += tx.NamesOf(tld.Name, r.ID)
+	}
+	state := cell{Text: r.State.String(), Value: r.State.String()}
+	switch {
+	case r.State != registry.RegistrarActive:
+		state.Class = "st stop"
+	case balance+r.CreditLimit <= 0:
+		state.Text, state.Class = "active, out of money", "st warn"
+	case r.LowBalanceMinor > 0 && balance < r.LowBalanceMinor:
+		state.Text, state.Class = "active, balance is low", "st warn"
+	}
+	return row{Cursor: string(r.ID), Cells: []cell{
+		{Text: string(r.ID), URL: accountPath(r), Class: "m"}, {Text: r.Name}, state, {Text: formatCount(names), Value: fmt.Sprint(names)},
+		{Text: formatCount(messages), Value: fmt.Sprint(messages)}, moneyCell(r.CreditLimit), moneyCell(balance), {Text: r.Currency},
+	}}
+}
+
+// registrarSetting is a field of a registrar's form, named as its flag, with its place in the command: a text or a number.
+type registrarSetting struct {
+	name, label string
+	have, into  any
+}
+
+func registrarSettings(r *registry.Registrar, u *fsmpb.RegistrarUpdate) []registrarSetting {
+	have, public := &r.Public, u.GetPublic()
+	return []registrarSetting{
+		{"name", "Name", r.Name, &u.Name}, {"email", "E-mail", r.Email, &u.Email}, {"url", "Web address", r.URL, &u.Url},
+		{"iana-id", "IANA id (0: none)", r.IANAID, &u.IanaId},
+		{"street", "Street", strings.Join(have.Street, "\n"), &public.Street}, {"city", "City", have.City, &public.City},
+		{"state-province", "State or province", have.StateProvince, &public.StateProvince}, {"postal-code", "Postal code", have.PostalCode, &public.PostalCode},
+		{"country", "Country code", have.CountryCode, &public.CountryCode}, {"phone", "Phone", have.Phone, &public.Phone}, {"fax", "Fax", have.Fax, &public.Fax},
+		{"abuse-email", "E-mail for abuse", have.AbuseEmail, &public.AbuseEmail}, {"abuse-phone", "Phone for abuse", have.AbusePhone, &public.AbusePhone},
+		{"rdap-url", "RDAP base URL", have.RDAPBaseURL, &public.RdapBaseUrl}, {"whois-server", "WHOIS server", have.WHOISServer, &public.WhoisServer},
+		{"query-rate", "Queries a second (0: the usual)", r.QueryRate, &u.QueryRate},
+		{"transform-rate", "Changes a second (0: the usual)", r.TransformRate, &u.TransformRate},
+		{"change-limit", "Changes an hour before staff is asked (0: any)", r.ChangeLimit, &u.ChangeLimit},
+	}
+}
+
+// accreditable returns the TLDs as options, those of them that leave the data model to the registrar, and the currency of the first.
+func (v *visit) accreditable() (all, thin []option, currency string, err error) {
+	err = v.view(func(tx *store.ReadTx) error {
+		for _, tld := range tx.TLDs() {
+			all, currency = append(all, option{Value: string(tld.Name)}), cmp.Or(currency, tld.Policy.Currency)
+			if tld.Policy.DataModel == registry.DataModelPerRegistrar {
+				thin = append(thin, option{Value: string(tld.Name)})
+			}
+		}
+		return nil
+	})
+	return all, thin, currency, err
+}
+
+func registrarChange(v *visit, r *registry.Registrar) (*change, error) {
+	tlds, thin, _, err := v.accreditable()
+	fields := []field{
+		{Name: "state", Label: "State", Kind: fieldSelect, Value: r.State.String(), Options: []option{
+			{"active", "Active"}, {"suspended", "Suspended: reads, and changes nothing"}, {"disabled", "Disabled: cannot log in"},
+		}},
+		{Name: "tld", Label: "Accredited for", Kind: fieldTicks, Options: tlds, Values: asTexts(r.TLDs)},
+		{Name: "thin-tld", Label: "Without contacts in", Kind: fieldTicks, Options: thin, Values: asTexts(r.ThinTLDs)},
+	}
+	if len(thin) == 0 {
+		fields[2].Kind = fieldHidden
+	}
+	for _, s := range registrarSettings(r, &fsmpb.RegistrarUpdate{Public: &fsmpb.RegistrarPublic{}}) {
+		f := field{Name: s.name, Label: s.label, Value: fmt.Sprint(s.have)}
+		if s.name == "street" {
+			f.Kind = fieldLines
+		}
+		fields = append(fields, f)
+	}
+	return &change{
+		Head: accountHead(r, "Change the registrar", "Name, addresses and phones are public in RDAP and WHOIS."), Fields: fields, Back: accountPath(r), About: r.ROID,
+		Plan: func() (*plan, error) { return v.planRegistrarChange(r) },
+	}, err
+}
+
+func (v *visit) planRegistrarChange(r *registry.Registrar) (*plan, error) {
+	u := &fsmpb.RegistrarUpdate{Public: &fsmpb.RegistrarPublic{}}
+	var rows []difference
+	var flags []string
+	for _, state := range []registry.RegistrarState{registry.RegistrarActive, registry.RegistrarSuspended, registry.RegistrarDisabled} {
+		if state != r.State && state.String() == v.value("state") {
+			if u.Disable = state == registry.RegistrarDisabled; !u.Disable {
+				u.State = new(uint32(state))
+			}
+			rows, flags = append(rows, difference{What: "State", Before: r.State.String(), After: state.String()}), append(flags, "--state", state.String())
+		}
+	}
+	compare := func(name, label string, have []string) (added, removed []string) {
+		want := v.values(name)
+		if added, removed = lacking(have, want), lacking(want, have); len(added)+len(removed) > 0 {
+			rows = append(rows, difference{What: label, Before: strings.Join(have, ", "), After: strings.Join(want, ", ")})
+			flags = slices.Concat(flags, flagEach("--add-"+name, added), flagEach("--remove-"+name, removed))
+		}
+		return added, removed
+	}
+	u.AddTlds, u.RemoveTlds = compare("tld", "Accredited for", asTexts(r.TLDs))
+	u.AddThinTlds, u.RemoveThinTlds = compare("thin-tld", "Without contacts in", asTexts(r.ThinTLDs))
+	for _, s := range registrarSettings(r, u) {
+		have, want := fmt.Sprint(s.have), v.value(s.name)
+		if have == want {
+			continue
+		}
+		switch into := s.into.(type) {
+		case **string:
+			*into = &want
+		case **uint32:
+			number, err := strconv.ParseUint(want, 10, 32)
+			if err != nil {
+				return nil, invalid(s.name, "“"+s.label+"” is a whole number")
+			}
+			*into = new(uint32(number))
+		}
+		rows = append(rows, difference{What: s.label, Before: have, After: want})
+		for line := range strings.SplitSeq(want, "\n") {
+			flags = append(flags, "--"+s.name, line)
+		}
+	}
+	if u.GetUrl() != "" && disclose.WebAddress(u.GetUrl()) == "" {
+		return nil, invalid("url", "A web address is written as https://www.example.com")
+	}
+	return registrarPlan(r, u, "Change the registrar", "The registrar is changed.", rows, flags...), nil
+}
+
+// withNewPassword is plan.Do for a command that sets an EPP password.
+func (v *visit) withNewPassword(command *fsmpb.Command, hash *string, next string) func() (*outcome, error) {
+	return func() (*outcome, error) {
+		done := &outcome{Sentence: "Done. Give this EPP password to the registrar", Secret: rand.Text()[:eppPasswordChars], Next: next}
+		*hash = argon2id.New(done.Secret)
+		_, err := v.execute(command)
+		return done, err
+	}
+}
+
+func registrarPassword(v *visit, r *registry.Registrar) (*change, error) {
+	return &change{
+		Head: accountHead(r, "New EPP password", "The registrar's programs cannot log in until they have it."), Back: accountPath(r, "access"), About: r.ROID,
+		Plan: func() (*plan, error) {
+			update := &fsmpb.RegistrarUpdate{PasswordHash: new("")}
+			p := registrarPlan(r, update, "Replace the password", "", []difference{{What: "EPP password", Before: "The present one", After: "A random one, shown once"}}, "--password")
+			p.Dangerous, p.Do, p.Commands = true, v.withNewPassword(p.Commands[0], update.PasswordHash, ""), nil
+			return p, nil
+		},
+	}, nil
+}
+
+func registrarCreation(v *visit) (*change, error) {
+	tlds, _, currency, err := v.accreditable()
+	c := &change{
+		Head: head{Title: "Add a registrar", How: "Its money, address, certificates and people follow on its page.", Crumbs: []link{{Text: "Registrars", URL: "/registrars"}}},
+		Fields: []field{
+			{Name: "id", Label: "Id", Hint: "3 to 16 characters, as in its certificate. It cannot be changed.", Required: true, Mono: true},
+			{Name: "name", Label: "Name", Required: true}, {Name: "email", Label: "E-mail"},
+			{Name: "currency", Label: "Currency", Value: currency, Required: true}, {Name: "tld", Label: "Accredited for", Kind: fieldTicks, Options: tlds},
+		},
+		Back: "/registrars",
+	}
+	c.Plan = func() (*plan, error) {
+		create := &fsmpb.RegistrarCreate{
+			Id: v.value("id"), Name: v.value("name"), Email: v.value("email"), Currency: v.value("currency"), Tlds: v.values("tld"), Roid: rand.Text()[:16],
+		}
+		command := &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: create}}
+		p := &plan{Button: "Add " + create.GetName(), Do: v.withNewPassword(command, &create.PasswordHash, pathTo("registrars", create.GetId()))}
+		arguments := []string{"registrar", "create", create.GetId()}
+		for i, f := range c.Fields {
+			p.Rows = append(p.Rows, difference{What: f.Label, After: strings.Join(v.values(f.Name), ", ")})
+			if i > 0 {
+				arguments = append(arguments, flagEach("--"+f.Name, v.values(f.Name))...)
+			}
+		}
+		p.Lines = []string{commandLine(arguments...)}
+		_, err := registry.ParseRegistrarID(create.GetId())
+		return p, err
+	}
+	return c, err
+}

@@ -1,0 +1,121 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxDueScan is after how many domains a walk by date stops: each is looked up, which takes longer than the rows of other scans.
+const maxDueScan = 50_000
+
+// duePlace is a cursor among the domains of all registrars by date. It holds no name but one that was shown, and counts those passed since.
+type duePlace struct {
+	atMs, passed, sumMinor int64
+	name                   registry.DomainName
+}
+
+func (p *duePlace) String() string {
+	return fmt.Sprintf("%d,%d,%d,%q", p.atMs, p.passed, p.sumMinor, p.name)
+}
+
+// shown returns the cursor of a row.
+func (p *duePlace) shown(name registry.DomainName) string {
+	p.name, p.passed = name, 0
+	return p.String()
+}
+
+// eachDue calls fn for the domains of all registrars to which something happens until a time, until it returns false.
+func (v *visit) eachDue(after string, until time.Time, fn func(*store.ReadTx, *registry.Domain, *duePlace) bool) error {
+	p := &duePlace{}
+	if _, err := fmt.Sscanf(cmp.Or(after, p.String()), "%d,%d,%d,%q", &p.atMs, &p.passed, &p.sumMinor, &p.name); err != nil {
+		return invalid("after", "The address names no place in this list")
+	}
+	skip, read := p.passed, 0
+	return v.view(func(tx *store.ReadTx) (stop error) {
+		tx.EachDueDomain(time.UnixMilli(p.atMs), p.name, func(at time.Time, name registry.DomainName) bool {
+			if at.UnixMilli() != p.atMs {
+				p.atMs, p.name, p.passed, skip = at.UnixMilli(), "", 0, 0
+			}
+			if skip > 0 {
+				skip--
+				return true
+			}
+			p.passed++
+			if d, found := tx.Domain(name); at.After(until) || found && !fn(tx, d, p) {
+				return false
+			}
+			if read++; read == maxDueScan {
+				stop = &scanStop{p.String(), "Read as far as " + formatDay(at) + "."}
+			}
+			return stop == nil
+		})
+		return stop
+	})
+}
+
+func waitingTransfers(v *visit, _ *store.ReadTx) int { return len(v.server.books.AskedOf(v.Registrar)) }
+
+func registrarTransfers(v *visit, r *registry.Registrar) (*list, error) {
+	path, isOfContacts := accountPath(r, "transfers"), v.value("of") == "contacts"
+	l := &list{
+		Head: accountHead(r, "Transfers", "A transfer that is not answered in time is approved by the registry.",
+			link{Text: "Ask for a name", URL: "/do/domain/transfer", Main: true}),
+		Tabs: []link{{Text: "Names", URL: path, Main: !isOfContacts}, {Text: "Contacts", URL: path + "?of=contacts", Main: isOfContacts}},
+		Columns: []column{
+			{Name: "name", Label: "Name"}, {Name: "from", Label: "From"}, {Name: "to", Label: "To"}, {Name: "requested_at", Label: "Asked"},
+			{Name: "answer_by", Label: "Answer by"}, {Label: "Agree"}, {Label: "Stop"},
+		},
+		Empty: "No transfer waits.",
+	}
+	isParty := func(t *registry.Transfer) bool { return t.IsPending() && (t.Losing == r.ID || t.Requester == r.ID) }
+	days, read := uint32(0), 0
+	if !isOfContacts {
+		l.Bulk = []link{{Text: "Approve", URL: "/do/domain/approve"}, {Text: "Reject", URL: "/do/domain/reject"}}
+		l.Each = func(after string, yield func(row) bool) error {
+			return v.eachDue(after, policy.AddDays(v.now, days+1), func(_ *store.ReadTx, d *registry.Domain, at *duePlace) bool {
+				return !isParty(d.Transfer) || yield(row{Cursor: at.shown(d.Name), Key: string(d.Name), Cells: v.transferCells("domain", string(d.Name), d.Transfer)})
+			})
+		}
+	}
+	return l, v.view(func(tx *store.ReadTx) error {
+		for _, tld := range tx.TLDs() {
+			days = max(days, policy.TransferPendingDays(tld))
+		}
+		if !isOfContacts {
+			return nil
+		}
+		tx.EachDueContact(func(id registry.ContactID) bool {
+			if c, found := tx.Contact(id); found && isParty(c.Transfer) {
+				l.Rows = append(l.Rows, row{Cells: v.transferCells("contact", string(c.ID), c.Transfer)})
+			}
+			if read++; read == maxDueScan {
+				l.Head.How += " Only the most urgent ones are shown."
+			}
+			return read < maxDueScan
+		})
+		return nil
+	})
+}
+
+func (v *visit) transferCells(kind, name string, t *registry.Transfer) []cell {
+	answer := func(text string) cell {
+		return cell{Text: text, URL: withQuery(pathTo("do", kind, strings.ToLower(text)), "name", name, "preview", "1")}
+	}
+	object, agree, stop := cell{Text: name, Class: "m", URL: pathTo(kind+"s", name)}, cell{}, cell{}
+	switch v.Registrar {
+	case t.Losing:
+		agree, stop = answer("Approve"), answer("Reject")
+	case t.Requester:
+		object.URL, stop = "", answer("Cancel")
+	}
+	return []cell{
+		object, {Text: string(t.Losing)}, {Text: string(t.Requester)}, {Text: formatMinute(t.RequestedAt), Value: formatISO(t.RequestedAt)},
+		{Text: formatMinute(t.ActAt), Value: formatISO(t.ActAt), Class: "st wait"}, agree, stop,
+	}
+}

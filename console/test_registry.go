@@ -1,0 +1,173 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxTestYears is how far one click moves the clock of a test registry: beyond the longest registration.
+const maxTestYears = 11
+
+// TestRegistries are those that this node runs, one for each registrar that has started one.
+type TestRegistries interface {
+	// Start makes a new one, in the place of any other.
+	Start(ctx context.Context, id registry.RegistrarID) error
+	// Look wakes it if it has stopped; registry.CodeObjectDoesNotExist if there is none, registry.CodeStatusProhibits if it is full.
+	Look(ctx context.Context, id registry.RegistrarID) (*TestRegistry, error)
+	// Pass moves its clock to a time, unless it is there already.
+	Pass(ctx context.Context, id registry.RegistrarID, until time.Time) error
+}
+
+// TestRegistry is how one stands, with its latest ledger rows and messages and the domains to which something happens next.
+type TestRegistry struct {
+	Now, NextEventAt time.Time
+	BalanceMinor     int64
+	Domains          []*registry.Domain
+	Ledger           []store.LedgerRow
+	Messages         []registry.Note
+	Port             int
+	Password         string
+	Partner          registry.RegistrarID
+}
+
+// testView is what test_registry.html shows.
+type testView struct {
+	*TestRegistry
+	ID          registry.RegistrarID
+	Node, Line  string
+	Address     string
+	Past, Names table
+	MayStart    bool
+}
+
+func testRegistryRoutes() []route {
+	return []route{
+		{Path: "/test", Who: forTechnicians(registry.ViewerRole), Page: testRegistryPage},
+		{Path: "/test/start", Who: forTechnicians(0), Post: startTestRegistry},
+		{Path: "/test/time", Who: forTechnicians(0), Post: passTestTime},
+		{Path: "/test/afresh", Who: forTechnicians(0), Change: renewTestRegistry},
+	}
+}
+
+func testHead(title, how string) head {
+	return head{Title: title, How: how, Tab: "Test registry", Band: "Test registry: nothing here is real"}
+}
+
+func (v *visit) testRegistry() (*TestRegistry, error) {
+	if v.server.cfg.Tests == nil {
+		return nil, forbidden("This node runs no test registries: its operators allow them with console.test_registries")
+	}
+	if v.isStaff() {
+		return nil, forbidden("This node runs test registries. Each is started and seen by the technicians of its registrar")
+	}
+	return v.server.cfg.Tests.Look(v.ctx, v.Registrar)
+}
+
+func testRegistryPage(v *visit) error {
+	t, err := v.testRegistry()
+	h, page := testHead("Test registry", ""), &testView{TestRegistry: t, ID: v.Registrar, Node: v.server.cfg.NodeID}
+	afresh := []link{{Text: "Start afresh", URL: "/test/afresh"}}
+	switch {
+	case errors.Is(err, registry.CodeObjectDoesNotExist):
+		h.Title, h.How, page.MayStart = "No test registry yet", "It has the rules and prices of your TLDs, play money, and a clock that you move.", true
+	case errors.Is(err, registry.CodeAuthorization), errors.Is(err, registry.CodeOverloaded):
+		h.How = v.explain(err)
+	case err != nil:
+		h.How, h.Actions = v.explain(err), afresh
+	default:
+		h.Title, h.Actions = "It is "+formatMinute(t.Now)+" here", afresh
+		h.How = "The clock stands still until you move it. You have " + formatAmount(t.BalanceMinor) + " of play money."
+		page.Address = net.JoinHostPort((&url.URL{Host: v.r.Host}).Hostname(), strconv.Itoa(t.Port))
+		page.Line = commandLine("epp", "--addr", page.Address, "--id", string(v.Registrar), "--ca", "CA", "--cert", "CERT", "--key", "KEY", "poll")
+		page.Past, page.Names = testEvents(t, v.Registrar), testNames(t)
+	}
+	return v.render("test_registry.html", h, page)
+}
+
+func testEvents(t *TestRegistry, id registry.RegistrarID) table {
+	events := slices.Clone(t.Messages)
+	for _, e := range t.Ledger {
+		if e.From == store.RegistrarAccount(id) {
+			e.AmountMinor = -e.AmountMinor
+		}
+		what, _ := entryWords(e.Kind)
+		events = append(events, registry.Note{At: e.At, Name: e.Object, Text: what + ", " + signedAmount(e.AmountMinor) + " " + e.Currency})
+	}
+	slices.SortStableFunc(events, func(a, b registry.Note) int { return b.At.Compare(a.At) })
+	past := table{Label: "Latest events", Columns: []column{{Label: "Time"}, {Label: "Name"}, {Label: "What"}}}
+	for _, e := range events {
+		past.Rows = append(past.Rows, row{Cells: []cell{{Text: formatMinute(e.At), Class: "soft nw"}, {Text: e.Name, Class: "m"}, {Text: e.Text}}})
+	}
+	return past
+}
+
+func testNames(t *TestRegistry) table {
+	names := table{Label: "Coming events", Columns: []column{{Label: "Time"}, {Label: "Name"}, {Label: "What"}}}
+	for _, d := range t.Domains {
+		what := "It expires"
+		switch {
+		case d.Phase == registry.PhaseRedemption:
+			what = "It can no longer be restored"
+		case d.Phase == registry.PhasePendingRestore:
+			what = "The report on its restore is due"
+		case d.Phase == registry.PhasePendingDelete:
+			what = "It becomes free"
+		case d.Transfer.IsPending() && d.NextDueAt().Equal(d.Transfer.ActAt):
+			what = "It goes to " + string(d.Transfer.Requester)
+		case !d.ExpiryGraceEndsAt.IsZero():
+			what = "It is deleted"
+		}
+		names.Rows = append(names.Rows, row{Cells: []cell{{Text: formatMinute(d.NextDueAt()), Class: "soft nw"}, {Text: string(d.Name), Class: "m"}, {Text: what}}})
+	}
+	return names
+}
+
+func startTestRegistry(v *visit) error {
+	_, err := v.testRegistry()
+	if errors.Is(err, registry.CodeObjectDoesNotExist) {
+		err = v.server.cfg.Tests.Start(v.ctx, v.Registrar)
+	}
+	if err != nil {
+		return err
+	}
+	return v.redirect("/test")
+}
+
+// passTestTime takes an instant, not a span, so that a second click moves nothing.
+func passTestTime(v *visit) error {
+	t, err := v.testRegistry()
+	if err != nil {
+		return err
+	}
+	ms, err := strconv.ParseInt(v.value("until_ms"), 10, 64)
+	if err != nil || ms < 0 || ms > t.Now.AddDate(maxTestYears, 0, 0).UnixMilli() {
+		return invalid("until_ms", "The clock moves by up to "+counted(maxTestYears, "year", "years")+" at a time")
+	}
+	if err := v.server.cfg.Tests.Pass(v.ctx, v.Registrar, time.UnixMilli(ms)); err != nil {
+		return err
+	}
+	return v.redirect("/test")
+}
+
+func renewTestRegistry(v *visit) (*change, error) {
+	if v.server.cfg.Tests == nil {
+		return nil, v.redirect("/test")
+	}
+	return &change{Head: testHead("Start afresh", "Port and password stay as they are."), Back: "/test", Plan: func() (*plan, error) {
+		return &plan{
+			Button: "Empty the test registry", NoReason: true,
+			Rows: []difference{{What: "Names, hosts, contacts", Before: "Those of your tests", After: "None"}, {What: "Clock and rules", After: "Those of the real registry today"}},
+			Do: func() (*outcome, error) {
+				return &outcome{Sentence: "The test registry is empty."}, v.server.cfg.Tests.Start(v.ctx, v.Registrar)
+			},
+		}, nil
+	}}, nil
+}

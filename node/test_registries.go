@@ -1,0 +1,62 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	"cadastre/console"
+	"cadastre/registry"
+	"cadastre/testregistry"
+)
+
+// TestRegistryFlag makes "cadastre server" the process of a test registry.
+const TestRegistryFlag = "test-registry"
+
+// maxTestRegistries is what a large machine has the memory for.
+const maxTestRegistries = 100
+
+func (c *ConsoleConfig) validateTests() error {
+	switch {
+	case c.TestRegistries < 0 || c.TestRegistries > maxTestRegistries:
+		return fmt.Errorf(`key "console.test_registries": want 0 to %d`, maxTestRegistries)
+	case c.TestRegistries > 0 && (c.TestPort < 1 || c.TestPort > math.MaxUint16+1-c.TestRegistries):
+		return fmt.Errorf(`key "console.test_port": say where the %d EPP ports of the test registries begin`, c.TestRegistries)
+	}
+	return nil
+}
+
+// openTestRegistries takes their ports, at the console's address. It returns nil if the node runs none.
+func (n *node) openTestRegistries() (console.TestRegistries, error) {
+	c := &n.cfg.Console
+	if c.TestRegistries == 0 {
+		return nil, nil
+	}
+	program, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("find the program for test registries: %w", err)
+	}
+	host, _, _ := net.SplitHostPort(c.Listen) // it was checked
+	n.tests = testregistry.NewKeeper(testregistry.Config{
+		Dir: filepath.Join(n.cfg.DataDir, "test"), Most: c.TestRegistries, Host: host, FirstPort: c.TestPort,
+		TLS: cmp.Or(n.eppTLS, n.creds.RegistrarServerTLS(nil)), Identify: identifyRegistrar, State: n.store, Logger: n.logger.With("part", "test registries"),
+		Command: func(dir string) *exec.Cmd { // it ends when its input does
+			return exec.CommandContext(context.Background(), program, "server", "--"+TestRegistryFlag, dir)
+		},
+	})
+	ports := fmt.Sprintf("%s, one of the ports %d to %d", host, c.TestPort, c.TestPort+c.TestRegistries-1)
+	return consoleTests{n.tests}, portError("console", "console.test_port", ports, n.tests.Listen(context.Background()))
+}
+
+// consoleTests are the test registries as the console sees them.
+type consoleTests struct{ *testregistry.Keeper }
+
+func (t consoleTests) Look(ctx context.Context, id registry.RegistrarID) (*console.TestRegistry, error) {
+	overview, err := t.Keeper.Look(ctx, id)
+	return (*console.TestRegistry)(overview), err
+}
