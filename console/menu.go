@@ -41,8 +41,8 @@ func staffMenu() []menuGroup {
 			{Text: "People", URL: "/people"},
 		}},
 		{"To decide", []menuItem{
-			{Text: "Approvals", URL: "/approvals"},
-			{Text: "Disputes, locks", URL: "/cases"},
+			{Text: "Approvals", URL: "/approvals", count: countProposals},
+			{Text: "Disputes, locks", URL: "/cases", count: countOpenCases},
 			{Text: "Launch", URL: "/launch"},
 		}},
 		{"Rules", []menuItem{

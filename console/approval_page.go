@@ -1,0 +1,188 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// shownProposal is a proposal with how it stands.
+type shownProposal struct {
+	*registry.Proposal
+	says                    proto.Message
+	title, state, about     string
+	effects                 []difference
+	isUndecided, isOutdated bool
+	// agreed are those who approved so far, where a TLD asks for several.
+	agreed []string
+}
+
+func (v *visit) readProposal() (*shownProposal, error) {
+	shown := &shownProposal{}
+	return shown, v.view(func(tx *store.ReadTx) error {
+		number, err := strconv.ParseUint(v.path("number"), 10, 64)
+		p, found := tx.Proposal(number)
+		if err != nil || !found || !v.seesProposal(p) {
+			return notFound("There is no such proposal")
+		}
+		verb, says := history.Proposed(p)
+		*shown = shownProposal{
+			Proposal: p, says: says, title: proposalTitle(verb, says), state: proposalState(tx, p).Text, isUndecided: isUndecided(tx, p), isOutdated: fsm.IsOutdated(tx, p),
+		}
+		if shown.isUndecided && p.State == registry.ProposalWaits {
+			shown.effects = effectsOf(tx, says)
+		} else { // the state of today is not the one that it was to change
+			shown.effects = fieldDifferences(nil, says)
+		}
+		for _, kind := range auditedKinds() {
+			if strings.HasPrefix(verb, kind.String()+"_") {
+				shown.about = objectAddress(kind, subjectIn(says))
+			}
+		}
+		if d, found := tx.Domain(registry.DomainName(subjectIn(says))); found && d.Pending != nil && d.Pending.Proposal == number {
+			shown.agreed = d.Pending.ApprovedBy
+		}
+		return nil
+	})
+}
+
+// obstacle says why the viewer cannot decide so, "" if nothing is in the way. The same is judged again where the decision is applied.
+func (p *shownProposal) obstacle(v *visit, approves bool) string {
+	switch {
+	case !p.isUndecided:
+		return "It can no longer be decided."
+	case approves && p.isOutdated:
+		return "It cannot be approved: look at the record, and propose anew."
+	case approves && (v.isAuthorOf(p.Proposal) || slices.Contains(p.agreed, v.Name)):
+		return "Somebody else has to approve it."
+	case !v.mayDecide(p.Proposal):
+		return "Deciding takes the role " + strings.Trim(fmt.Sprint(fsm.RolesToDecide(p.Proposal)), "[]") + " for all TLDs."
+	default:
+		return ""
+	}
+}
+
+// anew returns the form that proposes the same again, filled in; where there is none, the page of the object.
+func (p *shownProposal) anew() string {
+	form, query := "", url.Values{"reason": {p.Reason}, "preview": {"1"}}
+	switch c := p.says.(type) {
+	case *fsmpb.DomainServerTransfer:
+		form, query["to"], query["registrant"] = "/transfer", []string{c.GetTo()}, []string{c.GetRegistrant()}
+	case *fsmpb.DomainServerDelete:
+		form, query["now"] = "/delete", []string{fmt.Sprint(c.GetNow())}
+	case *fsmpb.DomainServerSet:
+		if form = "/set"; c.Registrant != nil {
+			query.Set("registrant", c.GetRegistrant())
+		}
+		if c.GetNameServers() != nil {
+			query.Set("ns", strings.Join(c.GetNameServers().GetNames(), "\n"))
+		}
+		if c.GetDs() != nil {
+			query.Set("ds", strings.Join(signerLines(signersIn(c.GetDs().GetRecords())), "\n"))
+		}
+	case interface {
+		GetAddStatuses() []string
+		GetRemoveStatuses() []string
+	}:
+		form, query["add"], query["remove"] = "/status", c.GetAddStatuses(), c.GetRemoveStatuses()
+	default:
+		return p.about
+	}
+	return addressWith(p.about+form, query)
+}
+
+func showProposal(v *visit) error {
+	p, err := v.readProposal()
+	if err != nil {
+		return err
+	}
+	h := head{Title: p.title, Crumbs: []link{{Text: "Approvals", URL: "/approvals"}}, How: p.state + ". " + p.obstacle(v, true)}
+	if p.obstacle(v, true) == "" {
+		h.Actions = append(h.Actions, link{Text: "Approve", URL: proposalAddress(p.Number) + "/approve", Main: true})
+	}
+	if p.obstacle(v, false) == "" {
+		h.Actions = append(h.Actions, link{Text: p.refusing(v), URL: proposalAddress(p.Number) + "/refuse"})
+	}
+	if p.State == registry.ProposalWaits && (p.isOutdated || !p.isUndecided) && p.about != "" {
+		h.Actions = append(h.Actions, link{Text: "Propose anew", URL: p.anew()})
+	}
+	facts := []recordFact{plainFact("Proposed", formatMinute(p.At)+" by "+p.Author), plainFact("Why", cmp.Or(p.Reason, "not said")), plainFact("Rule", p.Group.String())}
+	if p.about != "" {
+		facts = append(facts, recordFact{Label: "Record", Says: phrase{v.offer(subjectIn(p.says), p.about)}})
+	}
+	if len(p.agreed) > 0 {
+		facts = append(facts, plainFact("Agreed so far", strings.Join(p.agreed, ", ")))
+	}
+	if p.DecidedBy != "" {
+		facts = append(facts, plainFact("Decided", formatMinute(p.DecidedAt)+" by "+p.DecidedBy))
+	}
+	effects := table{Label: "Before and after", Columns: []column{{Label: "What"}, {}, {Label: "Proposed"}}}
+	if p.isUndecided && p.State == registry.ProposalWaits {
+		effects.Columns[1].Label = "Now"
+	}
+	for _, d := range p.effects {
+		effects.Rows = append(effects.Rows, row{Cells: []cell{{Text: d.What}, valueCell(d.Before), valueCell(d.After)}})
+	}
+	return v.render("sections.html", h, []recordSection{{Title: fmt.Sprint("Proposal ", p.Number), Facts: facts}, {Title: "What it changes", Tables: []table{effects}}})
+}
+
+func valueCell(text string) cell {
+	if text == "" {
+		return cell{Text: "none", Class: "soft", Blank: true}
+	}
+	return cell{Text: text, Class: "brk"}
+}
+
+func (p *shownProposal) refusing(v *visit) string {
+	if v.isAuthorOf(p.Proposal) {
+		return "Take back"
+	}
+	return "Refuse"
+}
+
+func decidingProposal(approves bool) func(*visit) (*change, error) {
+	return func(v *visit) (*change, error) {
+		p, err := v.readProposal()
+		if err != nil {
+			return nil, err
+		}
+		number, address := fmt.Sprint(p.Number), proposalAddress(p.Number)
+		decision := &plan{Button: "Approve proposal " + number, Rows: p.effects, Dangerous: true, Lines: []string{v.reasoned("approval", "approve", number)}}
+		if !approves {
+			decision = &plan{
+				Button: p.refusing(v) + " proposal " + number, Rows: []difference{{What: p.title, Before: "Proposed", After: "Refused"}}, Lines: []string{v.reasoned("approval", "refuse", number)},
+			}
+		}
+		if p.State == registry.ProposalUrgent {
+			decision.Notes = []string{"It is done already, and stays so whatever you decide."}
+		}
+		decision.Do = func() (*outcome, error) {
+			_, err := v.admin.DecideProposal(v.ctx, &clusterpb.DecideProposalRequest{Number: p.Number, Approve: approves, Reason: v.reason()})
+			return &outcome{Sentence: "Your decision is on record."}, err
+		}
+		return &change{
+			Head: head{
+				Title: p.title, How: p.Author + " proposed it: " + cmp.Or(p.Reason, "no reason given"), Crumbs: []link{{Text: "Approvals", URL: "/approvals"}, {Text: "Proposal " + number, URL: address}},
+			},
+			Back: address,
+			Plan: func() (*plan, error) {
+				if obstacle := p.obstacle(v, approves); obstacle != "" {
+					return nil, conflicting(p.state + ". " + obstacle)
+				}
+				return decision, nil
+			},
+		}, nil
+	}
+}

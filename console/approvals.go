@@ -1,0 +1,188 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm"
+	"cadastre/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxCountedProposals is among how many of the latest proposals the menu counts those that wait.
+const maxCountedProposals = 200
+
+func approvalRoutes() []route {
+	// Staff for some TLDs follow their own proposals; as on the command line, they decide none.
+	staff, deciders := access{Staff: registry.ViewerRole, Scoped: true}, access{Staff: registry.ViewerRole}
+	return []route{
+		{Path: "/approvals", Who: staff, List: listProposals},
+		{Path: "/approvals/{number}", Who: staff, Page: showProposal},
+		{Path: "/approvals/{number}/approve", Who: deciders, Change: decidingProposal(true)},
+		{Path: "/approvals/{number}/refuse", Who: deciders, Change: decidingProposal(false)},
+	}
+}
+
+func proposalAddress(number uint64) string { return pathTo("approvals", fmt.Sprint(number)) }
+
+// isUndecided says whether a proposal can still be decided. Those of registrars end by their domains' time.
+func isUndecided(tx *store.ReadTx, p *registry.Proposal) bool {
+	return p.State == registry.ProposalUrgent ||
+		p.State == registry.ProposalWaits && (p.Group == registry.ApproveRegistration || tx.LeaderNow().Before(fsm.LapsesAt(tx, p)))
+}
+
+func (w *viewer) isAuthorOf(p *registry.Proposal) bool {
+	return p.Author == w.Name && p.Group != registry.ApproveRegistration
+}
+
+func (w *viewer) seesProposal(p *registry.Proposal) bool {
+	return w.seesEverything() || w.isAuthorOf(p)
+}
+
+func (w *viewer) mayDecide(p *registry.Proposal) bool {
+	return w.seesEverything() && !slices.ContainsFunc(fsm.RolesToDecide(p), func(role registry.PersonRole) bool { return !w.has(role) })
+}
+
+// queueOf returns under which tab the viewer finds a proposal; "" is for those that the viewer can decide.
+func (w *viewer) queueOf(tx *store.ReadTx, p *registry.Proposal) string {
+	switch {
+	case !isUndecided(tx, p):
+		return "decided"
+	case w.isAuthorOf(p):
+		return "mine"
+	case w.mayDecide(p):
+		return ""
+	default:
+		return "others"
+	}
+}
+
+func (w *viewer) countQueues(tx *store.ReadTx, most int) map[string]int {
+	counts := map[string]int{}
+	tx.ProposalsBack(math.MaxUint64, func(p *registry.Proposal) bool {
+		counts[w.queueOf(tx, p)]++
+		most--
+		return most > 0
+	})
+	return counts
+}
+
+func countProposals(v *visit, tx *store.ReadTx) int {
+	return v.countQueues(tx, maxCountedProposals)[""]
+}
+
+func listProposals(v *visit) (*list, error) {
+	l := &list{
+		Head: head{Title: "Approvals", How: "Nothing waits for you"}, NewestFirst: true, Empty: "What takes a second person would stand here.",
+		Filters: []field{{Name: "q", Label: "Person or object"}, {Name: "show", Kind: fieldHidden}},
+		Columns: []column{
+			{Name: "number", Label: "No."}, {Name: "deed", Label: "What"}, {Name: "author", Label: "Proposed by"}, {Name: "at", Label: "When"}, {Name: "reason", Label: "Why"},
+			{Name: "state", Label: "State"}, {Name: "decided_by"}, {Name: "decided_at"},
+		},
+		Each: v.eachProposal,
+	}
+	for _, tab := range []option{{"", "Waiting for me"}, {"mine", "By me"}, {"others", "Waiting for others"}, {"decided", "Decided"}} {
+		l.Tabs = append(l.Tabs, link{Text: tab.Label, URL: withQuery("/approvals", "show", tab.Value), Main: tab.Value == v.value("show")})
+	}
+	return l, v.view(func(tx *store.ReadTx) error {
+		counts := v.countQueues(tx, maxScannedRows)
+		if counts[""] > 0 {
+			l.Head.How = counted(counts[""], "proposal waits", "proposals wait") + " for you"
+		}
+		if counts["mine"] > 0 {
+			l.Head.How += "; " + counted(counts["mine"], "of yours waits", "of yours wait") + " for others"
+		}
+		l.Head.How += "."
+		return nil
+	})
+}
+
+// numberBefore reads the cursor of a list that goes back by numbers.
+func numberBefore(after string) (uint64, error) {
+	if after == "" {
+		return math.MaxUint64, nil
+	}
+	number, err := strconv.ParseUint(after, 10, 64)
+	if err != nil {
+		return 0, invalid("after", "The address names no place in this list")
+	}
+	return number, nil
+}
+
+// beginsAny says whether one of the texts begins with the search, in whichever case.
+func beginsAny(search string, texts ...string) bool {
+	return slices.ContainsFunc(texts, func(s string) bool { return len(s) >= len(search) && strings.EqualFold(s[:len(search)], search) })
+}
+
+func (v *visit) eachProposal(after string, yield func(row) bool) error {
+	before, err := numberBefore(after)
+	if err != nil {
+		return err
+	}
+	return v.view(func(tx *store.ReadTx) error {
+		tx.ProposalsBack(before, func(p *registry.Proposal) bool {
+			if !v.seesProposal(p) || v.queueOf(tx, p) != v.value("show") {
+				return true
+			}
+			verb, says := history.Proposed(p)
+			number := fmt.Sprint(p.Number)
+			return !beginsAny(v.value("q"), p.Author, p.DecidedBy, subjectIn(says)) || yield(row{Cursor: number, Cells: []cell{
+				{Text: number}, {Text: proposalTitle(verb, says), URL: proposalAddress(p.Number)}, {Text: p.Author}, minuteCell(p.At), {Text: p.Reason},
+				proposalState(tx, p), {Text: p.DecidedBy}, minuteCell(p.DecidedAt),
+			}})
+		})
+		return nil
+	})
+}
+
+func minuteCell(at time.Time) cell {
+	return cell{Text: formatMinute(at), Value: formatISO(at), Class: "nw"}
+}
+
+func proposalTitle(verb string, says proto.Message) string {
+	deeds := map[string]string{
+		"domain_create": "Register", "domain_update": "Change", "domain_transfer_request": "Transfer", "domain_server_transfer": "Transfer", "domain_server_delete": "Delete",
+		"domain_server_set": "Change", "domain_unlock": "Lift the registry lock of", "case_act": "Take a measure in case", "case_close": "Close case",
+		"tld_put": "Set the policy of", "tld_remove": "Remove the TLD", "person_set": "Set the roles of", "person_remove": "Remove the person",
+		"registrar_create": "Admit the registrar", "registrar_update": "Change the account of", "registrar_move": "Move the names of",
+		"premium_load": "Set premium prices in", "premium_remove": "Remove premium names of", "reserved_load": "Reserve names in", "reserved_remove": "Release reserved names of",
+		"approval_rules": "Set the rules for approvals", "remove": "Remove the node", "setrole": "Change the role of node", "revokeoperator": "Revoke certificates of",
+		"puttrust": "Change the trusted authorities", "rotategossip": "Replace the gossip key", "raiselevel": "Raise the feature level", "keyroll": "Roll a key of",
+	}
+	if strings.HasSuffix(verb, "_server_update") {
+		deeds[verb] = "Change the locks of"
+	}
+	return strings.TrimSpace(cmp.Or(deeds[verb], keyInWords(verb)) + " " + subjectIn(says))
+}
+
+func proposalState(tx *store.ReadTx, p *registry.Proposal) cell {
+	switch {
+	case p.State == registry.ProposalApproved:
+		return cell{Text: "Approved by " + p.DecidedBy}
+	case p.State == registry.ProposalRefused && p.DecidedBy == p.Author:
+		return cell{Text: "Taken back"}
+	case p.State == registry.ProposalRefused:
+		return cell{Text: "Refused by " + cmp.Or(p.DecidedBy, "the registry")}
+	case p.State == registry.ProposalUrgent:
+		return cell{Text: "Done at once; a second person is to confirm it", Class: "st warn"}
+	case !isUndecided(tx, p):
+		return cell{Text: "Lapsed on " + formatDay(fsm.LapsesAt(tx, p)), Class: "soft"}
+	case fsm.IsOutdated(tx, p):
+		return cell{Text: "The record has changed since", Class: "st stop"}
+	}
+	waited := "less than an hour"
+	if hours := int(tx.LeaderNow().Sub(p.At).Hours()); hours >= 48 {
+		waited = counted(hours/24, "day", "days")
+	} else if hours > 0 {
+		waited = counted(hours, "hour", "hours")
+	}
+	return cell{Text: "Has waited for " + waited, Class: "st wait"}
+}

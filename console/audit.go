@@ -1,0 +1,153 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"cadastre/disclose"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func auditRoutes() []route {
+	staff := access{Staff: registry.ViewerRole}
+	return []route{
+		{Path: "/audit", Who: recordKinds()[0].readers(), List: listChanges},
+		{Path: "/audit/disclosures", Who: staff, List: listDisclosures},
+		{Path: "/audit/roles", Who: staff, List: listPastRoles},
+		{Path: "/audit/policy", Who: access{Staff: registry.ViewerRole, Scoped: true}, List: listPolicyChanges},
+	}
+}
+
+// auditTabs lead to all that an auditor asks.
+func (v *visit) auditTabs() []link {
+	if !v.isStaff() {
+		return nil
+	}
+	tabs := []link{
+		{Text: "Changes", URL: "/audit"}, {Text: "Who approved", URL: "/approvals?show=decided"}, {Text: "Who saw personal data", URL: "/audit/disclosures"},
+		{Text: "Locks without a case", URL: "/domains?status=" + lockedWithoutCase}, {Text: "Roles as of a date", URL: "/audit/roles"},
+		{Text: "Policy then and now", URL: "/audit/policy"}, {Text: "Refused logins", URL: "/people/refused"},
+	}
+	for i := range tabs {
+		tabs[i].Main = tabs[i].URL == v.r.URL.Path
+	}
+	return tabs
+}
+
+func auditedKinds() []registry.ObjectKind {
+	return []registry.ObjectKind{registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase}
+}
+
+func listChanges(v *visit) (*list, error) {
+	kinds := []option{{Label: "Any"}}
+	for _, kind := range auditedKinds() {
+		kinds = append(kinds, option{Value: kind.String()})
+	}
+	l := &list{
+		Head: head{Title: "Audit log", How: "Every change that you may see, the latest first. Times are UTC."}, Tabs: v.auditTabs(), NewestFirst: true, Empty: "No change fits.",
+		Filters: []field{
+			{Name: "actor", Label: "Person or registrar"}, {Name: "object", Label: "Object or case"}, {Name: "since", Label: "From", Hint: "YYYY-MM-DD"},
+			{Name: "until", Label: "Until", Hint: "YYYY-MM-DD"}, {Name: "q", Label: "Deed or reason"},
+			{Name: "kind", Label: "Kind", Kind: fieldSelect, Options: append(kinds, option{Value: "cluster"})},
+		},
+		Columns: []column{
+			{Name: "at", Label: "Time"}, {Name: "actor", Label: "Person"}, {Name: "deed", Label: "Deed"}, {Name: "kind", Label: "Kind"}, {Name: "name", Label: "Object"},
+			{Name: "reason", Label: "Reason"}, {}, {Name: "roid"}, {Name: "raft_index"},
+		},
+		Each: v.eachChange,
+	}
+	if v.isStaff() {
+		l.Columns[6] = column{Name: "approver", Label: "Approved by"}
+	}
+	return l, v.view(func(tx *store.ReadTx) error {
+		if !tx.IsAuditComplete() {
+			l.Head.How += " Changes from before the last upgrade are still being indexed: some are missing."
+		}
+		return nil
+	})
+}
+
+func (v *visit) auditQuery(after string) (q *history.Query, err error) {
+	q = &history.Query{Actor: v.value("actor"), Object: v.value("object"), OfCluster: v.value("kind") == "cluster", MaxRead: maxScannedRows}
+	if name, err := disclose.ParseName(q.Object); err == nil && strings.Contains(string(name), "xn--") {
+		q.Object = string(name)
+	}
+	for _, kind := range auditedKinds() {
+		if kind.String() == v.value("kind") {
+			q.Kind = kind
+		}
+	}
+	if _, err := fmt.Sscanf(cmp.Or(after, "0.0"), "%d.%d", &q.After.Index, &q.After.Count); err != nil {
+		return nil, invalid("after", "The address names no place in this list")
+	}
+	if q.Since, err = v.startOfDay("since"); err != nil {
+		return nil, err
+	}
+	if !q.Since.IsZero() {
+		q.Since = q.Since.Add(-time.Millisecond) // the day's first instant belongs to it
+	}
+	q.Until, err = v.endOfDay("until")
+	return q, err
+}
+
+func (v *visit) eachChange(after string, yield func(row) bool) error {
+	q, err := v.auditQuery(after)
+	if err != nil {
+		return err
+	}
+	cursor := func(p history.Place) string { return fmt.Sprintf("%d.%d", p.Index, p.Count) }
+	words, search := newDeedWords(), strings.ToLower(v.value("q"))
+	return v.view(func(tx *store.ReadTx) error {
+		stop, err := q.Each(v.ctx, tx, func(c *store.Change, place history.Place) bool {
+			if !v.seesChange(tx, c, q.Actor != "") {
+				return true
+			}
+			deed, reason := words.of(fsm.VerbOf(&c.Cause), c.Kind), v.reasonOf(&c.Cause)
+			if !v.isStaff() && strings.HasPrefix(fsm.VerbOf(&c.Cause), "case_") {
+				deed = "Changed"
+			}
+			if search != "" && !strings.Contains(strings.ToLower(deed+" "+reason), search) {
+				return true
+			}
+			kind := c.Kind.String()
+			if c.Kind == 0 {
+				kind = "cluster"
+			}
+			return yield(row{Cursor: cursor(place), Cells: []cell{
+				minuteCell(c.At), {Text: v.doerOf(tx, &c.Cause)}, {Text: deed}, {Text: kind, Class: "soft"}, objectCell(c.Kind, c.Key), {Text: reason},
+				{Text: c.Approver}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)},
+			}})
+		})
+		if stop != nil {
+			return &scanStop{Cursor: cursor(stop.Place), Sentence: "Read as many changes as one search may, back to " + formatMinute(stop.At) + "."}
+		}
+		return err
+	})
+}
+
+// seesChange says whether the viewer sees the object as the change left it. A registrar cannot ask for who else made it.
+func (w *viewer) seesChange(tx *store.ReadTx, c *store.Change, isActorAsked bool) bool {
+	if w.seesEverything() {
+		return true
+	}
+	isOwn := c.Actor == string(w.Registrar) && fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
+	switch {
+	case c.Kind == registry.KindTLD:
+		return w.isStaff() && w.seesTLD(registry.DomainName(c.Key))
+	case w.isStaff() && c.Kind == registry.KindDomain:
+		return w.seesTLD(registry.DomainName(c.Key).Parent())
+	case !w.isStaff() && !isOwn && isActorAsked:
+		return false
+	case c.Deleted:
+		return w.seesRecord(recordOf(history.Before(tx, c.ROID, c.Index, c.InEntry)))
+	default:
+		return w.seesRecord(recordOf(c.Content))
+	}
+}

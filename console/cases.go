@@ -1,0 +1,209 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// openCasePath has two segments below /cases, since a case may have any number.
+const openCasePath = "/cases/-/open"
+
+func caseRoutes() []route {
+	staff, support := access{Staff: registry.ViewerRole}, access{Staff: registry.SupportRole}
+	return []route{
+		{Path: "/cases", Who: staff, List: listCases},
+		{Path: "/cases/{id}", Who: staff, Page: showCase},
+		{Path: "/cases/{id}/names", Who: staff, List: listCaseNames},
+		{Path: openCasePath, Who: support, Change: openCase},
+		{Path: "/cases/{id}/extend", Who: support, Change: changingCase(extendCase)},
+		{Path: "/cases/{id}/act", Who: support, Change: changingCase(actInCase)},
+		{Path: "/cases/{id}/close", Who: support, Change: changingCase(closeCase)},
+	}
+}
+
+func caseTypes() []option {
+	return []option{{registry.CaseUDRP, "UDRP"}, {registry.CaseURS, "URS"}, {registry.CaseCourt, "Court order"}, {registry.CaseAbuse, "Abuse report"}}
+}
+
+func caseTypeInWords(kind string) string {
+	for _, o := range caseTypes() {
+		if o.Value == kind {
+			return o.Label
+		}
+	}
+	return kind
+}
+
+func caseTitle(c *store.CaseFile) string { return caseTypeInWords(c.Type) + " " + c.ID }
+
+// caseMeasures says what a case does to its names.
+func caseMeasures(c *store.CaseFile) string {
+	if !c.ClosedAt.IsZero() {
+		return "Closed on " + formatDay(c.ClosedAt)
+	}
+	var all []string
+	if c.Locks {
+		all = append(all, "locked")
+	}
+	if c.Holds {
+		all = append(all, "out of the DNS")
+	}
+	if c.Redirect != nil {
+		all = append(all, "redirected to "+strings.Join(append(textsOf(c.Redirect.NameServers), signerLines(c.Redirect.DS)...), " and "))
+	}
+	if c.Renews {
+		all = append(all, "renewed for a year")
+	}
+	return keyInWords(cmp.Or(strings.Join(all, ", "), "no measures"))
+}
+
+func isOverdue(c *store.CaseFile, now time.Time) bool {
+	return c.ClosedAt.IsZero() && !c.ReviewAt.IsZero() && !c.ReviewAt.After(now)
+}
+
+func countOpenCases(_ *visit, tx *store.ReadTx) int { return int(tx.OpenCases()) }
+
+func listCases(v *visit) (*list, error) {
+	showsClosed, search := v.value("show") == "closed", strings.ToLower(v.value("q"))
+	var cases []*store.CaseFile
+	overdue := 0
+	err := v.view(func(tx *store.ReadTx) error {
+		tx.EachCaseFile(func(c *store.CaseFile) bool {
+			if c.ClosedAt.IsZero() != showsClosed && (strings.HasPrefix(strings.ToLower(c.ID), search) || tx.HasCaseName(c.ID, registry.DomainName(search))) {
+				cases = append(cases, c)
+			}
+			if isOverdue(c, v.now) {
+				overdue++
+			}
+			return v.ctx.Err() == nil
+		})
+		return v.ctx.Err()
+	})
+	never := v.now.AddDate(1000, 0, 0)
+	slices.SortStableFunc(cases, func(a, b *store.CaseFile) int {
+		return cmp.Or(b.ClosedAt.Compare(a.ClosedAt), cmp.Or(a.ReviewAt, never).Compare(cmp.Or(b.ReviewAt, never)))
+	})
+	rows := make([]row, 0, len(cases))
+	for _, c := range cases {
+		rows = append(rows, caseRow(c, v.now))
+	}
+	how, first := "No case is overdue.", link{Text: "Open a case", URL: openCasePath}
+	if overdue > 0 {
+		how = counted(overdue, "case is", "cases are") + " overdue."
+	}
+	return &list{
+		Head: head{Title: "Disputes and locks", How: how, Actions: []link{first}},
+		Tabs: []link{
+			{Text: "Open", URL: "/cases", Main: !showsClosed}, {Text: "Closed", URL: "/cases?show=closed", Main: showsClosed},
+			{Text: "Locks without a case", URL: "/domains?status=" + lockedWithoutCase},
+		},
+		Filters: []field{{Name: "q", Label: "Number or name"}, {Name: "show", Kind: fieldHidden}},
+		Columns: []column{
+			{Name: "id", Label: "Number"}, {Name: "type", Label: "Type"}, {Name: "names", Label: "Names", Right: true}, {Name: "measures", Label: "Measures"},
+			{Name: "opened_by", Label: "Who"}, {Name: "review_at", Label: "Looks again"}, {Name: "opened_at", Label: "Opened"}, {Name: "reason", Label: "Why"},
+		},
+		Each: eachOfRows(rows, ""), Empty: "Disputes, orders and reports would stand here, the overdue ones first.", First: first,
+	}, err
+}
+
+func caseRow(c *store.CaseFile, now time.Time) row {
+	review := cell{Text: formatDay(c.ReviewAt), Value: formatISO(c.ReviewAt), Class: "nw"}
+	if isOverdue(c, now) {
+		review.Text, review.Class = "Overdue since "+review.Text, "st warn"
+	}
+	return row{Cells: []cell{
+		objectCell(registry.KindCase, c.ID), {Text: caseTypeInWords(c.Type), Value: c.Type}, {Text: formatCount(c.Names), Value: fmt.Sprint(c.Names)}, {Text: caseMeasures(c)},
+		{Text: c.OpenedBy}, review, {Text: formatDay(c.OpenedAt), Value: formatISO(c.OpenedAt), Class: "nw"}, {Text: c.Reason},
+	}}
+}
+
+// viewCase reads the case that the path names.
+func (v *visit) viewCase(read func(*store.ReadTx, *store.CaseFile)) error {
+	return v.view(func(tx *store.ReadTx) error {
+		c, found := tx.CaseFile(v.path("id"))
+		if !found {
+			return notFound("There is no such case")
+		}
+		read(tx, c)
+		return nil
+	})
+}
+
+func caseCrumbs(id string) []link {
+	return []link{{Text: "Disputes and locks", URL: "/cases"}, {Text: id, URL: pathTo("cases", id)}}
+}
+
+func showCase(v *visit) error {
+	var h head
+	var sections []recordSection
+	err := v.viewCase(func(tx *store.ReadTx, c *store.CaseFile) {
+		address := pathTo("cases", c.ID)
+		h = head{Title: caseTitle(c), Crumbs: caseCrumbs(c.ID)[:1], How: counted(c.Names, "name", "names") + ". " + caseMeasures(c) + "."}
+		if _, isUnderway := tx.Task(store.TaskCase, c.ID); isUnderway {
+			h.How += " This has not reached all of them yet."
+		}
+		if c.ClosedAt.IsZero() {
+			h.Actions = []link{{Text: "Take a measure", URL: address + "/act"}, {Text: "Add names or a date", URL: address + "/extend"}, {Text: "Close the case", URL: address + "/close"}}
+		}
+		names := table{Label: "Names of the case", Columns: glanceColumns()}
+		for _, n := range tx.CaseNamesAfter(c.ID, "", usersShown) {
+			names.Rows = append(names.Rows, caseNameRow(tx, n.Name))
+		}
+		steps, words := table{Label: "Steps", Columns: []column{{Label: "When"}, {Label: "Who"}, {Label: "What"}, {Label: "Afterwards"}, {Label: "Why"}}}, newDeedWords()
+		tx.HistoryBack(store.CaseROID(c.ID), func(step *store.Version) bool {
+			steps.Rows = append(steps.Rows, row{Cells: []cell{
+				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: words.of(fsm.VerbOf(&step.Cause), step.Kind)}, {Text: caseMeasures(step.CaseFile())}, {Text: step.Reason},
+			}})
+			return len(steps.Rows) < momentsShown
+		})
+		sections = []recordSection{
+			{Title: "Case", Facts: []recordFact{
+				plainFact("Why", c.Reason), plainFact("Opened", formatMinute(c.OpenedAt)+" by "+c.OpenedBy), plainFact("Look again", cmp.Or(formatDay(c.ReviewAt), "No date")),
+				plainFact("Registrars", secrecyInWords(c.IsSecret)),
+			}},
+			{Title: "Names", Aside: link{Text: "All of them, as a list", URL: address + "/names"}, Tables: []table{names}},
+			{Title: "What was done", Aside: link{Text: "In the audit log", URL: withQuery("/audit", "object", c.ID)}, Tables: []table{steps}},
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return v.render("sections.html", h, sections)
+}
+
+func secrecyInWords(isSecret bool) string {
+	if isSecret {
+		return "Are not told: the case is secret"
+	}
+	return "Are told of each measure, with the reason"
+}
+
+func caseNameRow(tx *store.ReadTx, name registry.DomainName) row {
+	r := row{Cursor: string(name), Cells: []cell{{Text: string(name), Class: "m"}, {}, {Text: "Not registered", Class: "soft"}}}
+	if d, found := tx.Domain(name); found {
+		r.Cells = []cell{objectCell(registry.KindDomain, string(name)), {Text: sponsorName(tx, d.Sponsor), Value: string(d.Sponsor)}, domainState(tx, d, tx.Now())}
+	}
+	return r
+}
+
+func listCaseNames(v *visit) (*list, error) {
+	return &list{
+		Head: head{Title: "Names of the case", Crumbs: caseCrumbs(v.path("id"))}, Columns: glanceColumns(), Empty: "The case has no names yet.",
+		Each: func(after string, yield func(row) bool) error {
+			return v.viewCase(func(tx *store.ReadTx, c *store.CaseFile) {
+				for _, n := range tx.CaseNamesAfter(c.ID, registry.DomainName(after), rowsPerBatch+1) { // no reader asks for more at once
+					if !yield(caseNameRow(tx, n.Name)) {
+						return
+					}
+				}
+			})
+		},
+	}, nil
+}

@@ -1,0 +1,202 @@
+package console
+
+import (
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/history"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// withEffects gives a plan the rows of its command, so that its author sees what a second person will.
+func (v *visit) withEffects(says proto.Message, p *plan) (*plan, error) {
+	return p, v.view(func(tx *store.ReadTx) error {
+		p.Rows = effectsOf(tx, says)
+		return nil
+	})
+}
+
+// effectsOf compares what a command or call says with the state. Of one that it does not know it shows every field.
+func effectsOf(tx *store.ReadTx, says proto.Message) []difference {
+	switch c := says.(type) {
+	case *fsmpb.DomainServerUpdate:
+		return lockDifferences(c.GetAddStatuses(), c.GetRemoveStatuses())
+	case *fsmpb.DomainServerTransfer, *fsmpb.DomainServerDelete, *fsmpb.DomainServerSet, *fsmpb.DomainLock, *fsmpb.DomainUnlock:
+		if d, found := tx.Domain(registry.DomainName(subjectIn(says))); found {
+			return effectsOnDomain(tx, d, says)
+		}
+	case *fsmpb.CaseAct, *fsmpb.CaseClose:
+		if file, found := tx.CaseFile(subjectIn(says)); found {
+			return effectsOnCase(file, says)
+		}
+	case *fsmpb.TLDPut:
+		var before history.Facts
+		next := &registry.TLD{Name: registry.DomainName(c.GetName()), Policy: fsm.PolicyFromProto(c.GetPolicy())}
+		old, found := tx.TLD(next.Name)
+		if policy.FillLeftOut(old, next); found {
+			before = history.PolicyFacts(&old.Policy)
+		}
+		return factDifferences(before, history.PolicyFacts(&next.Policy))
+	}
+	return fieldDifferences(presentFields(tx, says), says)
+}
+
+// subjectIn returns the name or id that a message begins with, "" if it begins with none.
+func subjectIn(says proto.Message) string {
+	if says == nil {
+		return ""
+	}
+	if fields := says.ProtoReflect().Descriptor().Fields(); fields.Len() > 0 && fields.Get(0).Kind() == protoreflect.StringKind && !fields.Get(0).IsList() {
+		return says.ProtoReflect().Get(fields.Get(0)).String()
+	}
+	return ""
+}
+
+func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, says proto.Message) (rows []difference) {
+	add := func(what, before, after string) {
+		rows = append(rows, difference{What: what, Before: before, After: after})
+	}
+	lock := ""
+	if d.IsLocked() && d.UnlockedUntil.IsZero() {
+		lock = "In force"
+	}
+	switch c := says.(type) {
+	case *fsmpb.DomainLock:
+		add("Registry lock", lock, "In force")
+	case *fsmpb.DomainUnlock:
+		if add("Registry lock", lock, "Lifted for good"); c.GetSeconds() > 0 {
+			rows[0].After = fmt.Sprintf("Lifted for %.3g hours", float64(c.GetSeconds())/time.Hour.Seconds())
+		}
+	case *fsmpb.DomainServerTransfer:
+		if add("Registrar", sponsorName(tx, d.Sponsor), sponsorName(tx, registry.RegistrarID(c.GetTo()))); c.GetRegistrant() != "" {
+			add("Registrant", string(d.Registrant), c.GetRegistrant())
+		}
+	case *fsmpb.DomainServerDelete:
+		isNew := slices.ContainsFunc(d.RGPPeriods(tx.Now()), func(p registry.RGPPeriod) bool { return p.Status == registry.RGPAddPeriod })
+		if add("Registration", "Paid until "+formatDay(d.ExpiresAt), "Deleted; its registrar can restore it for a while"); c.GetNow() || isNew {
+			rows[0].After = "Deleted and free; nobody can restore it"
+		}
+	case *fsmpb.DomainServerSet:
+		if c.Registrant != nil {
+			add("Registrant", string(d.Registrant), c.GetRegistrant())
+		}
+		if c.GetNameServers() != nil {
+			add("Name servers", strings.Join(textsOf(d.NameServerNames()), ", "), strings.Join(c.GetNameServers().GetNames(), ", "))
+		}
+		if c.GetDs() != nil {
+			add("DS records", strings.Join(signerLines(d.DS), ", "), strings.Join(signerLines(signersIn(c.GetDs().GetRecords())), ", "))
+		}
+	}
+	return rows
+}
+
+func signersIn(given []*fsmpb.DelegationSigner) (all []registry.DelegationSigner) {
+	for _, ds := range given {
+		all = append(all, registry.DelegationSigner{KeyTag: uint16(ds.GetKeyTag()), Algorithm: uint8(ds.GetAlgorithm()), DigestType: uint8(ds.GetDigestType()), Digest: ds.GetDigest()})
+	}
+	return all
+}
+
+func effectsOnCase(c *store.CaseFile, says proto.Message) []difference {
+	effect := difference{What: counted(c.Names, "name", "names") + " of " + caseTitle(c), Before: caseMeasures(c), After: "Free of the case"}
+	if act, isAct := says.(*fsmpb.CaseAct); isAct {
+		c.Locks, c.Holds, c.Renews = c.Locks || act.GetLock(), c.Holds || act.GetHold(), c.Renews || act.GetRenew()
+		if act.GetRedirect() != nil {
+			c.Redirect = &registry.Redirect{DS: signersIn(act.GetDs())}
+			for _, name := range act.GetRedirect().GetNames() {
+				c.Redirect.NameServers = append(c.Redirect.NameServers, registry.DomainName(name))
+			}
+		}
+		effect.After = caseMeasures(c)
+	}
+	return []difference{effect}
+}
+
+func factDifferences(before, after history.Facts) (rows []difference) {
+	for _, facts := range []history.Facts{before, after} {
+		for i := range facts {
+			facts[i] = facts[i].Readable()
+		}
+	}
+	for _, d := range history.Compare(before, after) {
+		rows = append(rows, difference{What: keyInWords(d.Name), Before: strings.Join(d.Before, "; "), After: strings.Join(d.After, "; ")})
+	}
+	return rows
+}
+
+// presentFields returns what the state has now for the fields of a message, by their names.
+func presentFields(tx *store.ReadTx, says proto.Message) map[string]string {
+	present := map[string]string{}
+	switch c := says.(type) {
+	case *fsmpb.PersonSet:
+		if p, found := tx.Person(registry.RegistrarID(c.GetRegistrar()), c.GetName()); found {
+			present["roles"], present["tlds"] = strings.Trim(fmt.Sprint(p.Roles), "[]"), strings.Join(textsOf(p.TLDs), " ")
+			present["certificate_sha256"], present["openid_issuer"], present["openid_subject"] = hex.EncodeToString(p.CertificateSHA256), p.OpenID.Issuer, p.OpenID.Subject
+		}
+	case *fsmpb.ApprovalRules:
+		rules := tx.ApprovalRules()
+		present["groups"], present["money_minor"] = strings.Trim(fmt.Sprint(rules.Groups), "[]"), fmt.Sprint(rules.MoneyMinor)
+		present["list_rows"], present["lapse_days"] = fmt.Sprint(rules.ListRows), fmt.Sprint(rules.LapseDays)
+	case *fsmpb.RegistrarUpdate:
+		if r, found := tx.Registrar(registry.RegistrarID(c.GetId())); found && c.CreditLimitMinor != nil {
+			present["credit_limit_minor"] = fmt.Sprint(r.CreditLimit)
+		}
+	}
+	return present
+}
+
+// fieldDifferences has a row for each field that says something, or takes away what is present.
+func fieldDifferences(present map[string]string, says proto.Message) (rows []difference) {
+	if says == nil {
+		return nil
+	}
+	message := says.ProtoReflect()
+	for i, fields := 0, message.Descriptor().Fields(); i < fields.Len(); i++ {
+		f, name := fields.Get(i), string(fields.Get(i).Name())
+		if message.Has(f) || present[name] != "" {
+			before, after := history.Fact{Name: name, Value: present[name]}.Readable(), history.Fact{Name: name, Value: fieldInWords(f, message.Get(f))}.Readable()
+			rows = append(rows, difference{What: keyInWords(after.Name), Before: before.Value, After: after.Value})
+		}
+	}
+	return rows
+}
+
+func fieldInWords(f protoreflect.FieldDescriptor, value protoreflect.Value) string {
+	var parts []string
+	switch known := value.Interface().(type) {
+	case protoreflect.List:
+		for i := range known.Len() {
+			parts = append(parts, fieldInWords(f, known.Get(i)))
+		}
+		return strings.Join(parts, " ")
+	case protoreflect.Message:
+		for _, d := range fieldDifferences(nil, known.Interface()) {
+			parts = append(parts, d.What+": "+d.After)
+		}
+		return "(" + strings.Join(parts, ", ") + ")"
+	case []byte:
+		return hex.EncodeToString(known)
+	case int64:
+		if strings.HasSuffix(string(f.Name()), "_at_ms") {
+			return formatMinute(time.UnixMilli(known))
+		}
+	case uint32:
+		switch f.Name() {
+		case "roles":
+			return registry.PersonRole(known).String()
+		case "groups":
+			return registry.ApprovalGroup(known).String()
+		}
+	}
+	return value.String()
+}

@@ -1,0 +1,217 @@
+package console
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/disclose"
+	"cadastre/internal/timetext"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// record is a domain, host, contact or organisation as of one of its versions.
+type record struct {
+	*store.Version
+	*registry.Provenance
+	Statuses registry.Statuses
+	// Domain is nil for the other kinds.
+	Domain *registry.Domain
+	// End is the version with which it went or got another name, if that is all that came after this one.
+	End *store.Version
+}
+
+// recordKind is what differs between the pages of the kinds of objects.
+type recordKind struct {
+	Kind                 registry.ObjectKind
+	Path, Title, OneWord string
+}
+
+func recordKinds() []recordKind {
+	return []recordKind{
+		{registry.KindDomain, "/domains", "Domains", "name"},
+		{registry.KindHost, "/hosts", "Hosts", "host"},
+		{registry.KindContact, "/contacts", "Contacts", "contact"},
+		{registry.KindOrg, "/orgs", "Organisations", "organisation"},
+	}
+}
+
+// isNamed says whether objects of the kind have domain names, and so may lie in a TLD.
+func (k recordKind) isNamed() bool {
+	return k.Kind == registry.KindDomain || k.Kind == registry.KindHost
+}
+
+// readers admits staff and those of a registrar's people who look after its names.
+func (k recordKind) readers() access {
+	return access{Staff: registry.ViewerRole, Scoped: k.isNamed(), Registrar: []registry.PersonRole{registry.TechnicalRole}}
+}
+
+// keyOf returns what somebody typed in the form in which names or ids are compared.
+func (k recordKind) keyOf(text string) (key string, isValid bool) {
+	if k.isNamed() {
+		name, err := disclose.ParseName(text)
+		return string(name), err == nil
+	}
+	id, err := registry.ParseContactID(text)
+	return id.Key(), err == nil
+}
+
+func recordRoutes() []route {
+	domains, support := recordKinds()[0], access{Staff: registry.SupportRole}
+	all := []route{
+		{Path: "/search", Who: domains.readers(), List: searchAll},
+		{Path: "/domains/{name}/extract", Who: domains.readers(), Page: domains.extract},
+		{Path: "/domains/{name}/case", Who: support, Change: domains.changing(lockForCase)},
+		{Path: "/contacts/{name}/disclose", Who: support, Change: discloseContact},
+	}
+	for _, k := range recordKinds() {
+		deciders := access{Staff: registry.SupportRole, Scoped: k.isNamed()}
+		all = append(all,
+			route{Path: k.Path, Who: k.readers(), List: k.list},
+			route{Path: k.Path + "/{name}", Who: k.readers(), Page: k.page},
+			route{Path: k.Path + "/{name}/locks", Who: deciders, Change: k.changing(chooseLocks)},
+			route{Path: k.Path + "/{name}/status", Who: deciders, Change: k.changing(changeStatus)},
+			route{Path: k.Path + "/{name}/note", Who: support, Change: k.changing(writeNote)},
+		)
+	}
+	return slices.Concat(all, decisionRoutes(domains), bulkRoutes(), caseRoutes(), approvalRoutes(), auditRoutes())
+}
+
+// objectAddress returns the page of an object, "" if its kind has none.
+func objectAddress(kind registry.ObjectKind, key string) string {
+	switch kind {
+	case registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase:
+		return pathTo(kind.String()+"s", key)
+	default:
+		return ""
+	}
+}
+
+func (r *record) address() string { return objectAddress(r.Kind, r.Key) }
+
+// recordOf decodes a version; nil for none, for a deletion and for other kinds of objects.
+func recordOf(v *store.Version) *record {
+	if v == nil || v.Deleted {
+		return nil
+	}
+	switch v.Kind {
+	case registry.KindDomain:
+		d := v.Domain()
+		return &record{Version: v, Provenance: &d.Provenance, Statuses: d.Statuses, Domain: d}
+	case registry.KindHost:
+		h := v.Host()
+		return &record{Version: v, Provenance: &h.Provenance, Statuses: h.Statuses}
+	case registry.KindContact:
+		c := v.Contact()
+		return &record{Version: v, Provenance: &c.Provenance, Statuses: c.Statuses}
+	case registry.KindOrg:
+		o := v.Org()
+		return &record{Version: v, Provenance: &o.Provenance, Statuses: o.Statuses}
+	default:
+		return nil
+	}
+}
+
+// seesRecord is the one rule for who sees an object: a registrar its own, and staff for some TLDs what lies in those.
+func (w *viewer) seesRecord(r *record) bool {
+	switch {
+	case r == nil || !w.seesRegistrar(r.Sponsor):
+		return false
+	case r.Domain != nil:
+		return w.seesTLD(r.Domain.TLD)
+	case r.Kind == registry.KindHost:
+		return w.seesTLD(r.Host().Superordinate.Parent())
+	default:
+		return len(w.TLDs) == 0
+	}
+}
+
+// seesEverything says whether the viewer is of the staff, with roles for all TLDs.
+func (w *viewer) seesEverything() bool { return w.isStaff() && len(w.TLDs) == 0 }
+
+// findRecord returns the object that has the key or, unless at is zero, had it then; else the last one that had it before. It returns
+// nil for what the viewer does not see.
+func (w *viewer) findRecord(tx *store.ReadTx, kind registry.ObjectKind, key string, at time.Time) (last *record) {
+	for _, roid := range slices.Backward(tx.ROIDsOf(kind, key)) {
+		var r *record
+		var end *store.Version
+		tx.VersionsBack(roid, math.MaxUint64, 0, func(v *store.Version) bool {
+			switch {
+			case !at.IsZero() && v.At.After(at):
+			case v.Deleted || !strings.EqualFold(v.Key, key):
+				end = v
+			default:
+				r = recordOf(v)
+			}
+			return r == nil
+		})
+		if !w.seesRecord(r) {
+			continue
+		}
+		if r.End = end; end == nil {
+			return r
+		}
+		last = cmp.Or(last, r)
+	}
+	return last
+}
+
+// presentRecord is findRecord for what is there now.
+func (w *viewer) presentRecord(tx *store.ReadTx, kind registry.ObjectKind, key string) *record {
+	if r := w.findRecord(tx, kind, strings.ToLower(key), time.Time{}); r != nil && r.End == nil {
+		return r
+	}
+	return nil
+}
+
+// changing makes the form of a route out of one for the object that the path names.
+func (k recordKind) changing(describe func(*visit, *record) *change) func(*visit) (*change, error) {
+	return func(v *visit) (*change, error) {
+		var r *record
+		key, _ := k.keyOf(v.path("name"))
+		err := v.view(func(tx *store.ReadTx) error {
+			if r = v.presentRecord(tx, k.Kind, key); r == nil {
+				return notFound("There is no such " + k.OneWord)
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+		c := describe(v, r)
+		c.Back, c.About = r.address(), r.ROID
+		c.Head.Crumbs = []link{{Text: k.Title, URL: k.Path}, {Text: r.Key, URL: c.Back}}
+		return c, nil
+	}
+}
+
+// endOfDay reads a field with a time, or with a date, which stands for its last instant. An empty one gives zero.
+func (v *visit) endOfDay(name string) (time.Time, error) {
+	at, err := v.startOfDay(name)
+	if err == nil && len(v.value(name)) == len(time.DateOnly) {
+		at = at.AddDate(0, 0, 1).Add(-time.Millisecond)
+	}
+	return at, err
+}
+
+func (v *visit) startOfDay(name string) (time.Time, error) {
+	if v.value(name) == "" {
+		return time.Time{}, nil
+	}
+	at, err := timetext.Parse(v.value(name))
+	if err != nil {
+		return at, invalid(name, err.Error())
+	}
+	return at, nil
+}
+
+// offer returns a link that leads somewhere only if the viewer may follow it.
+func (v *visit) offer(text, address string) link {
+	if address == "" || !v.may(address) {
+		return link{Text: text}
+	}
+	return link{Text: text, URL: address}
+}

@@ -1,0 +1,207 @@
+package console
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/disclose"
+	"cadastre/epp/eppxml"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// decisionRoutes are what staff do to a domain past its registrar and its locks.
+func decisionRoutes(domains recordKind) []route {
+	support := access{Staff: registry.SupportRole, Scoped: true}
+	return []route{
+		{Path: "/domains/{name}/lock", Who: support, Change: domains.changing(decideLock)},
+		{Path: "/domains/{name}/unlock", Who: support, Change: domains.changing(decideUnlock)},
+		{Path: "/domains/{name}/transfer", Who: support, Change: domains.changing(decideTransfer)},
+		{Path: "/domains/{name}/delete", Who: support, Change: domains.changing(decideDelete)},
+		{Path: "/domains/{name}/set", Who: support, Change: domains.changing(decideSet)},
+	}
+}
+
+func caseField() field {
+	return field{Name: "case", Label: "Case", Hint: "The number of the case that this decides, if there is one.", Late: true}
+}
+
+func (v *visit) namedCase() *fsmpb.Case {
+	if v.value("case") == "" {
+		return nil
+	}
+	return &fsmpb.Case{Id: v.value("case")}
+}
+
+// completeDecision adds the command to a plan, with its rows and its line of `cadastre domain`.
+func (v *visit) completeDecision(p *plan, command *fsmpb.Command, says proto.Message, arguments ...string) (*plan, error) {
+	if about := v.namedCase(); about != nil {
+		arguments = append(arguments, "--case-id", about.GetId())
+	}
+	p.Commands, p.Lines, p.Notes = []*fsmpb.Command{command}, []string{v.reasoned(append([]string{"domain"}, arguments...)...)}, append(p.Notes, toldToRegistrar)
+	return v.withEffects(says, p)
+}
+
+func decideLock(v *visit, r *record) *change {
+	return &change{Head: head{Title: "Put " + r.Key + " under registry lock"}, Plan: func() (*plan, error) {
+		c := &fsmpb.DomainLock{Name: r.Key}
+		p := &plan{
+			Button: "Lock " + r.Key, Done: r.Key + " is under registry lock.",
+			Notes: []string{"Its registrar cannot change, delete or transfer it, nor change the hosts below it. Renewal goes on."},
+		}
+		return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainLock{DomainLock: c}}, c, "lock", r.Key)
+	}}
+}
+
+func decideUnlock(v *visit, r *record) *change {
+	spans := []option{{"2h", "For two hours"}, {"24h", "For a day"}, {"168h", "For a week"}, {"0", "For good"}}
+	return &change{
+		Head: head{Title: "Lift the registry lock of " + r.Key}, Fields: []field{{Name: "for", Label: "How long", Kind: fieldSelect, Options: spans, Value: "2h"}},
+		Plan: func() (*plan, error) {
+			span, err := time.ParseDuration(v.value("for"))
+			if err != nil || !slices.ContainsFunc(spans, func(o option) bool { return o.Value == v.value("for") }) {
+				return nil, invalid("for", "Choose for how long")
+			}
+			c, arguments := &fsmpb.DomainUnlock{Name: r.Key, Seconds: uint32(span / time.Second)}, []string{"unlock", r.Key}
+			if span > 0 {
+				arguments = append(arguments, "--for", v.value("for"))
+			}
+			p := &plan{Button: "Lift the registry lock", Done: "The registry lock of " + r.Key + " is lifted.", Dangerous: true}
+			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainUnlock{DomainUnlock: c}}, c, arguments...)
+		},
+	}
+}
+
+func decideTransfer(v *visit, r *record) *change {
+	to := field{Name: "to", Label: "New registrar", Kind: fieldSelect, Required: true}
+	readErr := v.view(func(tx *store.ReadTx) error {
+		to.Options = slices.DeleteFunc(sponsorOptions(tx, "Choose"), func(o option) bool { return o.Value == string(r.Sponsor) })
+		return nil
+	})
+	return &change{
+		Head: head{Title: "Give " + r.Key + " to another registrar"},
+		Fields: []field{
+			to, {Name: "registrant", Label: "New registrant", Hint: "A contact of the new registrar, in the place of all others. Without one they stay or are copied."}, caseField(),
+		},
+		Plan: func() (*plan, error) {
+			if readErr != nil {
+				return nil, readErr
+			}
+			c := &fsmpb.DomainServerTransfer{Name: r.Key, To: v.value("to"), Registrant: v.value("registrant"), Case: v.namedCase()}
+			arguments := []string{"transfer", r.Key, "--to", c.GetTo()}
+			if c.GetRegistrant() != "" {
+				arguments = append(arguments, "--registrant", c.GetRegistrant())
+			}
+			p := &plan{
+				Button: "Transfer " + r.Key, Done: r.Key + " is with " + c.GetTo() + " now.", Dangerous: true,
+				Notes: []string{"It happens at once and costs nothing. Locks stay, variants and the hosts below it go along, and the authorisation code is void."},
+			}
+			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerTransfer{DomainServerTransfer: c}}, c, arguments...)
+		},
+	}
+}
+
+func decideDelete(v *visit, r *record) *change {
+	ways := []option{{"", "As its registrar would"}, {"true", "Free it at once: nobody can restore it"}}
+	return &change{
+		Head: head{Title: "Delete " + r.Key}, Fields: []field{{Name: "now", Label: "How", Kind: fieldSelect, Options: ways}, caseField()},
+		Plan: func() (*plan, error) {
+			c, arguments := &fsmpb.DomainServerDelete{Name: r.Key, Now: v.value("now") == "true", Case: v.namedCase()}, []string{"delete", r.Key}
+			if c.GetNow() {
+				arguments = append(arguments, "--now")
+			}
+			p := &plan{
+				Button: "Delete " + r.Key, Done: r.Key + " is deleted.", Dangerous: true,
+				Notes: []string{"It leaves the DNS, whatever its locks. Charges whose grace periods still run are refunded."},
+			}
+			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerDelete{DomainServerDelete: c}}, c, arguments...)
+		},
+	}
+}
+
+// replaceableFields are what a decision can replace, as the domain has it. Their names are those of the command line's flags.
+func replaceableFields(d *registry.Domain) []field {
+	return []field{
+		{Name: "registrant", Label: "Registrant", Hint: "A contact of its registrar.", Value: string(d.Registrant)},
+		{Name: "ns", Label: "Name servers", Hint: "One on each line.", Kind: fieldLines, Mono: true, Value: strings.Join(textsOf(d.NameServerNames()), "\n")},
+		{Name: "ds", Label: "DS records", Hint: "On each line: key tag, algorithm, digest type, digest.", Kind: fieldLines, Mono: true, Value: strings.Join(signerLines(d.DS), "\n")},
+	}
+}
+
+func decideSet(v *visit, r *record) *change {
+	return &change{
+		Head: head{Title: "Replace the registrant or name servers of " + r.Key}, Fields: append(replaceableFields(r.Domain), caseField()),
+		Plan: func() (_ *plan, err error) {
+			c := &fsmpb.DomainServerSet{Name: r.Key, Case: v.namedCase()}
+			var flags []string
+			for _, f := range replaceableFields(r.Domain) {
+				switch value := v.value(f.Name); {
+				case value == f.Value:
+					continue
+				case f.Name == "registrant":
+					c.Registrant = &value
+				case f.Name == "ns":
+					c.NameServers, err = v.serverSet()
+				default:
+					c.Ds, err = v.signerSet()
+				}
+				if err != nil {
+					return nil, err
+				}
+				flags = append(flags, v.flagForEachLine(f.Name)...)
+			}
+			if flags == nil {
+				return &plan{Notes: []string{"Nothing: the name has all this already."}}, nil
+			}
+			p := &plan{Button: "Change " + r.Key, Done: r.Key + " is changed.", Dangerous: true}
+			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerSet{DomainServerSet: c}}, c, append([]string{"set", r.Key}, flags...)...)
+		},
+	}
+}
+
+func (v *visit) linesOf(name string) (lines []string) {
+	for line := range strings.Lines(v.value(name)) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+func (v *visit) flagForEachLine(name string) (flags []string) {
+	for _, line := range v.linesOf(name) {
+		flags = append(flags, "--"+name, line)
+	}
+	if flags == nil {
+		return []string{"--" + name, ""}
+	}
+	return flags
+}
+
+func (v *visit) serverSet() (*fsmpb.NameServerSet, error) {
+	set := &fsmpb.NameServerSet{}
+	for _, line := range v.linesOf("ns") {
+		name, err := disclose.ParseName(line)
+		if err != nil {
+			return nil, invalid("ns", err.Error())
+		}
+		set.Names = append(set.Names, string(name))
+	}
+	return set, nil
+}
+
+func (v *visit) signerSet() (*fsmpb.DelegationSignerSet, error) {
+	set := &fsmpb.DelegationSignerSet{}
+	for _, line := range v.linesOf("ds") {
+		ds, isValid := eppxml.ParseDS(line)
+		if !isValid {
+			return nil, invalid("ds", "“"+line+"” is no DS record, such as 12345 13 2 49FD46E6…")
+		}
+		set.Records = append(set.Records, &fsmpb.DelegationSigner{KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Alg), DigestType: uint32(ds.DigestType), Digest: ds.Digest})
+	}
+	return set, nil
+}

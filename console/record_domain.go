@@ -1,0 +1,242 @@
+package console
+
+import (
+	"cmp"
+	"encoding/base64"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/miekg/dns"
+
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/why"
+)
+
+// maxCountedUsers is up to where the names that a server serves are counted.
+const maxCountedUsers = 1000
+
+func (p *recordPage) describeDomain() error {
+	d := p.r.Domain
+	p.head.Crumbs = append(p.head.Crumbs, link{Text: string(d.TLD), URL: withQuery("/domains", "tld", string(d.TLD))})
+	inDNS := recordSection{Title: "In the DNS", Tables: p.delegation()}
+	if !d.IsDelegated() {
+		inDNS.Title = "Not in the DNS"
+	}
+	if p.isPresent {
+		p.cases = slices.DeleteFunc(p.tx.CasesOf(d.Name), func(c *store.CaseFile) bool { return c.IsSecret && !p.v.isStaff() })
+		if err := p.explainDomain(&inDNS); err != nil {
+			return err
+		}
+	}
+	p.Sections = []recordSection{{
+		Title: "Registration", Aside: link{Text: "Printable extract", URL: withQuery(p.Address+"/extract", "at", p.At)}, Facts: p.withProvenance("Registered", p.domainFacts()),
+	}}
+	p.addLocks()
+	p.Sections = append(p.Sections, inDNS)
+	p.addNotes()
+	if p.isPresent {
+		p.offerDomainDeeds()
+	}
+	return nil
+}
+
+// explainDomain says how the name stands and, as "cadastre domain why" does, why it does not resolve.
+func (p *recordPage) explainDomain(inDNS *recordSection) error {
+	d := p.r.Domain
+	facts, err := why.Facts(p.tx, d.Name)
+	if err != nil {
+		return err
+	}
+	e, state := why.Explain(p.r.Key, facts), domainState(p.tx, d, p.v.now).Text
+	switch e.Reason {
+	case "":
+		p.How = phrase{{Text: "Registered and in the DNS. " + state + "."}}
+		inDNS.Text = phrase{{Text: "The zone has all this. If the name does not resolve, the cause lies with these servers or their keys."}}
+		if p.v.isStaff() {
+			inDNS.Text[0].Text += " To ask them: " + commandLine("domain", "why", p.r.Key)
+		}
+	case "zone_held", "not_published":
+		p.How = phrase{{Text: "Registered. " + e.Sentence}}
+		inDNS.Text = phrase{{Text: "The zone still has: " + cmp.Or(strings.Join(facts.GetPublished(), "; "), "nothing")}}
+	case "no_name_servers":
+		p.How, inDNS.Text = phrase{{Text: "Registered, but it does not resolve: it has no name servers."}}, phrase{{Text: "Its registrar can give it name servers."}}
+		if d.Transfer.IsPending() {
+			p.How[0].Text += " " + state + "."
+		}
+	default:
+		p.How, inDNS.Text = phrase{{Text: "It does not resolve. " + state + "."}}, phrase{{Text: e.Sentence}}
+	}
+	inDNS.Aside.Text = fmt.Sprint("zone at serial ", facts.GetSerial())
+	for _, c := range p.cases {
+		p.How = append(p.How, link{Text: " "}, p.v.offer(caseTitle(c), objectAddress(registry.KindCase, c.ID)), link{Text: " is open."})
+	}
+	if d.Redirect != nil {
+		p.How = append(p.How, link{Text: " The registry has redirected it to other name servers."})
+	}
+	return nil
+}
+
+func (p *recordPage) domainFacts() (facts []recordFact) {
+	d := p.r.Domain
+	if id := string(d.Registrant); id != "" {
+		holder := phrase{p.linkTo(registry.KindContact, id)}
+		if p.v.isStaff() {
+			holder = append(append(holder, link{Text: ", personal data hidden. "}), p.disclosing(id)...)
+		}
+		facts = append(facts, recordFact{Label: "Registrant", Says: holder})
+	}
+	paid := formatDay(d.ExpiresAt)
+	if days := int(d.ExpiresAt.Sub(p.v.now).Hours() / 24); p.isPresent && days > 0 {
+		paid += ", " + counted(days, "day", "days") + " from now"
+	}
+	facts = append(facts, plainFact("Paid until", paid))
+	var contacts phrase
+	roles := map[registry.ContactRole]string{registry.RoleAdmin: "administrative", registry.RoleTech: "technical", registry.RoleBilling: "billing"}
+	for _, c := range d.Contacts {
+		contacts = append(contacts, link{Text: ", "}, p.linkTo(registry.KindContact, string(c.ID)), link{Text: " for " + roles[c.Role]})
+	}
+	if contacts != nil {
+		facts = append(facts, recordFact{Label: "Contacts", Says: append(contacts[1:], link{Text: " matters"})})
+	}
+	for _, org := range d.Orgs {
+		facts = append(facts, recordFact{Label: keyInWords(string(org.Role)), Says: phrase{p.linkTo(registry.KindOrg, string(org.ID))}})
+	}
+	if d.PriceClass != "" {
+		facts = append(facts, plainFact("Price class", d.PriceClass))
+	}
+	if d.IsLocked() && d.UnlockedUntil.IsZero() {
+		facts = append(facts, plainFact("Registry lock", "In force, also for the hosts below it"))
+	} else if d.IsLocked() {
+		facts = append(facts, plainFact("Registry lock", "Lifted until "+formatMinute(d.UnlockedUntil)))
+	}
+	return facts
+}
+
+// delegation returns the tables of name servers and of what secures them.
+func (p *recordPage) delegation() []table {
+	d := p.r.Domain.Shown()
+	servers := table{Label: "Name servers", Columns: []column{{Label: "Name server"}, {}, {Right: true}}}
+	if p.isPresent {
+		servers.Columns[1].Label, servers.Columns[2].Label = "Addresses in the zone", "Serves"
+	}
+	add := func(name registry.DomainName, address string, addresses []netip.Addr) {
+		glue := cell{Text: strings.Trim(fmt.Sprint(addresses), "[]"), Class: "m"}
+		if !name.IsBelow(d.TLD) {
+			glue = cell{Text: "none needed", Class: "soft"}
+		} else if len(addresses) == 0 {
+			glue = cell{Text: "none", Class: "st warn"}
+		}
+		servers.Rows = append(servers.Rows, row{Cells: []cell{{Text: string(name), URL: address, Class: "m"}, glue, p.served(name)}})
+	}
+	for _, name := range d.NameServers {
+		if host, found := p.tx.Host(name); found {
+			add(name, p.linkTo(registry.KindHost, string(name)).URL, host.Addresses)
+		} else {
+			add(name, "", nil)
+		}
+	}
+	for _, attribute := range d.HostAttributes {
+		add(attribute.Name, "", attribute.Addresses)
+	}
+	keys := table{Label: "DNSSEC", Columns: []column{{Label: "Key tag"}, {Label: "Algorithm"}, {Label: "Digest"}}}
+	for _, ds := range d.DS {
+		algorithm := algorithmInWords(ds.Algorithm) + ", " + cmp.Or(dns.HashToString[ds.DigestType], fmt.Sprint(ds.DigestType))
+		keys.Rows = append(keys.Rows, row{Cells: []cell{{Text: fmt.Sprint(ds.KeyTag), Class: "m"}, {Text: algorithm}, {Text: fmt.Sprintf("%X", ds.Digest), Class: "m brk"}}})
+	}
+	for _, key := range d.Keys {
+		keys.Columns[0].Label, keys.Columns[2].Label = "Flags", "Public key"
+		data := cell{Text: base64.StdEncoding.EncodeToString(key.Data), Class: "m brk"}
+		keys.Rows = append(keys.Rows, row{Cells: []cell{{Text: fmt.Sprint(key.Flags), Class: "m"}, {Text: algorithmInWords(key.Algorithm)}, data}})
+	}
+	return slices.DeleteFunc([]table{servers, keys}, func(t table) bool { return len(t.Rows) == 0 })
+}
+
+func algorithmInWords(number uint8) string {
+	return cmp.Or(dns.AlgorithmToString[number], fmt.Sprint(number))
+}
+
+// served leads to the names of a server. How many they are is for those who see all of them.
+func (p *recordPage) served(server registry.DomainName) cell {
+	c := cell{Text: "its names", URL: withQuery("/domains", "ns", string(server)), Class: "nw"}
+	if !p.v.seesEverything() {
+		return c
+	}
+	names := 0
+	p.tx.EachDelegatedTo(server, "", func(registry.DomainName) bool {
+		names++
+		return names <= maxCountedUsers
+	})
+	if c.Text = counted(min(names, maxCountedUsers), "name", "names"); names > maxCountedUsers {
+		c.Text = "over " + c.Text
+	}
+	return c
+}
+
+func (p *recordPage) offerDomainDeeds() {
+	d := p.r.Domain
+	own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
+	hold := link{Text: "Take out of the DNS", URL: p.Address + "/status?add=serverHold"}
+	if d.OwnStatuses().Has(registry.StatusServerHold) {
+		hold = link{Text: "Put back into the DNS", URL: p.Address + "/status?remove=serverHold"}
+	}
+	first := []link{hold, {Text: "Change locks", URL: p.Address + "/locks"}}
+	further := []link{
+		{Text: "Replace registrant or name servers", URL: p.Address + "/set"}, {Text: "Give to another registrar", URL: p.Address + "/transfer"}, {Text: "Delete", URL: p.Address + "/delete"},
+	}
+	switch {
+	case d.Phase == registry.PhaseRedemption:
+		first = append(first, own("Restore", "restore"))
+	case d.Phase == registry.PhasePendingRestore:
+		first = append(first, own("Send the report", "report"))
+	case d.Transfer.IsPending():
+		first = append(first, own("Approve the transfer", "approve"), own("Refuse the transfer", "reject"))
+	case d.Phase == registry.PhaseNone:
+		first, further = append(first, own("Renew", "renew"), own("Change", "update")), append(further, own("New authorisation code", "code"), own("Delete", "delete"))
+	}
+	if d.IsLocked() && d.UnlockedUntil.IsZero() {
+		further = append(further, link{Text: "Lift the registry lock", URL: p.Address + "/unlock?preview=1"}, own("Lift the registry lock", "unlock"))
+	} else {
+		further = append(further, link{Text: "Put under registry lock", URL: p.Address + "/lock"})
+	}
+	if d.Pending != nil && p.v.seesEverything() {
+		first = append(first, link{Text: "Decide", URL: proposalAddress(d.Pending.Proposal), Main: true})
+	}
+	section := recordSection{Title: "Further changes", Links: p.v.allowed(further)}
+	if len(section.Links) == 0 {
+		section.Text = phrase{{Text: "Staff with the role support can lock, transfer and delete a name."}}
+	}
+	p.head.Actions, p.Sections = first, append(p.Sections, section)
+}
+
+// extractFacts are those of the registration without links, and the state and delegation.
+func (p *recordPage) extractFacts() []recordFact {
+	d := p.r.Domain.Shown()
+	facts := []recordFact{plainFact("Name", p.head.Title)}
+	for _, f := range p.Sections[0].Facts {
+		text := ""
+		for _, part := range f.Says {
+			text += part.Text
+		}
+		if f.Label == "Registrant" {
+			text = string(d.Registrant)
+		}
+		facts = append(facts, plainFact(f.Label, text))
+	}
+	facts = append(facts, plainFact("Last changed", formatMinute(p.r.At)+" UTC"), plainFact("Locks", locksInWords(d.Statuses.Shown())),
+		plainFact("EPP statuses", cmp.Or(strings.Join(textsOf(d.Statuses.Shown()), ", "), "none set")),
+		plainFact("Name servers", cmp.Or(strings.Join(textsOf(d.NameServerNames()), ", "), "none")))
+	for _, ds := range signerLines(d.DS) {
+		facts = append(facts, recordFact{Label: "DS record", Says: phrase{{Text: ds}}, Mono: true})
+	}
+	return facts
+}
+
+func signerLines(records []registry.DelegationSigner) (lines []string) {
+	for _, ds := range records {
+		lines = append(lines, fmt.Sprintf("%d %d %d %X", ds.KeyTag, ds.Algorithm, ds.DigestType, ds.Digest))
+	}
+	return lines
+}

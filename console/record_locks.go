@@ -1,0 +1,139 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// toldToRegistrar stands below the preview of what staff do to a registrar's object.
+const toldToRegistrar = "Its registrar gets a message with your name and reason."
+
+// ownLocks are the statuses that staff have set one by one, not by a case or a registry lock.
+func (r *record) ownLocks() []string {
+	if r.Domain != nil {
+		return serverLocks(r.Kind, r.Domain.OwnStatuses())
+	}
+	return serverLocks(r.Kind, r.Statuses)
+}
+
+// reasoned writes a command line with the viewer's reason, or a place for it.
+func (v *visit) reasoned(arguments ...string) string {
+	return commandLine(append(arguments, "--reason", cmp.Or(v.reason(), "WHY"))...)
+}
+
+func chooseLocks(v *visit, r *record) *change {
+	locks := field{Name: "lock", Label: "Locks of the registry", Kind: fieldTicks, Values: r.ownLocks(), Hint: "Those of cases and of the registrar stay as they are."}
+	for _, status := range serverLocks(r.Kind, append(registry.CaseLocks(),
+		registry.StatusServerRenewProhibited, registry.StatusServerHold, registry.StatusServerLinkProhibited, registry.StatusHold, registry.StatusTerminated)) {
+		locks.Options = append(locks.Options, option{status, lockWords(registry.Status(status))})
+	}
+	return &change{
+		Head: head{Title: "Change the locks of " + r.Key}, Fields: []field{locks},
+		Plan: func() (*plan, error) {
+			return v.planLocks(r, v.values("lock"), notAmong(r.ownLocks(), v.values("lock")))
+		},
+	}
+}
+
+// changeStatus sets and lifts what a link names.
+func changeStatus(v *visit, r *record) *change {
+	return &change{
+		Head: head{Title: "Change the locks of " + r.Key}, Fields: []field{{Name: "add", Kind: fieldHidden}, {Name: "remove", Kind: fieldHidden}},
+		Plan: func() (*plan, error) { return v.planLocks(r, v.values("add"), v.values("remove")) },
+	}
+}
+
+func (v *visit) planLocks(r *record, add, remove []string) (*plan, error) {
+	for _, status := range slices.Concat(add, remove) {
+		if !registry.IsServerStatus(r.Kind, registry.Status(status)) {
+			return nil, invalid("lock", "The registry has no lock "+status+" for this object")
+		}
+	}
+	own := r.ownLocks()
+	add, remove = notAmong(add, own), notAmong(own, notAmong(own, remove))
+	if len(add)+len(remove) == 0 {
+		return &plan{Notes: []string{"Nothing: the locks are so already."}}, nil
+	}
+	p := &plan{
+		Button: "Change the locks", Done: "The locks of " + r.Key + " are changed.", Notes: []string{toldToRegistrar}, Rows: lockDifferences(add, remove),
+		Commands: []*fsmpb.Command{statusCommand(r.Kind, r.Key, add, remove)}, Lines: []string{v.statusLine(r.Kind, r.Key, add, remove)},
+	}
+	switch hold := string(registry.StatusServerHold); {
+	case slices.Contains(add, hold):
+		p.Button, p.MayBeUrgent = "Take "+r.Key+" out of the DNS", true
+		p.Notes = append(p.Notes, "Its web sites and mail stop working, and so may names whose servers lie below it.")
+	case len(add) == 0:
+		p.Button = "Lift " + counted(len(remove), "lock", "locks")
+	}
+	if slices.Contains(add, string(registry.StatusServerTransferProhibited)) && r.Statuses.Has(registry.StatusPendingTransfer) {
+		p.Notes = append(p.Notes, "The transfer that is under way ends.")
+	}
+	for _, status := range remove {
+		if r.Domain != nil && r.Domain.CaseStatuses.Has(registry.Status(status)) {
+			p.Notes = append(p.Notes, "A case or the registry lock has set "+status+" too, and keeps it in force.")
+		}
+	}
+	return p, nil
+}
+
+func lockDifferences(add, remove []string) (rows []difference) {
+	for _, status := range add {
+		rows = append(rows, difference{What: lockWords(registry.Status(status)), After: status})
+	}
+	for _, status := range remove {
+		rows = append(rows, difference{What: lockWords(registry.Status(status)), Before: status})
+	}
+	return rows
+}
+
+func (v *visit) statusLine(kind registry.ObjectKind, key string, add, remove []string) string {
+	var flags []string
+	if len(add) > 0 {
+		flags = append(flags, "--add", strings.Join(add, ","))
+	}
+	if len(remove) > 0 {
+		flags = append(flags, "--remove", strings.Join(remove, ","))
+	}
+	return v.lineAbout([]string{kind.String(), "status"}, flags, key)
+}
+
+// lineAbout is reasoned for ids that others chose: one that begins with a hyphen must not pass for a flag.
+func (v *visit) lineAbout(verb, flags []string, about ...string) string {
+	if !strings.HasPrefix(about[0], "-") {
+		return v.reasoned(slices.Concat(verb, about, flags)...)
+	}
+	return v.reasoned(slices.Concat(verb, flags)...) + " --" + strings.TrimPrefix(commandLine(about...), commandLine())
+}
+
+func statusCommand(kind registry.ObjectKind, key string, add, remove []string) *fsmpb.Command {
+	c := &fsmpb.Command{}
+	switch kind {
+	case registry.KindDomain:
+		c.Body = &fsmpb.Command_DomainServerUpdate{DomainServerUpdate: &fsmpb.DomainServerUpdate{Name: key, AddStatuses: add, RemoveStatuses: remove}}
+	case registry.KindHost:
+		c.Body = &fsmpb.Command_HostServerUpdate{HostServerUpdate: &fsmpb.HostServerUpdate{Name: key, AddStatuses: add, RemoveStatuses: remove}}
+	case registry.KindContact:
+		c.Body = &fsmpb.Command_ContactServerUpdate{ContactServerUpdate: &fsmpb.ContactServerUpdate{Id: key, AddStatuses: add, RemoveStatuses: remove}}
+	default:
+		c.Body = &fsmpb.Command_OrgServerUpdate{OrgServerUpdate: &fsmpb.OrgServerUpdate{Id: key, AddStatuses: add, RemoveStatuses: remove}}
+	}
+	return c
+}
+
+func writeNote(v *visit, r *record) *change {
+	return &change{
+		Head: head{Title: "Write a note on " + r.Key}, Fields: []field{{Name: "text", Label: "Note", Required: true, Late: true}},
+		Plan: func() (*plan, error) {
+			return &plan{
+				Button: "Keep the note", Done: "The note is kept.", NoReason: true,
+				Notes:    []string{"The note is kept for good, with your name and the time. Only staff see it."},
+				Lines:    []string{commandLine("note", "add", "--", r.Key, cmp.Or(v.value("text"), "TEXT"))},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_NoteAdd{NoteAdd: &fsmpb.NoteAdd{Name: r.Key, Text: v.value("text")}}}},
+			}, nil
+		},
+	}
+}

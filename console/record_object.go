@@ -1,0 +1,148 @@
+package console
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/history"
+	"cadastre/registry"
+)
+
+const (
+	// disclosureLasts is for how long personal data stay open to whoever was put on record.
+	disclosureLasts = 15 * time.Minute
+	// maxRecentDisclosures is among how many of the latest ones that entry is looked for.
+	maxRecentDisclosures = 1000
+)
+
+// describeObject is the page of a host, contact or organisation.
+func (p *recordPage) describeObject() error {
+	p.isOpen = p.r.Kind != registry.KindContact || !p.v.isStaff() || p.isOnRecord()
+	p.How = phrase{{Text: locksInWords(p.r.Statuses) + "."}}
+	p.Sections = []recordSection{{Title: "Record", Facts: p.withProvenance("Created", p.objectFacts())}}
+	if p.isPresent {
+		own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
+		p.head.Actions = []link{{Text: "Change locks", URL: p.Address + "/locks"}, own("Change", "update"), own("Delete", "delete")}
+		switch {
+		case p.r.Kind == registry.KindHost:
+			p.head.Actions = append(p.head.Actions, link{Text: "Replace on all names", URL: withQuery("/do/domain/replace-ns", "old", p.r.Key)})
+		case p.r.Statuses.Has(registry.StatusPendingTransfer):
+			p.head.Actions = append(p.head.Actions[:1], own("Approve the transfer", "approve"), own("Refuse the transfer", "reject"))
+			p.How = append(p.How, link{Text: " " + transferInWords(p.tx, p.r.Contact().Transfer) + "."})
+		default:
+			p.head.Actions = append(p.head.Actions, own("New authorisation code", "code"))
+		}
+		if err := p.addUsers(); err != nil {
+			return err
+		}
+	}
+	p.addLocks()
+	p.addNotes()
+	return nil
+}
+
+func (p *recordPage) objectFacts() (facts []recordFact) {
+	if !p.isOpen {
+		return []recordFact{{Label: "Personal data", Says: append(phrase{{Text: "Hidden. "}}, p.disclosing(p.r.Key)...)}}
+	}
+	labels := factLabels()
+	for _, f := range history.FactsOf(p.r.Version, p.r.ROID) {
+		fact := plainFact(labels[f.Name], f.Value)
+		switch {
+		case fact.Label == "" || f.Name == "sponsor" || f.Name == "statuses":
+			continue
+		case f.Name == "superordinate":
+			fact.Says[0] = p.linkTo(registry.KindDomain, f.Value)
+		case f.Name == "parent" || strings.HasPrefix(f.Name, "org_"):
+			fact.Says[0] = p.linkTo(registry.KindOrg, f.Value)
+		case f.Name == "addresses":
+			fact.Mono = true
+		}
+		facts = append(facts, fact)
+	}
+	return facts
+}
+
+// factLabels names the facts of history that pages show. The others are bookkeeping, or are for staff's command line only.
+func factLabels() map[string]string {
+	return map[string]string{
+		"sponsor": "Registrar", "statuses": "Locks", "expires_at": "Paid until", "registrant": "Registrant", "name_servers": "Name servers", "ds": "DS record", "key": "Key",
+		"contact_admin": "Administrative contact", "contact_tech": "Technical contact", "contact_billing": "Billing contact", "contact_abuse": "Abuse contact",
+		"contact_custom": "Contact", "host_attributes": "Glue", "ttls": "TTL", "price_class": "Price class", "redirect": "Redirect", "superordinate": "Lies in",
+		"addresses": "Addresses", "former_name": "Former name", "name_int": "Name", "name_loc": "Local name", "organization_int": "Organisation",
+		"organization_loc": "Local organisation", "address_int": "Address", "address_loc": "Local address", "voice": "Telephone", "voice_extension": "Extension",
+		"fax": "Fax", "fax_extension": "Fax extension", "email": "E-mail", "additional_email": "Second e-mail", "disclosed": "Public by consent",
+		"not_disclosed": "Never public", "verified": "Identity checked", "role": "Role", "parent": "Part of", "url": "Web site", "org_reseller": "Reseller",
+		"org_registrar": "Registrar's organisation", "org_privacyproxy": "Privacy service", "org_dns-operator": "DNS operator",
+	}
+}
+
+// addUsers shows the first of the objects that use this one, as far as the viewer sees them.
+func (p *recordPage) addUsers() (err error) {
+	section, users, more := recordSection{Title: "Who uses it"}, table{Label: "Users", Columns: glanceColumns()}, false
+	if parameter := map[registry.ObjectKind]string{registry.KindHost: "ns", registry.KindContact: "contact"}[p.r.Kind]; parameter != "" {
+		users.Rows, more, err = recordKinds()[0].glance(p.v, p.tx, parameter, p.r.Key, usersShown)
+		section.Aside = link{Text: "All of them, as a list", URL: withQuery("/domains", parameter, p.r.Key)}
+	} else {
+		left := maxLookedUp
+		p.tx.EachOrgUser(registry.OrgID(p.r.Key), func(kind registry.ObjectKind, key string) bool {
+			if r := p.v.presentRecord(p.tx, kind, key); r != nil {
+				users.Rows = append(users.Rows, r.glanceRow(p.tx))
+			}
+			left--
+			more = left == 0
+			return !more
+		})
+	}
+	use := "Used by " + counted(len(users.Rows), "name", "names")
+	switch {
+	case more:
+		use, section.Text = "In use", phrase{{Text: "These are the first; there may be more."}}
+	case len(users.Rows) == 0:
+		use, section.Text, section.Aside = "Used by no name", phrase{{Text: "Nobody."}}, link{}
+	}
+	if !more && !p.v.seesEverything() {
+		use += " that you may see"
+	}
+	if len(users.Rows) > 0 {
+		section.Tables = []table{users}
+	}
+	p.How, p.Sections = append(phrase{{Text: use + ". "}}, p.How...), append(p.Sections, section)
+	return err
+}
+
+// disclosing leads to a contact's personal data.
+func (p *recordPage) disclosing(id string) phrase {
+	address := withQuery(pathTo("contacts", id, "disclose"), "at", p.At)
+	if !p.v.may(address) {
+		return phrase{{Text: "The role support for all TLDs can open them."}}
+	}
+	return phrase{{Text: "Show it", URL: address}, {Text: ", which is put on record"}}
+}
+
+// isOnRecord says whether the viewer has just been put on record for this contact, and still has the role for it.
+func (p *recordPage) isOnRecord() bool {
+	return p.v.has(registry.SupportRole) && slices.ContainsFunc(p.tx.Disclosures("", 0, maxRecentDisclosures), func(d registry.Disclosure) bool {
+		return d.GrantID == "" && d.Requester == p.v.Name && strings.EqualFold(d.Key, p.r.Key) && !d.At.Before(p.r.CreatedAt) && p.tx.Now().Sub(d.At) < disclosureLasts
+	})
+}
+
+func discloseContact(v *visit) (*change, error) {
+	id := v.path("name")
+	back := withQuery(pathTo("contacts", id), "at", v.value("at"))
+	return &change{
+		Head: head{Title: "Show the personal data of " + id, Crumbs: []link{{Text: "Contacts", URL: "/contacts"}, {Text: id, URL: back}}},
+		Back: back,
+		Plan: func() (*plan, error) {
+			return &plan{
+				Button: "Put on record and show", Done: "It is on record that you saw these data.",
+				Rows:     []difference{{What: "Personal data of " + id, Before: "Hidden", After: fmt.Sprintf("Open to you for %.0f minutes", disclosureLasts.Minutes())}},
+				Notes:    []string{"Your name, the time and your reason go on record, where all staff can read them."},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactDisclose{ContactDisclose: &fsmpb.ContactDisclose{Id: id}}}},
+			}, nil
+		},
+	}, nil
+}

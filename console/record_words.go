@@ -1,0 +1,179 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// lockWords says what a status that somebody sets does, "" for the others.
+func lockWords(status registry.Status) string {
+	switch strings.TrimPrefix(strings.TrimPrefix(string(status), "client"), "server") {
+	case "Hold":
+		return "Taken out of the DNS"
+	case "TransferProhibited":
+		return "Cannot change registrar"
+	case "UpdateProhibited":
+		return "Cannot be changed"
+	case "DeleteProhibited":
+		return "Cannot be deleted"
+	case "RenewProhibited":
+		return "Cannot be renewed"
+	case "LinkProhibited":
+		return "Cannot be linked to"
+	case string(registry.StatusHold):
+		return "On hold"
+	case string(registry.StatusTerminated):
+		return "Terminated"
+	default:
+		return ""
+	}
+}
+
+// locksInWords sums up statuses: "Cannot be deleted, cannot change registrar".
+func locksInWords[S ~string](statuses []S) string {
+	var all []string
+	for _, status := range statuses {
+		if words := lockWords(registry.Status(status)); words != "" && !slices.Contains(all, words) {
+			all = append(all, words)
+		}
+	}
+	for i := 1; i < len(all); i++ {
+		all[i] = strings.ToLower(all[i][:1]) + all[i][1:]
+	}
+	return cmp.Or(strings.Join(all, ", "), "No locks")
+}
+
+// serverLocks returns those of the statuses that staff set and lift.
+func serverLocks(kind registry.ObjectKind, statuses registry.Statuses) (locks []string) {
+	for _, status := range statuses {
+		if registry.IsServerStatus(kind, status) {
+			locks = append(locks, string(status))
+		}
+	}
+	return locks
+}
+
+// domainState says the most important thing about a domain.
+func domainState(tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
+	switch d = d.Shown(); {
+	case d.Phase == registry.PhaseRedemption:
+		return cell{Text: "Deleted; can be restored until " + formatDay(d.PhaseEndsAt), Class: "st warn"}
+	case d.Phase == registry.PhasePendingRestore:
+		return cell{Text: "Being restored; the report is due by " + formatDay(d.PhaseEndsAt), Class: "st wait"}
+	case d.Phase == registry.PhasePendingDelete:
+		return cell{Text: "Becomes free on " + formatDay(d.PhaseEndsAt), Class: "st stop"}
+	case d.Statuses.Has(registry.StatusServerHold):
+		return cell{Text: "Taken out of the DNS by the registry", Class: "st stop"}
+	case d.Statuses.Has(registry.StatusClientHold):
+		return cell{Text: "Taken out of the DNS by its registrar", Class: "st stop"}
+	case d.Pending != nil:
+		return cell{Text: "Waits for the registry's consent until " + formatDay(d.Pending.EndsAt), Class: "st wait"}
+	case d.Transfer.IsPending():
+		return cell{Text: transferInWords(tx, d.Transfer), Class: "st wait"}
+	case !d.ExpiryGraceEndsAt.IsZero():
+		return cell{Text: "Expired; can be renewed until " + formatDay(d.ExpiryGraceEndsAt), Class: "st warn"}
+	case len(serverLocks(registry.KindDomain, d.Statuses)) > 0:
+		return cell{Text: locksInWords(d.Statuses), Class: "st stop"}
+	case !d.HasNameServers():
+		return cell{Text: "Not in the DNS: no name servers", Class: "st wait"}
+	}
+	if periods := d.RGPPeriods(now); len(d.Statuses) == 0 && len(periods) > 0 && periods[0].Status == registry.RGPAddPeriod {
+		return cell{Text: "New; refunded if deleted by " + formatDay(periods[0].EndsAt)}
+	}
+	return cell{Text: locksInWords(d.Statuses)}
+}
+
+func transferInWords(tx *store.ReadTx, t *registry.Transfer) string {
+	return fmt.Sprintf("%s asks for it; %s answers by %s", sponsorName(tx, t.Requester), sponsorName(tx, t.Losing), formatDay(t.ActAt))
+}
+
+func sponsorName(tx *store.ReadTx, id registry.RegistrarID) string {
+	if registrar, found := tx.Registrar(id); found && registrar.Name != "" {
+		return registrar.Name
+	}
+	return string(id)
+}
+
+// doerOf says who caused a change. A registrar learns neither who of the staff it was, nor which other registrar.
+func (w *viewer) doerOf(tx *store.ReadTx, c *store.Cause) string {
+	kind, id := fsmpb.ActorKind(c.ActorKind), registry.RegistrarID(c.Actor)
+	switch {
+	case kind == fsmpb.ActorKind_ACTOR_KIND_OPERATOR && w.isStaff():
+		return c.Actor
+	case kind != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR:
+		return "Registry"
+	case !w.seesRegistrar(id):
+		return "Another registrar"
+	case c.Person != "":
+		return c.Person + ", " + sponsorName(tx, id)
+	default:
+		return sponsorName(tx, id) + " over EPP"
+	}
+}
+
+// reasonOf returns why a change was made, as far as the viewer may know: a registrar reads its own reasons and those that its
+// messages tell it in any case. Those of cases may be secret.
+func (w *viewer) reasonOf(c *store.Cause) string {
+	verb := fsm.VerbOf(c)
+	isOwn := fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && c.Actor == string(w.Registrar)
+	if !w.isStaff() && !isOwn && !strings.Contains(verb, "_server_") {
+		return ""
+	}
+	if c.Report != nil {
+		return cmp.Or(c.Reason, c.Report.Reason)
+	}
+	return c.Reason
+}
+
+// deedWords are the commands in words: by their whole names, or by what follows the kind of object.
+type deedWords map[string]string
+
+func newDeedWords() deedWords {
+	return deedWords{
+		"domain_create": "Registered", "create": "Created", "update": "Changed", "delete": "Deleted", "renew": "Renewed", "import": "Imported", "remove": "Removed",
+		"restore_request": "Restore asked for", "restore_report": "Restored", "transfer_request": "Transfer asked for", "transfer_approve": "Transfer approved",
+		"transfer_reject": "Transfer refused", "transfer_cancel": "Transfer taken back", "server_update": "Locks changed", "server_set": "Changed by decision",
+		"server_transfer": "Given to another registrar", "server_delete": "Deleted by decision", "lock": "Put under registry lock", "unlock": "Registry lock lifted",
+		"case_open": "Case opened or extended", "case_act": "Measure taken in a case", "case_close": "Case closed", "note_add": "Note written",
+		"contact_disclose": "Personal data seen", "contact_verify": "Identity checked", "tick": "Changed by itself", "tld_put": "Policy set",
+		"person_set": "Roles set", "person_remove": "Person removed", "approval_decide": "Proposal decided", "approval_rules": "Rules for approvals set",
+		"node_join": "Node joined", "node_update": "Node's address changed", "node_remove": "Node removed", "join_token_create": "Token for a node made",
+		"registrar_password": "Password changed", "registrar_move": "Moved with its registrar's names", "feature_level_raise": "Feature level raised",
+	}
+}
+
+func (words deedWords) of(verb string, kind registry.ObjectKind) string {
+	if known := cmp.Or(words[verb], words[strings.TrimPrefix(verb, kind.String()+"_")]); known != "" {
+		return known
+	}
+	return keyInWords(verb)
+}
+
+// keyInWords turns "name_servers" into "Name servers".
+func keyInWords(key string) string {
+	if key == "" {
+		return ""
+	}
+	return strings.ToUpper(key[:1]) + strings.ReplaceAll(key[1:], "_", " ")
+}
+
+func textsOf[S ~string](list []S) []string {
+	texts := make([]string, len(list))
+	for i, s := range list {
+		texts[i] = string(s)
+	}
+	return texts
+}
+
+// notAmong returns those of all that some does not have.
+func notAmong(all, some []string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(s string) bool { return slices.Contains(some, s) })
+}

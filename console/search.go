@@ -1,0 +1,192 @@
+package console
+
+import (
+	"math"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/disclose"
+	"cadastre/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// hitsPerKind is how many objects of a kind a search shows; their lists have all.
+	hitsPerKind = 10
+	// maxLookedUp bounds the objects that a page looks up one by one.
+	maxLookedUp = 100
+)
+
+// finder gathers what fits a text.
+type finder struct {
+	*visit
+	tx   *store.ReadTx
+	text string
+	hits []row
+	// further are lists that have more.
+	further []link
+}
+
+// searchAll is the one search. It opens what the text names exactly, unless a star at its end asks for a list.
+func searchAll(v *visit) (*list, error) {
+	text, wantsList := strings.CutSuffix(v.value("q"), "*")
+	if pasted, err := url.Parse(text); err == nil && pasted.Hostname() != "" {
+		text = pasted.Hostname()
+	}
+	f, target := &finder{visit: v, text: text}, ""
+	err := v.view(func(tx *store.ReadTx) error {
+		if f.tx = tx; text == "" {
+			return nil
+		}
+		mayOpen := !wantsList && v.r.URL.Path == "/search"
+		if f.findExactly(); len(f.hits) == 1 && mayOpen {
+			target = f.hits[0].Cells[0].URL
+			return nil
+		}
+		err := f.findBeginnings()
+		if len(f.hits) == 0 && mayOpen {
+			target = f.nearest()
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if target != "" {
+		return nil, v.redirect(target)
+	}
+	return &list{
+		Head: head{Title: "Search", How: "It knows the beginnings of names, hosts and contacts, and IP addresses, object and case numbers. A * at the end asks for a list."},
+		Tabs: f.further, Columns: append(glanceColumns(), column{Name: "kind", Label: "Kind"}), Each: eachOfRows(f.hits, ""), Empty: "Nothing was found.",
+	}, nil
+}
+
+func (f *finder) add(kind registry.ObjectKind, r row) {
+	if !slices.ContainsFunc(f.hits, func(other row) bool { return other.Cells[0].URL == r.Cells[0].URL }) {
+		f.hits = append(f.hits, row{Cells: append(r.Cells, cell{Text: kind.String(), Class: "soft"})})
+	}
+}
+
+func (f *finder) addRecord(r *record) {
+	if f.seesRecord(r) {
+		f.add(r.Kind, r.glanceRow(f.tx))
+	}
+}
+
+func (f *finder) addOther(kind registry.ObjectKind, key, registrar, state string) {
+	if f.may(objectAddress(kind, key)) {
+		f.add(kind, row{Cells: []cell{objectCell(kind, key), {Text: registrar}, {Text: state}}})
+	}
+}
+
+func (f *finder) findExactly() {
+	for _, k := range recordKinds() {
+		if key, isValid := k.keyOf(f.text); isValid {
+			f.addRecord(f.findRecord(f.tx, k.Kind, key, time.Time{}))
+		}
+	}
+	if !strings.ContainsRune(f.text, 0) { // which parts the keys of history
+		f.findByROID(registry.ROID(f.text))
+		f.findByROID(registry.ROID(strings.ToUpper(f.text)))
+	}
+	if c, found := f.tx.CaseFile(f.text); found {
+		f.addOther(registry.KindCase, c.ID, "", caseMeasures(c))
+	}
+	if r, found := f.tx.Registrar(registry.RegistrarID(f.text)); found && f.seesRegistrar(r.ID) {
+		f.addOther(registry.KindRegistrar, string(r.ID), r.Name, keyInWords(r.State.String()))
+	}
+	if addr, err := netip.ParseAddr(f.text); err == nil {
+		f.tx.EachHostOfAddress(addr, "", f.adder(registry.KindHost))
+		f.tx.EachDomainOfAddress(addr, "", f.adder(registry.KindDomain))
+	}
+}
+
+// findByROID finds what is gone, too: as it was last, since its name may be another's by now.
+func (f *finder) findByROID(roid registry.ROID) {
+	last := history.Before(f.tx, roid, math.MaxUint64, 0)
+	if last == nil || !last.Deleted {
+		f.addRecord(recordOf(last))
+		return
+	}
+	if r := recordOf(history.Before(f.tx, roid, last.Index, last.InEntry)); f.seesRecord(r) {
+		r.End = last
+		hit := r.glanceRow(f.tx)
+		hit.Cells[0].URL = withQuery(r.address(), "at", last.At.Format(time.RFC3339Nano))
+		f.add(r.Kind, hit)
+	}
+}
+
+func (f *finder) adder(kind registry.ObjectKind) func(registry.DomainName) bool {
+	left := maxLookedUp
+	return func(name registry.DomainName) bool {
+		f.addRecord(f.presentRecord(f.tx, kind, string(name)))
+		left--
+		return left > 0
+	}
+}
+
+func (f *finder) findBeginnings() error {
+	for _, k := range recordKinds() {
+		rows, more, err := k.glance(f.visit, f.tx, "q", f.text, hitsPerKind)
+		if err != nil {
+			return err
+		}
+		for _, r := range rows {
+			f.add(k.Kind, r)
+		}
+		if more {
+			f.further = append(f.further, link{Text: "All " + k.OneWord + "s that begin so", URL: withQuery(k.Path, "q", f.text)})
+		}
+	}
+	f.findHolders()
+	if !f.seesEverything() {
+		return nil
+	}
+	for _, r := range f.tx.Registrars() {
+		if beginsAny(f.text, r.Name, string(r.ID)) {
+			f.addOther(registry.KindRegistrar, string(r.ID), r.Name, keyInWords(r.State.String()))
+		}
+	}
+	most := len(f.hits) + hitsPerKind
+	f.tx.EachCaseFile(func(c *store.CaseFile) bool {
+		if beginsAny(f.text, c.ID) {
+			f.addOther(registry.KindCase, c.ID, "", caseMeasures(c))
+		}
+		return len(f.hits) < most
+	})
+	return nil
+}
+
+// findHolders finds contacts by their names, for those who may open personal data. It shows their ids only.
+func (f *finder) findHolders() {
+	audience := disclose.Audience{Registrar: f.Registrar}
+	if f.isStaff() {
+		if !f.seesEverything() || !f.has(registry.SupportRole) {
+			return
+		}
+		audience.Grant = &registry.DisclosureGrant{}
+	}
+	for _, found := range disclose.ContactsNamed(f.tx, f.text, false, "", maxLookedUp, audience) {
+		f.addRecord(f.presentRecord(f.tx, registry.KindContact, found.ID.Key()))
+	}
+}
+
+// nearest returns the page that says most about a name that no object has: that of the names that it serves, or of the domain that it
+// would lie in.
+func (f *finder) nearest() string {
+	name, err := disclose.ParseName(f.text)
+	if err != nil {
+		return ""
+	}
+	if served, more, err := recordKinds()[0].glance(f.visit, f.tx, "ns", string(name), 1); err == nil && (more || len(served) > 0) {
+		return withQuery("/domains", "ns", string(name))
+	}
+	if tld, found := f.tx.TLDOf(name); found && name != tld.Name {
+		return objectAddress(registry.KindDomain, string(name.AncestorWithLabels(tld.Name.Labels()+1)))
+	}
+	return ""
+}

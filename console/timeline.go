@@ -1,0 +1,207 @@
+package console
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// momentsShown is how much of its past an object's page has at once.
+const momentsShown = 20
+
+// timeline is what will happen to an object and what did, the latest first.
+type timeline struct {
+	Tabs           []link
+	Coming, Past   []moment
+	Today, Earlier string
+	Audit          link
+}
+
+// moment is one thing on a timeline.
+type moment struct {
+	At time.Time
+	// Detail stands below the day: the time of day, or the year if it is another.
+	Detail         string
+	Sentence       string
+	Removed, Added []string
+	Who, Reason    string
+	Undo           link
+	isOfRegistrar  bool
+	hasMoney       bool
+}
+
+func (m *moment) fits(tab string) bool {
+	return tab == "" || tab == "money" && m.hasMoney || tab == "registrar" && m.isOfRegistrar || tab == "registry" && !m.isOfRegistrar
+}
+
+func (p *recordPage) addTimeline() error {
+	t, chosen := &p.Timeline, p.v.value("by")
+	for _, tab := range []string{"", "registrar", "registry", "money"} {
+		if tab != "money" || p.seesMoney() {
+			t.Tabs = append(t.Tabs, link{Text: cmp.Or(keyInWords(tab), "All"), URL: withQuery(p.Address, "at", p.At, "by", tab), Main: tab == chosen})
+		}
+	}
+	t.Audit = link{Text: "All changes, as a list", URL: withQuery("/audit", "object", p.r.Key)}
+	index, inEntry := p.r.Index, p.r.InEntry+1
+	if before := p.v.value("before"); before != "" {
+		if _, err := fmt.Sscanf(before, "%d.%d", &index, &inEntry); err != nil {
+			return invalid("before", "The address names no place in this timeline")
+		}
+	} else if p.isPresent {
+		t.Today, t.Coming = "Today, "+formatTime(p.v.now, "2 January 2006"), slices.DeleteFunc(p.future(), func(m moment) bool { return !m.fits(chosen) })
+	} else if p.r.End != nil {
+		end := p.momentOf(p.r.End, "Removed from the register under this name.")
+		end.Undo.Text = "Nobody can undo it."
+		if p.addMoney(&end, p.r.End); end.fits(chosen) {
+			t.Past = append(t.Past, end)
+		}
+	}
+	versions, isFromStart := p.versionsBefore(index, inEntry)
+	for i, r := range versions {
+		if len(t.Past) == momentsShown || i == maxVersionsRead-1 {
+			t.Earlier = withQuery(p.Address, "at", p.At, "by", chosen, "before", fmt.Sprintf("%d.%d", r.Index, r.InEntry+1))
+			break
+		}
+		var m moment
+		if i+1 < len(versions) {
+			m = p.changeBetween(versions[i+1], r)
+		} else {
+			m = p.beginning(r, isFromStart)
+		}
+		if m.fits(chosen) {
+			t.Past = append(t.Past, m)
+		}
+	}
+	return nil
+}
+
+// seesMoney says whether charges are shown: to those who may read the ledger.
+func (p *recordPage) seesMoney() bool {
+	return p.r.Domain != nil && (p.v.seesEverything() || p.v.has(registry.BillingRole))
+}
+
+func (p *recordPage) momentAt(at time.Time, sentence string) moment {
+	if at.Year() != p.v.now.Year() {
+		return moment{At: at, Sentence: sentence, Detail: formatTime(at, "2006")}
+	}
+	return moment{At: at, Sentence: sentence, Detail: formatTime(at, "15:04")}
+}
+
+func (p *recordPage) momentOf(v *store.Version, sentence string) moment {
+	m := p.momentAt(v.At, sentence)
+	m.Who, m.Reason, m.isOfRegistrar = p.v.doerOf(p.tx, &v.Cause), p.v.reasonOf(&v.Cause), fsmpb.ActorKind(v.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
+	if v.Approver != "" && p.v.isStaff() {
+		m.Who += ", approved by " + v.Approver
+	}
+	return m
+}
+
+// beginning is the first version that the viewer sees.
+func (p *recordPage) beginning(r *record, isFirst bool) moment {
+	m := p.momentOf(r.Version, "Came to "+sponsorName(p.tx, r.Sponsor)+".")
+	if isFirst {
+		m.Sentence = newDeedWords().of(r.Kind.String()+"_create", r.Kind) + "."
+	}
+	if strings.Contains(fsm.VerbOf(&r.Cause), "import") {
+		m.Sentence = "Imported."
+	}
+	if p.addMoney(&m, r.Version); p.isPresent {
+		m.Undo.Text = "Its registrar can delete it."
+	}
+	return m
+}
+
+func (p *recordPage) changeBetween(old, r *record) moment {
+	m, labels := p.momentOf(r.Version, ""), factLabels()
+	var changed []string
+	for _, c := range history.Compare(history.FactsOf(old.Version, old.ROID), history.FactsOf(r.Version, r.ROID)) {
+		label := labels[c.Name]
+		if label == "" {
+			continue
+		}
+		changed = append(changed, label)
+		switch {
+		case c.Name == "statuses" || c.Name == "name_servers" || c.Name == "addresses":
+			before, after := strings.Fields(strings.Join(c.Before, " ")), strings.Fields(strings.Join(c.After, " "))
+			m.Removed, m.Added = append(m.Removed, notAmong(before, after)...), append(m.Added, notAmong(after, before)...)
+		case c.Name == "expires_at":
+			m.Removed, m.Added = append(m.Removed, "until "+formatDay(old.Domain.ExpiresAt)), append(m.Added, "until "+formatDay(r.Domain.ExpiresAt))
+		case r.Kind != registry.KindContact || p.isOpen || c.Name == "sponsor":
+			m.Removed, m.Added = append(m.Removed, c.Before...), append(m.Added, c.After...)
+		}
+	}
+	if old.Key != r.Key {
+		changed, m.Removed, m.Added = append(changed, "Name"), append(m.Removed, old.Key), append(m.Added, r.Key)
+	}
+	m.Sentence = changeInWords(old, r, changed) + "."
+	if a, b := old.Domain, r.Domain; a != nil && (!a.ExpiresAt.Equal(b.ExpiresAt) || a.Phase != b.Phase || a.Transfer.IsPending() != b.Transfer.IsPending() || a.Pending != nil) {
+		p.addMoney(&m, r.Version)
+	}
+	if p.isPresent {
+		m.Undo = p.undoing(old, r)
+	}
+	return m
+}
+
+// changeInWords names the command where that says most, and else what became different. It never tells of a case, which may be secret.
+func changeInWords(old, r *record, changed []string) string {
+	verb := fsm.VerbOf(&r.Cause)
+	if strings.HasPrefix(verb, r.Kind.String()+"_") && !strings.HasSuffix(verb, "_update") && !strings.HasSuffix(verb, "_set") && len(changed) > 0 {
+		return newDeedWords().of(verb, r.Kind)
+	}
+	switch a, b := old.Domain, r.Domain; {
+	case old.Sponsor != r.Sponsor:
+		return "Went to another registrar"
+	case a == nil:
+	case a.Phase != b.Phase && b.Phase == registry.PhasePendingDelete:
+		return "The time for a restore ended"
+	case a.Phase == registry.PhaseNone && b.Phase == registry.PhaseRedemption:
+		return "Expired and was deleted"
+	case a.Phase != b.Phase:
+		return map[bool]string{true: "Restore asked for", false: "The restore lapsed"}[b.Phase == registry.PhasePendingRestore]
+	case a.Pending == nil && b.Pending != nil:
+		return "Asked for the registry's consent"
+	case a.Pending != nil && b.Pending == nil:
+		return "The wait for the registry's consent ended"
+	case b.ExpiresAt.After(a.ExpiresAt):
+		return map[bool]string{true: "Renewed by the registry", false: "Renewed by itself"}[strings.HasPrefix(verb, "case_")]
+	case a.ExpiryGraceEndsAt.IsZero() && !b.ExpiryGraceEndsAt.IsZero():
+		return "Expired"
+	case !bytes.Equal(a.AuthInfo.Hash, b.AuthInfo.Hash):
+		changed = append(changed, "Authorisation code")
+	}
+	return cmp.Or(strings.Join(changed, ", "), "Details") + " changed"
+}
+
+// addMoney tells what the change cost or gave back, of the accounts that the viewer sees.
+func (p *recordPage) addMoney(m *moment, v *store.Version) {
+	if !p.seesMoney() {
+		return
+	}
+	for _, posting := range p.tx.PostingsOf(v.Index) {
+		if posting.Object != v.Key || posting.AmountMinor == 0 {
+			continue
+		}
+		id, pays := posting.From.Registrar()
+		words := " %s paid %s %s."
+		if !pays {
+			id, _ = posting.To.Registrar()
+			words = " %s got back %s %s."
+		} else if posting.Kind == store.LedgerReserve {
+			words = " %s set aside %s %s."
+		}
+		if p.v.seesRegistrar(id) && !p.told[posting.Number] {
+			m.Sentence += fmt.Sprintf(words, sponsorName(p.tx, id), formatAmount(posting.AmountMinor), posting.Currency)
+			m.hasMoney, p.told[posting.Number] = true, true
+		}
+	}
+}

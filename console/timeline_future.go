@@ -1,0 +1,115 @@
+package console
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"cadastre/disclose"
+	"cadastre/policy"
+	"cadastre/registry"
+)
+
+// forecast gathers what will happen to an object if nobody acts.
+type forecast struct {
+	*recordPage
+	moments []moment
+}
+
+func (f *forecast) add(at time.Time, sentence string) {
+	if !at.Before(f.v.now) {
+		f.moments = append(f.moments, f.momentAt(at, sentence))
+	}
+}
+
+func (f *forecast) addCharge(at time.Time, sentence string) {
+	if f.add(at, sentence); !at.Before(f.v.now) {
+		f.moments[len(f.moments)-1].hasMoney = true
+	}
+}
+
+// future returns what will happen by itself, the latest first.
+func (p *recordPage) future() []moment {
+	f := &forecast{recordPage: p}
+	if p.r.Kind == registry.KindContact {
+		c := p.r.Contact()
+		f.addTransfer(c.Transfer, c.AuthInfo)
+		f.add(c.Verified.Until, "The check of its identity lapses.")
+	} else if d := p.r.Domain; d != nil {
+		f.addDomain(d)
+	}
+	slices.SortStableFunc(f.moments, func(a, b moment) int { return b.At.Compare(a.At) })
+	return f.moments
+}
+
+func (f *forecast) addTransfer(t *registry.Transfer, code registry.AuthInfo) {
+	if t.IsPending() {
+		f.add(t.ActAt, fmt.Sprintf("Goes to %s, unless %s refuses.", sponsorName(f.tx, t.Requester), sponsorName(f.tx, t.Losing)))
+	}
+	if code.IsSet(f.v.now) {
+		f.add(code.ExpiresAt, "The authorisation code stops working.")
+	}
+}
+
+func (f *forecast) addDomain(d *registry.Domain) {
+	tld, found := f.tx.TLD(d.TLD)
+	if !found {
+		return
+	}
+	f.addTransfer(d.Transfer, d.AuthInfo)
+	f.add(d.UnlockedUntil, "The registry lock comes back.")
+	if d.Pending != nil {
+		f.add(d.Pending.EndsAt, "What waits for the registry's consent is refused, unless staff agree.")
+	}
+	for _, c := range f.cases {
+		if f.v.isStaff() {
+			f.add(c.ReviewAt, c.OpenedBy+" looks at "+caseTitle(c)+" again.")
+		}
+	}
+	switch d.Phase {
+	case registry.PhaseNone:
+		for _, period := range d.RGPPeriods(f.v.now) {
+			f.addCharge(period.EndsAt, "The grace period ends: a deletion is no longer refunded.")
+		}
+		f.addExpiry(tld, d)
+	case registry.PhasePendingRestore:
+		f.add(d.PhaseEndsAt, "Counts as deleted again, unless its registrar sends the report.")
+	default:
+		f.addRelease(tld, d)
+	}
+}
+
+func (f *forecast) addExpiry(tld *registry.TLD, d *registry.Domain) {
+	expiresAt, payer := d.ExpiresAt, d.Sponsor
+	if d.Transfer.IsPending() && d.Transfer.ActAt.Before(expiresAt) {
+		expiresAt, payer = d.Transfer.ExpiresAt, d.Transfer.Requester
+	}
+	deletedAt := d.ExpiryGraceEndsAt
+	switch {
+	case !deletedAt.IsZero():
+	case tld.Policy.AutoRenew:
+		prices := policy.PricesOf(f.tx, tld, d, expiresAt)
+		f.addCharge(expiresAt, fmt.Sprintf("Renews by itself. %s pays %s %s.", sponsorName(f.tx, payer), formatAmount(prices.RenewMinor(1)), tld.Policy.Currency))
+		return
+	default:
+		if deletedAt = policy.AddDays(expiresAt, tld.Policy.ExpiryGraceDays); deletedAt.After(expiresAt) {
+			f.add(expiresAt, "Expires, and can still be renewed.")
+		}
+	}
+	if d.Transfer.IsPending() && !d.Transfer.ActAt.Before(deletedAt) {
+		return // the end of the transfer decides
+	}
+	f.add(deletedAt, "Is deleted and leaves the DNS, unless it is renewed.")
+	f.addRelease(tld, &registry.Domain{Phase: registry.PhaseRedemption, PhaseEndsAt: policy.AddDays(deletedAt, tld.Policy.RedemptionDays)})
+}
+
+func (f *forecast) addRelease(tld *registry.TLD, d *registry.Domain) {
+	if d.Phase == registry.PhaseRedemption {
+		f.add(d.PhaseEndsAt, "Can no longer be restored.")
+	}
+	if len(f.cases) > 0 {
+		f.add(disclose.FreeAt(tld, d), "Becomes free, if its cases are closed by then.")
+		return
+	}
+	f.add(disclose.FreeAt(tld, d), "Becomes free.")
+}
