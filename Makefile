@@ -219,6 +219,10 @@ fill: build ## Make a stopped dev cluster of FILL_DOMAINS domains in FILL_DIR, f
 bench-list: build ## List all names of the cluster that `make fill` has made in FILL_DIR: time and memory.
 	$(GO) run ./bench/list -bin $(BIN) -dir $(FILL_DIR)
 
+.PHONY: bench-console
+bench-console: build ## The console on the cluster in FILL_DIR: time of every page, memory of lists, and what ten users cost DNS and EPP.
+	$(GO) run ./bench/console -bin $(BIN) -dir $(FILL_DIR)
+
 .PHONY: bench-apply
 bench-apply: ## CPU time of applying a create on one node at 10 000 and at 1 000 000 domains, beside 300 TLDs and beside long lists, and checkpoints.
 	$(GO) run ./bench/apply

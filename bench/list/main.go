@@ -3,29 +3,18 @@
 package main
 
 import (
-	"bufio"
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
-	"strconv"
 	"syscall"
 	"time"
 
 	"cadastre/bench/load"
 	"cadastre/internal/devcluster"
-	"cadastre/internal/pause"
-)
-
-const (
-	// memoryInterval is how often the memory of the node is looked at.
-	memoryInterval = 20 * time.Millisecond
-	// quietTime is for how long no name must have been published before anything is measured.
-	quietTime = 5 * time.Second
 )
 
 func main() { os.Exit(load.Main("list", run)) }
@@ -48,7 +37,7 @@ func run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := awaitQuiet(ctx, c); err != nil {
+	if err := load.AwaitQuiet(ctx, c); err != nil {
 		return err
 	}
 	for range *runs {
@@ -59,38 +48,7 @@ func run(ctx context.Context) (err error) {
 	return nil
 }
 
-// awaitQuiet waits until the cluster has published all names.
-func awaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
-	for last := uint64(0); ; {
-		out, err := c.Run(ctx, "zone", "status", "--json", "--dev", c.Dir())
-		if err != nil {
-			return err
-		}
-		var zones []struct {
-			Publications uint64 `json:"publications"`
-		}
-		if err := json.Unmarshal([]byte(out), &zones); err != nil {
-			return fmt.Errorf("read the status of the zones: %w", err)
-		}
-		now := uint64(0)
-		for _, z := range zones {
-			now += z.Publications
-		}
-		if now == last {
-			return nil
-		}
-		last = now
-		if err := pause.For(ctx, quietTime); err != nil {
-			return err
-		}
-	}
-}
-
 func measure(ctx context.Context, bin, dir string, node devcluster.Node) error {
-	before, err := memoryKB(node.PID)
-	if err != nil {
-		return err
-	}
 	cpuBefore, err := load.CPUTime(node.PID)
 	if err != nil {
 		return err
@@ -98,25 +56,10 @@ func measure(ctx context.Context, bin, dir string, node devcluster.Node) error {
 	names := &lineCounter{}
 	cmd := exec.CommandContext(ctx, bin, "domain", "list", "--csv", "--dev", dir, "--node", node.ID)
 	cmd.Stdout, cmd.Stderr = names, os.Stderr
-	began, ended := time.Now(), make(chan error, 1)
-	go func() { ended <- cmd.Run() }()
-	ticker := time.NewTicker(memoryInterval)
-	defer ticker.Stop()
-	highest := before
-	for running := true; running; {
-		select {
-		case err := <-ended:
-			if err != nil {
-				return fmt.Errorf("list the domains: %w", err)
-			}
-			running = false
-		case <-ticker.C:
-			now, err := memoryKB(node.PID)
-			if err != nil {
-				return err
-			}
-			highest = max(highest, now)
-		}
+	began := time.Now()
+	before, highest, err := load.WatchMemory(node.PID, cmd.Run)
+	if err != nil {
+		return fmt.Errorf("list the domains: %w", err)
 	}
 	took := time.Since(began)
 	cpuAfter, err := load.CPUTime(node.PID)
@@ -130,21 +73,6 @@ func measure(ctx context.Context, bin, dir string, node devcluster.Node) error {
 	fmt.Printf("%d names in %.1f s; the node took %.1f s of CPU and %d MB more than %d, the program %.1f s and %d MB\n", names.lines-1, took.Seconds(),
 		(cpuAfter - cpuBefore).Seconds(), (highest-before)>>10, before>>10, (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), own>>10)
 	return nil
-}
-
-// memoryKB returns the resident memory of a process.
-func memoryKB(pid int) (int64, error) {
-	status, err := os.Open(fmt.Sprintf("/proc/%d/status", pid))
-	if err != nil {
-		return 0, err
-	}
-	defer func() { _ = status.Close() }() // only read
-	for lines := bufio.NewScanner(status); lines.Scan(); {
-		if rest, found := bytes.CutPrefix(lines.Bytes(), []byte("VmRSS:")); found {
-			return strconv.ParseInt(string(bytes.Fields(rest)[0]), 10, 64)
-		}
-	}
-	return 0, fmt.Errorf("process %d has no memory", pid)
 }
 
 // lineCounter counts lines.

@@ -1,0 +1,85 @@
+package load
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"time"
+
+	"cadastre/internal/devcluster"
+	"cadastre/internal/pause"
+)
+
+const (
+	// memoryInterval is how often the memory of the node is looked at.
+	memoryInterval = 20 * time.Millisecond
+	// quietTime is for how long no name must have been published before anything is measured.
+	quietTime = 5 * time.Second
+)
+
+// AwaitQuiet waits until the cluster has published all names.
+func AwaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
+	for last := uint64(0); ; {
+		out, err := c.Run(ctx, "zone", "status", "--json", "--dev", c.Dir())
+		if err != nil {
+			return err
+		}
+		var zones []struct {
+			Publications uint64 `json:"publications"`
+		}
+		if err := json.Unmarshal([]byte(out), &zones); err != nil {
+			return fmt.Errorf("read the status of the zones: %w", err)
+		}
+		now := uint64(0)
+		for _, z := range zones {
+			now += z.Publications
+		}
+		if now == last {
+			return nil
+		}
+		last = now
+		if err := pause.For(ctx, quietTime); err != nil {
+			return err
+		}
+	}
+}
+
+// WatchMemory returns the resident memory of a process before some work, and the most during it.
+func WatchMemory(pid int, work func() error) (beforeKB, highestKB int64, err error) {
+	if beforeKB, err = memoryKB(pid); err != nil {
+		return 0, 0, err
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- work() }()
+	highestKB = beforeKB
+	for tick, running := time.Tick(memoryInterval), true; running && err == nil; {
+		select {
+		case err = <-ended:
+			running = false
+		case <-tick:
+		}
+		now, readErr := memoryKB(pid)
+		highestKB, err = max(highestKB, now), errors.Join(err, readErr)
+	}
+	return beforeKB, highestKB, err
+}
+
+// memoryKB returns the resident memory of a process.
+func memoryKB(pid int) (int64, error) {
+	status, err := os.Open(fmt.Sprintf("/proc/%d/status", pid))
+	if err != nil {
+		return 0, err
+	}
+	defer func() { _ = status.Close() }() // only read
+	for lines := bufio.NewScanner(status); lines.Scan(); {
+		if rest, found := bytes.CutPrefix(lines.Bytes(), []byte("VmRSS:")); found {
+			return strconv.ParseInt(string(bytes.Fields(rest)[0]), 10, 64)
+		}
+	}
+	return 0, fmt.Errorf("process %d has no memory", pid)
+}
