@@ -171,7 +171,9 @@ func (f *finder) findHolders() {
 		audience.Grant = &registry.DisclosureGrant{}
 	}
 	for _, found := range disclose.ContactsNamed(f.tx, f.text, false, "", maxLookedUp, audience) {
-		f.addRecord(f.presentRecord(f.tx, registry.KindContact, found.ID.Key()))
+		if c, exists := f.tx.Contact(found.ID); exists { // its row is far cheaper to read than its history
+			f.addRecord(&record{Version: &store.Version{Kind: registry.KindContact, Key: string(c.ID)}, Provenance: &c.Provenance, Statuses: c.Statuses})
+		}
 	}
 }
 

@@ -64,7 +64,8 @@ func run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(b.measurePages(ctx), b.measureMemory(ctx)); err != nil {
+	b.measurePages(ctx)
+	if err := b.measureMemory(ctx); err != nil {
 		return err
 	}
 	if *span > 0 {

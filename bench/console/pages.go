@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"html"
 	"io"
@@ -26,7 +25,7 @@ func scans() []string {
 
 // measurePages times one page of each kind that links lead to. The time is that from request to last octet on the same machine, and so
 // a little more than the server's.
-func (b *bench) measurePages(ctx context.Context) (failures error) {
+func (b *bench) measurePages(ctx context.Context) {
 	links, identifiers := regexp.MustCompile(`<a [^>]*href="(/[^"#]*)"[^>]*>`), regexp.MustCompile(`[^/?&=]*[0-9.][^/?&=]*`)
 	middle := b.name(b.domains / 2)
 	fmt.Println("\nmedian ms  worst ms   KB  page")
@@ -38,7 +37,9 @@ func (b *bench) measurePages(ctx context.Context) (failures error) {
 		seen := map[string]bool{}
 		for i := 0; i < min(len(queue), maxPages) && ctx.Err() == nil; i++ {
 			body, err := b.measurePage(ctx, u, queue[i])
-			failures = errors.Join(failures, err)
+			if err != nil {
+				fmt.Println(err, b.verdict(false))
+			}
 			for _, found := range links.FindAllStringSubmatch(body, -1) {
 				address := html.UnescapeString(found[1])
 				isFile := strings.Contains(found[0], " download") || strings.Contains(address, ".csv") || strings.Contains(address, ".json")
@@ -48,7 +49,6 @@ func (b *bench) measurePages(ctx context.Context) (failures error) {
 			}
 		}
 	}
-	return failures
 }
 
 // goesOn says whether a page is that of a scan that has stopped.
