@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -105,25 +104,13 @@ func listProposals(v *visit) (*list, error) {
 	})
 }
 
-// numberBefore reads the cursor of a list that goes back by numbers.
-func numberBefore(after string) (uint64, error) {
-	if after == "" {
-		return math.MaxUint64, nil
-	}
-	number, err := strconv.ParseUint(after, 10, 64)
-	if err != nil {
-		return 0, invalid("after", "The address names no place in this list")
-	}
-	return number, nil
-}
-
 // beginsAny says whether one of the texts begins with the search, in whichever case.
 func beginsAny(search string, texts ...string) bool {
 	return slices.ContainsFunc(texts, func(s string) bool { return len(s) >= len(search) && strings.EqualFold(s[:len(search)], search) })
 }
 
 func (v *visit) eachProposal(after string, yield func(row) bool) error {
-	before, err := numberBefore(after)
+	before, err := numberCursor(after, math.MaxInt64)
 	if err != nil {
 		return err
 	}

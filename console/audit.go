@@ -87,7 +87,7 @@ func (v *visit) auditQuery(after string) (q *history.Query, err error) {
 	if _, err := fmt.Sscanf(cmp.Or(after, "0.0"), "%d.%d", &q.After.Index, &q.After.Count); err != nil {
 		return nil, invalid("after", "The address names no place in this list")
 	}
-	if q.Since, err = v.startOfDay("since"); err != nil {
+	if q.Since, err = v.dayFilter("since", time.Time{}); err != nil {
 		return nil, err
 	}
 	if !q.Since.IsZero() {

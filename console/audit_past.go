@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -21,7 +22,7 @@ func listDisclosures(v *visit) (*list, error) {
 }
 
 func (v *visit) eachDisclosure(after string, yield func(row) bool) error {
-	before, err := numberBefore(after)
+	before, err := numberCursor(after, math.MaxInt64)
 	if err != nil {
 		return err
 	}
@@ -70,7 +71,7 @@ func listPastRoles(v *visit) (*list, error) {
 			for _, c := range tx.RolesAt(at) {
 				rows = append(rows, row{Cells: []cell{
 					{Text: cmp.Or(c.Name, "all others")}, {Text: cmp.Or(string(c.Registrar), "staff"), Blank: c.Registrar == ""}, {Text: strings.Trim(fmt.Sprint(c.Roles), "[]")},
-					{Text: cmp.Or(strings.Join(textsOf(c.TLDs), " "), "all"), Blank: len(c.TLDs) == 0}, minuteCell(c.At), {Text: c.By}, {Text: c.Approver}, {Text: c.Reason},
+					{Text: cmp.Or(strings.Join(asTexts(c.TLDs), " "), "all"), Blank: len(c.TLDs) == 0}, minuteCell(c.At), {Text: c.By}, {Text: c.Approver}, {Text: c.Reason},
 				}})
 			}
 			return rows

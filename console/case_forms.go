@@ -121,7 +121,7 @@ func (v *visit) caseOpening(id string, names []string) (open *fsmpb.CaseOpen, fl
 	if open.GetSecret() {
 		flags = append(flags, "--secret")
 	}
-	review, err := v.startOfDay("review")
+	review, err := v.dayFilter("review", time.Time{})
 	if !review.IsZero() {
 		open.ReviewAtMs, flags = review.UnixMilli(), append(flags, "--review", v.value("review"))
 	}

@@ -56,7 +56,7 @@ func caseMeasures(c *store.CaseFile) string {
 		all = append(all, "out of the DNS")
 	}
 	if c.Redirect != nil {
-		all = append(all, "redirected to "+strings.Join(append(textsOf(c.Redirect.NameServers), signerLines(c.Redirect.DS)...), " and "))
+		all = append(all, "redirected to "+strings.Join(append(asTexts(c.Redirect.NameServers), signerLines(c.Redirect.DS)...), " and "))
 	}
 	if c.Renews {
 		all = append(all, "renewed for a year")

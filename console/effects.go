@@ -91,7 +91,7 @@ func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, says proto.Message) (
 			add("Registrant", string(d.Registrant), c.GetRegistrant())
 		}
 		if c.GetNameServers() != nil {
-			add("Name servers", strings.Join(textsOf(d.NameServerNames()), ", "), strings.Join(c.GetNameServers().GetNames(), ", "))
+			add("Name servers", strings.Join(asTexts(d.NameServerNames()), ", "), strings.Join(c.GetNameServers().GetNames(), ", "))
 		}
 		if c.GetDs() != nil {
 			add("DS records", strings.Join(signerLines(d.DS), ", "), strings.Join(signerLines(signersIn(c.GetDs().GetRecords())), ", "))
@@ -140,7 +140,7 @@ func presentFields(tx *store.ReadTx, says proto.Message) map[string]string {
 	switch c := says.(type) {
 	case *fsmpb.PersonSet:
 		if p, found := tx.Person(registry.RegistrarID(c.GetRegistrar()), c.GetName()); found {
-			present["roles"], present["tlds"] = strings.Trim(fmt.Sprint(p.Roles), "[]"), strings.Join(textsOf(p.TLDs), " ")
+			present["roles"], present["tlds"] = strings.Trim(fmt.Sprint(p.Roles), "[]"), strings.Join(asTexts(p.TLDs), " ")
 			present["certificate_sha256"], present["openid_issuer"], present["openid_subject"] = hex.EncodeToString(p.CertificateSHA256), p.OpenID.Issuer, p.OpenID.Subject
 		}
 	case *fsmpb.ApprovalRules:

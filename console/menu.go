@@ -71,6 +71,7 @@ func registrarMenu(home string) []menuGroup {
 			{Text: "Commands", URL: home + "/commands"},
 			{Text: "People", URL: "/people"},
 			{Text: "Maintenance", URL: "/maintenance"},
+			{Text: "Audit log", URL: "/audit"},
 			{Text: "Test registry", URL: "/test"},
 		}},
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"cadastre/disclose"
-	"cadastre/internal/timetext"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -190,22 +189,11 @@ func (k recordKind) changing(describe func(*visit, *record) *change) func(*visit
 
 // endOfDay reads a field with a time, or with a date, which stands for its last instant. An empty one gives zero.
 func (v *visit) endOfDay(name string) (time.Time, error) {
-	at, err := v.startOfDay(name)
+	at, err := v.dayFilter(name, time.Time{})
 	if err == nil && len(v.value(name)) == len(time.DateOnly) {
 		at = at.AddDate(0, 0, 1).Add(-time.Millisecond)
 	}
 	return at, err
-}
-
-func (v *visit) startOfDay(name string) (time.Time, error) {
-	if v.value(name) == "" {
-		return time.Time{}, nil
-	}
-	at, err := timetext.Parse(v.value(name))
-	if err != nil {
-		return at, invalid(name, err.Error())
-	}
-	return at, nil
 }
 
 // offer returns a link that leads somewhere only if the viewer may follow it.

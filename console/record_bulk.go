@@ -75,11 +75,11 @@ func (deed bulkDeed) plan(v *visit) (*plan, error) {
 				p.Rows = append(p.Rows, difference{What: name, Problem: "There is no such name"})
 				continue
 			}
-			add, remove := notAmong(textsOf(deed.Add), textsOf(d.OwnStatuses())), []string(nil)
+			add, remove := lacking(asTexts(d.OwnStatuses()), asTexts(deed.Add)), []string(nil)
 			if deed.Add == nil {
 				remove = serverLocks(registry.KindDomain, d.OwnStatuses())
 			}
-			after := slices.Concat(notAmong(textsOf(d.Statuses), notAmong(remove, textsOf(d.CaseStatuses))), add)
+			after := slices.Concat(lacking(lacking(asTexts(d.CaseStatuses), remove), asTexts(d.Statuses)), add)
 			r := difference{What: name, Key: name, Before: locksInWords(d.Statuses), After: locksInWords(after)}
 			if len(add)+len(remove) == 0 {
 				r.Problem = "Nothing to do"

@@ -127,7 +127,7 @@ func decideDelete(v *visit, r *record) *change {
 func replaceableFields(d *registry.Domain) []field {
 	return []field{
 		{Name: "registrant", Label: "Registrant", Hint: "A contact of its registrar.", Value: string(d.Registrant)},
-		{Name: "ns", Label: "Name servers", Hint: "One on each line.", Kind: fieldLines, Mono: true, Value: strings.Join(textsOf(d.NameServerNames()), "\n")},
+		{Name: "ns", Label: "Name servers", Hint: "One on each line.", Kind: fieldLines, Mono: true, Value: strings.Join(asTexts(d.NameServerNames()), "\n")},
 		{Name: "ds", Label: "DS records", Hint: "On each line: key tag, algorithm, digest type, digest.", Kind: fieldLines, Mono: true, Value: strings.Join(signerLines(d.DS), "\n")},
 	}
 }
@@ -163,28 +163,17 @@ func decideSet(v *visit, r *record) *change {
 	}
 }
 
-func (v *visit) linesOf(name string) (lines []string) {
-	for line := range strings.Lines(v.value(name)) {
-		if line = strings.TrimSpace(line); line != "" {
-			lines = append(lines, line)
-		}
-	}
-	return lines
-}
-
-func (v *visit) flagForEachLine(name string) (flags []string) {
-	for _, line := range v.linesOf(name) {
-		flags = append(flags, "--"+name, line)
-	}
-	if flags == nil {
+// flagForEachLine is flagEach for a field of which nothing is a value too.
+func (v *visit) flagForEachLine(name string) []string {
+	if v.value(name) == "" {
 		return []string{"--" + name, ""}
 	}
-	return flags
+	return flagEach("--"+name, typedLines(v.value(name)))
 }
 
 func (v *visit) serverSet() (*fsmpb.NameServerSet, error) {
 	set := &fsmpb.NameServerSet{}
-	for _, line := range v.linesOf("ns") {
+	for _, line := range typedLines(v.value("ns")) {
 		name, err := disclose.ParseName(line)
 		if err != nil {
 			return nil, invalid("ns", err.Error())
@@ -196,7 +185,7 @@ func (v *visit) serverSet() (*fsmpb.NameServerSet, error) {
 
 func (v *visit) signerSet() (*fsmpb.DelegationSignerSet, error) {
 	set := &fsmpb.DelegationSignerSet{}
-	for _, line := range v.linesOf("ds") {
+	for _, line := range typedLines(v.value("ds")) {
 		ds, isValid := eppxml.ParseDS(line)
 		if !isValid {
 			return nil, invalid("ds", "“"+line+"” is no DS record, such as 12345 13 2 49FD46E6…")

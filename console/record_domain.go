@@ -226,8 +226,8 @@ func (p *recordPage) extractFacts() []recordFact {
 		facts = append(facts, plainFact(f.Label, text))
 	}
 	facts = append(facts, plainFact("Last changed", formatMinute(p.r.At)+" UTC"), plainFact("Locks", locksInWords(d.Statuses.Shown())),
-		plainFact("EPP statuses", cmp.Or(strings.Join(textsOf(d.Statuses.Shown()), ", "), "none set")),
-		plainFact("Name servers", cmp.Or(strings.Join(textsOf(d.NameServerNames()), ", "), "none")))
+		plainFact("EPP statuses", cmp.Or(strings.Join(asTexts(d.Statuses.Shown()), ", "), "none set")),
+		plainFact("Name servers", cmp.Or(strings.Join(asTexts(d.NameServerNames()), ", "), "none")))
 	for _, ds := range signerLines(d.DS) {
 		facts = append(facts, recordFact{Label: "DS record", Says: phrase{{Text: ds}}, Mono: true})
 	}

@@ -34,7 +34,7 @@ func chooseLocks(v *visit, r *record) *change {
 	return &change{
 		Head: head{Title: "Change the locks of " + r.Key}, Fields: []field{locks},
 		Plan: func() (*plan, error) {
-			return v.planLocks(r, v.values("lock"), notAmong(r.ownLocks(), v.values("lock")))
+			return v.planLocks(r, v.values("lock"), lacking(v.values("lock"), r.ownLocks()))
 		},
 	}
 }
@@ -54,7 +54,7 @@ func (v *visit) planLocks(r *record, add, remove []string) (*plan, error) {
 		}
 	}
 	own := r.ownLocks()
-	add, remove = notAmong(add, own), notAmong(own, notAmong(own, remove))
+	add, remove = lacking(own, add), lacking(lacking(remove, own), own)
 	if len(add)+len(remove) == 0 {
 		return &plan{Notes: []string{"Nothing: the locks are so already."}}, nil
 	}

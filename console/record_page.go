@@ -215,7 +215,7 @@ func (p *recordPage) addLocks() {
 	}
 	section := recordSection{Title: "Locks", Text: phrase{{Text: "No locks."}}}
 	if len(locks.Rows) > 0 {
-		section.Tables, section.Text = []table{locks}, phrase{{Text: "In EPP: " + strings.Join(textsOf(p.r.Statuses.Shown()), ", ")}}
+		section.Tables, section.Text = []table{locks}, phrase{{Text: "In EPP: " + strings.Join(asTexts(p.r.Statuses.Shown()), ", ")}}
 	}
 	if p.isPresent && p.r.Domain != nil && p.v.may(p.Address+"/case") {
 		section.Aside = link{Text: "Lock for a case", URL: p.Address + "/case"}

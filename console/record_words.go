@@ -146,6 +146,7 @@ func newDeedWords() deedWords {
 		"contact_disclose": "Personal data seen", "contact_verify": "Identity checked", "tick": "Changed by itself", "tld_put": "Policy set",
 		"person_set": "Roles set", "person_remove": "Person removed", "approval_decide": "Proposal decided", "approval_rules": "Rules for approvals set",
 		"node_join": "Node joined", "node_update": "Node's address changed", "node_remove": "Node removed", "join_token_create": "Token for a node made",
+		"login_end": "Login ended", "passkey_add": "Passkey added", "passkey_remove": "Passkey removed", "object_import": "Imported",
 		"registrar_password": "Password changed", "registrar_move": "Moved with its registrar's names", "feature_level_raise": "Feature level raised",
 	}
 }
@@ -163,17 +164,4 @@ func keyInWords(key string) string {
 		return ""
 	}
 	return strings.ToUpper(key[:1]) + strings.ReplaceAll(key[1:], "_", " ")
-}
-
-func textsOf[S ~string](list []S) []string {
-	texts := make([]string, len(list))
-	for i, s := range list {
-		texts[i] = string(s)
-	}
-	return texts
-}
-
-// notAmong returns those of all that some does not have.
-func notAmong(all, some []string) []string {
-	return slices.DeleteFunc(slices.Clone(all), func(s string) bool { return slices.Contains(some, s) })
 }

@@ -132,7 +132,7 @@ func (p *recordPage) changeBetween(old, r *record) moment {
 		switch {
 		case c.Name == "statuses" || c.Name == "name_servers" || c.Name == "addresses":
 			before, after := strings.Fields(strings.Join(c.Before, " ")), strings.Fields(strings.Join(c.After, " "))
-			m.Removed, m.Added = append(m.Removed, notAmong(before, after)...), append(m.Added, notAmong(after, before)...)
+			m.Removed, m.Added = append(m.Removed, lacking(after, before)...), append(m.Added, lacking(before, after)...)
 		case c.Name == "expires_at":
 			m.Removed, m.Added = append(m.Removed, "until "+formatDay(old.Domain.ExpiresAt)), append(m.Added, "until "+formatDay(r.Domain.ExpiresAt))
 		case r.Kind != registry.KindContact || p.isOpen || c.Name == "sponsor":

@@ -22,8 +22,8 @@ func (p *recordPage) undoing(old, r *record) link {
 		return p.deed("Give it back", withQuery(p.Address+"/transfer", "to", string(old.Sponsor), "preview", "1"), staffCan)
 	case strings.HasSuffix(verb, "_server_update"):
 		now := p.r.ownLocks()
-		added, removed := notAmong(r.ownLocks(), old.ownLocks()), notAmong(old.ownLocks(), r.ownLocks())
-		back := url.Values{"add": notAmong(removed, now), "remove": notAmong(added, notAmong(added, now))}
+		added, removed := lacking(old.ownLocks(), r.ownLocks()), lacking(r.ownLocks(), old.ownLocks())
+		back := url.Values{"add": lacking(now, removed), "remove": lacking(lacking(now, added), added)}
 		if back.Encode() == "" {
 			return link{Text: "Undone since."}
 		}
