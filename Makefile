@@ -48,6 +48,11 @@ STORIES = $(shell grep -rl --include='*_test.go' '^func TestStory' . | xargs -n 
 test-stories: ## Run what `make test` leaves out: clusters of real processes that lose nodes, links, disks and majorities; up to ten minutes.
 	@set -o pipefail; $(GO) test -v -run '^TestStory' -parallel 3 -timeout $(TEST_TIMEOUT) $(STORIES) 2>&1 | awk -f .ci/report.awk
 
+.PHONY: test-console
+test-console: ## The console in Chromium: tasks, logins, failures, every page. PICTURES=DIR saves screenshots, MANUAL=1 renews those of docs/.
+	@set -o pipefail; CADASTRE_TEST_CONSOLE=1 CADASTRE_TEST_PICTURES=$(abspath $(PICTURES)) CADASTRE_TEST_MANUAL=$(MANUAL) \
+	  $(GO) test -v -count 1 -timeout 40m ./console/... 2>&1 | awk -f .ci/report.awk
+
 .PHONY: race
 race: ## Run all tests under the race detector.
 	$(GO) test -race -timeout 30m ./...

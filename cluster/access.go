@@ -130,6 +130,7 @@ func operatorMethods() []string {
 		clusterpb.Admin_Applications_FullMethodName,
 		clusterpb.Admin_ListRevoked_FullMethodName,
 		clusterpb.Admin_ListPeople_FullMethodName,
+		clusterpb.Admin_ConsoleTicket_FullMethodName,
 		clusterpb.Admin_ListProposals_FullMethodName,
 		clusterpb.Admin_ListCases_FullMethodName,
 		clusterpb.Admin_CaseNames_FullMethodName,
@@ -262,7 +263,7 @@ func mayPropose(command *fsmpb.Command) error {
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
 		return nil
 	case fsmpb.ActorKind_ACTOR_KIND_SYSTEM:
-		if command.GetNodeJoin() != nil || command.GetDisclosureRecord() != nil || command.GetEscrowStep() != nil {
+		if command.GetNodeJoin() != nil || command.GetDisclosureRecord() != nil || command.GetEscrowStep() != nil || isAboutLogins(command) {
 			return nil
 		}
 	}

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"crypto/x509"
 	"io"
 	"path"
 	"sync/atomic"
@@ -27,23 +26,13 @@ type LocalCaller struct {
 	IsUrgent     bool
 	// FirstRequest, if set, is the id of the first command that the calls propose; the others count on from it.
 	FirstRequest *fsmpb.RequestID
+	// Seen is what the first command builds on, if anything.
+	Seen *fsmpb.Seen
 }
 
 // LocalAdmin returns the Admin service without a connection. Calls pass the same gatekeeper as those of the command line.
 func (s *Server) LocalAdmin(who LocalCaller) clusterpb.AdminClient {
 	return clusterpb.NewAdminClient(&localConn{LocalCaller: who, server: s})
-}
-
-// Identify says which person has a certificate that TLS has verified.
-func (s *Server) Identify(cert *x509.Certificate) (registrar registry.RegistrarID, name string, err error) {
-	ctx, err := s.gate.admitHolder(context.Background(), cert, clusterpb.Admin_Execute_FullMethodName)
-	if err != nil {
-		return "", "", err
-	}
-	if person := registrarPerson(ctx); person != nil {
-		return person.Registrar, person.Name, nil
-	}
-	return "", caller(ctx).Name, nil
 }
 
 // localConn is the grpc.ClientConnInterface of a LocalCaller.
@@ -68,14 +57,17 @@ func (c *localConn) context(ctx context.Context) context.Context {
 	return context.WithValue(ctx, localKey{}, c)
 }
 
-// nextRequestID returns nil where the caller does not name its commands.
-func (c *localConn) nextRequestID() *fsmpb.RequestID {
+// mark gives a command its request id, where the caller names them.
+func (c *localConn) mark(command *fsmpb.Command) {
 	if c == nil || c.FirstRequest == nil {
-		return nil
+		return
 	}
-	id := proto.CloneOf(c.FirstRequest)
-	id.Counter += c.proposed.Add(1) - 1
-	return id
+	before := c.proposed.Add(1) - 1
+	command.RequestId = proto.CloneOf(c.FirstRequest)
+	command.RequestId.Counter += before
+	if before == 0 {
+		command.Seen = c.Seen
+	}
 }
 
 // admit is gatekeeper.admit for a caller who is known without a certificate.

@@ -58,6 +58,8 @@ type ServerConfig struct {
 	Gossip *Gossip
 	// Version is the program's, for people.
 	Version string
+	// ConsoleURL is where people reach the console, "" if this node does not know.
+	ConsoleURL string
 	// Tell adds what the node knows of itself to its status: disk, certificates, backups; nil: nothing.
 	Tell func(*clusterpb.StatusResponse)
 	// Secondaries returns what the node's name server knows of its secondaries; nil without one.
@@ -111,6 +113,7 @@ type Server struct {
 	reports   ReportConfig
 	reporting chan struct{} // a place for each report being made
 
+	consoleURL  string
 	secondaries func() []*clusterpb.ZoneSecondary
 	// removalCheck and leaderless are the times of watchRemoval.
 	removalCheck, leaderless time.Duration
@@ -125,7 +128,7 @@ func NewServer(cfg ServerConfig) *Server {
 		zoneExports: make(chan struct{}, maxZoneExports), lists: make(chan struct{}, maxLists), secondaries: cfg.Secondaries, activity: cfg.Activity,
 		escrow: cfg.Escrow, deposits: make(chan struct{}, maxDeposits),
 		reports: cfg.Reports, reporting: make(chan struct{}, maxReports),
-		removalCheck: removalCheckInterval, leaderless: leaderlessBeforeAsking,
+		removalCheck: removalCheckInterval, leaderless: leaderlessBeforeAsking, consoleURL: cfg.ConsoleURL,
 	}
 	if s.custodian = cfg.Custodian; s.custodian == nil {
 		s.custodian = NewKeyCustodian(KeyCustodianConfig{NodeID: cfg.NodeID, Store: cfg.Store, Peers: cfg.Peers, Log: cfg.Log})

@@ -56,6 +56,7 @@ func methodsOfOneTLD() []string {
 	return []string{
 		clusterpb.Admin_Execute_FullMethodName, // judged where it is applied
 		clusterpb.Admin_ClockGet_FullMethodName,
+		clusterpb.Admin_ConsoleTicket_FullMethodName,
 		clusterpb.Admin_StateHash_FullMethodName,
 		clusterpb.Admin_ListTLDs_FullMethodName, // shows the caller's
 		clusterpb.Admin_GetTLD_FullMethodName,
@@ -85,7 +86,7 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 	}
 	var about string
 	switch r := request.(type) {
-	case *clusterpb.ExecuteRequest, *clusterpb.ClockGetRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest:
+	case *clusterpb.ExecuteRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest:
 		return nil
 	case interface{ GetTld() string }:
 		about = r.GetTld()

@@ -85,6 +85,8 @@ type changePage struct {
 	// Version, Entries and Rows are digests of what the viewer has before the eyes; Once names the attempt.
 	Version, Entries, Rows, Once string
 	Unticked                     map[string]bool
+	// Passkey has the options for the passkey that confirms it, if one does.
+	Passkey string
 	// IsAsked says that there are fields to fill in before the preview.
 	IsAsked, HasFile, IsUrgent bool
 }
@@ -98,11 +100,17 @@ func (v *visit) isConfirmed() bool { return v.r.PostForm.Has("_do") }
 // serveChange takes a change one step further.
 func (v *visit) serveChange(describe func(*visit) (*change, error)) error {
 	if v.isConfirmed() {
-		release, err := v.server.attempts.enter(v.ctx, v.attempt())
+		release, err := v.server.attempts.enter(v.ctx, string(v.Registrar)+" "+v.r.URL.RequestURI())
 		if err != nil {
 			return err
 		}
 		defer release()
+		if err := v.catchUp(); err != nil {
+			return err
+		}
+		if err := v.requireSameViewer(); err != nil {
+			return err
+		}
 		if isRepeated, err := v.answerRepeated(); isRepeated || err != nil {
 			return err
 		}
@@ -159,6 +167,9 @@ func (v *visit) openChange(c *change) (page *changePage, conflict, err error) {
 		return nil, nil, err
 	}
 	page.Version = digest(c.Seen, c.About, last.Index, last.InEntry)
+	if c.About != "" && v.hasSessions {
+		v.seen = &fsmpb.Seen{Roid: string(c.About), Index: last.Index, InEntry: last.InEntry}
+	}
 	if isShown && v.value("_version") != page.Version {
 		conflict = v.changedMeanwhile(last)
 	}
@@ -205,7 +216,12 @@ func requireFilled(fields []field) error {
 }
 
 // showChange shows the form with all that was typed, and the problem, if there is one.
-func (v *visit) showChange(c *change, page *changePage, problem error) error {
+func (v *visit) showChange(c *change, page *changePage, problem error) (err error) {
+	if v.needsPasskey(page.Plan) {
+		if page.Passkey, err = v.askForPasskey(v.deedPurpose(page, page.Once), passkeyOwner{v.logins}.descriptors()); err != nil {
+			return err
+		}
+	}
 	if page.Plan == nil && v.reason() != "" {
 		page.Late = append(page.Late, field{Name: "reason", Label: "Why", Value: v.reason()})
 	}

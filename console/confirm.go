@@ -72,13 +72,13 @@ func (v *visit) requestID(n uint64) *fsmpb.RequestID {
 // attempts are the forms that this node is carrying out.
 type attempts struct{ running sync.Map }
 
-// enter has a second click wait for the first.
-func (a *attempts) enter(ctx context.Context, attempt uint64) (release func(), err error) {
+// enter has a second click, or a colleague with the same form, wait for the first.
+func (a *attempts) enter(ctx context.Context, form string) (release func(), err error) {
 	ended := make(chan struct{})
 	for {
-		first, isRunning := a.running.LoadOrStore(attempt, ended)
+		first, isRunning := a.running.LoadOrStore(form, ended)
 		if !isRunning {
-			return func() { a.running.Delete(attempt); close(ended) }, nil
+			return func() { a.running.Delete(form); close(ended) }, nil
 		}
 		select {
 		case <-first.(chan struct{}):
@@ -103,7 +103,7 @@ func (v *visit) answerRepeated() (isRepeated bool, err error) {
 	return true, v.redirect(v.value("_back"))
 }
 
-// lastChangeOf returns the newest version of an object, an empty one if it has none.
+// lastChangeOf returns the newest version of an object, an empty one if it was never changed.
 func (v *visit) lastChangeOf(roid registry.ROID) (*store.Version, error) {
 	last := &store.Version{}
 	if roid == "" {
@@ -149,7 +149,14 @@ func (v *visit) checkConfirmed(page *changePage) error {
 	case time.Since(time.Unix(shownAt, 0)).Abs() > previewLifetime:
 		return conflicting("Not done now: the preview was too old. If you have not sent it before, confirm this one")
 	}
-	return requireFilled(page.Late)
+	if err := requireFilled(page.Late); err != nil || !v.needsPasskey(page.Plan) {
+		return err
+	}
+	if v.value("_passkey") == "" {
+		return unproven("Not done: this is confirmed with your passkey, which needs scripts, or on the port that asks for your certificate")
+	}
+	_, err := v.checkPasskey(v.deedPurpose(page, v.value("_once")), v.logins)
+	return err
 }
 
 // carryOut does what the plan says.
@@ -158,7 +165,7 @@ func (v *visit) carryOut(p *plan) (*outcome, error) {
 	defer cancel()
 	defer func(before context.Context) { v.ctx = before }(v.ctx)
 	v.ctx, v.admin = ctx, v.server.cfg.Cluster.Admin(Caller{
-		Registrar: v.Registrar, Name: v.Name, FirstRequest: v.requestID(1), IsUrgent: p.MayBeUrgent && v.r.PostForm.Has("_urgent"),
+		Registrar: v.Registrar, Name: v.Name, FirstRequest: v.requestID(1), Seen: v.seen, IsUrgent: p.MayBeUrgent && v.r.PostForm.Has("_urgent"),
 	})
 	if p.Do == nil {
 		return v.executeAll(p)

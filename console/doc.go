@@ -1,5 +1,5 @@
 // Package console is the registry in a browser, for staff and for the people of registrars. Pages are made on the server and work without
-// scripts. They read the node's own state, and change it only through the Admin service, as the person who is logged in.
+// scripts. They read the node's own state, and change it with the commands of the command line and EPP, as the person who is logged in.
 //
 // A page is a [route] in routes.go, which says who may open it; what no route admits is refused. Its function gets a [visit] and is one of:
 //

@@ -8,7 +8,9 @@ import (
 	"mime/multipart"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 const (
@@ -47,8 +49,19 @@ func (v *visit) readForm(mostOctets int64) error {
 	}
 	maps.Copy(v.r.PostForm, files)
 	maps.Copy(v.r.Form, v.r.PostForm)
+	for _, values := range v.r.Form {
+		if slices.ContainsFunc(values, isNoText) {
+			return invalid("", "The address or the form holds something that is no text in UTF-8")
+		}
+	}
+	if isNoText(v.r.URL.Path) {
+		return notFound("The console has no page at this address")
+	}
 	return nil
 }
+
+// isNoText finds what the log cannot hold, and what ends a part of a key in the store.
+func isNoText(value string) bool { return !utf8.ValidString(value) || strings.Contains(value, "\x00") }
 
 // readParts is used in the place of ParseMultipartForm, which takes a thousand values only.
 func readParts(parts *multipart.Reader, values, files url.Values) error {

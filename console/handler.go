@@ -124,6 +124,15 @@ func (v *visit) serve(r *route, answer func(*visit) error) (err error) {
 	if err := v.identify(); err != nil {
 		return err
 	}
+	if r.Who.Public {
+		if err := v.readForm(maxStrangerFormOctets); err != nil {
+			return err
+		}
+		return answer(v)
+	}
+	if v.viewer == nil {
+		return v.askToLogIn()
+	}
 	if err := v.admit(r); err != nil {
 		return err
 	}
@@ -134,6 +143,7 @@ func (v *visit) serve(r *route, answer func(*visit) error) (err error) {
 	if err := v.readForm(maxFormOctets); err != nil {
 		return err
 	}
+	v.keepSession()
 	v.admin = s.cfg.Cluster.Admin(Caller{Registrar: v.Registrar, Name: v.Name, ReadsLocally: true})
 	if v.isReadOnly && r.Post != nil && v.r.Method == http.MethodPost {
 		return errReadOnly()
@@ -147,7 +157,7 @@ func (v *visit) catchUp() error {
 	defer cancel()
 	v.isReadOnly = v.server.cfg.Cluster.CatchUp(ctx) != nil
 	return v.view(func(tx *store.ReadTx) error {
-		v.now = tx.Now()
+		v.now, v.hasSessions = tx.Now(), tx.FeatureLevel() >= registry.Level5
 		if wall := time.Now().UTC(); tx.ClockMode() == registry.ClockSystem && !v.isReadOnly && wall.After(v.now) {
 			v.now = wall // the state's time moves only with the log
 		}

@@ -18,8 +18,16 @@ import (
 func peopleRoutes() []route {
 	managers := []registry.PersonRole{registry.ManagerRole}
 	keepers := access{Staff: registry.KeeperRole, Registrar: managers}
+	readers := access{Staff: registry.ViewerRole, Registrar: managers}
 	return []route{
-		{Path: "/people", Who: access{Staff: registry.ViewerRole, Registrar: managers}, List: peopleList},
+		{Path: "/me", Who: everybody(), Page: ownPage},
+		{Path: "/me/passkeys", Who: everybody(), Post: addPasskey},
+		{Path: "/me/end", Who: everybody(), Change: endOwnLogin},
+		{Path: "/people", Who: readers, List: peopleList},
+		{Path: "/people/show", Who: readers, Page: otherPersonPage},
+		{Path: "/people/sessions", Who: readers, List: loggedInList},
+		{Path: "/people/refused", Who: access{Staff: registry.ViewerRole}, List: refusedLogins},
+		{Path: "/people/end", Who: keepers, Change: endOthersLogin},
 		{Path: "/people/set", Who: keepers, Change: setPerson},
 		{Path: "/people/remove", Who: keepers, Change: removePerson},
 	}
@@ -66,10 +74,17 @@ func peopleList(v *visit) (*list, error) {
 	return l, v.view(func(tx *store.ReadTx) error {
 		for _, p := range tx.People() {
 			if v.seesRegistrar(p.Registrar) {
-				l.Rows = append(l.Rows, personRow(p))
+				l.Rows = append(l.Rows, personRow(p, tx.LoginsOf(p.Registrar, p.Name)))
 			}
 		}
-		l.Head.How = counted(len(l.Rows), "person has", "people have") + " roles."
+		l.Head.How = counted(len(l.Rows), "person has", "people have") + " roles by name."
+		tx.EachLogins(func(logins *registry.Logins) { // operators without roles of their own
+			if _, isListed := tx.Person(logins.Registrar, logins.Name); !isListed && v.isStaff() {
+				if p, found := tx.ConsolePerson(logins.Registrar, logins.Name); found {
+					l.Rows = append(l.Rows, personRow(p, logins))
+				}
+			}
+		})
 		if _, areLimited := tx.Person("", registry.Others); !areLimited && v.isStaff() {
 			l.Head.How += " Whoever else holds an operator's certificate may do everything."
 			l.Head.Actions = append(l.Head.Actions, link{Text: "Limit all others", URL: "/people/set?others=1"})
@@ -78,13 +93,16 @@ func peopleList(v *visit) (*list, error) {
 	})
 }
 
-func personRow(p *registry.Person) row {
+func personRow(p *registry.Person, logins *registry.Logins) row {
 	var ways []string
 	if p.Registrar == "" || len(p.CertificateSHA256) > 0 {
 		ways = append(ways, "certificate")
 	}
 	if p.OpenID.Subject != "" {
 		ways = append(ways, "OpenID")
+	}
+	if len(logins.Passkeys) > 0 {
+		ways = append(ways, "passkey")
 	}
 	return row{Cells: []cell{
 		{Text: personName(p), URL: personURL("/people/show", p)},
@@ -165,6 +183,7 @@ func personFields(p *registry.Person, isAnyKind bool) []field {
 	var roles []option
 	var more []field
 	if p.Registrar == "" {
+		more = []field{{Name: "tlds", Label: "Only for these TLDs", Hint: "For staff. With spaces between them. Empty for all.", Value: strings.Join(personTLDs(p), " ")}}
 		roles = []option{
 			{"viewer", "viewer: reads, as all staff do"}, {"support", "support: locks, holds and cases"}, {"policy", "policy: TLDs, lists, launches and registrars"},
 			{"finance", "finance: deposits and credit"}, {"keeper", "keeper: people, keys and nodes"},
@@ -172,14 +191,13 @@ func personFields(p *registry.Person, isAnyKind bool) []field {
 	}
 	if p.Registrar != "" || isAnyKind {
 		roles = append(roles, option{"technical", "technical: a registrar's names and messages"}, option{"billing", "billing: its money"}, option{"manager", "manager: both, and its people"})
-		more = []field{
-			{Name: "certificate", Label: "New certificate", Kind: fieldFile, Hint: "For a registrar's people: a requester's certificate from the registry, without the key."},
-			{Name: "sha256", Label: "Or its SHA-256", Mono: true, Value: hex.EncodeToString(p.CertificateSHA256)},
-		}
+		more = append(more,
+			field{Name: "certificate", Label: "New certificate", Kind: fieldFile, Hint: "For a registrar's people: a requester's certificate from the registry, without the key."},
+			field{Name: "sha256", Label: "Or its SHA-256", Mono: true, Value: hex.EncodeToString(p.CertificateSHA256)},
+		)
 	}
 	return append([]field{
 		{Name: "role", Label: "Roles", Kind: fieldTicks, Options: roles, Values: personRoles(p), Required: true},
-		{Name: "tlds", Label: "Only for these TLDs", Hint: "With spaces between them. Empty for all.", Value: strings.Join(personTLDs(p), " ")},
 		{Name: "issuer", Label: "OpenID provider", Hint: "Its address: https://…", Value: p.OpenID.Issuer},
 		{Name: "subject", Label: "OpenID subject", Hint: "The console shows it to somebody whose login it refuses.", Value: p.OpenID.Subject},
 	}, more...)
@@ -202,6 +220,9 @@ func (v *visit) readPerson(p *registry.Person) (err error) {
 			return err
 		}
 		p.TLDs = append(p.TLDs, tld)
+	}
+	if len(p.TLDs) > 0 && p.Registrar != "" {
+		return invalid("tlds", "Only the roles of staff can be limited to TLDs")
 	}
 	p.OpenID = registry.OpenIDRequester{Issuer: v.value("issuer"), Subject: v.value("subject")}
 	if file := v.file("certificate"); len(file) > 0 {
@@ -264,8 +285,14 @@ func personPlan(old, next *registry.Person) *plan {
 	if len(next.CertificateSHA256) > 0 {
 		flags = append(flags, "--requester-cert", "FILE")
 	}
+	notes := []string{personName(next) + " works for " + cmp.Or(string(next.Registrar), "the registry") + "."}
+	if next.Name == registry.Others {
+		notes = []string{"This holds for every operator without roles of their own, and so perhaps for you."}
+	} else if len(old.CertificateSHA256) > 0 || old.OpenID.Subject != "" {
+		notes = append(notes, "Replacing a certificate or an OpenID identity ends the person's sessions and removes the passkeys.")
+	}
 	return &plan{
-		Button: "Give " + personName(next) + " these roles", Rows: personDifferences(old, next), Lines: personLine("set", next, flags...), Dangerous: true,
+		Notes: notes, Button: "Give " + personName(next) + " these roles", Rows: personDifferences(old, next), Lines: personLine("set", next, flags...), Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonSet{PersonSet: set}}}, Done: "The roles of " + personName(next) + " hold from now on.",
 	}
 }

@@ -40,6 +40,9 @@ type link struct {
 // layout is what layout.html shows around a page.
 type layout struct {
 	head
+	// SecondsLeft is how long the session lasts if nothing is done.
+	SecondsLeft int
+
 	Sentence, Body template.HTML
 	Menu           []menuGroup
 	Who, Said      string
@@ -81,6 +84,9 @@ func (v *visit) render(file string, h head, data any) (err error) {
 
 func (v *visit) personalise(page *layout) error {
 	page.IsStaff, page.MaySearch, page.Who = v.isStaff(), v.may("/search"), v.Name
+	if v.session != nil {
+		page.SecondsLeft = max(1, int(time.Until(v.session.EndsAt()).Seconds()))
+	}
 	if v.r.URL.Path == "/search" {
 		page.Search = v.value("q")
 	}

@@ -11,6 +11,8 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"net/url"
+	"strings"
 	"sync"
 	"time"
 
@@ -20,6 +22,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/console/books"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/openid"
 	"cadastre/internal/panics"
 	"cadastre/internal/prefixlimit"
 	"cadastre/registry"
@@ -52,7 +55,9 @@ type Cluster interface {
 	// CatchUp returns once the state holds all that was acknowledged anywhere. It fails without a leader.
 	CatchUp(context.Context) error
 	// Identify says whose a certificate is that TLS has verified.
-	Identify(*x509.Certificate) (registrar registry.RegistrarID, name string, err error)
+	Identify(context.Context, *x509.Certificate) (*fsmpb.SessionOpen, error)
+	// Propose commits a command about logins. All others go through Admin.
+	Propose(context.Context, *fsmpb.Command) (*fsmpb.Result, error)
 }
 
 // Caller is a person who is logged in, and how that one calls.
@@ -64,6 +69,8 @@ type Caller struct {
 	IsUrgent     bool
 	// FirstRequest, if set, is the id of the first command; the others count on from it.
 	FirstRequest *fsmpb.RequestID
+	// Seen is what the first command builds on, if anything.
+	Seen *fsmpb.Seen
 }
 
 // Config says what a Server works with.
@@ -76,6 +83,11 @@ type Config struct {
 	NodeID string
 	// BaseURL is where people reach the console, with a slash at its end.
 	BaseURL string
+	// CertificatePort is where browsers are asked for a certificate, "" for nowhere.
+	CertificatePort string
+	// OpenID is nil without providers.
+	OpenID *openid.Providers
+
 	State   State
 	Cluster Cluster
 	Logger  *slog.Logger
@@ -90,8 +102,10 @@ type Port struct {
 
 // Server is the console of one node.
 type Server struct {
-	books       books.Books
-	connections connectionMemory
+	books                  books.Books
+	connections            connectionMemory
+	base                   *url.URL
+	loginRate, refusalRate *prefixlimit.Limiter
 
 	cfg       Config
 	mux       *http.ServeMux
@@ -108,6 +122,11 @@ func New(cfg Config) (_ *Server, err error) {
 	s := &Server{
 		cfg: cfg, mux: http.NewServeMux(), routes: map[string]*route{},
 		exports: newPlaces(maxExports, maxExportsOfOne), requests: newPlaces(maxRequests, maxRequestsOfOne),
+	}
+	s.loginRate = prefixlimit.New(prefixlimit.Config{PerSecond: loginsPerSecond, Burst: loginsAtOnce})
+	s.refusalRate = prefixlimit.New(prefixlimit.Config{PerSecond: refusalsPerSecond, Burst: refusalsAtOnce})
+	if s.base, err = url.Parse(strings.ToLower(cfg.BaseURL)); err != nil {
+		return nil, fmt.Errorf("read the console's address: %w", err)
 	}
 	if s.templates, err = template.New("").Funcs(templateFunctions()).ParseFS(templateFiles, "templates/*.html"); err != nil {
 		return nil, fmt.Errorf("read the console's templates: %w", err)

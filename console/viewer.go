@@ -9,6 +9,10 @@ import (
 // viewer is who is logged in, with the roles that the state has for that person now.
 type viewer struct {
 	registry.Person
+	logins *registry.Logins
+	// session is nil for somebody who is known only by the certificate of the connection.
+	session          *registry.Session
+	showsCertificate bool
 }
 
 func (w *viewer) isStaff() bool { return w.Registrar == "" }

@@ -28,6 +28,10 @@ type visit struct {
 	now time.Time
 	// isReadOnly says that no leader has confirmed the node's state.
 	isReadOnly bool
+	// hasSessions is false below feature level 5, where only certificates let people in.
+	hasSessions bool
+	// seen is the version of the object that a change builds on.
+	seen *fsmpb.Seen
 }
 
 // view reads the node's state. It is not to be called within itself, nor are render and calls of admin.

@@ -44,6 +44,9 @@ func (r *applier) apply(command *fsmpb.Command) (*fsmpb.Result, error) {
 	if err := r.admit(command, known.from); err != nil {
 		return nil, err
 	}
+	if err := r.requireSeen(command.GetSeen()); err != nil {
+		return nil, err
+	}
 	if group := r.groupOf(command); group != 0 {
 		return r.propose(command, known, group)
 	}

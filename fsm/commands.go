@@ -93,6 +93,16 @@ func rowOf(command *fsmpb.Command) commandRow {
 		return row(5, fromOperator|fromPerson, c.PersonSet, (*checker).personSet, (*applier).personSet)
 	case *fsmpb.Command_PersonRemove:
 		return row(5, fromOperator|fromPerson, c.PersonRemove, (*checker).personRemove, (*applier).personRemove)
+	case *fsmpb.Command_SessionOpen:
+		return row(5, fromCluster, c.SessionOpen, (*checker).sessionOpen, (*applier).sessionOpen)
+	case *fsmpb.Command_SessionUse:
+		return row(5, fromCluster, c.SessionUse, (*checker).sessionUse, (*applier).sessionUse)
+	case *fsmpb.Command_LoginRefuse:
+		return row(5, fromCluster, c.LoginRefuse, (*checker).loginRefuse, (*applier).loginRefuse)
+	case *fsmpb.Command_LoginEnd:
+		return row(5, fromOperator|forAnyStaff|fromPerson|fromSuspended, c.LoginEnd, (*checker).loginEnd, (*applier).loginEnd)
+	case *fsmpb.Command_PasskeyAdd:
+		return row(5, fromOperatorCall|forAnyStaff|fromPerson|fromSuspended, c.PasskeyAdd, (*checker).passkeyAdd, (*applier).passkeyAdd)
 	case *fsmpb.Command_ApprovalRules:
 		return row(5, fromOperator, c.ApprovalRules, (*checker).approvalRules, (*applier).approvalRules)
 	case *fsmpb.Command_ApprovalDecide:

@@ -5,5 +5,6 @@ import "cadastre/fsm/fsmpb"
 // operatorRevoke makes one certificate of an operator worthless, or all so far.
 func (r *applier) operatorRevoke(c *fsmpb.OperatorRevoke) (*fsmpb.Result, error) {
 	r.tx.PutRevocation(c.GetName(), c.GetSha256(), r.tx.LeaderNow())
+	r.followRevocation(c.GetName(), len(c.GetSha256()) == 0)
 	return ok(), nil
 }

@@ -25,6 +25,9 @@ func (r *applier) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 		return nil, refuse(registry.CodeParameterPolicy, "name", c.GetName(), "%d people are kept, which is the most", maxPeople)
 	}
 	if other := sameIdentity(people, person); other != nil {
+		if r.actor.GetPerson() != "" && other.Registrar != person.Registrar {
+			return nil, refuse(registry.CodeObjectExists, "name", c.GetName(), "the certificate or OpenID identity is somebody else's")
+		}
 		return nil, refuse(registry.CodeObjectExists, "name", c.GetName(), "the certificate or OpenID identity is that of %s", other.Name)
 	}
 	isSame := func(p *registry.Person) bool { return p.Registrar == person.Registrar && p.Name == person.Name }
@@ -35,6 +38,7 @@ func (r *applier) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 	if err := r.requirePeople(people, c.GetName()); err != nil {
 		return nil, err
 	}
+	r.followIdentity(person)
 	r.tx.PutPerson(person)
 	return ok(), nil
 }
@@ -92,6 +96,7 @@ func (r *applier) personRemove(c *fsmpb.PersonRemove) (*fsmpb.Result, error) {
 	if err := r.requirePeople(left, c.GetName()); err != nil {
 		return nil, err
 	}
+	r.tx.PutLogins(&registry.Logins{Registrar: person.Registrar, Name: person.Name})
 	r.tx.DeletePerson(person)
 	return ok(), nil
 }

@@ -31,6 +31,8 @@ func (r *applier) requirePersonOfRegistrar(command *fsmpb.Command, from senders)
 		if keepsNames(person) {
 			return nil
 		}
+	case *fsmpb.Command_LoginEnd, *fsmpb.Command_PasskeyAdd: // all have their own
+		return nil
 	case *fsmpb.Command_PersonSet:
 		if isManager && c.PersonSet.GetRegistrar() == registrar {
 			return nil

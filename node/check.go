@@ -134,6 +134,8 @@ func (c *Checked) checkServices(n *node) {
 	}
 	if n.cfg.Console.Listen != "" {
 		certificate("console", n.cfg.Console.TLSCert, n.cfg.Console.TLSKey)
+		_, err := n.cfg.Console.openIDProviders()
+		c.fail(err)
 	}
 	if len(n.cfg.DNS.Listen) > 0 {
 		_, err := n.newDNS()

@@ -9,6 +9,7 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/console"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
 
@@ -33,9 +34,14 @@ func (n *node) openConsole() error {
 	if err := cmp.Or(err, n.openDesk()); err != nil {
 		return err
 	}
+	providers, err := c.openIDProviders()
+	if err != nil {
+		return err
+	}
+	_, certificatePort, _ := net.SplitHostPort(c.CertListen) // "" without one
 	n.console, err = console.New(console.Config{
 		Desk: consoleDesk{n}, Tests: tests, PayIn: c.PayIn,
-		NodeID: n.cfg.NodeID, BaseURL: c.BaseURL, State: n.store, Cluster: consoleCluster{n},
+		NodeID: n.cfg.NodeID, BaseURL: c.BaseURL, CertificatePort: certificatePort, OpenID: providers, State: n.store, Cluster: consoleCluster{n},
 		Logger: n.logger.With("service", "console"), Panics: n.panics,
 	})
 	return err
@@ -57,6 +63,10 @@ func (c consoleCluster) CatchUp(ctx context.Context) error {
 	return c.n.forwarder.Linearizable(ctx)
 }
 
-func (c consoleCluster) Identify(cert *x509.Certificate) (registry.RegistrarID, string, error) {
-	return c.n.server.Identify(cert)
+func (c consoleCluster) Identify(ctx context.Context, cert *x509.Certificate) (*fsmpb.SessionOpen, error) {
+	return c.n.server.Identify(ctx, cert)
+}
+
+func (c consoleCluster) Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
+	return c.n.forwarder.Propose(ctx, command)
 }

@@ -3,6 +3,9 @@ package node
 import (
 	"errors"
 	"net/url"
+	"slices"
+
+	"cadastre/internal/openid"
 )
 
 // ConsoleConfig is about the registry in a browser.
@@ -22,6 +25,8 @@ type ConsoleConfig struct {
 	// TLSCert and TLSKey are as for RDAP.
 	TLSCert string `toml:"tls_cert,omitempty" is:"file"`
 	TLSKey  string `toml:"tls_key,omitempty" is:"file"`
+	// OpenID lists the providers at which people log in.
+	OpenID []OpenIDConfig `toml:"openid,omitempty"`
 }
 
 func (c *ConsoleConfig) validate() error {
@@ -30,11 +35,17 @@ func (c *ConsoleConfig) validate() error {
 		return errors.New(`keys "console.tls_cert" and "console.tls_key" come together`)
 	case c.Listen == "":
 		return nil
+	case slices.ContainsFunc(c.OpenID, func(p OpenIDConfig) bool { return p.ClientID == "" }):
+		return errors.New(`key "console.openid.client_id": nobody can log in at a provider without it`)
 	case c.Listen == c.CertListen:
 		return errors.New(`key "console.cert_listen": it has an address of its own, other than "console.listen"`)
 	}
 	if base, err := url.Parse(c.BaseURL); err != nil || base.Hostname() == "" || c.BaseURL != "https://"+base.Host+"/" {
 		return errors.New(`key "console.base_url": say where people reach the console, without a path, such as https://console.nic.example:8443/`)
 	}
-	return nil
+	return validateOpenID("console", c.OpenID, c.BaseURL)
+}
+
+func (c *ConsoleConfig) openIDProviders() (*openid.Providers, error) {
+	return openIDProviders("console", c.OpenID, c.BaseURL)
 }

@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -22,7 +21,7 @@ type OpenIDConfig struct {
 	Issuer string `toml:"issuer"`
 	// Name is what people know it by; "" takes the issuer.
 	Name string `toml:"name,omitempty"`
-	// Audience is whom its tokens must be for; "" takes rdap.base_url.
+	// Audience is whom its tokens must be for; "" takes base_url.
 	Audience string `toml:"audience,omitempty"`
 	// CA has the authorities of its certificate, PEM; "" takes those of the system.
 	CA string `toml:"ca,omitempty" is:"file"`
@@ -33,51 +32,51 @@ type OpenIDConfig struct {
 }
 
 // validateOpenID looks at what can be told without asking anybody.
-func (c *RDAPConfig) validateOpenID() error {
-	if len(c.OpenID) > maxOpenIDProviders {
-		return fmt.Errorf(`key "rdap.openid": at most %d providers are trusted`, maxOpenIDProviders)
+func validateOpenID(service string, providers []OpenIDConfig, baseURL string) error {
+	if len(providers) > maxOpenIDProviders {
+		return fmt.Errorf(`key "%s.openid": at most %d providers are trusted`, service, maxOpenIDProviders)
 	}
-	for i := range c.OpenID {
-		p := &c.OpenID[i]
+	for i := range providers {
+		p := &providers[i]
 		if !strings.HasPrefix(p.Issuer, "https://") {
-			return errors.New(`key "rdap.openid.issuer": want an address that begins with https://`)
+			return fmt.Errorf(`key "%s.openid.issuer": want an address that begins with https://`, service)
 		}
 		if p.ClientSecretFile != "" && p.ClientID == "" {
-			return errors.New(`key "rdap.openid.client_secret_file" needs "rdap.openid.client_id"`)
+			return fmt.Errorf(`key "%s.openid.client_secret_file" needs "%[1]s.openid.client_id"`, service)
 		}
-		if p.Audience == "" && c.BaseURL == "" {
-			return errors.New(`key "rdap.openid.audience": say whom the tokens are for, here or with rdap.base_url`)
+		if p.Audience == "" && baseURL == "" {
+			return fmt.Errorf(`key "%s.openid.audience": say whom the tokens are for, here or with %[1]s.base_url`, service)
 		}
 	}
 	return nil
 }
 
 // openIDProviders returns the providers that are trusted, nil for none.
-func (c *RDAPConfig) openIDProviders() (*openid.Providers, error) {
-	if len(c.OpenID) == 0 {
+func openIDProviders(service string, providers []OpenIDConfig, baseURL string) (*openid.Providers, error) {
+	if len(providers) == 0 {
 		return nil, nil
 	}
 	var trusted []openid.Provider
-	for _, p := range c.OpenID {
-		provider := openid.Provider{Issuer: p.Issuer, Name: cmp.Or(p.Name, p.Issuer), Audience: cmp.Or(p.Audience, c.BaseURL), ClientID: p.ClientID}
+	for _, p := range providers {
+		provider := openid.Provider{Issuer: p.Issuer, Name: cmp.Or(p.Name, p.Issuer), Audience: cmp.Or(p.Audience, baseURL), ClientID: p.ClientID}
 		if p.ClientSecretFile != "" {
 			secret, err := os.ReadFile(p.ClientSecretFile)
 			if err != nil {
-				return nil, fmt.Errorf(`key "rdap.openid.client_secret_file": %w`, err)
+				return nil, fmt.Errorf(`key "%s.openid.client_secret_file": %w`, service, err)
 			}
 			text, err := textfile.Text(secret)
 			if err != nil {
-				return nil, fmt.Errorf(`key "rdap.openid.client_secret_file": %s: %w`, p.ClientSecretFile, err)
+				return nil, fmt.Errorf(`key "%s.openid.client_secret_file": %s: %w`, service, p.ClientSecretFile, err)
 			}
 			provider.ClientSecret = strings.TrimSpace(text)
 		}
 		if p.CA != "" {
 			pem, err := os.ReadFile(p.CA)
 			if err != nil {
-				return nil, fmt.Errorf(`key "rdap.openid.ca": %w`, err)
+				return nil, fmt.Errorf(`key "%s.openid.ca": %w`, service, err)
 			}
 			if provider.RootCAs = x509.NewCertPool(); !provider.RootCAs.AppendCertsFromPEM(pem) {
-				return nil, fmt.Errorf(`key "rdap.openid.ca": %s has no certificate in PEM`, p.CA)
+				return nil, fmt.Errorf(`key "%s.openid.ca": %s has no certificate in PEM`, service, p.CA)
 			}
 		}
 		trusted = append(trusted, provider)

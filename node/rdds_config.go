@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 
+	"cadastre/internal/openid"
 	"cadastre/internal/prefixlimit"
 )
 
@@ -77,5 +78,9 @@ func (c *RDAPConfig) validate() error {
 	if c.Listen != "" && c.Listen == c.RedirectListen {
 		return errors.New(`key "rdap.redirect_listen": plain HTTP has an address of its own, other than "rdap.listen"`)
 	}
-	return errors.Join(c.RateLimit.validate("rdap"), c.validateOpenID())
+	return errors.Join(c.RateLimit.validate("rdap"), validateOpenID("rdap", c.OpenID, c.BaseURL))
+}
+
+func (c *RDAPConfig) openIDProviders() (*openid.Providers, error) {
+	return openIDProviders("rdap", c.OpenID, c.BaseURL)
 }

@@ -1218,6 +1218,7 @@ const (
 	Admin_RevokeOperator_FullMethodName     = "/cadastre.cluster.v1.Admin/RevokeOperator"
 	Admin_ListRevoked_FullMethodName        = "/cadastre.cluster.v1.Admin/ListRevoked"
 	Admin_ListPeople_FullMethodName         = "/cadastre.cluster.v1.Admin/ListPeople"
+	Admin_ConsoleTicket_FullMethodName      = "/cadastre.cluster.v1.Admin/ConsoleTicket"
 	Admin_ListCases_FullMethodName          = "/cadastre.cluster.v1.Admin/ListCases"
 	Admin_CaseNames_FullMethodName          = "/cadastre.cluster.v1.Admin/CaseNames"
 	Admin_ListProposals_FullMethodName      = "/cadastre.cluster.v1.Admin/ListProposals"
@@ -1312,6 +1313,8 @@ type AdminClient interface {
 	ListRevoked(ctx context.Context, in *ListRevokedRequest, opts ...grpc.CallOption) (*ListRevokedResponse, error)
 	// ListPeople lists who has which roles.
 	ListPeople(ctx context.Context, in *ListPeopleRequest, opts ...grpc.CallOption) (*ListPeopleResponse, error)
+	// ConsoleTicket makes what lets the caller into the console, once and within a minute.
+	ConsoleTicket(ctx context.Context, in *ConsoleTicketRequest, opts ...grpc.CallOption) (*ConsoleTicketResponse, error)
 	// ListCases lists disputes, orders and reports, and CaseNames a page of the names of one.
 	ListCases(ctx context.Context, in *ListCasesRequest, opts ...grpc.CallOption) (*ListCasesResponse, error)
 	CaseNames(ctx context.Context, in *CaseNamesRequest, opts ...grpc.CallOption) (*CaseNamesResponse, error)
@@ -1746,6 +1749,16 @@ func (c *adminClient) ListPeople(ctx context.Context, in *ListPeopleRequest, opt
 	return out, nil
 }
 
+func (c *adminClient) ConsoleTicket(ctx context.Context, in *ConsoleTicketRequest, opts ...grpc.CallOption) (*ConsoleTicketResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ConsoleTicketResponse)
+	err := c.cc.Invoke(ctx, Admin_ConsoleTicket_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *adminClient) ListCases(ctx context.Context, in *ListCasesRequest, opts ...grpc.CallOption) (*ListCasesResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListCasesResponse)
@@ -2090,6 +2103,8 @@ type AdminServer interface {
 	ListRevoked(context.Context, *ListRevokedRequest) (*ListRevokedResponse, error)
 	// ListPeople lists who has which roles.
 	ListPeople(context.Context, *ListPeopleRequest) (*ListPeopleResponse, error)
+	// ConsoleTicket makes what lets the caller into the console, once and within a minute.
+	ConsoleTicket(context.Context, *ConsoleTicketRequest) (*ConsoleTicketResponse, error)
 	// ListCases lists disputes, orders and reports, and CaseNames a page of the names of one.
 	ListCases(context.Context, *ListCasesRequest) (*ListCasesResponse, error)
 	CaseNames(context.Context, *CaseNamesRequest) (*CaseNamesResponse, error)
@@ -2245,6 +2260,9 @@ func (UnimplementedAdminServer) ListRevoked(context.Context, *ListRevokedRequest
 }
 func (UnimplementedAdminServer) ListPeople(context.Context, *ListPeopleRequest) (*ListPeopleResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListPeople not implemented")
+}
+func (UnimplementedAdminServer) ConsoleTicket(context.Context, *ConsoleTicketRequest) (*ConsoleTicketResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ConsoleTicket not implemented")
 }
 func (UnimplementedAdminServer) ListCases(context.Context, *ListCasesRequest) (*ListCasesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListCases not implemented")
@@ -2876,6 +2894,24 @@ func _Admin_ListPeople_Handler(srv interface{}, ctx context.Context, dec func(in
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Admin_ConsoleTicket_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ConsoleTicketRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).ConsoleTicket(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_ConsoleTicket_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).ConsoleTicket(ctx, req.(*ConsoleTicketRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Admin_ListCases_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ListCasesRequest)
 	if err := dec(in); err != nil {
@@ -3415,6 +3451,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListPeople",
 			Handler:    _Admin_ListPeople_Handler,
+		},
+		{
+			MethodName: "ConsoleTicket",
+			Handler:    _Admin_ConsoleTicket_Handler,
 		},
 		{
 			MethodName: "ListCases",

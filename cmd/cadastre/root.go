@@ -126,6 +126,7 @@ CADASTRE_CONTEXT, or the default of ~/.config/cadastre/contexts.toml or /etc/cad
 		newCACommand(a), newClusterCommand(a), newTLDCommand(a), newPremiumCommand(a), newReservedCommand(a), newRegistrarCommand(a), newTokenCommand(a), newLaunchCommand(a), newClockCommand(a),
 		newBackupCommand(a), newRestoreCommand(a), newNodeCommand(a), newOverviewCommand(a), newDoctorCommand(a), newAuditCommand(a),
 	)
+	root.AddCommand(newConsoleCommand(a))
 	root.AddCommand(newObjectCommands(a)...)
 	root.AddCommand(newHistoryCommand(a), newShowCommand(a), newMaintenanceCommand(a), newDisclosureCommand(a), newOperatorCommand(a), newPersonCommand(a), newApprovalCommand(a), newCaseCommand(a), newFreezeCommand(a), newNoteCommand(a), newGossipCommand(a), newKeyCommand(a), newReportCommand(a))
 	root.AddCommand(newZoneCommand(a), newEscrowCommand(a), newImportCommand(a), newPackageFilesCommand(a))

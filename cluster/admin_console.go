@@ -1,0 +1,59 @@
+package cluster
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/x509"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/identity"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// Identify says which person has a certificate that TLS has verified, as the command that opens a session for that one.
+func (s *Server) Identify(ctx context.Context, cert *x509.Certificate) (*fsmpb.SessionOpen, error) {
+	ctx, err := s.gate.admitHolder(ctx, cert, clusterpb.Admin_ConsoleTicket_FullMethodName)
+	if err != nil {
+		return nil, err
+	}
+	open := &fsmpb.SessionOpen{
+		Name: caller(ctx).Name, Way: uint32(registry.LoginByCertificate),
+		Proof: identity.Fingerprint(cert), ProofAtMs: cert.NotBefore.Add(identity.ClockSkewAllowance).UnixMilli(),
+	}
+	if person := registrarPerson(ctx); person != nil {
+		open.Registrar, open.Name = string(person.Registrar), person.Name
+	}
+	return open, nil
+}
+
+// ConsoleTicket makes what lets the holder of the calling certificate into the console, once; the state keeps only its hash.
+func (s *adminService) ConsoleTicket(ctx context.Context, _ *clusterpb.ConsoleTicketRequest) (*clusterpb.ConsoleTicketResponse, error) {
+	cert, err := callerCertificate(ctx)
+	if err != nil {
+		return nil, err
+	}
+	open, err := s.Identify(ctx, cert)
+	if err != nil {
+		return nil, err
+	}
+	secret := make([]byte, registry.LoginSecretOctets)
+	_, _ = rand.Read(secret) // never fails: crypto/rand ends the process instead
+	ticket := append(registry.LoginHandle(registry.RegistrarID(open.GetRegistrar()), open.GetName()), secret...)
+	sum := sha256.Sum256(ticket)
+	open.TokenSha256, open.IsTicket = sum[:], true
+	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
+		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: systemCluster}, Body: &fsmpb.Command_SessionOpen{SessionOpen: open},
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &clusterpb.ConsoleTicketResponse{Ticket: ticket, BaseUrl: s.consoleURL, Name: open.GetName()}, fsm.ResultError(result)
+}
+
+// isAboutLogins says whether it is one of the commands by which every node's console keeps its sessions.
+func isAboutLogins(command *fsmpb.Command) bool {
+	return command.GetSessionOpen() != nil || command.GetSessionUse() != nil || command.GetLoginRefuse() != nil
+}

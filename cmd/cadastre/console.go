@@ -1,0 +1,85 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/identity"
+	"cadastre/console"
+	"cadastre/registry"
+)
+
+func newConsoleCommand(a *app) *cobra.Command {
+	flags := &connFlags{}
+	cmd := &cobra.Command{
+		Use:     "console",
+		Short:   "Use the registry in a browser",
+		Long:    "The console runs on the nodes whose configuration has [console] listen. See docs/console.md.",
+		Example: "  cadastre console login --dev /tmp/cadastre",
+	}
+	flags.register(cmd)
+	cmd.AddCommand(newConsoleLoginCommand(a, flags))
+	return cmd
+}
+
+func newConsoleLoginCommand(a *app, flags *connFlags) *cobra.Command {
+	var person, baseURL string
+	cmd := &cobra.Command{
+		Use:   "login",
+		Short: "Print an address that lets you into the console",
+		Long: `Open the address within a minute, and press the button there. It works once, on any node, and logs in the holder of your
+certificate with that person's roles: give it to nobody else. Then add a passkey, under your name at the top of the page.`,
+		Example: "  cadastre console login --dev /tmp/cadastre\n  cadastre console login --dev /tmp/cadastre --person manager-a",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if baseURL != "" && !strings.HasPrefix(baseURL, "https://") {
+				return &usageError{"--base-url begins with https://"}
+			}
+			flags, err := flags.asDevPerson(person)
+			if err != nil {
+				return err
+			}
+			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+				response, err := client.ConsoleTicket(ctx, &clusterpb.ConsoleTicketRequest{})
+				if err != nil {
+					return plainError(err)
+				}
+				if baseURL = cmp.Or(baseURL, response.GetBaseUrl()); baseURL == "" {
+					return errors.New(`this node has no console: ask one that has, give --base-url, or see docs/console.md, "Set it up"`)
+				}
+				address := console.TicketURL(baseURL, response.GetTicket())
+				return a.result(map[string]any{"url": address, "person": response.GetName(), "valid_seconds": registry.TicketLifetime.Seconds()}, address)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&person, "person", "", "with --dev: who logs in, of \"people\" in dev.json (default: the operator)")
+	cmd.Flags().StringVar(&baseURL, "base-url", "", "where the console is (default: console.base_url of the node that is asked)")
+	return cmd
+}
+
+// asDevPerson returns the flags with which a person of a dev cluster connects; "" leaves them as they are.
+func (f *connFlags) asDevPerson(name string) (*connFlags, error) {
+	if name == "" {
+		return f, nil
+	}
+	if f.dev == "" {
+		return nil, &usageError{"--person goes with --dev; elsewhere --cert says who logs in"}
+	}
+	addresses, operator, err := f.resolve()
+	if err != nil {
+		return nil, err
+	}
+	paths := identity.PathsIn(filepath.Dir(operator.Certificate), name)
+	if _, err := os.Stat(paths.Certificate); err != nil {
+		return nil, fmt.Errorf("the dev cluster has no person %q: see \"people\" in its dev.json", name)
+	}
+	return &connFlags{addr: strings.Join(addresses, ","), ca: operator.CA, cert: paths.Certificate, key: paths.Key}, nil
+}

@@ -1,0 +1,134 @@
+package console_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"cadastre/internal/devcluster"
+	"cadastre/internal/openid/openidtest"
+)
+
+// passkeyAnswer has the authenticator answer the page's challenge, without sending the form.
+func (b *browser) passkeyAnswer() string {
+	return evaluate[string](b, `navigator.credentials.get({publicKey: PublicKeyCredential.parseRequestOptionsFromJSON(
+		JSON.parse(document.querySelector("[data-passkey]").dataset.passkey))}).then(JSON.stringify)`)
+}
+
+// sendWithAnswer sends the page's form with another answer than the one that the script would get.
+func (b *browser) sendWithAnswer(button, answer string) {
+	evaluate[bool](b, "document.querySelector('[name=_passkey]').value = `"+answer+"`; delete document.querySelector('[data-passkey]').dataset.passkey")
+	b.click(button)
+}
+
+func TestPasskey(t *testing.T) {
+	long(t)
+	s := sample(t)
+	s.addPerson(t, "petra", "--role", "keeper")
+	b := s.browser(t, "petra")
+	b.call("WebAuthn.enable", params{})
+	b.call("WebAuthn.addVirtualAuthenticator", params{"options": params{
+		"protocol": "ctap2", "transport": "internal", "hasResidentKey": true, "hasUserVerification": true, "isUserVerified": true,
+	}})
+	b.open("/me")
+	b.enter("Name of the device", "Laptop")
+	b.has("The passkey is added", "Laptop")
+	b.shoot("me")
+	b.click("Log out")
+	b.open("/people")
+	b.shoot("login")
+
+	answer := b.passkeyAnswer()
+	s.newClient(t, devcluster.PortConsole).post("/login/passkey", url.Values{"_passkey": {answer}}).is(http.StatusForbidden) // another browser
+	b.sendWithAnswer("Log in with a passkey", answer)
+	b.has("petra the registry keeper all certificate, passkey")
+	b.open("/login")
+	b.sendWithAnswer("Log in with a passkey", answer)
+	b.has("was used before")
+	b.click("Log in with a passkey")
+
+	b.open("/people/set?name=paul&role=viewer&preview=1&reason=new")
+	forViewer := b.passkeyAnswer()
+	b.open("/people/set?name=paul&role=keeper&preview=1&reason=new")
+	b.shoot("change")
+	b.sendWithAnswer("Give paul", "")
+	b.has("Not done: this is confirmed with your passkey")
+	b.sendWithAnswer("Give paul", forViewer)
+	b.has("The passkey was not accepted")
+	b.click("Give paul")
+	b.has("The roles of paul hold")
+	b.shoot("people")
+
+	s.as(t, "keeper").get("/people/show?person=petra").follow("Remove").submit("Remove the passkey", "reason", "lost").has("The passkey is removed")
+	b.open("/me")
+	b.click("Log in with a passkey")
+	b.has("The passkey was not accepted")
+}
+
+func TestOpenID(t *testing.T) {
+	long(t)
+	s, provider := newSite(t, 1), openidtest.New(t)
+	provider.User = openidtest.Claims{"sub": "4711"}
+	ca, secret := filepath.Join(s.Dir(), "provider.crt"), filepath.Join(s.Dir(), "provider.secret")
+	must(t, os.WriteFile(ca, provider.CertificatePEM(), 0o600))
+	must(t, os.WriteFile(secret, []byte(openidtest.ClientSecret), 0o600))
+	config, err := os.ReadFile(s.info.Nodes[0].Config)
+	must(t, err)
+	config = fmt.Appendf(config, "\n[[console.openid]]\nissuer = %q\nname = 'Company login'\nca = %q\nclient_id = %q\nclient_secret_file = %q\n", provider.Issuer, ca, openidtest.ClientID, secret)
+	must(t, os.WriteFile(s.info.Nodes[0].Config, config, 0o600))
+	must(t, s.KillNode(t.Context(), "n1"))
+	must(t, s.StartNode(t.Context(), "n1"))
+	s.run(t, "person", "set", "mallory", "--role", "keeper", "--openid-issuer", "https://other.invalid", "--openid-subject", "4711")
+
+	b := s.browser(t, "")
+	b.open("/me")
+	b.shoot("login")
+	b.click("Log in with Company login")
+	b.has("The registry does not know you", "4711")
+	s.as(t, "auditor").get("/people/refused").has("4711 at " + provider.Issuer + " OpenID Has no access")
+
+	s.run(t, "person", "set", "olga", "--registrar", "registrar-b", "--role", "billing", "--openid-issuer", provider.Issuer, "--openid-subject", "4711")
+	b.click("Log in with Company login")
+	b.has("olga", "Works for registrar-b as billing")
+	b.open("/login/callback?code=x&state=y")
+	b.has("has begun no login")
+
+	s.run(t, "registrar", "set", "registrar-b", "--state", "disabled", "--reason", "unpaid")
+	b.open("/me")
+	b.click("Log in with Company login")
+	b.has("the registrar is disabled")
+	s.as(t, "manager-b").get("/me").is(http.StatusForbidden)
+}
+
+func TestCertificateInBrowser(t *testing.T) {
+	long(t)
+	needPrograms(t, "chromium", "openssl", "certutil", "pk12util")
+	s, home := sample(t), filepath.Join(shared.dir, "holder")
+	database, profile, bundle := filepath.Join(home, ".pki", "nssdb"), filepath.Join(home, "profile", "Default"), filepath.Join(home, "support.p12")
+	must(t, os.MkdirAll(database, 0o700))
+	must(t, os.MkdirAll(profile, 0o700))
+	for _, line := range [][]string{
+		{"openssl", "pkcs12", "-export", "-in", s.filesOf("support").Certificate, "-inkey", s.filesOf("support").Key, "-out", bundle, "-passout", "pass:test"},
+		{"certutil", "-N", "-d", database, "--empty-password"},
+		{"pk12util", "-i", bundle, "-d", database, "-W", "test"},
+	} {
+		if out, err := exec.CommandContext(t.Context(), line[0], line[1:]...).CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v: %s", line[0], err, out)
+		}
+	}
+	const choosesByItself = `{"profile": {"content_settings": {"exceptions": {"auto_select_certificate": {"https://localhost:*,*": {"setting": {"filters": [{}]}}}}}}}`
+	must(t, os.WriteFile(filepath.Join(profile, "Preferences"), []byte(choosesByItself), 0o600))
+	ctx, err := startChromium(home, t.Cleanup)
+	must(t, err)
+	b := &browser{t: t, ctx: ctx, origin: s.origin(0, devcluster.PortConsole)}
+	b.open("/me")
+	b.click("Log in with a certificate")
+	b.has("Log in as support")
+	b.click("Log in")
+	b.open("/me") // on the port that asks for none
+	b.has("Works for the registry as support", "this browser")
+}

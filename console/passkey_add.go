@@ -1,0 +1,77 @@
+package console
+
+import (
+	"cmp"
+	"encoding/json"
+	"time"
+
+	"github.com/go-webauthn/webauthn/protocol"
+	"github.com/go-webauthn/webauthn/webauthn"
+
+	"cadastre/fsm/fsmpb"
+)
+
+// freshLoginTime is for how long after a login passkeys can be added, and removed without one. Who finds a browser logged in is not to make
+// a lasting way in of that, and who has lost a passkey needs a way back.
+const freshLoginTime = 15 * time.Minute
+
+func (w *viewer) isFreshlyLoggedIn() bool {
+	return w.session != nil && time.Since(w.session.BeganAt) < freshLoginTime
+}
+
+func (v *visit) mayAddPasskey() bool { return v.isFreshlyLoggedIn() && v.server.hasPasskeys() }
+
+func (v *visit) additionPurpose() string { return "add " + v.cookie(sessionCookie) }
+
+// offerPasskey returns the options with which the script has a passkey made.
+func (v *visit) offerPasskey() (string, error) {
+	party, err := v.relyingParty()
+	if err != nil {
+		return "", err
+	}
+	owner := passkeyOwner{v.logins}
+	creation, _, err := party.BeginRegistration(owner, webauthn.WithExclusions(owner.descriptors()))
+	if err != nil {
+		return "", err
+	}
+	if creation.Response.Challenge, err = v.challenge(v.additionPurpose(), time.Now()); err != nil {
+		return "", err
+	}
+	options, err := json.Marshal(creation.Response)
+	return string(options), err
+}
+
+func addPasskey(v *visit) error {
+	if !v.mayAddPasskey() {
+		return forbidden("A passkey is added within 15 minutes of logging in. Log in again")
+	}
+	party, err := v.relyingParty()
+	if err != nil {
+		return err
+	}
+	answer, err := protocol.ParseCredentialCreationResponseBytes(v.passkeyAnswer())
+	if err != nil {
+		return invalid("", "The browser has sent no passkey")
+	}
+	ceremony, _, err := v.ceremony(passkeyOwner{v.logins}, v.additionPurpose(), answer.Response.CollectedClientData.Challenge)
+	if err != nil {
+		return err
+	}
+	key, err := party.CreateCredential(passkeyOwner{v.logins}, ceremony, answer)
+	if err != nil {
+		return invalid("", "The passkey was not added: it has to be made at "+v.server.cfg.BaseURL+" and to ask for a PIN or a fingerprint")
+	}
+	actor := &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: v.Name}
+	if !v.isStaff() {
+		actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(v.Registrar), Person: v.Name}
+	}
+	err = v.server.keepLogins(v.ctx, &fsmpb.Command{Actor: actor, Body: &fsmpb.Command_PasskeyAdd{PasskeyAdd: &fsmpb.PasskeyAdd{
+		Label: cmp.Or(v.value("label"), "Passkey"), Id: key.ID, PublicKey: key.PublicKey, IsBackupEligible: key.Flags.BackupEligible,
+		SignCount: key.Authenticator.SignCount, TokenSha256: v.session.TokenSHA256, ChallengeKey: newLoginSecret(),
+	}}})
+	if err != nil {
+		return err
+	}
+	v.say("The passkey is added. It logs you in, and from now on dangerous changes ask for it.")
+	return v.redirect("/me")
+}

@@ -1,0 +1,135 @@
+package console
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	sessionCookie = "__Host-session"
+	// useInterval is how often, at most, the log is told that a session is in use.
+	useInterval = 5 * time.Minute
+)
+
+// identify finds out who the viewer is: by the cookie, or else by a certificate, which needs no leader. It may be nobody.
+func (v *visit) identify() error {
+	holder, _ := v.certificateHolder() // the page for logging in says what is wrong with a certificate
+	return v.view(func(tx *store.ReadTx) error {
+		logins, session := v.sessionOf(tx, []byte(v.cookie(sessionCookie)))
+		if session == nil || session.IsTicket {
+			if holder == nil {
+				return nil
+			}
+			logins, session = tx.LoginsOf(registry.RegistrarID(holder.GetRegistrar()), holder.GetName()), nil
+		}
+		if person, found := tx.ConsolePerson(logins.Registrar, logins.Name); found {
+			showsCertificate := holder.GetName() == person.Name && holder.GetRegistrar() == string(person.Registrar)
+			v.viewer = &viewer{Person: *person, logins: logins, session: session, showsCertificate: showsCertificate}
+		}
+		return nil
+	})
+}
+
+// requireSameViewer refuses a form whose sender was logged out while it was on its way, which can take minutes.
+func (v *visit) requireSameViewer() error {
+	before := v.viewer
+	v.viewer = nil
+	if err := v.identify(); err != nil || v.viewer != nil && v.is(before.Registrar, before.Name) {
+		return err
+	}
+	return unproven("Not done: your login has ended")
+}
+
+// certificateHolder returns whose certificate the browser shows.
+func (v *visit) certificateHolder() (*fsmpb.SessionOpen, error) {
+	shown := v.r.TLS.PeerCertificates
+	if len(shown) == 0 || time.Now().After(shown[0].NotAfter) { // a connection can outlast it
+		return nil, unproven("Your browser has shown no valid certificate")
+	}
+	return v.server.cfg.Cluster.Identify(v.ctx, shown[0])
+}
+
+// sessionOf returns the session or ticket of a token, nil if it has ended or never was.
+func (v *visit) sessionOf(tx *store.ReadTx, token []byte) (*registry.Logins, *registry.Session) {
+	if len(token) != registry.LoginHandleOctets+registry.LoginSecretOctets {
+		return &registry.Logins{}, nil
+	}
+	logins, sum, now := tx.Logins(token[:registry.LoginHandleOctets]), sha256.Sum256(token), time.Now()
+	if v.isReadOnly {
+		now = tx.LeaderNow() // use cannot be noted, so nobody counts as idle
+	}
+	session := logins.Session(sum[:], now)
+	if session == nil || time.Since(session.BeganAt) >= registry.SessionLifetime {
+		return logins, nil
+	}
+	return logins, session
+}
+
+// keepSession puts off the end of the session of somebody who is at work.
+func (v *visit) keepSession() {
+	if v.session == nil || v.isReadOnly || v.isRefresh() || time.Since(v.session.UsedAt) < useInterval {
+		return
+	}
+	ctx, cancel := context.WithTimeout(v.ctx, leaderPatience)
+	defer cancel()
+	if v.useSession(ctx, false) == nil { // else the next page tries again
+		v.session.UsedAt = time.Now()
+	}
+}
+
+func (v *visit) useSession(ctx context.Context, isLast bool) error {
+	return v.server.keepLogins(ctx, &fsmpb.Command{Body: &fsmpb.Command_SessionUse{SessionUse: &fsmpb.SessionUse{
+		Name: v.Name, Registrar: string(v.Registrar), TokenSha256: v.session.TokenSHA256, IsLast: isLast,
+	}}})
+}
+
+// keepLogins commits one of the console's own commands, which the command line does not have.
+func (s *Server) keepLogins(ctx context.Context, command *fsmpb.Command) error {
+	if command.Actor == nil {
+		command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "console"}
+	}
+	result, err := s.cfg.Cluster.Propose(ctx, command)
+	if err != nil {
+		return err
+	}
+	return fsm.ResultError(result)
+}
+
+func newLoginSecret() []byte {
+	secret := make([]byte, registry.LoginSecretOctets)
+	_, _ = rand.Read(secret) // never fails: crypto/rand ends the process instead
+	return secret
+}
+
+// openSession logs in whom the command names, in the place of whoever was logged in with this browser.
+func (v *visit) openSession(open *fsmpb.SessionOpen) error {
+	token := append(registry.LoginHandle(registry.RegistrarID(open.GetRegistrar()), open.GetName()), newLoginSecret()...)
+	sum := sha256.Sum256(token)
+	open.TokenSha256, open.Address = sum[:], clientOf(v.r.RemoteAddr).String()
+	if err := v.server.keepLogins(v.ctx, &fsmpb.Command{Body: &fsmpb.Command_SessionOpen{SessionOpen: open}}); err != nil {
+		return err
+	}
+	v.setCookie(sessionCookie, string(token), registry.SessionLifetime)
+	if v.viewer != nil && v.session != nil {
+		return v.useSession(v.ctx, true)
+	}
+	return nil
+}
+
+// logOut works without a leader too, as far as this browser goes.
+func logOut(v *visit) error {
+	v.setCookie(sessionCookie, "", 0)
+	if v.viewer != nil && v.session != nil && (v.isReadOnly || v.useSession(v.ctx, true) != nil) {
+		v.say("This browser has forgotten your login. The cluster could not be told, and lets it run out.")
+	} else {
+		v.say("You are logged out.")
+	}
+	return v.redirect("/login")
+}

@@ -1,0 +1,48 @@
+package fsm
+
+import (
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+const (
+	// maxPasskeys is more devices than a person has.
+	maxPasskeys = 8
+	// maxPasskeyOctets bounds the id of a passkey, as WebAuthn section 4 does, and has room for the public half of an RSA key of 4096 bits.
+	maxPasskeyOctets = 1023
+)
+
+// passkeyAdd gives the acting person one more passkey.
+func (r *applier) passkeyAdd(c *fsmpb.PasskeyAdd) (*fsmpb.Result, error) {
+	person, found := r.actingPerson()
+	if !found {
+		return nil, refuse(registry.CodeAuthorization, "person", r.actor.GetPerson(), "there is no such person")
+	}
+	logins := r.tx.LoginsOf(person.Registrar, person.Name)
+	switch {
+	case logins.Session(c.GetTokenSha256(), r.tx.LeaderNow()) == nil: // so that none is added behind a revocation
+		return nil, refuse(registry.CodeAuthentication, "session", "", "the login has ended")
+	case logins.Passkey(c.GetId()) != nil:
+		return nil, refuse(registry.CodeObjectExists, "passkey", "", "this passkey was added before")
+	case len(logins.Passkeys) >= maxPasskeys:
+		return nil, refuse(registry.CodeParameterPolicy, "passkey", "", "a person has at most %d passkeys: remove one first", maxPasskeys)
+	}
+	logins.Passkeys = append(logins.Passkeys, registry.Passkey{
+		ID: c.GetId(), PublicKey: c.GetPublicKey(), Label: c.GetLabel(), IsBackupEligible: c.GetIsBackupEligible(), SignCount: c.GetSignCount(), AddedAt: r.tx.LeaderNow(),
+	})
+	r.tx.PutLogins(logins)
+	if len(r.tx.ChallengeKey()) == 0 {
+		r.tx.PutChallengeKey(c.GetChallengeKey())
+	}
+	r.tx.NoteClusterChange(person.Name)
+	return ok(), nil
+}
+
+func (k *checker) passkeyAdd(c *fsmpb.PasskeyAdd) {
+	k.require(c.GetLabel() != "" && len(c.GetLabel()) <= 64 && isLine(c.GetLabel()), "label", "", "a passkey has a name of at most 64 octets")
+	for _, part := range [][]byte{c.GetId(), c.GetPublicKey()} {
+		k.require(len(part) > 0 && len(part) <= maxPasskeyOctets, "passkey", "", "its id and its key have 1 to %d octets", maxPasskeyOctets)
+	}
+	k.sha256("token", c.GetTokenSha256())
+	k.sha256("challenge_key", c.GetChallengeKey())
+}

@@ -1,0 +1,171 @@
+package fsm
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+const (
+	// maxSessions is more browsers than a person has; the session that was used longest ago gives way.
+	maxSessions = 16
+	// maxRefusedLogins is a megabyte of them.
+	maxRefusedLogins = 10_000
+)
+
+// sessionOpen lets somebody into the console. The node has checked the proof; here it is about whether that still counts.
+func (r *applier) sessionOpen(c *fsmpb.SessionOpen) (*fsmpb.Result, error) {
+	person, found := r.tx.ConsolePerson(registry.RegistrarID(c.GetRegistrar()), c.GetName())
+	if !found {
+		return nil, refuse(registry.CodeAuthorization, "name", c.GetName(), "there is no such person, or the registrar is disabled")
+	}
+	logins, now := r.tx.LoginsOf(person.Registrar, person.Name), r.tx.LeaderNow()
+	if !r.takeProof(c, person, logins) {
+		return nil, refuse(registry.CodeAuthentication, "name", c.GetName(), "this way in was used before, has run out or was taken away")
+	}
+	session := registry.Session{TokenSHA256: c.GetTokenSha256(), IsTicket: c.GetIsTicket(), Way: registry.LoginWay(c.GetWay()), Address: c.GetAddress(), BeganAt: now, UsedAt: now}
+	if session.Way == registry.LoginByPasskey {
+		session.PasskeyID = c.GetProof()
+	}
+	kept := slices.DeleteFunc(logins.Sessions, func(s registry.Session) bool { return !now.Before(s.EndsAt()) })
+	slices.SortStableFunc(kept, func(a, b registry.Session) int { return a.UsedAt.Compare(b.UsedAt) })
+	logins.Sessions = append(kept[max(0, len(kept)+1-maxSessions):], session)
+	r.tx.PutLogins(logins)
+	return ok(), nil
+}
+
+// takeProof says whether the proof is the person's, and uses up one that holds once.
+func (r *applier) takeProof(c *fsmpb.SessionOpen, person *registry.Person, logins *registry.Logins) bool {
+	madeAt := time.UnixMilli(c.GetProofAtMs()).UTC()
+	switch registry.LoginWay(c.GetWay()) {
+	case registry.LoginByCertificate:
+		if person.Registrar != "" {
+			return bytes.Equal(person.CertificateSHA256, c.GetProof())
+		}
+		revokedAt, isRevoked := r.tx.OperatorRevokedAt(person.Name)
+		return !r.tx.CertificateRevoked(person.Name, c.GetProof()) && (!isRevoked || madeAt.After(revokedAt))
+	case registry.LoginByOpenID:
+		return !logins.IsRevoked && person.OpenID.Subject != "" && bytes.Equal(person.OpenID.Key(), c.GetProof())
+	case registry.LoginByTicket:
+		ticket := logins.Session(c.GetProof(), r.tx.LeaderNow())
+		return ticket != nil && ticket.IsTicket && dropSession(logins, c.GetProof())
+	case registry.LoginByPasskey:
+		key := logins.Passkey(c.GetProof())
+		// A counter that does not rise tells of a copied key (WebAuthn section 6.1.1); keys that are meant to be copied have none.
+		if key == nil || !madeAt.After(key.ChallengedAt) || key.SignCount > 0 && c.GetSignCount() <= key.SignCount {
+			return false
+		}
+		key.ChallengedAt, key.SignCount = madeAt, c.GetSignCount()
+		return true
+	}
+	return false
+}
+
+func dropSession(logins *registry.Logins, tokenSHA256 []byte) (found bool) {
+	before := len(logins.Sessions)
+	logins.Sessions = slices.DeleteFunc(logins.Sessions, func(s registry.Session) bool { return bytes.Equal(s.TokenSHA256, tokenSHA256) })
+	return len(logins.Sessions) < before
+}
+
+// sessionUse notes that somebody is still at work, or has logged out.
+func (r *applier) sessionUse(c *fsmpb.SessionUse) (*fsmpb.Result, error) {
+	logins := r.tx.LoginsOf(registry.RegistrarID(c.GetRegistrar()), c.GetName())
+	if session := logins.Session(c.GetTokenSha256(), r.tx.LeaderNow()); session != nil && !c.GetIsLast() {
+		session.UsedAt = r.tx.LeaderNow()
+	} else {
+		dropSession(logins, c.GetTokenSha256())
+	}
+	r.tx.PutLogins(logins)
+	return ok(), nil
+}
+
+// loginEnd ends a session, or removes a passkey with the sessions that it has opened.
+func (r *applier) loginEnd(c *fsmpb.LoginEnd) (*fsmpb.Result, error) {
+	registrar := registry.RegistrarID(c.GetRegistrar())
+	actor, found := r.actingPerson()
+	isAllowed := found && (actor.Registrar == registrar && (actor.Name == c.GetName() || actor.Has(registry.ManagerRole)) ||
+		actor.Has(registry.KeeperRole) && len(actor.TLDs) == 0)
+	if !isAllowed {
+		return nil, refuse(registry.CodeAuthorization, "name", c.GetName(), "the logins of others are ended by a keeper, or by their registrar's manager")
+	}
+	logins := r.tx.LoginsOf(registrar, c.GetName())
+	dropSession(logins, c.GetTokenSha256())
+	if id := c.GetPasskeyId(); len(id) > 0 {
+		logins.Passkeys = slices.DeleteFunc(logins.Passkeys, func(p registry.Passkey) bool { return bytes.Equal(p.ID, id) })
+		logins.Sessions = slices.DeleteFunc(logins.Sessions, func(s registry.Session) bool { return bytes.Equal(s.PasskeyID, id) })
+	}
+	r.tx.PutLogins(logins)
+	r.tx.NoteClusterChange(c.GetName())
+	return ok(), nil
+}
+
+func (r *applier) actingPerson() (*registry.Person, bool) {
+	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
+		return r.tx.ConsolePerson("", r.actor.GetId())
+	}
+	return r.tx.ConsolePerson(r.registrarID(), r.actor.GetPerson())
+}
+
+// followIdentity ends the sessions and passkeys of somebody who loses a certificate or an OpenID identity: whoever had that may have made them.
+func (r *applier) followIdentity(next *registry.Person) {
+	logins := r.tx.LoginsOf(next.Registrar, next.Name)
+	old, found := r.tx.Person(next.Registrar, next.Name)
+	if found && (len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256) || old.OpenID.Subject != "" && old.OpenID != next.OpenID) {
+		logins.Sessions, logins.Passkeys = nil, nil
+	}
+	logins.IsRevoked = false
+	r.tx.PutLogins(logins)
+}
+
+// followRevocation does the same for an operator of whom one certificate, or all, are revoked.
+func (r *applier) followRevocation(name string, isOfAll bool) {
+	person, found := r.tx.Person("", name)
+	isRevoked := isOfAll && found && person.OpenID.Subject != "" || r.tx.LoginsOf("", name).IsRevoked
+	r.tx.PutLogins(&registry.Logins{Name: name, IsRevoked: isRevoked})
+}
+
+func (r *applier) loginRefuse(c *fsmpb.LoginRefuse) (*fsmpb.Result, error) {
+	r.tx.AddRefusedLogin(&registry.RefusedLogin{
+		At: r.tx.LeaderNow(), Way: registry.LoginWay(c.GetWay()), Code: registry.Code(c.GetCode()), Who: c.GetWho(), Address: c.GetAddress(), Node: c.GetNode(),
+	}, maxRefusedLogins)
+	return ok(), nil
+}
+
+func (k *checker) loginOwner(registrar, name string) {
+	k.require(name != "" && len(name) <= 64 && len(registrar) <= 64 && isLine(registrar+name), "name", "", "a person has a name of at most 64 octets")
+}
+
+func (k *checker) loginWay(way uint32) {
+	k.require(way >= uint32(registry.LoginByCertificate) && way <= uint32(registry.LoginByPasskey), "way", "", "there is no such way to log in")
+}
+
+func (k *checker) sessionOpen(c *fsmpb.SessionOpen) {
+	k.loginOwner(c.GetRegistrar(), c.GetName())
+	k.loginWay(c.GetWay())
+	k.sha256("token", c.GetTokenSha256())
+	k.text("address", c.GetAddress())
+	k.require(len(c.GetProof()) > 0 && len(c.GetProof()) <= maxPasskeyOctets, "proof", "", "a proof has 1 to %d octets", maxPasskeyOctets)
+	if c.GetProofAtMs() != 0 {
+		k.instant("proof_at", c.GetProofAtMs())
+	}
+}
+
+func (k *checker) sessionUse(c *fsmpb.SessionUse) {
+	k.loginOwner(c.GetRegistrar(), c.GetName())
+	k.sha256("token", c.GetTokenSha256())
+}
+
+func (k *checker) loginEnd(c *fsmpb.LoginEnd) {
+	k.loginOwner(c.GetRegistrar(), c.GetName())
+	k.require(len(c.GetTokenSha256()) <= sha256Octets && len(c.GetPasskeyId()) <= maxPasskeyOctets, "id", "", "no session or passkey has so long an id")
+}
+
+func (k *checker) loginRefuse(c *fsmpb.LoginRefuse) {
+	k.loginWay(c.GetWay())
+	k.text("who", c.GetWho())
+	k.text("address", c.GetAddress())
+	k.text("node", c.GetNode())
+}

@@ -1,0 +1,133 @@
+package store
+
+import "cadastre/registry"
+
+const (
+	tableLogins       table = 0xcc // handle of a person → sessions and passkeys
+	tableRefusedLogin table = 0xcd // number, counted down → refused login
+	tableChallengeKey table = 0xce
+)
+
+// Logins returns the sessions and passkeys of the person with the handle; there may be none.
+func (tx *ReadTx) Logins(handle []byte) *registry.Logins {
+	l := &registry.Logins{}
+	if value, found := tx.get(tableLogins.key().tail(string(handle))); found {
+		readRow("logins", value, l, loginsFields)
+	}
+	return l
+}
+
+// LoginsOf is Logins for a person who is known by name.
+func (tx *ReadTx) LoginsOf(registrar registry.RegistrarID, name string) *registry.Logins {
+	l := tx.Logins(registry.LoginHandle(registrar, name))
+	l.Registrar, l.Name = registrar, name
+	return l
+}
+
+// EachLogins calls fn for everybody who has sessions or passkeys.
+func (tx *ReadTx) EachLogins(fn func(*registry.Logins)) {
+	tx.scan(tableLogins.key(), nil, func(_, value []byte) bool {
+		l := &registry.Logins{}
+		readRow("logins", value, l, loginsFields)
+		fn(l)
+		return true
+	})
+}
+
+// PutLogins writes a person's sessions and passkeys.
+func (tx *Tx) PutLogins(l *registry.Logins) {
+	k := tableLogins.key().tail(string(registry.LoginHandle(l.Registrar, l.Name)))
+	if len(l.Sessions) > 0 || len(l.Passkeys) > 0 || l.IsRevoked {
+		tx.set(k, writeRow(l, loginsFields))
+	} else if tx.has(k) {
+		tx.del(k)
+	}
+}
+
+// ConsolePerson returns the roles with which somebody uses the console, false if that one may not.
+func (tx *ReadTx) ConsolePerson(registrar registry.RegistrarID, name string) (*registry.Person, bool) {
+	if registrar != "" {
+		employer, found := tx.Registrar(registrar)
+		if !found || employer.State != registry.RegistrarActive && employer.State != registry.RegistrarSuspended {
+			return nil, false
+		}
+		return tx.Person(registrar, name)
+	}
+	if person, found := tx.Person("", name); found {
+		return person, name != registry.Others
+	}
+	person := &registry.Person{Name: name, Roles: registry.StaffRoles()}
+	if others, found := tx.Person("", registry.Others); found {
+		person.Roles, person.TLDs = others.Roles, others.TLDs
+	}
+	return person, name != registry.Others
+}
+
+// ChallengeKey returns what makes challenges for passkeys unpredictable, and lets every node know those of the others. It lets nobody in.
+func (tx *ReadTx) ChallengeKey() []byte {
+	value, _ := tx.get(tableChallengeKey.key())
+	return append([]byte(nil), value...)
+}
+
+// PutChallengeKey writes that key.
+func (tx *Tx) PutChallengeKey(value []byte) { tx.set(tableChallengeKey.key(), value) }
+
+// EachRefusedLogin calls fn for the refused logins below a number, 0 for all, the newest first, until it returns false.
+func (tx *ReadTx) EachRefusedLogin(below uint64, fn func(*registry.RefusedLogin) bool) {
+	tx.scan(tableRefusedLogin.key(), tableRefusedLogin.key().uint(^(below - 1)), func(_, value []byte) bool {
+		r := &registry.RefusedLogin{}
+		readRow("refused login", value, r, refusedLoginFields)
+		return fn(r)
+	})
+}
+
+// AddRefusedLogin numbers and keeps one more, and forgets the oldest beyond so many.
+func (tx *Tx) AddRefusedLogin(r *registry.RefusedLogin, most uint64) {
+	r.Number = 1
+	tx.EachRefusedLogin(0, func(last *registry.RefusedLogin) bool {
+		r.Number += last.Number
+		return false
+	})
+	tx.set(tableRefusedLogin.key().uint(^r.Number), writeRow(r, refusedLoginFields))
+	if r.Number > most {
+		tx.del(tableRefusedLogin.key().uint(^(r.Number - most)))
+	}
+}
+
+func loginsFields(f *fields, l *registry.Logins) {
+	text(f, 1, &l.Registrar)
+	text(f, 2, &l.Name)
+	messages(f, 3, &l.Sessions, sessionFields)
+	messages(f, 4, &l.Passkeys, passkeyFields)
+	f.flag(5, &l.IsRevoked)
+}
+
+func sessionFields(f *fields, s *registry.Session) {
+	f.octets(1, &s.TokenSHA256)
+	f.flag(2, &s.IsTicket)
+	number(f, 3, &s.Way)
+	f.octets(4, &s.PasskeyID)
+	text(f, 5, &s.Address)
+	f.time(6, &s.BeganAt)
+	f.time(7, &s.UsedAt)
+}
+
+func passkeyFields(f *fields, p *registry.Passkey) {
+	f.octets(1, &p.ID)
+	f.octets(2, &p.PublicKey)
+	text(f, 3, &p.Label)
+	f.flag(4, &p.IsBackupEligible)
+	number(f, 5, &p.SignCount)
+	f.time(6, &p.AddedAt)
+	f.time(7, &p.ChallengedAt)
+}
+
+func refusedLoginFields(f *fields, r *registry.RefusedLogin) {
+	number(f, 1, &r.Number)
+	f.time(2, &r.At)
+	number(f, 3, &r.Way)
+	number(f, 4, &r.Code)
+	text(f, 5, &r.Who)
+	text(f, 6, &r.Address)
+	text(f, 7, &r.Node)
+}
