@@ -117,6 +117,9 @@ func (s *adminService) ZoneImport(ctx context.Context, req *clusterpb.ZoneImport
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxImportTime)
 	defer cancel()
+	if req.GetCheck() {
+		return s.checkImports(ctx, req)
+	}
 	actor := operator(ctx)
 	results := make([]*fsmpb.Result, len(req.GetCommands()))
 	group, ctx := errgroup.WithContext(ctx)
@@ -154,6 +157,7 @@ func refusedResult(e *registry.Error) *fsmpb.Result {
 // nameImported gives the objects that an import makes their identifiers, and refuses other commands.
 func nameImported(command *fsmpb.Command) error {
 	switch body := command.GetBody().(type) {
+	case *fsmpb.Command_ObjectImport: // they bring their own
 	case *fsmpb.Command_HostImport:
 		body.HostImport.Roid = newROIDPart()
 	case *fsmpb.Command_DomainImport:

@@ -63,7 +63,7 @@ func (c *content) domain(d *registry.Domain) {
 	}
 	statuses(w, domainStatuses(d))
 	for _, period := range d.RGPPeriods(c.watermark) {
-		w.empty("rgpStatus", "s", string(period.Status))
+		w.leaf("rgpStatus", EndDate+period.EndsAt.UTC().Format(timeLayout), "s", string(period.Status))
 	}
 	if !c.isThin(d) {
 		w.optional("registrant", string(d.Registrant))
@@ -76,6 +76,7 @@ func (c *content) domain(d *registry.Domain) {
 	c.security(d)
 	w.time("trDate", d.TransferredAt)
 	c.transfer(d.Transfer)
+	w.domainExtras(d)
 	w.close("domain")
 }
 

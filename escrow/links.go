@@ -33,6 +33,8 @@ func (c *content) eachHost(emit func(key string) bool) {
 		w.addresses("addr", h.Addresses)
 		c.provenance(&h.Provenance, time.Time{})
 		w.time("trDate", h.TransferredAt)
+		w.ttls(h.TTLs)
+		w.extra("former_name", string(h.FormerName))
 		w.close("host")
 		return emit(string(h.Name))
 	})
@@ -76,6 +78,7 @@ func (c *content) contact(contact *registry.Contact, isUsed bool) {
 	w.time("trDate", contact.TransferredAt)
 	c.transfer(contact.Transfer)
 	w.disclose(contact.Disclose)
+	w.additionalEmail(contact.AdditionalEmail)
 	w.close("contact")
 }
 

@@ -243,6 +243,8 @@ func rowOf(command *fsmpb.Command) commandRow {
 		return row(5, fromOperator|forSupport, c.NoteAdd, (*checker).noteAdd, (*applier).noteAdd)
 	case *fsmpb.Command_DomainImport:
 		return row(4, fromOperatorCall, c.DomainImport, (*checker).domainImport, (*applier).domainImport)
+	case *fsmpb.Command_ObjectImport:
+		return row(5, fromOperatorCall, c.ObjectImport, (*checker).objectImport, (*applier).objectImport)
 	case *fsmpb.Command_KeyrelayCreate:
 		return row(4, fromRegistrar, c.KeyrelayCreate, (*checker).keyrelayCreate, (*applier).keyrelayCreate)
 

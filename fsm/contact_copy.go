@@ -131,7 +131,7 @@ func (r *applier) furtherID(letter, suffix string) (registry.ROID, registry.Cont
 		unique := place + unicode15.Upper(strconv.FormatUint(r.made, 36))
 		id, err := registry.ParseContactID(unique)
 		if err == nil && !r.tx.HasContact(id) {
-			return registry.ROID(unique + "-" + suffix), id
+			return registry.ROID(letter + r.tx.ROIDZeros() + unique[len(letter):] + "-" + suffix), id
 		}
 	}
 	return "", ""

@@ -6,6 +6,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 func (r *applier) contactCreate(c *fsmpb.ContactCreate) (*fsmpb.Result, error) {
@@ -65,8 +66,10 @@ func (r *applier) touched(p *registry.Provenance, at time.Time) {
 
 // repositorySuffix ends the ROIDs of contacts and external hosts, which belong to no TLD:
 // the suffix of the first TLD.
-func (r *applier) repositorySuffix() string {
-	for _, tld := range r.tx.TLDs() {
+func (r *applier) repositorySuffix() string { return repositorySuffixOf(&r.tx.ReadTx) }
+
+func repositorySuffixOf(tx *store.ReadTx) string {
+	for _, tld := range tx.TLDs() {
 		return tld.Policy.ROIDSuffix
 	}
 	return operatorROIDSuffix

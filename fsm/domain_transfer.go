@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"cmp"
 	"math"
 	"time"
 
@@ -31,7 +32,7 @@ func (r *applier) completeDomainTransfer(tld *registry.TLD, d *registry.Domain, 
 	reserved := r.releaseReserved(d.Transfer)
 	row := r.post(store.LedgerRow{
 		Kind: store.LedgerTransfer, From: store.RegistrarAccount(d.Transfer.Requester), To: store.AccountRevenue,
-		AmountMinor: reserved.AmountMinor, Currency: reserved.Currency, Object: string(d.Name), Years: d.Transfer.PeriodYears, At: r.now,
+		AmountMinor: reserved.AmountMinor, Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Transfer.PeriodYears, At: r.now,
 	})
 	next := *d
 	next.Transfer = ended(d.Transfer, status, at, expiresAt)

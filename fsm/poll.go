@@ -46,7 +46,7 @@ func (r *applier) deletionOf(d *registry.Domain) *store.Version {
 		deletion = v
 		return true
 	})
-	if seen == maxLaterVersions {
+	if seen == maxLaterVersions || deletion != nil && isImported(deletion) { // it was deleted in another registry
 		return nil
 	}
 	return deletion

@@ -95,10 +95,11 @@ func (r *applier) newROID(unique, suffix string) (registry.ROID, error) {
 
 // objectROID names an object of registrars. Its unique part is the place of the command in the
 // log, which no other object can have and none need be looked for: the letter of the kind of
-// object, index and place in base 36, an underscore between them.
+// object, index and place in base 36, an underscore between them. Zeros before the index keep it apart from imported ones.
 func (r *applier) objectROID(letter, suffix string) registry.ROID {
 	at := r.tx.At()
-	part := strconv.AppendUint(append(make([]byte, 0, 32), letter...), at.Index, 36)
+	part := append(append(make([]byte, 0, 32), letter...), r.tx.ROIDZeros()...)
+	part = strconv.AppendUint(part, at.Index, 36)
 	part = strconv.AppendUint(append(part, '_'), uint64(at.InEntry), 36)
 	return registry.ROID(unicode15.Upper(string(part)) + "-" + suffix)
 }

@@ -174,7 +174,7 @@ func (r *applier) endPendingCreate(tld *registry.TLD, d *registry.Domain, approv
 	next.CreatedAt, next.ExpiresAt = r.now, policy.AddYears(r.now, d.Pending.Years)
 	row := r.post(store.LedgerRow{
 		Kind: store.LedgerCreate, From: store.RegistrarAccount(d.Sponsor), To: store.AccountRevenue,
-		AmountMinor: reserved.AmountMinor, Currency: reserved.Currency, Object: string(d.Name), Years: d.Pending.Years, At: r.now,
+		AmountMinor: reserved.AmountMinor, Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Pending.Years, At: r.now,
 	})
 	next.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
 	r.countAdd(&next)

@@ -31,6 +31,22 @@ type Record struct {
 	Serial  uint32
 }
 
+// IsSOA says whether the record begins a zone.
+func (r *Record) IsSOA() bool { return r.Type == dns.TypeSOA }
+
+// IsOfSigner says whether the record is of those that whoever signs the zone makes anew.
+func (r *Record) IsOfSigner() bool {
+	switch r.Type {
+	case dns.TypeSOA, dns.TypeDNSKEY, dns.TypeCDS, dns.TypeCDNSKEY, dns.TypeRRSIG, dns.TypeNSEC, dns.TypeNSEC3, dns.TypeNSEC3PARAM, dns.TypeZONEMD:
+		return true
+	default:
+		return false
+	}
+}
+
+// TypeName returns the mnemonic of the record's type.
+func (r *Record) TypeName() string { return dns.Type(r.Type).String() }
+
 // SyntaxError says where a zone file cannot be read.
 type SyntaxError struct {
 	Line   int

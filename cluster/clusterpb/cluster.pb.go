@@ -11551,9 +11551,11 @@ func (x *ZoneExportChunk) GetOwners() uint64 {
 }
 
 type ZoneImportRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Commands      []*fsmpb.Command       `protobuf:"bytes,1,rep,name=commands,proto3" json:"commands,omitempty"`
-	Reason        string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Commands []*fsmpb.Command       `protobuf:"bytes,1,rep,name=commands,proto3" json:"commands,omitempty"`
+	Reason   string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	// Only say what would become of the objects of ObjectImport commands.
+	Check         bool `protobuf:"varint,310,opt,name=check,proto3" json:"check,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11600,6 +11602,13 @@ func (x *ZoneImportRequest) GetReason() string {
 		return x.Reason
 	}
 	return ""
+}
+
+func (x *ZoneImportRequest) GetCheck() bool {
+	if x != nil {
+		return x.Check
+	}
+	return false
 }
 
 type ZoneImportResponse struct {
@@ -14105,10 +14114,11 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x06serial\x18\x01 \x01(\rR\x06serial\x12\x10\n" +
 	"\x03rrs\x18\x02 \x01(\fR\x03rrs\x12\x12\n" +
 	"\x04done\x18\x03 \x01(\bR\x04done\x12\x16\n" +
-	"\x06owners\x18\x04 \x01(\x04R\x06owners\"a\n" +
+	"\x06owners\x18\x04 \x01(\x04R\x06owners\"x\n" +
 	"\x11ZoneImportRequest\x124\n" +
 	"\bcommands\x18\x01 \x03(\v2\x18.cadastre.fsm.v1.CommandR\bcommands\x12\x16\n" +
-	"\x06reason\x18\x02 \x01(\tR\x06reason\"G\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x15\n" +
+	"\x05check\x18\xb6\x02 \x01(\bR\x05check\"G\n" +
 	"\x12ZoneImportResponse\x121\n" +
 	"\aresults\x18\x01 \x03(\v2\x17.cadastre.fsm.v1.ResultR\aresults\"\x15\n" +
 	"\x13ClockConfirmRequest\"1\n" +

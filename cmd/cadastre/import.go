@@ -53,7 +53,7 @@ func newImportCommand(a *app) *cobra.Command {
 		Example: "  cadastre import zone example.zone --registrar registrar-a --dev /tmp/cadastre",
 	}
 	flags.register(cmd)
-	cmd.AddCommand(newImportZoneCommand(a, flags))
+	cmd.AddCommand(newImportZoneCommand(a, flags), newImportEscrowCommand(a, flags), newImportCSVCommand(a, flags))
 	return cmd
 }
 
@@ -238,12 +238,12 @@ func (r *importRun) save() error {
 	return writeWhole(r.options.state, string(text)+"\n", 0o644)
 }
 
-// call makes one call, again while the cluster cannot answer.
-func (r *importRun) call(ctx context.Context, request *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
+// callImport makes one call, again while the cluster cannot answer.
+func callImport(ctx context.Context, client *admin, request *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
 	began := time.Now()
 	for {
 		attempt, cancel := context.WithTimeout(ctx, 2*adminTimeout)
-		response, err := r.client.ZoneImport(attempt, request)
+		response, err := client.ZoneImport(attempt, request)
 		cancel()
 		if err == nil && len(response.GetResults()) == len(request.GetCommands()) {
 			return response, nil

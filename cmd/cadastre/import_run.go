@@ -59,7 +59,7 @@ func (r *importRun) round(ctx context.Context, jobs []importJob) error {
 			for i := range part {
 				request.Commands = append(request.Commands, part[i].command(r.options))
 			}
-			response, err := r.call(calls, request)
+			response, err := callImport(calls, r.client, request)
 			if err == nil {
 				copy(results[from:], response.GetResults())
 			}
@@ -100,7 +100,7 @@ func (r *importRun) settle(ctx context.Context, job *importJob, result *fsmpb.Re
 		default:
 			return result, nil
 		}
-		response, err := r.call(ctx, &clusterpb.ZoneImportRequest{Reason: r.options.reason, Commands: []*fsmpb.Command{job.command(r.options)}})
+		response, err := callImport(ctx, r.client, &clusterpb.ZoneImportRequest{Reason: r.options.reason, Commands: []*fsmpb.Command{job.command(r.options)}})
 		if err != nil {
 			return nil, err
 		}

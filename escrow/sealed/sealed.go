@@ -70,31 +70,47 @@ func CheckSignature(sealed, signature io.Reader, by Keys) error {
 
 // Open decrypts a sealed deposit with one of the keys and calls fn with the XML in it. What fn has seen counts only if Open returns nil.
 func Open(sealed io.Reader, with Keys, fn func(name string, deposit io.Reader) error) error {
+	found := false
+	err := Unpack(sealed, with, func(name string, file io.Reader) error {
+		if found || !strings.HasSuffix(name, ".xml") {
+			return nil
+		}
+		found = true
+		return fn(name, file)
+	})
+	if err == nil && !found {
+		return fmt.Errorf("%w: the message has no XML document", ErrFiles)
+	}
+	return err
+}
+
+// Unpack is Open for all files of a deposit.
+func Unpack(sealed io.Reader, with Keys, fn func(name string, file io.Reader) error) error {
 	message, err := openpgp.ReadMessage(bufio.NewReaderSize(sealed, 1<<16), with, nil, config())
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrDecryption, err)
 	}
-	archive, found := tar.NewReader(message.UnverifiedBody), false
-	for {
-		header, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return fmt.Errorf("%w: %w", ErrDecryption, err)
-		}
-		if !found && strings.HasSuffix(header.Name, ".xml") {
-			found = true
-			if err := fn(header.Name, archive); err != nil {
-				return err
-			}
-		}
+	if err := EachFile(message.UnverifiedBody, fn); err != nil {
+		return err
 	}
 	if _, err := io.Copy(io.Discard, message.UnverifiedBody); err != nil { // at the end it is seen whether anything was changed
 		return fmt.Errorf("%w: %w", ErrDecryption, err)
 	}
-	if !found {
-		return fmt.Errorf("%w: the message has no XML document", ErrFiles)
-	}
 	return nil
+}
+
+// EachFile is Unpack for a deposit that has been decrypted.
+func EachFile(decrypted io.Reader, fn func(name string, file io.Reader) error) error {
+	for archive := tar.NewReader(decrypted); ; {
+		header, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return fmt.Errorf("%w: %w", ErrDecryption, err)
+		}
+		if err := fn(header.Name, archive); err != nil {
+			return err
+		}
+	}
 }

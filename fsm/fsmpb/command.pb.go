@@ -423,6 +423,7 @@ type Command struct {
 	//	*Command_EscrowStep
 	//	*Command_HostImport
 	//	*Command_DomainImport
+	//	*Command_ObjectImport
 	//	*Command_DomainServerTransfer
 	//	*Command_DomainServerDelete
 	//	*Command_DomainServerSet
@@ -1233,6 +1234,15 @@ func (x *Command) GetDomainImport() *DomainImport {
 	return nil
 }
 
+func (x *Command) GetObjectImport() *ObjectImport {
+	if x != nil {
+		if x, ok := x.Body.(*Command_ObjectImport); ok {
+			return x.ObjectImport
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetDomainServerTransfer() *DomainServerTransfer {
 	if x != nil {
 		if x, ok := x.Body.(*Command_DomainServerTransfer); ok {
@@ -1765,6 +1775,10 @@ type Command_DomainImport struct {
 	DomainImport *DomainImport `protobuf:"bytes,241,opt,name=domain_import,json=domainImport,proto3,oneof"`
 }
 
+type Command_ObjectImport struct {
+	ObjectImport *ObjectImport `protobuf:"bytes,310,opt,name=object_import,json=objectImport,proto3,oneof"`
+}
+
 type Command_DomainServerTransfer struct {
 	DomainServerTransfer *DomainServerTransfer `protobuf:"bytes,261,opt,name=domain_server_transfer,json=domainServerTransfer,proto3,oneof"`
 }
@@ -2017,6 +2031,8 @@ func (*Command_HostImport) isCommand_Body() {}
 
 func (*Command_DomainImport) isCommand_Body() {}
 
+func (*Command_ObjectImport) isCommand_Body() {}
+
 func (*Command_DomainServerTransfer) isCommand_Body() {}
 
 func (*Command_DomainServerDelete) isCommand_Body() {}
@@ -2067,10 +2083,13 @@ func (*Command_ContactVerify) isCommand_Body() {}
 
 // FieldError is one reason of a refusal.
 type FieldError struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Field         string                 `protobuf:"bytes,1,opt,name=field,proto3" json:"field,omitempty"`
-	Value         string                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
-	Reason        string                 `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Field  string                 `protobuf:"bytes,1,opt,name=field,proto3" json:"field,omitempty"`
+	Value  string                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	Reason string                 `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	// Of an ObjectImport: the place of the object in it, and whether something of the object is not taken over.
+	Object        uint32 `protobuf:"varint,310,opt,name=object,proto3" json:"object,omitempty"`
+	IsLoss        bool   `protobuf:"varint,311,opt,name=is_loss,json=isLoss,proto3" json:"is_loss,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2126,6 +2145,20 @@ func (x *FieldError) GetReason() string {
 	return ""
 }
 
+func (x *FieldError) GetObject() uint32 {
+	if x != nil {
+		return x.Object
+	}
+	return 0
+}
+
+func (x *FieldError) GetIsLoss() bool {
+	if x != nil {
+		return x.IsLoss
+	}
+	return false
+}
+
 // Result is what applying one command answered. A refusal is a result.
 type Result struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2152,6 +2185,8 @@ type Result struct {
 	Serial uint32 `protobuf:"varint,16,opt,name=serial,proto3" json:"serial,omitempty"`
 	// Of a node join: the role that the token gives, a registry.NodeRole.
 	NodeRole uint32 `protobuf:"varint,17,opt,name=node_role,json=nodeRole,proto3" json:"node_role,omitempty"`
+	// What became of each object of an ObjectImport, a fsm.ImportOutcome; errors has the remarks on them.
+	Imported []byte `protobuf:"bytes,310,opt,name=imported,proto3" json:"imported,omitempty"`
 	// Of a registrar's command: the messages that wait for it afterwards and the first of them.
 	QueueCount uint64 `protobuf:"varint,30,opt,name=queue_count,json=queueCount,proto3" json:"queue_count,omitempty"`
 	QueueHead  uint64 `protobuf:"varint,31,opt,name=queue_head,json=queueHead,proto3" json:"queue_head,omitempty"`
@@ -2299,6 +2334,13 @@ func (x *Result) GetNodeRole() uint32 {
 		return x.NodeRole
 	}
 	return 0
+}
+
+func (x *Result) GetImported() []byte {
+	if x != nil {
+		return x.Imported
+	}
+	return nil
 }
 
 func (x *Result) GetQueueCount() uint64 {
@@ -13621,6 +13663,326 @@ func (x *HostImport) GetRoid() string {
 	return ""
 }
 
+// ObjectImport takes over objects of another registry as they were there, each for itself. Doing it again changes nothing.
+type ObjectImport struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Objects       []*ImportedObject      `protobuf:"bytes,1,rep,name=objects,proto3" json:"objects,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ObjectImport) Reset() {
+	*x = ObjectImport{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ObjectImport) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ObjectImport) ProtoMessage() {}
+
+func (x *ObjectImport) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ObjectImport.ProtoReflect.Descriptor instead.
+func (*ObjectImport) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
+}
+
+func (x *ObjectImport) GetObjects() []*ImportedObject {
+	if x != nil {
+		return x.Objects
+	}
+	return nil
+}
+
+// ImportedObject is a registrar, contact, host or domain. Times are Unix milliseconds, 0 where they are not known.
+type ImportedObject struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A registry.ObjectKind.
+	Kind uint32 `protobuf:"varint,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	// The name or id.
+	Key string `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	// The whole identifier; without one the object gets one.
+	Roid            string `protobuf:"bytes,3,opt,name=roid,proto3" json:"roid,omitempty"`
+	Sponsor         string `protobuf:"bytes,4,opt,name=sponsor,proto3" json:"sponsor,omitempty"`
+	Creator         string `protobuf:"bytes,5,opt,name=creator,proto3" json:"creator,omitempty"`
+	CreatedAtMs     int64  `protobuf:"varint,6,opt,name=created_at_ms,json=createdAtMs,proto3" json:"created_at_ms,omitempty"`
+	Updater         string `protobuf:"bytes,7,opt,name=updater,proto3" json:"updater,omitempty"`
+	UpdatedAtMs     int64  `protobuf:"varint,8,opt,name=updated_at_ms,json=updatedAtMs,proto3" json:"updated_at_ms,omitempty"`
+	TransferredAtMs int64  `protobuf:"varint,9,opt,name=transferred_at_ms,json=transferredAtMs,proto3" json:"transferred_at_ms,omitempty"`
+	// Those that are stored, not those that follow from the rest.
+	Statuses []string  `protobuf:"bytes,10,rep,name=statuses,proto3" json:"statuses,omitempty"`
+	Transfer *Transfer `protobuf:"bytes,11,opt,name=transfer,proto3" json:"transfer,omitempty"`
+	// What a create would say, without name, identifier and secrets: the one of the kind. The name servers of a domain are
+	// all in name_servers; host_attributes has the addresses of those below it.
+	Domain    *DomainCreate    `protobuf:"bytes,12,opt,name=domain,proto3" json:"domain,omitempty"`
+	Host      *HostCreate      `protobuf:"bytes,13,opt,name=host,proto3" json:"host,omitempty"`
+	Contact   *ContactCreate   `protobuf:"bytes,14,opt,name=contact,proto3" json:"contact,omitempty"`
+	Registrar *RegistrarCreate `protobuf:"bytes,15,opt,name=registrar,proto3" json:"registrar,omitempty"`
+	// Of a domain.
+	ExpiresAtMs          int64             `protobuf:"varint,16,opt,name=expires_at_ms,json=expiresAtMs,proto3" json:"expires_at_ms,omitempty"`
+	Periods              []*ImportedPeriod `protobuf:"bytes,17,rep,name=periods,proto3" json:"periods,omitempty"`
+	ExpiryGraceEndsAtMs  int64             `protobuf:"varint,18,opt,name=expiry_grace_ends_at_ms,json=expiryGraceEndsAtMs,proto3" json:"expiry_grace_ends_at_ms,omitempty"`
+	RestoreRequestedAtMs int64             `protobuf:"varint,19,opt,name=restore_requested_at_ms,json=restoreRequestedAtMs,proto3" json:"restore_requested_at_ms,omitempty"`
+	RedemptionEndsAtMs   int64             `protobuf:"varint,20,opt,name=redemption_ends_at_ms,json=redemptionEndsAtMs,proto3" json:"redemption_ends_at_ms,omitempty"`
+	HasRegistryLock      bool              `protobuf:"varint,21,opt,name=has_registry_lock,json=hasRegistryLock,proto3" json:"has_registry_lock,omitempty"`
+	// Of a host under a sacrificial domain.
+	FormerName    string `protobuf:"bytes,22,opt,name=former_name,json=formerName,proto3" json:"former_name,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ImportedObject) Reset() {
+	*x = ImportedObject{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportedObject) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportedObject) ProtoMessage() {}
+
+func (x *ImportedObject) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ImportedObject.ProtoReflect.Descriptor instead.
+func (*ImportedObject) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
+}
+
+func (x *ImportedObject) GetKind() uint32 {
+	if x != nil {
+		return x.Kind
+	}
+	return 0
+}
+
+func (x *ImportedObject) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *ImportedObject) GetRoid() string {
+	if x != nil {
+		return x.Roid
+	}
+	return ""
+}
+
+func (x *ImportedObject) GetSponsor() string {
+	if x != nil {
+		return x.Sponsor
+	}
+	return ""
+}
+
+func (x *ImportedObject) GetCreator() string {
+	if x != nil {
+		return x.Creator
+	}
+	return ""
+}
+
+func (x *ImportedObject) GetCreatedAtMs() int64 {
+	if x != nil {
+		return x.CreatedAtMs
+	}
+	return 0
+}
+
+func (x *ImportedObject) GetUpdater() string {
+	if x != nil {
+		return x.Updater
+	}
+	return ""
+}
+
+func (x *ImportedObject) GetUpdatedAtMs() int64 {
+	if x != nil {
+		return x.UpdatedAtMs
+	}
+	return 0
+}
+
+func (x *ImportedObject) GetTransferredAtMs() int64 {
+	if x != nil {
+		return x.TransferredAtMs
+	}
+	return 0
+}
+
+func (x *ImportedObject) GetStatuses() []string {
+	if x != nil {
+		return x.Statuses
+	}
+	return nil
+}
+
+func (x *ImportedObject) GetTransfer() *Transfer {
+	if x != nil {
+		return x.Transfer
+	}
+	return nil
+}
+
+func (x *ImportedObject) GetDomain() *DomainCreate {
+	if x != nil {
+		return x.Domain
+	}
+	return nil
+}
+
+func (x *ImportedObject) GetHost() *HostCreate {
+	if x != nil {
+		return x.Host
+	}
+	return nil
+}
+
+func (x *ImportedObject) GetContact() *ContactCreate {
+	if x != nil {
+		return x.Contact
+	}
+	return nil
+}
+
+func (x *ImportedObject) GetRegistrar() *RegistrarCreate {
+	if x != nil {
+		return x.Registrar
+	}
+	return nil
+}
+
+func (x *ImportedObject) GetExpiresAtMs() int64 {
+	if x != nil {
+		return x.ExpiresAtMs
+	}
+	return 0
+}
+
+func (x *ImportedObject) GetPeriods() []*ImportedPeriod {
+	if x != nil {
+		return x.Periods
+	}
+	return nil
+}
+
+func (x *ImportedObject) GetExpiryGraceEndsAtMs() int64 {
+	if x != nil {
+		return x.ExpiryGraceEndsAtMs
+	}
+	return 0
+}
+
+func (x *ImportedObject) GetRestoreRequestedAtMs() int64 {
+	if x != nil {
+		return x.RestoreRequestedAtMs
+	}
+	return 0
+}
+
+func (x *ImportedObject) GetRedemptionEndsAtMs() int64 {
+	if x != nil {
+		return x.RedemptionEndsAtMs
+	}
+	return 0
+}
+
+func (x *ImportedObject) GetHasRegistryLock() bool {
+	if x != nil {
+		return x.HasRegistryLock
+	}
+	return false
+}
+
+func (x *ImportedObject) GetFormerName() string {
+	if x != nil {
+		return x.FormerName
+	}
+	return ""
+}
+
+// ImportedPeriod is a grace period or a phase of deletion.
+type ImportedPeriod struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A registry.RGPStatus.
+	Status        string `protobuf:"bytes,1,opt,name=status,proto3" json:"status,omitempty"`
+	EndsAtMs      int64  `protobuf:"varint,2,opt,name=ends_at_ms,json=endsAtMs,proto3" json:"ends_at_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ImportedPeriod) Reset() {
+	*x = ImportedPeriod{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportedPeriod) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportedPeriod) ProtoMessage() {}
+
+func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ImportedPeriod.ProtoReflect.Descriptor instead.
+func (*ImportedPeriod) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
+}
+
+func (x *ImportedPeriod) GetStatus() string {
+	if x != nil {
+		return x.Status
+	}
+	return ""
+}
+
+func (x *ImportedPeriod) GetEndsAtMs() int64 {
+	if x != nil {
+		return x.EndsAtMs
+	}
+	return 0
+}
+
 // DomainImport registers a delegation of an existing zone for a registrar, with the hosts below it. What is there
 // already, with the same content, stays.
 type DomainImport struct {
@@ -13647,7 +14009,7 @@ type DomainImport struct {
 
 func (x *DomainImport) Reset() {
 	*x = DomainImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13659,7 +14021,7 @@ func (x *DomainImport) String() string {
 func (*DomainImport) ProtoMessage() {}
 
 func (x *DomainImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13672,7 +14034,7 @@ func (x *DomainImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainImport.ProtoReflect.Descriptor instead.
 func (*DomainImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *DomainImport) GetRegistrar() string {
@@ -13763,7 +14125,7 @@ type ImportedHost struct {
 
 func (x *ImportedHost) Reset() {
 	*x = ImportedHost{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13775,7 +14137,7 @@ func (x *ImportedHost) String() string {
 func (*ImportedHost) ProtoMessage() {}
 
 func (x *ImportedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13788,7 +14150,7 @@ func (x *ImportedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedHost.ProtoReflect.Descriptor instead.
 func (*ImportedHost) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *ImportedHost) GetName() string {
@@ -13822,7 +14184,7 @@ type EscrowStep_Count struct {
 
 func (x *EscrowStep_Count) Reset() {
 	*x = EscrowStep_Count{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13834,7 +14196,7 @@ func (x *EscrowStep_Count) String() string {
 func (*EscrowStep_Count) ProtoMessage() {}
 
 func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13883,7 +14245,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"originNode\x12\x1d\n" +
 	"\n" +
 	"boot_epoch\x18\x02 \x01(\x04R\tbootEpoch\x12\x18\n" +
-	"\acounter\x18\x03 \x01(\x04R\acounter\"\xc9=\n" +
+	"\acounter\x18\x03 \x01(\x04R\acounter\"\x90>\n" +
 	"\aCommand\x12,\n" +
 	"\x05actor\x18\x01 \x01(\v2\x16.cadastre.fsm.v1.ActorR\x05actor\x129\n" +
 	"\n" +
@@ -13985,7 +14347,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"escrowStep\x12?\n" +
 	"\vhost_import\x18\xf0\x01 \x01(\v2\x1b.cadastre.fsm.v1.HostImportH\x00R\n" +
 	"hostImport\x12E\n" +
-	"\rdomain_import\x18\xf1\x01 \x01(\v2\x1d.cadastre.fsm.v1.DomainImportH\x00R\fdomainImport\x12^\n" +
+	"\rdomain_import\x18\xf1\x01 \x01(\v2\x1d.cadastre.fsm.v1.DomainImportH\x00R\fdomainImport\x12E\n" +
+	"\robject_import\x18\xb6\x02 \x01(\v2\x1d.cadastre.fsm.v1.ObjectImportH\x00R\fobjectImport\x12^\n" +
 	"\x16domain_server_transfer\x18\x85\x02 \x01(\v2%.cadastre.fsm.v1.DomainServerTransferH\x00R\x14domainServerTransfer\x12X\n" +
 	"\x14domain_server_delete\x18\x86\x02 \x01(\v2#.cadastre.fsm.v1.DomainServerDeleteH\x00R\x12domainServerDelete\x12O\n" +
 	"\x11domain_server_set\x18\x87\x02 \x01(\v2 .cadastre.fsm.v1.DomainServerSetH\x00R\x0fdomainServerSet\x12H\n" +
@@ -14016,12 +14379,14 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x06freeze\x18\x94\x02 \x01(\v2\x17.cadastre.fsm.v1.FreezeH\x00R\x06freeze\x126\n" +
 	"\bnote_add\x18\x95\x02 \x01(\v2\x18.cadastre.fsm.v1.NoteAddH\x00R\anoteAdd\x12H\n" +
 	"\x0econtact_verify\x18\x96\x02 \x01(\v2\x1e.cadastre.fsm.v1.ContactVerifyH\x00R\rcontactVerifyB\x06\n" +
-	"\x04body\"P\n" +
+	"\x04body\"\x83\x01\n" +
 	"\n" +
 	"FieldError\x12\x14\n" +
 	"\x05field\x18\x01 \x01(\tR\x05field\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\x12\x16\n" +
-	"\x06reason\x18\x03 \x01(\tR\x06reason\"\xe9\x05\n" +
+	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x17\n" +
+	"\x06object\x18\xb6\x02 \x01(\rR\x06object\x12\x18\n" +
+	"\ais_loss\x18\xb7\x02 \x01(\bR\x06isLoss\"\x86\x06\n" +
 	"\x06Result\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\rR\x04code\x123\n" +
 	"\x06errors\x18\x02 \x03(\v2\x1b.cadastre.fsm.v1.FieldErrorR\x06errors\x12\x12\n" +
@@ -14037,7 +14402,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\bcurrency\x18\x0e \x01(\tR\bcurrency\x12\x19\n" +
 	"\bmore_due\x18\x0f \x01(\bR\amoreDue\x12\x16\n" +
 	"\x06serial\x18\x10 \x01(\rR\x06serial\x12\x1b\n" +
-	"\tnode_role\x18\x11 \x01(\rR\bnodeRole\x12\x1f\n" +
+	"\tnode_role\x18\x11 \x01(\rR\bnodeRole\x12\x1b\n" +
+	"\bimported\x18\xb6\x02 \x01(\fR\bimported\x12\x1f\n" +
 	"\vqueue_count\x18\x1e \x01(\x04R\n" +
 	"queueCount\x12\x1d\n" +
 	"\n" +
@@ -15040,7 +15406,38 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"HostImport\x12\x1c\n" +
 	"\tregistrar\x18\x01 \x01(\tR\tregistrar\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
-	"\x04roid\x18\x03 \x01(\tR\x04roid\"\xf2\x02\n" +
+	"\x04roid\x18\x03 \x01(\tR\x04roid\"I\n" +
+	"\fObjectImport\x129\n" +
+	"\aobjects\x18\x01 \x03(\v2\x1f.cadastre.fsm.v1.ImportedObjectR\aobjects\"\x8d\a\n" +
+	"\x0eImportedObject\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\rR\x04kind\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\tR\x03key\x12\x12\n" +
+	"\x04roid\x18\x03 \x01(\tR\x04roid\x12\x18\n" +
+	"\asponsor\x18\x04 \x01(\tR\asponsor\x12\x18\n" +
+	"\acreator\x18\x05 \x01(\tR\acreator\x12\"\n" +
+	"\rcreated_at_ms\x18\x06 \x01(\x03R\vcreatedAtMs\x12\x18\n" +
+	"\aupdater\x18\a \x01(\tR\aupdater\x12\"\n" +
+	"\rupdated_at_ms\x18\b \x01(\x03R\vupdatedAtMs\x12*\n" +
+	"\x11transferred_at_ms\x18\t \x01(\x03R\x0ftransferredAtMs\x12\x1a\n" +
+	"\bstatuses\x18\n" +
+	" \x03(\tR\bstatuses\x125\n" +
+	"\btransfer\x18\v \x01(\v2\x19.cadastre.fsm.v1.TransferR\btransfer\x125\n" +
+	"\x06domain\x18\f \x01(\v2\x1d.cadastre.fsm.v1.DomainCreateR\x06domain\x12/\n" +
+	"\x04host\x18\r \x01(\v2\x1b.cadastre.fsm.v1.HostCreateR\x04host\x128\n" +
+	"\acontact\x18\x0e \x01(\v2\x1e.cadastre.fsm.v1.ContactCreateR\acontact\x12>\n" +
+	"\tregistrar\x18\x0f \x01(\v2 .cadastre.fsm.v1.RegistrarCreateR\tregistrar\x12\"\n" +
+	"\rexpires_at_ms\x18\x10 \x01(\x03R\vexpiresAtMs\x129\n" +
+	"\aperiods\x18\x11 \x03(\v2\x1f.cadastre.fsm.v1.ImportedPeriodR\aperiods\x124\n" +
+	"\x17expiry_grace_ends_at_ms\x18\x12 \x01(\x03R\x13expiryGraceEndsAtMs\x125\n" +
+	"\x17restore_requested_at_ms\x18\x13 \x01(\x03R\x14restoreRequestedAtMs\x121\n" +
+	"\x15redemption_ends_at_ms\x18\x14 \x01(\x03R\x12redemptionEndsAtMs\x12*\n" +
+	"\x11has_registry_lock\x18\x15 \x01(\bR\x0fhasRegistryLock\x12\x1f\n" +
+	"\vformer_name\x18\x16 \x01(\tR\n" +
+	"formerName\"F\n" +
+	"\x0eImportedPeriod\x12\x16\n" +
+	"\x06status\x18\x01 \x01(\tR\x06status\x12\x1c\n" +
+	"\n" +
+	"ends_at_ms\x18\x02 \x01(\x03R\bendsAtMs\"\xf2\x02\n" +
 	"\fDomainImport\x12\x1c\n" +
 	"\tregistrar\x18\x01 \x01(\tR\tregistrar\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -15079,7 +15476,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 }
 
 var file_fsm_fsmpb_command_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 159)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 162)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(ActorKind)(0),                  // 0: cadastre.fsm.v1.ActorKind
 	(EscrowStep_Kind)(0),            // 1: cadastre.fsm.v1.EscrowStep.Kind
@@ -15239,9 +15636,12 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*AllocationTokenCreate)(nil),   // 155: cadastre.fsm.v1.AllocationTokenCreate
 	(*AllocationTokenRevoke)(nil),   // 156: cadastre.fsm.v1.AllocationTokenRevoke
 	(*HostImport)(nil),              // 157: cadastre.fsm.v1.HostImport
-	(*DomainImport)(nil),            // 158: cadastre.fsm.v1.DomainImport
-	(*ImportedHost)(nil),            // 159: cadastre.fsm.v1.ImportedHost
-	(*EscrowStep_Count)(nil),        // 160: cadastre.fsm.v1.EscrowStep.Count
+	(*ObjectImport)(nil),            // 158: cadastre.fsm.v1.ObjectImport
+	(*ImportedObject)(nil),          // 159: cadastre.fsm.v1.ImportedObject
+	(*ImportedPeriod)(nil),          // 160: cadastre.fsm.v1.ImportedPeriod
+	(*DomainImport)(nil),            // 161: cadastre.fsm.v1.DomainImport
+	(*ImportedHost)(nil),            // 162: cadastre.fsm.v1.ImportedHost
+	(*EscrowStep_Count)(nil),        // 163: cadastre.fsm.v1.EscrowStep.Count
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	5,   // 0: cadastre.fsm.v1.Envelope.commands:type_name -> cadastre.fsm.v1.Command
@@ -15326,156 +15726,164 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	52,  // 79: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
 	53,  // 80: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
 	157, // 81: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
-	158, // 82: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
-	107, // 83: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	108, // 84: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	109, // 85: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	112, // 86: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	49,  // 87: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
-	35,  // 88: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
-	48,  // 89: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
-	10,  // 90: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
-	11,  // 91: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
-	12,  // 92: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
-	13,  // 93: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
-	14,  // 94: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
-	45,  // 95: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	46,  // 96: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
-	47,  // 97: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
-	36,  // 98: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
-	37,  // 99: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
-	44,  // 100: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
-	38,  // 101: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
-	39,  // 102: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
-	41,  // 103: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
-	40,  // 104: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
-	42,  // 105: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
-	43,  // 106: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
-	6,   // 107: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
-	127, // 108: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
-	8,   // 109: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
-	16,  // 110: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
-	16,  // 111: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
-	26,  // 112: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
-	27,  // 113: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
-	31,  // 114: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	31,  // 115: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	50,  // 116: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	110, // 117: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
-	95,  // 118: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	79,  // 119: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
-	74,  // 120: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
-	55,  // 121: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
-	116, // 122: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
-	148, // 123: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
-	61,  // 124: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
-	56,  // 125: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
-	54,  // 126: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
-	51,  // 127: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
-	1,   // 128: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
-	160, // 129: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
-	58,  // 130: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
-	64,  // 131: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	64,  // 132: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
-	66,  // 133: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
-	74,  // 134: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
-	80,  // 135: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	81,  // 136: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	81,  // 137: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	83,  // 138: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	82,  // 139: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	117, // 140: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	131, // 141: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	87,  // 142: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	81,  // 143: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	81,  // 144: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	83,  // 145: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	82,  // 146: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	117, // 147: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	131, // 148: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	131, // 149: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	131, // 150: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	88,  // 151: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
-	115, // 152: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	131, // 153: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	115, // 154: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	131, // 155: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	131, // 156: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	131, // 157: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	96,  // 158: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
-	94,  // 159: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
-	83,  // 160: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	95,  // 161: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	96,  // 162: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
-	102, // 163: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
-	115, // 164: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	131, // 165: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	97,  // 166: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	147, // 167: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	149, // 168: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
-	94,  // 169: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	94,  // 170: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	83,  // 171: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	95,  // 172: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	96,  // 173: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
-	95,  // 174: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	96,  // 175: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
-	115, // 176: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	131, // 177: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	131, // 178: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	131, // 179: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	97,  // 180: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	102, // 181: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
-	102, // 182: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	105, // 183: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	105, // 184: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
-	105, // 185: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
-	110, // 186: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
-	111, // 187: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
-	105, // 188: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
-	95,  // 189: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
-	105, // 190: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
-	105, // 191: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	105, // 192: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	118, // 193: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	102, // 194: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	118, // 195: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	130, // 196: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
-	132, // 197: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
-	80,  // 198: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	81,  // 199: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	81,  // 200: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	133, // 201: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
-	133, // 202: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	133, // 203: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	132, // 204: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
-	132, // 205: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
-	87,  // 206: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	81,  // 207: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	81,  // 208: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	105, // 209: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	118, // 210: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	139, // 211: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
-	96,  // 212: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
-	141, // 213: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
-	142, // 214: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
-	141, // 215: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
-	143, // 216: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
-	140, // 217: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	140, // 218: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	147, // 219: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	98,  // 220: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	150, // 221: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
-	147, // 222: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	99,  // 223: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
-	147, // 224: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	159, // 225: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
-	95,  // 226: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	227, // [227:227] is the sub-list for method output_type
-	227, // [227:227] is the sub-list for method input_type
-	227, // [227:227] is the sub-list for extension type_name
-	227, // [227:227] is the sub-list for extension extendee
-	0,   // [0:227] is the sub-list for field type_name
+	161, // 82: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
+	158, // 83: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
+	107, // 84: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	108, // 85: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	109, // 86: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	112, // 87: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	49,  // 88: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
+	35,  // 89: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
+	48,  // 90: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
+	10,  // 91: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
+	11,  // 92: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
+	12,  // 93: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
+	13,  // 94: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
+	14,  // 95: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
+	45,  // 96: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	46,  // 97: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
+	47,  // 98: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
+	36,  // 99: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
+	37,  // 100: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
+	44,  // 101: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
+	38,  // 102: cadastre.fsm.v1.Command.domain_lock:type_name -> cadastre.fsm.v1.DomainLock
+	39,  // 103: cadastre.fsm.v1.Command.domain_unlock:type_name -> cadastre.fsm.v1.DomainUnlock
+	41,  // 104: cadastre.fsm.v1.Command.contact_disclose:type_name -> cadastre.fsm.v1.ContactDisclose
+	40,  // 105: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
+	42,  // 106: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
+	43,  // 107: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
+	6,   // 108: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
+	127, // 109: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
+	8,   // 110: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
+	16,  // 111: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
+	16,  // 112: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
+	26,  // 113: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
+	27,  // 114: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
+	31,  // 115: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	31,  // 116: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	50,  // 117: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	110, // 118: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
+	95,  // 119: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	79,  // 120: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
+	74,  // 121: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
+	55,  // 122: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
+	116, // 123: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
+	148, // 124: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
+	61,  // 125: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
+	56,  // 126: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
+	54,  // 127: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
+	51,  // 128: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
+	1,   // 129: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
+	163, // 130: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
+	58,  // 131: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
+	64,  // 132: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	64,  // 133: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
+	66,  // 134: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
+	74,  // 135: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
+	80,  // 136: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	81,  // 137: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	81,  // 138: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	83,  // 139: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	82,  // 140: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	117, // 141: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	131, // 142: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	87,  // 143: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	81,  // 144: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	81,  // 145: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	83,  // 146: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	82,  // 147: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	117, // 148: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	131, // 149: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	131, // 150: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	131, // 151: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	88,  // 152: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
+	115, // 153: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	131, // 154: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	115, // 155: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	131, // 156: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	131, // 157: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	131, // 158: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	96,  // 159: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
+	94,  // 160: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
+	83,  // 161: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	95,  // 162: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	96,  // 163: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
+	102, // 164: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
+	115, // 165: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	131, // 166: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	97,  // 167: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	147, // 168: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	149, // 169: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
+	94,  // 170: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	94,  // 171: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	83,  // 172: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	95,  // 173: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	96,  // 174: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
+	95,  // 175: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	96,  // 176: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
+	115, // 177: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	131, // 178: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	131, // 179: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	131, // 180: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	97,  // 181: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	102, // 182: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
+	102, // 183: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	105, // 184: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	105, // 185: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
+	105, // 186: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
+	110, // 187: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
+	111, // 188: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
+	105, // 189: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
+	95,  // 190: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
+	105, // 191: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
+	105, // 192: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	105, // 193: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	118, // 194: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	102, // 195: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	118, // 196: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	130, // 197: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
+	132, // 198: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
+	80,  // 199: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	81,  // 200: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	81,  // 201: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	133, // 202: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
+	133, // 203: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	133, // 204: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	132, // 205: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
+	132, // 206: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
+	87,  // 207: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	81,  // 208: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	81,  // 209: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	105, // 210: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	118, // 211: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	139, // 212: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
+	96,  // 213: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
+	141, // 214: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
+	142, // 215: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
+	141, // 216: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
+	143, // 217: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
+	140, // 218: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	140, // 219: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	147, // 220: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	98,  // 221: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	150, // 222: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
+	147, // 223: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	99,  // 224: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
+	147, // 225: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	159, // 226: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
+	127, // 227: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
+	98,  // 228: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	90,  // 229: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
+	85,  // 230: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
+	30,  // 231: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
+	160, // 232: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
+	162, // 233: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
+	95,  // 234: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	235, // [235:235] is the sub-list for method output_type
+	235, // [235:235] is the sub-list for method input_type
+	235, // [235:235] is the sub-list for extension type_name
+	235, // [235:235] is the sub-list for extension extendee
+	0,   // [0:235] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -15562,6 +15970,7 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_EscrowStep)(nil),
 		(*Command_HostImport)(nil),
 		(*Command_DomainImport)(nil),
+		(*Command_ObjectImport)(nil),
 		(*Command_DomainServerTransfer)(nil),
 		(*Command_DomainServerDelete)(nil),
 		(*Command_DomainServerSet)(nil),
@@ -15606,7 +16015,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   159,
+			NumMessages:   162,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

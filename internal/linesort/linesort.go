@@ -19,6 +19,9 @@ const (
 	defaultRunOctets = 64 << 20
 	// lineOctets is what an entry takes besides its text.
 	lineOctets = 64
+	// mergeOctets is what is read ahead of all files together, so that memory does not grow with them; minReadOctets of each.
+	mergeOctets   = 1 << 20
+	minReadOctets = 4 << 10
 )
 
 // Sorter sorts lines by keys.
@@ -87,7 +90,7 @@ func (s *Sorter) Each(fn func(key []byte, line string) error) error {
 	s.sort()
 	merge := &runHeap{}
 	for _, f := range s.runs {
-		if err := merge.open(&sortedRun{r: bufio.NewReaderSize(f, 1<<16)}); err != nil {
+		if err := merge.open(&sortedRun{r: bufio.NewReaderSize(f, max(minReadOctets, mergeOctets/len(s.runs)))}); err != nil {
 			return err
 		}
 	}
@@ -112,11 +115,12 @@ func (s *Sorter) Each(fn func(key []byte, line string) error) error {
 	return nil
 }
 
-// Remove gives back the room on disk.
+// Remove gives back the room on disk and in memory.
 func (s *Sorter) Remove() {
 	for _, f := range s.runs {
 		_ = f.Close() // only read
 	}
+	s.lines, s.octets, s.runs = nil, 0, nil
 }
 
 // sortedRun is a sorted sequence, in a file or in memory.

@@ -1,0 +1,37 @@
+package cluster
+
+import (
+	"context"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// checkImports says what would become of objects. Nothing of them gets into the log.
+func (s *adminService) checkImports(ctx context.Context, req *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
+	for _, c := range req.GetCommands() {
+		if c.GetObjectImport() == nil {
+			return nil, refuse(registry.CodeParameterPolicy, "check", "", "the import of a zone file cannot be tried")
+		}
+		if err := fsm.Validate(&fsmpb.Command{Reason: req.GetReason(), Body: c.GetBody()}); err != nil {
+			return nil, err
+		}
+	}
+	out := &clusterpb.ZoneImportResponse{}
+	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+		if tx.FeatureLevel() < registry.Level5 {
+			return refuse(registry.CodeFeatureLevel, "command", "object_import", "this needs feature level 5: see cadastre cluster raise-level")
+		}
+		if person, found := tx.StaffPerson(operator(ctx).GetId()); found && len(person.TLDs) > 0 {
+			return refuse(registry.CodeAuthorization, "tld", "", "your roles are for some TLDs only, and contacts, hosts and registrars belong to all")
+		}
+		for _, c := range req.GetCommands() {
+			out.Results = append(out.Results, fsm.CheckImport(tx, c.GetObjectImport()))
+		}
+		return nil
+	})
+	return out, err
+}

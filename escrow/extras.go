@@ -1,0 +1,59 @@
+package escrow
+
+import (
+	"net/url"
+	"strconv"
+	"time"
+
+	"cadastre/registry"
+)
+
+const (
+	// EndDate begins the text of a grace period's status, as in EPP answers: the schema has no other place for its end.
+	EndDate = "endDate="
+	// ExtraTarget marks the processing instructions that hold what RFC 9022 has no element for and a rebuilt registry would
+	// miss: <?cadastre ttl_NS 300?>. Schemas and other programs pass over them, while ICANN's tests refuse further namespaces.
+	ExtraTarget = "cadastre"
+)
+
+func (w *writer) extra(name, value string) {
+	if value != "" {
+		w.b = append(w.b, "<?"+ExtraTarget+" "+name+" "+url.PathEscape(value)+"?>"...)
+	}
+}
+
+func (w *writer) extraTime(name string, at time.Time) {
+	if !at.IsZero() {
+		w.extra(name, at.UTC().Format(timeLayout))
+	}
+}
+
+func (w *writer) ttls(ttls registry.TTLs) {
+	for _, ttl := range ttls {
+		w.extra("ttl_"+string(ttl.Type), strconv.FormatUint(uint64(ttl.Seconds), 10))
+	}
+}
+
+func (w *writer) domainExtras(d *registry.Domain) {
+	w.ttls(d.TTLs)
+	w.extraTime("expiry_grace_ends_at", d.ExpiryGraceEndsAt)
+	w.extraTime("restore_requested_at", d.RestoreRequestedAt)
+	w.extraTime("redemption_ends_at", d.RedemptionEndsAt)
+	if d.HasRegistryLock {
+		w.extra("has_registry_lock", "true")
+	}
+	shown := d.Statuses.Shown()
+	for _, status := range d.Statuses {
+		if !shown.Has(status) {
+			w.extra("statuses", string(status))
+		}
+	}
+}
+
+func (w *writer) additionalEmail(email registry.AdditionalEmail) {
+	if email.Primary {
+		w.extra("primary_email", email.Address)
+	} else {
+		w.extra("additional_email", email.Address)
+	}
+}

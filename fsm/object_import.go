@@ -1,0 +1,214 @@
+package fsm
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// What exists in another registry is taken over as it is: a rule for new objects gives a remark and refuses nothing. What exists
+// here is never replaced. Nothing is charged and nobody gets a message.
+
+// ImportOutcome says what became of an imported object. The numbers are stored.
+type ImportOutcome uint8
+
+// The outcomes.
+const (
+	ImportCreated ImportOutcome = 1 // or completed
+	ImportPresent ImportOutcome = 2
+	ImportGone    ImportOutcome = 3 // it was imported before and deleted since
+	ImportRefused ImportOutcome = 4
+	// ImportOtherID is added for a contact that is here under OtherContactID.
+	ImportOtherID ImportOutcome = 0x80
+)
+
+// objectImportVerb is the number of the command in the language of the log.
+const objectImportVerb = 310
+
+func isImported(v *store.Version) bool { return v.VerbNumber == objectImportVerb }
+
+// importer looks at one object after another. It decides first and writes last, so that a refused one leaves nothing behind.
+type importer struct {
+	tx  *store.ReadTx
+	now time.Time
+	// writer is nil in a check, which takes for granted that what an object names will have been imported before it.
+	writer *applier
+	result *fsmpb.Result
+}
+
+func (r *applier) objectImport(c *fsmpb.ObjectImport) (*fsmpb.Result, error) {
+	return (&importer{tx: &r.tx.ReadTx, now: r.now, writer: r}).run(c), nil
+}
+
+// CheckImport says what a valid command would answer, and writes nothing.
+func CheckImport(tx *store.ReadTx, c *fsmpb.ObjectImport) *fsmpb.Result {
+	return (&importer{tx: tx, now: tx.Now()}).run(c)
+}
+
+func (m *importer) run(c *fsmpb.ObjectImport) *fsmpb.Result {
+	m.result = ok()
+	for _, o := range c.GetObjects() {
+		remarks := len(m.result.GetErrors())
+		outcome, err := m.object(o)
+		if err != nil {
+			outcome, m.result.Errors = ImportRefused, m.result.GetErrors()[:remarks]
+			m.lose("%s", ruleOf(err))
+		}
+		m.result.Imported = append(m.result.Imported, byte(outcome))
+	}
+	return m.result
+}
+
+func (m *importer) object(o *fsmpb.ImportedObject) (ImportOutcome, error) {
+	for _, id := range []string{o.GetSponsor(), o.GetTransfer().GetRequester(), o.GetTransfer().GetLosing()} {
+		if id == "" || m.writer == nil {
+			continue
+		}
+		if _, found := m.tx.Registrar(registry.RegistrarID(id)); !found {
+			return 0, refuse(registry.CodeObjectDoesNotExist, "clID", id, "there is no such registrar")
+		}
+	}
+	switch registry.ObjectKind(o.GetKind()) {
+	case registry.KindRegistrar:
+		return m.registrar(o)
+	case registry.KindContact:
+		return m.contact(o)
+	case registry.KindHost:
+		return m.host(o)
+	default:
+		return m.domain(o)
+	}
+}
+
+// remark says something of the present object.
+func (m *importer) remark(format string, args ...any) *fsmpb.FieldError {
+	remark := &fsmpb.FieldError{Object: uint32(len(m.result.GetImported())), Reason: fmt.Sprintf(format, args...)}
+	m.result.Errors = append(m.result.Errors, remark)
+	return remark
+}
+
+// lose says what of the present object is not taken over.
+func (m *importer) lose(format string, args ...any) { m.remark(format, args...).IsLoss = true }
+
+// tolerate notes a rule that a new object would have to keep.
+func (m *importer) tolerate(broken error) {
+	if broken != nil {
+		m.remark("taken over although %s", ruleOf(broken))
+	}
+}
+
+func ruleOf(err error) string {
+	refused, is := errors.AsType[*registry.Error](err)
+	switch {
+	case !is:
+		return err.Error()
+	case refused.Value == "" || refused.Field == "name":
+		return refused.Reason
+	default:
+		return fmt.Sprintf("%s (%s %s)", refused.Reason, refused.Field, refused.Value)
+	}
+}
+
+// present is the outcome for an object that is here already.
+func (m *importer) present(isSame bool) ImportOutcome {
+	if !isSame {
+		m.lose("it is here already with other data, which stays")
+	}
+	return ImportPresent
+}
+
+func (m *importer) gone() ImportOutcome {
+	m.remark("it was here before and has been deleted or renamed since")
+	return ImportGone
+}
+
+func importedTime(ms int64) time.Time {
+	if ms == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(ms).UTC()
+}
+
+func (m *importer) provenance(o *fsmpb.ImportedObject, roid registry.ROID) registry.Provenance {
+	return registry.Provenance{
+		ROID: roid, Sponsor: registry.RegistrarID(o.GetSponsor()), Creator: registry.RegistrarID(cmp.Or(o.GetCreator(), o.GetSponsor())),
+		CreatedAt: cmp.Or(importedTime(o.GetCreatedAtMs()), m.now), Updater: registry.RegistrarID(o.GetUpdater()),
+		UpdatedAt: importedTime(o.GetUpdatedAtMs()), TransferredAt: importedTime(o.GetTransferredAtMs()),
+	}
+}
+
+// statuses returns those that somebody can take away again here.
+func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
+	var kept registry.Statuses
+	kind := registry.ObjectKind(o.GetKind())
+	if kind != registry.KindHost && o.GetTransfer().GetStatus() == uint32(registry.TransferPending) {
+		kept = kept.With(registry.StatusPendingTransfer)
+	}
+	for _, s := range o.GetStatuses() {
+		switch status := registry.Status(s); {
+		case kept.Has(status), kind == registry.KindHost && status == registry.StatusPendingTransfer: // it is that of its domain
+		case registry.IsClientStatus(kind, status), registry.IsServerStatus(kind, status),
+			kind == registry.KindDomain && (status == registry.StatusPendingCreate || status == registry.StatusPendingDelete):
+			kept = kept.With(status)
+		default:
+			m.lose("without the status %s: it is none of a %s here, or what waits is not told", s, kind)
+		}
+	}
+	return kept
+}
+
+func importedTransfer(o *fsmpb.ImportedObject) *registry.Transfer {
+	t := o.GetTransfer()
+	if t == nil {
+		return nil
+	}
+	transfer := &registry.Transfer{
+		Status: registry.TransferStatus(t.GetStatus()), Requester: registry.RegistrarID(t.GetRequester()), RequestedAt: importedTime(t.GetRequestedAtMs()),
+		Losing: registry.RegistrarID(t.GetLosing()), ActAt: importedTime(t.GetActAtMs()), ExpiresAt: importedTime(t.GetExpiresAtMs()),
+	}
+	// A deposit names who acted, and who cancels is the requester.
+	if transfer.IsPending() || transfer.Losing == "" || transfer.Losing == transfer.Requester {
+		transfer.Losing = registry.RegistrarID(o.GetSponsor())
+	}
+	return transfer
+}
+
+// ttls returns those that the TLD admits: rollovers and signatures count on its bounds.
+func (m *importer) ttls(tld *registry.TLD, kind registry.ObjectKind, given []*fsmpb.TTL) registry.TTLs {
+	ttls, err := changeTTLs(tld, kind, nil, given)
+	if err != nil {
+		m.lose("without its TTLs: %s", ruleOf(err))
+	}
+	return ttls
+}
+
+// registrar makes one that can do nothing until an operator has given it credentials and enabled it.
+func (m *importer) registrar(o *fsmpb.ImportedObject) (ImportOutcome, error) {
+	id, c := registry.RegistrarID(o.GetKey()), o.GetRegistrar()
+	if _, found := m.tx.Registrar(id); found {
+		return ImportPresent, nil
+	}
+	roid, _, err := m.identify(o, operatorROIDSuffix)
+	if err := cmp.Or(err, policy.CheckCurrency(c.GetCurrency())); err != nil || m.writer == nil {
+		return ImportCreated, err
+	}
+	tlds, err := m.writer.requireTLDs(c.GetTlds())
+	if err != nil {
+		return 0, err
+	}
+	p := m.provenance(o, roid)
+	registrar := &registry.Registrar{
+		ID: id, ROID: roid, Name: c.GetName(), Email: c.GetEmail(), URL: c.GetUrl(), IANAID: c.GetIanaId(), State: registry.RegistrarDisabled,
+		TLDs: tlds, Currency: c.GetCurrency(), CreatedAt: p.CreatedAt, UpdatedAt: cmp.Or(p.UpdatedAt, p.CreatedAt),
+	}
+	changePublic(&registrar.Public, c.GetPublic())
+	m.writer.tx.AvoidROID(roid)
+	m.writer.tx.PutRegistrar(registrar)
+	return ImportCreated, nil
+}

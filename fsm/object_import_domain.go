@@ -1,0 +1,256 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/idn"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
+	name := registry.DomainName(o.GetKey())
+	tld, found := m.tx.TLD(name.Parent())
+	if !found {
+		return 0, refuse(registry.CodeParameterPolicy, "name", o.GetKey(), ".%s is no TLD of this registry", name.Parent())
+	}
+	roid, first, err := m.identify(o, tld.Policy.ROIDSuffix)
+	if err != nil {
+		return 0, err
+	}
+	c := o.GetDomain()
+	d := &registry.Domain{
+		Provenance: m.provenance(o, roid), Name: name, TLD: tld.Name, ExpiresAt: importedTime(o.GetExpiresAtMs()), Statuses: m.statuses(o),
+		Transfer: importedTransfer(o), ExpiryGraceEndsAt: importedTime(o.GetExpiryGraceEndsAtMs()), TTLs: m.ttls(tld, registry.KindDomain, c.GetTtls()),
+		IDN: m.label(lenientForm(tld), name, c.GetIdnTable()),
+	}
+	if err := m.setPeriods(tld, d, o); err != nil {
+		return 0, err
+	}
+	if d.HasRegistryLock = o.GetHasRegistryLock(); d.HasRegistryLock { // one that was lifted for a while holds again
+		locks := registry.CaseLocks()
+		d.SetStatuses(slices.DeleteFunc(d.Statuses, func(s registry.Status) bool { return locks.Has(s) }), locks)
+	}
+	m.linkContacts(tld, d, c)
+	m.linkServers(tld, d, c)
+	m.setSecurity(tld, d, c)
+	if first != nil {
+		return m.domainAgain(first, d), nil
+	}
+	if err := m.requireFree(tld, d); err != nil {
+		return 0, err
+	}
+	if due := d.NextDueAt(); !due.After(m.now) {
+		m.remark("its term, transfer or deletion fell due at %s: the registry acts on that at once, with the usual charges and messages", due.Format(time.RFC3339))
+	}
+	if m.writer != nil {
+		m.writer.putImportedDomain(tld, d)
+	}
+	return ImportCreated, nil
+}
+
+// label returns what the name is registered as. One that fits no table still keeps others from its variants.
+func (m *importer) label(tld *registry.TLD, name registry.DomainName, table string) registry.IDN {
+	m.tolerate(policy.CheckRegistrable(m.tx, tld, name))
+	for _, other := range m.tx.TLDs() {
+		if own := policy.OwnName(&other.Policy, name); own != "" {
+			m.remark("taken over although the zone of .%s needs %s: see that the name is the registry's own", other.Name, own)
+		}
+	}
+	if !idn.HasPrefix(name.FirstLabel()) {
+		return registry.IDN{}
+	}
+	named, err := policy.IDNOf(tld, name, table, "")
+	if err == nil {
+		return named
+	}
+	m.tolerate(err)
+	if named, err = policy.IDNOf(tld, name, "", ""); err == nil {
+		return named
+	}
+	named = registry.IDN{Table: table}
+	if set, err := policy.IDNSet(tld); err == nil {
+		if label, err := idn.ULabel(name.FirstLabel()); err == nil {
+			named.Key = set.Key(label)
+		}
+	}
+	return named
+}
+
+// requireFree refuses a name to which somebody has a right here.
+func (m *importer) requireFree(tld *registry.TLD, d *registry.Domain) error {
+	_, isTLD := m.tx.TLD(d.Name)
+	var reason string
+	switch {
+	case m.tx.HasDomain(d.Name):
+		reason = "the name is registered here as another object"
+	case isTLD || d.Name == tld.Policy.SacrificialDomain:
+		reason = "the name is a TLD here, or kept for hosts of purged domains"
+	case m.tx.IsInCase(d.Name):
+		reason = "an open case keeps the name from being registered"
+	case m.tx.IsAppliedFor(tld.Name, policy.VariantKey(d.Name, d.IDN)):
+		reason = "an application for the name, or a variant of it, is not decided"
+	default:
+		if variants := policy.VariantsOf(m.tx, tld, d.Name, d.IDN); len(variants) > 0 {
+			m.tolerate(policy.CheckVariant(tld, d.Name, d.Sponsor, variants))
+		}
+		return nil
+	}
+	return refuse(registry.CodeObjectExists, "name", string(d.Name), "%s", reason)
+}
+
+func periodOf(p *fsmpb.ImportedPeriod) (grace registry.GraceKind, phase registry.DeletionPhase) {
+	switch registry.RGPStatus(p.GetStatus()) {
+	case registry.RGPAddPeriod:
+		grace = registry.GraceAdd
+	case registry.RGPRenewPeriod:
+		grace = registry.GraceRenew
+	case registry.RGPAutoRenewPeriod:
+		grace = registry.GraceAutoRenew
+	case registry.RGPTransferPeriod:
+		grace = registry.GraceTransfer
+	case registry.RGPRedemptionPeriod:
+		phase = registry.PhaseRedemption
+	case registry.RGPPendingRestore:
+		phase = registry.PhasePendingRestore
+	case registry.RGPPendingDelete:
+		phase = registry.PhasePendingDelete
+	}
+	return grace, phase
+}
+
+// setPeriods sets what runs. The grace periods have no charge here that a deletion would give back.
+func (m *importer) setPeriods(tld *registry.TLD, d *registry.Domain, o *fsmpb.ImportedObject) error {
+	before := d.ExpiresAt // a transfer undoes automatic renewals
+	for _, p := range o.GetPeriods() {
+		grace, phase := periodOf(p)
+		switch {
+		case grace != 0:
+			d.Graces = append(d.Graces, registry.Grace{Kind: grace, EndsAt: importedTime(p.GetEndsAtMs())})
+		case d.Phase == registry.PhaseNone || d.Phase == registry.PhasePendingDelete || phase == registry.PhasePendingRestore: // of several, the mildest
+			d.Phase, d.PhaseEndsAt = phase, importedTime(p.GetEndsAtMs())
+		}
+		if grace == registry.GraceAutoRenew {
+			before = policy.WithdrawYears(before, autoRenewYears)
+		}
+	}
+	isDeleted, isAsked := d.Phase != registry.PhaseNone, d.Statuses.Has(registry.StatusPendingCreate)
+	switch {
+	case isDeleted && isAsked, d.Transfer.IsPending() && (isDeleted || isAsked):
+		return refuse(registry.CodeStatusProhibits, "statuses", "", "only one of a create, a transfer and a deletion can be pending (RFC 5731 section 2.3)")
+	case isDeleted:
+		d.Statuses, d.Graces, d.ExpiryGraceEndsAt = d.Statuses.With(registry.StatusPendingDelete), nil, time.Time{}
+	case d.Statuses.Has(registry.StatusPendingDelete):
+		return refuse(registry.CodeParameterMissing, "deletion_phase", "", "a domain that is being deleted is in one of the phases of RFC 3915")
+	case d.Transfer.IsPending():
+		d.Transfer.PeriodYears = yearsBetween(before, d.Transfer.ExpiresAt)
+	}
+	if d.Phase == registry.PhasePendingRestore {
+		d.RestoreRequestedAt = cmp.Or(importedTime(o.GetRestoreRequestedAtMs()), m.now)
+		d.RedemptionEndsAt = cmp.Or(importedTime(o.GetRedemptionEndsAtMs()), policy.AddDays(d.RestoreRequestedAt, tld.Policy.RedemptionDays))
+	}
+	return nil
+}
+
+// yearsBetween is the period that leads from one expiry to another: a year at least.
+func yearsBetween(from, to time.Time) uint32 {
+	return uint32(min(max(1, to.Year()-from.Year()), policy.MaxTermYears))
+}
+
+// setSecurity keeps DS records of algorithms that new delegations cannot have, but none at which secondaries would refuse the zone.
+func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
+	d.MaxSigLifeSeconds = c.GetMaxSigLifeSeconds()
+	digestOctets := [...]int{1: 20, 2: 32, 3: 32, 4: 48, 5: 32, 6: 32} // by digest type; 0 is reserved
+	for _, given := range c.GetDs() {
+		switch ds := delegationSignerFromProto(given); {
+		case int(ds.DigestType) < len(digestOctets) && len(ds.Digest) != digestOctets[ds.DigestType]:
+			m.lose("without the DS record of key tag %d, whose digest has not the length of type %d", ds.KeyTag, ds.DigestType)
+		case !hasSigner(d.DS, given):
+			m.tolerate(policy.CheckDelegationSigner(tld, &ds))
+			d.DS = append(d.DS, ds)
+		}
+	}
+	for _, given := range c.GetKeys() {
+		if key := publicKeyFromProto(given); !slices.ContainsFunc(d.Keys, func(have registry.PublicKey) bool { return have.SameAs(&key) }) {
+			m.tolerate(policy.CheckPublicKey(tld, &key))
+			d.Keys = append(d.Keys, key)
+		}
+	}
+}
+
+// putImportedDomain writes a domain. What waited for the staff of the other registry waits for ours.
+func (r *applier) putImportedDomain(tld *registry.TLD, d *registry.Domain) {
+	pend := func(need registry.StaffNeed, by registry.RegistrarID, asked *fsmpb.Command) {
+		r.behalf, asked.Actor = by, &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(by)}
+		d.Pending = r.pend(tld, need, asked)
+		r.behalf = ""
+	}
+	switch {
+	case d.Statuses.Has(registry.StatusPendingCreate):
+		create := &fsmpb.DomainCreate{Name: string(d.Name), Registrant: string(d.Registrant), PeriodYears: yearsBetween(d.CreatedAt, d.ExpiresAt)}
+		pend(registry.NeedCreate, d.Sponsor, &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}})
+		d.Pending.Years = create.GetPeriodYears()
+	case d.Transfer.IsPending() && r.needsStaff(tld, registry.NeedTransfer, d.Registrant):
+		request := &fsmpb.DomainTransferRequest{Name: string(d.Name), PeriodYears: d.Transfer.PeriodYears}
+		pend(registry.NeedTransfer, d.Transfer.Requester, &fsmpb.Command{Body: &fsmpb.Command_DomainTransferRequest{DomainTransferRequest: request}})
+	}
+	r.tx.AvoidROID(d.ROID)
+	r.tx.PutDomain(nil, d)
+	r.markDelegationDirty(d, nil)
+	if _, waited := r.tx.Task(store.TaskHostsWait, string(d.Name)); !waited {
+		return
+	}
+	r.adoptHosts(d)
+	for _, host := range r.tx.SubordinateHosts(d.Name, purgeSubordinateLimit) { // their glue waited for the domain
+		r.markDirty(d.TLD, host)
+	}
+}
+
+// domainAgain finds that a domain is here, or gives one that nobody has touched since the contacts and name servers that it came without.
+func (m *importer) domainAgain(first *store.Version, d *registry.Domain) ImportOutcome {
+	have, found := m.tx.Domain(d.Name)
+	if !found || have.ROID != d.ROID {
+		return m.gone()
+	}
+	isSame := func(other *registry.Domain) bool { return isPartOf(other, d) && isPartOf(d, other) }
+	if isSame(have) || isSame(first.Domain()) {
+		return ImportPresent
+	}
+	if !isPartOf(have, d) || have.IsLocked() || !m.isUntouched(d.ROID) {
+		return m.present(false)
+	}
+	if m.writer != nil {
+		next := *have
+		next.Registrant, next.Contacts, next.NameServers, next.HostAttributes = d.Registrant, d.Contacts, d.NameServers, d.HostAttributes
+		m.writer.tx.PutDomain(have, &next)
+		m.writer.markDelegationDirty(&next, have)
+	}
+	return ImportCreated
+}
+
+// isPartOf says whether whole is the same domain with at most more contacts, name servers and glue.
+func isPartOf(part, whole *registry.Domain) bool {
+	lacksGlue := func(a registry.HostAttribute) bool {
+		at := slices.IndexFunc(whole.HostAttributes, isHostAttribute(a.Name))
+		return at < 0 || len(a.Addresses) > 0 && !slices.Equal(a.Addresses, whole.HostAttributes[at].Addresses)
+	}
+	return part.Sponsor == whole.Sponsor && part.ExpiresAt.Equal(whole.ExpiresAt) && part.UpdatedAt.Equal(whole.UpdatedAt) && part.Phase == whole.Phase &&
+		slices.Equal(part.Statuses, whole.Statuses) && sameSecurity(part, whole) && (part.Registrant == "" || part.Registrant == whole.Registrant) &&
+		!slices.ContainsFunc(part.Contacts, func(link registry.DomainContact) bool { return !slices.Contains(whole.Contacts, link) }) &&
+		containsAll(whole.NameServers, part.NameServers) && !slices.ContainsFunc(part.HostAttributes, lacksGlue)
+}
+
+// ImportedDelegation returns as much of a domain that is taken over as decides what the zone has of it.
+func ImportedDelegation(tld *registry.TLD, o *fsmpb.ImportedObject) *registry.Domain {
+	m := &importer{result: ok()}
+	d := &registry.Domain{Name: registry.DomainName(o.GetKey()), Statuses: m.statuses(o)}
+	if m.setPeriods(tld, d, o) == nil {
+		m.linkServers(tld, d, o.GetDomain())
+		m.setSecurity(tld, d, o.GetDomain())
+	}
+	return d
+}

@@ -1,0 +1,214 @@
+package fsm
+
+import (
+	"net/netip"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
+	roid, first, err := m.identify(o, repositorySuffixOf(m.tx))
+	if err != nil {
+		return 0, err
+	}
+	id, err := registry.ParseContactID(o.GetKey())
+	switch {
+	case first != nil:
+		id = registry.ContactID(first.Key)
+	case err != nil || m.tx.HasContact(id):
+		if id = OtherContactID(o); m.tx.HasContact(id) {
+			return 0, refuse(registry.CodeObjectExists, "id", string(id), "the contact id is taken")
+		}
+	}
+	var other ImportOutcome
+	if string(id) != o.GetKey() {
+		other = ImportOtherID
+		m.remark("its id is %s here: its own is taken, or not 3 to 16 printable ASCII characters", id)
+	}
+	c := o.GetContact()
+	contact := &registry.Contact{
+		Provenance: m.provenance(o, roid), ID: id, Statuses: m.statuses(o), Transfer: importedTransfer(o), Voice: phoneFromProto(c.GetVoice()),
+		Fax: phoneFromProto(c.GetFax()), Email: c.GetEmail(), AdditionalEmail: additionalEmailFromProto(c.GetAdditionalEmail()), Disclose: discloseFromProto(c.GetDisclose()),
+	}
+	for _, p := range c.GetPostal() {
+		contact.Postal = append(contact.Postal, postalFromProto(p))
+	}
+	if first != nil {
+		have, found := m.tx.Contact(id)
+		if !found || have.ROID != roid {
+			return m.gone(), nil
+		}
+		return other | m.present(sameImportedContact(have, contact) || sameImportedContact(first.Contact(), contact)), nil
+	}
+	if m.writer != nil {
+		m.writer.tx.AvoidROID(roid)
+		m.writer.tx.PutContact(nil, contact)
+	}
+	return other | ImportCreated, nil
+}
+
+func sameImportedContact(a, b *registry.Contact) bool {
+	samePostal := func(p, q registry.PostalInfo) bool {
+		return p.Name == q.Name && p.Organization == q.Organization && slices.Equal(p.Street, q.Street) && p.City == q.City &&
+			p.StateProvince == q.StateProvince && p.PostalCode == q.PostalCode && p.CountryCode == q.CountryCode
+	}
+	return a.Sponsor == b.Sponsor && a.UpdatedAt.Equal(b.UpdatedAt) && slices.Equal(a.Statuses, b.Statuses) &&
+		a.Email == b.Email && a.Voice == b.Voice && a.Fax == b.Fax && slices.EqualFunc(a.Postal, b.Postal, samePostal)
+}
+
+// host comes before the domain above it, which may be delegated to it, and waits for that like one known before its TLD.
+func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
+	name, suffix := registry.DomainName(o.GetKey()), repositorySuffixOf(m.tx)
+	if _, isTLD := m.tx.TLD(name); isTLD {
+		return 0, refuse(registry.CodeParameterPolicy, "name", o.GetKey(), "a TLD is not a host name")
+	}
+	tld, inside := m.tx.TLDOf(name)
+	if inside = inside && !tld.Policy.HostAttributes; inside {
+		suffix = tld.Policy.ROIDSuffix
+	}
+	roid, first, err := m.identify(o, suffix)
+	if err != nil {
+		return 0, err
+	}
+	host := &registry.Host{Provenance: m.provenance(o, roid), Name: name, Statuses: m.statuses(o)}
+	if inside {
+		host.Superordinate = name.AncestorWithLabels(tld.Name.Labels() + 1)
+		host.Addresses, host.TTLs = m.addresses(tld, o.GetHost().GetAddresses()), m.ttls(tld, registry.KindHost, o.GetHost().GetTtls())
+		if host.Superordinate == tld.Policy.SacrificialDomain {
+			host.FormerName = registry.DomainName(o.GetFormerName())
+		}
+	} else if len(o.GetHost().GetAddresses()) > 0 {
+		m.remark("without its addresses: no zone of this registry would hold them")
+	}
+	have, found := m.tx.Host(name)
+	switch {
+	case first != nil && !found:
+		return m.gone(), nil
+	case first != nil && slices.Equal(first.Host().Addresses, host.Addresses):
+		return ImportPresent, nil
+	case found:
+		return m.sharedHost(o, have, host), nil
+	}
+	m.yieldToDomain(host)
+	m.putHost(nil, host)
+	return ImportCreated, nil
+}
+
+// sharedHost lets a host that is here serve for one of its name. It gets addresses only if it has none.
+func (m *importer) sharedHost(o *fsmpb.ImportedObject, have, host *registry.Host) ImportOutcome {
+	if o.GetRoid() != "" && have.ROID != host.ROID {
+		m.remark("the host %s of this name is here already and serves in its place", have.ROID)
+	}
+	if len(have.Addresses) > 0 || len(host.Addresses) == 0 {
+		return m.present(len(host.Addresses) == 0 || slices.Equal(have.Addresses, host.Addresses))
+	}
+	if m.yieldToDomain(host); len(host.Addresses) == 0 {
+		return ImportPresent
+	}
+	host.ROID, host.Creator, host.CreatedAt = have.ROID, have.Creator, have.CreatedAt
+	for _, status := range have.Statuses {
+		host.Statuses = host.Statuses.With(status)
+	}
+	m.putHost(have, host)
+	return ImportCreated
+}
+
+// yieldToDomain keeps an import from giving addresses to names below a domain that somebody else has here, or that is locked.
+func (m *importer) yieldToDomain(host *registry.Host) {
+	above, found := m.tx.Domain(host.Superordinate)
+	if !found || above.Sponsor == host.Sponsor && !above.IsLocked() {
+		return
+	}
+	if len(host.Addresses) > 0 {
+		m.lose("without its addresses: %s is registered here for another registrar, or locked", above.Name)
+	}
+	host.Sponsor, host.Addresses, host.TTLs, host.Statuses = above.Sponsor, nil, nil, nil
+}
+
+func (m *importer) putHost(old, host *registry.Host) {
+	r := m.writer
+	if r == nil {
+		return
+	}
+	r.tx.AvoidROID(host.ROID)
+	r.tx.PutHost(old, host)
+	if host.Superordinate != "" && host.FormerName == "" && !r.tx.HasDomain(host.Superordinate) {
+		r.tx.PutTask(store.TaskHostsWait, string(host.Superordinate), "")
+	}
+	if old != nil {
+		r.markHostDirty(host.Name)
+	}
+}
+
+func (m *importer) addresses(tld *registry.TLD, given [][]byte) []netip.Addr {
+	addresses := addressesFromProto(given)
+	slices.SortFunc(addresses, netip.Addr.Compare)
+	addresses = slices.Compact(addresses)
+	for _, addr := range addresses {
+		m.tolerate(policy.CheckAddress(tld, addr))
+	}
+	return addresses
+}
+
+// linkContacts gives a domain the contacts that are there. One of another registrar must have been imported: nobody gets to a
+// stranger's data by an id that happens to be the same.
+func (m *importer) linkContacts(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
+	find := func(id string) registry.ContactID {
+		if id == "" || id == string(d.Registrant) || m.writer == nil {
+			return registry.ContactID(id)
+		}
+		if contact, found := m.tx.Contact(registry.ContactID(id)); found {
+			if contact.Sponsor == d.Sponsor {
+				return contact.ID
+			}
+			if first := m.firstVersion(contact.ROID); first != nil && isImported(first) {
+				return contact.ID
+			}
+		}
+		m.lose("without its contact %s, which is not here", id)
+		return ""
+	}
+	d.Registrant = find(c.GetRegistrant())
+	for _, given := range c.GetContacts() {
+		link := registry.DomainContact{Role: registry.ContactRole(given.GetRole()), ID: find(given.GetId())}
+		if link.ID != "" && !slices.Contains(d.Contacts, link) {
+			d.Contacts = append(d.Contacts, link)
+		}
+	}
+	switch model := tld.Policy.DataModel; {
+	case model == registry.DataModelThin && (d.Registrant != "" || len(d.Contacts) > 0):
+		m.remark("taken over with its contacts although this TLD is thin")
+	case model == registry.DataModelThick && tld.Policy.RegistrantRequired && d.Registrant == "":
+		m.remark("taken over although a registrant is required under this TLD")
+	case len(d.Contacts) > 0:
+		m.tolerate(policy.CheckContactCount(tld, len(d.Contacts)))
+	}
+}
+
+// linkServers gives a domain its name servers, in the form that the TLD has.
+func (m *importer) linkServers(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
+	for _, given := range c.GetNameServers() {
+		switch name := registry.DomainName(given); {
+		case slices.Contains(d.NameServerNames(), name):
+		case tld.Policy.HostAttributes:
+			attribute := registry.HostAttribute{Name: name}
+			for _, glue := range c.GetHostAttributes() {
+				if glue.GetName() == given && isInOrBelow(name, d.Name) {
+					attribute.Addresses = m.addresses(tld, glue.GetAddresses())
+				}
+			}
+			d.HostAttributes = append(d.HostAttributes, attribute)
+		case m.writer == nil || m.tx.HasHost(name):
+			d.NameServers = append(d.NameServers, name)
+		default:
+			m.lose("without its name server %s, which is not here", name)
+		}
+	}
+	if d.HasNameServers() {
+		m.tolerate(policy.CheckNameServerCount(tld, len(d.NameServerNames())))
+	}
+}

@@ -1,0 +1,118 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+const (
+	// MaxImportedObjects bounds one command: some milliseconds of work.
+	MaxImportedObjects = 50
+	// maxImportedStatuses is above the number of those that RFC 5731 has, and maxImportedPeriods above what overlaps.
+	maxImportedStatuses = 20
+	maxImportedPeriods  = 16
+	// maxDiscloseFields are those of RFC 5733 section 2.9.
+	maxDiscloseFields = 9
+	// unusedID stands in a create for what an import says elsewhere.
+	unusedID = "unused"
+)
+
+// ValidateImported checks the shape of one object, so that who sends many can leave out those that would have all refused.
+func ValidateImported(o *fsmpb.ImportedObject) error {
+	k := &checker{}
+	k.importedObject(o)
+	return k.err
+}
+
+func (k *checker) objectImport(c *fsmpb.ObjectImport) {
+	k.require(k.reason != "", "reason", "", "an import needs a reason, which the history keeps")
+	k.count("objects", len(c.GetObjects()), MaxImportedObjects)
+	for _, o := range c.GetObjects() {
+		k.importedObject(o)
+	}
+}
+
+func (k *checker) importedObject(o *fsmpb.ImportedObject) {
+	k.lines("id", o.GetKey(), o.GetRoid())
+	t := o.GetTransfer()
+	for _, id := range []string{o.GetSponsor(), o.GetCreator(), o.GetUpdater(), t.GetRequester(), t.GetLosing()} {
+		if id != "" {
+			_, err := registry.ParseRegistrarID(id)
+			k.err = cmp.Or(k.err, err)
+		}
+	}
+	for _, ms := range []int64{
+		o.GetCreatedAtMs(), o.GetUpdatedAtMs(), o.GetTransferredAtMs(), o.GetExpiresAtMs(), o.GetExpiryGraceEndsAtMs(), o.GetRestoreRequestedAtMs(),
+		o.GetRedemptionEndsAtMs(), t.GetRequestedAtMs(), t.GetActAtMs(), t.GetExpiresAtMs(),
+	} {
+		k.instant("date", ms)
+	}
+	k.count("statuses", len(o.GetStatuses()), maxImportedStatuses)
+	k.lines("statuses", o.GetStatuses()...)
+	k.require(t == nil || t.GetStatus() >= uint32(registry.TransferPending) && t.GetStatus() <= uint32(registry.TransferServerCancelled) &&
+		t.GetRequester() != "" && t.GetRequestedAtMs() != 0 && t.GetActAtMs() != 0, "transfer", "", "a transfer has a status, a requester and its two dates")
+	k.require(o.GetSponsor() != "" || o.GetKind() == uint32(registry.KindRegistrar), "sponsor", "", "an object has a registrar")
+	switch o.GetKind() {
+	case uint32(registry.KindRegistrar):
+		c := o.GetRegistrar()
+		k.lines("name", c.GetName(), c.GetEmail(), c.GetUrl())
+		k.registrarCreate(&fsmpb.RegistrarCreate{Id: o.GetKey(), Roid: unusedID, Currency: c.GetCurrency(), Tlds: c.GetTlds(), Public: c.GetPublic()})
+	case uint32(registry.KindContact):
+		k.require(o.GetKey() != "", "id", "", "a contact has an id")
+		k.importedContact(o.GetContact())
+	case uint32(registry.KindHost):
+		k.hostCreate(&fsmpb.HostCreate{Name: o.GetKey(), Roid: unusedID, Addresses: o.GetHost().GetAddresses(), Ttls: o.GetHost().GetTtls()})
+		if o.GetFormerName() != "" {
+			k.name("former_name", o.GetFormerName())
+		}
+	case uint32(registry.KindDomain):
+		k.importedDomain(o)
+	default:
+		k.require(false, "kind", "", "registrars, contacts, hosts and domains can be imported")
+	}
+}
+
+// lines checks texts that did not come through EPP, whose schemas keep line breaks out of what WHOIS shows.
+func (k *checker) lines(field string, texts ...string) {
+	for _, s := range texts {
+		k.text(field, s)
+		k.require(!strings.ContainsFunc(s, func(c rune) bool { return c < ' ' }), field, "", "the text has a control character")
+	}
+}
+
+func (k *checker) importedContact(c *fsmpb.ContactCreate) {
+	k.contactCreate(&fsmpb.ContactCreate{Id: unusedID, Roid: unusedID, Postal: c.GetPostal(), Voice: c.GetVoice(), Fax: c.GetFax(), Email: c.GetEmail()})
+	k.lines("email", c.GetEmail(), c.GetAdditionalEmail().GetAddress())
+	k.lines("voice", c.GetVoice().GetNumber(), c.GetVoice().GetExtension(), c.GetFax().GetNumber(), c.GetFax().GetExtension())
+	for _, p := range c.GetPostal() {
+		k.lines("postalInfo", p.GetName(), p.GetOrganization(), p.GetCity(), p.GetStateProvince(), p.GetPostalCode())
+		k.lines("street", p.GetStreet()...)
+		k.require(p.GetCountryCode() != "", "cc", "", "an address has a country code")
+	}
+	k.count("disclose", len(c.GetDisclose().GetFields()), maxDiscloseFields)
+	for _, field := range c.GetDisclose().GetFields() {
+		known := []string{"name.int", "name.loc", "org.int", "org.loc", "addr.int", "addr.loc", "voice", "fax", "email"}
+		k.require(slices.Contains(known, field), "disclose", field, "no such field can be disclosed (RFC 5733 section 2.9)")
+	}
+}
+
+func (k *checker) importedDomain(o *fsmpb.ImportedObject) {
+	c := o.GetDomain()
+	k.domainCreate(&fsmpb.DomainCreate{
+		Name: o.GetKey(), Roid: unusedID, Registrant: c.GetRegistrant(), Contacts: c.GetContacts(), NameServers: c.GetNameServers(),
+		HostAttributes: c.GetHostAttributes(), Ds: c.GetDs(), Keys: c.GetKeys(), Ttls: c.GetTtls(), IdnTable: c.GetIdnTable(),
+	})
+	k.require(o.GetExpiresAtMs() != 0, "expires_at", "", "a domain has a date of expiry")
+	k.require(len(c.GetDs()) == 0 || len(c.GetKeys()) == 0, "ds", "", "a domain has DS records or keys, not both (RFC 5910 section 4)")
+	k.count("grace", len(o.GetPeriods()), maxImportedPeriods)
+	for _, p := range o.GetPeriods() {
+		grace, phase := periodOf(p)
+		k.require(grace != 0 || phase != registry.PhaseNone, "grace", p.GetStatus(), "RFC 3915 has no such period")
+		k.require(p.GetEndsAtMs() != 0, "grace", p.GetStatus(), "a period has an end")
+		k.instant("grace", p.GetEndsAtMs())
+	}
+}

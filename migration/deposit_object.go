@@ -1,0 +1,205 @@
+package migration
+
+import (
+	"encoding/xml"
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	"cadastre/escrow"
+	"cadastre/registry"
+)
+
+// maxObjectDepth is twice what the schemas have.
+const maxObjectDepth = 10
+
+// xmlObject is an object of the XML model while it is read.
+type xmlObject struct {
+	*record
+	// words are the texts so far of a DS record, key or host attribute.
+	words []string
+	// form is that of the postal address that is open, and addresses counts them.
+	form      string
+	addresses int
+}
+
+func (x *document) object(e *xml.StartElement, r *record) error {
+	if err := x.element(&xmlObject{record: r}, e, "", 0); err != nil {
+		return err
+	}
+	x.found(r)
+	return nil
+}
+
+// element reads one that has begun.
+func (x *document) element(o *xmlObject, e *xml.StartElement, parent string, depth int) error {
+	if depth > maxObjectDepth {
+		return fmt.Errorf("the elements of an object lie more than %d deep", maxObjectDepth)
+	}
+	if schemaOf(e.Name.Space) == "" {
+		return x.passOver(e)
+	}
+	o.begin(e, parent)
+	for x.text = x.text[:0]; ; {
+		token, err := x.decoder.Token()
+		if err != nil {
+			return err
+		}
+		switch token := token.(type) {
+		case xml.StartElement:
+			if err := x.element(o, &token, e.Name.Local, depth+1); err != nil {
+				return err
+			}
+			x.text = x.text[:0]
+		case xml.CharData:
+			x.text = append(x.text, token...)
+		case xml.ProcInst:
+			fact, escaped, _ := strings.Cut(string(token.Inst), " ")
+			if value, err := url.PathUnescape(escaped); err == nil && token.Target == escrow.ExtraTarget {
+				o.set(strings.ToLower(fact), value)
+			}
+		case xml.EndElement:
+			o.end(e, parent, string(x.text))
+			return nil
+		}
+	}
+}
+
+func (o *xmlObject) begin(e *xml.StartElement, parent string) {
+	switch name := e.Name.Local; {
+	case name == "keyData" && parent == "dsData":
+		o.words = append(o.words, keyMark)
+	case name == "postalInfo":
+		o.form = attribute(e, "type")
+		o.addresses++
+	case name == "disclose" && o.kind() == registry.KindContact:
+		made(&o.Contact.Disclose).Flag = o.flag("disclose", attribute(e, "flag"))
+	}
+}
+
+// end takes an element whose meaning depends on the one around it, and leaves the others to leaf.
+func (o *xmlObject) end(e *xml.StartElement, parent, text string) {
+	switch name := e.Name.Local; parent {
+	case "dsData", "keyData", "hostAttr":
+		o.words = append(o.words, printable(text))
+	case "postalInfo", "addr":
+		if o.kind() == registry.KindContact {
+			o.setPostal(factOf(name), o.form, printable(text))
+		} else if o.addresses == 1 { // a registrar has one here
+			o.set(factOf(name), text)
+		}
+	case "disclose":
+		if d := o.GetContact().GetDisclose(); d != nil {
+			d.Fields = append(d.Fields, strings.TrimSuffix(name+"."+attribute(e, "type"), "."))
+		}
+	case "whoisInfo":
+		if name == "name" {
+			o.set("whois_server", text)
+		}
+	case "trnData":
+		o.set(transferFactOf(name), text)
+	default:
+		o.leaf(e, text)
+	}
+}
+
+func (o *xmlObject) leaf(e *xml.StartElement, text string) {
+	switch name := e.Name.Local; name {
+	case "dsData", "keyData", "hostAttr":
+		o.set(factOf(name), strings.Join(o.words, " "))
+		o.words = o.words[:0]
+	case "status":
+		o.set("statuses", attribute(e, "s"))
+		o.set("state", text) // of a registrar
+	case "rgpStatus":
+		period := attribute(e, "s")
+		end := strings.TrimPrefix(strings.TrimSpace(text), escrow.EndDate)
+		if _, err := time.Parse(time.RFC3339, end); err == nil { // the text may be any remark
+			period += " until " + end
+		}
+		o.set("grace", period)
+	case "contact":
+		o.addContact(attribute(e, "type"), text)
+	case "voice", "fax":
+		o.set(name, text)
+		o.set(name+"_extension", attribute(e, "x"))
+	case "nameState":
+		o.Statuses = []string{printable(text)}
+	default:
+		o.set(factOf(name), text)
+	}
+}
+
+func (r *record) addContact(role, id string) {
+	if r.kind() == registry.KindDomain && !r.set("contact_"+strings.ToLower(role), id) {
+		r.fail("the type of a contact", role, "admin, tech or billing")
+	}
+}
+
+// factOf translates the name of an element; some are called as their facts are.
+func factOf(element string) string {
+	switch element {
+	case "aName":
+		return "name"
+	case "clID":
+		return "sponsor"
+	case "crRr":
+		return "creator"
+	case "upRr":
+		return "updater"
+	case "crDate":
+		return "created_at"
+	case "upDate":
+		return "updated_at"
+	case "exDate":
+		return "expires_at"
+	case "trDate":
+		return "transferred_at"
+	case "idnTableId":
+		return "idn"
+	case "hostObj":
+		return "name_servers"
+	case "hostAttr":
+		return "host_attributes"
+	case "dsData":
+		return "ds"
+	case "keyData":
+		return "key"
+	case "maxSigLife":
+		return "max_sig_life_seconds"
+	case "addr":
+		return "addresses"
+	case "org":
+		return "organization"
+	case "sp":
+		return "state_province"
+	case "pc":
+		return "postal_code"
+	case "cc":
+		return "country_code"
+	case "gurid":
+		return "iana_id"
+	default:
+		return element
+	}
+}
+
+func transferFactOf(element string) string {
+	switch element {
+	case "trStatus":
+		return "transfer_status"
+	case "reRr":
+		return "transfer_requester"
+	case "reDate":
+		return "transfer_requested_at"
+	case "acRr":
+		return "transfer_losing"
+	case "acDate":
+		return "transfer_act_at"
+	case "exDate":
+		return "transfer_expires_at"
+	default:
+		return factOf(element)
+	}
+}

@@ -1,0 +1,102 @@
+package migration
+
+import (
+	"strings"
+
+	"cadastre/registry"
+)
+
+// csvRow is a row of a table in the CSV model.
+type csvRow struct {
+	table  *csvTable
+	values []string
+}
+
+// words returns the values of some fields, with spaces between.
+func (row csvRow) words(elements ...string) string {
+	var words []string
+	for _, element := range elements {
+		for i, f := range row.table.Fields.All {
+			if f.element == element {
+				words = append(words, printable(row.values[i]))
+			}
+		}
+	}
+	return strings.TrimSpace(strings.Join(words, " "))
+}
+
+func (m *run) csvRow(row csvRow, r *record) {
+	for i := range row.values {
+		if value := printable(row.values[i]); value != "" {
+			row.take(r, &row.table.Fields.All[i], value)
+		}
+	}
+	switch row.table.Name {
+	case "dnssec":
+		ds, key := row.words("keyTag", "dsAlg", "digestType", "digest"), row.words("flags", "protocol", "keyAlg", "pubKey")
+		if ds != "" && key != "" {
+			ds, key = ds+" "+keyMark+" "+key, ""
+		}
+		r.set("ds", ds)
+		r.set("key", key)
+	case "domainNameServers":
+		if r.Roid = row.words("otherRoid"); r.GetRoid() != "" && r.GetDomain() != nil && len(r.GetDomain().GetNameServers()) == 0 {
+			r.role = roleMention
+			m.keep(m.byROID.add(r.GetRoid(), r))
+			return
+		}
+		r.Roid = ""
+	}
+	m.found(r)
+}
+
+func (row csvRow) take(r *record, f *csvField, value string) {
+	switch f.element {
+	case "status":
+		r.set("statuses", value)
+		r.set("state", value) // of a registrar
+	case "rgpStatus":
+		r.set("grace", value)
+	case "nameState":
+		r.Statuses = []string{value}
+	case "voiceExt", "faxExt":
+		r.set(strings.TrimSuffix(f.element, "Ext")+"_extension", value)
+	case "otherId":
+		r.addContact(row.words("contactType"), value)
+	case "otherName":
+		r.set("host_attributes", row.words("otherName", "otherAddr"))
+	case "otherGurid":
+		if r.GetSponsor() == "" {
+			r.Sponsor = byIANAID + value
+		}
+	case "name", "org", "street", "city", "sp", "pc", "cc":
+		fact := factOf(f.element)
+		if r.kind() == registry.KindContact && (f.IsLoc || row.words("postalType") == "loc") {
+			fact += "_loc"
+		}
+		r.set(fact, value)
+	default:
+		if field, found := strings.CutPrefix(f.element, "disclose"); found && r.kind() == registry.KindContact {
+			r.disclose(strings.ToLower(field), r.flag(f.element, value))
+		} else if strings.HasSuffix(row.table.Name, "Transfer") {
+			r.set(transferFactOf(f.element), value)
+		} else {
+			r.set(factOf(f.element), value)
+		}
+	}
+}
+
+// disclose takes a column such as flag, email or nameloc.
+func (r *record) disclose(field string, isSet bool) {
+	d := made(&r.Contact.Disclose)
+	for _, form := range []string{"int", "loc"} {
+		if name, found := strings.CutSuffix(field, form); found {
+			field = name + "." + form
+		}
+	}
+	if field == "flag" {
+		d.Flag = isSet
+	} else if isSet {
+		d.Fields = append(d.Fields, field)
+	}
+}

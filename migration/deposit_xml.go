@@ -1,0 +1,204 @@
+package migration
+
+import (
+	"bufio"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"cadastre/registry"
+)
+
+const (
+	// readOctets is what is read from a file at once.
+	readOctets = 64 << 10
+	// maxUnknownKinds bounds the kinds of foreign elements that are told apart.
+	maxUnknownKinds = 100
+)
+
+// document is the XML of a deposit while it is read.
+type document struct {
+	*run
+	deposit *deposit
+	in      *bounded
+	decoder *xml.Decoder
+	at      *record
+	unknown map[string]bool
+	text    []byte
+}
+
+func (m *run) readXML(d *deposit, in io.Reader) error {
+	x := &document{run: m, deposit: d, at: m.place(d.file, d.number), unknown: map[string]bool{}}
+	x.in = &bounded{from: transform.NewReader(bufio.NewReaderSize(in, readOctets), unicode.BOMOverride(encoding.Nop.NewDecoder()))}
+	x.decoder = xml.NewDecoder(x.in)
+	x.decoder.CharsetReader = decoded
+	if err := x.children(x.root); !errors.Is(err, io.EOF) {
+		line, _ := x.decoder.InputPos()
+		return fmt.Errorf("line %d: %w", line, err)
+	}
+	return nil
+}
+
+// decoded returns a text of the encoding in UTF-8; one in UTF-16 is known by its first octets.
+func decoded(name string, in io.Reader) (io.Reader, error) {
+	switch plain(name) {
+	case "", "utf8", "utf16", "usascii":
+		return in, nil
+	case "iso88591", "latin1", "windows1252":
+		return charmap.Windows1252.NewDecoder().Reader(in), nil
+	default:
+		return nil, fmt.Errorf("the encoding %q is none of UTF-8, UTF-16, ISO-8859-1 and Windows-1252", name)
+	}
+}
+
+// children calls fn, which reads it to its end, for each element until the end of the one that is open.
+func (x *document) children(fn func(*xml.StartElement) error) error {
+	for x.failed() == nil {
+		x.in.taken = 0
+		token, err := x.decoder.Token()
+		if err != nil {
+			return err
+		}
+		switch token := token.(type) {
+		case xml.StartElement:
+			x.at.line, _ = x.decoder.InputPos()
+			if err := fn(&token); err != nil {
+				return err
+			}
+		case xml.EndElement:
+			return nil
+		}
+	}
+	return x.failed()
+}
+
+func attribute(e *xml.StartElement, name string) string {
+	for _, a := range e.Attr {
+		if a.Name.Local == name && a.Name.Space == "" {
+			return strings.TrimSpace(a.Value)
+		}
+	}
+	return ""
+}
+
+// schemaOf returns the short name of one of the IETF's namespaces, such as rdeDomain; "" for others.
+func schemaOf(uri string) string {
+	if rest, found := strings.CutPrefix(uri, "urn:ietf:params:xml:ns:"); found {
+		name, _, _ := strings.Cut(rest, "-")
+		return name
+	}
+	return ""
+}
+
+// kindOf returns the objects of a schema of either model, 0 if there are none to be imported.
+func kindOf(schema string) registry.ObjectKind {
+	switch schema {
+	case "rdeDomain", "csvDomain":
+		return registry.KindDomain
+	case "rdeHost", "csvHost":
+		return registry.KindHost
+	case "rdeContact", "csvContact":
+		return registry.KindContact
+	case "rdeRegistrar", "csvRegistrar":
+		return registry.KindRegistrar
+	case "rdeNNDN", "csvNNDN":
+		return kindReserved
+	default:
+		return 0
+	}
+}
+
+func (x *document) root(e *xml.StartElement) error {
+	d := x.deposit
+	if schemaOf(e.Name.Space) != "rde" || e.Name.Local != "deposit" || d.kind != "" {
+		return fmt.Errorf("found <%s> where a document has its one <rde:deposit> (RFC 8909 section 5.1)", e.Name.Local)
+	}
+	d.kind, d.id, d.prevID = attribute(e, "type"), attribute(e, "id"), attribute(e, "prevId")
+	d.resend = (&record{}).number("resend", attribute(e, "resend")) // 0 if there is none
+	if d.kind != "FULL" && d.kind != "DIFF" && d.kind != "INCR" {
+		return fmt.Errorf("the type %q is none of FULL, DIFF and INCR", d.kind)
+	}
+	return x.children(func(e *xml.StartElement) error {
+		switch e.Name.Local {
+		case "watermark":
+			var text string
+			err := x.decoder.DecodeElement(&text, e)
+			d.watermark, _ = parseTime(strings.TrimSpace(text), time.DateOnly, time.UTC) // the caller misses it
+			return err
+		case "deletes":
+			return x.children(func(e *xml.StartElement) error { return x.item(e, roleDeletion) })
+		case "contents":
+			return x.children(func(e *xml.StartElement) error { return x.item(e, roleWhole) })
+		default:
+			return x.decoder.Skip()
+		}
+	})
+}
+
+// item reads a child of the deletions or of the contents.
+func (x *document) item(e *xml.StartElement, as role) error {
+	schema := schemaOf(e.Name.Space)
+	switch kind := kindOf(schema); {
+	case schema == "rdeHeader":
+		return x.header(e)
+	case schema == "rdeIDN" || schema == "csvIDN" || schema == "rdeEppParams" || schema == "rdePolicy": // the TLD's policy says that here
+		return x.decoder.Skip()
+	case kind == 0:
+		return x.passOver(e)
+	case strings.HasPrefix(schema, "csv"):
+		return x.children(func(e *xml.StartElement) error {
+			table := &csvTable{kind: kind, role: as}
+			if x.deposit.tables = append(x.deposit.tables, table); len(x.deposit.tables) > maxDepositFiles {
+				return fmt.Errorf("it defines more than %d tables", maxDepositFiles)
+			}
+			return x.decoder.DecodeElement(table, e)
+		})
+	case as == roleDeletion:
+		return x.children(func(e *xml.StartElement) error { return x.object(e, x.at.beside(kind, "", as)) })
+	default:
+		return x.object(e, x.at.beside(kind, "", as))
+	}
+}
+
+// passOver skips an element that nothing here stands for, and says so once.
+func (x *document) passOver(e *xml.StartElement) error {
+	if name := "<" + e.Name.Local + "> of " + e.Name.Space; !x.unknown[name] && len(x.unknown) < maxUnknownKinds {
+		x.unknown[name] = true
+		x.lose(nil, "%s, from line %d on: the elements %s are not taken over", x.deposit.file, x.at.line, name)
+	}
+	return x.decoder.Skip()
+}
+
+func (x *document) header(e *xml.StartElement) error {
+	var header struct {
+		TLD    string `xml:"tld"`
+		Counts []struct {
+			URI       string `xml:"uri,attr"`
+			RCDN      string `xml:"rcdn,attr"`
+			Registrar string `xml:"registrarId,attr"`
+			Objects   int    `xml:",chardata"`
+		} `xml:"count"`
+	}
+	if err := x.decoder.DecodeElement(&header, e); err != nil {
+		return err
+	}
+	x.deposit.tld = canonicalName(strings.TrimPrefix(printable(header.TLD), "."))
+	isTotal := map[registry.ObjectKind]bool{}
+	for _, count := range header.Counts {
+		switch kind := kindOf(schemaOf(strings.TrimSpace(count.URI))); {
+		case count.RCDN == "" && count.Registrar == "":
+			x.deposit.counted[kind], isTotal[kind] = count.Objects, true
+		case !isTotal[kind]:
+			x.deposit.counted[kind] += count.Objects
+		}
+	}
+	return nil
+}

@@ -1,0 +1,207 @@
+package migration
+
+import (
+	"bufio"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/escrow"
+	"cadastre/escrow/sealed"
+	"cadastre/registry"
+)
+
+// maxDepositFiles bounds the files of one deposit; RFC 9022 knows eighteen kinds.
+const maxDepositFiles = 1000
+
+// Deposits are a full deposit and those that build on it, in any order.
+type Deposits struct {
+	// Files are XML documents with their CSV files beside them, tar archives, or encrypted ones with all their parts.
+	Files []string
+	// Key decrypts them. Signer, if there is one, must have signed each.
+	Key, Signer sealed.Keys
+	// RegistrarIDs is a file with rows old,new; "" for none.
+	RegistrarIDs string
+}
+
+// deposit is what one says of itself.
+type deposit struct {
+	number                      int
+	file, kind, id, prevID, tld string
+	resend                      uint32
+	watermark                   time.Time
+	counted                     map[registry.ObjectKind]int
+	tables                      []*csvTable
+	// packed are the other files of an archive, nil if it is none.
+	packed map[string]*os.File
+}
+
+func (s *Deposits) read(m *run) error {
+	if err := m.readRegistrarIDs(s.RegistrarIDs); err != nil {
+		return err
+	}
+	// What a pattern of the shell brings along: tables are named by their document, reports are about one.
+	groups, err := escrow.GroupFiles(slices.DeleteFunc(slices.Clone(s.Files), func(file string) bool {
+		return slices.Contains([]string{".csv", ".rep", ".skipped"}, filepath.Ext(strings.TrimSuffix(file, ".gz")))
+	}))
+	if err != nil {
+		return err
+	}
+	var all []*deposit
+	for i, parts := range groups {
+		d := &deposit{number: i, file: parts[0], counted: map[registry.ObjectKind]int{}}
+		if err := s.readOne(m, d, parts); err != nil {
+			return fmt.Errorf("%s: %w", d.file, err)
+		}
+		if name, err := escrow.ParseFileName(filepath.Base(d.file)); err == nil && name.Type == escrow.Thin {
+			m.obstruct("%s is a thin deposit, which has no contacts, glue or DS records: take a full one", d.file)
+		}
+		all = append(all, d)
+	}
+	if len(all) == 0 {
+		return errors.New("none of the files is a deposit: name its .xml, .tar or .ryde file")
+	}
+	m.order(all)
+	return nil
+}
+
+func (s *Deposits) readOne(m *run, d *deposit, parts []string) error {
+	var pieces []io.Reader
+	for _, part := range parts {
+		f, err := os.Open(part)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = f.Close() }() // only read
+		if err := s.checkSignature(f); err != nil {
+			return err
+		}
+		pieces = append(pieces, f)
+	}
+	defer func() {
+		for _, f := range d.packed {
+			_ = f.Close() // what matters was read
+		}
+	}()
+	var err error
+	member := func(name string, file io.Reader) error { return m.readMember(d, path.Base(name), file) }
+	switch in := io.MultiReader(pieces...); filepath.Ext(d.file) {
+	case ".ryde", ".gpg", ".pgp":
+		if len(s.Key) == 0 {
+			return errors.New("it is encrypted: --pgp-key FILE names the private key")
+		}
+		d.packed = map[string]*os.File{}
+		err = sealed.Unpack(in, s.Key, member)
+	case ".tar":
+		d.packed = map[string]*os.File{}
+		err = sealed.EachFile(bufio.NewReader(in), member)
+	default:
+		err = m.readXML(d, in)
+	}
+	if err != nil {
+		return err
+	}
+	if d.watermark.IsZero() {
+		return errors.New("it holds no deposit with a watermark (RFC 8909 section 5.1)")
+	}
+	return m.readCSVTables(d)
+}
+
+func (s *Deposits) checkSignature(f *os.File) error {
+	if len(s.Signer) == 0 {
+		return nil
+	}
+	signature, err := os.Open(strings.TrimSuffix(f.Name(), filepath.Ext(f.Name())) + ".sig")
+	if err != nil {
+		return fmt.Errorf("check its signature: %w", err)
+	}
+	defer func() { _ = signature.Close() }() // only read
+	if err := sealed.CheckSignature(f, signature, s.Signer); err != nil {
+		return err
+	}
+	_, err = f.Seek(0, io.SeekStart)
+	return err
+}
+
+// readMember reads the document of an archive, and keeps its other files until that has said what they are. They get no name on disk.
+func (m *run) readMember(d *deposit, name string, file io.Reader) error {
+	if strings.HasSuffix(name, ".xml") && !strings.HasPrefix(name, ".") && d.kind == "" {
+		return m.readXML(d, file)
+	}
+	if d.packed[name] != nil || len(d.packed) == maxDepositFiles {
+		return fmt.Errorf("it has two files called %q, or more than %d files", name, maxDepositFiles)
+	}
+	f, err := os.CreateTemp(m.Dir, ".import-*")
+	if err != nil {
+		return err
+	}
+	d.packed[name] = f
+	if err := os.Remove(f.Name()); err != nil {
+		return err
+	}
+	_, err = io.Copy(f, file)
+	return err
+}
+
+// order finds the deposits that count: the last full one, the last incremental one after it, and the differential ones after those.
+func (m *run) order(all []*deposit) {
+	m.ranks = make([]int, len(all))
+	slices.SortStableFunc(all, func(a, b *deposit) int {
+		return cmp.Or(a.watermark.Compare(b.watermark), a.after(b)-b.after(a), cmp.Compare(a.resend, b.resend))
+	})
+	var chain []*deposit
+	for _, d := range all {
+		switch last := len(chain) - 1; {
+		case d.tld != all[0].tld:
+			m.obstruct("%s is of .%s and %s of .%s: import one TLD after the other", d.file, d.tld, all[0].file, all[0].tld)
+		case d.kind == "FULL" || last < 0:
+			chain = []*deposit{d}
+		case d.kind == "INCR":
+			chain = append(chain[:1], d)
+		case d.id == chain[last].id && d.kind == chain[last].kind: // made again
+			chain[last] = d
+		default:
+			chain = append(chain, d)
+		}
+	}
+	for i, d := range chain {
+		switch {
+		case i == 0 && d.kind != "FULL":
+			m.obstruct("%s has only changes: name the full deposit before it too, and all between them", d.file)
+		case d.kind == "DIFF" && d.prevID != chain[i-1].id:
+			m.obstruct("%s builds on the deposit %s, but the one before it here is %s: one is missing", d.file, d.prevID, chain[i-1].id)
+		}
+		m.ranks[d.number], m.asOf, m.counted = i+1, d.watermark, d.counted
+		m.summary.Deposits = append(m.summary.Deposits, printable(fmt.Sprintf("%s of .%s, %s, %s", d.id, d.tld, d.kind, d.watermark.Format(time.RFC3339))))
+	}
+	for _, d := range all {
+		if m.ranks[d.number] == 0 && d.tld == all[0].tld {
+			m.note(nil, "%s is not used: a later deposit has all that counts of it", d.file)
+		}
+	}
+	if tld := registry.DomainName(all[0].tld); m.TLDs[tld] != nil {
+		m.tlds[tld] = true
+	}
+	if m.asOf.After(m.Now) {
+		m.note(nil, "the watermark %s lies after registry time, %s", m.asOf.Format(time.RFC3339), m.Now.Format(time.RFC3339))
+	}
+}
+
+// after weighs why a deposit comes after another of the same watermark: it builds on that, or makes it needless.
+func (d *deposit) after(other *deposit) int {
+	switch {
+	case d.kind != "FULL" && d.prevID == other.id:
+		return 2
+	case d.kind == "FULL":
+		return 1
+	default:
+		return 0
+	}
+}

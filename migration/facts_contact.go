@@ -1,0 +1,127 @@
+package migration
+
+import (
+	"strings"
+
+	"cadastre/fsm/fsmpb"
+)
+
+// maxProvinceCodeChars is that of ISO 3166-2.
+const maxProvinceCodeChars = 3
+
+func (r *record) setContact(fact, value string) bool {
+	c := r.Contact
+	switch fact {
+	case "id":
+		r.Key = value
+	case "email":
+		c.Email = value
+	case "additional_email", "primary_email":
+		address, isPrimary := strings.CutSuffix(strings.TrimPrefix(value, "address="), " primary=true")
+		c.AdditionalEmail = &fsmpb.AdditionalEmail{Address: address, Primary: isPrimary || fact == "primary_email"}
+	case "voice":
+		made(&c.Voice).Number = value
+	case "voice_extension":
+		made(&c.Voice).Extension = value
+	case "fax":
+		made(&c.Fax).Number = value
+	case "fax_extension":
+		made(&c.Fax).Extension = value
+	case "disclosed", "not_disclosed":
+		made(&c.Disclose).Flag = fact == "disclosed"
+		c.Disclose.Fields = append(c.Disclose.Fields, items(value)...)
+	default:
+		if field, isLocal := strings.CutSuffix(fact, "_loc"); isLocal {
+			return r.setPostal(field, "loc", value)
+		}
+		return r.setPostal(strings.TrimSuffix(fact, "_int"), "int", value)
+	}
+	return true
+}
+
+// postal returns the address of the form, which it adds if there is none.
+func (r *record) postal(form string) *fsmpb.PostalInfo {
+	c := r.Contact
+	for _, p := range c.GetPostal() {
+		if p.GetType() == form {
+			return p
+		}
+	}
+	c.Postal = append(c.Postal, &fsmpb.PostalInfo{Type: form})
+	return c.Postal[len(c.Postal)-1]
+}
+
+func (r *record) setPostal(field, form, value string) bool {
+	switch field {
+	case "name":
+		r.postal(form).Name = value
+	case "organization":
+		r.postal(form).Organization = value
+	case "street":
+		p := r.postal(form)
+		p.Street = append(p.Street, value)
+	case "city":
+		r.postal(form).City = value
+	case "state_province":
+		r.postal(form).StateProvince = value
+	case "postal_code":
+		r.postal(form).PostalCode = value
+	case "country_code":
+		r.postal(form).CountryCode = strings.ToUpper(value)
+	case "address":
+		divideAddress(r.postal(form), strings.Split(value, ", "))
+	default:
+		return false
+	}
+	return true
+}
+
+// divideAddress reads "street, city, province, postal code, country" from its end. All but city and country may be missing, so that a
+// postal code is told by a digit and a province by being a code.
+func divideAddress(p *fsmpb.PostalInfo, parts []string) {
+	take := func(into *string, is func(string) bool) {
+		if last := len(parts) - 1; last > 0 && is(parts[last]) {
+			*into, parts = parts[last], parts[:last]
+		}
+	}
+	take(&p.CountryCode, func(string) bool { return true })
+	take(&p.PostalCode, func(s string) bool { return strings.ContainsAny(s, "0123456789") })
+	take(&p.StateProvince, func(s string) bool { return len(s) <= maxProvinceCodeChars && s == strings.ToUpper(s) })
+	p.City, p.Street = parts[len(parts)-1], parts[:len(parts)-1]
+}
+
+func (r *record) setRegistrar(fact, value string) bool {
+	c, p := r.Registrar, r.Registrar.GetPublic()
+	public := map[string]**string{
+		"city": &p.City, "state_province": &p.StateProvince, "postal_code": &p.PostalCode, "phone": &p.Phone, "voice": &p.Phone, "fax": &p.Fax,
+		"abuse_email": &p.AbuseEmail, "abuse_phone": &p.AbusePhone, "rdap_base_url": &p.RdapBaseUrl,
+	}
+	switch fact {
+	case "id":
+		r.Key = value
+	case "name":
+		c.Name = value
+	case "email":
+		c.Email = value
+	case "url":
+		c.Url = value
+	case "iana_id":
+		c.IanaId = r.number(fact, value)
+	case "currency":
+		c.Currency = strings.ToUpper(value)
+	case "state":
+		r.Statuses = []string{value}
+	case "street":
+		p.Street = new(strings.TrimSpace(p.GetStreet() + "\n" + value))
+	case "country_code":
+		p.CountryCode = new(strings.ToUpper(value))
+	case "whois_server":
+		p.WhoisServer = new(canonicalName(value))
+	default:
+		if public[fact] == nil {
+			return false
+		}
+		*public[fact] = &value
+	}
+	return true
+}

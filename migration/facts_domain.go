@@ -1,0 +1,114 @@
+package migration
+
+import (
+	"encoding/base64"
+	"encoding/hex"
+	"strings"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// keyMark stands between a DS record and the key that it was made of.
+const keyMark = "key"
+
+func (r *record) setDomain(fact, value string) bool {
+	d := r.Domain
+	switch fact {
+	case "registrant":
+		d.Registrant = value
+	case "contact_admin", "contact_tech", "contact_billing":
+		d.Contacts = append(d.Contacts, &fsmpb.DomainContact{Role: strings.TrimPrefix(fact, "contact_"), Id: value})
+	case "name_servers":
+		for _, name := range items(value) {
+			d.NameServers = append(d.NameServers, canonicalName(name))
+		}
+	case "host_attributes":
+		name, addresses, _ := strings.Cut(strings.TrimPrefix(value, "name="), " ")
+		d.NameServers = append(d.NameServers, canonicalName(name))
+		if glue := r.addresses(items(strings.TrimPrefix(addresses, "addresses="))); len(glue) > 0 {
+			d.HostAttributes = append(d.HostAttributes, &fsmpb.HostAttribute{Name: canonicalName(name), Addresses: glue})
+		}
+	case "ds":
+		d.Ds = append(d.Ds, r.signer(value))
+	case "key":
+		d.Keys = append(d.Keys, r.publicKey(value))
+	case "max_sig_life_seconds":
+		d.MaxSigLifeSeconds = r.number(fact, value)
+	case "idn":
+		d.IdnTable, _, _ = strings.Cut(strings.TrimPrefix(value, "table="), " ")
+	case "ttl_ns", "ttl_ds":
+		d.Ttls = append(d.Ttls, r.ttl(fact, value))
+	case "has_registry_lock":
+		r.HasRegistryLock = r.flag(fact, value)
+	case "grace", "deletion_phase":
+		r.setPeriod(fact, value)
+	case "phase_ends_at": // the phase may be in a later column
+		r.period("").EndsAtMs = r.millis(fact, value)
+	default:
+		return false
+	}
+	return true
+}
+
+// setPeriod reads "add", "addPeriod" or "add until 2027-03-01T00:00:00Z".
+func (r *record) setPeriod(fact, value string) {
+	name, end, hasEnd := strings.Cut(value, " until ")
+	status, found := periodNamed(name)
+	if !found {
+		status, found = periodNamed(name + "Period")
+	}
+	if !found {
+		r.fail(fact, value, `a period of RFC 3915, such as "auto-renew until 2027-03-01" or "redemption"`)
+		return
+	}
+	if period := r.period(status); hasEnd {
+		end, _, _ = strings.Cut(end, ",")
+		period.EndsAtMs = max(period.GetEndsAtMs(), r.millis(fact, end))
+	}
+}
+
+func periodNamed(word string) (registry.RGPStatus, bool) {
+	return spelled(word, registry.RGPAddPeriod, registry.RGPRenewPeriod, registry.RGPAutoRenewPeriod, registry.RGPTransferPeriod,
+		registry.RGPRedemptionPeriod, registry.RGPPendingRestore, registry.RGPPendingDelete)
+}
+
+// period returns that of the status, which it adds if there is none.
+func (r *record) period(status registry.RGPStatus) *fsmpb.ImportedPeriod {
+	for _, p := range r.GetPeriods() {
+		if p.GetStatus() == string(status) {
+			return p
+		}
+	}
+	r.Periods = append(r.Periods, &fsmpb.ImportedPeriod{Status: string(status)})
+	return r.Periods[len(r.Periods)-1]
+}
+
+func (r *record) signer(value string) *fsmpb.DelegationSigner {
+	text, key, hasKey := strings.Cut(value, " "+keyMark+" ")
+	numbers, digest := r.rdata("ds", text, hex.DecodeString, "key tag, algorithm, digest type and the digest in hexadecimal")
+	ds := &fsmpb.DelegationSigner{KeyTag: numbers[0], Algorithm: numbers[1], DigestType: numbers[2], Digest: digest}
+	if hasKey {
+		ds.Key = r.publicKey(key)
+	}
+	return ds
+}
+
+func (r *record) publicKey(value string) *fsmpb.PublicKey {
+	numbers, data := r.rdata("key", value, base64.StdEncoding.DecodeString, "flags, protocol, algorithm and the key in base 64")
+	return &fsmpb.PublicKey{Flags: numbers[0], Protocol: numbers[1], Algorithm: numbers[2], Data: data}
+}
+
+// rdata reads three numbers and octets, as zone files have them for DS records and keys.
+func (r *record) rdata(fact, value string, decode func(string) ([]byte, error), want string) (numbers [3]uint32, data []byte) {
+	words := strings.Fields(value)
+	data, err := decode(strings.Join(words[min(len(numbers), len(words)):], ""))
+	if err != nil || len(data) == 0 {
+		r.fail(fact, value, want)
+		return numbers, nil
+	}
+	for i := range numbers {
+		numbers[i] = r.number(fact, words[i])
+	}
+	return numbers, data
+}

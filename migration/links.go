@@ -1,0 +1,95 @@
+package migration
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// A domain gets only contacts that came with it: one that is here under the same id may be a stranger. So the ids that domains
+// name are sorted together with those of the contacts that arrived. A key is the id without case, and one of these:
+const (
+	linkArrived = "\x00\x01" // the line has the id there and here
+	linkNamed   = "\x00\x02" // the line has the id and the domain
+	linkROID    = "\x00\x03" // the key is a ROID, the line its object
+)
+
+func (m *run) noteContacts(domain *record) {
+	ids := []string{domain.GetDomain().GetRegistrant()}
+	for _, c := range domain.GetDomain().GetContacts() {
+		ids = append(ids, c.GetId())
+	}
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		if id != "" {
+			m.keep(m.links.Add([]byte(strings.ToLower(id)+linkNamed), id+"\x00"+domain.GetKey()))
+		}
+	}
+}
+
+func (m *run) noteContactHere(r *record, outcome fsm.ImportOutcome) {
+	here := r.GetKey()
+	if outcome&fsm.ImportOtherID != 0 {
+		here = string(fsm.OtherContactID(r.ImportedObject))
+	}
+	m.keep(m.links.Add([]byte(strings.ToLower(r.GetKey())+linkArrived), r.GetKey()+"\x00"+here))
+}
+
+// noteROID lets a dry run find what the registry finds when the second object comes.
+func (m *run) noteROID(r *record) {
+	if m.DryRun && r.GetRoid() != "" {
+		m.keep(m.links.Add([]byte(r.GetRoid()+linkROID), kindName(r.kind())+" "+r.GetKey()))
+	}
+}
+
+// amendLinks tells the domains whose contacts have another id here, or did not arrive.
+func (m *run) amendLinks() error {
+	defer m.links.Remove()
+	group, holder, arrived := "", "", map[string]string{}
+	return m.links.Each(func(key []byte, line string) error {
+		next, mark := key[:len(key)-len(linkNamed)], string(key[len(key)-len(linkNamed):])
+		if string(next) != group {
+			group, holder = string(next), ""
+			clear(arrived)
+		}
+		switch id, rest, _ := strings.Cut(line, "\x00"); {
+		case mark == linkROID && holder == "":
+			holder = line
+		case mark == linkROID:
+			m.lose(nil, "the %s and the %s have the same ROID, %s: one gets another", holder, line, group)
+		case mark == linkArrived:
+			if arrived[id] = rest; m.DryRun && len(arrived) > 1 {
+				m.note(nil, "the id of the contact %s differs from another by case alone: one gets another id", id)
+			}
+		case arrived[id] != id:
+			here := arrived[id]
+			if len(arrived) == 1 { // it may be written in other letters
+				here = slices.Collect(maps.Values(arrived))[0]
+			}
+			m.keep(m.domains.add(rest, &record{ImportedObject: &fsmpb.ImportedObject{Kind: uint32(registry.KindContact), Key: id, Roid: here}, role: roleRelink}))
+		}
+		return m.failed()
+	})
+}
+
+// relink replaces the ids of a domain's contacts; "" takes one out.
+func (m *run) relink(domain *record, ids map[string]string) {
+	d := domain.GetDomain()
+	replace := func(id *string, as string) {
+		if here, found := ids[*id]; found {
+			if here == "" {
+				m.lose(domain, "without its %s contact %.*s, which is not in the files or was not taken", as, maxQuotedChars, *id)
+			}
+			*id = here
+		}
+	}
+	replace(&d.Registrant, "registrant")
+	for _, c := range d.GetContacts() {
+		replace(&c.Id, c.GetRole())
+	}
+	d.Contacts = slices.DeleteFunc(d.Contacts, func(c *fsmpb.DomainContact) bool { return c.GetId() == "" })
+}

@@ -1,0 +1,158 @@
+package migration
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/linesort"
+	"cadastre/registry"
+)
+
+const (
+	// sortOctets is what each sorter keeps in memory.
+	sortOctets = 4 << 20
+	// maxGroupRecords bounds what all files together say of one object: a hundred rows in each deposit of a year.
+	maxGroupRecords = 40_000
+	// kindReserved is that of names which nobody can register.
+	kindReserved registry.ObjectKind = 'r'
+)
+
+func kinds() []registry.ObjectKind {
+	return []registry.ObjectKind{registry.KindRegistrar, registry.KindContact, registry.KindHost, registry.KindDomain, kindReserved}
+}
+
+func kindName(kind registry.ObjectKind) string {
+	if kind == kindReserved {
+		return "reserved name"
+	}
+	return kind.String()
+}
+
+// role says what a record is to its object. The records of an object are sorted by it.
+type role uint8
+
+const (
+	roleDeletion  role = iota
+	roleWhole          // the object
+	rolePart           // a row that adds to it
+	roleRelink         // a contact of the domain, in Key, has another id here, in Roid, or is not here
+	roleAttribute      // a host that a domain has as an attribute with addresses
+	roleMention        // the object is only named by another one
+)
+
+// record is what one place in a file says of one object.
+type record struct {
+	*fsmpb.ImportedObject
+	role                role
+	deposit, file, line int
+	// flaw is the first thing that could not be read.
+	flaw string
+}
+
+func (r *record) kind() registry.ObjectKind { return registry.ObjectKind(r.GetKind()) }
+
+// group is what the records of one object have in common.
+func (r *record) group() string { return string(rune(r.GetKind())) + r.GetKey() }
+
+// beside returns an empty record from the same place.
+func (r *record) beside(kind registry.ObjectKind, key string, as role) *record {
+	o := &fsmpb.ImportedObject{Kind: uint32(kind), Key: key}
+	switch kind {
+	case registry.KindDomain:
+		o.Domain = &fsmpb.DomainCreate{}
+	case registry.KindHost:
+		o.Host = &fsmpb.HostCreate{}
+	case registry.KindContact:
+		o.Contact = &fsmpb.ContactCreate{}
+	case registry.KindRegistrar:
+		o.Registrar = &fsmpb.RegistrarCreate{Public: &fsmpb.RegistrarPublic{}}
+	}
+	return &record{ImportedObject: o, role: as, deposit: r.deposit, file: r.file, line: r.line}
+}
+
+// place returns a record that stands for the beginning of a file.
+func (m *run) place(file string, deposit int) *record {
+	m.files = append(m.files, file)
+	return &record{deposit: deposit, file: len(m.files) - 1}
+}
+
+// pile sorts records by group, role and arrival.
+type pile struct {
+	linesort.Sorter
+	added  uint64
+	buffer []byte
+}
+
+const (
+	// keyTailOctets follow the group in a key: a separator, the role and the number.
+	keyTailOctets = 10
+	// headOctets stand before flaw and object: four numbers.
+	headOctets = 16
+)
+
+func (p *pile) add(group string, r *record) (err error) {
+	p.added++
+	key := append(append(make([]byte, 0, len(group)+keyTailOctets), group...), 0, byte(r.role))
+	p.buffer = p.buffer[:0]
+	for _, n := range [...]int{r.deposit, r.file, r.line, len(r.flaw)} {
+		p.buffer = binary.BigEndian.AppendUint32(p.buffer, uint32(n))
+	}
+	if p.buffer, err = (proto.MarshalOptions{}).MarshalAppend(append(p.buffer, r.flaw...), r.ImportedObject); err != nil {
+		return fmt.Errorf("sort what line %d says: %w", r.line, err)
+	}
+	return p.Add(binary.BigEndian.AppendUint64(key, p.added), string(p.buffer))
+}
+
+func decodeRecord(key, value []byte) (*record, error) {
+	number := func(i int) int { return int(binary.BigEndian.Uint32(value[4*i:])) }
+	if len(value) < headOctets || len(value) < headOctets+number(3) {
+		return nil, errors.New("a temporary file is damaged")
+	}
+	r := &record{ImportedObject: &fsmpb.ImportedObject{}, role: role(key[len(key)-keyTailOctets+1]), deposit: number(0), file: number(1), line: number(2)}
+	r.flaw = string(value[headOctets : headOctets+number(3)])
+	return r, proto.Unmarshal(value[headOctets+number(3):], r.ImportedObject)
+}
+
+// eachGroup empties a pile. It calls object once for each group, and then mention for each mention of it: those have no bound.
+func (m *run) eachGroup(p *pile, object func([]*record) error, mention func(*record) error) error {
+	defer p.Remove()
+	var records []*record
+	group, isOpen := "", false
+	end := func() error {
+		if !isOpen {
+			return nil
+		}
+		isOpen = false
+		return object(records)
+	}
+	err := p.Each(func(key []byte, line string) error {
+		r, err := decodeRecord(key, []byte(line))
+		if err != nil {
+			return err
+		}
+		if next := key[:len(key)-keyTailOctets]; string(next) != group {
+			if err := end(); err != nil {
+				return err
+			}
+			group, records, isOpen = string(next), records[:0], true
+		}
+		if r.role == roleMention {
+			if err := end(); err != nil {
+				return err
+			}
+			return mention(r)
+		}
+		if records = append(records, r); len(records) > maxGroupRecords {
+			return fmt.Errorf("%s:%d: more than %d rows are about the %s %q", m.files[r.file], r.line, maxGroupRecords, kindName(r.kind()), r.GetKey())
+		}
+		return m.failed()
+	})
+	if err != nil {
+		return err
+	}
+	return end()
+}

@@ -1,0 +1,166 @@
+package migration
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/rowfile"
+	"cadastre/internal/textfile"
+	"cadastre/registry"
+)
+
+const (
+	// maxRegistrars, which are kept in memory, is several times what IANA has ever listed.
+	maxRegistrars = 20_000
+	// byIANAID begins the id of a registrar that the CSV model names by its number.
+	byIANAID = "iana-"
+)
+
+// readRegistrarIDs reads rows old,new.
+func (m *run) readRegistrarIDs(file string) error {
+	if file == "" {
+		return nil
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return fmt.Errorf("read the ids of registrars: %w", err)
+	}
+	defer func() { _ = f.Close() }() // only read
+	rows, err := rowfile.NewReader(textfile.Reader(&bounded{from: f}), []rowfile.Column{{Name: "old"}, {Name: "new"}})
+	for err == nil {
+		var row []string
+		var line int
+		if row, line, err = rows.Next(); err != nil {
+			break
+		}
+		if other, found := m.registrarIDs[row[0]]; found && other != row[1] {
+			return fmt.Errorf("%s: line %d: %q is mapped to %q already", file, line, row[0], other)
+		}
+		m.registrarIDs[row[0]] = row[1]
+	}
+	if !errors.Is(err, io.EOF) {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	return nil
+}
+
+// registrarsOf returns the places at which an object names registrars.
+func registrarsOf(r *record) []*string {
+	if t := r.GetTransfer(); t != nil {
+		return []*string{&r.Sponsor, &r.Creator, &r.Updater, &t.Requester, &t.Losing}
+	}
+	return []*string{&r.Sponsor, &r.Creator, &r.Updater}
+}
+
+func (m *run) noteRegistrars(r *record) {
+	if r.kind() == registry.KindRegistrar {
+		m.registrars[r.GetKey()] = r
+	}
+	for _, id := range registrarsOf(r) {
+		if *id != "" && m.registrars[*id] == nil {
+			m.registrars[*id] = r.beside(registry.KindRegistrar, *id, roleMention)
+		}
+	}
+	if len(m.registrars) > maxRegistrars {
+		m.keep(fmt.Errorf("%s:%d: the files name more than %d registrars", m.files[r.file], r.line, maxRegistrars))
+	}
+}
+
+// idHere returns what a registrar of the source is called here.
+func (m *run) idHere(id string) string { return cmp.Or(m.registrarIDs[id], id) }
+
+// matchRegistrars makes sure that nobody gets names because another had the same id elsewhere.
+func (m *run) matchRegistrars() error {
+	targets := map[string]bool{}
+	for _, old := range slices.Sorted(maps.Keys(m.registrarIDs)) {
+		if m.registrars[old] == nil {
+			m.note(nil, "the id %s is mapped, and the files have no such registrar", old)
+		} else {
+			targets[m.registrarIDs[old]] = true
+		}
+	}
+	for _, old := range slices.Sorted(maps.Keys(m.registrars)) {
+		number := fmt.Sprint(byIANAID, m.registrars[old].GetRegistrar().GetIanaId())
+		if named := m.registrars[number]; named != nil && named.role == roleMention && number != old {
+			m.registrarIDs[number] = cmp.Or(m.registrarIDs[number], m.idHere(old))
+		}
+	}
+	for _, old := range slices.Sorted(maps.Keys(m.registrars)) {
+		number := m.registrars[old].GetRegistrar().GetIanaId()
+		id, err := registry.ParseRegistrarID(m.idHere(old))
+		switch have := m.Registrars[id]; {
+		case err != nil:
+			m.obstruct("the registrar %.*q needs an id of 3 to 16 letters, digits, hyphens or underscores: map it to one (old,new)", maxQuotedChars, m.idHere(old))
+		case m.registrarIDs[old] != "":
+		case targets[old]:
+			m.obstruct("another registrar is mapped to %s, which the files have too: map that as well, to itself if they are to be one", old)
+		case have != nil && have.IANAID != 0 && number != 0 && have.IANAID != number:
+			m.obstruct("the registrar %s has the IANA number %d there and %d here: map it (old,new), to itself if they are the same", old, number, have.IANAID)
+		}
+	}
+	return nil
+}
+
+func (m *run) sendRegistrars() error {
+	tlds := slices.Sorted(maps.Keys(m.tlds))
+	currency := ""
+	if paid := slices.Concat(tlds, slices.Sorted(maps.Keys(m.TLDs))); len(paid) > 0 {
+		currency = m.TLDs[paid[0]].Policy.Currency
+	}
+	out := &outbox{run: m, after: func(r *record, outcome fsm.ImportOutcome) { m.tellOfRegistrar(r, outcome, tlds) }}
+	sent := map[string]bool{}
+	for _, r := range slices.SortedFunc(maps.Values(m.registrars), func(a, b *record) int {
+		return cmp.Or(cmp.Compare(a.role, b.role), strings.Compare(a.GetKey(), b.GetKey()))
+	}) {
+		if r.Key = m.idHere(r.GetKey()); sent[r.GetKey()] {
+			continue
+		}
+		sent[r.GetKey()] = true
+		c := r.GetRegistrar()
+		c.Currency = cmp.Or(c.GetCurrency(), currency)
+		for _, tld := range tlds {
+			c.Tlds = append(c.Tlds, string(tld))
+		}
+		if err := fsm.ValidateImported(r.ImportedObject); err != nil { // all its objects depend on it
+			if c.Public = (&fsmpb.RegistrarPublic{}); fsm.ValidateImported(r.ImportedObject) == nil {
+				m.lose(r, "without its address and numbers: %v", err)
+			}
+		}
+		if err := out.add(r); err != nil {
+			return err
+		}
+	}
+	return out.flush()
+}
+
+func (m *run) tellOfRegistrar(r *record, outcome fsm.ImportOutcome, tlds []registry.DomainName) {
+	if have := m.Registrars[registry.RegistrarID(r.GetKey())]; have != nil {
+		m.note(r, "the one that is here gets the objects")
+		for _, tld := range tlds {
+			if !slices.Contains(have.TLDs, tld) {
+				m.note(r, "it is not accredited for .%s here", tld)
+			}
+		}
+	}
+	if outcome != fsm.ImportCreated {
+		return
+	}
+	m.note(r, "made, disabled; its state there: %s", cmp.Or(strings.Join(r.GetStatuses(), " "), "not given"))
+	var same registry.RegistrarID
+	for id, have := range m.Registrars {
+		if have.IANAID != 0 && have.IANAID == r.GetRegistrar().GetIanaId() {
+			same = max(same, id)
+		}
+	}
+	if same != "" {
+		m.note(r, "%s has the same IANA number here; if they are one, map it (old,new)", same)
+	}
+}

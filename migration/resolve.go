@@ -1,0 +1,132 @@
+package migration
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/registry"
+)
+
+// maxRenamedHosts bounds those that differential deposits rename; a large registry has some hundred in a day.
+const maxRenamedHosts = 1_000_000
+
+// renaming says that a host had another name in the deposits of some ranks.
+type renaming struct {
+	from, until int
+	name        string
+}
+
+// found takes what a reader has read. Hosts are first sorted by ROID, by which deposits rename and delete them.
+func (m *run) found(r *record) {
+	switch {
+	case r.kind() == registry.KindHost && r.GetRoid() != "":
+		m.keep(m.byROID.add(r.GetRoid(), r))
+		return
+	case r.kind() == registry.KindRegistrar && r.GetKey() == "" && r.GetRegistrar().GetIanaId() != 0:
+		r.Key = fmt.Sprint(byIANAID, r.GetRegistrar().GetIanaId())
+	case r.GetKey() == "":
+		m.refuse(r, "it has no name or id")
+		return
+	}
+	m.keep(m.byName.add(r.group(), r))
+}
+
+func (m *run) rank(r *record) int { return m.ranks[r.deposit] }
+
+// lastRank returns that of the last deposit which has the object or deletes it.
+func (m *run) lastRank(records []*record) (last int) {
+	for _, r := range records {
+		if r.role <= roleWhole {
+			last = max(last, m.rank(r))
+		}
+	}
+	return last
+}
+
+// latest returns the object as the last deposit has it, more than one if that has it twice.
+func (m *run) latest(records []*record) (wholes []*record) {
+	last := m.lastRank(records)
+	for _, r := range records {
+		switch rank := m.rank(r); {
+		case rank == 0 || rank < last || r.role == roleDeletion:
+		case r.role == roleWhole:
+			wholes = append(wholes, r)
+		case rank > last || len(wholes) == 0:
+			m.lose(r, "the row belongs to no object of its deposit %s", r.GetRoid())
+		default:
+			proto.Merge(wholes[0].ImportedObject, r.ImportedObject)
+			wholes[0].flaw = cmp.Or(wholes[0].flaw, r.flaw)
+		}
+	}
+	return wholes
+}
+
+// nameHosts turns all that names hosts by ROID into what names them by name.
+func (m *run) nameHosts() error {
+	name := ""
+	return m.eachGroup(&m.byROID, func(records []*record) error {
+		name = ""
+		for _, host := range m.latest(records) {
+			name = host.GetKey()
+			m.keep(m.byName.add(host.group(), host))
+		}
+		until := m.lastRank(records)
+		slices.SortStableFunc(records, func(a, b *record) int { return m.rank(b) - m.rank(a) })
+		for _, r := range records {
+			if r.role != roleWhole || m.rank(r) == 0 || m.rank(r) == until {
+				continue
+			}
+			m.keep(m.byName.add(r.group(), r.beside(registry.KindHost, r.GetKey(), roleDeletion))) // or an older host of the name would count
+			if name != "" && name != r.GetKey() {
+				m.renamed[r.GetKey()] = append(m.renamed[r.GetKey()], renaming{m.rank(r), until, name})
+			}
+			until = m.rank(r)
+		}
+		if len(m.renamed) > maxRenamedHosts {
+			return fmt.Errorf("the deposits rename more than %d hosts: take a later full one", maxRenamedHosts)
+		}
+		return nil
+	}, func(domain *record) error {
+		domain.Domain.NameServers = []string{cmp.Or(name, "with the ROID "+domain.GetRoid())}
+		domain.role, domain.Roid = rolePart, ""
+		return m.byName.add(domain.group(), domain)
+	})
+}
+
+// resolve finds how each object was at the end, and sorts it in where it waits to be handed over.
+func (m *run) resolve() error {
+	var foreign registry.DomainName
+	fits := false
+	err := m.eachGroup(&m.byName, func(records []*record) error {
+		wholes := m.latest(records)
+		for i, r := range wholes {
+			m.summary.count(r.kind()).Found++
+			if i > 0 {
+				m.refuse(r, fmt.Sprintf("it is there twice; that of line %d is taken", wholes[0].line))
+				continue
+			}
+			if tld := registry.DomainName(r.GetKey()).Parent(); r.kind() == registry.KindDomain && m.TLDs[tld] == nil {
+				foreign = tld
+			} else if r.kind() == registry.KindDomain {
+				m.tlds[tld], fits = true, true
+			}
+			m.prepare(r)
+		}
+		return nil
+	}, nil)
+	if err != nil {
+		return err
+	}
+	if !fits && foreign != "" {
+		m.obstruct(".%s is no TLD of this registry: make it first, with its policy (cadastre tld apply)", foreign)
+	}
+	for _, kind := range kinds() {
+		if want, isCounted := m.counted[kind]; isCounted && want != m.summary.count(kind).Found {
+			m.lose(nil, "the header of the last deposit counts %d %ss, and there are %d", want, kindName(kind), m.summary.count(kind).Found)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,144 @@
+package migration
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"cadastre/registry"
+)
+
+// maxShown bounds the findings on the screen; the report has all.
+const maxShown = 20
+
+// The kinds of findings, as the report calls them.
+const (
+	findingObstacle = "obstacle"
+	findingRefused  = "refused"
+	findingLoss     = "incomplete"
+	findingZone     = "zone"
+	findingNote     = "note"
+)
+
+// Count says what became of the objects of a kind, or would in a dry run. Hosts and registrars that are only named are made without being found.
+type Count struct {
+	Found   int `json:"found"`
+	Created int `json:"created"`
+	Present int `json:"present"`
+	Refused int `json:"refused"`
+}
+
+// Summary is the result of an import.
+type Summary struct {
+	DryRun bool `json:"dry_run"`
+	// Deposits are those that count, in their order.
+	Deposits   []string `json:"deposits,omitempty"`
+	Registrars Count    `json:"registrars"`
+	Contacts   Count    `json:"contacts"`
+	Hosts      Count    `json:"hosts"`
+	Domains    Count    `json:"domains"`
+	Reserved   Count    `json:"reserved"`
+	// Misfits are findings by which something is not here as it was there, Notes the others.
+	Misfits int             `json:"misfits"`
+	Notes   int             `json:"notes"`
+	Zone    *ZoneComparison `json:"zone,omitempty"`
+	// First are the first findings, misfits before notes.
+	First     []string `json:"first_findings"`
+	NeverHeld []string `json:"never_held"`
+}
+
+func (s *Summary) count(kind registry.ObjectKind) *Count {
+	switch kind {
+	case registry.KindRegistrar:
+		return &s.Registrars
+	case registry.KindContact:
+		return &s.Contacts
+	case registry.KindHost:
+		return &s.Hosts
+	case registry.KindDomain:
+		return &s.Domains
+	default:
+		return &s.Reserved
+	}
+}
+
+func neverHeld() []string {
+	return []string{
+		"certificates and passwords of registrars: those that were made stay disabled until you have set them (cadastre registrar set)",
+		"authInfo: none is set; a registrar sets one before a transfer",
+		"balances: nothing was charged, and a deletion in a grace period that came along refunds nothing",
+		"prices: those of the TLD's policy hold, for premium names too",
+		"keys of the zone: take them over, or go on with those made here (cadastre key list)",
+		"the DS at the parent: it must match a key here before resolvers are sent to this registry",
+		"history, messages, organisations, launch applications and cases; statuses that a case had set are plain server statuses now",
+	}
+}
+
+// Text is the summary for people; report is the file with all findings.
+func (s *Summary) Text(report string) string {
+	var b strings.Builder
+	if s.DryRun {
+		b.WriteString("A dry run: nothing was changed.\n")
+	}
+	for _, deposit := range s.Deposits {
+		fmt.Fprintf(&b, "Deposit %s\n", deposit)
+	}
+	fmt.Fprintf(&b, "%-14s %9s %9s %9s %9s\n", "", "found", "new", "here", "refused")
+	for _, kind := range kinds() {
+		c := s.count(kind)
+		fmt.Fprintf(&b, "%-14s %9d %9d %9d %9d\n", kindName(kind)+"s", c.Found, c.Created, c.Present, c.Refused)
+	}
+	if s.Zone != nil {
+		fmt.Fprintf(&b, "Differences to the zone of %s with serial %d: %d\n", s.Zone.TLD, s.Zone.Serial, s.Zone.Differences)
+	}
+	if len(s.First) > 0 {
+		fmt.Fprintf(&b, "\nWhat does not fit: %d. Notes: %d. All are in %s.\n  %s\n", s.Misfits, s.Notes, report, strings.Join(s.First, "\n  "))
+	}
+	fmt.Fprintf(&b, "\nWhat deposits and tables never hold:\n  %s\n", strings.Join(s.NeverHeld, "\n  "))
+	return b.String()
+}
+
+// report writes a finding: its kind, file and line, the object, and the text, with tabs between. of may be nil.
+func (m *run) report(finding string, of *record, text string) {
+	place, object := "-", "-"
+	text = printable(text)
+	shown := finding + ": " + text
+	if of != nil {
+		place, object = printable(fmt.Sprintf("%s:%d", m.files[of.file], of.line)), printable(kindName(of.kind())+" "+of.GetKey())
+		shown = finding + ": " + object + ": " + text
+	}
+	_, err := fmt.Fprintf(m.Report, "%s\t%s\t%s\t%s\n", finding, place, object, text)
+	m.keep(err)
+	s, at := &m.summary, len(m.summary.First)
+	if finding == findingNote {
+		s.Notes++
+	} else {
+		at = min(at, s.Misfits)
+		s.Misfits++
+	}
+	s.First = slices.Insert(s.First, at, shown)[:min(len(s.First)+1, maxShown)]
+}
+
+func (m *run) note(of *record, format string, args ...any) {
+	m.report(findingNote, of, fmt.Sprintf(format, args...))
+}
+
+func (m *run) lose(of *record, format string, args ...any) {
+	m.report(findingLoss, of, fmt.Sprintf(format, args...))
+}
+
+func (m *run) refuse(r *record, reason string) {
+	m.summary.count(r.kind()).Refused++
+	m.report(findingRefused, r, reason)
+}
+
+// printable keeps what others wrote on one line, and from steering a terminal.
+func printable(s string) string {
+	return strings.TrimSpace(strings.Map(func(c rune) rune {
+		if unicode.IsControl(c) {
+			return ' '
+		}
+		return c
+	}, s))
+}

@@ -1,0 +1,160 @@
+package migration
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"cadastre/internal/tomlfile"
+	"cadastre/registry"
+)
+
+// tableMap is what the tables of another registry call things.
+type tableMap struct {
+	columns                   []*mappedColumn
+	statusNames, registrarIDs map[string]string
+	dateLayout, encoding      string
+	place                     *time.Location
+}
+
+type mappedColumn struct {
+	kind          registry.ObjectKind // 0: of all files
+	fact, heading string
+	isFound       bool
+}
+
+func readTableMap(file string) (*tableMap, error) {
+	w := &tableMap{statusNames: map[string]string{}, registrarIDs: map[string]string{}, place: time.UTC}
+	if file == "" {
+		return w, nil
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, fmt.Errorf("read the map: %w", err)
+	}
+	defer func() { _ = f.Close() }() // only read
+	var document map[string]any
+	if err := tomlfile.Decode(&bounded{from: f}, file, &document); err != nil {
+		return nil, err
+	}
+	for _, key := range slices.Sorted(maps.Keys(document)) {
+		section, isSection := document[key].(map[string]any)
+		if !isSection {
+			key, section = "", map[string]any{key: document[key]}
+		}
+		for _, inner := range slices.Sorted(maps.Keys(section)) {
+			if err := w.takeAll(key, inner, section[inner]); err != nil {
+				return nil, fmt.Errorf("%s: key %q: %w", file, strings.TrimPrefix(key+"."+inner, "."), err)
+			}
+		}
+	}
+	return w, nil
+}
+
+func (w *tableMap) takeAll(section, key string, value any) error {
+	list, isList := value.([]any)
+	if !isList {
+		list = []any{value}
+	}
+	for _, item := range list {
+		text, isText := item.(string)
+		if !isText {
+			return errors.New("the value is a text in quotes, or a list of them")
+		}
+		if err := w.take(section, key, text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *tableMap) take(section, key, value string) (err error) {
+	kind, isOfFile := map[string]registry.ObjectKind{
+		"": 0, "domains": registry.KindDomain, "hosts": registry.KindHost, "contacts": registry.KindContact, "registrars": registry.KindRegistrar,
+	}[section]
+	switch {
+	case section == "status_names":
+		w.statusNames[plain(key)] += " " + value
+	case section == "registrar_ids":
+		w.registrarIDs[key] = value
+	case !isOfFile:
+		return errors.New("the sections are domains, hosts, contacts, registrars, status_names and registrar_ids")
+	case section == "" && key == "date_format":
+		w.dateLayout, err = dateLayout(value)
+	case section == "" && key == "time_zone":
+		w.place, err = time.LoadLocation(value)
+	case section == "" && key == "encoding":
+		w.encoding = value
+	case slices.ContainsFunc(kinds(), func(k registry.ObjectKind) bool { return (kind == 0 || k == kind) && hasFact(k, key) }):
+		w.columns = append(w.columns, &mappedColumn{kind: kind, fact: key, heading: value})
+	default:
+		return errors.New("there is no such fact; see: cadastre import csv --help")
+	}
+	return err
+}
+
+// dateLayout translates a form such as DD.MM.YYYY.
+func dateLayout(format string) (string, error) {
+	day, month := "2", "1"
+	if format = strings.ToUpper(format); strings.Trim(format, "YMD") == "" { // without dividers each has all its digits
+		day, month = "02", "01"
+	}
+	layout := strings.NewReplacer("YYYY", "2006", "YY", "06", "MMM", "Jan", "MM", month, "DD", day).Replace(format)
+	sample := time.Date(2027, time.November, 23, 0, 0, 0, 0, time.UTC)
+	if read, err := time.Parse(layout, sample.Format(layout)); err != nil || !read.Equal(sample) || strings.Contains(layout, ":") {
+		return "", errors.New("want the date alone, of DD, MM or MMM, and YYYY or YY, such as 'DD.MM.YYYY'; a time of day after it is understood")
+	}
+	return layout, nil
+}
+
+func hasFact(kind registry.ObjectKind, fact string) bool {
+	return (&record{}).beside(kind, "", roleWhole).set(fact, "any")
+}
+
+// factsOf returns what each column gives: what the map says, or else the fact of its name unless the map takes that from another.
+func (w *tableMap) factsOf(kind registry.ObjectKind, headings []string) [][]string {
+	facts, isMapped := make([][]string, len(headings)), map[string]bool{}
+	for _, of := range []registry.ObjectKind{kind, 0} {
+		before := maps.Clone(isMapped)
+		for _, c := range w.columns {
+			for i, heading := range headings {
+				if c.kind == of && !before[c.fact] && plain(printable(heading)) == plain(c.heading) && hasFact(kind, c.fact) {
+					facts[i], isMapped[c.fact], c.isFound = append(facts[i], c.fact), true, true
+				}
+			}
+		}
+	}
+	for i, heading := range headings {
+		fact := strings.Join(strings.FieldsFunc(strings.ToLower(heading), func(c rune) bool { return unicode.IsSpace(c) && c != '\t' || c == '-' }), "_")
+		if len(facts[i]) == 0 && !isMapped[fact] && hasFact(kind, fact) {
+			facts[i] = []string{fact}
+		}
+	}
+	return facts
+}
+
+// translate returns the statuses of a cell in the words of EPP. Theirs may have spaces, as those of RDAP have.
+func (w *tableMap) translate(cell string) string {
+	var words []string
+	for phrase := range strings.FieldsFuncSeq(cell, func(c rune) bool { return strings.ContainsRune("\n,;|", c) }) {
+		parts := items(phrase)
+		if len(parts) > 1 {
+			whole := (&record{}).beside(registry.KindDomain, "", roleWhole)
+			if whole.addStatus(phrase); whole.flaw == "" || w.statusNames[plain(phrase)] != "" {
+				parts = []string{plain(phrase)}
+			}
+		}
+		for _, word := range parts {
+			if ours, found := w.statusNames[plain(word)]; found {
+				word = ours
+			}
+			words = append(words, word)
+		}
+	}
+	return strings.Join(words, " ")
+}

@@ -1,0 +1,191 @@
+package migration
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net/netip"
+	"os"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/internal/textfile"
+	"cadastre/registry"
+	"cadastre/zone"
+)
+
+// ZoneComparison says how the zone that follows from the import differs from the last one of the other registry.
+type ZoneComparison struct {
+	TLD         registry.DomainName `json:"tld"`
+	Serial      uint32              `json:"serial"`
+	Differences int                 `json:"differences"`
+}
+
+// The records of both zones are sorted by owner and text, each with where it is.
+const (
+	inOldZone = "old"
+	inNewZone = "new"
+	// asGlue is in the new zone if a delegation points to the owner, which a line without a text says before.
+	asGlue = "glue"
+)
+
+func (m *run) noteRecord(owner registry.DomainName, text, where string) {
+	m.keep(m.zone.Add([]byte(string(owner)+"\x00"+text), where))
+}
+
+func (m *run) isCompared(owner registry.DomainName) bool {
+	return m.summary.Zone != nil && owner.IsBelow(m.summary.Zone.TLD)
+}
+
+func (m *run) readZone() error {
+	if m.Zone == "" {
+		return nil
+	}
+	f, err := os.Open(m.Zone)
+	if err != nil {
+		return fmt.Errorf("read the zone file: %w", err)
+	}
+	defer func() { _ = f.Close() }() // only read
+	var origin registry.DomainName
+	if len(m.tlds) == 1 {
+		for origin = range m.tlds {
+			break
+		}
+	}
+	scanner := zone.NewScanner(textfile.Reader(f), origin)
+	record, err := scanner.Next()
+	if errors.Is(err, io.EOF) || err == nil && (!record.IsSOA() || !m.tlds[record.Owner]) {
+		m.obstruct("%s does not begin with the SOA record of a TLD that is imported", m.Zone)
+		return nil
+	}
+	if err == nil {
+		m.summary.Zone = &ZoneComparison{TLD: record.Owner, Serial: record.Serial}
+		m.noteServers(m.TLDs[record.Owner])
+	}
+	for ; err == nil && m.failed() == nil; record, err = scanner.Next() {
+		m.noteOldRecord(record)
+	}
+	if err != nil && !errors.Is(err, io.EOF) {
+		return fmt.Errorf("%s: %w", m.Zone, err)
+	}
+	return nil
+}
+
+func (m *run) noteOldRecord(r *zone.Record) {
+	switch {
+	case r.Server != "":
+		m.noteRecord(r.Owner, "NS "+string(r.Server), inOldZone)
+		if r.Owner == m.summary.Zone.TLD {
+			m.noteRecord(r.Server, "", ofApex)
+		}
+	case r.Address.IsValid():
+		m.noteRecord(r.Owner, addressText(r.Address), inOldZone)
+	case len(r.DS.Digest) > 0:
+		m.noteRecord(r.Owner, signerText(&r.DS), inOldZone)
+	case !r.IsOfSigner():
+		m.noteRecord(r.Owner, r.TypeName(), inOldZone)
+	}
+}
+
+// ofApex marks, in a line without a text, a name server of the TLD itself. Those are expected to change with the registry.
+const ofApex = "apex"
+
+// noteServers notes what the zone has by the policies of its TLD and of those below it.
+func (m *run) noteServers(tld *registry.TLD) {
+	for _, other := range m.TLDs {
+		if other != tld && other.Name.Parent() != tld.Name {
+			continue
+		}
+		m.noteRecord(other.Name, "", ofApex)
+		for _, server := range other.Policy.ApexServers {
+			m.noteRecord(other.Name, "NS "+string(server.Name), inNewZone)
+			m.noteRecord(server.Name, "", ofApex)
+			for _, addr := range server.Addresses {
+				if m.isCompared(server.Name) {
+					m.noteRecord(server.Name, addressText(addr), inNewZone)
+				}
+			}
+		}
+	}
+}
+
+func addressText(addr netip.Addr) string {
+	if addr.Is4() {
+		return "A " + addr.String()
+	}
+	return "AAAA " + addr.String()
+}
+
+func signerText(ds *registry.DelegationSigner) string {
+	return fmt.Sprintf("DS %d %d %d %X", ds.KeyTag, ds.Algorithm, ds.DigestType, ds.Digest)
+}
+
+func (m *run) noteGlue(host string, addresses [][]byte) {
+	for _, octets := range addresses {
+		if addr, ok := netip.AddrFromSlice(octets); ok && m.isCompared(registry.DomainName(host)) {
+			m.noteRecord(registry.DomainName(host), addressText(addr), asGlue)
+		}
+	}
+}
+
+func (m *run) noteDelegation(r *record) {
+	if m.summary.Zone == nil {
+		return
+	}
+	for _, glue := range r.GetDomain().GetHostAttributes() {
+		m.noteGlue(glue.GetName(), glue.GetAddresses())
+	}
+	tld := m.TLDs[registry.DomainName(r.GetKey()).Parent()]
+	d := fsm.ImportedDelegation(tld, r.ImportedObject)
+	if !d.IsDelegated() {
+		return
+	}
+	for _, server := range d.NameServerNames() {
+		if m.isCompared(server) {
+			m.noteRecord(server, "", asGlue)
+		}
+	}
+	if tld.Name != m.summary.Zone.TLD {
+		return
+	}
+	for _, server := range d.NameServerNames() {
+		m.noteRecord(d.Name, "NS "+string(server), inNewZone)
+	}
+	for _, ds := range zone.DelegationSigners(d) {
+		m.noteRecord(d.Name, signerText(&ds), inNewZone)
+	}
+}
+
+// compareZone names each record that only one of the zones has.
+func (m *run) compareZone() error {
+	var owner, text string
+	var isUsed, isOfApex, isOld, isNew bool
+	end := func() {
+		if text == "" || isOld == isNew {
+			return
+		}
+		finding, where := findingZone, "is in the zone file, and does not follow from what is imported"
+		if isNew {
+			where = "is published here, and not in the zone file"
+		}
+		if isOfApex {
+			finding, where = findingNote, where+"; the TLD's own records follow from its policy"
+		} else {
+			m.summary.Zone.Differences++
+		}
+		m.report(finding, nil, owner+" "+text+" "+where)
+	}
+	err := m.zone.Each(func(key []byte, where string) error {
+		if nextOwner, nextText, _ := strings.Cut(string(key), "\x00"); nextOwner != owner || nextText != text {
+			if end(); nextOwner != owner {
+				isUsed, isOfApex = false, false
+			}
+			owner, text, isOld, isNew = nextOwner, nextText, false, false
+		}
+		isUsed, isOfApex = isUsed || text == "" && where == asGlue, isOfApex || where == ofApex
+		isOld, isNew = isOld || where == inOldZone, isNew || where == inNewZone || where == asGlue && isUsed
+		return m.failed()
+	})
+	end()
+	return err
+}
