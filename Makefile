@@ -130,6 +130,13 @@ SIGN_DELEGATIONS ?= 1000000
 bench-sign: ## The first signing of a zone of SIGN_DELEGATIONS delegations, then publications one by one; some minutes to fill it.
 	$(GO) run ./bench/sign -domains $(SIGN_DELEGATIONS)
 
+# How many domains go round in `make test-migration`.
+MIGRATION_DOMAINS ?= 100000
+
+.PHONY: test-migration
+test-migration: ## A registry of MIGRATION_DOMAINS domains rebuilt from its deposit, a month of differentials, a move from another name server.
+	CADASTRE_TEST_MIGRATION=1 CADASTRE_MIGRATION_DOMAINS=$(MIGRATION_DOMAINS) $(GO) test ./migration ./cmd/cadastre -run '^TestMigration' -count 1 -v -timeout 30m
+
 # How many delegations `make bench-import` imports.
 IMPORT_DELEGATIONS ?= 1000000
 
