@@ -42,6 +42,7 @@ func methodAccess() map[string]access {
 		clusterpb.Peer_TransferLeader_FullMethodName:  member,
 		clusterpb.Peer_Removed_FullMethodName:         member,
 		clusterpb.Peer_Status_FullMethodName:          member,
+		clusterpb.Peer_LastHour_FullMethodName:        member,
 		clusterpb.Peer_ChangeRole_FullMethodName:      member,
 		clusterpb.Peer_Announce_FullMethodName:        member,
 		clusterpb.Peer_ChangeGossipKey_FullMethodName: member,
@@ -54,6 +55,8 @@ func methodAccess() map[string]access {
 		clusterpb.Peer_SeedHash_FullMethodName:        member,
 		clusterpb.Peer_Activity_FullMethodName:        member,
 		clusterpb.Peer_GatherActivity_FullMethodName:  member,
+		// Only the authority can make what this takes.
+		clusterpb.Peer_RenewCertificate_FullMethodName: member,
 		// Besides, private halves are for voters only: see requireVoter.
 		clusterpb.Peer_KeyFetch_FullMethodName: member,
 		clusterpb.Peer_KeyHeld_FullMethodName:  member,
@@ -88,6 +91,7 @@ func keeperMethods() []string {
 		clusterpb.Admin_PutTrust_FullMethodName,
 		clusterpb.Admin_RotateGossip_FullMethodName,
 		clusterpb.Admin_RequestCertificate_FullMethodName,
+		clusterpb.Admin_RenewCertificate_FullMethodName,
 		clusterpb.Admin_InstallCertificate_FullMethodName,
 		clusterpb.Admin_KeyGenerate_FullMethodName,
 		clusterpb.Admin_KeyRoll_FullMethodName,
@@ -103,6 +107,7 @@ func operatorMethods() []string {
 	return []string{
 		clusterpb.Admin_Execute_FullMethodName,
 		clusterpb.Admin_Members_FullMethodName,
+		clusterpb.Admin_Overview_FullMethodName,
 		clusterpb.Admin_GetTLD_FullMethodName,
 		clusterpb.Admin_ListTLDs_FullMethodName,
 		clusterpb.Admin_ListLabels_FullMethodName,

@@ -111,6 +111,7 @@ func (s *adminService) proposeKey(ctx context.Context, add *fsmpb.ZoneKeyAdd, re
 	if err != nil {
 		return err
 	}
+	s.surveys.outdate()
 	return fsm.ResultError(result)
 }
 
@@ -124,8 +125,12 @@ func (s *adminService) KeyList(ctx context.Context, req *clusterpb.KeyListReques
 	if err != nil {
 		return nil, err
 	}
-	where.tell(&zone)
-	plan := dnssec.PlanKeys(&zone)
+	return keyList(&zone, &where), nil
+}
+
+func keyList(zone *dnssec.Situation, where *whereabouts) *clusterpb.KeyListResponse {
+	where.tell(zone)
+	plan := dnssec.PlanKeys(zone)
 	out := &clusterpb.KeyListResponse{SignedAs: zone.Shown.SignedAs}
 	for i := range zone.Keys {
 		k := keyMessage(zone.TLD, &zone.Keys[i])
@@ -140,7 +145,7 @@ func (s *adminService) KeyList(ctx context.Context, req *clusterpb.KeyListReques
 	for i := range zone.Foreign {
 		out.Keys = append(out.Keys, keyMessage(zone.TLD, &zone.Foreign[i]))
 	}
-	return out, nil
+	return out
 }
 
 // KeyRoll makes successors of keys; what follows is the leader's.

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -118,8 +119,16 @@ func newToken() string {
 
 // TransferLeader hands leadership over.
 func (s *adminService) TransferLeader(ctx context.Context, req *clusterpb.TransferLeaderRequest) (*clusterpb.TransferLeaderResponse, error) {
+	if err := checkReason(req.GetReason()); err != nil {
+		return nil, err
+	}
 	if err := s.transferLeader(ctx, req.GetToNodeId()); err != nil {
 		return nil, err
+	}
+	if req.GetReason() != "" {
+		_ = s.forwarder.Linearizable(ctx) // waits for the new leader; without one, putOnRecord says so
+		leaderID, _ := s.raft.Leader()
+		s.putOnRecord(ctx, &fsmpb.Command{Reason: req.GetReason(), Body: &fsmpb.Command_LeaderTransfer{LeaderTransfer: &fsmpb.NodeDeed{Id: cmp.Or(req.GetToNodeId(), leaderID)}}})
 	}
 	return &clusterpb.TransferLeaderResponse{}, nil
 }

@@ -48,6 +48,9 @@ func isUrgent(ctx context.Context) bool {
 // requireSecond keeps a call for a second person, if one is asked for it, and refuses it for now.
 func (s *Server) requireSecond(ctx context.Context, method string, request any) error {
 	group := groupsOfCalls()[method]
+	if roll, is := request.(*clusterpb.KeyRollRequest); is && roll.GetDryRun() {
+		return nil // it only tells what would follow
+	}
 	if group == 0 || ctx.Value(approvedKey{}) != nil {
 		return nil
 	}

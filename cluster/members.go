@@ -165,6 +165,7 @@ func (s *Server) askMember(ctx context.Context, m *clusterpb.Member) *clusterpb.
 	}
 	m.Reachable, m.AppliedIndex, m.StateHash = true, status.AppliedIndex, status.StateHash
 	m.Version, m.ClockMs, m.DiskLow, m.DiskFreeBytes = status.GetVersion(), status.GetClockMs(), status.GetDiskLow(), status.GetDiskFreeBytes()
+	m.DiskBytes, m.EppSessions = status.GetDiskBytes(), status.GetEppSessions()
 	m.AppendMicroseconds, m.OldClients = status.GetAppendMicroseconds(), status.GetOldClients()
 	m.SendsDeposits = status.GetSendsDeposits()
 	m.Certificates, m.Backup, m.Unready = status.GetCertificates(), status.GetBackup(), status.GetUnready()

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
+	"cadastre/health"
 	"cadastre/internal/panics"
 	"cadastre/registry"
 	"cadastre/store"
@@ -62,6 +64,8 @@ type ServerConfig struct {
 	ConsoleURL string
 	// Tell adds what the node knows of itself to its status: disk, certificates, backups; nil: nothing.
 	Tell func(*clusterpb.StatusResponse)
+	// Recorder has the figures of the last hour; nil: there are none.
+	Recorder *health.Recorder
 	// Secondaries returns what the node's name server knows of its secondaries; nil without one.
 	Secondaries func() []*clusterpb.ZoneSecondary
 	// Activity returns what the node's EPP server remembers of a registrar; nil: nothing.
@@ -100,6 +104,8 @@ type Server struct {
 	panics    *panics.Guard
 	requested *requestedKey
 	custodian *KeyCustodian
+	recorder  *health.Recorder
+	surveys   *surveys
 	seeds     *seeder
 	refused   *refusedClones
 	told      *ToldAddresses
@@ -136,6 +142,7 @@ func NewServer(cfg ServerConfig) *Server {
 	if s.told = cfg.Told; s.told == nil {
 		s.told = &ToldAddresses{}
 	}
+	s.recorder, s.surveys = cmp.Or(cfg.Recorder, &health.Recorder{}), newSurveys()
 	if s.maxLevel == 0 {
 		s.maxLevel = registry.MaxFeatureLevel
 	}

@@ -67,6 +67,7 @@ func methodsOfOneTLD() []string {
 		clusterpb.Admin_ExplainName_FullMethodName,
 		clusterpb.Admin_ZoneStatus_FullMethodName,
 		clusterpb.Admin_EscrowStatus_FullMethodName,
+		clusterpb.Admin_Overview_FullMethodName,
 		clusterpb.Admin_ZoneExport_FullMethodName,
 		clusterpb.Admin_KeyList_FullMethodName,
 		clusterpb.Admin_ReportShow_FullMethodName, // a statement that names a TLD is refused

@@ -1,6 +1,8 @@
 package fsm_test
 
-import "slices"
+import (
+	"slices"
+)
 
 // authorizationAttempts are the rows of the table of authorisations.
 func authorizationAttempts() []attempt {
@@ -18,6 +20,8 @@ func clusterAttempts() []attempt {
 		{"node_join", "a token that nobody made", rightSystem, `{"token_sha256": "` + hash + `", "node": {"id": "n2", "max_feature_level": 5}}`},
 		{"join_token_create", "a new node", rightOperator, `{"token_sha256": "` + hash + `", "role": 1, "lifetime_seconds": 60}`},
 		{"node_remove", "a node", rightOperator, `{"node_id": "n2"}`},
+		{"leader_transfer", "a node", rightOperator, `{"id": "n2"}`},
+		{"node_certificate", "a node", rightOperator, `{"id": "n2"}`},
 		{"node_update", "a node", rightSystem, `{"node_id": "n2", "raft_address": "n2:3", "grpc_address": "n2:4"}`},
 		{"node_role", "a node", rightOperator, `{"node_id": "n2", "role": 1}`},
 		{"trust_put", "the authorities", rightOperator, `{"authorities": ["MIIBhDCCASmgAwIBAgIUA8DEaoHw+CLck+P+Gre6kGcz+1cwCgYIKoZIzj0EAwIwFjEUMBIGA1UEAwwLY2FkYXN0cmUgQ0EwIBcNMjYxMjIwMTYwMzAyWhgPMjEyNjExMjYxNjAzMDJaMBYxFDASBgNVBAMMC2NhZGFzdHJlIENBMFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEJHjFogIhaQjXZLP9+7oMZhDEJ1eLKAK2xcc84kVJipZaK23fgdLj3fpmaHUCHktbDozU6sZes0NCzhExGSzvKqNTMFEwHQYDVR0OBBYEFCZgwZI4byQvVXh64pMmKM1Mf8A8MB8GA1UdIwQYMBaAFCZgwZI4byQvVXh64pMmKM1Mf8A8MA8GA1UdEwEB/wQFMAMBAf8wCgYIKoZIzj0EAwIDSQAwRgIhAMSpg6aLAR64S+C+hGQs3weFPZMhF5YfgSEG48+ioSPgAiEA9tQykTIyTg2bexfBVZIf3AU0xtBwhQi31d8qN9sOAnc="]}`},

@@ -85,6 +85,10 @@ func rowOf(command *fsmpb.Command) commandRow {
 		return row(4, fromOperatorCall, c.JoinTokenCreate, (*checker).joinTokenCreate, (*applier).joinTokenCreate)
 	case *fsmpb.Command_FeatureLevelRaise:
 		return row(4, fromOperatorCall, c.FeatureLevelRaise, nil, (*applier).featureLevelRaise)
+	case *fsmpb.Command_LeaderTransfer:
+		return row(5, fromOperatorCall, c.LeaderTransfer, nil, (*applier).nodeDeed)
+	case *fsmpb.Command_NodeCertificate:
+		return row(5, fromOperatorCall, c.NodeCertificate, nil, (*applier).nodeDeed)
 	case *fsmpb.Command_TrustPut:
 		return row(4, fromOperatorCall, c.TrustPut, (*checker).trustPut, (*applier).trustPut)
 	case *fsmpb.Command_OperatorRevoke:

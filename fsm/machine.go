@@ -66,6 +66,8 @@ type Machine struct {
 	store *store.Store
 	// Before, if it is set, sees each command before it is applied. Tests plant faults in it.
 	Before func(*fsmpb.Command)
+	// After, if it is set, sees each command that took effect, with the leader's time. It has no part in the state.
+	After func(*fsmpb.Command, time.Time)
 }
 
 // New returns a machine over the store.
@@ -119,6 +121,9 @@ func (m *Machine) applyEntry(tx *store.Tx, e *Entry, effects *Effects) []*fsmpb.
 	for i, command := range envelope.GetCommands() {
 		tx.BeginCommand(uint32(i))
 		results[i] = m.applyOnce(tx, command, now, effects)
+		if done := results[i]; m.After != nil && registry.Code(done.GetCode()) == registry.CodeOK && done.GetIndex() == e.Index {
+			m.After(command, time.UnixMilli(envelope.GetLeaderTimeMs()))
+		}
 		now = tx.Now() // a ClockSet may have moved it
 	}
 	return results

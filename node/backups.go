@@ -68,6 +68,8 @@ type backups struct {
 	lowWater  func() uint64
 	mu        sync.Mutex
 	last      time.Time
+	lastFile  string
+	lastBytes uint64
 	complaint string
 }
 
@@ -111,8 +113,13 @@ func (b *backups) look(ctx context.Context) (wait time.Duration, err error) {
 		}
 		files = append(files, *saved)
 	}
+	newest := files[len(files)-1]
+	info, err := os.Stat(newest.path)
+	if err != nil {
+		return backupRetry, fmt.Errorf("look at the last backup: %w", err)
+	}
 	b.mu.Lock()
-	b.last = files[len(files)-1].at
+	b.last, b.lastFile, b.lastBytes = newest.at, newest.path, uint64(info.Size())
 	b.mu.Unlock()
 	keep := b.cfg.Keep
 	if keep == 0 {
@@ -248,7 +255,7 @@ func (b *backups) state() *clusterpb.BackupState {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	out := &clusterpb.BackupState{Problem: b.complaint}
+	out := &clusterpb.BackupState{Problem: b.complaint, File: b.lastFile, Bytes: b.lastBytes, NextAtMs: b.dueAt(b.now()).AddDate(0, 0, 1).UnixMilli()}
 	if !b.last.IsZero() {
 		out.LastAtMs = b.last.UnixMilli()
 	}

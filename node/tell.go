@@ -10,6 +10,10 @@ import (
 func (n *node) tellStatus(status *clusterpb.StatusResponse) {
 	disk := n.raft.Disk()
 	status.DiskLow, status.DiskShort, status.DiskFreeBytes, status.Unready = disk.IsLow, disk.IsShort, disk.FreeBytes, n.unreadiness()
+	status.DiskBytes = disk.SizeBytes
+	if n.epp != nil {
+		status.EppSessions = uint64(n.epp.Stats().Sessions)
+	}
 	status.Certificates = []*clusterpb.ServiceCertificate{{Service: "node", ExpiresAtMs: n.creds.Certificate().NotAfter.UnixMilli()}}
 	for _, files := range n.certificates {
 		expires, _ := files.state()

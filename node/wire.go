@@ -22,6 +22,7 @@ import (
 	"cadastre/epp"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/health"
 	"cadastre/internal/gather"
 	"cadastre/internal/panics"
 	"cadastre/keystore"
@@ -90,6 +91,8 @@ type node struct {
 	certificates []*certificateFiles
 	// backups is nil unless the node saves some by itself.
 	backups *backups
+	// recorder has the figures and events of the last hour.
+	recorder health.Recorder
 	// beforeCommand is fsm.Machine.Before.
 	beforeCommand func(*fsmpb.Command)
 	// fenced is set once the state is known to be wrong.
@@ -98,7 +101,7 @@ type node struct {
 
 func (n *node) newMachine() *fsm.Machine {
 	machine := fsm.New(n.store)
-	machine.Before = n.beforeCommand
+	machine.Before, machine.After = n.beforeCommand, n.recorder.Applied
 	return machine
 }
 

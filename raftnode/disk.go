@@ -43,6 +43,7 @@ type diskSpace struct {
 	// measure returns the octets that may be used and those of the whole file system.
 	measure func(dir string) (free, size uint64, err error)
 
+	size  atomic.Uint64
 	free  atomic.Uint64
 	low   atomic.Uint64 // the mark in force
 	level atomic.Int32
@@ -50,6 +51,7 @@ type diskSpace struct {
 
 // DiskStatus is the room for a node's data.
 type DiskStatus struct {
+	SizeBytes     uint64
 	FreeBytes     uint64
 	LowWaterBytes uint64
 	// IsLow says whether this node takes no new commands for want of space.
@@ -62,7 +64,7 @@ type DiskStatus struct {
 func (n *Node) Disk() DiskStatus {
 	d := n.disk
 	free, mark, isLow := d.free.Load(), d.low.Load(), diskLevel(d.level.Load()) != diskAmple
-	return DiskStatus{FreeBytes: free, LowWaterBytes: mark, IsLow: isLow, IsShort: isLow || free < mark/highWaterDenominator*highWaterNumerator}
+	return DiskStatus{SizeBytes: d.size.Load(), FreeBytes: free, LowWaterBytes: mark, IsLow: isLow, IsShort: isLow || free < mark/highWaterDenominator*highWaterNumerator}
 }
 
 // SetLowWater changes the low-water mark, see Config.LowWaterBytes. The next sample, within about a second, goes by it.
@@ -95,6 +97,7 @@ func (d *diskSpace) sample() {
 	if mark == 0 {
 		mark = max(minLowWaterBytes, min(defaultLowWaterBytes, size/defaultLowWaterPart))
 	}
+	d.size.Store(size)
 	d.free.Store(free)
 	d.low.Store(mark)
 	was := diskLevel(d.level.Load())

@@ -85,6 +85,75 @@ func (GossipKeyChange) EnumDescriptor() ([]byte, []int) {
 	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{0}
 }
 
+type Event_Kind int32
+
+const (
+	Event_UNSPECIFIED Event_Kind = 0
+	// The node about started, stopped answering, answers again.
+	Event_STARTED Event_Kind = 1
+	Event_SILENT  Event_Kind = 2
+	Event_BACK    Event_Kind = 3
+	// The node about took over from other.
+	Event_LEADS Event_Kind = 4
+	// The leader about was lost.
+	Event_NO_LEADER Event_Kind = 5
+	// count queries a second were held back.
+	Event_FLOOD Event_Kind = 6
+	// The command verb of the operator other, or of the cluster itself, with count labels.
+	Event_DEED Event_Kind = 7
+)
+
+// Enum value maps for Event_Kind.
+var (
+	Event_Kind_name = map[int32]string{
+		0: "UNSPECIFIED",
+		1: "STARTED",
+		2: "SILENT",
+		3: "BACK",
+		4: "LEADS",
+		5: "NO_LEADER",
+		6: "FLOOD",
+		7: "DEED",
+	}
+	Event_Kind_value = map[string]int32{
+		"UNSPECIFIED": 0,
+		"STARTED":     1,
+		"SILENT":      2,
+		"BACK":        3,
+		"LEADS":       4,
+		"NO_LEADER":   5,
+		"FLOOD":       6,
+		"DEED":        7,
+	}
+)
+
+func (x Event_Kind) Enum() *Event_Kind {
+	p := new(Event_Kind)
+	*p = x
+	return p
+}
+
+func (x Event_Kind) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Event_Kind) Descriptor() protoreflect.EnumDescriptor {
+	return file_cluster_clusterpb_cluster_proto_enumTypes[1].Descriptor()
+}
+
+func (Event_Kind) Type() protoreflect.EnumType {
+	return &file_cluster_clusterpb_cluster_proto_enumTypes[1]
+}
+
+func (x Event_Kind) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Event_Kind.Descriptor instead.
+func (Event_Kind) EnumDescriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181, 0}
+}
+
 // ErrorDetail is a registry.Error; the status message repeats its reason for people.
 type ErrorDetail struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1705,6 +1774,8 @@ type StatusResponse struct {
 	// Why the node should get no work, as its /readyz says.
 	Unready       []string              `protobuf:"bytes,161,rep,name=unready,proto3" json:"unready,omitempty"`
 	DiskFreeBytes uint64                `protobuf:"varint,162,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
+	DiskBytes     uint64                `protobuf:"varint,360,opt,name=disk_bytes,json=diskBytes,proto3" json:"disk_bytes,omitempty"`
+	EppSessions   uint64                `protobuf:"varint,361,opt,name=epp_sessions,json=eppSessions,proto3" json:"epp_sessions,omitempty"`
 	Certificates  []*ServiceCertificate `protobuf:"bytes,163,rep,name=certificates,proto3" json:"certificates,omitempty"`
 	// Unset where the node saves no backups by itself.
 	Backup *BackupState `protobuf:"bytes,164,opt,name=backup,proto3" json:"backup,omitempty"`
@@ -1885,6 +1956,20 @@ func (x *StatusResponse) GetUnready() []string {
 func (x *StatusResponse) GetDiskFreeBytes() uint64 {
 	if x != nil {
 		return x.DiskFreeBytes
+	}
+	return 0
+}
+
+func (x *StatusResponse) GetDiskBytes() uint64 {
+	if x != nil {
+		return x.DiskBytes
+	}
+	return 0
+}
+
+func (x *StatusResponse) GetEppSessions() uint64 {
+	if x != nil {
+		return x.EppSessions
 	}
 	return 0
 }
@@ -2153,7 +2238,11 @@ type BackupState struct {
 	// Of the last one that is whole; 0: there is none.
 	LastAtMs int64 `protobuf:"varint,1,opt,name=last_at_ms,json=lastAtMs,proto3" json:"last_at_ms,omitempty"`
 	// Why there is none since; "" if all is well.
-	Problem       string `protobuf:"bytes,2,opt,name=problem,proto3" json:"problem,omitempty"`
+	Problem string `protobuf:"bytes,2,opt,name=problem,proto3" json:"problem,omitempty"`
+	// Where the last one lies on the node and its size, and when the next is due.
+	File          string `protobuf:"bytes,360,opt,name=file,proto3" json:"file,omitempty"`
+	Bytes         uint64 `protobuf:"varint,361,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	NextAtMs      int64  `protobuf:"varint,362,opt,name=next_at_ms,json=nextAtMs,proto3" json:"next_at_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2200,6 +2289,27 @@ func (x *BackupState) GetProblem() string {
 		return x.Problem
 	}
 	return ""
+}
+
+func (x *BackupState) GetFile() string {
+	if x != nil {
+		return x.File
+	}
+	return ""
+}
+
+func (x *BackupState) GetBytes() uint64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
+func (x *BackupState) GetNextAtMs() int64 {
+	if x != nil {
+		return x.NextAtMs
+	}
+	return 0
 }
 
 type SeedSourcesRequest struct {
@@ -4157,6 +4267,8 @@ type Member struct {
 	Version            string                `protobuf:"bytes,200,opt,name=version,proto3" json:"version,omitempty"`
 	DiskLow            bool                  `protobuf:"varint,201,opt,name=disk_low,json=diskLow,proto3" json:"disk_low,omitempty"`
 	DiskFreeBytes      uint64                `protobuf:"varint,202,opt,name=disk_free_bytes,json=diskFreeBytes,proto3" json:"disk_free_bytes,omitempty"`
+	DiskBytes          uint64                `protobuf:"varint,360,opt,name=disk_bytes,json=diskBytes,proto3" json:"disk_bytes,omitempty"`
+	EppSessions        uint64                `protobuf:"varint,361,opt,name=epp_sessions,json=eppSessions,proto3" json:"epp_sessions,omitempty"`
 	Certificates       []*ServiceCertificate `protobuf:"bytes,203,rep,name=certificates,proto3" json:"certificates,omitempty"`
 	Backup             *BackupState          `protobuf:"bytes,204,opt,name=backup,proto3" json:"backup,omitempty"`
 	SendsDeposits      bool                  `protobuf:"varint,300,opt,name=sends_deposits,json=sendsDeposits,proto3" json:"sends_deposits,omitempty"`
@@ -4327,6 +4439,20 @@ func (x *Member) GetDiskLow() bool {
 func (x *Member) GetDiskFreeBytes() uint64 {
 	if x != nil {
 		return x.DiskFreeBytes
+	}
+	return 0
+}
+
+func (x *Member) GetDiskBytes() uint64 {
+	if x != nil {
+		return x.DiskBytes
+	}
+	return 0
+}
+
+func (x *Member) GetEppSessions() uint64 {
+	if x != nil {
+		return x.EppSessions
 	}
 	return 0
 }
@@ -5803,7 +5929,9 @@ func (x *CreateTokenResponse) GetResult() *fsmpb.Result {
 type TransferLeaderRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Empty: the most current voter.
-	ToNodeId      string `protobuf:"bytes,1,opt,name=to_node_id,json=toNodeId,proto3" json:"to_node_id,omitempty"`
+	ToNodeId string `protobuf:"bytes,1,opt,name=to_node_id,json=toNodeId,proto3" json:"to_node_id,omitempty"`
+	// With a reason the audit log keeps it.
+	Reason        string `protobuf:"bytes,360,opt,name=reason,proto3" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5841,6 +5969,13 @@ func (*TransferLeaderRequest) Descriptor() ([]byte, []int) {
 func (x *TransferLeaderRequest) GetToNodeId() string {
 	if x != nil {
 		return x.ToNodeId
+	}
+	return ""
+}
+
+func (x *TransferLeaderRequest) GetReason() string {
+	if x != nil {
+		return x.Reason
 	}
 	return ""
 }
@@ -10692,6 +10827,570 @@ func (*InstallCertificateResponse) Descriptor() ([]byte, []int) {
 	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{173}
 }
 
+type RenewCertificateRequest struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	NodeId string                 `protobuf:"bytes,1,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	// PEM. Empty: nothing changes, and the answer has the request.
+	Certificate   []byte `protobuf:"bytes,2,opt,name=certificate,proto3" json:"certificate,omitempty"`
+	Reason        string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RenewCertificateRequest) Reset() {
+	*x = RenewCertificateRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RenewCertificateRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RenewCertificateRequest) ProtoMessage() {}
+
+func (x *RenewCertificateRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RenewCertificateRequest.ProtoReflect.Descriptor instead.
+func (*RenewCertificateRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
+}
+
+func (x *RenewCertificateRequest) GetNodeId() string {
+	if x != nil {
+		return x.NodeId
+	}
+	return ""
+}
+
+func (x *RenewCertificateRequest) GetCertificate() []byte {
+	if x != nil {
+		return x.Certificate
+	}
+	return nil
+}
+
+func (x *RenewCertificateRequest) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+type RenewCertificateResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// PEM, for `cadastre ca node --request`.
+	Request       []byte `protobuf:"bytes,1,opt,name=request,proto3" json:"request,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RenewCertificateResponse) Reset() {
+	*x = RenewCertificateResponse{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RenewCertificateResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RenewCertificateResponse) ProtoMessage() {}
+
+func (x *RenewCertificateResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RenewCertificateResponse.ProtoReflect.Descriptor instead.
+func (*RenewCertificateResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
+}
+
+func (x *RenewCertificateResponse) GetRequest() []byte {
+	if x != nil {
+		return x.Request
+	}
+	return nil
+}
+
+type OverviewRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Not empty: only this zone and its keys.
+	Tld           string `protobuf:"bytes,1,opt,name=tld,proto3" json:"tld,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OverviewRequest) Reset() {
+	*x = OverviewRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OverviewRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OverviewRequest) ProtoMessage() {}
+
+func (x *OverviewRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OverviewRequest.ProtoReflect.Descriptor instead.
+func (*OverviewRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
+}
+
+func (x *OverviewRequest) GetTld() string {
+	if x != nil {
+		return x.Tld
+	}
+	return ""
+}
+
+type OverviewResponse struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Members *MembersResponse       `protobuf:"bytes,1,opt,name=members,proto3" json:"members,omitempty"`
+	// One for each member, in their order.
+	Hours []*NodeHour   `protobuf:"bytes,2,rep,name=hours,proto3" json:"hours,omitempty"`
+	Zones []*ZoneStatus `protobuf:"bytes,3,rep,name=zones,proto3" json:"zones,omitempty"`
+	// By TLD.
+	Keys          map[string]*KeyListResponse `protobuf:"bytes,4,rep,name=keys,proto3" json:"keys,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Secondaries   []*ZoneSecondary            `protobuf:"bytes,5,rep,name=secondaries,proto3" json:"secondaries,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OverviewResponse) Reset() {
+	*x = OverviewResponse{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OverviewResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OverviewResponse) ProtoMessage() {}
+
+func (x *OverviewResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OverviewResponse.ProtoReflect.Descriptor instead.
+func (*OverviewResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
+}
+
+func (x *OverviewResponse) GetMembers() *MembersResponse {
+	if x != nil {
+		return x.Members
+	}
+	return nil
+}
+
+func (x *OverviewResponse) GetHours() []*NodeHour {
+	if x != nil {
+		return x.Hours
+	}
+	return nil
+}
+
+func (x *OverviewResponse) GetZones() []*ZoneStatus {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
+}
+
+func (x *OverviewResponse) GetKeys() map[string]*KeyListResponse {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+func (x *OverviewResponse) GetSecondaries() []*ZoneSecondary {
+	if x != nil {
+		return x.Secondaries
+	}
+	return nil
+}
+
+type LastHourRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LastHourRequest) Reset() {
+	*x = LastHourRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LastHourRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LastHourRequest) ProtoMessage() {}
+
+func (x *LastHourRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LastHourRequest.ProtoReflect.Descriptor instead.
+func (*LastHourRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
+}
+
+// NodeHour is what a node keeps in memory, the earliest first.
+type NodeHour struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Figures []*Figures             `protobuf:"bytes,1,rep,name=figures,proto3" json:"figures,omitempty"`
+	Events  []*Event               `protobuf:"bytes,2,rep,name=events,proto3" json:"events,omitempty"`
+	// By TLD: the last publication since the node started.
+	PublishedAtMs map[string]int64 `protobuf:"bytes,3,rep,name=published_at_ms,json=publishedAtMs,proto3" json:"published_at_ms,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	// Set by the node that asked: who this is, and what it last said of itself and when.
+	NodeId        string  `protobuf:"bytes,4,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
+	Heard         *Member `protobuf:"bytes,5,opt,name=heard,proto3" json:"heard,omitempty"`
+	HeardAtMs     int64   `protobuf:"varint,6,opt,name=heard_at_ms,json=heardAtMs,proto3" json:"heard_at_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NodeHour) Reset() {
+	*x = NodeHour{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NodeHour) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NodeHour) ProtoMessage() {}
+
+func (x *NodeHour) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NodeHour.ProtoReflect.Descriptor instead.
+func (*NodeHour) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
+}
+
+func (x *NodeHour) GetFigures() []*Figures {
+	if x != nil {
+		return x.Figures
+	}
+	return nil
+}
+
+func (x *NodeHour) GetEvents() []*Event {
+	if x != nil {
+		return x.Events
+	}
+	return nil
+}
+
+func (x *NodeHour) GetPublishedAtMs() map[string]int64 {
+	if x != nil {
+		return x.PublishedAtMs
+	}
+	return nil
+}
+
+func (x *NodeHour) GetNodeId() string {
+	if x != nil {
+		return x.NodeId
+	}
+	return ""
+}
+
+func (x *NodeHour) GetHeard() *Member {
+	if x != nil {
+		return x.Heard
+	}
+	return nil
+}
+
+func (x *NodeHour) GetHeardAtMs() int64 {
+	if x != nil {
+		return x.HeardAtMs
+	}
+	return 0
+}
+
+// Figures are what a node counted in half a minute, or in the part of it that is covered.
+type Figures struct {
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	BeginMs    int64                  `protobuf:"varint,1,opt,name=begin_ms,json=beginMs,proto3" json:"begin_ms,omitempty"`
+	CoveredMs  uint64                 `protobuf:"varint,2,opt,name=covered_ms,json=coveredMs,proto3" json:"covered_ms,omitempty"`
+	Commands   uint64                 `protobuf:"varint,3,opt,name=commands,proto3" json:"commands,omitempty"`
+	DnsAnswers uint64                 `protobuf:"varint,4,opt,name=dns_answers,json=dnsAnswers,proto3" json:"dns_answers,omitempty"`
+	HeldBack   uint64                 `protobuf:"varint,5,opt,name=held_back,json=heldBack,proto3" json:"held_back,omitempty"`
+	// In the whole registry.
+	Registered uint64 `protobuf:"varint,6,opt,name=registered,proto3" json:"registered,omitempty"`
+	// Entries that it committed as the leader, and the sum of their times.
+	Commits               uint64 `protobuf:"varint,7,opt,name=commits,proto3" json:"commits,omitempty"`
+	CommitMicroseconds    uint64 `protobuf:"varint,8,opt,name=commit_microseconds,json=commitMicroseconds,proto3" json:"commit_microseconds,omitempty"`
+	CommitP99Microseconds uint64 `protobuf:"varint,9,opt,name=commit_p99_microseconds,json=commitP99Microseconds,proto3" json:"commit_p99_microseconds,omitempty"`
+	// New names that were timed from their registration to their publication, and the sum of the times.
+	Probes            uint64 `protobuf:"varint,10,opt,name=probes,proto3" json:"probes,omitempty"`
+	ProbeMicroseconds uint64 `protobuf:"varint,11,opt,name=probe_microseconds,json=probeMicroseconds,proto3" json:"probe_microseconds,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *Figures) Reset() {
+	*x = Figures{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Figures) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Figures) ProtoMessage() {}
+
+func (x *Figures) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Figures.ProtoReflect.Descriptor instead.
+func (*Figures) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
+}
+
+func (x *Figures) GetBeginMs() int64 {
+	if x != nil {
+		return x.BeginMs
+	}
+	return 0
+}
+
+func (x *Figures) GetCoveredMs() uint64 {
+	if x != nil {
+		return x.CoveredMs
+	}
+	return 0
+}
+
+func (x *Figures) GetCommands() uint64 {
+	if x != nil {
+		return x.Commands
+	}
+	return 0
+}
+
+func (x *Figures) GetDnsAnswers() uint64 {
+	if x != nil {
+		return x.DnsAnswers
+	}
+	return 0
+}
+
+func (x *Figures) GetHeldBack() uint64 {
+	if x != nil {
+		return x.HeldBack
+	}
+	return 0
+}
+
+func (x *Figures) GetRegistered() uint64 {
+	if x != nil {
+		return x.Registered
+	}
+	return 0
+}
+
+func (x *Figures) GetCommits() uint64 {
+	if x != nil {
+		return x.Commits
+	}
+	return 0
+}
+
+func (x *Figures) GetCommitMicroseconds() uint64 {
+	if x != nil {
+		return x.CommitMicroseconds
+	}
+	return 0
+}
+
+func (x *Figures) GetCommitP99Microseconds() uint64 {
+	if x != nil {
+		return x.CommitP99Microseconds
+	}
+	return 0
+}
+
+func (x *Figures) GetProbes() uint64 {
+	if x != nil {
+		return x.Probes
+	}
+	return 0
+}
+
+func (x *Figures) GetProbeMicroseconds() uint64 {
+	if x != nil {
+		return x.ProbeMicroseconds
+	}
+	return 0
+}
+
+type Event struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	AtMs          int64                  `protobuf:"varint,1,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	Kind          Event_Kind             `protobuf:"varint,2,opt,name=kind,proto3,enum=cadastre.cluster.v1.Event_Kind" json:"kind,omitempty"`
+	About         string                 `protobuf:"bytes,3,opt,name=about,proto3" json:"about,omitempty"`
+	Other         string                 `protobuf:"bytes,4,opt,name=other,proto3" json:"other,omitempty"`
+	Verb          string                 `protobuf:"bytes,5,opt,name=verb,proto3" json:"verb,omitempty"`
+	Count         uint64                 `protobuf:"varint,6,opt,name=count,proto3" json:"count,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Event) Reset() {
+	*x = Event{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Event) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Event) ProtoMessage() {}
+
+func (x *Event) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Event.ProtoReflect.Descriptor instead.
+func (*Event) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
+}
+
+func (x *Event) GetAtMs() int64 {
+	if x != nil {
+		return x.AtMs
+	}
+	return 0
+}
+
+func (x *Event) GetKind() Event_Kind {
+	if x != nil {
+		return x.Kind
+	}
+	return Event_UNSPECIFIED
+}
+
+func (x *Event) GetAbout() string {
+	if x != nil {
+		return x.About
+	}
+	return ""
+}
+
+func (x *Event) GetOther() string {
+	if x != nil {
+		return x.Other
+	}
+	return ""
+}
+
+func (x *Event) GetVerb() string {
+	if x != nil {
+		return x.Verb
+	}
+	return ""
+}
+
+func (x *Event) GetCount() uint64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
 type ChangeGossipKeyRequest struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Change GossipKeyChange        `protobuf:"varint,1,opt,name=change,proto3,enum=cadastre.cluster.v1.GossipKeyChange" json:"change,omitempty"`
@@ -10704,7 +11403,7 @@ type ChangeGossipKeyRequest struct {
 
 func (x *ChangeGossipKeyRequest) Reset() {
 	*x = ChangeGossipKeyRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10716,7 +11415,7 @@ func (x *ChangeGossipKeyRequest) String() string {
 func (*ChangeGossipKeyRequest) ProtoMessage() {}
 
 func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10729,7 +11428,7 @@ func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *ChangeGossipKeyRequest) GetChange() GossipKeyChange {
@@ -10763,7 +11462,7 @@ type ChangeGossipKeyResponse struct {
 
 func (x *ChangeGossipKeyResponse) Reset() {
 	*x = ChangeGossipKeyResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10775,7 +11474,7 @@ func (x *ChangeGossipKeyResponse) String() string {
 func (*ChangeGossipKeyResponse) ProtoMessage() {}
 
 func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10788,7 +11487,7 @@ func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *ChangeGossipKeyResponse) GetKeySha256() [][]byte {
@@ -10806,7 +11505,7 @@ type GossipKeysRequest struct {
 
 func (x *GossipKeysRequest) Reset() {
 	*x = GossipKeysRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10818,7 +11517,7 @@ func (x *GossipKeysRequest) String() string {
 func (*GossipKeysRequest) ProtoMessage() {}
 
 func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10831,7 +11530,7 @@ func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysRequest.ProtoReflect.Descriptor instead.
 func (*GossipKeysRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
 }
 
 type GossipKeysResponse struct {
@@ -10844,7 +11543,7 @@ type GossipKeysResponse struct {
 
 func (x *GossipKeysResponse) Reset() {
 	*x = GossipKeysResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10856,7 +11555,7 @@ func (x *GossipKeysResponse) String() string {
 func (*GossipKeysResponse) ProtoMessage() {}
 
 func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10869,7 +11568,7 @@ func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysResponse.ProtoReflect.Descriptor instead.
 func (*GossipKeysResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *GossipKeysResponse) GetKeys() [][]byte {
@@ -10888,7 +11587,7 @@ type RotateGossipRequest struct {
 
 func (x *RotateGossipRequest) Reset() {
 	*x = RotateGossipRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10900,7 +11599,7 @@ func (x *RotateGossipRequest) String() string {
 func (*RotateGossipRequest) ProtoMessage() {}
 
 func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10913,7 +11612,7 @@ func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *RotateGossipRequest) GetReason() string {
@@ -10935,7 +11634,7 @@ type RotateGossipResponse struct {
 
 func (x *RotateGossipResponse) Reset() {
 	*x = RotateGossipResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10947,7 +11646,7 @@ func (x *RotateGossipResponse) String() string {
 func (*RotateGossipResponse) ProtoMessage() {}
 
 func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10960,7 +11659,7 @@ func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *RotateGossipResponse) GetSteps() []string {
@@ -10985,7 +11684,7 @@ type ZoneSecondariesRequest struct {
 
 func (x *ZoneSecondariesRequest) Reset() {
 	*x = ZoneSecondariesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10997,7 +11696,7 @@ func (x *ZoneSecondariesRequest) String() string {
 func (*ZoneSecondariesRequest) ProtoMessage() {}
 
 func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11010,7 +11709,7 @@ func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesRequest.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
 }
 
 type ZoneSecondariesResponse struct {
@@ -11023,7 +11722,7 @@ type ZoneSecondariesResponse struct {
 
 func (x *ZoneSecondariesResponse) Reset() {
 	*x = ZoneSecondariesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11035,7 +11734,7 @@ func (x *ZoneSecondariesResponse) String() string {
 func (*ZoneSecondariesResponse) ProtoMessage() {}
 
 func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11048,7 +11747,7 @@ func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesResponse.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *ZoneSecondariesResponse) GetNodeId() string {
@@ -11086,7 +11785,7 @@ type ZoneSecondary struct {
 
 func (x *ZoneSecondary) Reset() {
 	*x = ZoneSecondary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11098,7 +11797,7 @@ func (x *ZoneSecondary) String() string {
 func (*ZoneSecondary) ProtoMessage() {}
 
 func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11111,7 +11810,7 @@ func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondary.ProtoReflect.Descriptor instead.
 func (*ZoneSecondary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *ZoneSecondary) GetName() string {
@@ -11194,7 +11893,7 @@ type ZoneStatusRequest struct {
 
 func (x *ZoneStatusRequest) Reset() {
 	*x = ZoneStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11206,7 +11905,7 @@ func (x *ZoneStatusRequest) String() string {
 func (*ZoneStatusRequest) ProtoMessage() {}
 
 func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11219,7 +11918,7 @@ func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusRequest.ProtoReflect.Descriptor instead.
 func (*ZoneStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *ZoneStatusRequest) GetTld() string {
@@ -11238,7 +11937,7 @@ type ZoneStatusResponse struct {
 
 func (x *ZoneStatusResponse) Reset() {
 	*x = ZoneStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11250,7 +11949,7 @@ func (x *ZoneStatusResponse) String() string {
 func (*ZoneStatusResponse) ProtoMessage() {}
 
 func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11263,7 +11962,7 @@ func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusResponse.ProtoReflect.Descriptor instead.
 func (*ZoneStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *ZoneStatusResponse) GetZones() []*ZoneStatus {
@@ -11302,7 +12001,7 @@ type ZoneStatus struct {
 
 func (x *ZoneStatus) Reset() {
 	*x = ZoneStatus{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11314,7 +12013,7 @@ func (x *ZoneStatus) String() string {
 func (*ZoneStatus) ProtoMessage() {}
 
 func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11327,7 +12026,7 @@ func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatus.ProtoReflect.Descriptor instead.
 func (*ZoneStatus) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *ZoneStatus) GetTld() string {
@@ -11444,7 +12143,7 @@ type ZoneExportRequest struct {
 
 func (x *ZoneExportRequest) Reset() {
 	*x = ZoneExportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11456,7 +12155,7 @@ func (x *ZoneExportRequest) String() string {
 func (*ZoneExportRequest) ProtoMessage() {}
 
 func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11469,7 +12168,7 @@ func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneExportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *ZoneExportRequest) GetTld() string {
@@ -11494,7 +12193,7 @@ type ZoneExportChunk struct {
 
 func (x *ZoneExportChunk) Reset() {
 	*x = ZoneExportChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11506,7 +12205,7 @@ func (x *ZoneExportChunk) String() string {
 func (*ZoneExportChunk) ProtoMessage() {}
 
 func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11519,7 +12218,7 @@ func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportChunk.ProtoReflect.Descriptor instead.
 func (*ZoneExportChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *ZoneExportChunk) GetSerial() uint32 {
@@ -11562,7 +12261,7 @@ type ZoneImportRequest struct {
 
 func (x *ZoneImportRequest) Reset() {
 	*x = ZoneImportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11574,7 +12273,7 @@ func (x *ZoneImportRequest) String() string {
 func (*ZoneImportRequest) ProtoMessage() {}
 
 func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11587,7 +12286,7 @@ func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneImportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *ZoneImportRequest) GetCommands() []*fsmpb.Command {
@@ -11621,7 +12320,7 @@ type ZoneImportResponse struct {
 
 func (x *ZoneImportResponse) Reset() {
 	*x = ZoneImportResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11633,7 +12332,7 @@ func (x *ZoneImportResponse) String() string {
 func (*ZoneImportResponse) ProtoMessage() {}
 
 func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11646,7 +12345,7 @@ func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportResponse.ProtoReflect.Descriptor instead.
 func (*ZoneImportResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *ZoneImportResponse) GetResults() []*fsmpb.Result {
@@ -11664,7 +12363,7 @@ type ClockConfirmRequest struct {
 
 func (x *ClockConfirmRequest) Reset() {
 	*x = ClockConfirmRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11676,7 +12375,7 @@ func (x *ClockConfirmRequest) String() string {
 func (*ClockConfirmRequest) ProtoMessage() {}
 
 func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11689,7 +12388,7 @@ func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmRequest.ProtoReflect.Descriptor instead.
 func (*ClockConfirmRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
 }
 
 type ClockConfirmResponse struct {
@@ -11702,7 +12401,7 @@ type ClockConfirmResponse struct {
 
 func (x *ClockConfirmResponse) Reset() {
 	*x = ClockConfirmResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11714,7 +12413,7 @@ func (x *ClockConfirmResponse) String() string {
 func (*ClockConfirmResponse) ProtoMessage() {}
 
 func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11727,7 +12426,7 @@ func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmResponse.ProtoReflect.Descriptor instead.
 func (*ClockConfirmResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *ClockConfirmResponse) GetMovedMs() int64 {
@@ -11746,7 +12445,7 @@ type ExplainNameRequest struct {
 
 func (x *ExplainNameRequest) Reset() {
 	*x = ExplainNameRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11758,7 +12457,7 @@ func (x *ExplainNameRequest) String() string {
 func (*ExplainNameRequest) ProtoMessage() {}
 
 func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11771,7 +12470,7 @@ func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameRequest.ProtoReflect.Descriptor instead.
 func (*ExplainNameRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *ExplainNameRequest) GetName() string {
@@ -11807,7 +12506,7 @@ type ExplainNameResponse struct {
 
 func (x *ExplainNameResponse) Reset() {
 	*x = ExplainNameResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11819,7 +12518,7 @@ func (x *ExplainNameResponse) String() string {
 func (*ExplainNameResponse) ProtoMessage() {}
 
 func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11832,7 +12531,7 @@ func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameResponse.ProtoReflect.Descriptor instead.
 func (*ExplainNameResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *ExplainNameResponse) GetTld() string {
@@ -11930,7 +12629,7 @@ type DelegatedServer struct {
 
 func (x *DelegatedServer) Reset() {
 	*x = DelegatedServer{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11942,7 +12641,7 @@ func (x *DelegatedServer) String() string {
 func (*DelegatedServer) ProtoMessage() {}
 
 func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11955,7 +12654,7 @@ func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegatedServer.ProtoReflect.Descriptor instead.
 func (*DelegatedServer) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *DelegatedServer) GetName() string {
@@ -11993,7 +12692,7 @@ type AuditRequest struct {
 
 func (x *AuditRequest) Reset() {
 	*x = AuditRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12005,7 +12704,7 @@ func (x *AuditRequest) String() string {
 func (*AuditRequest) ProtoMessage() {}
 
 func (x *AuditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12018,7 +12717,7 @@ func (x *AuditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRequest.ProtoReflect.Descriptor instead.
 func (*AuditRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *AuditRequest) GetSinceMs() int64 {
@@ -12084,7 +12783,7 @@ type AuditResponse struct {
 
 func (x *AuditResponse) Reset() {
 	*x = AuditResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12096,7 +12795,7 @@ func (x *AuditResponse) String() string {
 func (*AuditResponse) ProtoMessage() {}
 
 func (x *AuditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12109,7 +12808,7 @@ func (x *AuditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditResponse.ProtoReflect.Descriptor instead.
 func (*AuditResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *AuditResponse) GetChanges() []*AuditedChange {
@@ -12155,7 +12854,7 @@ type AuditedChange struct {
 
 func (x *AuditedChange) Reset() {
 	*x = AuditedChange{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12167,7 +12866,7 @@ func (x *AuditedChange) String() string {
 func (*AuditedChange) ProtoMessage() {}
 
 func (x *AuditedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12180,7 +12879,7 @@ func (x *AuditedChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditedChange.ProtoReflect.Descriptor instead.
 func (*AuditedChange) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *AuditedChange) GetIndex() uint64 {
@@ -12285,7 +12984,7 @@ type ListParameter struct {
 
 func (x *ListParameter) Reset() {
 	*x = ListParameter{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12297,7 +12996,7 @@ func (x *ListParameter) String() string {
 func (*ListParameter) ProtoMessage() {}
 
 func (x *ListParameter) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12310,7 +13009,7 @@ func (x *ListParameter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParameter.ProtoReflect.Descriptor instead.
 func (*ListParameter) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *ListParameter) GetName() string {
@@ -12338,7 +13037,7 @@ type ListObjectsRequest struct {
 
 func (x *ListObjectsRequest) Reset() {
 	*x = ListObjectsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12350,7 +13049,7 @@ func (x *ListObjectsRequest) String() string {
 func (*ListObjectsRequest) ProtoMessage() {}
 
 func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12363,7 +13062,7 @@ func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsRequest.ProtoReflect.Descriptor instead.
 func (*ListObjectsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *ListObjectsRequest) GetKind() uint32 {
@@ -12393,7 +13092,7 @@ type ListObjectsChunk struct {
 
 func (x *ListObjectsChunk) Reset() {
 	*x = ListObjectsChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12405,7 +13104,7 @@ func (x *ListObjectsChunk) String() string {
 func (*ListObjectsChunk) ProtoMessage() {}
 
 func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12418,7 +13117,7 @@ func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsChunk.ProtoReflect.Descriptor instead.
 func (*ListObjectsChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *ListObjectsChunk) GetColumns() []string {
@@ -12451,7 +13150,7 @@ type ListedObject struct {
 
 func (x *ListedObject) Reset() {
 	*x = ListedObject{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12463,7 +13162,7 @@ func (x *ListedObject) String() string {
 func (*ListedObject) ProtoMessage() {}
 
 func (x *ListedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12476,7 +13175,7 @@ func (x *ListedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedObject.ProtoReflect.Descriptor instead.
 func (*ListedObject) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *ListedObject) GetCells() []string {
@@ -12495,7 +13194,7 @@ type CountDomainsRequest struct {
 
 func (x *CountDomainsRequest) Reset() {
 	*x = CountDomainsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12507,7 +13206,7 @@ func (x *CountDomainsRequest) String() string {
 func (*CountDomainsRequest) ProtoMessage() {}
 
 func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12520,7 +13219,7 @@ func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsRequest.ProtoReflect.Descriptor instead.
 func (*CountDomainsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *CountDomainsRequest) GetParameters() []*ListParameter {
@@ -12539,7 +13238,7 @@ type CountDomainsResponse struct {
 
 func (x *CountDomainsResponse) Reset() {
 	*x = CountDomainsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12551,7 +13250,7 @@ func (x *CountDomainsResponse) String() string {
 func (*CountDomainsResponse) ProtoMessage() {}
 
 func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12564,7 +13263,7 @@ func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsResponse.ProtoReflect.Descriptor instead.
 func (*CountDomainsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *CountDomainsResponse) GetCounts() []*DomainCount {
@@ -12587,7 +13286,7 @@ type DomainCount struct {
 
 func (x *DomainCount) Reset() {
 	*x = DomainCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12599,7 +13298,7 @@ func (x *DomainCount) String() string {
 func (*DomainCount) ProtoMessage() {}
 
 func (x *DomainCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12612,7 +13311,7 @@ func (x *DomainCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCount.ProtoReflect.Descriptor instead.
 func (*DomainCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *DomainCount) GetTld() string {
@@ -12665,7 +13364,7 @@ type EscrowWriteRequest struct {
 
 func (x *EscrowWriteRequest) Reset() {
 	*x = EscrowWriteRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12677,7 +13376,7 @@ func (x *EscrowWriteRequest) String() string {
 func (*EscrowWriteRequest) ProtoMessage() {}
 
 func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12690,7 +13389,7 @@ func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteRequest.ProtoReflect.Descriptor instead.
 func (*EscrowWriteRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *EscrowWriteRequest) GetTld() string {
@@ -12761,7 +13460,7 @@ type EscrowStatusRequest struct {
 
 func (x *EscrowStatusRequest) Reset() {
 	*x = EscrowStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12773,7 +13472,7 @@ func (x *EscrowStatusRequest) String() string {
 func (*EscrowStatusRequest) ProtoMessage() {}
 
 func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12786,7 +13485,7 @@ func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusRequest.ProtoReflect.Descriptor instead.
 func (*EscrowStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *EscrowStatusRequest) GetTld() string {
@@ -12814,7 +13513,7 @@ type EscrowStatusResponse struct {
 
 func (x *EscrowStatusResponse) Reset() {
 	*x = EscrowStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12826,7 +13525,7 @@ func (x *EscrowStatusResponse) String() string {
 func (*EscrowStatusResponse) ProtoMessage() {}
 
 func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12839,7 +13538,7 @@ func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusResponse.ProtoReflect.Descriptor instead.
 func (*EscrowStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *EscrowStatusResponse) GetRecipients() []*EscrowStanding {
@@ -12870,7 +13569,7 @@ type EscrowStanding struct {
 
 func (x *EscrowStanding) Reset() {
 	*x = EscrowStanding{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12882,7 +13581,7 @@ func (x *EscrowStanding) String() string {
 func (*EscrowStanding) ProtoMessage() {}
 
 func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12895,7 +13594,7 @@ func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStanding.ProtoReflect.Descriptor instead.
 func (*EscrowStanding) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *EscrowStanding) GetTld() string {
@@ -12958,7 +13657,7 @@ type EscrowDeposit struct {
 
 func (x *EscrowDeposit) Reset() {
 	*x = EscrowDeposit{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12970,7 +13669,7 @@ func (x *EscrowDeposit) String() string {
 func (*EscrowDeposit) ProtoMessage() {}
 
 func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12983,7 +13682,7 @@ func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowDeposit.ProtoReflect.Descriptor instead.
 func (*EscrowDeposit) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *EscrowDeposit) GetDayMs() int64 {
@@ -13111,7 +13810,7 @@ type EscrowWriteChunk struct {
 
 func (x *EscrowWriteChunk) Reset() {
 	*x = EscrowWriteChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13123,7 +13822,7 @@ func (x *EscrowWriteChunk) String() string {
 func (*EscrowWriteChunk) ProtoMessage() {}
 
 func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13136,7 +13835,7 @@ func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteChunk.ProtoReflect.Descriptor instead.
 func (*EscrowWriteChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *EscrowWriteChunk) GetData() []byte {
@@ -13173,7 +13872,7 @@ type EscrowSummary struct {
 
 func (x *EscrowSummary) Reset() {
 	*x = EscrowSummary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13185,7 +13884,7 @@ func (x *EscrowSummary) String() string {
 func (*EscrowSummary) ProtoMessage() {}
 
 func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13198,7 +13897,7 @@ func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSummary.ProtoReflect.Descriptor instead.
 func (*EscrowSummary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *EscrowSummary) GetId() string {
@@ -13239,7 +13938,7 @@ type EscrowCount struct {
 
 func (x *EscrowCount) Reset() {
 	*x = EscrowCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13251,7 +13950,7 @@ func (x *EscrowCount) String() string {
 func (*EscrowCount) ProtoMessage() {}
 
 func (x *EscrowCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13264,7 +13963,7 @@ func (x *EscrowCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowCount.ProtoReflect.Descriptor instead.
 func (*EscrowCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *EscrowCount) GetUri() string {
@@ -13372,7 +14071,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x0fRemovedResponse\".\n" +
 	"\rStatusRequest\x12\x1d\n" +
 	"\n" +
-	"about_node\x18\x01 \x01(\tR\taboutNode\"\xf7\t\n" +
+	"about_node\x18\x01 \x01(\tR\taboutNode\"\xbb\n" +
+	"\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12#\n" +
 	"\rapplied_index\x18\x02 \x01(\x04R\fappliedIndex\x12!\n" +
@@ -13393,7 +14093,10 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x14about_node_is_member\x18\x9e\x01 \x01(\bR\x11aboutNodeIsMember\x12\x1a\n" +
 	"\bclock_ms\x18\xa0\x01 \x01(\x03R\aclockMs\x12\x19\n" +
 	"\aunready\x18\xa1\x01 \x03(\tR\aunready\x12'\n" +
-	"\x0fdisk_free_bytes\x18\xa2\x01 \x01(\x04R\rdiskFreeBytes\x12L\n" +
+	"\x0fdisk_free_bytes\x18\xa2\x01 \x01(\x04R\rdiskFreeBytes\x12\x1e\n" +
+	"\n" +
+	"disk_bytes\x18\xe8\x02 \x01(\x04R\tdiskBytes\x12\"\n" +
+	"\fepp_sessions\x18\xe9\x02 \x01(\x04R\veppSessions\x12L\n" +
 	"\fcertificates\x18\xa3\x01 \x03(\v2'.cadastre.cluster.v1.ServiceCertificateR\fcertificates\x129\n" +
 	"\x06backup\x18\xa4\x01 \x01(\v2 .cadastre.cluster.v1.BackupStateR\x06backup\x12&\n" +
 	"\x0esends_deposits\x18\xac\x02 \x01(\bR\rsendsDeposits\x12&\n" +
@@ -13423,11 +14126,15 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"last_at_ms\x18\x03 \x01(\x03R\blastAtMs\"R\n" +
 	"\x12ServiceCertificate\x12\x18\n" +
 	"\aservice\x18\x01 \x01(\tR\aservice\x12\"\n" +
-	"\rexpires_at_ms\x18\x02 \x01(\x03R\vexpiresAtMs\"E\n" +
+	"\rexpires_at_ms\x18\x02 \x01(\x03R\vexpiresAtMs\"\x90\x01\n" +
 	"\vBackupState\x12\x1c\n" +
 	"\n" +
 	"last_at_ms\x18\x01 \x01(\x03R\blastAtMs\x12\x18\n" +
-	"\aproblem\x18\x02 \x01(\tR\aproblem\"\x14\n" +
+	"\aproblem\x18\x02 \x01(\tR\aproblem\x12\x13\n" +
+	"\x04file\x18\xe8\x02 \x01(\tR\x04file\x12\x15\n" +
+	"\x05bytes\x18\xe9\x02 \x01(\x04R\x05bytes\x12\x1d\n" +
+	"\n" +
+	"next_at_ms\x18\xea\x02 \x01(\x03R\bnextAtMs\"\x14\n" +
 	"\x12SeedSourcesRequest\"P\n" +
 	"\x13SeedSourcesResponse\x129\n" +
 	"\asources\x18\x01 \x03(\v2\x1f.cadastre.cluster.v1.SeedSourceR\asources\"H\n" +
@@ -13556,7 +14263,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bbase_url\x18\x02 \x01(\tR\abaseUrl\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\"&\n" +
 	"\x0eMembersRequest\x12\x14\n" +
-	"\x05local\x18\x01 \x01(\bR\x05local\"\x94\a\n" +
+	"\x05local\x18\x01 \x01(\bR\x05local\"\xd8\a\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12!\n" +
@@ -13582,7 +14289,10 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"raftSilent\x12\x19\n" +
 	"\aversion\x18\xc8\x01 \x01(\tR\aversion\x12\x1a\n" +
 	"\bdisk_low\x18\xc9\x01 \x01(\bR\adiskLow\x12'\n" +
-	"\x0fdisk_free_bytes\x18\xca\x01 \x01(\x04R\rdiskFreeBytes\x12L\n" +
+	"\x0fdisk_free_bytes\x18\xca\x01 \x01(\x04R\rdiskFreeBytes\x12\x1e\n" +
+	"\n" +
+	"disk_bytes\x18\xe8\x02 \x01(\x04R\tdiskBytes\x12\"\n" +
+	"\fepp_sessions\x18\xe9\x02 \x01(\x04R\veppSessions\x12L\n" +
 	"\fcertificates\x18\xcb\x01 \x03(\v2'.cadastre.cluster.v1.ServiceCertificateR\fcertificates\x129\n" +
 	"\x06backup\x18\xcc\x01 \x01(\v2 .cadastre.cluster.v1.BackupStateR\x06backup\x12&\n" +
 	"\x0esends_deposits\x18\xac\x02 \x01(\bR\rsendsDeposits\x12\x1a\n" +
@@ -13700,10 +14410,11 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\"\\\n" +
 	"\x13CreateTokenResponse\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12/\n" +
-	"\x06result\x18\x02 \x01(\v2\x17.cadastre.fsm.v1.ResultR\x06result\"5\n" +
+	"\x06result\x18\x02 \x01(\v2\x17.cadastre.fsm.v1.ResultR\x06result\"N\n" +
 	"\x15TransferLeaderRequest\x12\x1c\n" +
 	"\n" +
-	"to_node_id\x18\x01 \x01(\tR\btoNodeId\"\x18\n" +
+	"to_node_id\x18\x01 \x01(\tR\btoNodeId\x12\x17\n" +
+	"\x06reason\x18\xe8\x02 \x01(\tR\x06reason\"\x18\n" +
 	"\x16TransferLeaderResponse\"@\n" +
 	"\rRemoveRequest\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12\x16\n" +
@@ -14048,7 +14759,69 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x19InstallCertificateRequest\x12 \n" +
 	"\vcertificate\x18\x01 \x01(\fR\vcertificate\x12 \n" +
 	"\vauthorities\x18\x02 \x01(\fR\vauthorities\"\x1c\n" +
-	"\x1aInstallCertificateResponse\"\x96\x01\n" +
+	"\x1aInstallCertificateResponse\"l\n" +
+	"\x17RenewCertificateRequest\x12\x17\n" +
+	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12 \n" +
+	"\vcertificate\x18\x02 \x01(\fR\vcertificate\x12\x16\n" +
+	"\x06reason\x18\x03 \x01(\tR\x06reason\"4\n" +
+	"\x18RenewCertificateResponse\x12\x18\n" +
+	"\arequest\x18\x01 \x01(\fR\arequest\"#\n" +
+	"\x0fOverviewRequest\x12\x10\n" +
+	"\x03tld\x18\x01 \x01(\tR\x03tld\"\xa8\x03\n" +
+	"\x10OverviewResponse\x12>\n" +
+	"\amembers\x18\x01 \x01(\v2$.cadastre.cluster.v1.MembersResponseR\amembers\x123\n" +
+	"\x05hours\x18\x02 \x03(\v2\x1d.cadastre.cluster.v1.NodeHourR\x05hours\x125\n" +
+	"\x05zones\x18\x03 \x03(\v2\x1f.cadastre.cluster.v1.ZoneStatusR\x05zones\x12C\n" +
+	"\x04keys\x18\x04 \x03(\v2/.cadastre.cluster.v1.OverviewResponse.KeysEntryR\x04keys\x12D\n" +
+	"\vsecondaries\x18\x05 \x03(\v2\".cadastre.cluster.v1.ZoneSecondaryR\vsecondaries\x1a]\n" +
+	"\tKeysEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12:\n" +
+	"\x05value\x18\x02 \x01(\v2$.cadastre.cluster.v1.KeyListResponseR\x05value:\x028\x01\"\x11\n" +
+	"\x0fLastHourRequest\"\xfe\x02\n" +
+	"\bNodeHour\x126\n" +
+	"\afigures\x18\x01 \x03(\v2\x1c.cadastre.cluster.v1.FiguresR\afigures\x122\n" +
+	"\x06events\x18\x02 \x03(\v2\x1a.cadastre.cluster.v1.EventR\x06events\x12X\n" +
+	"\x0fpublished_at_ms\x18\x03 \x03(\v20.cadastre.cluster.v1.NodeHour.PublishedAtMsEntryR\rpublishedAtMs\x12\x17\n" +
+	"\anode_id\x18\x04 \x01(\tR\x06nodeId\x121\n" +
+	"\x05heard\x18\x05 \x01(\v2\x1b.cadastre.cluster.v1.MemberR\x05heard\x12\x1e\n" +
+	"\vheard_at_ms\x18\x06 \x01(\x03R\theardAtMs\x1a@\n" +
+	"\x12PublishedAtMsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"\x87\x03\n" +
+	"\aFigures\x12\x19\n" +
+	"\bbegin_ms\x18\x01 \x01(\x03R\abeginMs\x12\x1d\n" +
+	"\n" +
+	"covered_ms\x18\x02 \x01(\x04R\tcoveredMs\x12\x1a\n" +
+	"\bcommands\x18\x03 \x01(\x04R\bcommands\x12\x1f\n" +
+	"\vdns_answers\x18\x04 \x01(\x04R\n" +
+	"dnsAnswers\x12\x1b\n" +
+	"\theld_back\x18\x05 \x01(\x04R\bheldBack\x12\x1e\n" +
+	"\n" +
+	"registered\x18\x06 \x01(\x04R\n" +
+	"registered\x12\x18\n" +
+	"\acommits\x18\a \x01(\x04R\acommits\x12/\n" +
+	"\x13commit_microseconds\x18\b \x01(\x04R\x12commitMicroseconds\x126\n" +
+	"\x17commit_p99_microseconds\x18\t \x01(\x04R\x15commitP99Microseconds\x12\x16\n" +
+	"\x06probes\x18\n" +
+	" \x01(\x04R\x06probes\x12-\n" +
+	"\x12probe_microseconds\x18\v \x01(\x04R\x11probeMicroseconds\"\x92\x02\n" +
+	"\x05Event\x12\x13\n" +
+	"\x05at_ms\x18\x01 \x01(\x03R\x04atMs\x123\n" +
+	"\x04kind\x18\x02 \x01(\x0e2\x1f.cadastre.cluster.v1.Event.KindR\x04kind\x12\x14\n" +
+	"\x05about\x18\x03 \x01(\tR\x05about\x12\x14\n" +
+	"\x05other\x18\x04 \x01(\tR\x05other\x12\x12\n" +
+	"\x04verb\x18\x05 \x01(\tR\x04verb\x12\x14\n" +
+	"\x05count\x18\x06 \x01(\x04R\x05count\"i\n" +
+	"\x04Kind\x12\x0f\n" +
+	"\vUNSPECIFIED\x10\x00\x12\v\n" +
+	"\aSTARTED\x10\x01\x12\n" +
+	"\n" +
+	"\x06SILENT\x10\x02\x12\b\n" +
+	"\x04BACK\x10\x03\x12\t\n" +
+	"\x05LEADS\x10\x04\x12\r\n" +
+	"\tNO_LEADER\x10\x05\x12\t\n" +
+	"\x05FLOOD\x10\x06\x12\b\n" +
+	"\x04DEED\x10\a\"\x96\x01\n" +
 	"\x16ChangeGossipKeyRequest\x12<\n" +
 	"\x06change\x18\x01 \x01(\x0e2$.cadastre.cluster.v1.GossipKeyChangeR\x06change\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12,\n" +
@@ -14258,7 +15031,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x16GOSSIP_KEY_CHANGE_NONE\x10\x01\x12\x1d\n" +
 	"\x19GOSSIP_KEY_CHANGE_INSTALL\x10\x02\x12\x19\n" +
 	"\x15GOSSIP_KEY_CHANGE_USE\x10\x03\x12\x1c\n" +
-	"\x18GOSSIP_KEY_CHANGE_RETAIN\x10\x042\xc8\x13\n" +
+	"\x18GOSSIP_KEY_CHANGE_RETAIN\x10\x042\x8a\x15\n" +
 	"\x04Peer\x12T\n" +
 	"\aPropose\x12#.cadastre.cluster.v1.ProposeRequest\x1a$.cadastre.cluster.v1.ProposeResponse\x12Z\n" +
 	"\tReadIndex\x12%.cadastre.cluster.v1.ReadIndexRequest\x1a&.cadastre.cluster.v1.ReadIndexResponse\x12`\n" +
@@ -14269,7 +15042,9 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x0eTransferLeader\x12*.cadastre.cluster.v1.TransferLeaderRequest\x1a+.cadastre.cluster.v1.TransferLeaderResponse\x12T\n" +
 	"\aRemoved\x12#.cadastre.cluster.v1.RemovedRequest\x1a$.cadastre.cluster.v1.RemovedResponse\x12Q\n" +
 	"\x06Status\x12\".cadastre.cluster.v1.StatusRequest\x1a#.cadastre.cluster.v1.StatusResponse\x12r\n" +
-	"\x11RegistrarActivity\x12-.cadastre.cluster.v1.RegistrarActivityRequest\x1a..cadastre.cluster.v1.RegistrarActivityResponse\x12]\n" +
+	"\x11RegistrarActivity\x12-.cadastre.cluster.v1.RegistrarActivityRequest\x1a..cadastre.cluster.v1.RegistrarActivityResponse\x12O\n" +
+	"\bLastHour\x12$.cadastre.cluster.v1.LastHourRequest\x1a\x1d.cadastre.cluster.v1.NodeHour\x12o\n" +
+	"\x10RenewCertificate\x12,.cadastre.cluster.v1.RenewCertificateRequest\x1a-.cadastre.cluster.v1.RenewCertificateResponse\x12]\n" +
 	"\n" +
 	"ChangeRole\x12&.cadastre.cluster.v1.ChangeRoleRequest\x1a'.cadastre.cluster.v1.ChangeRoleResponse\x12W\n" +
 	"\bAnnounce\x12$.cadastre.cluster.v1.AnnounceRequest\x1a%.cadastre.cluster.v1.AnnounceResponse\x12l\n" +
@@ -14288,10 +15063,12 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x0eGatherActivity\x12*.cadastre.cluster.v1.GatherActivityRequest\x1a+.cadastre.cluster.v1.GatherActivityResponse\x12K\n" +
 	"\x04Meet\x12 .cadastre.cluster.v1.MeetRequest\x1a!.cadastre.cluster.v1.MeetResponse\x12T\n" +
 	"\aHasCopy\x12#.cadastre.cluster.v1.HasCopyRequest\x1a$.cadastre.cluster.v1.HasCopyResponse\x12N\n" +
-	"\x05Reach\x12!.cadastre.cluster.v1.ReachRequest\x1a\".cadastre.cluster.v1.ReachResponse2\xba+\n" +
+	"\x05Reach\x12!.cadastre.cluster.v1.ReachRequest\x1a\".cadastre.cluster.v1.ReachResponse2\x84-\n" +
 	"\x05Admin\x12T\n" +
 	"\aExecute\x12#.cadastre.cluster.v1.ExecuteRequest\x1a$.cadastre.cluster.v1.ExecuteResponse\x12T\n" +
-	"\aMembers\x12#.cadastre.cluster.v1.MembersRequest\x1a$.cadastre.cluster.v1.MembersResponse\x12F\n" +
+	"\aMembers\x12#.cadastre.cluster.v1.MembersRequest\x1a$.cadastre.cluster.v1.MembersResponse\x12W\n" +
+	"\bOverview\x12$.cadastre.cluster.v1.OverviewRequest\x1a%.cadastre.cluster.v1.OverviewResponse\x12o\n" +
+	"\x10RenewCertificate\x12,.cadastre.cluster.v1.RenewCertificateRequest\x1a-.cadastre.cluster.v1.RenewCertificateResponse\x12F\n" +
 	"\x06GetTLD\x12\".cadastre.cluster.v1.GetTLDRequest\x1a\x18.cadastre.cluster.v1.TLD\x12W\n" +
 	"\bListTLDs\x12$.cadastre.cluster.v1.ListTLDsRequest\x1a%.cadastre.cluster.v1.ListTLDsResponse\x12]\n" +
 	"\n" +
@@ -14370,492 +15147,522 @@ func file_cluster_clusterpb_cluster_proto_rawDescGZIP() []byte {
 	return file_cluster_clusterpb_cluster_proto_rawDescData
 }
 
-var file_cluster_clusterpb_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 213)
+var file_cluster_clusterpb_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 223)
 var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(GossipKeyChange)(0),               // 0: cadastre.cluster.v1.GossipKeyChange
-	(*ErrorDetail)(nil),                // 1: cadastre.cluster.v1.ErrorDetail
-	(*NotLeader)(nil),                  // 2: cadastre.cluster.v1.NotLeader
-	(*ReachRequest)(nil),               // 3: cadastre.cluster.v1.ReachRequest
-	(*ReachResponse)(nil),              // 4: cadastre.cluster.v1.ReachResponse
-	(*HasCopyRequest)(nil),             // 5: cadastre.cluster.v1.HasCopyRequest
-	(*HasCopyResponse)(nil),            // 6: cadastre.cluster.v1.HasCopyResponse
-	(*NodeAddress)(nil),                // 7: cadastre.cluster.v1.NodeAddress
-	(*MeetRequest)(nil),                // 8: cadastre.cluster.v1.MeetRequest
-	(*MeetResponse)(nil),               // 9: cadastre.cluster.v1.MeetResponse
-	(*FindPeersRequest)(nil),           // 10: cadastre.cluster.v1.FindPeersRequest
-	(*FindPeersResponse)(nil),          // 11: cadastre.cluster.v1.FindPeersResponse
-	(*KeyFetchRequest)(nil),            // 12: cadastre.cluster.v1.KeyFetchRequest
-	(*KeyFetchResponse)(nil),           // 13: cadastre.cluster.v1.KeyFetchResponse
-	(*KeyHeldRequest)(nil),             // 14: cadastre.cluster.v1.KeyHeldRequest
-	(*KeyHeldResponse)(nil),            // 15: cadastre.cluster.v1.KeyHeldResponse
-	(*ProposeRequest)(nil),             // 16: cadastre.cluster.v1.ProposeRequest
-	(*ProposeResponse)(nil),            // 17: cadastre.cluster.v1.ProposeResponse
-	(*ProposeOutcome)(nil),             // 18: cadastre.cluster.v1.ProposeOutcome
-	(*ReadIndexRequest)(nil),           // 19: cadastre.cluster.v1.ReadIndexRequest
-	(*ReadIndexResponse)(nil),          // 20: cadastre.cluster.v1.ReadIndexResponse
-	(*ConfirmTermRequest)(nil),         // 21: cadastre.cluster.v1.ConfirmTermRequest
-	(*ConfirmTermResponse)(nil),        // 22: cadastre.cluster.v1.ConfirmTermResponse
-	(*JoinRequest)(nil),                // 23: cadastre.cluster.v1.JoinRequest
-	(*JoinResponse)(nil),               // 24: cadastre.cluster.v1.JoinResponse
-	(*CheckpointChunk)(nil),            // 25: cadastre.cluster.v1.CheckpointChunk
-	(*AddMemberRequest)(nil),           // 26: cadastre.cluster.v1.AddMemberRequest
-	(*AddMemberResponse)(nil),          // 27: cadastre.cluster.v1.AddMemberResponse
-	(*RemoveMemberRequest)(nil),        // 28: cadastre.cluster.v1.RemoveMemberRequest
-	(*RemoveMemberResponse)(nil),       // 29: cadastre.cluster.v1.RemoveMemberResponse
-	(*RemovedRequest)(nil),             // 30: cadastre.cluster.v1.RemovedRequest
-	(*RemovedResponse)(nil),            // 31: cadastre.cluster.v1.RemovedResponse
-	(*StatusRequest)(nil),              // 32: cadastre.cluster.v1.StatusRequest
-	(*StatusResponse)(nil),             // 33: cadastre.cluster.v1.StatusResponse
-	(*RefusedClone)(nil),               // 34: cadastre.cluster.v1.RefusedClone
-	(*SeenClient)(nil),                 // 35: cadastre.cluster.v1.SeenClient
-	(*ServiceCertificate)(nil),         // 36: cadastre.cluster.v1.ServiceCertificate
-	(*BackupState)(nil),                // 37: cadastre.cluster.v1.BackupState
-	(*SeedSourcesRequest)(nil),         // 38: cadastre.cluster.v1.SeedSourcesRequest
-	(*SeedSourcesResponse)(nil),        // 39: cadastre.cluster.v1.SeedSourcesResponse
-	(*SeedSource)(nil),                 // 40: cadastre.cluster.v1.SeedSource
-	(*SeedManifestRequest)(nil),        // 41: cadastre.cluster.v1.SeedManifestRequest
-	(*SeedManifestPart)(nil),           // 42: cadastre.cluster.v1.SeedManifestPart
-	(*SeedFile)(nil),                   // 43: cadastre.cluster.v1.SeedFile
-	(*SeedReadRequest)(nil),            // 44: cadastre.cluster.v1.SeedReadRequest
-	(*SeedChunk)(nil),                  // 45: cadastre.cluster.v1.SeedChunk
-	(*SeedReleaseRequest)(nil),         // 46: cadastre.cluster.v1.SeedReleaseRequest
-	(*SeedReleaseResponse)(nil),        // 47: cadastre.cluster.v1.SeedReleaseResponse
-	(*SeedHoldRequest)(nil),            // 48: cadastre.cluster.v1.SeedHoldRequest
-	(*SeedHoldResponse)(nil),           // 49: cadastre.cluster.v1.SeedHoldResponse
-	(*SeedHashRequest)(nil),            // 50: cadastre.cluster.v1.SeedHashRequest
-	(*SeedHashResponse)(nil),           // 51: cadastre.cluster.v1.SeedHashResponse
-	(*ReadConsistency)(nil),            // 52: cadastre.cluster.v1.ReadConsistency
-	(*ReadObjectRequest)(nil),          // 53: cadastre.cluster.v1.ReadObjectRequest
-	(*ReadObjectResponse)(nil),         // 54: cadastre.cluster.v1.ReadObjectResponse
-	(*ZoneKey)(nil),                    // 55: cadastre.cluster.v1.ZoneKey
-	(*KeyGenerateRequest)(nil),         // 56: cadastre.cluster.v1.KeyGenerateRequest
-	(*KeyGenerateResponse)(nil),        // 57: cadastre.cluster.v1.KeyGenerateResponse
-	(*KeyListRequest)(nil),             // 58: cadastre.cluster.v1.KeyListRequest
-	(*KeyListResponse)(nil),            // 59: cadastre.cluster.v1.KeyListResponse
-	(*KeyImportRequest)(nil),           // 60: cadastre.cluster.v1.KeyImportRequest
-	(*KeyPair)(nil),                    // 61: cadastre.cluster.v1.KeyPair
-	(*KeyImportResponse)(nil),          // 62: cadastre.cluster.v1.KeyImportResponse
-	(*KeyRollRequest)(nil),             // 63: cadastre.cluster.v1.KeyRollRequest
-	(*KeyRollResponse)(nil),            // 64: cadastre.cluster.v1.KeyRollResponse
-	(*KeyEvent)(nil),                   // 65: cadastre.cluster.v1.KeyEvent
-	(*ExecuteRequest)(nil),             // 66: cadastre.cluster.v1.ExecuteRequest
-	(*ExecuteResponse)(nil),            // 67: cadastre.cluster.v1.ExecuteResponse
-	(*ConsoleTicketRequest)(nil),       // 68: cadastre.cluster.v1.ConsoleTicketRequest
-	(*ConsoleTicketResponse)(nil),      // 69: cadastre.cluster.v1.ConsoleTicketResponse
-	(*MembersRequest)(nil),             // 70: cadastre.cluster.v1.MembersRequest
-	(*Member)(nil),                     // 71: cadastre.cluster.v1.Member
-	(*MembersResponse)(nil),            // 72: cadastre.cluster.v1.MembersResponse
-	(*TLD)(nil),                        // 73: cadastre.cluster.v1.TLD
-	(*GetTLDRequest)(nil),              // 74: cadastre.cluster.v1.GetTLDRequest
-	(*ListTLDsRequest)(nil),            // 75: cadastre.cluster.v1.ListTLDsRequest
-	(*ListLabelsRequest)(nil),          // 76: cadastre.cluster.v1.ListLabelsRequest
-	(*ListLabelsResponse)(nil),         // 77: cadastre.cluster.v1.ListLabelsResponse
-	(*HostUsersRequest)(nil),           // 78: cadastre.cluster.v1.HostUsersRequest
-	(*HostUsersResponse)(nil),          // 79: cadastre.cluster.v1.HostUsersResponse
-	(*HostUser)(nil),                   // 80: cadastre.cluster.v1.HostUser
-	(*ListTLDsResponse)(nil),           // 81: cadastre.cluster.v1.ListTLDsResponse
-	(*Registrar)(nil),                  // 82: cadastre.cluster.v1.Registrar
-	(*DisclosureGrantsRequest)(nil),    // 83: cadastre.cluster.v1.DisclosureGrantsRequest
-	(*DisclosureGrantsResponse)(nil),   // 84: cadastre.cluster.v1.DisclosureGrantsResponse
-	(*DisclosureGrantRecord)(nil),      // 85: cadastre.cluster.v1.DisclosureGrantRecord
-	(*DisclosuresRequest)(nil),         // 86: cadastre.cluster.v1.DisclosuresRequest
-	(*DisclosuresResponse)(nil),        // 87: cadastre.cluster.v1.DisclosuresResponse
-	(*DisclosureEntry)(nil),            // 88: cadastre.cluster.v1.DisclosureEntry
-	(*GetRegistrarRequest)(nil),        // 89: cadastre.cluster.v1.GetRegistrarRequest
-	(*ListRegistrarsRequest)(nil),      // 90: cadastre.cluster.v1.ListRegistrarsRequest
-	(*ListRegistrarsResponse)(nil),     // 91: cadastre.cluster.v1.ListRegistrarsResponse
-	(*CreateTokenRequest)(nil),         // 92: cadastre.cluster.v1.CreateTokenRequest
-	(*CreateTokenResponse)(nil),        // 93: cadastre.cluster.v1.CreateTokenResponse
-	(*TransferLeaderRequest)(nil),      // 94: cadastre.cluster.v1.TransferLeaderRequest
-	(*TransferLeaderResponse)(nil),     // 95: cadastre.cluster.v1.TransferLeaderResponse
-	(*RemoveRequest)(nil),              // 96: cadastre.cluster.v1.RemoveRequest
-	(*RemoveResponse)(nil),             // 97: cadastre.cluster.v1.RemoveResponse
-	(*ClockGetRequest)(nil),            // 98: cadastre.cluster.v1.ClockGetRequest
-	(*ClockGetResponse)(nil),           // 99: cadastre.cluster.v1.ClockGetResponse
-	(*WaitSettledRequest)(nil),         // 100: cadastre.cluster.v1.WaitSettledRequest
-	(*WaitSettledResponse)(nil),        // 101: cadastre.cluster.v1.WaitSettledResponse
-	(*StateHashRequest)(nil),           // 102: cadastre.cluster.v1.StateHashRequest
-	(*StateHashResponse)(nil),          // 103: cadastre.cluster.v1.StateHashResponse
-	(*BackupRequest)(nil),              // 104: cadastre.cluster.v1.BackupRequest
-	(*ReportRequest)(nil),              // 105: cadastre.cluster.v1.ReportRequest
-	(*ReportChunk)(nil),                // 106: cadastre.cluster.v1.ReportChunk
-	(*ReportSummary)(nil),              // 107: cadastre.cluster.v1.ReportSummary
-	(*ReportSendResponse)(nil),         // 108: cadastre.cluster.v1.ReportSendResponse
-	(*ActivityRequest)(nil),            // 109: cadastre.cluster.v1.ActivityRequest
-	(*ActivityResponse)(nil),           // 110: cadastre.cluster.v1.ActivityResponse
-	(*GatherActivityRequest)(nil),      // 111: cadastre.cluster.v1.GatherActivityRequest
-	(*GatherActivityResponse)(nil),     // 112: cadastre.cluster.v1.GatherActivityResponse
-	(*LedgerRequest)(nil),              // 113: cadastre.cluster.v1.LedgerRequest
-	(*LedgerChunk)(nil),                // 114: cadastre.cluster.v1.LedgerChunk
-	(*LedgerEntry)(nil),                // 115: cadastre.cluster.v1.LedgerEntry
-	(*HistoryRequest)(nil),             // 116: cadastre.cluster.v1.HistoryRequest
-	(*HistoryChunk)(nil),               // 117: cadastre.cluster.v1.HistoryChunk
-	(*ObjectVersion)(nil),              // 118: cadastre.cluster.v1.ObjectVersion
-	(*RegistrarActivityRequest)(nil),   // 119: cadastre.cluster.v1.RegistrarActivityRequest
-	(*RegistrarActivityResponse)(nil),  // 120: cadastre.cluster.v1.RegistrarActivityResponse
-	(*RefusedCommand)(nil),             // 121: cadastre.cluster.v1.RefusedCommand
-	(*RefusedCount)(nil),               // 122: cadastre.cluster.v1.RefusedCount
-	(*UsedCertificate)(nil),            // 123: cadastre.cluster.v1.UsedCertificate
-	(*ObjectFact)(nil),                 // 124: cadastre.cluster.v1.ObjectFact
-	(*AllocationTokensRequest)(nil),    // 125: cadastre.cluster.v1.AllocationTokensRequest
-	(*AllocationTokensChunk)(nil),      // 126: cadastre.cluster.v1.AllocationTokensChunk
-	(*AllocationToken)(nil),            // 127: cadastre.cluster.v1.AllocationToken
-	(*ApplicationsRequest)(nil),        // 128: cadastre.cluster.v1.ApplicationsRequest
-	(*ApplicationsChunk)(nil),          // 129: cadastre.cluster.v1.ApplicationsChunk
-	(*Application)(nil),                // 130: cadastre.cluster.v1.Application
-	(*FeaturesRequest)(nil),            // 131: cadastre.cluster.v1.FeaturesRequest
-	(*MemberFeatures)(nil),             // 132: cadastre.cluster.v1.MemberFeatures
-	(*FeaturesResponse)(nil),           // 133: cadastre.cluster.v1.FeaturesResponse
-	(*RaiseLevelRequest)(nil),          // 134: cadastre.cluster.v1.RaiseLevelRequest
-	(*RaiseLevelResponse)(nil),         // 135: cadastre.cluster.v1.RaiseLevelResponse
-	(*MaintenanceListRequest)(nil),     // 136: cadastre.cluster.v1.MaintenanceListRequest
-	(*MaintenanceListResponse)(nil),    // 137: cadastre.cluster.v1.MaintenanceListResponse
-	(*MaintenanceShowRequest)(nil),     // 138: cadastre.cluster.v1.MaintenanceShowRequest
-	(*MaintenanceShowResponse)(nil),    // 139: cadastre.cluster.v1.MaintenanceShowResponse
-	(*MaintenanceRecord)(nil),          // 140: cadastre.cluster.v1.MaintenanceRecord
-	(*MaintenanceVersion)(nil),         // 141: cadastre.cluster.v1.MaintenanceVersion
-	(*ChangeRoleRequest)(nil),          // 142: cadastre.cluster.v1.ChangeRoleRequest
-	(*ChangeRoleResponse)(nil),         // 143: cadastre.cluster.v1.ChangeRoleResponse
-	(*SetRoleRequest)(nil),             // 144: cadastre.cluster.v1.SetRoleRequest
-	(*AnnounceRequest)(nil),            // 145: cadastre.cluster.v1.AnnounceRequest
-	(*AnnounceResponse)(nil),           // 146: cadastre.cluster.v1.AnnounceResponse
-	(*RevokeOperatorRequest)(nil),      // 147: cadastre.cluster.v1.RevokeOperatorRequest
-	(*RevokeOperatorResponse)(nil),     // 148: cadastre.cluster.v1.RevokeOperatorResponse
-	(*ListRevokedRequest)(nil),         // 149: cadastre.cluster.v1.ListRevokedRequest
-	(*ListPeopleRequest)(nil),          // 150: cadastre.cluster.v1.ListPeopleRequest
-	(*ListCasesRequest)(nil),           // 151: cadastre.cluster.v1.ListCasesRequest
-	(*ListCasesResponse)(nil),          // 152: cadastre.cluster.v1.ListCasesResponse
-	(*CaseFile)(nil),                   // 153: cadastre.cluster.v1.CaseFile
-	(*CaseNamesRequest)(nil),           // 154: cadastre.cluster.v1.CaseNamesRequest
-	(*CaseNamesResponse)(nil),          // 155: cadastre.cluster.v1.CaseNamesResponse
-	(*CaseName)(nil),                   // 156: cadastre.cluster.v1.CaseName
-	(*ListProposalsRequest)(nil),       // 157: cadastre.cluster.v1.ListProposalsRequest
-	(*ListProposalsResponse)(nil),      // 158: cadastre.cluster.v1.ListProposalsResponse
-	(*Proposal)(nil),                   // 159: cadastre.cluster.v1.Proposal
-	(*DecideProposalRequest)(nil),      // 160: cadastre.cluster.v1.DecideProposalRequest
-	(*DecideProposalResponse)(nil),     // 161: cadastre.cluster.v1.DecideProposalResponse
-	(*Person)(nil),                     // 162: cadastre.cluster.v1.Person
-	(*ListPeopleResponse)(nil),         // 163: cadastre.cluster.v1.ListPeopleResponse
-	(*RevokedCertificate)(nil),         // 164: cadastre.cluster.v1.RevokedCertificate
-	(*ListRevokedResponse)(nil),        // 165: cadastre.cluster.v1.ListRevokedResponse
-	(*TrustRequest)(nil),               // 166: cadastre.cluster.v1.TrustRequest
-	(*MemberTrust)(nil),                // 167: cadastre.cluster.v1.MemberTrust
-	(*TrustResponse)(nil),              // 168: cadastre.cluster.v1.TrustResponse
-	(*PutTrustRequest)(nil),            // 169: cadastre.cluster.v1.PutTrustRequest
-	(*PutTrustResponse)(nil),           // 170: cadastre.cluster.v1.PutTrustResponse
-	(*RequestCertificateRequest)(nil),  // 171: cadastre.cluster.v1.RequestCertificateRequest
-	(*RequestCertificateResponse)(nil), // 172: cadastre.cluster.v1.RequestCertificateResponse
-	(*InstallCertificateRequest)(nil),  // 173: cadastre.cluster.v1.InstallCertificateRequest
-	(*InstallCertificateResponse)(nil), // 174: cadastre.cluster.v1.InstallCertificateResponse
-	(*ChangeGossipKeyRequest)(nil),     // 175: cadastre.cluster.v1.ChangeGossipKeyRequest
-	(*ChangeGossipKeyResponse)(nil),    // 176: cadastre.cluster.v1.ChangeGossipKeyResponse
-	(*GossipKeysRequest)(nil),          // 177: cadastre.cluster.v1.GossipKeysRequest
-	(*GossipKeysResponse)(nil),         // 178: cadastre.cluster.v1.GossipKeysResponse
-	(*RotateGossipRequest)(nil),        // 179: cadastre.cluster.v1.RotateGossipRequest
-	(*RotateGossipResponse)(nil),       // 180: cadastre.cluster.v1.RotateGossipResponse
-	(*ZoneSecondariesRequest)(nil),     // 181: cadastre.cluster.v1.ZoneSecondariesRequest
-	(*ZoneSecondariesResponse)(nil),    // 182: cadastre.cluster.v1.ZoneSecondariesResponse
-	(*ZoneSecondary)(nil),              // 183: cadastre.cluster.v1.ZoneSecondary
-	(*ZoneStatusRequest)(nil),          // 184: cadastre.cluster.v1.ZoneStatusRequest
-	(*ZoneStatusResponse)(nil),         // 185: cadastre.cluster.v1.ZoneStatusResponse
-	(*ZoneStatus)(nil),                 // 186: cadastre.cluster.v1.ZoneStatus
-	(*ZoneExportRequest)(nil),          // 187: cadastre.cluster.v1.ZoneExportRequest
-	(*ZoneExportChunk)(nil),            // 188: cadastre.cluster.v1.ZoneExportChunk
-	(*ZoneImportRequest)(nil),          // 189: cadastre.cluster.v1.ZoneImportRequest
-	(*ZoneImportResponse)(nil),         // 190: cadastre.cluster.v1.ZoneImportResponse
-	(*ClockConfirmRequest)(nil),        // 191: cadastre.cluster.v1.ClockConfirmRequest
-	(*ClockConfirmResponse)(nil),       // 192: cadastre.cluster.v1.ClockConfirmResponse
-	(*ExplainNameRequest)(nil),         // 193: cadastre.cluster.v1.ExplainNameRequest
-	(*ExplainNameResponse)(nil),        // 194: cadastre.cluster.v1.ExplainNameResponse
-	(*DelegatedServer)(nil),            // 195: cadastre.cluster.v1.DelegatedServer
-	(*AuditRequest)(nil),               // 196: cadastre.cluster.v1.AuditRequest
-	(*AuditResponse)(nil),              // 197: cadastre.cluster.v1.AuditResponse
-	(*AuditedChange)(nil),              // 198: cadastre.cluster.v1.AuditedChange
-	(*ListParameter)(nil),              // 199: cadastre.cluster.v1.ListParameter
-	(*ListObjectsRequest)(nil),         // 200: cadastre.cluster.v1.ListObjectsRequest
-	(*ListObjectsChunk)(nil),           // 201: cadastre.cluster.v1.ListObjectsChunk
-	(*ListedObject)(nil),               // 202: cadastre.cluster.v1.ListedObject
-	(*CountDomainsRequest)(nil),        // 203: cadastre.cluster.v1.CountDomainsRequest
-	(*CountDomainsResponse)(nil),       // 204: cadastre.cluster.v1.CountDomainsResponse
-	(*DomainCount)(nil),                // 205: cadastre.cluster.v1.DomainCount
-	(*EscrowWriteRequest)(nil),         // 206: cadastre.cluster.v1.EscrowWriteRequest
-	(*EscrowStatusRequest)(nil),        // 207: cadastre.cluster.v1.EscrowStatusRequest
-	(*EscrowStatusResponse)(nil),       // 208: cadastre.cluster.v1.EscrowStatusResponse
-	(*EscrowStanding)(nil),             // 209: cadastre.cluster.v1.EscrowStanding
-	(*EscrowDeposit)(nil),              // 210: cadastre.cluster.v1.EscrowDeposit
-	(*EscrowWriteChunk)(nil),           // 211: cadastre.cluster.v1.EscrowWriteChunk
-	(*EscrowSummary)(nil),              // 212: cadastre.cluster.v1.EscrowSummary
-	(*EscrowCount)(nil),                // 213: cadastre.cluster.v1.EscrowCount
-	(*fsmpb.Command)(nil),              // 214: cadastre.fsm.v1.Command
-	(*fsmpb.Result)(nil),               // 215: cadastre.fsm.v1.Result
-	(*fsmpb.Node)(nil),                 // 216: cadastre.fsm.v1.Node
-	(*fsmpb.Actor)(nil),                // 217: cadastre.fsm.v1.Actor
-	(*fsmpb.TLDPolicy)(nil),            // 218: cadastre.fsm.v1.TLDPolicy
-	(*fsmpb.PremiumName)(nil),          // 219: cadastre.fsm.v1.PremiumName
-	(*fsmpb.RegistrarPublic)(nil),      // 220: cadastre.fsm.v1.RegistrarPublic
-	(*fsmpb.DisclosureGrant)(nil),      // 221: cadastre.fsm.v1.DisclosureGrant
-	(*fsmpb.ActivityBatch)(nil),        // 222: cadastre.fsm.v1.ActivityBatch
-	(*fsmpb.MaintenanceItem)(nil),      // 223: cadastre.fsm.v1.MaintenanceItem
-	(*fsmpb.ApprovalRules)(nil),        // 224: cadastre.fsm.v1.ApprovalRules
+	(Event_Kind)(0),                    // 1: cadastre.cluster.v1.Event.Kind
+	(*ErrorDetail)(nil),                // 2: cadastre.cluster.v1.ErrorDetail
+	(*NotLeader)(nil),                  // 3: cadastre.cluster.v1.NotLeader
+	(*ReachRequest)(nil),               // 4: cadastre.cluster.v1.ReachRequest
+	(*ReachResponse)(nil),              // 5: cadastre.cluster.v1.ReachResponse
+	(*HasCopyRequest)(nil),             // 6: cadastre.cluster.v1.HasCopyRequest
+	(*HasCopyResponse)(nil),            // 7: cadastre.cluster.v1.HasCopyResponse
+	(*NodeAddress)(nil),                // 8: cadastre.cluster.v1.NodeAddress
+	(*MeetRequest)(nil),                // 9: cadastre.cluster.v1.MeetRequest
+	(*MeetResponse)(nil),               // 10: cadastre.cluster.v1.MeetResponse
+	(*FindPeersRequest)(nil),           // 11: cadastre.cluster.v1.FindPeersRequest
+	(*FindPeersResponse)(nil),          // 12: cadastre.cluster.v1.FindPeersResponse
+	(*KeyFetchRequest)(nil),            // 13: cadastre.cluster.v1.KeyFetchRequest
+	(*KeyFetchResponse)(nil),           // 14: cadastre.cluster.v1.KeyFetchResponse
+	(*KeyHeldRequest)(nil),             // 15: cadastre.cluster.v1.KeyHeldRequest
+	(*KeyHeldResponse)(nil),            // 16: cadastre.cluster.v1.KeyHeldResponse
+	(*ProposeRequest)(nil),             // 17: cadastre.cluster.v1.ProposeRequest
+	(*ProposeResponse)(nil),            // 18: cadastre.cluster.v1.ProposeResponse
+	(*ProposeOutcome)(nil),             // 19: cadastre.cluster.v1.ProposeOutcome
+	(*ReadIndexRequest)(nil),           // 20: cadastre.cluster.v1.ReadIndexRequest
+	(*ReadIndexResponse)(nil),          // 21: cadastre.cluster.v1.ReadIndexResponse
+	(*ConfirmTermRequest)(nil),         // 22: cadastre.cluster.v1.ConfirmTermRequest
+	(*ConfirmTermResponse)(nil),        // 23: cadastre.cluster.v1.ConfirmTermResponse
+	(*JoinRequest)(nil),                // 24: cadastre.cluster.v1.JoinRequest
+	(*JoinResponse)(nil),               // 25: cadastre.cluster.v1.JoinResponse
+	(*CheckpointChunk)(nil),            // 26: cadastre.cluster.v1.CheckpointChunk
+	(*AddMemberRequest)(nil),           // 27: cadastre.cluster.v1.AddMemberRequest
+	(*AddMemberResponse)(nil),          // 28: cadastre.cluster.v1.AddMemberResponse
+	(*RemoveMemberRequest)(nil),        // 29: cadastre.cluster.v1.RemoveMemberRequest
+	(*RemoveMemberResponse)(nil),       // 30: cadastre.cluster.v1.RemoveMemberResponse
+	(*RemovedRequest)(nil),             // 31: cadastre.cluster.v1.RemovedRequest
+	(*RemovedResponse)(nil),            // 32: cadastre.cluster.v1.RemovedResponse
+	(*StatusRequest)(nil),              // 33: cadastre.cluster.v1.StatusRequest
+	(*StatusResponse)(nil),             // 34: cadastre.cluster.v1.StatusResponse
+	(*RefusedClone)(nil),               // 35: cadastre.cluster.v1.RefusedClone
+	(*SeenClient)(nil),                 // 36: cadastre.cluster.v1.SeenClient
+	(*ServiceCertificate)(nil),         // 37: cadastre.cluster.v1.ServiceCertificate
+	(*BackupState)(nil),                // 38: cadastre.cluster.v1.BackupState
+	(*SeedSourcesRequest)(nil),         // 39: cadastre.cluster.v1.SeedSourcesRequest
+	(*SeedSourcesResponse)(nil),        // 40: cadastre.cluster.v1.SeedSourcesResponse
+	(*SeedSource)(nil),                 // 41: cadastre.cluster.v1.SeedSource
+	(*SeedManifestRequest)(nil),        // 42: cadastre.cluster.v1.SeedManifestRequest
+	(*SeedManifestPart)(nil),           // 43: cadastre.cluster.v1.SeedManifestPart
+	(*SeedFile)(nil),                   // 44: cadastre.cluster.v1.SeedFile
+	(*SeedReadRequest)(nil),            // 45: cadastre.cluster.v1.SeedReadRequest
+	(*SeedChunk)(nil),                  // 46: cadastre.cluster.v1.SeedChunk
+	(*SeedReleaseRequest)(nil),         // 47: cadastre.cluster.v1.SeedReleaseRequest
+	(*SeedReleaseResponse)(nil),        // 48: cadastre.cluster.v1.SeedReleaseResponse
+	(*SeedHoldRequest)(nil),            // 49: cadastre.cluster.v1.SeedHoldRequest
+	(*SeedHoldResponse)(nil),           // 50: cadastre.cluster.v1.SeedHoldResponse
+	(*SeedHashRequest)(nil),            // 51: cadastre.cluster.v1.SeedHashRequest
+	(*SeedHashResponse)(nil),           // 52: cadastre.cluster.v1.SeedHashResponse
+	(*ReadConsistency)(nil),            // 53: cadastre.cluster.v1.ReadConsistency
+	(*ReadObjectRequest)(nil),          // 54: cadastre.cluster.v1.ReadObjectRequest
+	(*ReadObjectResponse)(nil),         // 55: cadastre.cluster.v1.ReadObjectResponse
+	(*ZoneKey)(nil),                    // 56: cadastre.cluster.v1.ZoneKey
+	(*KeyGenerateRequest)(nil),         // 57: cadastre.cluster.v1.KeyGenerateRequest
+	(*KeyGenerateResponse)(nil),        // 58: cadastre.cluster.v1.KeyGenerateResponse
+	(*KeyListRequest)(nil),             // 59: cadastre.cluster.v1.KeyListRequest
+	(*KeyListResponse)(nil),            // 60: cadastre.cluster.v1.KeyListResponse
+	(*KeyImportRequest)(nil),           // 61: cadastre.cluster.v1.KeyImportRequest
+	(*KeyPair)(nil),                    // 62: cadastre.cluster.v1.KeyPair
+	(*KeyImportResponse)(nil),          // 63: cadastre.cluster.v1.KeyImportResponse
+	(*KeyRollRequest)(nil),             // 64: cadastre.cluster.v1.KeyRollRequest
+	(*KeyRollResponse)(nil),            // 65: cadastre.cluster.v1.KeyRollResponse
+	(*KeyEvent)(nil),                   // 66: cadastre.cluster.v1.KeyEvent
+	(*ExecuteRequest)(nil),             // 67: cadastre.cluster.v1.ExecuteRequest
+	(*ExecuteResponse)(nil),            // 68: cadastre.cluster.v1.ExecuteResponse
+	(*ConsoleTicketRequest)(nil),       // 69: cadastre.cluster.v1.ConsoleTicketRequest
+	(*ConsoleTicketResponse)(nil),      // 70: cadastre.cluster.v1.ConsoleTicketResponse
+	(*MembersRequest)(nil),             // 71: cadastre.cluster.v1.MembersRequest
+	(*Member)(nil),                     // 72: cadastre.cluster.v1.Member
+	(*MembersResponse)(nil),            // 73: cadastre.cluster.v1.MembersResponse
+	(*TLD)(nil),                        // 74: cadastre.cluster.v1.TLD
+	(*GetTLDRequest)(nil),              // 75: cadastre.cluster.v1.GetTLDRequest
+	(*ListTLDsRequest)(nil),            // 76: cadastre.cluster.v1.ListTLDsRequest
+	(*ListLabelsRequest)(nil),          // 77: cadastre.cluster.v1.ListLabelsRequest
+	(*ListLabelsResponse)(nil),         // 78: cadastre.cluster.v1.ListLabelsResponse
+	(*HostUsersRequest)(nil),           // 79: cadastre.cluster.v1.HostUsersRequest
+	(*HostUsersResponse)(nil),          // 80: cadastre.cluster.v1.HostUsersResponse
+	(*HostUser)(nil),                   // 81: cadastre.cluster.v1.HostUser
+	(*ListTLDsResponse)(nil),           // 82: cadastre.cluster.v1.ListTLDsResponse
+	(*Registrar)(nil),                  // 83: cadastre.cluster.v1.Registrar
+	(*DisclosureGrantsRequest)(nil),    // 84: cadastre.cluster.v1.DisclosureGrantsRequest
+	(*DisclosureGrantsResponse)(nil),   // 85: cadastre.cluster.v1.DisclosureGrantsResponse
+	(*DisclosureGrantRecord)(nil),      // 86: cadastre.cluster.v1.DisclosureGrantRecord
+	(*DisclosuresRequest)(nil),         // 87: cadastre.cluster.v1.DisclosuresRequest
+	(*DisclosuresResponse)(nil),        // 88: cadastre.cluster.v1.DisclosuresResponse
+	(*DisclosureEntry)(nil),            // 89: cadastre.cluster.v1.DisclosureEntry
+	(*GetRegistrarRequest)(nil),        // 90: cadastre.cluster.v1.GetRegistrarRequest
+	(*ListRegistrarsRequest)(nil),      // 91: cadastre.cluster.v1.ListRegistrarsRequest
+	(*ListRegistrarsResponse)(nil),     // 92: cadastre.cluster.v1.ListRegistrarsResponse
+	(*CreateTokenRequest)(nil),         // 93: cadastre.cluster.v1.CreateTokenRequest
+	(*CreateTokenResponse)(nil),        // 94: cadastre.cluster.v1.CreateTokenResponse
+	(*TransferLeaderRequest)(nil),      // 95: cadastre.cluster.v1.TransferLeaderRequest
+	(*TransferLeaderResponse)(nil),     // 96: cadastre.cluster.v1.TransferLeaderResponse
+	(*RemoveRequest)(nil),              // 97: cadastre.cluster.v1.RemoveRequest
+	(*RemoveResponse)(nil),             // 98: cadastre.cluster.v1.RemoveResponse
+	(*ClockGetRequest)(nil),            // 99: cadastre.cluster.v1.ClockGetRequest
+	(*ClockGetResponse)(nil),           // 100: cadastre.cluster.v1.ClockGetResponse
+	(*WaitSettledRequest)(nil),         // 101: cadastre.cluster.v1.WaitSettledRequest
+	(*WaitSettledResponse)(nil),        // 102: cadastre.cluster.v1.WaitSettledResponse
+	(*StateHashRequest)(nil),           // 103: cadastre.cluster.v1.StateHashRequest
+	(*StateHashResponse)(nil),          // 104: cadastre.cluster.v1.StateHashResponse
+	(*BackupRequest)(nil),              // 105: cadastre.cluster.v1.BackupRequest
+	(*ReportRequest)(nil),              // 106: cadastre.cluster.v1.ReportRequest
+	(*ReportChunk)(nil),                // 107: cadastre.cluster.v1.ReportChunk
+	(*ReportSummary)(nil),              // 108: cadastre.cluster.v1.ReportSummary
+	(*ReportSendResponse)(nil),         // 109: cadastre.cluster.v1.ReportSendResponse
+	(*ActivityRequest)(nil),            // 110: cadastre.cluster.v1.ActivityRequest
+	(*ActivityResponse)(nil),           // 111: cadastre.cluster.v1.ActivityResponse
+	(*GatherActivityRequest)(nil),      // 112: cadastre.cluster.v1.GatherActivityRequest
+	(*GatherActivityResponse)(nil),     // 113: cadastre.cluster.v1.GatherActivityResponse
+	(*LedgerRequest)(nil),              // 114: cadastre.cluster.v1.LedgerRequest
+	(*LedgerChunk)(nil),                // 115: cadastre.cluster.v1.LedgerChunk
+	(*LedgerEntry)(nil),                // 116: cadastre.cluster.v1.LedgerEntry
+	(*HistoryRequest)(nil),             // 117: cadastre.cluster.v1.HistoryRequest
+	(*HistoryChunk)(nil),               // 118: cadastre.cluster.v1.HistoryChunk
+	(*ObjectVersion)(nil),              // 119: cadastre.cluster.v1.ObjectVersion
+	(*RegistrarActivityRequest)(nil),   // 120: cadastre.cluster.v1.RegistrarActivityRequest
+	(*RegistrarActivityResponse)(nil),  // 121: cadastre.cluster.v1.RegistrarActivityResponse
+	(*RefusedCommand)(nil),             // 122: cadastre.cluster.v1.RefusedCommand
+	(*RefusedCount)(nil),               // 123: cadastre.cluster.v1.RefusedCount
+	(*UsedCertificate)(nil),            // 124: cadastre.cluster.v1.UsedCertificate
+	(*ObjectFact)(nil),                 // 125: cadastre.cluster.v1.ObjectFact
+	(*AllocationTokensRequest)(nil),    // 126: cadastre.cluster.v1.AllocationTokensRequest
+	(*AllocationTokensChunk)(nil),      // 127: cadastre.cluster.v1.AllocationTokensChunk
+	(*AllocationToken)(nil),            // 128: cadastre.cluster.v1.AllocationToken
+	(*ApplicationsRequest)(nil),        // 129: cadastre.cluster.v1.ApplicationsRequest
+	(*ApplicationsChunk)(nil),          // 130: cadastre.cluster.v1.ApplicationsChunk
+	(*Application)(nil),                // 131: cadastre.cluster.v1.Application
+	(*FeaturesRequest)(nil),            // 132: cadastre.cluster.v1.FeaturesRequest
+	(*MemberFeatures)(nil),             // 133: cadastre.cluster.v1.MemberFeatures
+	(*FeaturesResponse)(nil),           // 134: cadastre.cluster.v1.FeaturesResponse
+	(*RaiseLevelRequest)(nil),          // 135: cadastre.cluster.v1.RaiseLevelRequest
+	(*RaiseLevelResponse)(nil),         // 136: cadastre.cluster.v1.RaiseLevelResponse
+	(*MaintenanceListRequest)(nil),     // 137: cadastre.cluster.v1.MaintenanceListRequest
+	(*MaintenanceListResponse)(nil),    // 138: cadastre.cluster.v1.MaintenanceListResponse
+	(*MaintenanceShowRequest)(nil),     // 139: cadastre.cluster.v1.MaintenanceShowRequest
+	(*MaintenanceShowResponse)(nil),    // 140: cadastre.cluster.v1.MaintenanceShowResponse
+	(*MaintenanceRecord)(nil),          // 141: cadastre.cluster.v1.MaintenanceRecord
+	(*MaintenanceVersion)(nil),         // 142: cadastre.cluster.v1.MaintenanceVersion
+	(*ChangeRoleRequest)(nil),          // 143: cadastre.cluster.v1.ChangeRoleRequest
+	(*ChangeRoleResponse)(nil),         // 144: cadastre.cluster.v1.ChangeRoleResponse
+	(*SetRoleRequest)(nil),             // 145: cadastre.cluster.v1.SetRoleRequest
+	(*AnnounceRequest)(nil),            // 146: cadastre.cluster.v1.AnnounceRequest
+	(*AnnounceResponse)(nil),           // 147: cadastre.cluster.v1.AnnounceResponse
+	(*RevokeOperatorRequest)(nil),      // 148: cadastre.cluster.v1.RevokeOperatorRequest
+	(*RevokeOperatorResponse)(nil),     // 149: cadastre.cluster.v1.RevokeOperatorResponse
+	(*ListRevokedRequest)(nil),         // 150: cadastre.cluster.v1.ListRevokedRequest
+	(*ListPeopleRequest)(nil),          // 151: cadastre.cluster.v1.ListPeopleRequest
+	(*ListCasesRequest)(nil),           // 152: cadastre.cluster.v1.ListCasesRequest
+	(*ListCasesResponse)(nil),          // 153: cadastre.cluster.v1.ListCasesResponse
+	(*CaseFile)(nil),                   // 154: cadastre.cluster.v1.CaseFile
+	(*CaseNamesRequest)(nil),           // 155: cadastre.cluster.v1.CaseNamesRequest
+	(*CaseNamesResponse)(nil),          // 156: cadastre.cluster.v1.CaseNamesResponse
+	(*CaseName)(nil),                   // 157: cadastre.cluster.v1.CaseName
+	(*ListProposalsRequest)(nil),       // 158: cadastre.cluster.v1.ListProposalsRequest
+	(*ListProposalsResponse)(nil),      // 159: cadastre.cluster.v1.ListProposalsResponse
+	(*Proposal)(nil),                   // 160: cadastre.cluster.v1.Proposal
+	(*DecideProposalRequest)(nil),      // 161: cadastre.cluster.v1.DecideProposalRequest
+	(*DecideProposalResponse)(nil),     // 162: cadastre.cluster.v1.DecideProposalResponse
+	(*Person)(nil),                     // 163: cadastre.cluster.v1.Person
+	(*ListPeopleResponse)(nil),         // 164: cadastre.cluster.v1.ListPeopleResponse
+	(*RevokedCertificate)(nil),         // 165: cadastre.cluster.v1.RevokedCertificate
+	(*ListRevokedResponse)(nil),        // 166: cadastre.cluster.v1.ListRevokedResponse
+	(*TrustRequest)(nil),               // 167: cadastre.cluster.v1.TrustRequest
+	(*MemberTrust)(nil),                // 168: cadastre.cluster.v1.MemberTrust
+	(*TrustResponse)(nil),              // 169: cadastre.cluster.v1.TrustResponse
+	(*PutTrustRequest)(nil),            // 170: cadastre.cluster.v1.PutTrustRequest
+	(*PutTrustResponse)(nil),           // 171: cadastre.cluster.v1.PutTrustResponse
+	(*RequestCertificateRequest)(nil),  // 172: cadastre.cluster.v1.RequestCertificateRequest
+	(*RequestCertificateResponse)(nil), // 173: cadastre.cluster.v1.RequestCertificateResponse
+	(*InstallCertificateRequest)(nil),  // 174: cadastre.cluster.v1.InstallCertificateRequest
+	(*InstallCertificateResponse)(nil), // 175: cadastre.cluster.v1.InstallCertificateResponse
+	(*RenewCertificateRequest)(nil),    // 176: cadastre.cluster.v1.RenewCertificateRequest
+	(*RenewCertificateResponse)(nil),   // 177: cadastre.cluster.v1.RenewCertificateResponse
+	(*OverviewRequest)(nil),            // 178: cadastre.cluster.v1.OverviewRequest
+	(*OverviewResponse)(nil),           // 179: cadastre.cluster.v1.OverviewResponse
+	(*LastHourRequest)(nil),            // 180: cadastre.cluster.v1.LastHourRequest
+	(*NodeHour)(nil),                   // 181: cadastre.cluster.v1.NodeHour
+	(*Figures)(nil),                    // 182: cadastre.cluster.v1.Figures
+	(*Event)(nil),                      // 183: cadastre.cluster.v1.Event
+	(*ChangeGossipKeyRequest)(nil),     // 184: cadastre.cluster.v1.ChangeGossipKeyRequest
+	(*ChangeGossipKeyResponse)(nil),    // 185: cadastre.cluster.v1.ChangeGossipKeyResponse
+	(*GossipKeysRequest)(nil),          // 186: cadastre.cluster.v1.GossipKeysRequest
+	(*GossipKeysResponse)(nil),         // 187: cadastre.cluster.v1.GossipKeysResponse
+	(*RotateGossipRequest)(nil),        // 188: cadastre.cluster.v1.RotateGossipRequest
+	(*RotateGossipResponse)(nil),       // 189: cadastre.cluster.v1.RotateGossipResponse
+	(*ZoneSecondariesRequest)(nil),     // 190: cadastre.cluster.v1.ZoneSecondariesRequest
+	(*ZoneSecondariesResponse)(nil),    // 191: cadastre.cluster.v1.ZoneSecondariesResponse
+	(*ZoneSecondary)(nil),              // 192: cadastre.cluster.v1.ZoneSecondary
+	(*ZoneStatusRequest)(nil),          // 193: cadastre.cluster.v1.ZoneStatusRequest
+	(*ZoneStatusResponse)(nil),         // 194: cadastre.cluster.v1.ZoneStatusResponse
+	(*ZoneStatus)(nil),                 // 195: cadastre.cluster.v1.ZoneStatus
+	(*ZoneExportRequest)(nil),          // 196: cadastre.cluster.v1.ZoneExportRequest
+	(*ZoneExportChunk)(nil),            // 197: cadastre.cluster.v1.ZoneExportChunk
+	(*ZoneImportRequest)(nil),          // 198: cadastre.cluster.v1.ZoneImportRequest
+	(*ZoneImportResponse)(nil),         // 199: cadastre.cluster.v1.ZoneImportResponse
+	(*ClockConfirmRequest)(nil),        // 200: cadastre.cluster.v1.ClockConfirmRequest
+	(*ClockConfirmResponse)(nil),       // 201: cadastre.cluster.v1.ClockConfirmResponse
+	(*ExplainNameRequest)(nil),         // 202: cadastre.cluster.v1.ExplainNameRequest
+	(*ExplainNameResponse)(nil),        // 203: cadastre.cluster.v1.ExplainNameResponse
+	(*DelegatedServer)(nil),            // 204: cadastre.cluster.v1.DelegatedServer
+	(*AuditRequest)(nil),               // 205: cadastre.cluster.v1.AuditRequest
+	(*AuditResponse)(nil),              // 206: cadastre.cluster.v1.AuditResponse
+	(*AuditedChange)(nil),              // 207: cadastre.cluster.v1.AuditedChange
+	(*ListParameter)(nil),              // 208: cadastre.cluster.v1.ListParameter
+	(*ListObjectsRequest)(nil),         // 209: cadastre.cluster.v1.ListObjectsRequest
+	(*ListObjectsChunk)(nil),           // 210: cadastre.cluster.v1.ListObjectsChunk
+	(*ListedObject)(nil),               // 211: cadastre.cluster.v1.ListedObject
+	(*CountDomainsRequest)(nil),        // 212: cadastre.cluster.v1.CountDomainsRequest
+	(*CountDomainsResponse)(nil),       // 213: cadastre.cluster.v1.CountDomainsResponse
+	(*DomainCount)(nil),                // 214: cadastre.cluster.v1.DomainCount
+	(*EscrowWriteRequest)(nil),         // 215: cadastre.cluster.v1.EscrowWriteRequest
+	(*EscrowStatusRequest)(nil),        // 216: cadastre.cluster.v1.EscrowStatusRequest
+	(*EscrowStatusResponse)(nil),       // 217: cadastre.cluster.v1.EscrowStatusResponse
+	(*EscrowStanding)(nil),             // 218: cadastre.cluster.v1.EscrowStanding
+	(*EscrowDeposit)(nil),              // 219: cadastre.cluster.v1.EscrowDeposit
+	(*EscrowWriteChunk)(nil),           // 220: cadastre.cluster.v1.EscrowWriteChunk
+	(*EscrowSummary)(nil),              // 221: cadastre.cluster.v1.EscrowSummary
+	(*EscrowCount)(nil),                // 222: cadastre.cluster.v1.EscrowCount
+	nil,                                // 223: cadastre.cluster.v1.OverviewResponse.KeysEntry
+	nil,                                // 224: cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	(*fsmpb.Command)(nil),              // 225: cadastre.fsm.v1.Command
+	(*fsmpb.Result)(nil),               // 226: cadastre.fsm.v1.Result
+	(*fsmpb.Node)(nil),                 // 227: cadastre.fsm.v1.Node
+	(*fsmpb.Actor)(nil),                // 228: cadastre.fsm.v1.Actor
+	(*fsmpb.TLDPolicy)(nil),            // 229: cadastre.fsm.v1.TLDPolicy
+	(*fsmpb.PremiumName)(nil),          // 230: cadastre.fsm.v1.PremiumName
+	(*fsmpb.RegistrarPublic)(nil),      // 231: cadastre.fsm.v1.RegistrarPublic
+	(*fsmpb.DisclosureGrant)(nil),      // 232: cadastre.fsm.v1.DisclosureGrant
+	(*fsmpb.ActivityBatch)(nil),        // 233: cadastre.fsm.v1.ActivityBatch
+	(*fsmpb.MaintenanceItem)(nil),      // 234: cadastre.fsm.v1.MaintenanceItem
+	(*fsmpb.ApprovalRules)(nil),        // 235: cadastre.fsm.v1.ApprovalRules
 }
 var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
-	7,   // 0: cadastre.cluster.v1.MeetRequest.nodes:type_name -> cadastre.cluster.v1.NodeAddress
-	7,   // 1: cadastre.cluster.v1.FindPeersRequest.peers:type_name -> cadastre.cluster.v1.NodeAddress
-	7,   // 2: cadastre.cluster.v1.FindPeersResponse.found:type_name -> cadastre.cluster.v1.NodeAddress
-	214, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
-	18,  // 4: cadastre.cluster.v1.ProposeResponse.outcomes:type_name -> cadastre.cluster.v1.ProposeOutcome
-	215, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
-	1,   // 6: cadastre.cluster.v1.ProposeOutcome.error:type_name -> cadastre.cluster.v1.ErrorDetail
-	2,   // 7: cadastre.cluster.v1.ProposeOutcome.not_leader:type_name -> cadastre.cluster.v1.NotLeader
-	216, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
-	217, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	36,  // 10: cadastre.cluster.v1.StatusResponse.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
-	37,  // 11: cadastre.cluster.v1.StatusResponse.backup:type_name -> cadastre.cluster.v1.BackupState
-	35,  // 12: cadastre.cluster.v1.StatusResponse.old_clients:type_name -> cadastre.cluster.v1.SeenClient
-	34,  // 13: cadastre.cluster.v1.StatusResponse.refused_clones:type_name -> cadastre.cluster.v1.RefusedClone
-	40,  // 14: cadastre.cluster.v1.SeedSourcesResponse.sources:type_name -> cadastre.cluster.v1.SeedSource
-	43,  // 15: cadastre.cluster.v1.SeedManifestPart.files:type_name -> cadastre.cluster.v1.SeedFile
-	52,  // 16: cadastre.cluster.v1.ReadObjectRequest.consistency:type_name -> cadastre.cluster.v1.ReadConsistency
-	124, // 17: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
-	55,  // 18: cadastre.cluster.v1.KeyGenerateResponse.key:type_name -> cadastre.cluster.v1.ZoneKey
-	55,  // 19: cadastre.cluster.v1.KeyListResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	61,  // 20: cadastre.cluster.v1.KeyImportRequest.keys:type_name -> cadastre.cluster.v1.KeyPair
-	55,  // 21: cadastre.cluster.v1.KeyImportResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	55,  // 22: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	65,  // 23: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
-	214, // 24: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
-	215, // 25: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
-	36,  // 26: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
-	37,  // 27: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
-	35,  // 28: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
-	71,  // 29: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
-	218, // 30: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	219, // 31: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
-	80,  // 32: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
-	73,  // 33: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
-	220, // 34: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	85,  // 35: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
-	221, // 36: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	88,  // 37: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
-	82,  // 38: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
-	215, // 39: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
-	107, // 40: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	107, // 41: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	222, // 42: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
-	115, // 43: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
-	118, // 44: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
-	124, // 45: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
-	121, // 46: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
-	122, // 47: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
-	123, // 48: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
-	127, // 49: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
-	130, // 50: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
-	132, // 51: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
-	140, // 52: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	140, // 53: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	141, // 54: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
-	223, // 55: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	140, // 56: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	217, // 57: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	153, // 58: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
-	156, // 59: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
-	159, // 60: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
-	224, // 61: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	162, // 62: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
-	164, // 63: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
-	167, // 64: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
-	0,   // 65: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
-	217, // 66: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	183, // 67: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	186, // 68: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	214, // 69: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
-	215, // 70: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
-	195, // 71: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
-	198, // 72: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
-	199, // 73: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	202, // 74: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
-	199, // 75: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	205, // 76: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
-	209, // 77: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
-	210, // 78: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
-	212, // 79: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
-	213, // 80: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
-	16,  // 81: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
-	19,  // 82: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
-	21,  // 83: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
-	23,  // 84: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
-	26,  // 85: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
-	28,  // 86: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
-	94,  // 87: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	30,  // 88: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
-	32,  // 89: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
-	119, // 90: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
-	142, // 91: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
-	145, // 92: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
-	175, // 93: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
-	177, // 94: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
-	38,  // 95: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
-	41,  // 96: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
-	44,  // 97: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
-	46,  // 98: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
-	48,  // 99: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
-	50,  // 100: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
-	12,  // 101: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
-	14,  // 102: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
-	109, // 103: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
-	111, // 104: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
-	8,   // 105: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
-	5,   // 106: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
-	3,   // 107: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
-	66,  // 108: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
-	70,  // 109: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
-	74,  // 110: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
-	75,  // 111: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
-	76,  // 112: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
-	78,  // 113: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
-	89,  // 114: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
-	90,  // 115: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
-	92,  // 116: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
-	94,  // 117: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	96,  // 118: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
-	98,  // 119: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
-	100, // 120: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
-	102, // 121: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
-	104, // 122: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
-	113, // 123: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
-	105, // 124: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
-	105, // 125: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
-	60,  // 126: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
-	116, // 127: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
-	125, // 128: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
-	128, // 129: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
-	131, // 130: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
-	134, // 131: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
-	83,  // 132: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
-	86,  // 133: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
-	136, // 134: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
-	138, // 135: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
-	144, // 136: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
-	147, // 137: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
-	149, // 138: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
-	150, // 139: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
-	68,  // 140: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
-	151, // 141: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
-	154, // 142: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
-	157, // 143: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
-	160, // 144: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
-	166, // 145: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
-	169, // 146: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
-	179, // 147: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
-	171, // 148: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
-	173, // 149: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
-	53,  // 150: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
-	56,  // 151: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
-	58,  // 152: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
-	63,  // 153: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
-	181, // 154: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
-	184, // 155: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
-	187, // 156: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
-	189, // 157: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
-	191, // 158: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
-	193, // 159: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
-	196, // 160: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
-	10,  // 161: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
-	200, // 162: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
-	203, // 163: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
-	207, // 164: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
-	206, // 165: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
-	17,  // 166: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
-	20,  // 167: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
-	22,  // 168: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
-	24,  // 169: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
-	27,  // 170: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
-	29,  // 171: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
-	95,  // 172: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	31,  // 173: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
-	33,  // 174: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
-	120, // 175: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
-	143, // 176: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	146, // 177: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
-	176, // 178: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
-	178, // 179: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
-	39,  // 180: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
-	42,  // 181: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
-	45,  // 182: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
-	47,  // 183: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
-	49,  // 184: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
-	51,  // 185: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
-	13,  // 186: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
-	15,  // 187: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
-	110, // 188: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
-	112, // 189: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
-	9,   // 190: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
-	6,   // 191: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
-	4,   // 192: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
-	67,  // 193: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
-	72,  // 194: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
-	73,  // 195: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
-	81,  // 196: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
-	77,  // 197: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
-	79,  // 198: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
-	82,  // 199: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
-	91,  // 200: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
-	93,  // 201: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
-	95,  // 202: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	97,  // 203: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
-	99,  // 204: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
-	101, // 205: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
-	103, // 206: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
-	25,  // 207: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
-	114, // 208: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
-	106, // 209: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
-	108, // 210: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
-	62,  // 211: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
-	117, // 212: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
-	126, // 213: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
-	129, // 214: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
-	133, // 215: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
-	135, // 216: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
-	84,  // 217: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
-	87,  // 218: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
-	137, // 219: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
-	139, // 220: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
-	143, // 221: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	148, // 222: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
-	165, // 223: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
-	163, // 224: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
-	69,  // 225: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
-	152, // 226: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
-	155, // 227: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
-	158, // 228: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
-	161, // 229: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
-	168, // 230: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
-	170, // 231: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
-	180, // 232: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
-	172, // 233: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
-	174, // 234: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
-	54,  // 235: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
-	57,  // 236: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
-	59,  // 237: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
-	64,  // 238: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
-	182, // 239: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
-	185, // 240: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
-	188, // 241: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
-	190, // 242: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
-	192, // 243: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
-	194, // 244: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
-	197, // 245: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
-	11,  // 246: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
-	201, // 247: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
-	204, // 248: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
-	208, // 249: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
-	211, // 250: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
-	166, // [166:251] is the sub-list for method output_type
-	81,  // [81:166] is the sub-list for method input_type
-	81,  // [81:81] is the sub-list for extension type_name
-	81,  // [81:81] is the sub-list for extension extendee
-	0,   // [0:81] is the sub-list for field type_name
+	8,   // 0: cadastre.cluster.v1.MeetRequest.nodes:type_name -> cadastre.cluster.v1.NodeAddress
+	8,   // 1: cadastre.cluster.v1.FindPeersRequest.peers:type_name -> cadastre.cluster.v1.NodeAddress
+	8,   // 2: cadastre.cluster.v1.FindPeersResponse.found:type_name -> cadastre.cluster.v1.NodeAddress
+	225, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
+	19,  // 4: cadastre.cluster.v1.ProposeResponse.outcomes:type_name -> cadastre.cluster.v1.ProposeOutcome
+	226, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
+	2,   // 6: cadastre.cluster.v1.ProposeOutcome.error:type_name -> cadastre.cluster.v1.ErrorDetail
+	3,   // 7: cadastre.cluster.v1.ProposeOutcome.not_leader:type_name -> cadastre.cluster.v1.NotLeader
+	227, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
+	228, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	37,  // 10: cadastre.cluster.v1.StatusResponse.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
+	38,  // 11: cadastre.cluster.v1.StatusResponse.backup:type_name -> cadastre.cluster.v1.BackupState
+	36,  // 12: cadastre.cluster.v1.StatusResponse.old_clients:type_name -> cadastre.cluster.v1.SeenClient
+	35,  // 13: cadastre.cluster.v1.StatusResponse.refused_clones:type_name -> cadastre.cluster.v1.RefusedClone
+	41,  // 14: cadastre.cluster.v1.SeedSourcesResponse.sources:type_name -> cadastre.cluster.v1.SeedSource
+	44,  // 15: cadastre.cluster.v1.SeedManifestPart.files:type_name -> cadastre.cluster.v1.SeedFile
+	53,  // 16: cadastre.cluster.v1.ReadObjectRequest.consistency:type_name -> cadastre.cluster.v1.ReadConsistency
+	125, // 17: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	56,  // 18: cadastre.cluster.v1.KeyGenerateResponse.key:type_name -> cadastre.cluster.v1.ZoneKey
+	56,  // 19: cadastre.cluster.v1.KeyListResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	62,  // 20: cadastre.cluster.v1.KeyImportRequest.keys:type_name -> cadastre.cluster.v1.KeyPair
+	56,  // 21: cadastre.cluster.v1.KeyImportResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	56,  // 22: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	66,  // 23: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
+	225, // 24: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
+	226, // 25: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
+	37,  // 26: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
+	38,  // 27: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
+	36,  // 28: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
+	72,  // 29: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
+	229, // 30: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	230, // 31: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
+	81,  // 32: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
+	74,  // 33: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
+	231, // 34: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	86,  // 35: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
+	232, // 36: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	89,  // 37: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
+	83,  // 38: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
+	226, // 39: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
+	108, // 40: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	108, // 41: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	233, // 42: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
+	116, // 43: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
+	119, // 44: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
+	125, // 45: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	122, // 46: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
+	123, // 47: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
+	124, // 48: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
+	128, // 49: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
+	131, // 50: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
+	133, // 51: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
+	141, // 52: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	141, // 53: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	142, // 54: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
+	234, // 55: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	141, // 56: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	228, // 57: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	154, // 58: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
+	157, // 59: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
+	160, // 60: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
+	235, // 61: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	163, // 62: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
+	165, // 63: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
+	168, // 64: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
+	73,  // 65: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
+	181, // 66: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
+	195, // 67: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	223, // 68: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
+	192, // 69: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	182, // 70: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
+	183, // 71: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
+	224, // 72: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	72,  // 73: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
+	1,   // 74: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
+	0,   // 75: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
+	228, // 76: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	192, // 77: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	195, // 78: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	225, // 79: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
+	226, // 80: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
+	204, // 81: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
+	207, // 82: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
+	208, // 83: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	211, // 84: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
+	208, // 85: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	214, // 86: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
+	218, // 87: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
+	219, // 88: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
+	221, // 89: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
+	222, // 90: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
+	60,  // 91: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
+	17,  // 92: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
+	20,  // 93: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
+	22,  // 94: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
+	24,  // 95: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
+	27,  // 96: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
+	29,  // 97: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
+	95,  // 98: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	31,  // 99: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
+	33,  // 100: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
+	120, // 101: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
+	180, // 102: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
+	176, // 103: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	143, // 104: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
+	146, // 105: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
+	184, // 106: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
+	186, // 107: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
+	39,  // 108: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
+	42,  // 109: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
+	45,  // 110: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
+	47,  // 111: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
+	49,  // 112: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
+	51,  // 113: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
+	13,  // 114: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
+	15,  // 115: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
+	110, // 116: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
+	112, // 117: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
+	9,   // 118: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
+	6,   // 119: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
+	4,   // 120: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
+	67,  // 121: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
+	71,  // 122: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
+	178, // 123: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
+	176, // 124: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	75,  // 125: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
+	76,  // 126: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
+	77,  // 127: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
+	79,  // 128: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
+	90,  // 129: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
+	91,  // 130: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
+	93,  // 131: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
+	95,  // 132: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	97,  // 133: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
+	99,  // 134: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
+	101, // 135: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
+	103, // 136: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
+	105, // 137: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
+	114, // 138: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
+	106, // 139: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
+	106, // 140: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
+	61,  // 141: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
+	117, // 142: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
+	126, // 143: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
+	129, // 144: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
+	132, // 145: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
+	135, // 146: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
+	84,  // 147: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
+	87,  // 148: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
+	137, // 149: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
+	139, // 150: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
+	145, // 151: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
+	148, // 152: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
+	150, // 153: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
+	151, // 154: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
+	69,  // 155: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
+	152, // 156: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
+	155, // 157: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
+	158, // 158: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
+	161, // 159: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
+	167, // 160: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
+	170, // 161: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
+	188, // 162: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
+	172, // 163: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
+	174, // 164: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
+	54,  // 165: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
+	57,  // 166: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
+	59,  // 167: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
+	64,  // 168: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
+	190, // 169: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
+	193, // 170: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
+	196, // 171: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
+	198, // 172: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
+	200, // 173: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
+	202, // 174: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
+	205, // 175: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
+	11,  // 176: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
+	209, // 177: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
+	212, // 178: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
+	216, // 179: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
+	215, // 180: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
+	18,  // 181: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
+	21,  // 182: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
+	23,  // 183: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
+	25,  // 184: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
+	28,  // 185: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
+	30,  // 186: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
+	96,  // 187: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	32,  // 188: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
+	34,  // 189: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
+	121, // 190: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
+	181, // 191: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
+	177, // 192: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	144, // 193: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	147, // 194: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
+	185, // 195: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
+	187, // 196: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
+	40,  // 197: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
+	43,  // 198: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
+	46,  // 199: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
+	48,  // 200: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
+	50,  // 201: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
+	52,  // 202: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
+	14,  // 203: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
+	16,  // 204: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
+	111, // 205: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
+	113, // 206: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
+	10,  // 207: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
+	7,   // 208: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
+	5,   // 209: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
+	68,  // 210: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
+	73,  // 211: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
+	179, // 212: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
+	177, // 213: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	74,  // 214: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
+	82,  // 215: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
+	78,  // 216: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
+	80,  // 217: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
+	83,  // 218: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
+	92,  // 219: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
+	94,  // 220: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
+	96,  // 221: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	98,  // 222: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
+	100, // 223: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
+	102, // 224: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
+	104, // 225: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
+	26,  // 226: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
+	115, // 227: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
+	107, // 228: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
+	109, // 229: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
+	63,  // 230: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
+	118, // 231: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
+	127, // 232: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
+	130, // 233: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
+	134, // 234: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
+	136, // 235: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
+	85,  // 236: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
+	88,  // 237: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
+	138, // 238: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
+	140, // 239: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
+	144, // 240: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	149, // 241: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
+	166, // 242: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
+	164, // 243: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
+	70,  // 244: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
+	153, // 245: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
+	156, // 246: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
+	159, // 247: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
+	162, // 248: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
+	169, // 249: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
+	171, // 250: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
+	189, // 251: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
+	173, // 252: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
+	175, // 253: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
+	55,  // 254: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
+	58,  // 255: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
+	60,  // 256: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
+	65,  // 257: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
+	191, // 258: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
+	194, // 259: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
+	197, // 260: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
+	199, // 261: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
+	201, // 262: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
+	203, // 263: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
+	206, // 264: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
+	12,  // 265: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
+	210, // 266: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
+	213, // 267: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
+	217, // 268: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
+	220, // 269: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
+	181, // [181:270] is the sub-list for method output_type
+	92,  // [92:181] is the sub-list for method input_type
+	92,  // [92:92] is the sub-list for extension type_name
+	92,  // [92:92] is the sub-list for extension extendee
+	0,   // [0:92] is the sub-list for field type_name
 }
 
 func init() { file_cluster_clusterpb_cluster_proto_init() }
@@ -14876,8 +15683,8 @@ func file_cluster_clusterpb_cluster_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_clusterpb_cluster_proto_rawDesc), len(file_cluster_clusterpb_cluster_proto_rawDesc)),
-			NumEnums:      1,
-			NumMessages:   213,
+			NumEnums:      2,
+			NumMessages:   223,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

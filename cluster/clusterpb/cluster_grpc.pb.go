@@ -33,6 +33,8 @@ const (
 	Peer_Removed_FullMethodName           = "/cadastre.cluster.v1.Peer/Removed"
 	Peer_Status_FullMethodName            = "/cadastre.cluster.v1.Peer/Status"
 	Peer_RegistrarActivity_FullMethodName = "/cadastre.cluster.v1.Peer/RegistrarActivity"
+	Peer_LastHour_FullMethodName          = "/cadastre.cluster.v1.Peer/LastHour"
+	Peer_RenewCertificate_FullMethodName  = "/cadastre.cluster.v1.Peer/RenewCertificate"
 	Peer_ChangeRole_FullMethodName        = "/cadastre.cluster.v1.Peer/ChangeRole"
 	Peer_Announce_FullMethodName          = "/cadastre.cluster.v1.Peer/Announce"
 	Peer_ChangeGossipKey_FullMethodName   = "/cadastre.cluster.v1.Peer/ChangeGossipKey"
@@ -81,6 +83,10 @@ type PeerClient interface {
 	Status(ctx context.Context, in *StatusRequest, opts ...grpc.CallOption) (*StatusResponse, error)
 	// RegistrarActivity asks what a node remembers of a registrar's use of EPP.
 	RegistrarActivity(ctx context.Context, in *RegistrarActivityRequest, opts ...grpc.CallOption) (*RegistrarActivityResponse, error)
+	// LastHour asks for the figures and events that a node keeps in memory.
+	LastHour(ctx context.Context, in *LastHourRequest, opts ...grpc.CallOption) (*NodeHour, error)
+	// RenewCertificate is that of Admin, passed on to the node that it is about.
+	RenewCertificate(ctx context.Context, in *RenewCertificateRequest, opts ...grpc.CallOption) (*RenewCertificateResponse, error)
 	// ChangeRole asks the leader to change whether a node is to vote.
 	ChangeRole(ctx context.Context, in *ChangeRoleRequest, opts ...grpc.CallOption) (*ChangeRoleResponse, error)
 	// Announce tells the leader the calling node's present addresses.
@@ -220,6 +226,26 @@ func (c *peerClient) RegistrarActivity(ctx context.Context, in *RegistrarActivit
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(RegistrarActivityResponse)
 	err := c.cc.Invoke(ctx, Peer_RegistrarActivity_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *peerClient) LastHour(ctx context.Context, in *LastHourRequest, opts ...grpc.CallOption) (*NodeHour, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(NodeHour)
+	err := c.cc.Invoke(ctx, Peer_LastHour_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *peerClient) RenewCertificate(ctx context.Context, in *RenewCertificateRequest, opts ...grpc.CallOption) (*RenewCertificateResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(RenewCertificateResponse)
+	err := c.cc.Invoke(ctx, Peer_RenewCertificate_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -443,6 +469,10 @@ type PeerServer interface {
 	Status(context.Context, *StatusRequest) (*StatusResponse, error)
 	// RegistrarActivity asks what a node remembers of a registrar's use of EPP.
 	RegistrarActivity(context.Context, *RegistrarActivityRequest) (*RegistrarActivityResponse, error)
+	// LastHour asks for the figures and events that a node keeps in memory.
+	LastHour(context.Context, *LastHourRequest) (*NodeHour, error)
+	// RenewCertificate is that of Admin, passed on to the node that it is about.
+	RenewCertificate(context.Context, *RenewCertificateRequest) (*RenewCertificateResponse, error)
 	// ChangeRole asks the leader to change whether a node is to vote.
 	ChangeRole(context.Context, *ChangeRoleRequest) (*ChangeRoleResponse, error)
 	// Announce tells the leader the calling node's present addresses.
@@ -517,6 +547,12 @@ func (UnimplementedPeerServer) Status(context.Context, *StatusRequest) (*StatusR
 }
 func (UnimplementedPeerServer) RegistrarActivity(context.Context, *RegistrarActivityRequest) (*RegistrarActivityResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method RegistrarActivity not implemented")
+}
+func (UnimplementedPeerServer) LastHour(context.Context, *LastHourRequest) (*NodeHour, error) {
+	return nil, status.Error(codes.Unimplemented, "method LastHour not implemented")
+}
+func (UnimplementedPeerServer) RenewCertificate(context.Context, *RenewCertificateRequest) (*RenewCertificateResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method RenewCertificate not implemented")
 }
 func (UnimplementedPeerServer) ChangeRole(context.Context, *ChangeRoleRequest) (*ChangeRoleResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ChangeRole not implemented")
@@ -766,6 +802,42 @@ func _Peer_RegistrarActivity_Handler(srv interface{}, ctx context.Context, dec f
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(PeerServer).RegistrarActivity(ctx, req.(*RegistrarActivityRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Peer_LastHour_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(LastHourRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeerServer).LastHour(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Peer_LastHour_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeerServer).LastHour(ctx, req.(*LastHourRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Peer_RenewCertificate_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RenewCertificateRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeerServer).RenewCertificate(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Peer_RenewCertificate_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeerServer).RenewCertificate(ctx, req.(*RenewCertificateRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -1110,6 +1182,14 @@ var Peer_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _Peer_RegistrarActivity_Handler,
 		},
 		{
+			MethodName: "LastHour",
+			Handler:    _Peer_LastHour_Handler,
+		},
+		{
+			MethodName: "RenewCertificate",
+			Handler:    _Peer_RenewCertificate_Handler,
+		},
+		{
 			MethodName: "ChangeRole",
 			Handler:    _Peer_ChangeRole_Handler,
 		},
@@ -1188,6 +1268,8 @@ var Peer_ServiceDesc = grpc.ServiceDesc{
 const (
 	Admin_Execute_FullMethodName            = "/cadastre.cluster.v1.Admin/Execute"
 	Admin_Members_FullMethodName            = "/cadastre.cluster.v1.Admin/Members"
+	Admin_Overview_FullMethodName           = "/cadastre.cluster.v1.Admin/Overview"
+	Admin_RenewCertificate_FullMethodName   = "/cadastre.cluster.v1.Admin/RenewCertificate"
 	Admin_GetTLD_FullMethodName             = "/cadastre.cluster.v1.Admin/GetTLD"
 	Admin_ListTLDs_FullMethodName           = "/cadastre.cluster.v1.Admin/ListTLDs"
 	Admin_ListLabels_FullMethodName         = "/cadastre.cluster.v1.Admin/ListLabels"
@@ -1259,6 +1341,10 @@ type AdminClient interface {
 	Execute(ctx context.Context, in *ExecuteRequest, opts ...grpc.CallOption) (*ExecuteResponse, error)
 	// Members lists the nodes.
 	Members(ctx context.Context, in *MembersRequest, opts ...grpc.CallOption) (*MembersResponse, error)
+	// Overview tells of nodes, zones, keys and the last hour at once. It needs no leader and does not wait for slow nodes.
+	Overview(ctx context.Context, in *OverviewRequest, opts ...grpc.CallOption) (*OverviewResponse, error)
+	// RenewCertificate returns a member's request for its next certificate, or gives it that certificate.
+	RenewCertificate(ctx context.Context, in *RenewCertificateRequest, opts ...grpc.CallOption) (*RenewCertificateResponse, error)
 	GetTLD(ctx context.Context, in *GetTLDRequest, opts ...grpc.CallOption) (*TLD, error)
 	ListTLDs(ctx context.Context, in *ListTLDsRequest, opts ...grpc.CallOption) (*ListTLDsResponse, error)
 	// ListLabels lists the premium or the reserved labels of a TLD, a page with each call.
@@ -1389,6 +1475,26 @@ func (c *adminClient) Members(ctx context.Context, in *MembersRequest, opts ...g
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(MembersResponse)
 	err := c.cc.Invoke(ctx, Admin_Members_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) Overview(ctx context.Context, in *OverviewRequest, opts ...grpc.CallOption) (*OverviewResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(OverviewResponse)
+	err := c.cc.Invoke(ctx, Admin_Overview_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) RenewCertificate(ctx context.Context, in *RenewCertificateRequest, opts ...grpc.CallOption) (*RenewCertificateResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(RenewCertificateResponse)
+	err := c.cc.Invoke(ctx, Admin_RenewCertificate_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2049,6 +2155,10 @@ type AdminServer interface {
 	Execute(context.Context, *ExecuteRequest) (*ExecuteResponse, error)
 	// Members lists the nodes.
 	Members(context.Context, *MembersRequest) (*MembersResponse, error)
+	// Overview tells of nodes, zones, keys and the last hour at once. It needs no leader and does not wait for slow nodes.
+	Overview(context.Context, *OverviewRequest) (*OverviewResponse, error)
+	// RenewCertificate returns a member's request for its next certificate, or gives it that certificate.
+	RenewCertificate(context.Context, *RenewCertificateRequest) (*RenewCertificateResponse, error)
 	GetTLD(context.Context, *GetTLDRequest) (*TLD, error)
 	ListTLDs(context.Context, *ListTLDsRequest) (*ListTLDsResponse, error)
 	// ListLabels lists the premium or the reserved labels of a TLD, a page with each call.
@@ -2170,6 +2280,12 @@ func (UnimplementedAdminServer) Execute(context.Context, *ExecuteRequest) (*Exec
 }
 func (UnimplementedAdminServer) Members(context.Context, *MembersRequest) (*MembersResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Members not implemented")
+}
+func (UnimplementedAdminServer) Overview(context.Context, *OverviewRequest) (*OverviewResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Overview not implemented")
+}
+func (UnimplementedAdminServer) RenewCertificate(context.Context, *RenewCertificateRequest) (*RenewCertificateResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method RenewCertificate not implemented")
 }
 func (UnimplementedAdminServer) GetTLD(context.Context, *GetTLDRequest) (*TLD, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetTLD not implemented")
@@ -2392,6 +2508,42 @@ func _Admin_Members_Handler(srv interface{}, ctx context.Context, dec func(inter
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(AdminServer).Members(ctx, req.(*MembersRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_Overview_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(OverviewRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).Overview(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_Overview_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).Overview(ctx, req.(*OverviewRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_RenewCertificate_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RenewCertificateRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).RenewCertificate(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_RenewCertificate_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).RenewCertificate(ctx, req.(*RenewCertificateRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -3355,6 +3507,14 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Members",
 			Handler:    _Admin_Members_Handler,
+		},
+		{
+			MethodName: "Overview",
+			Handler:    _Admin_Overview_Handler,
+		},
+		{
+			MethodName: "RenewCertificate",
+			Handler:    _Admin_RenewCertificate_Handler,
 		},
 		{
 			MethodName: "GetTLD",

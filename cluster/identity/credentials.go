@@ -30,6 +30,8 @@ type Credentials struct {
 	paths    Paths
 	log      *slog.Logger
 	identity Identity // fixed for life; renewed files must carry the same
+	// renewing lets one renewal at a time write the files.
+	renewing sync.Mutex
 
 	mu        sync.Mutex
 	current   *material

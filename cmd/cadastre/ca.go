@@ -95,7 +95,7 @@ certificate beside them. %s`, who, again),
 			if err != nil {
 				return err
 			}
-			if k.kind == identity.KindNode && len(hosts) == 0 {
+			if k.kind == identity.KindNode && len(hosts) == 0 && request == "" {
 				hosts = a.hostsSoFar(identity.PathsIn(out, args[0]).Certificate)
 			}
 			bundle, err := issue(ca, k.kind, args[0], request, hosts, lifetime)
@@ -114,6 +114,7 @@ certificate beside them. %s`, who, again),
 	if k.kind != identity.KindNode {
 		cmd.Flags().StringVar(&request, "request", "", "certificate request (PKCS #10) of a holder who made the key and keeps it")
 	} else {
+		cmd.Flags().StringVar(&request, "request", "", "the node's request, from its page in the console: the node keeps its key")
 		cmd.Flags().StringSliceVar(&hosts, "host", nil, "IP address or host name at which the node is reached (repeatable)")
 	}
 	return cmd
@@ -149,6 +150,9 @@ func issue(ca *identity.CA, kind identity.Kind, name, request string, hosts []st
 	}
 	if text, err := textfile.Text(content); err == nil { // else it is in DER
 		content = []byte(text)
+	}
+	if kind == identity.KindNode {
+		return ca.RenewNode(name, content, hosts, lifetime)
 	}
 	return ca.IssueFor(kind, name, content, lifetime)
 }

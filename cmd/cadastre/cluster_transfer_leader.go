@@ -12,6 +12,7 @@ import (
 
 func newClusterTransferLeaderCommand(a *app) *cobra.Command {
 	var flags connFlags
+	var reason string
 	cmd := &cobra.Command{
 		Use:     "transfer-leader [NODE-ID]",
 		Short:   "Hand leadership to another voter",
@@ -24,7 +25,7 @@ func newClusterTransferLeaderCommand(a *app) *cobra.Command {
 				to = args[0]
 			}
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				if _, err := client.TransferLeader(ctx, &clusterpb.TransferLeaderRequest{ToNodeId: to}); err != nil {
+				if _, err := client.TransferLeader(ctx, &clusterpb.TransferLeaderRequest{ToNodeId: to, Reason: reason}); err != nil {
 					return plainError(err)
 				}
 				return a.result(map[string]string{"requested": to}, fmt.Sprintf("Leadership was handed to %s.", cmp.Or(to, "another voter")))
@@ -32,5 +33,6 @@ func newClusterTransferLeaderCommand(a *app) *cobra.Command {
 		},
 	}
 	flags.register(cmd)
+	cmd.Flags().StringVar(&reason, "reason", "", "why; with it the audit log keeps the handover")
 	return cmd
 }

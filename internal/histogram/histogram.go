@@ -3,6 +3,8 @@
 package histogram
 
 import (
+	"maps"
+	"slices"
 	"sync"
 	"time"
 )
@@ -68,3 +70,29 @@ func NewSeconds() *Histogram {
 
 // NewSizes returns a histogram of counts, up to the 1024 entries that raft puts into a message.
 func NewSizes() *Histogram { return New(1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024) }
+
+// Minus returns what was counted since an earlier snapshot.
+func (s Snapshot) Minus(earlier Snapshot) Snapshot {
+	out := Snapshot{Cumulative: make(map[float64]uint64, len(s.Cumulative)), Count: s.Count - earlier.Count, Sum: s.Sum - earlier.Sum}
+	for bound, n := range s.Cumulative {
+		out.Cumulative[bound] = n - earlier.Cumulative[bound]
+	}
+	return out
+}
+
+// Quantile estimates the value that the share q of the observations does not exceed, taking them as spread evenly over their bucket.
+// It is 0 without any, and at most the last bound.
+func (s Snapshot) Quantile(q float64) float64 {
+	if s.Count == 0 {
+		return 0
+	}
+	rank, lower, below := q*float64(s.Count), 0.0, 0.0
+	for _, bound := range slices.Sorted(maps.Keys(s.Cumulative)) {
+		within := float64(s.Cumulative[bound])
+		if within >= rank {
+			return lower + (bound-lower)*(rank-below)/(within-below)
+		}
+		lower, below = bound, within
+	}
+	return lower
+}

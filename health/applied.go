@@ -1,0 +1,101 @@
+package health
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+)
+
+// liveAge is how old an entry may be to count as happening now, rather than as replayed after a start. A name that is not in the
+// zone after that long gives its place as the probe to another.
+const liveAge = 30 * time.Second
+
+// Applied is told of each command that took effect, with the leader's time. It runs where the log is applied, so it is brief.
+func (r *Recorder) Applied(command *fsmpb.Command, at time.Time) {
+	switch body := command.GetBody().(type) {
+	case *fsmpb.Command_DomainCreate:
+		r.registered(body.DomainCreate, at)
+	case *fsmpb.Command_ZonePublish:
+		r.publish(body.ZonePublish, at)
+	default:
+		if about, count, is := deedOf(command); is {
+			e := &clusterpb.Event{AtMs: at.UnixMilli(), Kind: clusterpb.Event_DEED, Verb: fsm.Verb(command), About: about, Count: uint64(count)}
+			if command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
+				e.Other = command.GetActor().GetId()
+			}
+			r.Note(e)
+		}
+	}
+}
+
+func (r *Recorder) registered(c *fsmpb.DomainCreate, at time.Time) {
+	now := time.Now()
+	if now.Sub(at) > liveAge {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.step(at).Registered++
+	if len(c.GetNameServers())+len(c.GetHostAttributes()) > 0 && (r.probe == "" || now.Sub(r.probeAt) > liveAge) {
+		r.probe, r.probeAt = c.GetName(), now
+	}
+}
+
+func (r *Recorder) publish(c *fsmpb.ZonePublish, at time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.published == nil {
+		r.published = map[string]int64{}
+	}
+	r.published[c.GetTld()] = at.UnixMilli()
+	if r.probe != "" && slices.ContainsFunc(c.GetChanges(), func(o *fsmpb.OwnerChange) bool { return o.GetOwner() == r.probe }) {
+		f := r.step(time.Now())
+		f.Probes++
+		f.ProbeMicroseconds += uint64(time.Since(r.probeAt).Microseconds())
+		r.probe = ""
+	}
+}
+
+// deedOf picks the commands that change how the registry as a whole behaves. What is done to single objects is in the audit log.
+func deedOf(command *fsmpb.Command) (about string, count int, is bool) {
+	switch c := command.GetBody().(type) {
+	case *fsmpb.Command_PremiumLoad:
+		return c.PremiumLoad.GetTld(), len(c.PremiumLoad.GetNames()), true
+	case *fsmpb.Command_PremiumRemove:
+		return c.PremiumRemove.GetTld(), len(c.PremiumRemove.GetLabels()), true
+	case *fsmpb.Command_ReservedLoad:
+		return c.ReservedLoad.GetTld(), len(c.ReservedLoad.GetLabels()), true
+	case *fsmpb.Command_ReservedRemove:
+		return c.ReservedRemove.GetTld(), len(c.ReservedRemove.GetLabels()), true
+	case *fsmpb.Command_NodeJoin:
+		return c.NodeJoin.GetNode().GetId(), 0, true
+	case *fsmpb.Command_ApprovalDecide:
+		return strconv.FormatUint(c.ApprovalDecide.GetNumber(), 10), 0, c.ApprovalDecide.GetApprove()
+	case *fsmpb.Command_TldPut:
+		return c.TldPut.GetName(), 0, true
+	case *fsmpb.Command_TldRemove:
+		return c.TldRemove.GetTld(), 0, true
+	case *fsmpb.Command_ZoneHold:
+		return c.ZoneHold.GetTld(), 0, true
+	case *fsmpb.Command_ZoneRelease:
+		return c.ZoneRelease.GetTld(), 0, true
+	case *fsmpb.Command_ZoneKeyAdd:
+		return c.ZoneKeyAdd.GetTld(), 0, true
+	case *fsmpb.Command_NodeRemove:
+		return c.NodeRemove.GetNodeId(), 0, true
+	case *fsmpb.Command_NodeRole:
+		return c.NodeRole.GetNodeId(), 0, true
+	case *fsmpb.Command_LeaderTransfer:
+		return c.LeaderTransfer.GetId(), 0, true
+	case *fsmpb.Command_NodeCertificate:
+		return c.NodeCertificate.GetId(), 0, true
+	case *fsmpb.Command_MaintenanceCreate, *fsmpb.Command_FeatureLevelRaise:
+		return "", 0, true
+	default:
+		return "", 0, false
+	}
+}

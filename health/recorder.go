@@ -1,0 +1,137 @@
+package health
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/internal/histogram"
+)
+
+const (
+	// Step is the time that one point of a plot covers, and Steps of them are kept: an hour.
+	Step  = 30 * time.Second
+	Steps = 120
+	// MaxEvents is how many a node remembers; the oldest make room.
+	MaxEvents = 100
+	// sameEvent is the time within which the batches of a list, or what several nodes noticed, are one event.
+	sameEvent = 15 * time.Second
+	// floodPerSecond is how many queries must be held back for an event, and floodPause how long it must be quiet before the next.
+	floodPerSecond = 10
+	floodPause     = 5 * time.Minute
+)
+
+// Totals are what a node has counted since its start.
+type Totals struct {
+	Commands, DNSAnswers, HeldBack uint64
+	CommitSeconds                  histogram.Snapshot
+	Leader                         string // "" while none is known
+}
+
+// Recorder keeps the figures of a node's last hour and its latest events in memory. The zero value is ready.
+type Recorder struct {
+	mu        sync.Mutex
+	ring      [Steps]*clusterpb.Figures
+	events    []*clusterpb.Event
+	published map[string]int64 // by TLD: when last
+
+	last      Totals
+	lastAt    time.Time
+	stepBase  histogram.Snapshot // commits before the present step
+	leader    string             // the last one known
+	floodedAt time.Time
+	// probe is the one new name whose way into the zone is being timed.
+	probe   string
+	probeAt time.Time
+}
+
+// step returns the figures of the time, in the place of those of another hour.
+func (r *Recorder) step(at time.Time) *clusterpb.Figures {
+	begin := at.Truncate(Step).UnixMilli()
+	place := &r.ring[uint64(begin/Step.Milliseconds())%Steps]
+	if *place == nil || (*place).GetBeginMs() != begin {
+		*place = &clusterpb.Figures{BeginMs: begin}
+	}
+	return *place
+}
+
+// Sample adds what was counted since the sample before. It is to be called about once a second.
+func (r *Recorder) Sample(now time.Time, totals *Totals) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	last, lastAt := r.last, r.lastAt
+	r.last, r.lastAt = *totals, now
+	switch {
+	case totals.Leader == last.Leader:
+	case totals.Leader == "":
+		r.note(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_NO_LEADER, About: r.leader})
+	default:
+		if r.leader != "" {
+			r.note(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_LEADS, About: totals.Leader, Other: r.leader})
+		}
+		r.leader = totals.Leader
+	}
+	if lastAt.IsZero() || !now.After(lastAt) {
+		return
+	}
+	f, passed, held := r.step(now), now.Sub(lastAt), grown(last.HeldBack, totals.HeldBack)
+	if f.GetCoveredMs() == 0 {
+		r.stepBase = last.CommitSeconds
+	}
+	f.CoveredMs += uint64(passed.Milliseconds())
+	f.Commands += grown(last.Commands, totals.Commands)
+	f.DnsAnswers += grown(last.DNSAnswers, totals.DNSAnswers)
+	f.HeldBack += held
+	commits := totals.CommitSeconds.Minus(r.stepBase)
+	f.Commits, f.CommitMicroseconds, f.CommitP99Microseconds = commits.Count, uint64(commits.Sum*1e6), uint64(commits.Quantile(.99)*1e6)
+	if rate := float64(held) / passed.Seconds(); rate >= floodPerSecond {
+		if now.Sub(r.floodedAt) > floodPause {
+			r.note(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_FLOOD, Count: uint64(rate)})
+		}
+		r.floodedAt = now
+	}
+}
+
+// grown is by how much a counter grew; one that began anew, as after a reload, did not.
+func grown(from, to uint64) uint64 { return to - min(from, to) }
+
+// Note remembers an event.
+func (r *Recorder) Note(e *clusterpb.Event) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.note(e)
+}
+
+func (r *Recorder) note(e *clusterpb.Event) {
+	if n := len(r.events); n > 0 && isSame(r.events[n-1], e) {
+		r.events[n-1].Count += e.GetCount()
+		return
+	}
+	if len(r.events) == MaxEvents {
+		r.events = slices.Delete(r.events, 0, 1)
+	}
+	r.events = append(r.events, e)
+}
+
+func isSame(a, b *clusterpb.Event) bool {
+	apart := a.GetAtMs() - b.GetAtMs()
+	return a.GetKind() == b.GetKind() && max(apart, -apart) < sameEvent.Milliseconds() && a.GetAbout() == b.GetAbout() && a.GetOther() == b.GetOther() && a.GetVerb() == b.GetVerb()
+}
+
+// Hour returns a copy of what is kept, the earliest first.
+func (r *Recorder) Hour(now time.Time) *clusterpb.NodeHour {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	hour := &clusterpb.NodeHour{Events: r.events, PublishedAtMs: r.published}
+	for _, f := range r.ring {
+		if f.GetCoveredMs() > 0 && now.Sub(time.UnixMilli(f.GetBeginMs())) < Steps*Step {
+			hour.Figures = append(hour.Figures, f)
+		}
+	}
+	slices.SortFunc(hour.Figures, func(a, b *clusterpb.Figures) int { return cmp.Compare(a.GetBeginMs(), b.GetBeginMs()) })
+	return proto.CloneOf(hour)
+}

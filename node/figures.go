@@ -1,0 +1,43 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/health"
+	"cadastre/internal/pause"
+)
+
+// sampleInterval is how often the counters are read for the figures of the last hour; events are as exact as this.
+const sampleInterval = time.Second
+
+// recordFigures feeds the recorder until ctx ends.
+func (n *node) recordFigures(ctx context.Context) error {
+	n.recorder.Note(&clusterpb.Event{AtMs: time.Now().UnixMilli(), Kind: clusterpb.Event_STARTED, About: n.cfg.NodeID})
+	for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = sampleInterval {
+		n.recorder.Sample(time.Now(), n.totals())
+	}
+	return nil
+}
+
+func (n *node) totals() *health.Totals {
+	t := &health.Totals{CommitSeconds: n.raft.Stats().CommitSeconds}
+	t.Leader, _ = n.raft.Leader()
+	if n.epp != nil {
+		for _, verb := range n.epp.Stats().Commands {
+			t.Commands += verb.Seconds.Count
+		}
+	}
+	if n.dns != nil {
+		stats := n.dns.Stats()
+		t.DNSAnswers, t.HeldBack = stats.UDP.Responses+stats.TCP.Responses, stats.RateLimited
+	}
+	if n.whois != nil {
+		t.HeldBack += n.whois.Stats().Limited
+	}
+	if n.rdap != nil {
+		t.HeldBack += n.rdap.Stats().Limited
+	}
+	return t
+}
