@@ -43,7 +43,7 @@ func staffMenu() []menuGroup {
 		{"To decide", []menuItem{
 			{Text: "Approvals", URL: "/approvals", count: countProposals},
 			{Text: "Disputes, locks", URL: "/cases", count: countOpenCases},
-			{Text: "Launch", URL: "/launch"},
+			{Text: "Launch", URL: "/launch", count: countAppliedNames},
 		}},
 		{"Rules", []menuItem{
 			{Text: "TLDs", URL: "/tlds"},

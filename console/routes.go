@@ -44,6 +44,7 @@ func everybody() access {
 func routes() []route {
 	return slices.Concat(
 		registrarRoutes(),
+		clusterRoutes(), tldRoutes(), launchRoutes(), tokenRoutes(), maintenanceRoutes(), reportRoutes(),
 		frameRoutes(),
 		recordRoutes(),
 		peopleRoutes(),

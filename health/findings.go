@@ -17,15 +17,16 @@ const (
 	Note = "note" // no trouble yet
 )
 
+// From where on something is a finding.
 const (
-	lagWarning         = 10000           // entries; a registry writes some hundred a second at most
-	clockWarning       = 5 * time.Second // between nodes that were asked within two seconds
-	backupWarning      = 26 * time.Hour  // since the last daily one
-	certificateSoon    = 30              // days
-	certificateNow     = 3               // days
-	signaturesWarning  = 48 * time.Hour  // before the first ends; they are renewed days earlier
-	addMemberCommand   = "cadastre cluster token, then cadastre cluster join on a new machine"
-	backupFolderAdvice = "set backup.folder in a node's configuration, or run cadastre backup daily"
+	lagWarning          = 10000           // entries; a registry writes some hundred a second at most
+	clockWarning        = 5 * time.Second // between nodes that were asked within two seconds
+	BackupWarning       = 26 * time.Hour  // since the last daily one
+	CertificateSoonDays = 30              // days
+	certificateNow      = 3               // days
+	signaturesWarning   = 48 * time.Hour  // before the first ends; they are renewed days earlier
+	addMemberCommand    = "cadastre cluster token, then cadastre cluster join on a new machine"
+	backupFolderAdvice  = "set backup.folder in a node's configuration, or run cadastre backup daily"
 )
 
 // Finding is something that a person should know or do.
@@ -74,7 +75,7 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	if r.Unread != nil && r.Members.GetLeaderId() != "" {
 		on(TopicOther)(Soon, "cluster", "zones and keys cannot be read: "+r.Unread.Error(), "")
 	}
-	if low, fit := r.disksOfVoters(); low > 0 && fit < voters/2+1 {
+	if _, fit := r.disksOfVoters(); r.LacksRoom() {
 		add(Now, "cluster", fmt.Sprintf("registrations are refused: only %d of %d voters answer and have room on their disks", fit, voters), "make room on a disk, or bring a voter back")
 	}
 	r.nodeFindings(now, on)
@@ -102,6 +103,13 @@ func StatusOf(list []Finding) string {
 		}
 	}
 	return status
+}
+
+// LacksRoom says that registrations are refused for want of disk.
+func (r *Reading) LacksRoom() bool {
+	_, voters := r.Voters()
+	low, fit := r.disksOfVoters()
+	return low > 0 && fit < voters/2+1
 }
 
 // disksOfVoters counts the voters that are short of disk, and those that answer and are not.
@@ -170,7 +178,7 @@ func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertific
 		add(Now, node, fmt.Sprintf("the certificate of its service %q has expired", c.GetService()), command)
 	case days < certificateNow:
 		add(Now, node, fmt.Sprintf("the certificate of its service %q expires within %d days", c.GetService(), days+1), command)
-	case days < certificateSoon:
+	case days < CertificateSoonDays:
 		add(Soon, node, fmt.Sprintf("the certificate of its service %q expires within %d days", c.GetService(), days+1), command)
 	}
 }
@@ -187,7 +195,7 @@ func (r *Reading) backupFindings(now time.Time, add addFinding) {
 		switch {
 		case state.GetProblem() != "":
 			add(Soon, m.GetId(), "cannot save its daily backup: "+state.GetProblem(), "")
-		case state.GetLastAtMs() != 0 && now.Sub(last) > backupWarning:
+		case state.GetLastAtMs() != 0 && now.Sub(last) > BackupWarning:
 			add(Soon, m.GetId(), "saved its last backup at "+last.UTC().Format(time.RFC3339), "look at its log")
 		}
 	}

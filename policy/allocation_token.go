@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"encoding/hex"
 	"time"
 
 	"cadastre/registry"
@@ -46,3 +47,9 @@ func TokenPriceMinor(token *registry.AllocationToken, priceMinor int64, years ui
 		return priceMinor/MaxDiscountPercent*kept + priceMinor%MaxDiscountPercent*kept/MaxDiscountPercent
 	}
 }
+
+// TokenIDChars is how much of the hash names a token: 64 bits, which do not meet by chance.
+const TokenIDChars = 16
+
+// TokenID is how the operators' tools name a token.
+func TokenID(sha256 []byte) string { return hex.EncodeToString(sha256)[:TokenIDChars] }

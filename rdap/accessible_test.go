@@ -39,23 +39,24 @@ func luminance(t *testing.T, colour string) float64 {
 
 // TestContrast is success criteria 1.4.3 and 1.4.11 of WCAG 2.2, for light and dark screens.
 func TestContrast(t *testing.T) {
-	style, err := os.ReadFile("style.css")
-	if err != nil {
-		t.Fatal(err)
-	}
+	style := newWorld(t, nil).ask("/style.css", "", nil).Body.Bytes()
 	schemes := regexp.MustCompile(`:root \{[^}]*\}`).FindAllString(string(style), -1)
 	if len(schemes) != 2 {
 		t.Fatalf("there are %d schemes of colours", len(schemes))
 	}
 	for _, scheme := range schemes {
 		colours := map[string]string{}
+		scheme = strings.ReplaceAll(scheme, "#fff;", "#ffffff;")
 		for _, found := range regexp.MustCompile(`--(\w+): (#[0-9a-f]{6})`).FindAllStringSubmatch(scheme, -1) {
 			colours[found[1]] = found[2]
 		}
 		for _, pair := range []struct {
 			front, back string
 			want        float64
-		}{{"ink", "paper", 4.5}, {"ink", "soft", 4.5}, {"link", "paper", 4.5}, {"link", "soft", 4.5}, {"edge", "paper", 3}, {"edge", "soft", 3}} {
+		}{
+			{"ink", "sheet", 4.5}, {"ink", "paper", 4.5}, {"ink", "tint", 4.5}, {"soft", "sheet", 4.5}, {"soft", "paper", 4.5},
+			{"mark", "sheet", 4.5}, {"mark", "paper", 4.5}, {"mark", "tint", 4.5}, {"onmark", "mark", 4.5}, {"edge", "sheet", 3}, {"edge", "paper", 3},
+		} {
 			a, b := luminance(t, colours[pair.front]), luminance(t, colours[pair.back])
 			if ratio := (max(a, b) + 0.05) / (min(a, b) + 0.05); ratio < pair.want {
 				t.Errorf("%s on %s has a contrast of %.2f, want %.1f: %s", pair.front, pair.back, ratio, pair.want, scheme)
@@ -63,10 +64,23 @@ func TestContrast(t *testing.T) {
 		}
 	}
 	// What the pairs are for.
-	for _, rule := range []string{"body {[^}]*color: var\\(--ink\\); background: var\\(--paper\\)", "\na { color: var\\(--link\\)", "\ninput {[^}]*border: 1px solid var\\(--edge\\)", "button {[^}]*background: var\\(--link\\); color: var\\(--paper\\)", ":focus-visible {[^}]*outline: 3px solid var\\(--link\\)"} {
+	for _, rule := range []string{"body {[^}]*color: var\\(--ink\\); background: var\\(--sheet\\)", "\na { color: var\\(--mark\\)", "\ninput {[^}]*border: 1px solid var\\(--edge\\)", "button {[^}]*background: var\\(--mark\\); color: var\\(--onmark\\)", ":focus-visible {[^}]*outline: 3px solid var\\(--mark\\)"} {
 		if !regexp.MustCompile(rule).Match(style) {
 			t.Errorf("the style has no %q", rule)
 		}
+	}
+}
+
+func TestFontsAreServed(t *testing.T) {
+	w := newWorld(t, nil)
+	fonts := regexp.MustCompile(`url\((.*?)\)`).FindAllStringSubmatch(w.ask("/style.css", "", nil).Body.String(), -1)
+	for _, font := range fonts {
+		if out := w.ask("/"+font[1], "", nil); !strings.HasPrefix(out.Body.String(), "wOF2") || out.Header().Get("Content-Type") != "font/woff2" {
+			t.Errorf("%s: status %d, %v", font[1], out.Code, out.Header())
+		}
+	}
+	if len(fonts) != 2 {
+		t.Errorf("the style names the fonts %v", fonts)
 	}
 }
 
@@ -96,10 +110,7 @@ func TestLongNamesWrap(t *testing.T) {
 	w := newSearchWorld(t, func(tx *store.Tx) {
 		tx.PutDomain(nil, &registry.Domain{Provenance: registry.Provenance{ROID: "LONG", Sponsor: "reg-a"}, Name: long, TLD: "example", NameServers: []registry.DomainName{"ns." + long}})
 	})
-	style, err := os.ReadFile("style.css")
-	if err != nil {
-		t.Fatal(err)
-	}
+	style := w.ask("/style.css", "", nil).Body.Bytes()
 	// Both pages in frames of that width, each with the script that the service itself does not have.
 	frames := ""
 	for _, name := range []string{string(long), "not-there-" + string(long)[:50] + ".example"} {

@@ -2,7 +2,7 @@ package rdap
 
 import (
 	"bytes"
-	_ "embed" // for the page and its style
+	_ "embed"
 	"fmt"
 	"html/template"
 	"net/http"
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"cadastre/disclose"
+	"cadastre/internal/look"
 	"cadastre/policy"
 	"cadastre/store"
 )
@@ -24,18 +25,31 @@ var pageHTML string
 //go:embed style.css
 var styleCSS []byte
 
+const sansFont, monoFont = "plex-sans.woff2", "plex-mono.woff2"
+
 // maxAskedOctets bounds what is taken from the form.
 const maxAskedOctets = 1024
 
 // pages makes the web look-up.
-type pages struct{ template *template.Template }
+type pages struct {
+	template *template.Template
+	// files are the style sheet and its fonts, by name.
+	files map[string][]byte
+}
 
 func newPages() (*pages, error) {
 	t, err := template.New("page").Parse(pageHTML)
 	if err != nil {
 		return nil, fmt.Errorf("read the page of the web look-up: %w", err)
 	}
-	return &pages{template: t}, nil
+	files := map[string][]byte{}
+	for name, source := range map[string]string{"style.css": "tokens.css", sansFont: sansFont, monoFont: monoFont} {
+		if files[name], err = look.Files.ReadFile(source); err != nil {
+			return nil, fmt.Errorf("read the style of the web look-up: %w", err)
+		}
+	}
+	files["style.css"] = append(files["style.css"], styleCSS...)
+	return &pages{template: t, files: files}, nil
 }
 
 // handler returns what answers the path, nil for none.
@@ -43,11 +57,15 @@ func (p *pages) handler(s *Server, path []string) http.HandlerFunc {
 	if len(path) != 1 {
 		return nil
 	}
-	if path[0] == "style.css" {
+	if content, isFile := p.files[path[0]]; isFile {
+		kind := "font/woff2"
+		if path[0] == "style.css" {
+			kind = "text/css; charset=utf-8"
+		}
 		return func(w http.ResponseWriter, r *http.Request) {
-			w.Header().Set("Content-Type", "text/css; charset=utf-8")
+			w.Header().Set("Content-Type", kind)
 			w.Header().Set("Cache-Control", "max-age=3600")
-			_, _ = w.Write(styleCSS) // the client may be gone
+			_, _ = w.Write(content) // the client may be gone
 		}
 	}
 	return func(w http.ResponseWriter, r *http.Request) { p.show(s, w, r, path[0]) }
@@ -135,7 +153,7 @@ func (p *pages) write(s *Server, w http.ResponseWriter, r *http.Request, status 
 	}
 	head := w.Header()
 	head.Set("Content-Type", "text/html; charset=utf-8")
-	head.Set("Content-Security-Policy", "default-src 'none'; style-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
+	head.Set("Content-Security-Policy", "default-src 'none'; style-src 'self'; font-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
 	head.Set("X-Content-Type-Options", "nosniff")
 	head.Set("Referrer-Policy", "no-referrer")
 	head.Set("Cache-Control", "no-store")

@@ -63,7 +63,7 @@ func (s *Server) route(path []string) query {
 		return s.routeReport(path)
 	case "farv1_session":
 		return s.routeSession(path)
-	case "", "lookup", "terms", "style.css":
+	case "", "lookup", "terms", "style.css", sansFont, monoFont:
 		if page := s.pages.handler(s, path); page != nil {
 			return query{page: page, cost: lookupCost}
 		}

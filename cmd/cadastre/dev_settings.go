@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"cadastre/internal/devcluster"
+	"cadastre/policy/document"
 	"cadastre/registry"
 )
 
@@ -64,44 +65,20 @@ func loadDevSettings(dir string) (*devSettings, error) {
 // devTLD is the policy of a TLD of a dev cluster: thick contacts, nothing required, and one
 // apex server for each node.
 func devTLD(name registry.DomainName, nodes int) *registry.TLD {
-	p := registry.TLDPolicy{
-		ROIDSuffix: roidSuffix(name), Currency: "EUR",
-		CreatePriceMinor: 1000, RenewPriceMinor: 1000, TransferPriceMinor: 1000, RestorePriceMinor: 4000,
-		MinPeriodYears: 1, MaxPeriodYears: 10, AutoRenew: true,
-		AddGraceDays: 5, RenewGraceDays: 5, AutoRenewGraceDays: 45, TransferGraceDays: 5,
-		RedemptionDays: 30, PendingDeleteDays: 5,
-		MaxNameServers: 13, MaxContacts: 12, AllowPrivateAddresses: true, ContactsAtTransfer: registry.ContactsCopied,
-		ReservedLabels:    []string{"nic"},
-		SOARefreshSeconds: 1800, SOARetrySeconds: 900, SOAExpireSeconds: 1209600, SOAMinimumSeconds: 3600,
-		ApexTTLSeconds: 86400, DelegationTTLSeconds: 3600,
-		Signing: registry.SigningPolicy{Denial: registry.DenialNSEC3, OptOut: true},
-	}
+	var servers []registry.ApexServer
 	for i := range min(nodes, maxApexServers) {
-		p.ApexServers = append(p.ApexServers, registry.ApexServer{
+		servers = append(servers, registry.ApexServer{
 			Name:      registry.DomainName(fmt.Sprintf("%c.nic.%s", 'a'+i, name)),
 			Addresses: documentationAddresses(i + 1),
 		})
 	}
-	p.SOAMName, p.SOARName = p.ApexServers[0].Name, "hostmaster.nic."+name
-	return &registry.TLD{Name: name, Policy: p}
+	tld := document.Usual(name, servers)
+	tld.Policy.AllowPrivateAddresses, tld.Policy.MinNameServers, tld.Policy.ReservedLabels = true, 0, []string{"nic"}
+	return tld
 }
 
 // maxApexServers is how many name servers a TLD may have.
 const maxApexServers = 13
-
-// roidSuffix makes an object identifier suffix of what the name offers.
-func roidSuffix(name registry.DomainName) string {
-	var out []byte
-	for _, c := range []byte(name) {
-		switch {
-		case c >= 'a' && c <= 'z':
-			out = append(out, c-'a'+'A')
-		case c >= '0' && c <= '9':
-			out = append(out, c)
-		}
-	}
-	return string(out[:min(len(out), 8)])
-}
 
 // checkSame compares what was asked for with what the cluster was made with.
 func (s *devSettings) checkSame(o *devOptions, given func(flag string) bool) error {

@@ -11,6 +11,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
+	"cadastre/health"
 	"cadastre/keystore"
 	"cadastre/registry"
 )
@@ -105,26 +106,16 @@ func newKeyDSCommand(a *app, flags *connFlags) *cobra.Command {
 				if err != nil {
 					return plainError(err)
 				}
-				records := map[registry.KeyState][]string{}
+				var wanted []string
 				early := "" // why the parent is not to have the record yet
-				for _, k := range response.GetKeys() {
-					if k.GetDs() != "" && len(k.GetHeldBy()) > 0 { // one that is lost is no use to the parent
-						state := registry.KeyState(k.GetState())
-						records[state] = append(records[state], k.GetDs())
-						if state == registry.KeyActive && k.GetWaitsFor() != "" {
-							early = "\n; not yet: the key waits for " + strings.TrimSuffix(k.GetWaitsFor()+", until "+instant(k.GetWaitsUntilMs()), ", until ")
-						}
+				for _, k := range health.KeysForParent(response.GetKeys()) {
+					wanted = append(wanted, k.GetDs())
+					if registry.KeyState(k.GetState()) == registry.KeyActive && k.GetWaitsFor() != "" {
+						early = "\n; not yet: the key waits for " + strings.TrimSuffix(k.GetWaitsFor()+", until "+instant(k.GetWaitsUntilMs()), ", until ")
 					}
-				}
-				wanted := nonNil(records[registry.KeyReady])
-				if len(wanted) == 0 {
-					wanted = nonNil(records[registry.KeyActive])
 				}
 				if len(wanted) == 0 {
 					return fmt.Errorf("the zone %s has no key that a parent could point to", args[0])
-				}
-				if len(records[registry.KeyReady]) > 0 {
-					early = ""
 				}
 				return a.result(wanted, strings.Join(wanted, "\n")+early)
 			})

@@ -156,12 +156,7 @@ func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--tld: %w", err)
 	}
-	tld := devTLD(name, 1)
-	p := &tld.Policy
-	p.AllowPrivateAddresses, p.MinNameServers = false, 2
-	p.ReservedLabels = []string{"nic", "rdap", "whois", "www"}
-	p.ApexServers[0].Addresses = []netip.Addr{address}
-	return tld, nil
+	return document.Usual(name, []registry.ApexServer{{Name: "a.nic." + name, Addresses: []netip.Addr{address}}}), nil
 }
 
 // leftovers names what is in the way of a new node.

@@ -15,6 +15,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/timetext"
+	"cadastre/policy"
 	"cadastre/policy/document"
 	"cadastre/registry"
 )
@@ -75,7 +76,7 @@ func newTokenCreateCommand(a *app, flags *connFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"token": token, "id": tokenID(sum[:])}, token)
+				return a.result(map[string]any{"token": token, "id": policy.TokenID(sum[:])}, token)
 			})
 		},
 	}
@@ -92,12 +93,6 @@ func newTokenCreateCommand(a *app, flags *connFlags) *cobra.Command {
 	f.StringVar(&reason, "reason", "", "why")
 	return cmd
 }
-
-// tokenIDChars is how much of the hash names a token: 64 bits, which do not meet by chance.
-const tokenIDChars = 16
-
-// tokenID is how the operators' tools name a token.
-func tokenID(sha256 []byte) string { return hex.EncodeToString(sha256)[:tokenIDChars] }
 
 // tokenDocument is an allocation token without the token.
 type tokenDocument struct {
@@ -124,7 +119,7 @@ type tokenDocument struct {
 
 func tokenDocumentOf(t *clusterpb.AllocationToken) tokenDocument {
 	d := tokenDocument{
-		ID: tokenID(t.GetTokenSha256()), SHA256: hex.EncodeToString(t.GetTokenSha256()), Name: t.GetName(), TLD: t.GetTld(), Registrar: t.GetRegistrar(),
+		ID: policy.TokenID(t.GetTokenSha256()), SHA256: hex.EncodeToString(t.GetTokenSha256()), Name: t.GetName(), TLD: t.GetTld(), Registrar: t.GetRegistrar(),
 		State: "usable", Unlimited: t.GetUnlimited(), ValidFrom: optionalInstant(t.GetValidFromMs()), ValidUntil: optionalInstant(t.GetValidUntilMs()),
 		DiscountPercent: t.GetDiscountPercent(), UnlocksReserved: t.GetUnlocksReserved(), CreatedAt: instant(t.GetCreatedAtMs()), CreatedBy: t.GetCreatedBy(),
 		RevokedAt: optionalInstant(t.GetRevokedAtMs()), Uses: t.GetUses(),
@@ -217,7 +212,7 @@ func newTokenRevokeCommand(a *app, flags *connFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"id": tokenID(hash), "raft_index": result.GetIndex()}, fmt.Sprintf("Revoked token %s.", tokenID(hash)))
+				return a.result(map[string]any{"id": policy.TokenID(hash), "raft_index": result.GetIndex()}, fmt.Sprintf("Revoked token %s.", policy.TokenID(hash)))
 			})
 		},
 	}
@@ -234,7 +229,7 @@ func findToken(ctx context.Context, client *admin, id string) ([]byte, error) {
 	sum := sha256.Sum256([]byte(id))
 	found := ""
 	for _, d := range documents {
-		if d.SHA256 != hex.EncodeToString(sum[:]) && (len(id) < tokenIDChars || !strings.HasPrefix(d.SHA256, strings.ToLower(id))) {
+		if d.SHA256 != hex.EncodeToString(sum[:]) && (len(id) < policy.TokenIDChars || !strings.HasPrefix(d.SHA256, strings.ToLower(id))) {
 			continue
 		}
 		if found != "" {

@@ -1,0 +1,230 @@
+package console
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/health"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// inStepEntries is how far a node may be behind and count as in step: the nodes do not answer at the same instant.
+const inStepEntries = 1000
+
+func clusterRoutes() []route {
+	staff, keeper := access{Staff: registry.ViewerRole}, access{Staff: registry.KeeperRole}
+	return []route{
+		{Path: "/cluster", Who: staff, Page: showCluster},
+		{Path: "/cluster/figures", Who: staff, List: listFigures},
+		{Path: "/cluster/events", Who: staff, List: listClusterEvents},
+		{Path: "/cluster/nodes/{node}", Who: staff, Page: showNode},
+		{Path: "/cluster/nodes/{node}/request", Who: keeper, Page: sendRenewalRequest},
+		{Path: "/cluster/nodes/{node}/certificate", Who: keeper, Change: renewNodeCertificate},
+		{Path: "/cluster/leader", Who: keeper, Change: moveLeadership},
+		{Path: "/cluster/admit", Who: keeper, Change: admitNode},
+	}
+}
+
+// clusterState is what the nodes say. Its times are those of the machines, which a test registry's clock does not follow.
+type clusterState struct {
+	health.Reading
+	hours []*clusterpb.NodeHour
+	now   time.Time
+}
+
+func (v *visit) readCluster() (*clusterState, error) {
+	told, err := v.admin.Overview(v.ctx, &clusterpb.OverviewRequest{})
+	if err != nil {
+		return nil, err
+	}
+	c := &clusterState{hours: told.GetHours(), now: time.Now(), Reading: health.Reading{
+		Members: told.GetMembers(), Zones: told.GetZones(), Secondaries: told.GetSecondaries(), Keys: map[string][]*clusterpb.ZoneKey{},
+	}}
+	for tld, keys := range told.GetKeys() {
+		c.Keys[tld] = keys.GetKeys()
+	}
+	return c, nil
+}
+
+func clusterCrumbs() []link { return []link{{Text: "Cluster", URL: "/cluster"}} }
+
+// clusterPage is what cluster.html shows.
+type clusterPage struct {
+	Unconfirmed, ToDo        []chore
+	Nodes, Zones, Duties     table
+	NodeActions, DutyActions []link
+	Plots                    []hourPlot
+	Events                   []clusterEvent
+}
+
+func showCluster(v *visit) error {
+	c, err := v.readCluster()
+	if err != nil {
+		return err
+	}
+	page := &clusterPage{Nodes: c.nodeTable(v), Events: c.events()}
+	page.Events = page.Events[:min(len(page.Events), eventsInRail)]
+	page.Plots = hourPlots(health.Points(c.hours, c.now), page.Events)
+	if c.successor() != "" {
+		page.NodeActions = []link{{Text: "Move leadership", URL: "/cluster/leader?preview=1"}}
+	}
+	page.NodeActions = v.allowed(append(page.NodeActions, link{Text: "Add a node", URL: "/cluster/admit?preview=1"}))
+	page.DutyActions = v.allowed([]link{{Text: "Announce maintenance", URL: "/maintenance/new"}})
+	var waiting []chore
+	err = v.view(func(tx *store.ReadTx) error {
+		page.Zones, page.Duties = c.zoneTable(tx), dutyTable(v, tx, c)
+		page.Unconfirmed, waiting = proposalChores(tx)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if c.Escrow, err = v.admin.EscrowStatus(v.ctx, &clusterpb.EscrowStatusRequest{}); err != nil {
+		c.Unread = err
+	}
+	findings := c.Findings(c.now)
+	page.ToDo = slices.Concat(findingChores(v, findings), waiting, c.keyChores())
+	return v.render("cluster.html", head{Title: c.headline(findings, v.isReadOnly), Tab: "Cluster", How: c.summary(), Live: true}, page)
+}
+
+// headline says what may still fail, or what has.
+func (c *clusterState) headline(findings []health.Finding, isReadOnly bool) string {
+	_, voters := c.Voters()
+	urgent := slices.IndexFunc(findings, func(f health.Finding) bool { return f.Urgency == health.Now && f.Topic != health.TopicVoters })
+	switch {
+	case c.Members.GetLeaderId() == "" || isReadOnly:
+		return "Nothing can be registered: the voters do not reach each other"
+	case c.LacksRoom():
+		return "Nothing can be registered: too few voters have room on their disks"
+	case urgent >= 0 && findings[urgent].Topic == health.TopicHeld:
+		return "The registry takes changes, but the zone " + findings[urgent].About + " is held"
+	case urgent >= 0:
+		return "The registry works, but " + findings[urgent].About + " needs attention now"
+	case len(c.hours) == 1:
+		return "This node is alone: if it fails, nothing can be registered. Add two"
+	case voters == 1:
+		return "The registry works, but stops if its only voter fails"
+	case c.CanLose() == 0:
+		return "The registry works, but cannot lose another voter"
+	case c.CanLose() == 1:
+		return "The registry works and can lose one voter"
+	}
+	return fmt.Sprintf("The registry works and can lose %d voters", c.CanLose())
+}
+
+func (c *clusterState) summary() string {
+	var versions, odd []string
+	for i, m := range c.Members.GetMembers() {
+		if m.GetReachable() && !slices.Contains(versions, m.GetVersion()) {
+			versions = append(versions, m.GetVersion())
+		}
+		if !m.GetReachable() {
+			odd = append(odd, m.GetId()+" has not answered"+c.silence(i))
+		} else if c.behind(m) > inStepEntries {
+			odd = append(odd, m.GetId()+" is catching up")
+		}
+	}
+	all, changes, runs := len(c.hours), formatCount(c.NewestIndex()), strings.Join(versions, " and ")
+	switch {
+	case all == 1:
+		return fmt.Sprintf("It runs %s and holds %s changes.", runs, changes)
+	case len(odd) == 0:
+		return fmt.Sprintf("The nodes run %s. All %d hold the same %s changes.", runs, all, changes)
+	}
+	return fmt.Sprintf("The nodes run %s. All %s changes are on %d of %d; %s.", runs, changes, all-len(odd), all, strings.Join(odd, ", "))
+}
+
+func (c *clusterState) behind(m *clusterpb.Member) uint64 {
+	return c.NewestIndex() - min(c.NewestIndex(), m.GetAppliedIndex())
+}
+
+// silence says for how long the member at a place has not been heard, if it ever was.
+func (c *clusterState) silence(place int) string {
+	if at := c.hours[place].GetHeardAtMs(); at != 0 {
+		return " for " + roughSpan(c.now.Sub(time.UnixMilli(at)))
+	}
+	return ""
+}
+
+// roughSpan writes a time in its largest unit.
+func roughSpan(d time.Duration) string {
+	switch {
+	case d < 2*time.Minute:
+		return fmt.Sprintf("%d s", max(0, d/time.Second))
+	case d < 2*time.Hour:
+		return fmt.Sprintf("%d min", d/time.Minute)
+	case d < 48*time.Hour:
+		return fmt.Sprintf("%d hours", d/time.Hour)
+	}
+	return fmt.Sprintf("%d days", health.WholeDays(d))
+}
+
+func (c *clusterState) zoneTable(tx *store.ReadTx) table {
+	t := table{Label: "State of the zones", Columns: []column{{Label: "Zone"}, {Label: "State"}, {Label: "Serial", Right: true}, {Label: "Delegations", Right: true},
+		{Label: "Gone this hour", Right: true}, {Label: "Signed"}, {Label: "Secondaries"}}}
+	for _, z := range c.Zones {
+		tld, found := tx.TLD(registry.DomainName(z.GetTld()))
+		if !found {
+			continue
+		}
+		delegations := cell{Text: "Not counted", Class: "soft"}
+		if z.GetCounted() {
+			delegations = cell{Text: formatCount(z.GetDelegations())}
+		}
+		gone := formatCount(z.GetRemoved())
+		if z.GetMaxRemoved() < math.MaxInt64 {
+			gone += " of " + formatCount(z.GetMaxRemoved())
+		}
+		t.Rows = append(t.Rows, row{Cells: []cell{{Text: z.GetTld(), URL: pathTo("tlds", z.GetTld())}, c.zoneState(z), {Text: fmt.Sprint(z.GetSerial())},
+			delegations, {Text: gone, Class: "nw"}, signedCell(tx, tld), c.secondariesOf(z.GetTld())}})
+	}
+	return t
+}
+
+func (c *clusterState) zoneState(z *clusterpb.ZoneStatus) cell {
+	switch {
+	case z.GetHeldAtMs() != 0:
+		return cell{Text: "Held since " + nearTime(time.UnixMilli(z.GetHeldAtMs()), c.now), Class: "st stop"}
+	case z.GetPublications() == 0:
+		return cell{Text: "Not published yet", Class: "st wait"}
+	}
+	for _, hour := range c.hours {
+		if at := hour.GetPublishedAtMs()[z.GetTld()]; at != 0 {
+			return cell{Text: "Published " + roughSpan(c.now.Sub(time.UnixMilli(at))) + " ago", Class: "st nw"}
+		}
+	}
+	return cell{Text: "Published", Class: "st"}
+}
+
+func (c *clusterState) secondariesOf(tld string) cell {
+	all, follow, class := 0, 0, "nw"
+	for _, s := range c.Secondaries {
+		if s.GetZone() != tld {
+			continue
+		}
+		if all++; health.IsLate(s, c.now) {
+			class = "st warn nw"
+		} else {
+			follow++
+		}
+	}
+	if all == 0 {
+		return cell{Text: "None here", Class: "soft nw"}
+	}
+	return cell{Text: fmt.Sprintf("%d of %d follow", follow, all), Class: class}
+}
+
+// nearTime writes "today 03:00" where the day has such a name.
+func nearTime(at, now time.Time) string {
+	for i, name := range []string{"yesterday", "today", "tomorrow"} {
+		if formatDay(at) == formatDay(now.UTC().AddDate(0, 0, i-1)) {
+			return name + formatTime(at, " 15:04")
+		}
+	}
+	return formatMinute(at)
+}

@@ -1,0 +1,117 @@
+package console
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func moveLeadership(v *visit) (*change, error) {
+	c, err := v.readCluster()
+	if err != nil {
+		return nil, err
+	}
+	choice := field{Name: "to", Label: "The next leader", Kind: fieldSelect, Value: c.successor()}
+	for _, m := range c.Members.GetMembers() {
+		if mayLead(m) {
+			choice.Options = append(choice.Options, option{Value: m.GetId()})
+		}
+	}
+	h := head{Title: "Move leadership", Crumbs: clusterCrumbs(), How: "Do this before you stop the leader's machine, or when its disk is slow."}
+	return &change{Head: h, Back: "/cluster", Fields: []field{choice}, Plan: func() (*plan, error) {
+		to := v.value("to")
+		if !slices.Contains(choice.Options, option{Value: to}) {
+			return nil, invalid("to", "Only a voter that follows the leader and has room on its disk can take over")
+		}
+		return &plan{
+			Button: "Let " + to + " lead", Rows: []difference{{What: "Leader", Before: c.Members.GetLeaderId(), After: to}}, Reason: "Planned handover",
+			Notes: []string{"Commands wait for a moment; none is lost. The DNS goes on answering."}, Lines: []string{commandLine("cluster", "transfer-leader", to)},
+			Do: func() (*outcome, error) {
+				_, err := v.admin.TransferLeader(v.ctx, &clusterpb.TransferLeaderRequest{ToNodeId: to, Reason: v.reason()})
+				return &outcome{Sentence: to + " leads now."}, err
+			},
+		}, nil
+	}}, nil
+}
+
+func admitNode(v *visit) (*change, error) {
+	var nodes []registry.Node
+	if err := v.view(func(tx *store.ReadTx) error { nodes = tx.Nodes(); return nil }); err != nil {
+		return nil, err
+	}
+	counts, peer := map[string]int{}, ""
+	for _, n := range nodes {
+		if counts[n.Role.String()]++; n.ID == v.server.cfg.NodeID {
+			peer = n.GRPCAddress
+		}
+	}
+	choice := field{Name: "role", Label: "The node becomes", Kind: fieldSelect, Value: "replica",
+		Options: []option{{"voter", "A voter: it helps to make changes safe"}, {"replica", "A replica: it answers, and slows nothing down"}}}
+	if counts["voter"] < 3 || counts["voter"]%2 == 0 {
+		choice.Value = "voter"
+	}
+	h := head{Title: "Add a node", Crumbs: clusterCrumbs(), How: "A new node needs a certificate from your authority, and a token from here."}
+	return &change{Head: h, Back: "/cluster", Fields: []field{choice}, Plan: func() (*plan, error) {
+		name := v.value("role")
+		role, known := map[string]registry.NodeRole{"voter": registry.RoleVoter, "replica": registry.RoleReplica}[name]
+		if !known {
+			return nil, invalid("role", "A node is a voter or a replica")
+		}
+		p := &plan{
+			Button: "Admit one " + name, Reason: "One more " + name, Dangerous: true, Lines: []string{commandLine("cluster", "token", "--role", name)},
+			Rows:  []difference{{What: upperFirst(name) + "s, once it has joined", Before: formatCount(counts[name]), After: formatCount(counts[name] + 1)}},
+			Notes: []string{"The token admits one node within an hour. That node gets all of the registry's data."},
+			Do: func() (*outcome, error) {
+				made, err := v.admin.CreateToken(v.ctx, &clusterpb.CreateTokenRequest{Role: uint32(role), Reason: v.reason()})
+				return &outcome{Sentence: "This token admits one " + name + " within an hour", Secret: made.GetToken(),
+					Template: "join steps", Data: commandLine("cluster", "join", "--config", "FILE", "--peer", peer, "--token-file", "token")}, err
+			},
+		}
+		if role == registry.RoleVoter && counts[name]%2 == 1 {
+			p.Notes = append(p.Notes, "An even number of voters survives no more failures than one less: add two.")
+		}
+		return p, nil
+	}}, nil
+}
+
+func sendRenewalRequest(v *visit) error {
+	asked, err := v.admin.RenewCertificate(v.ctx, &clusterpb.RenewCertificateRequest{NodeId: v.path("node")})
+	if err != nil {
+		return err
+	}
+	_, err = v.download(v.path("node")+".csr", "application/x-pem-file").Write(asked.GetRequest())
+	return err
+}
+
+func renewNodeCertificate(v *visit) (*change, error) {
+	c, place, err := v.readNode()
+	if err != nil {
+		return nil, err
+	}
+	id, ends := v.path("node"), ""
+	for _, certificate := range c.hours[place].GetHeard().GetCertificates() {
+		if certificate.GetService() == "node" {
+			ends = formatMinute(time.UnixMilli(certificate.GetExpiresAtMs()))
+		}
+	}
+	h := head{Title: "Renew the certificate of " + id, Crumbs: append(clusterCrumbs(), link{Text: id, URL: pathTo("cluster", "nodes", id)}),
+		How: "Take the request to your authority and bring the signed certificate back. No key leaves its place."}
+	signed := field{Name: "certificate", Label: "The signed certificate", Hint: "Paste all of signed/" + id + ".crt and press Enter.", Mono: true, Required: true, Late: true}
+	return &change{Head: h, Back: "/cluster", Fields: []field{signed}, Plan: func() (*plan, error) {
+		return &plan{
+			Button: "Install it on " + id, Rows: []difference{{What: "Valid until", Before: ends, After: "The end of the signed certificate, which must be later"}},
+			Notes: []string{"The node uses it from its next connection on, without a restart. Copying it over the file tls.cert on the node does the same."}, Reason: "Regular renewal",
+			Template: "renewal steps", Data: link{Text: commandLine("ca", "node", id, "--dir", "CA", "--out", "signed", "--request", id+".csr"), URL: pathTo("cluster", "nodes", id, "request")},
+			Do: func() (*outcome, error) {
+				// A field of one line has lost the line ends that PEM needs.
+				text := strings.NewReplacer("CERTIFICATE-----", "CERTIFICATE-----\n", "-----END", "\n-----END").Replace(v.value("certificate"))
+				_, err := v.admin.RenewCertificate(v.ctx, &clusterpb.RenewCertificateRequest{NodeId: id, Certificate: []byte(text), Reason: v.reason()})
+				return &outcome{Sentence: id + " has its new certificate."}, err
+			},
+		}, nil
+	}}, nil
+}

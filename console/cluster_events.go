@@ -1,0 +1,97 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/health"
+)
+
+const (
+	// eventsInRail is how many events stand beside the plots.
+	eventsInRail = 10
+	// letterSpan is the time that a letter takes up in a plot: events that are closer share one.
+	letterSpan = 150 * time.Second
+)
+
+// clusterEvent is an event in words. One that may show in the figures has a letter, which marks it in the plots.
+type clusterEvent struct {
+	At                  time.Time
+	Clock, Letter, Text string
+}
+
+// events returns what happened, the latest first.
+func (c *clusterState) events() []clusterEvent {
+	told := health.Events(c.hours, c.now)
+	events := make([]clusterEvent, len(told))
+	letter, letteredAt := 'A'-1, time.Time{}
+	for i, e := range slices.Backward(told) {
+		at := time.UnixMilli(e.GetAtMs())
+		events[i] = clusterEvent{At: at, Clock: formatTime(at, "15:04"), Text: eventSentence(e)}
+		if c.now.Sub(at) > 23*time.Hour {
+			events[i].Clock = formatTime(at, "2 Jan")
+		}
+		shows := e.GetKind() != clusterpb.Event_DEED || e.GetVerb() == "zone_hold" || e.GetVerb() == "zone_release"
+		if shows && i < eventsInRail && c.now.Sub(at) < (health.Steps-1)*health.Step {
+			if at.Sub(letteredAt) > letterSpan {
+				letter, letteredAt = letter+1, at
+			}
+			events[i].Letter = string(letter)
+		}
+	}
+	return events
+}
+
+func eventSentence(e *clusterpb.Event) string {
+	switch about := e.GetAbout(); e.GetKind() {
+	case clusterpb.Event_STARTED:
+		return about + " started."
+	case clusterpb.Event_SILENT:
+		return about + " stopped answering."
+	case clusterpb.Event_BACK:
+		return about + " answers again."
+	case clusterpb.Event_NO_LEADER:
+		return "The leader " + about + " was not heard; commands waited."
+	case clusterpb.Event_LEADS:
+		if about == e.GetOther() {
+			return about + " leads again."
+		}
+		return about + " took over from " + e.GetOther() + "."
+	case clusterpb.Event_FLOOD:
+		return "Somebody asked too often: " + formatCount(e.GetCount()) + " queries a second were held back."
+	}
+	text := cmp.Or(map[string]string{
+		"premium_load": "Premium names of @: # priced", "premium_remove": "Premium names of @: # removed",
+		"reserved_load": "Reserved names of @: # added", "reserved_remove": "Reserved names of @: # removed",
+		"tld_put": "The policy of @ was set", "tld_remove": "The TLD @ was removed", "zone_key_add": "A key was made for @",
+		"zone_hold": "The zone @ was held: too many names were about to leave it", "zone_release": "The zone @ was released",
+		"node_join": "@ joined", "node_remove": "@ was removed", "node_role": "The role of @ was changed",
+		"leader_transfer": "Leadership was handed to @", "node_certificate": "The certificate of @ was renewed",
+		"approval_decide": "Proposal @ was approved", "maintenance_create": "Maintenance was announced", "feature_level_raise": "The feature level was raised",
+	}[e.GetVerb()], "@ was changed")
+	text = strings.NewReplacer("@", e.GetAbout(), "#", formatCount(e.GetCount())).Replace(text)
+	if e.GetOther() != "" {
+		text += " by " + e.GetOther()
+	}
+	return text + "."
+}
+
+func listClusterEvents(v *visit) (*list, error) {
+	c, err := v.readCluster()
+	if err != nil {
+		return nil, err
+	}
+	l := &list{
+		Head: head{Title: "What happened", Crumbs: clusterCrumbs(), Actions: []link{{Text: "Audit log", URL: "/audit"}},
+			How: "The latest events that the nodes have in memory. What people changed stays in the audit log."},
+		Filters: []field{{Name: "q", Label: "Search", Hint: "09:12, or a node"}}, NewestFirst: true, Empty: "No such event is remembered.",
+		Columns: []column{{Name: "at", Label: "Time"}, {Name: "event", Label: "Event"}},
+	}
+	for _, e := range c.events() {
+		l.Rows = append(l.Rows, row{Cells: []cell{{Text: formatTime(e.At, "2 Jan, 15:04:05"), Value: formatISO(e.At), Class: "nw"}, {Text: e.Text}}})
+	}
+	return l, nil
+}

@@ -1,0 +1,149 @@
+package console
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/health"
+	"cadastre/registry"
+)
+
+func (c *clusterState) nodeTable(v *visit) table {
+	t := table{Label: "State of the nodes", Columns: []column{{Label: "Node"}, {Label: "Role"}, {Label: "State"}, {Label: "Changes behind", Right: true},
+		{Label: "Disk free", Right: true}, {Label: "Certificate", Right: true}, {Label: "EPP sessions", Right: true}, {Label: "DNS a second", Right: true}}}
+	for i, m := range c.Members.GetMembers() {
+		r := row{Cells: []cell{{Text: m.GetId(), URL: pathTo("cluster", "nodes", m.GetId())}, {Text: memberRole(m), Class: "nw"}, c.memberState(i)}}
+		if r.Cells = append(r.Cells, c.memberFigures(v, c.hours[i])...); !m.GetReachable() {
+			r.Class = "old"
+		}
+		t.Rows = append(t.Rows, r)
+	}
+	return t
+}
+
+func memberRole(m *clusterpb.Member) string {
+	switch {
+	case m.GetIsLeader():
+		return "Voter, leads"
+	case m.GetVotes():
+		return "Voter"
+	case registry.NodeRole(m.GetRole()) == registry.RoleVoter:
+		return "To vote once in step"
+	case m.GetRole() == 0:
+		return "Not a member"
+	}
+	return "Replica"
+}
+
+func (c *clusterState) memberState(place int) cell {
+	switch m := c.Members.GetMembers()[place]; {
+	case !m.GetReachable() && c.hours[place].GetHeard() != nil:
+		return cell{Text: "No answer" + c.silence(place) + "; old figures", Class: "st stop"}
+	case !m.GetReachable():
+		return cell{Text: "No answer", Class: "st stop"}
+	case m.GetRaftSilent():
+		return cell{Text: "The leader does not hear it", Class: "st stop"}
+	case c.behind(m) > inStepEntries:
+		return cell{Text: "Catching up", Class: "st wait nw"}
+	case m.GetProblem() != "":
+		return cell{Text: "Not ready", Class: "st warn nw"}
+	}
+	return cell{Text: "In step", Class: "st nw"}
+}
+
+// memberFigures are the last that the node gave.
+func (c *clusterState) memberFigures(v *visit, hour *clusterpb.NodeHour) []cell {
+	m := hour.GetHeard()
+	if m == nil {
+		return slices.Repeat([]cell{{Text: "–"}}, 5)
+	}
+	disk := cell{Text: formatOctets(m.GetDiskFreeBytes()), Class: "nw"}
+	if m.GetDiskBytes() > 0 {
+		disk.Text = fmt.Sprintf("%d %%", m.GetDiskFreeBytes()*100/m.GetDiskBytes())
+	}
+	if m.GetDiskLow() {
+		disk.Class = "st stop nw"
+	}
+	certificate, left := cell{Text: "–"}, health.FirstExpiry(m).Sub(c.now)
+	if len(m.GetCertificates()) > 0 {
+		certificate = cell{Text: roughSpan(left), Class: "nw"}
+		if left <= 0 {
+			certificate = cell{Text: "Expired", Class: "st stop nw"}
+		} else if health.WholeDays(left) < health.CertificateSoonDays {
+			certificate.Class = "st warn nw"
+		}
+	}
+	if address := pathTo("cluster", "nodes", m.GetId(), "certificate"); v.may(address) {
+		certificate.URL = address
+	}
+	answers := math.NaN()
+	if n := len(hour.GetFigures()); n > 0 {
+		last := hour.GetFigures()[n-1]
+		answers = float64(last.GetDnsAnswers()) * 1e3 / float64(max(1, last.GetCoveredMs()))
+	}
+	return []cell{{Text: formatCount(c.behind(m))}, disk, certificate, {Text: formatCount(m.GetEppSessions())}, {Text: formatFigure(answers)}}
+}
+
+func formatOctets(n uint64) string {
+	size, unit := float64(n)/1e3, 0
+	for ; size >= 1000 && unit < 3; unit++ {
+		size /= 1e3
+	}
+	return formatFigure(size) + []string{" kB", " MB", " GB", " TB"}[unit]
+}
+
+// readNode returns the cluster, and the place among its members of the node of the address.
+func (v *visit) readNode() (c *clusterState, place int, err error) {
+	if c, err = v.readCluster(); err != nil {
+		return nil, 0, err
+	}
+	if place = slices.IndexFunc(c.hours, func(h *clusterpb.NodeHour) bool { return h.GetNodeId() == v.path("node") }); place < 0 {
+		return nil, 0, notFound("There is no such node")
+	}
+	return c, place, nil
+}
+
+func showNode(v *visit) error {
+	c, place, err := v.readNode()
+	if err != nil {
+		return err
+	}
+	m, heard := c.Members.GetMembers()[place], c.hours[place].GetHeard()
+	h := head{Title: m.GetId(), Crumbs: clusterCrumbs(), Live: true, How: memberRole(m) + ". " + c.memberState(place).Text + ". " + upperFirst(m.GetProblem()),
+		Actions: []link{{Text: "Renew its certificate", URL: pathTo("cluster", "nodes", m.GetId(), "certificate")}}}
+	if mayLead(m) {
+		h.Actions = append(h.Actions, link{Text: "Let it lead", URL: withQuery("/cluster/leader", "to", m.GetId(), "preview", "1")})
+	}
+	facts := [][2]string{{"Joined", formatMinute(time.UnixMilli(m.GetJoinedAtMs()))}, {"Version", heard.GetVersion()},
+		{"Raft", m.GetRaftAddress()}, {"gRPC", m.GetGrpcAddress()}, {"EPP", m.GetEppAddress()}, {"DNS", m.GetDnsAddress()}}
+	if heard != nil {
+		facts = append(facts, [][2]string{{"Changes held", formatCount(heard.GetAppliedIndex())}, {"EPP sessions", formatCount(heard.GetEppSessions())},
+			{"Disk free", formatOctets(heard.GetDiskFreeBytes())}, {"A write takes", formatFigure(float64(heard.GetAppendMicroseconds())/1e3) + " ms"}}...)
+	}
+	for _, certificate := range heard.GetCertificates() {
+		facts = append(facts, [2]string{"Certificate, " + certificate.GetService(), "until " + formatDay(time.UnixMilli(certificate.GetExpiresAtMs()))})
+	}
+	return v.render("node.html", h, struct {
+		ID    string
+		Facts [][2]string
+		Plots []hourPlot
+	}{m.GetId(), facts, hourPlots(health.Points(c.hours[place:place+1], c.now), nil)})
+}
+
+func mayLead(m *clusterpb.Member) bool {
+	return m.GetVotes() && m.GetReachable() && !m.GetIsLeader() && !m.GetRaftSilent() && !m.GetDiskLow()
+}
+
+// successor is the most current voter that could take over, "" for none.
+func (c *clusterState) successor() string {
+	var best *clusterpb.Member
+	for _, m := range c.Members.GetMembers() {
+		if mayLead(m) && m.GetAppliedIndex() > best.GetAppliedIndex() && c.Members.GetLeaderId() != "" {
+			best = m
+		}
+	}
+	return best.GetId()
+}

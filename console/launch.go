@@ -1,0 +1,178 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/policy/document"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// launchRowsRead is how many applications one page reads in search of those that it shows.
+	launchRowsRead = 4000
+	// rivalsShown bounds the applications that stand side by side, and those that are decided at once.
+	rivalsShown = 50
+	// appliedNamesCounted bounds the number beside the menu's item.
+	appliedNamesCounted = 999
+)
+
+func launchRoutes() []route {
+	return []route{
+		{Path: "/launch", Who: staffOfTLD(registry.ViewerRole), List: listApplications},
+		{Path: "/launch/{name}", Who: staffOfTLD(registry.ViewerRole), Page: showRivals},
+		{Path: "/launch/decide/{verb}", Who: staffOfTLD(registry.PolicyRole), Change: decideApplications},
+	}
+}
+
+func countAppliedNames(v *visit, tx *store.ReadTx) (count int) {
+	for _, tld := range v.ownTLDs(tx) {
+		if len(tld.Policy.LaunchPhases) > 0 && count < appliedNamesCounted {
+			count += tx.CountAppliedFor(tld.Name, appliedNamesCounted-count)
+		}
+	}
+	return count
+}
+
+func applicationState(status registry.ApplicationStatus, custom string) cell {
+	c := cell{Value: status.String(), Class: "st wait", Text: map[registry.ApplicationStatus]string{
+		registry.ApplicationPendingValidation: "Its proof is to be checked", registry.ApplicationValidated: "Valid", registry.ApplicationInvalid: "Its proof was refused",
+		registry.ApplicationPendingAllocation: "Waits for allocation", registry.ApplicationAllocated: "Allocated", registry.ApplicationRejected: "Rejected", registry.ApplicationCustom: custom,
+	}[status]}
+	if status.IsFinal() {
+		c.Class = "st"
+	}
+	return c
+}
+
+// launchSentence says which phases take applications, or which will next.
+func launchSentence(tlds []*registry.TLD, now time.Time) string {
+	var running []string
+	next, nextAt := "", time.Time{}
+	for _, tld := range tlds {
+		for _, p := range tld.Policy.LaunchPhases {
+			switch name := p.String() + " of " + string(tld.Name); {
+			case !p.Applications:
+			case p.StartsAt.After(now):
+				if next == "" || p.StartsAt.Before(nextAt) {
+					next, nextAt = " Next: "+name+" on "+formatDay(p.StartsAt)+".", p.StartsAt
+				}
+			case p.EndsAt.IsZero():
+				running = append(running, name)
+			case p.EndsAt.After(now):
+				running = append(running, name+" until "+formatDay(p.EndsAt))
+			}
+		}
+	}
+	if len(running) == 0 {
+		return "No phase takes applications now." + next
+	}
+	return "Applications are taken in the " + strings.Join(running, ", the ") + "." + next
+}
+
+func listApplications(v *visit) (*list, error) {
+	states := field{Name: "status", Label: "State", Kind: fieldSelect, Options: []option{{"", "To be decided"}, {"all", "All"}}}
+	for s := registry.ApplicationPendingValidation; s <= registry.ApplicationCustom; s++ {
+		states.Options = append(states.Options, option{s.String(), applicationState(s, "A state of your own").Text})
+	}
+	l := &list{Head: head{Title: "Launch"}, Filters: []field{{Name: "q", Label: "Begins with"}, states}, Empty: "No such application waits.",
+		Columns: []column{{Name: "name", Label: "Name"}, {Name: "registrar", Label: "Registrar"}, {Name: "phase", Label: "Phase"},
+			{Name: "status", Label: "State"}, {Name: "created_at", Label: "Applied"}, {Name: "id", Label: "Application"}}}
+	for _, d := range launchDecisions() {
+		l.Bulk = append(l.Bulk, link{Text: upperFirst(d.verb), URL: pathTo("launch", "decide", d.verb)})
+	}
+	l.Each = func(after string, yield func(row) bool) error {
+		return v.view(func(tx *store.ReadTx) error { return v.eachApplication(tx, after, yield) })
+	}
+	return l, v.view(func(tx *store.ReadTx) error { l.Head.How = launchSentence(v.ownTLDs(tx), v.now); return nil })
+}
+
+// eachApplication has cursors of name and identifier. Where it stops at another's application, the cursor has the identifier alone.
+func (v *visit) eachApplication(tx *store.ReadTx, after string, yield func(row) bool) (stop error) {
+	afterID, afterName, _ := strings.Cut(after, " ")
+	prefix, status, read := strings.ToLower(v.value("q")), v.value("status"), 0
+	if a, found := tx.Application(afterID); found {
+		afterName = string(a.Domain.Name)
+	}
+	if name, err := document.ParseDomainName(prefix); err == nil {
+		prefix = string(name)
+	}
+	tx.EachApplicationByName(prefix, afterName, afterID, func(a *registry.Application) bool {
+		if name := string(a.Domain.Name); v.seesTLD(a.Domain.TLD) && (status == "all" || status == a.Status.String() || status == "" && !a.Status.IsFinal()) {
+			return yield(row{Cursor: a.ID + " " + name, Key: a.ID, Cells: []cell{{Text: name, URL: pathTo("launch", name), Class: "m"}, {Text: string(a.Domain.Sponsor)},
+				{Text: a.Phase.String()}, applicationState(a.Status, a.StatusName), instantCell(a.Domain.CreatedAt), {Text: a.ID, Class: "m soft"}}})
+		}
+		if read++; read == launchRowsRead {
+			stop = &scanStop{Cursor: a.ID, Sentence: "Passed " + formatCount(read) + " other applications."}
+		}
+		return stop == nil
+	})
+	return stop
+}
+
+func instantCell(at time.Time) cell {
+	return cell{Text: formatMinute(at), Value: formatISO(at), Class: "nw"}
+}
+
+// rival is an application among those for its name.
+type rival struct {
+	*registry.Application
+	State    cell
+	SetAside string
+	Actions  []link
+}
+
+func showRivals(v *visit) error {
+	name := registry.DomainName(v.path("name"))
+	h := head{Title: string(name), Crumbs: []link{{Text: "Launch", URL: "/launch"}}}
+	var rivals []rival
+	err := v.view(func(tx *store.ReadTx) error {
+		tx.EachApplicationFor(name, func(a *registry.Application) bool {
+			if !v.seesTLD(a.Domain.TLD) {
+				return false
+			}
+			r := rival{Application: a, State: applicationState(a.Status, a.StatusName)}
+			if price, found := tx.LedgerRow(a.ReservedRow); found {
+				r.SetAside = formatAmount(price.AmountMinor) + " " + price.Currency
+			}
+			for _, d := range launchDecisions() {
+				if v.has(registry.PolicyRole) && d.obstacle(tx, a) == "" {
+					r.Actions = append(r.Actions, link{Text: upperFirst(d.verb), URL: withQuery(pathTo("launch", "decide", d.verb), "key", a.ID)})
+				}
+			}
+			rivals = append(rivals, r)
+			return len(rivals) < rivalsShown
+		})
+		if h.How = counted(len(rivals), "application asks", "applications ask") + " for this name. The role policy decides who gets it."; tx.HasDomain(name) {
+			h.How, h.Actions = allocatedBy(tx, name), []link{{Text: "Show the record", URL: pathTo("domains", string(name))}}
+		}
+		return nil
+	})
+	if err != nil || len(rivals) == 0 {
+		return cmp.Or(err, notFound("Nobody has applied for this name"))
+	}
+	if len(rivals) == rivalsShown {
+		h.Actions = append(h.Actions, link{Text: "There may be more: list all", URL: withQuery("/launch", "q", string(name), "status", "all")})
+	}
+	slices.SortStableFunc(rivals, func(a, b rival) int { return a.Domain.CreatedAt.Compare(b.Domain.CreatedAt) })
+	return v.render("rivals.html", h, rivals)
+}
+
+// allocatedBy says who gave the name away, "" while it is free.
+func allocatedBy(tx *store.ReadTx, name registry.DomainName) (sentence string) {
+	if d, found := tx.Domain(name); found {
+		sentence = "The name is registered."
+		tx.History(d.ROID, func(first *store.Version) bool {
+			if fsm.VerbOf(&first.Cause) == "launch_application_decide" {
+				sentence = fmt.Sprintf("%s allocated this name to %s %s ago.", first.Actor, first.Domain().Sponsor, roughSpan(tx.Now().Sub(first.At)))
+			}
+			return false
+		})
+	}
+	return sentence
+}

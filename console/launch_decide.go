@@ -1,0 +1,82 @@
+package console
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// launchDecision is a verb of cadastre launch.
+type launchDecision struct {
+	verb, effect string
+	status       registry.ApplicationStatus
+}
+
+func launchDecisions() []launchDecision {
+	return []launchDecision{
+		{"validate", "The proof is accepted. The name can then be allocated.", registry.ApplicationValidated},
+		{"allocate", "The name is registered, and its registrar pays now. Rivals stay until you reject them.", registry.ApplicationAllocated},
+		{"reject", "The price is given back. This is final.", registry.ApplicationRejected},
+		{"invalidate", "The proof is refused, and the price is given back. This is final.", registry.ApplicationInvalid},
+	}
+}
+
+// obstacle says why the application cannot be decided so, "" if nothing is known against it.
+func (d *launchDecision) obstacle(tx *store.ReadTx, a *registry.Application) string {
+	if d.status == registry.ApplicationAllocated && tx.HasDomain(a.Domain.Name) {
+		return allocatedBy(tx, a.Domain.Name)
+	}
+	if refused, is := errors.AsType[*registry.Error](policy.CheckStep(a.Status, d.status)); is {
+		return upperFirst(refused.Reason) + "."
+	}
+	return ""
+}
+
+func decideApplications(v *visit) (*change, error) {
+	at := slices.IndexFunc(launchDecisions(), func(d launchDecision) bool { return d.verb == v.path("verb") })
+	if at < 0 {
+		return nil, notFound("There is no such decision")
+	}
+	d := launchDecisions()[at]
+	h := head{Title: upperFirst(d.verb) + " applications", Crumbs: []link{{Text: "Launch", URL: "/launch"}}, How: d.effect}
+	return &change{Head: h, Back: "/launch", Fields: []field{{Name: "key", Kind: fieldHidden}}, Plan: func() (*plan, error) {
+		ids := slices.Compact(slices.Sorted(slices.Values(v.values("key"))))
+		if len(ids) == 0 || len(ids) > rivalsShown {
+			return nil, invalid("key", fmt.Sprintf("Tick between 1 and %d applications in the list", rivalsShown))
+		}
+		p := &plan{Notes: []string{"Each registrar gets a message with your reason."}}
+		return p, v.view(func(tx *store.ReadTx) error { return d.fill(v, tx, p, ids) })
+	}}, nil
+}
+
+func (d *launchDecision) fill(v *visit, tx *store.ReadTx, p *plan, ids []string) error {
+	line, named := []string{"launch", d.verb}, map[registry.DomainName]bool{}
+	for _, id := range ids {
+		a, found := tx.Application(id)
+		if !found || !v.seesTLD(a.Domain.TLD) {
+			return notFound("There is no such application")
+		}
+		if named[a.Domain.Name] && d.status == registry.ApplicationAllocated {
+			return invalid("key", "Only one application can get "+string(a.Domain.Name)+": tick one of them")
+		}
+		named[a.Domain.Name] = true
+		r := difference{What: fmt.Sprintf("%s for %s", a.Domain.Name, a.Domain.Sponsor), Before: applicationState(a.Status, a.StatusName).Text, Problem: d.obstacle(tx, a)}
+		if r.Problem == "" {
+			r.After, line = applicationState(d.status, "").Text, append(line, id)
+			p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_LaunchApplicationDecide{
+				LaunchApplicationDecide: &fsmpb.LaunchApplicationDecide{ApplicationId: id, Status: uint32(d.status)},
+			}})
+		}
+		p.Rows = append(p.Rows, r)
+	}
+	if n := len(p.Commands); n > 0 {
+		p.Button, p.Lines = upperFirst(d.verb)+" "+counted(n, "application", "applications"), []string{commandLine(line...)}
+		p.Done = counted(n, "application is ", "applications are ") + d.status.String() + "."
+	}
+	return nil
+}

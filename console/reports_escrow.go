@@ -1,0 +1,110 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"cadastre/escrow"
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// depositsListed is how many of a recipient's latest deposits are listed: those of a year.
+const depositsListed = 366
+
+func escrowDuties(tx *store.ReadTx, tld *registry.TLD) (all []duty) {
+	name := string(tld.Name)
+	for _, s := range escrow.Standings(tx, tld) {
+		d := duty{name: "Escrow", of: name, next: nearTime(s.Next, tx.Now()), result: cell{Text: "None was due yet", Class: "st wait"},
+			file: cell{Text: s.Recipient.To, URL: pathTo("reports", name, "deposits"), Class: "m brk"}}
+		if s.Last != nil {
+			d.result, d.size = depositResult(tx, s.Last), formatOctets(s.Last.Upload.Octets)
+		}
+		if len(s.Open) > 0 {
+			d.result = depositResult(tx, s.Open[0])
+		}
+		all = append(all, d)
+	}
+	if all == nil {
+		return []duty{{name: "Escrow", of: name, result: cell{Text: "The policy names no recipient", Class: "soft"}}}
+	}
+	return all
+}
+
+func depositResult(tx *store.ReadTx, d *registry.Deposit) cell {
+	progress, arrived := escrow.Progress(tx, d), upperFirst(nearTime(d.ArrivedAt, tx.Now()))+", delivered"
+	c := cell{Value: progress, Class: "st", Text: map[string]string{
+		"waiting": "Waits to be sent", "sending": "Being sent", "failed": "Not sent", "given-up": "Given up",
+		"delivered": arrived, "reporting": arrived + "; ICANN is yet to be told", "reported": arrived + " and reported to ICANN",
+	}[progress]}
+	switch {
+	case d.Stage == registry.DepositGivenUp:
+		c.Class = "st warn"
+	case d.IsOpen():
+		c.Class, c.Text = "st wait", c.Text+", due "+nearTime(d.DueAt, tx.Now())
+		if problem := escrow.Problem(d); problem != "" {
+			c.Class, c.Text = "st warn", c.Text+": "+problem
+		}
+		if tx.Now().After(d.DueAt) {
+			c.Class = "st stop"
+		}
+	}
+	return c
+}
+
+func listDeposits(v *visit) (*list, error) {
+	name := v.path("tld")
+	l := &list{Head: head{Title: "Escrow deposits of " + name, Crumbs: reportCrumbs(), How: "Each holds the register as of the midnight at which its day begins, encrypted for its recipient."},
+		NewestFirst: true, Empty: "No deposit was due yet.", First: link{Text: "Name a recipient in the policy", URL: pathTo("tlds", name, "toml", "change")},
+		Columns: []column{{"day", "Day", false}, {"type", "Type", false}, {"to", "To", false}, {"state", "Result", false}, {"bytes", "Size", true}, {"node", "Sent by", false}, {}}}
+	if v.has(registry.KeeperRole) {
+		l.Columns[len(l.Columns)-1].Label = "Again"
+	}
+	_, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		for i := range tld.Policy.Escrow {
+			end := len(l.Rows) + depositsListed
+			tx.DepositsBack(tld.Policy.Escrow[i].Key(tld.Name, policy.Midnight(tx.Now())), func(d *registry.Deposit) bool {
+				day := formatTime(d.Day, time.DateOnly)
+				l.Rows = append(l.Rows, row{Key: day, Cells: []cell{{Text: formatDay(d.Day), Value: day, Class: "nw"}, {Text: string(d.Type)}, {Text: d.To, Class: "m brk"}, depositResult(tx, d),
+					{Text: formatOctets(d.Upload.Octets), Value: fmt.Sprint(d.Upload.Octets), Class: "nw"}, {Text: d.Node},
+					{Text: "Send anew", Class: "nw", URL: withQuery(pathTo("reports", name, "deposits", "send"), "date", day, "preview", "1")}}})
+				return len(l.Rows) < end
+			})
+		}
+		return nil
+	})
+	slices.SortStableFunc(l.Rows, func(a, b row) int { return cmp.Compare(b.Key, a.Key) })
+	return l, err
+}
+
+func sendDepositAnew(v *visit) (*change, error) {
+	name := v.path("tld")
+	h := head{Title: "Send a deposit of " + name, Crumbs: reportCrumbs(), How: "Deposits are sent by themselves. Send one anew if its recipient asks for that."}
+	date := field{Name: "date", Label: "Day", Value: formatTime(v.now, time.DateOnly), Required: true}
+	return &change{Head: h, Back: pathTo("reports", name, "deposits"), Fields: []field{date}, Plan: func() (*plan, error) {
+		day, err := time.Parse(time.DateOnly, v.value("date"))
+		if err != nil {
+			return nil, invalid("date", "Write a day as 2027-03-16")
+		}
+		p := &plan{Button: "Send the deposit of " + formatDay(day), Done: "The deposit is on its way.", Lines: []string{commandLine("escrow", "send", name, "--date", v.value("date"))},
+			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_EscrowSend{EscrowSend: &fsmpb.EscrowSend{Tld: name, DayMs: day.UnixMilli()}}}}}
+		_, err = v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+			for _, recipient := range tld.Policy.Escrow {
+				if d, found := tx.Deposit(recipient.Key(tld.Name, day)); found {
+					p.Rows = append(p.Rows, difference{What: recipient.To, Before: depositResult(tx, d).Text, After: "Sent anew"})
+				} else if _, isDue := policy.DepositOn(&recipient, day); isDue {
+					p.Rows = append(p.Rows, difference{What: recipient.To, After: "Sent"})
+				}
+			}
+			if len(p.Rows) == 0 {
+				return invalid("date", "The policy names no recipient for that day")
+			}
+			return nil
+		})
+		return p, err
+	}}, nil
+}

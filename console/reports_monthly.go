@@ -1,0 +1,130 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
+	"cadastre/report"
+	"cadastre/store"
+)
+
+func monthlyKinds() []report.Kind { return []report.Kind{report.Transactions, report.Activity} }
+
+// monthSentAt is when both reports of a month had been sent, zero if not yet.
+func monthSentAt(tx *store.ReadTx, tld *registry.TLD, month report.Month) (at time.Time) {
+	for _, kind := range monthlyKinds() {
+		sent, found := tx.ReportDelivery(tld.Name, month.Begin(), kind)
+		if !found {
+			return time.Time{}
+		}
+		if sent.At.After(at) {
+			at = sent.At
+		}
+	}
+	return at
+}
+
+// monthlyDuty takes a TLD to owe reports if it has sent one within a year: most country codes owe none.
+func monthlyDuty(tx *store.ReadTx, tld *registry.TLD) duty {
+	d := duty{name: "Monthly report", of: string(tld.Name), result: cell{Text: "None was sent to ICANN from here", Class: "soft"},
+		file: cell{Text: "Files by month", Blank: true, URL: pathTo("reports", string(tld.Name), "months")}}
+	for back := range 12 {
+		month := report.MonthOf(tx.Now()).Add(-1 - back)
+		if at, next := monthSentAt(tx, tld, month), month.Add(1); !at.IsZero() {
+			d.result, d.size = cell{Text: formatTime(month.Begin(), "January") + " sent on " + formatTime(at, "2 January"), Class: "st"}, "2 files"
+			if d.next = formatTime(next.Begin(), "January") + " due by " + formatTime(next.DueAt().Add(-time.Second), "2 January"); tx.Now().After(next.DueAt()) {
+				d.result.Text, d.result.Class = d.result.Text+"; the next is overdue", "st stop"
+			}
+			break
+		}
+	}
+	return d
+}
+
+func listMonthlyReports(v *visit) (*list, error) {
+	name := v.path("tld")
+	l := &list{Head: head{Title: "Monthly reports of " + name, Crumbs: reportCrumbs(), How: "A file is made when you ask for it. That of transactions reads all names, which takes a while."},
+		NewestFirst: true, Columns: []column{{"month", "Month", false}, {"file", "File", false}, {"sent_at", "Sent to ICANN", false}, {"sent_by", "By", false}, {}}}
+	path := pathTo("reports", name, "months")
+	if v.may(path + "/send") {
+		l.Columns[len(l.Columns)-1].Label = "To do"
+	}
+	_, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		for month := report.MonthOf(v.now); month >= report.MonthOf(tld.CreatedAt); month-- {
+			for _, kind := range monthlyKinds() {
+				query := withQuery("", "kind", kind.String(), "month", month.String())
+				state, send := cell{Text: "Not sent", Class: "soft", Blank: true}, cell{Text: "Send", URL: path + "/send" + query + "&preview=1"}
+				sent, isSent := tx.ReportDelivery(tld.Name, month.Begin(), kind)
+				if isSent {
+					state, send.Text = instantCell(sent.At), "Send again"
+				} else if month.End().After(v.now) {
+					state.Text, send = "The month is not over", cell{}
+				}
+				l.Rows = append(l.Rows, row{Cells: []cell{{Text: formatTime(month.Begin(), "January 2006"), Value: month.String()},
+					{Text: (&report.Request{Kind: kind, TLD: tld.Name, Month: month}).FileName(), URL: path + "/file.csv" + query, Class: "m"}, state, {Text: sent.By}, send}})
+			}
+		}
+		return nil
+	})
+	return l, err
+}
+
+// askedReport returns the report that the address or the form names; without more, the transactions of the last month.
+func (v *visit) askedReport() (*report.Request, *clusterpb.ReportRequest, error) {
+	kind, err := report.ParseKind(cmp.Or(v.value("kind"), "transactions"))
+	if err != nil || !slices.Contains(monthlyKinds(), kind) {
+		return nil, nil, invalid("kind", "A monthly report is of transactions or of activity")
+	}
+	month, err := report.ParseMonth(cmp.Or(v.value("month"), report.MonthOf(v.now).Add(-1).String()))
+	if err != nil {
+		return nil, nil, invalid("month", "Write a month as 2027-03")
+	}
+	return &report.Request{Kind: kind, TLD: registry.DomainName(v.path("tld")), Month: month}, &clusterpb.ReportRequest{Kind: kind.String(), Tld: v.path("tld"), Month: month.String()}, nil
+}
+
+// downloadMonthlyReport sends the file only once it is whole. It has a row for each registrar.
+func downloadMonthlyReport(v *visit) error {
+	asked, request, err := v.askedReport()
+	if err != nil {
+		return err
+	}
+	stream, err := v.admin.ReportShow(v.ctx, request)
+	if err != nil {
+		return err
+	}
+	var content []byte
+	if err := receive(stream, func(chunk *clusterpb.ReportChunk) bool { content = append(content, chunk.GetData()...); return true }); err != nil {
+		return err
+	}
+	_, err = v.download(asked.FileName(), "text/csv; charset=utf-8").Write(content)
+	return err
+}
+
+func sendMonthlyReport(v *visit) (*change, error) {
+	h := head{Title: "Send a monthly report of " + v.path("tld"), Crumbs: reportCrumbs(), How: "This node sends it to ICANN. Look at the file first."}
+	return &change{Head: h, Back: pathTo("reports", v.path("tld"), "months"), Fields: []field{
+		{Name: "kind", Label: "Report", Kind: fieldSelect, Options: []option{{Value: "transactions"}, {Value: "activity"}}},
+		{Name: "month", Label: "Month", Value: report.MonthOf(v.now).Add(-1).String()},
+	}, Plan: func() (*plan, error) {
+		asked, request, err := v.askedReport()
+		if err != nil {
+			return nil, err
+		}
+		p := &plan{Button: "Send it to ICANN", NoReason: true, Rows: []difference{{What: asked.FileName(), Before: "Not sent", After: "Sent now"}},
+			Lines: []string{commandLine("report", "send", request.GetKind(), "--tld", request.GetTld(), "--month", request.GetMonth())},
+			Do: func() (*outcome, error) {
+				_, err := v.admin.ReportSend(v.ctx, request)
+				return &outcome{Sentence: "ICANN has accepted " + asked.FileName() + "."}, err
+			}}
+		_, err = v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+			if sent, found := tx.ReportDelivery(tld.Name, asked.Month.Begin(), asked.Kind); found {
+				p.Rows[0].Before = "Sent on " + formatMinute(sent.At) + " by " + sent.By
+			}
+			return nil
+		})
+		return p, err
+	}}, nil
+}

@@ -1,0 +1,217 @@
+package console
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/rand"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
+	"cadastre/policy/document"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/zone"
+)
+
+// waitingNamesRead bounds how many unpublished names are looked at before a zone is released, leavingNamesShown how many are listed.
+const waitingNamesRead, leavingNamesShown = 1000, 20
+
+func changePolicyPart(v *visit) (*change, error) {
+	tld, err := v.viewTLD(nil)
+	if err != nil {
+		return nil, err
+	}
+	parts := policyParts(tld)
+	part := parts[max(0, slices.IndexFunc(parts, func(p policyPart) bool { return p.Title == v.value("part") }))]
+	c := &change{Back: tldPath(tld), About: tld.ROID, Fields: part.fields(), Head: head{Title: part.Title + ": change the policy", Crumbs: tldCrumbs(tld),
+		How: "Nothing changes before you have seen the difference.", Actions: []link{{Text: "Edit all as TOML", URL: tldPath(tld, "toml", "change")}}}}
+	c.Plan = func() (*plan, error) {
+		values := map[string]string{}
+		for _, f := range c.Fields {
+			values[f.Name] = v.value(f.Name)
+		}
+		next, err := document.WithEntries(tld, values)
+		if err != nil {
+			return nil, wrongSetting(err)
+		}
+		return v.planPolicy(tld, next)
+	}
+	return c, nil
+}
+
+// wrongSetting marks the field whose key the refusal of a document names.
+func wrongSetting(err error) error {
+	_, key, _ := strings.Cut(err.Error(), `key "`)
+	key, _, _ = strings.Cut(key, `"`)
+	return invalid(key, err.Error())
+}
+
+// changePolicyDocument begins with the present policy, or with that of ?version= to go back to it.
+func changePolicyDocument(v *visit) (*change, error) {
+	text := field{Name: "toml", Label: "The policy", Kind: fieldLines, Mono: true, Required: true}
+	tld, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		from, _, err := v.policyAskedFor(tx, tld)
+		if err == nil {
+			text.Value, err = document.TOML(from)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	h := head{Title: "Edit the policy of " + string(tld.Name), Crumbs: tldCrumbs(tld), How: "Nothing changes before you have seen the difference."}
+	return &change{Head: h, Back: tldPath(tld), About: tld.ROID, Fields: []field{text}, Plan: func() (*plan, error) {
+		next, err := readPolicyDocument([]byte(v.value("toml") + "\n"))
+		if err != nil {
+			return nil, err
+		}
+		if next.Name != tld.Name {
+			return nil, invalid("toml", "The document is for "+string(next.Name)+", not for "+string(tld.Name))
+		}
+		return v.planPolicy(tld, next)
+	}}, nil
+}
+
+func readPolicyDocument(text []byte) (*registry.TLD, error) {
+	if len(text) > document.MaxBytes {
+		return nil, invalid("toml", "A policy has at most a megabyte. Load long lists of labels as premium or reserved names")
+	}
+	tld, err := document.Read(bytes.NewReader(text), "the policy")
+	if err != nil {
+		return nil, invalid("toml", err.Error())
+	}
+	return tld, nil
+}
+
+// planPolicy puts next in the place of old, which is nil for a new TLD.
+func (v *visit) planPolicy(old, next *registry.TLD) (*plan, error) {
+	policy.FillLeftOut(old, next)
+	name, before := string(next.Name), cmp.Or(old, &registry.TLD{Name: next.Name})
+	put := &fsmpb.TLDPut{Name: name, Roid: randomROIDPart(), Policy: fsm.PolicyToProto(&next.Policy)}
+	p := &plan{Rows: policyDifferences(document.Entries(before), document.Entries(next)), Done: "The policy of " + name + " is in force.",
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TldPut{TldPut: put}}}, Lines: []string{commandLine("tld", "apply", "-f", name+".toml")}}
+	if len(p.Rows) == 0 {
+		return &plan{Notes: []string{"This is the policy that is in force."}}, nil
+	}
+	for _, warning := range policy.Warnings(next) {
+		p.Notes = append(p.Notes, "Warning: "+warning+".")
+	}
+	return p, v.view(func(tx *store.ReadTx) error {
+		if tx.FeatureLevel() >= registry.Level5 {
+			put.ExpectedRevision = new(before.Revision)
+		}
+		if old != nil {
+			p.Button = "Change " + counted(len(p.Rows), "setting", "settings")
+			p.Notes = append(p.Notes, tldReach(tx, old)+". The change holds for them from the moment it is made; prices and phases with a date hold from that date.")
+			return policy.CheckPricesHold(old, next, v.now)
+		}
+		if _, exists := tx.TLD(next.Name); exists {
+			return invalid("name", "The TLD "+name+" is here already")
+		}
+		for i := range p.Rows {
+			p.Rows[i].Before = ""
+		}
+		p.Button, p.Notes = "Add "+name, append(p.Notes, "Its zone is published at once. Names can be registered by registrars that you accredit for it.")
+		return nil
+	})
+}
+
+// randomROIDPart is the unique part of an object identifier: 80 bits.
+func randomROIDPart() string { return rand.Text()[:16] }
+
+func addTLD(v *visit) (*change, error) {
+	h := head{Title: "Add a TLD", Crumbs: []link{{Text: "TLDs", URL: "/tlds"}}, How: "It begins with the usual rules and a signed zone, or with a policy document of yours."}
+	return &change{Head: h, Back: "/tlds", Fields: []field{
+		{Name: "name", Label: "Name", Hint: "Such as example or co.example", Mono: true},
+		{Name: "servers", Label: "Its name servers", Hint: "One a line, with its addresses if it lies in the TLD: a.nic.example 192.0.2.1", Kind: fieldLines, Mono: true},
+		{Name: "currency", Label: "Currency", Value: "EUR"},
+		{Name: "create_price", Label: "Price of a year", Value: "10.00"},
+		{Name: "toml", Label: "Or a policy document, in the place of all this", Kind: fieldFile},
+	}, Plan: func() (*plan, error) {
+		next, err := v.typedTLD()
+		if err != nil {
+			return nil, err
+		}
+		return v.planPolicy(nil, next)
+	}}, nil
+}
+
+func (v *visit) typedTLD() (*registry.TLD, error) {
+	if text := v.file("toml"); len(text) > 0 {
+		return readPolicyDocument(text)
+	}
+	name, err := document.ParseDomainName(strings.TrimPrefix(v.value("name"), "."))
+	if err != nil {
+		return nil, invalid("name", err.Error())
+	}
+	var servers []registry.ApexServer
+	for line := range strings.Lines(strings.ReplaceAll(v.value("servers"), ",", " ")) {
+		words := strings.Fields(line)
+		if len(words) == 0 {
+			continue
+		}
+		server := registry.ApexServer{Name: registry.DomainName(words[0])}
+		for _, word := range words[1:] {
+			address, err := netip.ParseAddr(word)
+			if err != nil {
+				return nil, invalid("servers", word+" is no IP address")
+			}
+			server.Addresses = append(server.Addresses, address)
+		}
+		servers = append(servers, server)
+	}
+	if len(servers) == 0 {
+		return nil, invalid("servers", "A TLD has at least one name server")
+	}
+	price := v.value("create_price")
+	tld, err := document.WithEntries(document.Usual(name, servers), map[string]string{"currency": v.value("currency"), "create_price": price, "renew_price": price, "transfer_price": price})
+	if err != nil {
+		return nil, wrongSetting(err)
+	}
+	return tld, nil
+}
+
+func releaseZone(v *visit) (*change, error) {
+	p := &plan{Notes: []string{"The zone is not held."}}
+	tld, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		if guard, name := tx.ZoneGuard(tld.Name), string(tld.Name); !guard.HeldAt.IsZero() {
+			p = &plan{
+				Button: "Release " + name, Dangerous: true, Done: "The zone " + name + " is published again.", Lines: []string{commandLine("zone", "release", name)},
+				Rows:     []difference{{What: "Zone " + name, Before: "Held since " + formatMinute(guard.HeldAt), After: "Published, without a limit for " + roughSpan(policy.ReleaseTime)}},
+				Notes:    []string{"Why it is held: " + guard.Limit + "."},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: name}}}},
+				Template: "leaving names", Data: leavingOf(tx, tld),
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	h := head{Title: "Release the zone " + string(tld.Name), Crumbs: tldCrumbs(tld), How: "A zone is held when too many names are about to leave it. Release it once you know that they are meant to."}
+	return &change{Head: h, Back: tldPath(tld), Plan: func() (*plan, error) { return p, nil }}, nil
+}
+
+// leavingNames are those that the next publication takes out of the zone.
+type leavingNames struct {
+	First     []registry.DomainName
+	Count     int
+	MayBeMore bool
+}
+
+func leavingOf(tx *store.ReadTx, tld *registry.TLD) leavingNames {
+	waiting := tx.Dirty(tld.Name, waitingNamesRead)
+	leaving := leavingNames{MayBeMore: len(waiting) == waitingNamesRead}
+	for _, name := range waiting {
+		if _, isPublished := tx.Published(tld.Name, name); isPublished && len(zone.Content(tx, tld, name, 0)) == 0 {
+			if leaving.Count++; leaving.Count <= leavingNamesShown {
+				leaving.First = append(leaving.First, name)
+			}
+		}
+	}
+	return leaving
+}

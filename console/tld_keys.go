@@ -1,0 +1,155 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/dnssec"
+	"cadastre/health"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func zoneKeyRoutes() []route {
+	return []route{
+		{Path: "/tlds/{tld}/keys", Who: staffOfTLD(registry.ViewerRole), Page: showZoneKeys},
+		{Path: "/tlds/{tld}/keys/roll", Who: access{Staff: registry.KeeperRole}, Change: rollZoneKey},
+		{Path: "/tlds/{tld}/keys/{key}/seen", Who: staffOfTLD(registry.KeeperRole), Change: changeZoneKey("The parent has the record of", planDSSeen)},
+		{Path: "/tlds/{tld}/keys/{key}/retire", Who: staffOfTLD(registry.KeeperRole), Change: changeZoneKey("Give up", planKeyRetirement)},
+	}
+}
+
+// signedCell says which key signs a zone and what comes next.
+func signedCell(tx *store.ReadTx, tld *registry.TLD) cell {
+	c, next := cell{Text: "Not signed", URL: tldPath(tld, "keys")}, ""
+	if tld.Policy.Signing.Denial == registry.DenialNone {
+		return c
+	}
+	for _, k := range tx.ZoneKeys(tld.Name) {
+		switch days := tld.Policy.Signing.ZSKLifetimeDays; {
+		case k.State == registry.KeyReady && k.DSSeenAt.IsZero():
+			next = ", DS wanted at the parent"
+		case k.IsSuccessor():
+			next = ", rolling"
+		case k.State == registry.KeyActive && k.Role.SignsZone():
+			if c.Text = fmt.Sprint("Key ", k.Tag); k.Role == registry.KeyZSK && days > 0 {
+				next = cmp.Or(next, ", next roll in "+roughSpan(policy.AddDays(k.StateAt, days).Sub(tx.Now())))
+			}
+		}
+	}
+	c.Text += next
+	return c
+}
+
+func waitsForParent(k *clusterpb.ZoneKey) bool {
+	return registry.KeyState(k.GetState()) == registry.KeyReady && k.GetDsSeenAtMs() == 0
+}
+
+// shownZoneKey is a key on the line of its states.
+type shownZoneKey struct {
+	*clusterpb.ZoneKey
+	Kind               registry.KeyRole
+	Line, Actions      []link
+	Since, Until, Seen time.Time
+	// IsWanted says that the parent is to have its DS record now.
+	IsWanted bool
+}
+
+// zoneKeysPage is what tld_keys.html shows.
+type zoneKeysPage struct {
+	Tabs     []link
+	Troubles []string
+	Keys     []shownZoneKey
+	Coming   []dnssec.Event
+}
+
+func showZoneKeys(v *visit) error {
+	page := &zoneKeysPage{}
+	tld, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		if tld.Policy.Signing.Denial == registry.DenialNone {
+			return nil
+		}
+		situation, err := dnssec.ReadSituation(tx, tld)
+		if err != nil {
+			return err
+		}
+		for _, e := range dnssec.Timeline(&situation) {
+			page.Coming = append(page.Coming, keyStep(e.At, e.Text))
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	told, err := v.admin.Overview(v.ctx, &clusterpb.OverviewRequest{Tld: string(tld.Name)})
+	if err != nil {
+		return err
+	}
+	for _, z := range told.GetZones() {
+		page.Troubles = z.GetKeyTroubles()
+	}
+	keys := told.GetKeys()[string(tld.Name)].GetKeys()
+	slices.SortFunc(keys, func(a, b *clusterpb.ZoneKey) int { return cmp.Compare(a.GetState(), b.GetState()) })
+	for _, k := range keys {
+		if registry.KeyState(k.GetState()) != registry.KeyRemoved {
+			page.Keys = append(page.Keys, v.shownZoneKey(tld, k, slices.Contains(health.KeysForParent(keys), k)))
+		}
+	}
+	page.Tabs = v.tldTabs(tld)
+	h := head{Title: "Keys of " + string(tld.Name), Crumbs: tldCrumbs(tld), Live: true, How: page.sentence(told.GetKeys()[string(tld.Name)]),
+		Actions: []link{{Text: "Roll a key", URL: tldPath(tld, "keys", "roll") + "?preview=1"}}}
+	if tld.Policy.Signing.Denial == registry.DenialNone {
+		h.How = "Not signed: forged answers go unnoticed. Keys are made as soon as the policy asks for signatures."
+		h.Actions = []link{{Text: "Make a key", Main: true, URL: withQuery(tldPath(tld, "change"), "part", "Signing", "signing.denial", "nsec3", "preview", "1")}}
+	}
+	return v.render("tld_keys.html", h, page)
+}
+
+func keyStep(at time.Time, text string) dnssec.Event {
+	return dnssec.Event{At: at, Text: upperFirst(strings.Replace(text, " -> ", " becomes ", 1)) + "."}
+}
+
+func (p *zoneKeysPage) sentence(told *clusterpb.KeyListResponse) string {
+	switch {
+	case len(p.Troubles) > 0:
+		return "Resolvers may fail: something is wrong with the keys. Do what stands below now."
+	case slices.ContainsFunc(told.GetKeys(), waitsForParent):
+		return "A new key is ready. The roll waits until the parent has its DS record."
+	case told.GetSignedAs() == "":
+		return "The zone is being signed."
+	case len(p.Coming) > 0:
+		return "The zone is signed, and a roll is under way. Its next step is on " + formatMinute(p.Coming[0].At) + " at the earliest."
+	}
+	return "The zone is signed. No roll is under way."
+}
+
+func timeOfMs(ms int64) time.Time {
+	if ms == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(ms)
+}
+
+func (v *visit) shownZoneKey(tld *registry.TLD, k *clusterpb.ZoneKey, isForParent bool) shownZoneKey {
+	state := registry.KeyState(k.GetState())
+	shown := shownZoneKey{ZoneKey: k, Kind: registry.KeyRole(k.GetRole()), IsWanted: isForParent && (state == registry.KeyReady || k.GetWaitsFor() == ""),
+		Since: timeOfMs(k.GetStateAtMs()), Until: timeOfMs(k.GetWaitsUntilMs()), Seen: timeOfMs(k.GetDsSeenAtMs())}
+	for s := registry.KeyStandby; s <= registry.KeyRemoved && state != registry.KeyForeign; s++ {
+		if isRare := s == registry.KeySigning || s == registry.KeyWithdrawn || s == registry.KeyReady && !shown.Kind.IsEntryPoint(); s == state || !isRare {
+			shown.Line = append(shown.Line, link{Text: upperFirst(s.String()), Main: s == state})
+		}
+	}
+	if shown.IsWanted && shown.Seen.IsZero() {
+		shown.Actions = append(shown.Actions, link{Text: "The parent has the record", URL: tldPath(tld, "keys", k.GetId(), "seen")})
+	}
+	if state < registry.KeyActive || state == registry.KeyForeign {
+		shown.Actions = append(shown.Actions, link{Text: "Give it up", URL: tldPath(tld, "keys", k.GetId(), "retire")})
+	}
+	shown.Actions = v.allowed(shown.Actions)
+	return shown
+}

@@ -1,0 +1,116 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"cadastre/policy"
+	"cadastre/policy/document"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// labelKind is one of the two lists of a TLD, as addresses and the command line name it. An entry of either is a registry.PremiumName;
+// a reserved one has only its label.
+type labelKind string
+
+const (
+	premiumLabels  labelKind = "premium"
+	reservedLabels labelKind = "reserved"
+)
+
+func labelRoutes(k labelKind) []route {
+	path := "/tlds/{tld}/" + string(k)
+	return []route{
+		{Path: path, Who: staffOfTLD(registry.ViewerRole), List: k.list},
+		{Path: path + "/load", Who: staffOfTLD(registry.PolicyRole), Change: k.load},
+		{Path: path + "/remove", Who: staffOfTLD(registry.PolicyRole), Change: k.remove},
+	}
+}
+
+// inPolicy returns the entries that the policy document has beside the list, by label.
+func (k labelKind) inPolicy(tld *registry.TLD) (entries []registry.PremiumName) {
+	if k == premiumLabels {
+		entries = slices.Clone(tld.Policy.PremiumNames)
+	} else {
+		for _, label := range tld.Policy.ReservedLabels {
+			entries = append(entries, registry.PremiumName{Label: label})
+		}
+	}
+	slices.SortFunc(entries, func(a, b registry.PremiumName) int { return cmp.Compare(a.Label, b.Label) })
+	return entries
+}
+
+// each merges the list with the entries of the policy; where both have a label, the list counts.
+func (k labelKind) each(tx *store.ReadTx, tld *registry.TLD, after string, fn func(e *registry.PremiumName, isListed bool) bool) {
+	own, goesOn := slices.DeleteFunc(k.inPolicy(tld), func(e registry.PremiumName) bool { return e.Label <= after }), true
+	listed := func(e registry.PremiumName) bool {
+		for ; goesOn && len(own) > 0 && own[0].Label <= e.Label; own = own[1:] {
+			goesOn = own[0].Label == e.Label || fn(&own[0], false)
+		}
+		goesOn = goesOn && fn(&e, true)
+		return goesOn
+	}
+	if k == premiumLabels {
+		tx.EachPremiumName(tld.Name, after, listed)
+	} else {
+		tx.EachReserved(tld.Name, after, func(label string) bool { return listed(registry.PremiumName{Label: label}) })
+	}
+	for ; goesOn && len(own) > 0; own = own[1:] {
+		goesOn = fn(&own[0], false)
+	}
+}
+
+func (k labelKind) list(v *visit) (*list, error) {
+	tld, err := v.viewTLD(nil)
+	if err != nil {
+		return nil, err
+	}
+	load := link{Text: "Add names", URL: tldPath(tld, string(k), "load"), Main: true}
+	l := &list{
+		Head: head{Title: upperFirst(string(k)) + " names of " + string(tld.Name), Crumbs: tldCrumbs(tld), Actions: []link{load}, How: "These can be registered only with a token."},
+		Tabs: v.tldTabs(tld), Filters: []field{{Name: "q", Label: "Begins with"}}, Empty: "No name is reserved.", First: load,
+		Columns: []column{{Name: "label", Label: "Label"}}, Bulk: []link{{Text: "Take off the list", URL: tldPath(tld, string(k), "remove")}},
+	}
+	if k == premiumLabels {
+		usual := policy.UsualPrices(tld, v.now)
+		price := formatAmount(usual.CreateMinor(1)) + " " + tld.Policy.Currency
+		l.Head.How, l.Empty = "These have prices of their own. Any other name costs "+price+" a year.", "Every name costs "+price+"."
+		l.Columns = append(l.Columns, []column{{"class", "Class", false}, {"create_price", "A year", true}, {"renew_price", "Renewal", true}, {"restore_price", "Restore", true}}...)
+	}
+	l.Columns = append(l.Columns, column{Name: "source", Label: "Stands in"}, column{Name: "sponsor", Label: "Registered by"})
+	prefix, before := strings.ToLower(v.value("q")), ""
+	if label, err := document.ParseLabel(prefix, tld.Name); err == nil {
+		prefix = label
+	}
+	if last := len(prefix) - 1; last >= 0 {
+		l.Empty, before = "No label begins with "+prefix+".", prefix[:last]+string([]byte{prefix[last] - 1, 0xff})
+	}
+	l.Each = func(after string, yield func(row) bool) error {
+		return v.view(func(tx *store.ReadTx) error {
+			k.each(tx, tld, max(after, before), func(e *registry.PremiumName, isListed bool) bool {
+				return strings.HasPrefix(e.Label, prefix) && yield(k.row(tx, tld, e.Label, isListed))
+			})
+			return nil
+		})
+	}
+	return l, nil
+}
+
+func (k labelKind) row(tx *store.ReadTx, tld *registry.TLD, label string, isListed bool) row {
+	name := registry.DomainName(label) + "." + tld.Name
+	r, source, sponsor := row{Cursor: label, Cells: []cell{{Text: label, Class: "m"}}}, cell{Text: "The policy", Value: "policy", URL: tldPath(tld)}, cell{Text: "Nobody", Class: "soft", Blank: true}
+	if k == premiumLabels {
+		prices := policy.PricesOfNew(tx, tld, name, tx.Now())
+		r.Cells = append(r.Cells, cell{Text: prices.Class}, priceCell(prices.CreateMinor(1)), priceCell(prices.RenewMinor(1)), priceCell(prices.RestoreMinor()))
+	}
+	if isListed {
+		r.Key, source = label, cell{Text: "The list", Value: "list"}
+	}
+	if d, found := tx.Domain(name); found {
+		sponsor = cell{Text: string(d.Sponsor), URL: pathTo("domains", string(name))}
+	}
+	r.Cells = append(r.Cells, source, sponsor)
+	return r
+}

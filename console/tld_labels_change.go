@@ -1,0 +1,160 @@
+package console
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/textfile"
+	"cadastre/labellist"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// labelsPreviewed bounds the changed labels that a preview lists, and the new ones; it counts all.
+const labelsPreviewed = 100
+
+func priceWords(class string, create, renew, restore int64) string {
+	return fmt.Sprintf("%s: %s, renewal %s, restore %s", cmp.Or(class, "Usual"), formatAmount(create), formatAmount(renew), formatAmount(restore))
+}
+
+// words says what holds for a label now.
+func (k labelKind) words(tx *store.ReadTx, tld *registry.TLD, label string) string {
+	if k == premiumLabels {
+		p := policy.PricesOfNew(tx, tld, registry.DomainName(label)+"."+tld.Name, tx.Now())
+		return priceWords(p.Class, p.CreateMinor(1), p.RenewMinor(1), p.RestoreMinor())
+	}
+	if policy.IsReserved(tx, tld, label) {
+		return "Reserved"
+	}
+	return "Open to all"
+}
+
+func (k labelKind) isListed(tx *store.ReadTx, tld *registry.TLD, label string) bool {
+	if k == reservedLabels {
+		return tx.IsReserved(tld.Name, label)
+	}
+	_, found := tx.PremiumName(tld.Name, label)
+	return found
+}
+
+func (k labelKind) load(v *visit) (*change, error) {
+	tld, err := v.viewTLD(nil)
+	if err != nil {
+		return nil, err
+	}
+	form := "A label a line, or a table with the column label"
+	if k == premiumLabels {
+		form = "label,class,create,renew,restore, such as gold,tier-1,500.00,500.00,80.00"
+	}
+	h := head{Title: "Add " + string(k) + " names", Crumbs: tldCrumbs(tld), How: "Labels that you do not name stay as they are: nothing is removed."}
+	return &change{Head: h, Back: tldPath(tld, string(k)), Fields: []field{
+		{Name: "file", Label: "A file", Hint: "Text or CSV, as a spreadsheet saves it", Kind: fieldFile},
+		{Name: "lines", Label: "Or type them", Hint: form, Kind: fieldLines, Mono: true},
+	}, Plan: func() (p *plan, err error) {
+		from, content := "file", v.file("file")
+		if len(content) == 0 {
+			from, content = "lines", []byte(v.value("lines"))
+		} else if v.value("lines") != "" {
+			return nil, invalid("lines", "Give a file or type the names, not both")
+		}
+		entries, err := k.read(textfile.Reader(bytes.NewReader(content)), tld.Name)
+		if err != nil {
+			return nil, invalid(from, err.Error()+". Nothing was changed")
+		}
+		err = v.view(func(tx *store.ReadTx) error { p = k.planLoad(tx, tld, entries); return nil })
+		return p, err
+	}}, nil
+}
+
+func (k labelKind) read(in io.Reader, tld registry.DomainName) (entries []*fsmpb.PremiumName, err error) {
+	if k == premiumLabels {
+		return labellist.ReadPremium(in, "the list", tld)
+	}
+	labels, err := labellist.ReadReserved(in, "the list", tld)
+	for _, label := range labels {
+		entries = append(entries, &fsmpb.PremiumName{Label: label})
+	}
+	return entries, err
+}
+
+func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmpb.PremiumName) *plan {
+	var sent []*fsmpb.PremiumName
+	counts, rows := map[string]int{}, map[string][]difference{}
+	for _, e := range entries {
+		kind, before, after := "new", k.words(tx, tld, e.GetLabel()), "Reserved"
+		if k == premiumLabels {
+			after = priceWords(e.GetClass(), e.GetCreatePriceMinor(), e.GetRenewPriceMinor(), e.GetRestorePriceMinor())
+		}
+		if k.isListed(tx, tld, e.GetLabel()) {
+			if kind = "changed"; before == after {
+				continue
+			}
+		}
+		sent = append(sent, e)
+		if counts[kind]++; counts[kind] <= labelsPreviewed {
+			rows[kind] = append(rows[kind], difference{What: e.GetLabel() + ", " + kind, Before: before, After: after})
+		}
+	}
+	p := &plan{Rows: append(rows["changed"], rows["new"]...), Notes: []string{fmt.Sprintf("%s new, %s changed, %s unchanged. Names that are registered stay so, at their prices.",
+		formatCount(counts["new"]), formatCount(counts["changed"]), formatCount(len(entries)-len(sent)))}}
+	if len(sent) == 0 {
+		return p
+	}
+	if more := len(sent) - len(p.Rows); more > 0 {
+		p.Rows = append(p.Rows, difference{What: formatCount(more) + " more", After: "As in your list"})
+	}
+	p.Button, p.Done = "Put "+counted(len(sent), "name", "names")+" on the list", counted(len(sent), "name was", "names were")+" put on the list."
+	p.Lines = []string{commandLine(string(k), "load", "--tld", string(tld.Name), "-f", "FILE")}
+	// Batches of equal size: a short last one would pass below the number of rows from which a second person is asked.
+	for batches := (len(sent) + labellist.Batch - 1) / labellist.Batch; batches > 0; batches-- {
+		size := len(sent) / batches
+		p.Commands, sent = append(p.Commands, k.loadCommand(string(tld.Name), sent[:size])), sent[size:]
+	}
+	return p
+}
+
+func (k labelKind) loadCommand(tld string, entries []*fsmpb.PremiumName) *fsmpb.Command {
+	if k == premiumLabels {
+		return &fsmpb.Command{Body: &fsmpb.Command_PremiumLoad{PremiumLoad: &fsmpb.PremiumLoad{Tld: tld, Names: entries}}}
+	}
+	load := &fsmpb.ReservedLoad{Tld: tld}
+	for _, e := range entries {
+		load.Labels = append(load.Labels, e.GetLabel())
+	}
+	return &fsmpb.Command{Body: &fsmpb.Command_ReservedLoad{ReservedLoad: load}}
+}
+
+func (k labelKind) remove(v *visit) (*change, error) {
+	tld, err := v.viewTLD(nil)
+	if err != nil {
+		return nil, err
+	}
+	h := head{Title: "Take " + string(k) + " names off the list", Crumbs: tldCrumbs(tld), How: "What the policy document says of them goes on to hold."}
+	return &change{Head: h, Back: tldPath(tld, string(k)), Fields: []field{{Name: "key", Kind: fieldHidden}}, Plan: func() (*plan, error) {
+		labels, name := slices.Compact(slices.Sorted(slices.Values(v.values("key")))), string(tld.Name)
+		if len(labels) == 0 || len(labels) > labellist.Batch {
+			return nil, invalid("key", fmt.Sprintf("Tick between 1 and %d names in the list", labellist.Batch))
+		}
+		command := &fsmpb.Command{Body: &fsmpb.Command_ReservedRemove{ReservedRemove: &fsmpb.ReservedRemove{Tld: name, Labels: labels}}}
+		if k == premiumLabels {
+			command.Body = &fsmpb.Command_PremiumRemove{PremiumRemove: &fsmpb.PremiumRemove{Tld: name, Labels: labels}}
+		}
+		p := &plan{Button: "Take " + counted(len(labels), "name", "names") + " off the list", Done: counted(len(labels), "name is", "names are") + " off the list.",
+			Commands: []*fsmpb.Command{command}, Lines: []string{commandLine(append([]string{string(k), "remove", "--tld", name}, labels...)...)}}
+		withoutLists := &registry.TLD{Name: tld.Name, Policy: tld.Policy}
+		return p, v.view(func(tx *store.ReadTx) error {
+			for _, label := range labels {
+				if !k.isListed(tx, tld, label) {
+					return invalid("key", "The label "+label+" is not on the list")
+				}
+				p.Rows = append(p.Rows, difference{What: label, Before: k.words(tx, tld, label), After: k.words(tx, withoutLists, label)})
+			}
+			return nil
+		})
+	}}, nil
+}

@@ -1,0 +1,245 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"time"
+
+	"cadastre/policy"
+	"cadastre/policy/document"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// policyVersionsShown is how many of the latest changes of a policy its page lists; ?at= reaches all.
+	policyVersionsShown = 8
+	// settingRunes bounds a value on a page: a policy may hold ten thousand labels. The document has all.
+	settingRunes = 600
+)
+
+// staffOfTLD admits staff with the role, also where it is for some TLDs only.
+func staffOfTLD(role registry.PersonRole) access { return access{Staff: role, Scoped: true} }
+
+func tldRoutes() []route {
+	reads, rules := staffOfTLD(registry.ViewerRole), staffOfTLD(registry.PolicyRole)
+	return slices.Concat([]route{
+		{Path: "/tlds", Who: reads, List: listTLDs},
+		{Path: "/tlds/-/new", Who: access{Staff: registry.PolicyRole}, Change: addTLD}, // "new" is the name of a TLD
+		{Path: "/tlds/{tld}", Who: reads, Page: showTLD},
+		{Path: "/tlds/{tld}/toml", Who: reads, Page: showPolicyDocument},
+		{Path: "/tlds/{tld}/change", Who: rules, Change: changePolicyPart},
+		{Path: "/tlds/{tld}/toml/change", Who: rules, Change: changePolicyDocument},
+		{Path: "/tlds/{tld}/release", Who: staffOfTLD(registry.KeeperRole), Change: releaseZone},
+	}, labelRoutes(premiumLabels), labelRoutes(reservedLabels), zoneKeyRoutes())
+}
+
+// viewTLD returns the TLD of the address. read, unless it is nil, sees the same state.
+func (v *visit) viewTLD(read func(*store.ReadTx, *registry.TLD) error) (tld *registry.TLD, err error) {
+	err = v.view(func(tx *store.ReadTx) error {
+		found := false
+		if tld, found = tx.TLD(registry.DomainName(v.path("tld"))); !found {
+			return notFound("There is no such TLD")
+		}
+		if read == nil {
+			return nil
+		}
+		return read(tx, tld)
+	})
+	return tld, err
+}
+
+// ownTLDs returns those that the viewer's roles hold for.
+func (v *visit) ownTLDs(tx *store.ReadTx) []*registry.TLD {
+	return slices.DeleteFunc(slices.Clone(tx.TLDs()), func(tld *registry.TLD) bool { return !v.seesTLD(tld.Name) })
+}
+
+func tldPath(tld *registry.TLD, below ...string) string {
+	return pathTo("tlds", string(tld.Name)) + pathTo(below...)
+}
+
+func tldCrumbs(tld *registry.TLD) []link {
+	return []link{{Text: "TLDs", URL: "/tlds"}, {Text: string(tld.Name), URL: tldPath(tld)}}
+}
+
+func (v *visit) tldTabs(tld *registry.TLD) []link {
+	tabs := []link{{Text: "Policy", URL: tldPath(tld)}, {Text: "As TOML", URL: tldPath(tld, "toml")}, {Text: "Premium", URL: tldPath(tld, "premium")},
+		{Text: "Reserved", URL: tldPath(tld, "reserved")}, {Text: "Keys", URL: tldPath(tld, "keys")}}
+	for i := range tabs {
+		tabs[i].Main = tabs[i].URL == v.r.URL.EscapedPath()
+	}
+	return tabs
+}
+
+func priceCell(minor int64) cell {
+	return cell{Text: formatAmount(minor), Value: registry.FormatMinorUnits(minor)}
+}
+
+func listTLDs(v *visit) (*list, error) {
+	add := link{Text: "Add a TLD", URL: "/tlds/-/new"}
+	l := &list{Head: head{Title: "TLDs", Actions: []link{add}}, Filters: []field{{Name: "q", Label: "Name"}}, Empty: "There is no such TLD here.", First: add,
+		Columns: []column{{Name: "name", Label: "TLD"}, {Name: "zone", Label: "Zone"}, {Name: "delegations", Label: "Delegations", Right: true},
+			{Name: "create_price", Label: "A year", Right: true}, {Name: "currency", Label: "Currency"}, {Name: "signed", Label: "Signed"}, {Label: "Own prices"}, {Label: "Not for all"}}}
+	return l, v.view(func(tx *store.ReadTx) error {
+		var all uint64
+		for _, tld := range v.ownTLDs(tx) {
+			guard, prices, state := tx.ZoneGuard(tld.Name), policy.UsualPrices(tld, v.now), cell{Text: "Published", Class: "st"}
+			if all += guard.Delegations; !guard.HeldAt.IsZero() {
+				state = cell{Text: "Held", Class: "st stop"}
+			} else if tx.ZoneState(tld.Name).Publications == 0 {
+				state = cell{Text: "Not published yet", Class: "st wait"}
+			}
+			l.Rows = append(l.Rows, row{Cells: []cell{{Text: string(tld.Name), URL: tldPath(tld), Class: "m"}, state,
+				{Text: formatCount(guard.Delegations), Value: fmt.Sprint(guard.Delegations)}, priceCell(prices.CreateMinor(1)), {Text: tld.Policy.Currency},
+				signedCell(tx, tld), {Text: "Premium", URL: tldPath(tld, "premium")}, {Text: "Reserved", URL: tldPath(tld, "reserved")}}})
+		}
+		l.Head.How = counted(len(l.Rows), "TLD has ", "TLDs have ") + counted(all, "name", "names") + " in the DNS."
+		return nil
+	})
+}
+
+// policyVersion is a change of a policy.
+type policyVersion struct {
+	*store.Version
+	Rows []difference
+	// Before is the version that undoes it, 0 for the first.
+	Before uint64
+}
+
+// tldPage is what tld.html shows.
+type tldPage struct {
+	Path, At          string
+	Tabs              []link
+	Parts             []policyPart
+	Warnings          []string
+	Coming            []clusterEvent
+	Versions          []policyVersion
+	Since             []difference
+	IsPast, MayChange bool
+}
+
+func showTLD(v *visit) error {
+	var h head
+	page := &tldPage{At: v.value("at")}
+	_, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		shown, version, err := v.policyAskedFor(tx, tld)
+		if err != nil {
+			return err
+		}
+		prices := policy.UsualPrices(tld, v.now)
+		h = head{Title: string(tld.Name), Crumbs: tldCrumbs(tld)[:1], Actions: []link{{Text: "Its names", URL: withQuery("/domains", "tld", string(tld.Name))}},
+			How: fmt.Sprintf("%s. A year costs %s %s.", tldReach(tx, tld), formatAmount(prices.CreateMinor(1)), tld.Policy.Currency)}
+		page.Path, page.Tabs, page.MayChange = tldPath(tld), v.tldTabs(tld), v.has(registry.PolicyRole)
+		page.Parts, page.Warnings, page.Coming, page.Versions = policyParts(shown), policy.Warnings(shown), comingOfTLD(tld, v.now), policyVersions(tx, tld)
+		if page.IsPast = version != nil; page.IsPast {
+			page.Since = policyDifferences(document.Entries(shown), document.Entries(tld))
+			h.How = "This is the policy as " + version.Actor + " set it on " + formatMinute(version.At) + ". " + counted(len(page.Since), "setting is", "settings are") + " different now."
+		} else if !tx.ZoneGuard(tld.Name).HeldAt.IsZero() {
+			h.How = "The zone is held: changes do not reach the DNS until a keeper releases it. " + h.How
+			h.Actions = append(h.Actions, link{Text: "Release the zone", URL: tldPath(tld, "release"), Main: true})
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return v.render("tld.html", h, page)
+}
+
+// tldReach says how many the rules of a TLD concern.
+func tldReach(tx *store.ReadTx, tld *registry.TLD) string {
+	registrars, names := 0, uint64(0)
+	for _, r := range tx.Registrars() {
+		if n := tx.NamesOf(tld.Name, r.ID); n > 0 || slices.Contains(r.TLDs, tld.Name) {
+			registrars, names = registrars+1, names+n
+		}
+	}
+	if !tx.HasNameCounts() {
+		return counted(registrars, "registrar is", "registrars are") + " accredited"
+	}
+	return counted(registrars, "registrar has ", "registrars have ") + counted(names, "name", "names") + " here"
+}
+
+// policyAskedFor returns the policy of ?version=, or at the end of the day ?at=; else the present one, without a version.
+func (v *visit) policyAskedFor(tx *store.ReadTx, tld *registry.TLD) (*registry.TLD, *store.Version, error) {
+	fits := func(version *store.Version) bool { return fmt.Sprint(version.Index) == v.value("version") }
+	if text := v.value("at"); text != "" {
+		at, err := typedTime("at", text)
+		if err != nil {
+			return nil, nil, err
+		}
+		if len(text) == len(time.DateOnly) {
+			at = at.Add(24*time.Hour - 1)
+		}
+		fits = func(version *store.Version) bool { return !version.At.After(at) }
+	} else if v.value("version") == "" {
+		return tld, nil, nil
+	}
+	var found *store.Version
+	tx.VersionsBack(tld.ROID, math.MaxUint64, 0, func(version *store.Version) bool {
+		if fits(version) && !version.Deleted {
+			found = version
+		}
+		return found == nil
+	})
+	if found == nil {
+		return nil, nil, notFound("There is no such version of the policy: the TLD was made on " + formatDay(tld.CreatedAt))
+	}
+	return found.TLD(), found, nil
+}
+
+func policyVersions(tx *store.ReadTx, tld *registry.TLD) (versions []policyVersion) {
+	var later []document.Entry
+	read := 0
+	tx.VersionsBack(tld.ROID, math.MaxUint64, 0, func(version *store.Version) bool {
+		entries := document.Entries(version.TLD())
+		if n := len(versions) - 1; n >= 0 {
+			if versions[n].Rows, versions[n].Before = policyDifferences(entries, later), version.Index; len(versions[n].Rows) == 0 {
+				versions = versions[:n] // a first list of labels makes a version too
+			}
+		}
+		if read++; read > policyVersionsShown {
+			return false
+		}
+		later, versions = entries, append(versions, policyVersion{Version: version})
+		return true
+	})
+	return versions
+}
+
+// comingOfTLD lists what the policy will do by itself, the latest first.
+func comingOfTLD(tld *registry.TLD, now time.Time) (coming []clusterEvent) {
+	for _, c := range tld.Policy.PriceChanges {
+		coming = append(coming, clusterEvent{At: c.From, Text: fmt.Sprintf("A year of %s names costs %s, a renewal %s.",
+			cmp.Or(c.Class, "usual"), formatAmount(c.CreatePriceMinor), formatAmount(c.RenewPriceMinor))})
+	}
+	for _, p := range tld.Policy.LaunchPhases {
+		coming = append(coming, clusterEvent{At: p.StartsAt, Text: "The phase " + p.String() + " begins."}, clusterEvent{At: p.EndsAt, Text: "The phase " + p.String() + " ends."})
+	}
+	slices.SortStableFunc(coming, func(a, b clusterEvent) int { return b.At.Compare(a.At) })
+	return slices.DeleteFunc(coming, func(e clusterEvent) bool { return !e.At.After(now) })
+}
+
+func showPolicyDocument(v *visit) error {
+	tld, err := v.viewTLD(nil)
+	if err != nil {
+		return err
+	}
+	text, err := document.TOML(tld)
+	if err != nil {
+		return err
+	}
+	if v.value("file") != "" {
+		_, err := io.WriteString(v.download(string(tld.Name)+".toml", "application/toml"), text)
+		return err
+	}
+	h := head{Title: "The policy of " + string(tld.Name), Crumbs: tldCrumbs(tld), How: "This is the document that cadastre tld apply takes.",
+		Actions: []link{{Text: "Save as a file", URL: tldPath(tld, "toml") + "?file=1"}, {Text: "Edit", URL: tldPath(tld, "toml", "change"), Main: true}}}
+	return v.render("tld_toml.html", h, struct {
+		Tabs []link
+		Text string
+	}{v.tldTabs(tld), text})
+}

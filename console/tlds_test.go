@@ -1,0 +1,194 @@
+package console_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const showChanges = "Show what changes"
+
+// setPolicy changes settings of a part through the form.
+func setPolicy(c *client, tld, part string, pairs ...string) *page {
+	c.t.Helper()
+	return c.get("/tlds/"+tld).follow("Change "+part).submit(showChanges, pairs...).is(200).submit("Change", "reason", "Decision of the board").is(200)
+}
+
+// setPolicyTables puts tables into the policy, in the place of an empty list.
+func (s *site) setPolicyTables(t testing.TB, tld, key, tables string) {
+	t.Helper()
+	c := s.as(t, "policy")
+	text := strings.Replace(c.get("/tlds/"+tld+"/toml?file=1").Body, key+" = []", "", 1) + "\n[[" + key + "]]\n" + tables
+	c.get("/tlds/"+tld+"/toml").follow("Edit").submit(showChanges, "toml", text).is(200).submit("Change 1 setting", "reason", "As planned").has("is in force")
+}
+
+// applyForShop has both registrars apply for shop.test.
+func (s *site) applyForShop(t testing.TB) {
+	s.setPolicyTables(t, "test", "launch_phases", "type = 'landrush'\napplications = true\nends_at = 2027-06-01T00:00:00Z")
+	s.epp(t, "registrar-a", "create", "domain", "shop.test", "--phase", "landrush")
+	s.epp(t, "registrar-b", "create", "domain", "shop.test", "--phase", "landrush")
+}
+
+func firstKey(p *page) string {
+	return regexp.MustCompile(`name="key" value="(.*?)"`).FindStringSubmatch(p.Body)[1]
+}
+
+func TestPagesOfOperations(t *testing.T) {
+	s := newSite(t, 1)
+	for _, part := range []struct {
+		name string
+		test func(*testing.T, *site)
+	}{
+		{"rights", testOperationRights}, {"policy", testPolicyPages}, {"new TLD", testNewTLD}, {"labels", testLabelPages}, {"launch", testLaunchPages},
+		{"tokens", testTokenPages}, {"maintenance", testMaintenancePages}, {"keys", testKeyPages}, {"reports", testReportPages}, {"second person", testRulesWait},
+	} {
+		t.Run(part.name, func(t *testing.T) { part.test(t, s) })
+	}
+}
+
+func testOperationRights(t *testing.T, s *site) {
+	auditor, scoped, manager := s.as(t, "auditor"), s.as(t, "scoped"), s.as(t, "manager-a")
+	auditor.get("/cluster").is(200).has("This node is alone", "n1 started", "This takes the role keeper").lacks("/cluster/admit", "/certificate", "NaN")
+	for _, path := range []string{"/cluster", "/cluster/figures", "/cluster/events.csv", "/cluster/nodes/n1", "/tokens.json"} {
+		auditor.get(path).is(200)
+		scoped.get(path).is(403)
+		manager.get(path).is(403)
+	}
+	for _, path := range []string{"/cluster/leader", "/cluster/admit", "/cluster/nodes/n1/request", "/tlds/-/new", "/tlds/test/change", "/tlds/test/release", "/maintenance/new"} {
+		auditor.get(path).is(403)
+	}
+	for _, path := range []string{"/tlds/%s", "/tlds/%s/toml", "/tlds/%s/change", "/tlds/%s/premium.csv", "/tlds/%s/reserved", "/tlds/%s/keys", "/reports/%s/months", "/reports/%s/deposits"} {
+		scoped.get(fmt.Sprintf(path, "example")).is(200)
+		scoped.get(fmt.Sprintf(path, "test")).is(404)
+		manager.get(fmt.Sprintf(path, "example")).is(403)
+	}
+	scoped.get("/tlds.csv").is(200).lacks("test")
+	scoped.get("/reports.csv").is(200).lacks("test", "Backup")
+	auditor.get("/cluster/nodes/n9").is(404)
+}
+
+func testPolicyPages(t *testing.T, s *site) {
+	c := s.as(t, "policy")
+	s.run(t, "clock", "advance", "1d")
+	form := c.get("/tlds/example").has("A year costs 10.00 EUR", "2 registrars have 1 name").follow("Change Prices")
+	form.submit(showChanges).has("This is the policy that is in force")
+	form.submit(showChanges, "create_price", "9O").is(422).has("create_price")
+	second := s.as(t, "scoped").get("/tlds/example/change").submit(showChanges, "renew_price", "11")
+	form.submit(showChanges, "create_price", "12.5").has("create_price 10.00 12.50").submit("Change 1 setting", "reason", hostile).has("A year costs 12.50", hostile).lacks(hostile)
+	second.submit("Change", "reason", "too late").is(409)
+	c.get("/tlds/example?at=2027-03-16").has("1 setting is different now", "Create price 10.00")
+	c.get("/tlds/example?at=2027-03-15").is(404)
+	c.get("/tlds/example").follow("Go back").submit("Change 1 setting", "reason", "undone").has("A year costs 10.00")
+	s.as(t, "scoped").get("/tlds/example/toml/change").submit(showChanges, "toml", c.get("/tlds/test/toml?file=1").Body).is(422).has("not for example")
+}
+
+func testNewTLD(t *testing.T, s *site) {
+	form := s.as(t, "policy").get("/tlds").follow("Add a TLD")
+	form.submit(showChanges, "name", "example", "servers", "ns.hoster.invalid").is(422).has("is here already")
+	form.submit(showChanges, "name", "new", "servers", "a.nic.new 192.0.2").is(422).has("no IP address")
+	form.submit(showChanges, "name", ".New", "servers", "a.nic.new 192.0.2.1\n\nns.hoster.invalid", "create_price", "7").
+		submit("Add new", "reason", "delegated").follow("new").has("A year costs 7.00 EUR")
+}
+
+func testLabelPages(t *testing.T, s *site) {
+	c := s.as(t, "scoped")
+	form := c.get("/tlds/example/premium").has("Every name costs 10.00").follow("Add names")
+	form.submit(showChanges, "lines", "gold,a,500,500,80\niron,a,9O.00,1,1").is(422).has("line 2", "9O.00", "Nothing was changed")
+	form.submit(showChanges, "lines", "gold,a,500,500,80\niron,a,20,20,80\nlead,a,20,20,80").submit("Put 3 names", "reason", "first").is(200)
+	file := "\ufeffName;Tier;Create;Renew;Restore\r\ngold;a;1.500,00;500;80\r\niron;a;20;20;80\r\ngolf;b;30;30;80\r\n"
+	c.get("/tlds/example/premium/load").submit(showChanges, "file", file).has("1 new, 1 changed, 1 unchanged", "a: 500.00", "a: 1,500.00").submit("Put 2 names", "reason", "second").has("lead")
+	c.get("/tlds/example/premium?q=gol").has("gold", "golf").lacks("iron")
+	c.get("/tlds/example/premium/load").submit(showChanges, "file", c.get("/tlds/example/premium.csv").Body).has("0 new, 0 changed, 4 unchanged")
+	c.get("/tlds/example/premium?q=Gold.example").lacks("golf").submit("Take off", "key", "gold").has("Usual: 10.00").submit("Take 1 name", "reason", "third").lacks("gold")
+
+	c.get("/tlds/example/reserved/load").submit(showChanges, "lines", "meadow\nwww\n"+numberedLabels("r", 2100)).submit("Put 2,102 names", "reason", "many").has("meadow The list registrar-a nic The policy")
+	if lines := strings.Split(strings.TrimSpace(c.get("/tlds/example/reserved.csv").Body), "\n")[1:]; len(slices.Compact(slices.Clone(lines))) != 2103 || len(lines) != 2103 || !slices.IsSorted(lines) {
+		t.Errorf("the export has %d rows, want 2,103 in order", len(lines))
+	}
+}
+
+func numberedLabels(prefix string, count int) string {
+	var b strings.Builder
+	for i := range count {
+		fmt.Fprintf(&b, "%s%04d\n", prefix, i)
+	}
+	return b.String()
+}
+
+func testLaunchPages(t *testing.T, s *site) {
+	c, scoped := s.as(t, "policy"), s.as(t, "scoped")
+	c.get("/launch").has("No phase takes applications now")
+	s.applyForShop(t)
+	all := c.get("/launch?q=sh").has("landrush of test until 1 Jun 2027", "registrar-a", "registrar-b")
+	one := firstKey(all)
+	other := firstKey(c.get("/launch?after=" + one).lacks(`value="` + one))
+	scoped.get("/launch?status=all").is(200).lacks("shop.test", "landrush")
+	scoped.get("/launch/shop.test").is(404)
+	scoped.get("/launch/decide/reject?key=" + one).is(404).lacks("shop.test")
+	all.follow("shop.test").has("2 applications ask", "10.00 EUR")
+	c.get("/launch/decide/allocate?key=" + one + "&key=" + other).is(422)
+	late := s.as(t, "operator").get("/launch/decide/allocate?key=" + other)
+	all.submit("Allocate", "key", one).submit("Allocate 1", "reason", "won the auction").has("1 application is allocated")
+	late.submit("Allocate 1", "reason", "too late").has("policy allocated this name")
+	c.get("/launch/shop.test").follow("Reject").submit("Reject 1", "reason", "lost").has("No such application waits")
+}
+
+func testTokenPages(t *testing.T, s *site) {
+	c := s.as(t, "policy")
+	preview := c.get("/tokens/new").submit(showChanges, "name", "example", "also", "unlocks-reserved", "discount", "50").has("--tld example --discount 50 --unlocks-reserved")
+	secret := regexp.MustCompile(`[A-Z2-7]{26}`).FindString(preview.submit("Make the token", "reason", "promised").is(200).Text)
+	preview.submit("Make the token", "reason", "promised").lacks(secret)
+	s.epp(t, "registrar-a", "create", "domain", "www.example", "--token", secret)
+	all := c.get("/tokens").has("Used for www.example", "50 % off").lacks(secret, "Usable")
+	all.submit("Revoke", "key", firstKey(all)).submit("Revoke 1 token", "reason", "done").has("Revoked")
+}
+
+func testMaintenancePages(t *testing.T, s *site) {
+	form := s.as(t, "keeper").get("/maintenance").has("No maintenance is planned").follow("Announce")
+	form.submit(showChanges, "start", "soon").is(422)
+	one := form.submit(showChanges, "start", "2027-03-27 02:00", "name", hostile, "description", hostile, "tld", "test").submit("Tell 2 registrars").
+		has("until 27 Mar 2027, 03:00 UTC, EPP does not answer").lacks(hostile).follow("=1+1").has("registrar-b").lacks(hostile)
+	s.as(t, "tech-a").get(one.URL.Path).is(200).lacks("registrar-b", "/cancel")
+	s.as(t, "tech-a").get("/maintenance.csv").is(200).lacks("registrars", "\n\"=1")
+	s.as(t, "scoped").get(one.URL.Path).is(404)
+	one.follow("Change").submit(showChanges).has("This is what was announced").submit(showChanges, "end", "2027-03-27 05:00").submit("Tell", "reason", "longer").has("05:00")
+	one.follow("Call it off").submit("Call it off", "reason", "not needed").has("Cancelled", "No maintenance is planned")
+}
+
+func testKeyPages(t *testing.T, s *site) {
+	c := s.as(t, "keeper")
+	s.run(t, "clock", "advance", "3d")
+	c.get("/tlds/example/keys").has("No roll is under way").follow("Roll a key").has("The new CSK: published becomes ready").submit("Begin the roll", "reason", "yearly").has("The roll has begun")
+	s.run(t, "clock", "advance", "1s")
+	s.run(t, "clock", "advance", "2d")
+	record := strings.Join(strings.Fields(s.run(t, "key", "ds", "example")), " ")
+	c.get("/cluster").has("DS wanted at the parent").follow("Show the record").has("A new key is ready", record).
+		follow("The parent has").submit("Note", "reason", "seen at the root").has("a roll is under way")
+}
+
+func testReportPages(t *testing.T, s *site) {
+	c := s.as(t, "keeper")
+	file := c.get("/reports").has("No node saves any", "The policy names no recipient").follow("Files by month").follow("example-transactions-202703.csv").is(200)
+	if want := s.run(t, "report", "show", "transactions", "--tld", "example", "--month", "2027-03"); file.Body == "" || !strings.Contains(want, strings.TrimSpace(file.Body)) {
+		t.Errorf("the file is\n%s\nthe command line prints\n%s", file.Body, want)
+	}
+	s.as(t, "scoped").get("/reports/example/months/file.csv?kind=statement").is(422)
+}
+
+// testRulesWait: no part of a list passes without the second person, and looking at the plan of a roll proposes nothing.
+func testRulesWait(t *testing.T, s *site) {
+	rules := filepath.Join(t.TempDir(), "rules.toml")
+	must(t, os.WriteFile(rules, []byte("second_person = ['tld', 'lists', 'keys']\nlist_rows = 50\n"), 0o600))
+	s.run(t, "approval", "rules", "-f", rules)
+	c := s.as(t, "operator")
+	setPolicy(c, "example", "Prices", "create_price", "99").has("second person")
+	c.get("/tlds/example").has("A year costs 10.00")
+	c.get("/tlds/example/reserved/load").submit(showChanges, "lines", numberedLabels("z", 501)).submit("Put 501", "reason", "more").has("second person")
+	c.get("/tlds/example/reserved?q=z").has("No label begins with z")
+	c.get("/tlds/test/keys/roll?preview=1").is(200)
+	c.get("/cluster").has("3 changes wait for a second person")
+}

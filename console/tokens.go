@@ -1,0 +1,202 @@
+package console
+
+import (
+	"cmp"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
+	"cadastre/policy/document"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Tokens are for staff of all TLDs, as on the command line.
+func tokenRoutes() []route {
+	return []route{
+		{Path: "/tokens", Who: access{Staff: registry.ViewerRole}, List: listTokens},
+		{Path: "/tokens/new", Who: access{Staff: registry.PolicyRole}, Change: makeToken},
+		{Path: "/tokens/revoke", Who: access{Staff: registry.PolicyRole}, Change: revokeTokens},
+	}
+}
+
+func tokenState(t *registry.AllocationToken, now time.Time) cell {
+	switch {
+	case !t.RevokedAt.IsZero():
+		return cell{Text: "Revoked", Value: "revoked", Class: "soft"}
+	case t.IsSpent():
+		return cell{Text: "Used for " + string(t.LastUsedFor), Value: "used", Class: "soft"}
+	case !t.ValidUntil.IsZero() && !now.Before(t.ValidUntil):
+		return cell{Text: "Expired", Value: "expired", Class: "soft"}
+	case now.Before(t.ValidFrom):
+		return cell{Text: "From " + formatMinute(t.ValidFrom), Value: "waiting", Class: "st wait"}
+	}
+	return cell{Text: "Usable", Value: "usable", Class: "st"}
+}
+
+// tokenGives says what a token is good for.
+func tokenGives(t *registry.AllocationToken) string {
+	text := "The usual price"
+	if t.HasPrice {
+		text = "A year for " + formatAmount(t.PriceMinor)
+	} else if t.DiscountPercent > 0 {
+		text = fmt.Sprintf("%d %% off", t.DiscountPercent)
+	}
+	if t.UnlocksReserved {
+		text += ", also if reserved"
+	}
+	if t.Unlimited {
+		return text + ", any number of times"
+	}
+	return text + ", once"
+}
+
+func listTokens(v *visit) (*list, error) {
+	first, search := link{Text: "Make a token", URL: "/tokens/new", Main: true}, strings.ToLower(v.value("q"))
+	l := &list{
+		Head:    head{Title: "Tokens", Actions: []link{first}, How: "A token lets a registrar have a reserved name, or a name at another price. Only its hash is kept."},
+		Filters: []field{{Name: "q", Label: "Begins with", Hint: "Hash, name or registrar"}}, Empty: "There is no such token.", First: first,
+		Bulk: []link{{Text: "Revoke", URL: "/tokens/revoke"}},
+		Columns: []column{{Name: "id", Label: "Hash"}, {Name: "for", Label: "For"}, {Name: "registrar", Label: "Registrar"}, {Name: "gives", Label: "Gives"},
+			{Name: "state", Label: "State"}, {Name: "uses", Label: "Uses", Right: true}, {Name: "valid_until", Label: "Until"}, {Name: "created_by", Label: "Made by"}},
+	}
+	l.Each = func(after string, yield func(row) bool) error {
+		from, err := hex.DecodeString(after)
+		if err != nil {
+			return invalid("after", "The address names no place in this list")
+		}
+		return v.view(func(tx *store.ReadTx) (stop error) {
+			read := 0
+			tx.EachAllocationTokenAfter(from, func(t *registry.AllocationToken) bool {
+				hash := hex.EncodeToString(t.SHA256)
+				cells := []cell{{Text: policy.TokenID(t.SHA256), Class: "m"}, {Text: string(t.Name + t.TLD), Class: "m"}, {Text: cmp.Or(string(t.Registrar), "Any"), Blank: t.Registrar == ""}}
+				if slices.ContainsFunc(cells, func(c cell) bool { return strings.HasPrefix(strings.ToLower(c.Text), search) }) {
+					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, cell{Text: tokenGives(t)}, tokenState(t, v.now), cell{Text: fmt.Sprint(t.Uses)}, instantCell(t.ValidUntil), cell{Text: t.CreatedBy})})
+				}
+				if read++; read == tokensSearched {
+					stop = &scanStop{Cursor: hash, Sentence: "Read " + formatCount(read) + " tokens."}
+				}
+				return stop == nil
+			})
+			return stop
+		})
+	}
+	return l, nil
+}
+
+// tokensSearched is where a search stops and offers to go on.
+const tokensSearched = 100000
+
+func makeToken(v *visit) (*change, error) {
+	h := head{Title: "Make a token", Crumbs: []link{{Text: "Tokens", URL: "/tokens"}}, How: "The token is shown once. Give it to whoever is to have the name."}
+	return &change{Head: h, Back: "/tokens", Fields: []field{
+		{Name: "name", Label: "For", Hint: "One name, or a TLD for any name under it", Required: true, Mono: true},
+		{Name: "registrar", Label: "Only for the registrar", Hint: "Its id; empty for any"},
+		{Name: "price", Label: "Price of a year", Hint: "Empty for the usual one"},
+		{Name: "discount", Label: "Or per cent off"},
+		{Name: "from", Label: "Valid from", Hint: "Such as 2027-03-16; empty for now"},
+		{Name: "until", Label: "Valid until", Hint: "It ends when this day begins; empty for never"},
+		{Name: "also", Label: "Besides", Kind: fieldTicks, Options: []option{{"unlocks-reserved", "It opens reserved names"}, {"unlimited", "It can be used any number of times"}}},
+	}, Plan: func() (*plan, error) {
+		t, err := v.typedToken()
+		if err != nil {
+			return nil, err
+		}
+		return v.planToken(t), nil
+	}}, nil
+}
+
+func (v *visit) typedToken() (t *registry.AllocationToken, err error) {
+	t = &registry.AllocationToken{Registrar: registry.RegistrarID(v.value("registrar")), HasPrice: v.value("price") != "",
+		Unlimited: slices.Contains(v.values("also"), "unlimited"), UnlocksReserved: slices.Contains(v.values("also"), "unlocks-reserved")}
+	if t.Name, err = document.ParseDomainName(strings.TrimPrefix(v.value("name"), ".")); err != nil {
+		return nil, invalid("name", err.Error())
+	}
+	if t.PriceMinor, err = document.ParseAmount(cmp.Or(v.value("price"), "0")); err != nil {
+		return nil, invalid("price", err.Error())
+	}
+	percent, err := strconv.ParseUint(cmp.Or(v.value("discount"), "0"), 10, 32)
+	if t.DiscountPercent = uint32(percent); err != nil || percent > 100 || percent > 0 && t.HasPrice {
+		return nil, invalid("discount", "A discount is a whole number up to 100, in the place of a price")
+	}
+	if t.ValidFrom, err = typedTime("from", v.value("from")); err != nil {
+		return nil, err
+	}
+	if t.ValidUntil, err = typedTime("until", v.value("until")); err != nil {
+		return nil, err
+	}
+	return t, v.view(func(tx *store.ReadTx) error {
+		if _, isTLD := tx.TLD(t.Name); isTLD {
+			t.Name, t.TLD = "", t.Name
+		} else if _, found := tx.TLDOf(t.Name); !found {
+			return invalid("name", "This is neither a TLD of this registry nor a name under one")
+		}
+		return nil
+	})
+}
+
+func (v *visit) planToken(t *registry.AllocationToken) *plan {
+	create := &fsmpb.AllocationTokenCreate{Name: string(t.Name), Tld: string(t.TLD), Registrar: string(t.Registrar), Unlimited: t.Unlimited, DiscountPercent: t.DiscountPercent, UnlocksReserved: t.UnlocksReserved}
+	what, line := string(t.Name), []string{"token", "create", "--name", string(t.Name)}
+	if t.TLD != "" {
+		what, line[2], line[3] = "Any name under "+string(t.TLD), "--tld", string(t.TLD)
+	}
+	if line = append(line, v.asFlags("registrar", "price", "discount")...); t.HasPrice {
+		create.PriceMinor = &t.PriceMinor
+	}
+	if !t.ValidFrom.IsZero() {
+		create.ValidFromMs, line = t.ValidFrom.UnixMilli(), append(line, "--from", formatISO(t.ValidFrom))
+	}
+	if !t.ValidUntil.IsZero() {
+		create.ValidUntilMs, line = t.ValidUntil.UnixMilli(), append(line, "--until", formatISO(t.ValidUntil))
+	}
+	if t.Unlimited {
+		line = append(line, "--unlimited")
+	}
+	if t.UnlocksReserved {
+		line = append(line, "--unlocks-reserved")
+	}
+	return &plan{Button: "Make the token", Lines: []string{commandLine(line...)}, Rows: []difference{
+		{What: "For", After: what}, {What: "Registrar", After: cmp.Or(string(t.Registrar), "Any")}, {What: "Gives", After: tokenGives(t)},
+		{What: "Valid", After: "From " + cmp.Or(formatMinute(t.ValidFrom), "now") + " until " + cmp.Or(formatMinute(t.ValidUntil), "it is revoked")},
+	}, Do: func() (*outcome, error) {
+		secret := rand.Text()
+		sum := sha256.Sum256([]byte(secret))
+		create.TokenSha256 = sum[:]
+		_, err := v.execute(&fsmpb.Command{Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: create}})
+		return &outcome{Sentence: "The token is made, and listed as " + policy.TokenID(sum[:]), Secret: secret}, err
+	}}
+}
+
+func revokeTokens(v *visit) (*change, error) {
+	h := head{Title: "Revoke tokens", Crumbs: []link{{Text: "Tokens", URL: "/tokens"}}, How: "Names that were registered with them stay as they are."}
+	return &change{Head: h, Back: "/tokens", Fields: []field{{Name: "key", Kind: fieldHidden}}, Plan: func() (*plan, error) {
+		if n := len(v.values("key")); n == 0 || n > rowsPerPage {
+			return nil, invalid("key", fmt.Sprintf("Tick between 1 and %d tokens in the list", rowsPerPage))
+		}
+		p := &plan{}
+		return p, v.view(func(tx *store.ReadTx) error {
+			for _, text := range v.values("key") {
+				hash, err := hex.DecodeString(text)
+				t, found := tx.AllocationToken(hash)
+				if err != nil || !found {
+					return notFound("There is no such token")
+				}
+				p.Rows = append(p.Rows, difference{What: policy.TokenID(hash) + " for " + string(t.Name+t.TLD), Before: tokenState(t, v.now).Text, After: "Revoked"})
+				if t.RevokedAt.IsZero() {
+					p.Lines = append(p.Lines, commandLine("token", "revoke", policy.TokenID(hash)))
+					p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenRevoke{AllocationTokenRevoke: &fsmpb.AllocationTokenRevoke{TokenSha256: hash}}})
+					p.Button, p.Done = "Revoke "+counted(len(p.Commands), "token", "tokens"), counted(len(p.Commands), "token is", "tokens are")+" revoked."
+				}
+			}
+			return nil
+		})
+	}}, nil
+}

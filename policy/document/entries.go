@@ -1,0 +1,118 @@
+package document
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"cadastre/registry"
+)
+
+// Entry is one key of a policy document as a form shows it.
+type Entry struct {
+	Key, Comment string
+	// Value is a list with commas between its items, or has a line for each table.
+	Value  string
+	IsFlag bool
+	// IsNested says that no line of text can hold it: it is changed in the document.
+	IsNested bool
+}
+
+// Entries lists the settings of a TLD in the order of its document.
+func Entries(tld *registry.TLD) (entries []Entry) {
+	eachEntry(reflect.ValueOf(Of(tld)[0]).Elem(), "", func(e Entry, _ reflect.Value) { entries = append(entries, e) })
+	return entries
+}
+
+// WithEntries returns the policy with other values, by key, checked as a document is.
+func WithEntries(tld *registry.TLD, values map[string]string) (*registry.TLD, error) {
+	doc := Of(tld)[0]
+	var wrong error
+	eachEntry(reflect.ValueOf(doc).Elem(), "", func(e Entry, place reflect.Value) {
+		if text, given := values[e.Key]; given && text != e.Value && wrong == nil {
+			if err := setEntry(place, text); err != nil {
+				wrong = fmt.Errorf("key %q: %w", e.Key, err)
+			}
+		}
+	})
+	if wrong != nil {
+		return nil, wrong
+	}
+	text, err := toml.Marshal(doc)
+	if err != nil {
+		return nil, err
+	}
+	return Read(bytes.NewReader(text), "the policy")
+}
+
+func eachEntry(doc reflect.Value, prefix string, fn func(Entry, reflect.Value)) {
+	for i := range doc.NumField() {
+		f, value := doc.Type().Field(i), doc.Field(i)
+		key, option, _ := strings.Cut(prefix+f.Tag.Get("toml"), ",")
+		switch {
+		case key == "name":
+		case value.Kind() == reflect.Struct:
+			eachEntry(value, key+".", fn)
+		default:
+			fn(Entry{Key: key, Comment: cmp.Or(f.Tag.Get("comment"), f.Tag.Get("doc")), Value: entryText(value), IsFlag: value.Kind() == reflect.Bool,
+				IsNested: option == "multiline" || isTables(value)}, value)
+		}
+	}
+}
+
+func isTables(v reflect.Value) bool {
+	return v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Struct
+}
+
+func entryText(v reflect.Value) string {
+	var parts []string
+	switch v.Kind() {
+	case reflect.Slice:
+		for i := range v.Len() {
+			parts = append(parts, entryText(v.Index(i)))
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if key, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("toml"), ","); !v.Field(i).IsZero() {
+				parts = append(parts, key+" "+entryText(v.Field(i)))
+			}
+		}
+	default:
+		return fmt.Sprint(v.Interface())
+	}
+	if isTables(v) {
+		return strings.Join(parts, "\n")
+	}
+	return strings.Join(parts, ", ")
+}
+
+func setEntry(v reflect.Value, text string) error {
+	switch {
+	case v.Kind() == reflect.String:
+		v.SetString(text)
+	case v.Kind() == reflect.Bool && (text == "true" || text == "false"):
+		v.SetBool(text == "true")
+	case v.CanUint():
+		n, err := strconv.ParseUint(text, 10, v.Type().Bits())
+		if err != nil {
+			return fmt.Errorf("%q is no whole number, or too large", text)
+		}
+		v.SetUint(n)
+	case v.Kind() == reflect.Slice:
+		items := strings.Fields(strings.ReplaceAll(text, ",", " "))
+		v.Set(reflect.MakeSlice(v.Type(), len(items), len(items)))
+		for i, item := range items {
+			if err := setEntry(v.Index(i), item); err != nil {
+				return err
+			}
+		}
+	default:
+		return fmt.Errorf("%q is no value of it", text)
+	}
+	return nil
+}

@@ -1,0 +1,37 @@
+package store
+
+import (
+	"strings"
+
+	"cadastre/registry"
+)
+
+// EachApplicationByName calls fn for the applications for names that begin with prefix, rivals one after the other, until it returns false.
+// It begins behind the application afterID for the name after, if that is not empty.
+func (tx *ReadTx) EachApplicationByName(prefix, after, afterID string, fn func(*registry.Application) bool) {
+	var start key
+	if after != "" && strings.HasPrefix(after, prefix) {
+		start = append(tableApplicationName.key().str(after).tail(afterID), 0)
+	}
+	tx.scan(tableApplicationName.key().tail(prefix), start, func(rest, _ []byte) bool {
+		_, id := cutKey("application by name", append([]byte(prefix), rest...))
+		a, found := tx.Application(id)
+		return !found || fn(a)
+	})
+}
+
+// CountAppliedFor counts, up to limit, the names under the TLD for which an application is not decided.
+func (tx *ReadTx) CountAppliedFor(tld registry.DomainName, limit int) (count int) {
+	tx.scan(appliedIDNsKey(tld), append(appliedIDNsKey(tld), 0), func(_, _ []byte) bool {
+		count++
+		return count < limit
+	})
+	return count
+}
+
+// EachAllocationTokenAfter is EachAllocationToken for those behind a hash.
+func (tx *ReadTx) EachAllocationTokenAfter(sha256 []byte, fn func(*registry.AllocationToken) bool) {
+	tx.scan(tableAllocationToken.key(), append(tableAllocationToken.key().bytes(sha256), 0), func(rest, value []byte) bool {
+		return fn(decodeAllocationToken(rest, value))
+	})
+}
