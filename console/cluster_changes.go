@@ -29,7 +29,7 @@ func moveLeadership(v *visit) (*change, error) {
 		}
 		return &plan{
 			Button: "Let " + to + " lead", Rows: []difference{{What: "Leader", Before: c.Members.GetLeaderId(), After: to}}, Reason: "Planned handover",
-			Notes: []string{"Commands wait for a moment; none is lost. The DNS goes on answering."}, Lines: []string{commandLine("cluster", "transfer-leader", to)},
+			Notes: []string{"Commands wait for a moment; none is lost. The DNS goes on answering."}, Lines: []string{v.reasoned("cluster", "transfer-leader", to)},
 			Do: func() (*outcome, error) {
 				_, err := v.admin.TransferLeader(v.ctx, &clusterpb.TransferLeaderRequest{ToNodeId: to, Reason: v.reason()})
 				return &outcome{Sentence: to + " leads now."}, err
@@ -62,7 +62,7 @@ func admitNode(v *visit) (*change, error) {
 			return nil, invalid("role", "A node is a voter or a replica")
 		}
 		p := &plan{
-			Button: "Admit one " + name, Reason: "One more " + name, Dangerous: true, Lines: []string{commandLine("cluster", "token", "--role", name)},
+			Button: "Admit one " + name, Reason: "One more " + name, Dangerous: true, Lines: []string{v.reasoned("cluster", "token", "--role", name)},
 			Rows:  []difference{{What: upperFirst(name) + "s, once it has joined", Before: formatCount(counts[name]), After: formatCount(counts[name] + 1)}},
 			Notes: []string{"The token admits one node within an hour. That node gets all of the registry's data."},
 			Do: func() (*outcome, error) {

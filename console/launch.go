@@ -105,7 +105,7 @@ func (v *visit) eachApplication(tx *store.ReadTx, after string, yield func(row) 
 	tx.EachApplicationByName(prefix, afterName, afterID, func(a *registry.Application) bool {
 		if name := string(a.Domain.Name); v.seesTLD(a.Domain.TLD) && (status == "all" || status == a.Status.String() || status == "" && !a.Status.IsFinal()) {
 			return yield(row{Cursor: a.ID + " " + name, Key: a.ID, Cells: []cell{{Text: name, URL: pathTo("launch", name), Class: "m"}, {Text: string(a.Domain.Sponsor)},
-				{Text: a.Phase.String()}, applicationState(a.Status, a.StatusName), instantCell(a.Domain.CreatedAt), {Text: a.ID, Class: "m soft"}}})
+				{Text: a.Phase.String()}, applicationState(a.Status, a.StatusName), minuteCell(a.Domain.CreatedAt), {Text: a.ID, Class: "m soft"}}})
 		}
 		if read++; read == launchRowsRead {
 			stop = &scanStop{Cursor: a.ID, Sentence: "Passed " + formatCount(read) + " other applications."}
@@ -113,10 +113,6 @@ func (v *visit) eachApplication(tx *store.ReadTx, after string, yield func(row) 
 		return stop == nil
 	})
 	return stop
-}
-
-func instantCell(at time.Time) cell {
-	return cell{Text: formatMinute(at), Value: formatISO(at), Class: "nw"}
 }
 
 // rival is an application among those for its name.

@@ -75,7 +75,7 @@ func (d *launchDecision) fill(v *visit, tx *store.ReadTx, p *plan, ids []string)
 		p.Rows = append(p.Rows, r)
 	}
 	if n := len(p.Commands); n > 0 {
-		p.Button, p.Lines = upperFirst(d.verb)+" "+counted(n, "application", "applications"), []string{commandLine(line...)}
+		p.Button, p.Lines = upperFirst(d.verb)+" "+counted(n, "application", "applications"), []string{v.reasoned(line...)}
 		p.Done = counted(n, "application is ", "applications are ") + d.status.String() + "."
 	}
 	return nil

@@ -96,7 +96,7 @@ func listMaintenance(v *visit) (*list, error) {
 			if !m.Cancelled && m.EndsAt.After(v.now) {
 				l.Head.How = "From " + nearTime(m.StartsAt, v.now) + " until " + nearTime(m.EndsAt, v.now) + " UTC, " + maintenanceImpact(m) + "."
 			}
-			l.Rows = append(l.Rows, row{Cells: []cell{{Text: cmp.Or(m.Name, "Maintenance"), URL: pathTo("maintenance", m.ID)}, maintenanceState(m, v.now), instantCell(m.StartsAt), instantCell(m.EndsAt),
+			l.Rows = append(l.Rows, row{Cells: []cell{{Text: cmp.Or(m.Name, "Maintenance"), URL: pathTo("maintenance", m.ID)}, maintenanceState(m, v.now), minuteCell(m.StartsAt), minuteCell(m.EndsAt),
 				{Text: maintenanceImpact(m)}, {Text: v.maintenanceTLDs(m)}, {Text: m.ID}, {Text: fmt.Sprint(len(toldOfMaintenance(registrars, m)))}}})
 		}
 		l.Data = calendarOf(month, v.now, all)

@@ -155,7 +155,7 @@ func (v *visit) planMaintenance(old *registry.Maintenance) (*plan, error) {
 	if len(p.Rows) == 0 {
 		return &plan{Notes: []string{"This is what was announced."}}, nil
 	}
-	p.Commands, p.Lines = []*fsmpb.Command{command}, []string{commandLine(append(line, flags...)...)}
+	p.Commands, p.Lines = []*fsmpb.Command{command}, []string{v.reasoned(append(line, flags...)...)}
 	return p, v.view(func(tx *store.ReadTx) error {
 		told := toldOfMaintenance(tx.Registrars(), m)
 		if m.ID != "" { // also those whom it concerns no more
@@ -177,7 +177,7 @@ func cancelMaintenance(v *visit) (*change, error) {
 			return &plan{Notes: []string{"It is over or called off already."}}, nil
 		}
 		return &plan{
-			Button: "Call it off", Done: "The maintenance is called off.", Lines: []string{commandLine("maintenance", "cancel", m.ID)},
+			Button: "Call it off", Done: "The maintenance is called off.", Lines: []string{v.reasoned("maintenance", "cancel", m.ID)},
 			Rows:     []difference{{What: cmp.Or(m.Name, "Maintenance"), Before: "From " + formatMinute(m.StartsAt), After: "Cancelled"}},
 			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_MaintenanceCancel{MaintenanceCancel: &fsmpb.MaintenanceCancel{Id: m.ID}}}},
 		}, nil

@@ -59,7 +59,7 @@ func listMonthlyReports(v *visit) (*list, error) {
 				state, send := cell{Text: "Not sent", Class: "soft", Blank: true}, cell{Text: "Send", URL: path + "/send" + query + "&preview=1"}
 				sent, isSent := tx.ReportDelivery(tld.Name, month.Begin(), kind)
 				if isSent {
-					state, send.Text = instantCell(sent.At), "Send again"
+					state, send.Text = minuteCell(sent.At), "Send again"
 				} else if month.End().After(v.now) {
 					state.Text, send = "The month is not over", cell{}
 				}

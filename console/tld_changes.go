@@ -93,7 +93,7 @@ func (v *visit) planPolicy(old, next *registry.TLD) (*plan, error) {
 	name, before := string(next.Name), cmp.Or(old, &registry.TLD{Name: next.Name})
 	put := &fsmpb.TLDPut{Name: name, Roid: randomROIDPart(), Policy: fsm.PolicyToProto(&next.Policy)}
 	p := &plan{Rows: policyDifferences(document.Entries(before), document.Entries(next)), Done: "The policy of " + name + " is in force.",
-		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TldPut{TldPut: put}}}, Lines: []string{commandLine("tld", "apply", "-f", name+".toml")}}
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TldPut{TldPut: put}}}, Lines: []string{v.reasoned("tld", "apply", "-f", name+".toml")}}
 	if len(p.Rows) == 0 {
 		return &plan{Notes: []string{"This is the policy that is in force."}}, nil
 	}
@@ -180,7 +180,7 @@ func releaseZone(v *visit) (*change, error) {
 	tld, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 		if guard, name := tx.ZoneGuard(tld.Name), string(tld.Name); !guard.HeldAt.IsZero() {
 			p = &plan{
-				Button: "Release " + name, Dangerous: true, Done: "The zone " + name + " is published again.", Lines: []string{commandLine("zone", "release", name)},
+				Button: "Release " + name, Dangerous: true, Done: "The zone " + name + " is published again.", Lines: []string{v.reasoned("zone", "release", name)},
 				Rows:     []difference{{What: "Zone " + name, Before: "Held since " + formatMinute(guard.HeldAt), After: "Published, without a limit for " + roughSpan(policy.ReleaseTime)}},
 				Notes:    []string{"Why it is held: " + guard.Limit + "."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: name}}}},

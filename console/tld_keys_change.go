@@ -57,7 +57,7 @@ func (v *visit) planRoll(tld string, keys []registry.ZoneKey) (*plan, error) {
 	for _, e := range tried.GetTimeline() {
 		steps = append(steps, keyStep(timeOfMs(e.GetAtMs()), strings.NewReplacer(names...).Replace(e.GetText())))
 	}
-	p.Data, p.Lines = steps, []string{commandLine(line...)}
+	p.Data, p.Lines = steps, []string{v.reasoned(line...)}
 	p.Do = func() (*outcome, error) {
 		request.DryRun, request.Reason = false, v.reason()
 		_, err := v.admin.KeyRoll(v.ctx, request)

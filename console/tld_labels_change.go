@@ -145,7 +145,7 @@ func (k labelKind) remove(v *visit) (*change, error) {
 			command.Body = &fsmpb.Command_PremiumRemove{PremiumRemove: &fsmpb.PremiumRemove{Tld: name, Labels: labels}}
 		}
 		p := &plan{Button: "Take " + counted(len(labels), "name", "names") + " off the list", Done: counted(len(labels), "name is", "names are") + " off the list.",
-			Commands: []*fsmpb.Command{command}, Lines: []string{commandLine(append([]string{string(k), "remove", "--tld", name}, labels...)...)}}
+			Commands: []*fsmpb.Command{command}, Lines: []string{v.reasoned(append([]string{string(k), "remove", "--tld", name}, labels...)...)}}
 		withoutLists := &registry.TLD{Name: tld.Name, Policy: tld.Policy}
 		return p, v.view(func(tx *store.ReadTx) error {
 			for _, label := range labels {

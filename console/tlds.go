@@ -166,13 +166,10 @@ func tldReach(tx *store.ReadTx, tld *registry.TLD) string {
 // policyAskedFor returns the policy of ?version=, or at the end of the day ?at=; else the present one, without a version.
 func (v *visit) policyAskedFor(tx *store.ReadTx, tld *registry.TLD) (*registry.TLD, *store.Version, error) {
 	fits := func(version *store.Version) bool { return fmt.Sprint(version.Index) == v.value("version") }
-	if text := v.value("at"); text != "" {
-		at, err := typedTime("at", text)
+	if v.value("at") != "" {
+		at, err := v.endOfDay("at")
 		if err != nil {
 			return nil, nil, err
-		}
-		if len(text) == len(time.DateOnly) {
-			at = at.Add(24*time.Hour - 1)
 		}
 		fits = func(version *store.Version) bool { return !version.At.After(at) }
 	} else if v.value("version") == "" {

@@ -10,8 +10,6 @@ import (
 	"testing"
 )
 
-const showChanges = "Show what changes"
-
 // setPolicy changes settings of a part through the form.
 func setPolicy(c *client, tld, part string, pairs ...string) *page {
 	c.t.Helper()

@@ -78,7 +78,7 @@ func listTokens(v *visit) (*list, error) {
 				hash := hex.EncodeToString(t.SHA256)
 				cells := []cell{{Text: policy.TokenID(t.SHA256), Class: "m"}, {Text: string(t.Name + t.TLD), Class: "m"}, {Text: cmp.Or(string(t.Registrar), "Any"), Blank: t.Registrar == ""}}
 				if slices.ContainsFunc(cells, func(c cell) bool { return strings.HasPrefix(strings.ToLower(c.Text), search) }) {
-					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, cell{Text: tokenGives(t)}, tokenState(t, v.now), cell{Text: fmt.Sprint(t.Uses)}, instantCell(t.ValidUntil), cell{Text: t.CreatedBy})})
+					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, cell{Text: tokenGives(t)}, tokenState(t, v.now), cell{Text: fmt.Sprint(t.Uses)}, minuteCell(t.ValidUntil), cell{Text: t.CreatedBy})})
 				}
 				if read++; read == tokensSearched {
 					stop = &scanStop{Cursor: hash, Sentence: "Read " + formatCount(read) + " tokens."}
@@ -163,7 +163,7 @@ func (v *visit) planToken(t *registry.AllocationToken) *plan {
 	if t.UnlocksReserved {
 		line = append(line, "--unlocks-reserved")
 	}
-	return &plan{Button: "Make the token", Lines: []string{commandLine(line...)}, Rows: []difference{
+	return &plan{Button: "Make the token", Lines: []string{v.reasoned(line...)}, Rows: []difference{
 		{What: "For", After: what}, {What: "Registrar", After: cmp.Or(string(t.Registrar), "Any")}, {What: "Gives", After: tokenGives(t)},
 		{What: "Valid", After: "From " + cmp.Or(formatMinute(t.ValidFrom), "now") + " until " + cmp.Or(formatMinute(t.ValidUntil), "it is revoked")},
 	}, Do: func() (*outcome, error) {
@@ -191,7 +191,7 @@ func revokeTokens(v *visit) (*change, error) {
 				}
 				p.Rows = append(p.Rows, difference{What: policy.TokenID(hash) + " for " + string(t.Name+t.TLD), Before: tokenState(t, v.now).Text, After: "Revoked"})
 				if t.RevokedAt.IsZero() {
-					p.Lines = append(p.Lines, commandLine("token", "revoke", policy.TokenID(hash)))
+					p.Lines = append(p.Lines, v.reasoned("token", "revoke", policy.TokenID(hash)))
 					p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenRevoke{AllocationTokenRevoke: &fsmpb.AllocationTokenRevoke{TokenSha256: hash}}})
 					p.Button, p.Done = "Revoke "+counted(len(p.Commands), "token", "tokens"), counted(len(p.Commands), "token is", "tokens are")+" revoked."
 				}
