@@ -82,14 +82,6 @@ func (a *attempt) propose(ctx context.Context, step *fsmpb.EscrowStep) (uint64, 
 	return result.GetIndex(), nil
 }
 
-// advance commits a step after which the attempt goes on.
-func (a *attempt) advance(ctx context.Context, step *fsmpb.EscrowStep) error {
-	if _, err := a.propose(ctx, step); err != nil {
-		return err
-	}
-	return a.load(ctx)
-}
-
 func (a *attempt) load(ctx context.Context) error {
 	if err := a.Cluster.Linearizable(ctx); err != nil {
 		return fmt.Errorf("read the deposit's progress: %w", err)

@@ -93,7 +93,10 @@ func (a *attempt) deliver(ctx context.Context) error {
 		return failed(registry.ProblemUpload, err)
 	}
 	a.log.Info("deposit arrived", "file", a.fileName().String(), "parts", a.deposit.Upload.Parts, "bytes", a.deposit.Upload.Octets)
-	return a.advance(ctx, &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_ARRIVED})
+	if _, err := a.propose(ctx, &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_ARRIVED}); err != nil {
+		return err
+	}
+	return a.load(ctx)
 }
 
 func (a *attempt) request() *escrow.Request {
@@ -121,9 +124,15 @@ func (v *visit) upload(ctx context.Context, parcel *Parcel) error {
 	for _, count := range parcel.Counts {
 		step.Counts = append(step.Counts, &fsmpb.EscrowStep_Count{Uri: count.URI, Objects: count.Objects})
 	}
-	err := v.advance(ctx, step)
+	_, err := v.propose(ctx, step)
 	v.dog.feed()
-	return err
+	if errors.Is(err, errTakenAway) { // after another error the step may have been committed
+		v.sweep(ctx, v.number)
+	}
+	if err != nil {
+		return err
+	}
+	return v.load(ctx)
 }
 
 func (v *visit) put(ctx context.Context, file sealed.File) error {

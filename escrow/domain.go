@@ -107,7 +107,8 @@ func domainStatuses(d *registry.Domain) []string {
 	for _, s := range d.Statuses.Shown() {
 		all = append(all, string(s))
 	}
-	if !d.HasNameServers() {
+	const most = 11 // that the schema allows
+	if !d.HasNameServers() && len(all) < most {
 		all = append(all, string(registry.StatusInactive))
 	}
 	if len(all) == 0 {

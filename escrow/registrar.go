@@ -1,12 +1,18 @@
 package escrow
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 
 	"cadastre/registry"
 )
+
+// What the schema allows. The record of a registrar may have more, which must not make the whole deposit invalid.
+const maxLineChars, maxPostalCodeChars, maxPhoneChars = 255, 16, 17
+
+func cut(text string, chars int) string { return fmt.Sprintf("%.*s", chars, text) }
 
 // eachRegistrar writes the registrars, by id: those that the objects before name, and those that may register under the TLD.
 func (c *content) eachRegistrar(emit func(key string) bool) {
@@ -31,7 +37,7 @@ func (c *content) registrar(r *registry.Registrar) {
 	if name == "" {
 		name = string(r.ID)
 	}
-	w.leaf("name", name)
+	w.leaf("name", cut(name, maxLineChars))
 	if r.IANAID != 0 {
 		w.leaf("gurid", strconv.FormatUint(uint64(r.IANAID), 10))
 	}
@@ -46,11 +52,15 @@ func (c *content) registrar(r *registry.Registrar) {
 	p := &r.Public
 	if p.City != "" && p.CountryCode != "" {
 		w.open("postalInfo", "type", addressForm(p))
-		w.address("", p.Street, p.City, p.StateProvince, p.PostalCode, p.CountryCode)
+		var street []string
+		for _, line := range p.Street {
+			street = append(street, cut(line, maxLineChars))
+		}
+		w.address("", street, cut(p.City, maxLineChars), cut(p.StateProvince, maxLineChars), cut(p.PostalCode, maxPostalCodeChars), p.CountryCode)
 		w.close("postalInfo")
 	}
-	w.optional("voice", p.Phone)
-	w.optional("fax", p.Fax)
+	w.optional("voice", cut(p.Phone, maxPhoneChars))
+	w.optional("fax", cut(p.Fax, maxPhoneChars))
 	w.optional("email", r.Email)
 	w.optional("url", r.URL)
 	if p.WHOISServer != "" {

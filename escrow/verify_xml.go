@@ -20,6 +20,8 @@ type element struct {
 	space, name, text string
 	attributes        []xml.Attr
 	children          []*element
+	// hasText is true of blanks too, which the lines of an address may consist of.
+	hasText bool
 }
 
 func attribute(start xml.StartElement, name string) string {
@@ -83,7 +85,7 @@ func (v *verifier) elementWithin(start xml.StartElement, depth int, seen *int) (
 		case xml.CharData:
 			text.Write(token)
 		case xml.EndElement:
-			e.text = strings.TrimSpace(text.String())
+			e.text, e.hasText = strings.Trim(text.String(), " \t\r\n"), text.Len() > 0
 			return e, nil
 		}
 	}
