@@ -180,6 +180,10 @@ soak-kill: build ## 200 rounds of kill -9 and restart of random nodes under load
 soak-faults: build ## All faults of processes, networks and disks at random under load, SOAK_TIME long; needs root on Linux.
 	nice -n 10 $(GO) run ./bench/soakfaults -bin $(BIN) -time $(SOAK_TIME)
 
+.PHONY: test-escrow
+test-escrow: ## Deposits from real nodes that are killed at each step, to a server that fails, fills and hangs; five minutes, mostly waiting.
+	CADASTRE_TEST_ESCROW=1 $(GO) test -count 1 -v -run '^TestEscrow' -timeout 20m ./courier
+
 .PHONY: test-night
 test-night: build ## The manual's cluster in network namespaces, on small disks: what goes wrong at night, with the gaps in writes; three minutes, needs root on Linux.
 	$(GO) run ./bench/faults/night -bin $(BIN)

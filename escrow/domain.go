@@ -6,6 +6,7 @@ import (
 
 	"cadastre/idn"
 	"cadastre/registry"
+	"cadastre/zone"
 )
 
 // eachDomain writes the domains, by name. What they use is noted.
@@ -139,6 +140,9 @@ func (c *content) nameServers(d *registry.Domain) {
 func (c *content) security(d *registry.Domain) {
 	if len(d.DS)+len(d.Keys) == 0 {
 		return
+	}
+	if len(d.DS) > 0 && len(d.Keys) > 0 { // the policy changed the interface; the schema takes one form, and the zone has DS records of both
+		d = &registry.Domain{DS: zone.DelegationSigners(d), MaxSigLifeSeconds: d.MaxSigLifeSeconds}
 	}
 	w := &c.w
 	w.open("secDNS")

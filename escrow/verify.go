@@ -279,6 +279,9 @@ func (v *verifier) checkName() {
 // header takes in the counts.
 func (v *verifier) header(e *element) {
 	v.hasCount, v.report.TLD = true, e.one("tld")
+	if len(e.children) == 0 || e.children[0].name == "count" {
+		v.find("SCHEMA_VALIDATION_ERROR", "the header does not say whose deposit it is")
+	}
 	for _, count := range e.all("count") {
 		uri := count.attribute("uri")
 		n, err := strconv.ParseUint(count.text, 10, 63)

@@ -64,7 +64,7 @@ func (v *verifier) object(e *element) {
 
 // csv checks what the document says of objects in CSV files.
 func (v *verifier) csv(e *element) {
-	v.find("CSV_NOT_CHECKED", "the objects of %s are in CSV files, which are not checked", e.space)
+	v.find("CSV_NOT_CHECKED", "the objects of %s are in CSV files, which are not checked here: cadastre import escrow --dry-run reads them", e.space)
 	for _, table := range e.all("csv") {
 		if v.TLD != nil && table.attribute("name") == "domain" {
 			v.registrantColumn(table)

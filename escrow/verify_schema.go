@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -40,7 +41,7 @@ func schemaTypes() map[string]string {
 			" email:1..? url:text? whoisInfo:whois? crDate:time? upDate:time?",
 		"rdeIDN:idnTableRef":     "@id:1..64 url:text urlPolicy:text",
 		"rdeNNDN:NNDN":           "aName:1..255 uName:1..255? idnTableId:1..64? originalName:1..255? nameState:nameState crDate:time?",
-		"rdeEppParams:eppParams": "version:1.0+ lang:1..+ objURI:text+ svcExtension:extensions? dcp:any",
+		"rdeEppParams:eppParams": "version:1.0+ lang:language+ objURI:text+ svcExtension:extensions? dcp:any",
 		"rdePolicy:policy":       "@scope:text @element:text",
 		"rdeHeader:header":       "tld:1..255? registrar:positive? ppsp:text? reseller:text? count:count+ contentTag:text?",
 		"rdeDomain:delete":       "name:1..255*",
@@ -79,16 +80,20 @@ func schemaTypes() map[string]string {
 
 // simpleType returns the check of a text: a named one, a range of lengths such as 3..16, or alternatives such as int|loc.
 func simpleType(name string) func(string) bool {
-	const word = `[^\p{P}\p{Z}\p{C}]` // \w of XML Schema
 	switch name {
 	case "text":
 		return func(string) bool { return true }
 	case "time":
 		return func(s string) bool { _, err := time.Parse(time.RFC3339, s); return err == nil }
 	case "roid":
-		return regexp.MustCompile(`^(?:` + word + `|_){1,80}-(?:` + word + `|_){1,8}$`).MatchString
+		return func(s string) bool {
+			object, repository, _ := strings.Cut(strings.ReplaceAll(s, "_", "0"), "-") // policies allow "_" in the suffix too
+			return isWord(object, 80) && isWord(repository, 8)
+		}
 	case "depositID":
-		return regexp.MustCompile(`^` + word + `{1,13}$`).MatchString
+		return func(s string) bool { return isWord(s, 13) }
+	case "language":
+		return regexp.MustCompile(`^[a-zA-Z]{1,8}(-[a-zA-Z0-9]{1,8})*$`).MatchString
 	case "e164":
 		form := regexp.MustCompile(`^(\+\d{1,3}\.\d{1,14})?$`)
 		return func(s string) bool { return len(s) <= 17 && form.MatchString(s) }
@@ -112,6 +117,11 @@ func simpleType(name string) func(string) bool {
 	}
 	words := strings.Split(name, "|")
 	return func(s string) bool { return slices.Contains(words, s) }
+}
+
+// isWord is \w{1,most} of XML Schema.
+func isWord(s string, most int) bool {
+	return s != "" && utf8.RuneCountInString(s) <= most && !strings.ContainsFunc(s, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.N, unicode.M, unicode.S) })
 }
 
 // shape is a type of the schema; nil allows anything.

@@ -31,6 +31,13 @@ func launchAttempts() []attempt {
 	}
 }
 
+// keptTLD is one with an escrow agent.
+func keptTLD(t *testing.T) string {
+	t.Helper()
+	const agent = `"escrow": [{"type": "full", "to": "file:///in/", "pgp_key": "-----BEGIN PGP PUBLIC KEY BLOCK-----"}], `
+	return strings.NewReplacer(`spare`, `kept`, `"T3"`, `"T4"`, `"currency"`, agent+`"currency"`).Replace(spareTLD(t))
+}
+
 // spareTLD is one under which there is nothing.
 func spareTLD(t *testing.T) string {
 	t.Helper()

@@ -16,6 +16,8 @@ type Past struct {
 	before time.Time
 	// sure is the index of an entry up to which everything happened before the instant.
 	sure uint64
+	// removed are the TLDs of then that are gone.
+	removed []*registry.TLD
 }
 
 // Before returns the past just before the instant.
@@ -30,6 +32,12 @@ func (tx *ReadTx) Before(instant time.Time) *Past {
 			to = middle - 1
 		}
 	}
+	tx.scan(taskKey(taskRemovedTLD, ""), nil, func(roid, _ []byte) bool {
+		if v, _ := p.version(registry.ROID(roid)); v != nil {
+			p.removed = append(p.removed, v.TLD())
+		}
+		return true
+	})
 	return p
 }
 
@@ -185,8 +193,15 @@ func (p *Past) eachHolder(kind registry.ObjectKind, fn func(name string, v *Vers
 	})
 }
 
-// TLD returns the TLD of the name, which must be there still.
+// TLD returns the TLD that had the name.
 func (p *Past) TLD(name registry.DomainName) (*registry.TLD, bool) {
+	if at := slices.IndexFunc(p.removed, func(tld *registry.TLD) bool { return tld.Name == name }); at >= 0 {
+		return p.removed[at], true
+	}
+	return p.remainingTLD(name)
+}
+
+func (p *Past) remainingTLD(name registry.DomainName) (*registry.TLD, bool) {
 	present, found := p.tx.TLD(name)
 	if !found {
 		return nil, false
@@ -201,14 +216,14 @@ func (p *Past) TLD(name registry.DomainName) (*registry.TLD, bool) {
 	return v.TLD(), true
 }
 
-// TLDs returns the TLDs that are there still, by name.
+// TLDs returns the TLDs that are there still, by name, and then those that were removed since.
 func (p *Past) TLDs() (all []*registry.TLD) {
 	for _, present := range p.tx.TLDs() {
-		if tld, found := p.TLD(present.Name); found {
+		if tld, found := p.remainingTLD(present.Name); found {
 			all = append(all, tld)
 		}
 	}
-	return all
+	return append(all, p.removed...)
 }
 
 // Registrars returns the registrars, by id.

@@ -2,6 +2,9 @@ package store
 
 import "cadastre/registry"
 
+// taskRemovedTLD notes the ROID of a TLD that is gone, by which the past finds it.
+const taskRemovedTLD TaskKind = 193
+
 // HasNames says whether anybody has a name under the TLD, or has applied for one, as far as names are counted.
 func (tx *ReadTx) HasNames(tld registry.DomainName) bool {
 	return tx.anyRow(tableNameCount.key().str(string(tld)))
@@ -20,6 +23,7 @@ func (tx *ReadTx) CountPublished(tld registry.DomainName, limit int) (count int)
 func (tx *Tx) RemoveTLD(t *registry.TLD) {
 	tx.del(tableTLD.key().tail(string(t.Name)))
 	tx.addHistory(registry.KindTLD, t.ROID, string(t.Name), nil)
+	tx.PutTask(taskRemovedTLD, string(t.ROID), "")
 	for _, part := range []table{tableZone, tableZoneChain, tableResign, tableResignOf, tableJournal, tableForeignKey} {
 		tx.delSome(part.key().str(string(t.Name)), journalWindow)
 	}

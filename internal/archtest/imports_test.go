@@ -34,7 +34,7 @@ func rules() []rule {
 		{"zone", []string{"registry", "idn", "internal", "policy", "store"}, "zone content is a pure function of objects"},
 		{"disclose", []string{"registry", "idn", "internal", "policy", "store", "zone"}, "who sees what is decided once, below the protocols that show it"},
 		{"listing", []string{"registry", "idn", "internal", "policy", "store", "disclose"}, "a list is the same on every edge and on the command line"},
-		{"escrow", []string{"registry", "idn", "internal", "policy", "store", "disclose"}, "a deposit is made from the state alone, so that every node makes the same"},
+		{"escrow", []string{"registry", "idn", "internal", "policy", "store", "disclose", "zone"}, "a deposit is made from the state alone, so that every node makes the same"},
 		{"report/meter", []string{"registry", "internal", "store", "disclose", "report", "fsm/fsmpb"}, "every edge counts here, in the form in which ticks carry it"},
 		{"report", []string{"registry", "idn", "internal", "store", "listing"}, "a report is made from the state alone, so that every node makes the same"},
 		{"history", slices.Concat(level1, []string{"fsm", "disclose"}), "the past reads the same on the command line and in the console"},
