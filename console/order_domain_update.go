@@ -271,7 +271,7 @@ func findUsersOfServer(o *ordering) (names []listing.NamedDomain, err error) {
 		return nil, invalid("old", err.Error())
 	}
 	read := 0
-	o.tx.EachHostUser(old, func(name registry.DomainName) bool {
+	take := func(name registry.DomainName) bool {
 		if read++; len(names) == maxOrderNames || read > maxDueScan {
 			o.notes = []string{"More names may use it. Repeat this afterwards, or export them from the list of domains and use “Change many names”."}
 			return false
@@ -280,9 +280,11 @@ func findUsersOfServer(o *ordering) (names []listing.NamedDomain, err error) {
 			names = append(names, listing.NamedDomain{Name: name})
 		}
 		return true
-	})
+	}
+	o.tx.EachHostUser(old, take)
+	o.tx.EachAttributeUser(old, take)
 	if len(names)+len(o.notes) == 0 {
-		return nil, invalid("old", "None of your names uses the host "+string(old))
+		return nil, invalid("old", "None of your names uses "+string(old))
 	}
 	return names, nil
 }

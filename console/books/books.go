@@ -111,7 +111,8 @@ func (b *Books) followTransfer(tx *store.ReadTx, row *store.LedgerRow) {
 	}
 }
 
-// AskedOf returns the names that other registrars ask of this one, in no order. The state has the last word on each.
+// AskedOf returns the names that other registrars ask of this one, in no order. It is a hint for pages that cannot scan: the ledger does not
+// show a request that came with an import, or that has followed its domain in the move of a registrar.
 func (b *Books) AskedOf(id registry.RegistrarID) (names []registry.DomainName) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
