@@ -66,14 +66,20 @@ func entryColumns() []column {
 	}
 }
 
+// accountNameCell leads to the domain only for those who may open it.
+func accountNameCell(name string, isLinked bool) cell {
+	c := objectCell(registry.KindDomain, name)
+	if !isLinked {
+		c.URL = ""
+	}
+	return c
+}
+
 func entryRow(e *report.Entry, isLinked bool) row {
 	number := strconv.FormatUint(e.Number, 10)
 	what, _ := entryWords(e.Kind)
-	name, amount := cell{Text: idn.Display(e.Object), Value: e.Object, Class: "m"}, moneyCell(e.ChangeMinor)
+	name, amount := accountNameCell(e.Object, isLinked), moneyCell(e.ChangeMinor)
 	amount.Text = signedAmount(e.ChangeMinor)
-	if isLinked && e.Object != "" {
-		name.URL = pathTo("domains", e.Object)
-	}
 	var years, undoes cell
 	if e.Years > 0 {
 		years = cell{Text: counted(e.Years, "year", "years"), Value: formatCount(e.Years), Class: "nw"}

@@ -103,10 +103,7 @@ func accountRenewals(v *visit, r *registry.Registrar) (*list, error) {
 				if !tld.Policy.AutoRenew {
 					then = cell{Text: "Deleted unless renewed", Class: "st warn"}
 				}
-				name := cell{Text: idn.Display(string(d.Name)), Value: string(d.Name), Class: "m"}
-				if isLinked {
-					name.URL = pathTo("domains", string(d.Name))
-				}
+				name := accountNameCell(string(d.Name), isLinked)
 				at.sumMinor += prices.RenewMinor(1)
 				return yield(row{Cursor: at.shown(d.Name), Key: string(d.Name), Cells: []cell{
 					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, moneyCell(prices.RenewMinor(1)), moneyCell(at.sumMinor),

@@ -10,7 +10,6 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn"
 	"cadastre/registry"
 )
 
@@ -33,7 +32,7 @@ func (v *visit) exchange(request *fsmpb.RequestID, body eppxml.Body, extensions 
 		}
 		command.Extensions = append(command.Extensions, element)
 	}
-	from := &DeskSender{Registrar: v.Registrar, Name: v.Name, Reason: v.reason(), Request: request}
+	from := &DeskSender{Registrar: v.Registrar, Name: v.Name, Reason: v.reason(), Request: request, Seen: v.seen}
 	answer, err := eppxml.ParseResponse(v.server.cfg.Desk.Exchange(v.ctx, from, eppxml.AppendCommand(nil, command)))
 	if err != nil || answer.OK() {
 		return answer, err
@@ -197,12 +196,7 @@ func (i *orderItem) rows(isAlone bool) []difference {
 }
 
 // shownOrderName has both forms of an internationalised name, so that nobody pays for one that only looks alike.
-func shownOrderName(name string) string {
-	if shown := idn.Display(name); shown != name {
-		return shown + " (" + name + ")"
-	}
-	return name
-}
+func shownOrderName(name string) string { return objectCell(registry.KindDomain, name).Text }
 
 func (o *ordering) planOf(items []*orderItem, balanceMinor int64) *plan {
 	p, possible, sum := &plan{Notes: o.notes, Dangerous: o.isDangerous}, possibleItems(items), int64(0)

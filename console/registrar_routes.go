@@ -24,12 +24,13 @@ type Desk interface {
 	Certificate(id registry.RegistrarID, content []byte) (*x509.Certificate, error)
 }
 
-// DeskSender is who sends a command, and why. Request, if set, makes it happen once.
+// DeskSender is who sends a command, and why. Request, if set, makes it happen once, and Seen only to that version of an object.
 type DeskSender struct {
 	Registrar registry.RegistrarID
 	Name      string
 	Reason    string
 	Request   *fsmpb.RequestID
+	Seen      *fsmpb.Seen
 }
 
 // forTechnicians and forAccountants admit those people of a registrar, and staff with the role, if one is given. An account reaches over all TLDs.

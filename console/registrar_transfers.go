@@ -115,7 +115,7 @@ func (v *visit) transferCells(kind, name string, t *registry.Transfer) []cell {
 		object.URL, stop = "", answer("Cancel")
 	}
 	return []cell{
-		object, {Text: string(t.Losing)}, {Text: string(t.Requester)}, {Text: formatMinute(t.RequestedAt), Value: formatISO(t.RequestedAt)},
+		object, {Text: string(t.Losing)}, {Text: string(t.Requester)}, minuteCell(t.RequestedAt),
 		{Text: formatMinute(t.ActAt), Value: formatISO(t.ActAt), Class: "st wait"}, agree, stop,
 	}
 }

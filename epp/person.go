@@ -16,12 +16,14 @@ type Person struct {
 	Reason    string
 	// Request makes a command that is sent again happen once; nil: each is a new one.
 	Request *fsmpb.RequestID
+	// Seen, if set, is the version of the object on which the person builds.
+	Seen *fsmpb.Seen
 }
 
 func (p *Person) sign(command *fsmpb.Command) {
 	command.Actor.Person = p.Name
 	if command.GetAuthInfoFailure() == nil { // every wrong guess counts, also under the same request
-		command.Reason, command.RequestId = strings.ToValidUTF8(p.Reason, "\uFFFD"), p.Request
+		command.Reason, command.RequestId, command.Seen = strings.ToValidUTF8(p.Reason, "\uFFFD"), p.Request, p.Seen
 	}
 }
 
