@@ -181,7 +181,7 @@ soak-faults: build ## All faults of processes, networks and disks at random unde
 	nice -n 10 $(GO) run ./bench/soakfaults -bin $(BIN) -time $(SOAK_TIME)
 
 .PHONY: test-escrow
-test-escrow: ## Deposits from real nodes that are killed at each step, to a server that fails, fills and hangs; five minutes, mostly waiting.
+test-escrow: ## Deposits from real nodes that are killed at each step, to a server that fails, fills and hangs; six minutes, mostly waiting.
 	CADASTRE_TEST_ESCROW=1 $(GO) test -count 1 -v -run '^TestEscrow' -timeout 20m ./courier
 
 .PHONY: test-night

@@ -36,9 +36,6 @@ type site struct {
 }
 
 func newSite(t *testing.T, senders ...string) *site {
-	if os.Getenv("CADASTRE_TEST_ESCROW") == "" && !strings.HasPrefix(t.Name(), "TestStory") {
-		t.Skip("SKIPPED: takes minutes; make test-escrow runs it")
-	}
 	s := &site{agent: newAgent(t), binary: os.Getenv("CADASTRE_TEST_BINARY"), day: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
 	if s.binary == "" {
 		s.binary = must(devcluster.Build(t.Context(), t.TempDir()))
@@ -158,6 +155,7 @@ func TestStoryOfTheSenderThatWasDownAtMidnight(t *testing.T) {
 
 // TestEscrowNodeKilledAtEveryStep kills the sending process, which stays down until another has delivered.
 func TestEscrowNodeKilledAtEveryStep(t *testing.T) {
+	long(t)
 	t.Parallel()
 	s := newSite(t, "n1", "n2", "n3")
 	key := s.key("registry.asc")
@@ -204,6 +202,7 @@ func TestEscrowNodeKilledAtEveryStep(t *testing.T) {
 
 // TestEscrowAlarms: of a server that fails, fills or hangs, status and the alerting rules tell hours before the deadline.
 func TestEscrowAlarms(t *testing.T) {
+	long(t)
 	t.Parallel()
 	s := newSite(t, "n2")
 	for _, c := range []struct {

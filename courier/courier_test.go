@@ -14,6 +14,13 @@ import (
 	"cadastre/registry"
 )
 
+func long(t *testing.T) {
+	t.Helper()
+	if os.Getenv("CADASTRE_TEST_ESCROW") == "" {
+		t.Skip("SKIPPED: takes long; make test-escrow runs it")
+	}
+}
+
 func has(t *testing.T, text string, parts ...string) {
 	t.Helper()
 	for _, part := range parts {
@@ -77,8 +84,9 @@ func TestDaysAreCaughtUpAndGivenUp(t *testing.T) {
 	}
 }
 
-// TestHundredTLDs: the small ones come first, and one whose recipient fails keeps none waiting.
-func TestHundredTLDs(t *testing.T) {
+// TestEscrowOfAHundredTLDs: the small ones come first, and one whose recipient fails keeps none waiting.
+func TestEscrowOfAHundredTLDs(t *testing.T) {
+	long(t)
 	w := newWorld(t)
 	w.n1.ICANN = nil
 	lost := w.recipient

@@ -69,7 +69,7 @@ func (a *attempt) deliver(ctx context.Context) error {
 			return err
 		}
 		defer parcel.Close()
-		if len(parcel.Findings) > 0 { // their texts may have personal data
+		if len(parcel.Findings) > 0 && !a.deposit.AllRegistrars { // the code alone: texts may have personal data
 			a.log.Warn("ICANN's tests would find fault with the deposit; cadastre escrow write and verify say where", "first_code", parcel.Findings[0].Code)
 		}
 	}

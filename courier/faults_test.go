@@ -67,7 +67,8 @@ func TestNodeSleepsAtEveryStep(t *testing.T) {
 	everyStep(t, func(w *world, _ func()) error { w.finish(w.n2); return nil })
 }
 
-func TestEveryStepFails(t *testing.T) {
+func TestEscrowEveryStepFails(t *testing.T) {
+	long(t)
 	everyStep(t, func(*world, func()) error { return errors.New("failure") })
 }
 
