@@ -167,7 +167,7 @@ func (v *visit) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *books.A
 		Month: sumsOfMonth(r, a.Month(month), v.now), Previous: month.Add(-1), Warning: registry.FormatMinorUnits(r.LowBalanceMinor),
 	}
 	isLinked := v.may("/domains")
-	a.Before(tx, a.Last+1, func(e *report.Entry) bool {
+	a.Before(tx, a.Last+1, 0, func(e *report.Entry) bool {
 		if len(m.Latest.Rows) == accountRows {
 			m.Earlier = withQuery(accountPath(r, "ledger"), "after", m.Latest.Rows[accountRows-1].Cursor)
 			return false

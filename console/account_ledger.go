@@ -15,8 +15,8 @@ import (
 const (
 	// maxAccountScan is after how many rows a search of an account stops, and offers to go on.
 	maxAccountScan = 100_000
-	// statementRows is how many entries a part of a statement has: some six sheets of A4.
-	statementRows = 300
+	// statementRows is how many entries a part of a statement has: some four sheets of A4.
+	statementRows = 200
 )
 
 // entryWords names one entry of a kind, and all of a month.
@@ -47,10 +47,6 @@ func entryWords(kind store.LedgerKind) (one, all string) {
 	}
 }
 
-func moneyCell(minor int64) cell {
-	return cell{Text: formatAmount(minor), Value: registry.FormatMinorUnits(minor), Class: "nw"}
-}
-
 func signedAmount(minor int64) string {
 	if minor > 0 {
 		return "+" + formatAmount(minor)
@@ -78,7 +74,7 @@ func accountNameCell(name string, isLinked bool) cell {
 func entryRow(e *report.Entry, isLinked bool) row {
 	number := strconv.FormatUint(e.Number, 10)
 	what, _ := entryWords(e.Kind)
-	name, amount := accountNameCell(e.Object, isLinked), moneyCell(e.ChangeMinor)
+	name, amount := accountNameCell(e.Object, isLinked), priceCell(e.ChangeMinor)
 	amount.Text = signedAmount(e.ChangeMinor)
 	var years, undoes cell
 	if e.Years > 0 {
@@ -90,7 +86,7 @@ func entryRow(e *report.Entry, isLinked bool) row {
 	}
 	return row{Cursor: number, Cells: []cell{
 		{Text: number, Class: "soft"}, {Text: formatMinute(e.At), Value: formatISO(e.At), Class: "soft nw"}, {Text: what, Value: e.Kind.String()},
-		name, years, amount, moneyCell(e.BalanceMinor), {Text: e.Currency}, undoes,
+		name, years, amount, priceCell(e.BalanceMinor), {Text: e.Currency}, undoes,
 	}}
 }
 
@@ -144,9 +140,13 @@ func (v *visit) searchLedger(a *books.Account, after string, yield func(row) boo
 	if ascii, err := idn.ASCII(search); err == nil {
 		search = ascii
 	}
+	only := store.LedgerRecharge
+	for only > 0 && only.String() != kind {
+		only--
+	}
 	number, _ := strconv.ParseUint(search, 10, 64) // 0 for a name
 	return v.view(func(tx *store.ReadTx) (stop error) {
-		a.Before(tx, before, func(e *report.Entry) bool {
+		a.Before(tx, before, only, func(e *report.Entry) bool {
 			isMeant := strings.HasPrefix(e.Object, search) || number > 0 && (e.Number == number || e.Undoes == number)
 			if e.Number <= span.After || isMeant && (kind == "" || kind == e.Kind.String()) && !yield(entryRow(e, isLinked)) {
 				return false
@@ -196,7 +196,7 @@ func accountMonths(v *visit, r *registry.Registrar) (*list, error) {
 	for month := report.MonthOf(v.now); month >= report.MonthOf(r.CreatedAt); month-- {
 		m := a.Month(month)
 		name := cell{Text: formatTime(m.Begin(), "January 2006"), Value: m.String(), URL: accountPath(r, "statements", m.String())}
-		l.Rows = append(l.Rows, row{Cells: []cell{name, moneyCell(m.OpeningMinor), moneyCell(m.ClosingMinor)}})
+		l.Rows = append(l.Rows, row{Cells: []cell{name, priceCell(m.OpeningMinor), priceCell(m.ClosingMinor)}})
 	}
 	return l, nil
 }

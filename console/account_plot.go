@@ -59,7 +59,7 @@ func plotBalance(r *registry.Registrar, a *books.Account, now time.Time) *balanc
 	for i, minor := range balances {
 		points = append(points, fmt.Sprint(x(i), y(minor)))
 		if (balancePastDays-i)%7 == 0 {
-			p.Weeks.Rows = append(p.Weeks.Rows, row{Cells: []cell{{Text: formatDay(first.AddDate(0, 0, i))}, moneyCell(minor)}})
+			p.Weeks.Rows = append(p.Weeks.Rows, row{Cells: []cell{{Text: formatDay(first.AddDate(0, 0, i))}, priceCell(minor)}})
 		}
 	}
 	p.Line = "M" + strings.Join(points, "L")

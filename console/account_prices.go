@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"cadastre/idn"
-	"cadastre/internal/timetext"
 	"cadastre/policy"
 	"cadastre/registry"
 	"cadastre/store"
@@ -19,11 +18,7 @@ func (v *visit) dayFilter(name string, fallback time.Time) (time.Time, error) {
 	if v.value(name) == "" {
 		return fallback, nil
 	}
-	day, err := timetext.Parse(v.value(name))
-	if err != nil {
-		return day, invalid(name, "A day is written as 2027-03-16")
-	}
-	return day, nil
+	return typedTime(name, v.value(name))
 }
 
 func accountPrices(v *visit, r *registry.Registrar) (*list, error) {
@@ -73,7 +68,7 @@ func accountPriceRows(tld *registry.TLD, from time.Time) (rows []row) {
 		rows = append(rows, row{Cells: []cell{
 			{Text: idn.Display(string(tld.Name)), Value: string(tld.Name), Class: "m"}, {Text: formatDay(c.From), Value: formatISO(c.From)},
 			{Text: cmp.Or(c.Class, "standard")}, {Text: tld.Policy.Currency},
-			moneyCell(c.CreatePriceMinor), moneyCell(c.RenewPriceMinor), moneyCell(c.TransferPriceMinor), moneyCell(c.RestorePriceMinor),
+			priceCell(c.CreatePriceMinor), priceCell(c.RenewPriceMinor), priceCell(c.TransferPriceMinor), priceCell(c.RestorePriceMinor),
 		}})
 	}
 	return rows
@@ -106,7 +101,7 @@ func accountRenewals(v *visit, r *registry.Registrar) (*list, error) {
 				name := accountNameCell(string(d.Name), isLinked)
 				at.sumMinor += prices.RenewMinor(1)
 				return yield(row{Cursor: at.shown(d.Name), Key: string(d.Name), Cells: []cell{
-					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, moneyCell(prices.RenewMinor(1)), moneyCell(at.sumMinor),
+					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, priceCell(prices.RenewMinor(1)), priceCell(at.sumMinor),
 				}})
 			})
 		},

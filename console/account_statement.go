@@ -69,7 +69,7 @@ func (v *visit) eachEntryOf(a *books.Account, m *books.Month, after string, fn f
 
 func (page *statementView) readEntries(v *visit, a *books.Account) error {
 	balance := func(text string, minor int64) row {
-		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: moneyCell(minor), 8: {}}}
+		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: priceCell(minor), 8: {}}}
 	}
 	m, first := &page.Month.Month, "Opening balance"
 	if v.value("after") != "" {

@@ -66,6 +66,12 @@ func registrarMenu(home string) []menuGroup {
 			{Text: "Messages", URL: home + "/messages", count: waitingMessages},
 			{Text: "Transfers", URL: home + "/transfers", count: waitingTransfers},
 		}},
+		{"Money", []menuItem{
+			{Text: "Ledger", URL: home + "/ledger"},
+			{Text: "Statements", URL: home + "/statements"},
+			{Text: "Renewals", URL: home + "/renewals"},
+			{Text: "Prices", URL: home + "/prices"},
+		}},
 		{"Connection", []menuItem{
 			{Text: "Access", URL: home + "/access"},
 			{Text: "Commands", URL: home + "/commands"},

@@ -63,12 +63,11 @@ func (v *visit) eachMessage(r *registry.Registrar, after string, yield func(row)
 			if err != nil {
 				return err
 			}
-			number, text := strconv.FormatUint(n, 10), cell{Text: m.Text}
+			number, at := strconv.FormatUint(n, 10), minuteCell(m.At)
 			if !v.isStaff() {
-				text.URL = m.Path
+				at.URL = m.Path
 			}
-			at := cell{Text: formatMinute(m.At), Value: formatISO(m.At), Class: "soft nw"}
-			if !yield(row{Cursor: number, Cells: []cell{{Text: number, Class: "soft"}, at, {Text: m.Key}, text}}) {
+			if !yield(row{Cursor: number, Cells: []cell{{Text: number, Class: "soft"}, at, {Text: m.Key}, {Text: m.Text}}}) {
 				break
 			}
 		}

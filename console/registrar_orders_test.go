@@ -1,6 +1,8 @@
 package console_test
 
 import (
+	"crypto/ed25519"
+	"encoding/base64"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -179,8 +181,9 @@ func TestStatementAddsUpOverItsParts(t *testing.T) {
 	s.run(t, "clock", "set", "2027-05-02T00:00:00Z")
 	const at = "/registrars/registrar-a/statements/"
 	m.get(at+"2027-03").has("Opening balance 0.00", "Closing balance 999,990.00")
-	m.get(at+"2027-04").has("Registrations 310 −3,100.00", "Opening balance 999,990.00", "Carried forward 996,990.00").
-		follow("Later").has("Brought forward 996,990.00", "n300.example", "Closing balance 996,890.00").lacks("n299")
+	m.get(at+"2027-04").has("Registrations 310 −3,100.00", "Opening balance 999,990.00", "Carried forward 997,990.00").
+		follow("Later").has("Brought forward 997,990.00", "n200.example", "Closing balance 996,890.00").lacks("n199")
+	m.get(at + "2027-03").follow("Payments").has("+1,000,000.00 1,000,000.00")
 	m.get(at+"2027-05").has("Opening balance 996,890.00", "Closing balance 996,890.00")
 	m.get(at + "2027-04.csv").has("closing balance,,,,996890.00")
 	m.get("/").follow("Earlier").has("n293.example 1 year −10.00 997,050.00").follow("Earlier").has("n243.example 1 year −10.00 997,550.00")
@@ -223,5 +226,31 @@ func TestTestRegistryHasItsOwnClockAndNames(t *testing.T) {
 	if out, err := s.Run(t.Context(), there("epp", "--dev", s.Dir(), "-r", "registrar-b", "--id", "registrar-a", "poll")...); err == nil {
 		t.Errorf("another registrar got in: %s", out)
 	}
+	a.get("/registrars/registrar-a/access").follow("Remove").has("It is the last one").submit("Remove").has("no program can log in")
+	if out, err := s.Run(t.Context(), there("epp", "--dev", s.Dir(), "poll")...); err == nil {
+		t.Errorf("a certificate that was removed got in: %s", out)
+	}
 	a.get("/test").follow("Start afresh").submit("Empty").has("It is 16 Mar 2027", login[2]).lacks("trial.example")
+}
+
+func TestOrdersFollowTheRulesOfTheirTLD(t *testing.T) {
+	long(t)
+	s := newSite(t, 1)
+	rules := strings.NewReplacer("example", "keys", "EXAMPLE", "KEYS", "host_attributes = false", "host_attributes = true",
+		"key_data_interface = false", "key_data_interface = true", "launch_phases = []", "").Replace(s.run(t, "tld", "show", "example"))
+	file := filepath.Join(t.TempDir(), "keys.toml")
+	must(t, os.WriteFile(file, []byte(regexp.MustCompile(`(?m)^(revision|sacrificial_domain) .*`).ReplaceAllString(rules, "")+"\n[[launch_phases]]\ntype = 'landrush'\n"), 0o600))
+	s.run(t, "tld", "apply", "-f", file, "--yes")
+	s.run(t, "registrar", "set", "registrar-a", "--add-tld", "keys")
+	a, key := s.as(t, "tech-a"), base64.StdEncoding.EncodeToString(ed25519.NewKeyFromSeed(make([]byte, 32))[32:])
+	a.order("domain/create", "name", "a.keys", "registrant", "holder-a", "phase", "landrush", "ns", "ns.a.keys 192.0.2.1, ns.old.invalid", "ds", "257 3 15 "+key).
+		submit("Register").has("Registered")
+	a.order("domain/replace-ns", "old", "ns.old.invalid", "new", "ns.new.invalid").submit("Change").has("Changed")
+	a.order("domain/update?name=a.keys", "ns", "ns.a.keys 192.0.2.2 ns.new.invalid").submit("Change").has("Changed")
+	holdsAll(t, s.epp(t, "registrar-a", "info", "domain", "a.keys", "--xml"), key, "192.0.2.2", "ns.new.invalid")
+	a.get("/test").submit("Start one").is(200)
+
+	s.run(t, "domain", "lock", "a.keys", "--reason", "asked for")
+	a.order("domain/unlock", "name", "a.keys").submit("Ask", "reason", "move").has("a colleague has to ask")
+	s.as(t, "manager-a").order("domain/unlock", "name", "a.keys").submit("Ask", "reason", "move").has("The lock is lifted")
 }

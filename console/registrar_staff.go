@@ -64,7 +64,7 @@ func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
 	}
 	return row{Cursor: string(r.ID), Cells: []cell{
 		{Text: string(r.ID), URL: accountPath(r), Class: "m"}, {Text: r.Name}, state, {Text: formatCount(names), Value: fmt.Sprint(names)},
-		{Text: formatCount(messages), Value: fmt.Sprint(messages)}, moneyCell(r.CreditLimit), moneyCell(balance), {Text: r.Currency},
+		{Text: formatCount(messages), Value: fmt.Sprint(messages)}, priceCell(r.CreditLimit), priceCell(balance), {Text: r.Currency},
 	}}
 }
 
@@ -212,7 +212,7 @@ func registrarCreation(v *visit) (*change, error) {
 	}
 	c.Plan = func() (*plan, error) {
 		create := &fsmpb.RegistrarCreate{
-			Id: v.value("id"), Name: v.value("name"), Email: v.value("email"), Currency: v.value("currency"), Tlds: v.values("tld"), Roid: rand.Text()[:16],
+			Id: v.value("id"), Name: v.value("name"), Email: v.value("email"), Currency: v.value("currency"), Tlds: v.values("tld"), Roid: randomROIDPart(),
 		}
 		command := &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: create}}
 		p := &plan{Button: "Add " + create.GetName(), Do: v.withNewPassword(command, &create.PasswordHash, pathTo("registrars", create.GetId()))}

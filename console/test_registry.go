@@ -58,7 +58,7 @@ func testRegistryRoutes() []route {
 }
 
 func testHead(title, how string) head {
-	return head{Title: title, How: how, Tab: "Test registry", Band: "Test registry: nothing here is real"}
+	return head{Title: title, How: how, Tab: "Test registry", Band: "Test registry: nothing on this page is real"}
 }
 
 func (v *visit) testRegistry() (*TestRegistry, error) {

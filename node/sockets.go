@@ -39,6 +39,10 @@ func (c *Config) listening() (list []listener) {
 	if c.Console.Listen != "" {
 		add("console.listen", "tcp", c.Console.Listen)
 		add("console.cert_listen", "tcp", c.Console.CertListen)
+		host, _, _ := net.SplitHostPort(c.Console.Listen) // it was checked
+		for i := range c.Console.TestRegistries {
+			add("console.test_port", "tcp", net.JoinHostPort(host, strconv.Itoa(c.Console.TestPort+i)))
+		}
 	}
 	add("metrics.listen", "tcp", c.Metrics.Listen)
 	for _, address := range c.DNS.Listen {

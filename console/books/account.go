@@ -65,20 +65,30 @@ func (a *Account) After(tx *store.ReadTx, number uint64, fn func(*report.Entry) 
 	})
 }
 
-// Before calls fn for the entries before the row of the number, newest first, until it returns false.
-func (a *Account) Before(tx *store.ReadTx, number uint64, fn func(*report.Entry) bool) {
-	from := mark{a.Last, a.BalanceMinor}
-	if next := a.markAfter(number); next < len(a.marks) {
-		from = a.marks[next]
-	}
-	tx.AccountRowsBefore(a.name, from.number+1, func(row *store.LedgerRow) bool {
-		if row.Currency != a.currency {
-			return true
+// Before calls fn for the entries before the row of the number, newest first, until it returns false. With a kind other than 0 it leaves out
+// the stretches that have none of it.
+func (a *Account) Before(tx *store.ReadTx, number uint64, kind store.LedgerKind, fn func(*report.Entry) bool) {
+	for i, goOn := a.markAfter(number), true; i >= 0 && goOn; i-- {
+		from, end := mark{a.Last, a.BalanceMinor, a.kinds}, uint64(0)
+		if i < len(a.marks) {
+			from = a.marks[i]
 		}
-		entry := &report.Entry{LedgerRow: row, ChangeMinor: a.changeMinor(row), BalanceMinor: from.balanceMinor}
-		from.balanceMinor -= entry.ChangeMinor
-		return row.Number >= number || fn(entry)
-	})
+		if i > 0 {
+			end = a.marks[i-1].number
+		}
+		if kind != 0 && from.kinds&(1<<kind) == 0 {
+			continue
+		}
+		tx.AccountRowsBefore(a.name, from.number+1, func(row *store.LedgerRow) bool {
+			if row.Number <= end || row.Currency != a.currency {
+				return row.Number > end
+			}
+			entry := &report.Entry{LedgerRow: row, ChangeMinor: a.changeMinor(row), BalanceMinor: from.balanceMinor}
+			from.balanceMinor -= entry.ChangeMinor
+			goOn = row.Number >= number || fn(entry)
+			return goOn
+		})
+	}
 }
 
 func (a *Account) markAfter(number uint64) int {

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// rowsPerMark is how many rows are read at most to learn the balance at any row; a million rows keep 64 KB of marks.
+	// rowsPerMark is how many rows are read at most to learn the balance at any row; a million rows keep 96 KB of marks.
 	rowsPerMark = 256
 	// KeptDays is how many of an account's latest days with entries are known.
 	KeptDays = 92
@@ -41,6 +41,8 @@ type Day struct {
 type mark struct {
 	number       uint64
 	balanceMinor int64
+	// kinds has a bit for each kind of the rows since the mark before.
+	kinds uint64
 }
 
 type accountKey struct {
@@ -57,6 +59,7 @@ type Account struct {
 	Days         []Day
 	marks        []mark
 	rows         int
+	kinds        uint64 // since the last mark
 }
 
 // Books are the accounts of all registrars. The zero value has read nothing.
@@ -163,7 +166,8 @@ func (a *Account) add(row *store.LedgerRow) {
 	}
 	month.ByKind[row.Kind].Count++
 	month.ByKind[row.Kind].Minor += change
+	a.kinds |= 1 << row.Kind
 	if a.rows++; a.rows%rowsPerMark == 0 {
-		a.marks = append(a.marks, mark{a.Last, a.BalanceMinor})
+		a.marks, a.kinds = append(a.marks, mark{a.Last, a.BalanceMinor, a.kinds}), 0
 	}
 }

@@ -66,8 +66,9 @@ func TestBalanceAtAnyRowFromBothSides(t *testing.T) {
 				return false
 			}
 			a.After(tx, odd-1, first)
-			a.Before(tx, odd+1, first)
-			a.Before(tx, odd+2, first)
+			a.Before(tx, odd+1, 0, first)
+			a.Before(tx, odd+2, store.LedgerCreate, first)
+			a.Before(tx, odd+2, store.LedgerRefund, first) // reads nothing
 			if want := -100 * int64(odd+1) / 2; !slices.Equal(got, []int64{want, want, want}) {
 				t.Errorf("balances after row %d: %v, want %d", odd, got, want)
 			}
@@ -90,14 +91,14 @@ func TestMonthsDaysAndPace(t *testing.T) {
 	})
 }
 
-// BenchmarkPartOfAStatement reads 300 entries from the middle of an account.
+// BenchmarkPartOfAStatement reads 200 entries from the middle of an account.
 func BenchmarkPartOfAStatement(b *testing.B) {
 	st := ledger(b, *ledgerRows, time.Second)
 	begun := time.Now()
 	withAccount(b, st, func(tx *store.ReadTx, a *books.Account) {
 		addingUp := time.Since(begun)
 		for b.Loop() {
-			a.After(tx, a.Last/2, func(e *report.Entry) bool { return e.Number < a.Last/2+600 })
+			a.After(tx, a.Last/2, func(e *report.Entry) bool { return e.Number < a.Last/2+400 })
 		}
 		b.ReportMetric(addingUp.Seconds(), "s/start")
 	})
