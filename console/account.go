@@ -172,7 +172,7 @@ func (v *visit) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *books.A
 			m.Earlier = withQuery(accountPath(r, "ledger"), "after", m.Latest.Rows[accountRows-1].Cursor)
 			return false
 		}
-		m.Latest.Rows = append(m.Latest.Rows, entryRow(e, isLinked))
+		m.Latest.Rows = append(m.Latest.Rows, entryRow(e, isLinked && v.seesChargedName(tx, e)))
 		return true
 	})
 	return m

@@ -71,6 +71,12 @@ func accountNameCell(name string, isLinked bool) cell {
 	return c
 }
 
+// seesChargedName is false for a name that was only applied for, is gone, or is another registrar's by now.
+func (v *visit) seesChargedName(tx *store.ReadTx, e *report.Entry) bool {
+	d, found := tx.Domain(registry.DomainName(e.Object))
+	return found && v.seesRegistrar(d.Sponsor)
+}
+
 func entryRow(e *report.Entry, isLinked bool) row {
 	number := strconv.FormatUint(e.Number, 10)
 	what, _ := entryWords(e.Kind)
@@ -136,7 +142,8 @@ func (v *visit) searchLedger(a *books.Account, after string, yield func(row) boo
 	if err != nil {
 		return err
 	}
-	search, kind, isLinked, read := strings.ToLower(v.value("q")), v.value("kind"), v.may("/domains"), 0
+	search, kind, read := strings.ToLower(v.value("q")), v.value("kind"), 0
+	isLinked := v.may("/domains") && strings.HasSuffix(v.r.URL.Path, "/ledger") // exports are spared the look-ups
 	if ascii, err := idn.ASCII(search); err == nil {
 		search = ascii
 	}
@@ -148,7 +155,7 @@ func (v *visit) searchLedger(a *books.Account, after string, yield func(row) boo
 	return v.view(func(tx *store.ReadTx) (stop error) {
 		a.Before(tx, before, only, func(e *report.Entry) bool {
 			isMeant := strings.HasPrefix(e.Object, search) || number > 0 && (e.Number == number || e.Undoes == number)
-			if e.Number <= span.After || isMeant && (kind == "" || kind == e.Kind.String()) && !yield(entryRow(e, isLinked)) {
+			if e.Number <= span.After || isMeant && (kind == "" || kind == e.Kind.String()) && !yield(entryRow(e, isLinked && v.seesChargedName(tx, e))) {
 				return false
 			}
 			if read++; read == maxAccountScan {
