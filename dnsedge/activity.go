@@ -1,115 +1,102 @@
 package dnsedge
 
 import (
+	"slices"
 	"sync"
-	"sync/atomic"
 
 	"cadastre/registry"
 )
 
-// udpTallies is how many workers count for one zone without sharing a cache line.
-const udpTallies = 32
+// zoneNumber stands for all versions of a zone in the tallies of a server; 0 for none of its zones.
+type zoneNumber uint32
 
-// tally counts queries about one zone, each in one of the two. A nil one, for a query about none of ours, counts nothing.
-type tally struct {
-	responded, dropped atomic.Uint64
-	_                  [48]byte
-}
-
-func (t *tally) note(isResponded bool) {
-	switch {
-	case t == nil:
-	case isResponded:
-		t.responded.Add(1)
-	default:
-		t.dropped.Add(1)
+func (z *Zone) countsAs() zoneNumber {
+	if z == nil {
+		return 0
 	}
+	return z.number
 }
 
-// noteResponded counts replies that left together, with one write for each run of the same zone.
-func noteResponded(tallies []*tally) {
-	for len(tallies) > 0 {
-		t, run := tallies[0], 1
-		for run < len(tallies) && tallies[run] == t {
-			run++
-		}
-		if t != nil {
-			t.responded.Add(uint64(run))
-		}
-		tallies = tallies[run:]
-	}
-}
-
-// noteDropped counts replies that could not be sent, and takes them off the list.
-func noteDropped(tallies []*tally) {
-	for _, t := range tallies {
-		t.note(false)
-	}
-	clear(tallies)
-}
-
-// zoneTallies outlive the versions of a zone: those of the workers for UDP, and last the one for all streams.
-type zoneTallies [udpTallies + 1]tally
-
-// tally returns where queries about the zone are counted.
-func (z *Zone) tally(transport Transport, worker int) *tally {
-	switch {
-	case z == nil || z.tallies == nil:
-		return nil
-	case transport == UDP:
-		return &z.tallies[uint(worker)%udpTallies]
-	default:
-		return &z.tallies[udpTallies]
-	}
-}
-
-// tally returns where a query on the slow path is counted.
-func (q *slowQuery) tally() *tally {
+func (q *slowQuery) countsAs() zoneNumber {
 	var a lookahead
 	a.read(q.message, q.view)
-	return a.zone.tally(q.transport, 0)
+	return a.zone.countsAs()
 }
 
-// activity has the tallies of all zones that a server ever had.
-type activity struct {
+// zoneCount is small, so that those of many zones stay in the processor's cache; it is drained every second.
+type zoneCount struct{ received, responded uint32 }
+
+// tally counts the queries of one socket by zone. One lock for a batch costs less than an atomic addition for each query.
+type tally struct {
 	mu    sync.Mutex
-	zones map[string]*zoneTallies
+	zones []zoneCount // by zoneNumber
 }
 
-// attach gives the new zones of a view their tallies, before it is served.
-func (a *activity) attach(view *View) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.zones == nil {
-		a.zones = map[string]*zoneTallies{}
+// note counts a query for each number.
+func (t *tally) note(isResponded bool, numbers ...zoneNumber) {
+	if len(numbers) == 0 {
+		return
 	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, n := range numbers {
+		for int(n) >= len(t.zones) {
+			t.zones = append(t.zones, zoneCount{})
+		}
+		count := &t.zones[n]
+		count.received++
+		if isResponded {
+			count.responded++
+		}
+	}
+}
+
+func (t *tally) drain() []zoneCount {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	counts := slices.Clone(t.zones)
+	clear(t.zones)
+	return counts
+}
+
+// zoneNumbers has the zones that a server ever had, from number 1 on.
+type zoneNumbers struct {
+	mu   sync.Mutex
+	tlds []string
+}
+
+// assign numbers the new zones of a view, before it is served.
+func (n *zoneNumbers) assign(view *View) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
 	for _, z := range view.zones {
-		if a.zones[z.tld] == nil {
-			a.zones[z.tld] = new(zoneTallies)
+		if z.number != 0 {
+			continue
 		}
-		if z.tallies == nil {
-			z.tallies = a.zones[z.tld]
+		if !slices.Contains(n.tlds, z.tld) {
+			n.tlds = append(n.tlds, z.tld)
 		}
+		z.number = zoneNumber(1 + slices.Index(n.tlds, z.tld))
 	}
 }
 
-// DrainActivity hands over how many queries about each zone were received and responded to since the last call.
+// DrainActivity hands over how many queries about each zone were received and responded to since the last call. It may be called at any
+// time after Listen.
 func (s *Server) DrainActivity(add func(tld string, what registry.Activity, count uint64)) {
-	s.activity.mu.Lock()
-	defer s.activity.mu.Unlock()
-	for tld, all := range s.activity.zones {
-		drain := func(tallies []tally, asReceived, asResponded registry.Activity) {
-			var responded, dropped uint64
-			for i := range tallies {
-				responded += tallies[i].responded.Swap(0)
-				dropped += tallies[i].dropped.Swap(0)
-			}
-			if responded+dropped > 0 {
-				add(tld, asReceived, responded+dropped)
-				add(tld, asResponded, responded)
+	s.numbers.mu.Lock()
+	defer s.numbers.mu.Unlock()
+	drain := func(t *tally, received, responded registry.Activity) {
+		for n, count := range t.drain() {
+			if n > 0 && count.received > 0 {
+				add(s.numbers.tlds[n-1], received, uint64(count.received))
+				add(s.numbers.tlds[n-1], responded, uint64(count.responded))
 			}
 		}
-		drain(all[:udpTallies], registry.ActivityUDPReceived, registry.ActivityUDPResponded)
-		drain(all[udpTallies:], registry.ActivityTCPReceived, registry.ActivityTCPResponded)
+	}
+	for _, w := range s.udp {
+		drain(&w.counters.tally, registry.ActivityUDPReceived, registry.ActivityUDPResponded)
+	}
+	for _, t := range s.tcp {
+		drain(&t.counters.tally, registry.ActivityTCPReceived, registry.ActivityTCPResponded)
 	}
 }

@@ -57,9 +57,9 @@ func benchActivity(b *testing.B, zoneCount int) {
 		}
 		began := time.Now()
 		for i, z := range asked { // first, so that it finds the caches cold
-			w.tallies[i] = z.tally(UDP, w.number)
+			w.zones[i] = z.countsAs()
 		}
-		noteResponded(w.tallies[:])
+		w.counters.tally.note(true, w.zones[:]...)
 		counted := time.Now()
 		clock := time.Since(counted)
 		_ = w.raw.Read(w.receiveFn)

@@ -47,14 +47,14 @@ func (r *Responder) Respond(dst, query []byte, view *View, from Client) []byte {
 	return reply
 }
 
-func (r *Responder) respond(dst, query []byte, view *View, from *Client) ([]byte, outcome, *tally) {
+func (r *Responder) respond(dst, query []byte, view *View, from *Client) ([]byte, outcome, zoneNumber) {
 	var a lookahead
 	a.read(query, view)
 	a.locate()
 	a.touch()
 	a.find()
 	reply, o := r.reply(dst, query, view, from, &a)
-	return reply, o, a.zone.tally(from.Transport, 0)
+	return reply, o, a.zone.countsAs()
 }
 
 // reply is respond for a query whose place is known.

@@ -49,7 +49,7 @@ type Server struct {
 	noting     sync.Mutex    // see noteSerials
 	loaded     chan struct{} // closed once there is a view
 	panics     *panics.Guard
-	activity   activity
+	numbers    zoneNumbers
 
 	// Set by Listen, before Run.
 	addrs []netip.AddrPort
@@ -239,7 +239,7 @@ func (s *Server) Run(ctx context.Context) error {
 func (s *Server) refresh(ctx context.Context, lastRetry time.Duration) time.Duration {
 	began, before := time.Now(), s.view.Load()
 	next, err := s.next(ctx, before)
-	s.activity.attach(next)
+	s.numbers.assign(next)
 	s.view.Store(next)
 	if next != before {
 		s.loads.Add(1)

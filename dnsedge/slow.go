@@ -142,7 +142,7 @@ func (p *slowPath) enqueue(c *counters, q *slowQuery, send func(reply []byte) er
 	default:
 		p.shed.Add(1)
 		c.dropped.Add(1)
-		q.tally().note(false)
+		c.tally.note(false, q.countsAs())
 	}
 }
 
@@ -168,17 +168,17 @@ func (p *slowPath) run(ctx context.Context) error {
 func (p *slowPath) answer(ctx context.Context, job *slowJob) {
 	ctx, cancel := context.WithTimeout(ctx, slowTimeout)
 	defer cancel()
-	if !p.serve(ctx, job.handler, job.query, counted(job.counters, job.send)) {
+	if !p.serve(ctx, job.handler, job.query, job.counters, job.send) {
 		job.counters.dropped.Add(1)
 	}
 	p.answered.Add(1)
 }
 
 // serve has a handler answer. After a fault of the program there is no answer.
-func (p *slowPath) serve(ctx context.Context, handler slowHandler, q *slowQuery, send func(reply []byte) error) (answered bool) {
+func (p *slowPath) serve(ctx context.Context, handler slowHandler, q *slowQuery, c *counters, send func(reply []byte) error) (answered bool) {
 	defer p.panics.Catch(nil, "client", q.client)
-	answered = handler.serve(ctx, q, send)
-	q.tally().note(answered)
+	answered = handler.serve(ctx, q, counted(c, send))
+	c.tally.note(answered, q.countsAs())
 	return answered
 }
 
@@ -198,7 +198,7 @@ func (p *slowPath) serveStream(ctx context.Context, t *tcpListener, c *tcpConn, 
 		<-c.free
 		p.shed.Add(1)
 		t.counters.dropped.Add(1)
-		q.tally().note(false)
+		t.counters.tally.note(false, q.countsAs())
 		return false
 	}
 	var k peeked
@@ -219,7 +219,7 @@ func (p *slowPath) serveStream(ctx context.Context, t *tcpListener, c *tcpConn, 
 		defer func() { <-c.free }()
 		defer p.streams.release(client)
 		defer p.answered.Add(1)
-		if !p.serve(ctx, handler, q, counted(&t.counters, send)) {
+		if !p.serve(ctx, handler, q, &t.counters, send) {
 			t.counters.dropped.Add(1)
 			_ = c.raw.Close() // only this says that the answer is not whole
 		}

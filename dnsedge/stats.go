@@ -20,6 +20,7 @@ type counters struct {
 	queryOctets, replyOctets                       atomic.Uint64
 	rcodes                                         [rcodeSlots]atomic.Uint64
 	querySizes, replySizes                         [sizeSlots]atomic.Uint64
+	tally                                          tally
 	_                                              [64]byte
 }
 

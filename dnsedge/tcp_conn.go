@@ -31,7 +31,7 @@ type tcpConn struct {
 	start, end int
 	out        []byte
 	reply      []byte
-	tallies    []*tally // one for each reply in out
+	zones      []zoneNumber // one for each reply in out
 
 	slow sync.WaitGroup // answers on the slow path
 	free chan struct{}  // places for them
@@ -158,7 +158,7 @@ func (t *tcpListener) answerBuffered(ctx context.Context, c *tcpConn) (goesOn bo
 		c.reply = make([]byte, 0, tcpReplyOctets)
 	}
 	valid := true
-	for len(c.tallies) < maxTCPPipelined && len(c.out) < tcpFlushOctets {
+	for len(c.zones) < maxTCPPipelined && len(c.out) < tcpFlushOctets {
 		query, complete, ok := c.frame()
 		if valid = ok; !complete {
 			break
@@ -176,7 +176,7 @@ func (t *tcpListener) answerBuffered(ctx context.Context, c *tcpConn) (goesOn bo
 			}
 			continue
 		}
-		reply, o, tally := t.server.responder.respond(c.reply, query, view, &c.from)
+		reply, o, zone := t.server.responder.respond(c.reply, query, view, &c.from)
 		t.counters.count(len(query), reply, o)
 		if tap := t.server.tap; tap != nil {
 			tap.note(c.from.Transport, c.client, t.local, time.Now(), query, reply)
@@ -188,24 +188,24 @@ func (t *tcpListener) answerBuffered(ctx context.Context, c *tcpConn) (goesOn bo
 		c.reply = reply
 		c.out = binary.BigEndian.AppendUint16(c.out, uint16(len(reply)))
 		c.out = append(c.out, reply...)
-		c.tallies = append(c.tallies, tally)
+		c.zones = append(c.zones, zone)
 	}
 	return t.flush(c) && valid
 }
 
 // flush writes the gathered replies. It returns false if the connection is done with.
 func (t *tcpListener) flush(c *tcpConn) bool {
-	n := uint64(len(c.tallies))
+	n := uint64(len(c.zones))
 	if n == 0 {
 		return true
 	}
 	if !c.write(c.out, t.server.cfg.TCPIOTimeout) {
 		t.counters.failed.Add(n)
-		noteDropped(c.tallies)
+		t.counters.tally.note(false, c.zones...)
 		return false
 	}
-	noteResponded(c.tallies)
-	c.out, c.tallies = c.out[:0], c.tallies[:0]
+	t.counters.tally.note(true, c.zones...)
+	c.out, c.zones = c.out[:0], c.zones[:0]
 	t.counters.responses.Add(n)
 	return true
 }

@@ -58,7 +58,7 @@ type udpWorker struct {
 	ahead            []lookahead // of those that wait
 	recv, send       []mmsghdr
 	recvIov, sendIov []unix.Iovec
-	tallies          [udpBatch]*tally // of those in send
+	zones            [udpBatch]zoneNumber // of those in send
 
 	// How far the present batch is: slots that were read, queries among them that wait, and those that had their turn. isAhead
 	// says that the places of all are known.
@@ -264,7 +264,7 @@ func (w *udpWorker) respond(s *Server, view *View, now time.Time) (done bool) {
 		q, slot := &w.waiting[i], &w.slots[w.waiting[i].slot]
 		w.from.Addr = q.addr
 		reply, o := s.responder.reply(slot.reply[:0], q.query, view, &w.from, &w.ahead[i])
-		tally := w.ahead[i].zone.tally(UDP, w.number)
+		zone := w.ahead[i].zone.countsAs()
 		w.ahead[i].place = place{} // an idle socket must not keep a zone that is gone
 		if limiter := s.limiter.Load(); limiter != nil {
 			reply = limiter.limit(reply, &o, q.addr, limiter.micros(now))
@@ -272,10 +272,10 @@ func (w *udpWorker) respond(s *Server, view *View, now time.Time) (done bool) {
 		w.counters.count(len(q.query), reply, o)
 		w.tapped(s.tap, slot, q.client, now, q.query, reply)
 		if len(reply) > 0 {
-			w.tallies[w.toSend] = tally
+			w.zones[w.toSend] = zone
 			w.queue(slot, &w.recv[q.slot], reply)
 		} else {
-			tally.note(false)
+			w.counters.tally.note(false, zone)
 		}
 	}
 	return true
@@ -417,12 +417,13 @@ func (w *udpWorker) flush() {
 		}
 		if w.errno != 0 && w.errno != unix.EINTR {
 			failed++
-			noteDropped(w.tallies[w.sent : w.sent+1])
+			w.counters.tally.note(false, w.zones[w.sent])
+			w.zones[w.sent] = 0
 			w.sent++
 		}
 	}
-	noteResponded(w.tallies[:w.sent])
-	noteDropped(w.tallies[w.sent:total])
+	w.counters.tally.note(true, w.zones[:w.sent]...)
+	w.counters.tally.note(false, w.zones[w.sent:total]...)
 	w.counters.failed.Add(uint64(failed))
 	w.counters.responses.Add(uint64(total - failed))
 }

@@ -89,7 +89,7 @@ func (w *udpWorker) answer(s *Server, query []byte, from netip.AddrPort, buf []b
 		return
 	}
 	client := Client{Addr: peer.Addr().WithZone(""), Now: uint32(now.Unix())}
-	reply, o, tally := s.responder.respond(buf, message, s.view.Load(), &client)
+	reply, o, zone := s.responder.respond(buf, message, s.view.Load(), &client)
 	if limiter := s.limiter.Load(); limiter != nil {
 		reply = limiter.limit(reply, &o, client.Addr, limiter.micros(time.Now()))
 	}
@@ -98,11 +98,11 @@ func (w *udpWorker) answer(s *Server, query []byte, from netip.AddrPort, buf []b
 		s.tap.note(UDP, peer, w.local, now, message, reply)
 	}
 	if len(reply) == 0 {
-		tally.note(false)
+		w.counters.tally.note(false, zone)
 		return
 	}
 	_, err := w.conn.WriteToUDPAddrPort(reply, from)
-	tally.note(err == nil)
+	w.counters.tally.note(err == nil, zone)
 	if err != nil {
 		w.counters.failed.Add(1)
 		return

@@ -23,8 +23,9 @@ type Owner struct {
 // Zone is one immutable zone at one serial. It is safe for concurrent use.
 type Zone struct {
 	tld    string
-	apex   []byte // wire name
-	labels int    // of the apex
+	apex   []byte     // wire name
+	labels int        // of the apex
+	number zoneNumber // 0 until a server serves it
 	serial uint32
 	negTTL uint32 // of the SOA in negative answers: min(TTL, MINIMUM), RFC 2308 section 3
 	soa    records
@@ -38,8 +39,6 @@ type Zone struct {
 	apexLink, wildLink link
 
 	signedSOA, plainSOA, apexProof, wildProof *template
-
-	tallies *zoneTallies // nil until a server serves it
 }
 
 // denial is how a zone proves absence in its answers.
