@@ -268,7 +268,7 @@ func (n *node) eppConfig() epp.Config {
 	return epp.Config{
 		Addr: n.cfg.EPP.Listen, TLS: n.eppTLS, Identify: identifyRegistrar,
 		ServerID: eppServerID(n.cfg.NodeID), NodeID: n.cfg.NodeID, BootEpoch: n.bootEpoch,
-		Proposer: n.forwarder, Reader: n.forwarder, Viewer: n.store,
+		Proposer: n.forwarder, Reader: n.forwarder, Viewer: n.store, Meter: n.meter,
 		Logger: n.logger.With("service", "epp"), Now: time.Now,
 	}
 }
