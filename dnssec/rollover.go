@@ -233,6 +233,8 @@ func (p *planner) mayBeFirst(k *registry.ZoneKey) bool {
 	switch {
 	case p.Level < registry.Level5 || old == nil || old.State != registry.KeyActive || old.IsAnnounced():
 		return true
+	case !old.DSSeenAt.IsZero(): // the parent did not wait, as when the zone came signed from elsewhere: the key is never announced
+		return true
 	case p.isLost(old):
 		return p.over(k, p.recordsCached(k), "what the zone was without signatures to leave caches")
 	default:
