@@ -13,6 +13,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protojson"
 
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/report"
@@ -62,6 +63,22 @@ func TestWhatWasDueCountsInItsMonth(t *testing.T) {
 	w.requireLast(report.Transactions, "2026-02-01", "deleted-domains-nograce", 1)
 	w.requireLast(report.Transactions, "2026-02-01", "total-domains", 0)
 	w.requireLast(report.Transactions, "2026-03-01", "deleted-domains-nograce", 0)
+}
+
+func TestAttributesCountOnceForEachRegistrar(t *testing.T) {
+	w := newWorld(t)
+	var policy registry.TLDPolicy
+	w.view(func(tx *store.ReadTx) { policy = tx.TLDs()[0].Policy })
+	policy.HostAttributes, policy.SacrificialDomain = true, ""
+	w.must("operator", "tld_put", `"name": "third", "roid": "T3", "policy": %s`, protojson.Format(fsm.PolicyToProto(&policy)))
+	for i, id := range []string{"reg-1", "reg-1", "reg-2"} {
+		w.must("operator", "registrar_update", `"id": %q, "add_tlds": ["third"]`, id)
+		w.must(id, "domain_create", `"name": "d%d.third", "roid": "D", "host_attributes": [{"name": "ns.provider.com"}, {"name": "ns%[1]d.provider.com"}]`, i)
+	}
+	rows := w.rows(report.Request{Kind: report.Transactions, TLD: "third", Month: report.MonthOf(w.now)})
+	if len(rows) != 4 || rows[1][3] != "3" || rows[2][3] != "2" {
+		t.Errorf("want two registrars, with three and two name servers: %q", rows)
+	}
 }
 
 func TestRefusals(t *testing.T) {
