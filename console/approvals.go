@@ -164,12 +164,7 @@ func proposalState(tx *store.ReadTx, p *registry.Proposal) cell {
 		return cell{Text: "Lapsed on " + formatDay(fsm.LapsesAt(tx, p)), Class: "soft"}
 	case fsm.IsOutdated(tx, p):
 		return cell{Text: "The record has changed since", Class: "st stop"}
+	default:
+		return cell{Text: "Has waited for " + roughSpan(tx.LeaderNow().Sub(p.At)), Class: "st wait"}
 	}
-	waited := "less than an hour"
-	if hours := int(tx.LeaderNow().Sub(p.At).Hours()); hours >= 48 {
-		waited = counted(hours/24, "day", "days")
-	} else if hours > 0 {
-		waited = counted(hours, "hour", "hours")
-	}
-	return cell{Text: "Has waited for " + waited, Class: "st wait"}
 }

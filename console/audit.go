@@ -54,7 +54,7 @@ func listChanges(v *visit) (*list, error) {
 		Head: head{Title: "Audit log", How: "Every change that you may see, the latest first. Times are UTC."}, Tabs: v.auditTabs(), NewestFirst: true, Empty: "No change fits.",
 		Filters: []field{
 			{Name: "actor", Label: "Person or registrar"}, {Name: "object", Label: "Object or case"}, {Name: "since", Label: "From", Hint: "YYYY-MM-DD"},
-			{Name: "until", Label: "Until", Hint: "YYYY-MM-DD"}, {Name: "q", Label: "Deed or reason"},
+			{Name: "until", Label: "Until", Hint: "YYYY-MM-DD"}, {Name: "q", Label: "Any words"},
 			{Name: "kind", Label: "Kind", Kind: fieldSelect, Options: append(kinds, option{Value: "cluster"})},
 		},
 		Columns: []column{
@@ -109,11 +109,8 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 			if !v.seesChange(tx, c, q.Actor != "") {
 				return true
 			}
-			deed, reason := words.of(fsm.VerbOf(&c.Cause), c.Kind), v.reasonOf(&c.Cause)
-			if !v.isStaff() && strings.HasPrefix(fsm.VerbOf(&c.Cause), "case_") {
-				deed = "Changed"
-			}
-			if search != "" && !strings.Contains(strings.ToLower(deed+" "+reason), search) {
+			deed, reason := v.deedOf(c, words), v.reasonOf(&c.Cause)
+			if search != "" && !strings.Contains(strings.ToLower(deed.Text+" "+c.Key+" "+reason), search) {
 				return true
 			}
 			kind := c.Kind.String()
@@ -121,7 +118,7 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 				kind = "cluster"
 			}
 			return yield(row{Cursor: cursor(place), Cells: []cell{
-				minuteCell(c.At), {Text: v.doerOf(tx, &c.Cause)}, {Text: deed}, {Text: kind, Class: "soft"}, objectCell(c.Kind, c.Key), {Text: reason},
+				minuteCell(c.At), {Text: v.doerOf(tx, &c.Cause)}, deed, {Text: kind, Class: "soft"}, objectCell(c.Kind, c.Key), {Text: reason},
 				{Text: c.Approver}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)},
 			}})
 		})
@@ -130,6 +127,20 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 		}
 		return err
 	})
+}
+
+// deedOf says what was done, or only proposed. A registrar is not told that it was for a case.
+func (w *viewer) deedOf(c *store.Change, words deedWords) cell {
+	switch verb := fsm.VerbOf(&c.Cause); {
+	case c.Proposal != 0 && verb == "approval_decide":
+		return cell{Text: fmt.Sprint("Decided on proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
+	case c.Proposal != 0:
+		return cell{Text: fmt.Sprint("Made proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
+	case !w.isStaff() && strings.HasPrefix(verb, "case_"):
+		return cell{Text: "Changed"}
+	default:
+		return cell{Text: words.of(verb, c.Kind)}
+	}
 }
 
 // seesChange says whether the viewer sees the object as the change left it. A registrar cannot ask for who else made it.

@@ -155,7 +155,7 @@ func (p *recordPage) delegation() []table {
 }
 
 func algorithmInWords(number uint8) string {
-	return cmp.Or(dns.AlgorithmToString[number], fmt.Sprint(number))
+	return cmp.Or(map[uint8]string{dns.ECDSAP256SHA256: "ECDSA P-256", dns.ECDSAP384SHA384: "ECDSA P-384"}[number], dns.AlgorithmToString[number], fmt.Sprint(number))
 }
 
 // served leads to the names of a server. How many they are is for those who see all of them.

@@ -87,6 +87,9 @@ func (k recordKind) describeDomains(v *visit, tx *store.ReadTx, l *list) {
 	if filter, part, err := k.selection(v, v.value); err == nil && filter.IsAsTheyCame(tx, part) {
 		l.Head.How = "In the order in which they were registered."
 	}
+	if v.value("status") == lockedWithoutCase {
+		l.Head.How = "Names with a lock or hold that staff set by hand, not through a case or a registry lock."
+	}
 	for _, deed := range bulkDeeds() {
 		l.Bulk = append(l.Bulk, link{Text: deed.Verb, URL: deed.Path})
 		l.Head.Actions = append(l.Head.Actions, link{Text: deed.Verb + " pasted names", URL: deed.Path})

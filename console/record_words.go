@@ -37,18 +37,27 @@ func lockWords(status registry.Status) string {
 	}
 }
 
-// locksInWords sums up statuses: "Cannot be deleted, cannot change registrar".
+// locksInWords sums up statuses: "Cannot be changed, deleted or transferred".
 func locksInWords[S ~string](statuses []S) string {
-	var all []string
+	var all, barred []string
 	for _, status := range statuses {
-		if words := lockWords(registry.Status(status)); words != "" && !slices.Contains(all, words) {
+		words := strings.Replace(lockWords(registry.Status(status)), "change registrar", "be transferred", 1)
+		if what, isBarred := strings.CutPrefix(words, "Cannot be "); isBarred {
+			barred = append(barred, what)
+		} else if words != "" && !slices.Contains(all, words) {
 			all = append(all, words)
 		}
 	}
-	for i := 1; i < len(all); i++ {
-		all[i] = strings.ToLower(all[i][:1]) + all[i][1:]
+	slices.Sort(barred)
+	switch barred = slices.Compact(barred); {
+	case len(barred) > 1:
+		all = append(all, "Cannot be "+strings.Join(barred[:len(barred)-1], ", ")+" or "+barred[len(barred)-1])
+	case slices.Contains(barred, "transferred"):
+		all = append(all, lockWords(registry.StatusServerTransferProhibited))
+	case len(barred) == 1:
+		all = append(all, "Cannot be "+barred[0])
 	}
-	return cmp.Or(strings.Join(all, ", "), "No locks")
+	return cmp.Or(strings.Join(all, ". "), "No locks")
 }
 
 // serverLocks returns those of the statuses that staff set and lift.
@@ -144,7 +153,7 @@ func newDeedWords() deedWords {
 		"server_transfer": "Given to another registrar", "server_delete": "Deleted by decision", "lock": "Put under registry lock", "unlock": "Registry lock lifted",
 		"case_open": "Case opened or extended", "case_act": "Measure taken in a case", "case_close": "Case closed", "note_add": "Note written",
 		"contact_disclose": "Personal data seen", "contact_verify": "Identity checked", "tick": "Changed by itself", "tld_put": "Policy set",
-		"person_set": "Roles set", "person_remove": "Person removed", "approval_decide": "Proposal decided", "approval_rules": "Rules for approvals set",
+		"person_set": "Roles set", "person_remove": "Person removed", "approval_rules": "Rules for approvals set",
 		"node_join": "Node joined", "node_update": "Node's address changed", "node_remove": "Node removed", "join_token_create": "Token for a node made",
 		"login_end": "Login ended", "passkey_add": "Passkey added", "passkey_remove": "Passkey removed", "object_import": "Imported",
 		"registrar_password": "Password changed", "registrar_move": "Moved with its registrar's names", "feature_level_raise": "Feature level raised",
@@ -159,9 +168,4 @@ func (words deedWords) of(verb string, kind registry.ObjectKind) string {
 }
 
 // keyInWords turns "name_servers" into "Name servers".
-func keyInWords(key string) string {
-	if key == "" {
-		return ""
-	}
-	return strings.ToUpper(key[:1]) + strings.ReplaceAll(key[1:], "_", " ")
-}
+func keyInWords(key string) string { return upperFirst(strings.ReplaceAll(key, "_", " ")) }

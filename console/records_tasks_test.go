@@ -11,6 +11,7 @@ import (
 func TestTasksOfTheSupportAgent(t *testing.T) {
 	long(t)
 	s := newSite(t, 1)
+	s.run(t, "registrar", "set", "registrar-a", "--name", "Acme Ltd")
 	s.delegate(t, "dark.example")
 	s.run(t, "clock", "advance", "400d")
 	s.epp(t, "registrar-a", "create", "host", "ns1.meadow.example", "--ip", "10.1.2.3")

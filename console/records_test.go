@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"fmt"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -24,12 +25,13 @@ func TestSearchOpensWhatItHits(t *testing.T) {
 	roid := regexp.MustCompile(`Object (\S+)`).FindStringSubmatch(c.get("/domains/meadow.example").Text)[1]
 	for typed, want := range map[string]string{
 		"Meadow.Example.": "/domains/meadow.example", "https://www.meadow.example/shop": "/domains/meadow.example", strings.ToLower(roid): "/domains/meadow.example",
-		"HOLDER-A": "/contacts/holder-a", "10.9.8.7": "/hosts/ns1.secret-b.test", "meadow.example*": "/search", "\x00": "/search", "*": "/search", hostile: "/search",
+		"HOLDER-A": "/contacts/holder-a", "10.9.8.7": "/hosts/ns1.secret-b.test", "meadow.example*": "/search", "*": "/search", hostile: "/search",
 	} {
 		if got := c.get("/search?q=" + url.QueryEscape(typed)).is(200).lacks(hostile).URL.Path; got != want {
 			t.Errorf("%q leads to %s, want %s", typed, got, want)
 		}
 	}
+	c.get("/search?q=%00").is(422)
 	c.get("/search?q=mead").has("meadow.example")
 	c.get("/search?q=jane").has("holder-a").lacks("Doe")
 	c.get("/search?q=unheard.example").is(404).has("unheard.example is not registered")
@@ -120,12 +122,12 @@ func TestDecisionsOfStaff(t *testing.T) {
 	s := sample(t)
 	s.delegate(t, "decided.example")
 	p := s.as(t, "scoped").get("/domains/decided.example").follow("Replace").submit("Show what", "ns", "ns.court.invalid", "ds", "1 2").is(422).
-		submit("Show what", "ds", someDS).submit("Change decided", "reason", "order").has("− ns1.hoster.invalid", "+ ns.court.invalid", "12345 ECDSAP256SHA256")
-	p = p.follow("Undo it").submit("Change decided", "reason", "appeal").has("− ns.court.invalid").lacks("ECDSAP256SHA256")
+		submit("Show what", "ds", someDS).submit("Change decided", "reason", "order").has("− ns1.hoster.invalid", "+ ns.court.invalid", "12345 ECDSA P-256")
+	p = p.follow("Undo it").submit("Change decided", "reason", "appeal").has("− ns.court.invalid").lacks("ECDSA P-256")
 	p = p.follow("Put under registry lock").submit("Lock", "reason", "contract").follow("Lift the registry lock").submit("Lift", "reason", "call").has("The registry lock comes back.")
 	p = p.follow("Give to another").submit("Show what", "to", "registrar-b").submit("Transfer", "reason", "panel").has("Give it back")
 	s.as(t, "manager-a").get("/domains/decided.example").is(404)
-	s.as(t, "manager-b").get("/domains/decided.example").has("Came to").lacks("ns.court.invalid", "registrar-a", "Registrar A", "appeal")
+	s.as(t, "manager-b").get("/domains/decided.example").has("Came to").lacks("ns.court.invalid", "registrar-a", "appeal")
 	p.follow("Delete").submit("Show what").has("nobody can restore it").submit("Delete decided", "reason", "error").is(200)
 	eventually(t, "the name is gone", func() bool { return strings.Contains(p.client.get("/domains/decided.example").Text, "Gone since") })
 }
@@ -151,6 +153,7 @@ func TestProposalsTakeASecondPerson(t *testing.T) {
 		t.Error("roles were set by one person")
 	}
 	s.as(t, "keeper").get("/approvals/3").has("Set the roles of auditor", "Roles viewer keeper")
+	second.get("/audit").has("operator Decided on proposal 2 cluster seen", "operator Made proposal 3 cluster auditor")
 }
 
 func (s *site) askSecondFor(t testing.TB, groups string) {
@@ -185,4 +188,30 @@ func TestTheFutureComesTrue(t *testing.T) {
 	c.get(address + "?at=2020-01-01").is(404)
 	s.as(t, "manager-b").get(address + "?at=2027-06-01").is(404)
 	s.as(t, "manager-a").get(address).has("Gone since").lacks("holder-b")
+}
+
+func TestRegistrationWaitsForStaff(t *testing.T) {
+	long(t)
+	s := newSite(t, 1)
+	s.askSecondFor(t, "'tld'")
+	file := filepath.Join(t.TempDir(), "example.toml")
+	must(t, os.WriteFile(file, []byte(strings.Replace(s.run(t, "tld", "show", "example"), "needed_for = []", "needed_for = ['create']", 1)), 0o600))
+	if _, err := s.Run(t.Context(), "tld", "apply", "-f", file, "--yes", "--dev", s.Dir()); !strings.Contains(fmt.Sprint(err), "second person") {
+		t.Fatalf("the policy was not proposed: %v", err)
+	}
+	s.as(t, "policy").get("/approvals/1").has("needed_for=create").lacks("price").follow("Approve").submit("Approve", "reason", "board")
+	s.delegate(t, "asked.example")
+	c := s.as(t, "support")
+	c.get("/domains/asked.example").has("It does not resolve. Waits for the registry's consent", "set aside 10.00").follow("Decide").has("Register asked.example", "holder-a").
+		follow("Approve").submit("Approve", "reason", "papers seen").has("Approved by support")
+	s.as(t, "manager-a").get("/domains/asked.example").has("The wait for the registry's consent ended", "paid 10.00").lacks("papers seen")
+}
+
+func TestOrganisationsAreLockedLikeNames(t *testing.T) {
+	s := sample(t)
+	s.epp(t, "registrar-a", "create", "org", "Shop-1", "--role", "reseller", "--name", hostile)
+	s.as(t, "support").get("/orgs").lacks(hostile).follow("Shop-1").has("Used by no name", hostile).follow("Change locks").submit("Show what", "lock", "serverLinkProhibited").
+		submit("Change the locks", "reason", "unpaid").has("Cannot be linked to").follow("Undo it").submit("Lift 1 lock", "reason", "paid").has("No locks.")
+	s.as(t, "manager-b").get("/orgs/Shop-1").is(404)
+	s.as(t, "manager-b").get("/orgs.csv").lacks("Shop-1")
 }

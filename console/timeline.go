@@ -115,7 +115,7 @@ func (p *recordPage) beginning(r *record, isFirst bool) moment {
 		m.Sentence = "Imported."
 	}
 	if p.addMoney(&m, r.Version); p.isPresent {
-		m.Undo.Text = "Its registrar can delete it."
+		m.Undo.Text = "Only a deletion undoes it."
 	}
 	return m
 }

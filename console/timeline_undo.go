@@ -44,7 +44,7 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 	case old.Phase == registry.PhaseNone && d.Phase != registry.PhaseNone && now.Phase == registry.PhaseRedemption:
 		return p.askRegistrar("Restore it", "restore")
 	case d.ExpiresAt.After(old.ExpiresAt):
-		return link{Text: "Only a deletion within the grace period undoes it."}
+		return link{Text: "A deletion in the grace period undoes it."}
 	case verb == "case_close":
 		return link{Text: "A new case would undo it."}
 	case strings.HasPrefix(verb, "case_"):

@@ -10,7 +10,7 @@ import (
 
 // noteClusterChange has it found by time what operators do to the cluster itself, and nodes that join it, from registry.Level5 on:
 // nodes, roles, authorities and revocations have no versions.
-func noteClusterChange(tx *store.Tx, command *fsmpb.Command) {
+func noteClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
 	switch command.GetBody().(type) {
 	case *fsmpb.Command_NodeJoin, *fsmpb.Command_NodeUpdate:
 	default:
@@ -18,7 +18,9 @@ func noteClusterChange(tx *store.Tx, command *fsmpb.Command) {
 			return
 		}
 	}
-	if tx.FeatureLevel() >= registry.Level5 {
+	if proposal != 0 {
+		tx.NoteProposal(subjectOf(command), proposal)
+	} else if tx.FeatureLevel() >= registry.Level5 {
 		tx.NoteClusterChange(subjectOf(command))
 	}
 }

@@ -176,7 +176,7 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 	} else {
 		r.forgetCopies()
 		r.tellLowBalances()
-		noteClusterChange(tx, command)
+		noteClusterChange(tx, command, result.GetProposal())
 	}
 	result.Term, result.Index, result.Position = at.Term, at.Index, at.InEntry
 	result.TimeMs = tx.Now().UnixMilli()

@@ -26,6 +26,8 @@ type Change struct {
 	Key     string
 	ROID    registry.ROID
 	Deleted bool
+	// Proposal is the number of the one that the command made or decided.
+	Proposal uint64
 	// IsFirst says that it made the object, and was read with its entry.
 	IsFirst bool
 	// Content is the version that it made of an object.
@@ -53,6 +55,7 @@ func entryChangeFields(f *fields, c *Change) {
 	text(f, 6, &c.Actor)
 	text(f, 7, &c.CLTRID)
 	text(f, 8, &c.Reason)
+	number(f, 340, &c.Proposal)
 	text(f, 350, &c.Person)
 }
 
@@ -63,6 +66,13 @@ func (tx *Tx) NoteClusterChange(what string) {
 		return
 	}
 	p.stagedChanges = append(p.stagedChanges, Change{Cause: tx.cause, InEntry: tx.at.InEntry, Key: what})
+}
+
+// NoteProposal keeps that the present command made or decided a proposal, whatever else it did: no version has the number, or the
+// reason of the second person.
+func (tx *Tx) NoteProposal(what string, number uint64) {
+	p := &tx.cache.packed
+	p.stagedChanges = append(p.stagedChanges, Change{Cause: tx.cause, InEntry: tx.at.InEntry, Key: what, Proposal: number})
 }
 
 // putChange notes that the present command changed an object that was there before.

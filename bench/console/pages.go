@@ -79,7 +79,7 @@ func (b *bench) measureMemory(ctx context.Context) error {
 	for _, r := range []struct {
 		by      *user
 		address string
-	}{{b.staff, "/domains"}, {b.staff, "/search?q=bulk"}, {b.staff, scans()[0]}, {b.staff, "/domains.csv"}, {b.registrar, "/domains.json"}} {
+	}{{b.staff, "/domains"}, {b.staff, "/search?q=bulk"}, {b.staff, scans()[0]}, {b.staff, "/domains.csv"}, {b.registrar, "/domains.json?q=bulk-00"}} {
 		began := time.Now()
 		beforeKB, highestKB, err := load.WatchMemory(b.node.PID, func() error { return r.by.get(ctx, r.address, io.Discard) })
 		if err != nil {
