@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/miekg/dns"
-
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/why"
@@ -143,7 +141,7 @@ func (p *recordPage) delegation() []table {
 	}
 	keys := table{Label: "DNSSEC", Columns: []column{{Label: "Key tag"}, {Label: "Algorithm"}, {Label: "Digest"}}}
 	for _, ds := range d.DS {
-		algorithm := algorithmInWords(ds.Algorithm) + ", " + cmp.Or(dns.HashToString[ds.DigestType], fmt.Sprint(ds.DigestType))
+		algorithm := algorithmInWords(ds.Algorithm) + ", " + digestInWords(ds.DigestType)
 		keys.Rows = append(keys.Rows, row{Cells: []cell{{Text: fmt.Sprint(ds.KeyTag), Class: "m"}, {Text: algorithm}, {Text: fmt.Sprintf("%X", ds.Digest), Class: "m brk"}}})
 	}
 	for _, key := range d.Keys {
@@ -154,8 +152,14 @@ func (p *recordPage) delegation() []table {
 	return slices.DeleteFunc([]table{servers, keys}, func(t table) bool { return len(t.Rows) == 0 })
 }
 
+// algorithmInWords and digestInWords name what is in use (RFC 8624 section 3).
 func algorithmInWords(number uint8) string {
-	return cmp.Or(map[uint8]string{dns.ECDSAP256SHA256: "ECDSA P-256", dns.ECDSAP384SHA384: "ECDSA P-384"}[number], dns.AlgorithmToString[number], fmt.Sprint(number))
+	names := map[uint8]string{8: "RSA/SHA-256", 10: "RSA/SHA-512", 13: "ECDSA P-256", 14: "ECDSA P-384", 15: "Ed25519", 16: "Ed448"}
+	return cmp.Or(names[number], fmt.Sprint("Algorithm ", number))
+}
+
+func digestInWords(number uint8) string {
+	return cmp.Or(map[uint8]string{1: "SHA-1", 2: "SHA-256", 4: "SHA-384"}[number], fmt.Sprint("digest type ", number))
 }
 
 // served leads to the names of a server. How many they are is for those who see all of them.

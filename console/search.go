@@ -89,10 +89,8 @@ func (f *finder) findExactly() {
 			f.addRecord(f.findRecord(f.tx, k.Kind, key, time.Time{}))
 		}
 	}
-	if !strings.ContainsRune(f.text, 0) { // which parts the keys of history
-		f.findByROID(registry.ROID(f.text))
-		f.findByROID(registry.ROID(strings.ToUpper(f.text)))
-	}
+	f.findByROID(registry.ROID(f.text))
+	f.findByROID(registry.ROID(strings.ToUpper(f.text)))
 	if c, found := f.tx.CaseFile(f.text); found {
 		f.addOther(registry.KindCase, c.ID, "", caseMeasures(c))
 	}
