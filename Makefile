@@ -247,8 +247,8 @@ bench-apply: ## CPU time of applying a create on one node at 10 000 and at 1 000
 ESCROW_DOMAINS ?= 1000000
 
 .PHONY: bench-escrow
-bench-escrow: ## Time and memory of deposits of a TLD of ESCROW_DOMAINS domains, and of checking them; some minutes to fill it.
-	$(GO) run ./bench/escrow -domains $(ESCROW_DOMAINS)
+bench-escrow: build ## Time and memory of a deposit of ESCROW_DOMAINS domains with contacts into one node and out again, and of a tenth of that.
+	$(GO) run ./bench/escrow -bin $(BIN) -domains $(ESCROW_DOMAINS)
 
 .PHONY: bench-join
 bench-join: build ## Measure the join of a node at a million domains while registrars write.

@@ -16,7 +16,7 @@ const (
 	// contextInterval is how many objects are looked at between two looks at the context: some milliseconds' worth.
 	contextInterval = 1024
 	// sortOctets is what is kept in memory of the names of hosts, and of contacts, that names use.
-	sortOctets = 8 << 20
+	sortOctets = 4 << 20
 	// recentNames are those that are not noted again: names that follow one another often have the same contacts and hosts.
 	recentNames = 4096
 )

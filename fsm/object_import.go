@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"cadastre/fsm/fsmpb"
@@ -147,12 +148,13 @@ func (m *importer) provenance(o *fsmpb.ImportedObject, roid registry.ROID) regis
 func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
 	var kept registry.Statuses
 	kind := registry.ObjectKind(o.GetKind())
-	if kind != registry.KindHost && o.GetTransfer().GetStatus() == uint32(registry.TransferPending) {
+	isAsked := o.GetTransfer().GetStatus() == uint32(registry.TransferPending)
+	if kind != registry.KindHost && isAsked && !isTransferLocked(o) {
 		kept = kept.With(registry.StatusPendingTransfer)
 	}
 	for _, s := range o.GetStatuses() {
 		switch status := registry.Status(s); {
-		case kept.Has(status), kind == registry.KindHost && status == registry.StatusPendingTransfer: // it is that of its domain
+		case status == registry.StatusPendingTransfer && (kind == registry.KindHost || isAsked): // that of a host is its domain's
 		case registry.IsClientStatus(kind, status), registry.IsServerStatus(kind, status),
 			kind == registry.KindDomain && (status == registry.StatusPendingCreate || status == registry.StatusPendingDelete):
 			kept = kept.With(status)
@@ -163,7 +165,12 @@ func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
 	return kept
 }
 
-func importedTransfer(o *fsmpb.ImportedObject) *registry.Transfer {
+// isTransferLocked says whether the registry forbids transfers of the object. One that is pending all the same would end by itself.
+func isTransferLocked(o *fsmpb.ImportedObject) bool {
+	return o.GetHasRegistryLock() || slices.Contains(o.GetStatuses(), string(registry.StatusServerTransferProhibited))
+}
+
+func (m *importer) transfer(o *fsmpb.ImportedObject) *registry.Transfer {
 	t := o.GetTransfer()
 	if t == nil {
 		return nil
@@ -175,6 +182,10 @@ func importedTransfer(o *fsmpb.ImportedObject) *registry.Transfer {
 	// A deposit names who acted, and who cancels is the requester.
 	if transfer.IsPending() || transfer.Losing == "" || transfer.Losing == transfer.Requester {
 		transfer.Losing = registry.RegistrarID(o.GetSponsor())
+	}
+	if transfer.IsPending() && isTransferLocked(o) {
+		m.lose("its pending transfer is cancelled: the registry forbids it (RFC 5731 section 2.3)")
+		return ended(transfer, registry.TransferServerCancelled, m.now, time.Time{})
 	}
 	return transfer
 }

@@ -25,7 +25,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	c := o.GetDomain()
 	d := &registry.Domain{
 		Provenance: m.provenance(o, roid), Name: name, TLD: tld.Name, ExpiresAt: importedTime(o.GetExpiresAtMs()), Statuses: m.statuses(o),
-		Transfer: importedTransfer(o), ExpiryGraceEndsAt: importedTime(o.GetExpiryGraceEndsAtMs()), TTLs: m.ttls(tld, registry.KindDomain, c.GetTtls()),
+		Transfer: m.transfer(o), ExpiryGraceEndsAt: importedTime(o.GetExpiryGraceEndsAtMs()), TTLs: m.ttls(tld, registry.KindDomain, c.GetTtls()),
 		IDN: m.label(lenientForm(tld), name, c.GetIdnTable()),
 	}
 	if err := m.setPeriods(tld, d, o); err != nil {

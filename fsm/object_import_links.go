@@ -31,7 +31,7 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	}
 	c := o.GetContact()
 	contact := &registry.Contact{
-		Provenance: m.provenance(o, roid), ID: id, Statuses: m.statuses(o), Transfer: importedTransfer(o), Voice: phoneFromProto(c.GetVoice()),
+		Provenance: m.provenance(o, roid), ID: id, Statuses: m.statuses(o), Transfer: m.transfer(o), Voice: phoneFromProto(c.GetVoice()),
 		Fax: phoneFromProto(c.GetFax()), Email: c.GetEmail(), AdditionalEmail: additionalEmailFromProto(c.GetAdditionalEmail()), Disclose: discloseFromProto(c.GetDisclose()),
 	}
 	for _, p := range c.GetPostal() {

@@ -2,8 +2,10 @@ package fsm
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -17,6 +19,9 @@ const (
 	maxImportedPeriods  = 16
 	// maxDiscloseFields are those of RFC 5733 section 2.9.
 	maxDiscloseFields = 9
+	// maxPostalCodeChars and maxTableIDChars are those of the schemas of RFC 5733 and RFC 9022.
+	maxPostalCodeChars = 16
+	maxTableIDChars    = 64
 	// unusedID stands in a create for what an import says elsewhere.
 	unusedID = "unused"
 )
@@ -59,10 +64,13 @@ func (k *checker) importedObject(o *fsmpb.ImportedObject) {
 	switch o.GetKind() {
 	case uint32(registry.KindRegistrar):
 		c := o.GetRegistrar()
-		k.lines("name", c.GetName(), c.GetEmail(), c.GetUrl())
+		k.lines("name", c.GetName(), c.GetEmail(), c.GetUrl(), c.GetPublic().GetCity(), c.GetPublic().GetStateProvince())
+		k.lines("street", strings.Split(c.GetPublic().GetStreet(), "\n")...)
+		k.chars("postal_code", c.GetPublic().GetPostalCode(), maxPostalCodeChars)
 		k.registrarCreate(&fsmpb.RegistrarCreate{Id: o.GetKey(), Roid: unusedID, Currency: c.GetCurrency(), Tlds: c.GetTlds(), Public: c.GetPublic()})
 	case uint32(registry.KindContact):
 		k.require(o.GetKey() != "", "id", "", "a contact has an id")
+		k.require(t.GetExpiresAtMs() == 0, "transfer_expires_at", "", "a contact does not expire")
 		k.importedContact(o.GetContact())
 	case uint32(registry.KindHost):
 		k.hostCreate(&fsmpb.HostCreate{Name: o.GetKey(), Roid: unusedID, Addresses: o.GetHost().GetAddresses(), Ttls: o.GetHost().GetTtls()})
@@ -79,17 +87,28 @@ func (k *checker) importedObject(o *fsmpb.ImportedObject) {
 // lines checks texts that did not come through EPP, whose schemas keep line breaks out of what WHOIS shows.
 func (k *checker) lines(field string, texts ...string) {
 	for _, s := range texts {
-		k.text(field, s)
+		k.chars(field, s, maxTextChars)
 		k.require(!strings.ContainsFunc(s, func(c rune) bool { return c < ' ' }), field, "", "the text has a control character")
+	}
+}
+
+// chars keeps out what would break the schema of every deposit from then on.
+func (k *checker) chars(field, text string, limit int) {
+	if utf8.RuneCountInString(text) > limit {
+		k.fail(registry.CodeParameterSyntax, field, "", "the text is longer than %d characters", limit)
 	}
 }
 
 func (k *checker) importedContact(c *fsmpb.ContactCreate) {
 	k.contactCreate(&fsmpb.ContactCreate{Id: unusedID, Roid: unusedID, Postal: c.GetPostal(), Voice: c.GetVoice(), Fax: c.GetFax(), Email: c.GetEmail()})
 	k.lines("email", c.GetEmail(), c.GetAdditionalEmail().GetAddress())
-	k.lines("voice", c.GetVoice().GetNumber(), c.GetVoice().GetExtension(), c.GetFax().GetNumber(), c.GetFax().GetExtension())
+	for _, phone := range []*fsmpb.Phone{c.GetVoice(), c.GetFax()} {
+		k.lines("voice", phone.GetExtension())
+		k.require(phone.GetNumber() == "" || isPhoneNumber(phone.GetNumber()), "voice", phone.GetNumber(), "a telephone number is +, country code, dot, number")
+	}
 	for _, p := range c.GetPostal() {
 		k.lines("postalInfo", p.GetName(), p.GetOrganization(), p.GetCity(), p.GetStateProvince(), p.GetPostalCode())
+		k.chars("postal_code", p.GetPostalCode(), maxPostalCodeChars)
 		k.lines("street", p.GetStreet()...)
 		k.require(p.GetCountryCode() != "", "cc", "", "an address has a country code")
 	}
@@ -106,6 +125,8 @@ func (k *checker) importedDomain(o *fsmpb.ImportedObject) {
 		Name: o.GetKey(), Roid: unusedID, Registrant: c.GetRegistrant(), Contacts: c.GetContacts(), NameServers: c.GetNameServers(),
 		HostAttributes: c.GetHostAttributes(), Ds: c.GetDs(), Keys: c.GetKeys(), Ttls: c.GetTtls(), IdnTable: c.GetIdnTable(),
 	})
+	k.chars("idn", c.GetIdnTable(), maxTableIDChars)
+	k.require(c.GetMaxSigLifeSeconds() <= math.MaxInt32, "max_sig_life_seconds", "", "the life of a signature has 31 bits (RFC 5910 section 6)")
 	k.require(o.GetExpiresAtMs() != 0, "expires_at", "", "a domain has a date of expiry")
 	k.require(len(c.GetDs()) == 0 || len(c.GetKeys()) == 0, "ds", "", "a domain has DS records or keys, not both (RFC 5910 section 4)")
 	k.count("grace", len(o.GetPeriods()), maxImportedPeriods)

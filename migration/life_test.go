@@ -43,7 +43,7 @@ func live(w *world, domains int) *life {
 	l.day(2, 0)
 	w.setPolicy(func(p *registry.TLDPolicy) { p.Approval = registry.StaffApproval{IsGiven: true} })
 	w.view(func(tx *store.ReadTx) { tx.EachDomain(func(*registry.Domain) bool { domains--; return true }) })
-	l.day(domains+l.names/50, l.names/8)
+	l.day(domains+l.names/25, l.names/8)
 	return l
 }
 

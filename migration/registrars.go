@@ -100,7 +100,7 @@ func (m *run) matchRegistrars() error {
 		case err != nil:
 			m.obstruct("the registrar %.*q needs an id of 3 to 16 letters, digits, hyphens or underscores: map it to one (old,new)", maxQuotedChars, m.idHere(old))
 		case m.registrarIDs[old] != "":
-		case targets[old]:
+		case targets[old] && have == nil:
 			m.obstruct("another registrar is mapped to %s, which the files have too: map that as well, to itself if they are to be one", old)
 		case have != nil && have.IANAID != 0 && number != 0 && have.IANAID != number:
 			m.obstruct("the registrar %s has the IANA number %d there and %d here: map it (old,new), to itself if they are the same", old, number, have.IANAID)

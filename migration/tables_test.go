@@ -94,3 +94,18 @@ func TestCompareZone(t *testing.T) {
 		want(t, "&{example 2027030101 7}", s.Zone)
 	}
 }
+
+func TestWhatWouldHarmLaterIsKeptOut(t *testing.T) {
+	w := newWorld(t, date("2027-03-01"))
+	w.take(&migration.Tables{
+		Domains: writeFile(t, "d.csv", "name;sponsor;expires_at;name_servers;ds;key;statuses;transfer;transfer_requested_at;transfer_act_at\n"+
+			"a.example;acme;2028-01-01;ns.b.test;7 13 2 ABCD;;serverTransferProhibited;pending, acme to thief;2027-02-28;2027-03-02\n"+
+			"b.example;acme;2028-01-01;ns.b.test;;257 3 1 AQ==\nc.example;acme;2028-01-01;ns.b.test;;257 3 1 AQI=\n"),
+		Contacts: writeFile(t, "c.csv", "id,sponsor,email,name,city,country_code,postal_code,voice\nlong,acme,a@b.test,Jo,Town,US,12345678901234567\n"+
+			"wordy,acme,a@b.test,"+strings.Repeat("J", 256)+",Town,US\nlocal,acme,a@b.test,Jo,Town,US,,555 1234\n"),
+	}, migration.Options{}, "without the DS record", "transfer is cancelled", "longer than 16", "longer than 255", `without the number "555 1234"`)
+	w.enable("thief")
+	w.pass(date("2027-03-05"))
+	want(t, "acme []", w.domain("a.example").Sponsor, w.domain("a.example").DS)
+	wantAll(t, w.zone(), "b.example.")
+}

@@ -51,7 +51,7 @@ func AwaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
 
 // WatchMemory returns the resident memory of a process before some work, and the most during it.
 func WatchMemory(pid int, work func() error) (beforeKB, highestKB int64, err error) {
-	if beforeKB, err = memoryKB(pid); err != nil {
+	if beforeKB, err = MemoryKB(pid); err != nil {
 		return 0, 0, err
 	}
 	ended := make(chan error, 1)
@@ -63,14 +63,14 @@ func WatchMemory(pid int, work func() error) (beforeKB, highestKB int64, err err
 			running = false
 		case <-tick:
 		}
-		now, readErr := memoryKB(pid)
+		now, readErr := MemoryKB(pid)
 		highestKB, err = max(highestKB, now), errors.Join(err, readErr)
 	}
 	return beforeKB, highestKB, err
 }
 
-// memoryKB returns the resident memory of a process.
-func memoryKB(pid int) (int64, error) {
+// MemoryKB returns the resident memory of a process.
+func MemoryKB(pid int) (int64, error) {
 	status, err := os.Open(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, err
