@@ -58,8 +58,10 @@ type clusterPage struct {
 	Unconfirmed, ToDo        []chore
 	Nodes, Zones, Duties     table
 	NodeActions, DutyActions []link
-	Plots                    []hourPlot
-	Events                   []clusterEvent
+	// HasOwnClock says that the registry's time is not that of the machines.
+	HasOwnClock bool
+	Plots       []hourPlot
+	Events      []clusterEvent
 }
 
 func showCluster(v *visit) error {
@@ -78,6 +80,7 @@ func showCluster(v *visit) error {
 	var waiting []chore
 	err = v.view(func(tx *store.ReadTx) error {
 		page.Zones, page.Duties = c.zoneTable(tx), dutyTable(v, tx, c)
+		page.HasOwnClock = tx.ClockMode() != registry.ClockSystem
 		page.Unconfirmed, waiting = proposalChores(tx)
 		return nil
 	})

@@ -19,7 +19,7 @@ func setPolicy(c *client, tld, part string, pairs ...string) *page {
 // setPolicyTables puts tables into the policy, in the place of an empty list.
 func (s *site) setPolicyTables(t testing.TB, tld, key, tables string) {
 	t.Helper()
-	c := s.as(t, "policy")
+	c := s.as(t, "operator")
 	text := strings.Replace(c.get("/tlds/"+tld+"/toml?file=1").Body, key+" = []", "", 1) + "\n[[" + key + "]]\n" + tables
 	c.get("/tlds/"+tld+"/toml").follow("Edit").submit(showChanges, "toml", text).is(200).submit("Change 1 setting", "reason", "As planned").has("is in force")
 }

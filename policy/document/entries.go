@@ -3,6 +3,7 @@ package document
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"reflect"
 	"strconv"
@@ -78,7 +79,11 @@ func entryText(v reflect.Value) string {
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if key, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("toml"), ","); !v.Field(i).IsZero() {
+			switch key, option, _ := strings.Cut(v.Type().Field(i).Tag.Get("toml"), ","); {
+			case v.Field(i).IsZero():
+			case option == "multiline": // a key of many lines: a digest shows that it has changed
+				parts = append(parts, fmt.Sprintf("%s with the digest %.8x", key, sha256.Sum256([]byte(v.Field(i).String()))))
+			default:
 				parts = append(parts, key+" "+entryText(v.Field(i)))
 			}
 		}
