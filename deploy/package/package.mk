@@ -37,6 +37,7 @@ stage:
 	install -Dm 644 bin/package-files/completion/cadastre.fish $(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/cadastre.fish
 	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/doc/cadastre bin/package-files/node.toml README.md CHANGELOG.md
 	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/doc/cadastre/docs docs/*.md
+	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/doc/cadastre/docs/pictures docs/pictures/*.png
 	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/doc/cadastre/epp/testdata epp/testdata/extensions.md
 	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/cadastre deploy/prometheus/cadastre.rules.yml deploy/grafana/cadastre.json
 	install -Dm 755 -t $(DESTDIR)$(PREFIX)/share/cadastre deploy/package/prepare.sh
