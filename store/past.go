@@ -16,6 +16,9 @@ type Past struct {
 	before time.Time
 	// sure is the index of an entry up to which everything happened before the instant.
 	sure uint64
+	// changed has a bit for each object that was made or changed since, if knowsChanged; nil until it is needed.
+	changed      []uint64
+	knowsChanged bool
 	// removed are the TLDs of then that are gone.
 	removed []*registry.TLD
 }
@@ -111,6 +114,10 @@ func (p *Past) EachDomain(fn func(*registry.Domain) bool) {
 		if until(d.Name); !goesOn {
 			return false
 		}
+		if p.isUnchanged(d.ROID) {
+			goesOn = fn(d)
+			return goesOn
+		}
 		v, isPresent := p.version(d.ROID)
 		switch {
 		case isPresent:
@@ -157,28 +164,39 @@ func (p *Past) Domain(name registry.DomainName) (*registry.Domain, bool) {
 
 // EachHost calls fn for the host objects, by name, until it returns false.
 func (p *Past) EachHost(fn func(*registry.Host) bool) {
-	p.eachHolder(registry.KindHost, func(name string, v *Version) bool {
+	p.eachHolder(registry.KindHost, func(name string, roid registry.ROID) bool {
+		v, isPresent := p.version(roid)
 		if v != nil {
 			return v.Key != name || fn(v.Host()) // else it had another name then
 		}
 		h, found := p.tx.Host(registry.DomainName(name))
-		return !found || fn(h)
+		return !isPresent || !found || fn(h)
 	})
 }
 
 // EachContact calls fn for the contacts, by the keys of their ids, until it returns false.
 func (p *Past) EachContact(fn func(*registry.Contact) bool) {
-	p.eachHolder(registry.KindContact, func(id string, v *Version) bool {
+	next, stop := iter.Pull(func(yield func(*registry.Contact) bool) { p.tx.EachContactFrom("", "", yield) })
+	defer stop()
+	present, more := next()
+	p.eachHolder(registry.KindContact, func(id string, roid registry.ROID) bool {
+		for more && present.ID.Key() < id {
+			present, more = next()
+		}
+		isThere := more && present.ROID == roid
+		if isThere && p.isUnchanged(roid) {
+			return fn(present)
+		}
+		v, isPresent := p.version(roid)
 		if v != nil {
 			return fn(v.Contact())
 		}
-		c, found := p.tx.Contact(registry.ContactID(id))
-		return !found || fn(c)
+		return !isPresent || !isThere || fn(present)
 	})
 }
 
-// eachHolder calls fn for each object that ever got a name and was there: with its version, or nil for its present row.
-func (p *Past) eachHolder(kind registry.ObjectKind, fn func(name string, v *Version) bool) {
+// eachHolder calls fn once for each object that ever got a name, by name.
+func (p *Past) eachHolder(kind registry.ObjectKind, fn func(name string, roid registry.ROID) bool) {
 	last, seen := "", []registry.ROID(nil)
 	p.eachNamed(kind, func(name string, _ uint64, roid registry.ROID) bool {
 		if name != last {
@@ -188,8 +206,7 @@ func (p *Past) eachHolder(kind registry.ObjectKind, fn func(name string, v *Vers
 			return true
 		}
 		seen = append(seen, roid)
-		v, isPresent := p.version(roid)
-		return v == nil && !isPresent || fn(name, v)
+		return fn(name, roid)
 	})
 }
 
