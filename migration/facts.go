@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/idn"
@@ -126,7 +127,7 @@ func (r *record) flag(fact, value string) bool {
 
 // items divides a list of words.
 func items(value string) []string {
-	return strings.FieldsFunc(value, func(c rune) bool { return strings.ContainsRune(` ,;|{}[]"`, c) })
+	return strings.FieldsFunc(value, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`,;|{}[]"`, c) })
 }
 
 // canonicalName leaves what is no name to the check of the object's shape.

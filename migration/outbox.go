@@ -15,6 +15,8 @@ const (
 	callObjects = 500
 	// callOctets keeps a call well below what a node takes.
 	callOctets = 256 << 10
+	// callsUnderWay lets one be made ready and written to the log while another is applied.
+	callsUnderWay = 2
 )
 
 // outbox hands objects over, some hundred at a time.
@@ -24,6 +26,7 @@ type outbox struct {
 	after   func(*record, fsm.ImportOutcome)
 	waiting []*record
 	octets  int
+	calls   []*call
 }
 
 func (o *outbox) add(r *record) error {
@@ -38,37 +41,61 @@ func (o *outbox) add(r *record) error {
 	if len(o.waiting) < callObjects && o.octets < callOctets {
 		return nil
 	}
-	return o.flush()
+	return o.send(callsUnderWay - 1)
 }
 
-// flush only asks as long as nothing was new, so that what an earlier run did is not written to the log again.
-func (o *outbox) flush() error {
-	if len(o.waiting) == 0 {
-		return nil
-	}
-	parts := slices.Collect(slices.Chunk(o.waiting, fsm.MaxImportedObjects))
-	commands := make([]*fsmpb.ObjectImport, len(parts))
-	for i, part := range parts {
+// flush returns when all that was added has been answered.
+func (o *outbox) flush() error { return o.send(0) }
+
+// call is one to the registry; results and err are set when ended is closed.
+type call struct {
+	parts   [][]*record
+	ended   chan struct{}
+	results []*fsmpb.Result
+	err     error
+}
+
+func (o *outbox) begin(records []*record) *call {
+	c, check := &call{parts: slices.Collect(slices.Chunk(records, fsm.MaxImportedObjects)), ended: make(chan struct{})}, !o.isWriting
+	commands := make([]*fsmpb.ObjectImport, len(c.parts))
+	for i, part := range c.parts {
 		commands[i] = &fsmpb.ObjectImport{}
 		for _, r := range part {
 			commands[i].Objects = append(commands[i].Objects, r.ImportedObject)
 		}
 	}
-	results, err := o.Registry.Import(o.ctx, commands, !o.isWriting)
-	if err == nil && !o.isWriting && !o.DryRun && slices.ContainsFunc(results, hasNew) {
-		o.isWriting = true
-		results, err = o.Registry.Import(o.ctx, commands, false)
+	o.callers.Go(func() {
+		defer close(c.ended)
+		c.results, c.err = o.Registry.Import(o.ctx, commands, check)
+	})
+	return c
+}
+
+// send hands over what waits, and settles calls until so many are left. It only asks as long as nothing was new, so that what an
+// earlier run did is not written to the log again.
+func (o *outbox) send(left int) error {
+	if len(o.waiting) > 0 {
+		c := o.begin(o.waiting)
+		if !o.isWriting && !o.DryRun {
+			<-c.ended
+			if o.isWriting = slices.ContainsFunc(c.results, hasNew); o.isWriting {
+				c = o.begin(o.waiting)
+			}
+		}
+		o.calls, o.waiting, o.octets = append(o.calls, c), nil, 0
 	}
-	if err != nil {
-		return err
-	}
-	for i, part := range parts {
-		if err := o.settle(part, results[i]); err != nil {
-			return err
+	for ; len(o.calls) > left; o.calls = slices.Delete(o.calls, 0, 1) {
+		c := o.calls[0]
+		if <-c.ended; c.err != nil {
+			return c.err
+		}
+		for i, part := range c.parts {
+			if err := o.settle(part, c.results[i]); err != nil {
+				return err
+			}
+			o.done += len(part)
 		}
 	}
-	o.done += len(o.waiting)
-	o.waiting, o.octets = o.waiting[:0], 0
 	if s := &o.summary; o.Progress != nil {
 		all := s.Registrars.Found + s.Contacts.Found + s.Hosts.Found + s.Domains.Found
 		o.Progress(min(o.done, all), all)

@@ -104,7 +104,7 @@ func (m *run) prepareServers(r *record) {
 				name = renamed.name
 			}
 		}
-		if _, err := registry.ParseDomainName(name); err != nil {
+		if server, err := registry.ParseDomainName(name); err != nil || server.Labels() == 1 { // such as "none"
 			m.lose(r, "without its name server %.*s, which names no host", maxQuotedChars, name)
 		} else if !slices.Contains(servers, name) {
 			servers = append(servers, name)

@@ -79,7 +79,7 @@ func (m *run) idHere(id string) string { return cmp.Or(m.registrarIDs[id], id) }
 
 // matchRegistrars makes sure that nobody gets names because another had the same id elsewhere.
 func (m *run) matchRegistrars() error {
-	targets := map[string]bool{}
+	targets, spellings := map[string]bool{}, map[string]int{}
 	for _, old := range slices.Sorted(maps.Keys(m.registrarIDs)) {
 		if m.registrars[old] == nil {
 			m.note(nil, "the id %s is mapped, and the files have no such registrar", old)
@@ -88,6 +88,9 @@ func (m *run) matchRegistrars() error {
 		}
 	}
 	for _, old := range slices.Sorted(maps.Keys(m.registrars)) {
+		if m.registrarIDs[old] == "" {
+			spellings[strings.ToLower(old)]++
+		}
 		number := fmt.Sprint(byIANAID, m.registrars[old].GetRegistrar().GetIanaId())
 		if named := m.registrars[number]; named != nil && named.role == roleMention && number != old {
 			m.registrarIDs[number] = cmp.Or(m.registrarIDs[number], m.idHere(old))
@@ -100,6 +103,8 @@ func (m *run) matchRegistrars() error {
 		case err != nil:
 			m.obstruct("the registrar %.*q needs an id of 3 to 16 letters, digits, hyphens or underscores: map it to one (old,new)", maxQuotedChars, m.idHere(old))
 		case m.registrarIDs[old] != "":
+		case have == nil && m.registrars[old].role == roleMention && spellings[strings.ToLower(old)] > 1:
+			m.obstruct("the registrar %s is written in other letters too: map it (old,new), to itself if it is one of its own", old)
 		case targets[old] && have == nil:
 			m.obstruct("another registrar is mapped to %s, which the files have too: map that as well, to itself if they are to be one", old)
 		case have != nil && have.IANAID != 0 && number != 0 && have.IANAID != number:

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 	"time"
 
 	"cadastre/fsm/fsmpb"
@@ -19,7 +20,7 @@ import (
 
 // Registry is the one that takes over.
 type Registry interface {
-	// Import returns a result for each command. A check changes nothing.
+	// Import returns a result for each command. A check changes nothing. Several calls may be under way.
 	Import(ctx context.Context, commands []*fsmpb.ObjectImport, check bool) ([]*fsmpb.Result, error)
 	// Reserve puts labels on the list of a TLD. A *registry.Error is a refusal.
 	Reserve(ctx context.Context, tld registry.DomainName, labels []string) error
@@ -72,17 +73,21 @@ type run struct {
 	registrarIDs map[string]string
 	registrars   map[string]*record
 	tlds         map[registry.DomainName]bool
+	callers      sync.WaitGroup
 	isWriting    bool
 	done         int
 }
 
 // Run imports the source. What stands against the import as a whole is an error before anything is changed; a dry run names it and goes on.
 func Run(ctx context.Context, source Source, options *Options) (*Summary, error) {
+	ctx, cancel := context.WithCancel(ctx)
 	m := &run{
 		Options: options, ctx: ctx, asOf: options.Now, summary: Summary{DryRun: options.DryRun, NeverHeld: neverHeld(), First: []string{}},
 		renamed: map[string][]renaming{}, recentHosts: map[string]bool{}, registrarIDs: map[string]string{}, registrars: map[string]*record{},
 		tlds: map[registry.DomainName]bool{},
 	}
+	defer m.callers.Wait()
+	defer cancel()
 	for _, sorter := range []*linesort.Sorter{&m.byROID.Sorter, &m.byName.Sorter, &m.named.Sorter, &m.domains.Sorter, &m.links, &m.zone} {
 		sorter.Dir, sorter.Run = options.Dir, sortOctets
 		defer sorter.Remove()

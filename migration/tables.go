@@ -159,6 +159,9 @@ func (m *run) checkColumns(file string, t *table, headings []string) {
 			m.obstruct("%s has no column %s; the map says what it is called: %s = 'Theirs' under [%ss]", file, fact, fact, t.kind)
 		}
 	}
+	if t.kind == registry.KindDomain && t.columnsOf("name_servers")+t.columnsOf("host_attributes") == 0 {
+		m.note(nil, "%s has no column name_servers: none of the domains will be in the zone", file)
+	}
 	if t.kind == registry.KindDomain && t.columnsOf("created_at") == 0 {
 		m.note(nil, "%s has no column created_at: the domains count as registered now", file)
 	}

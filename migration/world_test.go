@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -27,6 +28,7 @@ type world struct {
 	machine *fsm.Machine
 	// calls counts the imports that were written; with failAfter of them the next one fails.
 	calls, failAfter int
+	importing        sync.Mutex
 }
 
 func must[T any](value T, err error) T {
@@ -147,6 +149,8 @@ func (w *world) enable(ids ...string) {
 }
 
 func (w *world) Import(_ context.Context, imports []*fsmpb.ObjectImport, check bool) (results []*fsmpb.Result, err error) {
+	w.importing.Lock()
+	defer w.importing.Unlock()
 	var commands []*fsmpb.Command
 	for _, c := range imports {
 		if check {
