@@ -50,10 +50,12 @@ func TestMain(m *testing.M) {
 	_ = os.RemoveAll(shared.dir)
 }
 
+func isLong() bool { return os.Getenv("CADASTRE_TEST_CONSOLE") != "" }
+
 // long skips a test that only `make test-console` runs.
 func long(t testing.TB) {
 	t.Helper()
-	if os.Getenv("CADASTRE_TEST_CONSOLE") == "" {
+	if !isLong() {
 		t.Skip("make test-console runs it")
 	}
 }

@@ -1,0 +1,18 @@
+package console
+
+// Route is what the sweeps know of a route.
+type Route struct {
+	Path                      string
+	IsPublic, HasGet, HasPost bool
+	IsList                    bool
+}
+
+// Routes lists all of them.
+func Routes() (all []Route) {
+	for _, r := range routes() {
+		all = append(all, Route{
+			Path: r.Path, IsPublic: r.Who.Public, IsList: r.List != nil, HasGet: r.Page != nil || r.List != nil || r.Change != nil, HasPost: r.Post != nil || r.Change != nil,
+		})
+	}
+	return all
+}

@@ -1,0 +1,236 @@
+package console_test
+
+import (
+	"encoding/csv"
+	"encoding/json"
+	"maps"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"cadastre/console"
+	"cadastre/internal/devcluster"
+)
+
+// furnished returns a site with something on every page, and with hostile text wherever people write.
+func furnished(t *testing.T) *site {
+	s := newSite(t, 1)
+	file := func(content string) string {
+		path := filepath.Join(t.TempDir(), "file")
+		must(t, os.WriteFile(path, []byte(content), 0o600))
+		return path
+	}
+	s.epp(t, "registrar-a", "create", "org", "reseller-a", "--role", "reseller", "--name", hostile)
+	s.epp(t, "registrar-b", "create", "org", "reseller-b", "--role", "reseller", "--name", "Bert Hidden")
+	s.epp(t, "registrar-a", "create", "domain", "a-name-that-is-as-long-as-any-name-can-be-in-the-register-today.example")
+	s.epp(t, "registrar-b", "update", "domain", "secret-b.test", "--add-ns", "ns1.hoster.invalid,ns1.secret-b.test")
+	s.applyForShop(t)
+	for _, line := range [][]string{
+		{"registrar", "set", "registrar-a", "--low-balance", "2000000", "--name", hostile},
+		{"case", "open", "D2027-0113", "--type", "udrp", "--name", "meadow.example", "--reason", hostile},
+		{"case", "act", "D2027-0113", "lock", "--reason", hostile},
+		{"case", "open", "CASE-B", "--type", "court", "--name", "secret-b.test", "--reason", "about Bert Hidden"},
+		{"note", "add", "meadow.example", hostile},
+		{"note", "add", "secret-b.test", "Bert Hidden called"},
+		{"premium", "load", "--tld", "example", "-f", file("gold,tier-1,500.00,500.00,80.00\n")},
+		{"reserved", "load", "--tld", "test", "-f", file("kept-in-test\n")},
+		{"token", "create", "--tld", "test", "--registrar", "registrar-b"},
+		{"maintenance", "create", "--name", hostile, "--start", "2027-04-01", "--end", "2027-04-02", "--system", "EPP=full"},
+	} {
+		s.run(t, line...)
+	}
+	s.askSecondFor(t, "'hold'")
+	s.as(t, "support").get("/domains/secret-b.test").follow("Take out").submit("Take", "reason", hostile)
+	s.loggedIn(t, "operator")
+	s.loggedIn(t, "manager-b")
+	return s
+}
+
+// view is a page as one person sees it.
+type view struct {
+	person, route string
+	*page
+}
+
+// crawl follows the person's links, to a few pages of each route.
+func crawl(t *testing.T, s *site, person string, from ...string) (views []view) {
+	const pagesOfRoute = 3
+	routes := http.NewServeMux()
+	for _, r := range console.Routes() {
+		routes.Handle(r.Path, http.NotFoundHandler())
+	}
+	c, seen, count := s.as(t, person), map[string]bool{}, map[string]int{}
+	for queue := append([]string{"/"}, from...); len(queue) > 0; queue = queue[1:] {
+		address, err := url.Parse(queue[0])
+		must(t, err)
+		_, route := routes.Handler(&http.Request{URL: address})
+		if seen[queue[0]] || route != "" && count[route] == pagesOfRoute {
+			continue
+		}
+		seen[queue[0]] = true
+		count[route]++
+		p := c.get(queue[0])
+		if p.Status == http.StatusForbidden || p.Status == http.StatusNotFound {
+			t.Errorf("%s is led to %s: %s", person, queue[0], p.Text)
+			continue
+		}
+		views = append(views, view{person, route, p})
+		for n := range p.root.Descendants() {
+			target := attribute(n, "formaction")
+			if n.Data == "a" || n.Data == "form" && attribute(n, "method") != "post" {
+				target = attribute(n, "href") + attribute(n, "action")
+			}
+			if link := p.resolve(target); target != "" && link.Host == p.URL.Host && !strings.HasPrefix(link.Path, "/login") {
+				queue = append(queue, link.RequestURI())
+			}
+		}
+	}
+	return views
+}
+
+// everyPage returns views of all routes, and fails if it comes to none of one.
+func everyPage(t *testing.T, s *site) []view {
+	views := slices.Concat(crawl(t, s, "operator", unlinked(t, s)...), crawl(t, s, "manager-a"))
+	for _, r := range console.Routes() {
+		if r.HasGet && !r.IsPublic && !slices.ContainsFunc(views, func(v view) bool { return v.route == r.Path }) {
+			t.Errorf("no link leads to %s: furnish the site with what it shows, or name it in unlinked", r.Path)
+		}
+	}
+	return views
+}
+
+// unlinked are pages to which no link leads as the site stands.
+func unlinked(t *testing.T, s *site) []string {
+	return []string{"/login", "/search?q=ns1"}
+}
+
+func TestEveryPage(t *testing.T) {
+	s := furnished(t)
+	views := everyPage(t, s)
+	t.Run("keeps text as text", func(t *testing.T) {
+		for _, v := range views {
+			checkText(t, v.page)
+		}
+	})
+	t.Run("needs no script", func(t *testing.T) {
+		for _, v := range views {
+			checkWithoutScript(t, v.page)
+		}
+	})
+	t.Run("needs a login", func(t *testing.T) { checkStranger(t, s) })
+	t.Run("offers only what is allowed", func(t *testing.T) {
+		long(t)
+		for _, person := range []string{"auditor", "support", "finance", "tech-a", "billing-a"} {
+			crawl(t, s, person)
+		}
+	})
+	t.Run("in a browser", func(t *testing.T) { checkInBrowser(t, s, views) })
+	t.Run("hides what is another's", func(t *testing.T) { checkIsolation(t, s) })
+}
+
+func checkText(t *testing.T, p *page) {
+	switch kind := p.Header.Get("Content-Type"); {
+	case strings.HasPrefix(kind, "text/html"):
+		if strings.Contains(p.Body, "<script>") || strings.Contains(p.Body, "ZgotmplZ") || strings.Contains(p.Text, "%!") {
+			t.Errorf("%s has text that has not stayed as it was", p.URL)
+		}
+	case strings.HasPrefix(kind, "text/csv"):
+		rows, err := csv.NewReader(strings.NewReader(p.Body)).ReadAll()
+		formula := regexp.MustCompile(`^[=+@\t\r]|^-.*[^0-9.]`)
+		if err != nil || slices.ContainsFunc(slices.Concat(rows...), formula.MatchString) {
+			t.Errorf("%s is no CSV, or has a formula: %v\n%s", p.URL, err, p.Body)
+		}
+	case strings.HasPrefix(kind, "application/json") && !json.Valid([]byte(p.Body)):
+		t.Errorf("%s is no JSON: %s", p.URL, p.Body)
+	}
+}
+
+// checkWithoutScript finds buttons that would do nothing, and what the policy forbids.
+func checkWithoutScript(t *testing.T, p *page) {
+	for n := range p.root.Descendants() {
+		isInForm := hasAttribute(n, "form")
+		for around := range n.Ancestors() {
+			isInForm = isInForm || around.Data == "form"
+		}
+		if n.DataAtom.String() == "button" && !hasAttribute(n, "hidden") && (!isInForm || attribute(n, "type") == "button") {
+			t.Errorf("%s: the button %q needs the script", p.URL, textOf(n))
+		}
+		if hasAttribute(n, "style") {
+			t.Errorf("%s: <%s> has a style attribute", p.URL, n.Data)
+		}
+	}
+}
+
+var wildcard = regexp.MustCompile(`\{\w+\}`)
+
+func fillPath(path, value string) string {
+	return wildcard.ReplaceAllLiteralString(strings.TrimSuffix(path, "{$}"), url.PathEscape(value))
+}
+
+func checkStranger(t *testing.T, s *site) {
+	for _, port := range []int{devcluster.PortConsole, devcluster.PortConsoleCert} {
+		c := s.newClient(t, port)
+		for _, r := range console.Routes() {
+			if r.IsPublic != (strings.HasPrefix(r.Path, "/login") || r.Path == "/logout") {
+				t.Errorf("%s is public: %t", r.Path, r.IsPublic)
+			}
+			if address := fillPath(r.Path, "example"); !r.IsPublic {
+				c.get(address).has("cadastre console login")
+				c.post(address, nil).is(http.StatusForbidden)
+			}
+		}
+	}
+}
+
+// checkInBrowser looks at the fullest view of each route: at a few, unless all long tests run.
+func checkInBrowser(t *testing.T, s *site, views []view) {
+	axe, err := os.ReadFile("testdata/axe-core/axe.min.js")
+	must(t, err)
+	for _, person := range []string{"operator", "manager-a"} {
+		fullest := map[string]view{}
+		for _, v := range views {
+			isWanted := isLong() || person == "operator" && slices.Contains([]string{"/cluster", "/domains/{name}"}, v.route)
+			if best, found := fullest[v.route]; isWanted && v.person == person && v.root.FirstChild != nil && (!found || len(v.Body) > len(best.Body)) {
+				fullest[v.route] = v
+			}
+		}
+		if len(fullest) == 0 {
+			continue
+		}
+		b := s.browser(t, person)
+		for _, route := range slices.Sorted(maps.Keys(fullest)) {
+			name := person + strings.NewReplacer("/", "-", "{", "", "}", "", "$", "").Replace(route)
+			t.Run(name, func(t *testing.T) {
+				b.t = t
+				b.open(fullest[route].URL.RequestURI())
+				b.shoot(name)
+				b.checkAccessible(string(axe))
+			})
+		}
+	}
+}
+
+func (b *browser) checkAccessible(axe string) {
+	report := func(where string, findings ...string) {
+		for _, finding := range findings {
+			if finding != "" {
+				b.t.Errorf("%s: %s", where, finding)
+			}
+		}
+	}
+	evaluate[bool](b, axe+"; true")
+	report("light", user[[]string](b, "findings", params{"rules": params{"target-size": params{"enabled": true}}})...)
+	report("keyboard", user[[]string](b, "unreachable")...)
+	b.theme("dark")
+	report("dark", user[[]string](b, "findings", params{"runOnly": []string{"color-contrast", "link-in-text-block"}})...) // nothing else differs
+	b.theme("light")
+	b.resize(320, 640)
+	report("at 320 px", user[string](b, "overflow"))
+	report("at 320 px", user[[]string](b, "findings", params{"runOnly": []string{"scrollable-region-focusable"}})...)
+	b.resize(1400, 900)
+}
