@@ -106,6 +106,15 @@ generate: ## Make the protobuf code anew (needs protoc, protoc-gen-go, protoc-ge
 	protoc -I . --go_out=. --go_opt=paths=source_relative fsm/fsmpb/command.proto
 	protoc -I . --go_out=. --go_opt=paths=source_relative --go-grpc_out=. --go-grpc_opt=paths=source_relative cluster/clusterpb/cluster.proto
 
+.PHONY: console-files
+console-files: ## Copy the console's fonts and axe-core anew (needs npm), and check their sums.
+	@set -e; dir=$$(mktemp -d); trap 'rm -r $$dir' EXIT; \
+	copy() { tar xzf $$dir/$$(npm pack --silent --pack-destination $$dir $$1) -C $$dir; cp $$dir/package/$$2 $$3; }; \
+	copy @fontsource-variable/ibm-plex-sans@5.3.1 files/ibm-plex-sans-latin-wght-normal.woff2 internal/look/plex-sans.woff2; \
+	copy @fontsource/ibm-plex-mono@5.3.2 files/ibm-plex-mono-latin-400-normal.woff2 internal/look/plex-mono.woff2; \
+	copy axe-core@4.14.1 axe.min.js console/testdata/axe-core/
+	sha256sum -c console/testdata/copied.sha256
+
 .PHONY: freeze-level
 freeze-level: ## Keep the log's language as that of feature level LEVEL, before the next level begins.
 	@test -n "$(LEVEL)" || { echo "say which: make freeze-level LEVEL=5"; exit 2; }

@@ -218,7 +218,7 @@ func requireFilled(fields []field) error {
 // showChange shows the form with all that was typed, and the problem, if there is one.
 func (v *visit) showChange(c *change, page *changePage, problem error) (err error) {
 	if v.needsPasskey(page.Plan) {
-		if page.Passkey, err = v.askForPasskey(v.deedPurpose(page, page.Once), passkeyOwner{v.logins}.descriptors()); err != nil {
+		if page.Passkey, err = v.askForPasskey(deedPurpose(page, page.Once), passkeyOwner{v.logins}.descriptors()); err != nil {
 			return err
 		}
 	}

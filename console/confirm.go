@@ -99,7 +99,7 @@ func (v *visit) answerRepeated() (isRepeated bool, err error) {
 	if err != nil || !isRepeated || !registry.Code(result.GetCode()).IsSuccess() {
 		return false, err
 	}
-	v.say("This form has arrived before. Nothing was done twice; here is how things stand.")
+	v.say("This form has arrived before. Nothing was done twice. If it had several steps, check that all were taken.")
 	return true, v.redirect(v.value("_back"))
 }
 
@@ -155,7 +155,7 @@ func (v *visit) checkConfirmed(page *changePage) error {
 	if v.value("_passkey") == "" {
 		return unproven("Not done: this is confirmed with your passkey, which needs scripts, or on the port that asks for your certificate")
 	}
-	_, err := v.checkPasskey(v.deedPurpose(page, v.value("_once")), v.logins)
+	_, err := v.checkPasskey(deedPurpose(page, v.value("_once")), v.logins)
 	return err
 }
 

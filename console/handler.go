@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/internal/prefixlimit"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -16,6 +17,10 @@ const (
 		"form-action 'self'; base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types console"
 	// maxRequests bounds the pages that are being made, maxRequestsOfOne those for one registrar or for staff.
 	maxRequests, maxRequestsOfOne = 96, 32
+	// smallFormOctets is the most that is read of somebody who is not logged in, and maxStrangers of how many at once.
+	smallFormOctets, maxStrangers = 128 << 10, 512
+	// maxUploads and maxUploadsOfOne bound the larger forms that are in memory.
+	maxUploads, maxUploadsOfOne = 6, 3
 	// leaderPatience is how long a page waits for a leader's word before it shows what the node has.
 	leaderPatience = 3 * time.Second
 )
@@ -124,22 +129,22 @@ func (v *visit) serve(r *route, answer func(*visit) error) (err error) {
 	if err := v.identify(); err != nil {
 		return err
 	}
-	if r.Who.Public {
-		if err := v.readForm(maxStrangerFormOctets); err != nil {
-			return err
-		}
-		return answer(v)
-	}
-	if v.viewer == nil {
-		return v.askToLogIn()
+	if r.Who.Public || v.viewer == nil {
+		return v.serveStranger(r, answer)
 	}
 	if err := v.admit(r); err != nil {
 		return err
 	}
 	if !s.requests.take(v.Registrar) {
-		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many pages are being made at once. Try again in a moment"}
+		return errTooManyPages()
 	}
 	defer s.requests.release(v.Registrar)
+	if v.r.ContentLength < 0 || v.r.ContentLength > smallFormOctets {
+		if !s.uploads.take(v.Registrar) {
+			return errTooManyPages()
+		}
+		defer s.uploads.release(v.Registrar)
+	}
 	if err := v.readForm(maxFormOctets); err != nil {
 		return err
 	}
@@ -149,6 +154,27 @@ func (v *visit) serve(r *route, answer func(*visit) error) (err error) {
 		return errReadOnly()
 	}
 	return answer(v)
+}
+
+func (v *visit) serveStranger(r *route, answer func(*visit) error) error {
+	if v.r.ContentLength != 0 {
+		client := prefixlimit.Client(clientOf(v.r.RemoteAddr))
+		if !v.server.strangers.take(client) {
+			return errTooManyPages()
+		}
+		defer v.server.strangers.release(client)
+	}
+	if !r.Who.Public {
+		return v.askToLogIn()
+	}
+	if err := v.readForm(smallFormOctets); err != nil {
+		return err
+	}
+	return answer(v)
+}
+
+func errTooManyPages() error {
+	return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many pages are being made at once. Try again in a moment"}
 }
 
 // catchUp waits until the node has every change that was acknowledged, on whichever node: the viewer's own, and the end of a login or a role.

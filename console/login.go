@@ -18,8 +18,6 @@ import (
 const (
 	// loginTime is how long somebody may take at a provider, or to find a passkey.
 	loginTime = 10 * time.Minute
-	// maxStrangerFormOctets bounds what is read of somebody who is not logged in.
-	maxStrangerFormOctets = 256 << 10
 	// A client may try so many logins: those of an office in the morning.
 	loginsPerSecond, loginsAtOnce = 2, 100
 )
@@ -118,7 +116,7 @@ func (v *visit) askToLogIn() error {
 		Action string
 		Values url.Values
 	}{Action: ownAddress(v.r.URL.RequestURI())}
-	if v.readForm(maxStrangerFormOctets) == nil {
+	if v.readForm(smallFormOctets) == nil {
 		page.Values = v.r.PostForm
 		maps.DeleteFunc(page.Values, func(name string, _ []string) bool { return name == "_do" || strings.Contains(name, "password") })
 	}

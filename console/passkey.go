@@ -168,6 +168,6 @@ func (v *visit) needsPasskey(p *plan) bool {
 }
 
 // deedPurpose has an answer hold for one attempt at one deed.
-func (v *visit) deedPurpose(page *changePage, once string) string {
+func deedPurpose(page *changePage, once string) string {
 	return "deed " + digest(page.Action, page.Entries, page.Rows, once)
 }

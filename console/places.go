@@ -1,28 +1,25 @@
 package console
 
-import (
-	"sync"
+import "sync"
 
-	"cadastre/registry"
-)
-
-// places bounds work that is under way, so that the people of one registrar cannot take all of it. Staff count as one registrar.
-type places struct {
+// places bounds work that is under way, so that no registrar or address can take all of it. The zero key stands for staff.
+type places[K comparable] struct {
 	most, mostOfOne int
 
 	mu    sync.Mutex
 	all   int
-	taken map[registry.RegistrarID]int
+	taken map[K]int
 }
 
-func newPlaces(most, mostOfOne int) *places {
-	return &places{most: most, mostOfOne: mostOfOne, taken: map[registry.RegistrarID]int{}}
+func newPlaces[K comparable](most, mostOfOne int) *places[K] {
+	return &places[K]{most: most, mostOfOne: mostOfOne, taken: map[K]int{}}
 }
 
-func (p *places) take(id registry.RegistrarID) bool {
+func (p *places[K]) take(id K) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.taken[id] >= p.mostOfOne || id != "" && p.all >= p.most { // registrars do not keep staff out
+	var staff K
+	if p.taken[id] >= p.mostOfOne || id != staff && p.all >= p.most { // registrars do not keep staff out
 		return false
 	}
 	p.all++
@@ -30,9 +27,11 @@ func (p *places) take(id registry.RegistrarID) bool {
 	return true
 }
 
-func (p *places) release(id registry.RegistrarID) {
+func (p *places[K]) release(id K) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.all--
-	p.taken[id]--
+	if p.taken[id]--; p.taken[id] == 0 {
+		delete(p.taken, id)
+	}
 }

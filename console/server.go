@@ -113,15 +113,17 @@ type Server struct {
 	templates *template.Template
 	assets    *assets
 	attempts  attempts
-	exports   *places
-	requests  *places
+
+	exports, requests, uploads *places[registry.RegistrarID]
+	strangers                  *places[netip.Addr]
 }
 
 // New returns a console that does not serve yet.
 func New(cfg Config) (_ *Server, err error) {
 	s := &Server{
 		cfg: cfg, mux: http.NewServeMux(), routes: map[string]*route{},
-		exports: newPlaces(maxExports, maxExportsOfOne), requests: newPlaces(maxRequests, maxRequestsOfOne),
+		exports: newPlaces[registry.RegistrarID](maxExports, maxExportsOfOne), requests: newPlaces[registry.RegistrarID](maxRequests, maxRequestsOfOne),
+		uploads: newPlaces[registry.RegistrarID](maxUploads, maxUploadsOfOne), strangers: newPlaces[netip.Addr](maxStrangers, maxRequestsOfOne),
 	}
 	s.loginRate = prefixlimit.New(prefixlimit.Config{PerSecond: loginsPerSecond, Burst: loginsAtOnce})
 	s.refusalRate = prefixlimit.New(prefixlimit.Config{PerSecond: refusalsPerSecond, Burst: refusalsAtOnce})

@@ -20,14 +20,17 @@ type prober struct {
 }
 
 func checkIsolation(t *testing.T, s *site) {
-	guesses := []string{"registrar-b", "secret-b.test", "ns1.secret-b.test", "holder-b", "reseller-b", "test"}
+	objects := []string{"registrar-b", "secret-b.test", "ns1.secret-b.test", "holder-b", "reseller-b", "test"}
+	guesses := slices.Clone(objects)
 	if isLong() {
 		guesses = append(guesses, "manager-b", "CASE-B", "10.9.8.7", "secret", "Bert", "ns1.hoster.invalid", "shop.test", "1", "2027-03", "SECRET-B.TEST.")
 	}
 	secrets := []string{"secret-b", "holder-b", "reseller-b", "manager-b", "bert hidden", "bert@", "turku", "10.9.8.7", "case-b", "kept-in-test"}
-	state := func() string {
-		return s.run(t, "audit", "--object", "secret-b.test") + s.epp(t, "registrar-b", "info", "contact", "holder-b") + s.epp(t, "registrar-b", "info", "host", "ns1.secret-b.test") +
-			s.run(t, "registrar", "show", "registrar-b") + s.run(t, "tld", "show", "test")
+	state := func() (changes string) {
+		for _, object := range objects {
+			changes += s.run(t, "audit", "--object", object)
+		}
+		return changes
 	}
 	before := state()
 	probers := []*prober{

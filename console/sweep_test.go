@@ -95,7 +95,7 @@ func crawl(t *testing.T, s *site, person string, from ...string) (views []view) 
 
 // everyPage returns views of all routes, and fails if it comes to none of one.
 func everyPage(t *testing.T, s *site) []view {
-	views := slices.Concat(crawl(t, s, "operator", unlinked(t, s)...), crawl(t, s, "manager-a"))
+	views := slices.Concat(crawl(t, s, "operator", unlinked(t, s)...), crawl(t, s, "manager-a", "/test/afresh"))
 	for _, r := range console.Routes() {
 		if r.HasGet && !r.IsPublic && !slices.ContainsFunc(views, func(v view) bool { return v.route == r.Path }) {
 			t.Errorf("no link leads to %s: furnish the site with what it shows, or name it in unlinked", r.Path)
@@ -106,7 +106,12 @@ func everyPage(t *testing.T, s *site) []view {
 
 // unlinked are pages to which no link leads as the site stands.
 func unlinked(t *testing.T, s *site) []string {
-	return []string{"/login", "/search?q=ns1"}
+	key := regexp.MustCompile(`/tlds/example/keys/\w+/`).FindString(s.as(t, "operator").get("/tlds/example/keys").Body)
+	return []string{
+		key + "retire", "/cluster/leader", "/tlds/example/release", "/reports/example/deposits", "/reports/example/deposits/send", "/reports/example/months/send",
+		"/login", "/search?q=ns1", "/registrars/registrar-a/access/certificate", "/domains/meadow.example/unlock",
+		"/hosts/ns1.hoster.invalid/status?add=serverUpdateProhibited", "/contacts/holder-a/status?add=serverUpdateProhibited", "/orgs/reseller-a/status?add=serverUpdateProhibited",
+	}
 }
 
 func TestEveryPage(t *testing.T) {

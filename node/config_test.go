@@ -71,6 +71,9 @@ func TestLoadConfigRefusals(t *testing.T) {
 	for name, test := range map[string]struct{ content, want string }{
 		"unknown key":                    {replace("listen = \"192.0.2.1:7946\"", "lisen = \"x\""), `:9: unknown key "raft.lisen"`},
 		"RDAP's own redirect":            {minimalConfig + "\n[rdap]\nlisten = \":443\"\nredirect_listen = \":443\"\n", `"rdap.redirect_listen"`},
+		"console below a path":           {minimalConfig + "\n[console]\nlisten = ':8443'\nbase_url = 'https://nic.example/console/'\n", `"console.base_url"`},
+		"console on one port":            {minimalConfig + "\n[console]\nlisten = ':8443'\ncert_listen = ':8443'\n", `"console.cert_listen"`},
+		"console without a client":       {minimalConfig + "\n[console]\nlisten = ':8443'\n[[console.openid]]\nissuer = 'https://idp.example'\n", `"console.openid.client_id"`},
 		"RDAP without https":             {minimalConfig + "\n[rdap]\nlisten = \":443\"\nbase_url = \"http://rdap.nic.example/\"\n", `"rdap.base_url"`}, // -23100
 		"less than no burst of RDAP":     {minimalConfig + "\n[rdap]\nrate_limit = { burst = -1 }\n", `"rdap.rate_limit.burst"`},
 		"less than no burst of WHOIS":    {minimalConfig + "\n[whois]\nrate_limit = { burst = -1 }\n", `"whois.rate_limit.burst"`},

@@ -2,6 +2,7 @@ package node
 
 import (
 	"errors"
+	"net"
 	"net/url"
 	"slices"
 
@@ -14,7 +15,7 @@ type ConsoleConfig struct {
 	Listen string `toml:"listen" is:"address"`
 	// CertListen has the same pages for people with a certificate.
 	CertListen string `toml:"cert_listen,omitempty" is:"address"`
-	// BaseURL is where people reach it, by one name for all nodes.
+	// BaseURL is where people reach it, by one name for all nodes; "" takes localhost.
 	BaseURL string `toml:"base_url,omitempty"`
 	// PayIn has the bank details that registrars are shown.
 	PayIn string `toml:"pay_in,omitempty"`
@@ -29,6 +30,14 @@ type ConsoleConfig struct {
 	OpenID []OpenIDConfig `toml:"openid,omitempty"`
 }
 
+// baseURL is "" on a node that has no console and knows of none.
+func (c *ConsoleConfig) baseURL() string {
+	if _, port, err := net.SplitHostPort(c.Listen); err == nil && c.BaseURL == "" {
+		return "https://localhost:" + port + "/"
+	}
+	return c.BaseURL
+}
+
 func (c *ConsoleConfig) validate() error {
 	switch {
 	case (c.TLSCert == "") != (c.TLSKey == ""):
@@ -40,12 +49,12 @@ func (c *ConsoleConfig) validate() error {
 	case c.Listen == c.CertListen:
 		return errors.New(`key "console.cert_listen": it has an address of its own, other than "console.listen"`)
 	}
-	if base, err := url.Parse(c.BaseURL); err != nil || base.Hostname() == "" || c.BaseURL != "https://"+base.Host+"/" {
+	if base, err := url.Parse(c.baseURL()); err != nil || base.Hostname() == "" || c.baseURL() != "https://"+base.Host+"/" {
 		return errors.New(`key "console.base_url": say where people reach the console, without a path, such as https://console.nic.example:8443/`)
 	}
-	return validateOpenID("console", c.OpenID, c.BaseURL)
+	return validateOpenID("console", c.OpenID, c.baseURL())
 }
 
 func (c *ConsoleConfig) openIDProviders() (*openid.Providers, error) {
-	return openIDProviders("console", c.OpenID, c.BaseURL)
+	return openIDProviders("console", c.OpenID, c.baseURL())
 }

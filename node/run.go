@@ -38,7 +38,7 @@ func (n *node) run(ctx context.Context) error {
 		base.start(n.gossip.Run)
 	}
 	n.server = cluster.NewServer(cluster.ServerConfig{
-		NodeID: n.cfg.NodeID, Credentials: n.creds, Raft: n.raft, Store: n.store, Forwarder: n.forwarder, ConsoleURL: n.cfg.Console.BaseURL, Reports: n.reportConfig(), Activity: n.registrarActivity,
+		NodeID: n.cfg.NodeID, Credentials: n.creds, Raft: n.raft, Store: n.store, Forwarder: n.forwarder, ConsoleURL: n.cfg.Console.baseURL(), Reports: n.reportConfig(), Activity: n.registrarActivity,
 		Recorder: &n.recorder, Peers: n.peers, Hints: n.hints(), Removed: n.markRemoved, Log: n.logger.With("service", "grpc"),
 		Version: BuildVersion(), Tell: n.tellStatus, Gossip: n.gossip, Custodian: n.custodian, Secondaries: n.secondaries, Told: &n.told,
 		Seed:   cluster.SeedConfig{Holder: n.raft, Refuse: n.refuseToSeed, BytesPerSecond: n.cfg.Seed.sendBytes()},
