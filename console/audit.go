@@ -76,6 +76,9 @@ func listChanges(v *visit) (*list, error) {
 
 func (v *visit) auditQuery(after string) (q *history.Query, err error) {
 	q = &history.Query{Actor: v.value("actor"), Object: v.value("object"), OfCluster: v.value("kind") == "cluster", MaxRead: maxScannedRows}
+	if !v.seesEverything() {
+		q.MaxRead /= 2 // each change is read with its object
+	}
 	if name, err := disclose.ParseName(q.Object); err == nil && strings.Contains(string(name), "xn--") {
 		q.Object = string(name)
 	}
