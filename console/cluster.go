@@ -69,8 +69,7 @@ func showCluster(v *visit) error {
 	if err != nil {
 		return err
 	}
-	page := &clusterPage{Nodes: c.nodeTable(v), Events: c.events()}
-	page.Events = page.Events[:min(len(page.Events), eventsInRail)]
+	page := &clusterPage{Nodes: c.nodeTable(v), Events: railOf(c.events())}
 	page.Plots = hourPlots(health.Points(c.hours, c.now), page.Events)
 	if c.successor() != "" {
 		page.NodeActions = []link{{Text: "Move leadership", URL: "/cluster/leader?preview=1"}}
@@ -180,7 +179,9 @@ func (c *clusterState) zoneTable(tx *store.ReadTx) table {
 			delegations = cell{Text: formatCount(z.GetDelegations())}
 		}
 		gone := formatCount(z.GetRemoved())
-		if z.GetMaxRemoved() < math.MaxInt64 {
+		if z.GetReleasedUntilMs() != 0 {
+			gone += ", released"
+		} else if z.GetMaxRemoved() < math.MaxInt64 {
 			gone += " of " + formatCount(z.GetMaxRemoved())
 		}
 		t.Rows = append(t.Rows, row{Cells: []cell{{Text: z.GetTld(), URL: pathTo("tlds", z.GetTld())}, c.zoneState(z), {Text: fmt.Sprint(z.GetSerial())},

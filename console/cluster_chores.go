@@ -21,11 +21,8 @@ type chore struct {
 
 func findingChores(v *visit, findings []health.Finding) (chores []chore) {
 	for _, f := range findings {
-		c := chore{Text: f.About + ": " + f.Text + ".", Link: mendingPage(&f)}
+		c := chore{Text: findingSentence(&f), Link: mendingPage(&f)}
 		c.Class = map[string]string{health.Now: "stop", health.Soon: "warn", health.Note: "wait"}[f.Urgency]
-		if f.Topic == health.TopicVoters {
-			c.Text = upperFirst(f.Text) + "."
-		}
 		switch {
 		case c.Link.URL == "" || f.Topic == health.TopicVoters && f.Urgency == health.Now:
 			c.Link, c.Advice = link{}, f.Command
@@ -35,6 +32,18 @@ func findingChores(v *visit, findings []health.Finding) (chores []chore) {
 		chores = append(chores, c)
 	}
 	return chores
+}
+
+func findingSentence(f *health.Finding) string {
+	switch {
+	case f.About == "cluster":
+		return upperFirst(f.Text) + "."
+	case f.About == "backups" || f.About == "clocks":
+		return upperFirst(f.About) + ": " + f.Text + "."
+	case strings.HasPrefix(f.Text, "does not answer"): // the node's page has the particulars
+		return f.About + " does not answer."
+	}
+	return f.About + ": " + f.Text + "."
 }
 
 func upperFirst(text string) string {

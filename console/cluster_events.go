@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// eventsInRail is how many events stand beside the plots.
-	eventsInRail = 10
+	// eventsInRail is how many events stand beside the plots, and how many more if they have letters.
+	eventsInRail = 7
 	// letterSpan is the time that a letter takes up in a plot: events that are closer share one.
 	letterSpan = 150 * time.Second
 )
@@ -35,7 +35,7 @@ func (c *clusterState) events() []clusterEvent {
 			events[i].Clock = formatTime(at, "2 Jan")
 		}
 		shows := e.GetKind() != clusterpb.Event_DEED || e.GetVerb() == "zone_hold" || e.GetVerb() == "zone_release"
-		if shows && i < eventsInRail && c.now.Sub(at) < (health.Steps-1)*health.Step {
+		if shows && c.now.Sub(at) < (health.Steps-1)*health.Step {
 			if at.Sub(letteredAt) > letterSpan {
 				letter, letteredAt = letter+1, at
 			}
@@ -43,6 +43,16 @@ func (c *clusterState) events() []clusterEvent {
 		}
 	}
 	return events
+}
+
+// railOf keeps the latest events, and older ones that explain the plots.
+func railOf(events []clusterEvent) (rail []clusterEvent) {
+	for i, e := range events {
+		if i < eventsInRail || e.Letter != "" && len(rail) < 2*eventsInRail {
+			rail = append(rail, e)
+		}
+	}
+	return rail
 }
 
 func eventSentence(e *clusterpb.Event) string {

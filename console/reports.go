@@ -1,6 +1,8 @@
 package console
 
 import (
+	"cmp"
+	"path/filepath"
 	"slices"
 
 	"cadastre/health"
@@ -90,7 +92,7 @@ func (c *clusterState) backupDuties() (all []duty) {
 		if state == nil {
 			continue
 		}
-		d := duty{name: "Backup", of: hour.GetNodeId(), next: nearTime(timeOfMs(state.GetNextAtMs()), c.now), file: cell{Text: state.GetFile(), Class: "m brk"},
+		d := duty{name: "Backup", of: hour.GetNodeId(), next: nearTime(timeOfMs(state.GetNextAtMs()), c.now), file: cell{Text: filepath.Base(cmp.Or(state.GetFile(), "None")), Value: state.GetFile(), Class: "m brk"},
 			result: cell{Text: "The first one is being saved", Class: "st wait"}}
 		if last := timeOfMs(state.GetLastAtMs()); !last.IsZero() {
 			d.result, d.size = cell{Text: upperFirst(nearTime(last, c.now)) + ", read back and whole", Class: "st"}, formatOctets(state.GetBytes())

@@ -145,7 +145,7 @@ func (v *visit) shownZoneKey(tld *registry.TLD, k *clusterpb.ZoneKey, isForParen
 		}
 	}
 	if shown.IsWanted && shown.Seen.IsZero() {
-		shown.Actions = append(shown.Actions, link{Text: "The parent has the record", URL: tldPath(tld, "keys", k.GetId(), "seen")})
+		shown.Actions = append(shown.Actions, link{Text: "Note that the parent has its record", URL: tldPath(tld, "keys", k.GetId(), "seen")})
 	}
 	if state < registry.KeyActive || state == registry.KeyForeign {
 		shown.Actions = append(shown.Actions, link{Text: "Give it up", URL: tldPath(tld, "keys", k.GetId(), "retire")})

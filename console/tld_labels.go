@@ -80,6 +80,9 @@ func (k labelKind) list(v *visit) (*list, error) {
 		l.Columns = append(l.Columns, []column{{"class", "Class", false}, {"create_price", "A year", true}, {"renew_price", "Renewal", true}, {"restore_price", "Restore", true}}...)
 	}
 	l.Columns = append(l.Columns, column{Name: "source", Label: "Stands in"}, column{Name: "sponsor", Label: "Registered by"})
+	if !v.may(load.URL) {
+		l.Head.How += " Changing the list takes the role policy."
+	}
 	prefix, before := strings.ToLower(v.value("q")), ""
 	if label, err := document.ParseLabel(prefix, tld.Name); err == nil {
 		prefix = label

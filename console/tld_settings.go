@@ -25,6 +25,9 @@ func (s policySetting) Label() string {
 	for _, short := range []string{"roid", "ttl", "idn", "soa", "uri", "dnskey", "zsk", "ds"} {
 		words = strings.ReplaceAll(words, " "+short+" ", " "+strings.ToUpper(short)+" ")
 	}
+	if s.Key == "premium_names" || s.Key == "reserved_labels" {
+		words += "beside the list"
+	}
 	return upperFirst(strings.TrimSpace(words))
 }
 

@@ -165,7 +165,7 @@ func testKeyPages(t *testing.T, s *site) {
 	s.run(t, "clock", "advance", "2d")
 	record := strings.Join(strings.Fields(s.run(t, "key", "ds", "example")), " ")
 	c.get("/cluster").has("DS wanted at the parent").follow("Show the record").has("A new key is ready", record).
-		follow("The parent has").submit("Note", "reason", "seen at the root").has("a roll is under way")
+		follow("Note that the parent").submit("Note", "reason", "seen at the root").has("a roll is under way")
 }
 
 func testReportPages(t *testing.T, s *site) {

@@ -67,6 +67,9 @@ func listTokens(v *visit) (*list, error) {
 		Columns: []column{{Name: "id", Label: "Hash"}, {Name: "for", Label: "For"}, {Name: "registrar", Label: "Registrar"}, {Name: "gives", Label: "Gives"},
 			{Name: "state", Label: "State"}, {Name: "uses", Label: "Uses", Right: true}, {Name: "valid_until", Label: "Until"}, {Name: "created_by", Label: "Made by"}},
 	}
+	if !v.may(first.URL) {
+		l.Head.How += " Making and revoking tokens takes the role policy."
+	}
 	l.Each = func(after string, yield func(row) bool) error {
 		from, err := hex.DecodeString(after)
 		if err != nil {
