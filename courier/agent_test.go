@@ -291,7 +291,7 @@ func (a *agent) open(parts ...string) string {
 		check(sealed.CheckSignature(bytes.NewReader(part), bytes.NewReader(must(os.ReadFile(a.path(name+".sig")))), must(sealed.ReadKeys(a.key("registry.asc")))))
 		message.Write(part)
 	}
-	check(sealed.Open(&message, must(sealed.ReadKeys(a.key("agent.asc"))), func(_ string, r io.Reader) error { _, err := deposit.ReadFrom(r); return err }))
+	check(sealed.Unpack(&message, must(sealed.ReadKeys(a.key("agent.asc"))), func(_ string, r io.Reader) error { _, err := deposit.ReadFrom(r); return err }))
 	return deposit.String()
 }
 

@@ -64,13 +64,14 @@ func ParseFileName(name string) (FileName, error) {
 }
 
 // GroupFiles returns the files of each deposit, in the order in which the deposits are first named. The parts of a packed one (.ryde)
-// are pieces of one message, and come in their order; a missing one before the last is an error. Signatures (.sig) are left out.
+// are pieces of one message, and come in their order; a missing one before the last is an error. What a pattern of the shell brings
+// along is left out: signatures, tables, reports and unfinished uploads.
 func GroupFiles(paths []string) ([][]string, error) {
 	var groups [][]string
 	places, parts := map[string]int{}, map[string]uint64{}
 	for _, path := range paths {
 		name, err := ParseFileName(filepath.Base(path))
-		if filepath.Ext(path) == ".sig" || parts[path] != 0 {
+		if slices.Contains([]string{".sig", ".csv", ".rep", ".skipped", ".part"}, filepath.Ext(strings.TrimSuffix(path, ".gz"))) || parts[path] != 0 {
 			continue
 		}
 		if err != nil || filepath.Ext(path) != ".ryde" {

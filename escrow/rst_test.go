@@ -90,6 +90,16 @@ func TestCasesOfICANN(t *testing.T) {
 	want(15, regexp.MustCompile("<h:host>").ReplaceAllString(good, inCSV(`isRequired="true"`)), minimum, "ISREQUIRED_ATTRIBUTE_IS_TRUE")
 }
 
+func TestVerifyAsksNoCountryForIANANumbers(t *testing.T) {
+	for _, all := range []bool{false, true} {
+		p := policyOf("example")
+		p.Escrow = []registry.EscrowRecipient{{AllRegistrars: true}, {AllRegistrars: all}}
+		if text := verifyBy(t, strings.Replace(small, "<r:gurid>8</r:gurid>", "", 1), p).Text(); strings.Contains(text, "MISSING_GURID") == all {
+			t.Errorf("all_registrars = %v: %s", all, text)
+		}
+	}
+}
+
 // livelyDeposit returns one of a registry with the policy after some days, with what the EPP server really offers.
 func livelyDeposit(t *testing.T, p *registry.TLDPolicy) string {
 	t.Helper()

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/escrow/rdecsv"
 	"cadastre/internal/linesort"
 	"cadastre/registry"
 )
@@ -50,25 +51,46 @@ func Verify(r io.Reader, name FileName, dir string) (*Report, error) {
 type Check struct {
 	Name FileName
 	Dir  string
+	// Folder has the files of the CSV model, unless the deposit is an archive.
+	Folder string
 	// TLD has the policy to which the deposit is held, as ICANN's tests hold it to what the registry says of itself; nil: to none.
 	TLD *registry.TLD
 }
 
 // Verify is the function of that name, with all that is known.
 func (c Check) Verify(r io.Reader) (*Report, error) {
+	return c.VerifyArchive(func(member func(string, io.Reader) error) error { return member("deposit.xml", r) })
+}
+
+// VerifyArchive checks a deposit whose files unpack hands over, in any order.
+func (c Check) VerifyArchive(unpack func(member func(name string, content io.Reader) error) error) (*Report, error) {
 	v := &verifier{
-		Check: c, report: Report{Objects: map[string]uint64{}, Findings: []Finding{}}, grammar: grammar(), in: objectReader{r, maxObjectOctets},
+		Check: c, report: Report{Objects: map[string]uint64{}, Findings: []Finding{}}, grammar: grammar(), files: rdecsv.Files{Folder: c.Folder},
 		names: linesort.Sorter{Dir: c.Dir, Run: sortOctets}, recent: map[string]bool{}, having: map[string]uint64{}, counted: map[string]uint64{}, tables: map[string]bool{},
 	}
-	v.d = xml.NewDecoder(bufio.NewReaderSize(&v.in, bufferOctets))
 	defer v.names.Remove()
-	err := v.read()
+	defer v.files.Close()
+	err := unpack(func(name string, content io.Reader) error {
+		if v.d != nil || !rdecsv.IsDocument(name) {
+			return v.files.Keep(c.Dir, name, content)
+		}
+		v.in = objectReader{content, maxObjectOctets}
+		v.d = xml.NewDecoder(bufio.NewReaderSize(&v.in, bufferOctets))
+		return v.read()
+	})
 	if syntax, isSyntax := errors.AsType[*xml.SyntaxError](err); isSyntax {
 		v.find("XML_PARSE_ERROR", "%v", syntax)
 		return &v.report, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the deposit: %w", err)
+	}
+	if v.d == nil {
+		v.find("MISSING_FILES", "the archive has no XML document")
+		return &v.report, nil
+	}
+	if err := v.checkTables(); err != nil {
+		return nil, fmt.Errorf("read the tables of the deposit: %w", err)
 	}
 	v.checkWhole()
 	if err := cmp.Or(v.err, v.checkNames()); err != nil {
@@ -94,7 +116,12 @@ type verifier struct {
 	policies []string
 	// tables are those of the policy that were found.
 	tables map[string]bool
-	err    error
+	// csvTables name namedFiles files, which are sought among files.
+	csvTables  []*csvTable
+	namedFiles int
+	isInCSV    [kinds]bool
+	files      rdecsv.Files
+	err        error
 }
 
 func (v *verifier) find(code, format string, args ...any) {
@@ -188,7 +215,9 @@ func (v *verifier) checkShape(e *element, what string) bool {
 
 // deletion checks one of the deletes.
 func (v *verifier) deletion(e *element) {
-	if !isCSV(e.space) && v.checkShape(e, v.what(e)) && e.name != "delete" {
+	if isCSV(e.space) {
+		v.csv(e, true)
+	} else if v.checkShape(e, v.what(e)) && e.name != "delete" {
 		v.find("SCHEMA_VALIDATION_ERROR", "<%s> has no place among the deletions", e.name)
 	}
 }
@@ -232,7 +261,7 @@ func (v *verifier) checkWhole() {
 		v.wholeByPolicy()
 	}
 	for k := range kinds {
-		if _, inCSV := v.report.Objects[k.csvURI()]; inCSV && v.report.Objects[k.uri()] > 0 {
+		if v.isInCSV[k] && v.report.Objects[k.uri()] > 0 {
 			v.find("OBJECT_HAS_MIXED_TYPES", "there are objects of both %s and %s", k.uri(), k.csvURI())
 		}
 	}
@@ -243,7 +272,7 @@ func (v *verifier) checkWhole() {
 		if !slices.Contains(v.menu, uri) {
 			v.find("MENU_AND_HEADER_URIS_DIFFER", "the header counts %s, which the menu lacks", uri)
 		}
-		if there := v.report.Objects[uri]; v.report.Type == "FULL" && there != v.counted[uri] && !isCSV(uri) {
+		if there := v.report.Objects[uri]; v.report.Type == "FULL" && there != v.counted[uri] {
 			v.find("OBJECT_COUNT_MISMATCH", "the header says %d of %s, and there are %d", v.counted[uri], uri, there)
 		}
 	}

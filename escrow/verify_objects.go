@@ -15,12 +15,12 @@ import (
 
 // object checks one of the contents.
 func (v *verifier) object(e *element) {
+	if isCSV(e.space) {
+		v.csv(e, false)
+		return
+	}
 	if e.space != kindHeader.uri() {
 		v.report.Objects[e.space]++
-	}
-	if isCSV(e.space) {
-		v.csv(e)
-		return
 	}
 	what := v.what(e)
 	if !v.checkShape(e, what) {
@@ -30,6 +30,11 @@ func (v *verifier) object(e *element) {
 		v.find("SCHEMA_VALIDATION_ERROR", "<%s> has no place among the contents", e.name)
 		return
 	}
+	v.meaning(e, what)
+}
+
+// meaning checks what an object of either model says.
+func (v *verifier) meaning(e *element, what string) {
 	if v.TLD != nil {
 		v.objectByPolicy(e, what)
 	}
@@ -58,16 +63,6 @@ func (v *verifier) object(e *element) {
 		if strings.HasSuffix(e.attribute("scope"), "/rdeDomain:domain") {
 			_, name, _ := strings.Cut(e.attribute("element"), ":")
 			v.policies = append(v.policies, name)
-		}
-	}
-}
-
-// csv checks what the document says of objects in CSV files.
-func (v *verifier) csv(e *element) {
-	v.find("CSV_NOT_CHECKED", "the objects of %s are in CSV files, which are not checked here: cadastre import escrow --dry-run reads them", e.space)
-	for _, table := range e.all("csv") {
-		if v.TLD != nil && table.attribute("name") == "domain" {
-			v.registrantColumn(table)
 		}
 	}
 }
@@ -170,7 +165,10 @@ func isEmail(text string) bool {
 
 func (v *verifier) registrar(e *element, what string) {
 	v.define("registrar", e.one("id"), "REGISTRAR_HAS_NON_UNIQUE_ID")
-	v.require(e, what, "REGISTRAR", "id", "name", "gurid")
+	v.require(e, what, "REGISTRAR", "id", "name")
+	if e.one("gurid") != "" || v.needsIANANumbers() {
+		v.require(e, what, "REGISTRAR", "gurid")
+	}
 }
 
 // roid checks what domains, hosts and contacts all have.
@@ -210,6 +208,9 @@ func (v *verifier) registrars(e *element, what, code string) {
 // definition begins the lines of objects among those of references.
 const definition = "\x00"
 
+// alias is the line of another key by which an object may be named.
+const alias = "\x01"
+
 // define notes an object; code is for two of the same key.
 func (v *verifier) define(what, key, code string) {
 	v.note(what, key, definition+code)
@@ -217,7 +218,7 @@ func (v *verifier) define(what, key, code string) {
 
 // refer notes that something needs an object; code is for its absence. Other deposits than full ones leave out what they need.
 func (v *verifier) refer(what, key, code, who string) {
-	if key == "" || v.report.Type != "FULL" || !slices.Contains(v.menu, targetOf(what).uri()) {
+	if key == "" || v.report.Type != "FULL" || !v.isOnMenu(targetOf(what)) {
 		return
 	}
 	if short := what + "\x00" + key; !v.recent[short] {
@@ -252,7 +253,7 @@ func (v *verifier) checkNames() error {
 				code = "NNDN_CONFLICTS_WITH_DOMAIN"
 			}
 			v.find(code, "the %s %s is there %d times", what, key, len(definitions))
-		case len(definitions) == 0 && reference != "":
+		case len(definitions) == 0 && reference > alias: // an alias sorts before all references
 			code, who, _ := strings.Cut(reference, " ")
 			v.find(code, "%s needs the %s %s, which is not in the deposit", who, what, key)
 		}
@@ -279,12 +280,19 @@ func (v *verifier) checkNames() error {
 // Text says in lines what was found.
 func (r *Report) Text() string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s deposit %s of .%s at %s\n", r.Type, r.ID, r.TLD, r.Watermark.Format(time.RFC3339))
+	if r.Type == "" {
+		text.WriteString("no deposit could be read\n")
+	} else {
+		fmt.Fprintf(&text, "%s deposit %s of .%s at %s\n", r.Type, r.ID, r.TLD, r.Watermark.Format(time.RFC3339))
+	}
 	for _, uri := range slices.Sorted(keysOf(r.Objects)) {
 		fmt.Fprintf(&text, "%10d %s\n", r.Objects[uri], uri)
 	}
 	for _, finding := range r.Findings {
 		fmt.Fprintf(&text, "%s: %s\n", finding.Code, finding.Text)
+	}
+	if slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Code == "REGISTRAR_HAS_MISSING_GURID" }) {
+		text.WriteString("Registrars need no IANA number (gurid) if all recipients in --policy have all_registrars.\n")
 	}
 	if r.More > 0 {
 		fmt.Fprintf(&text, "and %d more\n", r.More)

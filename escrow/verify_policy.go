@@ -16,6 +16,11 @@ func (v *verifier) isMaximum() bool {
 	return v.TLD.Policy.DataModel == registry.DataModelThick && v.TLD.Policy.RegistrantRequired
 }
 
+// needsIANANumbers is false of a TLD that deposits only as ccTLDs do.
+func (v *verifier) needsIANANumbers() bool {
+	return v.TLD == nil || len(v.TLD.Policy.Escrow) == 0 || slices.ContainsFunc(v.TLD.Policy.Escrow, func(r registry.EscrowRecipient) bool { return !r.AllRegistrars })
+}
+
 // csvURI is the namespace of the kind in the CSV model.
 func (k kind) csvURI() string { return namespaceOf("csv" + strings.TrimPrefix(k.prefix(), "rde")) }
 
@@ -75,12 +80,8 @@ func (v *verifier) services(e *element) {
 	if v.TLD.Policy.DataModel != registry.DataModelThin {
 		objects = append(objects, "contact")
 	}
-	var extensions []*element
-	for _, list := range e.all("svcExtension") {
-		extensions = append(extensions, list.children...)
-	}
 	v.namespaces("OBJURI", e.all("objURI"), objects...)
-	v.namespaces("EXTURI", extensions, "secDNS", "rgp")
+	v.namespaces("EXTURI", e.within("svcExtension"), "secDNS", "rgp")
 }
 
 func (v *verifier) namespaces(code string, offered []*element, needed ...string) {
@@ -120,7 +121,7 @@ func (v *verifier) wholeByPolicy() {
 		return
 	}
 	for _, tag := range v.offeredTables() {
-		if !v.tables[tag] && slices.Contains(v.menu, kindIDN.uri()) {
+		if !v.tables[tag] && v.isOnMenu(kindIDN) {
 			v.find("IDN_OBJECT_MISSING", "the table %s of the TLD is not there", tag)
 		}
 	}

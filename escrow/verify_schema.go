@@ -14,6 +14,11 @@ import (
 	"unicode/utf8"
 )
 
+const (
+	transferStatuses = "clientApproved|clientCancelled|clientRejected|pending|serverApproved|serverCancelled"
+	rgpStatuses      = "addPeriod|autoRenewPeriod|renewPeriod|transferPeriod|pendingDelete|pendingRestore|redemptionPeriod"
+)
+
 // schemaTypes restates the schemas of RFC 8909 and RFC 9022, with what they take from EPP. A type lists its children in their order as
 // name:type, with ? for at most one, * for any number and + for one or more, and perhaps a bound after that. @name:type is an attribute and
 // =type the text. in:prefix is the namespace of the children where it is not their parent's; "either" asks for exactly one of the kinds
@@ -23,7 +28,7 @@ func schemaTypes() map[string]string {
 		made       = " clID:3..16 crRr:rr? crDate:time?"
 		updated    = " upRr:rr? upDate:time?"
 		phones     = " voice:phone? fax:phone?"
-		transfer   = "trStatus:clientApproved|clientCancelled|clientRejected|pending|serverApproved|serverCancelled reRr:rr reDate:time acRr:rr acDate:time"
+		transfer   = "trStatus:" + transferStatuses + " reRr:rr reDate:time acRr:rr acDate:time"
 		noTransfer = "|clientTransferProhibited|serverTransferProhibited"
 		status     = "=text @lang:1..? @s:ok|clientDeleteProhibited|clientUpdateProhibited|serverDeleteProhibited|serverUpdateProhibited|" +
 			"pendingCreate|pendingDelete|pendingTransfer|pendingUpdate"
@@ -54,7 +59,7 @@ func schemaTypes() map[string]string {
 		"domainStatus":   status + noTransfer + "|clientHold|serverHold|clientRenewProhibited|serverRenewProhibited|inactive|pendingRenew",
 		"hostStatus":     status + "|linked",
 		"contactStatus":  status + noTransfer + "|linked",
-		"rgpStatus":      "=text @lang:1..? @s:addPeriod|autoRenewPeriod|renewPeriod|transferPeriod|pendingDelete|pendingRestore|redemptionPeriod",
+		"rgpStatus":      "=text @lang:1..? @s:" + rgpStatuses,
 		"rr":             "=3..16 @client:3..16?",
 		"link":           "=3..16 @type:admin|billing|tech?",
 		"ns":             "in:domain either hostObj:1..255* hostAttr:hostAttr*",

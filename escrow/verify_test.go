@@ -114,7 +114,8 @@ func TestVerifyReadsForeignDeposits(t *testing.T) {
 	for file, want := range map[string][]string{
 		"rfc9022-full-xml.xml": {"DOMAIN_HAS_INVALID_NAME", "DOMAIN_HAS_INVALID_REGISTRANT", "DOMAIN_HAS_MISSING_NAMESERVER"},
 		"rfc9022-diff-xml.xml": nil,
-		"rfc9022-full-csv.xml": {"CSV_NOT_CHECKED"},
+		"rfc9022-full-csv.xml": {"MISSING_FILES", "OBJECT_COUNT_MISMATCH"},       // they come without their tables
+		"rfc9022-diff-csv.xml": {"MENU_AND_HEADER_URIS_DIFFER", "MISSING_FILES"}, // its menu lacks reserved names and EPP parameters
 	} {
 		data, err := os.ReadFile(filepath.Join(vectors, "rde", file))
 		if err != nil {

@@ -47,6 +47,14 @@ func (e *element) all(name string) (found []*element) {
 	return found
 }
 
+// within returns what is in the children of the name.
+func (e *element) within(name string) (found []*element) {
+	for _, list := range e.all(name) {
+		found = append(found, list.children...)
+	}
+	return found
+}
+
 // one returns the text of the first child of the name, "" if there is none.
 func (e *element) one(name string) string {
 	for _, child := range e.children {

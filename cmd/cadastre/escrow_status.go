@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -62,13 +63,25 @@ again), reporting (it has arrived, ICANN is yet to be told), reported, delivered
 				if err != nil {
 					return err
 				}
-				return a.result(recipients, escrowText(recipients))
+				return a.result(recipients, escrowText(recipients)+senderNote(ctx, client, recipients))
 			})
 		},
 	}
 	flags.register(cmd)
 	cmd.Flags().StringVar(&date, "date", "", "only the deposits of this day, such as 2027-03-01")
 	return cmd
+}
+
+// senderNote says why deposits wait for ever, to those who may see the nodes.
+func senderNote(ctx context.Context, client *admin, recipients []escrowRecipient) string {
+	if len(recipients) == 0 {
+		return ""
+	}
+	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
+	if err != nil || slices.ContainsFunc(members.GetMembers(), (*clusterpb.Member).GetSendsDeposits) {
+		return ""
+	}
+	return "\nNo node that answers sends deposits: set [escrow] in a node's configuration. See docs/escrow.md, \"Setting it up\"."
 }
 
 // depositDay reads --date; 0 for none.

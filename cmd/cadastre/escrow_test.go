@@ -57,6 +57,10 @@ func depositsOfTwoNodes(t *testing.T, c *devtest.Cluster) {
 	if r := devtest.Run(t, program(t), "escrow", "verify", packed, "--pgp-key", key, "--signer", key); r.Code != exitOK || !strings.Contains(r.Stdout, "5 urn:ietf:params:xml:ns:rdeDomain-1.0") {
 		t.Errorf("verify of the packed file: %+v", r)
 	}
+	requireLines(t, "verify of a folder", devtest.Run(t, program(t), "escrow", "verify", dir, "--pgp-key", key).Stdout, file, packed, "No signature was checked")
+	requireLines(t, "verify with another key", devtest.Run(t, program(t), "escrow", "verify", packed, "--pgp-key", newPGPKey(t)).Stdout,
+		"no deposit could be read", "the recipient's private key")
+	requireLines(t, "show", c.MustCLI("show", "later.test"), "registrar-a")
 	if err := os.WriteFile(file, bytes.Replace(first, []byte("demo-1.test"), []byte("demo-2.test"), 1), 0o600); err != nil {
 		t.Fatal(err)
 	}

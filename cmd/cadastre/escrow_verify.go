@@ -32,7 +32,7 @@ func newEscrowVerifyCommand(a *app) *cobra.Command {
 		Long: `Checks the form of deposits, their counts, and that all that their objects name is there, as ICANN's tests of registries do; findings have the codes
 of those tests. The exit status is 1 if there are any. An encrypted file (.ryde) needs the private key that it is for; with --signer the signature beside
 it (.sig) is checked too. Name all parts of a deposit that was split. Some of ICANN's tests depend on the data model, the host model and the
-IDN tables: --policy adds them.`,
+IDN tables: --policy adds them. A FILE may also be a folder of deposits, a .tar, or the XML document with the files of the CSV model beside it.`,
 		Example: "  cadastre escrow verify example_2027-03-01_full_S1_R0.xml\n  cadastre escrow verify example_2027-03-01_full_S1_R0.ryde --pgp-key agent-private.asc --signer registry-public.asc",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -40,12 +40,12 @@ IDN tables: --policy adds them.`,
 			if err := errors.Join(check.readKeys(keyFile, signerFile), check.readPolicy(policyFile)); err != nil {
 				return err
 			}
-			deposits, err := escrow.GroupFiles(args)
+			deposits, err := escrow.GroupFiles(filesOfFolders(args))
 			if err != nil {
 				return err
 			}
 			if len(deposits) == 0 {
-				return &usageError{"these are signatures: name the deposits (.ryde) beside them"}
+				return &usageError{"these are signatures, tables or reports: name the deposits (.ryde, .tar, .xml) beside them"}
 			}
 			findings := 0
 			documents, text := []verifiedDeposit{}, ""
@@ -61,17 +61,37 @@ IDN tables: --policy adds them.`,
 			}
 			if findings == 0 {
 				text += "Nothing is wrong."
+				if keyFile != "" && signerFile == "" {
+					text += " No signature was checked: that takes --signer."
+				}
 			}
 			if err := a.result(documents, text); err != nil || findings == 0 {
 				return err
 			}
-			return fmt.Errorf("%d findings", findings)
+			return fmt.Errorf("findings: %d", findings)
 		},
 	}
 	cmd.Flags().StringVar(&keyFile, "pgp-key", "", "file with the private OpenPGP key for which the deposits are encrypted")
 	cmd.Flags().StringVar(&signerFile, "signer", "", "file with the OpenPGP key that signed them")
 	cmd.Flags().StringVar(&policyFile, "policy", "", "file with the TLD's policy, as \"tld show\" prints it")
 	return cmd
+}
+
+// filesOfFolders puts the deposits in a folder in its place. What has none stays, for its reader to say what is wrong.
+func filesOfFolders(paths []string) (files []string) {
+	for _, path := range paths {
+		before := len(files)
+		entries, _ := os.ReadDir(path)
+		for _, entry := range entries {
+			if _, err := escrow.ParseFileName(entry.Name()); err == nil {
+				files = append(files, filepath.Join(path, entry.Name()))
+			}
+		}
+		if len(files) == before {
+			files = append(files, path)
+		}
+	}
+	return files
 }
 
 // depositCheck checks files with the keys for them.
@@ -106,7 +126,7 @@ func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error
 	found := []escrow.Finding{}
 	note := func(code string, err error) {
 		if err != nil {
-			found = append(found, escrow.Finding{Code: code, Text: err.Error()})
+			found = append(found, escrow.Finding{Code: code, Text: strings.Replace(err.Error(), code+": ", "", 1)})
 		}
 	}
 	name, err := escrow.ParseFileName(filepath.Base(parts[0]))
@@ -126,23 +146,22 @@ func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error
 			note("INVALID_SIGNATURE", c.signature(file, f))
 		}
 	}
-	read := func(_ string, r io.Reader) (err error) {
-		report, err = escrow.Check{Name: name, TLD: c.tld}.Verify(r)
-		return err
+	check, in := escrow.Check{Name: name, TLD: c.tld}, io.MultiReader(pieces...)
+	switch {
+	case isPacked:
+		report, err = check.VerifyArchive(func(member func(string, io.Reader) error) error { return sealed.Unpack(in, c.key, member) })
+	case filepath.Ext(parts[0]) == ".tar":
+		report, err = check.VerifyArchive(func(member func(string, io.Reader) error) error { return sealed.EachFile(in, member) })
+	default:
+		check.Folder = filepath.Dir(parts[0])
+		report, err = check.Verify(in)
 	}
-	if isPacked {
-		err = sealed.Open(io.MultiReader(pieces...), c.key, read)
-	} else {
-		err = read("", pieces[0])
-	}
-	for _, known := range []error{sealed.ErrDecryption, sealed.ErrFiles} {
-		if errors.Is(err, known) {
-			note(known.Error(), err)
-			report, err = &escrow.Report{}, nil
-		}
+	if errors.Is(err, sealed.ErrDecryption) {
+		note(sealed.ErrDecryption.Error(), fmt.Errorf("%w; it takes the recipient's private key, and all parts unchanged", err))
+		report, err = &escrow.Report{}, nil
 	}
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", parts[0], err)
 	}
 	report.Findings = append(found, report.Findings...)
 	return report, nil

@@ -13,11 +13,10 @@ import (
 	"github.com/ProtonMail/go-crypto/openpgp"
 )
 
-// Errors of Open, in the words of ICANN's tests of registries.
+// Errors, in the words of ICANN's tests of registries.
 var (
 	ErrSignature  = errors.New("INVALID_SIGNATURE")
 	ErrDecryption = errors.New("DECRYPTION_FAILED")
-	ErrFiles      = errors.New("MISSING_FILES")
 )
 
 // Seal writes the file of a deposit, which is called name within, as a message to the recipients.
@@ -68,23 +67,7 @@ func CheckSignature(sealed, signature io.Reader, by Keys) error {
 	return nil
 }
 
-// Open decrypts a sealed deposit with one of the keys and calls fn with the XML in it. What fn has seen counts only if Open returns nil.
-func Open(sealed io.Reader, with Keys, fn func(name string, deposit io.Reader) error) error {
-	found := false
-	err := Unpack(sealed, with, func(name string, file io.Reader) error {
-		if found || !strings.HasSuffix(name, ".xml") {
-			return nil
-		}
-		found = true
-		return fn(name, file)
-	})
-	if err == nil && !found {
-		return fmt.Errorf("%w: the message has no XML document", ErrFiles)
-	}
-	return err
-}
-
-// Unpack is Open for all files of a deposit.
+// Unpack decrypts a sealed deposit with one of the keys and calls fn with each file in it. What fn has seen counts only if Unpack returns nil.
 func Unpack(sealed io.Reader, with Keys, fn func(name string, file io.Reader) error) error {
 	message, err := openpgp.ReadMessage(bufio.NewReaderSize(sealed, 1<<16), with, nil, config())
 	if err != nil {

@@ -79,7 +79,7 @@ func TestSealed(t *testing.T) {
 	}
 	var read string
 	open := func(message []byte, key string) error {
-		return sealed.Open(bytes.NewReader(message), keys(t, key, sealed.ReadPrivateKeys), func(name string, deposit io.Reader) error {
+		return sealed.Unpack(bytes.NewReader(message), keys(t, key, sealed.ReadPrivateKeys), func(name string, deposit io.Reader) error {
 			data, err := io.ReadAll(deposit)
 			read = name + " " + string(data)
 			return err

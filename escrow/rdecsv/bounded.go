@@ -1,0 +1,25 @@
+package rdecsv
+
+import (
+	"fmt"
+	"io"
+)
+
+// maxObjectOctets bounds an object or a row in a file, with what is read ahead: a hundred times the largest that EPP can make.
+const maxObjectOctets = 1 << 20
+
+// Bounded keeps a parser from gathering without end. Who has had an object from it sets Taken to 0.
+type Bounded struct {
+	From  io.Reader
+	Taken int
+}
+
+// Read implements io.Reader.
+func (b *Bounded) Read(p []byte) (int, error) {
+	if b.Taken > maxObjectOctets {
+		return 0, fmt.Errorf("an object or row has more than %d octets", maxObjectOctets)
+	}
+	n, err := b.From.Read(p)
+	b.Taken += n
+	return n, err
+}
