@@ -82,6 +82,9 @@ func newShowCommand(a *app) *cobra.Command {
 			"  cadastre show example.example --at 2027-03-01 --json --dev /tmp/cadastre",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if at == "" {
+				return &usageError{"--at is required: a time or a date, such as 2027-03-01; all versions are in: cadastre history " + args[0]}
+			}
 			instant, err := timetext.Parse(at)
 			if err != nil {
 				return &usageError{fmt.Sprintf("--at: %v", err)}

@@ -115,7 +115,7 @@ func newKeyDSCommand(a *app, flags *connFlags) *cobra.Command {
 					}
 				}
 				if len(wanted) == 0 {
-					return fmt.Errorf("the zone %s has no key that a parent could point to", args[0])
+					return fmt.Errorf("the zone %s has no key that a parent could point to; one that was just made or imported counts once it signs, see: cadastre key list %[1]s", args[0])
 				}
 				return a.result(wanted, strings.Join(wanted, "\n")+early)
 			})
