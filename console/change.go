@@ -105,9 +105,6 @@ func (v *visit) serveChange(describe func(*visit) (*change, error)) error {
 			return err
 		}
 		defer release()
-		if err := v.catchUp(); err != nil {
-			return err
-		}
 		if err := v.requireSameViewer(); err != nil {
 			return err
 		}

@@ -15,7 +15,6 @@ func TestNodesFail(t *testing.T) {
 	long(t)
 	s := newSite(t, 3)
 	b, c := s.browser(t, "operator"), s.loggedIn(t, "keeper")
-	b.picture("cluster")
 	preview := c.get("/people/set?name=survivor&role=viewer&preview=1")
 	hasLeader := func() bool { return !strings.Contains(c.get("/me").Text, noLeader) }
 	eventually(t, "the form is taken", func() bool { return preview.submit("Give", "reason", "before").Status == http.StatusOK })

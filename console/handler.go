@@ -148,6 +148,14 @@ func (v *visit) serve(r *route, answer func(*visit) error) (err error) {
 	if err := v.readForm(maxFormOctets); err != nil {
 		return err
 	}
+	if v.r.ContentLength != 0 {
+		if err := v.requireSameViewer(); err != nil {
+			return err
+		}
+		if err := v.admit(r); err != nil {
+			return err
+		}
+	}
 	v.keepSession()
 	v.admin = s.cfg.Cluster.Admin(Caller{Registrar: v.Registrar, Name: v.Name, ReadsLocally: true})
 	if v.isReadOnly && r.Post != nil && v.r.Method == http.MethodPost {

@@ -1,11 +1,15 @@
 package console_test
 
 import (
+	"io"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"cadastre/cluster/identity"
 	"cadastre/internal/devcluster"
 )
 
@@ -102,4 +106,42 @@ func TestHeaders(t *testing.T) {
 	if c.get("/me").Header.Get("Strict-Transport-Security") == "" {
 		t.Error("a host other than localhost gets no HSTS")
 	}
+}
+
+func TestSlowFormIsJudgedWhenItHasArrived(t *testing.T) {
+	s := sample(t)
+	s.addPerson(t, "dawdler", "--role", "keeper")
+	c := s.as(t, "dawdler")
+	body, sender := io.Pipe()
+	ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{Got100Continue: func() {
+		_, err := s.Run(t.Context(), "person", "set", "dawdler", "--role", "viewer", "--dev", s.Dir())
+		_, _ = io.WriteString(sender, "name=x&role=keeper")
+		sender.CloseWithError(err)
+	}})
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, c.origin+"/people/set", body)
+	must(t, err)
+	request.Header = http.Header{"Expect": {"100-continue"}, "Content-Type": {"application/x-www-form-urlencoded"}}
+	response, err := c.http.Do(request)
+	must(t, err)
+	must(t, response.Body.Close())
+	if response.StatusCode != http.StatusForbidden {
+		t.Errorf("status %d", response.StatusCode)
+	}
+}
+
+func TestConnectionDoesNotOutlastItsAuthority(t *testing.T) {
+	long(t)
+	s := newSite(t, 1)
+	c, ca := s.as(t, "keeper"), filepath.Join(s.Dir(), "ca")
+	c.get("/me").is(http.StatusOK)
+	s.run(t, "ca", "rotate", "--dir", ca)
+	files := identity.PathsIn(t.TempDir(), "next")
+	for _, line := range [][]string{
+		{"ca", "operator", "next", "--dir", ca, "--out", filepath.Dir(files.Key)},
+		{"ca", "rotate", "--dir", ca, "--finish", "--addr", s.info.Nodes[0].Admin, "--ca", files.CA, "--cert", files.Certificate, "--key", files.Key},
+	} {
+		_, err := s.Run(t.Context(), line...)
+		must(t, err)
+	}
+	eventually(t, "the certificate is refused", func() bool { return strings.Contains(c.get("/me").Text, "trusted no more") })
 }

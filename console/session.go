@@ -39,6 +39,9 @@ func (v *visit) identify() error {
 
 // requireSameViewer refuses a form whose sender was logged out while it was on its way, which can take minutes.
 func (v *visit) requireSameViewer() error {
+	if err := v.catchUp(); err != nil {
+		return err
+	}
 	before := v.viewer
 	v.viewer = nil
 	if err := v.identify(); err != nil || v.viewer != nil && v.is(before.Registrar, before.Name) {
@@ -50,8 +53,8 @@ func (v *visit) requireSameViewer() error {
 // certificateHolder returns whose certificate the browser shows.
 func (v *visit) certificateHolder() (*fsmpb.SessionOpen, error) {
 	shown := v.r.TLS.PeerCertificates
-	if len(shown) == 0 || time.Now().After(shown[0].NotAfter) { // a connection can outlast it
-		return nil, unproven("Your browser has shown no valid certificate")
+	if len(shown) == 0 {
+		return nil, unproven("Your browser has shown no certificate")
 	}
 	return v.server.cfg.Cluster.Identify(v.ctx, shown[0])
 }

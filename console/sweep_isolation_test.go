@@ -27,8 +27,8 @@ func checkIsolation(t *testing.T, s *site) {
 	}
 	secrets := []string{"secret-b", "holder-b", "reseller-b", "manager-b", "bert hidden", "bert@", "turku", "10.9.8.7", "case-b", "kept-in-test"}
 	state := func() (changes string) {
-		for _, object := range objects {
-			changes += s.run(t, "audit", "--object", object)
+		for i, kind := range []string{"registrar", "domain", "host", "contact", "org", "tld"} { // an object of another kind may have the same name
+			changes += s.run(t, "audit", "--kind", kind, "--object", objects[i])
 		}
 		return changes
 	}

@@ -124,6 +124,12 @@ func (c *Credentials) checkPeer(cs tls.ConnectionState, usage x509.ExtKeyUsage, 
 	return nil
 }
 
+// TrustsClient says whether a handshake would accept the certificate now. A connection can outlast it, and its authority.
+func (c *Credentials) TrustsClient(cert *x509.Certificate) bool {
+	_, err := c.verifyPeer(tls.ConnectionState{PeerCertificates: []*x509.Certificate{cert}}, x509.ExtKeyUsageClientAuth)
+	return err == nil
+}
+
 func (c *Credentials) verifyPeer(cs tls.ConnectionState, usage x509.ExtKeyUsage) (Identity, error) {
 	if len(cs.PeerCertificates) == 0 {
 		return Identity{}, errors.New("the other side presented no certificate")

@@ -22,7 +22,7 @@ func newConsoleCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "console",
 		Short:   "Use the registry in a browser",
-		Long:    "The console runs on the nodes whose configuration has [console] listen. See docs/console.md.",
+		Long:    `The console runs on the nodes whose configuration has [console] listen. See docs/console.md, "Set it up".`,
 		Example: "  cadastre console login --dev /tmp/cadastre",
 	}
 	flags.register(cmd)
