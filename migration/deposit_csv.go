@@ -1,26 +1,11 @@
 package migration
 
 import (
-	"cmp"
-	"compress/gzip"
-	"crypto/sha256"
-	"encoding/csv"
-	"encoding/hex"
 	"encoding/xml"
-	"errors"
-	"fmt"
-	"hash"
-	"hash/crc32"
-	"io"
-	"math"
-	"os"
-	"path"
-	"path/filepath"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
-	"cadastre/internal/textfile"
+	"cadastre/escrow/rdecsv"
 	"cadastre/registry"
 )
 
@@ -33,7 +18,7 @@ type csvTable struct {
 	Fields    struct {
 		All []csvField `xml:",any"`
 	} `xml:"fields"`
-	Files []csvFile `xml:"files>file"`
+	Files []rdecsv.File `xml:"files>file"`
 }
 
 type csvField struct {
@@ -41,14 +26,6 @@ type csvField struct {
 	IsLoc   bool `xml:"isLoc,attr"`
 	// element is what the XML model calls it, with "other" before it if it names an object of another kind.
 	element string
-}
-
-type csvFile struct {
-	Name        string `xml:",chardata"`
-	Checksum    string `xml:"cksum,attr"`
-	Algorithm   string `xml:"cksumAlg,attr"`
-	Compression string `xml:"compression,attr"`
-	Encoding    string `xml:"encoding,attr"`
 }
 
 func (m *run) readCSVTables(d *deposit) error {
@@ -89,75 +66,16 @@ func (m *run) nameFields(d *deposit, t *csvTable) {
 	}
 }
 
-// open returns a file of the deposit: nothing outside its archive or folder.
-func (d *deposit) open(name string) (io.ReadCloser, error) {
-	if d.packed == nil {
-		return os.OpenInRoot(filepath.Dir(d.file), name)
-	}
-	f := d.packed[path.Base(name)]
-	if f == nil {
-		return nil, errors.New("it is not in the archive")
-	}
-	return io.NopCloser(io.NewSectionReader(f, 0, math.MaxInt64)), nil
-}
-
-func (m *run) readCSVFile(d *deposit, t *csvTable, file *csvFile) error {
-	f, err := d.open(file.Name)
+func (m *run) readCSVFile(d *deposit, t *csvTable, file *rdecsv.File) error {
+	f, err := d.files.Open(file.Name)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }() // only read
-	// Of a compressed file, writers give the checksum of either form.
-	sums := []hash.Hash{crc32.NewIEEE(), crc32.NewIEEE()}
-	if algorithm := plain(file.Algorithm); algorithm == "sha256" {
-		sums = []hash.Hash{sha256.New(), sha256.New()}
-	} else if algorithm != "" && algorithm != "crc32" {
-		return fmt.Errorf("the checksum is of %q, not of CRC32 or SHA256", file.Algorithm)
-	}
-	in := io.TeeReader(f, sums[0])
-	if file.Compression != "" {
-		if in, err = gzip.NewReader(in); err != nil {
-			return fmt.Errorf("its compression is %q, and only gzip can be read: %w", file.Compression, err)
-		}
-	}
-	if in, err = decoded(file.Encoding, io.TeeReader(in, sums[1])); err != nil {
-		return err
-	}
 	at := m.place(file.Name, d.number)
-	separator, _ := utf8.DecodeRuneInString(cmp.Or(t.Separator, ","))
-	err = m.eachRow(textfile.Reader(in), separator, func(values []string, line int) error {
-		if at.line = line; len(values) != len(t.Fields.All) {
-			return fmt.Errorf("line %d has %d values, and the deposit defines %d", line, len(values), len(t.Fields.All))
-		}
+	return file.Rows(f, t.Separator, len(t.Fields.All), func(values []string, line int) error {
+		at.line = line
 		m.csvRow(csvRow{t, values}, at.beside(t.kind, "", t.role))
-		return nil
+		return m.failed()
 	})
-	matches := func(sum hash.Hash) bool {
-		return strings.EqualFold(strings.TrimLeft(hex.EncodeToString(sum.Sum(nil)), "0"), strings.TrimLeft(file.Checksum, "0"))
-	}
-	if err == nil && file.Checksum != "" && !slices.ContainsFunc(sums, matches) {
-		return fmt.Errorf("its checksum is %X, and the deposit says %s", sums[0].Sum(nil), file.Checksum)
-	}
-	return err
-}
-
-// eachRow calls fn for the rows of a text; the values are good until the next.
-func (m *run) eachRow(text io.Reader, separator rune, fn func(values []string, line int) error) error {
-	in := &bounded{from: text}
-	rows := csv.NewReader(in)
-	rows.Comma, rows.FieldsPerRecord, rows.ReuseRecord, rows.TrimLeadingSpace = separator, -1, true, separator > ' '
-	for ; m.failed() == nil; in.taken = 0 {
-		values, err := rows.Read()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		line, _ := rows.FieldPos(0)
-		if err := fn(values, line); err != nil {
-			return err
-		}
-	}
-	return m.failed()
 }

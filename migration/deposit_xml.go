@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"cadastre/escrow/rdecsv"
 	"cadastre/registry"
 )
 
@@ -28,7 +28,7 @@ const (
 type document struct {
 	*run
 	deposit *deposit
-	in      *bounded
+	in      *rdecsv.Bounded
 	decoder *xml.Decoder
 	at      *record
 	unknown map[string]bool
@@ -37,9 +37,9 @@ type document struct {
 
 func (m *run) readXML(d *deposit, in io.Reader) error {
 	x := &document{run: m, deposit: d, at: m.place(d.file, d.number), unknown: map[string]bool{}}
-	x.in = &bounded{from: transform.NewReader(bufio.NewReaderSize(in, readOctets), unicode.BOMOverride(encoding.Nop.NewDecoder()))}
+	x.in = &rdecsv.Bounded{From: transform.NewReader(bufio.NewReaderSize(in, readOctets), unicode.BOMOverride(encoding.Nop.NewDecoder()))}
 	x.decoder = xml.NewDecoder(x.in)
-	x.decoder.CharsetReader = decoded
+	x.decoder.CharsetReader = rdecsv.Decoded
 	if err := x.children(x.root); !errors.Is(err, io.EOF) {
 		line, _ := x.decoder.InputPos()
 		return fmt.Errorf("line %d: %w", line, err)
@@ -47,22 +47,10 @@ func (m *run) readXML(d *deposit, in io.Reader) error {
 	return nil
 }
 
-// decoded returns a text of the encoding in UTF-8; one in UTF-16 is known by its first octets.
-func decoded(name string, in io.Reader) (io.Reader, error) {
-	switch plain(name) {
-	case "", "utf8", "utf16", "usascii":
-		return in, nil
-	case "iso88591", "latin1", "windows1252":
-		return charmap.Windows1252.NewDecoder().Reader(in), nil
-	default:
-		return nil, fmt.Errorf("the encoding %q is none of UTF-8, UTF-16, ISO-8859-1 and Windows-1252", name)
-	}
-}
-
 // children calls fn, which reads it to its end, for each element until the end of the one that is open.
 func (x *document) children(fn func(*xml.StartElement) error) error {
 	for x.failed() == nil {
-		x.in.taken = 0
+		x.in.Taken = 0
 		token, err := x.decoder.Token()
 		if err != nil {
 			return err
@@ -156,8 +144,8 @@ func (x *document) item(e *xml.StartElement, as role) error {
 	case strings.HasPrefix(schema, "csv"):
 		return x.children(func(e *xml.StartElement) error {
 			table := &csvTable{kind: kind, role: as}
-			if x.deposit.tables = append(x.deposit.tables, table); len(x.deposit.tables) > maxDepositFiles {
-				return fmt.Errorf("it defines more than %d tables", maxDepositFiles)
+			if x.deposit.tables = append(x.deposit.tables, table); len(x.deposit.tables) > rdecsv.MaxFiles {
+				return fmt.Errorf("it defines more than %d tables", rdecsv.MaxFiles)
 			}
 			return x.decoder.DecodeElement(table, e)
 		})

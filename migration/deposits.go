@@ -7,19 +7,16 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"cadastre/escrow"
+	"cadastre/escrow/rdecsv"
 	"cadastre/escrow/sealed"
 	"cadastre/registry"
 )
-
-// maxDepositFiles bounds the files of one deposit; RFC 9022 knows eighteen kinds.
-const maxDepositFiles = 1000
 
 // Deposits are a full deposit and those that build on it, in any order.
 type Deposits struct {
@@ -39,18 +36,14 @@ type deposit struct {
 	watermark                   time.Time
 	counted                     map[registry.ObjectKind]int
 	tables                      []*csvTable
-	// packed are the other files of an archive, nil if it is none.
-	packed map[string]*os.File
+	files                       rdecsv.Files
 }
 
 func (s *Deposits) read(m *run) error {
 	if err := m.readRegistrarIDs(s.RegistrarIDs); err != nil {
 		return err
 	}
-	// What a pattern of the shell brings along: tables are named by their document, reports are about one.
-	groups, err := escrow.GroupFiles(slices.DeleteFunc(slices.Clone(s.Files), func(file string) bool {
-		return slices.Contains([]string{".csv", ".rep", ".skipped"}, filepath.Ext(strings.TrimSuffix(file, ".gz")))
-	}))
+	groups, err := escrow.GroupFiles(s.Files)
 	if err != nil {
 		return err
 	}
@@ -85,24 +78,19 @@ func (s *Deposits) readOne(m *run, d *deposit, parts []string) error {
 		}
 		pieces = append(pieces, f)
 	}
-	defer func() {
-		for _, f := range d.packed {
-			_ = f.Close() // what matters was read
-		}
-	}()
+	defer d.files.Close()
 	var err error
-	member := func(name string, file io.Reader) error { return m.readMember(d, path.Base(name), file) }
+	member := func(name string, file io.Reader) error { return m.readMember(d, name, file) }
 	switch in := io.MultiReader(pieces...); filepath.Ext(d.file) {
 	case ".ryde", ".gpg", ".pgp":
 		if len(s.Key) == 0 {
 			return errors.New("it is encrypted: --pgp-key FILE names the private key")
 		}
-		d.packed = map[string]*os.File{}
 		err = sealed.Unpack(in, s.Key, member)
 	case ".tar":
-		d.packed = map[string]*os.File{}
 		err = sealed.EachFile(bufio.NewReader(in), member)
 	default:
+		d.files.Folder = filepath.Dir(d.file)
 		err = m.readXML(d, in)
 	}
 	if err != nil {
@@ -130,24 +118,12 @@ func (s *Deposits) checkSignature(f *os.File) error {
 	return err
 }
 
-// readMember reads the document of an archive, and keeps its other files until that has said what they are. They get no name on disk.
+// readMember reads the document of an archive, and keeps its other files until that has said what they are.
 func (m *run) readMember(d *deposit, name string, file io.Reader) error {
-	if strings.HasSuffix(name, ".xml") && !strings.HasPrefix(name, ".") && d.kind == "" {
+	if rdecsv.IsDocument(name) && d.kind == "" {
 		return m.readXML(d, file)
 	}
-	if d.packed[name] != nil || len(d.packed) == maxDepositFiles {
-		return fmt.Errorf("it has two files called %q, or more than %d files", name, maxDepositFiles)
-	}
-	f, err := os.CreateTemp(m.Dir, ".import-*")
-	if err != nil {
-		return err
-	}
-	d.packed[name] = f
-	if err := os.Remove(f.Name()); err != nil {
-		return err
-	}
-	_, err = io.Copy(f, file)
-	return err
+	return d.files.Keep(m.Dir, name, file)
 }
 
 // order finds the deposits that count: the last full one, the last incremental one after it, and the differential ones after those.

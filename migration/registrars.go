@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/escrow/rdecsv"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/rowfile"
@@ -34,7 +35,7 @@ func (m *run) readRegistrarIDs(file string) error {
 		return fmt.Errorf("read the ids of registrars: %w", err)
 	}
 	defer func() { _ = f.Close() }() // only read
-	rows, err := rowfile.NewReader(textfile.Reader(&bounded{from: f}), []rowfile.Column{{Name: "old"}, {Name: "new"}})
+	rows, err := rowfile.NewReader(textfile.Reader(&rdecsv.Bounded{From: f}), []rowfile.Column{{Name: "old"}, {Name: "new"}})
 	for err == nil {
 		var row []string
 		var line int

@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode"
 
+	"cadastre/escrow/rdecsv"
 	"cadastre/internal/tomlfile"
 	"cadastre/registry"
 )
@@ -39,7 +40,7 @@ func readTableMap(file string) (*tableMap, error) {
 	}
 	defer func() { _ = f.Close() }() // only read
 	var document map[string]any
-	if err := tomlfile.Decode(&bounded{from: f}, file, &document); err != nil {
+	if err := tomlfile.Decode(&rdecsv.Bounded{From: f}, file, &document); err != nil {
 		return nil, err
 	}
 	for _, key := range slices.Sorted(maps.Keys(document)) {

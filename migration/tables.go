@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/escrow/rdecsv"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
 )
@@ -62,7 +63,7 @@ func (m *run) readTable(file string, t *table) error {
 		return err
 	}
 	defer func() { _ = f.Close() }() // only read
-	in, err := decoded(t.words.encoding, f)
+	in, err := rdecsv.Decoded(t.words.encoding, f)
 	if err != nil {
 		return err
 	}
@@ -77,12 +78,12 @@ func (m *run) readTable(file string, t *table) error {
 	m.checkColumns(file, t, headings)
 	at := m.place(file, 0)
 	// Empty lines stand for those that were read, so that all are counted as the file has them.
-	return m.eachRow(io.MultiReader(strings.NewReader(strings.Repeat("\n", lines)), text), separator, func(values []string, line int) error {
+	return rdecsv.EachRow(io.MultiReader(strings.NewReader(strings.Repeat("\n", lines)), text), separator, func(values []string, line int) error {
 		at.line = line
 		if slices.ContainsFunc(values, isFilled) && !slices.Equal(values, headings) && !strings.HasPrefix(values[0], "# ") {
 			m.found(t.row(at.beside(t.kind, "", roleWhole), values))
 		}
-		return nil
+		return m.failed()
 	})
 }
 

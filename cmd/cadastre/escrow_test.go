@@ -10,9 +10,11 @@ import (
 	"testing"
 
 	"github.com/ProtonMail/go-crypto/openpgp"
+	"github.com/ProtonMail/go-crypto/openpgp/armor"
 	"github.com/ProtonMail/go-crypto/openpgp/packet"
 
 	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/escrow/sealed"
 )
 
 // depositsOfTwoNodes has both nodes write the deposit of a midnight, changes the registry in between, and checks what they wrote.
@@ -70,6 +72,21 @@ func depositsOfTwoNodes(t *testing.T, c *devtest.Cluster) {
 	if left, err := filepath.Glob(filepath.Join(dir, ".deposit*")); err != nil || len(left) > 0 {
 		t.Errorf("left behind: %v, %v", left, err)
 	}
+}
+
+// publicHalf returns that of the key in a file, armoured.
+func publicHalf(t *testing.T, file string) string {
+	t.Helper()
+	var text strings.Builder
+	keys, readErr := sealed.ReadKeys(file)
+	w, err := armor.Encode(&text, openpgp.PublicKeyType, nil)
+	if err = errors.Join(readErr, err); err == nil {
+		err = errors.Join(keys[0].Serialize(w), w.Close())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text.String()
 }
 
 // newPGPKey makes a key and returns the file of its private half.

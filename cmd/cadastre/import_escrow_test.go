@@ -25,15 +25,20 @@ func TestStoryMoveInAndOn(t *testing.T) {
 	first, words := start(), tempFile(t, "map.toml", "created_at = 'Reg. Date'\n")
 	tried := first.CLI("import", "csv", "--domains", tempFile(t, "d.csv", table+"bad.example,,acme,,soon\n"), "--map", words, "--dry-run")
 	says(tried.Stdout, "nothing was changed", `domain bad.example: expires_at is "soon"`)
+	says(tried.Stderr, "Not everything fits")
 	if tried.Code != exitError || strings.Contains(first.MustCLI("registrar", "list"), "acme") {
 		t.Errorf("the dry run: %+v", tried)
 	}
 	says(first.MustCLI("import", "csv", "--domains", tempFile(t, "d.csv", table), "--map", words), "registrar acme: made, disabled")
 	dir, key := t.TempDir(), newPGPKey(t)
 	first.MustCLI("escrow", "write", "example", "--all-registrars", "--pgp-key", key, "--sign-key", key, "--out", dir)
+	withRecipient := first.MustCLI("tld", "show", "example") + "\n[[escrow]]\ntype = 'full'\nto = 'file://" + dir + "/'\npgp_key = '''" + publicHalf(t, key) + "'''\n"
+	first.MustCLI("tld", "apply", "--yes", "-f", tempFile(t, "example.toml", withRecipient))
+	says(first.MustCLI("escrow", "status"), "No node that answers sends deposits")
 	first.Stop()
 
 	second := start()
+	says(second.MustCLI("import", "escrow", dir, "--pgp-key", key, "--dry-run"), "of .example, FULL")
 	says(second.MustCLI("import", "escrow", filepath.Join(dir, "example_2027-03-01_full_S1_R0.ryde"), "--pgp-key", key, "--signer", key,
 		"--registrars", tempFile(t, "ids.csv", "acme,registrar-a\n"),
 		"--compare-zone", tempFile(t, "zone", "example. 60 SOA a.test. h.test. 2027030100 1 1 1 1\nmoved.example. 60 NS ns.provider.test.\n")),

@@ -132,5 +132,6 @@ func (o *objectImport) run(ctx context.Context, a *app, flags *connFlags, source
 	if err := errors.Join(err, a.result(document, summary.Text(o.report))); err != nil || summary.Misfits == 0 {
 		return err
 	}
+	a.say("Not everything fits: see %s.\n", o.report) // the summary ends as it does when all is well
 	return &exitStatusError{exitError}
 }
