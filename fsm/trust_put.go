@@ -9,7 +9,7 @@ import (
 
 // trustPut sets the authorities that every member trusts.
 func (r *applier) trustPut(c *fsmpb.TrustPut) (*fsmpb.Result, error) {
-	version, _ := r.tx.Trust()
+	version, trusted := r.tx.Trust()
 	if version != c.GetExpectedVersion() {
 		return nil, refuse(registry.CodeConflict, "expected_version", fmt.Sprint(c.GetExpectedVersion()), "the trusted authorities were changed meanwhile: version %d", version)
 	}
@@ -19,5 +19,22 @@ func (r *applier) trustPut(c *fsmpb.TrustPut) (*fsmpb.Result, error) {
 		}
 	}
 	r.tx.PutTrust(version+1, c.GetAuthorities())
+	if dropped := changeCertificates(trusted, nil, c.GetAuthorities()); len(dropped) > 0 {
+		r.endLoginsOfStaff()
+	}
 	return ok(), nil
+}
+
+// endLoginsOfStaff takes away what certificates of a dropped authority may have opened: whoever had its key could log in under any name of staff,
+// and add a passkey. The people of registrars are known by fingerprints, which it could not forge.
+func (r *applier) endLoginsOfStaff() {
+	var emptied []*registry.Logins // what is written is not to disturb the scan
+	r.tx.EachLogins(func(l *registry.Logins) {
+		if l.Registrar == "" {
+			emptied = append(emptied, &registry.Logins{Name: l.Name, IsRevoked: l.IsRevoked})
+		}
+	})
+	for _, l := range emptied {
+		r.tx.PutLogins(l)
+	}
 }

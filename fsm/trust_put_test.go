@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"cadastre/registry"
 )
 
 // authority makes a certificate as clusters have them.
@@ -98,4 +100,23 @@ func TestOnlyCertificatesAreTrusted(t *testing.T) {
 		}
 	}
 	w.checkInvariants()
+}
+
+func TestLoginsOfStaffEndWithTheirAuthority(t *testing.T) {
+	w := worldWithPeople(t)
+	made := func() string { return base64.StdEncoding.EncodeToString(authority(t, w.now.AddDate(10, 0, 0))) }
+	old, next := made(), made()
+	w.must(`operator person_set {"name": "tom", "registrar": "reg-a", "roles": [10], "certificate_sha256": ` + sumOf("own") + `}`)
+	w.must(`operator person_set {"name": "eve", "roles": [2], "openid_issuer": "https://idp.example", "openid_subject": "7"}`)
+	w.must(`operator operator_revoke {"name": "eve"}`)
+	w.logsIn("tom@reg-a", "t", registry.LoginByCertificate, "own", "")
+	w.logsIn("ann", "a", registry.LoginByCertificate, "certificate", "")
+	w.must("as-ann passkey_add " + passkeyJSON("key", "a"))
+	w.must(fmt.Sprintf(`operator trust_put {"authorities": [%q]}`, old))
+	w.must(fmt.Sprintf(`operator trust_put {"expected_version": "1", "authorities": [%q, %q]}`, next, old))
+	w.holds("a further authority ends nothing", w.isLoggedIn("ann", "a") && len(w.loginsOf("ann").Passkeys) == 1)
+	w.must(fmt.Sprintf(`operator trust_put {"expected_version": "2", "authorities": [%q]}`, next))
+	w.holds("nothing is left of staff", !w.isLoggedIn("ann", "a") && len(w.loginsOf("ann").Passkeys) == 0)
+	w.holds("who was revoked stays so", w.loginsOf("eve").IsRevoked)
+	w.holds("a registrar's person stays", w.isLoggedIn("tom@reg-a", "t"))
 }
