@@ -66,6 +66,19 @@ func admitPerson(ctx context.Context, find func() (*registry.Person, error), met
 	return context.WithValue(ctx, staffKey{}, person), nil
 }
 
+// requireEnabled keeps out the people of a disabled registrar, as the console does.
+func (s *Server) requireEnabled(id registry.RegistrarID, request any) error {
+	if _, isProbe := request.(*clusterpb.StateHashRequest); isProbe { // or programs would take the node for dead
+		return nil
+	}
+	return s.store.View(func(tx *store.ReadTx) error {
+		if registrar, found := tx.Registrar(id); !found || registrar.State == registry.RegistrarDisabled {
+			return refuse(registry.CodeAuthorization, "registrar", string(id), "the registrar is disabled")
+		}
+		return nil
+	})
+}
+
 // confine keeps a request to what is a registrar's.
 func confine(registrar registry.RegistrarID, request any) error {
 	asked := string(registrar)

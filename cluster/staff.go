@@ -79,6 +79,9 @@ func methodsOfOneTLD() []string {
 // requireWithin refuses a request that reaches beyond the TLDs to which the caller is limited.
 func (s *Server) requireWithin(ctx context.Context, request any) error {
 	if person := registrarPerson(ctx); person != nil {
+		if err := s.requireEnabled(person.Registrar, request); err != nil {
+			return err
+		}
 		return confine(person.Registrar, request)
 	}
 	tlds := limitedTo(ctx)
