@@ -43,6 +43,7 @@ func firstCommands(tx *store.ReadTx, owner *registry.Registrar, password string)
 		}
 		rules := tld.Policy
 		rules.Approval = registry.StaffApproval{} // there is no staff to agree
+		rules.Escrow = nil                        // nobody gets deposits of it
 		tlds = append(tlds, string(name))
 		if slices.Contains(owner.ThinTLDs, name) {
 			thin = append(thin, string(name))

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"cadastre/internal/pause"
+	"cadastre/internal/prefixlimit"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -58,6 +59,7 @@ type Keeper struct {
 	listeners []net.Listener
 	// running and connections hold a place for each process and client.
 	running, connections chan struct{}
+	shares               *prefixlimit.Connections
 	lastSession          atomic.Uint64
 
 	mu   sync.Mutex
@@ -77,7 +79,7 @@ type kept struct {
 // NewKeeper opens and starts nothing.
 func NewKeeper(cfg Config) *Keeper {
 	return &Keeper{
-		cfg: cfg, kept: map[registry.RegistrarID]*kept{},
+		cfg: cfg, kept: map[registry.RegistrarID]*kept{}, shares: prefixlimit.NewConnections(maxConnectionsOfClient),
 		running: make(chan struct{}, cfg.Most), connections: make(chan struct{}, maxHandshakes+cfg.Most*maxSessions),
 	}
 }
@@ -144,16 +146,29 @@ func (t *kept) use(ctx context.Context, fn func() error) error {
 	return fn()
 }
 
+// wake starts the process of one that is stopped, with isFresh in an emptied folder. Without room for it, the folder stays as it is.
+func (k *Keeper) wake(t *kept, isFresh bool) (err error) {
+	select {
+	case k.running <- struct{}{}:
+	default:
+		return refuse(registry.CodeOverloaded, "this node runs %d test registries, which is its most; one stops when it was unused for an hour", k.cfg.Most)
+	}
+	if isFresh {
+		err = errors.Join(os.RemoveAll(t.dir), os.MkdirAll(t.dir, 0o700))
+	}
+	if err == nil {
+		t.child, err = startChild(k.cfg.Command(filepath.Join(t.dir, "store")))
+	}
+	if err != nil {
+		<-k.running
+	}
+	return err
+}
+
 // ask starts the process if it is stopped. The caller has the turn.
 func (k *Keeper) ask(t *kept, asked *request) (answer *reply, err error) {
 	if t.child == nil {
-		select {
-		case k.running <- struct{}{}:
-		default:
-			return nil, refuse(registry.CodeOverloaded, "this node runs %d test registries, which is its most; one stops when it was unused for an hour", k.cfg.Most)
-		}
-		if t.child, err = startChild(k.cfg.Command(filepath.Join(t.dir, "store"))); err != nil {
-			<-k.running
+		if err := k.wake(t, false); err != nil {
 			return nil, err
 		}
 	}
@@ -227,7 +242,7 @@ func (k *Keeper) Start(ctx context.Context, id registry.RegistrarID) error {
 			return err
 		}
 		k.stop(t)
-		if err := errors.Join(os.RemoveAll(t.dir), os.MkdirAll(t.dir, 0o700)); err != nil {
+		if err := k.wake(t, true); err != nil {
 			return err
 		}
 		if _, err := k.ask(t, first); err != nil {

@@ -1,9 +1,11 @@
 package testregistry
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"log/slog"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,6 +13,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/policy/document"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -19,9 +22,22 @@ import (
 func TestMain(m *testing.M) {
 	if len(os.Args) != 3 || os.Args[1] != "serve" {
 		m.Run()
-	} else if err := Serve(context.Background(), os.Args[2], os.Stdin, os.Stdout); err != nil {
+	} else if err := Serve(context.Background(), os.Args[2], &swellingInput{}, os.Stdout); err != nil {
 		panic(err)
 	}
+}
+
+// swellVariable has the process keep 100 MiB more with each request.
+const swellVariable = "CADASTRE_TEST_SWELL"
+
+type swellingInput struct{ kept [][]byte }
+
+func (s *swellingInput) Read(p []byte) (int, error) {
+	n, err := os.Stdin.Read(p)
+	if os.Getenv(swellVariable) != "" && bytes.HasSuffix(p[:n], []byte("\n")) {
+		s.kept = append(s.kept, make([]byte, 100<<20))
+	}
+	return n, err
 }
 
 func must(t *testing.T, err error) {
@@ -75,6 +91,9 @@ func TestRegistriesTakeTurnsAndComeBack(t *testing.T) {
 	k.stopUnused(idleTime)
 	must(t, k.Start(ctx, "partner"))
 	look("reg-a", registry.CodeOverloaded)
+	if err := k.Start(ctx, "reg-a"); !errors.Is(err, registry.CodeOverloaded) { // and so it stays as it is
+		t.Fatalf("afresh without room: %v", err)
+	}
 	k.stopUnused(0)
 	look("reg-a", nil)
 
@@ -87,4 +106,54 @@ func TestRegistriesTakeTurnsAndComeBack(t *testing.T) {
 	look("reg-a", registry.CodeStatusProhibits)
 	must(t, k.Start(ctx, "reg-a"))
 	must(t, k.Pass(ctx, "reg-a", later))
+}
+
+func TestRegistryEndsAtItsMemoryBoundAndLosesNothing(t *testing.T) {
+	k, ctx, logged := keeperOfOne(t), t.Context(), &bytes.Buffer{}
+	k.cfg.Logger = slog.New(slog.NewTextHandler(logged, nil))
+	t.Setenv(swellVariable, "1")
+	later := time.Date(2028, 1, 1, 0, 0, 0, 0, time.UTC)
+	must(t, k.Start(ctx, "reg-a"))
+	must(t, k.Pass(ctx, "reg-a", later))
+	_ = k.Pass(ctx, "reg-a", later) // with 300 MiB it is beyond the bound, if it was not with 200 and its own
+	_, _ = k.Look(ctx, "reg-a")
+	if !bytes.Contains(logged.Bytes(), []byte("used up its memory")) {
+		t.Fatalf("it has not ended for its memory: %s", logged)
+	}
+	if o, err := k.Look(ctx, "reg-a"); err != nil || !o.Now.Equal(later) {
+		t.Errorf("the next process: %+v, %v", o, err)
+	}
+}
+
+func TestOneNetworkLeavesRoomForOthers(t *testing.T) {
+	k := NewKeeper(Config{Most: 1})
+	var taken []func()
+	for i := range 1000 {
+		if leave, hasRoom := k.enter(netip.AddrFrom4([4]byte{192, 0, 2, byte(i)})); hasRoom {
+			taken = append(taken, leave)
+		}
+	}
+	if _, hasRoom := k.enter(netip.MustParseAddr("198.51.100.1")); !hasRoom {
+		t.Error("one network has taken all places")
+	}
+	taken[0]()
+	if _, hasRoom := k.enter(netip.MustParseAddr("192.0.2.0")); !hasRoom {
+		t.Error("a place was not given back")
+	}
+}
+
+func TestRecipientsOfDepositsStayBehind(t *testing.T) {
+	tld := document.Usual("example", []registry.ApexServer{{Name: "a.nic.example"}})
+	tld.ROID, tld.Policy.Escrow = "T1-TEST", []registry.EscrowRecipient{{To: "file:///agent/"}}
+	must(t, keeperOfOne(t).cfg.State.Update(func(tx *store.Tx) error {
+		tx.BeginEntry(100, 1)
+		defer tx.EndEntry()
+		tx.PutTLD(tld)
+		tx.Keep()
+		commands, err := firstCommands(&tx.ReadTx, &registry.Registrar{ID: "reg-a", TLDs: []registry.DomainName{tld.Name}}, "password")
+		if all := bytes.Join(commands, nil); !bytes.Contains(all, []byte("example")) || bytes.Contains(all, []byte("/agent/")) {
+			t.Errorf("want the TLD without its recipient: %q", all)
+		}
+		return err
+	}))
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"net"
+	"net/netip"
 	"strconv"
 	"sync"
 	"time"
@@ -17,7 +18,9 @@ import (
 
 const (
 	// maxSessions is enough to try a pool of connections; maxHandshakes is the room for clients that are not known yet.
-	maxSessions, maxHandshakes = 10, 64
+	maxSessions, maxHandshakes = 10, 256
+	// maxConnectionsOfClient keeps one stranger, or the network around it, from taking that room.
+	maxConnectionsOfClient = 2 * maxSessions
 	// These are as at the real EPP port.
 	handshakeTimeout, idleTimeout, writeTimeout = 10 * time.Second, 10 * time.Minute, 15 * time.Second
 	acceptPause                                 = 50 * time.Millisecond
@@ -51,21 +54,39 @@ func (k *Keeper) accept(ctx context.Context, listener net.Listener, work *sync.W
 			continue
 		}
 		hangUp := func() { _ = raw.Close() } // all was said
-		select {
-		case k.connections <- struct{}{}:
-			work.Go(func() {
-				defer func() { <-k.connections }()
-				defer hangUp()
-				defer context.AfterFunc(ctx, hangUp)()
-				conn := tls.Server(raw, k.cfg.TLS)
-				if refused, isRefusal := errors.AsType[*registry.Error](k.serve(ctx, conn)); isRefusal {
-					_ = send(conn, farewell(refused.Reason)) // the client may have gone
-				}
-			})
-		default:
+		leave, hasRoom := k.enter(sourceOf(raw))
+		if !hasRoom {
 			hangUp()
+			continue
 		}
+		work.Go(func() {
+			defer leave()
+			defer hangUp()
+			defer context.AfterFunc(ctx, hangUp)()
+			conn := tls.Server(raw, k.cfg.TLS)
+			if refused, isRefusal := errors.AsType[*registry.Error](k.serve(ctx, conn)); isRefusal {
+				_ = send(conn, farewell(refused.Reason)) // the client may have gone
+			}
+		})
 	}
+}
+
+// enter takes a place for a connection, unless all are taken or the client has its share.
+func (k *Keeper) enter(client netip.Addr) (leave func(), hasRoom bool) {
+	if !k.shares.Enter(client) {
+		return nil, false
+	}
+	select {
+	case k.connections <- struct{}{}:
+		return func() { <-k.connections; k.shares.Leave(client) }, true
+	default:
+		k.shares.Leave(client)
+		return nil, false
+	}
+}
+
+func sourceOf(conn net.Conn) netip.Addr {
+	return conn.RemoteAddr().(*net.TCPAddr).AddrPort().Addr().Unmap().WithZone("")
 }
 
 // serve passes frames between a client and its test registry.
@@ -116,7 +137,7 @@ func (k *Keeper) admit(conn *tls.Conn) (registry.RegistrarID, error) {
 	if err != nil {
 		return "", err
 	}
-	id, source := registry.RegistrarID(name), conn.RemoteAddr().(*net.TCPAddr).AddrPort().Addr().Unmap().WithZone("")
+	id, source := registry.RegistrarID(name), sourceOf(conn)
 	return id, k.cfg.State.View(func(tx *store.ReadTx) error {
 		r, found := tx.Registrar(id)
 		if !found || r.State == registry.RegistrarDisabled || !r.HasCertificate(fingerprint) || !r.Admits(source) {
