@@ -44,9 +44,11 @@ func explainDomain(tx *store.ReadTx, tld *registry.TLD, out *clusterpb.ExplainNa
 		out.Statuses = append(out.Statuses, string(p.Status))
 	}
 	for _, server := range domain.NameServers {
-		if host, found := tx.Host(server); found {
-			out.Servers = append(out.Servers, delegatedServer(server, host.Addresses))
+		var addresses []netip.Addr
+		if host, found := tx.Host(server); found { // the servers of a redirect need no host objects
+			addresses = host.Addresses
 		}
+		out.Servers = append(out.Servers, delegatedServer(server, addresses))
 	}
 	for _, attribute := range domain.HostAttributes {
 		out.Servers = append(out.Servers, delegatedServer(attribute.Name, attribute.Addresses))
