@@ -69,12 +69,25 @@ func (r *applier) groupOf(command *fsmpb.Command) registry.ApprovalGroup {
 	if len(rules.Groups) == 0 {
 		return 0
 	}
+	if rules.Asks(registry.ApproveHold) && r.widensHold(command.GetCaseOpen()) {
+		return registry.ApproveHold
+	}
 	for _, group := range groupsOf(command, &rules) {
 		if rules.Asks(group) {
 			return group
 		}
 	}
 	return 0
+}
+
+// widensHold says whether names come into a case that takes its names out of the zone, or redirects them.
+func (r *applier) widensHold(c *fsmpb.CaseOpen) bool {
+	if len(c.GetNames()) == 0 || c.GetCheck() {
+		return false
+	}
+	file, found := r.tx.CaseFile(c.GetId())
+	isNew := func(name string) bool { return !r.tx.HasCaseName(file.ID, registry.DomainName(name)) }
+	return found && (file.Holds || file.Redirect != nil) && slices.ContainsFunc(c.GetNames(), isNew)
 }
 
 // statusChanges is what the commands have that set and remove server statuses.
@@ -109,6 +122,9 @@ func groupsOf(command *fsmpb.Command, rules *registry.ApprovalRules) []registry.
 	}
 	return groups
 }
+
+// maxListRows is the most that the rule for lists counts as: the parts in which a long list comes have at least so many labels.
+const maxListRows = 250
 
 func otherGroupOf(command *fsmpb.Command, rules *registry.ApprovalRules) registry.ApprovalGroup {
 	rows := 0
@@ -148,7 +164,7 @@ func otherGroupOf(command *fsmpb.Command, rules *registry.ApprovalRules) registr
 	case *fsmpb.Command_ZoneKeyRetire, *fsmpb.Command_ZoneDsGone, *fsmpb.Command_ZoneKeyDsSeen, *fsmpb.Command_ZoneSerialRaise, *fsmpb.Command_ZoneKeyImport:
 		return registry.ApproveKeys
 	}
-	if rows > 0 && rows >= int(rules.ListRows) {
+	if rows > 0 && rows >= int(min(rules.ListRows, maxListRows)) {
 		return registry.ApproveLists
 	}
 	return 0

@@ -68,6 +68,8 @@ func roidOfSubject(tx *store.ReadTx, command *fsmpb.Command) registry.ROID {
 		if g, found := tx.Registrar(registry.RegistrarID(name)); found {
 			return g.ROID
 		}
+	case *fsmpb.Command_CaseAct: // or it would reach names that were added while it waited
+		return store.CaseROID(name)
 	case *fsmpb.Command_TldPut, *fsmpb.Command_TldRemove:
 		if t, found := tx.TLD(registry.DomainName(name)); found {
 			return t.ROID

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/rowfile"
@@ -19,6 +20,19 @@ const (
 	// MaxNames bounds what one file may hold, which is read into memory.
 	MaxNames = 1000000
 )
+
+// Batches yields where the parts of so many labels begin and end. They are of equal size: a short last one would pass below the number of
+// rows from which a second person is asked.
+func Batches(count int) iter.Seq2[int, int] {
+	return func(yield func(from, to int) bool) {
+		batches := (count + Batch - 1) / Batch
+		for i := range batches {
+			if !yield(count*i/batches, count*(i+1)/batches) {
+				return
+			}
+		}
+	}
+}
 
 // premiumColumns are those of a list of premium names, in their usual order.
 func premiumColumns() []rowfile.Column {

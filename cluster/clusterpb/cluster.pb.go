@@ -12847,7 +12847,9 @@ type AuditedChange struct {
 	Roid      string                 `protobuf:"bytes,11,opt,name=roid,proto3" json:"roid,omitempty"`
 	Deleted   bool                   `protobuf:"varint,12,opt,name=deleted,proto3" json:"deleted,omitempty"`
 	// Who of a registrar's people acted for it.
-	Person        string `protobuf:"bytes,350,opt,name=person,proto3" json:"person,omitempty"`
+	Person string `protobuf:"bytes,350,opt,name=person,proto3" json:"person,omitempty"`
+	// The proposal that the command made or decided; what took effect is a change of its own.
+	Proposal      uint64 `protobuf:"varint,340,opt,name=proposal,proto3" json:"proposal,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12971,6 +12973,13 @@ func (x *AuditedChange) GetPerson() string {
 		return x.Person
 	}
 	return ""
+}
+
+func (x *AuditedChange) GetProposal() uint64 {
+	if x != nil {
+		return x.Proposal
+	}
+	return 0
 }
 
 // ListParameter narrows a list. A node refuses one that it does not know: it would send too much.
@@ -14931,7 +14940,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1e\n" +
 	"\n" +
 	"incomplete\x18\x03 \x01(\bR\n" +
-	"incomplete\"\xbd\x02\n" +
+	"incomplete\"\xda\x02\n" +
 	"\rAuditedChange\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x19\n" +
 	"\bin_entry\x18\x02 \x01(\rR\ainEntry\x12\x13\n" +
@@ -14947,7 +14956,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	" \x01(\tR\x04name\x12\x12\n" +
 	"\x04roid\x18\v \x01(\tR\x04roid\x12\x18\n" +
 	"\adeleted\x18\f \x01(\bR\adeleted\x12\x17\n" +
-	"\x06person\x18\xde\x02 \x01(\tR\x06person\"9\n" +
+	"\x06person\x18\xde\x02 \x01(\tR\x06person\x12\x1b\n" +
+	"\bproposal\x18\xd4\x02 \x01(\x04R\bproposal\"9\n" +
 	"\rListParameter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\"l\n" +

@@ -50,12 +50,12 @@ func newApprovalRulesCommand(a *app, flags *connFlags) *cobra.Command {
 		Long: `Without -f, shows the rules of the cluster in the form of the file. An empty list, the default, asks nobody:
 
     second_person = ['unlock', 'hold', 'names', 'tld', 'lists', 'money', 'people', 'keys', 'nodes']
-    list_rows = 50      # lists: from so many labels on
+    list_rows = 50      # lists: from so many labels on; more than 250 counts as 250
     money = '1000.00'   # money: from so much on
     lapse_days = 7      # how long a proposal waits
 
 unlock  removing server statuses             names   domain transfer, delete and set, registrar move
-hold    serverHold                           people  roles, and these rules
+hold    serverHold, also by a case           people  roles, and these rules
 tld     policies                             keys    keys of zones
 lists   premium and reserved labels          nodes   nodes, authorities, revocations`,
 		Example: "  cadastre approval rules -f approvals.toml --dev /tmp/cadastre",

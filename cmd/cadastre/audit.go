@@ -90,6 +90,7 @@ type auditedDocument struct {
 	Actor     string `json:"actor"`
 	Person    string `json:"person,omitempty"`
 	Verb      string `json:"verb"`
+	Proposal  uint64 `json:"proposal,omitempty"`
 	Kind      string `json:"kind"`
 	Name      string `json:"name"`
 	ROID      string `json:"roid,omitempty"`
@@ -104,7 +105,7 @@ func auditDocument(r *clusterpb.AuditResponse) any {
 	for _, c := range r.GetChanges() {
 		changes = append(changes, auditedDocument{
 			At: instant(c.GetAtMs()), ActorKind: strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(c.GetActorKind()).String(), "ACTOR_KIND_")), Actor: c.GetActor(), Person: c.GetPerson(), Verb: c.GetVerb(),
-			Kind: kindOf(c), Name: c.GetName(), ROID: c.GetRoid(), Deleted: c.GetDeleted(), Reason: c.GetReason(), ClTRID: c.GetCltrid(), RaftIndex: c.GetIndex(),
+			Proposal: c.GetProposal(), Kind: kindOf(c), Name: c.GetName(), ROID: c.GetRoid(), Deleted: c.GetDeleted(), Reason: c.GetReason(), ClTRID: c.GetCltrid(), RaftIndex: c.GetIndex(),
 		})
 	}
 	return map[string]any{"changes": changes, "more": r.GetMore(), "incomplete": r.GetIncomplete()}
@@ -120,11 +121,14 @@ func kindOf(c *clusterpb.AuditedChange) string {
 func auditText(r *clusterpb.AuditResponse) string {
 	rows := [][]string{{"TIME", "WHO", "COMMAND", "KIND", "NAME", "REASON"}}
 	for _, c := range r.GetChanges() {
-		name := c.GetName()
+		verb, name := c.GetVerb(), c.GetName()
+		if c.GetProposal() != 0 {
+			verb += fmt.Sprintf(" (proposal %d)", c.GetProposal())
+		}
 		if c.GetDeleted() {
 			name += " (deleted)"
 		}
-		rows = append(rows, []string{instant(c.GetAtMs()), cmp.Or(withPerson(c.GetActor(), c.GetPerson()), "registry"), c.GetVerb(), kindOf(c), cmp.Or(name, "-"), cmp.Or(c.GetReason(), "-")})
+		rows = append(rows, []string{instant(c.GetAtMs()), cmp.Or(withPerson(c.GetActor(), c.GetPerson()), "registry"), verb, kindOf(c), cmp.Or(name, "-"), cmp.Or(c.GetReason(), "-")})
 	}
 	text := table(rows)
 	if r.GetMore() {

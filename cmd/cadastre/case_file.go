@@ -131,17 +131,21 @@ func (a *app) openCase(ctx context.Context, client *admin, open *fsmpb.CaseOpen,
 	}
 	added := len(fit)
 	open.Check = dryRun
+	var waiting waitingParts
 	for first := true; first || len(fit) > 0; first = false {
 		batch := min(len(fit), caseBatch)
 		open.Names = fit[:batch]
 		fit = fit[batch:]
 		result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseOpen{CaseOpen: open}})
-		if err != nil {
+		if err != nil && !waiting.takes(err) {
 			return err
 		}
 		for _, e := range result.GetErrors() {
 			results, added = append(results, caseResult{e.GetValue(), e.GetReason()}), added-1
 		}
+	}
+	if err := waiting.refusal(); err != nil {
+		return err
 	}
 	lines := []string{fmt.Sprintf("The case %s is open; names added: %d.", open.GetId(), added)}
 	if dryRun {

@@ -18,8 +18,6 @@ import (
 )
 
 const (
-	// listBatch is how many labels one command carries.
-	listBatch = labellist.Batch
 	// maxListNames bounds what one file may hold, which is read into memory.
 	maxListNames = labellist.MaxNames
 	// maxListBytes bounds the file itself: a hundred characters a name.
@@ -66,12 +64,19 @@ func (a *app) openList(file string) (io.Reader, func(), error) {
 
 // sendBatches has commands for all the names applied, a batch after another, and says how far it came.
 func (a *app) sendBatches(ctx context.Context, client *admin, list *listFlags, count int, done string, command func(from, to int) *fsmpb.Command) error {
-	for from := 0; from < count; from += listBatch {
-		c := command(from, min(from+listBatch, count))
+	var waiting waitingParts
+	for from, to := range labellist.Batches(count) {
+		c := command(from, to)
 		c.Reason = list.reason
-		if _, err := client.execute(ctx, c); err != nil {
+		if _, err := client.execute(ctx, c); err != nil && !waiting.takes(err) {
+			if len(waiting) > 0 {
+				return fmt.Errorf("%d of %d labels wait for a second person: %w", from, count, err)
+			}
 			return fmt.Errorf("%d of %d labels are done: %w", from, count, err)
 		}
+	}
+	if err := waiting.refusal(); err != nil {
+		return err
 	}
 	return a.result(map[string]any{"tld": list.tld, "labels": count}, fmt.Sprintf("%d labels %s under .%s.", count, done, list.tld))
 }
@@ -156,7 +161,7 @@ func newRemoveLabelsCommand(a *app, flags *connFlags, reserved bool) *cobra.Comm
 	cmd := &cobra.Command{
 		Use:     "remove LABEL... --tld TLD",
 		Short:   "Take labels off the list",
-		Long:    "Takes labels off the list of the TLD. One that is not on it is an error, and nothing of its batch of 500 is done then.",
+		Long:    "Takes labels off the list of the TLD. One that is not on it is an error, and nothing of its batch of up to 500 is done then.",
 		Example: fmt.Sprintf("  cadastre %s remove gold silver --tld example --dev /tmp/cadastre", name),
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -32,7 +32,7 @@ func newPremiumLoadCommand(a *app, flags *connFlags) *cobra.Command {
 		Long: `Reads lines of comma-separated values: label, price class, and the prices of a registration and a
 renewal for a year and of a restore. Lines that begin with # are left out. What spreadsheets save is
 read too: semicolons or tabs, a row of headings, prices such as 1.500,00. All of it is checked before
-any is sent; then batches of 500 are applied one after another, so that a load that is broken off can
+any is sent; then batches of up to 500 are applied one after another, so that a load that is broken off can
 be repeated. Labels that the file does not name stay as they are.`,
 		Example: "  cadastre premium load -f premium.csv --tld example --dev /tmp/cadastre\n  echo gold,tier-1,500.00,500.00,80.00 | cadastre premium load -f - --tld example --dev /tmp/cadastre",
 		Args:    cobra.NoArgs,

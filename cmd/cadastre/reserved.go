@@ -30,7 +30,7 @@ func newReservedLoadCommand(a *app, flags *connFlags) *cobra.Command {
 		Short: "Reserve labels",
 		Long: `Reads a label from each line, or from the column "label" of a table; empty lines and those that begin
 with # are left out. A whole name, capitals, and letters of any script stand for the label that is
-meant. All of it is checked before any is sent; then batches of 500 are applied one after another.
+meant. All of it is checked before any is sent; then batches of up to 500 are applied one after another.
 Names that are registered stay so.`,
 		Example: "  cadastre reserved load -f reserved.txt --tld example --dev /tmp/cadastre",
 		Args:    cobra.NoArgs,
