@@ -74,6 +74,22 @@ func (w *viewer) countQueues(tx *store.ReadTx, most int) map[string]int {
 	return counts
 }
 
+// waitingProposals tells of those among the latest that are about the record, so that nobody proposes the same again or spoils them by a change.
+func (p *recordPage) waitingProposals() (says phrase) {
+	if !p.v.isStaff() {
+		return nil
+	}
+	read := 0
+	p.tx.ProposalsBack(math.MaxUint64, func(proposal *registry.Proposal) bool {
+		if fsm.IsAbout(proposal, p.r.ROID) && p.v.seesProposal(proposal) && isUndecided(p.tx, proposal) && !fsm.IsOutdated(p.tx, proposal) {
+			says = append(says, link{Text: " "}, link{Text: fmt.Sprint("Proposal ", proposal.Number), URL: proposalAddress(proposal.Number)}, link{Text: " waits for a second person."})
+		}
+		read++
+		return read < maxCountedProposals
+	})
+	return says
+}
+
 func countProposals(v *visit, tx *store.ReadTx) int {
 	return v.countQueues(tx, maxCountedProposals)[""]
 }

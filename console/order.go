@@ -89,7 +89,7 @@ func (i *orderItem) shows(what, before, after string) {
 func (i *orderItem) unless(statuses ...registry.Status) {
 	for _, status := range statuses {
 		if i.statuses.Has(status) {
-			i.problem = "The status " + string(status) + " forbids it"
+			i.problem = statusInWords(string(status)) + ": the status " + string(status) + " forbids it"
 		}
 	}
 }
@@ -115,7 +115,7 @@ func orderIndex(v *visit) error {
 	for _, o := range allOrders() {
 		byKind[o.kind.String()] = append(byKind[o.kind.String()], link{Text: o.title, URL: o.address()})
 	}
-	return v.render("order_index.html", head{Title: "Orders", How: "What a program does over EPP. You see what changes, and what it costs, before anything is done."}, byKind)
+	return v.render("order_index.html", head{Title: "Orders", How: "Register and look after your names by hand. You see what changes, and what it costs, before anything is done."}, byKind)
 }
 
 func orderHead(title, how string) head {
@@ -225,7 +225,9 @@ func (o *ordering) typedNames() ([]listing.NamedDomain, error) {
 		return o.find(o)
 	case !o.takesMany():
 		return []listing.NamedDomain{{Name: registry.DomainName(typed)}}, nil
-	case (typed == "") == (len(file) == 0):
+	case typed == "" && len(file) == 0:
+		return nil, invalid("name", "Type names, or choose a file that is not empty")
+	case typed != "" && len(file) > 0:
 		return nil, invalid("name", "Give either names or a file")
 	case typed == "":
 		in, from = textfile.Reader(bytes.NewReader(file)), "The file"

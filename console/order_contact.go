@@ -2,11 +2,16 @@ package console
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"cadastre/epp/eppxml"
 	"cadastre/registry"
 )
+
+// The length of a clIDType (RFC 5730 section 4.2).
+const minContactIDChars, maxContactIDChars = 3, 16
 
 func contactOrders() []order {
 	const kind = registry.KindContact
@@ -50,7 +55,7 @@ func contactFormFields(c *registry.Contact) (fields []field) {
 	}
 	return append(fields,
 		field{Name: "email", Label: "E-mail", Value: c.Email, Required: true},
-		field{Name: "voice", Label: "Phone", Hint: "Such as +49.301234567.", Value: c.Voice.Number})
+		field{Name: "voice", Label: "Phone", Hint: "With the country first, such as +49 30 1234567.", Value: c.Voice.Number})
 }
 
 func (o *ordering) typedPostal(form string) eppxml.PostalInfo {
@@ -60,19 +65,54 @@ func (o *ordering) typedPostal(form string) eppxml.PostalInfo {
 	}}
 }
 
+// typedPhone writes a number as EPP has it (RFC 5733 section 2.5). It guesses neither where the country's code ends nor what "(0)" means.
+func typedPhone(text string) (string, error) {
+	if text == "" {
+		return "", nil
+	}
+	parts := regexp.MustCompile(`^(\+\d{1,3})[ .(-]+(\d[\d ./()-]*)$`).FindStringSubmatch(text)
+	if parts == nil || strings.Contains(text, "(0)") {
+		return "", invalid("voice", "Write the phone number as it is dialled from abroad, with a space after the country: +49 30 1234567")
+	}
+	return parts[1] + "." + strings.Join(strings.FieldsFunc(parts[2], func(r rune) bool { return r < '0' || r > '9' }), ""), nil
+}
+
+// contactEntry returns what a field is to become. What is left as it was is not judged.
+func (o *ordering) contactEntry(f *field) (string, error) {
+	switch typed := o.value(f.Name); {
+	case typed == f.Value:
+		return typed, nil
+	case f.Name == "voice":
+		return typedPhone(typed)
+	case !strings.HasSuffix(f.Name, "cc"):
+		return typed, nil
+	case len(typed) != 2:
+		return "", invalid(f.Name, "Write the country as two letters, such as DE for Germany")
+	default:
+		return strings.ToUpper(typed), nil
+	}
+}
+
 func composeNewContact(o *ordering, i *orderItem) error {
+	if chars := utf8.RuneCountInString(i.name); chars < minContactIDChars || chars > maxContactIDChars {
+		return invalid("name", "A contact's id has 3 to 16 characters")
+	}
 	postal := o.typedPostal("")
 	if postal.Type = eppxml.PostalInt; strings.ContainsFunc(fmt.Sprint(postal), func(r rune) bool { return r > '~' }) {
 		postal.Type = eppxml.PostalLoc
 	}
 	create := &eppxml.ContactCreate{ID: i.name, PostalInfos: []eppxml.PostalInfo{postal}, Email: o.value("email"), AuthInfo: &eppxml.AuthInfo{}}
-	if o.value("voice") != "" {
-		create.Voice = &eppxml.Phone{Number: o.value("voice")}
-	}
 	i.body, i.flags = create, []string{"--type", postal.Type}
 	for _, f := range contactFormFields(blankContact()) {
-		i.shows(f.Label, "", o.value(f.Name))
-		i.flags = append(i.flags, flagEach("--"+strings.Replace(f.Name, "person", "name", 1), typedLines(o.value(f.Name)))...)
+		typed, err := o.contactEntry(&f)
+		if err != nil {
+			return err
+		}
+		if f.Name == "voice" && typed != "" {
+			create.Voice = &eppxml.Phone{Number: typed}
+		}
+		i.shows(f.Label, "", typed)
+		i.flags = append(i.flags, flagEach("--"+strings.Replace(f.Name, "person", "name", 1), typedLines(typed))...)
 	}
 	return nil
 }
@@ -80,7 +120,10 @@ func composeNewContact(o *ordering, i *orderItem) error {
 func composeContactUpdate(o *ordering, i *orderItem) error {
 	update, chg := &eppxml.ContactUpdate{ID: i.name}, &eppxml.ContactChg{}
 	for _, f := range contactFormFields(i.contact) {
-		typed := o.value(f.Name)
+		typed, err := o.contactEntry(&f)
+		if err != nil {
+			return err
+		}
 		if typed == f.Value {
 			continue
 		}

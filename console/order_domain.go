@@ -30,15 +30,15 @@ func domainOrders() []order {
 		kind: kind, verb: "create", title: "Check and register names", how: "You see whether each is free, and its price, before you register it.",
 		deed: "Register", done: "Registered", line: "create", fee: eppxml.FeeCreate, isForeign: true, fields: registrationFields, compose: composeRegistration,
 	}, {
-		kind: kind, verb: "renew", title: "Renew names", how: "A file with the column “expires_at” renews each name once, however often it is sent.",
+		kind: kind, verb: "renew", title: "Renew names", how: "You see the new date and the price first. A list exported from Domains renews each name only once, even if you send it twice.",
 		deed: "Renew", done: "Renewed", line: "renew", fee: eppxml.FeeRenew, compose: composeRenewal,
 		fields: func(*ordering, *orderItem) []field { return []field{yearsField()} },
 	}, {
 		kind: kind, verb: "delete", title: "Delete names", how: "A deleted name leaves the DNS at once.",
 		deed: "Delete", done: "Deleted", line: "delete", isDangerous: true, compose: composeDeletion,
 	}, {
-		kind: kind, verb: "restore", title: "Restore deleted names", how: "A restored name is back in the DNS at once, and stays if the report follows in time.",
-		deed: "Restore", done: "Now send the report. Restored", line: "restore request", fee: eppxml.FeeRestore, compose: composeRestore,
+		kind: kind, verb: "restore", title: "Restore deleted names", how: "A restored name is back in the DNS at once, and stays if you then say why, in a short report.",
+		deed: "Restore", done: "One step is left: send the report below. For now, restored", line: "restore request", fee: eppxml.FeeRestore, compose: composeRestore,
 	}, {
 		kind: kind, verb: "report", title: "Report on restored names", how: "Without a report a restored name is deleted again.",
 		deed: "Send the report on", done: "Reported on", line: "restore report", compose: composeRestoreReport,
@@ -57,7 +57,7 @@ func yearsField() field {
 }
 
 func registrationFields(o *ordering, _ *orderItem) []field {
-	fields := slices.Concat([]field{yearsField(), {Name: "registrant", Label: "Holder", Hint: "The id of a contact."}}, domainPartFields("", &registry.Domain{})[:3])
+	fields := slices.Concat([]field{yearsField(), {Name: "registrant", Label: "Holder", Hint: "The id of one of your contacts. Make a new one under Contacts first."}}, domainPartFields("", &registry.Domain{})[:3])
 	phases, needsTable := []option{{Label: "None"}}, false
 	for _, name := range o.registrar.TLDs {
 		tld, found := o.tx.TLD(name)

@@ -59,7 +59,7 @@ func domainPartFields(how string, d *registry.Domain) []field {
 		partServers:  {Name: "ns", Label: "Name servers", Hint: "With spaces between them.", Value: strings.Join(have[partServers], " ")},
 		partContacts: {Name: "contact", Label: "Contacts", Hint: "Such as admin:jd1 tech:jd2.", Value: strings.Join(have[partContacts], " ")},
 		partSigners: {
-			Name: "ds", Label: "DS records", Hint: "One a line, such as 12345 13 2 49FD…; DNSKEY records where the TLD takes keys.", Kind: fieldLines,
+			Name: "ds", Label: "DS records", Hint: "Only for DNSSEC. One a line, such as 12345 13 2 49FD…; DNSKEY records where the TLD takes keys.", Kind: fieldLines,
 			Value: strings.Join(have[partSigners], "\n"),
 		},
 		partStatuses: clientStatusField(registry.KindDomain, d.Statuses),

@@ -12,7 +12,7 @@ import (
 
 func hostOrders() []order {
 	const kind = registry.KindHost
-	addresses := field{Name: "addresses", Label: "IP addresses", Hint: "Only of a host below one of your names, with spaces between them.", Mono: true}
+	addresses := field{Name: "addresses", Label: "IP addresses", Hint: "Only if its name ends in one of your domains here. With spaces between them.", Mono: true}
 	return []order{{
 		kind: kind, verb: "create", title: "Create a host", how: "A name server that names can use.",
 		deed: "Create", done: "Created", line: "create", isForeign: true, compose: composeNewHost,
@@ -64,6 +64,12 @@ func addressElements(checked []string) (elements []eppxml.HostAddr) {
 
 func composeNewHost(o *ordering, i *orderItem) error {
 	addresses, err := o.typedAddresses()
+	if i.tld == nil && len(addresses) > 0 {
+		return invalid("addresses", "Leave the addresses empty: "+i.name+" lies outside this registry, so the DNS finds them elsewhere")
+	}
+	if i.host != nil {
+		i.problem = "You have this host already"
+	}
 	i.body, i.flags = &eppxml.HostCreate{Name: i.name, Addrs: addressElements(addresses)}, flagEach("--ip", addresses)
 	i.shows("Host", "", i.name)
 	i.showsList("Addresses", nil, addresses)

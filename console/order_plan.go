@@ -97,10 +97,17 @@ func possibleItems(items []*orderItem) []*orderItem {
 func (o *ordering) prepare(i *orderItem) error {
 	switch o.load(i); {
 	case i.problem != "":
+	case o.kind == registry.KindDomain && !strings.Contains(i.name, ".") && len(o.registrar.TLDs) > 0:
+		i.problem = "Write it with its ending, such as " + i.name + "." + string(o.registrar.TLDs[0])
 	case i.roid == "" && !o.isForeign:
 		i.problem = "You have no such " + o.kind.String()
 	case o.fee != "" && (i.tld == nil || !slices.Contains(o.registrar.TLDs, i.tld.Name)):
 		i.problem = "You are not accredited for its TLD"
+		if len(o.registrar.TLDs) > 0 {
+			i.problem += ": your names here end in ." + strings.Join(asTexts(o.registrar.TLDs), " or .")
+		}
+	case o.fee == eppxml.FeeCreate && registry.DomainName(i.name).Parent().IsBelow(i.tld.Name):
+		i.problem = "Only one part may stand before ." + string(i.tld.Name) + ": leave out “www.” and the like"
 	default:
 		if err := o.compose(o, i); err != nil {
 			return err

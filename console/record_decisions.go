@@ -98,7 +98,7 @@ func decideTransfer(v *visit, r *record) *change {
 			}
 			p := &plan{
 				Button: "Transfer " + r.Key, Done: r.Key + " is with " + c.GetTo() + " now.", Dangerous: true,
-				Notes: []string{"It happens at once and costs nothing. Locks stay, variants and the hosts below it go along, and the authorisation code is void."},
+				Notes: []string{"It happens at once and costs nothing. Locks stay, variants and the hosts below it go along, and the transfer code is void."},
 			}
 			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerTransfer{DomainServerTransfer: c}}, c, arguments...)
 		},

@@ -52,7 +52,7 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 	switch e.Reason {
 	case "":
 		p.How = phrase{{Text: "Registered and in the DNS. " + state + "."}}
-		inDNS.Text = phrase{{Text: "The zone has all this. If the name does not resolve, the cause lies with these servers or their keys."}}
+		inDNS.Text = phrase{{Text: "The registry publishes all this. If the name does not resolve, the cause lies with these servers or their keys."}}
 		if p.v.isStaff() {
 			inDNS.Text[0].Text += " To ask them: " + commandLine("domain", "why", p.r.Key)
 		}
@@ -60,7 +60,8 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 		p.How = phrase{{Text: "Registered. " + e.Sentence}}
 		inDNS.Text = phrase{{Text: "The zone still has: " + cmp.Or(strings.Join(facts.GetPublished(), "; "), "nothing")}}
 	case "no_name_servers":
-		p.How, inDNS.Text = phrase{{Text: "Registered, but it does not resolve: it has no name servers."}}, phrase{{Text: "Its registrar can give it name servers."}}
+		p.How = phrase{{Text: "Registered, but it does not resolve: it has no name servers."}}
+		inDNS.Text = phrase{p.deed("Give it name servers", p.registrarForm("update"), "Its registrar can give it name servers.")}
 		if d.Transfer.IsPending() {
 			p.How[0].Text += " " + state + "."
 		}
@@ -71,6 +72,7 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 	for _, c := range p.cases {
 		p.How = append(p.How, link{Text: " "}, p.v.offer(caseTitle(c), objectAddress(registry.KindCase, c.ID)), link{Text: " is open."})
 	}
+	p.How = append(p.How, p.waitingProposals()...)
 	if d.Redirect != nil {
 		p.How = append(p.How, link{Text: " The registry has redirected it to other name servers."})
 	}
@@ -198,7 +200,7 @@ func (p *recordPage) offerDomainDeeds() {
 	case d.Transfer.IsPending():
 		first = append(first, own("Approve the transfer", "approve"), own("Refuse the transfer", "reject"))
 	case d.Phase == registry.PhaseNone:
-		first, further = append(first, own("Renew", "renew"), own("Change", "update")), append(further, own("New authorisation code", "code"), own("Delete", "delete"))
+		first, further = append(first, own("Renew", "renew"), own("Change", "update")), append(further, own("Make a transfer code", "code"), own("Delete", "delete"))
 	}
 	if d.IsLocked() && d.UnlockedUntil.IsZero() {
 		further = append(further, link{Text: "Lift the registry lock", URL: p.Address + "/unlock?preview=1"}, own("Lift the registry lock", "unlock"))
@@ -209,7 +211,9 @@ func (p *recordPage) offerDomainDeeds() {
 		first = append(first, link{Text: "Decide", URL: proposalAddress(d.Pending.Proposal), Main: true})
 	}
 	section := recordSection{Title: "Further changes", Links: p.v.allowed(further)}
-	if len(section.Links) == 0 {
+	if len(section.Links) == 0 && !p.v.isStaff() {
+		section.Text = phrase{{Text: "None that you can make now."}}
+	} else if len(section.Links) == 0 {
 		section.Text = phrase{{Text: "Staff with the role support can lock, transfer and delete a name."}}
 	}
 	p.head.Actions, p.Sections = first, append(p.Sections, section)

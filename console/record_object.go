@@ -33,7 +33,7 @@ func (p *recordPage) describeObject() error {
 			p.head.Actions = append(p.head.Actions[:1], own("Approve the transfer", "approve"), own("Refuse the transfer", "reject"))
 			p.How = append(p.How, link{Text: " " + transferInWords(p.tx, p.r.Contact().Transfer) + "."})
 		default:
-			p.head.Actions = append(p.head.Actions, own("New authorisation code", "code"))
+			p.head.Actions = append(p.head.Actions, own("Make a transfer code", "code"))
 		}
 		if err := p.addUsers(); err != nil {
 			return err

@@ -171,7 +171,11 @@ func (p *recordPage) linkTo(kind registry.ObjectKind, key string) link {
 
 // registrarForm returns the address of the form by which a registrar does something to the object.
 func (p *recordPage) registrarForm(verb string) string {
-	return withQuery(pathTo("do", p.r.Kind.String(), verb), "name", p.r.Key)
+	address := withQuery(pathTo("do", p.r.Kind.String(), verb), "name", p.r.Key)
+	if verb == "delete" || verb == "restore" { // nothing is left to fill in
+		address += "&preview=1"
+	}
+	return address
 }
 
 func plainFact(label, text string) recordFact {

@@ -37,6 +37,24 @@ func lockWords(status registry.Status) string {
 	}
 }
 
+// statusInWords says what any status means.
+func statusInWords(status string) string {
+	waits := map[registry.Status]string{
+		registry.StatusPendingDelete: "Being deleted", registry.StatusPendingTransfer: "A transfer is asked for",
+		registry.StatusPendingCreate: "Waits for the registry", registry.StatusPendingUpdate: "A change waits for the registry",
+		registry.StatusInactive: "No name servers", registry.StatusOK: "No locks",
+	}
+	return cmp.Or(lockWords(registry.Status(status)), waits[registry.Status(status)], keyInWords(status))
+}
+
+// explainedStatuses keeps the name beside the words: it tells whose lock it is.
+func explainedStatuses(statuses []string) (explained []string) {
+	for _, status := range statuses {
+		explained = append(explained, statusInWords(status)+" ("+status+")")
+	}
+	return explained
+}
+
 // locksInWords sums up statuses: "Cannot be changed, deleted or transferred".
 func locksInWords[S ~string](statuses []S) string {
 	var all, barred []string

@@ -132,6 +132,9 @@ func (p *recordPage) changeBetween(old, r *record) moment {
 		switch {
 		case c.Name == "statuses" || c.Name == "name_servers" || c.Name == "addresses":
 			before, after := strings.Fields(strings.Join(c.Before, " ")), strings.Fields(strings.Join(c.After, " "))
+			if c.Name == "statuses" {
+				before, after = explainedStatuses(before), explainedStatuses(after)
+			}
 			m.Removed, m.Added = append(m.Removed, lacking(after, before)...), append(m.Added, lacking(before, after)...)
 		case c.Name == "expires_at":
 			m.Removed, m.Added = append(m.Removed, "until "+formatDay(old.Domain.ExpiresAt)), append(m.Added, "until "+formatDay(r.Domain.ExpiresAt))
@@ -177,7 +180,7 @@ func changeInWords(old, r *record, changed []string) string {
 	case a.ExpiryGraceEndsAt.IsZero() && !b.ExpiryGraceEndsAt.IsZero():
 		return "Expired"
 	case !bytes.Equal(a.AuthInfo.Hash, b.AuthInfo.Hash):
-		changed = append(changed, "Authorisation code")
+		changed = append(changed, "Transfer code")
 	}
 	return cmp.Or(strings.Join(changed, ", "), "Details") + " changed"
 }

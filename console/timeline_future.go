@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -47,7 +48,7 @@ func (f *forecast) addTransfer(t *registry.Transfer, code registry.AuthInfo) {
 		f.add(t.ActAt, fmt.Sprintf("Goes to %s, unless %s refuses.", sponsorName(f.tx, t.Requester), sponsorName(f.tx, t.Losing)))
 	}
 	if code.IsSet(f.v.now) {
-		f.add(code.ExpiresAt, "The authorisation code stops working.")
+		f.add(code.ExpiresAt, "The transfer code stops working.")
 	}
 }
 
@@ -68,8 +69,9 @@ func (f *forecast) addDomain(d *registry.Domain) {
 	}
 	switch d.Phase {
 	case registry.PhaseNone:
+		charges := map[registry.RGPStatus]string{registry.RGPAddPeriod: "registration", registry.RGPTransferPeriod: "transfer", registry.RGPAutoRenewPeriod: "automatic renewal"}
 		for _, period := range d.RGPPeriods(f.v.now) {
-			f.addCharge(period.EndsAt, "The grace period ends: a deletion is no longer refunded.")
+			f.addCharge(period.EndsAt, "The grace period ends: a deletion no longer refunds the "+cmp.Or(charges[period.Status], "renewal")+".")
 		}
 		f.addExpiry(tld, d)
 	case registry.PhasePendingRestore:

@@ -2,6 +2,7 @@ package console
 
 import (
 	"net/url"
+	"slices"
 	"strings"
 
 	"cadastre/fsm"
@@ -43,7 +44,7 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 	switch now := p.r.Domain; {
 	case old.Phase == registry.PhaseNone && d.Phase != registry.PhaseNone && now.Phase == registry.PhaseRedemption:
 		return p.askRegistrar("Restore it", "restore")
-	case d.ExpiresAt.After(old.ExpiresAt):
+	case d.ExpiresAt.After(old.ExpiresAt) && len(d.Graces) > 0 && p.isRefundable(d.Graces[len(d.Graces)-1]):
 		return link{Text: "A deletion in the grace period undoes it."}
 	case verb == "case_close":
 		return link{Text: "A new case would undo it."}
@@ -64,6 +65,10 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 	default:
 		return link{Text: "Nothing of it can be undone now."}
 	}
+}
+
+func (p *recordPage) isRefundable(g registry.Grace) bool {
+	return g.EndsAt.After(p.v.now) && slices.ContainsFunc(p.r.Domain.Graces, func(have registry.Grace) bool { return have.Kind == g.Kind && have.EndsAt.Equal(g.EndsAt) })
 }
 
 // askRegistrar leads a registrar to its form, and staff to a letter to the registrar.

@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"cadastre/fsm/fsmpb"
@@ -29,6 +30,12 @@ func RolesToDecide(p *registry.Proposal) []registry.PersonRole {
 	}
 	command := proposedCommand(p)
 	return rolesFor(command, rowOf(command).from)
+}
+
+// IsAbout says whether a proposal was made for some version of the object.
+func IsAbout(p *registry.Proposal, roid registry.ROID) bool {
+	seen, _, _ := strings.Cut(p.Seen, " ")
+	return seen == string(roid)
 }
 
 // versionOf names the version of the object that a command is about, "" where it is about none.

@@ -70,7 +70,7 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	case voters > 1 && up <= voters/2+1 && up < voters:
 		add(Now, "cluster", "one more voter that fails stops registrations", "bring the missing voter back, or replace it: "+addMemberCommand)
 	case voters < 3:
-		add(Soon, "cluster", fmt.Sprintf("with %d voters no node may fail", voters), addMemberCommand)
+		add(Soon, "cluster", "with fewer than three voters no node may fail", addMemberCommand)
 	}
 	if r.Unread != nil && r.Members.GetLeaderId() != "" {
 		on(TopicOther)(Soon, "cluster", "zones and keys cannot be read: "+r.Unread.Error(), "")
