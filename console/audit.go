@@ -59,12 +59,13 @@ func listChanges(v *visit) (*list, error) {
 		},
 		Columns: []column{
 			{Name: "at", Label: "Time"}, {Name: "actor", Label: "Person"}, {Name: "deed", Label: "Deed"}, {Name: "kind", Label: "Kind"}, {Name: "name", Label: "Object"},
-			{Name: "reason", Label: "Reason"}, {}, {Name: "roid"}, {Name: "raft_index"},
+			{Name: "reason", Label: "Reason"}, {}, {}, {Name: "roid"}, {Name: "raft_index"},
 		},
 		Each: v.eachChange,
 	}
 	if v.isStaff() {
-		l.Columns[6] = column{Name: "approver", Label: "Approved by"}
+		l.Columns[6], l.Columns[7] = column{Name: "approver", Label: "Approved by"}, column{Name: "node", Label: "Node"}
+		l.Filters = append(l.Filters, field{Name: "node", Label: "Node"})
 	}
 	return l, v.view(func(tx *store.ReadTx) error {
 		if !tx.IsAuditComplete() {
@@ -76,6 +77,9 @@ func listChanges(v *visit) (*list, error) {
 
 func (v *visit) auditQuery(after string) (q *history.Query, err error) {
 	q = &history.Query{Actor: v.value("actor"), Object: v.value("object"), OfCluster: v.value("kind") == "cluster", MaxRead: maxScannedRows}
+	if v.isStaff() {
+		q.Node = v.value("node")
+	}
 	if !v.seesEverything() {
 		q.MaxRead /= 2 // each change is read with its object
 	}
@@ -122,7 +126,7 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 			}
 			return yield(row{Cursor: cursor(place), Cells: []cell{
 				minuteCell(c.At), {Text: v.doerOf(tx, &c.Cause)}, deed, {Text: kind, Class: "soft"}, objectCell(c.Kind, c.Key), {Text: reason},
-				{Text: c.Approver}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)},
+				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)},
 			}})
 		})
 		if stop != nil {

@@ -185,6 +185,9 @@ func (v *visit) preview(c *change, page *changePage) error {
 	page.Plan, page.Entries, page.Rows = p, digestOfEntries(page.Early), digest(p.Rows)
 	if !p.NoReason {
 		reason := field{Name: "reason", Label: "Why", Hint: "It is kept in the log, with your name.", Value: v.reason(), Required: v.isStaff()}
+		if !reason.Required {
+			reason.Hint = "You may leave it empty. " + reason.Hint
+		}
 		if !v.isConfirmed() {
 			reason.Value = cmp.Or(reason.Value, p.Reason)
 		}

@@ -66,7 +66,11 @@ func (v *visit) attempt() uint64 {
 
 // requestID returns the id of a form's n-th command, from 1.
 func (v *visit) requestID(n uint64) *fsmpb.RequestID {
-	return &fsmpb.RequestID{OriginNode: formOrigin, BootEpoch: v.attempt(), Counter: n}
+	id := &fsmpb.RequestID{OriginNode: formOrigin, BootEpoch: v.attempt(), Counter: n}
+	if v.hasSessions { // lower levels do not know the field
+		id.ViaNode = v.server.cfg.NodeID
+	}
+	return id
 }
 
 // attempts are the forms that this node is carrying out.

@@ -31,6 +31,7 @@ func TestRecordSaysWhatHoldsNow(t *testing.T) {
 	tech.order("domain/renew", "name", "meadow.example").submit("Renew").has(undo, "no longer refunds the renewal")
 	s.run(t, "clock", "advance", "6d")
 	tech.get(meadow).lacks(undo).follow("Delete").has("can be restored until")
+	clerk.get(meadow+"/case").submit("Lock", "id", "D1", "review", "soon", "reason", "complaint").is(422).has("the case is secret")
 	clerk.get(meadow).follow("Take out").submit("Take", "reason", "phishing")
 	s.as(t, "auditor").get(meadow).has(waits)
 	clerk.get("/domains/secret-b.test").lacks("Proposal")
@@ -38,4 +39,20 @@ func TestRecordSaysWhatHoldsNow(t *testing.T) {
 	s.as(t, "scoped").get(meadow).lacks("Proposal")
 	s.as(t, "operator").get(meadow).follow("Proposal 1").follow("Approve").submit("Approve", "reason", "seen")
 	clerk.get(meadow).has("Taken out of the DNS (serverHold)").lacks("Proposal")
+}
+
+func TestAuditNamesTheNode(t *testing.T) {
+	long(t)
+	s := newSite(t, 3)
+	s.epp(t, "registrar-a", "create", "host", "by-epp.invalid", "--node", "n2")
+	s.run(t, "domain", "status", "meadow.example", "--add", "serverRenewProhibited", "--reason", "by-staff", "--node", "n3")
+	s.run(t, "person", "set", "no-object", "--role", "viewer", "--node", "n3")
+	tech, auditor := s.as(t, "tech-a"), s.as(t, "auditor")
+	tech.order("host/create", "name", "by-order.invalid").submit("Create").has("Created")
+	s.as(t, "support").get("/domains/meadow.example").follow("Take out").submit("Take", "reason", "by-form")
+	auditor.get("/audit?node=n1").has("by-order.invalid n1", "by-form n1").lacks("by-epp", "by-staff", "no-object")
+	auditor.get("/audit?node=n2").has("by-epp.invalid n2").lacks("by-order", "by-staff")
+	auditor.get("/audit.csv?node=n3").has("by-staff,,n3", "no-object").lacks("by-epp")
+	tech.get("/audit.csv?node=n3").has("by-epp").lacks(",n2,", ",node,")
+	holdsAll(t, s.run(t, "audit", "--object", "by-epp.invalid", "--json"), `"n2"`)
 }

@@ -4,6 +4,7 @@
 package fsm
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -167,7 +168,11 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 	at := tx.At()
 	r := &applier{tx: tx, now: now, actor: command.GetActor(), reason: command.GetReason(), clTRID: command.GetCltrid(), effects: effects}
 	cause := store.Cause{ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), Person: r.actor.GetPerson(), CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now}
-	causeVerb(&cause, command, tx.FeatureLevel())
+	level := tx.FeatureLevel()
+	causeVerb(&cause, command, level)
+	if level >= registry.Level5 {
+		cause.Node = cmp.Or(command.GetRequestId().GetViaNode(), id.Origin)
+	}
 	tx.SetCause(cause)
 	result, err := r.apply(command)
 	if err != nil {

@@ -106,7 +106,7 @@ func (row commandRow) validate(command *fsmpb.Command) error {
 	k.require(len(command.GetCltrid()) <= 64*4, "clTRID", "", "a client transaction id has at most 64 characters")
 	k.require(len(command.GetReason()) <= 1024, "reason", "", "a reason has at most 1024 octets")
 	id := command.GetRequestId()
-	k.require(len(id.GetOriginNode()) <= 64, "request_id", "", "a node id has at most 64 characters")
+	k.require(max(len(id.GetOriginNode()), len(id.GetViaNode())) <= 64, "request_id", "", "a node id has at most 64 characters")
 	if row.body != nil {
 		row.body.check(k)
 	}

@@ -23,7 +23,7 @@ type Place struct {
 
 // Query asks who changed what. What is zero is no condition.
 type Query struct {
-	Actor string
+	Actor, Node string
 	// Object is a name, an id or a ROID.
 	Object string
 	Kind   registry.ObjectKind
@@ -73,7 +73,8 @@ func (q *Query) asksFor(c *store.Change) bool {
 	if q.Object != "" && (!c.At.After(q.Since) && !q.Since.IsZero() || c.At.After(q.Until) && !q.Until.IsZero()) {
 		return false
 	}
-	return (q.Actor == "" || q.Actor == c.Actor || q.Actor == c.Person) && (q.Kind == 0 || q.Kind == c.Kind) && (!q.OfCluster || c.Kind == 0)
+	return (q.Actor == "" || q.Actor == c.Actor || q.Actor == c.Person) && (q.Kind == 0 || q.Kind == c.Kind) && (!q.OfCluster || c.Kind == 0) &&
+		(q.Node == "" || q.Node == c.Node)
 }
 
 // candidates are the changes of the objects that ever had the name or, without one, all in the span of time.

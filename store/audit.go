@@ -55,6 +55,7 @@ func entryChangeFields(f *fields, c *Change) {
 	text(f, 6, &c.Actor)
 	text(f, 7, &c.CLTRID)
 	text(f, 8, &c.Reason)
+	text(f, 17, &c.Node)
 	number(f, 340, &c.Proposal)
 	text(f, 350, &c.Person)
 }

@@ -19,6 +19,8 @@ type Cause struct {
 	VerbNumber uint32
 	// Person is who of a registrar's people acted for it, "" if its software did.
 	Person string
+	// Node took the command, by its own word; "" before registry.Level5.
+	Node string
 	// Approver is the second person, where one was asked.
 	Approver string
 	// Report is what the registrar said to explain a restore, nil for all else.
@@ -128,6 +130,7 @@ func versionFields(f *fields, v *Version) {
 	optional(f, 12, &v.Report, restoreReportFields)
 	number(f, 15, &v.VerbNumber) // 13 and 14 are those of packed versions
 	text(f, 16, &v.Approver)
+	text(f, 17, &v.Node)
 	text(f, 350, &v.Person)
 }
 

@@ -156,7 +156,7 @@ type versionCause struct {
 }
 
 func (v *packedVersion) common() versionCause {
-	return versionCause{Cause: Cause{Verb: v.Verb, VerbNumber: v.VerbNumber, ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, At: v.At}, term: v.Term}
+	return versionCause{Cause: Cause{Verb: v.Verb, VerbNumber: v.VerbNumber, ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, Node: v.Node, At: v.At}, term: v.Term}
 }
 
 func packedVersionFields(f *fields, v *packedVersion) {

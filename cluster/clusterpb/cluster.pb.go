@@ -12845,7 +12845,9 @@ type AuditedChange struct {
 	Kind      uint32                 `protobuf:"varint,9,opt,name=kind,proto3" json:"kind,omitempty"`
 	Name      string                 `protobuf:"bytes,10,opt,name=name,proto3" json:"name,omitempty"`
 	Roid      string                 `protobuf:"bytes,11,opt,name=roid,proto3" json:"roid,omitempty"`
-	Deleted   bool                   `protobuf:"varint,12,opt,name=deleted,proto3" json:"deleted,omitempty"`
+	// The node that took the command.
+	Node    string `protobuf:"bytes,370,opt,name=node,proto3" json:"node,omitempty"`
+	Deleted bool   `protobuf:"varint,12,opt,name=deleted,proto3" json:"deleted,omitempty"`
 	// Who of a registrar's people acted for it.
 	Person string `protobuf:"bytes,350,opt,name=person,proto3" json:"person,omitempty"`
 	// The proposal that the command made or decided; what took effect is a change of its own.
@@ -12957,6 +12959,13 @@ func (x *AuditedChange) GetName() string {
 func (x *AuditedChange) GetRoid() string {
 	if x != nil {
 		return x.Roid
+	}
+	return ""
+}
+
+func (x *AuditedChange) GetNode() string {
+	if x != nil {
+		return x.Node
 	}
 	return ""
 }
@@ -14940,7 +14949,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1e\n" +
 	"\n" +
 	"incomplete\x18\x03 \x01(\bR\n" +
-	"incomplete\"\xda\x02\n" +
+	"incomplete\"\xef\x02\n" +
 	"\rAuditedChange\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x19\n" +
 	"\bin_entry\x18\x02 \x01(\rR\ainEntry\x12\x13\n" +
@@ -14954,7 +14963,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04kind\x18\t \x01(\rR\x04kind\x12\x12\n" +
 	"\x04name\x18\n" +
 	" \x01(\tR\x04name\x12\x12\n" +
-	"\x04roid\x18\v \x01(\tR\x04roid\x12\x18\n" +
+	"\x04roid\x18\v \x01(\tR\x04roid\x12\x13\n" +
+	"\x04node\x18\xf2\x02 \x01(\tR\x04node\x12\x18\n" +
 	"\adeleted\x18\f \x01(\bR\adeleted\x12\x17\n" +
 	"\x06person\x18\xde\x02 \x01(\tR\x06person\x12\x1b\n" +
 	"\bproposal\x18\xd4\x02 \x01(\x04R\bproposal\"9\n" +

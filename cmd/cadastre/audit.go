@@ -96,6 +96,7 @@ type auditedDocument struct {
 	ROID      string `json:"roid,omitempty"`
 	Deleted   bool   `json:"deleted,omitempty"`
 	Reason    string `json:"reason,omitempty"`
+	Node      string `json:"node,omitempty"`
 	ClTRID    string `json:"cltrid,omitempty"`
 	RaftIndex uint64 `json:"raft_index"`
 }
@@ -105,7 +106,8 @@ func auditDocument(r *clusterpb.AuditResponse) any {
 	for _, c := range r.GetChanges() {
 		changes = append(changes, auditedDocument{
 			At: instant(c.GetAtMs()), ActorKind: strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(c.GetActorKind()).String(), "ACTOR_KIND_")), Actor: c.GetActor(), Person: c.GetPerson(), Verb: c.GetVerb(),
-			Proposal: c.GetProposal(), Kind: kindOf(c), Name: c.GetName(), ROID: c.GetRoid(), Deleted: c.GetDeleted(), Reason: c.GetReason(), ClTRID: c.GetCltrid(), RaftIndex: c.GetIndex(),
+			Node: c.GetNode(), Proposal: c.GetProposal(),
+			Kind: kindOf(c), Name: c.GetName(), ROID: c.GetRoid(), Deleted: c.GetDeleted(), Reason: c.GetReason(), ClTRID: c.GetCltrid(), RaftIndex: c.GetIndex(),
 		})
 	}
 	return map[string]any{"changes": changes, "more": r.GetMore(), "incomplete": r.GetIncomplete()}

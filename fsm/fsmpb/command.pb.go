@@ -273,10 +273,12 @@ func (x *Actor) GetPerson() string {
 
 // RequestID names one attempt to change the registry, across retries and leaders.
 type RequestID struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	OriginNode    string                 `protobuf:"bytes,1,opt,name=origin_node,json=originNode,proto3" json:"origin_node,omitempty"`
-	BootEpoch     uint64                 `protobuf:"varint,2,opt,name=boot_epoch,json=bootEpoch,proto3" json:"boot_epoch,omitempty"`
-	Counter       uint64                 `protobuf:"varint,3,opt,name=counter,proto3" json:"counter,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	OriginNode string                 `protobuf:"bytes,1,opt,name=origin_node,json=originNode,proto3" json:"origin_node,omitempty"`
+	BootEpoch  uint64                 `protobuf:"varint,2,opt,name=boot_epoch,json=bootEpoch,proto3" json:"boot_epoch,omitempty"`
+	Counter    uint64                 `protobuf:"varint,3,opt,name=counter,proto3" json:"counter,omitempty"`
+	// The node that took the command, where origin_node names none because any node may repeat it. No part of the id.
+	ViaNode       string `protobuf:"bytes,4,opt,name=via_node,json=viaNode,proto3" json:"via_node,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -330,6 +332,13 @@ func (x *RequestID) GetCounter() uint64 {
 		return x.Counter
 	}
 	return 0
+}
+
+func (x *RequestID) GetViaNode() string {
+	if x != nil {
+		return x.ViaNode
+	}
+	return ""
 }
 
 type Command struct {
@@ -14316,13 +14325,14 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x05Actor\x12.\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x1a.cadastre.fsm.v1.ActorKindR\x04kind\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x16\n" +
-	"\x06person\x18\x03 \x01(\tR\x06person\"e\n" +
+	"\x06person\x18\x03 \x01(\tR\x06person\"\x80\x01\n" +
 	"\tRequestID\x12\x1f\n" +
 	"\vorigin_node\x18\x01 \x01(\tR\n" +
 	"originNode\x12\x1d\n" +
 	"\n" +
 	"boot_epoch\x18\x02 \x01(\x04R\tbootEpoch\x12\x18\n" +
-	"\acounter\x18\x03 \x01(\x04R\acounter\"\xa0?\n" +
+	"\acounter\x18\x03 \x01(\x04R\acounter\x12\x19\n" +
+	"\bvia_node\x18\x04 \x01(\tR\aviaNode\"\xa0?\n" +
 	"\aCommand\x12,\n" +
 	"\x05actor\x18\x01 \x01(\v2\x16.cadastre.fsm.v1.ActorR\x05actor\x129\n" +
 	"\n" +
