@@ -110,10 +110,8 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 	}
 	p.Button, p.Done = "Put "+counted(len(sent), "name", "names")+" on the list", counted(len(sent), "name was", "names were")+" put on the list."
 	p.Lines = []string{commandLine(string(k), "load", "--tld", string(tld.Name), "-f", "FILE")}
-	// Batches of equal size: a short last one would pass below the number of rows from which a second person is asked.
-	for batches := (len(sent) + labellist.Batch - 1) / labellist.Batch; batches > 0; batches-- {
-		size := len(sent) / batches
-		p.Commands, sent = append(p.Commands, k.loadCommand(string(tld.Name), sent[:size])), sent[size:]
+	for from, to := range labellist.Batches(len(sent)) {
+		p.Commands = append(p.Commands, k.loadCommand(string(tld.Name), sent[from:to]))
 	}
 	return p
 }
