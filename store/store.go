@@ -134,7 +134,8 @@ func (s *Store) openDB() error {
 	if err := checkManifest(dir); err != nil {
 		return fmt.Errorf("open state in %s: %w", s.baseDir, err)
 	}
-	cache := pebble.NewCache(blockCacheBytes)
+	// Pebble takes the room of its memory tables out of the cache, and keeps a second one for the next turn.
+	cache := pebble.NewCache(blockCacheBytes + 2*memTableBytes)
 	defer cache.Unref()
 	opts := &pebble.Options{
 		FS:                          &notedFS{FS: vfs.Default, dir: dir, faults: &s.faults},
