@@ -69,6 +69,7 @@ func call(t *testing.T, conn *grpc.ClientConn, method string, streams bool) erro
 // TestEveryMethodForEveryRole proves, over real TLS, who may call what.
 func TestEveryMethodForEveryRole(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2")
+	defer background(t, "surveys", func(ctx context.Context) error { return c.nodes["n1"].server.KeepSurveying(ctx, false) })()
 	impostor, err := identity.InitCA(t.TempDir(), c.ca.ClusterID())
 	if err != nil {
 		t.Fatal(err)

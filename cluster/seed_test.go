@@ -348,7 +348,8 @@ func TestRealNodeBehindTheLogFetchesTheState(t *testing.T) {
 		}
 	}
 	eventually(t, "both have cut their logs", func() bool {
-		return b.children["n1"].firstIndex(t) > b.index+1 && b.children["n2"].firstIndex(t) > b.index+1
+		// The leader needs n3's last entry to go on from it. Once that is gone it holds the rest for n3, and cuts no further.
+		return b.children["n1"].firstIndex(t) > b.index && b.children["n2"].firstIndex(t) > b.index
 	})
 	b.children["n3"].start(b.root)
 	b.awaitServing(t, "n3")
