@@ -35,9 +35,10 @@ demo: build ## Tell the main story on three real nodes, with measured times; und
 # How many packages are tested at once: half as many again as there are processors, since clusters wait most of the time.
 TEST_PACKAGES := $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2)))
 
+# go vet is left to `make lint`, which runs all of its checks.
 .PHONY: test
 test: ## Run the tests, and say which were skipped and why; up to five minutes on two cores.
-	@set -o pipefail; $(GO) test -v -skip '^TestStory' -p $(TEST_PACKAGES) -timeout $(TEST_TIMEOUT) ./... 2>&1 | awk -f .ci/report.awk
+	@set -o pipefail; $(GO) test -vet=off -v -skip '^TestStory' -p $(TEST_PACKAGES) -timeout $(TEST_TIMEOUT) ./... 2>&1 | awk -f .ci/report.awk
 	@echo "Left out: the stories of whole clusters. make test-stories runs them."
 
 # Folders whose tests have stories, those of bench last: they would hold up cmd/cadastre, which takes longest. Stories wait half of the time, so three
@@ -46,7 +47,7 @@ STORIES = $(shell grep -rl --include='*_test.go' '^func TestStory' . | xargs -n 
 
 .PHONY: test-stories
 test-stories: ## Run what `make test` leaves out: clusters of real processes that lose nodes, links, disks and majorities; up to ten minutes.
-	@set -o pipefail; $(GO) test -v -run '^TestStory' -parallel 3 -timeout $(TEST_TIMEOUT) $(STORIES) 2>&1 | awk -f .ci/report.awk
+	@set -o pipefail; $(GO) test -vet=off -v -run '^TestStory' -parallel 3 -timeout $(TEST_TIMEOUT) $(STORIES) 2>&1 | awk -f .ci/report.awk
 
 .PHONY: test-console
 test-console: ## The console in Chromium: tasks, logins, failures, every page. PICTURES=DIR saves screenshots, MANUAL=1 renews those of docs/.
