@@ -175,7 +175,7 @@ func (m *Meter) Run(ctx context.Context) error {
 			savedAt, hasFailed = time.Now(), err != nil
 		}
 		if isLast {
-			return nil
+			return nil //nolint:nilerr // the end of ctx is how this is meant to end
 		}
 		_ = pause.For(ctx, after) // the loop sees the end of ctx
 	}
