@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,9 +30,13 @@ func TestStoryClonedNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	config, copyAt := string(text), devcluster.Address(c.BasePort, 8, devcluster.PortAdmin)
-	for service := devcluster.PortEPP; service <= devcluster.PortGossip; service++ {
+	for service := devcluster.PortEPP; service <= devcluster.PortConsoleCert; service++ {
 		config = strings.ReplaceAll(config, devcluster.Address(c.BasePort, 3, service), devcluster.Address(c.BasePort, 8, service))
 	}
+	testPort := func(node int) string {
+		return fmt.Sprint("test_port = ", c.BasePort+node*devcluster.PortsPerNode+devcluster.PortTest)
+	}
+	config = strings.Replace(config, testPort(3), testPort(8), 1)
 	path := filepath.Join(folder, "node.toml")
 	if err := os.WriteFile(path, []byte(config), 0o600); err != nil {
 		t.Fatal(err)
