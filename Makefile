@@ -45,9 +45,12 @@ test: ## Run the tests, and say which were skipped and why; up to five minutes o
 # of a folder run at once on two cores.
 STORIES = $(shell grep -rl --include='*_test.go' '^func TestStory' . | xargs -n 1 dirname | sort -ru)
 
+# Which of them: a pattern for the names after TestStory.
+STORY ?= .
+
 .PHONY: test-stories
 test-stories: ## Run what `make test` leaves out: clusters of real processes that lose nodes, links, disks and majorities; up to ten minutes.
-	@set -o pipefail; $(GO) test -vet=off -v -run '^TestStory' -parallel 3 -timeout $(TEST_TIMEOUT) $(STORIES) 2>&1 | awk -f .ci/report.awk
+	@set -o pipefail; $(GO) test -vet=off -v -run '^TestStory($(STORY))' -parallel 3 -timeout $(TEST_TIMEOUT) $(STORIES) 2>&1 | awk -f .ci/report.awk
 
 .PHONY: test-console
 test-console: ## The console in Chromium: tasks, logins, failures, every page. PICTURES=DIR saves screenshots, MANUAL=1 renews those of docs/.
