@@ -47,7 +47,7 @@ func needPrograms(t testing.TB, programs ...string) {
 	t.Helper()
 	for _, program := range programs {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Skip(program + " is not installed")
+			t.Skip("SKIPPED: " + program + " is not installed")
 		}
 	}
 }

@@ -61,9 +61,14 @@ type page struct {
 	root       *html.Node
 }
 
-func (c *client) get(address string) *page {
+// get returns a page once the zone has what it is about.
+func (c *client) get(address string) (p *page) {
 	c.t.Helper()
-	return c.send(http.MethodGet, address, "", nil)
+	eventually(c.t, address+" is published", func() bool {
+		p = c.send(http.MethodGet, address, "", nil)
+		return !strings.Contains(p.Text, "is not published yet, which takes")
+	})
+	return p
 }
 
 func (c *client) post(address string, form url.Values) *page {

@@ -56,7 +56,7 @@ func isLong() bool { return os.Getenv("CADASTRE_TEST_CONSOLE") != "" }
 func long(t testing.TB) {
 	t.Helper()
 	if !isLong() {
-		t.Skip("make test-console runs it")
+		t.Skip("SKIPPED: make test-console runs it")
 	}
 }
 
@@ -111,7 +111,7 @@ func startSite(t testing.TB, atEnd func(func()), nodes int, args ...string) *sit
 	must(t, err)
 	dir, err := os.MkdirTemp(shared.dir, "")
 	must(t, err)
-	base, err := devcluster.FreeBasePort()
+	base, err := devcluster.ReserveBasePort(atEnd)
 	must(t, err)
 	args = append([]string{"--nodes", strconv.Itoa(nodes), "--tld", "example", "--tld", "test", "--clock", "2027-03-16T09:41:07Z"}, args...)
 	s := &site{}

@@ -41,7 +41,7 @@ func newSite(t *testing.T, senders ...string) *site {
 		s.binary = must(devcluster.Build(t.Context(), t.TempDir()))
 	}
 	s.cluster = must(devcluster.Start(t.Context(), devcluster.Config{
-		Binary: s.binary, Dir: filepath.Join(t.TempDir(), "dev"), BasePort: must(devcluster.FreeBasePort()), Args: []string{"--clock", "2026-01-01T09:00:00Z"},
+		Binary: s.binary, Dir: filepath.Join(t.TempDir(), "dev"), BasePort: must(devcluster.ReserveBasePort(t.Cleanup)), Args: []string{"--clock", "2026-01-01T09:00:00Z"},
 	}))
 	t.Cleanup(func() {
 		if _ = s.cluster.KillAll(); t.Failed() {

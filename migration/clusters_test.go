@@ -80,7 +80,7 @@ func (c cluster) answers(names int) string {
 // TestMigrationRoundTrip is the round trip between real clusters, through the command line.
 func TestMigrationRoundTrip(t *testing.T) {
 	domains := migrationDomains(t)
-	config := devcluster.Config{Binary: must(devcluster.Build(t.Context(), t.TempDir())), Dir: t.TempDir(), BasePort: must(devcluster.FreeBasePort())}
+	config := devcluster.Config{Binary: must(devcluster.Build(t.Context(), t.TempDir())), Dir: t.TempDir(), BasePort: must(devcluster.ReserveBasePort(t.Cleanup))}
 	with := func(fn func(cluster), args ...string) {
 		config.Args = append(args, "--nodes", "1")
 		c := must(devcluster.Start(t.Context(), config))

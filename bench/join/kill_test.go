@@ -34,7 +34,7 @@ func newKillBed(t *testing.T, ctx context.Context) *killBed {
 	if err != nil {
 		t.Fatal(err)
 	}
-	port, err := devcluster.FreeBasePort()
+	port, err := devcluster.ReserveBasePort(t.Cleanup)
 	if err != nil {
 		t.Fatal(err)
 	}

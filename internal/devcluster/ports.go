@@ -40,16 +40,28 @@ func Address(basePort, node, service int) string {
 	return fmt.Sprintf("127.0.0.1:%d", basePort+PortsPerNode*node+service)
 }
 
-// FreeBasePort finds a base port above which the blocks of MaxNodes nodes are free on
-// 127.0.0.1 now. It begins at a random place, so that concurrent clusters seldom meet.
+// FreeBasePort finds a base port above which the blocks of MaxNodes nodes are free on 127.0.0.1 now.
 func FreeBasePort() (int, error) {
+	return ReserveBasePort(func(release func()) { release() })
+}
+
+// ReserveBasePort is FreeBasePort for a cluster that runs beside others. No process finds the same one, even while all
+// nodes are down, until the function that atEnd was given is called.
+func ReserveBasePort(atEnd func(release func())) (int, error) {
 	// Below the ports that Linux gives to outgoing connections.
 	const lowest, highest, step = 10000, 32000, PortsPerNode * (MaxNodes + 1)
 	for _, place := range rand.Perm((highest - lowest) / step) {
 		base := lowest + step*place
+		claim, err := net.Listen("tcp", Address(base, 0, PortsPerNode-1)) // there is no node 0
+		if err != nil {
+			continue
+		}
+		release := func() { _ = claim.Close() } // nothing was accepted
 		if blocksAreFree(base) {
+			atEnd(release)
 			return base, nil
 		}
+		release()
 	}
 	return 0, errors.New("no block of ports is free on 127.0.0.1")
 }

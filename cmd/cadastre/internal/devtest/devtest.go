@@ -60,10 +60,10 @@ func Start(t testing.TB, binary string, args ...string) *Cluster {
 	}
 }
 
-// FreeBasePort finds a base port for a cluster.
+// FreeBasePort finds a base port for a cluster, and keeps others from it until the test ends.
 func FreeBasePort(t testing.TB) int {
 	t.Helper()
-	base, err := devcluster.FreeBasePort()
+	base, err := devcluster.ReserveBasePort(t.Cleanup)
 	if err != nil {
 		t.Fatal(err)
 	}
