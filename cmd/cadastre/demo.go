@@ -71,10 +71,12 @@ func (a *app) runDemo(ctx context.Context, keep bool) (err error) {
 	if !keep {
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	}
-	base, err := devcluster.FreeBasePort()
+	var releasePorts func()
+	base, err := devcluster.ReserveBasePort(func(release func()) { releasePorts = release })
 	if err != nil {
 		return err
 	}
+	defer releasePorts()
 	out := a.stdout
 	if a.json {
 		out = io.Discard
