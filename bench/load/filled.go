@@ -22,9 +22,15 @@ const (
 	quietTime = 5 * time.Second
 )
 
-// AwaitQuiet waits until the cluster has published all names.
+// AwaitQuiet waits until the cluster has published all names and its first node has stopped growing: after a start a node fills its
+// filter and adds up the ledger, which is no cost of what is measured next.
 func AwaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
-	for last := uint64(0); ; {
+	node, err := c.Node("")
+	if err != nil {
+		return err
+	}
+	const quietGrowthKB = 1 << 10
+	for last, lastKB := uint64(0), int64(0); ; {
 		out, err := c.Run(ctx, "zone", "status", "--json", "--dev", c.Dir())
 		if err != nil {
 			return err
@@ -39,10 +45,11 @@ func AwaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
 		for _, z := range zones {
 			now += z.Publications
 		}
-		if now == last {
-			return nil
+		nowKB, err := MemoryKB(node.PID)
+		if err != nil || now == last && nowKB-lastKB < quietGrowthKB {
+			return err
 		}
-		last = now
+		last, lastKB = now, nowKB
 		if err := pause.For(ctx, quietTime); err != nil {
 			return err
 		}
