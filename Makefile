@@ -6,7 +6,7 @@ BIN := bin/cadastre
 TEST_TIMEOUT := 20m
 # How long each fuzz target runs in fuzz-short.
 FUZZ_TIME ?= 20s
-# How long soak-faults injects faults.
+# How long the soaks inject faults.
 SOAK_TIME ?= 10m
 DEMO_DIR ?= dev-data
 # Where and how many domains `make fill` makes.
@@ -186,8 +186,8 @@ bench-failover: build ## Kill the leader under load ten times and measure the ti
 	$(GO) run ./bench/failover -bin $(BIN)
 
 .PHONY: soak-kill
-soak-kill: build ## 200 rounds of kill -9 and restart of random nodes under load; up to 20 minutes.
-	$(GO) run ./bench/soakkill -bin $(BIN)
+soak-kill: build ## Kill -9 and restart of random nodes under full load, SOAK_TIME long; needs root on Linux.
+	$(GO) run ./bench/soakfaults -bin $(BIN) -time $(SOAK_TIME) -kills
 
 .PHONY: soak-faults
 soak-faults: build ## All faults of processes, networks and disks at random under load, SOAK_TIME long; needs root on Linux.

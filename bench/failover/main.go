@@ -8,6 +8,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -31,18 +32,21 @@ func run(ctx context.Context) error {
 	flag.Parse()
 	return load.WithCluster(ctx, *bin, func(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info) error {
 		var took load.Samples
-		var all []*load.Creator
+		var all []*load.Registrar
 		for try := range *tries {
-			next, creators, err := killLeader(ctx, c, info, try)
+			next, registrar, err := killLeader(ctx, c, info, try)
 			if err != nil {
 				return fmt.Errorf("try %d: %w", try+1, err)
 			}
 			fmt.Printf("try %2d: next create acknowledged after %dms\n", try+1, next.Milliseconds())
-			took, all = append(took, next), append(all, creators...)
+			took, all = append(took, next), append(all, registrar)
 		}
-		total, err := load.VerifyAll(ctx, info, all)
-		if err != nil {
-			return err
+		total := 0
+		for _, registrar := range all {
+			if err := registrar.Verify(ctx, info.Nodes...); err != nil {
+				return err
+			}
+			total += registrar.Count()
 		}
 		fmt.Printf("kill to next acknowledged create: %v\n", took)
 		fmt.Printf("%d acknowledged creates are on all %d nodes; state hashes equal\n", total, len(info.Nodes))
@@ -55,29 +59,27 @@ func run(ctx context.Context) error {
 
 // killLeader loads the followers, kills the leader, and brings it back when a create has
 // succeeded.
-func killLeader(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info, try int) (time.Duration, []*load.Creator, error) {
+func killLeader(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info, try int) (time.Duration, *load.Registrar, error) {
 	leader, err := load.Leader(ctx, c)
 	if err != nil {
 		return 0, nil, err
 	}
 	loadCtx, stopLoad := context.WithCancel(ctx)
 	defer stopLoad()
-	var creators []*load.Creator
+	followers := *info
+	followers.Nodes = slices.DeleteFunc(slices.Clone(info.Nodes), func(n devcluster.Node) bool { return n.ID == leader })
+	registrar := load.NewRegistrar(&followers)
+	registrar.Host = load.HostName
 	var running sync.WaitGroup
-	for _, node := range info.Nodes {
-		if node.ID == leader {
-			continue
-		}
-		creator := load.NewCreator(info, node.EPP, fmt.Sprintf("t%d-%s", try, node.ID))
-		creators = append(creators, creator)
-		running.Go(func() { creator.Run(loadCtx, info.TLDs[0]) })
+	for i, node := range followers.Nodes {
+		running.Go(func() { registrar.Create(loadCtx, fmt.Sprintf("t%d-%s", try, node.ID), i) })
 	}
 	load.Pause(ctx, warmUp)
 	killed := time.Now()
 	if err := c.KillNode(ctx, leader); err != nil {
 		return 0, nil, err
 	}
-	next, err := firstAfter(ctx, creators, killed)
+	next, err := firstAfter(ctx, registrar, killed)
 	if err == nil {
 		load.Pause(ctx, warmUp)
 	}
@@ -89,31 +91,22 @@ func killLeader(ctx context.Context, c *devcluster.Cluster, info *devcluster.Inf
 	}
 	settleCtx, cancel := context.WithTimeout(ctx, settle)
 	defer cancel()
-	return next, creators, load.EqualHashes(settleCtx, c, len(info.Nodes))
+	return next, registrar, load.EqualHashes(settleCtx, c, len(info.Nodes))
 }
 
 // firstAfter waits for the first create acknowledged after the kill. Answers that were on
 // their way when the leader died do not count.
-func firstAfter(ctx context.Context, creators []*load.Creator, killed time.Time) (time.Duration, error) {
+func firstAfter(ctx context.Context, registrar *load.Registrar, killed time.Time) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, 40*time.Second)
 	defer cancel()
 	// inFlight is how long an answer that the dead leader had committed may still take.
 	const inFlight = 100 * time.Millisecond
 	for {
-		var first time.Time
-		for _, c := range creators {
-			for _, a := range c.Acknowledged() {
-				if a.At.After(killed.Add(inFlight)) && (first.IsZero() || a.At.Before(first)) {
-					first = a.At
-				}
-			}
-		}
-		if !first.IsZero() {
+		if first, found := registrar.FirstAfter(killed.Add(inFlight)); found {
 			return first.Sub(killed), nil
 		}
 		if ctx.Err() != nil {
-			failures, last := creators[0].Failures()
-			return 0, fmt.Errorf("no create succeeded after the kill, %d failed: %w", failures, errors.Join(ctx.Err(), last))
+			return 0, fmt.Errorf("no create succeeded after the kill: %w", errors.Join(ctx.Err(), registrar.Violations()))
 		}
 		load.Pause(ctx, 5*time.Millisecond)
 	}

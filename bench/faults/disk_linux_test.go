@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/bench/load"
 	"cadastre/internal/pause"
 )
 
@@ -28,7 +29,7 @@ func TestStoryDisksAndPauses(t *testing.T) {
 	verify(t, c, r)
 }
 
-func pausedLeader(t *testing.T, c *Cluster, r *Registrar) {
+func pausedLeader(t *testing.T, c *Cluster, r *load.Registrar) {
 	old, err := c.Leader(t.Context(), settleTimeout, "")
 	must(t, err)
 	began := time.Now()
@@ -48,7 +49,7 @@ func pausedLeader(t *testing.T, c *Cluster, r *Registrar) {
 	}))
 }
 
-func pausedFollower(t *testing.T, c *Cluster, r *Registrar) {
+func pausedFollower(t *testing.T, c *Cluster, r *load.Registrar) {
 	leader, err := c.Leader(t.Context(), settleTimeout, "")
 	must(t, err)
 	victim := c.Others(leader, false)[0]
@@ -66,7 +67,7 @@ func pausedFollower(t *testing.T, c *Cluster, r *Registrar) {
 
 // hungDisk freezes the file system under the leader. It goes on sending heartbeats, so that
 // only its own watchdog can make way for another.
-func hungDisk(t *testing.T, c *Cluster, r *Registrar) {
+func hungDisk(t *testing.T, c *Cluster, r *load.Registrar) {
 	old, err := c.Leader(t.Context(), settleTimeout, "")
 	must(t, err)
 	began := time.Now()
@@ -88,7 +89,7 @@ func hungDisk(t *testing.T, c *Cluster, r *Registrar) {
 
 // failingDisk has the writes of the leader fail. The process must end at the first of them;
 // what the disk holds is worth nothing any more, so that the node is rebuilt.
-func failingDisk(t *testing.T, c *Cluster, r *Registrar) {
+func failingDisk(t *testing.T, c *Cluster, r *load.Registrar) {
 	old, err := c.Leader(t.Context(), settleTimeout, "")
 	must(t, err)
 	began := time.Now()

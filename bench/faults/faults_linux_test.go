@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/bench/load"
 	"cadastre/internal/devcluster"
 )
 
@@ -56,9 +57,9 @@ func startCluster(t *testing.T, cfg Config) *Cluster {
 
 // work runs a registrar, one stream of creates beginning at each node and one of reads, until
 // the returned function is called.
-func work(t *testing.T, c *Cluster) (*Registrar, func()) {
+func work(t *testing.T, c *Cluster) (*load.Registrar, func()) {
 	t.Helper()
-	r := NewRegistrar(c.Info())
+	r := load.NewRegistrar(c.Info())
 	ctx, cancel := context.WithCancel(context.Background())
 	var workers sync.WaitGroup
 	for i, n := range c.Info().Nodes {
@@ -87,7 +88,7 @@ func must(t *testing.T, err error) {
 }
 
 // more waits for that many more registrations.
-func more(t *testing.T, r *Registrar, count int, within time.Duration) {
+func more(t *testing.T, r *load.Registrar, count int, within time.Duration) {
 	t.Helper()
 	want := r.Count() + count
 	must(t, eventually(t.Context(), within, "more registrations", func(context.Context) error {
@@ -98,7 +99,7 @@ func more(t *testing.T, r *Registrar, count int, within time.Duration) {
 	}))
 }
 
-func verify(t *testing.T, c *Cluster, r *Registrar) {
+func verify(t *testing.T, c *Cluster, r *load.Registrar) {
 	t.Helper()
 	v, err := c.Verify(t.Context(), r, settleTimeout)
 	must(t, err)

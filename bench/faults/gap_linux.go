@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"cadastre/bench/load"
 	"cadastre/epp/eppclient"
 	"cadastre/epp/eppxml"
 	"cadastre/internal/pause"
@@ -22,6 +23,8 @@ const (
 	writesAround = 40
 	// writeTurn is the pause before the next node is tried.
 	writeTurn = 2 * time.Millisecond
+	// Results of EPP (RFC 5730 section 3).
+	codeDone, codeExists = 1000, 2302
 )
 
 // gaps are times in which nothing was acknowledged.
@@ -52,9 +55,9 @@ func processorWait() time.Duration {
 // writer registers names one after the other, with a session at each node: a careful registrar that goes on at another node as soon as
 // one does not answer.
 type writer struct {
-	registrar *Registrar
-	prefix    string
-	nodes     []*lane
+	registrar   *load.Registrar
+	prefix, tld string
+	nodes       []*lane
 
 	mu     sync.Mutex
 	acked  []time.Time
@@ -83,8 +86,8 @@ func (l *lane) set(client *eppclient.Client) {
 }
 
 // measure has a registrar work while event happens, and returns the longest gaps.
-func (c *Cluster) measure(ctx context.Context, r *Registrar, event func(ctx context.Context) error) (g gaps, err error) {
-	w := &writer{registrar: r, prefix: fmt.Sprintf("w%d", time.Now().UnixMilli())}
+func (c *Cluster) measure(ctx context.Context, r *load.Registrar, event func(ctx context.Context) error) (g gaps, err error) {
+	w := &writer{registrar: r, tld: c.info.TLDs[0], prefix: fmt.Sprintf("w%d", time.Now().UnixMilli())}
 	working, stop := context.WithCancel(ctx)
 	var workers sync.WaitGroup
 	defer workers.Wait()
@@ -96,11 +99,11 @@ func (c *Cluster) measure(ctx context.Context, r *Registrar, event func(ctx cont
 			defer l.set(nil)
 			for working.Err() == nil {
 				if l.get() == nil {
-					if client, err := r.session(working, node); err == nil {
+					if client, err := r.Login(working, node); err == nil {
 						l.set(client)
 					}
 				}
-				_ = pause.For(working, retryPause) // the loop sees the end
+				_ = pause.For(working, pollInterval) // the loop sees the end
 			}
 		})
 	}
@@ -127,7 +130,7 @@ func (w *writer) count() int {
 }
 
 func (w *writer) await(ctx context.Context, count int) error {
-	return eventually(ctx, createPatience, fmt.Sprintf("%d registrations", count), func(context.Context) error {
+	return eventually(ctx, recoverTimeout, fmt.Sprintf("%d registrations", count), func(context.Context) error {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		if len(w.acked) < count {
@@ -153,7 +156,7 @@ func (w *writer) gaps(began time.Time) (g gaps) {
 func (w *writer) write(ctx context.Context) {
 	at := 0
 	for number := 0; ctx.Err() == nil; number++ {
-		name := fmt.Sprintf("%s-%d.%s", w.prefix, number, w.registrar.info.TLDs[0])
+		name := fmt.Sprintf("%s-%d.%s", w.prefix, number, w.tld)
 		if !w.create(ctx, name, &at) {
 			return
 		}
@@ -176,7 +179,7 @@ func (w *writer) create(ctx context.Context, name string, at *int) bool {
 			l.set(nil)
 			unknown = true
 		case response.Code() == codeDone || unknown && response.Code() == codeExists:
-			w.registrar.acknowledge(name, 0)
+			w.registrar.Acknowledge(name, 0)
 			w.mu.Lock()
 			w.acked = append(w.acked, time.Now())
 			w.mu.Unlock()

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"cadastre/bench/load"
 )
 
 const (
@@ -28,7 +30,7 @@ type Night struct {
 	// Only names steps by a part of their names; "": all.
 	Only string
 
-	registrar *Registrar
+	registrar *load.Registrar
 }
 
 // nightStep returns what it measured, also when it fails.
@@ -39,7 +41,7 @@ type nightStep struct {
 
 // Run plays all steps, and fails if one did.
 func (n *Night) Run(ctx context.Context) error {
-	n.registrar = NewRegistrar(n.Cluster.info)
+	n.registrar = load.NewRegistrar(n.Cluster.info)
 	if _, err := n.operate(ctx, "registrar", "set", "acme", "--deposit", openingDeposit, "--reason", "a long night"); err != nil {
 		return err
 	}
@@ -189,7 +191,7 @@ func (n *Night) ready(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	client, err := n.registrar.session(ctx, node)
+	client, err := n.registrar.Login(ctx, node)
 	if err != nil {
 		return "", fmt.Errorf("a login at once: %w", err)
 	}

@@ -177,7 +177,7 @@ func (n *Night) kept(ctx context.Context) (string, error) {
 	index, _, err := c.EqualHashes(ctx, noticeTimeout)
 	names := n.registrar.Acknowledged()
 	for _, node := range c.info.Nodes {
-		err = errors.Join(err, c.verifyNames(ctx, n.registrar, node.ID, names))
+		err = errors.Join(err, n.registrar.Verify(ctx, node))
 	}
 	return fmt.Sprintf("%d registrations on all nodes, equal states at index %d", len(names), index), err
 }

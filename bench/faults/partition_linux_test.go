@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/bench/load"
 	"cadastre/epp/eppclient"
 	"cadastre/epp/eppxml"
 	"cadastre/internal/devcluster"
@@ -27,7 +28,7 @@ func TestStoryPartitions(t *testing.T) {
 // leaderWithReplicasOnly cuts the leader off from the other voters but not from the replica:
 // it must answer no read that promises to be up to date and acknowledge nothing, while the
 // majority goes on.
-func leaderWithReplicasOnly(t *testing.T, c *Cluster, r *Registrar) {
+func leaderWithReplicasOnly(t *testing.T, c *Cluster, r *load.Registrar) {
 	old, err := c.Leader(t.Context(), settleTimeout, "")
 	must(t, err)
 	node, err := c.Info().Node(old)
@@ -48,16 +49,14 @@ func leaderWithReplicasOnly(t *testing.T, c *Cluster, r *Registrar) {
 	asking.Wait()
 	must(t, c.Heal())
 	// Whatever became of the write, asking again elsewhere settles it, once.
-	s := &roaming{registrar: r, at: position(c.Info(), next)}
-	defer s.close()
-	r.create(t.Context(), s, "cut-off.example", true)
+	r.Settle(t.Context(), "cut-off.example", position(c.Info(), next))
 	must(t, c.WaitReady(t.Context(), old))
 	more(t, r, 10, settleTimeout)
 }
 
-func openSession(t *testing.T, r *Registrar, node devcluster.Node) *eppclient.Client {
+func openSession(t *testing.T, r *load.Registrar, node devcluster.Node) *eppclient.Client {
 	t.Helper()
-	client, err := r.session(t.Context(), node)
+	client, err := r.Login(t.Context(), node)
 	must(t, err)
 	t.Cleanup(func() { _ = client.Close() }) // it may be broken
 	return client
@@ -89,7 +88,7 @@ func position(info *devcluster.Info, id string) int {
 }
 
 // oneWay cuts one direction between the leader and the other voters.
-func oneWay(t *testing.T, c *Cluster, r *Registrar, outgoing bool) {
+func oneWay(t *testing.T, c *Cluster, r *load.Registrar, outgoing bool) {
 	old, err := c.Leader(t.Context(), settleTimeout, "")
 	must(t, err)
 	began := time.Now()
@@ -109,7 +108,7 @@ func oneWay(t *testing.T, c *Cluster, r *Registrar, outgoing bool) {
 }
 
 // flapping cuts and mends the link between two voters several times a second.
-func flapping(t *testing.T, c *Cluster, r *Registrar) {
+func flapping(t *testing.T, c *Cluster, r *load.Registrar) {
 	const flaps, half = 16, 200 * time.Millisecond
 	leader, err := c.Leader(t.Context(), settleTimeout, "")
 	must(t, err)

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"cadastre/bench/load"
 	"cadastre/internal/pause"
 )
 
@@ -33,8 +34,10 @@ type Soak struct {
 	Duration time.Duration
 	Seed     uint64
 	Out      io.Writer
+	// OnlyKills leaves out the faults of networks and disks, and has the registrar work without pause.
+	OnlyKills bool
 
-	registrar *Registrar
+	registrar *load.Registrar
 	random    *rand.Rand
 	counts    map[string]int
 	hurt      map[string]bool // nodes that the present round has chosen
@@ -54,8 +57,12 @@ type fault struct {
 func (s *Soak) faults() []fault {
 	c := s.Cluster
 	heal := func(context.Context) error { return c.Heal() }
+	kill := fault{"kill", s.kill, 2 * time.Second, 0}
+	if s.OnlyKills {
+		return []fault{kill}
+	}
 	return []fault{
-		{"kill", s.kill, 2 * time.Second, 0},
+		kill,
 		{"pause", s.stop, 6 * time.Second, 0},
 		{"cut off from voters", func(_ context.Context, id string) (func(context.Context) error, error) {
 			return heal, c.CutBoth(id, c.Others(id, false)...)
@@ -87,8 +94,14 @@ func (s *Soak) eachOther(id string, do func(other string) error) error {
 // Run does the soak; an error is a broken promise or a cluster that is stuck.
 func (s *Soak) Run(ctx context.Context) error {
 	s.random, s.counts = rand.New(rand.NewPCG(s.Seed, 3)), make(map[string]int)
-	s.registrar = NewRegistrar(s.Cluster.Info())
-	s.registrar.Pace = soakPace
+	if err := load.MakeHost(ctx, s.Cluster.Info()); err != nil {
+		return err
+	}
+	s.registrar = load.NewRegistrar(s.Cluster.Info())
+	s.registrar.Host = load.HostName
+	if !s.OnlyKills {
+		s.registrar.Pace = soakPace
+	}
 	working, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var workers sync.WaitGroup
 	for i, n := range s.Cluster.Info().Nodes {

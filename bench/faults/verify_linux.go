@@ -8,11 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/epp/eppxml"
+	"cadastre/bench/load"
 )
-
-// namesPerCheck is how many names one check command asks for.
-const namesPerCheck = 20
 
 // Verdict is what the final checks found.
 type Verdict struct {
@@ -24,7 +21,7 @@ type Verdict struct {
 // Verify waits until the nodes agree and checks what was promised: equal state hashes, every
 // acknowledged name on every node, one charge for each registration and none besides, and an
 // account that is the sum of its rows.
-func (c *Cluster) Verify(ctx context.Context, r *Registrar, within time.Duration) (v Verdict, err error) {
+func (c *Cluster) Verify(ctx context.Context, r *load.Registrar, within time.Duration) (v Verdict, err error) {
 	if err := r.Violations(); err != nil {
 		return v, err
 	}
@@ -34,46 +31,14 @@ func (c *Cluster) Verify(ctx context.Context, r *Registrar, within time.Duration
 	names := r.Acknowledged()
 	v.Acknowledged = len(names)
 	for _, n := range c.info.Nodes {
-		if err := c.verifyNames(ctx, r, n.ID, names); err != nil {
-			return v, fmt.Errorf("node %s: %w", n.ID, err)
+		if err := r.Verify(ctx, n); err != nil {
+			return v, err
 		}
 		if v.Charged, err = c.verifyAccount(ctx, n.ID, names); err != nil {
 			return v, fmt.Errorf("node %s: %w", n.ID, err)
 		}
 	}
 	return v, nil
-}
-
-// verifyNames asks the node about every name.
-func (c *Cluster) verifyNames(ctx context.Context, r *Registrar, id string, names []string) error {
-	node, err := c.info.Node(id)
-	if err != nil {
-		return err
-	}
-	client, err := r.session(ctx, node)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = client.Close() }() // nothing is pending
-	for len(names) > 0 {
-		n := min(namesPerCheck, len(names))
-		response, err := client.Do(ctx, &eppxml.DomainCheck{Names: names[:n]}, "verify-1")
-		if err != nil {
-			return err
-		}
-		data := response.Data(eppxml.NSDomain, "chkData")
-		if data == nil || len(data.Children) != n {
-			return fmt.Errorf("a check is answered with code %d", response.Code())
-		}
-		for _, child := range data.Children {
-			name := child.Child("name")
-			if available, _ := name.Attr("avail"); available != "0" && available != "false" {
-				return fmt.Errorf("%s was acknowledged and is lost", name.Text)
-			}
-		}
-		names = names[n:]
-	}
-	return nil
 }
 
 // verifyAccount reads the registrar's account: one charge for each acknowledged name, none

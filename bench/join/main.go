@@ -135,9 +135,7 @@ func (b *bench) measure(ctx context.Context) error {
 	for _, n := range b.info.Nodes {
 		fmt.Printf("memory of %s after its start:  %d MB\n", n.ID, residentMB(n.PID))
 	}
-	setup := load.NewSession(b.info, b.info.Registrars[0], b.info.Nodes[0].EPP)
-	defer setup.Close()
-	if err := setup.CreateHost(ctx, load.HostName); err != nil {
+	if err := load.MakeHost(ctx, b.info); err != nil {
 		return err
 	}
 	if err := b.settle(ctx); err != nil {

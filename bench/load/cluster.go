@@ -52,13 +52,17 @@ func WithCluster(ctx context.Context, bin string, fn func(ctx context.Context, c
 	if err != nil {
 		return err
 	}
-	setup := NewSession(info, info.Registrars[0], info.Nodes[0].EPP)
-	err = setup.CreateHost(ctx, HostName)
-	setup.Close()
-	if err != nil {
+	if err := MakeHost(ctx, info); err != nil {
 		return err
 	}
 	return fn(ctx, c, info)
+}
+
+// MakeHost makes HostName, unless it is there.
+func MakeHost(ctx context.Context, info *devcluster.Info) error {
+	session := NewSession(info, info.Registrars[0], info.Nodes[0].EPP)
+	defer session.Close()
+	return session.CreateHost(ctx, HostName)
 }
 
 // members is what `cadastre cluster members --json` says of the nodes.

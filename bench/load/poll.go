@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"cadastre/internal/pause"
 )
 
 const (
@@ -40,3 +42,6 @@ func poll(ctx context.Context, complaint string, condition func() (bool, error))
 		}
 	}
 }
+
+// Pause waits for d or until ctx is done.
+func Pause(ctx context.Context, d time.Duration) { _ = pause.For(ctx, d) } // callers look at ctx

@@ -43,19 +43,33 @@ func (s *Session) Connect(ctx context.Context) error {
 	if s.client != nil {
 		return nil
 	}
-	config, err := eppclient.LoadTLS(s.cluster.CA, s.registrar.Cert, s.registrar.Key)
-	if err != nil {
-		return err
-	}
-	client, err := eppclient.Dial(ctx, eppclient.Config{Address: s.address, TLS: config, Timeout: commandTimeout})
-	if err != nil {
-		return err
-	}
-	if err := client.Login(ctx, s.registrar.ID, s.registrar.Password); err != nil {
-		return errors.Join(err, client.Close())
-	}
+	client, err := login(ctx, s.cluster, s.registrar, s.address, commandTimeout)
 	s.client = client
-	return nil
+	return err
+}
+
+func login(ctx context.Context, info *devcluster.Info, account devcluster.Registrar, address string, timeout time.Duration) (*eppclient.Client, error) {
+	config, err := eppclient.LoadTLS(info.CA, account.Cert, account.Key)
+	if err != nil {
+		return nil, err
+	}
+	client, err := eppclient.Dial(ctx, eppclient.Config{Address: address, TLS: config, Timeout: timeout})
+	if err != nil {
+		return nil, err
+	}
+	if err := client.Login(ctx, account.ID, account.Password); err != nil {
+		return nil, errors.Join(err, client.Close())
+	}
+	return client, nil
+}
+
+// domainCreate returns the command for a name that is delegated to the host, unless that is "".
+func domainCreate(name, host string) *eppxml.DomainCreate {
+	create := &eppxml.DomainCreate{Name: name, AuthInfo: &eppxml.AuthInfo{}}
+	if host != "" {
+		create.NS = &eppxml.NameServers{HostObjs: []string{host}}
+	}
+	return create
 }
 
 // Do sends one command and returns the answer; after an error the next call connects anew.
@@ -74,9 +88,7 @@ func (s *Session) Do(ctx context.Context, body eppxml.Body) (*eppxml.ParsedRespo
 // Create registers a domain delegated to the host and says whether it was acknowledged.
 // An error means that it is not known whether the domain was made.
 func (s *Session) Create(ctx context.Context, name, host string) (bool, error) {
-	response, err := s.Do(ctx, &eppxml.DomainCreate{
-		Name: name, NS: &eppxml.NameServers{HostObjs: []string{host}}, AuthInfo: &eppxml.AuthInfo{},
-	})
+	response, err := s.Do(ctx, domainCreate(name, host))
 	if err != nil {
 		return false, err
 	}
@@ -99,8 +111,7 @@ func (s *Session) CreateSecure(ctx context.Context, name, host string, digest []
 	}
 	s.count++
 	answer, err := s.client.Exchange(ctx, eppxml.AppendCommand(nil, &eppxml.Command{
-		Body:       &eppxml.DomainCreate{Name: name, NS: &eppxml.NameServers{HostObjs: []string{host}}, AuthInfo: &eppxml.AuthInfo{}},
-		Extensions: []eppxml.Element{element}, ClTRID: fmt.Sprintf("load-%06d", s.count),
+		Body: domainCreate(name, host), Extensions: []eppxml.Element{element}, ClTRID: fmt.Sprintf("load-%06d", s.count),
 	}))
 	if err != nil {
 		s.Close()
@@ -115,9 +126,8 @@ func (s *Session) CreateSecure(ctx context.Context, name, host string, digest []
 
 // CreateHost makes an external host object unless it is there.
 func (s *Session) CreateHost(ctx context.Context, name string) error {
-	const objectExists = 2302 // RFC 5730 section 3
 	response, err := s.Do(ctx, &eppxml.HostCreate{Name: name})
-	if err == nil && !response.OK() && response.Code() != objectExists {
+	if err == nil && !response.OK() && response.Code() != codeExists {
 		err = &eppclient.RefusedError{Command: "create", Response: response}
 	}
 	return err

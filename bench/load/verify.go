@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"cadastre/epp/eppxml"
 	"cadastre/internal/devcluster"
@@ -11,51 +12,37 @@ import (
 // namesPerCheck is how many names one check command asks for.
 const namesPerCheck = 20
 
-// Missing returns the acknowledged names that the node at the EPP address does not know.
-func Missing(ctx context.Context, info *devcluster.Info, address string, created []Created) ([]string, error) {
-	session := NewSession(info, info.Registrars[0], address)
-	defer session.Close()
-	var missing []string
-	for len(created) > 0 {
-		n := min(namesPerCheck, len(created))
-		check := &eppxml.DomainCheck{}
-		for _, c := range created[:n] {
-			check.Names = append(check.Names, c.Name)
-		}
-		created = created[n:]
-		response, err := session.Do(ctx, check)
-		if err != nil {
-			return nil, err
-		}
-		data := response.Data(eppxml.NSDomain, "chkData")
-		if data == nil || len(data.Children) != n {
-			return nil, fmt.Errorf("the check of %d names at %s is answered with code %d", n, address, response.Code())
-		}
-		for _, cd := range data.Children {
-			name := cd.Child("name")
-			if available, _ := name.Attr("avail"); available != "0" && available != "false" {
-				missing = append(missing, name.Text)
-			}
+// Verify checks that no answer broke a promise, and that each of the nodes knows every acknowledged name.
+func (r *Registrar) Verify(ctx context.Context, nodes ...devcluster.Node) error {
+	for _, node := range nodes {
+		if err := r.verifyAt(ctx, node); err != nil {
+			return fmt.Errorf("node %s: %w", node.ID, err)
 		}
 	}
-	return missing, nil
+	return r.Violations()
 }
 
-// VerifyAll checks that every node knows every acknowledged name.
-func VerifyAll(ctx context.Context, info *devcluster.Info, creators []*Creator) (total int, err error) {
-	for _, node := range info.Nodes {
-		total = 0
-		for _, c := range creators {
-			created := c.Acknowledged()
-			total += len(created)
-			missing, err := Missing(ctx, info, node.EPP, created)
-			if err != nil {
-				return total, fmt.Errorf("verify node %s: %w", node.ID, err)
-			}
-			if len(missing) > 0 {
-				return total, fmt.Errorf("node %s has lost %d acknowledged creates, such as %s", node.ID, len(missing), missing[0])
+func (r *Registrar) verifyAt(ctx context.Context, node devcluster.Node) error {
+	client, err := r.Login(ctx, node)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = client.Close() }() // nothing is pending
+	for names := range slices.Chunk(r.Acknowledged(), namesPerCheck) {
+		response, err := client.Do(ctx, &eppxml.DomainCheck{Names: names}, "verify-1")
+		if err != nil {
+			return err
+		}
+		data := response.Data(eppxml.NSDomain, "chkData")
+		if data == nil || len(data.Children) != len(names) {
+			return fmt.Errorf("a check is answered with code %d", response.Code())
+		}
+		for _, child := range data.Children {
+			name := child.Child("name")
+			if available, _ := name.Attr("avail"); available != "0" && available != "false" {
+				return fmt.Errorf("%s was acknowledged and is lost", name.Text)
 			}
 		}
 	}
-	return total, nil
+	return nil
 }

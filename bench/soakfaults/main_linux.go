@@ -21,6 +21,7 @@ func run(ctx context.Context) (err error) {
 	bin := flag.String("bin", "bin/cadastre", "the program")
 	duration := flag.Duration("time", 10*time.Minute, "how long faults are injected")
 	seed := flag.Uint64("seed", uint64(time.Now().UnixNano()), "of the choice of faults")
+	kills := flag.Bool("kills", false, "only kill nodes, one, two or all at once, under full load")
 	flag.Parse()
 	binary, err := filepath.Abs(*bin)
 	if err != nil {
@@ -37,8 +38,11 @@ func run(ctx context.Context) (err error) {
 			_, _ = fmt.Fprintf(os.Stderr, "the logs are kept in %s\n", dir)
 		}
 	}()
-	const diskBytes = 768 << 20
-	c, err := faults.Start(ctx, faults.Config{Binary: binary, Dir: dir, Voters: 3, Replicas: 1, DiskBytes: diskBytes})
+	cfg := faults.Config{Binary: binary, Dir: dir, Voters: 3, Replicas: 1}
+	if !*kills {
+		cfg.DiskBytes = 768 << 20
+	}
+	c, err := faults.Start(ctx, cfg)
 	if errors.Is(err, faults.ErrNoMeans) {
 		fmt.Printf("SKIPPED: %v\n", err)
 		return nil
@@ -48,6 +52,6 @@ func run(ctx context.Context) (err error) {
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
 	fmt.Printf("seed %d\n", *seed)
-	soak := &faults.Soak{Cluster: c, Duration: *duration, Seed: *seed, Out: os.Stdout}
+	soak := &faults.Soak{Cluster: c, Duration: *duration, Seed: *seed, Out: os.Stdout, OnlyKills: *kills}
 	return soak.Run(ctx)
 }

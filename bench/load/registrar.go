@@ -1,10 +1,11 @@
-package faults
+package load
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,6 +34,8 @@ type Registrar struct {
 
 	// Pace is the least time between two commands of one stream; set it before the work.
 	Pace time.Duration
+	// Host is the name server of the names, which are published then; "": none.
+	Host string
 	// Attempts without a definite answer, and those among them that had been done.
 	Unknown, DoneInSilence atomic.Int64
 	// Reads are the linearizable reads that were answered.
@@ -40,9 +43,9 @@ type Registrar struct {
 
 	mu           sync.Mutex
 	acknowledged []string
+	answeredAt   []time.Time // of each of them
 	violations   []string
 	slowest      time.Duration
-	lastAt       time.Time
 }
 
 // NewRegistrar returns a registrar at the cluster.
@@ -60,6 +63,16 @@ func (r *Registrar) Count() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.acknowledged)
+}
+
+// FirstAfter returns when the first name was acknowledged after the instant, if one was.
+func (r *Registrar) FirstAfter(instant time.Time) (time.Time, bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if i := slices.IndexFunc(r.answeredAt, instant.Before); i >= 0 {
+		return r.answeredAt[i], true
+	}
+	return time.Time{}, false
 }
 
 // Slowest returns the longest time from a command's first attempt to its definite answer.
@@ -90,21 +103,9 @@ func (r *Registrar) violation(format string, args ...any) {
 	r.violations = append(r.violations, fmt.Sprintf(format, args...))
 }
 
-// session opens a session with the node.
-func (r *Registrar) session(ctx context.Context, node devcluster.Node) (*eppclient.Client, error) {
-	account := r.info.Registrars[0]
-	config, err := eppclient.LoadTLS(r.info.CA, account.Cert, account.Key)
-	if err != nil {
-		return nil, err
-	}
-	client, err := eppclient.Dial(ctx, eppclient.Config{Address: node.EPP, TLS: config, Timeout: answerTimeout})
-	if err != nil {
-		return nil, err
-	}
-	if err := client.Login(ctx, account.ID, account.Password); err != nil {
-		return nil, errors.Join(err, client.Close())
-	}
-	return client, nil
+// Login opens a session with the node.
+func (r *Registrar) Login(ctx context.Context, node devcluster.Node) (*eppclient.Client, error) {
+	return login(ctx, r.info, r.info.Registrars[0], node.EPP, answerTimeout)
 }
 
 // roaming is a session that moves on to another node when it breaks.
@@ -119,15 +120,15 @@ type roaming struct {
 func (s *roaming) do(ctx context.Context, body eppxml.Body) (*eppxml.ParsedResponse, error) {
 	nodes := s.registrar.info.Nodes
 	if s.client == nil {
-		client, err := s.registrar.session(ctx, nodes[s.at%len(nodes)])
+		client, err := s.registrar.Login(ctx, nodes[s.at%len(nodes)])
 		if err != nil {
 			s.at++
 			return nil, &unsentError{err}
 		}
 		s.client = client
 	}
-	response, err := s.client.Do(context.WithoutCancel(ctx), body, "faults-1")
-	if err != nil || response.Code() >= 2400 && response.Code() != 2302 {
+	response, err := s.client.Do(context.WithoutCancel(ctx), body, "load-1")
+	if err != nil || response.Code() >= 2400 {
 		s.close()
 		s.at++
 	}
@@ -157,6 +158,13 @@ func (r *Registrar) Create(ctx context.Context, prefix string, first int) {
 	}
 }
 
+// Settle sends a create again that had no definite answer, beginning at node number first.
+func (r *Registrar) Settle(ctx context.Context, name string, first int) {
+	s := &roaming{registrar: r, at: first}
+	defer s.close()
+	r.create(ctx, s, name, true)
+}
+
 // createPatience is how long a definite answer is waited for: past it the cluster is stuck.
 const createPatience = 2 * time.Minute
 
@@ -164,13 +172,13 @@ func (r *Registrar) create(ctx context.Context, s *roaming, name string, unknown
 	started := time.Now()
 	patient := context.WithoutCancel(ctx)
 	for {
-		response, err := s.do(patient, &eppxml.DomainCreate{Name: name, AuthInfo: &eppxml.AuthInfo{}})
+		response, err := s.do(patient, domainCreate(name, r.Host))
 		switch {
 		case err == nil && response.Code() == codeDone, err == nil && unknown && response.Code() == codeExists:
 			if response.Code() == codeExists {
 				r.DoneInSilence.Add(1)
 			}
-			r.acknowledge(name, time.Since(started))
+			r.Acknowledge(name, time.Since(started))
 			return
 		case err == nil && response.Code() < 2400:
 			r.violation("create %s: %d %q", name, response.Code(), response.Results[0].Reasons)
@@ -192,12 +200,13 @@ func (r *Registrar) create(ctx context.Context, s *roaming, name string, unknown
 	}
 }
 
-func (r *Registrar) acknowledge(name string, took time.Duration) {
+// Acknowledge notes that the cluster has promised to keep the name.
+func (r *Registrar) Acknowledge(name string, took time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.acknowledged = append(r.acknowledged, name)
 	r.slowest = max(r.slowest, took)
-	r.lastAt = time.Now()
+	r.answeredAt = append(r.answeredAt, time.Now())
 }
 
 // Read asks random nodes about names that were acknowledged before, until ctx ends: whatever
