@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"slices"
 
 	"cadastre/registry"
@@ -21,6 +22,17 @@ func (s *Store) FilterExcludes(from, to int, name func(int) registry.DomainName)
 		}
 	}
 	return known
+}
+
+// FillFilterOnce returns when the filter is full.
+func (s *Store) FillFilterOnce(ctx context.Context) error {
+	_, err := s.fillFilter(ctx)
+	return err
+}
+
+// FilterExcludesTask says whether the filter knows that there is no such task.
+func (s *Store) FilterExcludesTask(kind TaskKind, subject string) bool {
+	return s.filter.excludes(taskKey(kind, subject))
 }
 
 // SearchRows returns the rows by which searches find objects, and those that the objects ask for.

@@ -51,14 +51,14 @@ func newFilterPart(keys int) *filterPart {
 }
 
 // filteredTables are those whose keys the filter knows: rows that are looked for when they
-// are about to be made.
-func filteredTables() [7]table {
-	return [...]table{tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf}
+// are about to be made, and tasks, since every create asks whether hosts wait for its name.
+func filteredTables() [8]table {
+	return [...]table{tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask}
 }
 
 func isFiltered(t table) bool {
 	switch t {
-	case tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf:
+	case tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask:
 		return true
 	}
 	return false

@@ -82,3 +82,20 @@ func TestFilter(t *testing.T) {
 	wanted(25_000, 27_000, false)
 	wanted(30_000, 30_100, true)
 }
+
+// TestFilterKnowsTasks: a create asks for a task of its name, which must not take a read of the database.
+func TestFilterKnowsTasks(t *testing.T) {
+	st := open(t, t.TempDir())
+	write(t, st, 1, func(tx *store.Tx) { tx.PutTask(store.TaskHostsWait, "before.example", "") })
+	if err := st.FillFilterOnce(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	write(t, st, 2, func(tx *store.Tx) { tx.PutTask(store.TaskHostsWait, "after.example", "") })
+	for name, want := range map[string]bool{"before.example": true, "after.example": true, "never.example": false} {
+		view(t, st, func(tx *store.ReadTx) {
+			if _, found := tx.Task(store.TaskHostsWait, name); found != want || st.FilterExcludesTask(store.TaskHostsWait, name) == want {
+				t.Errorf("%s: found %t, want %t, and the filter to know it", name, found, want)
+			}
+		})
+	}
+}

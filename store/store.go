@@ -107,7 +107,7 @@ type Store struct {
 	replaced   chan struct{}
 	tlds       viewCache // rows of TLDs
 	pollQueues viewCache // rows of the message queues of registrars
-	// registrars are their own rows, which change far less often.
+	// registrars are their own rows, which change far less often, and with them those of the nodes and the kind of clock.
 	registrars viewCache
 	snapshots  sharedSnapshots
 	settled    settled
@@ -281,9 +281,10 @@ func (s *Store) Update(fn func(tx *Tx) error) error {
 	tx.writeTo(batch)
 	commit := func() error { return batch.Commit(pebble.NoSync) }
 	changes := func(t table) bool { return len(tx.cache.byTable[t]) > 0 }
+	_, setsClock := tx.cache.pending[clockKey]
 	shown := func() error {
 		return s.tlds.commit(changes(tableTLD), func() error {
-			return s.registrars.commit(changes(tableRegistrar), func() error {
+			return s.registrars.commit(changes(tableRegistrar) || changes(tableNode) || setsClock, func() error {
 				return s.pollQueues.commit(changes(tablePollQueue), func() error { return s.rows.commit(tx.cache, commit) })
 			})
 		})

@@ -74,7 +74,7 @@ func (tx *ReadTx) getBase(k []byte) ([]byte, bool) {
 	if tx.cache != nil {
 		return tx.cache.get(k)
 	}
-	if rows := tx.viewRowsOf(table(k[0])); rows != nil {
+	if rows := tx.viewRowsOf(k); rows != nil {
 		return rows.get(tx.source, k)
 	}
 	isKept := tx.rows != nil && isCached(table(k[0]))

@@ -259,7 +259,7 @@ func decoded[T any](tx *ReadTx, k key, value []byte, decode func([]byte) T) T {
 	case len(value) == 0:
 		return decode(value)
 	case tx.cache == nil:
-		if rows := tx.viewRowsOf(table(k[0])); rows != nil {
+		if rows := tx.viewRowsOf(k); rows != nil {
 			return viewDecoded(rows, k, value, decode)
 		}
 		return decode(value)

@@ -9,17 +9,23 @@ import (
 // gathered anew.
 const maxViewRows = 16384
 
-// viewRowsOf returns the rows that views share of the table, nil for none: nearly every view reads them though they
-// seldom change. They are those of the TLDs, also names that are none, and of the registrars and their message queues.
-func (tx *ReadTx) viewRowsOf(t table) *viewRows {
-	switch t {
+// clockKey is that of the one row of the meta table that never changes once it is there.
+const clockKey = string(rune(tableMeta)) + metaClock
+
+// viewRowsOf returns the rows that views share and that the key is among, nil for none: nearly every view reads them though they
+// seldom change. They are those of the TLDs, also names that are none, and of the nodes, the registrars and their message queues.
+func (tx *ReadTx) viewRowsOf(k []byte) *viewRows {
+	switch table(k[0]) {
 	case tableTLD:
 		return tx.tlds
-	case tableRegistrar:
+	case tableRegistrar, tableNode:
 		return tx.registrars
 	case tablePollQueue:
 		return tx.pollQueues
 	case tableMeta:
+		if string(k) == clockKey {
+			return tx.registrars
+		}
 		return tx.meta
 	default:
 		return nil

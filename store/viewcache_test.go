@@ -76,3 +76,38 @@ func TestViewsShareSteadyRows(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// TestViewsFollowNodesAndClock: a node that was removed is refused from the next view on, though views share its row.
+func TestViewsFollowNodesAndClock(t *testing.T) {
+	s, err := Open(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = s.Close() })
+	for i, step := range []struct {
+		change   func(tx *Tx)
+		isMember bool
+		clock    registry.ClockMode
+	}{
+		{func(*Tx) {}, false, registry.ClockSystem},
+		{func(tx *Tx) { tx.SetClockMode(registry.ClockManual) }, false, registry.ClockManual},
+		{func(tx *Tx) { tx.PutNode(&registry.Node{ID: "n1"}) }, true, registry.ClockManual},
+		{func(tx *Tx) { tx.DeleteNode("n1") }, false, registry.ClockManual},
+	} {
+		err := s.Update(func(tx *Tx) error {
+			tx.BeginEntry(uint64(i)+1, 1)
+			step.change(tx)
+			tx.EndEntry()
+			return nil
+		})
+		err = errors.Join(err, s.View(func(tx *ReadTx) error {
+			if _, found := tx.Node("n1"); found != step.isMember || tx.ClockMode() != step.clock {
+				return fmt.Errorf("member: %t, clock: %v", found, tx.ClockMode())
+			}
+			return nil
+		}))
+		if err != nil {
+			t.Errorf("step %d: %v", i, err)
+		}
+	}
+}
