@@ -23,7 +23,6 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/health"
-	"cadastre/internal/gather"
 	"cadastre/internal/panics"
 	"cadastre/keystore"
 	"cadastre/publisher"
@@ -107,8 +106,6 @@ func (n *node) newMachine() *fsm.Machine {
 
 // Run builds a node, runs it until ctx ends and stops it in order. before is nil but in tests, which plant faults with it.
 func Run(ctx context.Context, cfg *Config, log io.Writer, before func(*fsmpb.Command)) error {
-	lines := gather.NewWriter(log)
-	defer func() { _ = lines.Flush() }() // there is nobody else to tell
 	level, err := cfg.Log.level()
 	if err != nil {
 		return err
@@ -120,7 +117,7 @@ func Run(ctx context.Context, cfg *Config, log io.Writer, before func(*fsmpb.Com
 	signal.Notify(n.hangups, syscall.SIGHUP)
 	defer signal.Stop(n.hangups)
 	n.level.Set(level)
-	n.logger = newLoggerAt(&n.level, &cfg.Log, lines).With("node", cfg.NodeID)
+	n.logger = newLoggerAt(&n.level, &cfg.Log, log).With("node", cfg.NodeID)
 	n.panics = panics.New(n.logger)
 	if err := n.loadIdentity(); err != nil {
 		return err
