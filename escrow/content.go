@@ -15,7 +15,7 @@ import (
 const (
 	// contextInterval is how many objects are looked at between two looks at the context: some milliseconds' worth.
 	contextInterval = 1024
-	// sortOctets is what is kept in memory of the names of hosts, and of contacts, that names use.
+	// sortOctets is what is kept in memory of the keys of the hosts and contacts that names use.
 	sortOctets = 4 << 20
 	// recentNames are those that are not noted again: names that follow one another often have the same contacts and hosts.
 	recentNames = 4096
@@ -35,9 +35,9 @@ type content struct {
 	// named are the registrars, and tables the IDN tables, that written objects name.
 	named  map[registry.RegistrarID]bool
 	tables map[string]bool
-	// contacts and hosts are those that written domains use.
-	contacts, hosts users
-	omitted         uint64
+	// used are the hosts and contacts of written domains.
+	used    usedKeys
+	omitted uint64
 	// lacksRegistrant says that a written domain has none.
 	lacksRegistrant bool
 	looked          int
@@ -64,16 +64,11 @@ func newContent(ctx context.Context, tx *store.ReadTx, request *Request, at time
 	if _, found := c.registrars[request.Registrar]; !found && request.Registrar != "" {
 		return nil, absent("registrar", string(request.Registrar), "there is no such registrar, or was none then")
 	}
-	for _, u := range []*users{&c.contacts, &c.hosts} {
-		u.sorter, u.recent = linesort.Sorter{Dir: request.Dir, Run: sortOctets}, map[string]bool{}
-	}
+	c.used = usedKeys{sorter: linesort.Sorter{Dir: request.Dir, Run: sortOctets}, recent: map[string]bool{}}
 	return c, nil
 }
 
-func (c *content) close() {
-	c.contacts.close()
-	c.hosts.close()
-}
+func (c *content) close() { c.used.close() }
 
 // kinds returns those that the deposit holds. Contacts and hosts are left out where the TLD has none, and names alone have neither.
 func (c *content) kinds() []kind {

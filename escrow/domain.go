@@ -37,17 +37,17 @@ func (c *content) eachDomain(emit func(key string) bool) {
 func (c *content) noteUse(d *registry.Domain) error {
 	c.lacksRegistrant = c.lacksRegistrant || d.Registrant == ""
 	if d.Registrant != "" {
-		if err := c.contacts.note(d.Registrant.Key()); err != nil {
+		if err := c.used.note(usedContact + d.Registrant.Key()); err != nil {
 			return err
 		}
 	}
 	for _, link := range d.Contacts {
-		if err := c.contacts.note(link.ID.Key()); err != nil {
+		if err := c.used.note(usedContact + link.ID.Key()); err != nil {
 			return err
 		}
 	}
 	for _, host := range d.NameServers {
-		if err := c.hosts.note(string(host)); err != nil {
+		if err := c.used.note(usedHost + string(host)); err != nil {
 			return err
 		}
 	}

@@ -20,7 +20,7 @@ func (c *content) eachHost(emit func(key string) bool) {
 		if !c.goesOn() {
 			return false
 		}
-		isUsed := c.hosts.has(string(h.Name))
+		isUsed := c.used.has(usedHost + string(h.Name))
 		isBelow := c.request.Registrar == "" && h.Superordinate.Parent() == c.tld.Name && c.takesPart(h.Sponsor)
 		if !isBelow && !c.isWanted(isUsed, h.Sponsor) {
 			return true
@@ -38,7 +38,7 @@ func (c *content) eachHost(emit func(key string) bool) {
 		w.close("host")
 		return emit(string(h.Name))
 	})
-	c.err = cmp.Or(c.err, c.hosts.err)
+	c.err = cmp.Or(c.err, c.used.err)
 }
 
 // eachContact writes the contacts, by the keys of their ids.
@@ -47,14 +47,14 @@ func (c *content) eachContact(emit func(key string) bool) {
 		if !c.goesOn() {
 			return false
 		}
-		isUsed := c.contacts.has(contact.ID.Key())
+		isUsed := c.used.has(usedContact + contact.ID.Key())
 		if !c.isWanted(isUsed, contact.Sponsor) {
 			return true
 		}
 		c.contact(contact, isUsed)
 		return emit(contact.ID.Key())
 	})
-	c.err = cmp.Or(c.err, c.contacts.err)
+	c.err = cmp.Or(c.err, c.used.err)
 }
 
 func (c *content) contact(contact *registry.Contact, isUsed bool) {

@@ -7,8 +7,11 @@ import (
 	"cadastre/internal/linesort"
 )
 
-// users are the keys of the contacts, or the names of the hosts, that domains use: noted in any order, asked for in that of the keys.
-type users struct {
+// What the keys begin with. They sort as a deposit has them, so that both kinds share one bound on memory.
+const usedHost, usedContact = "1", "2"
+
+// usedKeys are those of the hosts and contacts that domains use: noted in any order, asked for in that of the keys.
+type usedKeys struct {
 	sorter linesort.Sorter
 	recent map[string]bool
 	next   func() (string, bool)
@@ -18,7 +21,7 @@ type users struct {
 	err    error
 }
 
-func (u *users) note(key string) error {
+func (u *usedKeys) note(key string) error {
 	if u.recent[key] {
 		return nil
 	}
@@ -30,7 +33,7 @@ func (u *users) note(key string) error {
 }
 
 // has says whether the key was noted. The keys asked for must grow.
-func (u *users) has(key string) bool {
+func (u *usedKeys) has(key string) bool {
 	if u.next == nil {
 		u.next, u.stop = iter.Pull(u.each)
 		u.key, u.more = u.next()
@@ -41,7 +44,7 @@ func (u *users) has(key string) bool {
 	return u.more && u.key == key
 }
 
-func (u *users) each(yield func(string) bool) {
+func (u *usedKeys) each(yield func(string) bool) {
 	enough := errors.New("enough")
 	err := u.sorter.Each(func(key []byte, _ string) error {
 		if !yield(string(key)) {
@@ -54,7 +57,7 @@ func (u *users) each(yield func(string) bool) {
 	}
 }
 
-func (u *users) close() {
+func (u *usedKeys) close() {
 	if u.stop != nil {
 		u.stop()
 	}
