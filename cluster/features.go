@@ -1,11 +1,10 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-
-	"golang.org/x/sync/errgroup"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
@@ -39,17 +38,11 @@ func (s *Server) features(ctx context.Context) (*clusterpb.FeaturesResponse, err
 		return nil, err
 	}
 	out := &clusterpb.FeaturesResponse{Level: level, AnsweredBy: s.nodeID, CanRaiseTo: s.maxLevel}
-	var group errgroup.Group
-	group.SetLimit(maxStatusCalls)
-	for _, m := range known {
+	out.Members = askEach(known, func(m *clusterpb.Member) *clusterpb.MemberFeatures {
 		features := &clusterpb.MemberFeatures{NodeId: m.GetId()}
-		out.Members = append(out.Members, features)
-		group.Go(func() error {
-			s.askFeatures(ctx, features)
-			return nil
-		})
-	}
-	_ = group.Wait() // a node that does not answer is a finding, not an error
+		s.askFeatures(ctx, features)
+		return features
+	})
 	for i, m := range out.Members {
 		if reach := s.obstacle(out, m, known[i]); reach < out.CanRaiseTo {
 			out.CanRaiseTo = max(level, reach)
@@ -69,18 +62,11 @@ func (s *Server) obstacle(out *clusterpb.FeaturesResponse, m *clusterpb.MemberFe
 		note("node %s does not answer, so what its program supports is not known (%s)", m.GetNodeId(), m.GetProblem())
 		return 0
 	case supported < s.maxLevel:
-		note("node %s runs %s, which supports level %d", m.GetNodeId(), firstNonEmpty(m.GetVersion(), "an older program"), supported)
+		note("node %s runs %s, which supports level %d", m.GetNodeId(), cmp.Or(m.GetVersion(), "an older program"), supported)
 		return supported
 	default:
 		return supported
 	}
-}
-
-func firstNonEmpty(a, b string) string {
-	if a != "" {
-		return a
-	}
-	return b
 }
 
 func (s *Server) askFeatures(ctx context.Context, m *clusterpb.MemberFeatures) {

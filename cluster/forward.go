@@ -117,7 +117,7 @@ func (f *Forwarder) Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb
 		if leaderID == f.nodeID {
 			return f.raft.Propose(ctx, command)
 		}
-		// The call that carries it ends with the era.
+		// The queue calls send, which gives up when the leader changes.
 		return f.queue.carry(ctx, leaderID, command)
 	})
 }

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
-	"golang.org/x/sync/errgroup"
 
 	"cadastre/internal/durable"
 )
@@ -118,16 +117,7 @@ func (g *Gossip) askAddresses(nodes []string) []string {
 	if g.cfg.AskAddress == nil {
 		return nil
 	}
-	found := make([]string, len(nodes))
-	var asking errgroup.Group
-	asking.SetLimit(maxStatusCalls)
-	for i, id := range nodes {
-		asking.Go(func() error {
-			found[i] = g.cfg.AskAddress(id)
-			return nil
-		})
-	}
-	_ = asking.Wait() // who does not answer has no address here
+	found := askEach(nodes, g.cfg.AskAddress)
 	return slices.DeleteFunc(found, func(address string) bool { return address == "" })
 }
 

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"cadastre/cluster/clusterpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -17,8 +15,6 @@ import (
 const (
 	// statusTimeout bounds asking one node; `cluster members` should not hang on a dead one.
 	statusTimeout = 2 * time.Second
-	// maxStatusCalls bounds how many nodes are asked at once.
-	maxStatusCalls = 16
 )
 
 // Members lists the nodes of the state and of the Raft configuration, with what gossip and
@@ -30,19 +26,12 @@ func (s *adminService) Members(ctx context.Context, req *clusterpb.MembersReques
 	if out.Members, err = s.knownMembers(leaderID); err != nil {
 		return nil, err
 	}
-	var group errgroup.Group
-	group.SetLimit(maxStatusCalls)
-	told := make([]*clusterpb.StatusResponse, len(out.Members)) // nil: no answer
-	for i, m := range out.Members {
+	told := askEach(out.Members, func(m *clusterpb.Member) *clusterpb.StatusResponse { // nil: no answer
 		if m.Id != s.nodeID && req.GetLocal() {
-			continue
-		}
-		group.Go(func() error {
-			told[i] = s.askMember(ctx, m)
 			return nil
-		})
-	}
-	_ = group.Wait() // a node that does not answer is a finding, not an error
+		}
+		return s.askMember(ctx, m)
+	})
 	var leader *clusterpb.StatusResponse
 	for i, m := range out.Members {
 		if m.IsLeader {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
 
 	"cadastre/cluster/clusterpb"
@@ -46,20 +45,14 @@ func (s *Server) ActivityOf(ctx context.Context, id registry.RegistrarID) ([]*cl
 	if err != nil {
 		return nil, err
 	}
-	var group errgroup.Group
-	group.SetLimit(maxStatusCalls)
-	told := make([]*clusterpb.RegistrarActivityResponse, len(nodes))
-	for i := range nodes {
-		group.Go(func() error {
-			answer, err := s.askActivity(ctx, nodes[i].ID, id)
-			if err != nil {
-				answer = &clusterpb.RegistrarActivityResponse{Silent: true}
-			}
-			answer.NodeId, told[i] = nodes[i].ID, answer
-			return nil
-		})
-	}
-	return told, group.Wait()
+	return askEach(nodes, func(node registry.Node) *clusterpb.RegistrarActivityResponse {
+		answer, err := s.askActivity(ctx, node.ID, id)
+		if err != nil {
+			answer = &clusterpb.RegistrarActivityResponse{Silent: true}
+		}
+		answer.NodeId = node.ID
+		return answer
+	}), nil
 }
 
 func (s *Server) askActivity(ctx context.Context, nodeID string, id registry.RegistrarID) (*clusterpb.RegistrarActivityResponse, error) {

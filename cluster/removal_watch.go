@@ -3,9 +3,8 @@ package cluster
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"cadastre/registry"
 	"cadastre/store"
@@ -69,18 +68,11 @@ func (s *Server) ownMembership() (others []string, gone bool) {
 // othersRefuse asks the others for their status. One of them that refuses this node as no
 // member has looked at the newest state; one that cannot do that does not refuse.
 func (s *Server) othersRefuse(ctx context.Context, others []string) bool {
-	var group errgroup.Group
-	group.SetLimit(maxStatusCalls)
-	for _, id := range others {
-		group.Go(func() error {
-			ctx, cancel := context.WithTimeout(ctx, statusTimeout)
-			defer cancel()
-			_, err := s.peers.Status(ctx, id)
-			if errors.Is(err, registry.CodeAuthorization) {
-				return err
-			}
-			return nil
-		})
-	}
-	return group.Wait() != nil
+	refuses := askEach(others, func(id string) bool {
+		ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+		defer cancel()
+		_, err := s.peers.Status(ctx, id)
+		return errors.Is(err, registry.CodeAuthorization)
+	})
+	return slices.Contains(refuses, true)
 }

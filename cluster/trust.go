@@ -11,8 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/fsm"
@@ -63,17 +61,11 @@ func (s *adminService) Trust(ctx context.Context, _ *clusterpb.TrustRequest) (*c
 	if err != nil {
 		return nil, err
 	}
-	var group errgroup.Group
-	group.SetLimit(maxStatusCalls)
-	for _, node := range nodes {
+	resp.Members = askEach(nodes, func(node registry.Node) *clusterpb.MemberTrust {
 		member := &clusterpb.MemberTrust{NodeId: node.ID, GrpcAddress: node.GRPCAddress}
-		resp.Members = append(resp.Members, member)
-		group.Go(func() error {
-			s.askTrust(ctx, member)
-			return nil
-		})
-	}
-	_ = group.Wait() // a node that does not answer is a finding, not an error
+		s.askTrust(ctx, member)
+		return member
+	})
 	return resp, nil
 }
 
