@@ -14,6 +14,7 @@ import (
 	"cadastre/epp/eppclient"
 	"cadastre/internal/devcluster"
 	"cadastre/internal/pause"
+	"cadastre/node"
 	"cadastre/registry"
 )
 
@@ -112,14 +113,21 @@ func (d *devCluster) waitNode(ctx context.Context, m devMember) error {
 		return err
 	}
 	client.close()
+	cfg, err := node.LoadConfig(d.configPath(m)) // its user may have switched a service off
+	if err != nil {
+		return err
+	}
 	err = d.poll(ctx, m, "EPP", func(ctx context.Context) error {
+		if cfg.EPP.Listen == "" {
+			return nil
+		}
 		client, err := d.eppConn(ctx, m)
 		if err != nil {
 			return err
 		}
 		return client.Close()
 	})
-	if err != nil {
+	if err != nil || len(cfg.DNS.Listen) == 0 {
 		return err
 	}
 	for _, tld := range d.settings.TLDs {

@@ -150,6 +150,25 @@ func TestDevKillStartAndResume(t *testing.T) {
 	}
 }
 
+func TestDevStartsANodeWithoutEPPAndDNS(t *testing.T) {
+	t.Parallel()
+	c := devtest.Start(t, program(t), "--nodes", "1")
+	n, config := c.Node("n1"), filepath.Join(c.Dir, "n1", "node.toml")
+	c.KillNode("n1")
+	text, err := os.ReadFile(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	off := strings.NewReplacer(n.EPP, "", "'"+n.DNS+"'", "").Replace(string(text))
+	if err := os.WriteFile(config, []byte(off), 0o600); err != nil || strings.Contains(off, n.DNS) {
+		t.Fatal(err, off)
+	}
+	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != exitOK {
+		t.Fatalf("--start n1: %s", r.Stderr)
+	}
+	c.MustCLI("registrar", "list")
+}
+
 func TestDevManualClock(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1", "--replicas", "1", "--clock", "2000-06-01T00:00:00Z", "--tld", "example", "--tld", "test")
