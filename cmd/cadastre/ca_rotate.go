@@ -14,7 +14,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/internal/pause"
@@ -92,15 +91,7 @@ func dialTrusting(ctx context.Context, flags *connFlags, dir string) (*admin, er
 	if err := creds.Trust(authorities); err != nil {
 		return nil, err
 	}
-	var errs []error
-	for _, address := range addresses {
-		client, err := dialAdmin(ctx, creds, address)
-		if err == nil {
-			return client, nil
-		}
-		errs = append(errs, err)
-	}
-	return nil, errors.Join(errs...)
+	return dialFirst(ctx, creds, addresses)
 }
 
 // rotation is one run of `ca rotate`.
@@ -322,20 +313,4 @@ func (r *rotation) reissueNode(ctx context.Context, next *identity.CA, m *cluste
 		return plainError(err)
 	}
 	return nil
-}
-
-// dialNode connects to the one node, whose certificate must be that of its id.
-func dialNode(ctx context.Context, creds *identity.Credentials, nodeID, address string) (*admin, error) {
-	conn, err := cluster.Dial(creds, nodeID, address)
-	if err != nil {
-		return nil, err
-	}
-	client := &admin{AdminClient: clusterpb.NewAdminClient(conn), conn: conn, creds: creds, address: address}
-	probe, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	if _, err := client.StateHash(probe, &clusterpb.StateHashRequest{}); err != nil {
-		client.close()
-		return nil, fmt.Errorf("ask the node at %s: %w", address, plainError(err))
-	}
-	return client, nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"strings"
 	"time"
@@ -102,6 +103,10 @@ func (f *connFlags) dial(ctx context.Context) (*admin, error) {
 	if err != nil {
 		return nil, err
 	}
+	return dialFirst(ctx, creds, addresses)
+}
+
+func dialFirst(ctx context.Context, creds *identity.Credentials, addresses []string) (*admin, error) {
 	var errs []error
 	for _, address := range addresses {
 		client, err := dialAdmin(ctx, creds, address)
@@ -115,7 +120,12 @@ func (f *connFlags) dial(ctx context.Context) (*admin, error) {
 
 // dialAdmin connects to the admin service at the address and sees that it answers.
 func dialAdmin(ctx context.Context, creds *identity.Credentials, address string) (*admin, error) {
-	conn, err := cluster.Dial(creds, "", address)
+	return dialNode(ctx, creds, "", address)
+}
+
+// dialNode is dialAdmin for one node, whose certificate must be that of its id.
+func dialNode(ctx context.Context, creds *identity.Credentials, nodeID, address string) (*admin, error) {
+	conn, err := cluster.Dial(creds, nodeID, address)
 	if err != nil {
 		return nil, err
 	}
@@ -158,6 +168,18 @@ func (f *connFlags) withAdmin(cmd *cobra.Command, fn func(ctx context.Context, c
 		ctx = metadata.AppendToOutgoingContext(ctx, cluster.UrgentKey, "1")
 	}
 	return fn(ctx, client)
+}
+
+// nextChunk returns the next piece of an answer whose last piece says that it is the last.
+func nextChunk[T any](stream grpc.ServerStreamingClient[T]) (*T, error) {
+	chunk, err := stream.Recv()
+	if errors.Is(err, io.EOF) {
+		return nil, errors.New("the answer broke off; ask again")
+	}
+	if err != nil {
+		return nil, plainError(err)
+	}
+	return chunk, nil
 }
 
 // plainError turns the error of a call into one for people.

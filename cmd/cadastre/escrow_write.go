@@ -2,9 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -209,12 +207,9 @@ func (w *depositWrite) receive(ctx context.Context, client *admin, files *newFil
 	}
 	var out *os.File
 	for {
-		chunk, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil, errors.New("the deposit ended before its end: ask again")
-		}
+		chunk, err := nextChunk(stream)
 		if err != nil {
-			return nil, plainError(err)
+			return nil, err
 		}
 		if out == nil || chunk.GetNextFile() {
 			if out, err = files.create(); err != nil {

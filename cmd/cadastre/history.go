@@ -2,9 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -117,12 +115,9 @@ func readHistory(ctx context.Context, client *admin, request *clusterpb.HistoryR
 	}
 	versions := []versionDocument{}
 	for {
-		chunk, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil, errBrokenOff
-		}
+		chunk, err := nextChunk(stream)
 		if err != nil {
-			return nil, plainError(err)
+			return nil, err
 		}
 		for _, v := range chunk.GetVersions() {
 			versions = append(versions, versionDocumentOf(v))

@@ -2,9 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -102,12 +100,9 @@ func readApplications(ctx context.Context, client *admin, request *clusterpb.App
 	}
 	documents := []applicationDocument{}
 	for {
-		chunk, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil, errBrokenOff
-		}
+		chunk, err := nextChunk(stream)
 		if err != nil {
-			return nil, plainError(err)
+			return nil, err
 		}
 		for _, p := range chunk.GetApplications() {
 			documents = append(documents, applicationDocument{

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -95,12 +94,9 @@ func printObjects(ctx context.Context, client *admin, request *clusterpb.ListObj
 		return plainError(err)
 	}
 	for begun, done := false, false; !done; {
-		chunk, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return errors.New("the list ended before its end: ask again")
-		}
+		chunk, err := nextChunk(stream)
 		if err != nil {
-			return plainError(err)
+			return err
 		}
 		if !begun {
 			if err := printer.begin(chunk.GetColumns()); err != nil {

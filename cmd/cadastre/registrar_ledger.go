@@ -2,9 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -83,12 +81,9 @@ func readStatement(ctx context.Context, client *admin, request *clusterpb.Ledger
 	}
 	d := &statementDocument{Registrar: request.GetRegistrarId(), Entries: []entryDocument{}}
 	for {
-		chunk, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil, errBrokenOff
-		}
+		chunk, err := nextChunk(stream)
 		if err != nil {
-			return nil, plainError(err)
+			return nil, err
 		}
 		for _, e := range chunk.GetEntries() {
 			d.Entries = append(d.Entries, entryDocument{
@@ -105,9 +100,6 @@ func readStatement(ctx context.Context, client *admin, request *clusterpb.Ledger
 		}
 	}
 }
-
-// errBrokenOff is returned when a stream ends without its last piece.
-var errBrokenOff = errors.New("the answer broke off; ask again")
 
 func (d *statementDocument) text() string {
 	rows := [][]string{{"ROW", "TIME", "KIND", "OBJECT", "YEARS", "AMOUNT", "BALANCE", "UNDOES"}}

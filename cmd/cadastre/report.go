@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -117,12 +116,9 @@ func copyReport(ctx context.Context, client *admin, request *clusterpb.ReportReq
 		return nil, plainError(err)
 	}
 	for {
-		chunk, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil, errBrokenOff
-		}
+		chunk, err := nextChunk(stream)
 		if err != nil {
-			return nil, plainError(err)
+			return nil, err
 		}
 		if _, err := w.Write(chunk.GetData()); err != nil || chunk.GetSummary() != nil {
 			return chunk.GetSummary(), err

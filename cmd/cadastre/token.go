@@ -7,7 +7,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -176,12 +175,9 @@ func readTokens(ctx context.Context, client *admin) ([]tokenDocument, error) {
 	}
 	documents := []tokenDocument{}
 	for {
-		chunk, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil, errBrokenOff
-		}
+		chunk, err := nextChunk(stream)
 		if err != nil {
-			return nil, plainError(err)
+			return nil, err
 		}
 		for _, t := range chunk.GetTokens() {
 			documents = append(documents, tokenDocumentOf(t))

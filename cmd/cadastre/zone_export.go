@@ -98,12 +98,9 @@ func exportZone(ctx context.Context, client *admin, tld string, w io.Writer, tem
 	defer sorter.Remove()
 	soa, ttlSeconds := "", uint32(0)
 	for done := false; !done; {
-		chunk, err := stream.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil, errors.New("the export ended before its end: ask again")
-		}
+		chunk, err := nextChunk(stream)
 		if err != nil {
-			return nil, plainError(err)
+			return nil, err
 		}
 		rrs, err := zone.Unpack(chunk.GetRrs())
 		if err != nil {
