@@ -99,7 +99,10 @@ func (c *client) send(method, address, contentType string, body io.Reader) *page
 		p.Text = textOf(main)
 	}
 	if p.Status == http.StatusInternalServerError {
-		c.t.Fatalf("%s %s: %s\n%s", method, address, p.Text, c.site.Logs())
+		if c.site.Cluster != nil {
+			c.t.Log(c.site.Logs())
+		}
+		c.t.Fatalf("%s %s: %s", method, address, p.Text)
 	}
 	return p
 }

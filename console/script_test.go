@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -90,4 +91,29 @@ func TestScript(t *testing.T) {
 	if act(b, chromedp.KeyEvent("/")); b.focused() == "Search" {
 		t.Error("single keys cannot be switched off")
 	}
+}
+
+// Sessions go by the real clock, so the test takes the idle time off what the server tells the script.
+func TestWarningBeforeTheLoginEnds(t *testing.T) {
+	long(t)
+	b := sample(t).browser(t, "support")
+	b.call("Page.addScriptToEvaluateOnNewDocument", params{"source": `{
+		const text = Response.prototype.text;
+		Response.prototype.text = async function () {
+			return (await text.call(this)).replace(/(?<=data-seconds=")\d+/, (left) => left - 60 * window.idleMinutes);
+		};
+		window.setTimeout = (run) => window.lookAgain = run;
+	}`})
+	b.open("/me")
+	expect := func(idleMinutes int, want string) {
+		shown := evaluate[string](b, fmt.Sprintf(`idleMinutes = %d, lookAgain().then(() => ending.hidden ? "" : ending.innerText)`, idleMinutes))
+		if first, _, _ := strings.Cut(shown, "."); first != want {
+			t.Errorf("after %d of 30 idle minutes: %q, want %q", idleMinutes, shown, want)
+		}
+	}
+	expect(20, "")
+	expect(26, "Your login ends within five minutes")
+	expect(0, "") // somebody worked in another tab
+	b.call("Network.clearBrowserCookies", nil)
+	expect(0, "Your login has ended")
 }

@@ -38,7 +38,7 @@ func checkIsolation(t *testing.T, s *site) {
 		{client: s.as(t, "scoped"), person: "scoped", guesses: guesses, secrets: append([]string{"shop.test", "nic.test"}, secrets...)},
 	}
 	for _, p := range probers {
-		for _, v := range crawl(t, s, p.person) {
+		for _, v := range crawl(t, s.as(t, p.person), p.person) {
 			p.check(v.page, "")
 		}
 		for _, r := range console.Routes() {

@@ -58,13 +58,13 @@ type view struct {
 }
 
 // crawl follows the person's links, to a few pages of each route.
-func crawl(t *testing.T, s *site, person string, from ...string) (views []view) {
+func crawl(t *testing.T, c *client, person string, from ...string) (views []view) {
 	const pagesOfRoute = 3
 	routes := http.NewServeMux()
 	for _, r := range console.Routes() {
 		routes.Handle(r.Path, http.NotFoundHandler())
 	}
-	c, seen, count := s.as(t, person), map[string]bool{}, map[string]int{}
+	seen, count := map[string]bool{}, map[string]int{}
 	for queue := append([]string{"/"}, from...); len(queue) > 0; queue = queue[1:] {
 		address, err := url.Parse(queue[0])
 		must(t, err)
@@ -95,7 +95,7 @@ func crawl(t *testing.T, s *site, person string, from ...string) (views []view) 
 
 // everyPage returns views of all routes, and fails if it comes to none of one.
 func everyPage(t *testing.T, s *site) []view {
-	views := slices.Concat(crawl(t, s, "operator", unlinked(t, s)...), crawl(t, s, "manager-a", "/test/afresh"))
+	views := slices.Concat(crawl(t, s.as(t, "operator"), "operator", unlinked(t, s)...), crawl(t, s.as(t, "manager-a"), "manager-a", "/test/afresh"))
 	for _, r := range console.Routes() {
 		if r.HasGet && !r.IsPublic && !slices.ContainsFunc(views, func(v view) bool { return v.route == r.Path }) {
 			t.Errorf("no link leads to %s: furnish the site with what it shows, or name it in unlinked", r.Path)
@@ -131,7 +131,7 @@ func TestEveryPage(t *testing.T) {
 	t.Run("offers only what is allowed", func(t *testing.T) {
 		long(t)
 		for _, person := range []string{"auditor", "support", "finance", "tech-a", "billing-a"} {
-			crawl(t, s, person)
+			crawl(t, s.as(t, person), person)
 		}
 	})
 	t.Run("in a browser", func(t *testing.T) { checkInBrowser(t, s, views) })
@@ -229,10 +229,11 @@ func (b *browser) checkAccessible(axe string) {
 		}
 	}
 	evaluate[bool](b, axe+"; true")
-	report("light", user[[]string](b, "findings", params{"rules": params{"target-size": params{"enabled": true}}})...)
+	allRules := params{"rules": params{"target-size": params{"enabled": true}}}
+	report("light", user[[]string](b, "findings", allRules)...)
 	report("keyboard", user[[]string](b, "unreachable")...)
 	b.theme("dark")
-	report("dark", user[[]string](b, "findings", params{"runOnly": []string{"color-contrast", "link-in-text-block"}})...) // nothing else differs
+	report("dark", user[[]string](b, "findings", allRules)...)
 	b.theme("light")
 	b.resize(320, 640)
 	report("at 320 px", user[string](b, "overflow"))
