@@ -15,7 +15,7 @@ func (r *applier) domainCreate(c *fsmpb.DomainCreate) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.requireRegistrations(o, c); err != nil {
+	if err := r.requireRegistrationPhase(o, c); err != nil {
 		return nil, err
 	}
 	if err := r.pricedOffer(o, c); err != nil {
@@ -32,7 +32,7 @@ func (r *applier) domainCreate(c *fsmpb.DomainCreate) (*fsmpb.Result, error) {
 	r.tx.PutDomain(nil, domain)
 	r.markDelegationDirty(domain, nil)
 	if tld.Policy.SacrificialDomain != "" {
-		r.returnHosts(domain)
+		r.returnHosts(domain) // only below feature level 5
 	}
 	r.adoptHosts(domain)
 	result := r.createdResult(domain.ROID)
@@ -84,7 +84,8 @@ func (r *applier) offerOf(c *fsmpb.DomainCreate, isApplication bool) (*offer, er
 	return o, nil
 }
 
-// pricedOffer checks what the domain names and what it costs.
+// pricedOffer completes the offer: it checks the authorisation information, sets the domain's links
+// and its ROID, and checks that the registrar agrees to the price and can pay it.
 func (r *applier) pricedOffer(o *offer, c *fsmpb.DomainCreate) error {
 	if err := policy.CheckAuthInfo(o.tld, c.GetAuthInfo().GetWeak()); err != nil {
 		return err

@@ -6,9 +6,9 @@ import (
 	"cadastre/registry"
 )
 
-// requireRegistrations says whether names are registered in the phase that the command
+// requireRegistrationPhase says whether names are registered in the phase that the command
 // names, or now if it names none, and notes the phase and the claims notices.
-func (r *applier) requireRegistrations(o *offer, c *fsmpb.DomainCreate) error {
+func (r *applier) requireRegistrationPhase(o *offer, c *fsmpb.DomainCreate) error {
 	if c.GetLaunchPhase() == nil {
 		phase, err := policy.OpenPhase(o.tld, r.now)
 		if err != nil {

@@ -133,7 +133,7 @@ func (n *Node) submit(command *fsmpb.Command) (*proposal, error) {
 	return n.batcher.submit(command)
 }
 
-// refusedError is a refusal by the admission, which a kept result goes before.
+// refusedError is a refusal by admission control. If the request was applied before, its result is returned instead.
 type refusedError struct{ error }
 
 func (e *refusedError) Unwrap() error { return e.error }
