@@ -56,7 +56,7 @@ type TLDPolicy struct {
 	PurgeTimeSeconds  uint32     `toml:"purge_time_seconds" comment:"deleted names become free at this time of the day (UTC), 1 to 86400; 0 stands for any time"`
 	HostAttributes    bool       `toml:"host_attributes" comment:"name servers are attributes of domains, not objects; cannot be changed later"`
 	ExpiryNoticeDays  []uint32   `toml:"expiry_notices" comment:"how many days before a name expires its registrar is told, such as [30, 7]"`
-	SacrificialDomain DomainName `toml:"sacrificial_domain" comment:"hosts that others use live on under it when their domain is purged; left out of a new TLD: sacrificial.TLD; empty: they are deleted (RFC 9874)"`
+	SacrificialDomain DomainName `toml:"sacrificial_domain" comment:"hosts that others use live on under it when their domain is purged; empty: they are deleted (RFC 9874)"`
 	// NoSacrificialDomain says that the TLD is to have none, not that its policy leaves it out.
 	NoSacrificialDomain bool `toml:"-"`
 
