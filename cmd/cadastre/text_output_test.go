@@ -24,7 +24,8 @@ func textOutput(t *testing.T, binary, cluster, verb string, args []string) (line
 	if r.Code != 0 {
 		t.Errorf("%q: exit status %d: %s", args, r.Code, r.Stderr)
 	}
-	changing := regexp.MustCompile(`[^\s'"]*[0-9][^\s'"]*`) // times, ports and identifiers: words with a digit
+	// Times, ports and identifiers: words with a digit, or with 16 random characters, which have none once in 28 times.
+	changing := regexp.MustCompile(`[^\s'"]*([0-9]|[A-Z]{16})[^\s'"]*`)
 	for line := range strings.Lines(r.Stdout) {
 		if words := strings.Fields(changing.ReplaceAllString(line, "#")); len(words) > 0 {
 			lines = append(lines, verb+": "+strings.Join(words, " "))
