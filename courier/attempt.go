@@ -60,14 +60,14 @@ type attempt struct {
 }
 
 func (a *attempt) claim(ctx context.Context) (err error) {
-	if a.number, err = a.propose(ctx, &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_CLAIM}); err != nil {
+	if a.number, err = a.commitStep(ctx, &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_CLAIM}); err != nil {
 		return err
 	}
 	return a.load(ctx)
 }
 
-// propose commits a step and returns its index.
-func (a *attempt) propose(ctx context.Context, step *fsmpb.EscrowStep) (uint64, error) {
+// commitStep commits a step and returns its index.
+func (a *attempt) commitStep(ctx context.Context, step *fsmpb.EscrowStep) (uint64, error) {
 	step.Tld, step.To, step.Thin, step.DayMs = string(a.key.TLD), a.key.To, a.key.IsThin, a.key.Day.UnixMilli()
 	step.Node, step.Attempt = a.NodeID, a.number
 	result, err := a.Cluster.Propose(ctx, &fsmpb.Command{
@@ -116,7 +116,7 @@ func (a *attempt) run(ctx context.Context) {
 			step.Anew = step.GetFull()
 		}
 	}
-	if _, err := a.propose(ctx, step); err != nil {
+	if _, err := a.commitStep(ctx, step); err != nil {
 		a.log.Warn("deposit interrupted, a node will carry on", "error", err)
 	}
 }
@@ -130,7 +130,7 @@ func (a *attempt) work(ctx context.Context) (isReported bool, err error) {
 	ctx, a.abort = context.WithCancelCause(ctx)
 	renewing.Go(func() {
 		for pause.For(ctx, renewInterval) == nil {
-			if _, err := a.propose(ctx, &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_RENEW}); errors.Is(err, errTakenAway) {
+			if _, err := a.commitStep(ctx, &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_RENEW}); errors.Is(err, errTakenAway) {
 				a.abort(err)
 			}
 		}

@@ -93,7 +93,7 @@ func (a *attempt) deliver(ctx context.Context) error {
 		return failed(registry.ProblemUpload, err)
 	}
 	a.log.Info("deposit arrived", "file", a.fileName().String(), "parts", a.deposit.Upload.Parts, "bytes", a.deposit.Upload.Octets)
-	if _, err := a.propose(ctx, &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_ARRIVED}); err != nil {
+	if _, err := a.commitStep(ctx, &fsmpb.EscrowStep{Kind: fsmpb.EscrowStep_ARRIVED}); err != nil {
 		return err
 	}
 	return a.load(ctx)
@@ -124,7 +124,7 @@ func (v *visit) upload(ctx context.Context, parcel *Parcel) error {
 	for _, count := range parcel.Counts {
 		step.Counts = append(step.Counts, &fsmpb.EscrowStep_Count{Uri: count.URI, Objects: count.Objects})
 	}
-	_, err := v.propose(ctx, step)
+	_, err := v.commitStep(ctx, step)
 	v.dog.feed()
 	if errors.Is(err, errTakenAway) { // after another error the step may have been committed
 		v.sweep(ctx, v.number)

@@ -49,6 +49,7 @@ func (c *call) domainCreateCommand(q *eppxml.DomainCreate) (*fsmpb.DomainCreate,
 		return nil, err
 	}
 	command.AllocationTokenSha256 = c.tokenHash()
+	// The log's format requires this field. Nothing is made of it: the ROID is the place of the command in the log.
 	if command.Roid, err = newROID("D"); err != nil {
 		return nil, err
 	}

@@ -48,7 +48,7 @@ func (r *applier) apply(command *fsmpb.Command) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	if group := r.groupOf(command); group != 0 {
-		return r.propose(command, known, group)
+		return r.holdForApproval(command, known, group)
 	}
 	return known.body.apply(r)
 }

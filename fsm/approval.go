@@ -179,9 +179,9 @@ func moneyGroup(rules *registry.ApprovalRules, amountsMinor ...int64) registry.A
 	return 0
 }
 
-// propose keeps a command for a second person. What would be refused is refused at once. An urgent one is done all the same, where that is
+// holdForApproval keeps a command for a second person. What would be refused is refused at once. An urgent one is done all the same, where that is
 // allowed, and is to be confirmed.
-func (r *applier) propose(command *fsmpb.Command, known commandRow, group registry.ApprovalGroup) (*fsmpb.Result, error) {
+func (r *applier) holdForApproval(command *fsmpb.Command, known commandRow, group registry.ApprovalGroup) (*fsmpb.Result, error) {
 	isUrgent := command.GetUrgent() && slices.Contains([]registry.ApprovalGroup{registry.ApproveHold, registry.ApproveKeys, registry.ApproveNodes}, group)
 	seen := versionOf(&r.tx.ReadTx, command)
 	result, err := known.body.apply(r)

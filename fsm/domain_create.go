@@ -18,7 +18,7 @@ func (r *applier) domainCreate(c *fsmpb.DomainCreate) (*fsmpb.Result, error) {
 	if err := r.requireRegistrationPhase(o, c); err != nil {
 		return nil, err
 	}
-	if err := r.pricedOffer(o, c); err != nil {
+	if err := r.completeOffer(o, c); err != nil {
 		return nil, err
 	}
 	if r.needsStaff(o.tld, registry.NeedCreate, o.domain.Registrant) {
@@ -52,7 +52,7 @@ type offer struct {
 }
 
 // offer says whether the acting registrar can have the name, and what it would get; the
-// price comes with pricedOffer.
+// price comes with completeOffer.
 func (r *applier) offer(c *fsmpb.DomainCreate) (*offer, error) { return r.offerOf(c, false) }
 
 // offerOf is offer for a registration or an application.
@@ -84,9 +84,9 @@ func (r *applier) offerOf(c *fsmpb.DomainCreate, isApplication bool) (*offer, er
 	return o, nil
 }
 
-// pricedOffer completes the offer: it checks the authorisation information, sets the domain's links
+// completeOffer checks the authorisation information, sets the domain's links
 // and its ROID, and checks that the registrar agrees to the price and can pay it.
-func (r *applier) pricedOffer(o *offer, c *fsmpb.DomainCreate) error {
+func (r *applier) completeOffer(o *offer, c *fsmpb.DomainCreate) error {
 	if err := policy.CheckAuthInfo(o.tld, c.GetAuthInfo().GetWeak()); err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ func (r *applier) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fs
 	if err := r.noteNotices(o, phase, c.GetDomain()); err != nil {
 		return nil, err
 	}
-	if err := r.pricedOffer(o, c.GetDomain()); err != nil {
+	if err := r.completeOffer(o, c.GetDomain()); err != nil {
 		return nil, err
 	}
 	id, err := r.newROID(c.GetApplicationRoid(), o.tld.Policy.ROIDSuffix)

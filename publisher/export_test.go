@@ -10,7 +10,7 @@ import (
 
 // Compute makes the next publication of a zone without proposing it.
 func (p *Publisher) Compute(ctx context.Context, tx *store.ReadTx, tld *registry.TLD) (*fsmpb.ZonePublish, error) {
-	publication, _, err := p.compute(ctx, tx, tld)
+	publication, _, err := p.publicationOf(ctx, tx, tld)
 	return publication, err
 }
 

@@ -109,7 +109,7 @@ func (p *Publisher) publishAll(ctx context.Context) (published, more bool, err e
 	var errs []error // of one zone; the others go on
 	err = p.viewer.View(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
-			c, again, err := p.compute(ctx, tx, tld)
+			c, again, err := p.publicationOf(ctx, tx, tld)
 			more = more || again
 			p.report(tld.Name, err)
 			if c != nil { // beside an error, it keeps the last good content signed
@@ -142,9 +142,9 @@ func (p *Publisher) publishAll(ctx context.Context) (published, more bool, err e
 	return len(commands) > 0, more, errors.Join(errs...)
 }
 
-// compute makes the publication of a zone, nil if there is nothing to publish. Where its new content is held or cannot be
+// publicationOf makes the publication of a zone, nil if there is nothing to publish. Where its new content is held or cannot be
 // published, the error says why, and the publication is one that has the present content signed for as long as that lasts.
-func (p *Publisher) compute(ctx context.Context, tx *store.ReadTx, tld *registry.TLD) (publication *fsmpb.ZonePublish, more bool, err error) {
+func (p *Publisher) publicationOf(ctx context.Context, tx *store.ReadTx, tld *registry.TLD) (publication *fsmpb.ZonePublish, more bool, err error) {
 	defer p.panics.Catch(&err, "tld", tld.Name)
 	held := isHeld(tx, tld)
 	keys, err := p.keys.Keys(tx, tld)
