@@ -10,7 +10,6 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
-	"cadastre/raftnode"
 	"cadastre/registry"
 )
 
@@ -74,7 +73,7 @@ func outcomeFromProto(o *clusterpb.ProposeOutcome) outcomeOf {
 	case *clusterpb.ProposeOutcome_Result:
 		return outcomeOf{result: o.Result}
 	case *clusterpb.ProposeOutcome_NotLeader:
-		return outcomeOf{err: &raftnode.NotLeaderError{LeaderID: o.NotLeader.GetLeaderId(), LeaderAddress: o.NotLeader.GetLeaderAddress()}}
+		return outcomeOf{err: &registry.NotLeaderError{LeaderID: o.NotLeader.GetLeaderId(), LeaderAddress: o.NotLeader.GetLeaderAddress()}}
 	case *clusterpb.ProposeOutcome_Error:
 		d := o.Error
 		return outcomeOf{err: &registry.Error{Code: registry.Code(d.GetCode()), Field: d.GetField(), Value: d.GetValue(), Reason: d.GetReason()}}

@@ -119,7 +119,7 @@ func (r *fakeRaft) Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.
 	r.group.mu.Lock()
 	defer r.group.mu.Unlock()
 	if r.group.leader != r.id {
-		return nil, &raftnode.NotLeaderError{LeaderID: r.group.leader}
+		return nil, &registry.NotLeaderError{LeaderID: r.group.leader}
 	}
 	if r.group.busyNext > 0 {
 		r.group.busyNext--
@@ -147,7 +147,7 @@ func (r *fakeRaft) ReadIndex(ctx context.Context) (uint64, error) {
 	r.group.mu.Lock()
 	defer r.group.mu.Unlock()
 	if r.group.leader != r.id {
-		return 0, &raftnode.NotLeaderError{LeaderID: r.group.leader}
+		return 0, &registry.NotLeaderError{LeaderID: r.group.leader}
 	}
 	r.group.reads++
 	return r.group.index, nil

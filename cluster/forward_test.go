@@ -11,7 +11,6 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
-	"cadastre/raftnode"
 	"cadastre/registry"
 )
 
@@ -178,7 +177,7 @@ func TestForwardedCallGoesOneHopOnly(t *testing.T) {
 	command := registrarCommand()
 	command.RequestId = &fsmpb.RequestID{OriginNode: "n3", BootEpoch: 1, Counter: 1}
 	_, err := proposeOne(t, c.nodes["n3"].peers, "n2", command)
-	nl, ok := errors.AsType[*raftnode.NotLeaderError](err)
+	nl, ok := errors.AsType[*registry.NotLeaderError](err)
 	if !ok || nl.LeaderID != "n1" {
 		t.Errorf("a follower answered %v", err)
 	}
@@ -295,7 +294,7 @@ func TestErrorsSurviveTheWire(t *testing.T) {
 			t.Errorf("sent %v, received %v", want, got)
 		}
 	}
-	nl, ok := errors.AsType[*raftnode.NotLeaderError](clusterpb.ErrorFromStatus(StatusFromError(&raftnode.NotLeaderError{LeaderID: "n2", LeaderAddress: "a:1"})))
+	nl, ok := errors.AsType[*registry.NotLeaderError](clusterpb.ErrorFromStatus(StatusFromError(&registry.NotLeaderError{LeaderID: "n2", LeaderAddress: "a:1"})))
 	if !ok || nl.LeaderID != "n2" || nl.LeaderAddress != "a:1" {
 		t.Errorf("not-leader arrived as %v", nl)
 	}

@@ -139,7 +139,7 @@ func (s *Server) stepAside(ctx context.Context) error {
 	if err := s.handOver(ctx, ""); err != nil {
 		return err
 	}
-	return &raftnode.NotLeaderError{}
+	return &registry.NotLeaderError{}
 }
 
 // handOver gives leadership away. On a busy machine the successor's election can come too late; leadership then stays, and it is tried anew.
@@ -234,7 +234,7 @@ func transferFailed(err error) error {
 func (s *Server) requireLeader(ctx context.Context) error {
 	if !s.raft.IsLeader() {
 		id, address := s.raft.Leader()
-		return &raftnode.NotLeaderError{LeaderID: id, LeaderAddress: address}
+		return &registry.NotLeaderError{LeaderID: id, LeaderAddress: address}
 	}
 	index, err := s.raft.ReadIndex(ctx)
 	if err != nil {

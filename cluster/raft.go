@@ -8,6 +8,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/raftnode"
+	"cadastre/registry"
 )
 
 // proposer is the part of the local Raft node that forwarding needs.
@@ -57,6 +58,6 @@ type Raft interface {
 }
 
 // asNotLeader extracts the one kind of error that says "ask another node".
-func asNotLeader(err error) (*raftnode.NotLeaderError, bool) {
-	return errors.AsType[*raftnode.NotLeaderError](err)
+func asNotLeader(err error) (*registry.NotLeaderError, bool) {
+	return errors.AsType[*registry.NotLeaderError](err)
 }

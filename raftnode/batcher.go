@@ -101,7 +101,7 @@ func newBatcher(now func() time.Time, classify func(error) error, stopping <-cha
 }
 
 // Propose replicates the command and returns what applying it answered; a refusal by the
-// rules is a result. Errors: *NotLeaderError, registry.CodeUnavailable and
+// rules is a result. Errors: *registry.NotLeaderError, registry.CodeUnavailable and
 // registry.CodeOverloaded mean that this call did nothing, registry.CodeOutcomeUnknown that
 // it may have, or may yet. Without a deadline in ctx it waits ten seconds at most. The
 // command must not change afterwards.

@@ -219,7 +219,7 @@ func TestNotLeader(t *testing.T) {
 		"Transfer":    func() error { return follower.node.TransferLeadership(testContext(t), "") },
 	} {
 		err := call()
-		var not *NotLeaderError
+		var not *registry.NotLeaderError
 		if !errors.As(err, &not) || not.LeaderID != leader.id || not.LeaderAddress != leader.address {
 			t.Errorf("%s on a follower: %v", what, err)
 		}

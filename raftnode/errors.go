@@ -3,31 +3,11 @@ package raftnode
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/hashicorp/raft"
 
 	"cadastre/registry"
 )
-
-// NotLeaderError is returned when only the leader can do what was asked. Nothing was done.
-// The leader's id and address are empty if this node does not know one. It matches
-// registry.CodeUnavailable.
-type NotLeaderError struct {
-	LeaderID      string
-	LeaderAddress string
-}
-
-// Error names the leader, if known.
-func (e *NotLeaderError) Error() string {
-	if e.LeaderID == "" {
-		return "this node is not the leader and knows none"
-	}
-	return fmt.Sprintf("this node is not the leader; node %s at %s is", e.LeaderID, e.LeaderAddress)
-}
-
-// Unwrap makes the error match registry.CodeUnavailable.
-func (e *NotLeaderError) Unwrap() error { return registry.CodeUnavailable }
 
 // ErrNotRunning is the cause of errors of a node that is not started yet or is stopping.
 var ErrNotRunning = errors.New("the node is not running")
@@ -66,7 +46,7 @@ func (n *Node) notLeader() error {
 	if id == n.cfg.NodeID { // it was lost a moment ago
 		id, address = "", ""
 	}
-	return &NotLeaderError{LeaderID: id, LeaderAddress: address}
+	return &registry.NotLeaderError{LeaderID: id, LeaderAddress: address}
 }
 
 // await waits for a raft future within ctx. raft's futures know no context; one that is

@@ -503,7 +503,7 @@ func (c *cluster) propose(command *fsmpb.Command) {
 	c.t.Helper()
 	for {
 		result, err := c.leader().node.Propose(testContext(c.t), command)
-		if _, is := errors.AsType[*NotLeaderError](err); is {
+		if _, is := errors.AsType[*registry.NotLeaderError](err); is {
 			continue // nothing was done
 		}
 		if err != nil || registry.Code(result.GetCode()) != registry.CodeOK {

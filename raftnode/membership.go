@@ -98,7 +98,7 @@ func (n *Node) RemoveServer(ctx context.Context, id string) error {
 	})
 }
 
-// leading returns raft while this node leads, or a *NotLeaderError.
+// leading returns raft while this node leads, or a *registry.NotLeaderError.
 func (n *Node) leading() (*raft.Raft, error) {
 	r, err := n.running()
 	if err != nil {

@@ -38,7 +38,7 @@ type readRounds struct {
 
 // ReadIndex returns an index such that a state which has applied it contains everything
 // acknowledged before the call, on any node. Only the leader answers; others return
-// *NotLeaderError. All errors mean that nothing was done.
+// *registry.NotLeaderError. All errors mean that nothing was done.
 func (n *Node) ReadIndex(ctx context.Context) (uint64, error) {
 	ctx, cancel := withDefaultTimeout(ctx, readTimeout)
 	defer cancel()
