@@ -67,9 +67,7 @@ func depositMessage(tx *store.ReadTx, d *registry.Deposit) *clusterpb.EscrowDepo
 		DayMs: unixMilli(d.Day), Type: string(d.Type), Resend: d.Resend, State: escrow.Progress(tx, d), Open: d.IsOpen(),
 		DueAtMs: unixMilli(d.DueAt), ArrivedAtMs: unixMilli(d.ArrivedAt), ReportedAtMs: unixMilli(d.ReportedAt),
 		Node: d.Node, Failures: d.Failures, Problem: escrow.Problem(d), Parts: d.Upload.Parts, Octets: d.Upload.Octets, Omitted: d.Upload.Omitted,
-	}
-	if len(d.Upload.Counts) > 0 { // domains come first
-		out.Domains = d.Upload.Counts[0].Objects
+		Domains: d.Upload.Domains(),
 	}
 	if d.IsOpen() {
 		out.RetrySeconds = uint32(max(0, d.RetryAt.Sub(tx.LeaderNow())) / time.Second)

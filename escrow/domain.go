@@ -25,7 +25,7 @@ func (c *content) eachDomain(emit func(key string) bool) {
 			c.thinDomain(d.Shown())
 			return emit(string(d.Name))
 		}
-		c.domain(d.Shown())
+		c.domain(d)
 		if c.err = cmp.Or(c.err, c.noteUse(d.Shown())); c.err != nil {
 			return false
 		}
@@ -54,8 +54,9 @@ func (c *content) noteUse(d *registry.Domain) error {
 	return nil
 }
 
-func (c *content) domain(d *registry.Domain) {
-	w := &c.w
+// domain writes a domain as the zone has it, also where a case redirects it.
+func (c *content) domain(own *registry.Domain) {
+	w, d := &c.w, own.Shown()
 	w.open("domain")
 	c.domainName(d)
 	if d.IDN.Table != "" {
@@ -78,6 +79,7 @@ func (c *content) domain(d *registry.Domain) {
 	w.time("trDate", d.TransferredAt)
 	c.transfer(d.Transfer)
 	w.domainExtras(d)
+	w.ownDelegation(own)
 	w.close("domain")
 }
 

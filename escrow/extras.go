@@ -1,11 +1,15 @@
 package escrow
 
 import (
+	"cmp"
+	"fmt"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"cadastre/registry"
+	"cadastre/zone"
 )
 
 const (
@@ -48,6 +52,33 @@ func (w *writer) domainExtras(d *registry.Domain) {
 			w.extra("statuses", string(status))
 		}
 	}
+}
+
+// ownDelegation writes what a redirected domain gets back when its case closes, in the words of a zone file, and its holds.
+func (w *writer) ownDelegation(d *registry.Domain) {
+	if d.Redirect == nil {
+		return
+	}
+	var parts []string
+	for _, host := range d.NameServers {
+		parts = append(parts, "NS "+string(host))
+	}
+	for _, host := range d.HostAttributes {
+		server := "NS " + string(host.Name)
+		for _, address := range host.Addresses {
+			server += " " + address.String()
+		}
+		parts = append(parts, server)
+	}
+	for _, ds := range zone.DelegationSigners(d) {
+		parts = append(parts, fmt.Sprintf("DS %d %d %d %X", ds.KeyTag, ds.Algorithm, ds.DigestType, ds.Digest))
+	}
+	for _, status := range d.OwnStatuses() {
+		if status == registry.StatusClientHold || status == registry.StatusServerHold {
+			parts = append(parts, string(status))
+		}
+	}
+	w.extra("own_delegation", cmp.Or(strings.Join(parts, ", "), "none"))
 }
 
 func (w *writer) additionalEmail(email registry.AdditionalEmail) {

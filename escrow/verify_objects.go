@@ -174,6 +174,9 @@ func (v *verifier) registrar(e *element, what string) {
 // roid checks what domains, hosts and contacts all have.
 func (v *verifier) roid(e *element, what, kind string) {
 	v.require(e, what, kind, "roid", "status", "clID")
+	if _, suffix, _ := strings.Cut(e.one("roid"), "-"); strings.Contains(suffix, "_") { // the first release made such ones, and ROIDs stay
+		v.find(kind+"_HAS_INVALID_ROID", "%s: the schema allows no underscore in the suffix of %s", what, e.one("roid"))
+	}
 	v.define("roid", e.one("roid"), kind+"_HAS_NON_UNIQUE_ROID")
 }
 

@@ -92,7 +92,7 @@ func simpleType(name string) func(string) bool {
 		return func(s string) bool { _, err := time.Parse(time.RFC3339, s); return err == nil }
 	case "roid":
 		return func(s string) bool {
-			object, repository, _ := strings.Cut(strings.ReplaceAll(s, "_", "0"), "-") // policies allow "_" in the suffix too
+			object, repository, _ := strings.Cut(strings.ReplaceAll(s, "_", "0"), "-") // one in the suffix is a finding that stops no deposit
 			return isWord(object, 80) && isWord(repository, 8)
 		}
 	case "depositID":

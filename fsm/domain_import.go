@@ -54,7 +54,7 @@ func (r *applier) domainImport(c *fsmpb.DomainImport) (*fsmpb.Result, error) {
 	return result, nil
 }
 
-// importedOffer is pricedOffer, but that nothing need be paid for what is not charged, and that the operator agrees to the
+// importedOffer is completeOffer, but that nothing need be paid for what is not charged, and that the operator agrees to the
 // prices of premium names.
 func (r *applier) importedOffer(o *offer, create *fsmpb.DomainCreate, c *fsmpb.DomainImport) error {
 	prices := policy.PricesOfNew(r.tx, o.tld, o.domain.Name, r.now)
@@ -62,7 +62,7 @@ func (r *applier) importedOffer(o *offer, create *fsmpb.DomainCreate, c *fsmpb.D
 		if c.GetPremium() {
 			create.Fee = &fsmpb.Fee{AmountMinor: prices.CreateMinor(o.years)}
 		}
-		return r.pricedOffer(o, create)
+		return r.completeOffer(o, create)
 	}
 	if err := r.fillDomainLinks(o.tld, o.domain, create); err != nil {
 		return err

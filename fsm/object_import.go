@@ -155,6 +155,9 @@ func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
 	for _, s := range o.GetStatuses() {
 		switch status := registry.Status(s); {
 		case status == registry.StatusPendingTransfer && (kind == registry.KindHost || isAsked): // that of a host is its domain's
+		case status == registry.StatusPendingUpdate && kind == registry.KindDomain && !isAsked && !isComingOrGoing(o):
+			kept = kept.With(status)
+			m.remark("no file says what its pending update would change: it waits for staff and ends as refused, and its registrar sends it again")
 		case registry.IsClientStatus(kind, status), registry.IsServerStatus(kind, status),
 			kind == registry.KindDomain && (status == registry.StatusPendingCreate || status == registry.StatusPendingDelete):
 			kept = kept.With(status)
@@ -163,6 +166,12 @@ func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
 		}
 	}
 	return kept
+}
+
+// isComingOrGoing says whether the create or the deletion of a domain is pending.
+func isComingOrGoing(o *fsmpb.ImportedObject) bool {
+	isPhase := func(p *fsmpb.ImportedPeriod) bool { _, phase := periodOf(p); return phase != registry.PhaseNone }
+	return slices.Contains(o.GetStatuses(), string(registry.StatusPendingCreate)) || slices.ContainsFunc(o.GetPeriods(), isPhase)
 }
 
 // isTransferLocked says whether the registry forbids transfers of the object. One that is pending all the same would end by itself.
@@ -216,7 +225,7 @@ func (m *importer) registrar(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	p := m.provenance(o, roid)
 	registrar := &registry.Registrar{
 		ID: id, ROID: roid, Name: c.GetName(), Email: c.GetEmail(), URL: c.GetUrl(), IANAID: c.GetIanaId(), State: registry.RegistrarDisabled,
-		TLDs: tlds, Currency: c.GetCurrency(), CreatedAt: p.CreatedAt, UpdatedAt: cmp.Or(p.UpdatedAt, p.CreatedAt),
+		AwaitsActivation: true, TLDs: tlds, Currency: c.GetCurrency(), CreatedAt: p.CreatedAt, UpdatedAt: cmp.Or(p.UpdatedAt, p.CreatedAt),
 	}
 	changePublic(&registrar.Public, c.GetPublic())
 	m.writer.tx.AvoidROID(roid)

@@ -194,6 +194,8 @@ func (r *applier) putImportedDomain(tld *registry.TLD, d *registry.Domain) {
 		create := &fsmpb.DomainCreate{Name: string(d.Name), Registrant: string(d.Registrant), PeriodYears: yearsBetween(d.CreatedAt, d.ExpiresAt)}
 		pend(registry.NeedCreate, d.Sponsor, &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}})
 		d.Pending.Years = create.GetPeriodYears()
+	case d.Statuses.Has(registry.StatusPendingUpdate):
+		pend(registry.NeedDelegation, d.Sponsor, &fsmpb.Command{Body: &fsmpb.Command_DomainUpdate{DomainUpdate: &fsmpb.DomainUpdate{Name: string(d.Name)}}})
 	case d.Transfer.IsPending() && r.needsStaff(tld, registry.NeedTransfer, d.Registrant):
 		request := &fsmpb.DomainTransferRequest{Name: string(d.Name), PeriodYears: d.Transfer.PeriodYears}
 		pend(registry.NeedTransfer, d.Transfer.Requester, &fsmpb.Command{Body: &fsmpb.Command_DomainTransferRequest{DomainTransferRequest: request}})

@@ -40,7 +40,8 @@ func isROID(s string) bool {
 	const word = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 	unique, suffix, _ := strings.Cut(s, "-")
 	return unique != "" && len(unique) <= maxROIDUniqueChars && suffix != "" && len(suffix) <= maxROIDSuffixChars &&
-		strings.Trim(unique, word) == "" && strings.Trim(suffix, word) == "" && len(unique[1:])-len(strings.TrimLeft(unique[1:], "0")) <= maxROIDZeros
+		strings.Trim(unique, word) == "" && strings.Trim(suffix, word) == "" && !strings.Contains(suffix, "_") &&
+		len(unique[1:])-len(strings.TrimLeft(unique[1:], "0")) <= maxROIDZeros
 }
 
 // identify returns the ROID that the object has here, and its first version if it has been here before. It keeps its own unless

@@ -8,8 +8,12 @@ import (
 	"cadastre/registry"
 )
 
-// maxRegistrarCertificates leaves room for several systems and for rotation.
-const maxRegistrarCertificates = 16
+const (
+	// maxRegistrarCertificates leaves room for several systems and for rotation.
+	maxRegistrarCertificates = 16
+	// maxBarredCertificates is four whole sets: older ones have expired by then.
+	maxBarredCertificates = 4 * maxRegistrarCertificates
+)
 
 func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, error) {
 	old, found := r.tx.Registrar(registry.RegistrarID(c.GetId()))
@@ -30,12 +34,9 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	if c.GetDisable() {
 		next.State = registry.RegistrarDisabled
 	}
-	next.CertificateSHA256 = changeCertificates(old.CertificateSHA256, c.GetAddCertificateSha256(), c.GetRemoveCertificateSha256())
-	if r.tx.FeatureLevel() >= registry.Level5 && len(next.CertificateSHA256) < len(old.CertificateSHA256) {
-		next.PinsCertificates = true
-	}
-	if len(next.CertificateSHA256) > maxRegistrarCertificates {
-		return nil, refuse(registry.CodeParameterPolicy, "certificate", "", "a registrar has at most %d certificates", maxRegistrarCertificates)
+	next.AwaitsActivation = old.AwaitsActivation && c.State == nil && !c.GetDisable()
+	if err := r.pinCertificates(&next, c.GetAddCertificateSha256(), c.GetRemoveCertificateSha256()); err != nil {
+		return nil, err
 	}
 	added, err := r.requireTLDs(c.GetAddTlds())
 	if err != nil {
@@ -70,18 +71,41 @@ func setIf[T any](field, value *T) {
 	}
 }
 
-func changeCertificates(have, add, remove [][]byte) [][]byte {
-	contains := func(list [][]byte, fp []byte) bool {
-		return slices.ContainsFunc(list, func(other []byte) bool { return bytes.Equal(other, fp) })
+// pinCertificates changes the certificates of a registrar. Its own people cannot bring back one that staff have taken away.
+func (r *applier) pinCertificates(registrar *registry.Registrar, add, remove [][]byte) error {
+	before := registrar.CertificateSHA256
+	registrar.CertificateSHA256 = changeCertificates(before, add, remove)
+	if len(registrar.CertificateSHA256) > maxRegistrarCertificates {
+		return refuse(registry.CodeParameterPolicy, "certificate", "", "a registrar has at most %d certificates", maxRegistrarCertificates)
 	}
+	if r.tx.FeatureLevel() < registry.Level5 {
+		return nil
+	}
+	registrar.PinsCertificates = registrar.PinsCertificates || len(registrar.CertificateSHA256) < len(before)
+	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
+		barred := changeCertificates(changeCertificates(registrar.BarredCertificates, remove, nil), nil, add)
+		registrar.BarredCertificates = barred[max(0, len(barred)-maxBarredCertificates):]
+		return nil
+	}
+	if slices.ContainsFunc(add, func(fp []byte) bool { return hasFingerprint(registrar.BarredCertificates, fp) }) {
+		return refuse(registry.CodeAuthorization, "certificate", "", "the registry has taken this certificate away: ask its staff for a new one")
+	}
+	return nil
+}
+
+func hasFingerprint(list [][]byte, fp []byte) bool {
+	return slices.ContainsFunc(list, func(other []byte) bool { return bytes.Equal(other, fp) })
+}
+
+func changeCertificates(have, add, remove [][]byte) [][]byte {
 	var out [][]byte
 	for _, fp := range have {
-		if !contains(remove, fp) {
+		if !hasFingerprint(remove, fp) {
 			out = append(out, fp)
 		}
 	}
 	for _, fp := range add {
-		if !contains(out, fp) {
+		if !hasFingerprint(out, fp) {
 			out = append(out, fp)
 		}
 	}

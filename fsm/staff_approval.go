@@ -218,7 +218,7 @@ func (r *applier) endPendingUpdate(d *registry.Domain, approve bool) bool {
 	next := *d
 	next.Pending, next.Statuses = nil, d.Statuses.Without(registry.StatusPendingUpdate)
 	r.tx.PutDomain(d, &next)
-	if !approve {
+	if !approve || len(d.Pending.Update) == 0 { // an import does not bring what was asked for
 		return false
 	}
 	update := &fsmpb.DomainUpdate{}

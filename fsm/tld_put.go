@@ -1,7 +1,9 @@
 package fsm
 
 import (
+	"cmp"
 	"net/netip"
+	"strings"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/policy"
@@ -21,7 +23,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	if err := policy.CheckBounds(&tld.Policy); err != nil {
 		return nil, err
 	}
-	if err := r.checkRevision(old, tld, c); err != nil {
+	if err := cmp.Or(r.checkRevision(old, tld, c), r.checkROIDSuffix(old, tld)); err != nil {
 		return nil, err
 	}
 	if exists {
@@ -76,6 +78,15 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	result := ok()
 	result.Roid, result.CreatedAtMs = string(tld.ROID), tld.CreatedAt.UnixMilli()
 	return result, nil
+}
+
+// checkROIDSuffix refuses a new suffix that makes answers and deposits fail their schemas. One that feature level 4 admitted can stay.
+func (r *applier) checkROIDSuffix(old, next *registry.TLD) error {
+	suffix := next.Policy.ROIDSuffix
+	if r.tx.FeatureLevel() < registry.Level5 || !strings.Contains(suffix, "_") || old != nil && old.Policy.ROIDSuffix == suffix {
+		return nil
+	}
+	return refuse(registry.CodeParameterPolicy, "roid_suffix", suffix, "the schema of EPP allows no underscore in the suffix of a ROID (RFC 5730 section 4.2)")
 }
 
 // checkPolicyChange says whether what is there under a TLD allows its next policy.

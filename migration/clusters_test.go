@@ -99,6 +99,7 @@ func TestMigrationRoundTrip(t *testing.T) {
 		zone, file, answers, policy = c.zone(now), c.deposit(), c.answers(names), c.cli("tld", "show", "example")
 	})
 	wantEveryState(t, depositText(file))
+	wantSchema(t, file)
 	for _, part := range []string{"domain:infData", "host:infData", "contact:infData", "domain:trnData", "redemptionPeriod"} {
 		want(t, part+" true", part, strings.Contains(answers, part))
 	}

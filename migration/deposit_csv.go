@@ -28,7 +28,7 @@ type csvField struct {
 	element string
 }
 
-func (m *run) readCSVTables(d *deposit) error {
+func (m *takeover) readCSVTables(d *deposit) error {
 	parts := strings.Fields("domainContacts domainStatuses domainNameServers domainNameServersAddresses dnssec domainTransfer " +
 		"hostStatuses hostAddresses contactStatuses contactPostal contactTransfer contactDisclose")
 	for _, t := range d.tables {
@@ -51,7 +51,7 @@ func (m *run) readCSVTables(d *deposit) error {
 	return m.failed()
 }
 
-func (m *run) nameFields(d *deposit, t *csvTable) {
+func (m *takeover) nameFields(d *deposit, t *csvTable) {
 	for i := range t.Fields.All {
 		f := &t.Fields.All[i]
 		schema, name := schemaOf(f.XMLName.Space), strings.TrimPrefix(f.XMLName.Local, "f")
@@ -66,7 +66,7 @@ func (m *run) nameFields(d *deposit, t *csvTable) {
 	}
 }
 
-func (m *run) readCSVFile(d *deposit, t *csvTable, file *rdecsv.File) error {
+func (m *takeover) readCSVFile(d *deposit, t *csvTable, file *rdecsv.File) error {
 	f, err := d.files.Open(file.Name)
 	if err != nil {
 		return err

@@ -25,7 +25,7 @@ func (row csvRow) words(elements ...string) string {
 	return strings.TrimSpace(strings.Join(words, " "))
 }
 
-func (m *run) csvRow(row csvRow, r *record) {
+func (m *takeover) csvRow(row csvRow, r *record) {
 	for i := range row.values {
 		if value := printable(row.values[i]); value != "" {
 			row.take(r, &row.table.Fields.All[i], value)

@@ -26,7 +26,7 @@ const (
 
 // document is the XML of a deposit while it is read.
 type document struct {
-	*run
+	*takeover
 	deposit *deposit
 	in      *rdecsv.Bounded
 	decoder *xml.Decoder
@@ -35,8 +35,8 @@ type document struct {
 	text    []byte
 }
 
-func (m *run) readXML(d *deposit, in io.Reader) error {
-	x := &document{run: m, deposit: d, at: m.place(d.file, d.number), unknown: map[string]bool{}}
+func (m *takeover) readXML(d *deposit, in io.Reader) error {
+	x := &document{takeover: m, deposit: d, at: m.place(d.file, d.number), unknown: map[string]bool{}}
 	x.in = &rdecsv.Bounded{From: transform.NewReader(bufio.NewReaderSize(in, readOctets), unicode.BOMOverride(encoding.Nop.NewDecoder()))}
 	x.decoder = xml.NewDecoder(x.in)
 	x.decoder.CharsetReader = rdecsv.Decoded

@@ -39,7 +39,7 @@ type deposit struct {
 	files                       rdecsv.Files
 }
 
-func (s *Deposits) read(m *run) error {
+func (s *Deposits) read(m *takeover) error {
 	if err := m.readRegistrarIDs(s.RegistrarIDs); err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (s *Deposits) read(m *run) error {
 	return nil
 }
 
-func (s *Deposits) readOne(m *run, d *deposit, parts []string) error {
+func (s *Deposits) readOne(m *takeover, d *deposit, parts []string) error {
 	var pieces []io.Reader
 	for _, part := range parts {
 		f, err := os.Open(part)
@@ -119,7 +119,7 @@ func (s *Deposits) checkSignature(f *os.File) error {
 }
 
 // readMember reads the document of an archive, and keeps its other files until that has said what they are.
-func (m *run) readMember(d *deposit, name string, file io.Reader) error {
+func (m *takeover) readMember(d *deposit, name string, file io.Reader) error {
 	if rdecsv.IsDocument(name) && d.kind == "" {
 		return m.readXML(d, file)
 	}
@@ -127,7 +127,7 @@ func (m *run) readMember(d *deposit, name string, file io.Reader) error {
 }
 
 // order finds the deposits that count: the last full one, the last incremental one after it, and the differential ones after those.
-func (m *run) order(all []*deposit) {
+func (m *takeover) order(all []*deposit) {
 	m.ranks = make([]int, len(all))
 	slices.SortStableFunc(all, func(a, b *deposit) int {
 		return cmp.Or(a.watermark.Compare(b.watermark), a.after(b)-b.after(a), cmp.Compare(a.resend, b.resend))

@@ -41,6 +41,8 @@ func (r *record) setDomain(fact, value string) bool {
 		d.Ttls = append(d.Ttls, r.ttl(fact, value))
 	case "has_registry_lock":
 		r.HasRegistryLock = r.flag(fact, value)
+	case "own_delegation":
+		r.loss = "a case had redirected it, and it comes so; when the case ends, give it back its own delegation: " + value
 	case "grace", "deletion_phase":
 		r.setPeriod(fact, value)
 	case "phase_ends_at": // the phase may be in a later column

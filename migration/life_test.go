@@ -39,7 +39,14 @@ func live(w *world, domains int) *life {
 	for range 16 {
 		l.day(domains/32, domains/8)
 	}
-	w.setPolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor = []registry.StaffNeed{registry.NeedCreate} })
+	w.setPolicy(func(p *registry.TLDPolicy) {
+		p.Approval.NeededFor = []registry.StaffNeed{registry.NeedCreate, registry.NeedDelegation}
+	})
+	for i := 0; i < l.names; i += 9 {
+		for _, id := range registrars() { // one of them is its sponsor
+			w.apply(command(id, "domain_update", `"name": %q, "add_name_servers": ["ns3.provider.test"]`, nameOf(i)))
+		}
+	}
 	l.day(2, 0)
 	w.setPolicy(func(p *registry.TLDPolicy) { p.Approval = registry.StaffApproval{IsGiven: true} })
 	w.view(func(tx *store.ReadTx) { tx.EachDomain(func(*registry.Domain) bool { domains--; return true }) })

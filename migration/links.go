@@ -18,7 +18,7 @@ const (
 	linkROID    = "\x00\x03" // the key is a ROID, the line its object
 )
 
-func (m *run) noteContacts(domain *record) {
+func (m *takeover) noteContacts(domain *record) {
 	ids := []string{domain.GetDomain().GetRegistrant()}
 	for _, c := range domain.GetDomain().GetContacts() {
 		ids = append(ids, c.GetId())
@@ -31,7 +31,7 @@ func (m *run) noteContacts(domain *record) {
 	}
 }
 
-func (m *run) noteContactHere(r *record, outcome fsm.ImportOutcome) {
+func (m *takeover) noteContactHere(r *record, outcome fsm.ImportOutcome) {
 	here := r.GetKey()
 	if outcome&fsm.ImportOtherID != 0 {
 		here = string(fsm.OtherContactID(r.ImportedObject))
@@ -40,14 +40,14 @@ func (m *run) noteContactHere(r *record, outcome fsm.ImportOutcome) {
 }
 
 // noteROID lets a dry run find what the registry finds when the second object comes.
-func (m *run) noteROID(r *record) {
+func (m *takeover) noteROID(r *record) {
 	if m.DryRun && r.GetRoid() != "" {
 		m.keep(m.links.Add([]byte(r.GetRoid()+linkROID), kindName(r.kind())+" "+r.GetKey()))
 	}
 }
 
 // amendLinks tells the domains whose contacts have another id here, or did not arrive.
-func (m *run) amendLinks() error {
+func (m *takeover) amendLinks() error {
 	defer m.links.Remove()
 	group, holder, arrived := "", "", map[string]string{}
 	return m.links.Each(func(key []byte, line string) error {
@@ -77,7 +77,7 @@ func (m *run) amendLinks() error {
 }
 
 // relink replaces the ids of a domain's contacts; "" takes one out.
-func (m *run) relink(domain *record, ids map[string]string) {
+func (m *takeover) relink(domain *record, ids map[string]string) {
 	d := domain.GetDomain()
 	replace := func(id *string, as string) {
 		if here, found := ids[*id]; found {

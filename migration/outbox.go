@@ -21,7 +21,7 @@ const (
 
 // outbox hands objects over, some hundred at a time.
 type outbox struct {
-	*run
+	*takeover
 	// after is told of each object that is in the registry, or would be.
 	after   func(*record, fsm.ImportOutcome)
 	waiting []*record

@@ -15,12 +15,15 @@ import (
 const maxRecentHosts = 4096
 
 // prepare gives an object the form that it has here, and notes what it names.
-func (m *run) prepare(r *record) {
+func (m *takeover) prepare(r *record) {
 	if r.flaw != "" {
 		if m.refuse(r, r.flaw); r.kind() == registry.KindHost { // no empty one is to be made in its place
 			m.keep(m.named.add(r.group(), r.beside(registry.KindHost, r.GetKey(), roleDeletion)))
 		}
 		return
+	}
+	if r.loss != "" {
+		m.lose(r, "%s", r.loss)
 	}
 	m.noteRegistrars(r)
 	m.noteROID(r)
@@ -38,7 +41,7 @@ func (m *run) prepare(r *record) {
 	m.keep(m.named.add(r.group(), r))
 }
 
-func (m *run) prepareContact(r *record) {
+func (m *takeover) prepareContact(r *record) {
 	c := r.GetContact()
 	if len(c.GetPostal()) == 1 { // the international form is ASCII (RFC 5733 section 2.4)
 		p := c.GetPostal()[0]
@@ -54,7 +57,7 @@ func (m *run) prepareContact(r *record) {
 }
 
 // preparePhones writes +49 221 1234-5 as EPP has it. A number whose country cannot be told is not worth its object.
-func (m *run) preparePhones(r *record, numbers ...*string) {
+func (m *takeover) preparePhones(r *record, numbers ...*string) {
 	const maxCountryDigits, maxDigits = 3, 15 // of E.164
 	for _, number := range numbers {
 		if number == nil || *number == "" {
@@ -72,7 +75,7 @@ func (m *run) preparePhones(r *record, numbers ...*string) {
 	}
 }
 
-func (m *run) prepareDomain(r *record) {
+func (m *takeover) prepareDomain(r *record) {
 	tld := m.TLDs[registry.DomainName(r.GetKey()).Parent()]
 	if _, err := registry.ParseDomainName(r.GetKey()); err != nil {
 		m.refuse(r, err.Error())
@@ -95,7 +98,7 @@ func (m *run) prepareDomain(r *record) {
 	m.keep(m.domains.add(r.GetKey(), r))
 }
 
-func (m *run) prepareServers(r *record) {
+func (m *takeover) prepareServers(r *record) {
 	d := r.GetDomain()
 	var servers []string
 	for _, name := range d.GetNameServers() {
@@ -124,7 +127,7 @@ func (m *run) prepareServers(r *record) {
 }
 
 // superordinate returns the domain in or below which a host lies, "" outside the TLDs.
-func (m *run) superordinate(host string) string {
+func (m *takeover) superordinate(host string) string {
 	for name := registry.DomainName(host); name != ""; name = name.Parent() {
 		if m.TLDs[name.Parent()] != nil {
 			return string(name)
@@ -134,7 +137,7 @@ func (m *run) superordinate(host string) string {
 }
 
 // mentionHosts sees to it that there will be a host for each name server, whether the source has one or not.
-func (m *run) mentionHosts(r *record) {
+func (m *takeover) mentionHosts(r *record) {
 	mention := func(name string, as role, addresses [][]byte) {
 		host := r.beside(registry.KindHost, name, as)
 		host.Sponsor, host.CreatedAtMs, host.Host.Addresses = r.GetSponsor(), r.GetCreatedAtMs(), addresses
@@ -161,7 +164,7 @@ func isPhase(p *fsmpb.ImportedPeriod) bool {
 }
 
 // preparePeriods gives each period an end. Other registries' deposits say only that one runs.
-func (m *run) preparePeriods(r *record, tld *registry.TLD) {
+func (m *takeover) preparePeriods(r *record, tld *registry.TLD) {
 	given, phaseEndsAtMs := r.GetPeriods(), int64(0)
 	r.Periods = nil
 	for _, p := range given { // rows may repeat one
@@ -192,7 +195,7 @@ func (m *run) preparePeriods(r *record, tld *registry.TLD) {
 }
 
 // beginningOf returns when a period most likely began, and how long it is here.
-func (m *run) beginningOf(r *record, status registry.RGPStatus, tld *registry.TLD) (began time.Time, days uint32) {
+func (m *takeover) beginningOf(r *record, status registry.RGPStatus, tld *registry.TLD) (began time.Time, days uint32) {
 	at := func(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 	switch p := &tld.Policy; status {
 	case registry.RGPAddPeriod:

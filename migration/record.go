@@ -51,6 +51,8 @@ type record struct {
 	deposit, file, line int
 	// flaw is the first thing that could not be read.
 	flaw string
+	// loss is what was read and has no place here.
+	loss string
 }
 
 func (r *record) kind() registry.ObjectKind { return registry.ObjectKind(r.GetKind()) }
@@ -75,7 +77,7 @@ func (r *record) beside(kind registry.ObjectKind, key string, as role) *record {
 }
 
 // place returns a record that stands for the beginning of a file.
-func (m *run) place(file string, deposit int) *record {
+func (m *takeover) place(file string, deposit int) *record {
 	m.files = append(m.files, file)
 	return &record{deposit: deposit, file: len(m.files) - 1}
 }
@@ -90,18 +92,18 @@ type pile struct {
 const (
 	// keyTailOctets follow the group in a key: a separator, the role and the number.
 	keyTailOctets = 10
-	// headOctets stand before flaw and object: four numbers.
-	headOctets = 16
+	// headOctets stand before flaw, loss and object: five numbers.
+	headOctets = 20
 )
 
 func (p *pile) add(group string, r *record) (err error) {
 	p.added++
 	key := append(append(make([]byte, 0, len(group)+keyTailOctets), group...), 0, byte(r.role))
 	p.buffer = p.buffer[:0]
-	for _, n := range [...]int{r.deposit, r.file, r.line, len(r.flaw)} {
+	for _, n := range [...]int{r.deposit, r.file, r.line, len(r.flaw), len(r.loss)} {
 		p.buffer = binary.BigEndian.AppendUint32(p.buffer, uint32(n))
 	}
-	if p.buffer, err = (proto.MarshalOptions{}).MarshalAppend(append(p.buffer, r.flaw...), r.ImportedObject); err != nil {
+	if p.buffer, err = (proto.MarshalOptions{}).MarshalAppend(append(append(p.buffer, r.flaw...), r.loss...), r.ImportedObject); err != nil {
 		return fmt.Errorf("sort what line %d says: %w", r.line, err)
 	}
 	return p.Add(binary.BigEndian.AppendUint64(key, p.added), string(p.buffer))
@@ -109,16 +111,18 @@ func (p *pile) add(group string, r *record) (err error) {
 
 func decodeRecord(key, value []byte) (*record, error) {
 	number := func(i int) int { return int(binary.BigEndian.Uint32(value[4*i:])) }
-	if len(value) < headOctets || len(value) < headOctets+number(3) {
+	if len(value) < headOctets || len(value) < headOctets+number(3)+number(4) {
 		return nil, errors.New("a temporary file is damaged")
 	}
 	r := &record{ImportedObject: &fsmpb.ImportedObject{}, role: role(key[len(key)-keyTailOctets+1]), deposit: number(0), file: number(1), line: number(2)}
-	r.flaw = string(value[headOctets : headOctets+number(3)])
-	return r, proto.Unmarshal(value[headOctets+number(3):], r.ImportedObject)
+	flawEnd := headOctets + number(3)
+	lossEnd := flawEnd + number(4)
+	r.flaw, r.loss = string(value[headOctets:flawEnd]), string(value[flawEnd:lossEnd])
+	return r, proto.Unmarshal(value[lossEnd:], r.ImportedObject)
 }
 
 // eachGroup empties a pile. It calls object once for each group, and then mention for each mention of it: those have no bound.
-func (m *run) eachGroup(p *pile, object func([]*record) error, mention func(*record) error) error {
+func (m *takeover) eachGroup(p *pile, object func([]*record) error, mention func(*record) error) error {
 	defer p.Remove()
 	var records []*record
 	group, isOpen := "", false

@@ -26,7 +26,7 @@ const (
 )
 
 // readRegistrarIDs reads rows old,new.
-func (m *run) readRegistrarIDs(file string) error {
+func (m *takeover) readRegistrarIDs(file string) error {
 	if file == "" {
 		return nil
 	}
@@ -61,7 +61,7 @@ func registrarsOf(r *record) []*string {
 	return []*string{&r.Sponsor, &r.Creator, &r.Updater}
 }
 
-func (m *run) noteRegistrars(r *record) {
+func (m *takeover) noteRegistrars(r *record) {
 	if r.kind() == registry.KindRegistrar {
 		m.registrars[r.GetKey()] = r
 	}
@@ -76,10 +76,10 @@ func (m *run) noteRegistrars(r *record) {
 }
 
 // idHere returns what a registrar of the source is called here.
-func (m *run) idHere(id string) string { return cmp.Or(m.registrarIDs[id], id) }
+func (m *takeover) idHere(id string) string { return cmp.Or(m.registrarIDs[id], id) }
 
 // matchRegistrars makes sure that nobody gets names because another had the same id elsewhere.
-func (m *run) matchRegistrars() error {
+func (m *takeover) matchRegistrars() error {
 	targets, spellings := map[string]bool{}, map[string]int{}
 	for _, old := range slices.Sorted(maps.Keys(m.registrarIDs)) {
 		if m.registrars[old] == nil {
@@ -115,13 +115,13 @@ func (m *run) matchRegistrars() error {
 	return nil
 }
 
-func (m *run) sendRegistrars() error {
+func (m *takeover) sendRegistrars() error {
 	tlds := slices.Sorted(maps.Keys(m.tlds))
 	currency := ""
 	if paid := slices.Concat(tlds, slices.Sorted(maps.Keys(m.TLDs))); len(paid) > 0 {
 		currency = m.TLDs[paid[0]].Policy.Currency
 	}
-	out := &outbox{run: m, after: func(r *record, outcome fsm.ImportOutcome) { m.tellOfRegistrar(r, outcome, tlds) }}
+	out := &outbox{takeover: m, after: func(r *record, outcome fsm.ImportOutcome) { m.tellOfRegistrar(r, outcome, tlds) }}
 	sent := map[string]bool{}
 	for _, r := range slices.SortedFunc(maps.Values(m.registrars), func(a, b *record) int {
 		return cmp.Or(cmp.Compare(a.role, b.role), strings.Compare(a.GetKey(), b.GetKey()))
@@ -147,7 +147,7 @@ func (m *run) sendRegistrars() error {
 	return out.flush()
 }
 
-func (m *run) tellOfRegistrar(r *record, outcome fsm.ImportOutcome, tlds []registry.DomainName) {
+func (m *takeover) tellOfRegistrar(r *record, outcome fsm.ImportOutcome, tlds []registry.DomainName) {
 	if have := m.Registrars[registry.RegistrarID(r.GetKey())]; have != nil {
 		m.note(r, "the one that is here gets the objects")
 		for _, tld := range tlds {

@@ -20,7 +20,7 @@ type renaming struct {
 }
 
 // found takes what a reader has read. Hosts are first sorted by ROID, by which deposits rename and delete them.
-func (m *run) found(r *record) {
+func (m *takeover) found(r *record) {
 	switch {
 	case r.kind() == registry.KindHost && r.GetRoid() != "":
 		m.keep(m.byROID.add(r.GetRoid(), r))
@@ -34,10 +34,10 @@ func (m *run) found(r *record) {
 	m.keep(m.byName.add(r.group(), r))
 }
 
-func (m *run) rank(r *record) int { return m.ranks[r.deposit] }
+func (m *takeover) rank(r *record) int { return m.ranks[r.deposit] }
 
 // lastRank returns that of the last deposit which has the object or deletes it.
-func (m *run) lastRank(records []*record) (last int) {
+func (m *takeover) lastRank(records []*record) (last int) {
 	for _, r := range records {
 		if r.role <= roleWhole {
 			last = max(last, m.rank(r))
@@ -47,7 +47,7 @@ func (m *run) lastRank(records []*record) (last int) {
 }
 
 // latest returns the object as the last deposit has it, more than one if that has it twice.
-func (m *run) latest(records []*record) (wholes []*record) {
+func (m *takeover) latest(records []*record) (wholes []*record) {
 	last := m.lastRank(records)
 	for _, r := range records {
 		switch rank := m.rank(r); {
@@ -65,7 +65,7 @@ func (m *run) latest(records []*record) (wholes []*record) {
 }
 
 // nameHosts turns all that names hosts by ROID into what names them by name.
-func (m *run) nameHosts() error {
+func (m *takeover) nameHosts() error {
 	name := ""
 	return m.eachGroup(&m.byROID, func(records []*record) error {
 		name = ""
@@ -97,7 +97,7 @@ func (m *run) nameHosts() error {
 }
 
 // resolve finds how each object was at the end, and sorts it in where it waits to be handed over.
-func (m *run) resolve() error {
+func (m *takeover) resolve() error {
 	var foreign registry.DomainName
 	fits := false
 	err := m.eachGroup(&m.byName, func(records []*record) error {

@@ -40,12 +40,24 @@ func depositText(file string) string {
 func wantEveryState(t testing.TB, deposit string) {
 	t.Helper()
 	for _, state := range strings.Fields(`"addPeriod" "renewPeriod" "autoRenewPeriod" "transferPeriod" "redemptionPeriod" "pendingRestore" "pendingDelete">end
-		"pendingCreate" "pendingTransfer" clientApproved clientRejected clientCancelled serverApproved rdeContact:trnData "clientHold" "serverHold" "inactive"
+		"pendingCreate" "pendingUpdate" "pendingTransfer" clientApproved clientRejected clientCancelled serverApproved rdeContact:trnData "clientHold" "serverHold" "inactive"
 		has_registry_lock former_name ttl_NS ttl_A idnTableId dsData aName>kept`) {
 		if !strings.Contains(deposit, state) {
 			t.Errorf("the registry has nothing with %s", state)
 		}
 	}
+}
+
+func wantSchema(t *testing.T, files ...string) {
+	t.Run("schema", func(t *testing.T) {
+		needVectors(t)
+		arguments := append([]string{"--noout", "--stream", "--schema", vectors + "xsd/all-rde.xsd"}, files...)
+		if out, err := exec.CommandContext(t.Context(), "xmllint", arguments...).CombinedOutput(); errors.Is(err, exec.ErrNotFound) {
+			t.Skip("xmllint is not installed")
+		} else if err != nil {
+			t.Errorf("%v\n%.2000s", err, out)
+		}
+	})
 }
 
 // objects returns every field of every object, but for what deposits never hold.
@@ -100,14 +112,7 @@ func TestRoundTrip(t *testing.T) {
 	old := live(newWorld(t, date(lifeBegins)), 300)
 	file := old.deposit(escrow.Full, old.now())
 	wantEveryState(t, depositText(file))
-	t.Run("schema", func(t *testing.T) {
-		needVectors(t)
-		if out, err := exec.CommandContext(t.Context(), "xmllint", "--noout", "--schema", vectors+"xsd/all-rde.xsd", file).CombinedOutput(); errors.Is(err, exec.ErrNotFound) {
-			t.Skip("xmllint is not installed")
-		} else if err != nil {
-			t.Errorf("%v\n%.2000s", err, out)
-		}
-	})
+	wantSchema(t, file)
 	w, options := newWorld(t, old.now()), migration.Options{Zone: writeFile(t, "zone", old.zone())}
 	w.failAfter = 2
 	if _, _, err := w.try(deposits(file), options); !errors.Is(err, os.ErrDeadlineExceeded) {
@@ -145,6 +150,7 @@ func monthOfDifferentials(t *testing.T, domains int) {
 		old.day(domains/40, domains/8)
 		files = append(files, old.deposit(escrow.Diff, old.now()))
 	}
+	wantSchema(t, files...)
 	w := newWorld(t, old.now())
 	for lost, text := range map[int]string{0: "has only changes", 3: "one is missing"} {
 		_, _, err := w.try(deposits(slices.Delete(slices.Clone(files[:5]), lost, lost+1)...), migration.Options{})

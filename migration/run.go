@@ -28,7 +28,7 @@ type Registry interface {
 
 // Source is what is imported: Deposits or Tables.
 type Source interface {
-	read(m *run) error
+	read(m *takeover) error
 }
 
 // Options say where to, and how.
@@ -49,8 +49,8 @@ type Options struct {
 	Progress func(done, all int)
 }
 
-// run is an import under way.
-type run struct {
+// takeover is an import under way.
+type takeover struct {
 	*Options
 	ctx     context.Context
 	summary Summary
@@ -81,7 +81,7 @@ type run struct {
 // Run imports the source. What stands against the import as a whole is an error before anything is changed; a dry run names it and goes on.
 func Run(ctx context.Context, source Source, options *Options) (*Summary, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	m := &run{
+	m := &takeover{
 		Options: options, ctx: ctx, asOf: options.Now, summary: Summary{DryRun: options.DryRun, NeverHeld: neverHeld(), First: []string{}},
 		renamed: map[string][]renaming{}, recentHosts: map[string]bool{}, registrarIDs: map[string]string{}, registrars: map[string]*record{},
 		tlds: map[registry.DomainName]bool{},
@@ -103,12 +103,12 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 	return &m.summary, nil
 }
 
-func (m *run) failed() error { return cmp.Or(m.err, m.ctx.Err()) }
+func (m *takeover) failed() error { return cmp.Or(m.err, m.ctx.Err()) }
 
-func (m *run) keep(err error) { m.err = cmp.Or(m.err, err) }
+func (m *takeover) keep(err error) { m.err = cmp.Or(m.err, err) }
 
 // obstruct names what keeps the import from beginning.
-func (m *run) obstruct(format string, args ...any) {
+func (m *takeover) obstruct(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	m.report(findingObstacle, nil, text)
 	if len(m.obstacles) < maxShown {
@@ -116,7 +116,7 @@ func (m *run) obstruct(format string, args ...any) {
 	}
 }
 
-func (m *run) requireNoObstacle() error {
+func (m *takeover) requireNoObstacle() error {
 	if m.DryRun || len(m.obstacles) == 0 {
 		return nil
 	}

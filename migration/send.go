@@ -15,8 +15,8 @@ import (
 const reservedAtOnce = 500
 
 // sendNamed hands over hosts, contacts and reserved names.
-func (m *run) sendNamed() error {
-	out := &outbox{run: m, after: func(r *record, outcome fsm.ImportOutcome) {
+func (m *takeover) sendNamed() error {
+	out := &outbox{takeover: m, after: func(r *record, outcome fsm.ImportOutcome) {
 		if r.kind() == registry.KindContact {
 			m.noteContactHere(r, outcome)
 			return
@@ -61,7 +61,7 @@ func (m *run) sendNamed() error {
 }
 
 // becomesAttribute gives the addresses of a host to its domain where the TLD has no host objects, and says whether no TLD wants it as one.
-func (m *run) becomesAttribute(host *record) bool {
+func (m *takeover) becomesAttribute(host *record) bool {
 	above := m.superordinate(host.GetKey())
 	if tld := m.TLDs[registry.DomainName(above).Parent()]; tld != nil && tld.Policy.HostAttributes {
 		glue := *host
@@ -77,7 +77,7 @@ func (m *run) becomesAttribute(host *record) bool {
 }
 
 // reserve adds a name to those that wait, unless the policy reserves it.
-func (m *run) reserve(waiting map[registry.DomainName][]*record, r *record) error {
+func (m *takeover) reserve(waiting map[registry.DomainName][]*record, r *record) error {
 	name := registry.DomainName(r.GetKey())
 	tld := m.TLDs[name.Parent()]
 	if slices.Contains(r.GetStatuses(), "mirrored") {
@@ -100,7 +100,7 @@ func (m *run) reserve(waiting map[registry.DomainName][]*record, r *record) erro
 }
 
 // sendReserved takes the way of every list, with its role and its second person.
-func (m *run) sendReserved(tld registry.DomainName, records []*record) (err error) {
+func (m *takeover) sendReserved(tld registry.DomainName, records []*record) (err error) {
 	var labels []string
 	for _, r := range records {
 		labels = append(labels, registry.DomainName(r.GetKey()).FirstLabel())
@@ -118,8 +118,8 @@ func (m *run) sendReserved(tld registry.DomainName, records []*record) (err erro
 	return err
 }
 
-func (m *run) sendDomains() error {
-	out := &outbox{run: m, after: func(r *record, _ fsm.ImportOutcome) { m.noteDelegation(r) }}
+func (m *takeover) sendDomains() error {
+	out := &outbox{takeover: m, after: func(r *record, _ fsm.ImportOutcome) { m.noteDelegation(r) }}
 	err := m.eachGroup(&m.domains, func(records []*record) error {
 		domain, ids := records[0], map[string]string{}
 		for _, r := range records {

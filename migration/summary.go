@@ -71,7 +71,7 @@ func neverHeld() []string {
 		"prices: those of the TLD's policy hold, for premium names too",
 		"keys of the zone: take them over, or go on with those made here (cadastre key list)",
 		"the DS at the parent: it must match a key here before resolvers are sent to this registry",
-		"history, messages, organisations, launch applications and cases; statuses that a case had set are plain server statuses now",
+		"history, messages, organisations, launch applications, checks of contacts and cases; statuses that a case had set are plain server statuses now",
 	}
 }
 
@@ -100,7 +100,7 @@ func (s *Summary) Text(report string) string {
 }
 
 // report writes a finding: its kind, file and line, the object, and the text, with tabs between. of may be nil.
-func (m *run) report(finding string, of *record, text string) {
+func (m *takeover) report(finding string, of *record, text string) {
 	place, object := "-", "-"
 	text = printable(text)
 	shown := finding + ": " + text
@@ -120,15 +120,15 @@ func (m *run) report(finding string, of *record, text string) {
 	s.First = slices.Insert(s.First, at, shown)[:min(len(s.First)+1, maxShown)]
 }
 
-func (m *run) note(of *record, format string, args ...any) {
+func (m *takeover) note(of *record, format string, args ...any) {
 	m.report(findingNote, of, fmt.Sprintf(format, args...))
 }
 
-func (m *run) lose(of *record, format string, args ...any) {
+func (m *takeover) lose(of *record, format string, args ...any) {
 	m.report(findingLoss, of, fmt.Sprintf(format, args...))
 }
 
-func (m *run) refuse(r *record, reason string) {
+func (m *takeover) refuse(r *record, reason string) {
 	m.summary.count(r.kind()).Refused++
 	m.report(findingRefused, r, reason)
 }

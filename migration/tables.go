@@ -35,7 +35,7 @@ type table struct {
 	facts [][]string
 }
 
-func (s *Tables) read(m *run) error {
+func (s *Tables) read(m *takeover) error {
 	words, err := readTableMap(s.Map)
 	if err != nil {
 		return err
@@ -57,7 +57,7 @@ func (s *Tables) read(m *run) error {
 	return nil
 }
 
-func (m *run) readTable(file string, t *table) error {
+func (m *takeover) readTable(file string, t *table) error {
 	f, err := os.Open(file)
 	if err != nil {
 		return err
@@ -140,7 +140,7 @@ func (t *table) columnsOf(fact string) (n int) {
 	return n
 }
 
-func (m *run) checkColumns(file string, t *table, headings []string) {
+func (m *takeover) checkColumns(file string, t *table, headings []string) {
 	for i, facts := range t.facts {
 		if len(facts) == 0 && isFilled(headings[i]) {
 			m.note(nil, "%s: the column %q is not taken over; the map can say which fact it is", file, headings[i])

@@ -29,15 +29,15 @@ const (
 	asGlue = "glue"
 )
 
-func (m *run) noteRecord(owner registry.DomainName, text, where string) {
+func (m *takeover) noteRecord(owner registry.DomainName, text, where string) {
 	m.keep(m.zone.Add([]byte(string(owner)+"\x00"+text), where))
 }
 
-func (m *run) isCompared(owner registry.DomainName) bool {
+func (m *takeover) isCompared(owner registry.DomainName) bool {
 	return m.summary.Zone != nil && owner.IsBelow(m.summary.Zone.TLD)
 }
 
-func (m *run) readZone() error {
+func (m *takeover) readZone() error {
 	if m.Zone == "" {
 		return nil
 	}
@@ -71,7 +71,7 @@ func (m *run) readZone() error {
 	return nil
 }
 
-func (m *run) noteOldRecord(r *zone.Record) {
+func (m *takeover) noteOldRecord(r *zone.Record) {
 	switch {
 	case r.Server != "":
 		m.noteRecord(r.Owner, "NS "+string(r.Server), inOldZone)
@@ -91,7 +91,7 @@ func (m *run) noteOldRecord(r *zone.Record) {
 const ofApex = "apex"
 
 // noteServers notes what the zone has by the policies of its TLD and of those below it.
-func (m *run) noteServers(tld *registry.TLD) {
+func (m *takeover) noteServers(tld *registry.TLD) {
 	for _, other := range m.TLDs {
 		if other != tld && other.Name.Parent() != tld.Name {
 			continue
@@ -120,7 +120,7 @@ func signerText(ds *registry.DelegationSigner) string {
 	return fmt.Sprintf("DS %d %d %d %X", ds.KeyTag, ds.Algorithm, ds.DigestType, ds.Digest)
 }
 
-func (m *run) noteGlue(host string, addresses [][]byte) {
+func (m *takeover) noteGlue(host string, addresses [][]byte) {
 	for _, octets := range addresses {
 		if addr, ok := netip.AddrFromSlice(octets); ok && m.isCompared(registry.DomainName(host)) {
 			m.noteRecord(registry.DomainName(host), addressText(addr), asGlue)
@@ -128,7 +128,7 @@ func (m *run) noteGlue(host string, addresses [][]byte) {
 	}
 }
 
-func (m *run) noteDelegation(r *record) {
+func (m *takeover) noteDelegation(r *record) {
 	if m.summary.Zone == nil {
 		return
 	}
@@ -157,7 +157,7 @@ func (m *run) noteDelegation(r *record) {
 }
 
 // compareZone names each record that only one of the zones has.
-func (m *run) compareZone() error {
+func (m *takeover) compareZone() error {
 	var owner, text string
 	var isUsed, isOfApex, isOld, isNew bool
 	end := func() {

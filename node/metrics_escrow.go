@@ -10,7 +10,7 @@ import (
 )
 
 // escrowDescs describes the numbers about deposits. They come from the state, so that every node tells when the sending one is dead.
-type escrowDescs struct{ sender, open, failures, left, last, octets *prometheus.Desc }
+type escrowDescs struct{ sender, open, failures, left, last, octets, names, omitted *prometheus.Desc }
 
 func newEscrowDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *escrowDescs {
 	recipient := []string{"tld", "to", "type"}
@@ -21,6 +21,8 @@ func newEscrowDescs(desc func(name, help string, labels ...string) *prometheus.D
 		left:     desc("escrow_time_left_seconds", "Time until the first deadline of the open deposits, negative after it; absent while none is open.", recipient...),
 		last:     desc("escrow_last_watermark_seconds", "Midnight of the newest deposit that has arrived, Unix time.", recipient...),
 		octets:   desc("escrow_last_deposit_bytes", "Size of the files of that deposit.", recipient...),
+		names:    desc("escrow_last_deposit_names", "Domains in that deposit.", recipient...),
+		omitted:  desc("escrow_last_deposit_omitted_names", "Domains left out of it because their registrars have no IANA number.", recipient...),
 	}
 }
 
@@ -54,5 +56,7 @@ func (d *escrowDescs) collectStanding(out chan<- prometheus.Metric, s *escrow.St
 	if s.Last != nil {
 		gauge(d.last, float64(s.Last.Day.Unix()), labels...)
 		gauge(d.octets, float64(s.Last.Upload.Octets), labels...)
+		gauge(d.names, float64(s.Last.Upload.Domains()), labels...)
+		gauge(d.omitted, float64(s.Last.Upload.Omitted), labels...)
 	}
 }

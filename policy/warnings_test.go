@@ -30,6 +30,7 @@ func TestWarnings(t *testing.T) {
 		{func(p *registry.TLDPolicy) { p.SacrificialDomain = "" }, "sacrificial_domain"},
 		{func(p *registry.TLDPolicy) { p.ContactsAtTransfer = 0 }, "contacts_at_transfer"},
 		{func(p *registry.TLDPolicy) { p.ApexServers = p.ApexServers[:1] }, "single name server"},
+		{func(p *registry.TLDPolicy) { p.ROIDSuffix = "CO_UK" }, "roid_suffix"},
 		{func(p *registry.TLDPolicy) { p.RedemptionDays = 0 }, "free at once"},
 		{func(p *registry.TLDPolicy) { p.RestorePriceMinor = 0 }, "restore_price is zero"},
 		{func(p *registry.TLDPolicy) { p.LaunchPhases = phases(time.Time{}) }, "beside landrush"},

@@ -114,6 +114,14 @@ type DepositUpload struct {
 	Omitted uint64
 }
 
+// Domains returns how many the deposit has; they are counted first.
+func (u *DepositUpload) Domains() uint64 {
+	if len(u.Counts) == 0 {
+		return 0
+	}
+	return u.Counts[0].Objects
+}
+
 // DepositCount is how many objects of a namespace there are.
 type DepositCount struct {
 	URI     string

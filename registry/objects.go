@@ -337,6 +337,8 @@ type Registrar struct {
 	// IANAID is the number in IANA's registrar list, 0 if there is none.
 	IANAID uint32
 	State  RegistrarState
+	// AwaitsActivation says that it is disabled only because an import made it: the transfers that it had asked for go through.
+	AwaitsActivation bool
 	// PasswordHash is an argon2id hash in PHC string format.
 	PasswordHash string
 	// CertificateSHA256 holds the fingerprints of the client certificates it may use.
@@ -344,6 +346,8 @@ type Registrar struct {
 	// PinsCertificates says that it once had certificates of its own taken away: without others none admits it, where
 	// else any of the authority in its name would.
 	PinsCertificates bool
+	// BarredCertificates are those that staff have taken away, the latest last. Only staff can pin them again.
+	BarredCertificates [][]byte
 	// Sources are the networks from which it may log in; empty means from anywhere.
 	Sources []netip.Prefix
 	// QueryRate and TransformRate bound its commands a second on one node; 0 stands for what

@@ -287,6 +287,14 @@ groups:
           summary: "a deposit of {{ $labels.tld }} for {{ $labels.to }} is overdue, or due within 8 hours"
           description: "It has not arrived, or ICANN has not been told. See docs/escrow.md, \"When a deposit fails\"."
 
+      - alert: CadastreEscrowLacksNames
+        expr: max by (job, tld, to) (cadastre_escrow_last_deposit_omitted_names > cadastre_escrow_last_deposit_names)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "deposits of {{ $labels.tld }} for {{ $labels.to }} lack most names"
+          description: "Their registrars have no IANA number. Give them one, or set all_registrars. See docs/escrow.md, \"Setting it up\"."
+
       - alert: CadastreEscrowNoSender
         expr: count by (job) (cadastre_escrow_open_deposits) > 0 and on (job) sum by (job) (cadastre_escrow_sender) == 0
         for: 30m
