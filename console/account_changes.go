@@ -63,7 +63,9 @@ func (v *visit) accountLimit(r *registry.Registrar, what, how, flag string, upda
 			if *minor != before {
 				rows = []difference{{What: "The " + what, Before: formatAmount(before), After: formatAmount(*minor)}}
 			}
-			return registrarPlan(r, update, "Change the "+what, "The "+what+" is changed.", rows, flag, registry.FormatMinorUnits(*minor)), nil
+			p := registrarPlan(r, update, "Change the "+what, "The "+what+" is changed.", rows, flag, registry.FormatMinorUnits(*minor))
+			p.Dangerous = update.CreditLimitMinor != nil
+			return p, nil
 		},
 	}
 }

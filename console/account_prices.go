@@ -78,7 +78,7 @@ func accountRenewals(v *visit, r *registry.Registrar) (*list, error) {
 	usual, isLinked := v.now.AddDate(0, 0, renewalDays), v.may("/domains")
 	return &list{
 		Head:    accountHead(r, "Coming renewals", "Names that are paid until before the day below, and what another year costs then, in "+r.Currency+"."),
-		Filters: []field{{Name: "before", Label: "Before", Hint: formatTime(usual, time.DateOnly)}},
+		Filters: []field{nameFilter(), {Name: "before", Label: "Before", Hint: formatTime(usual, time.DateOnly)}},
 		Columns: []column{
 			{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Paid until"}, {Name: "then", Label: "Then"},
 			{Name: "price", Label: "A year", Right: true}, {Name: "sum", Label: "Sum so far", Right: true},
@@ -90,7 +90,7 @@ func accountRenewals(v *visit, r *registry.Registrar) (*list, error) {
 				return err
 			}
 			return v.eachDue(after, before, func(tx *store.ReadTx, d *registry.Domain, at *duePlace) bool {
-				if d.Sponsor != r.ID || d.Phase != registry.PhaseNone || !d.ExpiresAt.Before(before) {
+				if d.Sponsor != r.ID || d.Phase != registry.PhaseNone || !d.ExpiresAt.Before(before) || !v.beginsAsAsked(string(d.Name)) {
 					return true
 				}
 				tld, _ := tx.TLD(d.TLD) // none with names is removed

@@ -163,6 +163,8 @@ func (w *viewer) seesChange(tx *store.ReadTx, c *store.Change, isActorAsked bool
 		return w.seesTLD(registry.DomainName(c.Key).Parent())
 	case !w.isStaff() && !isOwn && isActorAsked:
 		return false
+	case !w.isStaff() && c.Kind == registry.KindRegistrar:
+		return c.Key == string(w.Registrar) && w.has(registry.ManagerRole)
 	case c.Deleted:
 		return w.seesRecord(recordOf(history.Before(tx, c.ROID, c.Index, c.InEntry)))
 	default:

@@ -176,7 +176,8 @@ func closeCase(v *visit, c *store.CaseFile) *change {
 	return &change{Head: head{Title: "Close " + caseTitle(c)}, Plan: func() (*plan, error) {
 		closing := &fsmpb.CaseClose{Id: c.ID}
 		return v.withEffects(closing, &plan{
-			Button: "Close the case", Done: "The case is closed.", Notes: []string{"Locks that have another cause stay. A closed case cannot be opened again."},
+			Button: "Close the case", Done: "The case is closed.", Dangerous: c.Locks || c.Holds || c.Redirect != nil,
+			Notes:    []string{"Locks that have another cause stay. A closed case cannot be opened again."},
 			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseClose{CaseClose: closing}}}, Lines: []string{v.lineAbout([]string{"case", "close"}, nil, c.ID)},
 		})
 	}}

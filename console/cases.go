@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
+	"cadastre/listing"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -195,11 +196,13 @@ func caseNameRow(tx *store.ReadTx, name registry.DomainName) row {
 
 func listCaseNames(v *visit) (*list, error) {
 	return &list{
-		Head: head{Title: "Names of the case", Crumbs: caseCrumbs(v.path("id"))}, Columns: glanceColumns(), Empty: "The case has no names yet.",
+		Head: head{Title: "Names of the case", Crumbs: caseCrumbs(v.path("id"))}, Columns: glanceColumns(), Filters: []field{nameFilter()},
+		Empty: "The case has no such names.",
 		Each: func(after string, yield func(row) bool) error {
+			part := listing.Part{Prefix: asciiPrefix(v.value("q")), After: after}
 			return v.viewCase(func(tx *store.ReadTx, c *store.CaseFile) {
-				for _, n := range tx.CaseNamesAfter(c.ID, registry.DomainName(after), rowsPerBatch+1) { // no reader asks for more at once
-					if !yield(caseNameRow(tx, n.Name)) {
+				for _, n := range tx.CaseNamesAfter(c.ID, registry.DomainName(part.Start()), rowsPerBatch+1) { // no reader asks for more at once
+					if !strings.HasPrefix(string(n.Name), part.Prefix) || !yield(caseNameRow(tx, n.Name)) {
 						return
 					}
 				}

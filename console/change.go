@@ -11,6 +11,9 @@ import (
 	"cadastre/registry"
 )
 
+// routineReason spares a registrar's people typing one for each order.
+const routineReason = "Ordered in the console"
+
 // change is a form that shows what it will do before it does it. Without fields to fill in first, or with ?preview=1, it opens with the
 // preview. The query, or a form of another page, fills in fields of the same names.
 type change struct {
@@ -39,7 +42,8 @@ type plan struct {
 	Data     any
 	// Lines do the same on the command line; see commandLine.
 	Lines []string
-	// Reason is offered as the reason, which staff must give unless NoReason is set. For a registrar's people it is optional.
+	// Reason is offered as the reason, which everybody must give unless NoReason is set. A registrar's people are offered routineReason
+	// if it is empty.
 	Reason   string
 	NoReason bool
 	// Dangerous has those who own a passkey confirm with it.
@@ -184,9 +188,9 @@ func (v *visit) preview(c *change, page *changePage) error {
 	}
 	page.Plan, page.Entries, page.Rows = p, digestOfEntries(page.Early), digest(p.Rows)
 	if !p.NoReason {
-		reason := field{Name: "reason", Label: "Why", Hint: "It is kept in the log, with your name.", Value: v.reason(), Required: v.isStaff()}
-		if !reason.Required {
-			reason.Hint = "You may leave it empty. " + reason.Hint
+		reason := field{Name: "reason", Label: "Why", Hint: "It is kept in the log, with your name.", Value: v.reason(), Required: true}
+		if !v.isStaff() {
+			p.Reason = cmp.Or(p.Reason, routineReason)
 		}
 		if !v.isConfirmed() {
 			reason.Value = cmp.Or(reason.Value, p.Reason)

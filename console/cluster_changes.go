@@ -72,7 +72,7 @@ func admitNode(v *visit) (*change, error) {
 			},
 		}
 		if role == registry.RoleVoter && counts[name]%2 == 1 {
-			p.Notes = append(p.Notes, "An even number of voters survives no more failures than one less: add two.")
+			p.Notes = append(p.Notes, "Keep the number of voters odd, as four tolerate no more failures than three: add two.")
 		}
 		return p, nil
 	}}, nil

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -74,9 +75,11 @@ func mendingPage(f *health.Finding) link {
 // proposalChores tells what was done at once and is not confirmed, and what waits for a second person.
 func proposalChores(tx *store.ReadTx) (unconfirmed, waiting []chore) {
 	counts, oldest, read := map[registry.ProposalState]int{}, map[registry.ProposalState]time.Duration{}, 0
-	tx.EachProposal(func(p *registry.Proposal) bool {
-		counts[p.State]++
-		oldest[p.State] = max(oldest[p.State], tx.Now().Sub(p.At))
+	tx.ProposalsBack(math.MaxUint64, func(p *registry.Proposal) bool {
+		if isUndecided(tx, p) {
+			counts[p.State]++
+			oldest[p.State] = max(oldest[p.State], tx.LeaderNow().Sub(p.At))
+		}
 		read++
 		return read < proposalsLookedAt
 	})

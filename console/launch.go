@@ -23,8 +23,10 @@ const (
 )
 
 func launchRoutes() []route {
+	listed := staffOfTLD(registry.ViewerRole)
+	listed.Registrar = []registry.PersonRole{registry.TechnicalRole}
 	return []route{
-		{Path: "/launch", Who: staffOfTLD(registry.ViewerRole), List: listApplications},
+		{Path: "/launch", Who: listed, List: listApplications},
 		{Path: "/launch/{name}", Who: staffOfTLD(registry.ViewerRole), Page: showRivals},
 		{Path: "/launch/decide/{verb}", Who: staffOfTLD(registry.PolicyRole), Change: decideApplications},
 	}
@@ -103,8 +105,13 @@ func (v *visit) eachApplication(tx *store.ReadTx, after string, yield func(row) 
 		prefix = string(name)
 	}
 	tx.EachApplicationByName(prefix, afterName, afterID, func(a *registry.Application) bool {
-		if name := string(a.Domain.Name); v.seesTLD(a.Domain.TLD) && (status == "all" || status == a.Status.String() || status == "" && !a.Status.IsFinal()) {
-			return yield(row{Cursor: a.ID + " " + name, Key: a.ID, Cells: []cell{{Text: name, URL: pathTo("launch", name), Class: "m"}, {Text: string(a.Domain.Sponsor)},
+		isAsked := status == "all" || status == a.Status.String() || status == "" && !a.Status.IsFinal()
+		if isAsked && v.seesTLD(a.Domain.TLD) && v.seesRegistrar(a.Domain.Sponsor) {
+			name := cell{Text: string(a.Domain.Name), Class: "m"}
+			if v.isStaff() { // a registrar does not learn of its rivals
+				name.URL = pathTo("launch", name.Text)
+			}
+			return yield(row{Cursor: a.ID + " " + name.Text, Key: a.ID, Cells: []cell{name, {Text: string(a.Domain.Sponsor)},
 				{Text: a.Phase.String()}, applicationState(a.Status, a.StatusName), minuteCell(a.Domain.CreatedAt), {Text: a.ID, Class: "m soft"}}})
 		}
 		if read++; read == launchRowsRead {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"cadastre/idn"
 )
 
 const (
@@ -112,6 +114,15 @@ func (l *list) read(after string, limit int) (batch, error) {
 		b.next, b.stopped = stop.Cursor, stop.Sentence
 	}
 	return b, nil
+}
+
+// nameFilter is the field for beginsAsAsked.
+func nameFilter() field { return field{Name: "q", Label: "Begins with"} }
+
+// beginsAsAsked says whether a name or id begins with ?q=, in either of its forms.
+func (v *visit) beginsAsAsked(name string) bool {
+	prefix := strings.ToLower(v.value("q"))
+	return strings.HasPrefix(strings.ToLower(name), prefix) || strings.HasPrefix(idn.Display(name), prefix)
 }
 
 // eachOfRows is list.Each for rows in memory, whose cursors are their places.

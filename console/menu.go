@@ -65,6 +65,7 @@ func registrarMenu(home string) []menuGroup {
 		{"To do", []menuItem{
 			{Text: "Messages", URL: home + "/messages", count: waitingMessages},
 			{Text: "Transfers", URL: home + "/transfers", count: waitingTransfers},
+			{Text: "Launch", URL: "/launch"},
 		}},
 		{"Money", []menuItem{
 			{Text: "Ledger", URL: home + "/ledger"},

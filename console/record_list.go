@@ -114,6 +114,14 @@ func (v *visit) stateOptions() []option {
 	return options
 }
 
+// asciiPrefix returns the typed beginning of a name as names are stored.
+func asciiPrefix(typed string) string {
+	if ascii, err := idn.ASCII(strings.ToLower(typed)); err == nil && strings.Contains(ascii, "xn--") {
+		return ascii
+	}
+	return strings.ToLower(typed)
+}
+
 // selection reads the parameters of a list, and confines it to what the viewer sees.
 func (k recordKind) selection(v *visit, parameter func(name string) string) (*listing.Filter, *listing.Part, error) {
 	filter, err := listing.NewFilter(k.Kind)
@@ -121,8 +129,8 @@ func (k recordKind) selection(v *visit, parameter func(name string) string) (*li
 		return nil, nil, err
 	}
 	part := &listing.Part{Prefix: strings.ToLower(strings.TrimSuffix(parameter("q"), "*")), TLDs: v.TLDs, AsTheyCame: parameter("order") == "", MaxRead: maxScannedRows}
-	if ascii, err := idn.ASCII(part.Prefix); err == nil && k.isNamed() && strings.Contains(ascii, "xn--") {
-		part.Prefix = ascii
+	if k.isNamed() {
+		part.Prefix = asciiPrefix(part.Prefix)
 	}
 	for _, p := range listing.Parameters(k.Kind) {
 		value := parameter(p.Name)

@@ -60,7 +60,8 @@ func (v *visit) planLocks(r *record, add, remove []string) (*plan, error) {
 	}
 	p := &plan{
 		Button: "Change the locks", Done: "The locks of " + r.Key + " are changed.", Notes: []string{toldToRegistrar}, Rows: lockDifferences(add, remove),
-		Commands: []*fsmpb.Command{statusCommand(r.Kind, r.Key, add, remove)}, Lines: []string{v.statusLine(r.Kind, r.Key, add, remove)},
+		Dangerous: len(remove) > 0 || slices.Contains(add, string(registry.StatusServerHold)),
+		Commands:  []*fsmpb.Command{statusCommand(r.Kind, r.Key, add, remove)}, Lines: []string{v.statusLine(r.Kind, r.Key, add, remove)},
 	}
 	switch hold := string(registry.StatusServerHold); {
 	case slices.Contains(add, hold):

@@ -62,6 +62,8 @@ func TestTasksOfTheAuditor(t *testing.T) {
 	s.askSecondFor(t, "'hold'")
 	s.as(t, "support").get("/contacts/holder-a/disclose").submit("Put on record", "reason", "She telephoned")
 	s.as(t, "support").get("/domains/meadow.example").follow("Take out").submit("Take", "reason", "Phishing")
+	s.run(t, "case", "open", "D-1", "--type", "udrp", "--name", "secret-b.test", "--reason", "Complaint")
+	s.run(t, "case", "act", "D-1", "lock", "--reason", "Complaint")
 	b := s.browser(t, "auditor")
 	b.open("/approvals/1")
 	b.shoot("proposal")
@@ -71,6 +73,9 @@ func TestTasksOfTheAuditor(t *testing.T) {
 		t.Errorf("the changes of support:\n%s", selection)
 	}
 	b.task("all changes of an object", 1, func() { b.enter("object", "meadow.example"); b.has("Locks changed") })
+	if selection := b.download("CSV"); strings.Count(selection, ",meadow.example,") != strings.Count(selection, "\n")-1 {
+		t.Errorf("the changes of meadow.example:\n%s", selection)
+	}
 	b.task("all changes between two dates", 3, func() { b.fill("since", "2027-03-16"); b.enter("until", "2027-03-16"); b.has("Registered") })
 	if selection := b.download("CSV"); strings.Contains(selection, "2027-03-26") {
 		t.Errorf("the changes of 16 March:\n%s", selection)
@@ -79,9 +84,12 @@ func TestTasksOfTheAuditor(t *testing.T) {
 	b.shoot("approvals")
 	b.task("who saw personal data", 1, func() { b.click("Who saw personal data"); b.has("She telephoned") })
 	b.task("locks without a case", 1, func() { b.click("Locks without a case"); b.has("meadow.example") })
+	if selection := b.download("CSV"); strings.Count(selection, "\n") != 2 {
+		t.Errorf("the locks without a case:\n%s", selection)
+	}
 	b.task("roles as of a date", 3, func() { b.click("Roles as of a date"); b.enter("at", "2027-03-20"); b.has("finance staff finance") })
 	b.task("policy then and now", 2, func() { b.click("Policy then and now"); b.enter("at", "2027-03-20"); b.has("Redemption days 30 40") })
-	b.task("refused logins", 1, func() { b.click("Refused logins"); b.has("Refused logins") })
+	b.task("refused logins", 1, func() { b.click("Refused logins"); b.has("No such login was refused") })
 	b.task("export the selection", 1, func() {
 		if all := b.download("CSV"); !strings.Contains(all, "support,Locks changed,domain,meadow.example,Phishing,operator") {
 			t.Errorf("the export:\n%s", all)

@@ -34,6 +34,7 @@ func registrarMessages(v *visit, r *registry.Registrar) (*list, error) {
 	l := &list{
 		Head:    accountHead(r, "Messages", "This is the queue that EPP polls. Only the first message can be acknowledged; it is then gone for programs too."),
 		Columns: []column{{Name: "number", Label: "No."}, {Name: "at", Label: "Time"}, {Name: "object"}, {Name: "text", Label: "Message"}},
+		Filters: []field{{Name: "q", Label: "Object begins with"}},
 		Empty:   "Nothing waits.",
 		Each:    func(after string, yield func(row) bool) error { return v.eachMessage(r, after, yield) },
 	}
@@ -51,6 +52,9 @@ func registrarMessages(v *visit, r *registry.Registrar) (*list, error) {
 	})
 }
 
+// maxScannedMessages is after how many a search stops and offers to go on; each is looked up by itself.
+const maxScannedMessages = 10_000
+
 func (v *visit) eachMessage(r *registry.Registrar, after string, yield func(row) bool) error {
 	last, err := numberCursor(after, 0)
 	if err != nil {
@@ -58,7 +62,14 @@ func (v *visit) eachMessage(r *registry.Registrar, after string, yield func(row)
 	}
 	return v.view(func(tx *store.ReadTx) error {
 		queue := tx.PollQueue(r.ID)
-		for n := max(queue.Head, last+1); n < queue.Head+queue.Count; n++ {
+		first := max(queue.Head, last+1)
+		for n := first; n < queue.Head+queue.Count; n++ {
+			if n-first == maxScannedMessages {
+				return &scanStop{Cursor: strconv.FormatUint(n-1, 10), Sentence: "Read " + formatCount(maxScannedMessages) + " messages."}
+			}
+			if m, found := tx.PollMessage(r.ID, n); found && !v.beginsAsAsked(m.Key) {
+				continue
+			}
 			m, err := v.readMessage(tx, r, n)
 			if err != nil {
 				return err

@@ -35,7 +35,7 @@ func TestOrderShowsItsPriceAndHistoryNamesThePerson(t *testing.T) {
 	preview.submit("Register").has("Registered by-hand.example.")
 	preview.submit("Register").has("Nothing was done twice")
 	holdsAll(t, s.run(t, "history", "by-hand.example"), "by registrar registrar-a (tech-a)", "ns.by-hand.invalid")
-	if charges := s.as(t, "billing-a").get("/registrars/registrar-a/ledger.csv?q=by-hand").Body; strings.Count(charges, "-20.00") != 1 {
+	if charges := s.as(t, "billing-a").get("/registrars/registrar-a/ledger.csv?q=by-hand").Body; strings.Count(charges, ",-20.00,") != 1 {
 		t.Errorf("want one charge: %s", charges)
 	}
 }

@@ -174,7 +174,9 @@ func (v *visit) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 	if u.GetUrl() != "" && disclose.WebAddress(u.GetUrl()) == "" {
 		return nil, invalid("url", "A web address is written as https://www.example.com")
 	}
-	return registrarPlan(r, u, "Change the registrar", "The registrar is changed.", rows, flags...), nil
+	p := registrarPlan(r, u, "Change the registrar", "The registrar is changed.", rows, flags...)
+	p.Dangerous = u.State != nil || u.GetDisable() || len(u.GetRemoveTlds()) > 0
+	return p, nil
 }
 
 // withNewPassword is plan.Do for a command that sets an EPP password.

@@ -71,7 +71,7 @@ func registrarTransfers(v *visit, r *registry.Registrar) (*list, error) {
 			{Name: "name", Label: "Name"}, {Name: "from", Label: "From"}, {Name: "to", Label: "To"}, {Name: "requested_at", Label: "Asked"},
 			{Name: "answer_by", Label: "Answer by"}, {Label: "Agree"}, {Label: "Stop"},
 		},
-		Empty: "No transfer waits.",
+		Filters: []field{nameFilter(), {Name: "of", Kind: fieldHidden}}, Empty: "No transfer waits.",
 	}
 	isParty := func(t *registry.Transfer) bool { return t.IsPending() && (t.Losing == r.ID || t.Requester == r.ID) }
 	days, read := uint32(0), 0
@@ -79,7 +79,8 @@ func registrarTransfers(v *visit, r *registry.Registrar) (*list, error) {
 		l.Bulk = []link{{Text: "Approve", URL: "/do/domain/approve"}, {Text: "Reject", URL: "/do/domain/reject"}}
 		l.Each = func(after string, yield func(row) bool) error {
 			return v.eachDue(after, policy.AddDays(v.now, days+1), func(_ *store.ReadTx, d *registry.Domain, at *duePlace) bool {
-				return !isParty(d.Transfer) || yield(row{Cursor: at.shown(d.Name), Key: string(d.Name), Cells: v.transferCells("domain", string(d.Name), d.Transfer)})
+				return !isParty(d.Transfer) || !v.beginsAsAsked(string(d.Name)) ||
+					yield(row{Cursor: at.shown(d.Name), Key: string(d.Name), Cells: v.transferCells("domain", string(d.Name), d.Transfer)})
 			})
 		}
 	}

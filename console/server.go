@@ -79,6 +79,8 @@ type Config struct {
 	Desk  Desk
 	Tests TestRegistries
 	PayIn string
+	// TestURL is the console of the node that has the test registries, if this one has none.
+	TestURL string
 
 	NodeID string
 	// BaseURL is where people reach the console, with a slash at its end.

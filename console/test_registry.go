@@ -46,6 +46,8 @@ type testView struct {
 	Address     string
 	Past, Names table
 	MayStart    bool
+	// Elsewhere is this page on the node that has the test registries.
+	Elsewhere string
 }
 
 func testRegistryRoutes() []route {
@@ -76,6 +78,8 @@ func testRegistryPage(v *visit) error {
 	h, page := testHead("Test registry", ""), &testView{TestRegistry: t, ID: v.Registrar, Node: v.server.cfg.NodeID}
 	afresh := []link{{Text: "Start afresh", URL: "/test/afresh"}}
 	switch {
+	case v.server.cfg.Tests == nil && v.server.cfg.TestURL != "":
+		h.How, page.Elsewhere = "Test registries run on a node of their own, where you may have to log in again.", v.server.cfg.TestURL+"test"
 	case errors.Is(err, registry.CodeObjectDoesNotExist):
 		h.Title, h.How, page.MayStart = "No test registry yet", "It has the rules and prices of your TLDs, play money, and a clock that you move.", true
 	case errors.Is(err, registry.CodeAuthorization), errors.Is(err, registry.CodeOverloaded):

@@ -92,7 +92,7 @@ func (v *visit) planPolicy(old, next *registry.TLD) (*plan, error) {
 	policy.FillLeftOut(old, next)
 	name, before := string(next.Name), cmp.Or(old, &registry.TLD{Name: next.Name})
 	put := &fsmpb.TLDPut{Name: name, Roid: randomROIDPart(), Policy: fsm.PolicyToProto(&next.Policy)}
-	p := &plan{Rows: policyDifferences(document.Entries(before), document.Entries(next)), Done: "The policy of " + name + " is in force.",
+	p := &plan{Rows: policyDifferences(document.Entries(before), document.Entries(next)), Done: "The policy of " + name + " is in force.", Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TldPut{TldPut: put}}}, Lines: []string{v.reasoned("tld", "apply", "-f", name+".toml")}}
 	if len(p.Rows) == 0 {
 		return &plan{Notes: []string{"This is the policy that is in force."}}, nil

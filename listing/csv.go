@@ -32,10 +32,18 @@ func (c *CSV) Flush() error {
 	return c.out.Error()
 }
 
-// Inert puts an apostrophe before a cell that a spreadsheet would take for a formula, which has it shown as it is.
+// Inert puts an apostrophe before a cell that a spreadsheet would take for a formula, which has it shown as it is. A negative number
+// stays one, or sums would leave it out.
 func Inert(cell string) string {
-	if cell != "" && strings.IndexByte("=+-@\t\r\n", cell[0]) >= 0 {
+	if cell != "" && strings.IndexByte("=+-@\t\r\n", cell[0]) >= 0 && !isNegativeNumber(cell) {
 		return "'" + cell
 	}
 	return cell
+}
+
+func isNegativeNumber(cell string) bool {
+	isDigits := func(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
+	number, isNegative := strings.CutPrefix(cell, "-")
+	whole, fraction, hasFraction := strings.Cut(number, ".")
+	return isNegative && isDigits(whole) && (!hasFraction || isDigits(fraction))
 }

@@ -27,15 +27,15 @@ func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domai
 	named := func(name registry.DomainName) bool { return w.comesToName(string(name)) && lookUp(name) }
 	switch {
 	case f.nameServer != "":
-		eachDelegatedTo(tx, f.nameServer, w.start(), named)
+		eachDelegatedTo(tx, f.nameServer, w.Start(), named)
 	case f.contact != "":
-		tx.EachContactUser(f.contact, w.start(), named)
+		tx.EachContactUser(f.contact, w.Start(), named)
 	case f.IsAsTheyCame(tx, w.Part):
 		tx.EachNameOf(f.registrar, w.After, func(place string, name registry.DomainName) bool {
 			return w.comesTo(place) && (f.tld != "" && name.Parent() != f.tld || lookUp(name))
 		})
 	default:
-		tx.EachDomainAfter(w.start(), func(d *registry.Domain) bool { return w.comesToName(string(d.Name)) && look(d) })
+		tx.EachDomainAfter(w.Start(), func(d *registry.Domain) bool { return w.comesToName(string(d.Name)) && look(d) })
 	}
 }
 

@@ -192,7 +192,7 @@ func TestRefusedFilters(t *testing.T) {
 func TestCellsAreNoFormulas(t *testing.T) {
 	var out strings.Builder
 	rows := listing.NewCSV(&out)
-	for _, row := range [][]string{{"=1+1", "+1", "-1", "@SUM(A1)", "\t=1"}, {"a=b", "a,b", `say "x"`, "", "ä"}} {
+	for _, row := range [][]string{{"=1+1", "+1", "-1+1", "@SUM(A1)", "\t=1"}, {"-1", "-20.00", "-", "-1.2.3", "-1e9"}, {"a=b", "a,b", `say "x"`, "", "ä"}} {
 		if err := rows.Write(row); err != nil {
 			t.Fatal(err)
 		}
@@ -200,7 +200,7 @@ func TestCellsAreNoFormulas(t *testing.T) {
 	if err := rows.Flush(); err != nil {
 		t.Fatal(err)
 	}
-	if want := "'=1+1,'+1,'-1,'@SUM(A1),'\t=1\na=b,\"a,b\",\"say \"\"x\"\"\",,ä\n"; out.String() != want {
+	if want := "'=1+1,'+1,'-1+1,'@SUM(A1),'\t=1\n-1,-20.00,'-,'-1.2.3,'-1e9\na=b,\"a,b\",\"say \"\"x\"\"\",,ä\n"; out.String() != want {
 		t.Errorf("the rows are %q, want %q", out.String(), want)
 	}
 }

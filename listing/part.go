@@ -32,6 +32,16 @@ type Part struct {
 	MaxRead int
 }
 
+// Start returns after which name the part begins.
+func (p *Part) Start() string {
+	if p.After >= p.Prefix {
+		return p.After
+	}
+	before := []byte(p.Prefix)
+	before[len(before)-1]--
+	return string(before) + "\xff"
+}
+
 // Row is an object in a list.
 type Row struct {
 	Place string
@@ -57,19 +67,19 @@ func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn fu
 			return emit(domainCells(tx, d, statuses))
 		})
 	case f.kind == registry.KindHost:
-		tx.EachHostAfter(w.start(), func(h *registry.Host) bool {
+		tx.EachHostAfter(w.Start(), func(h *registry.Host) bool {
 			return w.comesToName(string(h.Name)) && (!f.passes(&h.Provenance) || !w.isWithin(h.Superordinate.Parent()) || emit(hostCells(tx, h)))
 		})
 	case len(part.TLDs) > 0: // the others are in no TLD
 	case f.kind == registry.KindContact && f.registrar != "":
-		tx.EachContactNamed(store.IDsSponsoredBy(f.registrar), "", w.start(), func(place string, id registry.ContactID) bool {
+		tx.EachContactNamed(store.IDsSponsoredBy(f.registrar), "", w.Start(), func(place string, id registry.ContactID) bool {
 			c, found := tx.Contact(id)
 			return w.comesToName(place) && (!found || emit(contactCells(tx, c)))
 		})
 	case f.kind == registry.KindContact:
-		tx.EachContactFrom("", w.start(), func(c *registry.Contact) bool { return w.comesToName(c.ID.Key()) && emit(contactCells(tx, c)) })
+		tx.EachContactFrom("", w.Start(), func(c *registry.Contact) bool { return w.comesToName(c.ID.Key()) && emit(contactCells(tx, c)) })
 	default:
-		tx.EachOrgAfter(w.start(), func(o *registry.Org) bool {
+		tx.EachOrgAfter(w.Start(), func(o *registry.Org) bool {
 			return w.comesToName(o.ID.Key()) && (!f.passes(&o.Provenance) || emit(orgCells(tx, o)))
 		})
 	}
@@ -88,16 +98,6 @@ type walk struct {
 	place, halfway string
 	isStopped      bool
 	err            error
-}
-
-// start returns after which name the walk begins.
-func (w *walk) start() string {
-	if w.After >= w.Prefix {
-		return w.After
-	}
-	before := []byte(w.Prefix)
-	before[len(before)-1]--
-	return string(before) + "\xff"
 }
 
 func (w *walk) comesToName(name string) bool {

@@ -40,7 +40,7 @@ func (n *node) openConsole() error {
 	}
 	_, certificatePort, _ := net.SplitHostPort(c.CertListen) // "" without one
 	n.console, err = console.New(console.Config{
-		Desk: consoleDesk{n}, Tests: tests, PayIn: c.PayIn,
+		Desk: consoleDesk{n}, Tests: tests, TestURL: c.TestURL, PayIn: c.PayIn,
 		NodeID: n.cfg.NodeID, BaseURL: c.baseURL(), CertificatePort: certificatePort, OpenID: providers, State: n.store, Cluster: consoleCluster{n},
 		Logger: n.logger.With("service", "console"), Panics: n.panics,
 	})

@@ -23,6 +23,8 @@ type ConsoleConfig struct {
 	TestRegistries int `toml:"test_registries"`
 	// TestPort is where their EPP ports begin.
 	TestPort int `toml:"test_port,omitempty"`
+	// TestURL is the base_url of the node that runs them, for the other nodes to link to.
+	TestURL string `toml:"test_url,omitempty"`
 	// TLSCert and TLSKey are as for RDAP.
 	TLSCert string `toml:"tls_cert,omitempty" is:"file"`
 	TLSKey  string `toml:"tls_key,omitempty" is:"file"`
@@ -49,10 +51,18 @@ func (c *ConsoleConfig) validate() error {
 	case c.Listen == c.CertListen:
 		return errors.New(`key "console.cert_listen": it has an address of its own, other than "console.listen"`)
 	}
-	if base, err := url.Parse(c.baseURL()); err != nil || base.Hostname() == "" || c.baseURL() != "https://"+base.Host+"/" {
+	if c.TestURL != "" && !isSiteAddress(c.TestURL) {
+		return errors.New(`key "console.test_url": give the base_url of the node with the test registries, such as https://test.nic.example:8443/`)
+	}
+	if !isSiteAddress(c.baseURL()) {
 		return errors.New(`key "console.base_url": say where people reach the console, without a path, such as https://console.nic.example:8443/`)
 	}
 	return validateOpenID("console", c.OpenID, c.baseURL())
+}
+
+func isSiteAddress(address string) bool {
+	site, err := url.Parse(address)
+	return err == nil && site.Hostname() != "" && address == "https://"+site.Host+"/"
 }
 
 func (c *ConsoleConfig) openIDProviders() (*openid.Providers, error) {
