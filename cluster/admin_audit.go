@@ -24,7 +24,7 @@ func (s *adminService) Audit(ctx context.Context, req *clusterpb.AuditRequest) (
 		limit = defaultAuditLimit
 	}
 	if limit > maxAuditLimit {
-		return nil, refuse(registry.CodeParameterRange, "limit", "", "at most 10000 changes are told at once")
+		return nil, refuse(registry.CodeParameterRange, "limit", "", "at most 10000 changes can be listed at once")
 	}
 	out := &clusterpb.AuditResponse{}
 	err := s.readNewest(ctx, func(tx *store.ReadTx) error {

@@ -59,7 +59,7 @@ func (s *adminService) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grp
 	case s.deposits <- struct{}{}:
 		defer func() { <-s.deposits }()
 	default:
-		return refuse(registry.CodeUnavailable, "tld", string(tld), fmt.Sprintf("this node writes %d deposits already; ask another, or again later", maxDeposits))
+		return refuse(registry.CodeUnavailable, "tld", string(tld), fmt.Sprintf("this node is writing %d deposits already; ask another node, or try again later", maxDeposits))
 	}
 	ctx, cancel := context.WithTimeout(stream.Context(), maxDepositTime)
 	defer cancel()

@@ -14,7 +14,7 @@ import (
 func (s *adminService) checkImports(ctx context.Context, req *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
 	for _, c := range req.GetCommands() {
 		if c.GetObjectImport() == nil {
-			return nil, refuse(registry.CodeParameterPolicy, "check", "", "the import of a zone file cannot be tried")
+			return nil, refuse(registry.CodeParameterPolicy, "check", "", "a zone file import has no dry run")
 		}
 		if err := fsm.Validate(&fsmpb.Command{Reason: req.GetReason(), Body: c.GetBody()}); err != nil {
 			return nil, err

@@ -27,7 +27,7 @@ func (s *adminService) Ledger(req *clusterpb.LedgerRequest, stream grpc.ServerSt
 		return err
 	}
 	if from, to := req.GetFromMs(), req.GetToMs(); to != 0 && to < from {
-		return refuse(registry.CodeParameterRange, "to", "", "a statement ends after it begins")
+		return refuse(registry.CodeParameterRange, "to", "", "the end of a statement must not be before its start")
 	}
 	var to time.Time
 	if req.GetToMs() != 0 {

@@ -71,7 +71,7 @@ func (s *adminService) overRegister(ctx context.Context, fn func(ctx context.Con
 	case s.lists <- struct{}{}:
 		defer func() { <-s.lists }()
 	default:
-		return refuse(registry.CodeUnavailable, "", "", fmt.Sprintf("this node makes %d lists already; ask another, or again later", maxLists))
+		return refuse(registry.CodeUnavailable, "", "", fmt.Sprintf("this node is making %d lists already; ask another node, or try again later", maxLists))
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxListTime)
 	defer cancel()

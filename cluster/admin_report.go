@@ -55,7 +55,7 @@ func (s *adminService) ReportSend(ctx context.Context, req *clusterpb.ReportRequ
 	case r.Kind == report.AccountStatement:
 		return nil, refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "ICANN takes the reports transactions and activity")
 	case summary.GetIsPartial():
-		return nil, refuse(registry.CodeParameterRange, "month", r.Month.String(), "a report is sent when its month is over")
+		return nil, refuse(registry.CodeParameterRange, "month", r.Month.String(), "a report can be sent only when its month is over")
 	case s.reports.Deliver == nil:
 		return nil, refuse(registry.CodeStatusProhibits, "node", s.nodeID, `this node sends no reports: ask one that has "escrow.icann_url" in its configuration`)
 	}

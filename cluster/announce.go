@@ -64,7 +64,7 @@ func (s *Server) updateAddressesHere(ctx context.Context, nodeID string, req *cl
 		// needs one.
 		if err := s.raft.Reach(nodeID, req.GetRaftAddress()); err != nil {
 			return &registry.Error{Code: registry.CodeStatusProhibits, Field: "raft_address", Value: req.GetRaftAddress(), Err: err,
-				Reason: "the leader cannot connect to the node there, so the address before stays: check raft.listen, raft.advertise and firewalls"}
+				Reason: "the leader cannot connect to the node there, so its previous address is kept: check raft.listen, raft.advertise and firewalls"}
 		}
 	}
 	grpcAddress, unreached := req.GetGrpcAddress(), s.unreachedAt(ctx, node, req.GetGrpcAddress())
@@ -109,7 +109,7 @@ func (s *Server) reachedByOthers(ctx context.Context, req *clusterpb.AnnounceReq
 		return nil
 	}
 	return refuse(registry.CodeStatusProhibits, "address", req.GetRaftAddress()+" and "+req.GetGrpcAddress(),
-		"the other nodes do not find this one there, so the addresses before stay: check raft.advertise, grpc.advertise and firewalls ("+problem+")")
+		"the other nodes do not find this one there, so its previous addresses are kept: check raft.advertise, grpc.advertise and firewalls ("+problem+")")
 }
 
 // Reach tries the calling leader's addresses.
@@ -138,7 +138,7 @@ func (s *Server) unreachedAt(ctx context.Context, node *registry.Node, address s
 	}
 	if _, err := s.statusAt(ctx, node.ID, address); err != nil {
 		return &registry.Error{Code: registry.CodeStatusProhibits, Field: "grpc_address", Value: address, Err: err,
-			Reason: "the leader cannot connect to the node there, so the address before stays: check grpc.listen, grpc.advertise and firewalls"}
+			Reason: "the leader cannot connect to the node there, so its previous address is kept: check grpc.listen, grpc.advertise and firewalls"}
 	}
 	return nil
 }

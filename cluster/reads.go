@@ -59,7 +59,7 @@ func (f *Forwarder) Fresh(ctx context.Context, want store.Freshness) error {
 	err := f.Linearizable(ctx)
 	if err != nil && want.Level == store.Stale {
 		return &registry.Error{Code: registry.CodeUnavailable, Field: "max_stale", Value: want.MaxStale.String(),
-			Reason: "how stale this node's state is cannot be told within the bound", Err: err}
+			Reason: "this node cannot confirm that its state is as fresh as requested", Err: err}
 	}
 	return err
 }
@@ -77,11 +77,11 @@ func (f *Forwarder) View(ctx context.Context, fn func(*store.ReadTx) error) erro
 func freshnessOf(c *clusterpb.ReadConsistency) (store.Freshness, error) {
 	switch {
 	case c.GetSessionIndex() > 0 && c.GetStale():
-		return store.Freshness{}, refuse(registry.CodeParameterPolicy, "consistency", "", "a read is of a session or stale, not both")
+		return store.Freshness{}, refuse(registry.CodeParameterPolicy, "consistency", "", "give session or stale consistency, not both")
 	case c.GetSessionIndex() > 0:
 		return store.Freshness{Level: store.Session, Index: c.GetSessionIndex()}, nil
 	case c.GetMaxStaleMs() < 0 || c.GetMaxStaleMs() > int64(maxStaleMilliseconds):
-		return store.Freshness{}, refuse(registry.CodeParameterRange, "max_stale_ms", fmt.Sprint(c.GetMaxStaleMs()), "want 0 to a day of milliseconds")
+		return store.Freshness{}, refuse(registry.CodeParameterRange, "max_stale_ms", fmt.Sprint(c.GetMaxStaleMs()), "want 0 to 86400000 milliseconds (one day)")
 	case c.GetStale():
 		return store.Freshness{Level: store.Stale, MaxStale: time.Duration(c.GetMaxStaleMs()) * time.Millisecond}, nil
 	default:

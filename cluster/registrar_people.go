@@ -93,7 +93,7 @@ func confine(registrar registry.RegistrarID, request any) error {
 		asked = r.GetRegistrarId()
 	}
 	if asked != string(registrar) {
-		return refuse(registry.CodeAuthorization, "registrar", asked, "you see what is of "+string(registrar))
+		return refuse(registry.CodeAuthorization, "registrar", asked, "you may see only the data of "+string(registrar))
 	}
 	return nil
 }

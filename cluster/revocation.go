@@ -40,7 +40,7 @@ func (s *adminService) RevokeOperator(ctx context.Context, req *clusterpb.Revoke
 		return nil, err
 	}
 	if caller(ctx).Name == req.GetName() && (len(req.GetSha256()) == 0 || bytes.Equal(req.GetSha256(), identity.Fingerprint(own))) {
-		return nil, refuse(registry.CodeStatusProhibits, "name", req.GetName(), "this would revoke the certificate that asks; use another operator's, or name another certificate of yours by its fingerprint")
+		return nil, refuse(registry.CodeStatusProhibits, "name", req.GetName(), "this would revoke the certificate you are using; use another operator's, or name another of yours by its fingerprint")
 	}
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
 		Actor: operator(ctx), Reason: req.GetReason(),

@@ -120,7 +120,7 @@ func (s *Server) roleAnswer(hasVote bool) (*clusterpb.ChangeRoleResponse, error)
 		return nil
 	})
 	if resp.WishedVoters%2 == 0 {
-		resp.Warning = fmt.Sprintf("%d members are to vote: an even number bears no more failures than one less. One of them waits for its vote, or one should be demoted", resp.WishedVoters)
+		resp.Warning = fmt.Sprintf("%d members are to vote, an even number: four voters tolerate no more failures than three. One of them waits for its vote, or one should be demoted", resp.WishedVoters)
 	}
 	return resp, err
 }

@@ -79,7 +79,7 @@ func (d *seeder) mayGive() error {
 		return nil
 	}
 	if err := d.cfg.Refuse(); err != nil {
-		return &registry.Error{Code: registry.CodeUnavailable, Reason: "this node gives its state to nobody: " + err.Error(), Err: err}
+		return &registry.Error{Code: registry.CodeUnavailable, Reason: "this node cannot share its state: " + err.Error(), Err: err}
 	}
 	return nil
 }

@@ -43,9 +43,9 @@ func admitStaff(person *registry.Person, name, method string, needs registry.Per
 	case needs != 0 && !person.Has(needs):
 		return refuse(registry.CodeAuthorization, "role", needs.String(), fmt.Sprintf("this needs the role %s, which %s does not have; see: cadastre person list", needs, name))
 	case needs != 0 && len(person.TLDs) > 0:
-		return refuse(registry.CodeAuthorization, "role", needs.String(), "the roles of "+name+" are for some TLDs only, and this is about all of them")
+		return refuse(registry.CodeAuthorization, "role", needs.String(), "the roles of "+name+" are for some TLDs only, and this command affects all TLDs")
 	case len(person.TLDs) > 0 && !slices.Contains(methodsOfOneTLD(), method):
-		return refuse(registry.CodeAuthorization, "method", method, name+" sees some TLDs only, and this shows more")
+		return refuse(registry.CodeAuthorization, "method", method, name+" sees some TLDs only, and this command is not limited to them")
 	default:
 		return nil
 	}

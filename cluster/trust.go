@@ -111,7 +111,7 @@ func (s *adminService) PutTrust(ctx context.Context, req *clusterpb.PutTrustRequ
 		trustsCaller = trustsCaller || own.CheckSignatureFrom(cert) == nil
 	}
 	if !trustsCaller {
-		return nil, refuse(registry.CodeStatusProhibits, "authorities", "", "the certificate that asks is from none of these authorities: get a new one from the new authority first")
+		return nil, refuse(registry.CodeStatusProhibits, "authorities", "", "the certificate that you are using is from none of these authorities: get a new one from the new authority first")
 	}
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
 		Actor: operator(ctx), Reason: req.GetReason(),
@@ -159,7 +159,7 @@ func (s *adminService) InstallCertificate(ctx context.Context, req *clusterpb.In
 	s.requested.mu.Lock()
 	defer s.requested.mu.Unlock()
 	if s.requested.key == nil {
-		return nil, refuse(registry.CodeConflict, "certificate", "", "this node has requested none since it started")
+		return nil, refuse(registry.CodeConflict, "certificate", "", "this node has made no certificate request since it started")
 	}
 	if err := s.creds.Replace(req.GetAuthorities(), req.GetCertificate(), s.requested.key); err != nil {
 		return nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "certificate", Reason: err.Error(), Err: err}

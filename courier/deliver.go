@@ -188,7 +188,7 @@ func (v *visit) name() error {
 	}
 	for _, name := range left {
 		if err := v.folder.rename(provisional(name, upload.Attempt), name); err != nil {
-			return fmt.Errorf("give %s its name: %w", name, err)
+			return fmt.Errorf("rename the upload to %s: %w", name, err)
 		}
 		v.dog.feed()
 	}

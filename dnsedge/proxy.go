@@ -43,7 +43,7 @@ func newProxies(list []netip.Prefix) (proxies, error) {
 	}
 	for _, p := range list {
 		if !p.IsValid() || p.Bits() == 0 {
-			return nil, fmt.Errorf("dns: proxies from %q: want a network that is not everybody, such as 192.0.2.0/24", p)
+			return nil, fmt.Errorf("dns: proxies from %q: want a network narrower than /0, such as 192.0.2.0/24", p)
 		}
 	}
 	return slices.Clone(list), nil

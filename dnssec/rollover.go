@@ -155,7 +155,7 @@ func (p *planner) announced(k *registry.ZoneKey) bool {
 		return true
 	}
 	if !p.observed(k, isWhole(p.Shown.SignedAs) && p.inKeySet(k), "all of the zone to be signed") ||
-		!p.over(k, p.recordsCached(k), "what the zone was without signatures to leave caches: give the parent the DS record then, not before") {
+		!p.over(k, p.recordsCached(k), "the zone's unsigned records to leave caches: give the parent the DS record then, not before") {
 		return false
 	}
 	p.plan.Moves = append(p.plan.Moves, Move{ID: k.ID, Tag: k.Tag, From: k.State, To: k.State, Announce: true})
@@ -236,9 +236,9 @@ func (p *planner) mayBeFirst(k *registry.ZoneKey) bool {
 	case !old.DSSeenAt.IsZero(): // the parent did not wait, as when the zone came signed from elsewhere: the key is never announced
 		return true
 	case p.isLost(old):
-		return p.over(k, p.recordsCached(k), "what the zone was without signatures to leave caches")
+		return p.over(k, p.recordsCached(k), "the zone's unsigned records to leave caches")
 	default:
-		p.wait(k, time.Time{}, "what the zone was without signatures to leave caches, as the key before it does")
+		p.wait(k, time.Time{}, "the zone's unsigned records to leave caches, as the key before it does")
 		return false
 	}
 }

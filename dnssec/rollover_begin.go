@@ -95,7 +95,7 @@ func (p *planner) toReplace(role registry.KeyRole, algorithm uint8, emergency bo
 	lost := slices.DeleteFunc(slices.Clone(active), func(k registry.ZoneKey) bool { return !p.isLost(&k) })
 	if algorithm != 0 && policy.IsNewAlgorithm(p.Keys, algorithm) {
 		if role != 0 {
-			return nil, refuse(registry.CodeParameterPolicy, "role", role.String(), "with another algorithm all keys of the zone are replaced")
+			return nil, refuse(registry.CodeParameterPolicy, "role", role.String(), "a new algorithm replaces all keys of the zone: leave out the role")
 		}
 		if len(lost) > 0 {
 			return nil, refuse(registry.CodeStatusProhibits, "algorithm", fmt.Sprint(algorithm),

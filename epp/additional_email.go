@@ -23,7 +23,7 @@ func additionalEmail(given *eppxml.AddlEmail) (*fsmpb.AdditionalEmail, error) {
 	case given == nil:
 		return nil, nil
 	case given.Address == "" && given.Primary:
-		return nil, wrong(codeParameterPolicy, "an address that is not there cannot be the primary one")
+		return nil, wrong(codeParameterPolicy, "an empty address cannot be the primary one")
 	case given.Address != "":
 		if reason := wrongInEmail(given.Address); reason != "" {
 			return nil, wrong(codeParameterSyntax, reason)

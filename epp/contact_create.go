@@ -45,7 +45,7 @@ func (c *call) contactCreate(ctx context.Context, q *eppxml.ContactCreate) (*ans
 
 func checkContactCreate(q *eppxml.ContactCreate) error {
 	if q.Voice != nil && q.Voice.Number == "" {
-		return refuse(registry.CodeParameterSyntax, "voice", "", "a telephone number that is given is not empty")
+		return refuse(registry.CodeParameterSyntax, "voice", "", "a telephone number must not be empty; leave the element out instead")
 	}
 	if err := checkPhones(q.Voice, q.Fax); err != nil {
 		return err

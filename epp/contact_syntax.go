@@ -91,7 +91,7 @@ func checkPhones(voice, fax *eppxml.Phone) error {
 		number := p.phone.Number
 		switch {
 		case number == "" && p.phone.Ext != "":
-			return refuse(registry.CodeParameterSyntax, p.field, "", "an extension belongs to a telephone number")
+			return refuse(registry.CodeParameterSyntax, p.field, "", "an extension needs a telephone number")
 		case strings.HasPrefix(number, "+0"):
 			return refuse(registry.CodeParameterSyntax, p.field, number, "no country code begins with 0 (E.164)")
 		}
@@ -120,7 +120,7 @@ func checkEmail(address string) error {
 		}
 	}
 	if isUnicode(domain) {
-		return wrong("the part after the @ is in ASCII here; send an A-label, which begins with xn-- (RFC 5891)")
+		return wrong("the part after the @ must be in ASCII; send an A-label, which begins with xn-- (RFC 5891)")
 	}
 	if name, err := registry.ParseDomainName(domain); err != nil || name.Labels() < 2 || strings.HasSuffix(domain, ".") {
 		return wrong("the part after the @ is not a fully qualified domain name")

@@ -81,7 +81,7 @@ func domainContacts(given []eppxml.DomainContact) ([]*fsmpb.DomainContact, error
 	links := make([]*fsmpb.DomainContact, 0, len(given))
 	for _, contact := range given {
 		if contact.Type == "" {
-			return nil, refuse(registry.CodeParameterMissing, "contact", contact.ID, "a contact of a domain has a type")
+			return nil, refuse(registry.CodeParameterMissing, "contact", contact.ID, "a contact of a domain must have a type")
 		}
 		links = append(links, &fsmpb.DomainContact{Role: contact.Type, Id: contact.ID})
 	}

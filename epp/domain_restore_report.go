@@ -12,7 +12,7 @@ import (
 // domain has none of the redemption period any more.
 func (c *call) domainRestoreReport(ctx context.Context, name string, report *eppxml.RGPReport) (*answer, error) {
 	if report == nil {
-		return nil, refuse(registry.CodeParameterMissing, "report", "", "a restore with op=report carries a report (RFC 3915 section 4.2.5)")
+		return nil, refuse(registry.CodeParameterMissing, "report", "", "a restore with op=report must carry a report (RFC 3915 section 4.2.5)")
 	}
 	if c.extensions.fee != nil {
 		return nil, refuse(registry.CodeParameterPolicy, "fee", "", "the fee is agreed to with the request of a restore, not with its report")

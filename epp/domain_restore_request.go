@@ -15,7 +15,7 @@ func (c *call) domainRestore(ctx context.Context, q *eppxml.DomainUpdate) (*answ
 		return nil, err
 	}
 	if x := &c.extensions; changesMoreThanRestore(q) || x.secDNSUpdate != nil || x.ttls != nil || x.orgUpdate != nil {
-		return nil, refuse(registry.CodeParameterPolicy, "restore", "", "an update that restores a domain changes nothing else (RFC 3915 section 4.2.5)")
+		return nil, refuse(registry.CodeParameterPolicy, "restore", "", "an update that restores a domain must change nothing else (RFC 3915 section 4.2.5)")
 	}
 	restore := c.extensions.restore
 	if restore.Op == eppxml.RestoreReport {

@@ -22,10 +22,10 @@ func changeSecurity(command *fsmpb.DomainUpdate, given *eppxml.SecDNSUpdate) err
 	}
 	if given.Urgent {
 		return &refusal{code: codeUnimplementedOption, value: eppxml.Value{NS: eppxml.NSSecDNS, Name: "update"},
-			reason: "every change is published at once; none is more urgent (RFC 5910 section 5.2.5)"}
+			reason: "urgent is not supported: every change is published at once (RFC 5910 section 5.2.5)"}
 	}
 	if given.Rem == nil && given.Add == nil && given.Chg == nil {
-		return refuse(registry.CodeParameterMissing, "", "", "an update of DNSSEC data adds, removes or changes something (RFC 5910 section 5.2.5)")
+		return refuse(registry.CodeParameterMissing, "", "", "an update of DNSSEC data must add, remove or change something (RFC 5910 section 5.2.5)")
 	}
 	if remove := given.Rem; remove != nil {
 		command.RemoveAllDs = remove.All != nil && *remove.All

@@ -36,7 +36,7 @@ func askedFees(given *eppxml.FeeCheck) (*eppxml.FeeCheck, error) {
 	asked := &eppxml.FeeCheck{Currency: given.Currency}
 	for _, command := range given.Commands {
 		if command.Subphase != "" && command.Phase == "" {
-			return nil, refuse(registry.CodeParameterMissing, "command", string(command.Name), "a subphase comes with its phase (RFC 8748 section 3.8)")
+			return nil, refuse(registry.CodeParameterMissing, "command", string(command.Name), "a subphase must be given with its phase (RFC 8748 section 3.8)")
 		}
 		if slices.Contains(asked.Commands, command) {
 			continue

@@ -18,11 +18,11 @@ func (c *call) launchClaimsCheck(ctx context.Context, q *eppxml.DomainCheck) (*a
 	asked := c.extensions.launchCheck
 	switch {
 	case c.extensions.feeCheck != nil:
-		return nil, &refusal{code: codeUseError, value: eppxml.Value{NS: eppxml.NSFee, Name: "check"}, reason: "a check for claims says nothing of fees; ask in a check of its own"}
+		return nil, &refusal{code: codeUseError, value: eppxml.Value{NS: eppxml.NSFee, Name: "check"}, reason: "a claims check cannot ask for fees; send a separate check"}
 	case asked.Form == eppxml.LaunchTrademark && asked.Phase != nil:
-		return nil, refuse(registry.CodeParameterPolicy, "phase", asked.Phase.Type, "a trademark check is of no phase (RFC 8334 section 3.1.3)")
+		return nil, refuse(registry.CodeParameterPolicy, "phase", asked.Phase.Type, "a trademark check must not name a phase (RFC 8334 section 3.1.3)")
 	case asked.Form == eppxml.LaunchClaims && asked.Phase == nil:
-		return nil, refuse(registry.CodeParameterMissing, "phase", "", "a claims check names a phase (RFC 8334 section 3.1.1)")
+		return nil, refuse(registry.CodeParameterMissing, "phase", "", "a claims check must name a phase (RFC 8334 section 3.1.1)")
 	}
 	data := &eppxml.LaunchChkData{Phase: asked.Phase}
 	for _, name := range q.Names {
@@ -70,7 +70,7 @@ func (c *call) checkedPhase() (*eppxml.LaunchPhase, error) {
 		return nil, nil
 	}
 	if asked.Phase == nil {
-		return nil, refuse(registry.CodeParameterMissing, "phase", "", "an availability check names a phase (RFC 8334 section 3.1.2)")
+		return nil, refuse(registry.CodeParameterMissing, "phase", "", "an availability check must name a phase (RFC 8334 section 3.1.2)")
 	}
 	return asked.Phase, nil
 }

@@ -41,7 +41,7 @@ func credential(element, short, long string) (string, error) {
 	case marked && long == "":
 		return "", refuse(registry.CodeParameterMissing, element, "", "%s refers to loginSec:%s, which is not given (RFC 8807 section 3.2)", eppxml.LoginSecMarker, element)
 	case !marked && long != "":
-		return "", refuse(registry.CodeParameterPolicy, element, "", "where loginSec:%s is given, %s is %s (RFC 8807 section 3.2)", element, element, eppxml.LoginSecMarker)
+		return "", refuse(registry.CodeParameterPolicy, element, "", "where loginSec:%s is given, %s must be %s (RFC 8807 section 3.2)", element, element, eppxml.LoginSecMarker)
 	case long == eppxml.LoginSecMarker:
 		return "", refuse(registry.CodeParameterPolicy, element, "", "%s cannot be a password (RFC 8807 section 3.2)", eppxml.LoginSecMarker)
 	case utf8.RuneCountInString(long) > maxLongPassword:

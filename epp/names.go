@@ -46,7 +46,7 @@ func unicodeReason(name string) string {
 func hostName(field, name string) (string, error) {
 	canonical, err := canonicalName(field, name)
 	if err == nil && endsInNumber(canonical) {
-		return "", refuse(registry.CodeParameterSyntax, field, name, "the last label of a host name is not a number (RFC 1123 section 2.1)")
+		return "", refuse(registry.CodeParameterSyntax, field, name, "the last label of a host name must not be a number (RFC 1123 section 2.1)")
 	}
 	return canonical, err
 }
@@ -164,5 +164,5 @@ func shownStatuses(explicit registry.Statuses, linked, inactive bool) []eppxml.S
 
 // errEmptyUpdate is the refusal of an update that changes nothing.
 func errEmptyUpdate() error {
-	return refuse(registry.CodeParameterMissing, "", "", "an update adds, removes or changes something (RFC 5730 section 2.9.3.5)")
+	return refuse(registry.CodeParameterMissing, "", "", "an update must add, remove or change something (RFC 5730 section 2.9.3.5)")
 }

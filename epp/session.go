@@ -142,7 +142,7 @@ func (s *session) answer(working context.Context, frame []byte) (response []byte
 		c.changes = rateKindOf(request.Command.Body) == rateTransforms
 	}
 	if overLimit {
-		a = c.refused(codeFailedClosing, eppxml.Value{NS: eppxml.NSEPP, Name: "command"}, "the session has had as many commands as one may have; open another one")
+		a = c.refused(codeFailedClosing, eppxml.Value{NS: eppxml.NSEPP, Name: "command"}, "the session has reached its limit of commands; open another one")
 	}
 	if ending := s.recheck(c); ending != nil {
 		a = ending

@@ -41,7 +41,7 @@ func (v *verifier) joinRows(rows *linesort.Sorter) error {
 			v.objectOfRows(row, parts)
 			parts = nil
 		case octets > maxObjectOctets:
-			v.find("INVALID_CSV", "%s: its object is larger than any of a registry", row.Place)
+			v.find("INVALID_CSV", "%s: its object is too large to be a registry object", row.Place)
 		default:
 			parts = append(parts, row)
 		}

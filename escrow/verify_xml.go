@@ -74,7 +74,7 @@ func (v *verifier) element(start xml.StartElement, depth int) (*element, error) 
 func (v *verifier) elementWithin(start xml.StartElement, depth int, seen *int) (*element, error) {
 	line, _ := v.d.InputPos()
 	if *seen++; *seen > maxObjectElements || depth > maxObjectDepth {
-		return nil, &xml.SyntaxError{Msg: "an object has more elements than any of a registry", Line: line}
+		return nil, &xml.SyntaxError{Msg: "an object has too many elements to be a registry object", Line: line}
 	}
 	e := &element{space: start.Name.Space, name: start.Name.Local, attributes: start.Attr}
 	var text strings.Builder
@@ -107,7 +107,7 @@ type objectReader struct {
 
 func (r *objectReader) Read(p []byte) (int, error) {
 	if r.left <= 0 {
-		return 0, &xml.SyntaxError{Msg: "an object is larger than any of a registry"}
+		return 0, &xml.SyntaxError{Msg: "an object is too large to be a registry object"}
 	}
 	n, err := r.r.Read(p)
 	r.left -= n

@@ -68,9 +68,9 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	case r.Members.GetLeaderId() == "":
 		add(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters answer", up, voters), `bring voters back; if they are lost for good, see docs/operations.md, "Lost quorum"`)
 	case voters > 1 && up <= voters/2+1 && up < voters:
-		add(Now, "cluster", "one more voter that fails stops registrations", "bring the missing voter back, or replace it: "+addMemberCommand)
+		add(Now, "cluster", "registrations stop if one more voter fails", "bring the missing voter back, or replace it: "+addMemberCommand)
 	case voters < 3:
-		add(Soon, "cluster", "with fewer than three voters no node may fail", addMemberCommand)
+		add(Soon, "cluster", "with fewer than three voters, registrations stop if one fails", addMemberCommand)
 	}
 	if r.Unread != nil && r.Members.GetLeaderId() != "" {
 		on(TopicOther)(Soon, "cluster", "zones and keys cannot be read: "+r.Unread.Error(), "")
@@ -162,7 +162,7 @@ func (r *Reading) nodeFindings(now time.Time, on func(Topic) addFinding) {
 		}
 	}
 	if apart := time.Duration(latest-earliest) * time.Millisecond; apart > clockWarning {
-		on(TopicOther)(Soon, "clocks", fmt.Sprintf("those of the nodes are %s apart", apart.Round(time.Second)), "let all machines follow the same time servers (chronyc tracking)")
+		on(TopicOther)(Soon, "clocks", fmt.Sprintf("the nodes' clocks are %s apart", apart.Round(time.Second)), "let all machines follow the same time servers (chronyc tracking)")
 	}
 }
 
@@ -200,7 +200,7 @@ func (r *Reading) backupFindings(now time.Time, add addFinding) {
 		}
 	}
 	if !saves {
-		add(Note, "backups", "no node saves any by itself", backupFolderAdvice)
+		add(Note, "backups", "no node saves any automatically", backupFolderAdvice)
 	}
 }
 
@@ -208,13 +208,13 @@ func (r *Reading) zoneFindings(now time.Time, on func(Topic) addFinding) {
 	add := on(TopicKeys)
 	for _, z := range r.Zones {
 		if z.GetHeldAtMs() != 0 {
-			on(TopicHeld)(Now, z.GetTld(), "the zone is held: "+z.GetLimit(), "cadastre zone release "+z.GetTld()+", once it is clear that the names are to leave")
+			on(TopicHeld)(Now, z.GetTld(), "the zone is held: "+z.GetLimit(), "cadastre zone release "+z.GetTld()+", once you have checked that the removals are intended")
 		}
 		for _, trouble := range z.GetKeyTroubles() {
 			add(Now, z.GetTld(), trouble, "")
 		}
 		if first := time.UnixMilli(z.GetFirstExpiryMs()); z.GetFirstExpiryMs() != 0 && first.Sub(now) < signaturesWarning {
-			add(Now, z.GetTld(), "signatures end from "+first.UTC().Format(time.RFC3339)+" on and are not renewed", "cadastre key list "+z.GetTld())
+			add(Now, z.GetTld(), "signatures start to expire at "+first.UTC().Format(time.RFC3339)+" and are not renewed", "cadastre key list "+z.GetTld())
 		}
 		var late []string
 		for _, s := range r.Secondaries {

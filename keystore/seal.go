@@ -71,7 +71,7 @@ func unseal(aead cipher.AEAD, sealed []byte, bound string) ([]byte, error) {
 	nonce, sealedKey := rest[:aead.NonceSize()], rest[aead.NonceSize():]
 	plain, err := aead.Open(nil, nonce, sealedKey, []byte(sealMagic+bound))
 	if err != nil {
-		return nil, errors.New("the seal key is another one, or the file was changed")
+		return nil, errors.New("it was sealed with a different seal key, or the file was changed")
 	}
 	return plain, nil
 }

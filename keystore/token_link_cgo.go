@@ -134,7 +134,7 @@ func (k *linker) logIn(pin string) error {
 		}
 		err = k.module.Login(session, pkcs11.CKU_USER, pin)
 		if isRefusal(err) {
-			return errors.Join(&barredError{fmt.Sprintf("log in to the token %q: %s; the PIN in %s is not tried again until it is another one", k.cfg.Label, err, k.cfg.PINFile)},
+			return errors.Join(&barredError{fmt.Sprintf("log in to the token %q: %s; the PIN in %s is not tried again until you change it", k.cfg.Label, err, k.cfg.PINFile)},
 				k.refused.keep(pin))
 		}
 		if err != nil && !errors.Is(err, pkcs11.Error(pkcs11.CKR_USER_ALREADY_LOGGED_IN)) {

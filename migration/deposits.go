@@ -159,7 +159,7 @@ func (m *takeover) order(all []*deposit) {
 	}
 	for _, d := range all {
 		if m.ranks[d.number] == 0 && d.tld == all[0].tld {
-			m.note(nil, "%s is not used: a later deposit has all that counts of it", d.file)
+			m.note(nil, "%s is not used: a later deposit supersedes it", d.file)
 		}
 	}
 	if tld := registry.DomainName(all[0].tld); m.TLDs[tld] != nil {

@@ -113,7 +113,7 @@ func (o *outbox) settle(records []*record, result *fsmpb.Result) error {
 		return err
 	}
 	if len(result.GetImported()) != len(records) {
-		return errors.New("the node answers with another number of results")
+		return errors.New("the node returned the wrong number of results")
 	}
 	remarks := result.GetErrors()
 	for i, r := range records {

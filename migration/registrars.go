@@ -105,7 +105,7 @@ func (m *takeover) matchRegistrars() error {
 			m.obstruct("the registrar %.*q needs an id of 3 to 16 letters, digits, hyphens or underscores: map it to one (old,new)", maxQuotedChars, m.idHere(old))
 		case m.registrarIDs[old] != "":
 		case have == nil && m.registrars[old].role == roleMention && spellings[strings.ToLower(old)] > 1:
-			m.obstruct("the registrar %s is written in other letters too: map it (old,new), to itself if it is one of its own", old)
+			m.obstruct("the registrar %s also appears in a different letter case: map it (old,new), to itself if it is a separate registrar", old)
 		case targets[old] && have == nil:
 			m.obstruct("another registrar is mapped to %s, which the files have too: map that as well, to itself if they are to be one", old)
 		case have != nil && have.IANAID != 0 && number != 0 && have.IANAID != number:
@@ -149,7 +149,7 @@ func (m *takeover) sendRegistrars() error {
 
 func (m *takeover) tellOfRegistrar(r *record, outcome fsm.ImportOutcome, tlds []registry.DomainName) {
 	if have := m.Registrars[registry.RegistrarID(r.GetKey())]; have != nil {
-		m.note(r, "the one that is here gets the objects")
+		m.note(r, "the registrar exists here already and gets the objects")
 		for _, tld := range tlds {
 			if !slices.Contains(have.TLDs, tld) {
 				m.note(r, "it is not accredited for .%s here", tld)
@@ -159,7 +159,7 @@ func (m *takeover) tellOfRegistrar(r *record, outcome fsm.ImportOutcome, tlds []
 	if outcome != fsm.ImportCreated {
 		return
 	}
-	m.note(r, "made, disabled; its state there: %s", cmp.Or(strings.Join(r.GetStatuses(), " "), "not given"))
+	m.note(r, "made, disabled; its state at the old registry: %s", cmp.Or(strings.Join(r.GetStatuses(), " "), "not given"))
 	var same registry.RegistrarID
 	for id, have := range m.Registrars {
 		if have.IANAID != 0 && have.IANAID == r.GetRegistrar().GetIanaId() {

@@ -65,7 +65,7 @@ func (w *tableMap) takeAll(section, key string, value any) error {
 	for _, item := range list {
 		text, isText := item.(string)
 		if !isText {
-			return errors.New("the value is a text in quotes, or a list of them")
+			return errors.New("the value must be a quoted string, or a list of them")
 		}
 		if err := w.take(section, key, text); err != nil {
 			return err

@@ -49,7 +49,7 @@ type BackupConfig struct {
 
 func (c *BackupConfig) validate() error {
 	if c.Hour < 0 || c.Hour > 23 {
-		return fmt.Errorf(`key "backup.hour": %d is no hour of a day, 0 to 23`, c.Hour)
+		return fmt.Errorf(`key "backup.hour": %d is not an hour from 0 to 23`, c.Hour)
 	}
 	if c.Keep < 0 {
 		return fmt.Errorf(`key "backup.keep": %d is below 0`, c.Keep)

@@ -16,7 +16,7 @@ func (n *node) afterCatchingUp(service string, run func(context.Context) error) 
 		waiting, cancel := context.WithTimeout(ctx, catchUpTimeout)
 		defer cancel()
 		if err := n.raft.CaughtUp(waiting); err != nil && ctx.Err() == nil {
-			n.logger.Warn("the service begins with older data than it had", "service", service, "waited", catchUpTimeout, "error", err)
+			n.logger.Warn("the service starts before the node has caught up, and may serve stale data", "service", service, "waited", catchUpTimeout, "error", err)
 		}
 		return run(ctx)
 	}

@@ -163,12 +163,12 @@ func (c *Checked) checkAddresses(cfg *Config) {
 		}
 	}
 	if host, _, _ := net.SplitHostPort(cfg.advertisedRaft()); net.ParseIP(host).IsLoopback() {
-		c.note("key %q: %s is an address of this machine alone, so that no node on another one can join", "raft.advertise", cfg.advertisedRaft())
+		c.note("key %q: %s is a loopback address, so nodes on other machines cannot join", "raft.advertise", cfg.advertisedRaft())
 	}
 	if host, _, _ := net.SplitHostPort(cfg.Metrics.Listen); cfg.Metrics.Profiles && cfg.Metrics.Listen != "" && !net.ParseIP(host).IsLoopback() {
-		c.note("key %q: whoever reaches %s can have this node spend its time on profiles", "metrics.profiles", cfg.Metrics.Listen)
+		c.note("key %q: anyone who can reach %s can run profiles, which slow this node down", "metrics.profiles", cfg.Metrics.Listen)
 	}
 	if filepath.Dir(cfg.Keys.SealFile) == cfg.DataDir || filepath.Dir(cfg.Keys.SealFile) == cfg.KeysDir() {
-		c.note("key %q: the seal key lies beside the keys that it seals", "keys.seal_file")
+		c.note("key %q: the seal key lies beside the keys that it seals; move it out of the data folder", "keys.seal_file")
 	}
 }

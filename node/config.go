@@ -164,7 +164,7 @@ type EPPConfig struct {
 
 func (c *EPPConfig) validate() error {
 	if (c.TLSCert == "") != (c.TLSKey == "") {
-		return errors.New(`keys "epp.tls_cert" and "epp.tls_key" come together`)
+		return errors.New(`keys "epp.tls_cert" and "epp.tls_key" must be set together`)
 	}
 	return nil
 }

@@ -88,7 +88,7 @@ func TestLoadConfigRefusals(t *testing.T) {
 		"no gossip key":                  {replace(`key_file = "tls/gossip.key"`, ``), `key "gossip.key_file" is required`},
 		"bad duration":                   {replace("[grpc]", "heartbeat = \"soon\"\n[grpc]"), `"soon" is not a duration`},
 		"lease over heartbeat":           {replace("[grpc]", "heartbeat = \"1s\"\nlease = \"2s\"\n[grpc]"), `key "raft.lease" must not be above`},
-		"half a certificate":             {minimalConfig + "\n[epp]\ntls_cert = \"epp.crt\"\n", `keys "epp.tls_cert" and "epp.tls_key" come together`},
+		"half a certificate":             {minimalConfig + "\n[epp]\ntls_cert = \"epp.crt\"\n", `keys "epp.tls_cert" and "epp.tls_key" must be set together`},
 		"an OpenID provider without TLS": {minimalConfig + "\n[[rdap.openid]]\nissuer = \"http://idp.example\"\naudience = \"x\"\n", `key "rdap.openid.issuer"`},
 		"a secret of nobody":             {minimalConfig + "\n[[rdap.openid]]\nissuer = \"https://idp.example\"\naudience = \"x\"\nclient_secret_file = \"s\"\n", `key "rdap.openid.client_secret_file"`},
 		"tokens of OpenID for nobody":    {minimalConfig + "\n[[rdap.openid]]\nissuer = \"https://idp.example\"\n", `key "rdap.openid.audience"`},

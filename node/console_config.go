@@ -43,13 +43,13 @@ func (c *ConsoleConfig) baseURL() string {
 func (c *ConsoleConfig) validate() error {
 	switch {
 	case (c.TLSCert == "") != (c.TLSKey == ""):
-		return errors.New(`keys "console.tls_cert" and "console.tls_key" come together`)
+		return errors.New(`keys "console.tls_cert" and "console.tls_key" must be set together`)
 	case c.Listen == "":
 		return nil
 	case slices.ContainsFunc(c.OpenID, func(p OpenIDConfig) bool { return p.ClientID == "" }):
 		return errors.New(`key "console.openid.client_id": nobody can log in at a provider without it`)
 	case c.Listen == c.CertListen:
-		return errors.New(`key "console.cert_listen": it has an address of its own, other than "console.listen"`)
+		return errors.New(`key "console.cert_listen": it needs an address of its own, other than "console.listen"`)
 	}
 	if c.TestURL != "" && !isSiteAddress(c.TestURL) {
 		return errors.New(`key "console.test_url": give the base_url of the node with the test registries, such as https://test.nic.example:8443/`)

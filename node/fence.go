@@ -59,7 +59,7 @@ func refuseFenced(cfg *Config) error {
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	return &StayDownError{fmt.Errorf("node %s is fenced (%s). Rebuild it from its peers: `cadastre node rebuild`. To keep the state in %s against the evidence, delete %s",
+	return &StayDownError{fmt.Errorf("node %s is fenced (%s). Rebuild it from its peers: `cadastre node rebuild`. To keep the state in %s although it may be wrong, delete %s",
 		cfg.NodeID, cmp.Or(strings.TrimSpace(string(reason)), "the note cannot be read"), cfg.DataDir, cfg.fencedFile())}
 }
 

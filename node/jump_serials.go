@@ -63,7 +63,7 @@ func (n *node) jumpSerials(ctx context.Context, reason string) error {
 	for _, jump := range jumps {
 		err := n.commit(ctx, &fsmpb.Command{Actor: offlineOperator(), Reason: reason, Body: &fsmpb.Command_ZoneSerialRaise{ZoneSerialRaise: jump}})
 		if err != nil {
-			return fmt.Errorf("have the serials of %s go on beyond %d: %w", jump.GetTld(), jump.GetBeyond(), err)
+			return fmt.Errorf("raise the serial of %s above %d: %w", jump.GetTld(), jump.GetBeyond(), err)
 		}
 	}
 	return nil

@@ -17,7 +17,7 @@ func (e *StayDownError) Unwrap() error { return e.Reason }
 // tellManager tells the service manager how the node is. One that does not listen is no reason to stop.
 func (n *node) tellManager(state string) {
 	if err := sdnotify.Send(state); err != nil {
-		n.logger.Warn("the service manager does not know how the node is", "error", err)
+		n.logger.Warn("could not report the node's status to the service manager", "error", err)
 	}
 }
 

@@ -45,7 +45,7 @@ func validateOpenID(service string, providers []OpenIDConfig, baseURL string) er
 			return fmt.Errorf(`key "%s.openid.client_secret_file" needs "%[1]s.openid.client_id"`, service)
 		}
 		if p.Audience == "" && baseURL == "" {
-			return fmt.Errorf(`key "%s.openid.audience": say whom the tokens are for, here or with %[1]s.base_url`, service)
+			return fmt.Errorf(`key "%s.openid.audience": set it to the audience of the tokens, or set %[1]s.base_url`, service)
 		}
 	}
 	return nil

@@ -70,13 +70,13 @@ type RDAPConfig struct {
 
 func (c *RDAPConfig) validate() error {
 	if (c.TLSCert == "") != (c.TLSKey == "") {
-		return errors.New(`keys "rdap.tls_cert" and "rdap.tls_key" come together`)
+		return errors.New(`keys "rdap.tls_cert" and "rdap.tls_key" must be set together`)
 	}
 	if n := len(c.BaseURL); c.BaseURL != "" && (n < len("https://x/") || c.BaseURL[:8] != "https://" || c.BaseURL[n-1] != '/') {
 		return errors.New(`key "rdap.base_url": want an address that begins with https:// and ends with a slash`)
 	}
 	if c.Listen != "" && c.Listen == c.RedirectListen {
-		return errors.New(`key "rdap.redirect_listen": plain HTTP has an address of its own, other than "rdap.listen"`)
+		return errors.New(`key "rdap.redirect_listen": plain HTTP needs an address of its own, other than "rdap.listen"`)
 	}
 	return errors.Join(c.RateLimit.validate("rdap"), validateOpenID("rdap", c.OpenID, c.BaseURL))
 }

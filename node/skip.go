@@ -50,7 +50,7 @@ func SkipEntry(cfg *Config, skip raftnode.Skip) (*EntryToSkip, error) {
 	entry := &EntryToSkip{Digest: digest, Commands: envelope.GetCommands()}
 	switch {
 	case skip.Digest == "" && !found:
-		return nil, fmt.Errorf("the log of node %s does not have entry %d: take its digest from a node that ended at it", cfg.NodeID, skip.Index)
+		return nil, fmt.Errorf("the log of node %s does not have entry %d: take its digest from a node that crashed on it", cfg.NodeID, skip.Index)
 	case skip.Digest == "":
 		return entry, nil
 	case found && skip.Digest != digest:

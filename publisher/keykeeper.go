@@ -198,7 +198,7 @@ func (k *Keeper) report(zone *dnssec.Situation, err error) {
 		return
 	}
 	if reason := strings.Join(troubles, "; "); k.Alarms.set(zone.TLD.Name, reason, time.Now()) {
-		k.Logger.Error("the keys of a zone want an operator", "tld", zone.TLD.Name, "reason", reason)
+		k.Logger.Error("the keys of a zone need an operator's attention", "tld", zone.TLD.Name, "reason", reason)
 	}
 }
 

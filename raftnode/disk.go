@@ -113,7 +113,7 @@ func (d *diskSpace) sample() {
 	case diskLow:
 		d.logger.Error("free space is low: this node takes no new commands as a leader", attrs...)
 	case diskCritical:
-		d.logger.Error("free space is nearly gone: this node takes no commands at all as a leader, and ends when a write fails", attrs...)
+		d.logger.Error("free space is nearly gone: this node takes no commands at all as a leader, and exits if a write fails", attrs...)
 	}
 }
 

@@ -93,7 +93,7 @@ func TestPagesSayWhichTheyAre(t *testing.T) {
 		"/domains/reverse_search/entity?handle=c-one&sort=name":      `"currentSort":"name"`,
 		"/domains/reverse_search/entity?handle=c-one&role=technical": `"reverse_search_properties_mapping":[{"property":"handle","propertyPath":"$.entities[*].handle"},{"property":"role","propertyPath":"$.entities[*].roles"}]`,
 		"/help":                             `"reverse_search_properties":[{"searchableResourceType":"domains","relatedResourceType":"entity","property":"handle"}`,
-		"/domains?name=five*&cursor=Zml2ZQ": "none that this server gave",
+		"/domains?name=five*&cursor=Zml2ZQ": "not issued by this server",
 	} {
 		if body := w.ask(path, "reg-a", registrarFingerprint).Body.String(); !strings.Contains(body, want) {
 			t.Errorf("%s has no %s: %s", path, want, body)

@@ -144,7 +144,7 @@ func (s *Server) pinnedRegistrar(tx *store.ReadTx, r *http.Request) (registry.Re
 	case registrar.State == registry.RegistrarDisabled:
 		return "", fail(http.StatusForbidden, "the registrar is disabled")
 	case !registrar.Admits(addrOf(r.RemoteAddr)):
-		return "", fail(http.StatusForbidden, "the registrar does not come from this address by its record")
+		return "", fail(http.StatusForbidden, "this address is not among the registrar's allowed networks")
 	}
 	return registrar.ID, nil
 }

@@ -91,7 +91,7 @@ func (c *call) withoutContacts(in *searchInput) string {
 	if tld == "" {
 		return ""
 	}
-	return "Only registrars are searched for everybody; contacts for registrars and authorised requesters, who prove who they are."
+	return "The result has registrars only. Only authenticated registrars and authorised requesters may search contacts."
 }
 
 // registrarsFrom adds up to limit registrars whose places begin with prefix and come after the given one.

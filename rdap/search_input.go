@@ -48,9 +48,9 @@ func parsePattern(text string, isName bool) (pattern, error) {
 	case strings.Contains(tail, "*"):
 		return notSupported("a pattern has one asterisk at most (RFC 9082 section 4.1)")
 	case wild && tail != "" && (tail[0] != '.' || !isName):
-		return notSupported("an asterisk ends a label (RFC 9082 section 4.1)")
+		return notSupported("an asterisk must end a label (RFC 9082 section 4.1)")
 	case wild && utf8.RuneCountInString(head) < minPatternOctets:
-		return notSupported("a pattern says at least three characters before its asterisk")
+		return notSupported("a pattern needs at least three characters before its asterisk")
 	case !isName:
 		return pattern{prefix: lower(head), hasWildcard: wild}, nil
 	case !wild:
@@ -58,7 +58,7 @@ func parsePattern(text string, isName bool) (pattern, error) {
 		return pattern{prefix: string(name)}, err
 	}
 	if !isASCII(head) {
-		return notSupported("the label with the asterisk is in ASCII: part of an internationalised label has no ASCII form")
+		return notSupported("the label with the asterisk must be in ASCII: part of an internationalised label has no ASCII form")
 	}
 	ascii, err := idn.ASCII(strings.TrimSuffix(tail, "."))
 	if err != nil {
@@ -163,7 +163,7 @@ func (in *searchInput) readPaging() error {
 		number, after, _ := strings.Cut(string(text), " ")
 		n, notNumber := strconv.Atoi(number)
 		if err != nil || notNumber != nil || n < 2 || after == "" || len(after) > maxCursorOctets || !utf8.ValidString(after) {
-			return fail(http.StatusBadRequest, "the cursor is none that this server gave")
+			return fail(http.StatusBadRequest, "the cursor was not issued by this server")
 		}
 		in.after, in.paging.number = after, n
 	}

@@ -44,7 +44,7 @@ func (c *call) domainsByServer(in *searchInput, found *results) {
 	c.tx.EachNameServerFrom(in.pattern.prefix, func(name registry.DomainName) bool {
 		scanned++
 		if len(servers) == maxServers || scanned > maxScanned {
-			found.lacks = fmt.Sprintf("More than %d name servers match, or too many begin so: the domains of the others are missing. Say more of the name.", len(servers))
+			found.lacks = fmt.Sprintf("More than %d name servers match, or too many share the prefix: the domains of the others are missing. Give a longer pattern.", len(servers))
 			return false
 		}
 		if in.pattern.matches(string(name)) {

@@ -53,9 +53,9 @@ func (r *Request) FileName() string {
 func (r *Request) Check() error {
 	switch {
 	case r.Kind == AccountStatement && (r.Registrar == "" || r.TLD != ""):
-		return refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "it is of one registrar and all TLDs: give --registrar and no --tld")
+		return refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "this report covers one registrar and all TLDs: give --registrar and no --tld")
 	case r.Kind != AccountStatement && (r.TLD == "" || r.Registrar != ""):
-		return refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "it is of one TLD and all registrars: give --tld and no --registrar")
+		return refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "this report covers one TLD and all registrars: give --tld and no --registrar")
 	}
 	return nil
 }

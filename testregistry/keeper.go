@@ -151,7 +151,7 @@ func (k *Keeper) wake(t *kept, isFresh bool) (err error) {
 	select {
 	case k.running <- struct{}{}:
 	default:
-		return refuse(registry.CodeOverloaded, "this node runs %d test registries, which is its most; one stops when it was unused for an hour", k.cfg.Most)
+		return refuse(registry.CodeOverloaded, "this node runs %d test registries, which is its limit; each stops after an hour without use", k.cfg.Most)
 	}
 	if isFresh {
 		err = errors.Join(os.RemoveAll(t.dir), os.MkdirAll(t.dir, 0o700))

@@ -72,7 +72,7 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 		e.Evidence = append(e.Evidence, strings.TrimSpace("name server "+s.GetName()+" "+strings.Join(s.GetAddresses(), " ")))
 	}
 	if !slices.Equal(f.GetWanted(), f.GetPublished()) {
-		e.Evidence = append(e.Evidence, fmt.Sprintf("the zone has at serial %d: %s", f.GetSerial(), strings.Join(f.GetPublished(), "; ")), "it is to have: "+strings.Join(f.GetWanted(), "; "))
+		e.Evidence = append(e.Evidence, fmt.Sprintf("the zone has at serial %d: %s", f.GetSerial(), strings.Join(f.GetPublished(), "; ")), "it should have: "+strings.Join(f.GetWanted(), "; "))
 		if f.GetZoneHeldAtMs() != 0 {
 			return e.Because("zone_held", "The zone "+f.GetTld()+" is held, so that the last change of "+domain+" is not published.", "cadastre zone status "+f.GetTld())
 		}

@@ -26,7 +26,7 @@ func (ca *CA) IssueFor(kind Kind, name string, request []byte, lifetime time.Dur
 	}
 	if block, _ := pem.Decode(bytes.TrimSpace(request)); block != nil {
 		if block.Type != pemCertificateRequest && block.Type != "NEW "+pemCertificateRequest {
-			return nil, fmt.Errorf("the request for %s %s is PEM of a %q", kind, name, block.Type)
+			return nil, fmt.Errorf("the request for %s %s is PEM of a %q, not of a certificate request", kind, name, block.Type)
 		}
 		request = block.Bytes
 	}

@@ -24,7 +24,7 @@ func newApprovalCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:   "approval",
-		Short: "Approve what takes a second person, and say what does",
+		Short: "Approve commands that need a second person, and choose which do",
 		Long: `Some commands can be made to wait for a second person. They print the number of their proposal and end with status 3. Whoever may send such
 a command may approve it, except its author.`,
 		Example: "  cadastre approval list --dev /tmp/cadastre\n  cadastre approval approve 7 --dev /tmp/cadastre",
@@ -46,12 +46,12 @@ func newApprovalRulesCommand(a *app, flags *connFlags) *cobra.Command {
 	var file, reason string
 	cmd := &cobra.Command{
 		Use:   "rules",
-		Short: "Show or set for what a second person is asked",
+		Short: "Show or set which commands need a second person",
 		Long: `Without -f, shows the rules of the cluster in the form of the file. An empty list, the default, asks nobody:
 
     second_person = ['unlock', 'hold', 'names', 'tld', 'lists', 'money', 'people', 'keys', 'nodes']
-    list_rows = 50      # lists: from so many labels on; more than 250 counts as 250
-    money = '1000.00'   # money: from so much on
+    list_rows = 50      # lists: this many labels or more; a value above 250 counts as 250
+    money = '1000.00'   # money: this amount or more
     lapse_days = 7      # how long a proposal waits
 
 unlock  removing server statuses             names   domain transfer, delete and set, registrar move
@@ -244,16 +244,16 @@ func newApprovalDecideCommand(a *app, flags *connFlags, approve bool) *cobra.Com
 	var reason string
 	cmd := &cobra.Command{
 		Use:     "approve NUMBER...",
-		Short:   "Have done what somebody else proposed",
-		Long:    "Approves proposals: what they say is done now, in the name of their authors, unless what they are about has changed since. What was urgent is confirmed.",
+		Short:   "Approve and run somebody else's proposals",
+		Long:    "Runs each proposed command now, in its author's name, unless its object has changed since. An urgent command has already run and is only confirmed.",
 		Example: "  cadastre approval approve 7 --dev /tmp/cadastre",
 		Args:    cobra.MinimumNArgs(1),
 	}
 	done := "Approved proposal %d."
 	if !approve {
 		done = "Refused proposal %d."
-		cmd.Use, cmd.Short = "refuse NUMBER...", "Refuse what somebody else proposed, or take back what you did"
-		cmd.Long, cmd.Example = "Refuses proposals: nothing is done. What was urgent is done already and stays; undo it yourself.", "  cadastre approval refuse 7 --dev /tmp/cadastre"
+		cmd.Use, cmd.Short = "refuse NUMBER...", "Refuse somebody else's proposals, or withdraw your own"
+		cmd.Long, cmd.Example = "Refuses proposals, so they never run. An urgent command has already run: undo it yourself.", "  cadastre approval refuse 7 --dev /tmp/cadastre"
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {

@@ -65,7 +65,7 @@ operators). The history of one object with every fact is "cadastre history".`,
 	f.StringVar(&req.Actor, "actor", "", "only what this operator, registrar or person of a registrar did")
 	f.StringVar(&req.Object, "object", "", "only changes of the objects or the case with this name, id or ROID")
 	f.StringVar(&kind, "kind", "", "only domain, host, contact, org, registrar, tld, case, or cluster")
-	f.Uint32Var(&req.Limit, "limit", 100, "the latest so many, at most 10000")
+	f.Uint32Var(&req.Limit, "limit", 100, "how many of the latest changes to show, at most 10000")
 	return cmd
 }
 

@@ -261,7 +261,7 @@ func TestStoryBackupUnderLoadAndRestore(t *testing.T) {
 
 	o.loseData("n1", "n2", "n3")
 	restored := o.must("restore", "--new-cluster", "--from", file, "--config", o.node("n1").Config)
-	requireLines(t, "restore", restored, "No members any more: n2, n3")
+	requireLines(t, "restore", restored, "No longer members: n2, n3")
 	requireLines(t, "verify", o.must("node", "verify", "--config", o.node("n1").Config), "The data is sound", "voters n1")
 	o.start("n1")
 	o.waitVoters("n1", 1)
@@ -365,7 +365,7 @@ func restoreElsewhere(t *testing.T, o *offlineCluster, file string) {
 			t.Fatal(err)
 		}
 	}
-	requireLines(t, "restore elsewhere", o.must("restore", "--new-cluster", "--from", file, "--config", config), "No members any more: n1, n3")
+	requireLines(t, "restore elsewhere", o.must("restore", "--new-cluster", "--from", file, "--config", config), "No longer members: n1, n3")
 	cfg, err := loadConfig(config)
 	if err != nil {
 		t.Fatal(err)
@@ -422,7 +422,7 @@ func TestStoryRecoverAfterTheLossOfTheMajority(t *testing.T) {
 	if first["recovered"] != false || fmt.Sprint(first) != fmt.Sprint(second) || fmt.Sprint(first["voters"]) != "[n1 n2 n3]" {
 		t.Errorf("looking twice: %v and %v", first, second)
 	}
-	requireLines(t, "recover", o.must("cluster", "recover", "--config", config, "--yes"), "Node n1 is the only member now", "No members any more: n2, n3")
+	requireLines(t, "recover", o.must("cluster", "recover", "--config", config, "--yes"), "Node n1 is the only member now", "No longer members: n2, n3")
 	o.start("n1")
 	o.waitVoters("n1", 1)
 	o.requireDomains("n1", names)

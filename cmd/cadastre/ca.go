@@ -72,7 +72,7 @@ func newCAIssueCommand(a *app, k issueKind) *cobra.Command {
 		hosts             []string
 		lifetime          time.Duration
 	)
-	again := "Issuing again for the same name renews it; a node's keeps its hosts if --host names no others."
+	again := "Issue again for the same name to renew it. A node's certificate keeps its hosts unless you give --host."
 	if k.kind == identity.KindRequester {
 		again = "A new certificate needs a new grant: cadastre disclosure grant."
 	}

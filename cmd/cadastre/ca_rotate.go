@@ -185,7 +185,7 @@ func (r *rotation) finish(ctx context.Context) error {
 	if err := present.DropOld(r.dir); err != nil {
 		return err
 	}
-	return r.result("The old authority is worth nothing any more.")
+	return r.result("The old authority is no longer trusted.")
 }
 
 func (r *rotation) status(ctx context.Context) (*clusterpb.TrustResponse, error) {
@@ -223,7 +223,7 @@ func (r *rotation) trust(ctx context.Context, authorities []*x509.Certificate) e
 			}
 		}
 		if pause.For(ctx, rotatePoll) != nil {
-			return fmt.Errorf("node %s does not follow yet; run this again (%w)", waiting, errors.Join(err, context.Cause(ctx)))
+			return fmt.Errorf("node %s has not confirmed the list of trusted authorities yet; run this again (%w)", waiting, errors.Join(err, context.Cause(ctx)))
 		}
 	}
 }

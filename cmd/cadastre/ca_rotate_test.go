@@ -129,7 +129,7 @@ func TestRevokedOperator(t *testing.T) {
 	if code, out := do(bob, "cluster", "members"); code != exitOK {
 		t.Fatal(out)
 	}
-	if code, out := do(bob, "operator", "revoke", "bob"); code != exitError || !strings.Contains(out, "would revoke the certificate that asks") {
+	if code, out := do(bob, "operator", "revoke", "bob"); code != exitError || !strings.Contains(out, "would revoke the certificate you are using") {
 		t.Errorf("bob locks himself out: %d %s", code, out)
 	}
 	c.MustCLI("operator", "revoke", "bob", "--reason", "left the company")

@@ -25,8 +25,8 @@ func newCaseCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "case",
 		Short: "Act on names for a dispute, an order or a report, and undo it when that ends",
-		Long: `A case lays locks, a hold or other name servers over its names. What their registrars set stays below, and shows again when the case
-closes. Of several cases about a name each keeps what it laid until it closes itself.`,
+		Long: `A case locks, holds or redirects its names. The registrars' own settings are kept and apply again when the case closes.
+If several cases cover a name, the measures of each last until that case closes.`,
 		Example: "  cadastre case open D2027-0001 --type udrp --name example.example --reason 'complaint received' --dev /tmp/cadastre\n  cadastre case act D2027-0001 lock --reason 'complaint received' --dev /tmp/cadastre",
 	}
 	flags.register(cmd)
@@ -50,7 +50,7 @@ func newCaseOpenCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "open ID --type TYPE --name NAME --reason TEXT",
 		Short: "Open a case, or add names to an open one",
-		Long: `Opens a case about names: --name for a few, -f for a file with one on each line. Names that nobody has are reserved until the case
+		Long: `Opens a case about names: --name for a few, -f for a file with one on each line. Unregistered names are reserved until the case
 closes. With a case that is open already, adds further names; --type is not needed then. --secret sends registrars no messages.`,
 		Example: "  cadastre case open 4-O-17 --type court -f botnet.txt --review 2027-06-01 --secret --reason 'order of 3 March' --dev /tmp/cadastre",
 		Args:    cobra.ExactArgs(1),
@@ -195,7 +195,7 @@ func newCaseListCommand(a *app, flags *connFlags) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:     "list",
-		Short:   "List the open cases, those to be looked at first",
+		Short:   "List the open cases, those due for review first",
 		Long:    "Lists the open cases: first those whose day of review has come, then the others by that day. With --all also the closed ones.",
 		Example: "  cadastre case list --dev /tmp/cadastre",
 		Args:    cobra.NoArgs,
@@ -278,7 +278,7 @@ func newCaseActCommand(a *app, flags *connFlags) *cobra.Command {
 		Short: "Do something for all names of a case",
 		Long: `lock      nobody but the registry changes, deletes or transfers the names
 hold      the names leave the zone
-redirect  the names point to --ns, with --ds or without DS records; no hold counts beside it
+redirect  the names point to --ns, with --ds or without DS records; this overrides any hold
 renew     the names get a further year, which their registrars pay, once in a case`,
 		Example:   "  cadastre case act 4-O-17 redirect --ns ns1.sinkhole.org,ns2.sinkhole.org --reason 'order of 3 March' --dev /tmp/cadastre",
 		Args:      cobra.ExactArgs(2),
@@ -358,8 +358,8 @@ func newCaseCloseCommand(a *app, flags *connFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:     "close ID",
-		Short:   "Close a case: what it laid over its names goes",
-		Long:    "Closes a case. Its names are again as their registrars have them, but for what other cases hold and what \"cadastre domain\" did.",
+		Short:   "Close a case and lift its locks, hold and redirect",
+		Long:    "Closes a case. Its names return to their registrars' settings. Other cases and changes made with \"cadastre domain\" stay in effect.",
 		Example: "  cadastre case close D2027-0001 --reason 'complaint denied' --dev /tmp/cadastre",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -14,10 +14,10 @@ import (
 func newClockConfirmCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "confirm",
-		Short: "Have registry time follow the clock of the node that leads",
+		Short: "Confirm the leader's clock, so that registry time follows it",
 		Long: `When the cluster cannot tell whether the leader's clock is right, the leader's log names this
-command, with which you say that it is. Registry time moves forward to that clock at once, for good. If it is ahead
-of the clock, it goes on at half the pace until both agree.
+command. Run it to confirm that the clock is right. Registry time jumps forward to that clock; this cannot be undone.
+If registry time is ahead of the clock, it runs at half speed until both agree.
 
 Check the leader's clock first: everything that falls due by its time happens at once.`,
 		Example: "  cadastre clock confirm --dev /tmp/cadastre",

@@ -81,10 +81,10 @@ func newClusterRaiseLevelCommand(a *app) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "raise-level",
-		Short: "Let the cluster use what every node's program supports",
+		Short: "Raise the feature level after all nodes are upgraded",
 		Long: `Raises the feature level, to the highest that the program of the answering node supports
 unless --to says otherwise. Every member must answer and support it. There is no way back: from
-then on a program that supports less neither starts on the data nor joins.`,
+then on a version that lacks this level can neither start on the data nor join.`,
 		Example: "  cadastre cluster raise-level --dev /tmp/cadastre --reason 'all nodes upgraded'",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -21,7 +21,7 @@ func newClusterMembersCommand(a *app) *cobra.Command {
 		Use:   "members",
 		Short: "List the nodes of the cluster",
 		Long: `Lists the nodes as the state, the Raft configuration, gossip and the nodes themselves know
-them. It needs no leader. With --local only the node asked is asked.`,
+them. It needs no leader. With --local, the node you connect to answers without asking the others.`,
 		Example: "  cadastre cluster members --dev /tmp/cadastre\n  cadastre cluster members --dev /tmp/cadastre --node n2 --local",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -35,7 +35,7 @@ them. It needs no leader. With --local only the node asked is asked.`,
 		},
 	}
 	flags.register(cmd)
-	cmd.Flags().BoolVar(&local, "local", false, "ask only this node, of its own knowledge")
+	cmd.Flags().BoolVar(&local, "local", false, "show only what this node knows, without asking the others")
 	return cmd
 }
 

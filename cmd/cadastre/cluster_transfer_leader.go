@@ -33,6 +33,6 @@ func newClusterTransferLeaderCommand(a *app) *cobra.Command {
 		},
 	}
 	flags.register(cmd)
-	cmd.Flags().StringVar(&reason, "reason", "", "why; with it the audit log keeps the handover")
+	cmd.Flags().StringVar(&reason, "reason", "", "why; if given, the handover is recorded in the audit log")
 	return cmd
 }

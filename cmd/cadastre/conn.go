@@ -41,7 +41,7 @@ func (f *connFlags) register(cmd *cobra.Command) {
 	flags.StringVar(&f.ca, "ca", "", "the cluster's CA certificate, PEM; CADASTRE_CA")
 	flags.StringVar(&f.cert, "cert", "", "your operator certificate, PEM; CADASTRE_CERT")
 	flags.StringVar(&f.key, "key", "", "your operator key, PEM; CADASTRE_KEY")
-	flags.BoolVar(&f.urgent, "urgent", false, "do a hold, a revocation, or work on keys and nodes at once, though it takes a second person, who confirms it later")
+	flags.BoolVar(&f.urgent, "urgent", false, "run a hold, a revocation, or a key or node command without waiting for a second person, who confirms it later")
 }
 
 // resolve returns the addresses to try and the files to use.

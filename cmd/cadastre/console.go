@@ -60,7 +60,7 @@ certificate with that person's roles: give it to nobody else. Then add a passkey
 			})
 		},
 	}
-	cmd.Flags().StringVar(&person, "person", "", "with --dev: who logs in, of \"people\" in dev.json (default: the operator)")
+	cmd.Flags().StringVar(&person, "person", "", "with --dev: who logs in, a name from \"people\" in dev.json (default: the operator)")
 	cmd.Flags().StringVar(&baseURL, "base-url", "", "where the console is (default: console.base_url of the node that is asked)")
 	return cmd
 }

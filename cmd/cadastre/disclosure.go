@@ -42,9 +42,9 @@ func newDisclosureGrantCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "grant REQUESTER",
 		Short: "Let a requester see personal data",
-		Long: `Lets a requester see the contacts of domains whole, for so many days: whoever has the certificate, which "cadastre ca
-requester" makes, or whom an OpenID provider identifies that the nodes trust ([[rdap.openid]] in their configuration), by its
-subject or by an e-mail address that the provider has verified.`,
+		Long: `Lets a requester see the full contacts of domains for --days days. The requester is identified by a certificate from
+"cadastre ca requester", or by an OpenID provider that the nodes trust ([[rdap.openid]] in their configuration). With OpenID,
+give the requester's subject or an e-mail address that the provider has verified.`,
 		Example: `  cadastre disclosure grant police --requester-cert police/police.crt --purpose 'case 2027-113' --days 30 --dev /tmp/cadastre
   cadastre disclosure grant court --openid-issuer https://idp.example --openid-email clerk@court.example --purpose 'case 7' --dev /tmp/cadastre`,
 		Args: cobra.ExactArgs(1),
@@ -239,6 +239,6 @@ on record before it is given, so that one that was cut off may be there too.`,
 		},
 	}
 	cmd.Flags().StringVar(&request.GrantId, "grant", "", "only of this grant")
-	cmd.Flags().Uint64Var(&request.Before, "before", 0, "only those before the number")
+	cmd.Flags().Uint64Var(&request.Before, "before", 0, "only entries before this entry number")
 	return cmd
 }

@@ -206,7 +206,7 @@ func serverCheckups(tld string, server *fsmpb.ApexServer, resolver string) (chec
 				return nil
 			}
 		}
-		return finding(health.Now, tld, "its name server "+server.GetName()+" has no address", "give it one where its domain is, or another name server to the TLD (cadastre tld apply)")
+		return finding(health.Now, tld, "its name server "+server.GetName()+" has no address", "add an A or AAAA record in its own zone, or give the TLD another name server (cadastre tld apply)")
 	}}
 }
 

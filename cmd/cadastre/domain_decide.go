@@ -18,9 +18,9 @@ func newDomainTransferCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "transfer NAME --to REGISTRAR",
 		Short: "Give a domain to another registrar at once",
-		Long: `Gives a domain to another registrar, whatever its state and past all locks, which stay. It costs
-nothing and adds nothing to the term; grace periods run on, and give what they refund to whoever
-paid. Variants of the name and the hosts below it go along, a running transfer ends, and the
+		Long: `Gives a domain to another registrar, whatever its state and locks; the locks stay. It costs
+nothing and adds nothing to the term. Grace periods continue, and any refund goes to the registrar
+that paid. Variants of the name and the hosts below it go along, a running transfer ends, and the
 authorisation information is void. Contacts stay or are copied, as the TLD's policy has it; with
 --registrant, a contact of the new registrar takes the place of all of them.`,
 		Example: "  cadastre domain transfer example.example --to reg-b --reason 'decision of the panel' --case-type udrp --case-id D2027-0001 --dev /tmp/cadastre",
@@ -48,8 +48,8 @@ func newDomainDeleteCommand(a *app, flags *connFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "delete NAME",
-		Short: "Delete a domain as its registrar would, past all locks",
-		Long: `Deletes a domain as its registrar would, with the refunds of its grace periods, and past all locks.
+		Short: "Delete a domain as its registrar would, overriding all locks",
+		Long: `Deletes a domain as its registrar would, with the refunds of its grace periods. It overrides all locks.
 Its registrar can restore it while the redemption period runs; serverUpdateProhibited keeps it
 from that (cadastre domain status NAME --add serverUpdateProhibited). With --now the name is free
 within seconds and cannot be restored. Hosts below it that other domains use live on under the
@@ -81,8 +81,8 @@ func newDomainSetCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "set NAME",
 		Short: "Replace the registrant, name servers or DS records of a domain",
-		Long: `Replaces what a domain names, past all locks. Each flag replaces all that is there of its kind; an
-empty one, such as --ds '', removes it. The registrant is a contact of the domain's registrar. Name
+		Long: `Changes a domain, overriding all locks. Each flag replaces all current values of its kind; an
+empty one, such as --ds '', removes them. The registrant is a contact of the domain's registrar. Name
 servers outside the TLDs of this registry need no host object: it is made.`,
 		Example: "  cadastre domain set example.example --ns ns1.provider.net,ns2.provider.net --ds '' --reason 'court order' --dev /tmp/cadastre",
 		Args:    cobra.ExactArgs(1),

@@ -59,7 +59,7 @@ other locks. Two people of its registrar can lift it too, each with the same com
 			})
 		},
 	}
-	cmd.Flags().StringVar(&span, "for", "", "after which time the lock comes back, such as 2h or 1d (default: never)")
+	cmd.Flags().StringVar(&span, "for", "", "how long until the lock comes back, such as 2h or 1d (default: never)")
 	cmd.Flags().StringVar(&why.reason, "reason", "", "why; the registrar is told")
 	return cmd
 }

@@ -155,7 +155,7 @@ func fitsDS(answer *dns.Msg, ds []string) string {
 			return ""
 		}
 	}
-	return fmt.Sprintf("has the keys %s, of which none is meant by a DS record (%s) and signs them", strings.Join(tags, ", "), strings.Join(ds, "; "))
+	return fmt.Sprintf("has the keys %s, but none both matches a DS record (%s) and signs the DNSKEY set", strings.Join(tags, ", "), strings.Join(ds, "; "))
 }
 
 // ask asks a server for what it has itself.

@@ -70,7 +70,7 @@ type serverAnswer struct {
 func judgeOutside(e *why.Explanation, o *outside) {
 	if o.registryError != "" {
 		e.Evidence = append(e.Evidence, fmt.Sprintf("node %s: %s", o.node, o.registryError))
-		e.Because("not_served", "The zone has "+e.Domain+", but a node does not answer so.", "cadastre status")
+		e.Because("not_served", "The zone has "+e.Domain+", but a node does not serve its delegation.", "cadastre status")
 		return
 	}
 	good, broken := 0, 0

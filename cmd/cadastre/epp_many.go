@@ -31,7 +31,7 @@ that are done are passed over, those that were refused are tried again.`
 
 func (m *eppMany) register(f *pflag.FlagSet) {
 	f.StringVarP(&m.file, "file", "f", "", "file with the names of many domains, - for standard input")
-	f.StringVar(&m.results, "results", "", "with -f: file for the results, and what is done already")
+	f.StringVar(&m.results, "results", "", "with -f: file for the results; a rerun skips the names that it lists as done")
 	f.BoolVar(&m.yes, "yes", false, "with -f: do not ask")
 	f.BoolVar(&m.dryRun, "dry-run", false, "with -f: show what would be done, and end")
 }
@@ -48,7 +48,7 @@ func (m *eppMany) args(cmd *cobra.Command, args []string) error {
 	case len(args) > 0:
 		return &usageError{"give a name or -f, not both"}
 	case m.results == "" && !m.dryRun:
-		return &usageError{"--results is missing: the file that tells what is done"}
+		return &usageError{"--results is missing: name a file to record the result for each domain"}
 	case m.file == "-" && !m.yes && !m.dryRun:
 		return &usageError{"--yes is missing: the names come from standard input, so that nobody can be asked"}
 	default:

@@ -44,7 +44,7 @@ func newEPPCreateOrgCommand(a *app, flags *eppFlags) *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.StringSliceVar(&roles, "role", nil, "registrar, reseller, privacyproxy or dns-operator (repeatable)")
-	f.StringVar(&parent, "parent", "", "id of the organisation above")
+	f.StringVar(&parent, "parent", "", "id of the parent organisation")
 	f.StringVar(&postalType, "type", eppxml.PostalInt, "form of the name: int (ASCII) or loc")
 	f.StringVar(&name, "name", "", "name")
 	f.StringVar(&email, "email", "", "e-mail address")

@@ -9,7 +9,7 @@ import (
 func newEPPPollCommand(a *app, flags *eppFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "poll", Short: "Read the first message of the queue",
-		Long: `Shows the first message that waits for you: what others or time did to your objects. It stays first
+		Long: `Shows the first message that waits for you: a change to your objects by others or by the registry. It stays first
 until you acknowledge it with its number.`,
 		Example: `  cadastre epp --dev /tmp/cadastre poll
   cadastre epp --dev /tmp/cadastre poll ack 1`,

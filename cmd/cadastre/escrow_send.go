@@ -50,7 +50,7 @@ attempt fails or --wait is over; the cluster goes on trying.`,
 	}
 	flags.register(cmd)
 	cmd.Flags().StringVar(&date, "date", "", "the day of the deposit, such as 2027-03-01")
-	cmd.Flags().StringVar(&send.To, "to", "", "only for the recipient with this address, also on a day that is not its own")
+	cmd.Flags().StringVar(&send.To, "to", "", "only for the recipient with this address, even if it is not scheduled for that day")
 	cmd.Flags().BoolVar(&send.Full, "full", false, "a full deposit in the place of a differential one")
 	cmd.Flags().BoolVar(&send.GiveUp, "give-up", false, "stop trying an open deposit, which ends its alarms")
 	cmd.Flags().DurationVar(&wait, "wait", 10*time.Minute, "how long to wait for the outcome; 0: not at all")
@@ -68,7 +68,7 @@ func (a *app) awaitDeposits(cmd *cobra.Command, flags *connFlags, send *fsmpb.Es
 			recipients, err = readEscrowStatus(ctx, client, &clusterpb.EscrowStatusRequest{Tld: send.GetTld(), DayMs: send.GetDayMs()})
 			return err
 		}); err != nil {
-			return fmt.Errorf("the order stands, but its outcome is not known (cadastre escrow status %s): %w", send.GetTld(), err)
+			return fmt.Errorf("the request was accepted, but its outcome is not known (cadastre escrow status %s): %w", send.GetTld(), err)
 		}
 		recipients = slices.DeleteFunc(recipients, func(r escrowRecipient) bool {
 			return len(r.Deposits) == 0 || send.GetTo() != "" && r.To != send.GetTo()

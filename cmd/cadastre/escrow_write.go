@@ -38,7 +38,7 @@ func newEscrowWriteCommand(a *app) *cobra.Command {
 		Long: `Writes a deposit into a folder, under the name that ICANN's contracts give it. It holds what is there now or, with --date, what was there at the
 midnight (UTC) with which that day began; every node writes the same octets. Types: full; diff, what changed since the midnight before; thin, names and
 registrars alone, as for ICANN's bulk access. The file is compressed and encrypted for the recipient (.ryde), with a signature beside it (.sig).
-Registrars without a number of IANA are left out with their names, unless --all-registrars is given.
+Registrars without an IANA number and their domains are left out, unless --all-registrars is given.
 --pgp-key, --part-mb and --all-registrars default to those of the policy's first [[escrow]] for such deposits. Without --sign-key the node
 signs, with its escrow.pgp_key_file.`,
 		Example: "  cadastre escrow write example --dev /tmp/cadastre --out /tmp --plain --all-registrars\n  cadastre escrow write example --date 2027-03-01 --type diff --out /srv/escrow --pgp-key agent.asc --sign-key registry.asc",
@@ -63,14 +63,14 @@ signs, with its escrow.pgp_key_file.`,
 		},
 	}
 	flags.register(cmd)
-	cmd.Flags().StringVar(&w.date, "date", "", "the day with whose beginning the deposit ends, such as 2027-03-01 (default: now)")
+	cmd.Flags().StringVar(&w.date, "date", "", "deposit the data as of 00:00 UTC on this day, such as 2027-03-01 (default: now)")
 	cmd.Flags().StringVar(&w.request.Type, "type", string(escrow.Full), "full, diff or thin")
 	cmd.Flags().StringVar(&w.dir, "out", ".", "the folder for the file")
 	cmd.Flags().BoolVar(&w.plain, "plain", false, "write the XML alone, neither packed nor encrypted")
 	cmd.Flags().StringVar(&w.to, "pgp-key", "", "file with the OpenPGP key of the recipient, such as the escrow agent")
 	cmd.Flags().StringVar(&w.by, "sign-key", "", "file with the private OpenPGP key of the registry")
 	cmd.Flags().StringVar(&w.request.Registrar, "registrar", "", "only the names of this registrar, with what they use")
-	cmd.Flags().BoolVar(&w.request.AllRegistrars, "all-registrars", false, "also registrars without a number of IANA, with their names")
+	cmd.Flags().BoolVar(&w.request.AllRegistrars, "all-registrars", false, "include registrars without an IANA number, and their domains")
 	cmd.Flags().Uint32Var(&w.request.PartMb, "part-mb", 0, "split the packed file into parts of so many million octets; 0: never")
 	cmd.Flags().Uint32Var(&w.request.Resend, "resend", 0, "how often this deposit was sent before: the R in its name")
 	return cmd
@@ -85,7 +85,7 @@ func (w *depositWrite) check(tld string) (err error) {
 		return err
 	}
 	if w.plain && (w.to != "" || w.by != "" || w.request.GetPartMb() != 0) {
-		return &usageError{"--plain goes without --pgp-key, --sign-key and --part-mb"}
+		return &usageError{"--plain cannot be combined with --pgp-key, --sign-key or --part-mb"}
 	}
 	if w.request.GetResend() > policy.MaxResend {
 		return &usageError{fmt.Sprintf("--resend is at most %d (RFC 8909)", policy.MaxResend)}
@@ -149,7 +149,7 @@ func (d *writtenDeposit) text() string {
 		text += fmt.Sprintf("It is the first of %d parts.\n", d.Parts)
 	}
 	if d.Omitted > 0 {
-		text += fmt.Sprintf("Left out %d names of registrars without a number of IANA; --all-registrars takes them in.\n", d.Omitted)
+		text += fmt.Sprintf("Left out %d names of registrars without an IANA number; --all-registrars includes them.\n", d.Omitted)
 	}
 	return text
 }

@@ -18,9 +18,9 @@ func newFreezeCommand(a *app) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "freeze on|off --tld TLD",
-		Short: "Stop what registrars change, and let it go on",
+		Short: "Freeze or unfreeze changes by registrars",
 		Long: `While a TLD is frozen, or with --all everything, registrars' changes are answered with 2400 (try again later), and what falls due waits:
-expiry, purges, transfers. Reading, messages and the name service go on, and so do operators.`,
+expiry, purges, transfers. Queries, poll messages, DNS and operators' commands still work.`,
 		Example:   "  cadastre freeze on --tld example --reason 'stolen credentials' --dev /tmp/cadastre\n  cadastre freeze off --tld example --reason 'over' --dev /tmp/cadastre",
 		Args:      cobra.ExactArgs(1),
 		ValidArgs: []string{"on", "off"},

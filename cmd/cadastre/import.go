@@ -249,7 +249,7 @@ func callImport(ctx context.Context, client *admin, request *clusterpb.ZoneImpor
 			return response, nil
 		}
 		if err == nil {
-			return nil, errors.New("the node answers with another number of results")
+			return nil, errors.New("the node returned the wrong number of results")
 		}
 		err = plainError(err)
 		refused, isRefusal := errors.AsType[*registry.Error](err)

@@ -16,7 +16,7 @@ The headings are the names of facts in "cadastre show --json"; * marks those tha
               max_sig_life_seconds grace ("auto-renew until 2027-03-01") deletion_phase phase_ends_at
               transfer ("pending, LOSING to GAINING") transfer_requested_at transfer_act_at
               transfer_expires_at expiry_grace_ends_at has_registry_lock
-  hosts       name* addresses ttl_a ttl_aaaa; those that domains only name are made by themselves
+  hosts       name* addresses ttl_a ttl_aaaa; hosts that appear only in domains are created automatically
   contacts    id* email* voice voice_extension fax fax_extension disclosed not_disclosed transfer...,
               and with _int or _loc: name* organization street city* state_province postal_code
               country_code*, or address for the last five
@@ -62,6 +62,6 @@ func newImportCSVCommand(a *app, flags *connFlags) *cobra.Command {
 	f.StringVar(&source.Contacts, "contacts", "", "the table of contacts, with all that the domains name")
 	f.StringVar(&source.Hosts, "hosts", "", "the table of hosts")
 	f.StringVar(&source.Registrars, "registrars", "", "the table of registrars, or their ids under the headings old,new")
-	f.StringVar(&source.Map, "map", "", "file that says what the tables call things")
+	f.StringVar(&source.Map, "map", "", "TOML file that maps the tables' headings and values to Cadastre's")
 	return cmd
 }

@@ -40,7 +40,7 @@ type objectImport struct {
 func (o *objectImport) register(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.BoolVar(&o.dryRun, "dry-run", false, "show what was found and what will not fit, and change nothing")
-	f.StringVar(&o.zone, "compare-zone", "", "the last zone file of the other registry: name each record that differs, TTLs and signatures aside, and go on beyond its serial")
+	f.StringVar(&o.zone, "compare-zone", "", "the old registry's last zone file: list the records that differ (ignoring TTLs and signatures) and continue above its serial")
 	f.StringVar(&o.reason, "reason", "import", "what the history gives as the reason")
 	f.StringVar(&o.report, "report", "", "where all findings are listed (default: FILE.skipped)")
 }

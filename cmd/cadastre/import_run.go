@@ -161,7 +161,7 @@ func (s *importSummary) isWhole() bool { return s.Refused+s.Incomplete+s.NotImpo
 func (r *importRun) text(c *zone.Contents) string {
 	var b strings.Builder
 	s := r.summary(c)
-	fmt.Fprintf(&b, "Imported %s: %d delegations in %d records. %d objects were created, %d were there or completed, %d were refused, %d lack something; %d names of the file are no delegations.\n",
+	fmt.Fprintf(&b, "Imported %s: %d delegations in %d records. %d objects were created, %d were there or completed, %d were refused, %d are incomplete; %d names in the file are not delegations.\n",
 		s.TLD, s.Delegations, s.Records, s.Created, s.Present, s.Refused, s.Incomplete, s.NotImported)
 	b.WriteString(r.advice)
 	for _, line := range r.report.first {

@@ -24,7 +24,7 @@ func raiseSerial(ctx context.Context, client *admin, c *zone.Contents, reason st
 			c.Serial, c.Serial, c.TLD), nil
 	}
 	if err != nil {
-		return "", fmt.Errorf("have the serials of %s go on beyond %d: %w", c.TLD, c.Serial, err)
+		return "", fmt.Errorf("raise the serial of %s above %d: %w", c.TLD, c.Serial, err)
 	}
 	return "", nil
 }

@@ -186,7 +186,7 @@ func newKeyRollCommand(a *app, flags *connFlags) *cobra.Command {
 		Short: "Replace a key, or all keys by those of another algorithm",
 		Long: `Makes the successor of a key and starts the rollover, which then goes on by itself (RFC 7583): a ZSK is
 published before it signs; a KSK or CSK waits for the parent's DS record; another algorithm signs all of the zone before
-its keys are published. --dry-run only says when what would happen. --emergency waits for no cache: resolvers may fail
+its keys are published. --dry-run only prints the timeline. --emergency waits for no cache: resolvers may fail
 for as long as they keep what the old key signed. It also replaces keys whose private halves are gone: the new ones sign all
 of the zone alone, and resolvers that validate fail until the parent has the new DS record.`,
 		Example: "  cadastre key roll example --dry-run --dev /tmp/cadastre\n  cadastre key roll example --algorithm 15 --dev /tmp/cadastre",
@@ -259,7 +259,7 @@ func newKeyDSSeenCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:   "ds-seen TLD TAG",
 		Short: "Say that the parent has the DS record of a key",
 		Long: `Says that every server of the parent has the DS record of the key, named by tag or id. A rollover that waits for it goes on once the
-old DS record has left caches. It takes "cadastre key ds-gone" back. Said of an active key, it has the key's successor wait for the parent anew.`,
+old DS record has left caches. It undoes "cadastre key ds-gone". For an active key, it makes the key's successor wait for the parent again.`,
 		Example: "  cadastre key ds-seen example 12345 --dev /tmp/cadastre",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -15,8 +15,8 @@ import (
 
 const keyImportHelp = `Reads BIND's key files, so that the zone is signed with the keys that it had and the DS record at the
 parent stays. Name a key by its .key or .private file; the others beside it are found. The keys that sign
-are a KSK and a ZSK, or a CSK, of algorithm 8, 13 or 15; "signing.layout" of the policy follows. By the times
-in the files, a key that does not sign yet or any more is only published, and a deleted one is left out.
+are a KSK and a ZSK, or a CSK, of algorithm 8, 13 or 15; "signing.layout" of the policy follows. The timing
+fields in the files apply: a key that is not active is only published, and a deleted one is left out.
 The voters keep the private halves sealed, also where they have a token. Importing a key again brings back
 a private half that was lost.
 
@@ -68,7 +68,7 @@ func readKeyFiles(a *app, tld registry.DomainName, paths []string, isPublic bool
 		keys, unused, err = bindkey.ReadPairs(tld, paths, time.Now())
 	}
 	for _, name := range unused {
-		a.say("%s is left out: by its times it is not in the zone.\n", name)
+		a.say("%s is left out: its timing fields say that it is not in the zone.\n", name)
 	}
 	for _, k := range keys {
 		pairs = append(pairs, &clusterpb.KeyPair{IsEntryPoint: k.IsEntryPoint, Algorithm: uint32(k.Algorithm), PublicKey: k.Public, PrivateKey: k.Private})

@@ -57,7 +57,7 @@ func (m *maintenanceFlags) register(cmd *cobra.Command) {
 	f.StringVar(&m.detail, "detail", "", "address of a page about it")
 	f.BoolVar(&m.reconnect, "reconnect", false, "registrars must connect anew afterwards")
 	f.BoolVar(&m.changePrograms, "change-programs", false, "registrars must change their programs")
-	f.DurationVar(&m.courtesy, "courtesy", 24*time.Hour, "remind registrars so long before the start, in whole hours; 0: not")
+	f.DurationVar(&m.courtesy, "courtesy", 24*time.Hour, "remind registrars this long before the start, in whole hours; 0: no reminder")
 	f.StringVar(&m.reason, "reason", "", "why; kept in the history")
 }
 

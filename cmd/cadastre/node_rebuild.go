@@ -157,9 +157,9 @@ func (r *rebuild) explain(found *rebuildFindings) string {
 	lines := []string{
 		fmt.Sprintf("Node %s is to be rebuilt as a %s, from the nearest of %s. %s leads; %d of the %d other voters answer.",
 			r.cfg.NodeID, r.journal.Role, strings.Join(found.sources, ", "), found.leader, found.answer, found.voters),
-		fmt.Sprintf("  1. %s the cluster removes it: what it promised on its old disk binds nobody any more", marks(node.RebuildRemoved)),
+		fmt.Sprintf("  1. %s the cluster removes it, so that its old votes and log no longer count", marks(node.RebuildRemoved)),
 		fmt.Sprintf("  2. %s the cluster makes a token for it", marks(node.RebuildInvited)),
-		fmt.Sprintf("  3. %s its state and log in %s go to %s in there", marks(node.RebuildAside), r.cfg.DataDir, r.journal.Aside),
+		fmt.Sprintf("  3. %s its state and log in %s are moved to the subfolder %s", marks(node.RebuildAside), r.cfg.DataDir, r.journal.Aside),
 		fmt.Sprintf("  4. %s it joins under its id and fetches the state; what arrives is checked against its hash", marks(node.RebuildFetched)),
 		fmt.Sprintf("  5. %s the new state is read back from the disk and verified row by row", marks(node.RebuildVerified)),
 		fmt.Sprintf("  6. %s %s is removed", marks("end"), r.journal.Aside),

@@ -126,7 +126,7 @@ func (a *app) recoverCluster(ctx context.Context, cfg *node.Config, configPath s
 		document["recovered"] = false
 		return a.result(document, heldText(cfg, held)+fmt.Sprintf(`
 Nothing was changed. Run this on every survivor; the highest last term, then the highest last
-index, has the most. There, with --yes, this node becomes the only one, and the %d entries of its
+index, marks the best one. With --yes, this node becomes the only one, and the %d entries of its
 log after the applied index become committed, whether the cluster had committed them or not.`, held.BeyondState()))
 	}
 	held, report, err := node.Recover(ctx, cfg, a.stderr)
@@ -144,16 +144,16 @@ log after the applied index become committed, whether the cluster had committed 
 func soleText(cfg *node.Config, r *node.SoleReport) string {
 	text := ""
 	if len(r.Removed) > 0 {
-		text += fmt.Sprintf("No members any more: %s. Each empties its data folder and joins again with a new token.\n", strings.Join(r.Removed, ", "))
+		text += fmt.Sprintf("No longer members: %s. On each, empty the data folder and join again with a new token.\n", strings.Join(r.Removed, ", "))
 	}
 	if r.Trusted > 0 {
-		text += fmt.Sprintf("The state trusted other certificate authorities than those of %s, which count now.\n", cfg.TLS.CA)
+		text += fmt.Sprintf("The cluster now trusts the certificate authorities in %s, which differ from those it trusted before.\n", cfg.TLS.CA)
 	}
 	if r.Trusted > 1 {
-		text += "One of them is that before the last rotation: if you had finished it, run `cadastre ca rotate --finish` again.\n"
+		text += "One of them predates the last rotation: if you had finished that rotation, run `cadastre ca rotate --finish` again.\n"
 	}
 	if len(r.MissingKeys) > 0 {
-		text += fmt.Sprintf("Keys of zones that are not here: %s. Put the saved folder keys back as %s before the start, or these zones are not published.\n",
+		text += fmt.Sprintf("Keys of zones that are not here: %s. Restore your copy of the keys folder to %s before you start the node, or these zones are not published.\n",
 			strings.Join(r.MissingKeys, ", "), cfg.KeysDir())
 	}
 	return text

@@ -32,8 +32,8 @@ func newOperatorRevokeCommand(a *app) *cobra.Command {
 		Use:   "revoke NAME",
 		Short: "Revoke an operator's certificates",
 		Long: `Revokes all certificates that were issued for the operator so far, or the one with the SHA-256
-fingerprint given. Every node refuses calls with them from then on, also over connections that
-stand. A certificate that is issued afterwards admits again.`,
+fingerprint given. Every node refuses calls with them from then on, even on open
+connections. A certificate issued afterwards is accepted.`,
 		Example: "  cadastre operator revoke bob --dev /tmp/cadastre --reason 'left the company'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -23,12 +23,12 @@ func newPersonCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "person",
 		Short: "Give people roles",
-		Long: `Whoever holds an operator's certificate may do everything, until people have roles. All staff read;
-viewer      does only that
+		Long: `Whoever holds an operator's certificate may do everything, until people have roles. Every staff role may read.
+viewer      only reads
 support     sets statuses, and transfers, deletes and changes domains
 policy      makes the rules: TLDs, lists, tokens, launches, registrars
-finance     has the money: deposits and credit
-keeper      has people, keys, nodes, the clock, and all else
+finance     manages deposits and credit
+keeper      manages people, keys, nodes, the clock, and everything else
 A person can have several. People of a registrar are technical (names and messages), billing (money) or manager (both, and its people).`,
 		Example: "  cadastre person set ann --role keeper --dev /tmp/cadastre\n  cadastre person set --others --role viewer --dev /tmp/cadastre",
 	}
@@ -46,7 +46,7 @@ func newPersonSetCommand(a *app, flags *connFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "set NAME --role ROLE",
-		Short: "Give somebody roles, in the place of those that there were",
+		Short: "Set a person's roles, replacing the current ones",
 		Long: `Staff are known by the name in their certificate (cadastre ca operator). With --others instead of a name, the roles are those of
 every operator who has none: this takes a keeper. A registrar's people log in by a requester's certificate (cadastre ca requester) or
 by OpenID.`,
@@ -68,7 +68,7 @@ by OpenID.`,
 			if cert != "" {
 				fingerprints, err := readFingerprints([]string{cert}, func(id identity.Identity) error {
 					if id.Kind != identity.KindRequester {
-						return fmt.Errorf("it is of a %s, not of a requester", id.Kind)
+						return fmt.Errorf("it is a certificate of kind %s, not of a requester", id.Kind)
 					}
 					return nil
 				})

@@ -66,7 +66,7 @@ file, or it is asked for.`,
 	f.StringVar(&passwordFile, "password-file", "", "file whose first line is the EPP password (default: ask)")
 	f.StringSliceVar(&spec.certificates, "epp-cert", nil, "EPP client certificate, PEM (repeatable)")
 	f.StringSliceVar(&spec.tlds, "tld", nil, "TLD that it may register in (repeatable)")
-	f.StringSliceVar(&spec.thinTLDs, "thin-tld", nil, "TLD of the data model per-registrar where its domains have no contacts (repeatable)")
+	f.StringSliceVar(&spec.thinTLDs, "thin-tld", nil, "TLD with data_model 'per-registrar' in which this registrar's domains have no contacts (repeatable)")
 	f.StringSliceVar(&spec.sources, "source", nil, "network that it may log in from, such as 192.0.2.0/24 (repeatable; default: any)")
 	f.Uint32Var(&spec.queryRate, "query-rate", 0, "queries a second on one node; 0: the usual 1000")
 	f.Uint32Var(&spec.transformRate, "transform-rate", 0, "changes a second on one node; 0: the usual 200")

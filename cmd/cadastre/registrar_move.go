@@ -31,7 +31,7 @@ The registrar loses its accreditation at once, so that nothing new comes; the re
 for each thousand names, during which both can work. In running transfers the new registrar takes its
 place; one between the two ends. Both are told of each name, a disabled registrar is not.
 
-With --tld only names under that TLD go, with what no other names use.
+With --tld, only the domains under that TLD move, with the objects that no other domains use.
 
 The command waits until all is done. Interrupted, the move goes on; the same command waits again.`,
 		Example: "  cadastre registrar move reg-a --to reg-b --dry-run --dev /tmp/cadastre\n  cadastre registrar move reg-a --to reg-b --tld example --reason 'sold' --dev /tmp/cadastre",

@@ -40,10 +40,10 @@ func operateRegistrarPeople(t *testing.T, c *devtest.Cluster) {
 	if r := devtest.Run(t, program(t), append([]string{"domain", "list"}, tom...)...); strings.Contains(r.Stdout, "others.example") {
 		t.Errorf("tom sees another registrar's names: %s", r.Stdout)
 	}
-	as(tom, "domain list --registrar registrar-b", exitError, "you see what is of registrar-a")
+	as(tom, "domain list --registrar registrar-b", exitError, "you may see only the data of registrar-a")
 	as(tom, "registrar ledger registrar-a", exitError, "the roles of tom do not allow this")
 	as(bill, "registrar ledger registrar-a", exitOK, "vault.example")
-	as(bill, "registrar ledger registrar-b", exitError, "you see what is of registrar-a")
+	as(bill, "registrar ledger registrar-b", exitError, "you may see only the data of registrar-a")
 	as(tom, "cluster members", exitError, "this certificate may not call it")
 	as(tom, "domain set vault.example --ns ns.x.test --reason theft", exitError, "may not send this command")
 

@@ -93,7 +93,7 @@ func newReportShowCommand(a *app, flags *connFlags) *cobra.Command {
 
 func registerReportFlags(cmd *cobra.Command, request *clusterpb.ReportRequest) {
 	cmd.Flags().StringVar(&request.Tld, "tld", "", "the TLD that is reported on")
-	cmd.Flags().StringVar(&request.Month, "month", "", "such as 2027-03 (default: the last one that is over)")
+	cmd.Flags().StringVar(&request.Month, "month", "", "such as 2027-03 (default: the last complete month)")
 }
 
 func checkReportRequest(request *clusterpb.ReportRequest) (err error) {

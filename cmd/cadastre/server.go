@@ -48,7 +48,7 @@ or is being rebuilt.`,
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
 	cmd.Flags().BoolVar(&check, "check", false, "only say whether the node would start, and what is odd")
-	cmd.Flags().StringVar(&testDir, node.TestRegistryFlag, "", "be the test registry in this folder; nodes start these themselves")
+	cmd.Flags().StringVar(&testDir, node.TestRegistryFlag, "", "run the test registry in this folder; for internal use by nodes")
 	cmd.Flags().Lookup(node.TestRegistryFlag).Hidden = true
 	return cmd
 }

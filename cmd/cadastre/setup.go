@@ -55,7 +55,7 @@ the TLD are examples; change them in the file that it names.`,
 	f.StringVar(&o.tldFile, "tld-file", "", "policy document of the TLD, instead of --tld")
 	f.StringVar(&o.dir, "dir", setupConfigDir, "folder for the configuration, the authority and the operator's certificate")
 	f.StringVar(&o.data, "data", setupDataDir, "folder for the node's data (with another --dir: the folder data in it)")
-	f.StringVar(&o.node, "node", "n1", "name of the node, for ever")
+	f.StringVar(&o.node, "node", "n1", "name of the node; it cannot be changed later")
 	f.StringVar(&o.address, "address", "", "IP address at which other nodes and resolvers reach this machine (default: its only one)")
 	f.StringVar(&o.user, "user", "", "user as whom the node runs (default: cadastre if there is one and you are root, else you)")
 	return cmd
@@ -122,7 +122,7 @@ func (o *setupOptions) ownAddress() (netip.Addr, error) {
 	case 1:
 		return v4[0], nil
 	default:
-		return netip.Addr{}, &usageError{fmt.Sprintf("this machine has several addresses, %v: say with --address at which others reach it", v4)}
+		return netip.Addr{}, &usageError{fmt.Sprintf("this machine has several addresses, %v: use --address to give the one at which others reach it", v4)}
 	}
 }
 

@@ -20,14 +20,14 @@ func newNodeSkipEntryCommand(a *app) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "skip-entry --config FILE --index N [--digest D]",
-		Short: "Make a stopped node skip an entry of the log at which it ends",
-		Long: `For an entry that ends most nodes, and ends them again at each start, because applying it meets a
-defect of the program. The last line of a node's log names the entry and its digest. Without --digest
+		Short: "Make a stopped node skip a log entry that crashes it",
+		Long: `For a Raft log entry that triggers a bug, so that most nodes crash on it, and crash again at each
+start. The last line of a node's log names the entry and its digest. Without --digest
 this shows what the entry holds and changes nothing.
 
 Run it on every node of the cluster, replicas too, and then start them. None of the entry's commands
-takes effect, and who sent one is told so. A node that has applied the entry refuses: rebuild it from
-the others once they run. If most nodes have applied it, do not skip it: give the others their program.`,
+takes effect, and their senders are told so. A node that has applied the entry refuses: rebuild it from
+the others once they run. If most nodes have applied it, do not skip it: run their version of the program on the others.`,
 		Example: "  cadastre node skip-entry --config n1.toml --index 81234\n  cadastre node skip-entry --config n1.toml --index 81234 --digest 90f3b1c2d4e5a687",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -43,7 +43,7 @@ the others once they run. If most nodes have applied it, do not skip it: give th
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
 	cmd.Flags().Uint64Var(&skip.Index, "index", 0, "the index of the entry in the log")
-	cmd.Flags().StringVar(&skip.Digest, "digest", "", "the digest of the entry, as the node that ended at it names it")
+	cmd.Flags().StringVar(&skip.Digest, "digest", "", "the digest of the entry, as logged by the node that crashed on it")
 	return cmd
 }
 

@@ -69,7 +69,7 @@ func TestStoryWhatComesBackFitsTheFiles(t *testing.T) {
 		return r.Stdout, nil
 	}
 
-	requireLines(t, "recover", o.must("cluster", "recover", "--config", n2.Config, "--yes"), "Node n2 is the only member now", "No members any more: n1")
+	requireLines(t, "recover", o.must("cluster", "recover", "--config", n2.Config, "--yes"), "Node n2 is the only member now", "No longer members: n1")
 	o.start("n2")
 	c.Eventually(20*time.Second, "n2 is a voter and keeps the key", func() error {
 		members, err := as(n2.Admin, "cluster", "members")
@@ -96,7 +96,7 @@ func TestStoryWhatComesBackFitsTheFiles(t *testing.T) {
 
 	o.loseData("n1")
 	requireLines(t, "restore", o.must("restore", "--new-cluster", "--from", backup, "--config", n1.Config),
-		"The state trusted other certificate authorities", "Keys of zones that are not here: "+key+".")
+		"The cluster now trusts the certificate authorities", "Keys of zones that are not here: "+key+".")
 	o.start("n1")
 	c.Eventually(20*time.Second, "an operator of the present authority gets in", func() error {
 		_, err := as(n1.Admin, "cluster", "members")

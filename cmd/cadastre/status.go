@@ -68,7 +68,7 @@ func newObjectCommands(a *app) []*cobra.Command {
 		group.AddCommand(newStatusCommand(a, flags, object), newObjectListCommand(a, flags, object.kind))
 		if object.kind == registry.KindDomain {
 			group.Short = "List domains and say why one does not resolve; lock, transfer, change and delete it"
-			group.Long = "Shows a domain, and does with it what only the registry can: statuses, transfer, deletion and changes past all locks. The registrar gets a message."
+			group.Long = "Shows a domain, and does with it what only the registry can: statuses, transfer, deletion and changes that override all locks. The registrar gets a message."
 			group.AddCommand(newDomainWhyCommand(a, flags), newDomainTransferCommand(a, flags), newDomainDeleteCommand(a, flags), newDomainSetCommand(a, flags), newDomainLockCommand(a, flags), newDomainUnlockCommand(a, flags),
 				newDomainCountCommand(a, flags))
 		}

@@ -34,12 +34,12 @@ func newTLDApplyCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:   "apply -f FILE",
 		Short: "Make a TLD or change its policy",
 		Long: `Compares the document with the policy in force, shows the difference and asks before it
-changes anything. "-" reads the document from standard input, which needs --yes. Prices that
-have no effect, because price_changes hold in their place by now, are named too. Warns of what is
-allowed and has hurt people all the same; with --strict it refuses that.
+changes anything. "-" reads the document from standard input, which needs --yes. It also lists
+prices that have no effect because price_changes override them by now. It warns of settings that
+are allowed but risky; with --strict it refuses them.
 
 What the document leaves out is zero or empty. Only sacrificial_domain, contacts_at_transfer and
-[approval] stay as they are then; to empty them, say so.`,
+[approval] keep their values when left out; to clear them, set them to empty explicitly.`,
 		Example: "  cadastre tld apply -f example.toml --dev /tmp/cadastre\n  cadastre tld apply -f example.toml --dry-run --dev /tmp/cadastre",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -60,7 +60,7 @@ What the document leaves out is zero or empty. Only sacrificial_domain, contacts
 	f.StringVarP(&how.file, "file", "f", "", "the policy document, TOML")
 	f.BoolVar(&how.yes, "yes", false, "do not ask")
 	f.BoolVar(&how.dryRun, "dry-run", false, "only show the difference")
-	f.BoolVar(&how.isStrict, "strict", false, "refuse a policy that is warned of")
+	f.BoolVar(&how.isStrict, "strict", false, "refuse a policy that has warnings")
 	f.StringVar(&how.reason, "reason", "", "why; kept in the history")
 	return cmd
 }
@@ -193,7 +193,7 @@ func (a *app) changedPrices(ctx context.Context, client *admin, p *registry.TLDP
 	for i := range changed {
 		c := &changed[i]
 		if c.Class == "" {
-			a.say("Not create_price, renew_price, transfer_price and restore_price hold, but the price_changes from %s: %s, %s, %s and %s.\n",
+			a.say("create_price, renew_price, transfer_price and restore_price are overridden by the price_changes from %s: %s, %s, %s and %s.\n",
 				c.From, c.CreatePrice, c.RenewPrice, c.TransferPrice, c.RestorePrice)
 		} else {
 			a.say("For all premium names of the class %s the price_changes from %s hold: %s a year, %s to renew and %s to restore.\n",

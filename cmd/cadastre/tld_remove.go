@@ -16,8 +16,8 @@ func newTLDRemoveCommand(a *app, flags *connFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "remove NAME",
-		Short: "Take away a TLD under which there is nothing",
-		Long: `Takes away a TLD without names, hosts and open applications, to which no DS record of the parent leads.
+		Short: "Remove an empty TLD",
+		Long: `Removes a TLD. It must have no domains, hosts or open applications, and no DS record at the parent.
 Its policy, lists and keys go, and no registrar is accredited for it any more. History stays, and so
 does the serial: a TLD of the same name goes on where this one ended.`,
 		Example: "  cadastre tld remove test --reason 'the rehearsal is over' --dev /tmp/cadastre",

@@ -13,8 +13,8 @@ func newZoneCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:     "zone",
-		Short:   "Write out a zone, see and release it, and look at its secondaries",
-		Long:    "The published zone of a TLD as a file, how far it is and what holds it, and the name servers that copy zones from a node.",
+		Short:   "Export a zone, show its status and secondaries, or release it",
+		Long:    "Exports a TLD's published zone, shows its serial and whether it is held, and lists the secondaries that copy zones from a node.",
 		Example: "  cadastre zone export example --dev /tmp/cadastre -o example.zone\n  cadastre zone secondaries --dev /tmp/cadastre",
 	}
 	flags.register(cmd)
@@ -41,7 +41,7 @@ type secondaryDocument struct {
 func newZoneSecondariesCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "secondaries",
-		Short: "Show the secondaries of a node and how far they are",
+		Short: "Show a node's secondaries and the serials that they serve",
 		Long: `Shows the name servers that one node tells of new serials: which serial each
 acknowledged last, which it serves, and what went wrong. Secondaries belong to the
 configuration of a node ("dns.secondary"); ask each node about its own.`,

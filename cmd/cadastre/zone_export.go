@@ -29,8 +29,8 @@ func newZoneExportCommand(a *app, flags *connFlags) *cobra.Command {
 absolute name, TTL, class and type, in canonical order, the SOA first and once more last,
 as ICANN's zone file access wants it. The file appears only when it is whole. Sorting a
 large zone takes room for it in the folder of the file, or in TMPDIR without one. FILE.zonemd
-gets the digest of the zone as a ZONEMD record (RFC 8976, SIMPLE with SHA-384), by which who
-has both can tell that the file is whole.`,
+gets the digest of the zone as a ZONEMD record (RFC 8976, SIMPLE with SHA-384), with which
+a recipient can check that the file is complete.`,
 		Example: "  cadastre zone export example --dev /tmp/cadastre -o example.zone\n  cadastre zone export example --dev /tmp/cadastre --node n2 | dnssec-verify -o example /dev/stdin",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

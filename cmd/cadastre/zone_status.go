@@ -31,7 +31,7 @@ type zoneStatusDocument struct {
 func newZoneStatusCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status [TLD]",
-		Short: "Show how far zones are published and what holds them",
+		Short: "Show each zone's publication status and whether it is held",
 		Long: `Shows each zone's serial, how it is signed, how many delegations it has, how many left it within the
 present hour, and how many may. A zone that would lose more is held: its content stays as it was published last until
 "cadastre zone release". Below the table is what is wrong with keys and with the parent's DS records, and the command for it.`,

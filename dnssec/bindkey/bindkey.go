@@ -81,7 +81,7 @@ func ReadPairs(zone registry.DomainName, paths []string, now time.Time) (keys []
 		}
 	}
 	if !slices.ContainsFunc(keys, func(k Key) bool { return k.Private != nil }) {
-		return nil, unused, errors.New("by the times in their files none of the keys signs now; see: dnssec-settime -p all")
+		return nil, unused, errors.New("by the timing fields in their files, none of the keys signs now; see: dnssec-settime -p all")
 	}
 	return keys, unused, nil
 }

@@ -65,7 +65,7 @@ func TestHostileFrames(t *testing.T) {
 		{"null reference", command("<logout>&#0;</logout>"), "character reference"},
 		{"surrogate reference", command("<logout>&#xD800;</logout>"), "character reference"},
 		{"overflowing reference", command("<logout>&#99999999999999999999;</logout>"), "character reference"},
-		{"latin-1", `<?xml version="1.0" encoding="ISO-8859-1"?>` + helloBody, "the encoding is UTF-8"},
+		{"latin-1", `<?xml version="1.0" encoding="ISO-8859-1"?>` + helloBody, "the encoding must be UTF-8"},
 		{"version 1.1", `<?xml version="1.1"?>` + helloBody, "version 1.0"},
 		{"late declaration", " <?xml version='1.0'?>" + helloBody, "at the very beginning"},
 		{"declaration in capitals", "<?XML version='1.0'?>" + helloBody, "in lower case"},

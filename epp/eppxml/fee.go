@@ -141,7 +141,7 @@ func (d *decoder) fee(n int32) Fee {
 	a.end()
 	out.Amount = d.decimal(n)
 	if d.err == nil && strings.HasPrefix(out.Amount, "-") {
-		d.fail(n, out.Amount, "a fee is not negative")
+		d.fail(n, out.Amount, "a fee must not be negative")
 	}
 	return out
 }
@@ -153,7 +153,7 @@ func (d *decoder) credit(n int32) Fee {
 	a.end()
 	out.Amount = d.decimal(n)
 	if d.err == nil && !strings.HasPrefix(out.Amount, "-") && out.Amount != "0" {
-		d.fail(n, out.Amount, "a credit is not above zero")
+		d.fail(n, out.Amount, "a credit must not be above zero")
 	}
 	return out
 }

@@ -50,7 +50,7 @@ func (s *scanner) parse(frame []byte, lim limits) (*tree, *Error) {
 		s.encoding = encodingUTF16
 		var ok bool
 		if s.in, ok = fromUTF16(frame, order); !ok {
-			return &s.tree, s.fail(0, "not UTF-16, as the mark at the beginning says")
+			return &s.tree, s.fail(0, "not UTF-16, although the byte order mark says so")
 		}
 	} else {
 		s.encoding, s.in = encodingUTF8, string(frame)
@@ -231,7 +231,7 @@ func (s *scanner) instruction() *Error {
 	case prefix != "":
 		return s.fail(start, "colon in the name of a processing instruction")
 	case strings.EqualFold(target, "xml"):
-		return s.fail(start, "the XML declaration stands at the very beginning, in lower case")
+		return s.fail(start, "the XML declaration must be at the very beginning, in lower case")
 	}
 	n := strings.Index(s.in[s.pos:], "?>")
 	if n < 0 || n > 0 && !isSpace(s.in[s.pos]) {
@@ -250,7 +250,7 @@ func (s *scanner) declaration() *Error {
 		return s.fail(start, "XML declaration must begin with version 1.0")
 	}
 	if enc, ok := s.pseudoAttribute("encoding"); ok && !strings.EqualFold(enc, s.encoding) {
-		return s.fail(start, "the encoding is UTF-8, or UTF-16 with a byte order mark")
+		return s.fail(start, "the encoding must be UTF-8, or UTF-16 with a byte order mark")
 	}
 	if sa, ok := s.pseudoAttribute("standalone"); ok && sa != "yes" && sa != "no" {
 		return s.fail(start, "standalone must be yes or no")

@@ -65,9 +65,9 @@ func New(listed []Provider, now func() time.Time) (*Providers, error) {
 	for _, provider := range listed {
 		switch {
 		case !strings.HasPrefix(provider.Issuer, "https://"):
-			return nil, fmt.Errorf("the OpenID provider %q: its issuer begins with https://", provider.Issuer)
+			return nil, fmt.Errorf("the OpenID provider %q: its issuer must begin with https://", provider.Issuer)
 		case provider.Audience == "":
-			return nil, fmt.Errorf("the OpenID provider %s: whom are its tokens for?", provider.Issuer)
+			return nil, fmt.Errorf("the OpenID provider %s: the audience of its tokens is not set", provider.Issuer)
 		case p.byIssuer[provider.Issuer] != nil:
 			return nil, fmt.Errorf("the OpenID provider %s is there twice", provider.Issuer)
 		}

@@ -117,7 +117,7 @@ func setEntry(v reflect.Value, text string) error {
 			}
 		}
 	default:
-		return fmt.Errorf("%q is no value of it", text)
+		return fmt.Errorf("%q is not a valid value for this setting", text)
 	}
 	return nil
 }
