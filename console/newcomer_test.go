@@ -50,7 +50,7 @@ func TestAuditNamesTheNode(t *testing.T) {
 	tech, auditor := s.as(t, "tech-a"), s.as(t, "auditor")
 	tech.order("host/create", "name", "by-order.invalid").submit("Create").has("Created")
 	s.as(t, "support").get("/domains/meadow.example").follow("Take out").submit("Take", "reason", "by-form")
-	auditor.get("/audit?node=n1").has("by-order.invalid n1", "by-form n1").lacks("by-epp", "by-staff", "no-object")
+	auditor.get("/audit?node=n1").has("by-order.invalid Ordered in the console n1", "by-form n1").lacks("by-epp", "by-staff", "no-object")
 	auditor.get("/audit?node=n2").has("by-epp.invalid n2").lacks("by-order", "by-staff")
 	auditor.get("/audit.csv?node=n3").has("by-staff,,n3", "no-object").lacks("by-epp")
 	tech.get("/audit.csv?node=n3").has("by-epp").lacks(",n2,", ",node,")

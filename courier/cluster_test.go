@@ -226,6 +226,13 @@ func TestEscrowAlarms(t *testing.T) {
 		s.await("reported")
 		s.alerts()
 	}
+	for _, name := range []string{"two.example", "three.example"} { // of a registrar without an IANA number
+		s.run("epp", "-r", "registrar-b", "create", "domain", name)
+	}
+	s.midnight()
+	s.await("reported")
+	has(t, s.try("status").Stdout, "lacks most names")
+	s.alerts("CadastreEscrowLacksNames")
 }
 
 // alerts has promtool say which alerts about deposits fire if the metrics of n2 stay as they are for an hour.
