@@ -87,6 +87,12 @@ func (s *Sorter) spill() error {
 
 // Each calls fn for every line in order, with its key.
 func (s *Sorter) Each(fn func(key []byte, line string) error) error {
+	if len(s.runs) > 0 { // what is read ahead of the files takes the place of the lines in memory
+		if err := s.spill(); err != nil {
+			return err
+		}
+		s.lines = nil
+	}
 	s.sort()
 	merge := &runHeap{}
 	for _, f := range s.runs {
