@@ -39,7 +39,11 @@ func (r *Reading) EscrowLine() string {
 // escrowFindings go by registry time, as deadlines do.
 func (r *Reading) escrowFindings(on func(Topic) addFinding) {
 	if len(r.Escrow.GetRecipients()) > 0 && !slices.ContainsFunc(r.Members.GetMembers(), (*clusterpb.Member).GetSendsDeposits) {
-		on(TopicOther)(Soon, "cluster", "policies ask for escrow deposits, and no node that answers sends any", `set [escrow] in a node's configuration; see docs/escrow.md, "Setting it up"`)
+		advice := `set [escrow] in a node's configuration; see docs/escrow.md, "Setting it up"`
+		if !r.isEverybodyHeard() {
+			advice = "bring back the node that sends them, or " + advice
+		}
+		on(TopicOther)(Soon, "cluster", "policies ask for escrow deposits, and no node that answers sends any", advice)
 	}
 	for _, recipient := range r.Escrow.GetRecipients() {
 		var found []Finding

@@ -199,7 +199,7 @@ func (r *Reading) backupFindings(now time.Time, add addFinding) {
 			add(Soon, m.GetId(), "saved its last backup at "+last.UTC().Format(time.RFC3339), "look at its log")
 		}
 	}
-	if !saves {
+	if !saves && r.isEverybodyHeard() {
 		add(Note, "backups", "no node saves any automatically", backupFolderAdvice)
 	}
 }

@@ -2,6 +2,7 @@
 package health
 
 import (
+	"slices"
 	"time"
 
 	"cadastre/cluster/clusterpb"
@@ -29,6 +30,11 @@ func (r *Reading) Voters() (up, all int) {
 		}
 	}
 	return up, all
+}
+
+// isEverybodyHeard says whether what no member tells of is really not there.
+func (r *Reading) isEverybodyHeard() bool {
+	return !slices.ContainsFunc(r.Members.GetMembers(), func(m *clusterpb.Member) bool { return !m.GetReachable() })
 }
 
 // CanLose is how many voters more may fail before registrations stop.
