@@ -143,16 +143,19 @@ func (v *visit) accountSentences(r *registry.Registrar, a *books.Account) (title
 	title, how = formatAmount(a.BalanceMinor)+" "+r.Currency, "Nothing was spent lately."
 	pace, left := a.PaceMinor(v.now), a.BalanceMinor+r.CreditLimit
 	if pace > 0 {
-		how = "About " + formatAmount(pace) + " is spent a day."
+		how = "Spending is about " + formatAmount(pace) + " a day."
 	}
 	switch {
 	case left <= 0:
 		title += ", nothing left to spend"
 	case pace <= 0:
 	case left/pace > 330: // a day without its year would mislead
-		title += ", enough for about a year or more"
+		title += ", enough for at least 11 months"
 	default:
 		title += ", enough until about " + formatTime(v.now.AddDate(0, 0, int(left/pace)), "2 January")
+	}
+	if r.LowBalanceMinor > 0 && a.BalanceMinor < r.LowBalanceMinor {
+		how += " The balance is below the warning level of " + formatAmount(r.LowBalanceMinor) + "."
 	}
 	if r.CreditLimit == 0 {
 		return title, how + " Below zero nothing can be registered or renewed: no credit is agreed."

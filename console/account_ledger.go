@@ -39,7 +39,7 @@ func entryWords(kind store.LedgerKind) (one, all string) {
 	case store.LedgerReserve:
 		return "Set aside", "Set aside"
 	case store.LedgerRelease:
-		return "Release", "Released"
+		return "Released", "Released"
 	case store.LedgerRecharge:
 		return "Reversal", "Refunds reversed"
 	default:
@@ -122,7 +122,7 @@ func accountLedger(v *visit, r *registry.Registrar) (*list, error) {
 		Head: accountHead(r, "Ledger", "Every entry with the balance after it, in "+r.Currency+". A refund names the charge that it undoes."),
 		Filters: []field{
 			{Name: "q", Label: "Name or no."}, {Name: "kind", Label: "What", Kind: fieldSelect, Options: kinds},
-			{Name: "month", Label: "Month", Hint: report.MonthOf(v.now).String()},
+			{Name: "month", Label: "Month", Hint: "YYYY-MM"},
 		},
 		Columns: entryColumns(), NewestFirst: true, Empty: "No such entries.",
 		Each: func(after string, yield func(row) bool) error { return v.searchLedger(a, after, yield) },

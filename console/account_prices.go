@@ -77,7 +77,7 @@ func accountPriceRows(tld *registry.TLD, from time.Time) (rows []row) {
 func accountRenewals(v *visit, r *registry.Registrar) (*list, error) {
 	usual, isLinked := v.now.AddDate(0, 0, renewalDays), v.may("/domains")
 	return &list{
-		Head:    accountHead(r, "Coming renewals", "Names that are paid until before the day below, and what another year costs then, in "+r.Currency+"."),
+		Head:    accountHead(r, "Coming renewals", "Names that expire before the date below, and what another year will cost, in "+r.Currency+"."),
 		Filters: []field{nameFilter(), {Name: "before", Label: "Before", Hint: formatTime(usual, time.DateOnly)}},
 		Columns: []column{
 			{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Paid until"}, {Name: "then", Label: "Then"},

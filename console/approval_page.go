@@ -68,7 +68,7 @@ func (p *shownProposal) obstacle(v *visit, approves bool) string {
 	case approves && (v.isAuthorOf(p.Proposal) || slices.Contains(p.agreed, v.Name)):
 		return "Somebody else has to approve it."
 	case !v.mayDecide(p.Proposal):
-		return "Deciding takes the role " + strings.Trim(fmt.Sprint(fsm.RolesToDecide(p.Proposal)), "[]") + " for all TLDs."
+		return "Deciding needs the " + strings.Trim(fmt.Sprint(fsm.RolesToDecide(p.Proposal)), "[]") + " role for all TLDs."
 	default:
 		return ""
 	}
@@ -118,7 +118,7 @@ func showProposal(v *visit) error {
 	if p.State == registry.ProposalWaits && (p.isOutdated || !p.isUndecided) && p.about != "" {
 		h.Actions = append(h.Actions, link{Text: "Propose anew", URL: p.anew()})
 	}
-	facts := []recordFact{plainFact("Proposed", formatMinute(p.At)+" by "+p.Author), plainFact("Why", cmp.Or(p.Reason, "not said")), plainFact("Rule", p.Group.String())}
+	facts := []recordFact{plainFact("Proposed", formatMinute(p.At)+" by "+p.Author), plainFact("Why", cmp.Or(p.Reason, "not said")), plainFact("Rule", ruleInWords(p.Group))}
 	if p.about != "" {
 		facts = append(facts, recordFact{Label: "Record", Says: phrase{v.offer(subjectIn(p.says), p.about)}})
 	}
@@ -136,6 +136,18 @@ func showProposal(v *visit) error {
 		effects.Rows = append(effects.Rows, row{Cells: []cell{{Text: d.What}, valueCell(d.Before), valueCell(d.After)}})
 	}
 	return v.render("sections.html", h, []recordSection{{Title: fmt.Sprint("Proposal ", p.Number), Facts: facts}, {Title: "What it changes", Tables: []table{effects}}})
+}
+
+// ruleInWords says why a proposal waits.
+func ruleInWords(group registry.ApprovalGroup) string {
+	if group == registry.ApproveRegistration {
+		return "The TLD's policy, or the registrar's limit, asks for the registry's consent"
+	}
+	return "A second person approves " + cmp.Or(map[registry.ApprovalGroup]string{
+		registry.ApproveUnlock: "lifting a lock", registry.ApproveHold: "taking a name out of the DNS", registry.ApproveNames: "decisions about names",
+		registry.ApproveTLD: "changes of a policy", registry.ApproveLists: "long lists of names", registry.ApproveMoney: "large amounts",
+		registry.ApprovePeople: "changes of people and of these rules", registry.ApproveKeys: "work on keys", registry.ApproveNodes: "work on nodes and certificates",
+	}[group], group.String())
 }
 
 func valueCell(text string) cell {
@@ -164,6 +176,9 @@ func decidingProposal(approves bool) func(*visit) (*change, error) {
 			decision = &plan{
 				Button: p.refusing(v) + " proposal " + number, Rows: []difference{{What: p.title, Before: "Proposed", After: "Refused"}}, Lines: []string{v.reasoned("approval", "refuse", number)},
 			}
+		}
+		if approves && addsHold(p.says) {
+			decision.Warnings = []string{holdWarning}
 		}
 		if p.State == registry.ProposalUrgent {
 			decision.Notes = []string{"It is done already, and stays so whatever you decide."}

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
 	"cadastre/history"
 	"cadastre/registry"
 	"cadastre/store"
@@ -160,10 +161,18 @@ func proposalTitle(verb string, says proto.Message) string {
 		"approval_rules": "Set the rules for approvals", "remove": "Remove the node", "setrole": "Change the role of node", "revokeoperator": "Revoke certificates of",
 		"puttrust": "Change the trusted authorities", "rotategossip": "Replace the gossip key", "raiselevel": "Raise the feature level", "keyroll": "Roll a key of",
 	}
+	if addsHold(says) {
+		return "Take " + subjectIn(says) + " out of the DNS"
+	}
 	if strings.HasSuffix(verb, "_server_update") {
 		deeds[verb] = "Change the locks of"
 	}
 	return strings.TrimSpace(cmp.Or(deeds[verb], keyInWords(verb)) + " " + subjectIn(says))
+}
+
+func addsHold(says proto.Message) bool {
+	update, _ := says.(*fsmpb.DomainServerUpdate)
+	return slices.Contains(update.GetAddStatuses(), string(registry.StatusServerHold))
 }
 
 func proposalState(tx *store.ReadTx, p *registry.Proposal) cell {

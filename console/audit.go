@@ -45,17 +45,25 @@ func auditedKinds() []registry.ObjectKind {
 	return []registry.ObjectKind{registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase}
 }
 
+// kindOption has a kind of object as the command line names it, and in words. 0 stands for what changes no object.
+func kindOption(kind registry.ObjectKind) option {
+	if kind == 0 {
+		return option{"cluster", "other"}
+	}
+	return option{kind.String(), cmp.Or(map[registry.ObjectKind]string{registry.KindOrg: "organisation", registry.KindTLD: "TLD"}[kind], kind.String())}
+}
+
 func listChanges(v *visit) (*list, error) {
 	kinds := []option{{Label: "Any"}}
 	for _, kind := range auditedKinds() {
-		kinds = append(kinds, option{Value: kind.String()})
+		kinds = append(kinds, kindOption(kind))
 	}
 	l := &list{
 		Head: head{Title: "Audit log", How: "Every change that you may see, the latest first. Times are UTC."}, Tabs: v.auditTabs(), NewestFirst: true, Empty: "No change fits.",
 		Filters: []field{
 			{Name: "actor", Label: "Person or registrar"}, {Name: "object", Label: "Object or case"}, {Name: "since", Label: "From", Hint: "YYYY-MM-DD"},
 			{Name: "until", Label: "Until", Hint: "YYYY-MM-DD"}, {Name: "q", Label: "Any words"},
-			{Name: "kind", Label: "Kind", Kind: fieldSelect, Options: append(kinds, option{Value: "cluster"})},
+			{Name: "kind", Label: "Kind", Kind: fieldSelect, Options: append(kinds, kindOption(0))},
 		},
 		Columns: []column{
 			{Name: "at", Label: "Time"}, {Name: "actor", Label: "Person"}, {Name: "deed", Label: "Deed"}, {Name: "kind", Label: "Kind"}, {Name: "name", Label: "Object"},
@@ -117,15 +125,13 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 				return true
 			}
 			deed, reason := v.deedOf(c, words), v.reasonOf(&c.Cause)
+			deed.Class = "wide"
 			if search != "" && !strings.Contains(strings.ToLower(deed.Text+" "+c.Key+" "+reason), search) {
 				return true
 			}
-			kind := c.Kind.String()
-			if c.Kind == 0 {
-				kind = "cluster"
-			}
+			kind := kindOption(c.Kind)
 			return yield(row{Cursor: cursor(place), Cells: []cell{
-				minuteCell(c.At), {Text: v.doerOf(tx, &c.Cause)}, deed, {Text: kind, Class: "soft"}, objectCell(c.Kind, c.Key), {Text: reason},
+				minuteCell(c.At), {Text: v.doerOf(tx, &c.Cause)}, deed, {Text: kind.Label, Value: kind.Value, Class: "soft"}, objectCell(c.Kind, c.Key), {Text: reason},
 				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)},
 			}})
 		})

@@ -61,7 +61,7 @@ func (v *visit) rowsAsOf(usual time.Time, read func(tx *store.ReadTx, at time.Ti
 
 func listPastRoles(v *visit) (*list, error) {
 	return &list{
-		Head: head{Title: "Roles as of " + cmp.Or(v.value("at"), "today"), How: "Staff who are not named had the roles of “all others” or, without that row, all roles."},
+		Head: head{Title: "Roles as of " + cmp.Or(v.value("at"), "today"), How: "Staff who are not listed had all roles, unless a row “all others” limited them."},
 		Tabs: v.auditTabs(), Empty: "Nobody was named.", Filters: []field{{Name: "at", Label: "Date", Hint: "YYYY-MM-DD"}, {Name: "q", Label: "Person or role"}},
 		Columns: []column{
 			{Name: "name", Label: "Person"}, {Name: "registrar", Label: "Of"}, {Name: "roles", Label: "Roles"}, {Name: "tlds", Label: "TLDs"}, {Name: "since", Label: "Since"},
@@ -69,8 +69,10 @@ func listPastRoles(v *visit) (*list, error) {
 		},
 		Each: v.rowsAsOf(v.now, func(tx *store.ReadTx, at time.Time) (rows []row) {
 			for _, c := range tx.RolesAt(at) {
+				roles := strings.Trim(fmt.Sprint(c.Roles), "[]")
 				rows = append(rows, row{Cells: []cell{
-					{Text: cmp.Or(c.Name, "all others")}, {Text: cmp.Or(string(c.Registrar), "staff"), Blank: c.Registrar == ""}, {Text: strings.Trim(fmt.Sprint(c.Roles), "[]")},
+					{Text: cmp.Or(c.Name, "all others")}, {Text: cmp.Or(string(c.Registrar), "staff"), Blank: c.Registrar == ""},
+					{Text: strings.ReplaceAll(roles, " ", ", "), Value: roles},
 					{Text: cmp.Or(strings.Join(asTexts(c.TLDs), " "), "all"), Blank: len(c.TLDs) == 0}, minuteCell(c.At), {Text: c.By}, {Text: c.Approver}, {Text: c.Reason},
 				}})
 			}
@@ -81,7 +83,7 @@ func listPastRoles(v *visit) (*list, error) {
 
 func listPolicyChanges(v *visit) (*list, error) {
 	return &list{
-		Head: head{Title: "Policy then and now", How: "The settings that differ from those of " + cmp.Or(v.value("at"), "a year ago") + ". Zero and “no” stand as none."},
+		Head: head{Title: "Policy then and now", How: "The settings that differ from those of " + cmp.Or(v.value("at"), "a year ago") + ". “none” also means 0 or no."},
 		Tabs: v.auditTabs(), Empty: "All is as it was.", Filters: []field{{Name: "at", Label: "Date", Hint: "YYYY-MM-DD"}, {Name: "tld", Label: "TLD"}, {Name: "q", Label: "Setting"}},
 		Columns: []column{{Name: "tld", Label: "TLD"}, {Name: "setting", Label: "Setting"}, {Name: "then", Label: "Then"}, {Name: "now", Label: "Now"}},
 		Each: v.rowsAsOf(v.now.AddDate(-1, 0, 0), func(tx *store.ReadTx, at time.Time) (rows []row) {
@@ -91,7 +93,7 @@ func listPolicyChanges(v *visit) (*list, error) {
 				if !v.seesTLD(tld.Name) || cmp.Or(v.value("tld"), name) != name {
 					continue
 				}
-				changes := []difference{{What: "The TLD", After: "Since " + formatDay(tld.CreatedAt)}}
+				changes := []difference{{What: "All settings", Before: "The TLD did not exist", After: "Made on " + formatDay(tld.CreatedAt)}}
 				if then, found := past.TLD(tld.Name); found {
 					changes = factDifferences(history.PolicyFacts(&then.Policy), history.PolicyFacts(&tld.Policy))
 				}

@@ -146,12 +146,19 @@ func joiningCase(tx *store.ReadTx, c *store.CaseFile, name registry.DomainName) 
 
 func actInCase(v *visit, c *store.CaseFile) *change {
 	measures := []option{{"lock", "Lock"}, {"hold", "Take out of the DNS"}, {"redirect", "Redirect to the name servers below"}, {"renew", "Renew for a year; registrars pay"}}
+	redirect := replaceableFields(&registry.Domain{})[1:]
+	for i := range redirect {
+		redirect[i].Hint = "Only for a redirect. " + redirect[i].Hint
+	}
 	return &change{
 		Head:   head{Title: "Take a measure in " + caseTitle(c), How: "It holds for all names of the case, and for those that are added later."},
-		Fields: append([]field{{Name: "measure", Label: "Measure", Kind: fieldSelect, Options: measures, Value: "lock"}}, replaceableFields(&registry.Domain{})[1:]...),
+		Fields: append([]field{{Name: "measure", Label: "Measure", Kind: fieldSelect, Options: measures, Value: "lock"}}, redirect...),
 		Plan: func() (*plan, error) {
 			measure := v.value("measure")
 			act := &fsmpb.CaseAct{Id: c.ID, Lock: measure == "lock", Hold: measure == "hold", Renew: measure == "renew"}
+			if measure != "redirect" && v.value("ns")+v.value("ds") != "" {
+				return nil, invalid("measure", "Name servers and DS records go with a redirect only")
+			}
 			var flags []string
 			if measure == "redirect" {
 				servers, serversErr := v.serverSet()

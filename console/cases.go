@@ -116,7 +116,9 @@ func listCases(v *visit) (*list, error) {
 
 func caseRow(c *store.CaseFile, now time.Time) row {
 	review := cell{Text: formatDay(c.ReviewAt), Value: formatISO(c.ReviewAt), Class: "nw"}
-	if isOverdue(c, now) {
+	if c.ReviewAt.IsZero() {
+		review = cell{Text: "No date", Class: "soft", Blank: true}
+	} else if isOverdue(c, now) {
 		review.Text, review.Class = "Overdue since "+review.Text, "st warn"
 	}
 	return row{Cells: []cell{

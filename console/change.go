@@ -37,6 +37,8 @@ type plan struct {
 	Rows   []difference
 	// Notes say who is affected, from when, and what it costs.
 	Notes []string
+	// Warnings say what may do harm.
+	Warnings []string
 	// Template, if any, is executed with Data below the rows.
 	Template string
 	Data     any
@@ -187,7 +189,7 @@ func (v *visit) preview(c *change, page *changePage) error {
 		return err
 	}
 	page.Plan, page.Entries, page.Rows = p, digestOfEntries(page.Early), digest(p.Rows)
-	if !p.NoReason {
+	if !p.NoReason && (p.Button != "" || v.reason() != "") {
 		reason := field{Name: "reason", Label: "Why", Hint: "It is kept in the log, with your name.", Value: v.reason(), Required: true}
 		if !v.isStaff() {
 			p.Reason = cmp.Or(p.Reason, routineReason)

@@ -131,14 +131,14 @@ func (c *clusterState) summary() string {
 			odd = append(odd, m.GetId()+" is catching up")
 		}
 	}
-	all, changes, runs := len(c.hours), formatCount(c.NewestIndex()), strings.Join(versions, " and ")
+	all, changes, runs := len(c.hours), formatCount(c.NewestIndex()), strings.ReplaceAll(strings.Join(versions, " and "), "(devel)", "a development build")
 	switch {
 	case all == 1:
 		return fmt.Sprintf("It runs %s and holds %s changes.", runs, changes)
 	case len(odd) == 0:
 		return fmt.Sprintf("The nodes run %s. All %d hold the same %s changes.", runs, all, changes)
 	}
-	return fmt.Sprintf("The nodes run %s. All %s changes are on %d of %d; %s.", runs, changes, all-len(odd), all, strings.Join(odd, ", "))
+	return fmt.Sprintf("The nodes run %s. Known to hold all %s changes: %d of %d; %s.", runs, changes, all-len(odd), all, strings.Join(odd, ", "))
 }
 
 func (c *clusterState) behind(m *clusterpb.Member) uint64 {

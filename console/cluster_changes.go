@@ -22,6 +22,9 @@ func moveLeadership(v *visit) (*change, error) {
 		}
 	}
 	h := head{Title: "Move leadership", Crumbs: clusterCrumbs(), How: "Do this before you stop the leader's machine, or when its disk is slow."}
+	if len(choice.Options) == 0 {
+		return &change{Head: h, Back: "/cluster", Plan: func() (*plan, error) { return &plan{Notes: []string{"Nothing: no other voter can take over."}}, nil }}, nil
+	}
 	return &change{Head: h, Back: "/cluster", Fields: []field{choice}, Plan: func() (*plan, error) {
 		to := v.value("to")
 		if !slices.Contains(choice.Options, option{Value: to}) {
@@ -72,7 +75,7 @@ func admitNode(v *visit) (*change, error) {
 			},
 		}
 		if role == registry.RoleVoter && counts[name]%2 == 1 {
-			p.Notes = append(p.Notes, "Keep the number of voters odd, as four tolerate no more failures than three: add two.")
+			p.Notes = append(p.Notes, "Add another voter after this one: two tolerate no more failures than one, and four no more than three.")
 		}
 		return p, nil
 	}}, nil

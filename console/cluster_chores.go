@@ -28,7 +28,7 @@ func findingChores(v *visit, findings []health.Finding) (chores []chore) {
 		case c.Link.URL == "" || f.Topic == health.TopicVoters && f.Urgency == health.Now:
 			c.Link, c.Advice = link{}, f.Command
 		case !v.may(c.Link.URL):
-			c.Link, c.Advice = link{}, "This takes the role keeper."
+			c.Link, c.Advice = link{}, "This needs the keeper role."
 		}
 		chores = append(chores, c)
 	}

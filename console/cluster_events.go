@@ -74,7 +74,7 @@ func eventSentence(e *clusterpb.Event) string {
 		return "Somebody asked too often: " + formatCount(e.GetCount()) + " queries a second were held back."
 	}
 	text := cmp.Or(map[string]string{
-		"premium_load": "Premium names of @: # priced", "premium_remove": "Premium names of @: # removed",
+		"premium_load": "Prices of # premium names of @ were set", "premium_remove": "Premium names of @: # removed",
 		"reserved_load": "Reserved names of @: # added", "reserved_remove": "Reserved names of @: # removed",
 		"tld_put": "The policy of @ was set", "tld_remove": "The TLD @ was removed", "zone_key_add": "A key was made for @",
 		"zone_hold": "The zone @ was held: too many names were about to leave it", "zone_release": "The zone @ was released",

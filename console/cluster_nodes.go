@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"cadastre/cluster/clusterpb"
@@ -124,7 +125,7 @@ func showNode(v *visit) error {
 			{"Disk free", formatOctets(heard.GetDiskFreeBytes())}, {"A write takes", formatFigure(float64(heard.GetAppendMicroseconds())/1e3) + " ms"}}...)
 	}
 	for _, certificate := range heard.GetCertificates() {
-		facts = append(facts, [2]string{"Certificate, " + certificate.GetService(), "until " + formatDay(time.UnixMilli(certificate.GetExpiresAtMs()))})
+		facts = append(facts, [2]string{strings.TrimSuffix("Certificate, "+certificate.GetService(), ", node"), "until " + formatDay(time.UnixMilli(certificate.GetExpiresAtMs()))})
 	}
 	return v.render("node.html", h, struct {
 		ID    string

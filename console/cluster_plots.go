@@ -152,11 +152,11 @@ func listFigures(v *visit) (*list, error) {
 			hours = append(hours, hour)
 		}
 	}
-	l := &list{Head: head{Title: "The last hour", Crumbs: clusterCrumbs(), How: "Means of half a minute each. A dash stands where there was nothing to measure."},
+	l := &list{Head: head{Title: "The last hour", Crumbs: clusterCrumbs(), How: "Each row is the average of 30 seconds. A dash stands where there was nothing to measure."},
 		Filters: []field{nodes}, Columns: []column{{Name: "at", Label: "From"}}, NewestFirst: true, Empty: "Nothing was measured yet."}
 	figures := hourFigures()
 	for _, f := range figures {
-		l.Columns = append(l.Columns, column{Name: f.name, Label: f.title + " (" + f.unit + ")", Right: true})
+		l.Columns = append(l.Columns, column{Name: f.name, Label: f.title + " (" + strings.ReplaceAll(f.unit, " ", "\u00a0") + ")", Right: true})
 	}
 	for _, p := range slices.Backward(health.Points(hours, c.now)) {
 		if math.IsNaN(p.CommandsPerSecond) {

@@ -58,7 +58,7 @@ func launchSentence(tlds []*registry.TLD, now time.Time) string {
 	next, nextAt := "", time.Time{}
 	for _, tld := range tlds {
 		for _, p := range tld.Policy.LaunchPhases {
-			switch name := p.String() + " of " + string(tld.Name); {
+			switch name := p.String() + " of ." + string(tld.Name); {
 			case !p.Applications:
 			case p.StartsAt.After(now):
 				if next == "" || p.StartsAt.Before(nextAt) {
@@ -151,7 +151,7 @@ func showRivals(v *visit) error {
 			rivals = append(rivals, r)
 			return len(rivals) < rivalsShown
 		})
-		if h.How = counted(len(rivals), "application asks", "applications ask") + " for this name. The role policy decides who gets it."; tx.HasDomain(name) {
+		if h.How = counted(len(rivals), "application asks", "applications ask") + " for this name. Staff with the policy role decide who gets it."; tx.HasDomain(name) {
 			h.How, h.Actions = allocatedBy(tx, name), []link{{Text: "Show the record", URL: pathTo("domains", string(name))}}
 		}
 		return nil

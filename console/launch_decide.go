@@ -20,7 +20,7 @@ type launchDecision struct {
 func launchDecisions() []launchDecision {
 	return []launchDecision{
 		{"validate", "The proof is accepted. The name can then be allocated.", registry.ApplicationValidated},
-		{"allocate", "The name is registered, and its registrar pays now. Rivals stay until you reject them.", registry.ApplicationAllocated},
+		{"allocate", "Allocating registers the name and charges its registrar. Rivals stay until you reject them.", registry.ApplicationAllocated},
 		{"reject", "The price is given back. This is final.", registry.ApplicationRejected},
 		{"invalidate", "The proof is refused, and the price is given back. This is final.", registry.ApplicationInvalid},
 	}

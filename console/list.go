@@ -116,6 +116,14 @@ func (l *list) read(after string, limit int) (batch, error) {
 	return b, nil
 }
 
+// such is the word by which the sentence of an empty list admits that a filter is set.
+func (v *visit) such() string {
+	if v.r.URL.RawQuery == "" {
+		return ""
+	}
+	return "such "
+}
+
 // nameFilter is the field for beginsAsAsked.
 func nameFilter() field { return field{Name: "q", Label: "Begins with"} }
 

@@ -54,8 +54,8 @@ func (v *visit) recordRefusal(way registry.LoginWay, open *fsmpb.SessionOpen, ca
 func refusedLogins(v *visit) (*list, error) {
 	search := strings.ToLower(v.value("q"))
 	return &list{
-		Head: head{Title: "Refused logins", How: "The last 10,000 at the console are kept. Of a flood, only the logs of the nodes have every one."},
-		Tabs: v.peopleTabs(), NewestFirst: true, Empty: "No such login was refused.", Filters: []field{{Name: "q", Label: "Person or address"}},
+		Head: head{Title: "Refused logins", How: "The last 10,000 at the console are kept. During a flood, some are only in the nodes' logs."},
+		Tabs: v.peopleTabs(), NewestFirst: true, Empty: "No " + v.such() + "login was refused.", Filters: []field{{Name: "q", Label: "Person or address"}},
 		Columns: []column{
 			{Name: "at", Label: "Time"}, {Name: "who", Label: "Who"}, {Name: "way", Label: "By"}, {Name: "reason", Label: "Why"}, {Name: "address", Label: "From"}, {Name: "node", Label: "Node"},
 		},

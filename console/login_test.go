@@ -57,7 +57,7 @@ func TestRightsAreThoseOfNow(t *testing.T) {
 	preview := c.get("/people/set?name=accomplice&role=keeper&preview=1")
 	holder.get("/me").is(http.StatusOK)
 	s.run(t, "person", "set", "leaver", "--role", "viewer")
-	preview.submit("Give", "reason", "why not").is(http.StatusForbidden).has("takes the role keeper")
+	preview.submit("Give", "reason", "why not").is(http.StatusForbidden).has("needs the keeper role")
 	s.run(t, "operator", "revoke", "leaver", "--reason", "has left")
 	holder.get("/me").is(http.StatusForbidden).has("revoked")
 	if c.isLoggedIn() {

@@ -65,7 +65,7 @@ func (v *visit) maintenanceForm(title string, old *registry.Maintenance) (*chang
 		Head: head{Title: title, Crumbs: maintenanceCrumbs(), How: "Registrars find a message in their queues now, before it begins and when it is over."},
 		Fields: []field{
 			{Name: "start", Label: "From", Hint: "In UTC, such as " + formatTime(v.now.AddDate(0, 0, 7), time.DateOnly) + " 02:00", Value: formatTime(old.StartsAt, minuteInField), Required: true},
-			{Name: "end", Label: "Until", Hint: "Empty for one hour", Value: formatTime(old.EndsAt, minuteInField)},
+			{Name: "end", Label: "Until", Hint: "If left empty, it lasts one hour", Value: formatTime(old.EndsAt, minuteInField)},
 			{Name: "name", Label: "What", Value: old.Name},
 		}}
 	impacts := []option{{"", "is not mentioned"}}

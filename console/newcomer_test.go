@@ -38,7 +38,7 @@ func TestRecordSaysWhatHoldsNow(t *testing.T) {
 	tech.get(meadow).lacks("Proposal")
 	s.as(t, "scoped").get(meadow).lacks("Proposal")
 	s.as(t, "operator").get(meadow).follow("Proposal 1").follow("Approve").submit("Approve", "reason", "seen")
-	clerk.get(meadow).has("Taken out of the DNS (serverHold)").lacks("Proposal")
+	clerk.get(meadow).has("Taken out of the DNS (registry)").lacks("Proposal")
 }
 
 func TestAuditNamesTheNode(t *testing.T) {

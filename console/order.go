@@ -79,6 +79,9 @@ type orderItem struct {
 	secret    string
 }
 
+// stateRow is about an object as a whole. Alone, it shows the object's name.
+const stateRow = "State"
+
 func (i *orderItem) shows(what, before, after string) {
 	if before != after {
 		i.changes = append(i.changes, difference{What: what, Before: before, After: after})
@@ -183,7 +186,7 @@ func (o *ordering) nameFields() []field {
 		return []field{{Name: "name", Label: "Host name", Required: true, Mono: true}}
 	default:
 		return []field{
-			{Name: "name", Label: "Names", Hint: "One a line.", Kind: fieldLines},
+			{Name: "name", Label: "Names", Hint: "One per line.", Kind: fieldLines},
 			{Name: "file", Label: "Or a file", Hint: "Names, or CSV with a column “name”; up to " + formatCount(maxOrderNames) + ".", Kind: fieldFile},
 		}
 	}

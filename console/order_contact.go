@@ -26,7 +26,7 @@ func contactOrders() []order {
 			return append(contactFormFields(i.contact), clientStatusField(kind, i.statuses))
 		},
 	}, {
-		kind: kind, verb: "delete", title: "Delete a contact", how: "No name may use it.", deed: "Delete", done: "Deleted", line: "delete",
+		kind: kind, verb: "delete", title: "Delete a contact", how: "It can be deleted only when no name uses it.", deed: "Delete", done: "Deleted", line: "delete",
 		compose: func(o *ordering, i *orderItem) error {
 			o.composeRemoval(i, &eppxml.ContactDelete{ID: i.name}, o.tx.ContactUsers(i.contact.ID, 1))
 			return nil
@@ -47,8 +47,11 @@ func contactFormFields(c *registry.Contact) (fields []field) {
 			{Name: "city", Label: "City", Value: p.City, Required: true}, {Name: "sp", Label: "State or province", Value: p.StateProvince},
 			{Name: "cc", Label: "Country code", Hint: "Two letters, such as DE.", Value: p.CountryCode, Required: true},
 		} {
-			if f.Name = p.Type + f.Name; p.Type == eppxml.PostalInt {
-				f.Label += ", in ASCII"
+			if f.Name = p.Type + f.Name; p.Type == eppxml.PostalInt && len(c.Postal) > 1 {
+				f.Label += ", international"
+			}
+			if f.Name == eppxml.PostalInt+"person" {
+				f.Hint = "Name and address in Latin letters without accents."
 			}
 			fields = append(fields, f)
 		}

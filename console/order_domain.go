@@ -145,10 +145,10 @@ func composeDeletion(o *ordering, i *orderItem) error {
 	i.unless(registry.StatusClientDeleteProhibited, registry.StatusServerDeleteProhibited, registry.StatusPendingDelete, registry.StatusPendingTransfer)
 	after := "Deleted; can be restored until " + formatDay(policy.AddDays(o.now, i.tld.Policy.RedemptionDays))
 	if slices.ContainsFunc(i.domain.Graces, func(g registry.Grace) bool { return g.Kind == registry.GraceAdd && g.EndsAt.After(o.now) }) {
-		after, o.next = "Free for anybody at once; refunded within the month's limit", "/domains"
+		after, o.next = "Free for anybody at once. The fee is refunded, up to your monthly limit of refunds", "/domains"
 	}
 	i.body = &eppxml.DomainDelete{Name: i.name}
-	i.shows("State", "Registered as "+string(i.roid), after)
+	i.shows(stateRow, "Registered as "+string(i.roid), after)
 	return nil
 }
 
@@ -203,7 +203,7 @@ func composeRestoreReport(o *ordering, i *orderItem) error {
 func orderUnlock(v *visit) (*change, error) {
 	spans := []option{{"1", "An hour"}, {"24", "A day"}, {"168", "A week"}}
 	return &change{
-		Head: orderHead("Lift a registry lock", "It takes two of your people who ask for the same time within a day. Then the lock comes back by itself."),
+		Head: orderHead("Lift a registry lock", "Two of your people must ask within 24 hours and choose the same period. When it ends, the lock comes back by itself."),
 		Fields: []field{
 			{Name: "name", Label: "Name", Required: true, Mono: true}, {Name: "hours", Label: "For", Kind: fieldSelect, Options: spans, Value: "1"},
 		},

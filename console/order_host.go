@@ -26,7 +26,7 @@ func hostOrders() []order {
 			return []field{{Name: "new", Label: "Host name", Value: i.name, Required: true, Mono: true}, have, clientStatusField(kind, i.statuses)}
 		},
 	}, {
-		kind: kind, verb: "delete", title: "Delete a host", how: "No name may use it.", deed: "Delete", done: "Deleted", line: "delete",
+		kind: kind, verb: "delete", title: "Delete a host", how: "It can be deleted only when no name uses it.", deed: "Delete", done: "Deleted", line: "delete",
 		compose: func(o *ordering, i *orderItem) error {
 			o.composeRemoval(i, &eppxml.HostDelete{Name: i.name}, o.tx.HostUsers(i.host.Name, 1))
 			return nil
@@ -37,9 +37,9 @@ func hostOrders() []order {
 // composeRemoval deletes a host or a contact.
 func (o *ordering) composeRemoval(i *orderItem, body eppxml.Body, users []registry.DomainName) {
 	i.body, o.next = body, pathTo(o.kind.String()+"s")
-	i.shows("State", "Exists as "+string(i.roid), "Deleted")
+	i.shows(stateRow, "Exists as "+string(i.roid), "Deleted")
 	if i.unless(registry.StatusClientDeleteProhibited, registry.StatusServerDeleteProhibited); len(users) > 0 {
-		i.problem = "A name still uses it"
+		i.problem = "A name still uses it: its page says which"
 	}
 }
 

@@ -190,6 +190,9 @@ func (i *orderItem) rows(isAlone bool) []difference {
 	if i.problem != "" {
 		return []difference{{What: shownOrderName(i.name), Problem: i.problem}}
 	}
+	if isAlone && len(i.changes) == 1 && i.changes[0].What == stateRow {
+		return []difference{{What: shownOrderName(i.name), Before: i.changes[0].Before, After: i.changes[0].After}}
+	}
 	if isAlone {
 		return i.changes
 	}
@@ -230,7 +233,7 @@ func (o *ordering) planOf(items []*orderItem, balanceMinor int64) *plan {
 	if o.fee != "" {
 		p.Button += " for " + formatAmount(sum) + " " + o.registrar.Currency
 		if sum > max(0, balanceMinor+o.registrar.CreditLimit) {
-			p.Notes = append(p.Notes, "The account does not cover this. What cannot be paid will be refused.")
+			p.Warnings = append(p.Warnings, "The account does not cover this. What cannot be paid will be refused.")
 		}
 	}
 	return p

@@ -77,7 +77,7 @@ func peopleList(v *visit) (*list, error) {
 				l.Rows = append(l.Rows, personRow(p, tx.LoginsOf(p.Registrar, p.Name)))
 			}
 		}
-		l.Head.How = counted(len(l.Rows), "person has", "people have") + " roles by name."
+		l.Head.How = counted(len(l.Rows), "person has", "people have") + " roles."
 		tx.EachLogins(func(logins *registry.Logins) { // operators without roles of their own
 			if _, isListed := tx.Person(logins.Registrar, logins.Name); !isListed && v.isStaff() {
 				if p, found := tx.ConsolePerson(logins.Registrar, logins.Name); found {
@@ -190,16 +190,17 @@ func personFields(p *registry.Person, isAnyKind bool) []field {
 		}
 	}
 	if p.Registrar != "" || isAnyKind {
-		roles = append(roles, option{"technical", "technical: a registrar's names and messages"}, option{"billing", "billing: its money"}, option{"manager", "manager: both, and its people"})
+		roles = append(roles, option{"technical", "technical: a registrar's names and messages"}, option{"billing", "billing: a registrar's money"},
+			option{"manager", "manager: a registrar's names, money and people"})
 		more = append(more,
-			field{Name: "certificate", Label: "New certificate", Kind: fieldFile, Hint: "For a registrar's people: a requester's certificate from the registry, without the key."},
+			field{Name: "certificate", Label: "New certificate", Kind: fieldFile, Hint: "For a registrar's people: the certificate that the registry issued to this person, without its key."},
 			field{Name: "sha256", Label: "Or its SHA-256", Mono: true, Value: hex.EncodeToString(p.CertificateSHA256)},
 		)
 	}
 	return append([]field{
 		{Name: "role", Label: "Roles", Kind: fieldTicks, Options: roles, Values: personRoles(p), Required: true},
 		{Name: "issuer", Label: "OpenID provider", Hint: "Its address: https://…", Value: p.OpenID.Issuer},
-		{Name: "subject", Label: "OpenID subject", Hint: "The console shows it to somebody whose login it refuses.", Value: p.OpenID.Subject},
+		{Name: "subject", Label: "OpenID subject", Hint: "The person's id at that provider. They see it when their first login is refused.", Value: p.OpenID.Subject},
 	}, more...)
 }
 
@@ -307,7 +308,21 @@ func removePerson(v *visit) (*change, error) {
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: p.Name, Registrar: string(p.Registrar)}}}},
 	}
 	if p.Registrar == "" {
-		removal.Notes = []string{"An operator's certificate stays valid, with the roles of all other staff, which may be all roles. To shut somebody out, also run: cadastre operator revoke"}
+		err = v.view(func(tx *store.ReadTx) error { warnOfRolesLeft(tx, p, removal); return nil })
 	}
-	return &change{Head: head{Title: removal.Button, Crumbs: peopleCrumbs()}, Back: "/people", Plan: func() (*plan, error) { return removal, nil }}, nil
+	return &change{Head: head{Title: removal.Button, Crumbs: peopleCrumbs()}, Back: "/people", Plan: func() (*plan, error) { return removal, nil }}, err
+}
+
+// warnOfRolesLeft says what a member of staff can still do after the removal: a certificate then gives the roles of all others.
+func warnOfRolesLeft(tx *store.ReadTx, p *registry.Person, removal *plan) {
+	roles := "all roles"
+	if others, found := tx.Person("", registry.Others); found && p.Name != registry.Others {
+		roles = "the roles of all other staff: " + cmp.Or(strings.Join(personRoles(others), ", "), "none")
+	}
+	if p.Name == registry.Others {
+		removal.Warnings = []string{"Everybody with an operator's certificate who is not listed then has all roles."}
+		return
+	}
+	removal.Warnings = []string{"With an operator's certificate, " + p.Name + " can still log in, and then has " + roles + ". To prevent that, also run: " +
+		commandLine("operator", "revoke", p.Name)}
 }

@@ -25,8 +25,9 @@ type bulkDeed struct {
 func bulkDeeds() []bulkDeed {
 	return []bulkDeed{
 		{"/domains/lock", "Lock", "Locked", "Their registrars can no longer change, delete or transfer them.", registry.CaseLocks()},
-		{"/domains/release", "Release", "Released", "Lifts the registry's locks and holds, except those of cases and registry locks.", nil},
-		{"/domains/hold", "Hold", "Held", "Takes them out of the DNS. If they are a large part of their zone, it waits for a release.", registry.Statuses{registry.StatusServerHold}},
+		{"/domains/release", "Release", "Released", "Lifts the locks and holds that staff set by hand. Those of a case, and a registry lock, stay.", nil},
+		{"/domains/hold", "Hold", "Held", "Takes them out of the DNS. If very many leave at once, the zone is not published until somebody confirms that.",
+			registry.Statuses{registry.StatusServerHold}},
 	}
 }
 

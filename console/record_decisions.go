@@ -85,7 +85,8 @@ func decideTransfer(v *visit, r *record) *change {
 	return &change{
 		Head: head{Title: "Give " + r.Key + " to another registrar"},
 		Fields: []field{
-			to, {Name: "registrant", Label: "New registrant", Hint: "A contact of the new registrar, in the place of all others. Without one they stay or are copied."}, caseField(),
+			to, {Name: "registrant", Label: "New registrant", Hint: "A contact of the new registrar; it replaces all contacts. If left empty, the name keeps them or gets copies."},
+			caseField(),
 		},
 		Plan: func() (*plan, error) {
 			if readErr != nil {

@@ -54,7 +54,7 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 		p.How = phrase{{Text: "Registered and in the DNS. " + state + "."}}
 		inDNS.Text = phrase{{Text: "The registry publishes all this. If the name does not resolve, the cause lies with these servers or their keys."}}
 		if p.v.isStaff() {
-			inDNS.Text[0].Text += " To ask them: " + commandLine("domain", "why", p.r.Key)
+			inDNS.Text[0].Text, inDNS.Code = inDNS.Text[0].Text+" This command asks them:", commandLine("domain", "why", p.r.Key)
 		}
 	case "zone_held", "not_published":
 		p.How = phrase{{Text: "Registered. " + e.Sentence}}
@@ -166,7 +166,7 @@ func digestInWords(number uint8) string {
 
 // served leads to the names of a server. How many they are is for those who see all of them.
 func (p *recordPage) served(server registry.DomainName) cell {
-	c := cell{Text: "its names", URL: withQuery("/domains", "ns", string(server)), Class: "nw"}
+	c := cell{Text: "Show the names", URL: withQuery("/domains", "ns", string(server)), Class: "nw"}
 	if !p.v.seesEverything() {
 		return c
 	}
@@ -200,7 +200,15 @@ func (p *recordPage) offerDomainDeeds() {
 	case d.Transfer.IsPending():
 		first = append(first, own("Approve the transfer", "approve"), own("Refuse the transfer", "reject"))
 	case d.Phase == registry.PhaseNone:
-		first, further = append(first, own("Renew", "renew"), own("Change", "update")), append(further, own("Make a transfer code", "code"), own("Delete", "delete"))
+		if !d.Statuses.Has(registry.StatusServerRenewProhibited) {
+			first = append(first, own("Renew", "renew"))
+		}
+		if !d.Statuses.Has(registry.StatusServerUpdateProhibited) {
+			first, further = append(first, own("Change", "update")), append(further, own("Make a transfer code", "code"))
+		}
+		if !d.Statuses.Has(registry.StatusServerDeleteProhibited) {
+			further = append(further, own("Delete", "delete"))
+		}
 	}
 	if d.IsLocked() && d.UnlockedUntil.IsZero() {
 		further = append(further, link{Text: "Lift the registry lock", URL: p.Address + "/unlock?preview=1"}, own("Lift the registry lock", "unlock"))
@@ -214,7 +222,7 @@ func (p *recordPage) offerDomainDeeds() {
 	if len(section.Links) == 0 && !p.v.isStaff() {
 		section.Text = phrase{{Text: "None that you can make now."}}
 	} else if len(section.Links) == 0 {
-		section.Text = phrase{{Text: "Staff with the role support can lock, transfer and delete a name."}}
+		section.Text = phrase{{Text: "Staff with the support role can lock, transfer and delete a name."}}
 	}
 	p.head.Actions, p.Sections = first, append(p.Sections, section)
 }
@@ -228,10 +236,13 @@ func (p *recordPage) extractFacts() []recordFact {
 		for _, part := range f.Says {
 			text += part.Text
 		}
-		if f.Label == "Registrant" {
+		switch f.Label {
+		case "Registrant":
 			text = string(d.Registrant)
+		case "Paid until": // paper has no today
+			text = formatDay(d.ExpiresAt)
 		}
-		facts = append(facts, plainFact(f.Label, text))
+		facts = append(facts, recordFact{Label: f.Label, Says: phrase{{Text: text}}, Mono: f.Mono})
 	}
 	facts = append(facts, plainFact("Last changed", formatMinute(p.r.At)+" UTC"), plainFact("Locks", locksInWords(d.Statuses.Shown())),
 		plainFact("EPP statuses", cmp.Or(strings.Join(asTexts(d.Statuses.Shown()), ", "), "none set")),

@@ -92,7 +92,7 @@ func (k recordKind) describeDomains(v *visit, tx *store.ReadTx, l *list) {
 	}
 	for _, deed := range bulkDeeds() {
 		l.Bulk = append(l.Bulk, link{Text: deed.Verb, URL: deed.Path})
-		l.Head.Actions = append(l.Head.Actions, link{Text: deed.Verb + " pasted names", URL: deed.Path})
+		l.Head.Actions = append(l.Head.Actions, link{Text: deed.Verb + " a list of names", URL: deed.Path})
 	}
 	l.Bulk = append(l.Bulk, link{Text: "Open a case", URL: openCasePath},
 		link{Text: "Renew", URL: "/do/domain/renew"}, link{Text: "Change", URL: "/do/domain/update"}, link{Text: "Delete", URL: "/do/domain/delete"})

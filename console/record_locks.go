@@ -9,8 +9,11 @@ import (
 	"cadastre/registry"
 )
 
-// toldToRegistrar stands below the preview of what staff do to a registrar's object.
-const toldToRegistrar = "Its registrar gets a message with your name and reason."
+const (
+	// toldToRegistrar stands below the preview of what staff do to a registrar's object.
+	toldToRegistrar = "Its registrar gets a message with your name and reason."
+	holdWarning     = "Its web sites and mail stop working, and so may names whose servers lie below it."
+)
 
 // ownLocks are the statuses that staff have set one by one, not by a case or a registry lock.
 func (r *record) ownLocks() []string {
@@ -41,8 +44,12 @@ func chooseLocks(v *visit, r *record) *change {
 
 // changeStatus sets and lifts what a link names.
 func changeStatus(v *visit, r *record) *change {
+	title := "Change the locks of " + r.Key
+	if slices.Contains(v.values("add"), string(registry.StatusServerHold)) {
+		title = "Take " + r.Key + " out of the DNS"
+	}
 	return &change{
-		Head: head{Title: "Change the locks of " + r.Key}, Fields: []field{{Name: "add", Kind: fieldHidden}, {Name: "remove", Kind: fieldHidden}},
+		Head: head{Title: title}, Fields: []field{{Name: "add", Kind: fieldHidden}, {Name: "remove", Kind: fieldHidden}},
 		Plan: func() (*plan, error) { return v.planLocks(r, v.values("add"), v.values("remove")) },
 	}
 }
@@ -66,7 +73,7 @@ func (v *visit) planLocks(r *record, add, remove []string) (*plan, error) {
 	switch hold := string(registry.StatusServerHold); {
 	case slices.Contains(add, hold):
 		p.Button, p.MayBeUrgent = "Take "+r.Key+" out of the DNS", true
-		p.Notes = append(p.Notes, "Its web sites and mail stop working, and so may names whose servers lie below it.")
+		p.Warnings = []string{holdWarning}
 	case len(add) == 0:
 		p.Button = "Lift " + counted(len(remove), "lock", "locks")
 	}
@@ -83,10 +90,10 @@ func (v *visit) planLocks(r *record, add, remove []string) (*plan, error) {
 
 func lockDifferences(add, remove []string) (rows []difference) {
 	for _, status := range add {
-		rows = append(rows, difference{What: lockWords(registry.Status(status)), After: status})
+		rows = append(rows, difference{What: lockWords(registry.Status(status)), Before: "No", After: "Yes"})
 	}
 	for _, status := range remove {
-		rows = append(rows, difference{What: lockWords(registry.Status(status)), Before: status})
+		rows = append(rows, difference{What: lockWords(registry.Status(status)), Before: "Yes", After: "No"})
 	}
 	return rows
 }

@@ -118,7 +118,7 @@ func (p *recordPage) addUsers() (err error) {
 func (p *recordPage) disclosing(id string) phrase {
 	address := withQuery(pathTo("contacts", id, "disclose"), "at", p.At)
 	if !p.v.may(address) {
-		return phrase{{Text: "The role support for all TLDs can open them."}}
+		return phrase{{Text: "The support role for all TLDs can open them."}}
 	}
 	return phrase{{Text: "Show it", URL: address}, {Text: ", which is put on record"}}
 }

@@ -38,7 +38,9 @@ type recordSection struct {
 	Facts  []recordFact
 	Tables []table
 	Text   phrase
-	Links  []link
+	// Code follows Text, as typed.
+	Code  string
+	Links []link
 }
 
 // recordPage is what record.html shows, and what it is made from.
@@ -219,7 +221,7 @@ func (p *recordPage) addLocks() {
 	}
 	section := recordSection{Title: "Locks", Text: phrase{{Text: "No locks."}}}
 	if len(locks.Rows) > 0 {
-		section.Tables, section.Text = []table{locks}, phrase{{Text: "In EPP: " + strings.Join(asTexts(p.r.Statuses.Shown()), ", ")}}
+		section.Tables, section.Text, section.Code = []table{locks}, phrase{{Text: "In EPP:"}}, strings.Join(asTexts(p.r.Statuses.Shown()), ", ")
 	}
 	if p.isPresent && p.r.Domain != nil && p.v.may(p.Address+"/case") {
 		section.Aside = link{Text: "Lock for a case", URL: p.Address + "/case"}
@@ -246,13 +248,13 @@ func (p *recordPage) lifting(status registry.Status) link {
 	case registry.IsClientStatus(p.r.Kind, status):
 		return p.deed("Lift the lock", p.registrarForm("update"), "Its registrar can")
 	case !p.v.isStaff():
-		return link{Text: "The registry can"}
+		return link{Text: "Ask the registry"}
 	case c != nil:
-		return p.deed("Close the case", pathTo("cases", c.ID, "close"), "The role support can")
+		return p.deed("Close the case", pathTo("cases", c.ID, "close"), "The support role can")
 	case !slices.Contains(p.r.ownLocks(), string(status)) && p.r.Domain.IsLocked():
-		return p.deed("Lift the registry lock", p.Address+"/unlock?preview=1", "The role support can")
+		return p.deed("Lift the registry lock", p.Address+"/unlock?preview=1", "The support role can")
 	default:
-		return p.deed("Lift the lock", withQuery(p.Address+"/status", "remove", string(status)), "The role support can")
+		return p.deed("Lift the lock", withQuery(p.Address+"/status", "remove", string(status)), "The support role can")
 	}
 }
 

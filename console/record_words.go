@@ -47,10 +47,16 @@ func statusInWords(status string) string {
 	return cmp.Or(lockWords(registry.Status(status)), waits[registry.Status(status)], keyInWords(status))
 }
 
-// explainedStatuses keeps the name beside the words: it tells whose lock it is.
+// explainedStatuses says whose lock each is beside the words.
 func explainedStatuses(statuses []string) (explained []string) {
 	for _, status := range statuses {
-		explained = append(explained, statusInWords(status)+" ("+status+")")
+		words := statusInWords(status)
+		if strings.HasPrefix(status, "client") {
+			words += " (registrar)"
+		} else if strings.HasPrefix(status, "server") {
+			words += " (registry)"
+		}
+		explained = append(explained, words)
 	}
 	return explained
 }
@@ -158,32 +164,6 @@ func (w *viewer) reasonOf(c *store.Cause) string {
 		return cmp.Or(c.Reason, c.Report.Reason)
 	}
 	return c.Reason
-}
-
-// deedWords are the commands in words: by their whole names, or by what follows the kind of object.
-type deedWords map[string]string
-
-func newDeedWords() deedWords {
-	return deedWords{
-		"domain_create": "Registered", "create": "Created", "update": "Changed", "delete": "Deleted", "renew": "Renewed", "import": "Imported", "remove": "Removed",
-		"restore_request": "Restore asked for", "restore_report": "Restored", "transfer_request": "Transfer asked for", "transfer_approve": "Transfer approved",
-		"transfer_reject": "Transfer refused", "transfer_cancel": "Transfer taken back", "server_update": "Locks changed", "server_set": "Changed by decision",
-		"server_transfer": "Given to another registrar", "server_delete": "Deleted by decision", "lock": "Put under registry lock", "unlock": "Registry lock lifted",
-		"case_open": "Case opened or extended", "case_act": "Measure taken in a case", "case_close": "Case closed", "note_add": "Note written",
-		"contact_disclose": "Personal data seen", "contact_verify": "Identity checked", "tick": "Changed by itself", "tld_put": "Policy set",
-		"person_set": "Roles set", "person_remove": "Person removed", "approval_rules": "Rules for approvals set",
-		"node_join": "Node joined", "node_update": "Node's address changed", "node_remove": "Node removed", "join_token_create": "Token for a node made",
-		"leader_transfer": "Leadership handed over", "node_certificate": "Node's certificate renewed",
-		"login_end": "Login ended", "passkey_add": "Passkey added", "passkey_remove": "Passkey removed", "object_import": "Imported",
-		"registrar_password": "Password changed", "registrar_move": "Moved with its registrar's names", "feature_level_raise": "Feature level raised",
-	}
-}
-
-func (words deedWords) of(verb string, kind registry.ObjectKind) string {
-	if known := cmp.Or(words[verb], words[strings.TrimPrefix(verb, kind.String()+"_")]); known != "" {
-		return known
-	}
-	return keyInWords(verb)
 }
 
 // keyInWords turns "name_servers" into "Name servers".

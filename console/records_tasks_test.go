@@ -89,7 +89,7 @@ func TestTasksOfTheAuditor(t *testing.T) {
 	}
 	b.task("roles as of a date", 3, func() { b.click("Roles as of a date"); b.enter("at", "2027-03-20"); b.has("finance staff finance") })
 	b.task("policy then and now", 2, func() { b.click("Policy then and now"); b.enter("at", "2027-03-20"); b.has("Redemption days 30 40") })
-	b.task("refused logins", 1, func() { b.click("Refused logins"); b.has("No such login was refused") })
+	b.task("refused logins", 1, func() { b.click("Refused logins"); b.has("No login was refused") })
 	b.task("export the selection", 1, func() {
 		if all := b.download("CSV"); !strings.Contains(all, "support,Locks changed,domain,meadow.example,Phishing,operator") {
 			t.Errorf("the export:\n%s", all)

@@ -66,7 +66,7 @@ func pinCertificate(v *visit, r *registry.Registrar) (*change, error) {
 			p := registrarPlan(r, update, "Pin the certificate", "The certificate is pinned.", []difference{shown}, "--add-epp-cert", "FILE")
 			if p.Dangerous = true; isFirst {
 				p.Rows = append(p.Rows, difference{What: "All other certificates", Before: "Admitted", After: "Refused"})
-				p.Notes = []string{"None is pinned so far. Pin the one that your programs use now first, or their sessions end."}
+				p.Warnings = []string{"None is pinned so far. Pin the one that your programs use now first, or their sessions end."}
 			}
 			return p, nil
 		},
@@ -86,7 +86,7 @@ func unpinCertificate(v *visit, r *registry.Registrar) (*change, error) {
 			update := &fsmpb.RegistrarUpdate{RemoveCertificateSha256: [][]byte{sum}}
 			p := registrarPlan(r, update, "Remove the certificate", "The certificate is removed.", []difference{{What: "Certificate", Before: text}}, "--remove-epp-cert", text)
 			if p.Dangerous = true; len(r.CertificateSHA256) == 1 {
-				p.Notes = []string{"It is the last one: no program can log in until another is pinned."}
+				p.Warnings = []string{"It is the last one: no program can log in until another is pinned."}
 			}
 			return p, nil
 		},

@@ -182,7 +182,7 @@ func registrarRefusals(v *visit, r *registry.Registrar) (*list, error) {
 			{Name: "at", Label: "Time"}, {Name: "command", Label: "Command"}, {Name: "object", Label: "Name"}, {Name: "code", Label: "Code"},
 			{Name: "reason", Label: "Why"}, {Name: "sender", Label: "From"}, {Name: "node", Label: "Node"}, {Name: "cltrid", Label: "clTRID"}, {Name: "svtrid"},
 		},
-		NewestFirst: true, Empty: "No such command was refused.",
+		NewestFirst: true, Empty: "No " + v.such() + "command was refused.",
 	}
 	for _, n := range nodes {
 		for _, c := range slices.Backward(n.GetRefused()) {

@@ -3,6 +3,7 @@ package console
 import (
 	"strconv"
 	"strings"
+	"time"
 
 	"cadastre/epp/eppxml"
 	"cadastre/registry"
@@ -25,9 +26,27 @@ func (v *visit) readMessage(tx *store.ReadTx, r *registry.Registrar, number uint
 	}
 	text, frame, err := v.server.cfg.Desk.Message(tx, m)
 	return &messageView{
-		PollMessage: m, Text: text + ".", XML: strings.ReplaceAll(string(frame), "><", ">\n<"),
+		PollMessage: m, Text: messageInWords(m, text) + ".", XML: strings.ReplaceAll(string(frame), "><", ">\n<"),
 		Path: accountPath(r, "messages", strconv.FormatUint(number, 10)), IsFirst: number == tx.PollQueue(r.ID).Head,
 	}, err
+}
+
+// messageInWords writes the times and amounts in the text that programs get as the pages do.
+func messageInWords(m *registry.PollMessage, text string) string {
+	if b := m.LowBalance; m.Kind == registry.PollLowBalance {
+		return "The balance fell to " + formatAmount(b.BalanceMinor) + " " + b.Currency + ", below the warning level of " + formatAmount(b.ThresholdMinor)
+	}
+	words := strings.Split(text, " ")
+	for i, word := range words {
+		instant := strings.TrimRight(word, ".,;")
+		if at, err := time.Parse(time.RFC3339, instant); err == nil {
+			words[i] = formatMinute(at) + word[len(instant):]
+		}
+	}
+	return strings.NewReplacer(
+		"; this is what it was like before", "; the XML has the record before the change", "; this is what it is like now", "; the XML has the record after the change",
+		" in udrp case ", " in UDRP case ", " in urs case ", " in URS case ",
+	).Replace(strings.Join(words, " "))
 }
 
 func registrarMessages(v *visit, r *registry.Registrar) (*list, error) {

@@ -84,9 +84,9 @@ func registrarSettings(r *registry.Registrar, u *fsmpb.RegistrarUpdate) []regist
 		{"country", "Country code", have.CountryCode, &public.CountryCode}, {"phone", "Phone", have.Phone, &public.Phone}, {"fax", "Fax", have.Fax, &public.Fax},
 		{"abuse-email", "E-mail for abuse", have.AbuseEmail, &public.AbuseEmail}, {"abuse-phone", "Phone for abuse", have.AbusePhone, &public.AbusePhone},
 		{"rdap-url", "RDAP base URL", have.RDAPBaseURL, &public.RdapBaseUrl}, {"whois-server", "WHOIS server", have.WHOISServer, &public.WhoisServer},
-		{"query-rate", "Queries a second (0: the usual)", r.QueryRate, &u.QueryRate},
-		{"transform-rate", "Changes a second (0: the usual)", r.TransformRate, &u.TransformRate},
-		{"change-limit", "Changes an hour before staff is asked (0: any)", r.ChangeLimit, &u.ChangeLimit},
+		{"query-rate", "Most queries a second (0: the node's limit)", r.QueryRate, &u.QueryRate},
+		{"transform-rate", "Most changes a second (0: the node's limit)", r.TransformRate, &u.TransformRate},
+		{"change-limit", "Changes an hour before further ones wait for staff (0: no limit)", r.ChangeLimit, &u.ChangeLimit},
 	}
 }
 

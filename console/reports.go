@@ -106,7 +106,7 @@ func (c *clusterState) backupDuties() (all []duty) {
 		all = append(all, d)
 	}
 	if all == nil {
-		return []duty{{name: "Backup", result: cell{Text: "No node saves any by itself: set backup.folder on one", Class: "st wait"}}}
+		return []duty{{name: "Backup", result: cell{Text: "No automatic backup. Set backup.folder in one node's configuration", Class: "st warn"}}}
 	}
 	return all
 }

@@ -20,7 +20,7 @@ func escrowDuties(tx *store.ReadTx, tld *registry.TLD) (all []duty) {
 	name := string(tld.Name)
 	for _, s := range escrow.Standings(tx, tld) {
 		d := duty{name: "Escrow", of: name, next: nearTime(s.Next, tx.Now()), result: cell{Text: "None was due yet", Class: "st wait"},
-			file: cell{Text: s.Recipient.To, URL: pathTo("reports", name, "deposits"), Class: "m brk"}}
+			file: cell{Text: "Deposits for " + s.Recipient.To, Value: s.Recipient.To, URL: pathTo("reports", name, "deposits"), Class: "brk"}}
 		if s.Last != nil {
 			d.result, d.size = depositResult(tx, s.Last), formatOctets(s.Last.Upload.Octets)
 		}

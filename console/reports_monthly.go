@@ -46,7 +46,7 @@ func monthlyDuty(tx *store.ReadTx, tld *registry.TLD) duty {
 
 func listMonthlyReports(v *visit) (*list, error) {
 	name := v.path("tld")
-	l := &list{Head: head{Title: "Monthly reports of " + name, Crumbs: reportCrumbs(), How: "A file is made when you ask for it. That of transactions reads all names, which takes a while."},
+	l := &list{Head: head{Title: "Monthly reports of " + name, Crumbs: reportCrumbs(), How: "A file is made when you ask for it. The transactions report reads all names, which takes a while."},
 		NewestFirst: true, Columns: []column{{"month", "Month", false}, {"file", "File", false}, {"sent_at", "Sent to ICANN", false}, {"sent_by", "By", false}, {}}}
 	path := pathTo("reports", name, "months")
 	if v.may(path + "/send") {

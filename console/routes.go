@@ -70,11 +70,11 @@ func (a *access) refusal(w *viewer) error {
 	case w.isStaff() && a.Staff == 0:
 		return forbidden("This page is for the people of registrars")
 	case w.isStaff() && !w.has(a.Staff):
-		return forbidden("This takes the role " + a.Staff.String())
+		return forbidden("This needs the " + a.Staff.String() + " role")
 	case w.isStaff():
 		return forbidden("Your roles are for some TLDs only, and this page is about all of them")
 	case len(a.Registrar) > 0:
-		return forbidden("This takes the role " + a.Registrar[0].String())
+		return forbidden("This needs the " + a.Registrar[0].String() + " role")
 	default:
 		return forbidden("This page is for the registry's staff")
 	}

@@ -60,7 +60,7 @@ func searchAll(v *visit) (*list, error) {
 		return nil, v.redirect(target)
 	}
 	return &list{
-		Head: head{Title: "Search", How: "It knows the beginnings of names, hosts and contacts, and IP addresses, object and case numbers. A * at the end asks for a list."},
+		Head: head{Title: "Search", How: "Type the beginning of a name, host or contact, or an IP address, object or case number. End with * to get a list."},
 		Tabs: f.further, Columns: append(glanceColumns(), column{Name: "kind", Label: "Kind"}), Each: eachOfRows(f.hits, ""), Empty: "Nothing was found.",
 	}, nil
 }

@@ -168,7 +168,8 @@ func renewTestRegistry(v *visit) (*change, error) {
 	return &change{Head: testHead("Start afresh", "Port and password stay as they are."), Back: "/test", Plan: func() (*plan, error) {
 		return &plan{
 			Button: "Empty the test registry", NoReason: true,
-			Rows: []difference{{What: "Names, hosts, contacts", Before: "Those of your tests", After: "None"}, {What: "Clock and rules", After: "Those of the real registry today"}},
+			Rows: []difference{{What: "Names, hosts, contacts", Before: "Those of your tests", After: "None"},
+				{What: "Clock and rules", Before: "As your tests left them", After: "Those of the real registry today"}},
 			Do: func() (*outcome, error) {
 				return &outcome{Sentence: "The test registry is empty."}, v.server.cfg.Tests.Start(v.ctx, v.Registrar)
 			},

@@ -12,7 +12,7 @@ import (
 
 // undoing leads to the form that takes a past change back, or says who can do that.
 func (p *recordPage) undoing(old, r *record) link {
-	staffCan, verb := "The role support can undo it.", fsm.VerbOf(&r.Cause)
+	staffCan, verb := "The support role can undo it.", fsm.VerbOf(&r.Cause)
 	if !p.v.isStaff() {
 		staffCan = "The registry can undo it."
 	}

@@ -98,7 +98,7 @@ func (v *visit) planPolicy(old, next *registry.TLD) (*plan, error) {
 		return &plan{Notes: []string{"This is the policy that is in force."}}, nil
 	}
 	for _, warning := range policy.Warnings(next) {
-		p.Notes = append(p.Notes, "Warning: "+warning+".")
+		p.Warnings = append(p.Warnings, "Warning: "+warning+".")
 	}
 	return p, v.view(func(tx *store.ReadTx) error {
 		if tx.FeatureLevel() >= registry.Level5 {

@@ -103,10 +103,13 @@ func planDSSeen(k *registry.ZoneKey) *plan {
 }
 
 func planKeyRetirement(k *registry.ZoneKey) *plan {
+	if k.State == registry.KeyActive {
+		return &plan{Notes: []string{"Nothing: the zone rests on this key. Roll it instead."}}
+	}
 	return &plan{
 		Button: fmt.Sprint("Give up key ", k.Tag), Dangerous: true, Done: fmt.Sprintf("Key %d is given up.", k.Tag),
 		Rows:     []difference{{What: fmt.Sprint("Key ", k.Tag), Before: upperFirst(k.State.String()), After: "Given up"}},
-		Notes:    []string{"Its roll ends, and the voters delete its private half. Keys of a new algorithm go together."},
+		Notes:    []string{"Its roll ends, and the voters delete its private half. Other keys of the same new algorithm are given up with it."},
 		Lines:    []string{commandLine("key", "retire", string(k.TLD), fmt.Sprint(k.Tag))},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneKeyRetire{ZoneKeyRetire: &fsmpb.ZoneKeyRetire{Tld: string(k.TLD), Id: k.ID}}}},
 	}

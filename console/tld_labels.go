@@ -77,11 +77,11 @@ func (k labelKind) list(v *visit) (*list, error) {
 		usual := policy.UsualPrices(tld, v.now)
 		price := formatAmount(usual.CreateMinor(1)) + " " + tld.Policy.Currency
 		l.Head.How, l.Empty = "These have prices of their own. Any other name costs "+price+" a year.", "Every name costs "+price+"."
-		l.Columns = append(l.Columns, []column{{"class", "Class", false}, {"create_price", "A year", true}, {"renew_price", "Renewal", true}, {"restore_price", "Restore", true}}...)
+		l.Columns = append(l.Columns, []column{{"class", "Class", false}, {"create_price", "Registration", true}, {"renew_price", "Renewal", true}, {"restore_price", "Restore", true}}...)
 	}
-	l.Columns = append(l.Columns, column{Name: "source", Label: "Stands in"}, column{Name: "sponsor", Label: "Registered by"})
+	l.Columns = append(l.Columns, column{Name: "source", Label: "Listed in"}, column{Name: "sponsor", Label: "Registered by"})
 	if !v.may(load.URL) {
-		l.Head.How += " Changing the list takes the role policy."
+		l.Head.How += " Changing the list needs the policy role."
 	}
 	prefix, before := strings.ToLower(v.value("q")), ""
 	if label, err := document.ParseLabel(prefix, tld.Name); err == nil {

@@ -132,7 +132,7 @@ func (k labelKind) remove(v *visit) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Take " + string(k) + " names off the list", Crumbs: tldCrumbs(tld), How: "What the policy document says of them goes on to hold."}
+	h := head{Title: "Take " + string(k) + " names off the list", Crumbs: tldCrumbs(tld), How: "Names that the policy itself lists stay as they are."}
 	return &change{Head: h, Back: tldPath(tld, string(k)), Fields: []field{{Name: "key", Kind: fieldHidden}}, Plan: func() (*plan, error) {
 		labels, name := slices.Compact(slices.Sorted(slices.Values(v.values("key")))), string(tld.Name)
 		if len(labels) == 0 || len(labels) > labellist.Batch {

@@ -82,7 +82,7 @@ func listTLDs(v *visit) (*list, error) {
 	add := link{Text: "Add a TLD", URL: "/tlds/-/new"}
 	l := &list{Head: head{Title: "TLDs", Actions: []link{add}}, Filters: []field{{Name: "q", Label: "Name"}}, Empty: "There is no such TLD here.", First: add,
 		Columns: []column{{Name: "name", Label: "TLD"}, {Name: "zone", Label: "Zone"}, {Name: "delegations", Label: "Delegations", Right: true},
-			{Name: "create_price", Label: "A year", Right: true}, {Name: "currency", Label: "Currency"}, {Name: "signed", Label: "Signed"}, {Label: "Own prices"}, {Label: "Not for all"}}}
+			{Name: "create_price", Label: "A year", Right: true}, {Name: "currency", Label: "Currency"}, {Name: "signed", Label: "Signed"}, {Label: "Premium names"}, {Label: "Reserved names"}}}
 	return l, v.view(func(tx *store.ReadTx) error {
 		var all uint64
 		for _, tld := range v.ownTLDs(tx) {
@@ -160,7 +160,7 @@ func tldReach(tx *store.ReadTx, tld *registry.TLD) string {
 	if !tx.HasNameCounts() {
 		return counted(registrars, "registrar is", "registrars are") + " accredited"
 	}
-	return counted(registrars, "registrar has ", "registrars have ") + counted(names, "name", "names") + " here"
+	return "It has " + counted(names, "name", "names") + " and " + counted(registrars, "registrar", "registrars")
 }
 
 // policyAskedFor returns the policy of ?version=, or at the end of the day ?at=; else the present one, without a version.

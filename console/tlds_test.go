@@ -50,7 +50,7 @@ func TestPagesOfOperations(t *testing.T) {
 
 func testOperationRights(t *testing.T, s *site) {
 	auditor, scoped, manager := s.as(t, "auditor"), s.as(t, "scoped"), s.as(t, "manager-a")
-	auditor.get("/cluster").is(200).has("This node is alone", "n1 started", "This takes the role keeper").lacks("/cluster/admit", "/certificate", "NaN")
+	auditor.get("/cluster").is(200).has("This node is alone", "n1 started", "This needs the keeper role").lacks("/cluster/admit", "/certificate", "NaN")
 	for _, path := range []string{"/cluster", "/cluster/figures", "/cluster/events.csv", "/cluster/nodes/n1", "/tokens.json"} {
 		auditor.get(path).is(200)
 		scoped.get(path).is(403)
@@ -72,11 +72,11 @@ func testOperationRights(t *testing.T, s *site) {
 func testPolicyPages(t *testing.T, s *site) {
 	c := s.as(t, "policy")
 	s.run(t, "clock", "advance", "1d")
-	form := c.get("/tlds/example").has("A year costs 10.00 EUR", "2 registrars have 1 name").follow("Change Prices")
+	form := c.get("/tlds/example").has("A year costs 10.00 EUR", "It has 1 name and 2 registrars").follow("Change Prices")
 	form.submit(showChanges).has("This is the policy that is in force")
 	form.submit(showChanges, "create_price", "9O").is(422).has("create_price")
 	second := s.as(t, "scoped").get("/tlds/example/change").submit(showChanges, "renew_price", "11")
-	form.submit(showChanges, "create_price", "12.5").has("create_price 10.00 12.50").submit("Change 1 setting", "reason", hostile).has("A year costs 12.50", hostile).lacks(hostile)
+	form.submit(showChanges, "create_price", "12.5").has("Create price 10.00 12.50").submit("Change 1 setting", "reason", hostile).has("A year costs 12.50", hostile).lacks(hostile)
 	second.submit("Change", "reason", "too late").is(409)
 	c.get("/tlds/example?at=2027-03-16").has("1 setting is different now", "Create price 10.00")
 	c.get("/tlds/example?at=2027-03-15").is(404)
@@ -121,7 +121,7 @@ func testLaunchPages(t *testing.T, s *site) {
 	c, scoped := s.as(t, "policy"), s.as(t, "scoped")
 	c.get("/launch").has("No phase takes applications now")
 	s.applyForShop(t)
-	all := c.get("/launch?q=sh").has("landrush of test until 1 Jun 2027", "registrar-a", "registrar-b")
+	all := c.get("/launch?q=sh").has("landrush of .test until 1 Jun 2027", "registrar-a", "registrar-b")
 	one := firstKey(all)
 	other := firstKey(c.get("/launch?after=" + one).lacks(`value="` + one))
 	scoped.get("/launch?status=all").is(200).lacks("shop.test", "landrush")
@@ -170,7 +170,7 @@ func testKeyPages(t *testing.T, s *site) {
 
 func testReportPages(t *testing.T, s *site) {
 	c := s.as(t, "keeper")
-	file := c.get("/reports").has("No node saves any", "The policy names no recipient").follow("Files by month").follow("example-transactions-202703.csv").is(200)
+	file := c.get("/reports").has("No automatic backup", "The policy names no recipient").follow("Files by month").follow("example-transactions-202703.csv").is(200)
 	if want := s.run(t, "report", "show", "transactions", "--tld", "example", "--month", "2027-03"); file.Body == "" || !strings.Contains(want, strings.TrimSpace(file.Body)) {
 		t.Errorf("the file is\n%s\nthe command line prints\n%s", file.Body, want)
 	}

@@ -62,13 +62,13 @@ func listTokens(v *visit) (*list, error) {
 	first, search := link{Text: "Make a token", URL: "/tokens/new", Main: true}, strings.ToLower(v.value("q"))
 	l := &list{
 		Head:    head{Title: "Tokens", Actions: []link{first}, How: "A token lets a registrar have a reserved name, or a name at another price. Only its hash is kept."},
-		Filters: []field{{Name: "q", Label: "Begins with", Hint: "Hash, name or registrar"}}, Empty: "There is no such token.", First: first,
+		Filters: []field{{Name: "q", Label: "Hash, name or registrar"}}, Empty: "There is no such token.", First: first,
 		Bulk: []link{{Text: "Revoke", URL: "/tokens/revoke"}},
 		Columns: []column{{Name: "id", Label: "Hash"}, {Name: "for", Label: "For"}, {Name: "registrar", Label: "Registrar"}, {Name: "gives", Label: "Gives"},
 			{Name: "state", Label: "State"}, {Name: "uses", Label: "Uses", Right: true}, {Name: "valid_until", Label: "Until"}, {Name: "created_by", Label: "Made by"}},
 	}
 	if !v.may(first.URL) {
-		l.Head.How += " Making and revoking tokens takes the role policy."
+		l.Head.How += " Making and revoking tokens needs the policy role."
 	}
 	l.Each = func(after string, yield func(row) bool) error {
 		from, err := hex.DecodeString(after)
@@ -104,7 +104,7 @@ func makeToken(v *visit) (*change, error) {
 		{Name: "registrar", Label: "Only for the registrar", Hint: "Its id; empty for any"},
 		{Name: "price", Label: "Price of a year", Hint: "Empty for the usual one"},
 		{Name: "discount", Label: "Or per cent off"},
-		{Name: "from", Label: "Valid from", Hint: "Such as 2027-03-16; empty for now"},
+		{Name: "from", Label: "Valid from", Hint: "Such as 2027-03-16; if left empty, at once"},
 		{Name: "until", Label: "Valid until", Hint: "It ends when this day begins; empty for never"},
 		{Name: "also", Label: "Besides", Kind: fieldTicks, Options: []option{{"unlocks-reserved", "It opens reserved names"}, {"unlimited", "It can be used any number of times"}}},
 	}, Plan: func() (*plan, error) {

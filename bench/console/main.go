@@ -95,7 +95,7 @@ func prepare(ctx context.Context, c *devcluster.Cluster) (*bench, error) {
 		return nil, err
 	}
 	for _, args := range [][]string{
-		{"case", "open", "B-1", "--type", "udrp", "--name", b.name(0)},
+		{"case", "open", fmt.Sprint("B-", time.Now().Unix()), "--type", "udrp", "--name", b.name(0)},
 		{"registrar", "set", info.Registrars[0].ID, "--deposit", "10000000.00"},
 	} {
 		if _, err := c.Run(ctx, append(args, "--reason", "benchmark", "--dev", c.Dir())...); err != nil {

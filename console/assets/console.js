@@ -76,7 +76,7 @@ function keepFresh(pause) {
   let isPaused = false;
   pause.addEventListener("click", () => {
     isPaused = !isPaused;
-    pause.textContent = isPaused ? "Resume" : "Pause";
+    pause.textContent = isPaused ? "Resume live view" : "Pause live view";
   });
   const again = async () => {
     if (!isPaused && !document.hidden) await refresh(location.href);

@@ -1,0 +1,46 @@
+package console
+
+import (
+	"cmp"
+	"strings"
+
+	"cadastre/registry"
+)
+
+// deedWords are the commands in words: by their whole names, or by what follows the kind of object.
+type deedWords map[string]string
+
+func newDeedWords() deedWords {
+	return deedWords{
+		"domain_create": "Registered", "create": "Created", "update": "Changed", "delete": "Deleted", "renew": "Renewed", "import": "Imported", "remove": "Removed",
+		"restore_request": "Restore asked for", "restore_report": "Restored", "transfer_request": "Transfer asked for", "transfer_approve": "Transfer approved",
+		"transfer_reject": "Transfer refused", "transfer_cancel": "Transfer taken back", "server_update": "Locks changed", "server_set": "Changed by decision",
+		"server_transfer": "Given to another registrar", "server_delete": "Deleted by decision", "lock": "Put under registry lock", "unlock": "Registry lock lifted",
+		"case_open": "Case opened or extended", "case_act": "Measure taken", "case_close": "Case closed", "note_add": "Note written",
+		"contact_disclose": "Personal data seen", "contact_verify": "Identity checked", "tick": "Changed by itself", "tld_put": "Policy set",
+		"person_set": "Roles set", "person_remove": "Person removed", "approval_rules": "Rules for approvals set",
+		"node_join": "Node joined", "node_update": "Node's address changed", "node_remove": "Node removed", "join_token_create": "Token for a node made",
+		"leader_transfer": "Leadership handed over", "node_certificate": "Node's certificate renewed",
+		"login_end": "Login ended", "passkey_add": "Passkey added", "passkey_remove": "Passkey removed", "object_import": "Imported",
+		"registrar_password": "Password changed", "registrar_move": "Moved with its registrar's names", "feature_level_raise": "Feature level raised",
+		"allocation_token_create": "Token made", "allocation_token_revoke": "Token revoked", "reserved_load": "Names reserved", "reserved_remove": "Reserved names released",
+		"premium_load": "Premium prices set", "premium_remove": "Premium prices removed", "launch_application_create": "Applied for", "launch_application_update": "Application changed",
+		"launch_application_delete": "Application withdrawn", "launch_application_decide": "Application decided", "approval_decide": "Proposal decided", "call_propose": "Proposal made",
+		"maintenance_create": "Maintenance announced", "maintenance_update": "Maintenance changed", "maintenance_cancel": "Maintenance cancelled",
+		"disclosure_grant": "Access to personal data granted", "disclosure_revoke": "Access to personal data revoked", "disclosure_record": "Personal data seen",
+		"escrow_send": "Deposit ordered", "escrow_step": "Deposit under way", "report_sent": "Report sent to ICANN", "freeze": "Registrars' changes frozen or unfrozen",
+		"cluster_init": "Cluster founded", "clock_set": "Clock set", "trust_put": "Trusted authorities changed", "operator_revoke": "Certificate revoked", "node_role": "Node's role changed",
+		"host_return": "Name given back", "keyrelay_create": "Keys relayed", "auth_info_failure": "Wrong transfer code given", "poll_ack": "Message acknowledged",
+		"session_open": "Logged in", "session_use": "Login used", "login_refuse": "Login refused",
+		"zone_publish": "Zone published", "zone_hold": "Zone held", "zone_release": "Zone released", "zone_serial_raise": "Serial raised",
+		"zone_key_add": "Key made", "zone_key_import": "Key imported", "zone_key_retire": "Key given up", "zone_key_step": "Key's roll went on",
+		"zone_key_ds_seen": "DS record seen at the parent", "zone_ds_gone": "DS record gone from the parent", "zone_ds_missing": "DS record missing at the parent",
+	}
+}
+
+func (words deedWords) of(verb string, kind registry.ObjectKind) string {
+	if known := cmp.Or(words[verb], words[strings.TrimPrefix(verb, kind.String()+"_")]); known != "" {
+		return known
+	}
+	return keyInWords(verb)
+}
