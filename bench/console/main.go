@@ -50,7 +50,7 @@ func run(ctx context.Context) (err error) {
 	bin := flag.String("bin", "bin/cadastre", "the program")
 	dir := flag.String("dir", "", "folder of a stopped dev cluster that was filled")
 	port := flag.Int("base-port", 7000, "where the blocks of ports begin, as the cluster was made with")
-	span := flag.Duration("span", 4*time.Second, "how long each of the twenty runs for throughput takes; 0 leaves them out")
+	span := flag.Duration("span", 24*time.Second, "how long each of the ten runs for throughput takes; 0 leaves them out")
 	flag.Parse()
 	if *dir == "" {
 		return errors.New("want -dir")

@@ -23,6 +23,8 @@ const (
 	// Each of the simulatedUsers opens a page every thinkTime, which is faster than people read.
 	simulatedUsers = 10
 	thinkTime      = 4 * time.Second
+	// turnTime is the time in which one of them opens a page.
+	turnTime = thinkTime / simulatedUsers
 	// workers is how many queries or creates are under way at once.
 	workers = 16
 )
@@ -45,7 +47,7 @@ func (b *bench) measureThroughput(ctx context.Context, span time.Duration) error
 		}
 		resolvers, registrars = append(resolvers, b.resolver(conn)), append(registrars, b.creator(ctx, session))
 	}
-	fmt.Printf("\na second, alone and with %d users who each open a page every %s; medians of %d runs in turn\n", simulatedUsers, thinkTime, runs)
+	fmt.Printf("\na second, alone and with %d users who each open a page every %s; medians of %d runs\n", simulatedUsers, thinkTime, runs)
 	return errors.Join(b.compare(ctx, "DNS answers", resolvers, span), b.compare(ctx, "EPP creates", registrars, span))
 }
 
@@ -75,28 +77,27 @@ func (b *bench) creator(ctx context.Context, session *load.Session) worker {
 }
 
 func (b *bench) compare(ctx context.Context, what string, all []worker, span time.Duration) error {
-	rates := map[int][]float64{}
-	for turn := range 2 * runs {
-		users := (turn + 1) / 2 % 2 * simulatedUsers // each pair in the other order than the last, so that a drift favours neither
-		rate, err := b.rate(ctx, all, users, span)
+	var alone, shares []float64
+	for range runs {
+		without, with, err := b.rates(ctx, all, span)
 		if err != nil {
 			return fmt.Errorf("%s: %w", what, err)
 		}
-		rates[users] = append(rates[users], rate)
+		alone, shares = append(alone, without), append(shares, 100*with/without)
 	}
-	median := func(users int) float64 { return slices.Sorted(slices.Values(rates[users]))[runs/2] }
-	share := median(simulatedUsers) / median(0)
-	fmt.Printf("%s: %.0f alone, %.0f with users: %.1f %%%s\n  runs: %.0f and %.0f\n",
-		what, median(0), median(simulatedUsers), 100*share, b.verdict(share >= minKeptShare), rates[0], rates[simulatedUsers])
+	median := func(values []float64) float64 { return slices.Sorted(slices.Values(values))[runs/2] }
+	fmt.Printf("%s: %.0f alone, with users %.1f %% of that%s\n  runs: %.0f and %.1f %%\n",
+		what, median(alone), median(shares), b.verdict(median(shares) >= 100*minKeptShare), alone, shares)
 	return nil
 }
 
-func (b *bench) rate(ctx context.Context, all []worker, users int, span time.Duration) (float64, error) {
-	running, stop := context.WithTimeout(ctx, span)
-	defer stop()
+// rates returns the answers a second without and with users. The two take short turns while the workers go on: merges of the
+// database halve the rate for seconds, and would decide a comparison of longer ones.
+func (b *bench) rates(ctx context.Context, all []worker, span time.Duration) (without, with float64, err error) {
+	running, stop := context.WithCancel(ctx)
 	var group sync.WaitGroup
 	var answers atomic.Int64
-	failures := make([]error, len(all)+users)
+	failures := make([]error, len(all))
 	for i, ask := range all {
 		group.Go(func() {
 			for failures[i] = ask(); failures[i] == nil && running.Err() == nil; failures[i] = ask() {
@@ -104,16 +105,20 @@ func (b *bench) rate(ctx context.Context, all []worker, users int, span time.Dur
 			}
 		})
 	}
-	for n := range users {
-		group.Go(func() {
-			failure := &failures[len(all)+n]
-			for wait := thinkTime * time.Duration(n) / simulatedUsers; *failure == nil && pause.For(running, wait) == nil; wait = thinkTime {
-				*failure = b.browse(ctx, n)
-			}
-		})
+	var counts [2]int64
+	var took [2]time.Duration
+	for turn := 0; turn < int(span/turnTime) && err == nil; turn++ {
+		side := (turn + 1) / 2 % 2 // each pair in the other order than the last, so that a drift favours neither
+		before, began := answers.Load(), time.Now()
+		if side == 1 {
+			err = b.browse(ctx, turn/2%simulatedUsers)
+		}
+		err = cmp.Or(err, pause.For(ctx, turnTime-time.Since(began)))
+		counts[side], took[side] = counts[side]+answers.Load()-before, took[side]+time.Since(began)
 	}
+	stop()
 	group.Wait()
-	return float64(answers.Load()) / span.Seconds(), cmp.Or(append(failures, ctx.Err())...)
+	return float64(counts[0]) / took[0].Seconds(), float64(counts[1]) / took[1].Seconds(), cmp.Or(append(failures, err)...)
 }
 
 // browse opens the page that the nth user works with: six are of the staff, four of a registrar.
