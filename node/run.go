@@ -4,13 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"cadastre/cluster"
-	"cadastre/internal/gcpace"
 	"cadastre/internal/sdnotify"
 	"cadastre/publisher"
 )
@@ -58,9 +56,6 @@ func (n *node) run(ctx context.Context) error {
 	lead.start(n.lead)
 	n.startEdges(edges)
 	base.start(n.followManager)
-	if os.Getenv("GOGC") == "" {
-		base.start(gcpace.Run)
-	}
 	if n.metrics != nil {
 		base.start(n.serveMetrics)
 	}

@@ -23,7 +23,6 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/internal/gcpace"
 	"cadastre/rdap"
 	"cadastre/registry"
 	"cadastre/store"
@@ -182,7 +181,6 @@ func serveBench(t *testing.T, dir string) {
 	var running sync.WaitGroup
 	running.Go(func() { _ = r.Run(ctx) })
 	running.Go(func() { _ = w.Run(ctx) })
-	running.Go(func() { _ = gcpace.Run(ctx) }) // as nodes do
 	running.Go(func() { _ = st.FillFilter(ctx) })
 	running.Wait()
 }

@@ -24,7 +24,6 @@ import (
 	"time"
 
 	"cadastre/bench/load"
-	"cadastre/internal/gcpace"
 	"cadastre/publisher"
 	"cadastre/store"
 )
@@ -84,7 +83,6 @@ func measureSizes(ctx context.Context, dir, sizes string, measured int, publishe
 	defer workers.Wait()
 	defer stop()
 	workers.Go(func() { _ = st.FillFilter(publishing) }) // ends with its context only
-	workers.Go(func() { _ = gcpace.Run(publishing) })    // as a node does
 	whole := cpuTime()
 	fmt.Println("   present    creates/s of CPU   CPU µs each   creates/s by the clock   slowest batch    RSS MiB")
 	list := strings.Split(sizes, ",")

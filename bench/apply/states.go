@@ -14,7 +14,6 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/idn"
-	"cadastre/internal/gcpace"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -52,7 +51,6 @@ func compareStates(ctx context.Context, dir string, creates int) (err error) {
 	filling, stop := context.WithCancel(ctx)
 	defer stop()
 	var filled sync.WaitGroup
-	filled.Go(func() { _ = gcpace.Run(filling) }) // as a node does
 	for i, s := range states {
 		st, err := store.Open(filepath.Join(dir, fmt.Sprint("state-", i)))
 		if err != nil {
