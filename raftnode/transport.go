@@ -47,6 +47,8 @@ type peerTransport struct {
 	stats    *nodeStats
 	// complete returns an entry with its data.
 	complete func(*raft.Log) (*raft.Log, error)
+	// holds reads an entry of this node's log, and says whether it is there.
+	holds func(index uint64, out *raft.Log) bool
 
 	contactMu sync.Mutex
 	contacts  map[raft.ServerID]PeerContact
@@ -69,6 +71,7 @@ func newPeerTransport(stream *tlsStream, bridge *logBridge, log *logStore, stopp
 	return &peerTransport{
 		stopping: stopping,
 		complete: log.complete,
+		holds:    func(index uint64, out *raft.Log) bool { return raftLog{log}.GetLog(index, out) == nil },
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 			Stream:                  stream,
 			MaxPool:                 pooledConnections,
@@ -103,6 +106,9 @@ func (t *peerTransport) AppendEntries(id raft.ServerID, target raft.ServerAddres
 		return nil
 	}
 	err := t.NetworkTransport.AppendEntries(id, dialTarget(id, target), args, resp)
+	if err == nil {
+		err = t.confirmAhead(id, target, args, resp)
+	}
 	t.noteContact(id, args, resp, err)
 	return err
 }
