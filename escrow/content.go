@@ -16,7 +16,7 @@ const (
 	// contextInterval is how many objects are looked at between two looks at the context: some milliseconds' worth.
 	contextInterval = 1024
 	// sortOctets is what is kept in memory of the keys of the hosts and contacts that names use.
-	sortOctets = 4 << 20
+	sortOctets = 1 << 20
 	// recentNames are those that are not noted again: names that follow one another often have the same contacts and hosts.
 	recentNames = 4096
 )

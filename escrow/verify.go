@@ -20,6 +20,9 @@ import (
 // maxFindings is how many are listed; one mistake of a program is often in every object.
 const maxFindings = 100
 
+// verifySortOctets is what is kept in memory of the names that objects define and use: a million domains make some fifty files.
+const verifySortOctets = 4 << 20
+
 // Finding is something wrong with a deposit. Code names it as ICANN's tests of registries (RST) do.
 type Finding struct {
 	Code string `json:"code"`
@@ -66,7 +69,7 @@ func (c Check) Verify(r io.Reader) (*Report, error) {
 func (c Check) VerifyArchive(unpack func(member func(name string, content io.Reader) error) error) (*Report, error) {
 	v := &verifier{
 		Check: c, report: Report{Objects: map[string]uint64{}, Findings: []Finding{}}, grammar: grammar(), files: rdecsv.Files{Folder: c.Folder},
-		names: linesort.Sorter{Dir: c.Dir, Run: sortOctets}, recent: map[string]bool{}, having: map[string]uint64{}, counted: map[string]uint64{}, tables: map[string]bool{},
+		names: linesort.Sorter{Dir: c.Dir, Run: verifySortOctets}, recent: map[string]bool{}, having: map[string]uint64{}, counted: map[string]uint64{}, tables: map[string]bool{},
 	}
 	defer v.names.Remove()
 	defer v.files.Close()

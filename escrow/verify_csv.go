@@ -103,7 +103,7 @@ func (v *verifier) csv(e *element, isDeletion bool) {
 
 // checkTables checks each row by itself, and then the objects that the rows make up.
 func (v *verifier) checkTables() error {
-	rows := linesort.Sorter{Dir: v.Dir, Run: sortOctets}
+	rows := linesort.Sorter{Dir: v.Dir, Run: verifySortOctets}
 	defer rows.Remove()
 	for _, t := range v.csvTables {
 		for _, file := range t.files {

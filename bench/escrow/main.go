@@ -31,6 +31,7 @@ const (
 	goalIn      = 10 * time.Minute
 	goalOut     = 5 * time.Minute
 	goalGrowth  = 1.1
+	smallPart   = 10
 )
 
 // trip is the way of a deposit of one size.
@@ -48,7 +49,7 @@ func run(ctx context.Context) error {
 	domains := flag.Int("domains", goalDomains, "how many domains the TLD has")
 	all := flag.Bool("all", false, "also write a differential and a thin deposit, and check the full one")
 	flag.Parse()
-	small, large := &trip{domains: *domains / 10}, &trip{domains: *domains}
+	small, large := &trip{domains: *domains / smallPart}, &trip{domains: *domains}
 	for _, t := range []*trip{small, large} {
 		var err error
 		if t.dir, err = os.MkdirTemp("", "bench-escrow-"); err != nil {
@@ -60,7 +61,7 @@ func run(ctx context.Context) error {
 		}
 	}
 	// Last, because the memory of this process counts as that of those which it starts.
-	if err := cmp.Or(small.measureWriter(ctx), large.measureWriter(ctx)); err != nil {
+	if err := cmp.Or(small.measureWriter(ctx, smallPart), large.measureWriter(ctx, 1)); err != nil {
 		return err
 	}
 	in, out := large.importMB/small.importMB, large.heapMB/small.heapMB
@@ -118,8 +119,9 @@ func (t *trip) throughNode(ctx context.Context, bin string, all bool) (err error
 	return err
 }
 
-// measureWriter writes the deposit from the state of the stopped node: within a node its memory cannot be told from the rest.
-func (t *trip) measureWriter(ctx context.Context) error {
+// measureWriter writes the deposit from the state of the stopped node: within a node its memory cannot be told from the rest. The
+// small one is written several times, so that both peaks are the highest of as many garbage collections.
+func (t *trip) measureWriter(ctx context.Context, times int) error {
 	st, err := store.Open(filepath.Join(t.data, "store"))
 	if err != nil {
 		return err
@@ -128,13 +130,16 @@ func (t *trip) measureWriter(ctx context.Context) error {
 	request := &escrow.Request{TLD: "example", Type: escrow.Full, Dir: t.dir}
 	request.EPP.Objects, request.EPP.Extensions = epp.Services()
 	peak := watchMemory()
-	err = st.View(func(tx *store.ReadTx) error {
+	write := func(tx *store.ReadTx) error {
 		summary, err := escrow.Write(ctx, tx, request, io.Discard)
 		if err == nil && summary.Counts[0].Objects != uint64(t.domains) {
 			return fmt.Errorf("%d domains went in, and out came %v", t.domains, summary.Counts)
 		}
 		return err
-	})
+	}
+	for i := 0; i < times && err == nil; i++ {
+		err = st.View(write)
+	}
 	t.heapMB = float64(peak()) / (1 << 20)
 	fmt.Printf("%d domains out: the writer's heap was at most %.1f MB\n", t.domains, t.heapMB)
 	return err

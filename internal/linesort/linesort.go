@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	// defaultRunOctets is what is sorted in memory before it goes to a file. Sixteen million records make some 30 files.
+	// defaultRunOctets is what is sorted in memory before it goes to a file. Sixteen million records make some 20 files.
 	defaultRunOctets = 64 << 20
-	// lineOctets is what an entry takes besides its text.
-	lineOctets = 64
+	// An entry is the lengths of key and line, in headOctets, and then both. In memory its place takes startOctets more.
+	headOctets, startOctets = 8, 4
 	// mergeOctets is what is read ahead of all files together, so that memory does not grow with them; minReadOctets of each.
 	mergeOctets   = 1 << 20
 	minReadOctets = 4 << 10
@@ -26,33 +26,45 @@ const (
 
 // Sorter sorts lines by keys.
 type Sorter struct {
-	Dir    string // for what does not fit into memory; "": that of the system
-	Run    int    // octets that are kept in memory; 0: defaultRunOctets
-	lines  []sortedLine
-	octets int
-	runs   []*os.File
-}
-
-type sortedLine struct {
-	key  []byte
-	line string
+	Dir string // for what does not fit into memory; "": that of the system
+	Run int    // octets that are kept in memory; 0: defaultRunOctets
+	// entries are those in memory, one after the other as a run has them, and starts is where each begins.
+	entries []byte
+	starts  []uint32
+	runs    []*os.File
 }
 
 // Add takes a line.
 func (s *Sorter) Add(key []byte, line string) error {
-	s.lines = append(s.lines, sortedLine{key, line})
-	s.octets += len(key) + len(line) + lineOctets
-	if s.octets < cmp.Or(s.Run, defaultRunOctets) {
+	s.starts = append(s.starts, uint32(len(s.entries)))
+	s.entries = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(s.entries, uint32(len(key))), uint32(len(line)))
+	s.entries = append(append(s.entries, key...), line...)
+	if len(s.entries)+startOctets*len(s.starts) < cmp.Or(s.Run, defaultRunOctets) {
 		return nil
 	}
 	return s.spill()
 }
 
-func (s *Sorter) sort() {
-	slices.SortFunc(s.lines, func(a, b sortedLine) int { return cmp.Or(bytes.Compare(a.key, b.key), cmp.Compare(a.line, b.line)) })
+// entryAt returns the entry that begins at start, and its parts.
+func entryAt(entries []byte, start uint32) (whole, key, line []byte) {
+	rest := entries[start:]
+	keyEnd := headOctets + binary.BigEndian.Uint32(rest)
+	end := keyEnd + binary.BigEndian.Uint32(rest[4:])
+	return rest[:end], rest[headOctets:keyEnd:keyEnd], rest[keyEnd:end]
 }
 
-// spill writes what is in memory to a run: key and line, each with its length before it.
+func (s *Sorter) sort() {
+	slices.SortFunc(s.starts, func(a, b uint32) int {
+		_, keyA, lineA := entryAt(s.entries, a)
+		_, keyB, lineB := entryAt(s.entries, b)
+		if order := bytes.Compare(keyA, keyB); order != 0 {
+			return order
+		}
+		return bytes.Compare(lineA, lineB)
+	})
+}
+
+// spill writes what is in memory to a run.
 func (s *Sorter) spill() error {
 	s.sort()
 	f, err := os.CreateTemp(s.Dir, ".sort-*")
@@ -64,20 +76,11 @@ func (s *Sorter) spill() error {
 		return fmt.Errorf("sort lines: %w", err)
 	}
 	w := bufio.NewWriterSize(f, 1<<16)
-	for _, l := range s.lines {
-		head := binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, uint32(len(l.key))), uint32(len(l.line)))
-		_, err = w.Write(head)
-		if err == nil {
-			_, err = w.Write(l.key)
-		}
-		if err == nil {
-			_, err = w.WriteString(l.line)
-		}
-		if err != nil {
-			return fmt.Errorf("sort lines: %w", err)
-		}
+	for _, start := range s.starts {
+		whole, _, _ := entryAt(s.entries, start)
+		_, _ = w.Write(whole) // Flush says what failed
 	}
-	s.lines, s.octets = s.lines[:0], 0
+	s.entries, s.starts = s.entries[:0], s.starts[:0]
 	if err := w.Flush(); err != nil {
 		return fmt.Errorf("sort lines: %w", err)
 	}
@@ -87,12 +90,6 @@ func (s *Sorter) spill() error {
 
 // Each calls fn for every line in order, with its key.
 func (s *Sorter) Each(fn func(key []byte, line string) error) error {
-	if len(s.runs) > 0 { // what is read ahead of the files takes the place of the lines in memory
-		if err := s.spill(); err != nil {
-			return err
-		}
-		s.lines = nil
-	}
 	s.sort()
 	merge := &runHeap{}
 	for _, f := range s.runs {
@@ -100,7 +97,7 @@ func (s *Sorter) Each(fn func(key []byte, line string) error) error {
 			return err
 		}
 	}
-	if err := merge.open(&sortedRun{memory: s.lines}); err != nil {
+	if err := merge.open(&sortedRun{entries: s.entries, starts: s.starts}); err != nil {
 		return err
 	}
 	for merge.Len() > 0 {
@@ -126,26 +123,29 @@ func (s *Sorter) Remove() {
 	for _, f := range s.runs {
 		_ = f.Close() // only read
 	}
-	s.lines, s.octets, s.runs = nil, 0, nil
+	s.entries, s.starts, s.runs = nil, nil, nil
 }
 
 // sortedRun is a sorted sequence, in a file or in memory.
 type sortedRun struct {
-	sortedLine
-	r      *bufio.Reader
-	memory []sortedLine
+	key     []byte
+	line    string
+	r       *bufio.Reader
+	entries []byte
+	starts  []uint32
 }
 
 // next goes on to the next line; false at the end.
 func (r *sortedRun) next() (bool, error) {
 	if r.r == nil {
-		if len(r.memory) == 0 {
+		if len(r.starts) == 0 {
 			return false, nil
 		}
-		r.sortedLine, r.memory = r.memory[0], r.memory[1:]
+		_, key, line := entryAt(r.entries, r.starts[0])
+		r.key, r.line, r.starts = key, string(line), r.starts[1:]
 		return true, nil
 	}
-	var head [8]byte
+	var head [headOctets]byte
 	if _, err := io.ReadFull(r.r, head[:]); err != nil {
 		if errors.Is(err, io.EOF) {
 			return false, nil
