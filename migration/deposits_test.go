@@ -184,7 +184,7 @@ func TestBadDepositsChangeNothing(t *testing.T) {
 		"invalid character entity":   `<!DOCTYPE d [<!ENTITY e "x">]>` + full("&e;"),
 		"escapes":                    full(`<c:contents><csv name="domain"><files><file>../other.csv</file></files></csv></c:contents>`),
 		"is no TLD of this registry": strings.ReplaceAll(full(""), ".example", ".other"),
-		"in a different letter case":           full(strings.Replace(domainElement("b", ""), "acme", "ACME", 1)),
+		"in a different letter case": full(strings.Replace(domainElement("b", ""), "acme", "ACME", 1)),
 		"needs an id":                strings.ReplaceAll(full(""), "acme", "7"),
 	} {
 		_, _, err := w.try(deposits(writeFile(t, "d.xml", content)), migration.Options{})

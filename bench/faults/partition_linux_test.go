@@ -2,6 +2,7 @@ package faults
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"testing"
 	"time"
@@ -49,7 +50,7 @@ func leaderWithReplicasOnly(t *testing.T, c *Cluster, r *load.Registrar) {
 	asking.Wait()
 	must(t, c.Heal())
 	// Whatever became of the write, asking again elsewhere settles it, once.
-	r.Settle(t.Context(), "cut-off.example", position(c.Info(), next))
+	createAgain(t, c, r, next, "cut-off.example")
 	must(t, c.WaitReady(t.Context(), old))
 	more(t, r, 10, settleTimeout)
 }
@@ -78,13 +79,24 @@ func refusedWhileCutOff(t *testing.T, client *eppclient.Client, what string, bod
 	}
 }
 
-func position(info *devcluster.Info, id string) int {
-	for i, n := range info.Nodes {
-		if n.ID == id {
-			return i
+// createAgain sends a create that had no definite answer to another node, until the name is known to be there.
+func createAgain(t *testing.T, c *Cluster, r *load.Registrar, id, name string) {
+	t.Helper()
+	node, err := c.Info().Node(id)
+	must(t, err)
+	session := load.NewSession(c.Info(), c.Info().Registrars[0], node.EPP)
+	defer session.Close()
+	const codeExists = 2302
+	for began := time.Now(); ; must(t, pause.For(t.Context(), 100*time.Millisecond)) {
+		isMade, err := session.Create(t.Context(), name, r.Host)
+		if refused, is := errors.AsType[*eppclient.RefusedError](err); isMade || is && refused.Response.Code() == codeExists {
+			r.Acknowledge(name, time.Since(began))
+			return
+		}
+		if time.Since(began) > settleTimeout {
+			t.Fatalf("create %s: %v", name, err)
 		}
 	}
-	return 0
 }
 
 // oneWay cuts one direction between the leader and the other voters.

@@ -151,25 +151,18 @@ func (r *Registrar) Create(ctx context.Context, prefix string, first int) {
 	s := &roaming{registrar: r, at: first}
 	defer s.close()
 	for number := 0; ctx.Err() == nil; number++ {
-		r.create(ctx, s, fmt.Sprintf("%s-%d.%s", prefix, number, r.info.TLDs[0]), false)
+		r.create(ctx, s, fmt.Sprintf("%s-%d.%s", prefix, number, r.info.TLDs[0]))
 		if r.Pace > 0 {
 			_ = pause.For(ctx, r.Pace) // cut short at the end
 		}
 	}
 }
 
-// Settle sends a create again that had no definite answer, beginning at node number first.
-func (r *Registrar) Settle(ctx context.Context, name string, first int) {
-	s := &roaming{registrar: r, at: first}
-	defer s.close()
-	r.create(ctx, s, name, true)
-}
-
 // createPatience is how long a definite answer is waited for: past it the cluster is stuck.
 const createPatience = 2 * time.Minute
 
-func (r *Registrar) create(ctx context.Context, s *roaming, name string, unknown bool) {
-	started := time.Now()
+func (r *Registrar) create(ctx context.Context, s *roaming, name string) {
+	started, unknown := time.Now(), false
 	patient := context.WithoutCancel(ctx)
 	for {
 		response, err := s.do(patient, domainCreate(name, r.Host))
