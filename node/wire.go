@@ -117,6 +117,8 @@ func Run(ctx context.Context, cfg *Config, log io.Writer, before func(*fsmpb.Com
 	signal.Notify(n.hangups, syscall.SIGHUP)
 	defer signal.Stop(n.hangups)
 	n.level.Set(level)
+	// After a final error parts are left running, and the line that says why the node ends is to be its last.
+	defer n.level.Set(slog.LevelError + 1)
 	n.logger = newLoggerAt(&n.level, &cfg.Log, log).With("node", cfg.NodeID)
 	n.panics = panics.New(n.logger)
 	if err := n.loadIdentity(); err != nil {
