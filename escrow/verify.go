@@ -20,7 +20,7 @@ import (
 // maxFindings is how many are listed; one mistake of a program is often in every object.
 const maxFindings = 100
 
-// verifySortOctets is what is kept in memory of the names that objects define and use: a million domains make some fifty files.
+// verifySortOctets is what is kept in memory of the names that objects define and use.
 const verifySortOctets = 4 << 20
 
 // Finding is something wrong with a deposit. Code names it as ICANN's tests of registries (RST) do.

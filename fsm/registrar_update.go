@@ -11,7 +11,7 @@ import (
 const (
 	// maxRegistrarCertificates leaves room for several systems and for rotation.
 	maxRegistrarCertificates = 16
-	// maxBarredCertificates is four whole sets: older ones have expired by then.
+	// maxBarredCertificates is four whole sets; beyond that the oldest is forgotten.
 	maxBarredCertificates = 4 * maxRegistrarCertificates
 )
 

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// defaultRunOctets is what is sorted in memory before it goes to a file. Sixteen million records make some 20 files.
+	// defaultRunOctets is what is sorted in memory before it goes to a file.
 	defaultRunOctets = 64 << 20
 	// An entry is the lengths of key and line, in headOctets, and then both. In memory its place takes startOctets more.
 	headOctets, startOctets = 8, 4
