@@ -71,7 +71,7 @@ func FuzzAnswer(f *testing.F) {
 	h := newHarness(f, Limits{}, io.Discard)
 	f.Fuzz(func(t *testing.T, frame []byte) {
 		if len(frame) == 0 || len(frame) > eppxml.MaxFrame {
-			t.Skip("no frame")
+			return // no frame
 		}
 		s := offline(h.server, "127.0.0.1", registrarA)
 		s.registrar = registrarA

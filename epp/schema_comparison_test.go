@@ -23,7 +23,7 @@ func judge(t *testing.T, docs [][]byte) []bool {
 		t.Fatal(err)
 	}
 	if _, err := exec.LookPath("xmllint"); err != nil {
-		t.Skipf("NOT COMPARED WITH THE SCHEMAS: xmllint is not installed: %v", err)
+		t.Skipf("SKIPPED: xmllint is not installed: %v", err)
 	}
 	verdicts, dir := make([]bool, len(docs)), t.TempDir()
 	const batch = 4000 // keeps the command line below the limit of the system

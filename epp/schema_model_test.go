@@ -45,7 +45,7 @@ func schemaFolder(t *testing.T) string {
 		dir = filepath.Join("..", "..", "shared", "xsd")
 	}
 	if _, err := os.Stat(filepath.Join(dir, "all.xsd")); err != nil {
-		t.Skipf("NOT COMPARED WITH THE SCHEMAS: they are not there (set CADASTRE_XSD to their folder): %v", err)
+		t.Skipf("SKIPPED: the schemas are not there (set CADASTRE_XSD to their folder): %v", err)
 	}
 	return dir
 }

@@ -204,10 +204,10 @@ func (f *frameCollector) validate(t *testing.T) {
 	}
 	schema := filepath.Join(xsd, "all.xsd")
 	if _, err := os.Stat(schema); err != nil {
-		t.Skipf("NOT VALIDATED: %d frames were not checked, because the schemas are not there: %v", len(f.list), err)
+		t.Skipf("SKIPPED: %d frames were not checked, because the schemas are not there: %v", len(f.list), err)
 	}
 	if _, err := exec.LookPath("xmllint"); err != nil {
-		t.Skipf("NOT VALIDATED: %d frames were not checked, because xmllint is not installed: %v", len(f.list), err)
+		t.Skipf("SKIPPED: %d frames were not checked, because xmllint is not installed: %v", len(f.list), err)
 	}
 	dir := t.TempDir()
 	args := []string{"--noout", "--nonet", "--schema", schema}

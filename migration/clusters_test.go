@@ -17,7 +17,7 @@ import (
 
 func migrationDomains(t *testing.T) int {
 	if os.Getenv("CADASTRE_TEST_MIGRATION") == "" {
-		t.Skip("make test-migration runs it")
+		t.Skip("SKIPPED: make test-migration runs it")
 	}
 	return must(strconv.Atoi(cmp.Or(os.Getenv("CADASTRE_MIGRATION_DOMAINS"), "2000")))
 }

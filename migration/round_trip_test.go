@@ -53,7 +53,7 @@ func wantSchema(t *testing.T, files ...string) {
 		needVectors(t)
 		arguments := append([]string{"--noout", "--stream", "--schema", vectors + "xsd/all-rde.xsd"}, files...)
 		if out, err := exec.CommandContext(t.Context(), "xmllint", arguments...).CombinedOutput(); errors.Is(err, exec.ErrNotFound) {
-			t.Skip("xmllint is not installed")
+			t.Skip("SKIPPED: xmllint is not installed")
 		} else if err != nil {
 			t.Errorf("%v\n%.2000s", err, out)
 		}

@@ -66,7 +66,7 @@ func TestReadIndexRefusedWithoutVoters(t *testing.T) {
 	c.voters(3)
 	n1 := c.nodes["n1"]
 	if c.leader() != n1 {
-		t.Skip("another node won an election on this busy machine before the test began")
+		t.Skip("SKIPPED: another node won an election on this busy machine before the test began")
 	}
 	n1.propose(t, clusterInit())
 	replica := c.add("n4")

@@ -23,7 +23,7 @@ func TestStoryDevStorageFailure(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := unix.Prlimit(node.PID, unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: 4096, Max: unix.RLIM_INFINITY}, nil); err != nil {
-		t.Skipf("cannot limit another process: %v", err)
+		t.Skipf("SKIPPED: cannot limit another process: %v", err)
 	}
 	if r := c.CLI("epp", "create", "domain", "lost.example"); r.Code != exitError {
 		t.Errorf("a write to a full disk: status %d\n%s", r.Code, r.Stdout)

@@ -66,7 +66,7 @@ const (
 func TestMakeUpgradeData(t *testing.T) {
 	out := os.Getenv(makeUpgradeVariable)
 	if out == "" {
-		t.Skipf("only for `make upgrade-data` (%s is not set)", makeUpgradeVariable)
+		t.Skipf("SKIPPED: only for `make upgrade-data` (%s is not set)", makeUpgradeVariable)
 	}
 	binary := os.Getenv(upgradeProgramVariable)
 	if binary == "" {

@@ -26,11 +26,11 @@ func validator(t *testing.T) func(docs [][]byte) []bool {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(schema); err != nil {
-		t.Skipf("SCHEMA COMPARISON NOT RUN: no schemas (set CADASTRE_XSD to their folder): %v", err)
+		t.Skipf("SKIPPED: no schemas (set CADASTRE_XSD to their folder): %v", err)
 	}
 	xmllint, err := exec.LookPath("xmllint")
 	if err != nil {
-		t.Skipf("SCHEMA COMPARISON NOT RUN: xmllint is not installed: %v", err)
+		t.Skipf("SKIPPED: xmllint is not installed: %v", err)
 	}
 	return func(docs [][]byte) []bool {
 		t.Helper()
