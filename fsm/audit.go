@@ -8,17 +8,18 @@ import (
 	"cadastre/store"
 )
 
-// noteClusterChange has it found by time what operators do to the cluster itself, and nodes that join it, from registry.Level5 on:
-// nodes, roles, authorities and revocations have no versions.
+// noteClusterChange has it found by time what operators and the people of registrars do beside objects, and nodes that join, from
+// registry.Level5 on: nodes, roles, authorities and revocations have no versions.
 func noteClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
+	isOperator := command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 	switch command.GetBody().(type) {
 	case *fsmpb.Command_NodeJoin, *fsmpb.Command_NodeUpdate:
 	default:
-		if command.GetActor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
+		if !isOperator && command.GetActor().GetPerson() == "" {
 			return
 		}
 	}
-	if proposal != 0 {
+	if proposal != 0 && isOperator {
 		tx.NoteProposal(subjectOf(command), proposal)
 	} else if tx.FeatureLevel() >= registry.Level5 {
 		tx.NoteClusterChange(subjectOf(command))

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -30,7 +31,7 @@ func (tx *Tx) noteRoles(p *registry.Person, isRemoved bool) {
 	}
 	c := &RoleChange{
 		Name: p.Name, Registrar: p.Registrar, Roles: p.Roles, TLDs: p.TLDs, IsRemoved: isRemoved,
-		At: tx.cause.At, By: tx.cause.Actor, Approver: tx.cause.Approver, Reason: tx.cause.Reason,
+		At: tx.cause.At, By: cmp.Or(tx.cause.Person, tx.cause.Actor), Approver: tx.cause.Approver, Reason: tx.cause.Reason,
 	}
 	tx.set(tableRoleChange.key().str(string(p.Registrar)).str(p.Name).uint(tx.at.Index).uint32(tx.at.InEntry), writeRow(c, roleChangeFields))
 }
