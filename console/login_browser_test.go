@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"cadastre/internal/devcluster"
@@ -25,11 +26,8 @@ func (b *browser) sendWithAnswer(button, answer string) {
 	b.click(button)
 }
 
-func TestPasskey(t *testing.T) {
-	long(t)
-	s := sample(t)
-	s.addPerson(t, "petra", "--role", "keeper")
-	b := s.browser(t, "petra")
+// addPasskey gives the browser an authenticator, and its person a passkey on it.
+func (b *browser) addPasskey() {
 	b.call("WebAuthn.enable", params{})
 	b.call("WebAuthn.addVirtualAuthenticator", params{"options": params{
 		"protocol": "ctap2", "transport": "internal", "hasResidentKey": true, "hasUserVerification": true, "isUserVerified": true,
@@ -37,6 +35,14 @@ func TestPasskey(t *testing.T) {
 	b.open("/me")
 	b.enter("Name of the device", "Laptop")
 	b.has("The passkey is added", "Laptop")
+}
+
+func TestPasskey(t *testing.T) {
+	long(t)
+	s := sample(t)
+	s.addPerson(t, "petra", "--role", "keeper")
+	b := s.browser(t, "petra")
+	b.addPasskey()
 	b.shoot("me")
 	b.click("Log out")
 	b.open("/people")
@@ -67,6 +73,55 @@ func TestPasskey(t *testing.T) {
 	b.open("/me")
 	b.click("Log in with a passkey")
 	b.has("The passkey was not accepted")
+}
+
+// A stolen session is not enough for what takes a name out of the DNS, lifts a protection, or changes money, rights or rules.
+func TestDeedsThatNeedThePasskey(t *testing.T) {
+	long(t)
+	s := newSite(t, 1)
+	s.addPerson(t, "petra", "--role", "support,policy,finance")
+	s.run(t, "domain", "status", "meadow.example", "--add", "serverRenewProhibited", "--reason", "disputed")
+	s.run(t, "case", "open", "plain", "--type", "court", "--name", "secret-b.test", "--reason", "asked")
+	s.run(t, "case", "open", "held", "--type", "court", "--name", "secret-b.test", "--reason", "asked")
+	s.run(t, "case", "act", "held", "hold", "--yes", "--reason", "ordered")
+	b := s.browser(t, "petra")
+	b.addPasskey()
+	const hold = "/domains/meadow.example/status?add=serverHold"
+	preview := func(address string) (button string) {
+		b.open(address + "&preview=1&reason=decided")
+		return evaluate[string](b, `document.querySelector("[name=_do]").innerText`)
+	}
+	for _, address := range []string{
+		hold,
+		"/domains/meadow.example/status?remove=serverRenewProhibited",
+		"/domains/meadow.example/transfer?to=registrar-b",
+		"/domains/meadow.example/delete?",
+		"/cases/held/close?",
+		"/registrars/registrar-a/deposit?amount=5",
+		"/registrars/registrar-a/credit?amount=5",
+		"/registrars/registrar-a/change?state=suspended",
+		"/registrars/registrar-a/change?state=disabled",
+		"/registrars/registrar-a/change?tld=example",
+		"/tlds/example/change?part=Life+of+a+name&redemption_days=29",
+	} {
+		b.sendWithAnswer(preview(address), "")
+		b.has("Not done: this is confirmed with your passkey")
+	}
+	if statuses := s.run(t, "domain", "status", "meadow.example"); strings.Contains(statuses, "serverHold") || !strings.Contains(statuses, "serverRenewProhibited") {
+		t.Errorf("changed without the passkey: %s", statuses)
+	}
+	for _, address := range []string{
+		"/domains/meadow.example/status?add=serverDeleteProhibited",
+		"/cases/plain/close?",
+		"/registrars/registrar-a/warning?amount=5",
+		"/registrars/registrar-a/change?city=Ghent",
+	} {
+		if preview(address); strings.Contains(b.text(), "asks for your passkey") {
+			t.Errorf("%s is harmless, and asks for the passkey", address)
+		}
+	}
+	b.click(preview(hold))
+	holdsAll(t, s.run(t, "domain", "status", "meadow.example"), "serverHold")
 }
 
 func TestOpenID(t *testing.T) {
