@@ -67,7 +67,7 @@ func listChanges(v *visit) (*list, error) {
 		},
 		Columns: []column{
 			{Name: "at", Label: "Time"}, {Name: "actor", Label: "Person"}, {Name: "deed", Label: "Deed"}, {Name: "kind", Label: "Kind"}, {Name: "name", Label: "Object"},
-			{Name: "reason", Label: "Reason"}, {}, {}, {Name: "roid"}, {Name: "raft_index"},
+			{Name: "reason", Label: "Reason"}, {}, {}, {Name: "roid"}, {Name: "raft_index"}, {Label: "Undo"},
 		},
 		Each: v.eachChange,
 	}
@@ -124,7 +124,8 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 			if !v.seesChange(tx, c, q.Actor != "") {
 				return true
 			}
-			deed, reason := v.deedOf(c, words), v.reasonOf(&c.Cause)
+			deed, way := v.deedOf(tx, c, words)
+			reason := v.reasonOf(&c.Cause)
 			deed.Class = "wide"
 			if search != "" && !strings.Contains(strings.ToLower(deed.Text+" "+c.Key+" "+reason), search) {
 				return true
@@ -132,7 +133,7 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 			kind := kindOption(c.Kind)
 			return yield(row{Cursor: cursor(place), Cells: []cell{
 				minuteCell(c.At), {Text: v.doerOf(tx, &c.Cause)}, deed, {Text: kind.Label, Value: kind.Value, Class: "soft"}, objectCell(c.Kind, c.Key), {Text: reason},
-				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)},
+				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)}, v.undoCell(c, way),
 			}})
 		})
 		if stop != nil {
@@ -142,17 +143,22 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 	})
 }
 
-// deedOf says what was done, or only proposed. A registrar is not told that it was for a case.
-func (w *viewer) deedOf(c *store.Change, words deedWords) cell {
+// deedOf says what was done, or only proposed, and how that is undone. A registrar is not told that it was for a case.
+func (w *viewer) deedOf(tx *store.ReadTx, c *store.Change, words deedWords) (cell, wayBack) {
 	switch verb := fsm.VerbOf(&c.Cause); {
 	case c.Proposal != 0 && verb == "approval_decide":
-		return cell{Text: fmt.Sprint("Decided on proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
+		return cell{Text: fmt.Sprint("Decided on proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}, wayBack{}
 	case c.Proposal != 0:
-		return cell{Text: fmt.Sprint("Made proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
+		return cell{Text: fmt.Sprint("Made proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}, wayBack{}
 	case !w.isStaff() && strings.HasPrefix(verb, "case_"):
-		return cell{Text: "Changed"}
+		return cell{Text: "Changed"}, wayBack{}
+	case c.Kind == registry.KindCase:
+		return cell{Text: words.ofCase(tx, c.ROID, c.Content)}, wayBack{}
+	case c.Kind == registry.KindRegistrar:
+		deed, way := registrarDeed(tx, c)
+		return cell{Text: cmp.Or(deed, words.of(verb, c.Kind))}, way
 	default:
-		return cell{Text: words.of(verb, c.Kind)}
+		return cell{Text: words.of(verb, c.Kind)}, wayBackInCluster(c)
 	}
 }
 
@@ -171,6 +177,8 @@ func (w *viewer) seesChange(tx *store.ReadTx, c *store.Change, isActorAsked bool
 		return false
 	case !w.isStaff() && c.Kind == registry.KindRegistrar:
 		return c.Key == string(w.Registrar) && w.has(registry.ManagerRole)
+	case !w.isStaff() && c.Kind == 0:
+		return isOwn && w.has(registry.ManagerRole)
 	case c.Deleted:
 		return w.seesRecord(recordOf(history.Before(tx, c.ROID, c.Index, c.InEntry)))
 	default:

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/fsm"
 	"cadastre/listing"
 	"cadastre/registry"
 	"cadastre/store"
@@ -162,7 +161,7 @@ func showCase(v *visit) error {
 		steps, words := table{Label: "Steps", Columns: []column{{Label: "When"}, {Label: "Who"}, {Label: "What"}, {Label: "Afterwards"}, {Label: "Why"}}}, newDeedWords()
 		tx.HistoryBack(store.CaseROID(c.ID), func(step *store.Version) bool {
 			steps.Rows = append(steps.Rows, row{Cells: []cell{
-				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: words.of(fsm.VerbOf(&step.Cause), step.Kind)}, {Text: caseMeasures(step.CaseFile())}, {Text: step.Reason},
+				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: words.ofCase(tx, store.CaseROID(c.ID), step)}, {Text: caseMeasures(step.CaseFile())}, {Text: step.Reason},
 			}})
 			return len(steps.Rows) < momentsShown
 		})

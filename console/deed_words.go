@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"strings"
 
+	"cadastre/fsm"
+	"cadastre/history"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // deedWords are the commands in words: by their whole names, or by what follows the kind of object.
@@ -16,7 +19,7 @@ func newDeedWords() deedWords {
 		"restore_request": "Restore asked for", "restore_report": "Restored", "transfer_request": "Transfer asked for", "transfer_approve": "Transfer approved",
 		"transfer_reject": "Transfer refused", "transfer_cancel": "Transfer taken back", "server_update": "Locks changed", "server_set": "Changed by decision",
 		"server_transfer": "Given to another registrar", "server_delete": "Deleted by decision", "lock": "Put under registry lock", "unlock": "Registry lock lifted",
-		"case_open": "Case opened or extended", "case_act": "Measure taken", "case_close": "Case closed", "note_add": "Note written",
+		"case_open": "Added to a case", "case_act": "Measure taken", "case_close": "Case closed", "note_add": "Note written",
 		"contact_disclose": "Personal data seen", "contact_verify": "Identity checked", "tick": "Changed by itself", "tld_put": "Policy set",
 		"person_set": "Roles set", "person_remove": "Person removed", "approval_rules": "Rules for approvals set",
 		"node_join": "Node joined", "node_update": "Node's address changed", "node_remove": "Node removed", "join_token_create": "Token for a node made",
@@ -43,4 +46,16 @@ func (words deedWords) of(verb string, kind registry.ObjectKind) string {
 		return known
 	}
 	return keyInWords(verb)
+}
+
+// ofCase words a step of a case itself. One command both opens and extends it.
+func (words deedWords) ofCase(tx *store.ReadTx, roid registry.ROID, step *store.Version) string {
+	switch verb := fsm.VerbOf(&step.Cause); {
+	case verb != "case_open":
+		return words.of(verb, step.Kind)
+	case history.Before(tx, roid, step.Index, step.InEntry) == nil:
+		return "Case opened"
+	default:
+		return "Case extended"
+	}
 }

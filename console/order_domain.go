@@ -57,7 +57,7 @@ func yearsField() field {
 }
 
 func registrationFields(o *ordering, _ *orderItem) []field {
-	fields := slices.Concat([]field{yearsField(), {Name: "registrant", Label: "Holder", Hint: "The id of one of your contacts. Make a new one under Contacts first."}}, domainPartFields("", &registry.Domain{})[:3])
+	fields := slices.Concat([]field{yearsField(), {Name: "registrant", Label: "Registrant", Hint: "The id of one of your contacts. Make a new one under Contacts first."}}, domainPartFields("", &registry.Domain{})[:3])
 	phases, needsTable := []option{{Label: "None"}}, false
 	for _, name := range o.registrar.TLDs {
 		tld, found := o.tx.TLD(name)
@@ -123,8 +123,8 @@ func composeRegistration(o *ordering, i *orderItem) error {
 		i.extensions = append(i.extensions, eppxml.AppendIDNData(nil, &eppxml.IDNData{Table: table}))
 	}
 	i.shows("Paid until", "", o.paidUntil(i, o.now))
-	if i.shows("Holder", "", holder); holder == "" && i.tld.Policy.RegistrantRequired && i.tld.Policy.DataModel == registry.DataModelThick {
-		o.notes = []string{"It takes a holder to register it: name one under “Change the entries”."}
+	if i.shows("Registrant", "", holder); holder == "" && i.tld.Policy.RegistrantRequired && i.tld.Policy.DataModel == registry.DataModelThick {
+		o.notes = []string{"It needs a registrant: name one under “Change the entries”."}
 	}
 	i.showParts(domainParts{}, parts)
 	return nil
@@ -174,7 +174,7 @@ func composeRestoreReport(o *ordering, i *orderItem) error {
 		return nil
 	}
 	data := func(d *registry.Domain) string {
-		return fmt.Sprintf("holder: %s; name servers: %s", d.Registrant, strings.Join(asTexts(d.NameServerNames()), " "))
+		return fmt.Sprintf("registrant: %s; name servers: %s", d.Registrant, strings.Join(asTexts(d.NameServerNames()), " "))
 	}
 	o.notes = []string{"We have not restored the name to use or sell it ourselves.", "This report is true as far as we know."}
 	r := &eppxml.RGPReport{PostData: data(i.domain), ResTime: i.domain.RestoreRequestedAt, ResReason: o.value("cause"), Statements: o.notes}

@@ -29,7 +29,7 @@ func domainUpdateOrders() []order {
 	return []order{{
 		kind: kind, verb: "update", title: "Change a name", how: "Edit what is to be different.", deed: "Change", done: "Changed", line: "update", isEdit: true,
 		fields: func(_ *ordering, i *orderItem) []field {
-			return append([]field{{Name: "registrant", Label: "Holder", Hint: "The id of a contact.", Value: string(i.domain.Registrant)}}, domainPartFields("", i.domain)...)
+			return append([]field{{Name: "registrant", Label: "Registrant", Hint: "The id of a contact.", Value: string(i.domain.Registrant)}}, domainPartFields("", i.domain)...)
 		},
 		compose: func(o *ordering, i *orderItem) error {
 			want, err := o.typedParts("", i.tld)
@@ -39,7 +39,7 @@ func domainUpdateOrders() []order {
 	}, {
 		kind: kind, verb: "change", title: "Change many names", how: "What you leave empty stays as it is.", deed: "Change", done: "Changed", line: "update",
 		fields: func(*ordering, *orderItem) []field {
-			holder := field{Name: "registrant", Label: "New holder", Hint: "The id of a contact."}
+			holder := field{Name: "registrant", Label: "New registrant", Hint: "The id of a contact."}
 			return slices.Concat([]field{holder}, domainPartFields("add", &registry.Domain{}), domainPartFields("remove", &registry.Domain{}))
 		},
 		compose: composeChangeOfMany,
@@ -229,7 +229,7 @@ func (o *ordering) composeUpdate(i *orderItem, want domainParts, holder string) 
 	}
 	if before := string(i.domain.Registrant); holder != before {
 		update.Chg, i.flags = &eppxml.DomainChg{Registrant: &holder}, append(i.flags, "--registrant", holder)
-		i.shows("Holder", before, holder)
+		i.shows("Registrant", before, holder)
 	}
 	i.body = update
 }

@@ -14,7 +14,7 @@ func transferOrders() (all []order) {
 	for _, kind := range []registry.ObjectKind{registry.KindDomain, registry.KindContact} {
 		code := field{Name: "code", Label: "Transfer code", Kind: fieldPassword, Late: true}
 		request := order{
-			kind: kind, verb: "transfer", title: "Ask for a transfer", how: "You need the transfer code that the holder got from the present registrar. You enter it in the next step.",
+			kind: kind, verb: "transfer", title: "Ask for a transfer", how: "You need the transfer code that the registrant got from the present registrar. You enter it in the next step.",
 			deed: "Request", done: "Asked for", line: "transfer request", isForeign: true, compose: composeTransferRequest,
 			fields: func(*ordering, *orderItem) []field { return []field{code} },
 		}

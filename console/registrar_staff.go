@@ -74,6 +74,10 @@ type registrarSetting struct {
 	have, into  any
 }
 
+func newRegistrarUpdate() *fsmpb.RegistrarUpdate {
+	return &fsmpb.RegistrarUpdate{Public: &fsmpb.RegistrarPublic{}}
+}
+
 func registrarSettings(r *registry.Registrar, u *fsmpb.RegistrarUpdate) []registrarSetting {
 	have, public := &r.Public, u.GetPublic()
 	return []registrarSetting{
@@ -116,7 +120,7 @@ func registrarChange(v *visit, r *registry.Registrar) (*change, error) {
 	if len(thin) == 0 {
 		fields[2].Kind = fieldHidden
 	}
-	for _, s := range registrarSettings(r, &fsmpb.RegistrarUpdate{Public: &fsmpb.RegistrarPublic{}}) {
+	for _, s := range registrarSettings(r, newRegistrarUpdate()) {
 		f := field{Name: s.name, Label: s.label, Value: fmt.Sprint(s.have)}
 		if s.name == "street" {
 			f.Kind = fieldLines
@@ -130,7 +134,7 @@ func registrarChange(v *visit, r *registry.Registrar) (*change, error) {
 }
 
 func (v *visit) planRegistrarChange(r *registry.Registrar) (*plan, error) {
-	u := &fsmpb.RegistrarUpdate{Public: &fsmpb.RegistrarPublic{}}
+	u := newRegistrarUpdate()
 	var rows []difference
 	var flags []string
 	for _, state := range []registry.RegistrarState{registry.RegistrarActive, registry.RegistrarSuspended, registry.RegistrarDisabled} {
@@ -142,7 +146,7 @@ func (v *visit) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 		}
 	}
 	compare := func(name, label string, have []string) (added, removed []string) {
-		want := v.values(name)
+		want := strings.Fields(strings.Join(v.values(name), " ")) // an address says "none" with an empty value
 		if added, removed = lacking(have, want), lacking(want, have); len(added)+len(removed) > 0 {
 			rows = append(rows, difference{What: label, Before: strings.Join(have, ", "), After: strings.Join(want, ", ")})
 			flags = slices.Concat(flags, flagEach("--add-"+name, added), flagEach("--remove-"+name, removed))

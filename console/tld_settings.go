@@ -36,7 +36,7 @@ func (s policySetting) Label() string {
 		"purge_time_seconds": "Names become free", "expiry_notices": "Expiry notices, days before", "allow_weak_auth_info": "Allow weak codes",
 		"auth_info_characters": "Fewest characters", "auth_info_days": "Valid for", "keep_application_days": "Keep applications for", "keep_token_days": "Keep tokens for",
 		"max_delegation_signers": "Max DS records", "approval.people": "People who must agree", "approval.days": "Refused after",
-		"approval.verified_passes": "Verified holders need none", "rdds.availability": "WHOIS says if a name is free", "rdds.disclosed": "Public contact fields",
+		"approval.verified_passes": "Verified registrants need none", "rdds.availability": "WHOIS says if a name is free", "rdds.disclosed": "Public contact fields",
 		"signing.denial": "Proof of absence", "signing.layout": "First keys", "signing.validity_days": "Signatures last", "signing.refresh_days": "Renewed before their end",
 	}[s.Key]; found {
 		return own
