@@ -73,7 +73,7 @@ func (s *session) isPinned(registrar *registry.Registrar) bool {
 // goes by what this node has, which is as new as its answers to the public. It returns the
 // answer that ends the session, nil if it goes on. It also tells the command how the
 // registrar's messages stand, in case it is refused before it looks itself.
-func (s *session) recheck(c *call) *answer {
+func (s *session) recheck(c *call) *commandResult {
 	if s.registrar == "" {
 		return nil
 	}

@@ -109,7 +109,7 @@ func (s *Server) Activity(id registry.RegistrarID) Activity {
 }
 
 // remember keeps logins and refusals. Before a login they go to the registrar of the certificate, whomever the client claims to be.
-func (s *session) remember(c *call, verb eppxml.Verb, a *answer) {
+func (s *session) remember(c *call, verb eppxml.Verb, a *commandResult) {
 	isRefused := a.code >= codeUnknownCommand
 	if !isRefused && verb != eppxml.VerbLogin {
 		return

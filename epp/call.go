@@ -75,12 +75,12 @@ func (c *call) carryOut(ctx context.Context, command *fsmpb.Command) (*fsmpb.Res
 }
 
 // done answers a transform that was done.
-func (c *call) done(result *fsmpb.Result, data []byte) *answer {
-	return &answer{code: resultCode(registry.Code(result.GetCode())), data: data, svTRID: c.svTRID}
+func (c *call) done(result *fsmpb.Result, data []byte) *commandResult {
+	return &commandResult{code: resultCode(registry.Code(result.GetCode())), data: data, svTRID: c.svTRID}
 }
 
 // transform has a command done that has no response data.
-func (c *call) transform(ctx context.Context, command *fsmpb.Command) (*answer, error) {
+func (c *call) transform(ctx context.Context, command *fsmpb.Command) (*commandResult, error) {
 	result, err := c.carryOut(ctx, command)
 	if err != nil {
 		return nil, err

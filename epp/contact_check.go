@@ -9,7 +9,7 @@ import (
 )
 
 // contactCheck is <check> of contacts (RFC 5733 section 3.1.1).
-func (c *call) contactCheck(ctx context.Context, q *eppxml.ContactCheck) (*answer, error) {
+func (c *call) contactCheck(ctx context.Context, q *eppxml.ContactCheck) (*commandResult, error) {
 	if err := checkCount(len(q.IDs)); err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // contactCreate is <create> of a contact (RFC 5733 section 3.2.1).
-func (c *call) contactCreate(ctx context.Context, q *eppxml.ContactCreate) (*answer, error) {
+func (c *call) contactCreate(ctx context.Context, q *eppxml.ContactCreate) (*commandResult, error) {
 	if err := checkContactCreate(q); err != nil {
 		return nil, err
 	}

@@ -8,6 +8,6 @@ import (
 )
 
 // contactDelete is <delete> of a contact (RFC 5733 section 3.2.2).
-func (c *call) contactDelete(ctx context.Context, q *eppxml.ContactDelete) (*answer, error) {
+func (c *call) contactDelete(ctx context.Context, q *eppxml.ContactDelete) (*commandResult, error) {
 	return c.transform(ctx, &fsmpb.Command{Body: &fsmpb.Command_ContactDelete{ContactDelete: &fsmpb.ContactDelete{Id: q.ID}}})
 }

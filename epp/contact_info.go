@@ -11,7 +11,7 @@ import (
 
 // contactInfo is <info> of a contact (RFC 5733 section 3.1.2): for its sponsor, and for
 // whoever gives the right authorisation information.
-func (c *call) contactInfo(ctx context.Context, q *eppxml.ContactInfo) (*answer, error) {
+func (c *call) contactInfo(ctx context.Context, q *eppxml.ContactInfo) (*commandResult, error) {
 	var info *eppxml.ContactInfData
 	var extensions []extensionData
 	err := c.view(ctx, func(tx *store.ReadTx) error {

@@ -11,7 +11,7 @@ import (
 
 // contactTransfer is <transfer> of a contact, whatever its operation (RFC 5733 sections 3.1.3
 // and 3.2.4).
-func (c *call) contactTransfer(ctx context.Context, q *eppxml.ContactTransfer) (*answer, error) {
+func (c *call) contactTransfer(ctx context.Context, q *eppxml.ContactTransfer) (*commandResult, error) {
 	switch q.Op {
 	case eppxml.TransferRequest:
 		return c.contactTransferRequest(ctx, q)
@@ -41,6 +41,6 @@ func (c *call) contactTransfer(ctx context.Context, q *eppxml.ContactTransfer) (
 }
 
 // contactTransferred has a command of a transfer done and answers with how it stands.
-func (c *call) contactTransferred(ctx context.Context, id string, command *fsmpb.Command) (*answer, error) {
+func (c *call) contactTransferred(ctx context.Context, id string, command *fsmpb.Command) (*commandResult, error) {
 	return c.transferred(ctx, command, func(t *registry.Transfer) []byte { return contactTrnData(id, t) })
 }

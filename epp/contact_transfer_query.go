@@ -10,7 +10,7 @@ import (
 
 // contactTransferQuery tells how the latest transfer of a contact stands or ended (RFC 5733
 // section 3.1.3).
-func (c *call) contactTransferQuery(ctx context.Context, q *eppxml.ContactTransfer) (*answer, error) {
+func (c *call) contactTransferQuery(ctx context.Context, q *eppxml.ContactTransfer) (*commandResult, error) {
 	var transfer *registry.Transfer
 	err := c.view(ctx, func(tx *store.ReadTx) error {
 		contact, found := tx.Contact(registry.ContactID(q.ID))

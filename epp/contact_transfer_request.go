@@ -10,7 +10,7 @@ import (
 )
 
 // contactTransferRequest asks for a contact of another registrar.
-func (c *call) contactTransferRequest(ctx context.Context, q *eppxml.ContactTransfer) (*answer, error) {
+func (c *call) contactTransferRequest(ctx context.Context, q *eppxml.ContactTransfer) (*commandResult, error) {
 	if err := requirePresented(q.AuthInfo); err != nil {
 		return nil, err
 	}

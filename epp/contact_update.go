@@ -9,7 +9,7 @@ import (
 )
 
 // contactUpdate is <update> of a contact (RFC 5733 section 3.2.4).
-func (c *call) contactUpdate(ctx context.Context, q *eppxml.ContactUpdate) (*answer, error) {
+func (c *call) contactUpdate(ctx context.Context, q *eppxml.ContactUpdate) (*commandResult, error) {
 	command := &fsmpb.ContactUpdate{Id: q.ID, AddStatuses: statusValues(q.Add)}
 	var err error
 	if command.RemoveStatuses, err = removedStatuses(q.Rem); err != nil {

@@ -8,7 +8,7 @@ import (
 
 // run does a command on an object. Every type of eppxml.Body but the session's own has
 // its row here.
-func (c *call) run(ctx context.Context, body eppxml.Body) (*answer, error) {
+func (c *call) run(ctx context.Context, body eppxml.Body) (*commandResult, error) {
 	switch b := body.(type) {
 	case *eppxml.DomainCheck:
 		if asked := c.extensions.launchCheck; asked != nil && asked.Form != eppxml.LaunchAvail {
@@ -80,7 +80,7 @@ func (c *call) run(ctx context.Context, body eppxml.Body) (*answer, error) {
 }
 
 // runOrg does the commands on organisations, and those of the key relay mapping.
-func (c *call) runOrg(ctx context.Context, body eppxml.Body) (*answer, error) {
+func (c *call) runOrg(ctx context.Context, body eppxml.Body) (*commandResult, error) {
 	switch b := body.(type) {
 	case *eppxml.OrgCheck:
 		return c.orgCheck(ctx, b)

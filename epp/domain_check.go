@@ -11,7 +11,7 @@ import (
 )
 
 // domainCheck is <check> of domains (RFC 5731 section 3.1.1).
-func (c *call) domainCheck(ctx context.Context, q *eppxml.DomainCheck) (*answer, error) {
+func (c *call) domainCheck(ctx context.Context, q *eppxml.DomainCheck) (*commandResult, error) {
 	if err := checkCount(len(q.Names)); err != nil {
 		return nil, err
 	}

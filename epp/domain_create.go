@@ -10,7 +10,7 @@ import (
 )
 
 // domainCreate is <create> of a domain (RFC 5731 section 3.2.1).
-func (c *call) domainCreate(ctx context.Context, q *eppxml.DomainCreate) (*answer, error) {
+func (c *call) domainCreate(ctx context.Context, q *eppxml.DomainCreate) (*commandResult, error) {
 	command, err := c.domainCreateCommand(q)
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func (c *call) domainCreateCommand(q *eppxml.DomainCreate) (*fsmpb.DomainCreate,
 }
 
 // createDomain has the name registered.
-func (c *call) createDomain(ctx context.Context, command *fsmpb.DomainCreate) (*answer, error) {
+func (c *call) createDomain(ctx context.Context, command *fsmpb.DomainCreate) (*commandResult, error) {
 	result, err := c.carryOut(ctx, &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: command}})
 	if err != nil {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 )
 
 // domainDelete is <delete> of a domain (RFC 5731 section 3.2.2).
-func (c *call) domainDelete(ctx context.Context, q *eppxml.DomainDelete) (*answer, error) {
+func (c *call) domainDelete(ctx context.Context, q *eppxml.DomainDelete) (*commandResult, error) {
 	name, err := canonicalName("name", q.Name)
 	if err != nil {
 		return nil, err

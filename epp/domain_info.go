@@ -13,7 +13,7 @@ import (
 // domainInfo is <info> of a domain (RFC 5731 section 3.1.2). Its sponsor, and whoever gives
 // the right authorisation information, sees everything but that information; everybody
 // else sees what WHOIS shows to all.
-func (c *call) domainInfo(ctx context.Context, q *eppxml.DomainInfo) (*answer, error) {
+func (c *call) domainInfo(ctx context.Context, q *eppxml.DomainInfo) (*commandResult, error) {
 	name, err := canonicalName("name", q.Name)
 	if err != nil {
 		return nil, err

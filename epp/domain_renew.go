@@ -9,7 +9,7 @@ import (
 )
 
 // domainRenew is <renew> of a domain (RFC 5731 section 3.2.3).
-func (c *call) domainRenew(ctx context.Context, q *eppxml.DomainRenew) (*answer, error) {
+func (c *call) domainRenew(ctx context.Context, q *eppxml.DomainRenew) (*commandResult, error) {
 	name, err := canonicalName("name", q.Name)
 	if err != nil {
 		return nil, err

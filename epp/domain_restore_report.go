@@ -10,7 +10,7 @@ import (
 
 // domainRestoreReport is a restore with op=report. Its answer shows no status, because the
 // domain has none of the redemption period any more.
-func (c *call) domainRestoreReport(ctx context.Context, name string, report *eppxml.RGPReport) (*answer, error) {
+func (c *call) domainRestoreReport(ctx context.Context, name string, report *eppxml.RGPReport) (*commandResult, error) {
 	if report == nil {
 		return nil, refuse(registry.CodeParameterMissing, "report", "", "a restore with op=report must carry a report (RFC 3915 section 4.2.5)")
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // domainRestore is <update> of a domain with <rgp:restore> (RFC 3915 section 4.2.5).
-func (c *call) domainRestore(ctx context.Context, q *eppxml.DomainUpdate) (*answer, error) {
+func (c *call) domainRestore(ctx context.Context, q *eppxml.DomainUpdate) (*commandResult, error) {
 	name, err := canonicalName("name", q.Name)
 	if err != nil {
 		return nil, err
@@ -36,7 +36,7 @@ func changesMoreThanRestore(q *eppxml.DomainUpdate) bool {
 }
 
 // domainRestoreRequest is a restore with op=request.
-func (c *call) domainRestoreRequest(ctx context.Context, name string, report *eppxml.RGPReport) (*answer, error) {
+func (c *call) domainRestoreRequest(ctx context.Context, name string, report *eppxml.RGPReport) (*commandResult, error) {
 	if report != nil {
 		return nil, refuse(registry.CodeParameterPolicy, "report", "", "a request carries no report; send it with op=report afterwards (RFC 3915 section 4.2.5)")
 	}

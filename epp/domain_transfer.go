@@ -12,7 +12,7 @@ import (
 
 // domainTransfer is <transfer> of a domain, whatever its operation (RFC 5731 sections 3.1.3
 // and 3.2.4).
-func (c *call) domainTransfer(ctx context.Context, q *eppxml.DomainTransfer) (*answer, error) {
+func (c *call) domainTransfer(ctx context.Context, q *eppxml.DomainTransfer) (*commandResult, error) {
 	name, err := canonicalName("name", q.Name)
 	if err != nil {
 		return nil, err
@@ -51,7 +51,7 @@ func (c *call) checkAnswerAuthInfo(ctx context.Context, name string, given *eppx
 }
 
 // domainTransferred has a command of a transfer done and answers with how it stands.
-func (c *call) domainTransferred(ctx context.Context, name string, command *fsmpb.Command) (*answer, error) {
+func (c *call) domainTransferred(ctx context.Context, name string, command *fsmpb.Command) (*commandResult, error) {
 	result, err := c.carryOut(ctx, command)
 	if err != nil {
 		return nil, err

@@ -10,7 +10,7 @@ import (
 
 // domainTransferQuery tells how the latest transfer of a domain stands or ended (RFC 5731
 // section 3.1.3).
-func (c *call) domainTransferQuery(ctx context.Context, name string, q *eppxml.DomainTransfer) (*answer, error) {
+func (c *call) domainTransferQuery(ctx context.Context, name string, q *eppxml.DomainTransfer) (*commandResult, error) {
 	var transfer *registry.Transfer
 	var fees []extensionData
 	err := c.view(ctx, func(tx *store.ReadTx) error {

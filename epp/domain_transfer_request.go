@@ -11,7 +11,7 @@ import (
 )
 
 // domainTransferRequest asks for a domain of another registrar.
-func (c *call) domainTransferRequest(ctx context.Context, name string, q *eppxml.DomainTransfer) (*answer, error) {
+func (c *call) domainTransferRequest(ctx context.Context, name string, q *eppxml.DomainTransfer) (*commandResult, error) {
 	years, err := periodYears(q.Period)
 	if err != nil {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 )
 
 // domainUpdate is <update> of a domain (RFC 5731 section 3.2.5).
-func (c *call) domainUpdate(ctx context.Context, q *eppxml.DomainUpdate) (*answer, error) {
+func (c *call) domainUpdate(ctx context.Context, q *eppxml.DomainUpdate) (*commandResult, error) {
 	command, err := c.domainUpdateCommand(q)
 	if err != nil {
 		return nil, err
@@ -17,7 +17,7 @@ func (c *call) domainUpdate(ctx context.Context, q *eppxml.DomainUpdate) (*answe
 }
 
 // updated has an update done, which costs nothing.
-func (c *call) updated(ctx context.Context, command *fsmpb.Command) (*answer, error) {
+func (c *call) updated(ctx context.Context, command *fsmpb.Command) (*commandResult, error) {
 	result, err := c.carryOut(ctx, command)
 	if err != nil {
 		return nil, err

@@ -126,7 +126,7 @@ func (c *call) policyOf(name string) *registry.TLDPolicy {
 
 // withFees adds to the answer of a transform how the account stands, for a client that logged in for fees (RFC 8748 sections
 // 3.5 and 5.2), and what the command cost. A client that agreed to a fee hears of it even if it was none.
-func (c *call) withFees(a *answer, element string, fee eppxml.Fee, result *fsmpb.Result) *answer {
+func (c *call) withFees(a *commandResult, element string, fee eppxml.Fee, result *fsmpb.Result) *commandResult {
 	account, minor := result.GetAccount(), result.GetChargedMinor()
 	if !c.services.hasExtension(eppxml.NSFee) || account == nil {
 		return a

@@ -9,7 +9,7 @@ import (
 )
 
 // hostCheck is <check> of hosts (RFC 5732 section 3.1.1).
-func (c *call) hostCheck(ctx context.Context, q *eppxml.HostCheck) (*answer, error) {
+func (c *call) hostCheck(ctx context.Context, q *eppxml.HostCheck) (*commandResult, error) {
 	if err := checkCount(len(q.Names)); err != nil {
 		return nil, err
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // hostDelete is <delete> of a host (RFC 5732 section 3.2.2).
-func (c *call) hostDelete(ctx context.Context, q *eppxml.HostDelete) (*answer, error) {
+func (c *call) hostDelete(ctx context.Context, q *eppxml.HostDelete) (*commandResult, error) {
 	name, err := canonicalName("name", q.Name)
 	if err != nil {
 		return nil, err

@@ -18,7 +18,7 @@ const (
 )
 
 // hostInfo is <info> of a host (RFC 5732 section 3.1.2), open to every registrar.
-func (c *call) hostInfo(ctx context.Context, q *eppxml.HostInfo) (*answer, error) {
+func (c *call) hostInfo(ctx context.Context, q *eppxml.HostInfo) (*commandResult, error) {
 	name, err := canonicalName("name", q.Name)
 	if err != nil {
 		return nil, err

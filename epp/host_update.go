@@ -11,7 +11,7 @@ import (
 )
 
 // hostUpdate is <update> of a host (RFC 5732 section 3.2.5).
-func (c *call) hostUpdate(ctx context.Context, q *eppxml.HostUpdate) (*answer, error) {
+func (c *call) hostUpdate(ctx context.Context, q *eppxml.HostUpdate) (*commandResult, error) {
 	name, err := canonicalName("name", q.Name)
 	if err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 
 // keyrelayCreate is <create> of a message that relays keys to the sponsor of a domain (RFC
 // 8063 section 3.2.1).
-func (c *call) keyrelayCreate(ctx context.Context, q *eppxml.KeyrelayCreate) (*answer, error) {
+func (c *call) keyrelayCreate(ctx context.Context, q *eppxml.KeyrelayCreate) (*commandResult, error) {
 	name, err := canonicalName("name", q.Name)
 	if err != nil {
 		return nil, err

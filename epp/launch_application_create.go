@@ -8,7 +8,7 @@ import (
 )
 
 // launchApplicationCreate applies for a name.
-func (c *call) launchApplicationCreate(ctx context.Context, domain *fsmpb.DomainCreate) (*answer, error) {
+func (c *call) launchApplicationCreate(ctx context.Context, domain *fsmpb.DomainCreate) (*commandResult, error) {
 	given := c.extensions.launchCreate
 	command := &fsmpb.LaunchApplicationCreate{Domain: domain}
 	for i := range given.Codes {

@@ -8,7 +8,7 @@ import (
 )
 
 // launchApplicationDelete withdraws an application (RFC 8334 section 3.5).
-func (c *call) launchApplicationDelete(ctx context.Context, q *eppxml.DomainDelete) (*answer, error) {
+func (c *call) launchApplicationDelete(ctx context.Context, q *eppxml.DomainDelete) (*commandResult, error) {
 	name, err := canonicalName("name", q.Name)
 	if err != nil {
 		return nil, err

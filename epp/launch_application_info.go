@@ -10,7 +10,7 @@ import (
 
 // launchApplicationInfo shows an application to its applicant and to whoever gives the right
 // authorisation information (RFC 8334 section 3.2).
-func (c *call) launchApplicationInfo(ctx context.Context, q *eppxml.DomainInfo) (*answer, error) {
+func (c *call) launchApplicationInfo(ctx context.Context, q *eppxml.DomainInfo) (*commandResult, error) {
 	name, err := canonicalName("name", q.Name)
 	if err != nil {
 		return nil, err

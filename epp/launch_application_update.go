@@ -8,7 +8,7 @@ import (
 )
 
 // launchApplicationUpdate changes an application (RFC 8334 section 3.4).
-func (c *call) launchApplicationUpdate(ctx context.Context, q *eppxml.DomainUpdate) (*answer, error) {
+func (c *call) launchApplicationUpdate(ctx context.Context, q *eppxml.DomainUpdate) (*commandResult, error) {
 	change, err := c.domainUpdateCommand(q)
 	if err != nil {
 		return nil, err

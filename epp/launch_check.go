@@ -11,7 +11,7 @@ import (
 
 // launchClaimsCheck answers a claims or trademark check (RFC 8334 sections 3.1.1 and 3.1.3).
 // No list of claims is loaded, so that there are none to any name.
-func (c *call) launchClaimsCheck(ctx context.Context, q *eppxml.DomainCheck) (*answer, error) {
+func (c *call) launchClaimsCheck(ctx context.Context, q *eppxml.DomainCheck) (*commandResult, error) {
 	if err := checkCount(len(q.Names)); err != nil {
 		return nil, err
 	}

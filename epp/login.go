@@ -16,7 +16,7 @@ import (
 // login is <login> (RFC 5730 section 2.9.1.1). The client must present a certificate that
 // stands for the registrar and the registrar's password. All that can be wrong with either
 // gets the same answer after the same work, so that nothing can be learned from it.
-func (s *session) login(ctx context.Context, c *call, l *eppxml.Login) (*answer, error) {
+func (s *session) login(ctx context.Context, c *call, l *eppxml.Login) (*commandResult, error) {
 	if err := checkServices(l); err != nil {
 		return nil, err
 	}
@@ -42,9 +42,9 @@ func (s *session) login(ctx context.Context, c *call, l *eppxml.Login) (*answer,
 	if denial != "" { // the log says why, the client learns that it failed
 		s.server.loginsRefused.Add(1)
 		if s.failedLogins++; s.failedLogins >= maxLogins {
-			return &answer{code: codeAuthenticationClosing, cause: errors.New(denial)}, nil
+			return &commandResult{code: codeAuthenticationClosing, cause: errors.New(denial)}, nil
 		}
-		return &answer{code: codeAuthentication, cause: errors.New(denial)}, nil
+		return &commandResult{code: codeAuthentication, cause: errors.New(denial)}, nil
 	}
 	c.queue = a.queue
 	registrar := registry.RegistrarID(s.certRegistrar)
@@ -63,7 +63,7 @@ func (s *session) login(ctx context.Context, c *call, l *eppxml.Login) (*answer,
 	}
 	s.registrar = registrar
 	s.services = services{objects: own(objectURIs(), l.ObjURIs), extensions: own(extensionURIs(), l.ExtURIs)}
-	return &answer{code: codeOK, svTRID: c.svTRID}, nil
+	return &commandResult{code: codeOK, svTRID: c.svTRID}, nil
 }
 
 // own returns the server's own texts of those that were given: those of a frame would keep all of it in memory for as long as

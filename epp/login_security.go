@@ -55,7 +55,7 @@ func credential(element, short, long string) (string, error) {
 
 // withLoginEvents adds to the answer of a login, also of a failed one, what the login security extension tells a client that
 // asked for it (RFC 8807 section 4.1): that its certificate is about to end, and that its new password was refused.
-func (s *session) withLoginEvents(a *answer, asked *services, now time.Time) {
+func (s *session) withLoginEvents(a *commandResult, asked *services, now time.Time) {
 	if asked == nil || !asked.hasExtension(eppxml.NSLoginSec) {
 		return
 	}

@@ -13,7 +13,7 @@ import (
 
 // maintenanceInfo is <info> of a maintenance, or of all that concern the registrar (RFC 9167
 // section 4.1.3). To others a maintenance does not exist.
-func (c *call) maintenanceInfo(ctx context.Context, q *eppxml.MaintenanceInfo) (*answer, error) {
+func (c *call) maintenanceInfo(ctx context.Context, q *eppxml.MaintenanceInfo) (*commandResult, error) {
 	data := &eppxml.MaintenanceInfData{}
 	err := c.view(ctx, func(tx *store.ReadTx) error {
 		registrar, found := tx.Registrar(c.registrar)

@@ -9,7 +9,7 @@ import (
 )
 
 // orgCheck is <check> of organisations (RFC 8543 section 4.1.1).
-func (c *call) orgCheck(ctx context.Context, q *eppxml.OrgCheck) (*answer, error) {
+func (c *call) orgCheck(ctx context.Context, q *eppxml.OrgCheck) (*commandResult, error) {
 	if err := checkCount(len(q.IDs)); err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // orgCreate is <create> of an organisation (RFC 8543 section 4.2.1).
-func (c *call) orgCreate(ctx context.Context, q *eppxml.OrgCreate) (*answer, error) {
+func (c *call) orgCreate(ctx context.Context, q *eppxml.OrgCreate) (*commandResult, error) {
 	command := &fsmpb.OrgCreate{
 		Id: q.ID, Roles: orgRoles(q.Roles), Statuses: withoutOK(q.Statuses), Parent: q.Parent,
 		Voice: phoneCommand(q.Voice), Fax: phoneCommand(q.Fax), Email: q.Email, Contacts: orgContacts(q.Contacts),

@@ -12,7 +12,7 @@ import (
 // orgInfo is <info> of an organisation (RFC 8543 section 4.1.2). Its sponsor sees all of it,
 // every other registrar who it is and in which roles it acts, but neither its addresses nor
 // its contacts.
-func (c *call) orgInfo(ctx context.Context, q *eppxml.OrgInfo) (*answer, error) {
+func (c *call) orgInfo(ctx context.Context, q *eppxml.OrgInfo) (*commandResult, error) {
 	var info *eppxml.OrgInfData
 	err := c.view(ctx, func(tx *store.ReadTx) error {
 		org, found := tx.Org(registry.OrgID(q.ID))

@@ -8,7 +8,7 @@ import (
 )
 
 // orgUpdate is <update> of an organisation (RFC 8543 section 4.2.5).
-func (c *call) orgUpdate(ctx context.Context, q *eppxml.OrgUpdate) (*answer, error) {
+func (c *call) orgUpdate(ctx context.Context, q *eppxml.OrgUpdate) (*commandResult, error) {
 	command := &fsmpb.OrgUpdate{Id: q.ID}
 	if add := q.Add; add != nil {
 		command.AddContacts, command.AddRoles, command.AddStatuses = orgContacts(add.Contacts), orgRoles(add.Roles), add.Statuses

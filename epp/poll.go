@@ -10,11 +10,11 @@ import (
 )
 
 // poll is <poll> (RFC 5730 section 2.9.2.3).
-func (c *call) poll(ctx context.Context, q *eppxml.Poll) (*answer, error) {
+func (c *call) poll(ctx context.Context, q *eppxml.Poll) (*commandResult, error) {
 	if q.Op == eppxml.PollAck {
 		return c.pollAck(ctx, q)
 	}
-	a := &answer{code: codeOKNoMessages}
+	a := &commandResult{code: codeOKNoMessages}
 	err := c.view(ctx, func(tx *store.ReadTx) (err error) {
 		if c.queue.Count == 0 {
 			return nil
@@ -30,8 +30,8 @@ func (c *call) poll(ctx context.Context, q *eppxml.Poll) (*answer, error) {
 }
 
 // deliver returns the answer that carries a message.
-func (c *call) deliver(tx *store.ReadTx, message *registry.PollMessage) (a *answer, err error) {
-	a = &answer{
+func (c *call) deliver(tx *store.ReadTx, message *registry.PollMessage) (a *commandResult, err error) {
+	a = &commandResult{
 		code: codeOKMessage, dataURI: messageURI(message),
 		msgQ: &eppxml.MsgQ{Count: c.queue.Count, ID: messageID(message.Sequence), Date: message.At, Values: messageValues(message)},
 	}

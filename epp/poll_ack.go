@@ -10,7 +10,7 @@ import (
 )
 
 // pollAck takes the message that was read out of the queue. The answer says what remains.
-func (c *call) pollAck(ctx context.Context, q *eppxml.Poll) (*answer, error) {
+func (c *call) pollAck(ctx context.Context, q *eppxml.Poll) (*commandResult, error) {
 	if q.MsgID == "" {
 		return nil, refuse(registry.CodeParameterMissing, "msgID", "", "an acknowledgement names the message by msgID (RFC 5730 section 2.9.2.3)")
 	}

@@ -186,8 +186,8 @@ func resultCode(code registry.Code) int {
 	}
 }
 
-// answer is how a command ended.
-type answer struct {
+// commandResult is how a command ended.
+type commandResult struct {
 	code int
 	data []byte // encoded response data, if any
 	// dataURI is the object service that data belongs to where the login may not have named
@@ -202,7 +202,7 @@ type answer struct {
 }
 
 // ok is the answer of a query.
-func ok(data []byte) *answer { return &answer{code: codeOK, data: data} }
+func ok(data []byte) *commandResult { return &commandResult{code: codeOK, data: data} }
 
 // refusal is a refusal for which the registry has no code, because only EPP knows it.
 type refusal struct {
@@ -216,14 +216,14 @@ func (r *refusal) Error() string { return fmt.Sprintf("%d %s", r.code, r.reason)
 
 // failure turns an error into the answer that the client gets. The reasons of refusals are
 // shown; of faults only that there was one.
-func (c *call) failure(err error) *answer {
+func (c *call) failure(err error) *commandResult {
 	if own, found := errors.AsType[*refusal](err); found {
 		return c.refused(own.code, own.value, own.reason)
 	}
 	known, found := errors.AsType[*registry.Error](err)
 	switch {
 	case found && known.Code == registry.CodeInternal:
-		return &answer{code: codeCommandFailed, cause: err, svTRID: c.svTRID}
+		return &commandResult{code: codeCommandFailed, cause: err, svTRID: c.svTRID}
 	case !c.changes && isUnanswered(err):
 		a := c.refused(codeFailedClosing, c.key(), "the server has no answer now; nothing was changed, send the command again")
 		a.cause = err
@@ -244,7 +244,7 @@ func (c *call) failure(err error) *answer {
 		a.cause = err
 		return a
 	default:
-		return &answer{code: codeCommandFailed, cause: err, svTRID: c.svTRID}
+		return &commandResult{code: codeCommandFailed, cause: err, svTRID: c.svTRID}
 	}
 }
 
@@ -254,8 +254,8 @@ func isUnanswered(err error) bool {
 		errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 }
 
-func (c *call) refused(code int, value eppxml.Value, reason string) *answer {
-	a := &answer{code: code, svTRID: c.svTRID}
+func (c *call) refused(code int, value eppxml.Value, reason string) *commandResult {
+	a := &commandResult{code: code, svTRID: c.svTRID}
 	if reason != "" {
 		value.Text = strings.ToValidUTF8(value.Text, "�")
 		a.extValues = []eppxml.ExtValue{{Value: value, Reason: reason}}

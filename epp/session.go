@@ -133,7 +133,7 @@ func (s *session) answer(working context.Context, frame []byte) (response []byte
 	defer cancel()
 	c := &call{server: s.server, registrar: s.registrar, person: s.person}
 	var verb eppxml.Verb
-	var a *answer
+	var a *commandResult
 	switch {
 	case err != nil:
 		a, verb = s.undecodable(c, err)
@@ -170,13 +170,13 @@ func (s *session) answer(working context.Context, frame []byte) (response []byte
 }
 
 // undecodable answers a frame that is no command.
-func (s *session) undecodable(c *call, err error) (*answer, eppxml.Verb) {
+func (s *session) undecodable(c *call, err error) (*commandResult, eppxml.Verb) {
 	bad, found := errors.AsType[*eppxml.Error](err)
 	if !found {
-		return &answer{code: codeSyntaxError, cause: err}, ""
+		return &commandResult{code: codeSyntaxError, cause: err}, ""
 	}
 	c.clTRID = bad.ClTRID
-	a := &answer{code: codeSyntaxError}
+	a := &commandResult{code: codeSyntaxError}
 	switch bad.Kind {
 	case eppxml.KindUnknownCommand:
 		a.code = codeUnknownCommand
@@ -195,7 +195,7 @@ func (s *session) undecodable(c *call, err error) (*answer, eppxml.Verb) {
 }
 
 // execute runs a decoded command according to the state of the session.
-func (s *session) execute(ctx context.Context, c *call, command *eppxml.Command) (*answer, error) {
+func (s *session) execute(ctx context.Context, c *call, command *eppxml.Command) (*commandResult, error) {
 	login, isLogin := command.Body.(*eppxml.Login)
 	_, isLogout := command.Body.(*eppxml.Logout)
 	value := commandValue(command.Body.Verb())
@@ -220,7 +220,7 @@ func (s *session) execute(ctx context.Context, c *call, command *eppxml.Command)
 	case isLogin:
 		return s.login(ctx, c, login)
 	case isLogout:
-		return &answer{code: codeOKEndingSession}, nil
+		return &commandResult{code: codeOKEndingSession}, nil
 	default:
 		if refused, err := s.slowDown(ctx, c, command.Body); err != nil || refused != nil {
 			return refused, err
@@ -234,7 +234,7 @@ func (s *session) execute(ctx context.Context, c *call, command *eppxml.Command)
 }
 
 // response encodes an answer. Extensions are those that the login named, also if it failed.
-func (s *session) response(a *answer, c *call) []byte {
+func (s *session) response(a *commandResult, c *call) []byte {
 	svTRID := a.svTRID
 	if svTRID == "" {
 		svTRID = s.server.trids.next()
@@ -257,7 +257,7 @@ func (s *session) response(a *answer, c *call) []byte {
 
 // note writes the command's line of the log. Only faults of the server are errors; queries
 // are many and change nothing.
-func (s *session) note(c *call, verb eppxml.Verb, a *answer, took time.Duration) {
+func (s *session) note(c *call, verb eppxml.Verb, a *commandResult, took time.Duration) {
 	level := slog.LevelDebug
 	switch {
 	case a.overRate: // as many as the client likes

@@ -48,7 +48,7 @@ func (c *call) requireTransferReader(sponsor registry.RegistrarID, t *registry.T
 }
 
 // transferred has a command of a transfer done and answers with how the transfer stands.
-func (c *call) transferred(ctx context.Context, command *fsmpb.Command, data func(t *registry.Transfer) []byte) (*answer, error) {
+func (c *call) transferred(ctx context.Context, command *fsmpb.Command, data func(t *registry.Transfer) []byte) (*commandResult, error) {
 	result, err := c.carryOut(ctx, command)
 	if err != nil {
 		return nil, err
