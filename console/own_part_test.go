@@ -11,6 +11,7 @@ import (
 )
 
 func TestListsAndTheRegistrarsPart(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	s.applyForShop(t)
 	for _, part := range []struct {

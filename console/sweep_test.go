@@ -115,6 +115,7 @@ func unlinked(t *testing.T, s *site) []string {
 }
 
 func TestEveryPage(t *testing.T) {
+	t.Parallel()
 	s := furnished(t)
 	views := everyPage(t, s)
 	t.Run("keeps text as text", func(t *testing.T) {

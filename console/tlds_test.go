@@ -36,6 +36,7 @@ func firstKey(p *page) string {
 }
 
 func TestPagesOfOperations(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, 1)
 	for _, part := range []struct {
 		name string

@@ -33,6 +33,7 @@ metrics = {listen = ""}
 
 // TestDataOfTheFirstRelease uses the console before the feature level is raised, and after.
 func TestDataOfTheFirstRelease(t *testing.T) {
+	t.Parallel()
 	needPrograms(t, "xz")
 	var kept struct {
 		ClusterID string   `json:"cluster_id"`
