@@ -158,7 +158,7 @@ func (w *viewer) deedOf(tx *store.ReadTx, c *store.Change, words deedWords) (cel
 		deed, way := registrarDeed(tx, c)
 		return cell{Text: cmp.Or(deed, words.of(verb, c.Kind))}, way
 	default:
-		return cell{Text: words.of(verb, c.Kind)}, wayBackInCluster(c)
+		return cell{Text: words.of(verb, c.Kind)}, wayBackByCommand(c)
 	}
 }
 

@@ -28,7 +28,7 @@ func (v *visit) undoCell(c *store.Change, way wayBack) cell {
 	switch {
 	case c.Proposal != 0 && v.isStaff():
 		return cell{Text: "See its page", URL: proposalAddress(c.Proposal), Class: "nw"}
-	case c.Kind != 0 && c.Kind != registry.KindRegistrar:
+	case way.role == 0 && c.Kind != registry.KindRegistrar && objectAddress(c.Kind, c.Key) != "":
 		return cell{Text: "See its page", URL: objectAddress(c.Kind, c.Key), Class: "nw"}
 	case way.role == 0:
 		return cell{Text: "Nobody can", Class: "soft nw"}
@@ -37,14 +37,14 @@ func (v *visit) undoCell(c *store.Change, way wayBack) cell {
 	case !v.isStaff():
 		return cell{Text: "The registry can", Class: "soft nw"}
 	case way.address == "":
-		return cell{Text: "The " + way.role.String() + " role can, on the command line", Class: "soft"}
+		return cell{Text: "A " + way.role.String() + " can, by command line", Class: "soft"}
 	default:
 		return cell{Text: "The " + way.role.String() + " role can", Class: "soft nw"}
 	}
 }
 
-// wayBackInCluster is for a change that has no versions.
-func wayBackInCluster(c *store.Change) wayBack {
+// wayBackByCommand is for changes of what has no page with its own past.
+func wayBackByCommand(c *store.Change) wayBack {
 	switch verb := fsm.VerbOf(&c.Cause); verb {
 	case "person_set":
 		return wayBack{registry.KeeperRole, withQuery("/people", "q", c.Key), "/people/set"}
@@ -59,6 +59,10 @@ func wayBackInCluster(c *store.Change) wayBack {
 		return wayBack{registry.PolicyRole, "/tokens", "/tokens/revoke"}
 	case "maintenance_create", "maintenance_update":
 		return wayBack{registry.KeeperRole, "/maintenance", "/maintenance/new"}
+	case "launch_application_create", "launch_application_update":
+		return wayBack{registry.PolicyRole, pathTo("launch", c.Key), "/launch/decide/reject"}
+	case "zone_key_add":
+		return wayBack{registry.KeeperRole, pathTo("tlds", c.Key, "keys"), pathTo("tlds", c.Key, "keys", "roll")}
 	case "leader_transfer":
 		return wayBack{role: registry.KeeperRole, address: "/cluster/leader"}
 	case "approval_rules", "freeze", "disclosure_grant", "disclosure_revoke", "node_join", "node_update", "node_role", "trust_put":

@@ -64,6 +64,11 @@ func testUndoingFromTheAuditLog(t *testing.T, s *site) {
 			t.Errorf("%s, undone, leaves\n%s\nand not\n%s", c.flags, after, before)
 		}
 	}
+	operator.get("/audit?q=applied").follow("Undo it").has("for this name", "Reject")
+	s.run(t, "maintenance", "create", "--name", "Mistaken", "--start", "2027-04-01", "--end", "2027-04-02", "--system", "EPP=full")
+	operator.get("/audit?q=announced").follow("Undo it").has("Mistaken")
+	operator.get("/tlds/example/reserved/load").submit("Show", "lines", "mistaken").submit("Put 1", "reason", "slip")
+	operator.get("/audit?q=slip").follow("Undo it").has("mistaken")
 }
 
 func testAuditOfOwnPeople(t *testing.T, s *site) {
