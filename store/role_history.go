@@ -2,6 +2,7 @@ package store
 
 import (
 	"cmp"
+	"encoding/binary"
 	"slices"
 	"time"
 
@@ -21,6 +22,9 @@ type RoleChange struct {
 	At        time.Time
 	// By made the change for the Reason, and Approver was the second person, where one was asked.
 	By, Approver, Reason string
+	// Index and InEntry are the place of its command in the log.
+	Index   uint64
+	InEntry uint32
 }
 
 // noteRoles keeps the roles that somebody is about to get, unless they stay the same.
@@ -36,21 +40,33 @@ func (tx *Tx) noteRoles(p *registry.Person, isRemoved bool) {
 	tx.set(tableRoleChange.key().str(string(p.Registrar)).str(p.Name).uint(tx.at.Index).uint32(tx.at.InEntry), writeRow(c, roleChangeFields))
 }
 
-// RolesAt returns who had which roles at the instant: staff first, by registrar and name.
+// EachRoleChange calls fn for all that there ever were: staff first, by registrar and name, a person's earliest first.
+func (tx *ReadTx) EachRoleChange(fn func(*RoleChange)) {
+	tx.scan(tableRoleChange.key(), nil, func(rest, value []byte) bool {
+		if len(rest) < placeOctets {
+			corrupt("roles", errRow)
+		}
+		place := rest[len(rest)-placeOctets:]
+		c := RoleChange{Index: binary.BigEndian.Uint64(place), InEntry: binary.BigEndian.Uint32(place[8:])}
+		readRow("roles", value, &c, roleChangeFields)
+		fn(&c)
+		return true
+	})
+}
+
+// RolesAt returns who had which roles at the instant, in the same order.
 func (tx *ReadTx) RolesAt(instant time.Time) []RoleChange {
 	var all []RoleChange
-	tx.scan(tableRoleChange.key(), nil, func(_, value []byte) bool {
-		var c RoleChange
-		if readRow("roles", value, &c, roleChangeFields); c.At.After(instant) {
-			return true
+	tx.EachRoleChange(func(c *RoleChange) {
+		if c.At.After(instant) {
+			return
 		}
 		if last := len(all) - 1; last >= 0 && all[last].Registrar == c.Registrar && all[last].Name == c.Name {
 			all = all[:last]
 		}
 		if !c.IsRemoved {
-			all = append(all, c)
+			all = append(all, *c)
 		}
-		return true
 	})
 	return all
 }
