@@ -71,6 +71,9 @@ func listChanges(v *visit) (*list, error) {
 		},
 		Each: v.eachChange,
 	}
+	if v.value("object") != "" {
+		l.Empty += " People, nodes, notes and lists of names are found under “Any words”."
+	}
 	if v.isStaff() {
 		l.Columns[6], l.Columns[7] = column{Name: "approver", Label: "Approved by"}, column{Name: "node", Label: "Node"}
 		l.Filters = append(l.Filters, field{Name: "node", Label: "Node"})
@@ -118,22 +121,25 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 		return err
 	}
 	cursor := func(p history.Place) string { return fmt.Sprintf("%d.%d", p.Index, p.Count) }
-	words, search := newDeedWords(), strings.ToLower(v.value("q"))
+	search := strings.ToLower(v.value("q"))
 	return v.view(func(tx *store.ReadTx) error {
+		a := &auditReader{v: v, tx: tx, words: newDeedWords()}
 		stop, err := q.Each(v.ctx, tx, func(c *store.Change, place history.Place) bool {
-			if !v.seesChange(tx, c, q.Actor != "") {
+			if !a.sees(c, q.Actor != "") {
 				return true
 			}
-			deed, way := v.deedOf(tx, c, words)
-			reason := v.reasonOf(&c.Cause)
+			deed, reason := a.deedOf(c), v.reasonOf(&c.Cause)
 			deed.Class = "wide"
 			if search != "" && !strings.Contains(strings.ToLower(deed.Text+" "+c.Key+" "+reason), search) {
 				return true
 			}
-			kind := kindOption(c.Kind)
+			kind, object := kindOption(c.Kind), objectCell(c.Kind, c.Key)
+			if a.hasLeft(c) {
+				object.URL = ""
+			}
 			return yield(row{Cursor: cursor(place), Cells: []cell{
-				minuteCell(c.At), {Text: v.doerOf(tx, &c.Cause)}, deed, {Text: kind.Label, Value: kind.Value, Class: "soft"}, objectCell(c.Kind, c.Key), {Text: reason},
-				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)}, v.undoCell(c, way),
+				minuteCell(c.At), {Text: v.doerOf(tx, &c.Cause)}, deed, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: reason},
+				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)}, a.undoCell(c),
 			}})
 		})
 		if stop != nil {
@@ -143,31 +149,44 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 	})
 }
 
-// deedOf says what was done, or only proposed, and how that is undone. A registrar is not told that it was for a case.
-func (w *viewer) deedOf(tx *store.ReadTx, c *store.Change, words deedWords) (cell, wayBack) {
-	switch verb := fsm.VerbOf(&c.Cause); {
+// auditReader words the changes that one view of the state has.
+type auditReader struct {
+	v     *visit
+	tx    *store.ReadTx
+	words deedWords
+	// roles is read when the first change of a person comes.
+	roles map[commandPlace]*roleStep
+}
+
+// deedOf says what was done, or only proposed. A registrar is not told that it was for a case.
+func (a *auditReader) deedOf(c *store.Change) cell {
+	switch verb, step := fsm.VerbOf(&c.Cause), a.roleStepOf(c); {
 	case c.Proposal != 0 && verb == "approval_decide":
-		return cell{Text: fmt.Sprint("Decided on proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}, wayBack{}
+		return cell{Text: fmt.Sprint("Decided on proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
 	case c.Proposal != 0:
-		return cell{Text: fmt.Sprint("Made proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}, wayBack{}
-	case !w.isStaff() && strings.HasPrefix(verb, "case_"):
-		return cell{Text: "Changed"}, wayBack{}
+		return cell{Text: fmt.Sprint("Made proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
+	case !a.v.isStaff() && strings.HasPrefix(verb, "case_"):
+		return cell{Text: "Changed"}
+	case step != nil:
+		return cell{Text: step.deed()}
 	case c.Kind == registry.KindCase:
-		return cell{Text: words.ofCase(tx, c.ROID, c.Content)}, wayBack{}
+		return cell{Text: a.words.ofCase(a.tx, c.ROID, c.Content)}
 	case c.Kind == registry.KindRegistrar:
-		deed, way := registrarDeed(tx, c)
-		return cell{Text: cmp.Or(deed, words.of(verb, c.Kind))}, way
+		return cell{Text: cmp.Or(registrarDeed(a.tx, c), a.words.of(verb, c.Kind))}
 	default:
-		return cell{Text: words.of(verb, c.Kind)}, wayBackByCommand(c)
+		return cell{Text: a.words.of(verb, c.Kind)}
 	}
 }
 
-// seesChange says whether the viewer sees the object as the change left it. A registrar cannot ask for who else made it.
-func (w *viewer) seesChange(tx *store.ReadTx, c *store.Change, isActorAsked bool) bool {
+// sees says whether the viewer sees the object as the change left it, or lost it by that change. A registrar cannot ask for who else made
+// it. Of changes to the registrar itself and to its people, managers see all and the others their own.
+func (a *auditReader) sees(c *store.Change, isActorAsked bool) bool {
+	w := a.v.viewer
 	if w.seesEverything() {
 		return true
 	}
 	isOwn := c.Actor == string(w.Registrar) && fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
+	isInformed := w.has(registry.ManagerRole) || isOwn && c.Person == w.Name
 	switch {
 	case c.Kind == registry.KindTLD:
 		return w.isStaff() && w.seesTLD(registry.DomainName(c.Key))
@@ -176,12 +195,19 @@ func (w *viewer) seesChange(tx *store.ReadTx, c *store.Change, isActorAsked bool
 	case !w.isStaff() && !isOwn && isActorAsked:
 		return false
 	case !w.isStaff() && c.Kind == registry.KindRegistrar:
-		return c.Key == string(w.Registrar) && w.has(registry.ManagerRole)
+		return c.Key == string(w.Registrar) && isInformed
 	case !w.isStaff() && c.Kind == 0:
-		return isOwn && w.has(registry.ManagerRole)
-	case c.Deleted:
-		return w.seesRecord(recordOf(history.Before(tx, c.ROID, c.Index, c.InEntry)))
+		step := a.roleStepOf(c)
+		return isInformed && (isOwn || step != nil && step.Registrar == w.Registrar)
+	case !c.Deleted && w.seesRecord(recordOf(c.Content)):
+		return true
+	case c.IsFirst || c.Kind == 0 || !c.Deleted && !mayChangeSponsor(fsm.VerbOf(&c.Cause)):
+		return false
 	default:
-		return w.seesRecord(recordOf(c.Content))
+		return w.seesRecord(recordOf(history.Before(a.tx, c.ROID, c.Index, c.InEntry)))
 	}
+}
+
+func mayChangeSponsor(verb string) bool {
+	return strings.Contains(verb, "transfer") || verb == "tick" || verb == "registrar_move"
 }

@@ -21,7 +21,7 @@ func newDeedWords() deedWords {
 		"server_transfer": "Given to another registrar", "server_delete": "Deleted by decision", "lock": "Put under registry lock", "unlock": "Registry lock lifted",
 		"case_open": "Added to a case", "case_act": "Measure taken", "case_close": "Case closed", "note_add": "Note written",
 		"contact_disclose": "Personal data seen", "contact_verify": "Identity checked", "tick": "Changed by itself", "tld_put": "Policy set",
-		"person_set": "Roles set", "person_remove": "Person removed", "approval_rules": "Rules for approvals set",
+		"person_set": "Person changed", "person_remove": "Person removed", "approval_rules": "Rules for approvals set",
 		"node_join": "Node joined", "node_update": "Node's address changed", "node_remove": "Node removed", "join_token_create": "Token for a node made",
 		"leader_transfer": "Leadership handed over", "node_certificate": "Node's certificate renewed",
 		"login_end": "Login ended", "passkey_add": "Passkey added", "passkey_remove": "Passkey removed", "object_import": "Imported",

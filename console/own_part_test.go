@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"regexp"
 	"strings"
 	"testing"
 )
@@ -19,7 +18,9 @@ func TestListsAndTheRegistrarsPart(t *testing.T) {
 		test func(*testing.T, *site)
 	}{
 		{"applications", testOwnApplications}, {"own record", testAuditOfOwnRecord}, {"beginnings", testListsTakeBeginnings},
-		{"undoing", testUndoingFromTheAuditLog}, {"own people", testAuditOfOwnPeople}, {"file names", testFileNames}, {"urgent hold", testUrgentHold}, {"test registries elsewhere", testTestURL},
+		{"file names", testFileNames}, {"undoing", testUndoingFromTheAuditLog}, {"own people", testAuditOfOwnPeople}, {"undoing roles", testUndoingRoles},
+		{"undoing later changes", testNoUndoingOfLaterChanges}, {"undoing an order", testUndoingAnOrder}, {"a name that left", testAuditOfANameThatLeft},
+		{"urgent hold", testUrgentHold}, {"test registries elsewhere", testTestURL},
 	} {
 		t.Run(part.name, func(t *testing.T) { part.test(t, s) })
 	}
@@ -37,49 +38,6 @@ func testAuditOfOwnRecord(t *testing.T, s *site) {
 	s.run(t, "registrar", "set", "registrar-a", "--name", "Acme", "--reason", "for staff only")
 	s.as(t, "manager-a").get("/audit?kind=registrar").has("billing-a", "Ordered in the console").lacks("registrar-b", "for staff only")
 	s.as(t, "tech-a").get("/audit?kind=registrar").has("No change fits.")
-}
-
-func testUndoingFromTheAuditLog(t *testing.T, s *site) {
-	const latest = "/audit?object=registrar-b"
-	operator, auditor := s.as(t, "operator"), s.as(t, "auditor")
-	shown := func() string {
-		return regexp.MustCompile(`(?m)^.*updated.*$`).ReplaceAllString(s.run(t, "registrar", "list", "--json"), "")
-	}
-	for _, c := range []struct{ flags, deed, role, button string }{
-		{"--deposit 12.50", "Payment booked", "finance", "Book −12.50"},
-		{"--deposit=-3", "Payment booked", "finance", "Book +3.00"},
-		{"--credit-limit 7", "Credit limit changed", "finance", "Change the credit limit"},
-		{"--low-balance 9", "Warning changed", "finance", "Change the warning"},
-		{"--source 192.0.2.0/24", "Networks changed", "policy", "Change"},
-		{"--state suspended --city Turku --remove-tld test", "Changed", "policy", "Change the registrar"},
-	} {
-		before := shown()
-		s.run(t, append([]string{"registrar", "set", "registrar-b", "--reason", "mistake"}, strings.Fields(c.flags)...)...)
-		if shown() == before {
-			t.Fatalf("%s has changed nothing", c.flags)
-		}
-		auditor.get(latest).has(c.deed, "The "+c.role+" role can").lacks("Undo it")
-		operator.get(latest).follow("Undo it").submit(c.button, "reason", "undone")
-		if after := shown(); after != before {
-			t.Errorf("%s, undone, leaves\n%s\nand not\n%s", c.flags, after, before)
-		}
-	}
-	operator.get("/audit?q=applied").follow("Undo it").has("for this name", "Reject")
-	s.run(t, "maintenance", "create", "--name", "Mistaken", "--start", "2027-04-01", "--end", "2027-04-02", "--system", "EPP=full")
-	operator.get("/audit?q=announced").follow("Undo it").has("Mistaken")
-	operator.get("/tlds/example/reserved/load").submit("Show", "lines", "mistaken").submit("Put 1", "reason", "slip")
-	operator.get("/audit?q=slip").follow("Undo it").has("mistaken")
-}
-
-func testAuditOfOwnPeople(t *testing.T, s *site) {
-	manager := s.as(t, "manager-a")
-	manager.get("/people/set?name=nina&role=billing&issuer=https://login.invalid&subject=nina&preview=1").submit("Give nina", "reason", "new colleague")
-	s.as(t, "auditor").get("/audit?actor=manager-a").has("Roles set", "nina", "new colleague", "The keeper role can")
-	s.as(t, "auditor").get("/audit/roles.csv?q=nina").has("manager-a")
-	manager.get("/audit?kind=cluster").has("Roles set", "nina").lacks("keeper").follow("Undo it").has("nina").lacks("tech-a")
-	for _, other := range []string{"tech-a", "manager-b", "scoped"} {
-		s.as(t, other).get("/audit").lacks("nina")
-	}
 }
 
 func testListsTakeBeginnings(t *testing.T, s *site) {

@@ -292,8 +292,12 @@ func personPlan(old, next *registry.Person) *plan {
 	} else if len(old.CertificateSHA256) > 0 || old.OpenID.Subject != "" {
 		notes = append(notes, "Replacing a certificate or an OpenID identity ends the person's sessions and removes the passkeys.")
 	}
+	var warnings []string
+	if next.Registrar != "" && len(next.CertificateSHA256) == 0 && next.OpenID.Subject == "" {
+		warnings = []string{next.Name + " cannot log in without a certificate or an OpenID identity."}
+	}
 	return &plan{
-		Notes: notes, Button: "Give " + personName(next) + " these roles", Rows: personDifferences(old, next), Lines: personLine("set", next, flags...), Dangerous: true,
+		Warnings: warnings, Notes: notes, Button: "Give " + personName(next) + " these roles", Rows: personDifferences(old, next), Lines: personLine("set", next, flags...), Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonSet{PersonSet: set}}}, Done: "The roles of " + personName(next) + " hold from now on.",
 	}
 }

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -246,7 +247,8 @@ func (p *recordPage) lifting(status registry.Status) link {
 	case !p.isPresent:
 		return link{}
 	case registry.IsClientStatus(p.r.Kind, status):
-		return p.deed("Lift the lock", p.registrarForm("update"), "Its registrar can")
+		others := url.Values{"status": namedValues(lacking([]string{string(status)}, clientStatuses(p.r.Kind, p.r.Statuses))), "preview": {"1"}}
+		return p.deed("Lift the lock", p.registrarForm("update")+"&"+others.Encode(), "Its registrar can")
 	case !p.v.isStaff():
 		return link{Text: "Ask the registry"}
 	case c != nil:

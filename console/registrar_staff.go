@@ -146,7 +146,7 @@ func (v *visit) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 		}
 	}
 	compare := func(name, label string, have []string) (added, removed []string) {
-		want := strings.Fields(strings.Join(v.values(name), " ")) // an address says "none" with an empty value
+		want := v.values(name)
 		if added, removed = lacking(have, want), lacking(want, have); len(added)+len(removed) > 0 {
 			rows = append(rows, difference{What: label, Before: strings.Join(have, ", "), After: strings.Join(want, ", ")})
 			flags = slices.Concat(flags, flagEach("--add-"+name, added), flagEach("--remove-"+name, removed))

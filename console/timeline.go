@@ -66,6 +66,7 @@ func (p *recordPage) addTimeline() error {
 		}
 	}
 	versions, isFromStart := p.versionsBefore(index, inEntry)
+	since := changedSince{}
 	for i, r := range versions {
 		if len(t.Past) == momentsShown || i == maxVersionsRead-1 {
 			t.Earlier = withQuery(p.Address, "at", p.At, "by", chosen, "before", fmt.Sprintf("%d.%d", r.Index, r.InEntry+1))
@@ -73,7 +74,7 @@ func (p *recordPage) addTimeline() error {
 		}
 		var m moment
 		if i+1 < len(versions) {
-			m = p.changeBetween(versions[i+1], r)
+			m = p.changeBetween(versions[i+1], r, since)
 		} else {
 			m = p.beginning(r, isFromStart)
 		}
@@ -114,16 +115,19 @@ func (p *recordPage) beginning(r *record, isFirst bool) moment {
 	if strings.Contains(fsm.VerbOf(&r.Cause), "import") {
 		m.Sentence = "Imported."
 	}
-	if p.addMoney(&m, r.Version); p.isPresent {
+	if p.addMoney(&m, r.Version); p.isPresent && isFirst {
 		m.Undo.Text = "Only a deletion undoes it."
+	} else if p.isPresent {
+		m.Undo.Text = "Only another transfer undoes it."
 	}
 	return m
 }
 
-func (p *recordPage) changeBetween(old, r *record) moment {
+func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 	m, labels := p.momentOf(r.Version, ""), factLabels()
 	var changed []string
-	for _, c := range history.Compare(history.FactsOf(old.Version, old.ROID), history.FactsOf(r.Version, r.ROID)) {
+	facts := history.Compare(history.FactsOf(old.Version, old.ROID), history.FactsOf(r.Version, r.ROID))
+	for _, c := range facts {
 		label := labels[c.Name]
 		if label == "" {
 			continue
@@ -150,7 +154,7 @@ func (p *recordPage) changeBetween(old, r *record) moment {
 		p.addMoney(&m, r.Version)
 	}
 	if p.isPresent {
-		m.Undo = p.undoing(old, r)
+		m.Undo = p.undoing(old, r, since.add(facts, labels))
 	}
 	return m
 }

@@ -7,11 +7,59 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/history"
 	"cadastre/registry"
 )
 
-// undoing leads to the form that takes a past change back, or says who can do that.
-func (p *recordPage) undoing(old, r *record) link {
+// changedSince has what the later moments of a timeline changed.
+type changedSince map[string]bool
+
+// add notes the facts of the next older moment, and says whether one of them was changed again. Each lock of the registry counts by
+// itself; those of the registrar are one field of its form.
+func (since changedSince) add(facts []history.Difference, labels map[string]string) (isAgain bool) {
+	var changed []string
+	for _, c := range facts {
+		if c.Name != "statuses" {
+			if labels[c.Name] != "" {
+				changed = append(changed, c.Name)
+			}
+			continue
+		}
+		before, after := strings.Fields(strings.Join(c.Before, " ")), strings.Fields(strings.Join(c.After, " "))
+		for _, status := range append(lacking(before, after), lacking(after, before)...) {
+			if strings.HasPrefix(status, "server") {
+				changed = append(changed, status)
+			} else if strings.HasPrefix(status, "client") {
+				changed = append(changed, c.Name)
+			}
+		}
+	}
+	isAgain = slices.ContainsFunc(changed, func(name string) bool { return since[name] })
+	for _, name := range changed {
+		since[name] = true
+	}
+	return isAgain
+}
+
+// undoing leads to the form that takes a past change back, or says who can do that. No link takes back a later change too.
+func (p *recordPage) undoing(old, r *record, isAgain bool) link {
+	undo := p.undoingAlone(old, r)
+	verb := fsm.VerbOf(&r.Cause)
+	switch {
+	case undo.Text == undoneSince || !strings.HasSuffix(verb, "_update") && verb != "domain_server_set":
+		return undo
+	case isAgain:
+		return link{Text: changedAgain + "."}
+	case p.v.value("before") != "" && undo.URL != "": // the later moments are on another page
+		return link{Text: "If it still holds, it can be changed by hand."}
+	default:
+		return undo
+	}
+}
+
+const undoneSince = "Undone since."
+
+func (p *recordPage) undoingAlone(old, r *record) link {
 	staffCan, verb := "The support role can undo it.", fsm.VerbOf(&r.Cause)
 	if !p.v.isStaff() {
 		staffCan = "The registry can undo it."
@@ -26,11 +74,15 @@ func (p *recordPage) undoing(old, r *record) link {
 		added, removed := lacking(old.ownLocks(), r.ownLocks()), lacking(r.ownLocks(), old.ownLocks())
 		back := url.Values{"add": lacking(now, removed), "remove": lacking(lacking(now, added), added)}
 		if back.Encode() == "" {
-			return link{Text: "Undone since."}
+			return link{Text: undoneSince}
 		}
 		return p.deed("Undo it", addressWith(p.Address+"/status", back), staffCan)
 	case strings.HasSuffix(verb, "_update") && r.Actor == string(p.r.Sponsor):
-		return p.askRegistrar("Change it back", "update")
+		undo := p.askRegistrar("Change it by hand", "update")
+		if back := formerFields(old.Domain, r.Domain); len(back) > 0 && undo.URL == p.registrarForm("update") {
+			undo = link{Text: "Change it back", URL: undo.URL + "&preview=1&" + back.Encode()}
+		}
+		return undo
 	case strings.HasSuffix(verb, "_transfer_request") && p.r.Statuses.Has(registry.StatusPendingTransfer):
 		return p.askRegistrar("Refuse the transfer", "reject")
 	case r.Domain != nil:
@@ -38,6 +90,25 @@ func (p *recordPage) undoing(old, r *record) link {
 	default:
 		return link{Text: "Nobody can undo it."}
 	}
+}
+
+// formerFields returns the fields of a registrar's form in which two versions of a domain differ, as they were before.
+func formerFields(old, d *registry.Domain) url.Values {
+	if old == nil {
+		return nil
+	}
+	back, after := url.Values{}, domainPartFields("", d)
+	if old.Registrant != d.Registrant {
+		back.Set("registrant", string(old.Registrant))
+	}
+	for i, f := range domainPartFields("", old) {
+		if f.Value != after[i].Value {
+			back.Set(f.Name, f.Value)
+		} else if !slices.Equal(f.Values, after[i].Values) {
+			back[f.Name] = namedValues(f.Values)
+		}
+	}
+	return back
 }
 
 func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan string) link {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"mime"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -48,8 +49,18 @@ func (v *visit) value(name string) string {
 	return ""
 }
 
-// values returns all that was ticked under one name.
-func (v *visit) values(name string) []string { return v.r.Form[name] }
+// values returns those of a field that are not empty.
+func (v *visit) values(name string) []string {
+	return slices.DeleteFunc(slices.Clone(v.r.Form[name]), func(value string) bool { return value == "" })
+}
+
+// namedValues lets an address say that a field has none: a form fills in what its address does not name.
+func namedValues(values []string) []string {
+	if len(values) == 0 {
+		return []string{""}
+	}
+	return values
+}
 
 // reason is why the viewer makes the change.
 func (v *visit) reason() string { return v.value("reason") }

@@ -1,0 +1,96 @@
+package console
+
+import (
+	"cmp"
+	"net/url"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// commandPlace is where a command stands in the log.
+type commandPlace struct {
+	index   uint64
+	inEntry uint32
+}
+
+// roleStep is a change of somebody's roles. before is nil if the person was not listed then.
+type roleStep struct {
+	store.RoleChange
+	before   *roleStep
+	isLatest bool
+}
+
+// roleStepOf returns what the change did to somebody's roles, nil for nothing.
+func (a *auditReader) roleStepOf(c *store.Change) *roleStep {
+	if c.Kind != 0 || c.Proposal != 0 || !strings.HasPrefix(fsm.VerbOf(&c.Cause), "person_") {
+		return nil
+	}
+	if a.roles == nil {
+		a.roles = map[commandPlace]*roleStep{}
+		last := &roleStep{RoleChange: store.RoleChange{IsRemoved: true}}
+		a.tx.EachRoleChange(func(change *store.RoleChange) {
+			step := &roleStep{RoleChange: *change, isLatest: true}
+			if last.Registrar == step.Registrar && last.Name == step.Name {
+				if last.isLatest = false; !last.IsRemoved {
+					step.before = last
+				}
+			}
+			a.roles[commandPlace{step.Index, step.InEntry}], last = step, step
+		})
+	}
+	return a.roles[commandPlace{c.Index, c.InEntry}]
+}
+
+func (s *roleStep) person() *registry.Person {
+	return &registry.Person{Name: s.Name, Registrar: s.Registrar, Roles: s.Roles, TLDs: s.TLDs}
+}
+
+func (s *roleStep) rolesInWords() string {
+	words := cmp.Or(strings.Join(personRoles(s.person()), ", "), "none")
+	if len(s.TLDs) > 0 {
+		words += " for " + strings.Join(asTexts(s.TLDs), ", ")
+	}
+	return words
+}
+
+func (s *roleStep) deed() string {
+	deed := "Roles set to " + s.rolesInWords()
+	if s.IsRemoved {
+		deed = "Person removed"
+	}
+	if s.Registrar != "" {
+		deed += " at " + string(s.Registrar)
+	}
+	if s.before != nil {
+		deed += ". Before: " + s.before.rolesInWords()
+	}
+	return deed
+}
+
+// wayBack fills in the former roles. A removal ends the person's ways to log in for good: they are entered anew.
+func (s *roleStep) wayBack() wayBack {
+	switch {
+	case !s.isLatest:
+		return wayBack{text: changedAgain}
+	case s.before == nil && s.IsRemoved:
+		return wayBack{}
+	case s.before == nil:
+		return byForm(registry.KeeperRole, personURL("/people/remove", s.person()))
+	}
+	was := s.before.person()
+	back := url.Values{"role": namedValues(personRoles(was)), "tlds": {strings.Join(personTLDs(was), " ")}}
+	if !s.IsRemoved {
+		back.Set("preview", "1")
+		return byForm(registry.KeeperRole, personURL("/people/set", was)+"&"+back.Encode())
+	}
+	way := wayBack{text: "Add again", role: registry.KeeperRole, address: personURL("/people/set", was) + "&" + back.Encode()}
+	if s.Registrar != "" {
+		back.Set("name", s.Name)
+		back.Set("registrar", string(s.Registrar))
+		way.address = addressWith("/people/set", back)
+	}
+	return way
+}

@@ -1,0 +1,145 @@
+package console
+
+import (
+	"fmt"
+	"math"
+	"net/url"
+	"slices"
+	"strings"
+
+	"cadastre/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// laterVersionsRead bounds how far a row of the audit log looks for later changes of the same thing.
+const laterVersionsRead = 30
+
+// registrarPart is something of a registrar that a form changes.
+type registrarPart struct {
+	label string
+	role  registry.PersonRole
+	// page has the form, below the registrar's address. field is "" where the former values cannot be filled in.
+	page, field string
+	values      []string
+}
+
+func registrarParts(r *registry.Registrar) []registrarPart {
+	const policy, finance = registry.PolicyRole, registry.FinanceRole
+	parts := []registrarPart{
+		{"State", policy, "change", "state", []string{r.State.String()}},
+		{"TLDs", policy, "change", "tld", asTexts(r.TLDs)},
+		{"TLDs without contacts", policy, "change", "thin-tld", asTexts(r.ThinTLDs)},
+		{"Credit limit", finance, "credit", "amount", []string{registry.FormatMinorUnits(r.CreditLimit)}},
+		{"Balance warning", finance, "warning", "amount", []string{registry.FormatMinorUnits(r.LowBalanceMinor)}},
+		{"Networks", policy, "access/networks", "networks", []string{strings.Join(networksOf(r), " ")}},
+		{"Certificates", policy, "access", "", []string{fmt.Sprintf("%x", r.CertificateSHA256)}},
+		{"Password", policy, "password", "", []string{r.PasswordHash}},
+	}
+	for _, s := range registrarSettings(r, newRegistrarUpdate()) {
+		label, _, _ := strings.Cut(s.label, " (")
+		parts = append(parts, registrarPart{label, policy, "change", s.name, []string{fmt.Sprint(s.have)}})
+	}
+	return parts
+}
+
+// changedParts returns the parts in which two versions of a registrar differ, as they were before. A payment changes none.
+func changedParts(before, after *store.Version) (changed []registrarPart) {
+	now := registrarParts(after.Registrar())
+	for i, part := range registrarParts(before.Registrar()) {
+		if !slices.Equal(part.values, now[i].values) {
+			changed = append(changed, part)
+		}
+	}
+	return changed
+}
+
+// registrarDeed says what a change did to a registrar, "" where its command says enough.
+func registrarDeed(tx *store.ReadTx, c *store.Change) string {
+	before := history.Before(tx, c.ROID, c.Index, c.InEntry)
+	if before == nil || c.Deleted {
+		return ""
+	}
+	r, deeds := c.Content.Registrar(), []string{}
+	for _, part := range changedParts(before, c.Content) {
+		switch part.label {
+		case "State":
+			deeds = append(deeds, "State set to "+r.State.String())
+		case "Credit limit":
+			deeds = append(deeds, "Credit limit set to "+formatAmount(r.CreditLimit))
+		default:
+			deeds = append(deeds, part.label+" changed")
+		}
+	}
+	switch paid := paymentsOf(tx, r, c.Index); {
+	case len(paid) == 1:
+		deeds = append(deeds, "Payment of "+signedAmount(paid[0])+" booked")
+	case len(paid) > 1: // the ledger does not say which command of an entry made a row
+		deeds = append(deeds, "Payment booked")
+	}
+	return strings.Join(deeds, ". ")
+}
+
+// registrarWayBack fills in the form with the values from before, unless that would take back a later change too.
+func registrarWayBack(tx *store.ReadTx, c *store.Change) wayBack {
+	if c.Deleted {
+		return wayBack{}
+	}
+	r, before := c.Content.Registrar(), history.Before(tx, c.ROID, c.Index, c.InEntry)
+	if before == nil {
+		return wayBack{text: "Disable it", role: registry.PolicyRole, address: withQuery(accountPath(r, "change"), "state", registry.RegistrarDisabled.String())}
+	}
+	changed, paid := changedParts(before, c.Content), paymentsOf(tx, r, c.Index)
+	byHand := wayBack{text: "See its page", role: registry.PolicyRole, address: accountPath(r)}
+	switch isAgain, isKnown := isChangedAgain(tx, c, changed); {
+	case len(changed)+len(paid) == 0:
+		return wayBack{}
+	case len(changed) == 0 && (isAgain || !isKnown || len(paid) > 1): // it may be corrected already
+		return wayBack{text: "See the ledger", role: registry.FinanceRole, address: withQuery(accountPath(r, "ledger"), "kind", store.LedgerDeposit.String())}
+	case len(changed) == 0:
+		return byForm(registry.FinanceRole, withQuery(accountPath(r, "deposit"), "amount", registry.FormatMinorUnits(-paid[0]), "preview", "1"))
+	case isAgain:
+		return wayBack{text: changedAgain}
+	case !isKnown || len(paid) > 0 || slices.ContainsFunc(changed, func(p registrarPart) bool { return p.page != changed[0].page }):
+		return byHand
+	}
+	form, back := accountPath(r, strings.Split(changed[0].page, "/")...), url.Values{"preview": {"1"}}
+	if changed[0].field == "" {
+		return wayBack{text: "Change it again", role: changed[0].role, address: form}
+	}
+	for _, part := range changed {
+		back[part.field] = namedValues(part.values)
+	}
+	return byForm(changed[0].role, addressWith(form, back))
+}
+
+// isChangedAgain says whether a later version changed one of the parts or, if there are none, booked another payment.
+func isChangedAgain(tx *store.ReadTx, c *store.Change, parts []registrarPart) (isAgain, isKnown bool) {
+	var later *store.Version
+	read := 0
+	tx.VersionsBack(c.ROID, math.MaxUint64, 0, func(v *store.Version) bool {
+		if later != nil {
+			again := changedParts(v, later)
+			isAgain = len(again)+len(parts) == 0 || slices.ContainsFunc(again, func(a registrarPart) bool {
+				return slices.ContainsFunc(parts, func(p registrarPart) bool { return p.label == a.label })
+			})
+		}
+		later, isKnown, read = v, v.Index == c.Index && v.InEntry == c.InEntry, read+1
+		return !isAgain && !isKnown && read <= laterVersionsRead
+	})
+	return isAgain, isKnown
+}
+
+// paymentsOf returns what an entry of the log paid into the registrar's account; a correction is negative.
+func paymentsOf(tx *store.ReadTx, r *registry.Registrar, index uint64) (amountsMinor []int64) {
+	for _, row := range tx.PostingsOf(index) {
+		switch account := store.RegistrarAccount(r.ID); {
+		case row.Kind != store.LedgerDeposit:
+		case row.To == account:
+			amountsMinor = append(amountsMinor, row.AmountMinor)
+		case row.From == account:
+			amountsMinor = append(amountsMinor, -row.AmountMinor)
+		}
+	}
+	return amountsMinor
+}
