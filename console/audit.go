@@ -133,13 +133,13 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 			if search != "" && !strings.Contains(strings.ToLower(deed.Text+" "+c.Key+" "+reason), search) {
 				return true
 			}
-			kind, object := kindOption(c.Kind), objectCell(c.Kind, c.Key)
+			kind, object, undo := kindOption(c.Kind), objectCell(c.Kind, c.Key), a.undoCell(c)
 			if a.hasLeft(c) {
-				object.URL = ""
+				object.URL, undo = "", cell{Text: "Not yours any more", Class: "soft"}
 			}
 			return yield(row{Cursor: cursor(place), Cells: []cell{
 				minuteCell(c.At), {Text: v.doerOf(tx, &c.Cause)}, deed, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: reason},
-				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)}, a.undoCell(c),
+				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)}, undo,
 			}})
 		})
 		if stop != nil {
@@ -156,6 +156,8 @@ type auditReader struct {
 	words deedWords
 	// roles is read when the first change of a person comes.
 	roles map[commandPlace]*roleStep
+	// registrar is the last change of a registrar that was read.
+	registrar *registrarStep
 }
 
 // deedOf says what was done, or only proposed. A registrar is not told that it was for a case.
@@ -171,8 +173,8 @@ func (a *auditReader) deedOf(c *store.Change) cell {
 		return cell{Text: step.deed()}
 	case c.Kind == registry.KindCase:
 		return cell{Text: a.words.ofCase(a.tx, c.ROID, c.Content)}
-	case c.Kind == registry.KindRegistrar:
-		return cell{Text: cmp.Or(registrarDeed(a.tx, c), a.words.of(verb, c.Kind))}
+	case c.Kind == registry.KindRegistrar && !c.Deleted:
+		return cell{Text: cmp.Or(a.registrarStepOf(c).deed(), a.words.of(verb, c.Kind))}
 	default:
 		return cell{Text: a.words.of(verb, c.Kind)}
 	}

@@ -54,14 +54,36 @@ func changedParts(before, after *store.Version) (changed []registrarPart) {
 	return changed
 }
 
-// registrarDeed says what a change did to a registrar, "" where its command says enough.
-func registrarDeed(tx *store.ReadTx, c *store.Change) string {
-	before := history.Before(tx, c.ROID, c.Index, c.InEntry)
-	if before == nil || c.Deleted {
-		return ""
+// registrarStep is what a change did to a registrar.
+type registrarStep struct {
+	change    *store.Change
+	registrar *registry.Registrar
+	isFirst   bool
+	changed   []registrarPart
+	paidMinor []int64
+}
+
+// registrarStepOf reads the step once for both its deed and its way back: finding a payment in the ledger takes twenty look-ups.
+func (a *auditReader) registrarStepOf(c *store.Change) *registrarStep {
+	if c.Kind != registry.KindRegistrar || c.Deleted {
+		return nil
 	}
-	r, deeds := c.Content.Registrar(), []string{}
-	for _, part := range changedParts(before, c.Content) {
+	if s := a.registrar; s != nil && s.change.ROID == c.ROID && s.change.Index == c.Index && s.change.InEntry == c.InEntry {
+		return s
+	}
+	before := history.Before(a.tx, c.ROID, c.Index, c.InEntry)
+	s := &registrarStep{change: new(*c), registrar: c.Content.Registrar(), isFirst: before == nil}
+	if !s.isFirst {
+		s.changed, s.paidMinor = changedParts(before, c.Content), paymentsOf(a.tx, s.registrar, c.Index)
+	}
+	a.registrar = s
+	return s
+}
+
+// deed is "" where the command says enough.
+func (s *registrarStep) deed() string {
+	r, deeds := s.registrar, []string{}
+	for _, part := range s.changed {
 		switch part.label {
 		case "State":
 			deeds = append(deeds, "State set to "+r.State.String())
@@ -71,7 +93,7 @@ func registrarDeed(tx *store.ReadTx, c *store.Change) string {
 			deeds = append(deeds, part.label+" changed")
 		}
 	}
-	switch paid := paymentsOf(tx, r, c.Index); {
+	switch paid := s.paidMinor; {
 	case len(paid) == 1:
 		deeds = append(deeds, "Payment of "+signedAmount(paid[0])+" booked")
 	case len(paid) > 1: // the ledger does not say which command of an entry made a row
@@ -80,18 +102,14 @@ func registrarDeed(tx *store.ReadTx, c *store.Change) string {
 	return strings.Join(deeds, ". ")
 }
 
-// registrarWayBack fills in the form with the values from before, unless that would take back a later change too.
-func registrarWayBack(tx *store.ReadTx, c *store.Change) wayBack {
-	if c.Deleted {
-		return wayBack{}
-	}
-	r, before := c.Content.Registrar(), history.Before(tx, c.ROID, c.Index, c.InEntry)
-	if before == nil {
+// wayBack fills in the form with the values from before, unless that would take back a later change too.
+func (s *registrarStep) wayBack(tx *store.ReadTx) wayBack {
+	r, changed, paid := s.registrar, s.changed, s.paidMinor
+	if s.isFirst {
 		return wayBack{text: "Disable it", role: registry.PolicyRole, address: withQuery(accountPath(r, "change"), "state", registry.RegistrarDisabled.String())}
 	}
-	changed, paid := changedParts(before, c.Content), paymentsOf(tx, r, c.Index)
 	byHand := wayBack{text: "See its page", role: registry.PolicyRole, address: accountPath(r)}
-	switch isAgain, isKnown := isChangedAgain(tx, c, changed); {
+	switch isAgain, isKnown := isChangedAgain(tx, s.change, changed); {
 	case len(changed)+len(paid) == 0:
 		return wayBack{}
 	case len(changed) == 0 && (isAgain || !isKnown || len(paid) > 1): // it may be corrected already

@@ -36,16 +36,14 @@ func byList(role registry.PersonRole, address, form string) wayBack {
 // their own past on their pages.
 func (a *auditReader) undoCell(c *store.Change) cell {
 	v, way := a.v, wayBackByCommand(c)
-	if c.Kind == registry.KindRegistrar {
-		way = registrarWayBack(a.tx, c)
+	if step := a.registrarStepOf(c); step != nil {
+		way = step.wayBack(a.tx)
 	} else if step := a.roleStepOf(c); step != nil {
 		way = step.wayBack()
 	}
 	switch page := objectAddress(c.Kind, c.Key); {
 	case c.Proposal != 0 && v.isStaff():
 		return cell{Text: "See its page", URL: proposalAddress(c.Proposal), Class: "nw"}
-	case a.hasLeft(c):
-		return cell{Text: "Not yours any more", Class: "soft"}
 	case way.role == 0 && c.Kind != registry.KindRegistrar && page != "":
 		return cell{Text: "See its page", URL: page, Class: "nw"}
 	case way.role == 0:
