@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"net/http"
 	"regexp"
 	"strings"
 	"testing"
@@ -110,4 +111,11 @@ func testAuditOfANameThatLeft(t *testing.T, s *site) {
 	s.run(t, "domain", "transfer", name, "--to", "registrar-b", "--reason", "decided")
 	s.epp(t, "registrar-b", "update", "domain", name, "--add-status", "clientHold")
 	s.as(t, "tech-a").get("/audit?object="+name).has("Given to another registrar", "Registered", "Not yours any more").lacks("Changed", "registrar-b", "See its page")
+}
+
+// A wrong transfer code is counted by the object's id, which is not the guesser's to know.
+func testAuditOfAWrongCode(t *testing.T, s *site) {
+	tech := s.as(t, "tech-a")
+	tech.order("contact/transfer", "name", "holder-b").submit("Request", "code", "a wrong guess").is(http.StatusUnprocessableEntity)
+	tech.get("/audit").lacks("Wrong transfer code")
 }

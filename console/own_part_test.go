@@ -20,7 +20,7 @@ func TestListsAndTheRegistrarsPart(t *testing.T) {
 		{"applications", testOwnApplications}, {"own record", testAuditOfOwnRecord}, {"beginnings", testListsTakeBeginnings},
 		{"file names", testFileNames}, {"undoing", testUndoingFromTheAuditLog}, {"own people", testAuditOfOwnPeople}, {"undoing roles", testUndoingRoles},
 		{"undoing later changes", testNoUndoingOfLaterChanges}, {"undoing an order", testUndoingAnOrder}, {"a name that left", testAuditOfANameThatLeft},
-		{"urgent hold", testUrgentHold}, {"test registries elsewhere", testTestURL},
+		{"a wrong code", testAuditOfAWrongCode}, {"urgent hold", testUrgentHold}, {"test registries elsewhere", testTestURL},
 	} {
 		t.Run(part.name, func(t *testing.T) { part.test(t, s) })
 	}

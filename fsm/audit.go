@@ -14,6 +14,8 @@ func noteClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
 	isOperator := command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 	switch command.GetBody().(type) {
 	case *fsmpb.Command_NodeJoin, *fsmpb.Command_NodeUpdate:
+	case *fsmpb.Command_AuthInfoFailure: // a refusal, and about another registrar's object
+		return
 	default:
 		if !isOperator && command.GetActor().GetPerson() == "" {
 			return
