@@ -7,7 +7,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,8 +23,8 @@ import (
 )
 
 const (
-	// sampleInterval is how often the memory in use is looked at.
-	sampleInterval = 20 * time.Millisecond
+	// probeOctets is after how much of a deposit the writer's memory is looked at again.
+	probeOctets = 1 << 20
 	// The goals, for goalDomains: memory may be goalGrowth times that for a tenth of them.
 	goalDomains = 1_000_000
 	goalIn      = 10 * time.Minute
@@ -61,7 +60,7 @@ func run(ctx context.Context) error {
 		}
 	}
 	// Last, because the memory of this process counts as that of those which it starts.
-	if err := cmp.Or(small.measureWriter(ctx, smallPart), large.measureWriter(ctx, 1)); err != nil {
+	if err := cmp.Or(small.measureWriter(ctx), large.measureWriter(ctx)); err != nil {
 		return err
 	}
 	in, out := large.importMB/small.importMB, large.heapMB/small.heapMB
@@ -119,9 +118,9 @@ func (t *trip) throughNode(ctx context.Context, bin string, all bool) (err error
 	return err
 }
 
-// measureWriter writes the deposit from the state of the stopped node: within a node its memory cannot be told from the rest. The
-// small one is written several times, so that both peaks are the highest of as many garbage collections.
-func (t *trip) measureWriter(ctx context.Context, times int) error {
+// measureWriter writes the deposit from the state of the stopped node: within a node its memory cannot be told from the rest. What the
+// open state holds before is not the writer's; it grows with the results of the import's commands, which a node keeps for a while.
+func (t *trip) measureWriter(ctx context.Context) error {
 	st, err := store.Open(filepath.Join(t.data, "store"))
 	if err != nil {
 		return err
@@ -129,40 +128,37 @@ func (t *trip) measureWriter(ctx context.Context, times int) error {
 	defer func() { _ = st.Close() }() // it is thrown away
 	request := &escrow.Request{TLD: "example", Type: escrow.Full, Dir: t.dir}
 	request.EPP.Objects, request.EPP.Extensions = epp.Services()
-	peak := watchMemory()
-	write := func(tx *store.ReadTx) error {
-		summary, err := escrow.Write(ctx, tx, request, io.Discard)
+	stateMB, probe := liveHeapMB(), &heapProbe{}
+	err = st.View(func(tx *store.ReadTx) error {
+		summary, err := escrow.Write(ctx, tx, request, probe)
 		if err == nil && summary.Counts[0].Objects != uint64(t.domains) {
 			return fmt.Errorf("%d domains went in, and out came %v", t.domains, summary.Counts)
 		}
 		return err
-	}
-	for i := 0; i < times && err == nil; i++ {
-		err = st.View(write)
-	}
-	t.heapMB = float64(peak()) / (1 << 20)
-	fmt.Printf("%d domains out: the writer's heap was at most %.1f MB\n", t.domains, t.heapMB)
+	})
+	t.heapMB = probe.mostMB - stateMB
+	fmt.Printf("%d domains out: the writer held at most %.2f MB, beside %.2f MB of the open state\n", t.domains, t.heapMB, stateMB)
 	return err
 }
 
-// watchMemory returns what tells the most octets that the heap had since, and ends the watch.
-func watchMemory() (peak func() uint64) {
+// heapProbe throws a deposit away, and weighs the heap while its writer stands still.
+type heapProbe struct {
+	octets int
+	mostMB float64
+}
+
+func (p *heapProbe) Write(b []byte) (int, error) {
+	if p.octets += len(b); p.octets >= probeOctets {
+		p.octets, p.mostMB = 0, max(p.mostMB, liveHeapMB())
+	}
+	return len(b), nil
+}
+
+// liveHeapMB leaves garbage out, of which there is more or less by when the collector last ran. Pools are emptied by the second collection.
+func liveHeapMB() float64 {
 	runtime.GC()
-	end, result := make(chan struct{}), make(chan uint64)
-	go func() {
-		sample, most := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}, uint64(0)
-		ticker := time.NewTicker(sampleInterval)
-		defer ticker.Stop()
-		for {
-			metrics.Read(sample)
-			most = max(most, sample[0].Value.Uint64())
-			select {
-			case <-ticker.C:
-			case <-end:
-				result <- most
-				return
-			}
-		}
-	}()
-	return func() uint64 { close(end); return <-result }
+	runtime.GC()
+	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(sample)
+	return float64(sample[0].Value.Uint64()) / (1 << 20)
 }
