@@ -25,6 +25,8 @@ import (
 const (
 	// probeOctets is after how much of a deposit the writer's memory is looked at again.
 	probeOctets = 1 << 20
+	// A process is idle that hardly runs for idleSpan. mergePatience is for a slow disk.
+	idleSpan, mergePatience = 2 * time.Second, 5 * time.Minute
 	// The goals, for goalDomains: memory may be goalGrowth times that for a tenth of them.
 	goalDomains = 1_000_000
 	goalIn      = 10 * time.Minute
@@ -128,6 +130,9 @@ func (t *trip) measureWriter(ctx context.Context) error {
 	defer func() { _ = st.Close() }() // it is thrown away
 	request := &escrow.Request{TLD: "example", Type: escrow.Full, Dir: t.dir}
 	request.EPP.Objects, request.EPP.Extensions = epp.Services()
+	if err := awaitMerges(ctx); err != nil {
+		return err
+	}
 	stateMB, probe := liveHeapMB(), &heapProbe{}
 	err = st.View(func(tx *store.ReadTx) error {
 		summary, err := escrow.Write(ctx, tx, request, probe)
@@ -136,9 +141,23 @@ func (t *trip) measureWriter(ctx context.Context) error {
 		}
 		return err
 	})
+	stateMB = min(stateMB, liveHeapMB()) // what the state held only at first would be taken off the writer's
 	t.heapMB = probe.mostMB - stateMB
 	fmt.Printf("%d domains out: the writer held at most %.2f MB, beside %.2f MB of the open state\n", t.domains, t.heapMB, stateMB)
 	return err
+}
+
+// awaitMerges returns when this process is idle: a state that was just opened may be merging tables, with buffers of its own.
+func awaitMerges(ctx context.Context) error {
+	before := -time.Hour
+	for tick, deadline := time.Tick(idleSpan), time.Now().Add(mergePatience); ctx.Err() == nil && time.Now().Before(deadline); <-tick {
+		used, err := load.CPUTime(os.Getpid())
+		if err != nil || used-before < idleSpan/50 {
+			return err
+		}
+		before = used
+	}
+	return cmp.Or(ctx.Err(), fmt.Errorf("the state still merges tables after %v", mergePatience))
 }
 
 // heapProbe throws a deposit away, and weighs the heap while its writer stands still.
