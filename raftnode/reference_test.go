@@ -101,6 +101,7 @@ func TestFirstEntriesAfterAnInstallAreSentTwice(t *testing.T) {
 	c := behindTheLog(t, func(c *cluster) FetchFunc { return c.fetchFrom("n1", new(atomic.Int64)) })
 	receiver := c.nodes["n3"]
 	receiver.start(t)
+	c.agree("n1", "n2", "n3") // or the checkpoint may be taken so late that no entry follows it
 	c.register(30, 40)
 	c.agree("n1", "n2", "n3")
 	leader := c.leader()
@@ -117,9 +118,9 @@ func TestFirstEntriesAfterAnInstallAreSentTwice(t *testing.T) {
 			Term:      leader.node.raft.Load().CurrentTerm(), PrevLogEntry: sent.Index, PrevLogTerm: sent.Term,
 		}
 		var answer raft.AppendEntriesResponse
-		if err := leader.node.transport.Load().NetworkTransport.AppendEntries("n3", dialTarget("n3", raft.ServerAddress(receiver.address)), request, &answer); err != nil {
-			t.Fatal(err)
-		}
+		eventually(t, "n3 answers", func() error { // a pooled connection may be from before its restart
+			return leader.node.transport.Load().NetworkTransport.AppendEntries("n3", dialTarget("n3", raft.ServerAddress(receiver.address)), request, &answer)
+		})
 		return answer.Success
 	}
 	if !ask() {
