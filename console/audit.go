@@ -154,8 +154,6 @@ type auditReader struct {
 	v     *visit
 	tx    *store.ReadTx
 	words deedWords
-	// roles is read when the first change of a person comes.
-	roles map[commandPlace]*roleStep
 	// registrar is the last change of a registrar that was read.
 	registrar *registrarStep
 }
@@ -199,8 +197,7 @@ func (a *auditReader) sees(c *store.Change, isActorAsked bool) bool {
 	case !w.isStaff() && c.Kind == registry.KindRegistrar:
 		return c.Key == string(w.Registrar) && isInformed
 	case !w.isStaff() && c.Kind == 0:
-		step := a.roleStepOf(c)
-		return isInformed && (isOwn || step != nil && step.Registrar == w.Registrar)
+		return isInformed && (isOwn || c.Employer == w.Registrar)
 	case !c.Deleted && w.seesRecord(recordOf(c.Content)):
 		return true
 	case c.IsFirst || c.Kind == 0 || !c.Deleted && !mayChangeSponsor(fsm.VerbOf(&c.Cause)):

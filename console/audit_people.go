@@ -10,15 +10,9 @@ import (
 	"cadastre/store"
 )
 
-// commandPlace is where a command stands in the log.
-type commandPlace struct {
-	index   uint64
-	inEntry uint32
-}
-
 // roleStep is a change of somebody's roles. before is nil if the person was not listed then.
 type roleStep struct {
-	store.RoleChange
+	*store.RoleChange
 	before   *roleStep
 	isLatest bool
 }
@@ -28,20 +22,15 @@ func (a *auditReader) roleStepOf(c *store.Change) *roleStep {
 	if c.Kind != 0 || c.Proposal != 0 || !strings.HasPrefix(fsm.VerbOf(&c.Cause), "person_") {
 		return nil
 	}
-	if a.roles == nil {
-		a.roles = map[commandPlace]*roleStep{}
-		last := &roleStep{RoleChange: store.RoleChange{IsRemoved: true}}
-		a.tx.EachRoleChange(func(change *store.RoleChange) {
-			step := &roleStep{RoleChange: *change, isLatest: true}
-			if last.Registrar == step.Registrar && last.Name == step.Name {
-				if last.isLatest = false; !last.IsRemoved {
-					step.before = last
-				}
-			}
-			a.roles[commandPlace{step.Index, step.InEntry}], last = step, step
-		})
+	before, at, isLatest := a.tx.RoleChangeAt(c.Employer, c.Key, c.Index, c.InEntry)
+	if at == nil {
+		return nil
 	}
-	return a.roles[commandPlace{c.Index, c.InEntry}]
+	step := &roleStep{RoleChange: at, isLatest: isLatest}
+	if before != nil && !before.IsRemoved {
+		step.before = &roleStep{RoleChange: before}
+	}
+	return step
 }
 
 func (s *roleStep) person() *registry.Person {

@@ -32,6 +32,10 @@ func testUndoingFromTheAuditLog(t *testing.T, s *site) {
 			t.Errorf("%s, undone, leaves\n%s\nand not\n%s", c.flags, after, before)
 		}
 	}
+	s.run(t, "case", "open", "E-1", "--type", "court", "--name", "one.example", "--reason", "at-first")
+	s.run(t, "case", "open", "E-1", "--name", "two.example", "--reason", "later-on")
+	operator.get("/audit?q=at-first").has("Case opened").lacks("Case extended")
+	operator.get("/audit?q=later-on").has("Case extended").lacks("Case opened")
 	operator.get("/audit?q=applied").follow("Go to the list").has("for this name", "Reject")
 	s.run(t, "maintenance", "create", "--name", "Mistaken", "--start", "2027-04-01", "--end", "2027-04-02", "--system", "EPP=full")
 	operator.get("/audit?q=announced").follow("Go to the list").has("Mistaken")
@@ -46,8 +50,15 @@ func testAuditOfOwnPeople(t *testing.T, s *site) {
 	s.as(t, "auditor").get("/audit/roles.csv?q=nina").has("manager-a")
 	manager.get("/audit?kind=cluster").has("Roles set to billing at registrar-a", "nina", "tech-a").lacks("keeper", "manager-b")
 	for _, other := range []string{"tech-a", "manager-b", "scoped"} {
-		s.as(t, other).get("/audit").lacks("nina")
+		s.as(t, other).get("/audit").is(http.StatusOK).lacks("nina")
 	}
+
+	// A namesake at another registrar, and a change that leaves the roles as they are.
+	for _, subject := range []string{"first", "second"} {
+		s.run(t, "person", "set", "nina", "--registrar", "registrar-b", "--role", "technical", "--openid-issuer", "https://login.invalid", "--openid-subject", subject)
+	}
+	s.as(t, "manager-b").get("/audit?q=nina").has("Person changed", "Roles set to technical at registrar-b").lacks("billing")
+	manager.get("/audit?q=nina").has("Undo it").lacks("technical", "Person changed")
 }
 
 func testUndoingRoles(t *testing.T, s *site) {
@@ -117,5 +128,5 @@ func testAuditOfANameThatLeft(t *testing.T, s *site) {
 func testAuditOfAWrongCode(t *testing.T, s *site) {
 	tech := s.as(t, "tech-a")
 	tech.order("contact/transfer", "name", "holder-b").submit("Request", "code", "a wrong guess").is(http.StatusUnprocessableEntity)
-	tech.get("/audit").lacks("Wrong transfer code")
+	tech.get("/audit").is(http.StatusOK).lacks("Wrong transfer code")
 }

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"cmp"
+
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/fsm/fsmpb"
@@ -23,6 +25,8 @@ func noteClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
 	}
 	if proposal != 0 && isOperator {
 		tx.NoteProposal(subjectOf(command), proposal)
+	} else if employer := cmp.Or(command.GetPersonSet().GetRegistrar(), command.GetPersonRemove().GetRegistrar()); employer != "" {
+		tx.NotePersonChange(registry.RegistrarID(employer), subjectOf(command))
 	} else if tx.FeatureLevel() >= registry.Level5 {
 		tx.NoteClusterChange(subjectOf(command))
 	}

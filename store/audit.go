@@ -26,6 +26,8 @@ type Change struct {
 	Key     string
 	ROID    registry.ROID
 	Deleted bool
+	// Employer is the registrar of the person whom Key names, "" for staff.
+	Employer registry.RegistrarID
 	// Proposal is the number of the one that the command made or decided.
 	Proposal uint64
 	// IsFirst says that it made the object, and was read with its entry.
@@ -58,15 +60,19 @@ func entryChangeFields(f *fields, c *Change) {
 	text(f, 17, &c.Node)
 	number(f, 340, &c.Proposal)
 	text(f, 350, &c.Person)
+	text(f, 351, &c.Employer)
 }
 
 // NoteClusterChange keeps what the present command did to something that has no versions, unless it changed an object.
-func (tx *Tx) NoteClusterChange(what string) {
+func (tx *Tx) NoteClusterChange(what string) { tx.NotePersonChange("", what) }
+
+// NotePersonChange is NoteClusterChange for a person, whose name is unique only within a registrar or the staff.
+func (tx *Tx) NotePersonChange(employer registry.RegistrarID, name string) {
 	p := &tx.cache.packed
 	if len(p.stagedVersions) > 0 || len(p.stagedChanges) > 0 {
 		return
 	}
-	p.stagedChanges = append(p.stagedChanges, Change{Cause: tx.cause, InEntry: tx.at.InEntry, Key: what})
+	p.stagedChanges = append(p.stagedChanges, Change{Cause: tx.cause, InEntry: tx.at.InEntry, Key: name, Employer: employer})
 }
 
 // NoteProposal keeps that the present command made or decided a proposal, whatever else it did: no version has the number, or the
@@ -169,6 +175,7 @@ func (tx *ReadTx) ChangesBack(before uint64, fn func(*Change) bool) {
 // firstChanges returns what the entry made.
 func firstChanges(index uint64, value []byte) (changes []Change) {
 	eachFirstVersion(value, func(roid registry.ROID, v *Version) bool {
+		v.Index = index
 		changes = append(changes, Change{Cause: v.Cause, Index: index, InEntry: v.InEntry, Kind: v.Kind, Key: v.Key, ROID: roid, Deleted: v.Deleted, IsFirst: true, Content: v})
 		return true
 	})
@@ -200,6 +207,7 @@ func (tx *ReadTx) laterChanges(index uint64, row entryRow) (changes []Change) {
 			corrupt("changes", errRow)
 		}
 		v := decodeVersion(value)
+		v.Index, v.InEntry = index, c.InEntry
 		c.Cause, c.Kind, c.Key, c.Deleted, c.Content = v.Cause, v.Kind, v.Key, v.Deleted, v
 	}
 	return changes

@@ -2,7 +2,6 @@ package store
 
 import (
 	"cmp"
-	"encoding/binary"
 	"slices"
 	"time"
 
@@ -22,9 +21,6 @@ type RoleChange struct {
 	At        time.Time
 	// By made the change for the Reason, and Approver was the second person, where one was asked.
 	By, Approver, Reason string
-	// Index and InEntry are the place of its command in the log.
-	Index   uint64
-	InEntry uint32
 }
 
 // noteRoles keeps the roles that somebody is about to get, unless they stay the same.
@@ -37,36 +33,48 @@ func (tx *Tx) noteRoles(p *registry.Person, isRemoved bool) {
 		Name: p.Name, Registrar: p.Registrar, Roles: p.Roles, TLDs: p.TLDs, IsRemoved: isRemoved,
 		At: tx.cause.At, By: cmp.Or(tx.cause.Person, tx.cause.Actor), Approver: tx.cause.Approver, Reason: tx.cause.Reason,
 	}
-	tx.set(tableRoleChange.key().str(string(p.Registrar)).str(p.Name).uint(tx.at.Index).uint32(tx.at.InEntry), writeRow(c, roleChangeFields))
+	tx.set(roleChangesOf(p.Registrar, p.Name).uint(tx.at.Index).uint32(tx.at.InEntry), writeRow(c, roleChangeFields))
 }
 
-// EachRoleChange calls fn for all that there ever were: staff first, by registrar and name, a person's earliest first.
-func (tx *ReadTx) EachRoleChange(fn func(*RoleChange)) {
-	tx.scan(tableRoleChange.key(), nil, func(rest, value []byte) bool {
-		if len(rest) < placeOctets {
-			corrupt("roles", errRow)
-		}
-		place := rest[len(rest)-placeOctets:]
-		c := RoleChange{Index: binary.BigEndian.Uint64(place), InEntry: binary.BigEndian.Uint32(place[8:])}
-		readRow("roles", value, &c, roleChangeFields)
-		fn(&c)
-		return true
+func roleChangesOf(registrar registry.RegistrarID, name string) key {
+	return tableRoleChange.key().str(string(registrar)).str(name)
+}
+
+// RoleChangeAt returns what the command at a place of the log did to somebody's roles, nil for nothing, with the change before it, if
+// there is one, and whether none came later.
+func (tx *ReadTx) RoleChangeAt(registrar registry.RegistrarID, name string, index uint64, inEntry uint32) (before, at *RoleChange, isLatest bool) {
+	place := roleChangesOf(registrar, name).uint(index).uint32(inEntry)
+	value, found := tx.get(place)
+	if !found {
+		return nil, nil, false
+	}
+	at, isLatest = new(readValue("roles", value, roleChangeFields)), true
+	tx.scanBack(roleChangesOf(registrar, name), place, func(_, value []byte) bool {
+		before = new(readValue("roles", value, roleChangeFields))
+		return false
 	})
+	tx.scan(roleChangesOf(registrar, name), append(place, 0), func(_, _ []byte) bool {
+		isLatest = false
+		return false
+	})
+	return before, at, isLatest
 }
 
-// RolesAt returns who had which roles at the instant, in the same order.
+// RolesAt returns who had which roles at the instant: staff first, by registrar and name.
 func (tx *ReadTx) RolesAt(instant time.Time) []RoleChange {
 	var all []RoleChange
-	tx.EachRoleChange(func(c *RoleChange) {
-		if c.At.After(instant) {
-			return
+	tx.scan(tableRoleChange.key(), nil, func(_, value []byte) bool {
+		var c RoleChange
+		if readRow("roles", value, &c, roleChangeFields); c.At.After(instant) {
+			return true
 		}
 		if last := len(all) - 1; last >= 0 && all[last].Registrar == c.Registrar && all[last].Name == c.Name {
 			all = all[:last]
 		}
 		if !c.IsRemoved {
-			all = append(all, *c)
+			all = append(all, c)
 		}
+		return true
 	})
 	return all
 }
