@@ -15,6 +15,7 @@ import (
 
 	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/raftnode"
 )
 
 // TestStoryFullDisk runs a node on a small file system that is filled from outside: commands are
@@ -43,6 +44,9 @@ func TestStoryFullDisk(t *testing.T) {
 			t.Fatal(err)
 		}
 		appendZeros(t, filler, int64(fs.Bavail*uint64(fs.Bsize))-int64(free))
+		if left, err := raftnode.FreeBytes(data); err != nil || left > free+1<<20 {
+			t.Fatalf("the test could not fill the disk: %d octets are free, not %d: %v", left, free, err)
+		}
 	}
 	leave(40 << 20)
 	c.Eventually(10*time.Second, "a node that is not ready", func() error {
