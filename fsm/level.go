@@ -20,6 +20,11 @@ import (
 //go:embed levels/level4.binpb
 var level4 []byte
 
+// level5 is the same for feature level 5, of the second release.
+//
+//go:embed levels/level5.binpb
+var level5 []byte
+
 // Levels tells which feature level a command needs. What is in none of the frozen
 // languages needs the level of this program.
 type Levels struct {
@@ -27,7 +32,7 @@ type Levels struct {
 }
 
 // NewLevels reads the languages of the levels before the present one.
-func NewLevels() (*Levels, error) { return readLevels(level4) }
+func NewLevels() (*Levels, error) { return readLevels(level4, level5) }
 
 func readLevels(languages ...[]byte) (*Levels, error) {
 	levels := &Levels{}

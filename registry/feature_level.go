@@ -7,14 +7,22 @@ import "fmt"
 // operator once every member runs a program that supports the next, and never goes down.
 //
 //	level 4  the first release
-//	level 5  the rules as they are corrected and extended since the first release
+//	level 5  the second release
+//	level 6  the rules that the constants below name
 const (
 	// MinFeatureLevel is the lowest level of a cluster that this program can take part in.
 	MinFeatureLevel uint32 = 4
 	// MaxFeatureLevel is the highest, and that of a new cluster.
-	MaxFeatureLevel uint32 = 5
+	MaxFeatureLevel uint32 = 6
 	// Level5 is that from which on the rules hold that were corrected or added since the first release.
 	Level5 uint32 = 5
+)
+
+// Rules of feature level 6. Each constant is the level from which its rule holds.
+const (
+	// LevelGate makes every change of a domain, host or contact pass one function, which applies
+	// locks, freeze, change limits, manual review and the two-person rule to its effects.
+	LevelGate uint32 = 6
 )
 
 // CheckFeatureLevel says whether this program can take part in a cluster of the level.
