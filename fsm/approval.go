@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// maxProposals is years of them.
+	// maxProposals is how many were kept, open or not, below registry.LevelProposalLife.
 	maxProposals = 10_000
 	// defaultLapseDays is how long a proposal waits unless the rules say otherwise, maxLapseDays the most that they can say.
 	defaultLapseDays, maxLapseDays = 7, 90
@@ -72,7 +72,9 @@ func (r *applier) callPropose(c *fsmpb.CallPropose) (*fsmpb.Result, error) {
 	if c.GetUrgent() {
 		p.State = registry.ProposalUrgent
 	}
-	r.tx.AddProposal(p, maxProposals)
+	if err := r.addProposal(p); err != nil {
+		return nil, err
+	}
 	result := ok()
 	result.Proposal = p.Number
 	return result, nil
@@ -101,6 +103,10 @@ func (r *applier) approvalDecide(c *fsmpb.ApprovalDecide) (*fsmpb.Result, error)
 	if p.Group == registry.ApproveRegistration {
 		if isDecided, err := r.decideRegistration(p, c.GetApprove()); err != nil || !isDecided {
 			return result, err
+		}
+		if ended, _ := r.tx.Proposal(p.Number); !ended.IsOpen() {
+			result.Proposal = p.Number
+			return result, nil
 		}
 	}
 	isConfirmed := c.GetApprove() && p.State == registry.ProposalUrgent

@@ -31,7 +31,11 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 		r.tx.BeginContactNames()
 		r.tx.BeginAudit()
 	}
+	beginsProposalLife := r.tx.FeatureLevel() < registry.LevelProposalLife && c.GetLevel() >= registry.LevelProposalLife
 	r.tx.SetFeatureLevel(c.GetLevel())
+	if beginsProposalLife {
+		r.beginProposalLife()
+	}
 	if isFirst {
 		r.mendZones()
 		r.keepAnnounced()

@@ -18,6 +18,20 @@ func LapsesAt(tx *store.ReadTx, p *registry.Proposal) time.Time {
 	return p.At.AddDate(0, 0, int(cmp.Or(tx.ApprovalRules().LapseDays, defaultLapseDays)))
 }
 
+// HasLapsed reports whether the time of an open proposal of staff is over.
+func HasLapsed(tx *store.ReadTx, p *registry.Proposal) bool {
+	return p.IsOpen() && !p.IsUnsettled() && p.Group != registry.ApproveRegistration && !tx.LeaderNow().Before(LapsesAt(tx, p))
+}
+
+// CallTimeout is how long a node has for an approved call. If it has not told the outcome by then,
+// the call can be approved again.
+const CallTimeout = 10 * time.Minute
+
+// IsBeingMade reports whether a node may still be making an approved call.
+func IsBeingMade(tx *store.ReadTx, p *registry.Proposal) bool {
+	return p.State == registry.ProposalRunning && tx.LeaderNow().Before(p.DecidedAt.Add(CallTimeout))
+}
+
 // IsOutdated says whether the object of a proposal that waits has changed since, so that it cannot be approved.
 func IsOutdated(tx *store.ReadTx, p *registry.Proposal) bool {
 	return p.State == registry.ProposalWaits && p.Method == "" && p.Group != registry.ApproveRegistration && versionOf(tx, proposedCommand(p)) != p.Seen

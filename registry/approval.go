@@ -84,7 +84,26 @@ const (
 	ProposalRefused  ProposalState = 3
 	// ProposalUrgent: what it asks for was done at once, and a second person is to confirm it.
 	ProposalUrgent ProposalState = 4
+	// ProposalLapsed means that nobody decided in time.
+	ProposalLapsed ProposalState = 5
+	// ProposalVoid means that its object changed or went, or that its author lost the right to it.
+	ProposalVoid ProposalState = 6
+	// ProposalFailed means that it was approved and could not be done. A call can be tried again.
+	ProposalFailed ProposalState = 7
+	// ProposalRunning means that a call was approved and a node is making it.
+	ProposalRunning ProposalState = 8
+	// ProposalDisputed means that it was done at once, was refused afterwards, and is not undone yet.
+	ProposalDisputed ProposalState = 9
 )
+
+// String returns the state as the command line shows it.
+func (s ProposalState) String() string {
+	names := []string{"", "waits", "approved", "refused", "urgent", "lapsed", "void", "failed", "running", "disputed"}
+	if int(s) < len(names) {
+		return names[s]
+	}
+	return "unknown"
+}
 
 // Proposal is what somebody wants done that takes a second person.
 type Proposal struct {
@@ -99,7 +118,20 @@ type Proposal struct {
 	Method  string
 	// Seen is the version of the object that the author saw, "" where there is none.
 	Seen string
-	// DecidedBy and DecidedAt are of an approval or refusal.
+	// DecidedBy and DecidedAt say who last changed its state, and when. DecidedBy is empty where
+	// time did.
 	DecidedBy string
 	DecidedAt time.Time
+	// Code says why it failed or is void.
+	Code Code
+}
+
+// IsOpen reports whether somebody still has to do something about the proposal.
+func (p *Proposal) IsOpen() bool {
+	return p.State == ProposalWaits || p.State == ProposalRunning || p.IsUnsettled() || p.State == ProposalFailed && p.Method != ""
+}
+
+// IsUnsettled reports whether it was done at once, and is neither confirmed nor undone.
+func (p *Proposal) IsUnsettled() bool {
+	return p.State == ProposalUrgent || p.State == ProposalDisputed
 }

@@ -23,6 +23,17 @@ const (
 	// LevelGate makes every change of a domain, host or contact pass one function, which applies
 	// locks, freeze, change limits, manual review and the two-person rule to its effects.
 	LevelGate uint32 = 6
+	// LevelProposalLife gives proposals one life cycle: each is judged again when it takes effect,
+	// runs at most once and records how it ended, and only those that have ended are forgotten.
+	LevelProposalLife uint32 = 6
+	// LevelPersonMerge lets a change of a person keep what it does not name, and keeps the OpenID
+	// identity of a revoked operator out until it is given again.
+	LevelPersonMerge uint32 = 6
+	// LevelOwnTLD lets staff whose roles are limited to some TLDs review registrations, work on
+	// cases and write notes there.
+	LevelOwnTLD uint32 = 6
+	// LevelSuspendedRemoval lets the manager of a suspended registrar remove its people.
+	LevelSuspendedRemoval uint32 = 6
 )
 
 // CheckFeatureLevel says whether this program can take part in a cluster of the level.

@@ -45,10 +45,11 @@ func (tx *ReadTx) EachProposal(fn func(*registry.Proposal) bool) {
 	tx.scan(tableProposal.key(), nil, func(rest, value []byte) bool { return fn(decodeProposal(decodeUint("proposal", rest), value)) })
 }
 
-// AddProposal numbers and keeps a proposal. Of more than keep the oldest is forgotten.
+// AddProposal numbers and keeps a proposal. Below registry.LevelProposalLife, of more than keep the
+// oldest is forgotten, whatever its state.
 func (tx *Tx) AddProposal(p *registry.Proposal, keep uint64) {
 	p.Number = tx.nextNumber(counterProposals)
-	if p.Number > keep {
+	if p.Number > keep && !tx.hasProposalQueues() {
 		tx.del(tableProposal.key().uint(p.Number - keep))
 	}
 	tx.PutProposal(p)
@@ -56,6 +57,10 @@ func (tx *Tx) AddProposal(p *registry.Proposal, keep uint64) {
 
 // PutProposal writes how a proposal stands.
 func (tx *Tx) PutProposal(p *registry.Proposal) {
+	if tx.hasProposalQueues() {
+		old, _ := tx.Proposal(p.Number)
+		tx.requeueProposal(old, p)
+	}
 	tx.set(tableProposal.key().uint(p.Number), writeRow(p, proposalFields))
 }
 
@@ -76,6 +81,7 @@ func proposalFields(f *fields, p *registry.Proposal) {
 	text(f, 8, &p.Seen)
 	text(f, 9, &p.DecidedBy)
 	f.time(10, &p.DecidedAt)
+	number(f, 11, &p.Code)
 }
 
 // ProposalsBack calls fn for the proposals before the number, the latest first, until it returns false.

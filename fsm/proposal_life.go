@@ -1,0 +1,78 @@
+package fsm
+
+import (
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// maxOpenProposals bounds the open proposals of one author, a registrar or an operator. It leaves
+	// room for two days of a large TLD's registrations, and for the parts of a list of a million labels.
+	maxOpenProposals = 10_000
+	// tickLapseLimit bounds the proposals that lapse in one tick.
+	tickLapseLimit = 200
+)
+
+// addProposal numbers and keeps a new proposal, unless its author has too many open ones.
+func (r *applier) addProposal(p *registry.Proposal) error {
+	if r.tx.OpenProposalsOfAuthor(p) >= maxOpenProposals {
+		return refuse(registry.CodeParameterPolicy, "author", p.Author,
+			"%d requests of yours wait for a decision already, which is the most: send this one again when some are decided", maxOpenProposals)
+	}
+	r.tx.AddProposal(p, maxProposals)
+	return nil
+}
+
+// endProposal records how an open proposal ended. code says why it failed or is void. Only the first
+// end counts, and none below registry.LevelProposalLife.
+func (r *applier) endProposal(number uint64, state registry.ProposalState, code registry.Code) {
+	if r.tx.FeatureLevel() < registry.LevelProposalLife {
+		return
+	}
+	if p, found := r.tx.Proposal(number); found && p.IsOpen() {
+		r.moveProposal(p, state, code)
+	}
+}
+
+// moveProposal gives a proposal another state, and records who did so and when.
+func (r *applier) moveProposal(p *registry.Proposal, state registry.ProposalState, code registry.Code) {
+	p.State, p.Code, p.DecidedBy, p.DecidedAt = state, code, r.actor.GetId(), r.tx.LeaderNow()
+	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_SYSTEM {
+		p.DecidedBy = ""
+	}
+	r.tx.PutProposal(p)
+}
+
+// lapseProposals ends the proposals of staff whose time is over, and reports whether there may be
+// more. Those of registrars end with what waits at their domains.
+func (r *applier) lapseProposals() bool {
+	if r.tx.FeatureLevel() < registry.LevelProposalLife {
+		return false
+	}
+	var lapsed []*registry.Proposal
+	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
+		if !HasLapsed(&r.tx.ReadTx, p) {
+			return false
+		}
+		if !IsBeingMade(&r.tx.ReadTx, p) {
+			lapsed = append(lapsed, p)
+		}
+		return len(lapsed) < tickLapseLimit
+	})
+	for _, p := range lapsed {
+		r.moveProposal(p, registry.ProposalLapsed, p.Code)
+	}
+	return len(lapsed) == tickLapseLimit
+}
+
+// beginProposalLife indexes the proposals of earlier levels, and ends those of registrars for which
+// nothing waits any more.
+func (r *applier) beginProposalLife() {
+	for _, p := range r.tx.BeginProposalQueues() {
+		d, found := r.tx.Domain(registry.DomainName(subjectOf(proposedCommand(p))))
+		if !found || d.Pending == nil || d.Pending.Proposal != p.Number {
+			r.moveProposal(p, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
+		}
+	}
+}
