@@ -129,8 +129,10 @@ freeze-level: ## Keep the log's language as that of feature level LEVEL, before 
 upgrade-data: ## Keep data of release RELEASE, made by the present sources or PROGRAM: folders, a backup, and with the sources the log of the tests.
 	@test -n "$(RELEASE)" || { echo "say which: make upgrade-data RELEASE=v1.2.3 [PROGRAM=/path/to/its/cadastre]"; exit 2; }
 	CADASTRE_UPGRADE_DATA=$(CURDIR)/testdata/upgrade/$(RELEASE) CADASTRE_UPGRADE_PROGRAM=$(PROGRAM) $(GO) test ./cmd/cadastre -run '^TestMakeUpgradeData$$' -count 1 -v
-	@if [ -z "$(PROGRAM)" ]; then rm -f testdata/upgrade/$(RELEASE)/log.jsonl.gz; \
-	  CADASTRE_KEEP_LOG=$(CURDIR)/testdata/upgrade/$(RELEASE) $(GO) test ./fsm ./fsm/model -count 1; fi
+	@if [ -z "$(PROGRAM)" ]; then set -e; rm -f testdata/upgrade/$(RELEASE)/*.jsonl.gz; \
+	  export CADASTRE_KEEP_LOG=$$(mktemp -d); trap 'rm -r $$CADASTRE_KEEP_LOG' EXIT; \
+	  $(GO) test ./fsm/... -skip '^TestKeptLogs$$' -count 1; \
+	  CADASTRE_PACK_LOG=$(CURDIR)/testdata/upgrade/$(RELEASE)/log $(GO) test ./fsm -run '^TestPackKeptLog$$' -count 1; fi
 
 .PHONY: keep-released
 keep-released: build ## At a release: add what the program offers (verbs, keys, metrics, output) to the lists of what stays.

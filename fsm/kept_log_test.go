@@ -2,7 +2,12 @@ package fsm_test
 
 import (
 	"bytes"
+	"errors"
+	"fmt"
+	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
@@ -31,47 +36,99 @@ func (w *world) keepLog() {
 // outcomes counts how often a command was done and refused.
 type outcomes struct{ done, refused int }
 
-// TestKeptLogs replays the log that the program of each release wrote: the state hash, in which the results
-// of commands are too, is the same after every entry.
+// TestKeptLogs replays the logs that the program of each release wrote: the state hash, in which
+// the results of commands are too, is the same after every entry.
 func TestKeptLogs(t *testing.T) {
-	files, err := filepath.Glob(filepath.Join("..", "testdata", "upgrade", "*", keptlog.FileName))
-	if err != nil || len(files) == 0 {
+	releases, err := filepath.Glob(filepath.Join("..", "testdata", "upgrade", "*"))
+	if err != nil || len(releases) == 0 {
 		t.Fatalf("no logs are kept: %v", err)
 	}
-	for _, file := range files {
-		t.Run(filepath.Base(filepath.Dir(file)), func(t *testing.T) {
-			seen := map[string]*outcomes{}
-			if err := keptlog.Each(file, func(h *keptlog.History) { replay(t, h, seen) }); err != nil {
-				t.Fatal(err)
+	for _, release := range releases {
+		t.Run(filepath.Base(release), func(t *testing.T) {
+			t.Parallel()
+			files, err := filepath.Glob(filepath.Join(release, keptlog.Pattern))
+			if err != nil || len(files) == 0 {
+				t.Fatalf("no logs are kept: %v", err)
 			}
-			checkOutcomes(t, seen)
+			r := &replayer{seen: map[string]*outcomes{}}
+			for _, file := range files {
+				err := keptlog.Each(file, func(h *keptlog.History) {
+					if _, difference := r.replay(t, h); difference != "" {
+						t.Errorf("%s: %s", h.Name, difference)
+					}
+				})
+				if err != nil {
+					t.Fatal(err)
+				}
+			}
+			checkOutcomes(t, r.seen, r.level)
 		})
 	}
 }
 
-func replay(t *testing.T, h *keptlog.History, seen map[string]*outcomes) {
-	st, err := store.Open(t.TempDir())
+// TestPackKeptLog is the last step of `make upgrade-data`. Some tests write to the store directly,
+// which no log can repeat, so each history is kept up to the first entry that gives another state.
+func TestPackKeptLog(t *testing.T) {
+	prefix := os.Getenv("CADASTRE_PACK_LOG")
+	if prefix == "" {
+		t.Skip("SKIPPED: only for `make upgrade-data` (CADASTRE_PACK_LOG is not set)")
+	}
+	var histories []*keptlog.History
+	r := &replayer{seen: map[string]*outcomes{}}
+	err := keptlog.Each(filepath.Join(keptlog.Folder(), keptlog.FileName), func(h *keptlog.History) {
+		equal, _ := r.replay(t, h)
+		h.Entries = h.Entries[:equal]
+		histories = append(histories, h)
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = st.Close() }()
+	slices.SortStableFunc(histories, func(a, b *keptlog.History) int { return strings.Compare(a.Name, b.Name) })
+	if err := keptlog.Pack(prefix, histories); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// replayer replays histories and notes what was in them.
+type replayer struct {
+	seen  map[string]*outcomes
+	level uint32 // the highest feature level
+}
+
+// replay applies the history to an empty state. It returns how many entries gave the kept hash, and
+// describes the first that did not.
+func (r *replayer) replay(t *testing.T, h *keptlog.History) (equal int, difference string) {
+	dir := t.TempDir()
+	st, err := store.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		if err := errors.Join(st.Close(), os.RemoveAll(dir)); err != nil {
+			t.Error(err)
+		}
+	}()
 	machine := fsm.New(st)
-	for _, e := range h.Entries {
+	for i, e := range h.Entries {
 		results, _ := machine.Apply([]fsm.Entry{{Index: e.Index, Term: 1, Data: e.Data}})
 		var envelope fsmpb.Envelope
 		if err := proto.Unmarshal(e.Data, &envelope); err != nil {
 			t.Fatal(err)
 		}
 		var hash []byte
-		if err := st.View(func(tx *store.ReadTx) error { hash = tx.StateHash(); return nil }); err != nil {
+		err := st.View(func(tx *store.ReadTx) error {
+			hash, r.level = tx.StateHash(), max(r.level, tx.FeatureLevel())
+			return nil
+		})
+		if err != nil {
 			t.Fatal(err)
 		}
 		if !bytes.Equal(hash[:keptlog.HashBytes], e.Hash) {
-			t.Errorf("%s: another state after entry %d: %v, answered with %v", h.Name, e.Index, &envelope, results[0])
-			return
+			return i, fmt.Sprintf("another state after entry %d: %v, answered with %v", e.Index, &envelope, results[0])
 		}
-		count(seen, &envelope, results[0])
+		count(r.seen, &envelope, results[0])
 	}
+	return len(h.Entries), ""
 }
 
 func count(seen map[string]*outcomes, envelope *fsmpb.Envelope, results []*fsmpb.Result) {
@@ -88,8 +145,8 @@ func count(seen map[string]*outcomes, envelope *fsmpb.Envelope, results []*fsmpb
 	}
 }
 
-// checkOutcomes wants every command of the first release in the log, done and refused.
-func checkOutcomes(t *testing.T, seen map[string]*outcomes) {
+// checkOutcomes wants every command of the release's feature level in the log, done and refused.
+func checkOutcomes(t *testing.T, seen map[string]*outcomes, level uint32) {
 	levels, err := fsm.NewLevels()
 	if err != nil {
 		t.Fatal(err)
@@ -98,7 +155,7 @@ func checkOutcomes(t *testing.T, seen map[string]*outcomes) {
 	for i := range bodies.Len() {
 		command := (&fsmpb.Command{}).ProtoReflect()
 		command.Set(bodies.Get(i), command.NewField(bodies.Get(i)))
-		if levels.Required(command.Interface().(*fsmpb.Command)) >= registry.Level5 {
+		if levels.Required(command.Interface().(*fsmpb.Command)) > level {
 			continue // it came later
 		}
 		verb := string(bodies.Get(i).Name())

@@ -14,8 +14,14 @@ import (
 	"path/filepath"
 )
 
-// FileName is that of the log in the folder of a release.
+// FileName is that of the log to which tests append.
 const FileName = "log.jsonl.gz"
+
+// Pattern matches the logs in the directory of a release.
+const Pattern = "*.jsonl.gz"
+
+// fullFileBytes is the size at which Pack begins the next file, so that each stays below 1 MB.
+const fullFileBytes = 700 << 10
 
 // maxLineBytes is above any entry: the leader packs at most 256 KiB into one, in base64 a third more.
 const maxLineBytes = 1 << 20
@@ -57,12 +63,7 @@ func (h *History) Append(folder string) error {
 	if err != nil {
 		return err
 	}
-	encoder := json.NewEncoder(zip)
-	err = encoder.Encode(line{Name: h.Name})
-	for i := range h.Entries {
-		err = errors.Join(err, encoder.Encode(line{Entry: &h.Entries[i]}))
-	}
-	if err := errors.Join(err, zip.Close()); err != nil {
+	if err := errors.Join(h.write(zip), zip.Close()); err != nil {
 		return err
 	}
 	file, err := os.OpenFile(filepath.Join(folder, FileName), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
@@ -71,6 +72,39 @@ func (h *History) Append(folder string) error {
 	}
 	_, err = file.Write(packed.Bytes())
 	return errors.Join(err, file.Close())
+}
+
+func (h *History) write(w io.Writer) error {
+	encoder := json.NewEncoder(w)
+	err := encoder.Encode(line{Name: h.Name})
+	for i := range h.Entries {
+		err = errors.Join(err, encoder.Encode(line{Entry: &h.Entries[i]}))
+	}
+	return err
+}
+
+// Pack writes the histories to the files PREFIX-1.jsonl.gz, PREFIX-2.jsonl.gz and so on. They are
+// compressed together, which takes half the space of what Append writes.
+func Pack(prefix string, histories []*History) error {
+	for number := 1; len(histories) > 0; number++ {
+		var packed bytes.Buffer
+		zip, err := gzip.NewWriterLevel(&packed, gzip.BestCompression)
+		if err != nil {
+			return err
+		}
+		for ; len(histories) > 0 && packed.Len() < fullFileBytes; histories = histories[1:] {
+			if err := histories[0].write(zip); err != nil {
+				return err
+			}
+		}
+		if err := zip.Close(); err != nil {
+			return err
+		}
+		if err := os.WriteFile(fmt.Sprintf("%s-%d.jsonl.gz", prefix, number), packed.Bytes(), 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Each calls use for every history of the file.
