@@ -19,7 +19,8 @@ func noteClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
 	case *fsmpb.Command_AuthInfoFailure: // a refusal, and about another registrar's object
 		return
 	default:
-		if !isOperator && command.GetActor().GetPerson() == "" {
+		isOffline := command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OFFLINE
+		if !isOperator && !isOffline && command.GetActor().GetPerson() == "" {
 			return
 		}
 	}

@@ -13,6 +13,11 @@ func (r *applier) admit(command *fsmpb.Command, from senders) error {
 		admitted = fromCluster
 	case fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
 		admitted = fromOperatorCall
+	case fsmpb.ActorKind_ACTOR_KIND_OFFLINE:
+		// In an older state, this actor begins by raising the level.
+		if max(r.tx.FeatureLevel(), command.GetFeatureLevelRaise().GetLevel()) >= registry.LevelOfflineActor {
+			admitted = fromOffline
+		}
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR:
 		admitted = fromRegistrar
 		if r.actor.GetPerson() != "" {

@@ -20,6 +20,8 @@ const (
 
 	// fromPerson: one of a registrar's people.
 	fromPerson
+	// fromOffline: whoever restores or recovers the cluster from a data directory.
+	fromOffline
 
 	fromOperator = fromOperatorCall | viaExecute
 
@@ -78,19 +80,19 @@ func rowOf(command *fsmpb.Command) commandRow {
 	case *fsmpb.Command_NodeUpdate:
 		return row(4, fromCluster, c.NodeUpdate, (*checker).nodeUpdate, (*applier).nodeUpdate)
 	case *fsmpb.Command_NodeRemove:
-		return row(4, fromOperatorCall, c.NodeRemove, nil, (*applier).nodeRemove)
+		return row(4, fromOperatorCall|fromOffline, c.NodeRemove, nil, (*applier).nodeRemove)
 	case *fsmpb.Command_NodeRole:
-		return row(4, fromOperatorCall, c.NodeRole, (*checker).nodeRole, (*applier).nodeRole)
+		return row(4, fromOperatorCall|fromOffline, c.NodeRole, (*checker).nodeRole, (*applier).nodeRole)
 	case *fsmpb.Command_JoinTokenCreate:
-		return row(4, fromOperatorCall, c.JoinTokenCreate, (*checker).joinTokenCreate, (*applier).joinTokenCreate)
+		return row(4, fromOperatorCall|fromOffline, c.JoinTokenCreate, (*checker).joinTokenCreate, (*applier).joinTokenCreate)
 	case *fsmpb.Command_FeatureLevelRaise:
-		return row(4, fromOperatorCall, c.FeatureLevelRaise, nil, (*applier).featureLevelRaise)
+		return row(4, fromOperatorCall|fromOffline, c.FeatureLevelRaise, nil, (*applier).featureLevelRaise)
 	case *fsmpb.Command_LeaderTransfer:
 		return row(5, fromOperatorCall, c.LeaderTransfer, nil, (*applier).nodeDeed)
 	case *fsmpb.Command_NodeCertificate:
 		return row(5, fromOperatorCall, c.NodeCertificate, nil, (*applier).nodeDeed)
 	case *fsmpb.Command_TrustPut:
-		return row(4, fromOperatorCall, c.TrustPut, (*checker).trustPut, (*applier).trustPut)
+		return row(4, fromOperatorCall|fromOffline, c.TrustPut, (*checker).trustPut, (*applier).trustPut)
 	case *fsmpb.Command_OperatorRevoke:
 		return row(4, fromOperatorCall, c.OperatorRevoke, (*checker).operatorRevoke, (*applier).operatorRevoke)
 	case *fsmpb.Command_PersonSet:
@@ -184,7 +186,7 @@ func rowOf(command *fsmpb.Command) commandRow {
 	case *fsmpb.Command_ZoneRelease:
 		return row(4, fromOperator, c.ZoneRelease, (*checker).zoneRelease, (*applier).zoneRelease)
 	case *fsmpb.Command_ZoneSerialRaise:
-		return row(5, fromOperator, c.ZoneSerialRaise, (*checker).zoneSerialRaise, (*applier).zoneSerialRaise)
+		return row(5, fromOperator|fromOffline, c.ZoneSerialRaise, (*checker).zoneSerialRaise, (*applier).zoneSerialRaise)
 	case *fsmpb.Command_ZoneKeyAdd:
 		return row(4, fromCluster|fromOperatorCall, c.ZoneKeyAdd, (*checker).zoneKeyAdd, (*applier).zoneKeyAdd)
 	case *fsmpb.Command_ZoneKeyImport:

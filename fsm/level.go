@@ -89,6 +89,9 @@ func speaks(known protoreflect.MessageDescriptor, message protoreflect.Message) 
 		switch {
 		case old == nil || old.Kind() != field.Kind() || old.Cardinality() != field.Cardinality():
 			understood = false
+		case field.Enum() != nil && !field.IsList():
+			isNamed := field.Enum().Values().ByNumber(value.Enum()) != nil
+			understood = !isNamed || old.Enum().Values().ByNumber(value.Enum()) != nil
 		case field.Message() == nil:
 		case field.IsList():
 			for i := 0; understood && i < value.List().Len(); i++ {

@@ -23,6 +23,9 @@ const (
 	// LevelGate makes every change of a domain, host or contact pass one function, which applies
 	// locks, freeze, change limits, manual review and the two-person rule to its effects.
 	LevelGate uint32 = 6
+	// LevelOfflineActor lets whoever has a node's data directory restore or recover the cluster
+	// without a role or a second person.
+	LevelOfflineActor uint32 = 6
 	// LevelProposalLife gives proposals one life cycle: each is judged again when it takes effect,
 	// runs at most once and records how it ended, and only those that have ended are forgotten.
 	LevelProposalLife uint32 = 6

@@ -11994,7 +11994,9 @@ type ZoneStatus struct {
 	// When the first of its signatures ends.
 	FirstExpiryMs int64 `protobuf:"varint,201,opt,name=first_expiry_ms,json=firstExpiryMs,proto3" json:"first_expiry_ms,omitempty"`
 	// Names are to be published that are not yet.
-	HasWaiting    bool `protobuf:"varint,202,opt,name=has_waiting,json=hasWaiting,proto3" json:"has_waiting,omitempty"`
+	HasWaiting bool `protobuf:"varint,202,opt,name=has_waiting,json=hasWaiting,proto3" json:"has_waiting,omitempty"`
+	// Records that are left out of the zone because other name servers cannot read them, and what to do.
+	LeftOut       []string `protobuf:"bytes,203,rep,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12132,6 +12134,13 @@ func (x *ZoneStatus) GetHasWaiting() bool {
 		return x.HasWaiting
 	}
 	return false
+}
+
+func (x *ZoneStatus) GetLeftOut() []string {
+	if x != nil {
+		return x.LeftOut
+	}
+	return nil
 }
 
 type ZoneExportRequest struct {
@@ -14876,7 +14885,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x11ZoneStatusRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\"K\n" +
 	"\x12ZoneStatusResponse\x125\n" +
-	"\x05zones\x18\x01 \x03(\v2\x1f.cadastre.cluster.v1.ZoneStatusR\x05zones\"\xe0\x03\n" +
+	"\x05zones\x18\x01 \x03(\v2\x1f.cadastre.cluster.v1.ZoneStatusR\x05zones\"\xfc\x03\n" +
 	"\n" +
 	"ZoneStatus\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x16\n" +
@@ -14898,7 +14907,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\fkey_troubles\x18\xc8\x01 \x03(\tR\vkeyTroubles\x12'\n" +
 	"\x0ffirst_expiry_ms\x18\xc9\x01 \x01(\x03R\rfirstExpiryMs\x12 \n" +
 	"\vhas_waiting\x18\xca\x01 \x01(\bR\n" +
-	"hasWaiting\"%\n" +
+	"hasWaiting\x12\x1a\n" +
+	"\bleft_out\x18\xcb\x01 \x03(\tR\aleftOut\"%\n" +
 	"\x11ZoneExportRequest\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\"g\n" +
 	"\x0fZoneExportChunk\x12\x16\n" +

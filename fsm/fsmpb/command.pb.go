@@ -31,6 +31,9 @@ const (
 	ActorKind_ACTOR_KIND_REGISTRAR   ActorKind = 1
 	ActorKind_ACTOR_KIND_OPERATOR    ActorKind = 2
 	ActorKind_ACTOR_KIND_SYSTEM      ActorKind = 3
+	// Whoever has the data directory of a stopped node. No certificate stands for this kind, and no
+	// node accepts it from another.
+	ActorKind_ACTOR_KIND_OFFLINE ActorKind = 4
 )
 
 // Enum value maps for ActorKind.
@@ -40,12 +43,14 @@ var (
 		1: "ACTOR_KIND_REGISTRAR",
 		2: "ACTOR_KIND_OPERATOR",
 		3: "ACTOR_KIND_SYSTEM",
+		4: "ACTOR_KIND_OFFLINE",
 	}
 	ActorKind_value = map[string]int32{
 		"ACTOR_KIND_UNSPECIFIED": 0,
 		"ACTOR_KIND_REGISTRAR":   1,
 		"ACTOR_KIND_OPERATOR":    2,
 		"ACTOR_KIND_SYSTEM":      3,
+		"ACTOR_KIND_OFFLINE":     4,
 	}
 )
 
@@ -15547,12 +15552,13 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\fImportedHost\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04roid\x18\x02 \x01(\tR\x04roid\x12\x1c\n" +
-	"\taddresses\x18\x03 \x03(\fR\taddresses*q\n" +
+	"\taddresses\x18\x03 \x03(\fR\taddresses*\x89\x01\n" +
 	"\tActorKind\x12\x1a\n" +
 	"\x16ACTOR_KIND_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14ACTOR_KIND_REGISTRAR\x10\x01\x12\x17\n" +
 	"\x13ACTOR_KIND_OPERATOR\x10\x02\x12\x15\n" +
-	"\x11ACTOR_KIND_SYSTEM\x10\x03B\x14Z\x12cadastre/fsm/fsmpbb\x06proto3"
+	"\x11ACTOR_KIND_SYSTEM\x10\x03\x12\x16\n" +
+	"\x12ACTOR_KIND_OFFLINE\x10\x04B\x14Z\x12cadastre/fsm/fsmpbb\x06proto3"
 
 var (
 	file_fsm_fsmpb_command_proto_rawDescOnce sync.Once
