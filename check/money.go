@@ -1,0 +1,116 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func formatMoney(minor int64, currency string) string {
+	return registry.FormatMinorUnits(minor) + " " + currency
+}
+
+// reservation checks and counts the ledger row by which a registrar set a price aside. The number
+// is 0 where nothing was, as for what an import brought along.
+func (o *objectCheck) reservation(object string, number uint64, name registry.DomainName, payer registry.RegistrarID) {
+	if number == 0 {
+		return
+	}
+	row, found := o.tx.LedgerRow(number)
+	if !found || row.Kind != store.LedgerReserve || row.Object != string(name) {
+		o.problem(MissingReference, object, "the ledger row %d does not set its price aside", number)
+		return
+	}
+	o.reservedMinor[row.Currency] += row.AmountMinor
+	if row.From != store.RegistrarAccount(payer) {
+		o.repairable(StalePendingChange, object, "%s will be charged for what is pending, but the money was set aside from %s", payer, row.From)
+	}
+}
+
+// reservedMoney checks that the reserved account holds exactly the prices of what is pending.
+func (o *objectCheck) reservedMoney() {
+	surplus := map[string]int64{}
+	o.tx.EachBalance(func(account store.Account, currency string, minor int64) {
+		if account == store.AccountReserved {
+			surplus[currency] = minor
+		}
+	})
+	for currency, minor := range o.reservedMinor {
+		surplus[currency] -= minor
+	}
+	maps.DeleteFunc(surplus, func(_ string, minor int64) bool { return minor == 0 })
+	if len(surplus) == 0 {
+		return
+	}
+	for _, row := range o.strandedReservations() {
+		surplus[row.Currency] -= row.AmountMinor
+		o.repairable(StrandedReservation, domainObject(registry.DomainName(row.Object)), "%s from %s are still set aside (ledger row %d), but nothing is pending",
+			formatMoney(row.AmountMinor, row.Currency), row.From, row.Number)
+	}
+	for _, currency := range slices.Sorted(maps.Keys(surplus)) {
+		if surplus[currency] != 0 {
+			o.problem(WrongLedger, "account "+string(store.AccountReserved), "its balance differs by %s from the prices of what is pending", formatMoney(surplus[currency], currency))
+		}
+	}
+}
+
+// strandedReservations returns the rows that set money aside which was neither given back nor is
+// held by anything.
+func (o *objectCheck) strandedReservations() []store.LedgerRow {
+	open := map[uint64]store.LedgerRow{}
+	o.tx.EachLedgerRow(store.AccountReserved, func(row *store.LedgerRow) bool {
+		if row.Kind == store.LedgerReserve {
+			open[row.Number] = *row
+		} else {
+			delete(open, row.Undoes)
+		}
+		return o.next()
+	})
+	rows := slices.SortedFunc(maps.Values(open), func(a, b store.LedgerRow) int { return cmp.Compare(a.Number, b.Number) })
+	return slices.DeleteFunc(rows, func(row store.LedgerRow) bool { return row.AmountMinor == 0 || o.tx.HoldsReservation(&row) })
+}
+
+// balanceKey is an account in one currency.
+type balanceKey struct {
+	account  store.Account
+	currency string
+}
+
+// ledger checks that the ledger is complete and that each balance is the sum of its rows. Every row
+// moves money between two accounts, so the balances of a currency then add up to zero.
+func (c *checker) ledger() {
+	sums := map[balanceKey]int64{}
+	var last uint64
+	c.tx.LedgerAfter(0, func(row *store.LedgerRow) bool {
+		if row.Number != last+1 {
+			c.problem(WrongLedger, "ledger", "the rows %d to %d are missing", last+1, row.Number-1)
+		}
+		if last = row.Number; row.AmountMinor < 0 || row.Undoes >= row.Number {
+			c.problem(WrongLedger, fmt.Sprint("ledger row ", row.Number), "its amount is negative, or it undoes a later row")
+		}
+		sums[balanceKey{row.From, row.Currency}] -= row.AmountMinor
+		sums[balanceKey{row.To, row.Currency}] += row.AmountMinor
+		return c.next()
+	})
+	if length := c.tx.LedgerLength(); last != length {
+		c.problem(WrongLedger, "ledger", "it ends with row %d, but %d rows were posted", last, length)
+	}
+	c.tx.EachBalance(func(account store.Account, currency string, _ int64) {
+		sums[balanceKey{account, currency}] += 0 // so that a balance without rows is compared too
+	})
+	byName := func(a, b balanceKey) int {
+		return cmp.Or(cmp.Compare(a.account, b.account), cmp.Compare(a.currency, b.currency))
+	}
+	for _, k := range slices.SortedFunc(maps.Keys(sums), byName) {
+		if balance := c.tx.BalanceMinor(k.account, k.currency); balance != sums[k] {
+			c.problem(WrongLedger, "account "+string(k.account), "its balance is %s, but its rows add up to %s", formatMoney(balance, k.currency), formatMoney(sums[k], k.currency))
+		}
+	}
+	c.tx.EachUnindexedAccount(c.next, func(account store.Account) {
+		c.problem(WrongIndex, "account "+string(account), "the index of its rows differs from the ledger, so its statements are wrong")
+	})
+}

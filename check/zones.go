@@ -1,0 +1,143 @@
+package check
+
+import (
+	"bytes"
+	"slices"
+
+	"cadastre/internal/dnswire"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/zone"
+)
+
+// The types of the records that follow from objects (IANA registry). The others are the signer's.
+const (
+	typeA    = 1
+	typeNS   = 2
+	typeAAAA = 28
+	typeDS   = 43
+)
+
+// zoneCheck compares what is published with what the objects say.
+type zoneCheck struct {
+	*checker
+	awaitsPublication func(tld, owner registry.DomainName) bool
+	// skipsAddresses is set while address records may be as an earlier feature level left them.
+	skipsAddresses bool
+}
+
+func (c *checker) zones() {
+	z := &zoneCheck{
+		checker: c, awaitsPublication: c.tx.AwaitingPublication(),
+		skipsAddresses: c.level < registry.Level5 || c.hasTask(store.TaskHostsPublish, ""),
+	}
+	for _, tld := range c.tx.TLDs() {
+		z.published(tld)
+		z.requirePublished(tld, tld.Name)
+		z.requirePublishedAbove(tld.Name)
+		for _, server := range tld.Policy.ApexServers {
+			z.requirePublishedAbove(server.Name)
+		}
+	}
+	c.tx.EachDomain(func(d *registry.Domain) bool {
+		if d.IsDelegated() {
+			z.requirePublishedAbove(d.Name)
+		}
+		for i := range d.HostAttributes {
+			if server := &d.HostAttributes[i]; len(server.Addresses) > 0 && (server.Name != d.Name || !d.IsDelegated()) {
+				z.requirePublishedAbove(server.Name)
+			}
+		}
+		return c.next()
+	})
+	c.tx.EachHost(func(h *registry.Host) bool {
+		if len(h.Addresses) > 0 {
+			z.requirePublishedAbove(h.Name)
+		}
+		return c.next()
+	})
+}
+
+// published checks every owner name that the zone has. Names of a held zone await publication like
+// any others.
+func (z *zoneCheck) published(tld *registry.TLD) {
+	cursor, isRepublishing := z.tx.Task(store.TaskRepublish, string(tld.Name))
+	var delegations uint64
+	z.tx.EachPublished(tld.Name, func(o store.OwnerRecords) bool {
+		if o.Owner != tld.Name && store.IsDelegation(o.RRs) {
+			delegations++
+		}
+		if !isRepublishing || string(o.Owner) <= cursor {
+			z.compare(tld, o.Owner, o.RRs)
+		}
+		return z.next()
+	})
+	if guard := z.tx.ZoneGuard(tld.Name); guard.IsCounted && guard.Delegations != delegations {
+		z.problem(WrongCounter, "count of delegations in ."+string(tld.Name), "it is %d, but there are %d", guard.Delegations, delegations)
+	}
+}
+
+func (z *zoneCheck) requirePublishedAbove(owner registry.DomainName) {
+	if tld, inside := z.tx.TLDOf(owner); inside {
+		z.requirePublished(tld, owner)
+	}
+}
+
+// requirePublished checks that an owner name which the zone lacks has no records to publish.
+func (z *zoneCheck) requirePublished(tld *registry.TLD, owner registry.DomainName) {
+	if _, found := z.tx.Published(tld.Name, owner); !found {
+		z.compare(tld, owner, nil)
+	}
+}
+
+func (z *zoneCheck) compare(tld *registry.TLD, owner registry.DomainName, published []byte) {
+	if z.awaitsPublication(tld.Name, owner) {
+		return
+	}
+	object := string(owner) + " in the zone ." + string(tld.Name)
+	expected, err := zone.Records(z.tx, tld, owner, 0)
+	if err != nil {
+		z.problem(WrongZone, object, "its records cannot be made: %v", err)
+		return
+	}
+	want, _ := z.content(expected) // they were packed just now
+	have, err := z.content(published)
+	switch {
+	case err != nil:
+		z.problem(WrongZone, object, "its published records cannot be parsed: %v", err)
+	case slices.EqualFunc(have, want, bytes.Equal):
+	case len(have) == 0:
+		z.problem(WrongZone, object, "it is not published, and does not await publication")
+	case len(want) == 0:
+		z.staleGlue(object, owner, "it is published, although nothing in the registry calls for it")
+	default:
+		z.problem(WrongZone, object, "its published records differ from the registry's data, and it does not await publication")
+	}
+}
+
+// staleGlue reports records that should have left the zone. The repair publishes all hosts again.
+func (z *zoneCheck) staleGlue(object string, owner registry.DomainName, message string) {
+	if z.tx.HasHost(owner) {
+		z.repairable(WrongZone, object, "%s", message)
+		return
+	}
+	z.problem(WrongZone, object, "%s", message)
+}
+
+// content returns the records that follow from objects, sorted.
+func (z *zoneCheck) content(rrs []byte) ([][]byte, error) {
+	var records [][]byte
+	for len(rrs) > 0 {
+		record, rest, err := dnswire.CutRecord(rrs)
+		if err != nil {
+			return nil, err
+		}
+		rrs = rest
+		isAddress := record.Type == typeA || record.Type == typeAAAA
+		if record.Type == typeNS || record.Type == typeDS || isAddress && !z.skipsAddresses {
+			records = append(records, record.Octets)
+		}
+	}
+	slices.SortFunc(records, bytes.Compare)
+	return records, nil
+}

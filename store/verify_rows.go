@@ -1,0 +1,124 @@
+package store
+
+import (
+	"slices"
+
+	"cadastre/registry"
+)
+
+// CatchFault runs fn, which reads from a transaction, and returns the *Fault that it meets. Unlike
+// a fault that ends a view, this one does not end the node.
+func CatchFault(fn func()) error {
+	return catchFault(func() error { fn(); return nil })
+}
+
+// MatchesStateHash reports whether the rows give the stored state hash. It calls next for each row,
+// and stops when that returns false.
+func (tx *ReadTx) MatchesStateHash(next func() bool) bool {
+	var h StateHash
+	// One scan for all tables: on a small state, beginning a scan costs more than the rows do.
+	tx.scan(nil, tableMeta.key(), func(k, value []byte) bool {
+		if table(k[0]) > lastTable {
+			return false
+		}
+		h.add(string(k), value)
+		return next()
+	})
+	return h == tx.storedHash()
+}
+
+// AwaitingPublication returns a function that reports whether an owner name awaits publication in
+// the state of this view. Dirty, in contrast, may be newer than the view.
+func (tx *ReadTx) AwaitingPublication() func(tld, owner registry.DomainName) bool {
+	names, _ := loadDirty(tx)
+	return func(tld, owner registry.DomainName) bool {
+		_, found := names.get(tableDirty.key().str(string(tld)).tail(string(owner)))
+		return found
+	}
+}
+
+// LedgerLength returns the number of the last row that was posted.
+func (tx *ReadTx) LedgerLength() uint64 {
+	return tx.counted(tableMeta.key().tail("counter/ledger"))
+}
+
+// EachUnindexedAccount calls fn for each account whose statement would not show exactly its rows of
+// the ledger. It calls next for each row that it reads, and stops when that returns false.
+func (tx *ReadTx) EachUnindexedAccount(next func() bool, fn func(Account)) {
+	sums := map[Account]uint64{}
+	var order []Account
+	add := func(account Account, n uint64) {
+		if _, known := sums[account]; !known {
+			order = append(order, account)
+		}
+		sums[account] += n
+	}
+	tx.scan(tablePostings.key(), nil, func(rest, value []byte) bool {
+		last := decodeUint("postings of an entry", rest)
+		var seen []Account
+		for _, row := range decodePostings(last, value) {
+			for _, account := range [...]Account{row.From, row.To} {
+				if isIndexed(account) && !slices.Contains(seen, account) {
+					seen = append(seen, account)
+					add(account, last*last)
+				}
+			}
+		}
+		return next()
+	})
+	tx.scan(tablePostingsByAcc.key(), nil, func(rest, _ []byte) bool {
+		account, number := cutKey("index of postings", rest)
+		last := decodeUint("index of postings", []byte(number))
+		add(Account(account), -(last * last))
+		return next()
+	})
+	for _, account := range order {
+		if sums[account] != 0 && next() {
+			fn(account)
+		}
+	}
+}
+
+// EachCaseLink calls fn for each name and case that counts for it, until fn returns false.
+func (tx *ReadTx) EachCaseLink(fn func(name registry.DomainName, id string) bool) {
+	tx.scan(tableNameCase.key(), nil, func(rest, _ []byte) bool {
+		name, id := cutKey("case of a name", rest)
+		return fn(registry.DomainName(name), id)
+	})
+}
+
+// HasCaseLink reports whether the case counts for the name.
+func (tx *ReadTx) HasCaseLink(name registry.DomainName, id string) bool {
+	return tx.has(tableNameCase.key().str(string(name)).tail(id))
+}
+
+// HasRelock reports whether the registry lock of the name is set to come back when it should.
+func (tx *ReadTx) HasRelock(d *registry.Domain) bool {
+	_, found := tx.Task(TaskRelock, relockSubject(d.UnlockedUntil, d.Name))
+	return found
+}
+
+// HoldsReservation reports whether something pending still holds the money that the ledger row set
+// aside: a registration that waits for staff, a transfer, or an application.
+func (tx *ReadTx) HoldsReservation(row *LedgerRow) (held bool) {
+	name := registry.DomainName(row.Object)
+	if d, found := tx.Domain(name); found {
+		if d.Pending != nil && d.Pending.ReservedRow == row.Number || d.Transfer.IsPending() && d.Transfer.ReservedRow == row.Number {
+			return true
+		}
+	}
+	tx.EachApplicationFor(name, func(a *registry.Application) bool {
+		held = a.ReservedRow == row.Number
+		return !held
+	})
+	return held
+}
+
+// HostsMayLag reports whether hosts below the domain may still be on their way to its sponsor.
+func (tx *ReadTx) HostsMayLag(domain registry.DomainName) bool {
+	if _, found := tx.Task(TaskHostsFollow, string(domain)); found {
+		return true
+	}
+	_, isMoving := tx.FirstRegistrarMove()
+	return isMoving
+}
