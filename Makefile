@@ -110,6 +110,10 @@ generate: ## Make the protobuf code anew (needs protoc, protoc-gen-go, protoc-ge
 	protoc -I . --go_out=. --go_opt=paths=source_relative fsm/fsmpb/command.proto
 	protoc -I . --go_out=. --go_opt=paths=source_relative --go-grpc_out=. --go-grpc_opt=paths=source_relative cluster/clusterpb/cluster.proto
 
+.PHONY: reference
+reference: ## Write the generated pages of docs/reference anew.
+	$(GO) test ./node ./policy/document ./cmd/cadastre -run 'Reference$$' -count 1 -rewrite
+
 .PHONY: console-files
 console-files: ## Copy the console's fonts and axe-core anew (needs npm), and check their sums.
 	@set -e; dir=$$(mktemp -d); trap 'rm -r $$dir' EXIT; \

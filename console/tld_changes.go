@@ -34,6 +34,11 @@ func changePolicyPart(v *visit) (*change, error) {
 		for _, f := range c.Fields {
 			values[f.Name] = v.value(f.Name)
 		}
+		if text, asked := values[purgeTimeKey]; asked {
+			if values[purgeTimeKey], err = secondsOfDay(text); err != nil {
+				return nil, err
+			}
+		}
 		next, err := document.WithEntries(tld, values)
 		if err != nil {
 			return nil, wrongSetting(err)

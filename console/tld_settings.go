@@ -30,38 +30,19 @@ func (s policySetting) unit() string {
 	return ""
 }
 
-// Label is the key in words, without its unit. Those that say too little by themselves have words of their own.
-func (s policySetting) Label() string {
-	if own, found := map[string]string{
-		"purge_time_seconds": "Names become free", "expiry_notices": "Expiry notices, days before", "allow_weak_auth_info": "Allow weak codes",
-		"auth_info_characters": "Fewest characters", "auth_info_days": "Valid for", "keep_application_days": "Keep applications for", "keep_token_days": "Keep tokens for",
-		"max_delegation_signers": "Max DS records", "approval.people": "People who must agree", "approval.days": "Refused after",
-		"approval.verified_passes": "Verified registrants need none", "rdds.availability": "WHOIS says if a name is free", "rdds.disclosed": "Public contact fields",
-		"signing.denial": "Proof of absence", "signing.layout": "First keys", "signing.validity_days": "Signatures last", "signing.refresh_days": "Renewed before their end",
-	}[s.Key]; found {
-		return own
-	}
-	words := " " + strings.NewReplacer("signing.", "", "publication.", "", "approval.", "", "rdds.", "", "_", " ", ".", " ").Replace(strings.TrimSuffix(s.Key, "_"+s.unit())) + " "
-	for _, short := range []string{"roid", "ttl", "idn", "soa", "uri", "dnskey", "zsk", "ds"} {
-		words = strings.ReplaceAll(words, " "+short+" ", " "+strings.ToUpper(short)+" ")
-	}
-	if s.Key == "premium_names" || s.Key == "reserved_labels" {
-		words += "beside the list"
-	}
-	return upperFirst(strings.TrimSpace(words))
-}
-
 // Text is the value in words.
 func (s policySetting) Text() string {
 	if s.IsFlag {
 		return map[string]string{"true": "Yes", "false": "No"}[s.Value]
 	}
-	if _, meant, has := strings.Cut(s.Comment, "0 stands for "); has && s.Value == "0" {
-		meant, _, _ = strings.Cut(meant, ",")
-		return s.withUnit(strings.Replace(meant, "apex_ttl_seconds", "The apex TTL", 1)) + " (default)"
+	if s.Default != "" && s.Value == s.Default {
+		return s.withUnit(s.Value) + " (default)"
 	}
-	if _, meant, has := strings.Cut(s.Comment, "; 0: "); has && s.Value == "0" {
-		return upperFirst(meant)
+	if s.Off != "" && s.Value == "0" {
+		return s.Off
+	}
+	if s.Key == purgeTimeKey {
+		return timeOfDay(s.Value) + " UTC"
 	}
 	if s.IsNested {
 		s.Value = nestedInWords(s.Value)
@@ -70,6 +51,31 @@ func (s policySetting) Text() string {
 		return string(text[:settingRunes]) + "…"
 	}
 	return cmp.Or(s.withUnit(s.Value), "None")
+}
+
+// purgeTimeKey is the setting that documents have in seconds and the console as a time of day.
+const purgeTimeKey = "purge_time_seconds"
+
+// timeOfDay turns the seconds of purgeTimeKey into "14:00", and 0 into "".
+func timeOfDay(seconds string) string {
+	n, err := strconv.ParseInt(seconds, 10, 64)
+	if err != nil || n == 0 {
+		return ""
+	}
+	return strings.TrimSuffix(time.Unix(n, 0).UTC().Format(time.TimeOnly), ":00")
+}
+
+// secondsOfDay is the inverse of timeOfDay. Midnight is the end of the day, since 0 means any time.
+func secondsOfDay(text string) (string, error) {
+	if text == "" {
+		return "0", nil
+	}
+	for _, layout := range []string{"15:04", time.TimeOnly} {
+		if at, err := time.Parse(layout, text); err == nil {
+			return strconv.Itoa(cmp.Or(at.Hour()*3600+at.Minute()*60+at.Second(), 24*3600)), nil
+		}
+	}
+	return "", invalid(purgeTimeKey, "Enter a time of day such as 14:00, or leave the field empty")
 }
 
 func (s policySetting) withUnit(value string) string {
@@ -113,7 +119,7 @@ func policyParts(tld *registry.TLD) []policyPart {
 		{"Transfer codes", "auth_info"},
 		{"Internationalised names", "idn_"},
 		{"Launch", "launch_", "keep_"},
-		{"Consent of the registry", "approval."},
+		{"Manual review", "approval."},
 		{"RDAP and WHOIS", "rdds."},
 		{"Zone", "ttl_", "soa.", "apex_", "publication.", "first_serial"},
 		{"Signing", "signing."},
@@ -135,8 +141,10 @@ func policyParts(tld *registry.TLD) []policyPart {
 
 func (p *policyPart) fields() (fields []field) {
 	for _, s := range p.Settings {
-		f := field{Name: s.Key, Label: s.Label(), Hint: s.Comment, Value: s.Value}
-		if s.unit() != "" {
+		f := field{Name: s.Key, Label: s.Label, Hint: s.Comment, Value: s.Value}
+		if s.Key == purgeTimeKey {
+			f.Label, f.Hint, f.Value = s.Label+" (UTC)", "Enter a time of day such as 14:00. If it is empty, each name becomes available as soon as its periods end.", timeOfDay(s.Value)
+		} else if s.unit() != "" {
 			f.Label += " (" + s.unit() + ")"
 		}
 		if f.Options = s.choices(); f.Options != nil {
@@ -155,7 +163,7 @@ func (s policySetting) choices() []option {
 		return []option{{"true", "Yes"}, {"false", "No"}}
 	}
 	values := map[string][]string{
-		"data_model": {"thick", "thin", "per-registrar"}, "contacts_at_transfer": {"stay", "copy"}, "signing.denial": {"nsec3", "nsec", "none"}, "signing.layout": {"csk", "ksk-zsk"},
+		"data_model": {"thick", "thin", "per-registrar"}, "contacts_at_transfer": {"stay", "copy"}, "signing.denial": {"none", "nsec3", "nsec"}, "signing.layout": {"csk", "ksk-zsk"},
 	}[s.Key]
 	var options []option
 	if values != nil && !slices.Contains(values, s.Value) {
@@ -177,7 +185,7 @@ func policyDifferences(before, after []document.Entry) (rows []difference) {
 		if old.Value == next.Value {
 			continue
 		}
-		what := policySetting{next}.Label()
+		what := next.Label
 		if max(len(old.Value), len(next.Value)) > settingRunes {
 			differing := map[byte][]string{}
 			if !next.IsNested {

@@ -39,12 +39,9 @@ const (
 
 // BackupConfig is about copies of the registry that this node saves once a day.
 type BackupConfig struct {
-	// Folder is where they are saved, best on another machine's disk; "" saves none. It exists, and has room for the state twice.
-	Folder string `toml:"folder" is:"file"`
-	// Hour is when, in UTC: 0 to 23.
-	Hour int `toml:"hour"`
-	// Keep is how many are kept, older ones are removed; 0 means 14.
-	Keep int `toml:"keep"`
+	Folder string `toml:"folder" is:"file" doc:"The node saves its backups in this directory, ideally on another machine's disk. The directory must exist and have free space for twice the database. If it is empty, the node saves no backups."`
+	Hour   int    `toml:"hour" range:"0 to 23" doc:"The daily backup starts at this hour, in UTC."`
+	Keep   int    `toml:"keep" zero:"14" doc:"The node keeps this many backups and deletes older ones."`
 }
 
 func (c *BackupConfig) validate() error {

@@ -19,31 +19,30 @@ import (
 // the folder of the configuration file. Every listen address may be "" to switch the
 // service off, except those of Raft and gRPC, without which a node is none.
 //
-// What holds for a key is listed with it: the comment explains it in docs/settings.md; is:"file" and is:"address" say what the text
+// What holds for a key is listed with it: package internal/settingsdoc defines the tags that describe it in
+// docs/reference/node-settings.md; is:"file" and is:"address" say what the text
 // names, required:"yes" that it cannot be left out, and reload:"yes" that a running node takes over a change on SIGHUP.
 type Config struct {
-	// NodeID names the node in the cluster for ever; its certificate carries the same name.
-	NodeID string `toml:"node_id" required:"yes"`
-	// DataDir holds the state and the Raft log. One node, one folder, one file system.
-	DataDir string `toml:"data_dir" is:"file" required:"yes"`
+	NodeID  string `toml:"node_id" required:"yes" doc:"This is the node's name in the cluster. It must match the name in the node's certificate and cannot be changed later."`
+	DataDir string `toml:"data_dir" is:"file" required:"yes" doc:"This directory holds the database and the Raft log. It must be on a single file system and belong to this node alone."`
 
-	TLS       TLSConfig       `toml:"tls"`
-	Raft      RaftConfig      `toml:"raft"`
-	GRPC      GRPCConfig      `toml:"grpc"`
-	Gossip    GossipConfig    `toml:"gossip"`
-	Disk      DiskConfig      `toml:"disk" reload:"yes"`
-	Seed      SeedConfig      `toml:"seed" reload:"yes"`
-	Backup    BackupConfig    `toml:"backup,omitempty"`
-	Escrow    EscrowConfig    `toml:"escrow,omitempty"`
-	Keys      KeysConfig      `toml:"keys"`
-	Autopilot AutopilotConfig `toml:"autopilot"`
-	EPP       EPPConfig       `toml:"epp"`
-	DNS       DNSConfig       `toml:"dns"`
-	WHOIS     WHOISConfig     `toml:"whois"`
-	RDAP      RDAPConfig      `toml:"rdap"`
-	Console   ConsoleConfig   `toml:"console,omitempty"`
-	Metrics   MetricsConfig   `toml:"metrics"`
-	Log       LogConfig       `toml:"log"`
+	TLS       TLSConfig       `toml:"tls" doc:"These files identify the node to the rest of the cluster. \"cadastre setup\" or \"cadastre ca node\" creates them. Renewed files are used from the next connection on, without a reload."`
+	Raft      RaftConfig      `toml:"raft" doc:"Nodes replicate the log to each other with Raft."`
+	GRPC      GRPCConfig      `toml:"grpc" doc:"The admin port serves the command line and calls between nodes."`
+	Gossip    GossipConfig    `toml:"gossip" doc:"Nodes use gossip to tell each other their addresses and health."`
+	Disk      DiskConfig      `toml:"disk" reload:"yes" doc:"These settings protect the file system of the data directory."`
+	Seed      SeedConfig      `toml:"seed" reload:"yes" doc:"A node that joins or has fallen far behind copies the database from other nodes."`
+	Backup    BackupConfig    `toml:"backup,omitempty" doc:"A node can save a backup of the registry once a day."`
+	Escrow    EscrowConfig    `toml:"escrow,omitempty" doc:"A node needs these secrets to send escrow deposits and ICANN reports. A node without them sends none."`
+	Keys      KeysConfig      `toml:"keys" doc:"These settings protect the private DNSSEC keys. Only voters hold such keys."`
+	Autopilot AutopilotConfig `toml:"autopilot" doc:"The leader promotes a node that joined as a voter once that node is healthy."`
+	EPP       EPPConfig       `toml:"epp" doc:"Registrars connect to the EPP service."`
+	DNS       DNSConfig       `toml:"dns" doc:"The authoritative name server serves the zones of all TLDs."`
+	WHOIS     WHOISConfig     `toml:"whois" doc:"The WHOIS service answers public queries on port 43."`
+	RDAP      RDAPConfig      `toml:"rdap" doc:"The RDAP service answers queries for registration data over HTTPS."`
+	Console   ConsoleConfig   `toml:"console,omitempty" doc:"The web console is for staff and registrars."`
+	Metrics   MetricsConfig   `toml:"metrics" doc:"The metrics port serves Prometheus metrics and health checks over plain HTTP, without authentication."`
+	Log       LogConfig       `toml:"log" doc:"The node writes its log to standard error."`
 
 	// file is where it was read.
 	file string
@@ -52,46 +51,32 @@ type Config struct {
 // TLSConfig names the PEM files that `cadastre ca node` made. Renewed files are used by the
 // next handshake.
 type TLSConfig struct {
-	// CA has the authorities that the cluster trusts.
-	CA string `toml:"ca" is:"file" required:"yes"`
-	// Cert is the node's certificate.
-	Cert string `toml:"cert" is:"file" required:"yes"`
-	// Key is its private key.
-	Key string `toml:"key" is:"file" required:"yes"`
+	CA   string `toml:"ca" is:"file" required:"yes" doc:"This PEM file has the certificates of the cluster's CA."`
+	Cert string `toml:"cert" is:"file" required:"yes" doc:"This PEM file has the node's certificate."`
+	Key  string `toml:"key" is:"file" required:"yes" doc:"This PEM file has the node's private key."`
 }
 
 // RaftConfig is about the replication of the log.
 type RaftConfig struct {
-	// Listen is the host:port for the other nodes.
-	Listen string `toml:"listen" is:"address" required:"yes"`
-	// Advertise is where they reach this node; needed if Listen has no fixed address.
-	Advertise string `toml:"advertise" is:"address"`
-	// Heartbeat is how long a follower waits for its leader before it stands for election; 0 means 1s.
-	Heartbeat Duration `toml:"heartbeat"`
-	// Election is how long a candidate waits for votes; 0 means 1s.
-	Election Duration `toml:"election"`
-	// Lease is how long a leader goes on without hearing from a majority, at most Heartbeat; 0 means 500ms.
-	Lease Duration `toml:"lease"`
-	// RetainMB bounds the entries that are kept for lagging nodes, in MiB; 0 means 1024.
-	RetainMB uint32 `toml:"retain_mb"`
+	Listen    string   `toml:"listen" is:"address" required:"yes" doc:"The node accepts Raft connections at this address."`
+	Advertise string   `toml:"advertise" is:"address" omitted:"same as listen" doc:"Other nodes connect to this address. It is required if listen has no specific IP address."`
+	Heartbeat Duration `toml:"heartbeat" zero:"1s" doc:"A follower starts an election if it hears nothing from the leader for this long."`
+	Election  Duration `toml:"election" zero:"1s" range:"at least heartbeat" doc:"A candidate waits this long for votes."`
+	Lease     Duration `toml:"lease" zero:"500ms" range:"at most heartbeat" doc:"A leader steps down if it hears nothing from a majority for this long."`
+	RetainMB  uint32   `toml:"retain_mb" zero:"1024" doc:"The node keeps up to this many MiB of log entries for nodes that lag behind. A node that lags further copies the whole database."`
 }
 
 // DiskConfig is about the file system of the data folder.
 type DiskConfig struct {
-	// LowWaterMB is the free space in MiB below which this node takes no commands as a
-	// leader, until there is a quarter more; 0 means 512, or a twentieth of a small file system.
-	LowWaterMB uint32 `toml:"low_water_mb"`
+	LowWaterMB uint32 `toml:"low_water_mb" omitted:"512, or 5% of a small file system" doc:"If fewer MiB than this are free, the node accepts no changes as leader until a quarter more than this is free again."`
 }
 
 func (c DiskConfig) lowWaterBytes() uint64 { return uint64(c.LowWaterMB) << 20 }
 
 // SeedConfig is about giving the state to other nodes and fetching it from them.
 type SeedConfig struct {
-	// SendMBPerSecond bounds what this node sends to all others together, in MiB; 0 means no
-	// bound.
-	SendMBPerSecond uint32 `toml:"send_mb_per_second"`
-	// ReceiveMBPerSecond bounds what this node receives when it joins or has fallen behind.
-	ReceiveMBPerSecond uint32 `toml:"receive_mb_per_second"`
+	SendMBPerSecond    uint32 `toml:"send_mb_per_second" doc:"The node sends at most this many MiB per second to all other nodes together. With 0, there is no limit."`
+	ReceiveMBPerSecond uint32 `toml:"receive_mb_per_second" doc:"The node receives at most this many MiB per second while it copies the database. With 0, there is no limit."`
 }
 
 func (c SeedConfig) sendBytes() int64    { return int64(c.SendMBPerSecond) << 20 }
@@ -99,22 +84,15 @@ func (c SeedConfig) receiveBytes() int64 { return int64(c.ReceiveMBPerSecond) <<
 
 // KeysConfig is about the private halves of the keys that zones are signed with. Only voters have them.
 type KeysConfig struct {
-	// SealFile holds the key under which they are sealed on this node's disk, as `cadastre key new-seal` makes it, best
-	// outside the data folder. If the node may not read it or it is empty: the credential cadastre-seal-key, if the
-	// service manager gives one, or else the node keeps no keys.
-	SealFile string `toml:"seal_file" is:"file"`
-	// PKCS11 is a token in which new keys are made and which they never leave.
-	PKCS11 PKCS11Config `toml:"pkcs11"`
+	SealFile string       `toml:"seal_file" is:"file" doc:"This file has the seal key, the key-encryption key that protects DNSSEC keys on this node's disk. Create it with \"cadastre key new-seal\", outside the data directory. If the setting is empty or the node may not read the file, the node uses the systemd credential cadastre-seal-key. Without either, it holds no keys and cannot sign."`
+	PKCS11   PKCS11Config `toml:"pkcs11" doc:"With a hardware security module (HSM), new keys are created in the HSM and never leave it. All voters need an HSM with the same keys. Set all three settings or none."`
 }
 
 // PKCS11Config names a token behind PKCS #11, such as a hardware security module. All voters need one with the same keys.
 type PKCS11Config struct {
-	// Module is the path of the vendor's library; empty: no token.
-	Module string `toml:"module" is:"file"`
-	// Token is the label of the token.
-	Token string `toml:"token"`
-	// PINFile holds the user PIN; nobody but the owner may read it.
-	PINFile string `toml:"pin_file" is:"file"`
+	Module  string `toml:"module" is:"file" doc:"This is the vendor's PKCS #11 library. If it is empty, no HSM is used."`
+	Token   string `toml:"token" doc:"This is the label of the PKCS #11 token in the HSM."`
+	PINFile string `toml:"pin_file" is:"file" doc:"This file has the user PIN. Only its owner may be able to read it."`
 }
 
 func (c *PKCS11Config) validate() error {
@@ -126,40 +104,29 @@ func (c *PKCS11Config) validate() error {
 
 // GRPCConfig is about the port for operators and the other nodes.
 type GRPCConfig struct {
-	// Listen is the host:port.
-	Listen string `toml:"listen" is:"address" required:"yes"`
-	// Advertise is where they reach this node; needed if Listen has no fixed address.
-	Advertise string `toml:"advertise" is:"address"`
+	Listen    string `toml:"listen" is:"address" required:"yes" doc:"The node accepts admin and peer calls at this address."`
+	Advertise string `toml:"advertise" is:"address" omitted:"same as listen" doc:"Other nodes connect to this address. It is required if listen has no specific IP address."`
 }
 
 // GossipConfig is about hints between nodes, over UDP and TCP.
 type GossipConfig struct {
-	// Listen is the host:port for UDP and TCP; "" switches gossip off.
-	Listen string `toml:"listen" is:"address"`
-	// Advertise is where the other nodes reach it; needed if Listen has no fixed address.
-	Advertise string `toml:"advertise" is:"address"`
-	// KeyFile holds the cluster's gossip key, as `cadastre ca node` wrote it.
-	KeyFile string `toml:"key_file" is:"file"`
-	// Seeds are gossip addresses of other nodes; they need not be up.
-	Seeds []string `toml:"seeds" is:"address"`
+	Listen    string   `toml:"listen" is:"address" doc:"The node gossips at this address, over UDP and TCP. An empty value turns gossip off."`
+	Advertise string   `toml:"advertise" is:"address" omitted:"same as listen" doc:"Other nodes connect to this address. It is required if listen has no specific IP address."`
+	KeyFile   string   `toml:"key_file" is:"file" doc:"This file has the cluster's gossip key, which \"cadastre ca node\" writes. It is required unless gossip is off."`
+	Seeds     []string `toml:"seeds" is:"address" doc:"The node contacts these gossip addresses of other nodes when it starts. Those nodes need not be running."`
 }
 
 // AutopilotConfig is about giving votes to nodes that joined.
 type AutopilotConfig struct {
-	// StableFor is how long a node must have been well before it may vote; 0 means 30s.
-	StableFor Duration `toml:"stable_for"`
-	// Interval is how often the leader looks; 0 means 1s.
-	Interval Duration `toml:"interval"`
+	StableFor Duration `toml:"stable_for" zero:"30s" doc:"A new node must be healthy for this long before it gets a vote."`
+	Interval  Duration `toml:"interval" zero:"1s" doc:"The leader checks new nodes at this interval."`
 }
 
 // EPPConfig is about the registrars' protocol.
 type EPPConfig struct {
-	// Listen is the host:port, best port 700; "" switches the service off.
-	Listen string `toml:"listen" is:"address"`
-	// TLSCert and TLSKey, PEM, are what registrars trust; without them the node's own certificate serves. Renewed files are
-	// used by the next handshake.
-	TLSCert string `toml:"tls_cert,omitempty" is:"file"`
-	TLSKey  string `toml:"tls_key,omitempty" is:"file"`
+	Listen  string `toml:"listen" is:"address" doc:"The node accepts EPP connections at this address. An empty value turns EPP off."`
+	TLSCert string `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain that registrars see. If it is empty, they see the node's own certificate. A renewed file is used from the next connection on."`
+	TLSKey  string `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert. Set both or neither."`
 }
 
 func (c *EPPConfig) validate() error {
@@ -171,46 +138,30 @@ func (c *EPPConfig) validate() error {
 
 // DNSConfig is about the authoritative name server.
 type DNSConfig struct {
-	// Listen has the addresses for UDP and TCP; empty switches the service off.
-	Listen []string `toml:"listen" is:"address"`
-	// Workers is the number of UDP sockets per address; 0 means one per processor.
-	Workers int `toml:"workers"`
-	// PinWorkers keeps each socket's worker on a processor of its own, for machines that do little else than DNS.
-	PinWorkers bool `toml:"pin_workers,omitempty"`
-	// ListenTLS has addresses for DNS over TLS, with TLSCert and TLSKey, PEM. Renewed files are used by the next handshake.
-	ListenTLS []string `toml:"tls_listen,omitempty" is:"address"`
-	TLSCert   string   `toml:"tls_cert,omitempty" is:"file"`
-	TLSKey    string   `toml:"tls_key,omitempty" is:"file"`
-	// MaxAge is from what age of its data on /dnsz leads resolvers to other sites; 0 means never. When no leader can be elected,
-	// the data of all sites grow old together, and with a bound all withdraw at once.
-	MaxAge Duration `toml:"max_age,omitempty"`
-	// NSID names this server to those who ask (RFC 5001, id.server in class CHAOS), Version its software; "" does not tell.
-	NSID    string `toml:"nsid,omitempty"`
-	Version string `toml:"version,omitempty"`
-	// CookieSecretFile has the secrets of DNS cookies (RFC 9018), 32 hexadecimal digits a line, the one in use first: the
-	// same on all servers behind one address. Without it the server makes one of its own at its start.
-	CookieSecretFile string          `toml:"cookie_secret_file,omitempty" is:"file"`
-	RateLimit        RateLimitConfig `toml:"rate_limit,omitempty" reload:"yes"`
-	// Proxies are networks of load balancers that put a header of the PROXY protocol, version 2, before what they pass on; what
-	// comes from there without one is dropped.
-	Proxies []netip.Prefix `toml:"proxies,omitempty"`
-	// TapSocket is where a collector of dnstap listens, a Unix stream socket; "": no copies are made.
-	TapSocket string `toml:"dnstap_socket,omitempty" is:"file"`
-	// TSIG has the secrets shared with secondaries, Transfers says who may copy zones, Secondaries who is told of changes.
-	TSIG        []TSIGConfig      `toml:"tsig,omitempty" reload:"yes"`
-	Transfers   []TransferConfig  `toml:"transfer,omitempty" reload:"yes"`
-	Secondaries []SecondaryConfig `toml:"secondary,omitempty" reload:"yes"`
-	// MaxTransfers bounds the transfers at a time, and those of one client; 0 means 8 and 4.
-	MaxTransfers          int `toml:"max_transfers,omitempty" reload:"yes"`
-	MaxTransfersPerClient int `toml:"max_transfers_per_client,omitempty" reload:"yes"`
+	Listen                []string          `toml:"listen" is:"address" doc:"The node answers DNS queries at these addresses, over UDP and TCP. An empty list turns the name server off."`
+	Workers               int               `toml:"workers" omitted:"one per processor" range:"at least 0" doc:"The node opens this many UDP sockets for each address."`
+	PinWorkers            bool              `toml:"pin_workers,omitempty" doc:"If true, each UDP worker stays on its own processor. This helps only on machines that do little besides DNS."`
+	ListenTLS             []string          `toml:"tls_listen,omitempty" is:"address" doc:"The node serves DNS over TLS at these addresses. This needs tls_cert and tls_key."`
+	TLSCert               string            `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain for DNS over TLS. A renewed file is used from the next connection on."`
+	TLSKey                string            `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert."`
+	MaxAge                Duration          `toml:"max_age,omitempty" omitted:"no limit" doc:"The health check /dnsz fails once the node's data is older than this. Use it with care: without a leader, the data of all sites ages together, and all of them fail the check at once."`
+	NSID                  string            `toml:"nsid,omitempty" doc:"The node gives this name to clients that ask for its NSID (RFC 5001), id.server or hostname.bind. If it is empty, the node gives no name."`
+	Version               string            `toml:"version,omitempty" doc:"The node gives this text to clients that ask for its software version. If it is empty, the node gives no version."`
+	CookieSecretFile      string            `toml:"cookie_secret_file,omitempty" is:"file" doc:"This file has the secrets for DNS cookies (RFC 9018), with 32 hexadecimal digits on each line and the current secret first. All servers behind one address need the same file. Without it, the node makes a new secret at each start."`
+	RateLimit             RateLimitConfig   `toml:"rate_limit,omitempty" reload:"yes" doc:"Response rate limiting restricts the UDP replies to each client and its network. Clients with a valid DNS cookie are not limited."`
+	Proxies               []netip.Prefix    `toml:"proxies,omitempty" doc:"Load balancers in these networks must send a PROXY protocol version 2 header. The node drops their queries if the header is missing."`
+	TapSocket             string            `toml:"dnstap_socket,omitempty" is:"file" doc:"The node sends copies of queries and replies to the dnstap collector at this Unix socket. If it is empty, dnstap is off."`
+	TSIG                  []TSIGConfig      `toml:"tsig,omitempty" reload:"yes" doc:"Each entry is a TSIG key (RFC 8945). Refer to it by name in [[dns.transfer]] and [[dns.secondary]]."`
+	Transfers             []TransferConfig  `toml:"transfer,omitempty" reload:"yes" doc:"Each entry allows zone transfers to clients that meet all of its conditions. Without any entry, nobody may transfer a zone."`
+	Secondaries           []SecondaryConfig `toml:"secondary,omitempty" reload:"yes" doc:"Each entry is a secondary name server. The node sends it NOTIFY messages and monitors its serial."`
+	MaxTransfers          int               `toml:"max_transfers,omitempty" reload:"yes" zero:"8" doc:"The node serves at most this many zone transfers at a time."`
+	MaxTransfersPerClient int               `toml:"max_transfers_per_client,omitempty" reload:"yes" zero:"4" doc:"The node serves at most this many zone transfers at a time to one client."`
 }
 
 // LogConfig is about the log, which goes to standard error.
 type LogConfig struct {
-	// Level is debug, info, warn or error.
-	Level string `toml:"level" reload:"yes"`
-	// Format is text or json.
-	Format string `toml:"format"`
+	Level  string `toml:"level" reload:"yes" range:"debug, info, warn, error" doc:"The node logs messages of this level and above."`
+	Format string `toml:"format" range:"text, json" doc:"The node writes each log line in this format."`
 }
 
 // Duration is a time span in Go's notation, such as "500ms" or "10s".

@@ -11,25 +11,16 @@ import (
 
 // ConsoleConfig is about the registry in a browser.
 type ConsoleConfig struct {
-	// Listen is the host:port for HTTPS; "" switches it off.
-	Listen string `toml:"listen" is:"address"`
-	// CertListen has the same pages for people with a certificate.
-	CertListen string `toml:"cert_listen,omitempty" is:"address"`
-	// BaseURL is where people reach it, by one name for all nodes; "" takes localhost.
-	BaseURL string `toml:"base_url,omitempty"`
-	// PayIn has the bank details that registrars are shown.
-	PayIn string `toml:"pay_in,omitempty"`
-	// TestRegistries is how many the node may run for registrars; best on a replica.
-	TestRegistries int `toml:"test_registries"`
-	// TestPort is where their EPP ports begin.
-	TestPort int `toml:"test_port,omitempty"`
-	// TestURL is the base_url of the node that runs them, for the other nodes to link to.
-	TestURL string `toml:"test_url,omitempty"`
-	// TLSCert and TLSKey are as for RDAP.
-	TLSCert string `toml:"tls_cert,omitempty" is:"file"`
-	TLSKey  string `toml:"tls_key,omitempty" is:"file"`
-	// OpenID lists the providers at which people log in.
-	OpenID []OpenIDConfig `toml:"openid,omitempty"`
+	Listen         string         `toml:"listen" is:"address" doc:"The node serves the console over HTTPS at this address. If it is empty, the console is off."`
+	CertListen     string         `toml:"cert_listen,omitempty" is:"address" doc:"The node serves the same pages at this second address to users who log in with a client certificate."`
+	BaseURL        string         `toml:"base_url,omitempty" omitted:"https://localhost:PORT/" doc:"Users reach the console at this URL, which has no path. Use the same URL on all nodes."`
+	PayIn          string         `toml:"pay_in,omitempty" doc:"The console shows this text to registrars as the bank details for payments."`
+	TestRegistries int            `toml:"test_registries" range:"0 to 100" doc:"The node may run this many test registries for registrars. Run them on a replica if you can."`
+	TestPort       int            `toml:"test_port,omitempty" doc:"The EPP ports of the test registries start at this number. It is required if test_registries is above 0."`
+	TestURL        string         `toml:"test_url,omitempty" doc:"This is the base_url of the node that runs the test registries. The other nodes link to it."`
+	TLSCert        string         `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain that browsers see. If it is empty, they see the node's own certificate. A renewed file is used from the next connection on."`
+	TLSKey         string         `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert. Set both or neither."`
+	OpenID         []OpenIDConfig `toml:"openid,omitempty" doc:"Each entry is an OpenID provider at which console users log in. Each needs a client_id."`
 }
 
 // baseURL is "" on a node that has no console and knows of none.

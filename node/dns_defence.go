@@ -14,14 +14,10 @@ import (
 // RateLimitConfig bounds the replies over UDP to a client and to the networks around it. Clients that show a DNS cookie
 // of this server are not limited.
 type RateLimitConfig struct {
-	// PerSecond is for one IPv4 address or IPv6 /64; 0 means 400, less than 0 no limit. Shorter prefixes have multiples of it.
-	PerSecond int `toml:"per_second,omitempty"`
-	// Burst is how many may go out at once after a rest; 0 means two and a half seconds' worth.
-	Burst int `toml:"burst,omitempty"`
-	// Slip is how many limited replies there are to each that is sent truncated; 0 means 1, less than 0 none is.
-	Slip int `toml:"slip,omitempty"`
-	// Exempt has networks that are not limited.
-	Exempt []netip.Prefix `toml:"exempt,omitempty"`
+	PerSecond int            `toml:"per_second,omitempty" zero:"400" doc:"One IPv4 address or IPv6 /64 gets at most this many replies per second. Larger networks get multiples of it. A negative value turns the limit off."`
+	Burst     int            `toml:"burst,omitempty" omitted:"2.5 times per_second" doc:"A client that has been quiet may get this many replies at once."`
+	Slip      int            `toml:"slip,omitempty" zero:"1" doc:"One in this many limited replies is sent truncated, so that real clients retry over TCP. The others are dropped. With a negative value, all are dropped."`
+	Exempt    []netip.Prefix `toml:"exempt,omitempty" doc:"Clients in these networks are not limited."`
 }
 
 func (c *DNSConfig) limit() dnsedge.RateLimit {

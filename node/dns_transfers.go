@@ -21,35 +21,25 @@ const maxSecretFileOctets = 4096
 // TSIGConfig is a secret shared with secondaries (RFC 8945). It belongs to the node rather than to the replicated state,
 // so that secrets are in no log and no backup; nodes that serve the same secondary get the same file.
 type TSIGConfig struct {
-	Name string `toml:"name"`
-	// Algorithm is hmac-sha256, which is the default, hmac-sha384 or hmac-sha512.
-	Algorithm string `toml:"algorithm"`
-	// SecretFile holds the secret in base64, as `openssl rand -base64 32` writes it.
-	SecretFile string `toml:"secret_file" is:"file"`
+	Name       string `toml:"name" omitted:"required" doc:"This is the name of the key. The secondary must use the same name."`
+	Algorithm  string `toml:"algorithm" omitted:"hmac-sha256" range:"hmac-sha256, hmac-sha384, hmac-sha512" doc:"The key uses this algorithm."`
+	SecretFile string `toml:"secret_file" is:"file" omitted:"required" doc:"This file has the secret in base64, as \"openssl rand -base64 32\" writes it. Nodes that serve the same secondary need the same secret."`
 }
 
 // TransferConfig admits zone transfers; without any nobody may copy zones. All that is named must hold.
 type TransferConfig struct {
-	// Zones are the TLDs that it is about; none: all.
-	Zones []string `toml:"zones,omitempty"`
-	// From has the networks of the clients, such as 192.0.2.0/24; none: any, and then Key is required.
-	From []netip.Prefix `toml:"from,omitempty"`
-	// Key is the name of the TSIG key that must sign.
-	Key string `toml:"key,omitempty"`
-	// TLS admits only transfers over TLS (RFC 9103).
-	TLS bool `toml:"tls,omitempty"`
+	Zones []string       `toml:"zones,omitempty" omitted:"all TLDs" doc:"The entry allows transfers of these TLDs."`
+	From  []netip.Prefix `toml:"from,omitempty" omitted:"any address" doc:"The client must be in one of these networks, such as 192.0.2.0/24. An entry needs from, key or both."`
+	Key   string         `toml:"key,omitempty" doc:"The client must sign its request with the TSIG key of this name."`
+	TLS   bool           `toml:"tls,omitempty" doc:"If true, the client must connect over TLS (RFC 9103)."`
 }
 
 // SecondaryConfig is a name server that copies zones from this node and is told of new serials.
 type SecondaryConfig struct {
-	// Name is what metrics and the log call it.
-	Name string `toml:"name"`
-	// Address is its IP address and port.
-	Address netip.AddrPort `toml:"address"`
-	// Zones are the TLDs that it copies; none: all.
-	Zones []string `toml:"zones,omitempty"`
-	// Key is the name of the TSIG key that signs NOTIFY and the question for the serial.
-	Key string `toml:"key,omitempty"`
+	Name    string         `toml:"name" omitted:"required" doc:"Metrics and the log use this name for the secondary."`
+	Address netip.AddrPort `toml:"address" omitted:"required" doc:"The secondary listens at this IP address and port."`
+	Zones   []string       `toml:"zones,omitempty" omitted:"all TLDs" doc:"The secondary serves these TLDs."`
+	Key     string         `toml:"key,omitempty" doc:"The node signs its NOTIFY messages and serial queries with the TSIG key of this name."`
 }
 
 func (c *DNSConfig) validate() error {

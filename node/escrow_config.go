@@ -9,16 +9,11 @@ import (
 
 // EscrowConfig has the secrets for sending deposits and reports; a node without them sends none.
 type EscrowConfig struct {
-	// Dir takes a deposit while it is made; "": the data folder.
-	Dir string `toml:"dir" is:"file"`
-	// PGPKeyFile has the private key that signs deposits.
-	PGPKeyFile string `toml:"pgp_key_file" is:"file"`
-	// SSHKeyFile has the private key for SFTP.
-	SSHKeyFile string `toml:"ssh_key_file" is:"file"`
-	// ICANNURL is where reports go; "": nowhere.
-	ICANNURL string `toml:"icann_url"`
-	// ICANNPasswordDir has a file for each TLD, of its name.
-	ICANNPasswordDir string `toml:"icann_password_dir" is:"file"`
+	Dir              string `toml:"dir" is:"file" omitted:"same as data_dir" doc:"The node builds each deposit in this directory before it sends it."`
+	PGPKeyFile       string `toml:"pgp_key_file" is:"file" doc:"This file has the OpenPGP private key that signs deposits."`
+	SSHKeyFile       string `toml:"ssh_key_file" is:"file" doc:"This file has the SSH private key with which the node logs in to SFTP servers. It needs pgp_key_file."`
+	ICANNURL         string `toml:"icann_url" doc:"The node sends reports to this address of ICANN. If it is empty, the node sends no reports."`
+	ICANNPasswordDir string `toml:"icann_password_dir" is:"file" doc:"This directory has one file for each TLD, named after the TLD, with its password at ICANN. It is required if icann_url is set."`
 }
 
 func (c *EscrowConfig) validate() error {

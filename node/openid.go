@@ -17,18 +17,12 @@ const maxOpenIDProviders = 32
 
 // OpenIDConfig is an OpenID provider by whose tokens authorised requesters are known (RFC 9560).
 type OpenIDConfig struct {
-	// Issuer is its address, exactly as its tokens have it: https://….
-	Issuer string `toml:"issuer"`
-	// Name is what people know it by; "" takes the issuer.
-	Name string `toml:"name,omitempty"`
-	// Audience is whom its tokens must be for; "" takes base_url.
-	Audience string `toml:"audience,omitempty"`
-	// CA has the authorities of its certificate, PEM; "" takes those of the system.
-	CA string `toml:"ca,omitempty" is:"file"`
-	// ClientID and the content of ClientSecretFile are what the service is registered with at the provider, for
-	// people who log in with a browser; without ClientID they cannot.
-	ClientID         string `toml:"client_id,omitempty"`
-	ClientSecretFile string `toml:"client_secret_file,omitempty" is:"file"`
+	Issuer           string `toml:"issuer" omitted:"required" doc:"This is the provider's https address, exactly as it appears in the provider's access tokens."`
+	Name             string `toml:"name,omitempty" omitted:"same as issuer" doc:"Users see this name for the provider."`
+	Audience         string `toml:"audience,omitempty" omitted:"same as base_url" doc:"The provider's access tokens must be issued for this audience."`
+	CA               string `toml:"ca,omitempty" is:"file" omitted:"the system's CAs" doc:"This PEM file has the CA certificates with which the node verifies the provider."`
+	ClientID         string `toml:"client_id,omitempty" doc:"The service is registered at the provider under this client ID. Logging in with a browser needs it."`
+	ClientSecretFile string `toml:"client_secret_file,omitempty" is:"file" doc:"This file has the client secret that belongs to client_id."`
 }
 
 // validateOpenID looks at what can be told without asking anybody.

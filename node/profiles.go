@@ -7,9 +7,8 @@ import (
 
 // MetricsConfig is about what watches a node.
 type MetricsConfig struct {
-	Listen string `toml:"listen" is:"address"`
-	// Profiles lets whoever reaches the port record where the node spends time and memory.
-	Profiles bool `toml:"profiles"`
+	Listen   string `toml:"listen" is:"address" doc:"The node serves metrics and health checks at this address. An empty value turns them off."`
+	Profiles bool   `toml:"profiles" doc:"If true, anybody who can reach the metrics port can record CPU and memory profiles of the node."`
 }
 
 // handleProfiles answers `go tool pprof` where that is allowed. The program's arguments are

@@ -18,12 +18,9 @@ const (
 // RDDSLimitConfig bounds what a client may ask of RDAP or WHOIS: an IPv4 address or IPv6 /64, and with eight
 // times as much the /24 or /48 around it.
 type RDDSLimitConfig struct {
-	// PerSecond is the lasting rate; 0 means 25, less than 0 no limit. A search counts for ten.
-	PerSecond float64 `toml:"per_second,omitempty"`
-	// Burst is how much may be asked at once after a rest; 0 means 100.
-	Burst float64 `toml:"burst,omitempty"`
-	// Exempt has networks that are not limited.
-	Exempt []netip.Prefix `toml:"exempt,omitempty"`
+	PerSecond float64        `toml:"per_second,omitempty" zero:"25" doc:"One IPv4 address or IPv6 /64 may send this many queries per second, and its /24 or /48 eight times as many. A search counts as ten queries. A negative value turns the limit off."`
+	Burst     float64        `toml:"burst,omitempty" zero:"100" doc:"A client that has been quiet may send this many queries at once."`
+	Exempt    []netip.Prefix `toml:"exempt,omitempty" doc:"Clients in these networks are not limited."`
 }
 
 func (c *RDDSLimitConfig) limit() prefixlimit.Config {
@@ -46,26 +43,19 @@ func (c *RDDSLimitConfig) validate(service string) error {
 
 // WHOISConfig is about port 43.
 type WHOISConfig struct {
-	// Listen is the host:port; "" switches the service off.
-	Listen    string          `toml:"listen" is:"address"`
-	RateLimit RDDSLimitConfig `toml:"rate_limit,omitempty" reload:"yes"`
+	Listen    string          `toml:"listen" is:"address" doc:"The node accepts WHOIS connections at this address. An empty value turns WHOIS off."`
+	RateLimit RDDSLimitConfig `toml:"rate_limit,omitempty" reload:"yes" doc:"These settings limit the WHOIS queries of each client."`
 }
 
 // RDAPConfig is about registration data over HTTPS.
 type RDAPConfig struct {
-	// Listen is the host:port for HTTPS, best port 443; "" switches the service off.
-	Listen string `toml:"listen" is:"address"`
-	// RedirectListen is the host:port at which plain HTTP is answered with a redirect to HTTPS; "" for none.
-	RedirectListen string `toml:"redirect_listen,omitempty" is:"address"`
-	// TLSCert and TLSKey, PEM, are what browsers and other clients trust; without them the node's own certificate serves.
-	// Renewed files are used by the next handshake.
-	TLSCert string `toml:"tls_cert,omitempty" is:"file"`
-	TLSKey  string `toml:"tls_key,omitempty" is:"file"`
-	// BaseURL is where the world reaches the service, such as https://rdap.nic.example/; "" takes the host of each request.
-	BaseURL   string          `toml:"base_url,omitempty"`
-	RateLimit RDDSLimitConfig `toml:"rate_limit,omitempty" reload:"yes"`
-	// OpenID lists the OpenID providers whose tokens say who a requester is; what he sees is up to his grant.
-	OpenID []OpenIDConfig `toml:"openid,omitempty"`
+	Listen         string          `toml:"listen" is:"address" doc:"The node serves RDAP over HTTPS at this address, usually on port 443. If it is empty, RDAP is off."`
+	RedirectListen string          `toml:"redirect_listen,omitempty" is:"address" doc:"The node redirects plain HTTP requests at this address to HTTPS. If it is empty, there is no redirect."`
+	TLSCert        string          `toml:"tls_cert,omitempty" is:"file" doc:"This PEM file has the certificate chain that RDAP clients see. If it is empty, they see the node's own certificate. A renewed file is used from the next connection on."`
+	TLSKey         string          `toml:"tls_key,omitempty" is:"file" doc:"This PEM file has the private key for tls_cert. Set both or neither."`
+	BaseURL        string          `toml:"base_url,omitempty" omitted:"the host of each request" doc:"Links in answers start with this URL, such as https://rdap.nic.example/. It must end with a slash."`
+	RateLimit      RDDSLimitConfig `toml:"rate_limit,omitempty" reload:"yes" doc:"These settings limit the RDAP queries of each client."`
+	OpenID         []OpenIDConfig  `toml:"openid,omitempty" doc:"Each entry is an OpenID provider that identifies authorised RDAP users (RFC 9560). A user's disclosure grant decides what the user sees."`
 }
 
 func (c *RDAPConfig) validate() error {

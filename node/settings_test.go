@@ -9,13 +9,14 @@ import (
 
 var writeSettings = flag.Bool("rewrite", false, "write the reference of a node's settings anew")
 
-// TestSettingsReference: docs/settings.md has every setting of a node, as the program has it.
+// TestSettingsReference checks that the reference has every setting of a node, each described in
+// whole sentences.
 func TestSettingsReference(t *testing.T) {
-	table, err := settingsdoc.Table(defaultConfig(), ".")
+	tables, err := settingsdoc.Tables(defaultConfig(), settingsdoc.WithReload)
 	if err == nil {
-		err = settingsdoc.Section("../docs/settings.md", "node", table, *writeSettings)
+		err = settingsdoc.Section("../docs/reference/node-settings.md", "settings", tables, *writeSettings)
 	}
 	if err != nil {
-		t.Errorf("%v; -rewrite writes it", err)
+		t.Error(err)
 	}
 }

@@ -14,13 +14,13 @@ const (
 
 // EscrowRecipient is somebody who gets the deposits of a TLD.
 type EscrowRecipient struct {
-	Type          DepositType `toml:"type" json:"type" comment:"full: daily; diff: full on Sunday, else differential; thin: weekly (BRDA)"`
-	To            string      `toml:"to" json:"to" comment:"sftp://user@host:22/folder/ or file:///folder/"`
-	HostKey       string      `toml:"host_key" json:"host_key" comment:"of the SFTP server, one a line"`
-	Day           string      `toml:"day" json:"day" comment:"of thin; empty: tuesday"`
-	PartMB        uint32      `toml:"part_mb" json:"part_mb" comment:"larger files are split; 0: never"`
-	PGPKey        string      `toml:"pgp_key,multiline" json:"pgp_key" comment:"the recipient's public key, armoured"`
-	AllRegistrars bool        `toml:"all_registrars" json:"all_registrars" comment:"also those without an IANA number, with their names"`
+	Type          DepositType `toml:"type" json:"type" range:"full, diff, thin" omitted:"full" doc:"With full, the recipient gets a full deposit every day. With diff, it gets a full deposit on Sunday and a differential one on other days. With thin, it gets a weekly deposit for bulk registration data access (BRDA)."`
+	To            string      `toml:"to" json:"to" required:"yes" doc:"Deposits are delivered to this address, which is sftp://user@host:22/directory/ or file:///directory/."`
+	HostKey       string      `toml:"host_key" json:"host_key" doc:"These are the public keys of the SFTP server, one on each line. An sftp address needs at least one."`
+	Day           string      `toml:"day" json:"day" range:"monday to sunday" omitted:"tuesday" doc:"A thin deposit is made on this day of the week."`
+	PartMB        uint32      `toml:"part_mb" json:"part_mb" doc:"A deposit larger than this many megabytes is split into several files. With 0, it is never split."`
+	PGPKey        string      `toml:"pgp_key,multiline" json:"pgp_key" required:"yes" doc:"Deposits are encrypted with this OpenPGP public key of the recipient, in ASCII armour."`
+	AllRegistrars bool        `toml:"all_registrars" json:"all_registrars" doc:"If true, deposits also include registrars without an IANA ID and their domains. A country-code registry usually needs this."`
 }
 
 // DepositKey tells the deposits that are sent apart. One address may get thin deposits and others.

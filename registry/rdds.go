@@ -5,11 +5,11 @@ import "time"
 // RDDSPolicy says what a TLD's registration data directory services (RDAP and WHOIS) show. The
 // zero value shows the public no personal data.
 type RDDSPolicy struct {
-	Availability   bool     `toml:"availability" comment:"WHOIS says in one line whether a name is free, for \"das NAME\""`
-	Disclosed      []string `toml:"disclosed" comment:"contact fields that everybody sees: id, name, org, street, city, postal_code, phone, fax, email"`
-	ContactURI     string   `toml:"contact_uri" comment:"page by which the public reaches a contact, {name} standing for the domain; empty: the web page of the registrar"`
-	TermsURI       string   `toml:"terms_uri" comment:"page with the terms of use; empty: the help of the RDAP server"`
-	ClosedSearches bool     `toml:"closed_searches" comment:"only registrars and authorised requesters search RDAP for names; one TLD that says so closes searches for all"`
+	Availability   bool     `toml:"availability" label:"Availability check over WHOIS" doc:"If true, WHOIS answers the query \"das NAME\" with one line that says whether the name is available."`
+	Disclosed      []string `toml:"disclosed" range:"id, name, org, street, city, postal_code, phone, fax, email" label:"Public contact fields" doc:"Everybody can see these fields of a contact, in addition to its state or province and its country."`
+	ContactURI     string   `toml:"contact_uri" label:"Contact form address" doc:"The public can reach a contact through this web page, in which {name} stands for the domain. If it is empty, the registrar's web page is shown."`
+	TermsURI       string   `toml:"terms_uri" label:"Terms of use address" doc:"This web page has the terms of use. If it is empty, answers link to the help of the RDAP server."`
+	ClosedSearches bool     `toml:"closed_searches" label:"Restrict RDAP searches" doc:"If true, only registrars and authorised RDAP users may search for names. If one TLD sets this, searches are restricted for all TLDs."`
 }
 
 // IsZero says whether nothing is said.

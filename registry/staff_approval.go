@@ -43,10 +43,10 @@ func ParseStaffNeed(text string) (StaffNeed, error) {
 // StaffApproval says what registrars do under a TLD only with the consent of the registry. The zero value is nothing.
 // Its tags are as those of TLDPolicy.
 type StaffApproval struct {
-	NeededFor      []StaffNeed `toml:"needed_for" comment:"of create, transfer, registrant and delegation"`
-	People         uint32      `toml:"people" comment:"that have to agree; 0 stands for 1"`
-	Days           uint32      `toml:"days" max:"365" comment:"after which it is refused; 0 stands for 14"`
-	VerifiedPasses bool        `toml:"verified_passes" comment:"a registrant who was checked (cadastre contact verify) needs nobody"`
+	NeededFor      []StaffNeed `toml:"needed_for" range:"create, transfer, registrant, delegation" label:"Commands to review" doc:"These changes wait for review: new registrations (create), transfers (transfer), changes of registrant (registrant), and changes of the delegation (delegation)."`
+	People         uint32      `toml:"people" zero:"1" label:"Approvals needed" doc:"This many different staff users must approve a request."`
+	Days           uint32      `toml:"days" max:"365" zero:"14" range:"1 to 365" label:"Reject undecided requests after" doc:"A request that nobody has decided is rejected after this many days."`
+	VerifiedPasses bool        `toml:"verified_passes" label:"Verified registrants skip review" doc:"If true, a request needs no review if its registrant was verified with \"cadastre contact verify\"."`
 	// IsGiven says that the policy says it, be it nothing.
 	IsGiven bool `toml:"-"`
 }

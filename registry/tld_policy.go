@@ -5,89 +5,93 @@ package registry
 //
 //   - its type and, at the end of the name, its unit; money is in minor units of Currency;
 //   - toml: its key, with the table before it where it stands in one; "-" where documents do not have it;
-//   - comment: what people are told beside the key; doc: the same for the reference alone; table: that of the table which begins here;
+//   - doc, table, required, is, range and omitted: its description, as package internal/settingsdoc
+//     defines them. Documents, the console and the reference all show this text;
+//   - label: its name in the console;
 //   - default: what a document means that does not have the key, unless that is zero;
+//   - zero: the number that package policy uses where 0 is stored. Documents show that number;
+//   - off: what the console shows for 0, where 0 means something other than a number;
 //   - max: the largest number, which package policy checks. What depends on other settings is checked there too, by CheckPolicy.
 //
 // The zero value keeps what held before there was the setting.
 type TLDPolicy struct {
-	ROIDSuffix         string `toml:"roid_suffix" comment:"ends the object identifiers of this TLD (RFC 5730 section 2.8)"`
-	Currency           string `toml:"currency" doc:"three letters, such as EUR"`
-	CreatePriceMinor   int64  `toml:"create_price" comment:"a year"`
-	RenewPriceMinor    int64  `toml:"renew_price" comment:"a year"`
-	TransferPriceMinor int64  `toml:"transfer_price" doc:"for the year that a transfer adds"`
-	RestorePriceMinor  int64  `toml:"restore_price"`
+	ROIDSuffix         string `toml:"roid_suffix" required:"yes" range:"1 to 8 capital letters or digits" label:"ROID suffix" doc:"This text ends the repository object identifiers (ROIDs) of the TLD's domains (RFC 5730 section 2.8)."`
+	Currency           string `toml:"currency" required:"yes" range:"an ISO 4217 code, such as EUR" label:"Currency" doc:"All prices of the TLD are in this currency."`
+	CreatePriceMinor   int64  `toml:"create_price" is:"amount" label:"Create price" doc:"A registrar pays this price for each year of a new registration."`
+	RenewPriceMinor    int64  `toml:"renew_price" is:"amount" label:"Renew price" doc:"A registrar pays this price for each year of a renewal."`
+	TransferPriceMinor int64  `toml:"transfer_price" is:"amount" label:"Transfer price" doc:"The gaining registrar pays this price for the year that a transfer adds."`
+	RestorePriceMinor  int64  `toml:"restore_price" is:"amount" label:"Restore price" doc:"A registrar pays this price to restore a deleted domain during its redemption period."`
 
-	MinPeriodYears uint32 `toml:"min_period_years"`
-	MaxPeriodYears uint32 `toml:"max_period_years"`
-	AutoRenew      bool   `toml:"auto_renew" comment:"renew at expiry; otherwise the domain is deleted"`
+	MinPeriodYears uint32 `toml:"min_period_years" required:"yes" range:"1 to 10" label:"Shortest period" doc:"A registration or renewal must be for at least this many years."`
+	MaxPeriodYears uint32 `toml:"max_period_years" required:"yes" range:"1 to 10" label:"Longest period" doc:"A registration or renewal may be for at most this many years."`
+	AutoRenew      bool   `toml:"auto_renew" label:"Renew automatically" doc:"If true, a domain that expires is renewed and its registrar is charged. If false, it is deleted after expiry_grace_days."`
 
-	AddGraceDays        uint32 `toml:"add_grace_days" max:"365" doc:"follow a create; a deletion in them gives the money back, as in the other grace periods"`
-	RenewGraceDays      uint32 `toml:"renew_grace_days" max:"365"`
-	AutoRenewGraceDays  uint32 `toml:"auto_renew_grace_days" max:"365"`
-	TransferGraceDays   uint32 `toml:"transfer_grace_days" max:"365"`
-	RedemptionDays      uint32 `toml:"redemption_days" max:"365" doc:"follow a deletion; a domain can be restored in them"`
-	PendingDeleteDays   uint32 `toml:"pending_delete_days" max:"365" doc:"follow the redemption period; then the name is free"`
-	TransferPendingDays uint32 `toml:"transfer_pending_days" comment:"for the losing registrar to answer a request for transfer; 0 stands for 5"`
+	AddGraceDays        uint32 `toml:"add_grace_days" max:"365" label:"Add grace period" doc:"For this many days after a registration, the registrar can delete the domain and get a refund."`
+	RenewGraceDays      uint32 `toml:"renew_grace_days" max:"365" label:"Renew grace period" doc:"For this many days after a renewal, the registrar gets a refund of the renewal if it deletes the domain."`
+	AutoRenewGraceDays  uint32 `toml:"auto_renew_grace_days" max:"365" label:"Auto-renew grace period" doc:"For this many days after an automatic renewal, the registrar gets a refund of the renewal if it deletes the domain."`
+	TransferGraceDays   uint32 `toml:"transfer_grace_days" max:"365" label:"Transfer grace period" doc:"For this many days after a transfer, the new registrar gets a refund of the transfer if it deletes the domain."`
+	RedemptionDays      uint32 `toml:"redemption_days" max:"365" label:"Redemption period" doc:"For this many days after a deletion, the registrar can restore the domain. The grace period after expiry, this period and restore_report_days must add up to less than 365 days."`
+	PendingDeleteDays   uint32 `toml:"pending_delete_days" max:"365" label:"Pending delete period" doc:"After the redemption period, a deleted domain stays blocked for this many days. Then anybody can register the name."`
+	TransferPendingDays uint32 `toml:"transfer_pending_days" zero:"5" range:"1 to 365" label:"Time to answer a transfer" doc:"The losing registrar has this many days to answer a transfer request. If it does not answer, the transfer is approved."`
 
 	// Two name servers, so that one may fail (RFC 1034 section 4.1), and no more than fit a referral.
-	MinNameServers        uint32    `toml:"min_name_servers" default:"2" comment:"of a delegation; a domain without any is always allowed; if not given, 2"`
-	MaxNameServers        uint32    `toml:"max_name_servers" default:"13" doc:"13 if not given"`
-	MaxContacts           uint32    `toml:"max_contacts" comment:"admin, tech and billing together"`
-	RegistrantRequired    bool      `toml:"registrant_required"`
-	AllowPrivateAddresses bool      `toml:"allow_private_addresses" comment:"private and documentation addresses as glue"`
-	DataModel             DataModel `toml:"data_model" comment:"thick: domains have contacts; thin: they have none; per-registrar: as the record of the registrar says"`
+	MinNameServers        uint32    `toml:"min_name_servers" default:"2" range:"0 to 13" label:"Minimum name servers" doc:"A delegated domain must have at least this many name servers. A domain without any name server is always allowed."`
+	MaxNameServers        uint32    `toml:"max_name_servers" default:"13" range:"0 to 13" label:"Maximum name servers" doc:"A domain may have at most this many name servers."`
+	MaxContacts           uint32    `toml:"max_contacts" label:"Maximum contacts" doc:"A domain may have at most this many admin, tech and billing contacts in total. The registrant is not counted."`
+	RegistrantRequired    bool      `toml:"registrant_required" label:"Registrant required" doc:"If true, every domain must have a registrant."`
+	AllowPrivateAddresses bool      `toml:"allow_private_addresses" label:"Allow private glue addresses" doc:"If true, hosts may have private and documentation IP addresses as glue. This is meant for tests."`
+	DataModel             DataModel `toml:"data_model" range:"thick, thin, per-registrar" label:"Data model" doc:"With thick, domains have contacts. With thin, they have none. With per-registrar, each registrar's record decides."`
 	// ContactsAtTransfer is, where a policy does not say it, what it was.
-	ContactsAtTransfer ContactsAtTransfer `toml:"contacts_at_transfer" comment:"what becomes of the contacts of a domain that goes to another registrar: stay, with whom they are, or copy, into contacts of the new one; empty: as before, at first stay"`
-	ReservedLabels     []string           `toml:"reserved_labels" doc:"registered only with an allocation token"`
+	ContactsAtTransfer ContactsAtTransfer `toml:"contacts_at_transfer" range:"copy, stay" omitted:"unchanged; stay for a new TLD" label:"Contacts at a transfer" doc:"With copy (recommended), the new registrar gets its own copies of a transferred domain's contacts. With stay, the domain keeps the old registrar's contacts, which that registrar can still edit. An empty value keeps the current setting."`
+	ReservedLabels     []string           `toml:"reserved_labels" label:"Reserved labels in the policy" doc:"These labels can be registered only with an allocation token. Load long lists with \"cadastre reserved\" instead."`
 
-	AllowWeakAuthInfo    bool   `toml:"allow_weak_auth_info" comment:"authInfo that can be guessed, against RFC 9154 section 4.1"`
-	AuthInfoCharacters   uint32 `toml:"auth_info_characters" comment:"that authInfo has at least; registrars that named RFC 9154 at login need 20 anyway, others 8; 0 asks for no more"`
-	AuthInfoDays         uint32 `toml:"auth_info_days" comment:"for which authInfo can be used once it is set (RFC 9154 section 4.2); 0 stands for 30"`
-	KeyDataInterface     bool   `toml:"key_data_interface" comment:"registrars give keys rather than DS records (RFC 5910 section 4)"`
-	MaxDelegationSigners uint32 `toml:"max_delegation_signers" comment:"DS records or keys of a domain; 0 stands for 8"`
-	RestoreReportDays    uint32 `toml:"restore_report_days" max:"365" comment:"for the report of a restore (RFC 3915); 0 stands for 7"`
+	AllowWeakAuthInfo    bool   `toml:"allow_weak_auth_info" label:"Allow weak transfer codes" doc:"If true, registrars may set transfer codes (authInfo) that are easy to guess, contrary to RFC 9154 section 4.1."`
+	AuthInfoCharacters   uint32 `toml:"auth_info_characters" zero:"8" range:"8 to 64" label:"Minimum length of a transfer code" doc:"A transfer code (authInfo) must have at least this many characters. Clients that use RFC 9154 always need at least 20."`
+	AuthInfoDays         uint32 `toml:"auth_info_days" zero:"30" range:"1 to 3660" label:"Lifetime of a transfer code" doc:"A transfer code (authInfo) expires this many days after it was set (RFC 9154 section 4.2)."`
+	KeyDataInterface     bool   `toml:"key_data_interface" label:"Accept keys instead of DS records" doc:"If true, registrars submit DNSSEC keys and the registry computes the DS records (RFC 5910 section 4). If false, they submit DS records."`
+	MaxDelegationSigners uint32 `toml:"max_delegation_signers" zero:"8" range:"1 to 16" label:"Maximum DS records" doc:"A domain may have at most this many DS records or keys."`
+	RestoreReportDays    uint32 `toml:"restore_report_days" max:"365" zero:"7" range:"1 to 365" label:"Time for a restore report" doc:"After requesting a restore, the registrar has this many days to send the restore report (RFC 3915)."`
 
-	ApexTTLSeconds       uint32 `toml:"apex_ttl_seconds"`
-	DelegationTTLSeconds uint32 `toml:"delegation_ttl_seconds"`
-	FirstSerial          uint32 `toml:"first_serial" comment:"a serial that the zone had elsewhere: from now on its serials lie beyond it (RFC 1982); 0: none"`
+	ApexTTLSeconds       uint32 `toml:"apex_ttl_seconds" required:"yes" range:"at least 1" label:"TTL of the TLD's own records" doc:"The TLD's own records, such as its SOA and NS records, have this TTL."`
+	DelegationTTLSeconds uint32 `toml:"delegation_ttl_seconds" required:"yes" range:"at least 1" label:"TTL of delegations" doc:"The NS, DS and glue records of domains have this TTL, unless ttl_bounds or the registrar sets another."`
+	FirstSerial          uint32 `toml:"first_serial" off:"None" label:"Serial to continue from" doc:"When you migrate a zone, set this to its last serial on the old system. New serials are then greater (RFC 1982). With 0, there is no such lower limit."`
 
-	ExpiryGraceDays   uint32     `toml:"expiry_grace_days" comment:"without auto_renew: an expired domain can still be renewed"`
-	PurgeTimeSeconds  uint32     `toml:"purge_time_seconds" comment:"deleted names become free at this time of the day (UTC), 1 to 86400; 0 stands for any time"`
-	HostAttributes    bool       `toml:"host_attributes" comment:"name servers are attributes of domains, not objects; cannot be changed later"`
-	ExpiryNoticeDays  []uint32   `toml:"expiry_notices" comment:"how many days before a name expires its registrar is told, such as [30, 7]"`
-	SacrificialDomain DomainName `toml:"sacrificial_domain" comment:"hosts that others use live on under it when their domain is purged; empty: they are deleted (RFC 9874)"`
+	ExpiryGraceDays   uint32     `toml:"expiry_grace_days" range:"0 to 180" label:"Grace period after expiry" doc:"Without auto_renew, an expired domain can still be renewed for this many days before it is deleted. It must be 0 if auto_renew is true."`
+	PurgeTimeSeconds  uint32     `toml:"purge_time_seconds" off:"Any time of day" range:"0 to 86400" label:"Time at which names become available" doc:"Deleted names become available this many seconds after midnight UTC: 50400 is 14:00, and 86400 is midnight. With 0, each name becomes available as soon as its periods end."`
+	HostAttributes    bool       `toml:"host_attributes" label:"Name servers as attributes" doc:"If true, name servers are attributes of domains (hostAttr) instead of host objects. This cannot be changed later."`
+	ExpiryNoticeDays  []uint32   `toml:"expiry_notices" range:"up to 10 numbers from 1 to 365, largest first" label:"Expiry notices (days before)" doc:"The registrar gets a poll message this many days before a domain expires, for example [30, 7]."`
+	SacrificialDomain DomainName `toml:"sacrificial_domain" range:"a name directly under the TLD" omitted:"unchanged; sacrificial.TLD for a new TLD" label:"Sacrificial domain" doc:"When a domain is purged, its hosts that other domains still use are renamed into this domain (RFC 9874). If it is empty, they are deleted, and the other domains lose these name servers."`
 	// NoSacrificialDomain says that the TLD is to have none, not that its policy leaves it out.
 	NoSacrificialDomain bool `toml:"-"`
 
-	PremiumNames []PremiumName `toml:"premium_names" comment:"labels with prices of their own"`
-	PriceChanges []PriceChange `toml:"price_changes" comment:"all prices from a time on, the earliest first"`
-	Approval     StaffApproval `toml:"approval" comment:"what registrars do only with the consent of the registry"`
-	RDDS         RDDSPolicy    `toml:"rdds" comment:"what RDAP and WHOIS show"`
-	Signing      SigningPolicy `toml:"signing" comment:"how the zone is signed"`
+	PremiumNames []PremiumName `toml:"premium_names" label:"Premium names in the policy" doc:"Each entry gives one label its own prices. Load long lists with \"cadastre premium\" instead."`
+	PriceChanges []PriceChange `toml:"price_changes" label:"Price changes" doc:"Each entry replaces all prices from a given time on. List the earliest first."`
+	Approval     StaffApproval `toml:"approval" doc:"With manual review, the listed commands of registrars wait until a staff user approves them. If the whole table is omitted, the current settings are kept."`
+	RDDS         RDDSPolicy    `toml:"rdds" doc:"These settings control what RDAP and WHOIS show."`
+	Signing      SigningPolicy `toml:"signing" doc:"These settings control DNSSEC for the TLD's zone. If the table is omitted, DNSSEC is off."`
 
-	KeepApplicationDays   uint32 `toml:"keep_application_days" comment:"for which a decided application of the launch is kept; 0 stands for 90"`
-	KeepTokenDays         uint32 `toml:"keep_token_days" comment:"for which an allocation token is kept that was used, has expired or was revoked; 0 stands for 90"`
-	MaxRemovedDelegations uint32 `toml:"publication.max_removed_delegations" table:"what a publication may take away; beyond that the zone is held until \"cadastre zone release\"" comment:"may leave the zone within an hour; 0 stands for 1000"`
-	MaxRemovedPercent     uint32 `toml:"publication.max_removed_percent" comment:"of all delegations, if that is more; 0 stands for 10, 100: no limit"`
+	KeepApplicationDays   uint32 `toml:"keep_application_days" zero:"90" range:"1 to 3660" label:"Keep launch applications for" doc:"A launch application is kept for this many days after it was decided."`
+	KeepTokenDays         uint32 `toml:"keep_token_days" zero:"90" range:"1 to 3660" label:"Keep allocation tokens for" doc:"An allocation token is kept for this many days after it was used up, expired or was revoked."`
+	MaxRemovedDelegations uint32 `toml:"publication.max_removed_delegations" zero:"1000" table:"These limits protect against mass deletion. If more delegations would leave the zone within an hour, zone updates pause until you run \"cadastre zone release\"." label:"Delegations that may leave per hour" doc:"This many delegations may leave the zone within an hour."`
+	MaxRemovedPercent     uint32 `toml:"publication.max_removed_percent" zero:"10" label:"Percentage that may leave per hour" doc:"This percentage of all delegations may leave the zone within an hour, if that is more than max_removed_delegations. With 100, there is no limit."`
 
-	LaunchPhases []LaunchPhase `toml:"launch_phases" comment:"phases of the launch (RFC 8334); without any the TLD is open"`
-	TTLBounds    []TTLBounds   `toml:"ttl_bounds" comment:"which TTLs registrars may set, where that is not 300 to 172800 seconds (RFC 9803)"`
+	LaunchPhases []LaunchPhase `toml:"launch_phases" label:"Launch phases" doc:"Each entry is a phase of the TLD's launch (RFC 8334). Without any entry, registration is open."`
+	TTLBounds    []TTLBounds   `toml:"ttl_bounds" label:"TTLs that registrars may set" doc:"Each entry limits the TTLs that registrars may set for one record type (RFC 9803). Types without an entry allow 300 to 172800 seconds."`
 
-	IDNTables               []string `toml:"idn_tables" comment:"IDN tables on offer, in the order in which they are tried: \"cadastre tld tables\" lists them; without any, no internationalised names"`
-	IDNCustomTables         []string `toml:"idn_custom_tables,multiline" comment:"texts of tables that do not come with the program"`
-	IDNVariantsForRegistrar bool     `toml:"idn_variants_for_registrar" comment:"the registrar of a name may register its variants; otherwise nobody may"`
-	IDNTableRequired        bool     `toml:"idn_table_required" comment:"registrars say which table they mean; otherwise it is deduced"`
-	IDNOnly                 bool     `toml:"idn_only" comment:"no ASCII names"`
+	IDNTables               []string `toml:"idn_tables" range:"tags from \"cadastre tld tables\"" label:"IDN tables" doc:"The TLD offers internationalised names from these built-in tables, which are tried in this order. Without any table, it offers only ASCII names."`
+	IDNCustomTables         []string `toml:"idn_custom_tables,multiline" label:"Custom IDN tables" doc:"Each entry is the full text of an IDN table that is not built in."`
+	IDNVariantsForRegistrar bool     `toml:"idn_variants_for_registrar" label:"Registrar may register variants" doc:"If true, the registrar of an internationalised name may register its variants. If false, nobody may."`
+	IDNTableRequired        bool     `toml:"idn_table_required" label:"Registrar must name the IDN table" doc:"If true, a registrar must state which IDN table a name uses. If false, the registry picks the first table that fits."`
+	IDNOnly                 bool     `toml:"idn_only" label:"Internationalised names only" doc:"If true, ASCII names cannot be registered."`
 
-	SOAMName          DomainName `toml:"soa.mname"`
-	SOARName          DomainName `toml:"soa.rname"`
-	SOARefreshSeconds uint32     `toml:"soa.refresh_seconds"`
-	SOARetrySeconds   uint32     `toml:"soa.retry_seconds"`
-	SOAExpireSeconds  uint32     `toml:"soa.expire_seconds"`
-	SOAMinimumSeconds uint32     `toml:"soa.minimum_seconds"`
+	SOAMName          DomainName `toml:"soa.mname" required:"yes" table:"These are the fields of the zone's SOA record (RFC 1035 section 3.3.13)." label:"SOA primary name server" doc:"This is the name of the zone's primary name server."`
+	SOARName          DomainName `toml:"soa.rname" required:"yes" label:"SOA mailbox" doc:"This is the e-mail address of the zone's administrator, with a dot in place of the @ sign."`
+	SOARefreshSeconds uint32     `toml:"soa.refresh_seconds" required:"yes" range:"at least 1" label:"SOA refresh" doc:"Secondaries check for a new serial at this interval."`
+	SOARetrySeconds   uint32     `toml:"soa.retry_seconds" required:"yes" range:"at least 1" label:"SOA retry" doc:"Secondaries wait this long before they repeat a failed check."`
+	SOAExpireSeconds  uint32     `toml:"soa.expire_seconds" required:"yes" range:"at least 1" label:"SOA expire" doc:"Secondaries stop serving the zone if they cannot reach a primary for this long."`
+	SOAMinimumSeconds uint32     `toml:"soa.minimum_seconds" required:"yes" range:"at least 1" label:"SOA minimum" doc:"Resolvers cache the answer that a name does not exist for at most this long."`
 
-	ApexServers []ApexServer `toml:"apex_servers" comment:"the name servers of the TLD itself"`
+	ApexServers []ApexServer `toml:"apex_servers" label:"Name servers of the TLD" doc:"Each entry is a name server of the TLD itself. A TLD needs 1 to 13."`
 
-	Escrow []EscrowRecipient `toml:"escrow,omitempty" comment:"who gets deposits"`
+	Escrow []EscrowRecipient `toml:"escrow,omitempty" label:"Escrow recipients" doc:"Each entry is a recipient of escrow deposits. A TLD may have up to 8."`
 }

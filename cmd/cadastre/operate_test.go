@@ -64,7 +64,7 @@ func operateTLD(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("tld", "apply", "-f", dearer, "--dry-run"); !strings.Contains(out, difference) {
 		t.Errorf("dry run: %s", out)
 	}
-	changed := tempFile(t, "changed.toml", strings.Replace(policy, "price_changes = []\n", "", 1)+"\n[[price_changes]]\nfrom = \"2000-07-01T00:00:00Z\"\ncreate_price = \"11.00\"\nrenew_price = \"12.00\"\ntransfer_price = \"12.00\"\nrestore_price = \"40.00\"\n")
+	changed := tempFile(t, "changed.toml", policy+"\n[[price_changes]]\nfrom = \"2000-07-01T00:00:00Z\"\ncreate_price = \"11.00\"\nrenew_price = \"12.00\"\ntransfer_price = \"12.00\"\nrestore_price = \"40.00\"\n")
 	if r := c.CLI("tld", "apply", "-f", changed, "--dry-run"); !strings.Contains(r.Stderr, "overridden by the price_changes from 2000-07-01T00:00:00Z: 11.00, 12.00, 12.00 and 40.00") {
 		t.Errorf("prices without effect: %s", r.Stderr)
 	}

@@ -1,123 +1,147 @@
-// Package settingsdoc writes the reference of settings from the types that hold them: the keys come from their toml tags,
-// the explanations from their comment or doc tags or, where there are none, from the comments in the source. Tests call it, so
-// that the manual has every setting and none that is gone.
 package settingsdoc
 
 import (
 	"cmp"
 	"encoding"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"net/netip"
 	"reflect"
 	"regexp"
 	"strings"
 )
 
-// Table lists the settings of a struct with their defaults, which are the values that it has. The source of its types is
-// in the folder.
-func Table(settings any, folder string) (string, error) {
-	comments, err := readComments(folder)
-	if err != nil {
-		return "", err
-	}
-	w := &writer{comments: comments}
-	w.out.WriteString("| key | meaning |\n|---|---|\n")
-	w.table(reflect.ValueOf(settings), "")
-	return w.out.String(), nil
+// Columns says whether tables state if a reload applies a setting.
+type Columns bool
+
+// The choices of Columns.
+const (
+	WithReload    Columns = true
+	WithoutReload Columns = false
+)
+
+// Tables returns a Markdown section for each TOML table of a struct. The struct's values are the
+// defaults. It fails for a setting that is not described in whole sentences.
+func Tables(settings any, columns Columns) (string, error) {
+	w := &writer{columns: columns}
+	w.out.WriteString("\n## Top-level keys\n")
+	w.table(reflect.Indirect(reflect.ValueOf(settings)), "", false)
+	return w.out.String() + "\n", errors.Join(w.errs...)
 }
 
 type writer struct {
-	comments map[string]string // by type, and by type and field
-	out      strings.Builder
+	columns Columns
+	out     strings.Builder
+	errs    []error
 }
 
-// table writes the keys of one TOML table, then the tables below it.
-func (w *writer) table(v reflect.Value, path string) {
-	type below struct {
-		value      reflect.Value
-		path, head string
+// table writes the keys of one TOML table, then the tables in it.
+func (w *writer) table(v reflect.Value, path string, reloads bool) {
+	if w.columns == WithReload {
+		w.out.WriteString("\n| Key | Description | Type | Default | Range | Applied by |\n|---|---|---|---|---|---|\n")
+	} else {
+		w.out.WriteString("\n| Key | Description | Type | Default | Range |\n|---|---|---|---|---|\n")
 	}
-	var tables []below
-	keys := w.keys(v.Type())
+	var inner []func()
 	for i := range v.NumField() {
 		field, value := v.Type().Field(i), v.Field(i)
-		key := tomlKey(field)
+		key, _, _ := strings.Cut(field.Tag.Get("toml"), ",")
 		if key == "" {
 			continue
 		}
-		meaning := w.meaning(v.Type(), field, keys)
-		switch nested := path + key; {
-		case isTable(field.Type):
-			tables = append(tables, below{value, nested + ".", "**`[" + nested + "]`** | " + meaning})
-		case field.Type.Kind() == reflect.Slice && isTable(field.Type.Elem()):
-			tables = append(tables, below{reflect.New(field.Type.Elem()).Elem(), nested + ".", "**`[[" + nested + "]]`** | " + meaning})
-		default:
-			fmt.Fprintf(&w.out, "| `%s` | %s |\n", key, strings.Trim(meaning+shownBound(field)+shownDefault(value), "; "))
+		if err := CheckSentences(field.Tag.Get("doc")); err != nil {
+			w.errs = append(w.errs, fmt.Errorf("the doc tag of %s: %w", path+key, err))
 		}
+		reloads, heading := reloads || field.Tag.Get("reload") != "", "["+path+key+"]"
+		if field.Type.Kind() == reflect.Slice && isTable(field.Type.Elem()) {
+			value, heading = reflect.Zero(field.Type.Elem()), "["+heading+"]"
+		}
+		if !isTable(value.Type()) {
+			w.row(key, field.Tag, value, reloads)
+			continue
+		}
+		inner = append(inner, func() {
+			fmt.Fprintf(&w.out, "\n## `%s`\n\n%s\n", heading, Markdown(field.Tag.Get("doc")))
+			w.table(value, path+key+".", reloads)
+		})
 	}
-	for _, t := range tables {
-		fmt.Fprintf(&w.out, "| %s |\n", t.head)
-		w.table(t.value, t.path)
+	for _, write := range inner {
+		write()
 	}
 }
 
-// meaning is what the source says of a field, with keys in place of the names of fields.
-func (w *writer) meaning(owner reflect.Type, field reflect.StructField, keys map[string]string) string {
-	text := cmp.Or(field.Tag.Get("comment"), field.Tag.Get("doc"), w.comments[owner.Name()+"."+field.Name])
-	subject := field.Name
-	if text == "" { // a table is explained by its type
-		inner := field.Type
-		if inner.Kind() == reflect.Slice {
-			inner = inner.Elem()
-		}
-		subject, text = inner.Name(), w.comments[inner.Name()]
+func (w *writer) row(key string, tag reflect.StructTag, value reflect.Value, reloads bool) {
+	cells := []string{"`" + key + "`", Markdown(tag.Get("doc")), typeName(value.Type(), tag.Get("is")), defaultOf(tag, value), Markdown(Range(tag))}
+	if w.columns == WithReload {
+		cells = append(cells, map[bool]string{true: "reload", false: "restart"}[reloads])
 	}
-	if rest, found := strings.CutPrefix(text, subject+" "); found && !strings.HasPrefix(rest, "and ") {
-		text = regexp.MustCompile(`^(is about|is|are|has) `).ReplaceAllString(rest, "")
-	}
-	text = regexp.MustCompile(`\b[A-Z]\w+`).ReplaceAllStringFunc(text, func(word string) string {
-		if word == field.Name && !strings.HasPrefix(text, word) {
-			return word // a word of the language, such as TLS
-		}
-		return cmp.Or(keys[word], word)
-	})
-	return strings.ReplaceAll(strings.TrimSuffix(text, "."), "|", `\|`)
+	w.out.WriteString("| " + strings.Join(cells, " | ") + " |\n")
 }
 
-// keys are those of a struct by the names of its fields, without tables, whose names are words of the language.
-func (w *writer) keys(t reflect.Type) map[string]string {
-	keys := map[string]string{}
-	for i := range t.NumField() {
-		if key := tomlKey(t.Field(i)); key != "" && !isTable(t.Field(i).Type) {
-			keys[t.Field(i).Name] = "`" + key + "`"
-		}
+// minSentenceWords rules out fragments such as "A year."
+const minSentenceWords = 4
+
+// CheckSentences returns an error unless the text has the form of one or more whole sentences.
+func CheckSentences(text string) error {
+	first, _, _ := strings.Cut(text, ". ")
+	if !regexp.MustCompile(`^[A-Z].*\.$`).MatchString(text) || len(strings.Fields(first)) < minSentenceWords {
+		return fmt.Errorf("%q is not a whole sentence: use at least %d words, a capital letter and a full stop", text, minSentenceWords)
 	}
-	return keys
+	return nil
 }
 
-func tomlKey(field reflect.StructField) string {
-	key, _, _ := strings.Cut(field.Tag.Get("toml"), ",")
-	return key
+// Markdown formats plain text for a table cell. Quoted commands, keys and tables become code.
+func Markdown(text string) string {
+	code := regexp.MustCompile("`[^`]*`" + `|"(?:cadastre|openssl) [^"]*"|\[\[[\w.]+\]\]|\b[a-z0-9]+(?:_[a-z0-9]+)+\b|\w+://\S*[^\s.,]`)
+	text = code.ReplaceAllStringFunc(text, func(found string) string { return "`" + strings.Trim(found, "\"`") + "`" })
+	return strings.ReplaceAll(text, "|", `\|`)
 }
 
-// isTable tells structs with keys of their own from those that stand for one value, such as an address.
+// isTable reports whether the type has keys of its own, unlike a struct such as an address.
 func isTable(t reflect.Type) bool {
 	return t.Kind() == reflect.Struct && !t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
 }
 
-// shownBound is empty where the field has no bound of its own.
-func shownBound(field reflect.StructField) string {
-	if largest := field.Tag.Get("max"); largest != "" {
-		return "; at most " + largest
+func typeName(t reflect.Type, is string) string {
+	switch value := reflect.Zero(t); {
+	case t.Kind() == reflect.Slice:
+		return "list of " + typeName(t.Elem(), is)
+	case is == "file":
+		return "path"
+	case is == "address" || t == reflect.TypeFor[netip.AddrPort]():
+		return "host:port"
+	case is != "":
+		return is
+	case t == reflect.TypeFor[netip.Prefix]():
+		return "network"
+	case t.Name() == "Duration":
+		return "duration"
+	case t.Kind() == reflect.Bool:
+		return "boolean"
+	case value.CanInt() || value.CanUint():
+		return "integer"
+	case value.CanFloat():
+		return "number"
+	default:
+		return "string"
 	}
-	return ""
 }
 
-// shownDefault is empty for what is off or absent.
-func shownDefault(v reflect.Value) string {
-	text, err := json.Marshal(v.Interface()) // as TOML writes strings and lists of them
-	if v.IsZero() || err != nil {
-		return ""
+func defaultOf(tag reflect.StructTag, v reflect.Value) string {
+	switch given := cmp.Or(tag.Get("default"), tag.Get("zero")); {
+	case given != "":
+		return "`" + given + "`"
+	case tag.Get("omitted") != "":
+		return Markdown(tag.Get("omitted"))
+	case tag.Get("required") != "" && v.IsZero():
+		return "required"
+	case (v.Kind() == reflect.Slice || v.Kind() == reflect.String) && v.Len() == 0:
+		return "empty"
 	}
-	return "; default `" + string(text) + "`"
+	text, err := json.Marshal(v.Interface()) // TOML writes these values as JSON does
+	if err != nil {
+		return fmt.Sprint(v.Interface())
+	}
+	return "`" + string(text) + "`"
 }

@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
 
+	"cadastre/internal/textfile"
 	"cadastre/internal/tomlfile"
 	"cadastre/policy"
 	"cadastre/registry"
@@ -24,8 +26,12 @@ func Read(r io.Reader, name string) (*registry.TLD, error) {
 	if err := setDefaults(doc); err != nil {
 		return nil, err
 	}
-	var text bytes.Buffer // read twice
-	if err := tomlfile.Decode(io.TeeReader(io.LimitReader(r, MaxBytes), &text), name, doc.Addr().Interface()); err != nil {
+	given, err := io.ReadAll(textfile.Reader(io.LimitReader(r, MaxBytes)))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	text := dropExtendedLists(string(given))
+	if err := tomlfile.Decode(strings.NewReader(text), name, doc.Addr().Interface()); err != nil {
 		return nil, err
 	}
 	tld, err := parse(doc)
@@ -33,11 +39,27 @@ func Read(r io.Reader, name string) (*registry.TLD, error) {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	keys := map[string]any{}
-	if err := tomlfile.Decode(&text, name, &keys); err != nil {
+	if err := tomlfile.Decode(strings.NewReader(text), name, &keys); err != nil {
 		return nil, err
 	}
 	noteEmpty(keys, &tld.Policy)
 	return tld, nil
+}
+
+// dropExtendedLists blanks the line "key = []" of each list to which [[key]] entries were appended.
+// TOML forbids having both, but the documents of every release show an empty list that way, and
+// appending is how people extend a document. Line numbers stay the same.
+func dropExtendedLists(text string) string {
+	for _, f := range reflect.VisibleFields(Type()) {
+		if !isTables(reflect.Zero(f.Type)) {
+			continue
+		}
+		key := regexp.QuoteMeta(f.Tag.Get("json"))
+		if regexp.MustCompile(`(?m)^[ \t]*\[\[[ \t]*` + key + `[ \t]*\]\]`).MatchString(text) {
+			text = regexp.MustCompile(`(?m)^`+key+` = \[\]`).ReplaceAllString(text, "")
+		}
+	}
+	return text
 }
 
 // noteEmpty tells what a document says to be empty from what it leaves out, where the latter keeps what holds.

@@ -96,7 +96,6 @@ func TestDocumentAsSaved(t *testing.T) {
 		t.Fatal(err)
 	}
 	good = regexp.MustCompile(`(?m)^reserved_labels = .*$`).ReplaceAllString(good, "reserved_labels = ['Regierung', 'bücher', 'regierung', 'Polizei.Example']")
-	good = regexp.MustCompile(`(?m)^price_changes = .*$`).ReplaceAllString(good, "")
 	change := "\n[[price_changes]]\nfrom = %s\ncreate_price = '11,50'\nrenew_price = '12'\ntransfer_price = '12'\nrestore_price = '40'\n"
 	for name, text := range map[string]string{
 		"text":            good + fmt.Sprintf(change, "'2040-07-01T00:00:00Z'"),

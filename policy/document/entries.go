@@ -2,7 +2,6 @@ package document
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"reflect"
@@ -16,7 +15,11 @@ import (
 
 // Entry is one key of a policy document as a form shows it.
 type Entry struct {
-	Key, Comment string
+	Key, Label, Comment string
+	// Default is the value that the setting has unless it is set, where that is a number other than 0.
+	Default string
+	// Off says in words what 0 means, where it does not mean a number.
+	Off string
 	// Value is a list with commas between its items, or has a line for each table.
 	Value  string
 	IsFlag bool
@@ -60,8 +63,8 @@ func eachEntry(doc reflect.Value, prefix string, fn func(Entry, reflect.Value)) 
 		case value.Kind() == reflect.Struct:
 			eachEntry(value, key+".", fn)
 		default:
-			fn(Entry{Key: key, Comment: cmp.Or(f.Tag.Get("comment"), f.Tag.Get("doc")), Value: entryText(value), IsFlag: value.Kind() == reflect.Bool,
-				IsNested: option == "multiline" || isTables(value)}, value)
+			fn(Entry{Key: key, Label: f.Tag.Get("label"), Comment: describe(f.Tag), Default: f.Tag.Get("zero"), Off: f.Tag.Get("off"),
+				Value: entryText(value), IsFlag: value.Kind() == reflect.Bool, IsNested: option == "multiline" || isTables(value)}, value)
 		}
 	}
 }
@@ -105,7 +108,7 @@ func setEntry(v reflect.Value, text string) error {
 	case v.CanUint():
 		n, err := strconv.ParseUint(text, 10, v.Type().Bits())
 		if err != nil {
-			return fmt.Errorf("%q is no whole number, or too large", text)
+			return fmt.Errorf("%q is not a whole number, or is too large", text)
 		}
 		v.SetUint(n)
 	case v.Kind() == reflect.Slice:

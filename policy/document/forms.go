@@ -114,8 +114,8 @@ func parseLayout(text string) (registry.KeyLayout, error) {
 }
 
 type apexServer struct {
-	Name      string   `toml:"name" json:"name"`
-	Addresses []string `toml:"addresses" json:"addresses"`
+	Name      string   `toml:"name" json:"name" required:"yes" doc:"This is the host name of the name server."`
+	Addresses []string `toml:"addresses" json:"addresses" doc:"These are its IPv4 and IPv6 addresses. A name server whose name is under the TLD needs at least one."`
 }
 
 func apexServers(servers []registry.ApexServer) (documents []apexServer) {
@@ -151,10 +151,10 @@ func parseApexServers(key string, given []apexServer) ([]registry.ApexServer, er
 
 // ttlBounds is what registrars may set as TTL of NS, DS, A or AAAA records.
 type ttlBounds struct {
-	Type           string `toml:"type" json:"type"`
-	MinSeconds     uint32 `toml:"min_seconds" json:"min_seconds"`
-	MaxSeconds     uint32 `toml:"max_seconds" json:"max_seconds" comment:"0: they cannot set it"`
-	DefaultSeconds uint32 `toml:"default_seconds" json:"default_seconds" comment:"0 stands for delegation_ttl_seconds"`
+	Type           string `toml:"type" json:"type" required:"yes" range:"NS, DS, A, AAAA" doc:"The entry applies to this record type."`
+	MinSeconds     uint32 `toml:"min_seconds" json:"min_seconds" doc:"Registrars may not set a lower TTL than this."`
+	MaxSeconds     uint32 `toml:"max_seconds" json:"max_seconds" doc:"Registrars may not set a higher TTL than this. With 0, they cannot set the TTL at all."`
+	DefaultSeconds uint32 `toml:"default_seconds" json:"default_seconds" doc:"Records have this TTL if the registrar sets none. With 0, they use delegation_ttl_seconds."`
 }
 
 func ttlBoundsOf(all []registry.TTLBounds) []ttlBounds {

@@ -10,12 +10,12 @@ import (
 
 // launchPhase is a phase of the launch of a TLD as operators write it.
 type launchPhase struct {
-	Type           string         `toml:"type" json:"type" comment:"sunrise, landrush, claims, open or custom"`
-	Name           string         `toml:"name" json:"name" comment:"of a custom phase, or of a part of another one"`
-	StartsAt       timetext.Value `toml:"starts_at" json:"starts_at" comment:"such as 2027-01-01T00:00:00Z; empty: no bound"`
-	EndsAt         timetext.Value `toml:"ends_at" json:"ends_at" comment:"the first instant after the phase; empty: no bound"`
-	Applications   bool           `toml:"applications" json:"applications" comment:"operators decide; otherwise the first to come gets the name"`
-	NoticeRequired bool           `toml:"notice_required" json:"notice_required" comment:"every create brings a claims notice"`
+	Type           string         `toml:"type" json:"type" required:"yes" range:"sunrise, landrush, claims, open, custom" doc:"This is the kind of phase."`
+	Name           string         `toml:"name" json:"name" doc:"This names a custom phase, or a sub-phase of another kind. A custom phase must have a name."`
+	StartsAt       timetext.Value `toml:"starts_at" json:"starts_at" is:"time" doc:"The phase starts at this time, for example 2027-01-01T00:00:00Z. If it is empty, the phase has already started."`
+	EndsAt         timetext.Value `toml:"ends_at" json:"ends_at" is:"time" doc:"The phase ends at this time. If it is empty, the phase does not end."`
+	Applications   bool           `toml:"applications" json:"applications" doc:"If true, registrars submit applications and staff decide who gets each name. If false, the first request gets the name. It must be true for sunrise and false for open."`
+	NoticeRequired bool           `toml:"notice_required" json:"notice_required" doc:"If true, every registration must include an accepted trademark claims notice."`
 }
 
 func launchPhases(phases []registry.LaunchPhase) []launchPhase {

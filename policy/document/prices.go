@@ -10,11 +10,11 @@ import (
 
 // PremiumName is a name with prices of its own as operators write it.
 type PremiumName struct {
-	Label        string `toml:"label" json:"label"`
-	Class        string `toml:"class" json:"class"`
-	CreatePrice  string `toml:"create_price" json:"create_price"`
-	RenewPrice   string `toml:"renew_price" json:"renew_price"`
-	RestorePrice string `toml:"restore_price" json:"restore_price"`
+	Label        string `toml:"label" json:"label" required:"yes" doc:"This is the name without the TLD."`
+	Class        string `toml:"class" json:"class" required:"yes" doc:"Registrars see this name of the price class, and price_changes can refer to it."`
+	CreatePrice  string `toml:"create_price" json:"create_price" is:"amount" required:"yes" doc:"A registrar pays this price for each year of a new registration."`
+	RenewPrice   string `toml:"renew_price" json:"renew_price" is:"amount" required:"yes" doc:"A registrar pays this price for each year of a renewal, and for a transfer."`
+	RestorePrice string `toml:"restore_price" json:"restore_price" is:"amount" required:"yes" doc:"A registrar pays this price for a restore."`
 }
 
 func premiumNames(names []registry.PremiumName) (documents []PremiumName) {
@@ -55,12 +55,12 @@ func parsePremiumNames(key string, documents []PremiumName, tld registry.DomainN
 
 // PriceChange is a change of prices by date as operators write it.
 type PriceChange struct {
-	From          timetext.Value `toml:"from" json:"from" comment:"such as 2027-07-01T00:00:00Z"`
-	Class         string         `toml:"class" json:"class" comment:"the price class of premium names; empty: the usual prices"`
-	CreatePrice   string         `toml:"create_price" json:"create_price"`
-	RenewPrice    string         `toml:"renew_price" json:"renew_price"`
-	TransferPrice string         `toml:"transfer_price,omitempty" json:"transfer_price,omitempty" comment:"not for a class: the transfer of a premium name costs what its renewal does"`
-	RestorePrice  string         `toml:"restore_price" json:"restore_price"`
+	From          timetext.Value `toml:"from" json:"from" is:"time" required:"yes" doc:"The new prices apply from this time on, for example 2027-07-01T00:00:00Z."`
+	Class         string         `toml:"class" json:"class" doc:"The change applies to the premium names of this price class. If it is empty, the change applies to the standard prices."`
+	CreatePrice   string         `toml:"create_price" json:"create_price" is:"amount" required:"yes" doc:"This is the new price for each year of a registration."`
+	RenewPrice    string         `toml:"renew_price" json:"renew_price" is:"amount" required:"yes" doc:"This is the new price for each year of a renewal."`
+	TransferPrice string         `toml:"transfer_price,omitempty" json:"transfer_price,omitempty" is:"amount" omitted:"required without class" doc:"This is the new price of a transfer. Omit it for a price class: the transfer of a premium name costs the same as its renewal."`
+	RestorePrice  string         `toml:"restore_price" json:"restore_price" is:"amount" required:"yes" doc:"This is the new price of a restore."`
 }
 
 // PriceChanges returns the changes as operators write them.

@@ -1,11 +1,13 @@
 package document
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"strconv"
 	"strings"
 
+	"cadastre/internal/settingsdoc"
 	"cadastre/registry"
 )
 
@@ -15,7 +17,7 @@ const nameField = "Name"
 // Type returns the type of a policy document, which TOML and JSON are read and written by: a struct of the settings that
 // registry.TLDPolicy lists, with their keys and comments. Settings whose keys name a table are fields of a struct in it.
 func Type() reflect.Type {
-	name := reflect.StructField{Name: nameField, Type: reflect.TypeFor[string](), Tag: `toml:"name" json:"name"`}
+	name := reflect.StructField{Name: nameField, Type: reflect.TypeFor[string](), Tag: tag("name", `required:"yes" doc:"This is the name of the TLD."`)}
 	return reflect.StructOf(append([]reflect.StructField{name}, settings(reflect.TypeFor[registry.TLDPolicy]())...))
 }
 
@@ -41,7 +43,7 @@ func settings(kept reflect.Type) []reflect.StructField {
 		}
 		shown.Tag = tag(inner, f.Tag)
 		if len(fields) == 0 || fields[len(fields)-1].Name != tableField(table) {
-			fields = append(fields, reflect.StructField{Name: tableField(table), Type: reflect.TypeFor[struct{}](), Tag: tag(table, reflect.StructTag(fmt.Sprintf("comment:%q", f.Tag.Get("table"))))})
+			fields = append(fields, reflect.StructField{Name: tableField(table), Type: reflect.TypeFor[struct{}](), Tag: tag(table, reflect.StructTag(fmt.Sprintf("doc:%q", f.Tag.Get("table"))))})
 		}
 		last := &fields[len(fields)-1]
 		last.Type = reflect.StructOf(append(reflect.VisibleFields(last.Type), shown))
@@ -52,7 +54,41 @@ func settings(kept reflect.Type) []reflect.StructField {
 // tag is that of a document's field, from what the policy says of the setting.
 func tag(key string, of reflect.StructTag) reflect.StructTag {
 	name, _, _ := strings.Cut(key, ",") // what follows is for TOML alone
-	return reflect.StructTag(fmt.Sprintf("toml:%q json:%q comment:%q doc:%q max:%q", key, name, of.Get("comment"), of.Get("doc"), of.Get("max")))
+	// The first of two tags with the same name counts.
+	return reflect.StructTag(fmt.Sprintf("toml:%q json:%q comment:%q %s", key, name, wrap(describe(of), commentColumns), of))
+}
+
+// commentColumns is the width of the comments in a document.
+const commentColumns = 98
+
+// describe returns the description of a setting, followed by its values and its default.
+func describe(setting reflect.StructTag) string {
+	text := setting.Get("doc")
+	if values := settingsdoc.Range(setting); values != "" {
+		text += " Values: " + values + "."
+	}
+	if usual := cmp.Or(setting.Get("default"), setting.Get("zero"), setting.Get("omitted")); usual != "" {
+		text += " Default: " + usual + "."
+	}
+	return text
+}
+
+func wrap(text string, columns int) string {
+	var lines []string
+	for _, word := range strings.Fields(text) {
+		if last := len(lines) - 1; last >= 0 && len(lines[last])+1+len(word) <= columns {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, word)
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+// numberForZero returns the number that a stored 0 stands for, if the setting has one.
+func numberForZero(f reflect.StructField) (uint64, bool) {
+	number, err := strconv.ParseUint(f.Tag.Get("zero"), 10, 32)
+	return number, err == nil
 }
 
 // tableField is the name of the field for a table whose settings are fields of the policy itself.
@@ -91,6 +127,8 @@ func showSettings(doc, kept reflect.Value, forms map[reflect.Type]form) {
 			shown.Set(form.write(value))
 		} else if value.Kind() == reflect.Struct {
 			showSettings(shown, value, forms)
+		} else if number, has := numberForZero(kept.Type().Field(i)); has && value.IsZero() {
+			shown.SetUint(number)
 		} else {
 			shown.Set(value)
 		}
@@ -114,6 +152,10 @@ func readSettings(doc, kept reflect.Value, prefix string, forms map[reflect.Type
 			if err := readSettings(shown, value, key+".", forms); err != nil {
 				return err
 			}
+		} else if number, has := numberForZero(f); has && shown.Uint() == number {
+			// A default stays 0, so that a document that was only shown changes nothing, and is
+			// accepted at feature levels that do not have the setting yet.
+			value.SetZero()
 		} else {
 			value.Set(shown)
 		}
