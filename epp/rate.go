@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"cadastre/epp/eppxml"
 	"cadastre/internal/pause"
 	"cadastre/registry"
@@ -68,7 +70,8 @@ func rateKindOf(body eppxml.Body) rateKind {
 // have one, so that there are at most as many as registrars in the registry.
 type rates struct {
 	mu      sync.Mutex
-	buckets map[rateKey]*bucket // guarded by mu
+	buckets map[rateKey]*rate.Limiter // guarded by mu
+	latest  time.Time                 // guarded by mu
 }
 
 type rateKey struct {
@@ -76,33 +79,34 @@ type rateKey struct {
 	kind      rateKind
 }
 
-// bucket holds what may be spent at once; below zero, commands are waiting for it.
-type bucket struct {
-	tokens float64
-	at     time.Time // when tokens was right
-}
-
-func newRates() *rates { return &rates{buckets: map[rateKey]*bucket{}} }
+func newRates() *rates { return &rates{buckets: map[rateKey]*rate.Limiter{}} }
 
 // take spends a token and returns how long the command must wait for it, or false if that
 // would be longer than maxRateDelay: then nothing is spent.
 func (r *rates) take(now time.Time, key rateKey, perSecond uint32) (time.Duration, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	rate, most := float64(perSecond), float64(perSecond)*burstSeconds
-	b := r.buckets[key]
-	if b == nil {
-		b = &bucket{tokens: most, at: now}
-		r.buckets[key] = b
+	// Sessions read the clock before they get the lock, and a limiter that is set back in time
+	// would credit the same interval twice.
+	if now.Before(r.latest) {
+		now = r.latest
 	}
-	if passed := now.Sub(b.at).Seconds(); passed > 0 {
-		b.tokens, b.at = min(most, b.tokens+passed*rate), now
+	r.latest = now
+	limit, burst := rate.Limit(perSecond), int(perSecond)*burstSeconds
+	bucket := r.buckets[key]
+	if bucket == nil {
+		bucket = rate.NewLimiter(limit, burst)
+		r.buckets[key] = bucket
+	} else if bucket.Limit() != limit { // an operator has changed the registrar's rate
+		bucket.SetLimitAt(now, limit)
+		bucket.SetBurstAt(now, burst)
 	}
-	wait := time.Duration(max(0, 1-b.tokens) / rate * float64(time.Second))
+	reservation := bucket.ReserveN(now, 1)
+	wait := reservation.DelayFrom(now)
 	if wait > maxRateDelay {
+		reservation.CancelAt(now)
 		return 0, false
 	}
-	b.tokens--
 	return wait, true
 }
 
