@@ -62,7 +62,7 @@ func (s *peerService) GatherActivity(ctx context.Context, _ *clusterpb.GatherAct
 func (s *Server) gatherActivityHere(ctx context.Context) (silent []string, err error) {
 	var nodes []registry.Node
 	err = s.store.View(func(tx *store.ReadTx) error {
-		if tx.FeatureLevel() >= registry.Level5 { // until then each node keeps its counts
+		if tx.FeatureLevel() >= registry.LevelReports { // until then each node keeps its counts
 			nodes = tx.Nodes()
 		}
 		return nil

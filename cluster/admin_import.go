@@ -22,7 +22,7 @@ func (s *adminService) checkImports(ctx context.Context, req *clusterpb.ZoneImpo
 	}
 	out := &clusterpb.ZoneImportResponse{}
 	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
-		if tx.FeatureLevel() < registry.Level5 {
+		if tx.FeatureLevel() < registry.LevelObjectImport {
 			return refuse(registry.CodeFeatureLevel, "command", "object_import", "this needs feature level 5: see cadastre cluster raise-level")
 		}
 		if person, found := tx.StaffPerson(operator(ctx).GetId()); found && len(person.TLDs) > 0 {

@@ -34,7 +34,7 @@ func (s *adminService) GetTLD(ctx context.Context, req *clusterpb.GetTLDRequest)
 			return refuse(registry.CodeObjectDoesNotExist, "tld", string(name), "there is no such TLD here")
 		}
 		out = tldMessage(tld)
-		if tx.FeatureLevel() >= registry.Level5 {
+		if tx.FeatureLevel() >= registry.LevelTLDRevision {
 			out.Revision = &tld.Revision
 		}
 		return nil

@@ -95,7 +95,7 @@ func (s *adminService) reportRequest(ctx context.Context, req *clusterpb.ReportR
 		return nil, nil, err
 	}
 	err = s.readNewest(ctx, func(tx *store.ReadTx) error {
-		if r.Kind != report.AccountStatement && tx.FeatureLevel() < registry.Level5 {
+		if r.Kind != report.AccountStatement && tx.FeatureLevel() < registry.LevelReports {
 			return refuse(registry.CodeFeatureLevel, "report", r.Kind.String(), "the nodes keep their counts until feature level 5: run cadastre cluster raise-level")
 		}
 		if req.GetMonth() == "" {

@@ -191,7 +191,7 @@ func (v *visit) catchUp() error {
 	defer cancel()
 	v.isReadOnly = v.server.cfg.Cluster.CatchUp(ctx) != nil
 	return v.view(func(tx *store.ReadTx) error {
-		v.now, v.hasSessions = tx.Now(), tx.FeatureLevel() >= registry.Level5
+		v.now, v.hasSessions = tx.Now(), tx.FeatureLevel() >= registry.LevelConsoleSessions
 		if wall := time.Now().UTC(); tx.ClockMode() == registry.ClockSystem && !v.isReadOnly && wall.After(v.now) {
 			v.now = wall // the state's time moves only with the log
 		}

@@ -106,7 +106,7 @@ func (v *visit) planPolicy(old, next *registry.TLD) (*plan, error) {
 		p.Warnings = append(p.Warnings, "Warning: "+warning+".")
 	}
 	return p, v.view(func(tx *store.ReadTx) error {
-		if tx.FeatureLevel() >= registry.Level5 {
+		if tx.FeatureLevel() >= registry.LevelTLDRevision {
 			put.ExpectedRevision = new(before.Revision)
 		}
 		if old != nil {

@@ -151,7 +151,7 @@ func isWhole(signedAs string) bool { return signedAs != "" && signedAs != "in pa
 // announced says whether the parent may point to an active key. Where the zone was served without signatures, caches have
 // sets without them for a while, and that there is no DNSKEY record (RFC 6781 section 4.3.4.1).
 func (p *planner) announced(k *registry.ZoneKey) bool {
-	if p.Level < registry.Level5 || k.IsAnnounced() {
+	if p.Level < registry.LevelKeyAnnouncement || k.IsAnnounced() {
 		return true
 	}
 	if !p.observed(k, isWhole(p.Shown.SignedAs) && p.inKeySet(k), "all of the zone to be signed") ||
@@ -231,7 +231,7 @@ func (p *planner) published(k *registry.ZoneKey) {
 func (p *planner) mayBeFirst(k *registry.ZoneKey) bool {
 	old := p.replaced(k)
 	switch {
-	case p.Level < registry.Level5 || old == nil || old.State != registry.KeyActive || old.IsAnnounced():
+	case p.Level < registry.LevelKeyAnnouncement || old == nil || old.State != registry.KeyActive || old.IsAnnounced():
 		return true
 	case !old.DSSeenAt.IsZero(): // the parent did not wait, as when the zone came signed from elsewhere: the key is never announced
 		return true
@@ -293,7 +293,7 @@ func (p *planner) takeOver(k *registry.ZoneKey, newAlgorithm bool) {
 // replacesLost says whether the key replaces one in an emergency whose private half is gone: what the zone would have to
 // be signed with while it waits.
 func (p *planner) replacesLost(k *registry.ZoneKey) bool {
-	if !k.Emergency || !k.IsSuccessor() || p.Level < registry.Level5 && k.State != registry.KeyStandby {
+	if !k.Emergency || !k.IsSuccessor() || p.Level < registry.LevelEmergencyRollover && k.State != registry.KeyStandby {
 		return false
 	}
 	old := p.replaced(k)
@@ -335,7 +335,7 @@ func (p *planner) parentFollowed(k *registry.ZoneKey) bool {
 	if !k.Role.IsEntryPoint() || successor == nil {
 		return true
 	}
-	if p.Level >= registry.Level5 && !p.hurries(k) {
+	if p.Level >= registry.LevelSuccessorDSWait && !p.hurries(k) {
 		if successor.DSSeenAt.IsZero() {
 			p.wait(k, time.Time{}, p.toPointTo(fmt.Sprintf("key %d", successor.Tag)))
 			return false

@@ -38,7 +38,7 @@ func BeginRollover(s *Situation, role registry.KeyRole, algorithm uint8, emergen
 			next.Takes = p.find(func(o *registry.ZoneKey) bool {
 				return o.State == registry.KeyStandby && !o.Rolling && o.Role == k.Role && o.Algorithm == next.Algorithm && !p.isLost(o)
 			})
-		case !emergency || s.Level < registry.Level5:
+		case !emergency || s.Level < registry.LevelEmergencyRollover:
 			return nil, refuse(registry.CodeStatusProhibits, "id", coming.ID,
 				fmt.Sprintf("key %d is on its way to replace key %d; wait for it, or give it up: %s", coming.Tag, k.Tag, WayOut(s.TLD, s.Keys, coming)))
 		case !p.isLost(coming) && (coming.Algorithm == next.Algorithm || isSeen(p.gate(coming)) || algorithm == 0 && p.isLost(&k) && p.isOffered(coming.Algorithm)):

@@ -49,7 +49,7 @@ func (c *call) hostUnavailable(tx *store.ReadTx, given string) string {
 	}
 	domain, found := tx.Domain(name.AncestorWithLabels(tld.Name.Labels() + 1))
 	switch {
-	case exists && !(found && domain.Sponsor == c.registrar && len(host.Addresses) == 0 && tx.FeatureLevel() >= registry.Level5):
+	case exists && !(found && domain.Sponsor == c.registrar && len(host.Addresses) == 0 && tx.FeatureLevel() >= registry.LevelHostAdoption):
 		return reasonInUse // but for one that its sponsor can complete
 	case !found:
 		return reasonNoDomain

@@ -15,7 +15,7 @@ func (c *call) registrarPassword(ctx context.Context, password string, a *applic
 		return err
 	}
 	command := &fsmpb.RegistrarPassword{PasswordHash: hash}
-	if a.level >= registry.Level5 {
+	if a.level >= registry.LevelPasswordCompare {
 		command.ShownHash = a.hash
 	}
 	_, err = c.carryOut(ctx, &fsmpb.Command{Body: &fsmpb.Command_RegistrarPassword{RegistrarPassword: command}})

@@ -22,10 +22,10 @@ func OwnName(p *registry.TLDPolicy, name registry.DomainName) registry.DomainNam
 	return ""
 }
 
-// checkOwnName refuses a name that this TLD or another one here depends on, from registry.Level5 on, unless reserved labels are
+// checkOwnName refuses a name that this TLD or another one here depends on, from registry.LevelOwnNames on, unless reserved labels are
 // open to who wants it.
 func checkOwnName(names Names, w *Wish) error {
-	if names.FeatureLevel() < registry.Level5 || w.OpensReserved {
+	if names.FeatureLevel() < registry.LevelOwnNames || w.OpensReserved {
 		return nil
 	}
 	if own := OwnName(&w.TLD.Policy, w.Name); own != "" {

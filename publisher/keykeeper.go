@@ -183,7 +183,7 @@ func (k *Keeper) report(zone *dnssec.Situation, err error) {
 	if err != nil {
 		troubles = append(troubles, err.Error())
 	}
-	if answer := k.parents[zone.TLD.Name]; answer.known && zone.Level < registry.Level5 && zone.Guard.DSGoneAt.IsZero() {
+	if answer := k.parents[zone.TLD.Name]; answer.known && zone.Level < registry.LevelDSMissing && zone.Guard.DSGoneAt.IsZero() {
 		for i := range zone.Keys { // the state cannot note it yet
 			key := &zone.Keys[i]
 			if (key.State == registry.KeyReady || key.State == registry.KeyActive) && isMissed(zone, key, answer.ids) && !slices.Contains(answer.ids, key.ID) {

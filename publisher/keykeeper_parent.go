@@ -99,7 +99,7 @@ func (k *Keeper) askParent(ctx context.Context, zone *dnssec.Situation, plan *dn
 // noteParent has the state note where the parent points to other keys than it says.
 func (k *Keeper) noteParent(ctx context.Context, zone *dnssec.Situation, seen []string) (noted bool, err error) {
 	isGone := !zone.Guard.DSGoneAt.IsZero()
-	if isGone && len(seen) == 0 && zone.Level >= registry.Level5 {
+	if isGone && len(seen) == 0 && zone.Level >= registry.LevelDSMissing {
 		return false, k.proposeForKeys(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneDsMissing{ZoneDsMissing: &fsmpb.ZoneDSMissing{Tld: string(zone.TLD.Name)}}})
 	}
 	if isGone && slices.Contains(seen, "") {
@@ -112,13 +112,13 @@ func (k *Keeper) noteParent(ctx context.Context, zone *dnssec.Situation, seen []
 		}
 		isSeen := slices.Contains(seen, key.ID)
 		switch {
-		case isSeen && (key.DSSeenAt.IsZero() || isGone && zone.Level >= registry.Level5):
+		case isSeen && (key.DSSeenAt.IsZero() || isGone && zone.Level >= registry.LevelDSMissing):
 			if keepsAlgorithm(zone.Keys, key.ID, seen) {
 				continue
 			}
 			err = k.proposeForKeys(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: &fsmpb.ZoneKeyDSSeen{Tld: string(zone.TLD.Name), Id: key.ID}}})
 			k.Logger.Info("the parent points to a key of a zone", "tld", zone.TLD.Name, "key", key.ID, "tag", key.Tag, "error", err)
-		case !isSeen && !isGone && isMissed(zone, key, seen) && zone.Level >= registry.Level5:
+		case !isSeen && !isGone && isMissed(zone, key, seen) && zone.Level >= registry.LevelDSMissing:
 			err = k.proposeForKeys(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneDsMissing{ZoneDsMissing: &fsmpb.ZoneDSMissing{Tld: string(zone.TLD.Name), Id: key.ID}}})
 		default:
 			continue

@@ -30,7 +30,7 @@ func (r *Keyring) Keys(tx *store.ReadTx, tld *registry.TLD) (*dnssec.KeySet, err
 		return nil, nil
 	}
 	keys := tx.ZoneKeys(tld.Name)
-	if tx.FeatureLevel() < registry.Level5 { // which does not note when the parent may point to a key
+	if tx.FeatureLevel() < registry.LevelKeyAnnouncement { // which does not note when the parent may point to a key
 		for i := range keys {
 			keys[i].AnnouncedAt = keys[i].StateAt
 		}

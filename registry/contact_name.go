@@ -24,7 +24,7 @@ type SearchName struct {
 	Consent Consent
 }
 
-// SearchNames returns the names by which searches find the contact from Level5 on, each once: first the one that is shown, if it
+// SearchNames returns the names by which searches find the contact from LevelContactNames on, each once: first the one that is shown, if it
 // has one, then those of its other forms, which only those find who see all of it.
 func (c *Contact) SearchNames() []SearchName {
 	shown, consent := c.ShownName()
@@ -45,15 +45,6 @@ func (c *Contact) SearchNames() []SearchName {
 		add(c.Postal[i].Name, ConsentRefused)
 	}
 	return names
-}
-
-// SearchNamesBelow5 is SearchNames as it was below Level5.
-func (c *Contact) SearchNamesBelow5() []SearchName {
-	name, consent := c.ShownName()
-	if name = FoldNameBelow5(name); name == "" {
-		return nil
-	}
-	return []SearchName{{name, consent}}
 }
 
 // ShownName returns the name by which RDAP and WHOIS know the contact, that of the international form
@@ -150,21 +141,4 @@ func foldVariant(r rune) rune {
 		isThis, isVariant = isVariant && other == r, !isVariant
 	}
 	return r
-}
-
-// lastFoldedRune ends the Latin, Greek and Cyrillic blocks, whose letters searches took without their case below Level5.
-const lastFoldedRune = 0x52F
-
-// FoldNameBelow5 returns a name as searches compared it below Level5: in lower case, without control characters.
-func FoldNameBelow5(name string) string {
-	return strings.Map(func(r rune) rune {
-		switch {
-		case r < ' ':
-			return -1
-		case r <= lastFoldedRune:
-			return unicode15.ToLower(r)
-		default:
-			return r
-		}
-	}, name)
 }

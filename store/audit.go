@@ -10,7 +10,7 @@ import (
 )
 
 // tableChanges has, for each entry of the log, which objects it changed that were there before, and what else operators did: with
-// tableVersions it tells by time who changed what. Entries from before registry.Level5 have a row for each change, made later.
+// tableVersions it tells by time who changed what. Entries from before registry.LevelAuditIndex have a row for each change, made later.
 const tableChanges table = 0xAB
 
 // auditStep is how many older versions one tick finds by time.
@@ -92,10 +92,10 @@ func (p *packed) putChange(roid registry.ROID, inEntry uint32) {
 	p.stagedChanges = append(p.stagedChanges, Change{ROID: roid, InEntry: inEntry})
 }
 
-// writeChanges writes what the entry changed, from registry.Level5 on.
+// writeChanges writes what the entry changed, from registry.LevelAuditIndex on.
 func (tx *Tx) writeChanges() {
 	p := &tx.cache.packed
-	if len(p.changes) == 0 || tx.FeatureLevel() < registry.Level5 {
+	if len(p.changes) == 0 || tx.FeatureLevel() < registry.LevelAuditIndex {
 		return
 	}
 	tx.insert(tableChanges.key().uint(tx.at.Index), writeRow(&entryChanges{at: tx.Now(), changes: p.changes}, entryChangesFields))

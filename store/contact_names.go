@@ -2,7 +2,7 @@ package store
 
 import "cadastre/registry"
 
-// From registry.Level5 on searches find contacts by all their names, folded otherwise than before. The rows of contacts that
+// From registry.LevelContactNames on searches find contacts by all their names, folded otherwise than before. The rows of contacts that
 // were there are written anew by ticks: until then those after the cursor of the task have the old ones.
 
 // contactNamesStep bounds the contacts whose rows one tick writes anew. With five ticks a second a million take seven minutes.
@@ -35,7 +35,7 @@ func (tx *Tx) CarryOnContactNames() {
 // ContactNameFolds returns how names are folded in the rows by which searches find contacts: in two ways while the rows are
 // written anew.
 func (tx *ReadTx) ContactNameFolds() []func(string) string {
-	if tx.FeatureLevel() < registry.Level5 {
+	if tx.FeatureLevel() < registry.LevelContactNames {
 		return []func(string) string{registry.FoldNameBelow5}
 	}
 	if _, underway := tx.Task(TaskContactNames, ""); underway {
@@ -46,7 +46,7 @@ func (tx *ReadTx) ContactNameFolds() []func(string) string {
 
 // SearchNamesOf returns the names by which searches find the contact now.
 func (tx *ReadTx) SearchNamesOf(c *registry.Contact) []registry.SearchName {
-	if tx.FeatureLevel() < registry.Level5 {
+	if tx.FeatureLevel() < registry.LevelContactNames {
 		return c.SearchNamesBelow5()
 	}
 	if cursor, underway := tx.Task(TaskContactNames, ""); underway && c.ID.Key() > cursor {

@@ -2,7 +2,7 @@ package store
 
 import "cadastre/registry"
 
-// Counts of names, from registry.Level5 on.
+// Counts of names, from registry.LevelNameCounts on.
 const (
 	tableNameCount  table = 0x56 // TLD, registrar → how many names it has there and has applied for
 	tableAppliedFor table = 0x83 // TLD, what variants have in common → applications that are not decided
@@ -37,12 +37,12 @@ func (tx *ReadTx) counted(k key) uint64 {
 // HasNameCounts says whether the counts are complete, which they are some time after the level was raised.
 func (tx *ReadTx) HasNameCounts() bool {
 	_, underway := tx.Task(TaskNameCounts, "")
-	return tx.FeatureLevel() >= registry.Level5 && !underway
+	return tx.FeatureLevel() >= registry.LevelNameCounts && !underway
 }
 
 // isCounted says whether the row is part of the counts: the walk after the raise of the level has come past it, or there is none.
 func (tx *Tx) isCounted(row key) bool {
-	if tx.FeatureLevel() < registry.Level5 {
+	if tx.FeatureLevel() < registry.LevelNameCounts {
 		return false
 	}
 	cursor, underway := tx.Task(TaskNameCounts, "")

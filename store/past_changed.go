@@ -33,7 +33,7 @@ func (p *Past) findChanged() {
 	}
 	// Only an entry from before the instant shows that changes were noted all the time since.
 	p.tx.scanBack(tableChanges.key(), nil, func(_, value []byte) bool {
-		if len(value) == 0 { // from before registry.Level5
+		if len(value) == 0 { // from before registry.LevelAuditIndex
 			return false
 		}
 		var entry entryChanges

@@ -11,9 +11,9 @@ import (
 // tableReservedWas: TLD, label, midnight before a change → whether the label was on the list of reserved ones at that midnight.
 const tableReservedWas table = 0xc3
 
-// noteReserved keeps what held for a label when the day began, before it becomes reserved or not, from registry.Level5 on.
+// noteReserved keeps what held for a label when the day began, before it becomes reserved or not, from registry.LevelReservedHistory on.
 func (tx *Tx) noteReserved(tld registry.DomainName, label string, becomes bool) {
-	if tx.FeatureLevel() < registry.Level5 || tx.IsReserved(tld, label) == becomes {
+	if tx.FeatureLevel() < registry.LevelReservedHistory || tx.IsReserved(tld, label) == becomes {
 		return
 	}
 	k := tableReservedWas.key().str(string(tld)).str(label).uint(uint64(tx.Now().Truncate(24 * time.Hour).UnixMilli()))

@@ -6,7 +6,7 @@ import (
 	"cadastre/registry"
 )
 
-// tableSponsored has the domains of each registrar in the order of their creation, from registry.Level5 on. A new row comes at the
+// tableSponsored has the domains of each registrar in the order of their creation, from registry.LevelSponsorIndex on. A new row comes at the
 // end of its registrar's, which costs a create far less than one in the order of names. Domains whose ROIDs were made elsewhere have
 // no place in the log and come first.
 const tableSponsored table = 0xD0 // registrar, place in the log, name
@@ -30,7 +30,7 @@ func sponsoredKey(d *registry.Domain) key {
 
 // moveSponsored keeps the row of a domain with its sponsor; old or d is nil where there is none.
 func (tx *Tx) moveSponsored(old, d *registry.Domain) {
-	if old != nil && d != nil && old.Sponsor == d.Sponsor && old.ROID == d.ROID || tx.FeatureLevel() < registry.Level5 {
+	if old != nil && d != nil && old.Sponsor == d.Sponsor && old.ROID == d.ROID || tx.FeatureLevel() < registry.LevelSponsorIndex {
 		return
 	}
 	if old == nil {
@@ -74,7 +74,7 @@ func (tx *Tx) CarryOnSponsored() {
 // HasNamesByRegistrar says whether EachNameOf knows all domains, which it does some time after the level was raised.
 func (tx *ReadTx) HasNamesByRegistrar() bool {
 	_, underway := tx.Task(TaskSponsored, "")
-	return tx.FeatureLevel() >= registry.Level5 && !underway
+	return tx.FeatureLevel() >= registry.LevelSponsorIndex && !underway
 }
 
 // EachNameOf calls fn for the domains of a registrar in the order of their creation, until it returns false. It begins after a

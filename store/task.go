@@ -16,14 +16,14 @@ const (
 	TaskRepublish      TaskKind = 2  // has all of a TLD's zone computed anew
 	TaskHostReturn     TaskKind = 3  // gives a host under a sacrificial domain its former name
 	TaskNameCounts     TaskKind = 5  // counts the names that were there before
-	TaskSponsored      TaskKind = 34 // has the domains from before registry.Level5 found by their registrar
+	TaskSponsored      TaskKind = 34 // has the domains from before registry.LevelSponsorIndex found by their registrar
 	TaskHostsFollow    TaskKind = 10 // gives the hosts below a domain to its sponsor
 	TaskHostsAdopt     TaskKind = 11 // looks for hosts that lie in a TLD by now
 	TaskHostsWait      TaskKind = 12 // notes that there are hosts below a name that is not registered
 	TaskHostsRenamed   TaskKind = 13 // notes how many domains renames of hosts have rewritten just now
 	TaskHostsPublish   TaskKind = 70 // has the addresses of all hosts computed anew
 	TaskContactNames   TaskKind = 80 // writes the names by which searches find contacts anew
-	TaskAudit          TaskKind = 90 // has versions from before registry.Level5 found by time
+	TaskAudit          TaskKind = 90 // has versions from before registry.LevelAuditIndex found by time
 	TaskContactsCopy   TaskKind = 91 // gives the names of a TLD contacts of their own registrar
 	TaskContactLeft    TaskKind = 92 // does so for the names of a contact that went to another registrar
 	TaskExpiryNotices  TaskKind = 93 // a NoticeLook

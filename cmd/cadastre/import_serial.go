@@ -11,7 +11,7 @@ import (
 )
 
 // raiseSerial has the serials of the zone go on beyond that of the file, which its secondaries may hold: they would not copy an older
-// one. A cluster below registry.Level5 cannot; then it returns what to do later.
+// one. A cluster below registry.LevelSerialRaise cannot; then it returns what to do later.
 func raiseSerial(ctx context.Context, client *admin, c *zone.Contents, reason string) (advice string, err error) {
 	if c.Serial == 0 {
 		return "", nil
