@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"cadastre/internal/await"
 )
 
 // TestMain also lets the test binary be a node of its own, which a test can kill.
@@ -57,19 +59,10 @@ func testLog(t *testing.T) *slog.Logger {
 	return slog.New(slog.DiscardHandler)
 }
 
-// eventually polls until the condition holds.
-func eventually(t *testing.T, what string, condition func() bool) {
+// eventually waits for the condition with this package's timeout.
+func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	ticker := time.NewTicker(5 * time.Millisecond)
-	defer ticker.Stop()
-	deadline := time.After(testWait)
-	for !condition() {
-		select {
-		case <-deadline:
-			t.Fatalf("still not true after %s: %s", testWait, what)
-		case <-ticker.C:
-		}
-	}
+	await.True(t, testWait, what, condition)
 }
 
 // background runs fn until the test ends and checks that it ends without an error.

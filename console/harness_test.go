@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"cadastre/cluster/identity"
+	"cadastre/internal/await"
 	"cadastre/internal/devcluster"
 )
 
@@ -67,14 +68,10 @@ func must(t testing.TB, err error) {
 	}
 }
 
-func eventually(t testing.TB, what string, holds func() bool) {
+// eventually waits for the condition with this package's timeout.
+func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(patience)
-	for tick := time.Tick(50 * time.Millisecond); !holds(); <-tick {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited in vain until %s", what)
-		}
-	}
+	await.True(t, patience, what, condition)
 }
 
 // site is a dev cluster of real processes whose clock stands at 16 March 2027, with the TLDs example and test.

@@ -16,6 +16,8 @@ import (
 
 	"github.com/miekg/dns"
 	"go.uber.org/goleak"
+
+	"cadastre/internal/await"
 )
 
 // testDeadline bounds every wait of these tests.
@@ -177,19 +179,10 @@ func run(t testing.TB, s *Server) {
 	})
 }
 
-// eventually polls a condition.
-func eventually(t testing.TB, what string, cond func() bool) {
+// eventually waits for the condition with this package's timeout.
+func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	tick := time.NewTicker(2 * time.Millisecond)
-	defer tick.Stop()
-	deadline := time.After(testDeadline)
-	for !cond() {
-		select {
-		case <-tick.C:
-		case <-deadline:
-			t.Fatalf("not in time: %s", what)
-		}
-	}
+	await.True(t, testDeadline, what, condition)
 }
 
 func exchange(t testing.TB, s *Server, network string, q *dns.Msg) *dns.Msg {

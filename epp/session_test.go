@@ -14,6 +14,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/await"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -328,17 +329,8 @@ func TestSessionsAreLimited(t *testing.T) {
 	h.login(t, registrarA, passwordA)
 }
 
-// eventually waits until the condition holds.
-func eventually(t *testing.T, what string, holds func() bool) {
+// eventually waits for the condition with this package's timeout.
+func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	ticker := time.NewTicker(5 * time.Millisecond)
-	defer ticker.Stop()
-	deadline := time.After(testPatience)
-	for !holds() {
-		select {
-		case <-ticker.C:
-		case <-deadline:
-			t.Fatalf("in vain waited until %s", what)
-		}
-	}
+	await.True(t, testPatience, what, condition)
 }

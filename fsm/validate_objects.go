@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/idn/unicode15"
 	"cadastre/registry"
 )
 
@@ -61,22 +62,13 @@ func (k *checker) address(kind string, street, texts []string, city, country str
 	k.require(city != "", "city", "", "an address has a city")
 	for _, s := range append(append([]string{}, street...), texts...) {
 		k.text("postalInfo", s)
-		k.require(kind != "int" || isASCII(s), "postalInfo", s, "the int form of an address is 7-bit ASCII (RFC 5733 section 2.4)")
+		k.require(kind != "int" || unicode15.IsASCII(s), "postalInfo", s, "the int form of an address is 7-bit ASCII (RFC 5733 section 2.4)")
 	}
 	upper := len(country) == 2 && isUpper(country[0]) && isUpper(country[1])
 	k.require(country == "" || upper, "cc", country, "a country code is two upper-case letters (ISO 3166-1)")
 }
 
 func isUpper(c byte) bool { return c >= 'A' && c <= 'Z' }
-
-func isASCII(s string) bool {
-	for i := range len(s) {
-		if s[i] >= 0x80 {
-			return false
-		}
-	}
-	return true
-}
 
 // phone checks an E.164 number in the form of RFC 5733 section 2.5: +CC.NNN.
 func (k *checker) phone(field string, p *fsmpb.Phone) {

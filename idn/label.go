@@ -126,7 +126,7 @@ func Display(name string) string {
 func ASCII(name string) (string, error) {
 	labels := strings.Split(name, ".")
 	for i, label := range labels {
-		if isASCII(label) {
+		if unicode15.IsASCII(label) {
 			continue
 		}
 		a, err := ALabel(unicode15.NFC(unicode15.Lower(label)))
@@ -136,13 +136,4 @@ func ASCII(name string) (string, error) {
 		labels[i] = a
 	}
 	return strings.Join(labels, "."), nil
-}
-
-func isASCII(s string) bool {
-	for i := range len(s) {
-		if s[i] >= utf8.RuneSelf {
-			return false
-		}
-	}
-	return true
 }

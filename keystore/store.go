@@ -16,6 +16,7 @@ import (
 	"sync"
 
 	"cadastre/dnssec"
+	"cadastre/internal/durable"
 	"cadastre/registry"
 )
 
@@ -78,7 +79,7 @@ func (s *Store) Put(k *registry.ZoneKey, private []byte) error {
 	if err := os.MkdirAll(filepath.Dir(s.path(k)), 0o700); err != nil {
 		return fmt.Errorf("make the folder of keys: %w", err)
 	}
-	if err := writeFile(s.path(k), seal(s.aead, private, bound(k))); err != nil {
+	if err := durable.WriteFile(s.path(k), seal(s.aead, private, bound(k)), 0o600); err != nil {
 		return fmt.Errorf("keep key %s of %s: %w", k.ID, k.TLD, err)
 	}
 	s.mu.Lock()
@@ -173,25 +174,4 @@ func parsePrivate(k *registry.ZoneKey, private []byte) (crypto.Signer, error) {
 		return nil, fmt.Errorf("the private half of key %s of %s is not that of its public half", k.ID, k.TLD)
 	}
 	return signer, nil
-}
-
-// writeFile writes a file as a whole: a crash leaves the old one or the new one.
-func writeFile(path string, content []byte) error {
-	f, err := os.CreateTemp(filepath.Dir(path), ".new-*") // mode 0600
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(content)
-	err = errors.Join(err, f.Sync(), f.Close())
-	if err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	folder, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		return err
-	}
-	return errors.Join(folder.Sync(), folder.Close())
 }

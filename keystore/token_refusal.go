@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"cadastre/internal/argon2id"
+	"cadastre/internal/durable"
 )
 
 // refusedPIN remembers the PIN that a token refused last. Tokens lock for all their users after a few wrong PINs, so none
@@ -57,7 +58,7 @@ func (r *refusedPIN) keep(pin string) error {
 	}
 	err := os.MkdirAll(filepath.Dir(r.path), 0o700)
 	if err == nil {
-		err = writeFile(r.path, []byte(r.hash))
+		err = durable.WriteFile(r.path, []byte(r.hash), 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("keep which PIN the token refused: %w", err)

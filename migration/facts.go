@@ -12,6 +12,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/idn"
+	"cadastre/idn/unicode15"
 	"cadastre/registry"
 )
 
@@ -133,15 +134,13 @@ func items(value string) []string {
 // canonicalName leaves what is no name to the check of the object's shape.
 func canonicalName(name string) string {
 	name = strings.TrimSuffix(strings.ToLower(name), ".")
-	if !isASCII(name) {
+	if !unicode15.IsASCII(name) {
 		if ascii, err := idn.ASCII(name); err == nil {
 			return ascii
 		}
 	}
 	return name
 }
-
-func isASCII(s string) bool { return !strings.ContainsFunc(s, func(c rune) bool { return c > '~' }) }
 
 func (r *record) setCommon(fact, value string) bool {
 	switch fact {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/idn/unicode15"
 	"cadastre/policy"
 	"cadastre/registry"
 )
@@ -45,7 +46,7 @@ func (m *takeover) prepareContact(r *record) {
 	c := r.GetContact()
 	if len(c.GetPostal()) == 1 { // the international form is ASCII (RFC 5733 section 2.4)
 		p := c.GetPostal()[0]
-		if !isASCII(p.GetName() + p.GetOrganization() + strings.Join(p.GetStreet(), "") + p.GetCity() + p.GetStateProvince() + p.GetPostalCode()) {
+		if !unicode15.IsASCII(p.GetName() + p.GetOrganization() + strings.Join(p.GetStreet(), "") + p.GetCity() + p.GetStateProvince() + p.GetPostalCode()) {
 			p.Type = "loc"
 		}
 	}

@@ -69,14 +69,10 @@ func (j *RebuildJournal) Write(cfg *Config) error {
 	if err != nil {
 		return err
 	}
-	next := cfg.rebuildFile() + ".next"
-	if err := writeNote(next, string(content)); err != nil {
+	if err := durable.WriteFile(cfg.rebuildFile(), content, 0o600); err != nil {
 		return fmt.Errorf("note how far the rebuild is: %w", err)
 	}
-	if err := os.Rename(next, cfg.rebuildFile()); err != nil {
-		return fmt.Errorf("note how far the rebuild is: %w", err)
-	}
-	return durable.SyncFolder(cfg.DataDir)
+	return nil
 }
 
 // refuseRebuilding returns an error if the data folder is in the midst of a rebuild. One

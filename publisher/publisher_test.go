@@ -16,6 +16,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/await"
 	"cadastre/publisher"
 	"cadastre/registry"
 	"cadastre/store"
@@ -133,19 +134,10 @@ func (n *node) published(t *testing.T, owner registry.DomainName) (text string, 
 	return text, serial, clean
 }
 
-// eventually waits until the condition holds.
-func eventually(t *testing.T, what string, condition func() bool) {
+// eventually waits for the condition with this package's timeout.
+func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	deadline := time.After(10 * time.Second)
-	ticker := time.NewTicker(5 * time.Millisecond)
-	defer ticker.Stop()
-	for !condition() {
-		select {
-		case <-deadline:
-			t.Fatalf("not within ten seconds: %s", what)
-		case <-ticker.C:
-		}
-	}
+	await.True(t, 10*time.Second, what, condition)
 }
 
 func run(t *testing.T, fn func(ctx context.Context) error) {

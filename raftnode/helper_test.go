@@ -24,6 +24,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/await"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -37,20 +38,10 @@ var testTimeouts = Timeouts{Heartbeat: 600 * time.Millisecond, Election: 600 * t
 // patience is how long tests wait for something that must happen.
 const patience = 40 * time.Second
 
-// eventually waits until the condition returns no error.
-func eventually(t *testing.T, what string, condition func() error) {
+// eventually waits for the condition with this package's timeout.
+func eventually(t testing.TB, what string, condition func() error) {
 	t.Helper()
-	deadline := time.Now().Add(patience)
-	for {
-		err := condition()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s did not happen within %s: %v", what, patience, err)
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
+	await.NoError(t, patience, what, condition)
 }
 
 func testContext(t *testing.T) context.Context {

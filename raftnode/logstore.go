@@ -12,6 +12,7 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
 
+	"cadastre/internal/durable"
 	"cadastre/raftnode/segments"
 	"cadastre/store"
 )
@@ -113,7 +114,7 @@ func (l *logStore) openEntries(readOnly bool) error {
 		return err
 	}
 	if !exists {
-		if err := errors.Join(os.Mkdir(dir, 0o700), segments.SyncFolder(filepath.Dir(dir))); err != nil {
+		if err := errors.Join(os.Mkdir(dir, 0o700), durable.SyncFolder(filepath.Dir(dir))); err != nil {
 			return fmt.Errorf("begin the log: %w", err)
 		}
 	}

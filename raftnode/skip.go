@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"cadastre/fsm"
-	"cadastre/raftnode/segments"
+	"cadastre/internal/durable"
 )
 
 const (
@@ -43,16 +43,7 @@ func AddSkip(dir string, skip Skip) error {
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(dir, skipsFile)
-	f, err := os.OpenFile(path+".new", os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(append(data, '\n'))
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		err = os.Rename(path+".new", path)
-	}
-	return errors.Join(err, segments.SyncFolder(dir))
+	return durable.WriteFile(filepath.Join(dir, skipsFile), append(data, '\n'), 0o600)
 }
 
 func readSkips(dir string) (skips []Skip, err error) {

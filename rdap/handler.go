@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"cadastre/disclose"
+	"cadastre/idn/unicode15"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -157,7 +158,7 @@ func (s *Server) answerQuery(rw http.ResponseWriter, r *http.Request, q *query, 
 func (s *Server) request(r *http.Request, path []string) *request {
 	base := s.baseOf(r)
 	asked := s.pathOf(r)
-	if len(path) == 2 && isASCII(asked) && !strings.Contains(asked, "%") {
+	if len(path) == 2 && unicode15.IsASCII(asked) && !strings.Contains(asked, "%") {
 		asked = path[0] + "/" + lowerName(path[0], path[1])
 	}
 	if r.URL.RawQuery != "" && len(path) < 2 || strings.Contains(r.URL.Path, "reverse_search") {

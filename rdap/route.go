@@ -241,12 +241,3 @@ func isText(s string) bool {
 	}
 	return true
 }
-
-func isASCII(s string) bool {
-	for i := range len(s) {
-		if s[i] >= utf8.RuneSelf {
-			return false
-		}
-	}
-	return true
-}

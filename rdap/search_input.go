@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"cadastre/idn"
+	"cadastre/idn/unicode15"
 )
 
 // pattern is a search pattern: a name, or the beginning of a label and the labels after it
@@ -57,7 +58,7 @@ func parsePattern(text string, isName bool) (pattern, error) {
 		name, err := domainName(text)
 		return pattern{prefix: string(name)}, err
 	}
-	if !isASCII(head) {
+	if !unicode15.IsASCII(head) {
 		return notSupported("the label with the asterisk must be in ASCII: part of an internationalised label has no ASCII form")
 	}
 	ascii, err := idn.ASCII(strings.TrimSuffix(tail, "."))

@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"cadastre/internal/durable"
 )
 
 // Restore replaces the state by the checkpoint in dir, which must lie on the same file
@@ -21,7 +23,7 @@ func (s *Store) Restore(dir string) error {
 	if err := os.Rename(dir, filepath.Join(s.baseDir, stateNewDirName)); err != nil {
 		return fmt.Errorf("stage the restored state: %w", err)
 	}
-	if err := syncDir(s.baseDir); err != nil {
+	if err := durable.SyncFolder(s.baseDir); err != nil {
 		return err
 	}
 	if s.db != nil {
@@ -58,7 +60,7 @@ func finishSwap(baseDir string) error {
 		if err := os.Rename(stateNew, state); err != nil {
 			return err
 		}
-		if err := syncDir(baseDir); err != nil {
+		if err := durable.SyncFolder(baseDir); err != nil {
 			return err
 		}
 	}
@@ -71,13 +73,4 @@ func exists(path string) (bool, error) {
 		return false, nil
 	}
 	return err == nil, err
-}
-
-func syncDir(dir string) error {
-	f, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	err = f.Sync()
-	return errors.Join(err, f.Close())
 }

@@ -27,7 +27,7 @@ func ToLower(r rune) rune {
 
 // Lower returns the text with all code points in lower case.
 func Lower(s string) string {
-	if isASCII(s) {
+	if IsASCII(s) {
 		return strings.ToLower(s)
 	}
 	return strings.Map(ToLower, s)
@@ -35,7 +35,7 @@ func Lower(s string) string {
 
 // Upper returns the text with the letters of ASCII in upper case.
 func Upper(s string) string {
-	if isASCII(s) {
+	if IsASCII(s) {
 		return strings.ToUpper(s)
 	}
 	return strings.Map(func(r rune) rune {
@@ -59,7 +59,8 @@ func IsSpace(r rune) bool {
 	}
 }
 
-func isASCII(s string) bool {
+// IsASCII reports whether s has only 7-bit characters.
+func IsASCII(s string) bool {
 	for i := range len(s) {
 		if s[i] >= utf8.RuneSelf {
 			return false

@@ -24,6 +24,11 @@ func WriteFiles(dir string, files []File) error {
 	return SyncFolder(dir)
 }
 
+// WriteFile replaces one file atomically and makes it durable.
+func WriteFile(path string, content []byte, mode os.FileMode) error {
+	return WriteFiles(filepath.Dir(path), []File{{Name: filepath.Base(path), Content: content, Mode: mode}})
+}
+
 func replaceFile(dir string, f File) error {
 	tmp, err := os.CreateTemp(dir, "."+f.Name+".*") // made with mode 0600
 	if err != nil {

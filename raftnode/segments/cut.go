@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"cadastre/internal/durable"
 )
 
 // firstNote is the name of the file that says which entries at the beginning of the oldest
@@ -26,7 +28,7 @@ func (l *Log) DeleteRange(first, last uint64) error {
 	for _, s := range gone {
 		errs = append(errs, s.file.Close())
 	}
-	return errors.Join(append(errs, SyncFolder(l.dir))...)
+	return errors.Join(append(errs, durable.SyncFolder(l.dir))...)
 }
 
 // cut does what DeleteRange says. The segments that it returns have no names any more and are
@@ -64,7 +66,7 @@ func (l *Log) removeFrom(segments []*segment, place int) error {
 			return err
 		}
 	}
-	return SyncFolder(l.dir)
+	return durable.SyncFolder(l.dir)
 }
 
 // cutSuffix removes the entries from the index on, which is not the first. It runs under writing.

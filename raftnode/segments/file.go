@@ -1,7 +1,6 @@
 package segments
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -28,16 +27,4 @@ func WriteAgain(file *os.File, content []byte) error {
 		return err
 	}
 	return file.Sync()
-}
-
-// SyncFolder makes durable which files a folder has.
-func SyncFolder(dir string) error {
-	f, err := os.Open(dir)
-	if err != nil {
-		return fmt.Errorf("sync folder: %w", err)
-	}
-	if err := errors.Join(f.Sync(), f.Close()); err != nil {
-		return fmt.Errorf("sync folder %s: %w", dir, err)
-	}
-	return nil
 }
