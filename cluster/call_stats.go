@@ -7,9 +7,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc/codes"
 
-	"cadastre/internal/histogram"
+	"cadastre/internal/buckets"
 )
 
 // maxGRPCCode is the highest code that gRPC defines; what is above counts as Unknown.
@@ -22,12 +23,23 @@ type CallStats struct {
 	// Codes counts the answers by gRPC code; those without answers are left out.
 	Codes map[codes.Code]uint64
 	// Seconds are the times from the call to its end.
-	Seconds histogram.Snapshot
+	Seconds prometheus.Histogram
+}
+
+// NewCallSeconds returns an empty histogram for the durations of one method's calls.
+func NewCallSeconds(service, method string) prometheus.Histogram {
+	return prometheus.NewHistogram(prometheus.HistogramOpts{
+		Name:        "cadastre_grpc_request_seconds",
+		Help:        "Time from a call to its end; streams last as long as they are read.",
+		ConstLabels: prometheus.Labels{"service": service, "method": method},
+		Buckets:     buckets.Seconds(),
+	})
 }
 
 // methodStats counts the calls of one method.
 type methodStats struct {
-	seconds *histogram.Histogram
+	service, name string
+	seconds       prometheus.Histogram
 
 	mu    sync.Mutex
 	codes [maxGRPCCode + 1]uint64
@@ -40,7 +52,9 @@ type callStats struct{ methods map[string]*methodStats }
 func newCallStats(methods map[string]access) *callStats {
 	s := &callStats{methods: make(map[string]*methodStats, len(methods))}
 	for method := range methods {
-		s.methods[method] = &methodStats{seconds: histogram.NewSeconds()}
+		service, name, _ := strings.Cut(strings.TrimPrefix(method, "/"), "/") // as the generated code has it
+		service = service[strings.LastIndexByte(service, '.')+1:]
+		s.methods[method] = &methodStats{service: service, name: name, seconds: NewCallSeconds(service, name)}
 	}
 	return s
 }
@@ -53,7 +67,7 @@ func (s *callStats) note(method string, code codes.Code, began time.Time) {
 	if code > maxGRPCCode {
 		code = codes.Unknown
 	}
-	m.seconds.Since(began)
+	m.seconds.Observe(time.Since(began).Seconds())
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.codes[code]++
@@ -64,10 +78,8 @@ func (s *Server) Panics() uint64 { return s.panics.Count() }
 
 // Calls returns what was called so far, by service and method.
 func (s *Server) Calls() (list []CallStats) {
-	for method, m := range s.calls.methods {
-		service, name, _ := strings.Cut(strings.TrimPrefix(method, "/"), "/") // as the generated code has it
-		out := CallStats{Service: service[strings.LastIndexByte(service, '.')+1:], Method: name,
-			Codes: map[codes.Code]uint64{}, Seconds: m.seconds.Snapshot()}
+	for _, m := range s.calls.methods {
+		out := CallStats{Service: m.service, Method: m.name, Codes: map[codes.Code]uint64{}, Seconds: m.seconds}
 		m.mu.Lock()
 		for code, answers := range m.codes {
 			if answers > 0 {

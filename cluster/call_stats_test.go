@@ -7,6 +7,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
+	"cadastre/health"
 )
 
 func TestCallsAreCountedByMethodAndCode(t *testing.T) {
@@ -32,7 +33,7 @@ func TestCallsAreCountedByMethodAndCode(t *testing.T) {
 		t.Fatalf("%+v", calls)
 	}
 	got := calls[0]
-	if got.Service != "Admin" || got.Method != "StateHash" || got.Codes[codes.OK] != 3 || got.Codes[codes.PermissionDenied] != 3 || got.Seconds.Count != 6 {
+	if got.Service != "Admin" || got.Method != "StateHash" || got.Codes[codes.OK] != 3 || got.Codes[codes.PermissionDenied] != 3 || health.ReadHistogram(got.Seconds).GetSampleCount() != 6 {
 		t.Errorf("%+v", got)
 	}
 }

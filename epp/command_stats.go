@@ -4,8 +4,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"cadastre/epp/eppxml"
-	"cadastre/internal/histogram"
+	"cadastre/internal/buckets"
 )
 
 // maxCountedVerbs is above the number of EPP's verbs; whatever else a frame may claim to be
@@ -21,7 +23,17 @@ type CommandStats struct {
 	// Results counts answers by result code (RFC 5730 section 3).
 	Results map[int]uint64
 	// Seconds are the times from frame to answer.
-	Seconds histogram.Snapshot
+	Seconds prometheus.Histogram
+}
+
+// NewCommandSeconds returns an empty histogram for the durations of one verb's commands.
+func NewCommandSeconds(verb eppxml.Verb) prometheus.Histogram {
+	return prometheus.NewHistogram(prometheus.HistogramOpts{
+		Name:        "cadastre_epp_command_seconds",
+		Help:        "Time from an EPP command's frame to its answer.",
+		ConstLabels: prometheus.Labels{"verb": string(verb)},
+		Buckets:     buckets.Seconds(),
+	})
 }
 
 // commandStats counts answers by verb.
@@ -32,7 +44,7 @@ type commandStats struct {
 
 type verbStats struct {
 	results map[int]uint64
-	seconds *histogram.Histogram
+	seconds prometheus.Histogram
 }
 
 func (s *commandStats) note(verb eppxml.Verb, code int, took time.Duration) {
@@ -49,7 +61,7 @@ func (s *commandStats) note(verb eppxml.Verb, code int, took time.Duration) {
 		if s.verbs == nil {
 			s.verbs = make(map[eppxml.Verb]*verbStats)
 		}
-		v = &verbStats{results: make(map[int]uint64), seconds: histogram.NewSeconds()}
+		v = &verbStats{results: make(map[int]uint64), seconds: NewCommandSeconds(verb)}
 		s.verbs[verb] = v
 	}
 	v.results[code]++
@@ -62,7 +74,7 @@ func (s *commandStats) snapshot() []CommandStats {
 	defer s.mu.Unlock()
 	var list []CommandStats
 	for verb, v := range s.verbs {
-		c := CommandStats{Verb: verb, Results: make(map[int]uint64, len(v.results)), Seconds: v.seconds.Snapshot()}
+		c := CommandStats{Verb: verb, Results: make(map[int]uint64, len(v.results)), Seconds: v.seconds}
 		for code, n := range v.results {
 			c.Results[code] = n
 		}

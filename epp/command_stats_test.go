@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cadastre/epp/eppxml"
+	"cadastre/health"
 )
 
 func TestCommandStatsAreBounded(t *testing.T) {
@@ -20,7 +21,7 @@ func TestCommandStatsAreBounded(t *testing.T) {
 	}
 	var total, malformed uint64
 	for _, c := range list {
-		total += c.Seconds.Count
+		total += health.ReadHistogram(c.Seconds).GetSampleCount()
 		if c.Verb == otherVerb {
 			malformed = c.Results[2001]
 		}

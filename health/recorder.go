@@ -6,10 +6,10 @@ import (
 	"sync"
 	"time"
 
+	dto "github.com/prometheus/client_model/go"
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/internal/histogram"
 )
 
 const (
@@ -28,7 +28,7 @@ const (
 // Totals are what a node has counted since its start.
 type Totals struct {
 	Commands, DNSAnswers, HeldBack uint64
-	CommitSeconds                  histogram.Snapshot
+	CommitSeconds                  *dto.Histogram
 	Leader                         string // "" while none is known
 }
 
@@ -41,8 +41,8 @@ type Recorder struct {
 
 	last      Totals
 	lastAt    time.Time
-	stepBase  histogram.Snapshot // commits before the present step
-	leader    string             // the last one known
+	stepBase  *dto.Histogram // commits before the present step
+	leader    string         // the last one known
 	floodedAt time.Time
 	// probe is the one new name whose way into the zone is being timed.
 	probe   string
@@ -86,8 +86,9 @@ func (r *Recorder) Sample(now time.Time, totals *Totals) {
 	f.Commands += grown(last.Commands, totals.Commands)
 	f.DnsAnswers += grown(last.DNSAnswers, totals.DNSAnswers)
 	f.HeldBack += held
-	commits := totals.CommitSeconds.Minus(r.stepBase)
-	f.Commits, f.CommitMicroseconds, f.CommitP99Microseconds = commits.Count, uint64(commits.Sum*1e6), uint64(commits.Quantile(.99)*1e6)
+	f.Commits = totals.CommitSeconds.GetSampleCount() - r.stepBase.GetSampleCount()
+	f.CommitMicroseconds = uint64((totals.CommitSeconds.GetSampleSum() - r.stepBase.GetSampleSum()) * 1e6)
+	f.CommitP99Microseconds = uint64(quantileSince(r.stepBase, totals.CommitSeconds, .99) * 1e6)
 	if rate := float64(held) / passed.Seconds(); rate >= floodPerSecond {
 		if now.Sub(r.floodedAt) > floodPause {
 			r.note(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_FLOOD, Count: uint64(rate)})

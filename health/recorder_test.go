@@ -7,9 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/histogram"
+	"cadastre/internal/buckets"
 )
 
 func noon() time.Time { return time.Date(2027, 3, 16, 12, 0, 0, 0, time.UTC) }
@@ -43,13 +45,13 @@ func TestAnHourIsKept(t *testing.T) {
 // TestTimeOfCommits: of 98 commits of 2 ms and two of 52 the mean is 3, and the 99th lies in the middle of the bucket from 50 to 100.
 func TestTimeOfCommits(t *testing.T) {
 	var r Recorder
-	seconds := histogram.NewSeconds()
+	seconds := prometheus.NewHistogram(prometheus.HistogramOpts{Name: "seconds", Buckets: buckets.Seconds()})
 	seconds.Observe(9) // before the step
-	r.Sample(noon(), &Totals{CommitSeconds: seconds.Snapshot()})
+	r.Sample(noon(), &Totals{CommitSeconds: ReadHistogram(seconds)})
 	for i := range 100 {
 		seconds.Observe(.002 + .05*float64(i/98))
 	}
-	r.Sample(noon().Add(time.Second), &Totals{CommitSeconds: seconds.Snapshot()})
+	r.Sample(noon().Add(time.Second), &Totals{CommitSeconds: ReadHistogram(seconds)})
 	p := Points([]*clusterpb.NodeHour{r.Hour(noon())}, noon())[Steps-1]
 	if math.Round(p.CommitMs*100) != 300 || math.Round(p.CommitP99Ms) != 75 {
 		t.Errorf("%+v", p)

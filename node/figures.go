@@ -22,11 +22,11 @@ func (n *node) recordFigures(ctx context.Context) error {
 }
 
 func (n *node) totals() *health.Totals {
-	t := &health.Totals{CommitSeconds: n.raft.Stats().CommitSeconds}
+	t := &health.Totals{CommitSeconds: health.ReadHistogram(n.raft.Stats().CommitSeconds)}
 	t.Leader, _ = n.raft.Leader()
 	if n.epp != nil {
 		for _, verb := range n.epp.Stats().Commands {
-			t.Commands += verb.Seconds.Count
+			t.Commands += health.ReadHistogram(verb.Seconds).GetSampleCount()
 		}
 	}
 	if n.dns != nil {

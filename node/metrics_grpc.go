@@ -1,19 +1,14 @@
 package node
 
-import (
-	"github.com/prometheus/client_golang/prometheus"
-
-	"cadastre/internal/histogram"
-)
+import "github.com/prometheus/client_golang/prometheus"
 
 // grpcDescs describes the numbers about calls of nodes and operators, and about the secrets
 // with which nodes know each other.
-type grpcDescs struct{ requests, seconds, authorities, gossipKeys *prometheus.Desc }
+type grpcDescs struct{ requests, authorities, gossipKeys *prometheus.Desc }
 
 func newGRPCDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *grpcDescs {
 	return &grpcDescs{
 		requests:    desc("grpc_requests_total", "Calls of nodes and operators answered.", "service", "method", "code"),
-		seconds:     desc("grpc_request_seconds", "Time from a call to its end; streams last as long as they are read.", "service", "method"),
 		authorities: desc("trusted_authorities", "Certificate authorities that this node trusts; more than 1 while they are being replaced."),
 		gossipKeys:  desc("gossip_keys", "Gossip keys that this node knows; more than 1 while the key is being replaced."),
 	}
@@ -27,13 +22,10 @@ func (d *grpcDescs) collect(out chan<- prometheus.Metric, n *node) {
 	if n.gossip != nil {
 		gauge(d.gossipKeys, len(n.gossip.Keys()))
 	}
-	times := func(h histogram.Snapshot, labels ...string) {
-		out <- prometheus.MustNewConstHistogram(d.seconds, h.Count, h.Sum, h.Cumulative, labels...)
-	}
 	for _, c := range n.server.Calls() {
 		for code, answers := range c.Codes {
 			out <- prometheus.MustNewConstMetric(d.requests, prometheus.CounterValue, float64(answers), c.Service, c.Method, code.String())
 		}
-		times(c.Seconds, c.Service, c.Method)
+		out <- c.Seconds
 	}
 }

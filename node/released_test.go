@@ -9,13 +9,21 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"cadastre/cluster"
+	"cadastre/epp"
 	"cadastre/internal/released"
+	"cadastre/raftnode"
 )
 
 // TestReleasedMetrics: every metric of a release is there with its labels, also those that a node has only in some
 // condition. TestReleasedOutput looks at those that a running node exports.
 func TestReleasedMetrics(t *testing.T) {
-	released.Require(t, "../testdata/released/metrics.txt", describedMetrics(reflect.ValueOf(newNodeCollector(&node{}))))
+	lines := describedMetrics(reflect.ValueOf(newNodeCollector(&node{})))
+	histograms := append(raftnode.NewHistograms().All(), epp.NewCommandSeconds("check"), cluster.NewCallSeconds("Admin", "Status"))
+	for _, h := range histograms {
+		lines = append(lines, describedMetrics(reflect.ValueOf(h.Desc()))...)
+	}
+	released.Require(t, "../testdata/released/metrics.txt", lines)
 }
 
 // describedMetrics finds the descriptions of metrics in a collector and the parts that it is made of.
@@ -34,6 +42,9 @@ func describedMetrics(value reflect.Value) (lines []string) {
 	labels := make([]string, names.Len())
 	for i := range labels {
 		labels[i] = names.Index(i).String()
+	}
+	for pairs, i := value.FieldByName("constLabelPairs"), 0; i < pairs.Len(); i++ {
+		labels = append(labels, pairs.Index(i).Elem().FieldByName("Name").Elem().String())
 	}
 	slices.Sort(labels)
 	return []string{fmt.Sprintf("%s{%s}", value.FieldByName("fqName"), strings.Join(labels, ","))}

@@ -4,6 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/health"
 )
 
 // tellStatus adds what this node knows of itself to what it tells operators and other nodes.
@@ -22,8 +23,8 @@ func (n *node) tellStatus(status *clusterpb.StatusResponse) {
 	status.SendsDeposits = n.cfg.Escrow.PGPKeyFile != ""
 	status.Backup, status.BootEpoch = n.backups.state(), n.bootEpoch
 	status.RaftAddress, status.GrpcAddress = n.cfg.advertisedRaft(), n.cfg.advertisedGRPC()
-	if written := n.raft.Stats().AppendSeconds; written.Count > 0 {
-		status.AppendMicroseconds = uint64(written.Sum / float64(written.Count) * 1e6)
+	if written := health.ReadHistogram(n.raft.Stats().AppendSeconds); written.GetSampleCount() > 0 {
+		status.AppendMicroseconds = uint64(written.GetSampleSum() / float64(written.GetSampleCount()) * 1e6)
 	}
 }
 

@@ -312,12 +312,12 @@ func (b *batcher) send(target applier, batch []*proposal) {
 		b.finishAll(taken, nil, &registry.Error{Code: registry.CodeParameterSyntax, Reason: "the command cannot be encoded", Err: err})
 		return
 	}
-	b.stats.commandsPerEntry.Observe(float64(len(taken)))
+	b.stats.CommandsPerEntry.Observe(float64(len(taken)))
 	began := time.Now()
 	future := target.Apply(data, enqueueTimeout)
 	go func() { // joined by drain, which takes the slots back
 		if b.land(future, taken) {
-			b.stats.commit.Since(began)
+			b.stats.CommitSeconds.Observe(time.Since(began).Seconds())
 		}
 		<-b.slots
 		signal(b.landed)

@@ -121,8 +121,8 @@ func (a *stateAdapter) apply(entries []fsm.Entry) (results [][]*fsmpb.Result, ef
 	err = a.dog.guard("apply committed entries", stateWriteBound, func() error {
 		return recovered(func() { results, effects = a.machine.Apply(entries) })
 	})
-	a.stats.apply.Since(began)
-	a.stats.applySize.Observe(float64(len(entries)))
+	a.stats.ApplySeconds.Observe(time.Since(began).Seconds())
+	a.stats.EntriesPerApply.Observe(float64(len(entries)))
 	if effects.HashComparedIndex > 0 {
 		a.stats.comparedIndex.Store(effects.HashComparedIndex)
 	}

@@ -214,7 +214,7 @@ func (l *logStore) StoreLogs(entries []*raft.Log) error {
 	if err != nil {
 		return err
 	}
-	l.stats.appendLog.Since(began)
+	l.stats.AppendSeconds.Observe(time.Since(began).Seconds())
 	l.cache.put(entries)
 	for _, entry := range entries {
 		l.sizes.put(entry.Index, len(entry.Data)+len(entry.Extensions))

@@ -3,31 +3,54 @@ package raftnode
 import (
 	"sync/atomic"
 
-	"cadastre/internal/histogram"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"cadastre/internal/buckets"
 )
 
 // nodeStats is what a node counts while it runs.
 type nodeStats struct {
-	commit, apply, appendLog    *histogram.Histogram // seconds
-	commandsPerEntry, applySize *histogram.Histogram
-	snapshots                   atomic.Uint64
-	installsSent                atomic.Uint64
-	comparedIndex               atomic.Uint64
+	Histograms
+	snapshots     atomic.Uint64
+	installsSent  atomic.Uint64
+	comparedIndex atomic.Uint64
 }
 
-func newNodeStats() *nodeStats {
-	return &nodeStats{commit: histogram.NewSeconds(), apply: histogram.NewSeconds(), appendLog: histogram.NewSeconds(), commandsPerEntry: histogram.NewSizes(), applySize: histogram.NewSizes()}
+func newNodeStats() *nodeStats { return &nodeStats{Histograms: NewHistograms()} }
+
+// Histograms are the distributions that a node measures. Their help texts describe them.
+type Histograms struct {
+	CommitSeconds, ApplySeconds, AppendSeconds prometheus.Histogram
+	CommandsPerEntry, EntriesPerApply          prometheus.Histogram
+}
+
+// NewHistograms returns empty histograms.
+func NewHistograms() Histograms {
+	histogram := func(name string, bounds []float64, help string) prometheus.Histogram {
+		return prometheus.NewHistogram(prometheus.HistogramOpts{Name: name, Help: help, Buckets: bounds})
+	}
+	return Histograms{
+		CommitSeconds: histogram("cadastre_raft_commit_seconds", buckets.Seconds(),
+			"On the leader: time from handing an entry to Raft until it is committed and applied."),
+		ApplySeconds: histogram("cadastre_raft_apply_seconds", buckets.Seconds(),
+			"Time of applying a batch of committed entries to the state."),
+		AppendSeconds: histogram("cadastre_raft_append_seconds", buckets.Seconds(),
+			"Time of making entries durable in the log."),
+		CommandsPerEntry: histogram("cadastre_raft_entry_commands", buckets.Counts(),
+			"Commands that the leader has packed into an entry."),
+		EntriesPerApply: histogram("cadastre_raft_apply_entries", buckets.Counts(),
+			"Entries applied in one transaction."),
+	}
+}
+
+// All returns the histograms as a list.
+func (h Histograms) All() []prometheus.Histogram {
+	return []prometheus.Histogram{h.CommitSeconds, h.ApplySeconds, h.AppendSeconds, h.CommandsPerEntry, h.EntriesPerApply}
 }
 
 // Stats is what a node has counted since it was started.
 type Stats struct {
-	// CommitSeconds is, on the leader, the time from handing an entry to raft until it is
-	// committed and applied; ApplySeconds the time of applying a batch of entries;
-	// AppendSeconds the time of making entries durable in the log.
-	CommitSeconds, ApplySeconds, AppendSeconds histogram.Snapshot
-	// CommandsPerEntry is what the leader has packed into an entry, EntriesPerApply how many
-	// entries were applied in one transaction.
-	CommandsPerEntry, EntriesPerApply histogram.Snapshot
+	Histograms
 	// Snapshots counts flushes of the state that let the log be truncated, InstallsSent
 	// whole states that went to a peer that was behind the log.
 	Snapshots, InstallsSent uint64
@@ -40,9 +63,8 @@ type Stats struct {
 func (n *Node) Stats() Stats {
 	s := n.stats
 	return Stats{
-		CommitSeconds: s.commit.Snapshot(), ApplySeconds: s.apply.Snapshot(), AppendSeconds: s.appendLog.Snapshot(),
-		CommandsPerEntry: s.commandsPerEntry.Snapshot(), EntriesPerApply: s.applySize.Snapshot(),
-		Snapshots: s.snapshots.Load(), InstallsSent: s.installsSent.Load(),
+		Histograms: s.Histograms,
+		Snapshots:  s.snapshots.Load(), InstallsSent: s.installsSent.Load(),
 		HashComparedIndex: s.comparedIndex.Load(),
 	}
 }
