@@ -8,9 +8,12 @@ type Element struct {
 	NS, Name string
 	Attrs    []Attr
 	// Text is the character data of the element itself, with references resolved; white space around child elements is
-	// left out.
+	// left out, except within a restore report.
 	Text     string
 	Children []Element
+	// TextAfter is how many bytes at the end of the parent's Text come after this element. It keeps
+	// the order of mixed content.
+	TextAfter int
 	// Offset is the byte of the start tag in the frame.
 	Offset int
 }
@@ -40,11 +43,19 @@ func (e *Element) Child(name string) *Element {
 	return nil
 }
 
+// cutTextBefore removes from the rest of the parent's text what comes before e, and returns it.
+func (e *Element) cutTextBefore(rest *string) string {
+	at := len(*rest) - min(max(e.TextAfter, 0), len(*rest))
+	before := (*rest)[:at]
+	*rest = (*rest)[at:]
+	return before
+}
+
 // element copies node n and what is below it into generic form. MaxDepth bounds the recursion.
 func (t *tree) element(n int32) Element {
 	nd := &t.nodes[n]
 	e := Element{NS: nd.ns, Name: nd.name, Offset: int(nd.offset)}
-	if nd.solidText || nd.first == noNode {
+	if nd.solidText || nd.mixed || nd.first == noNode {
 		e.Text = nd.text
 	}
 	if nd.attrsEnd > nd.attrs {
@@ -54,6 +65,9 @@ func (t *tree) element(n int32) Element {
 		}
 	}
 	e.Children = t.elements(n)
+	for i, c := 0, nd.first; e.Text != "" && c != noNode; i, c = i+1, t.nodes[c].next {
+		e.Children[i].TextAfter = len(e.Text) - int(t.nodes[c].textBefore)
+	}
 	return e
 }
 
@@ -83,10 +97,12 @@ func (t *tree) addElement(parent int32, e *Element) int32 {
 		t.attrs = append(t.attrs, attr{ns: a.NS, name: a.Name, value: a.Value})
 	}
 	nd.attrsEnd = int32(len(t.attrs))
-	t.addText(n, e.Text)
+	text := e.Text
 	for i := range e.Children {
+		t.addText(n, e.Children[i].cutTextBefore(&text))
 		t.addElement(n, &e.Children[i])
 	}
+	t.addText(n, text)
 	t.closeNode(n)
 	return n
 }
@@ -125,9 +141,12 @@ func AppendElement(dst []byte, e *Element, scope string) []byte {
 	if e.Text == "" && len(e.Children) == 0 {
 		return append(dst, "/>"...)
 	}
-	dst = appendText(append(dst, '>'), e.Text)
+	dst = append(dst, '>')
+	text := e.Text
 	for i := range e.Children {
+		dst = appendText(dst, e.Children[i].cutTextBefore(&text))
 		dst = AppendElement(dst, &e.Children[i], e.NS)
 	}
+	dst = appendText(dst, text)
 	return append(append(append(dst, "</"...), e.Name...), '>')
 }

@@ -239,19 +239,29 @@ func TestExtensionResponsesAgainstSchemas(t *testing.T) {
 	}
 }
 
+// TestMixedContentIsKept: the texts of a restore report come back as they were sent.
 func TestMixedContentIsKept(t *testing.T) {
-	e, err := ParseElement([]byte(`<rgp:update xmlns:rgp="` + NSRGP + `"><rgp:restore op="report"><rgp:report><rgp:preData>some <b xmlns="urn:x">bold</b></rgp:preData>` +
-		`<rgp:postData/><rgp:delTime>2020-01-01T00:00:00Z</rgp:delTime><rgp:resTime>2020-01-01T00:00:00Z</rgp:resTime><rgp:resReason lang="en">x</rgp:resReason>` +
-		`<rgp:statement>y</rgp:statement></rgp:report></rgp:restore></rgp:update>`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	got, bad := DecodeRGPUpdate(&e)
-	if bad != nil {
-		t.Fatal(bad)
-	}
-	if want := `some<b xmlns="urn:x">bold</b>`; got.Report.PreData != want {
-		t.Errorf("got %q, want %q", got.Report.PreData, want)
+	for _, content := range []string{
+		`some <b xmlns="urn:x">bold</b>`,
+		`holder <b>Ann</b> sold to <b>Bob</b> in May`,
+		`<b>Ann</b> <b>Bob</b>`,
+		`<p>from <b>Ann</b> <i>and</i> others</p>, twice<br/>`,
+	} {
+		e, err := ParseElement([]byte(`<rgp:update xmlns:rgp="` + NSRGP + `"><rgp:restore op="report"><rgp:report>` +
+			`<rgp:preData>` + content + `</rgp:preData><rgp:postData/>` +
+			`<rgp:delTime>2020-01-01T00:00:00Z</rgp:delTime><rgp:resTime>2020-01-01T00:00:00Z</rgp:resTime>` +
+			`<rgp:resReason lang="en">x</rgp:resReason><rgp:statement>` + content + `</rgp:statement>` +
+			`</rgp:report></rgp:restore></rgp:update>`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, bad := DecodeRGPUpdate(&e)
+		if bad != nil {
+			t.Fatal(bad)
+		}
+		if got.Report.PreData != content || got.Report.Statements[0] != content {
+			t.Errorf("got %q and %q, want %q", got.Report.PreData, got.Report.Statements[0], content)
+		}
 	}
 }
 

@@ -89,11 +89,13 @@ func (d *decoder) mixedBody(n int32) string {
 		return ""
 	}
 	e := d.t.element(n)
-	out := collapse(e.Text)
+	var out []byte
+	text := e.Text
 	for i := range e.Children {
-		out += string(AppendElement(nil, &e.Children[i], ""))
+		out = append(out, e.Children[i].cutTextBefore(&text)...)
+		out = AppendElement(out, &e.Children[i], "")
 	}
-	return out
+	return collapse(string(out) + text)
 }
 
 // AppendRGPUpdate appends <rgp:update>. Markup in texts is written as text.

@@ -14,6 +14,8 @@ type node struct {
 	attrsEnd    int32
 	offset      int32
 	long        int32 // index in tree.long while text is put together from several runs, or noNode
+	textBefore  int32 // bytes of the parent's text that come before the start tag
+	mixed       bool  // part of a restore report, where white space between elements counts
 	open        bool  // the end tag has not been seen
 	anyText     bool  // text of any kind, white space included
 	solidText   bool  // text other than white space
@@ -59,6 +61,8 @@ func (t *tree) add(parent int32, offset int) int32 {
 			t.nodes[p.last].next = n
 		}
 		p.last = n
+		nd.textBefore = int32(t.textBytes(parent))
+		nd.mixed = p.mixed || p.name == "report" && p.ns == NSRGP
 	}
 	return n
 }
@@ -79,7 +83,7 @@ func (t *tree) addText(n int32, s string) {
 	nd := &t.nodes[n]
 	nd.anyText = true
 	blank := isBlank(s)
-	if blank && nd.first != noNode {
+	if blank && nd.first != noNode && !nd.mixed {
 		return
 	}
 	if !blank {
