@@ -48,9 +48,9 @@ func maintenanceState(m *registry.Maintenance, now time.Time) cell {
 	case m.Cancelled:
 		return cell{Text: "Cancelled", Value: "cancelled", Class: "soft"}
 	case !now.Before(m.EndsAt):
-		return cell{Text: "Over", Value: "over", Class: "soft"}
+		return cell{Text: "Ended", Value: "over", Class: "soft"}
 	case now.Before(m.StartsAt):
-		return cell{Text: "Begins in " + roughSpan(m.StartsAt.Sub(now)), Value: "planned", Class: "st wait nw"}
+		return cell{Text: "Announced, begins in " + roughSpan(m.StartsAt.Sub(now)), Value: "planned", Class: "st wait nw"}
 	}
 	return cell{Text: "Under way", Value: "running", Class: "st warn nw"}
 }
