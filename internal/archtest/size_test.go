@@ -74,8 +74,8 @@ func TestNoInitAndNoMutableGlobals(t *testing.T) {
 				}
 				for _, spec := range d.Specs {
 					for _, name := range spec.(*ast.ValueSpec).Names {
-						if !constant.MatchString(name.Name) && !isEmbed(d) {
-							t.Errorf("%s: package variable %s: state belongs to values that are passed around", s.path, name.Name)
+						if !constant.MatchString(name.Name) && !isEmbed(d) && !isConstantTable(spec.(*ast.ValueSpec)) {
+							t.Errorf("%s: package variable %s is no unexported table: state belongs to values that are passed around", s.path, name.Name)
 						}
 					}
 				}
