@@ -94,9 +94,11 @@ func TestARegistrarThatIsTooFast(t *testing.T) {
 		c.want(codeOK, checkFrame("a.example")) // no limit on loopback without one in the record
 	}
 	h.changeRegistrar(t, &fsmpb.RegistrarUpdate{QueryRate: &one})
-	h.server.rates.mu.Lock()
-	h.server.rates.buckets[rateKey{registrarA, rateQueries}] = &bucket{tokens: -2, at: time.Now().Add(time.Hour)}
-	h.server.rates.mu.Unlock()
+	for later := time.Now().Add(time.Hour); ; { // fill the queue, at a time that the test does not reach
+		if _, admitted := h.server.rates.take(later, rateKey{registrarA, rateQueries}, one); !admitted {
+			break
+		}
+	}
 	r := c.want(codeCommandFailed, checkFrame("a.example"))
 	if reason := strings.Join(r.Results[0].Reasons, " "); !strings.Contains(reason, "1 query commands a second") {
 		t.Errorf("the reason is %q", reason)
