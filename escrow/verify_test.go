@@ -109,6 +109,27 @@ func TestVerifyFinds(t *testing.T) {
 	}
 }
 
+// TestVerifyReadsDepositsOfAnotherRegistry reads the deposits of the import's tests. The comment
+// in each file says what it lacks.
+func TestVerifyReadsDepositsOfAnotherRegistry(t *testing.T) {
+	for file, want := range map[string][]string{
+		"full-xml.xml": {"DOMAIN_HAS_INVALID_REGISTRANT", "DOMAIN_HAS_MISSING_NAMESERVER"},
+		"diff-xml.xml": nil,
+		"full-csv.xml": {"MISSING_FILES", "OBJECT_COUNT_MISMATCH"},
+		"diff-csv.xml": {"MISSING_FILES"},
+	} {
+		data, err := os.ReadFile(filepath.Join("../migration/testdata", file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		report := verify(t, string(data), escrow.FileName{})
+		if found := codes(report); !slices.Equal(found, want) {
+			t.Errorf("%s: %v, not %v:\n%s", file, found, want, report.Text())
+		}
+		checkSchema(t, string(data))
+	}
+}
+
 // TestVerifyReadsForeignDeposits reads the examples of RFC 9022. The full one is of another TLD than its names, and lacks a host and a contact.
 func TestVerifyReadsForeignDeposits(t *testing.T) {
 	for file, want := range map[string][]string{

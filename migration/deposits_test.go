@@ -49,10 +49,32 @@ func TestExamplesOfTheRFC(t *testing.T) {
 	w.view(func(tx *store.ReadTx) { want(t, "true", tx.IsReserved("example", "xn--exampl-gva")) })
 }
 
-// withTables gives one of the RFC's deposits of the CSV model tables; those that are not named are empty. That of domains is compressed.
+// TestDepositsOfAnotherRegistry takes its expected values from the files in testdata.
+func TestDepositsOfAnotherRegistry(t *testing.T) {
+	w := newWorld(t, date("2019-10-18"))
+	misfits := []string{"without its registrant contact nobody", "host ns.elsewhere.test\tdomains name it"}
+	s := w.take(deposits("testdata/full-xml.xml"), migration.Options{DryRun: true}, misfits...)
+	want(t, "{2 2 0 0} {1 2 0 0} {1 1 0 0} {1 1 0 0} {1 1 0 0} 0", s.Domains, s.Hosts, s.Contacts, s.Registrars, s.Reserved, w.calls)
+	for _, file := range []string{"testdata/full-csv.xml", "testdata/diff-csv.xml"} { // without their tables
+		_, report, err := w.try(deposits(file), migration.Options{DryRun: true})
+		wantAll(t, fmt.Sprint(report, err), "its file domain-YYYYMMDD.csv", "its file host-YYYYMMDD.csv", "domains, and there are 0", "<nil>")
+	}
+	source := deposits("testdata/diff-xml.xml", "testdata/full-xml.xml")
+	source.RegistrarIDs = writeFile(t, "ids.csv", "old,new\r\noldreg,acme\r\n")
+	want(t, "{1 1 0 0}", w.take(source, migration.Options{}, misfits...).Domains)
+	d, c := w.domain("birch.example"), w.contact("mara")
+	want(t, "D1-OLD acme 2012-06-01 08:30:00 2022-06-01 08:30:00 [{admin mara} {tech mara}] [ns.birch.example ns.elsewhere.test]",
+		d.ROID, d.Sponsor, d.CreatedAt, d.ExpiresAt, d.Contacts, d.NameServers)
+	want(t, "[{int Mara Holm Birch Ltd [1 Mill Lane Back Yard] Town North 1234 NO}] {+47.5550100 7} &{false [voice email]} [clientUpdateProhibited] 2018-03-04 05:06:00",
+		c.Postal, c.Voice, c.Disclose, c.Statuses, c.TransferredAt)
+	want(t, "[192.0.2.53 2001:db8::53]", w.addresses("ns.birch.example"))
+	w.view(func(tx *store.ReadTx) { want(t, "true", tx.IsReserved("example", "oak")) })
+}
+
+// withTables gives a deposit of the CSV model tables; those that are not named are empty. That of domains is compressed.
 func withTables(t *testing.T, example string, tables map[string]string) string {
 	dir := t.TempDir()
-	document := strings.Replace(string(must(os.ReadFile(vectors+"rde/"+example))), `id="20191017001" prevId="20191010001"`, `id="2" prevId="20191017001"`, 1)
+	document := strings.Replace(string(must(os.ReadFile(example))), `id="20191017001" prevId="20191010001"`, `id="2" prevId="20191017001"`, 1)
 	document = regexp.MustCompile(`cksum="\w+">[^<]*`).ReplaceAllStringFunc(document, func(match string) string {
 		_, name, _ := strings.Cut(match, ">")
 		rows := tables[strings.TrimSuffix(name, "-YYYYMMDD.csv")]
@@ -87,12 +109,19 @@ func seal(t *testing.T, dir string, keys sealed.Keys) (parts []string) {
 }
 
 func TestCSVModel(t *testing.T) {
-	needVectors(t)
+	t.Run("own deposits", func(t *testing.T) { testCSVModel(t, "testdata/") })
+	t.Run("examples of RFC 9022", func(t *testing.T) {
+		needVectors(t)
+		testCSVModel(t, vectors+"rde/rfc9022-")
+	})
+}
+
+func testCSVModel(t *testing.T, prefix string) {
 	const by = "regX,regX,jo,2009-04-03T22:00:00.0Z,regY,jo,2019-10-15T00:00:00Z"
 	domain := func(label string) string {
 		return label + ".example,D" + label + "-T,,,holder," + by + ",2020-10-01T00:00:00Z\n"
 	}
-	full := withTables(t, "rfc9022-full-csv.xml", map[string]string{
+	full := withTables(t, prefix+"full-csv.xml", map[string]string{
 		"domain":                 domain("a") + domain("b") + domain("c") + domain("d"),
 		"domainContacts":         "a.example,HOLDER,tech\n",
 		"domainStatuses":         "a.example,pendingTransfer,,,autoRenewPeriod\nb.example,clientHold,\"unpaid, twice\",en,\nd.example,pendingDelete,,,redemptionPeriod\n",
@@ -109,7 +138,7 @@ func TestCSVModel(t *testing.T) {
 		"registrar":              "regX,\"X, Inc.\",8,ok,One,,,Town,,,US,+1.5,,,,x@b.test,,,2005-01-01T00:00:00Z,\n",
 		"NNDN":                   "kept.example,,,withheld,,\nfreed.example,,,blocked,,\n",
 	})
-	diff := withTables(t, "rfc9022-diff-csv.xml", map[string]string{
+	diff := withTables(t, prefix+"diff-csv.xml", map[string]string{
 		"domain-delete": "c.example\n", "host-delete": "H2-T\n", "NNDN-delete": "freed.example\n", "domain": domain("b"),
 		"host": "ns2.a.example,H1-T," + by + ",\n", "hostAddresses": "H1-T,192.0.2.2,v4\n",
 	})
