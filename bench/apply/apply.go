@@ -1,11 +1,11 @@
-// Command apply measures what applying a domain create costs one node, without network and
+// Package apply measures what applying a domain create costs one node, without network and
 // log: CPU time for each create at several sizes of the registry, with the publications that
 // follow from them, the flushes and compactions of the state and the garbage collection. At
 // each size it creates as many domains as there are, so that merges of tables, which come
 // seldom and are large, are in the figure with their share. At the largest size it also takes
 // checkpoints and reports how long a batch had to wait. Before that it compares creates of domains, contacts and
 // hosts beside many TLDs and long lists with those in a plain registry.
-package main
+package apply
 
 import (
 	"context"
@@ -38,15 +38,17 @@ const (
 	leastMeasured = 100_000
 )
 
-func main() { os.Exit(load.Main("apply", run)) }
-
-func run(ctx context.Context) (err error) {
-	sizes := flag.String("sizes", "10000,1000000", "domains that are there when the measurement begins, a growing list; \"\": none")
-	measured := flag.Int("creates", 0, "how many creates are measured at each size; 0: as many as there are domains, at least 100000")
-	publishes := flag.Bool("publish", true, "publish the names as a leader does; without it only what applying costs is measured, and the names count as published")
-	profile := flag.String("cpuprofile", "", "a file for the CPU profile of the last measurement")
-	compared := flag.Int("compared", 90_000, "how many creates of each kind are measured beside many TLDs and long lists; 0: none")
-	flag.Parse()
+// Run is the subcommand "apply"; args are its flags.
+func Run(ctx context.Context, args []string) (err error) {
+	flags := flag.NewFlagSet("apply", flag.ExitOnError)
+	sizes := flags.String("sizes", "10000,1000000", "domains that are there when the measurement begins, a growing list; \"\": none")
+	measured := flags.Int("creates", 0, "how many creates are measured at each size; 0: as many as there are domains, at least 100000")
+	publishes := flags.Bool("publish", true, "publish the names as a leader does; without it only what applying costs is measured, and the names count as published")
+	profile := flags.String("cpuprofile", "", "a file for the CPU profile of the last measurement")
+	compared := flags.Int("compared", 90_000, "how many creates of each kind are measured beside many TLDs and long lists; 0: none")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	dir, err := os.MkdirTemp("", "cadastre-apply-")
 	if err != nil {
 		return err

@@ -1,7 +1,7 @@
-// Command console measures the console on a dev cluster that `make fill` has made: the time of every page, the memory that lists,
+// Package console measures the console on a dev cluster that `make fill` has made: the time of every page, the memory that lists,
 // exports and searches add, and what ten users cost the name server and EPP. It fails if a bound is missed. It leaves a case and
 // the names that it registered in the cluster.
-package main
+package console
 
 import (
 	"context"
@@ -44,14 +44,16 @@ type bench struct {
 	missed  int
 }
 
-func main() { os.Exit(load.Main("console", run)) }
-
-func run(ctx context.Context) (err error) {
-	bin := flag.String("bin", "bin/cadastre", "the program")
-	dir := flag.String("dir", "", "folder of a stopped dev cluster that was filled")
-	port := flag.Int("base-port", 7000, "where the blocks of ports begin, as the cluster was made with")
-	span := flag.Duration("span", 24*time.Second, "how long each of the ten runs for throughput takes; 0 leaves them out")
-	flag.Parse()
+// Run is the subcommand "console"; args are its flags.
+func Run(ctx context.Context, args []string) (err error) {
+	flags := flag.NewFlagSet("console", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	dir := flags.String("dir", "", "folder of a stopped dev cluster that was filled")
+	port := flags.Int("base-port", 7000, "where the blocks of ports begin, as the cluster was made with")
+	span := flags.Duration("span", 24*time.Second, "how long each of the ten runs for throughput takes; 0 leaves them out")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	if *dir == "" {
 		return errors.New("want -dir")
 	}

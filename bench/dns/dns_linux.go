@@ -1,6 +1,4 @@
-// Command dns measures the name server beside NSD and Knot (Debian: nsd, knot, dnsperf) on the same zone with the same
-// questions, each server alone on one processor and the load on another, and a Go program that only echoes.
-package main
+package dns
 
 import (
 	"context"
@@ -35,29 +33,31 @@ const (
 	publishRate = 500
 )
 
-func main() { os.Exit(load.Main("dns", run)) }
-
 type settings struct {
 	delegations, runs, seconds, echoSize int
 	dir, only, serverCPU, loadCPU        string
 }
 
-func run(ctx context.Context) error {
+// Run is the subcommand "dns"; args are its flags.
+func Run(ctx context.Context, args []string) error {
 	var s settings
-	flag.IntVar(&s.delegations, "delegations", 1_000_000, "delegations in the zone")
-	flag.IntVar(&s.runs, "runs", 5, "runs of each server, in turn")
-	flag.IntVar(&s.seconds, "seconds", 5, "length of a run")
-	flag.IntVar(&s.echoSize, "echo-size", 0, "octets of the echo's answers; 0: the mean of the name server's")
-	flag.StringVar(&s.dir, "dir", "", "folder of zone and questions, kept; default a temporary one")
-	flag.StringVar(&s.only, "only", "cadastre,"+publishing+",nsd,knot,echo", "servers to measure")
-	flag.StringVar(&s.serverCPU, "server-cpu", "0", "the processor of the servers")
-	flag.StringVar(&s.loadCPU, "load-cpu", "1", "the processor of the load; with that of the servers, only processor time can be compared")
-	listen := flag.String("serve", "", "be the name server on this address (used by the benchmark itself)")
-	echoOn := flag.String("echo", "", "be the echo on this address (used by the benchmark itself)")
-	rounds := flag.Int("respond", 0, "measure the responder alone, without sockets, so many times")
-	profile := flag.String("cpuprofile", "", "with -serve and -respond: write a profile here")
-	publish := flag.Int("publish", 0, "with -serve: registrations a second to publish")
-	flag.Parse()
+	flags := flag.NewFlagSet("dns", flag.ExitOnError)
+	flags.IntVar(&s.delegations, "delegations", 1_000_000, "delegations in the zone")
+	flags.IntVar(&s.runs, "runs", 5, "runs of each server, in turn")
+	flags.IntVar(&s.seconds, "seconds", 5, "length of a run")
+	flags.IntVar(&s.echoSize, "echo-size", 0, "octets of the echo's answers; 0: the mean of the name server's")
+	flags.StringVar(&s.dir, "dir", "", "folder of zone and questions, kept; default a temporary one")
+	flags.StringVar(&s.only, "only", "cadastre,"+publishing+",nsd,knot,echo", "servers to measure")
+	flags.StringVar(&s.serverCPU, "server-cpu", "0", "the processor of the servers")
+	flags.StringVar(&s.loadCPU, "load-cpu", "1", "the processor of the load; with that of the servers, only processor time can be compared")
+	listen := flags.String("serve", "", "be the name server on this address (used by the benchmark itself)")
+	echoOn := flags.String("echo", "", "be the echo on this address (used by the benchmark itself)")
+	rounds := flags.Int("respond", 0, "measure the responder alone, without sockets, so many times")
+	profile := flags.String("cpuprofile", "", "with -serve and -respond: write a profile here")
+	publish := flags.Int("publish", 0, "with -serve: registrations a second to publish")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	source := &benchSource{file: filepath.Join(s.dir, ownersFile), perSecond: *publish, serial: 1}
 	switch {
 	case *listen != "":
@@ -274,12 +274,12 @@ func command(name string, s *settings) (nameserver.Config, error) {
 	config := nameserver.Config{Dir: work}
 	switch name {
 	case "cadastre", publishing:
-		config.Command = []string{self, "-serve", "127.0.0.1:PORT", "-delegations", strconv.Itoa(s.delegations), "-dir", s.dir}
+		config.Command = []string{self, "dns", "-serve", "127.0.0.1:PORT", "-delegations", strconv.Itoa(s.delegations), "-dir", s.dir}
 		if name == publishing {
 			config.Command = append(config.Command, "-publish", strconv.Itoa(publishRate))
 		}
 	case "echo":
-		config.Command = []string{self, "-echo", "127.0.0.1:PORT", "-echo-size", strconv.Itoa(s.echoSize)}
+		config.Command = []string{self, "dns", "-echo", "127.0.0.1:PORT", "-echo-size", strconv.Itoa(s.echoSize)}
 	case "nsd":
 		config.Text = fmt.Sprintf("server:\n  ip-address: 127.0.0.1@PORT\n  username: \"\"\n  zonesdir: \"DIR\"\n  pidfile: \"DIR/nsd.pid\"\n  xfrdfile: \"DIR/xfrd.state\"\n  zonelistfile: \"DIR/zone.list\"\n"+
 			"  database: \"\"\n  server-count: 1\n  minimal-responses: yes\n  ipv4-edns-size: 1232\n  rrl-ratelimit: 0\nremote-control:\n  control-enable: no\n"+

@@ -1,4 +1,4 @@
-package main
+package eppload
 
 import (
 	"context"
@@ -27,10 +27,9 @@ type options struct {
 	profile             profiler
 }
 
-func main() { os.Exit(load.Main("eppload", run)) }
-
-func run(ctx context.Context) error {
-	o, err := parseOptions()
+// Run is the subcommand "epp"; args are its flags.
+func Run(ctx context.Context, args []string) error {
+	o, err := parseOptions(args)
 	if err != nil {
 		return err
 	}
@@ -58,18 +57,21 @@ func run(ctx context.Context) error {
 	return report.print(os.Stdout)
 }
 
-func parseOptions() (*options, error) {
+func parseOptions(args []string) (*options, error) {
 	o := &options{}
-	flag.StringVar(&o.bin, "bin", "bin/cadastre", "the program")
-	flag.StringVar(&o.etcd, "etcd", "etcd", "the etcd server to compare with; empty: none")
-	flag.StringVar(&o.etcdLoad, "etcdload", "bench/etcdload", "the folder of the load generator for etcd")
-	flag.IntVar(&o.runs, "runs", 3, "how many times each is measured, in turns; medians are reported")
-	flag.IntVar(&o.reads, "reads", 64, "sessions on the followers that check and ask for domains; 0: no reads")
-	flag.BoolVar(&o.asJSON, "json", false, "print JSON")
-	flag.StringVar(&o.profile.dir, "profile", "", "a folder for a CPU profile of each node under each load; empty: none")
-	seconds := flag.Int("seconds", 10, "how long each load is measured")
-	concurrency := flag.String("concurrency", "1,64,512", "how many callers at a time, a list; 0 leaves the writes out")
-	flag.Parse()
+	flags := flag.NewFlagSet("epp", flag.ExitOnError)
+	flags.StringVar(&o.bin, "bin", "bin/cadastre", "the program")
+	flags.StringVar(&o.etcd, "etcd", "etcd", "the etcd server to compare with; empty: none")
+	flags.StringVar(&o.etcdLoad, "etcdload", "bench/etcdload", "the folder of the load generator for etcd")
+	flags.IntVar(&o.runs, "runs", 3, "how many times each is measured, in turns; medians are reported")
+	flags.IntVar(&o.reads, "reads", 64, "sessions on the followers that check and ask for domains; 0: no reads")
+	flags.BoolVar(&o.asJSON, "json", false, "print JSON")
+	flags.StringVar(&o.profile.dir, "profile", "", "a folder for a CPU profile of each node under each load; empty: none")
+	seconds := flags.Int("seconds", 10, "how long each load is measured")
+	concurrency := flags.String("concurrency", "1,64,512", "how many callers at a time, a list; 0 leaves the writes out")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return nil, err
+	}
 	o.measured = time.Duration(*seconds) * time.Second
 	for text := range strings.SplitSeq(*concurrency, ",") {
 		n, err := strconv.Atoi(text)

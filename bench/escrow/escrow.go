@@ -1,5 +1,5 @@
-// Command escrow measures how long a deposit takes into one node and out again, and how much memory.
-package main
+// Package escrow measures how long a deposit takes into one node and out again, and how much memory.
+package escrow
 
 import (
 	"cmp"
@@ -43,13 +43,15 @@ type trip struct {
 	importMB, heapMB float64
 }
 
-func main() { os.Exit(load.Main("escrow", run)) }
-
-func run(ctx context.Context) error {
-	bin := flag.String("bin", "bin/cadastre", "the program")
-	domains := flag.Int("domains", goalDomains, "how many domains the TLD has")
-	all := flag.Bool("all", false, "also write a differential and a thin deposit, and check the full one")
-	flag.Parse()
+// Run is the subcommand "escrow"; args are its flags.
+func Run(ctx context.Context, args []string) error {
+	flags := flag.NewFlagSet("escrow", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	domains := flags.Int("domains", goalDomains, "how many domains the TLD has")
+	all := flags.Bool("all", false, "also write a differential and a thin deposit, and check the full one")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	small, large := &trip{domains: *domains / smallPart}, &trip{domains: *domains}
 	for _, t := range []*trip{small, large} {
 		var err error

@@ -1,13 +1,12 @@
-// Command failover kills the leader with SIGKILL under a steady load of creates through
+// Package failover kills the leader with SIGKILL under a steady load of creates through
 // the other nodes and measures the time to the next acknowledged create.
-package main
+package failover
 
 import (
 	"context"
 	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -24,12 +23,14 @@ const (
 	settle = 2 * time.Minute
 )
 
-func main() { os.Exit(load.Main("failover", run)) }
-
-func run(ctx context.Context) error {
-	bin := flag.String("bin", "bin/cadastre", "the program")
-	tries := flag.Int("n", 10, "how many times the leader is killed")
-	flag.Parse()
+// Run is the subcommand "failover"; args are its flags.
+func Run(ctx context.Context, args []string) error {
+	flags := flag.NewFlagSet("failover", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	tries := flags.Int("n", 10, "how many times the leader is killed")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	return load.WithCluster(ctx, *bin, func(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info) error {
 		var took load.Samples
 		var all []*load.Registrar

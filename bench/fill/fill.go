@@ -1,7 +1,7 @@
-// Command fill makes data folders with a registry of any size: for one store (-store), or
+// Package fill makes data folders with a registry of any size: for one store (-store), or
 // for all nodes of a fresh dev cluster, which is left stopped and ready to be resumed
 // (-dir; then `cadastre dev --dir DIR`).
-package main
+package fill
 
 import (
 	"context"
@@ -18,16 +18,18 @@ import (
 // progressDomains is how many domains pass between two lines of progress.
 const progressDomains = 100_000
 
-func main() { os.Exit(load.Main("fill", run)) }
-
-func run(ctx context.Context) error {
-	storeDir := flag.String("store", "", "folder of the store to fill, of a node that does not run")
-	dir := flag.String("dir", "", "folder of a dev cluster to make and fill")
-	bin := flag.String("bin", "bin/cadastre", "the program, for -dir")
-	port := flag.Int("base-port", 7000, "where the blocks of ports begin, for -dir")
-	domains := flag.Int("domains", 1_000_000, "how many domains to make")
-	seed := flag.Uint64("seed", 1, "what chooses the contents")
-	flag.Parse()
+// Run is the subcommand "fill"; args are its flags.
+func Run(ctx context.Context, args []string) error {
+	flags := flag.NewFlagSet("fill", flag.ExitOnError)
+	storeDir := flags.String("store", "", "folder of the store to fill, of a node that does not run")
+	dir := flags.String("dir", "", "folder of a dev cluster to make and fill")
+	bin := flags.String("bin", "bin/cadastre", "the program, for -dir")
+	port := flags.Int("base-port", 7000, "where the blocks of ports begin, for -dir")
+	domains := flags.Int("domains", 1_000_000, "how many domains to make")
+	seed := flags.Uint64("seed", 1, "what chooses the contents")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	cfg := bulk.Config{StoreDir: *storeDir, Domains: *domains, Seed: *seed, Progress: progress()}
 	if (*storeDir == "") == (*dir == "") {
 		return errors.New("want either -store or -dir")

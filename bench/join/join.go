@@ -1,6 +1,6 @@
-// Command join measures backups of a large registry and the join of a node to it while registrars
+// Package join measures backups of a large registry and the join of a node to it while registrars
 // write: how long they take, what they move, what they cost those who write, and what the nodes take.
-package main
+package join
 
 import (
 	"context"
@@ -47,16 +47,18 @@ const (
 	joinTimeout = 30 * time.Minute
 )
 
-func main() { os.Exit(load.Main("join", run)) }
-
-func run(ctx context.Context) error {
-	bin := flag.String("bin", "bin/cadastre", "the program")
-	domains := flag.Int("domains", 1_000_000, "how large the registry is")
-	dir := flag.String("dir", "", "a filled dev cluster to use and change, from bench/fill; default: make one")
-	saveTo := flag.String("backups", "", "a folder for the backups, on another disk than the nodes' if there is one; default: beside the nodes")
-	port := flag.Int("base-port", 0, "its base port; default: a free one")
-	perSecond := flag.Int("writes", 100, "creates a second while it joins")
-	flag.Parse()
+// Run is the subcommand "join"; args are its flags.
+func Run(ctx context.Context, args []string) error {
+	flags := flag.NewFlagSet("join", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	domains := flags.Int("domains", 1_000_000, "how large the registry is")
+	dir := flags.String("dir", "", "a filled dev cluster to use and change, from `make fill`; default: make one")
+	saveTo := flags.String("backups", "", "a folder for the backups, on another disk than the nodes' if there is one; default: beside the nodes")
+	port := flags.Int("base-port", 0, "its base port; default: a free one")
+	perSecond := flags.Int("writes", 100, "creates a second while it joins")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	if *port == 0 {
 		free, err := devcluster.FreeBasePort()
 		if err != nil {

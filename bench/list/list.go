@@ -1,6 +1,6 @@
-// Command list measures `cadastre domain list --csv` on a dev cluster that `make fill` has made: how long it takes, and how much
+// Package list measures `cadastre domain list --csv` on a dev cluster that `make fill` has made: how long it takes, and how much
 // memory the node that answers and the program need for it.
-package main
+package list
 
 import (
 	"bytes"
@@ -17,14 +17,16 @@ import (
 	"cadastre/internal/devcluster"
 )
 
-func main() { os.Exit(load.Main("list", run)) }
-
-func run(ctx context.Context) (err error) {
-	bin := flag.String("bin", "bin/cadastre", "the program")
-	dir := flag.String("dir", "", "folder of a stopped dev cluster that was filled")
-	port := flag.Int("base-port", 7000, "where the blocks of ports begin, as the cluster was made with")
-	runs := flag.Int("runs", 3, "how often to list")
-	flag.Parse()
+// Run is the subcommand "list"; args are its flags.
+func Run(ctx context.Context, args []string) (err error) {
+	flags := flag.NewFlagSet("list", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	dir := flags.String("dir", "", "folder of a stopped dev cluster that was filled")
+	port := flags.Int("base-port", 7000, "where the blocks of ports begin, as the cluster was made with")
+	runs := flags.Int("runs", 3, "how often to list")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	if *dir == "" {
 		return errors.New("want -dir")
 	}

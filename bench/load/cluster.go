@@ -6,24 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
 
 	"cadastre/internal/devcluster"
 )
 
 // HostName is the external host to which every domain of the load is delegated.
 const HostName = "ns.load.test"
-
-// Main runs a benchmark until it ends or is interrupted, and returns the exit status.
-func Main(name string, run func(ctx context.Context) error) int {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	defer stop()
-	if err := run(ctx); err != nil {
-		_, _ = fmt.Fprintf(os.Stderr, "%s: %v\n", name, err) // the exit status says it too
-		return 1
-	}
-	return 0
-}
 
 // WithCluster runs fn on a fresh three-node cluster in a temporary folder, where HostName
 // exists, and removes both afterwards. When fn fails, the ends of the logs go to standard

@@ -1,6 +1,4 @@
-// Command night builds the cluster of the operators' manual in network namespaces, on small disks, and plays what goes wrong at
-// night: full disks, killed leaders, new certificate authorities, copied nodes. It prints each step with what it measured.
-package main
+package night
 
 import (
 	"context"
@@ -18,13 +16,15 @@ import (
 // limit ends the program, whatever hangs.
 const limit = 14 * time.Minute
 
-func main() { os.Exit(load.Main("night", run)) }
-
-func run(ctx context.Context) (err error) {
-	bin := flag.String("bin", "bin/cadastre", "the program")
-	manual := flag.String("manual", "docs/operations.md", "the manual with the commands that make the cluster")
-	only := flag.String("only", "", "play only the steps whose names have this part")
-	flag.Parse()
+// Run is the subcommand "night"; args are its flags.
+func Run(ctx context.Context, args []string) (err error) {
+	flags := flag.NewFlagSet("night", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	manual := flags.String("manual", "docs/operations.md", "the manual with the commands that make the cluster")
+	only := flags.String("only", "", "play only the steps whose names have this part")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	binary, err := filepath.Abs(*bin)

@@ -1,13 +1,12 @@
-// Command publish measures how long it takes from the acknowledgement of a create on one
+// Package publish measures how long it takes from the acknowledgement of a create on one
 // node until every node's name server answers with the referral.
-package main
+package publish
 
 import (
 	"context"
 	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"sync"
 	"time"
 
@@ -17,13 +16,15 @@ import (
 
 const servedTimeout = 10 * time.Second
 
-func main() { os.Exit(load.Main("publish", run)) }
-
-func run(ctx context.Context) error {
-	bin := flag.String("bin", "bin/cadastre", "the program")
-	creates := flag.Int("n", 500, "how many creates, one after the other, or with -rate in all")
-	rate := flag.Int("rate", 0, "creates with a DS record a second, whatever they take; 0: one after the other, without")
-	flag.Parse()
+// Run is the subcommand "publish"; args are its flags.
+func Run(ctx context.Context, args []string) error {
+	flags := flag.NewFlagSet("publish", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	creates := flags.Int("n", 500, "how many creates, one after the other, or with -rate in all")
+	rate := flags.Int("rate", 0, "creates with a DS record a second, whatever they take; 0: one after the other, without")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	if *rate > 0 {
 		return load.WithCluster(ctx, *bin, func(ctx context.Context, _ *devcluster.Cluster, info *devcluster.Info) error {
 			return paced(ctx, info, *creates, *rate)

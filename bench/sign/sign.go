@@ -1,8 +1,8 @@
-// Command sign measures how long the first signing of a large zone takes: a million delegations of which 5 % have DS
+// Package sign measures how long the first signing of a large zone takes: a million delegations of which 5 % have DS
 // records, NSEC3 with opt-out, ECDSA P-256. The publisher does it in its steps, each signed, verified, put through
 // the state machine and stored, as on a leader; only the network and the log are left out. Then it measures what
 // publications of single registrations cost in ongoing operation, for the comparison with zones of other sizes.
-package main
+package sign
 
 import (
 	"context"
@@ -33,13 +33,15 @@ import (
 // ongoing is how many registrations are published one by one.
 const ongoing = 500
 
-func main() { os.Exit(load.Main("sign", run)) }
-
-func run(ctx context.Context) (err error) {
-	domains := flag.Int("domains", 1_000_000, "delegations of the zone")
-	keep := flag.String("dir", "", "a folder in which the filled state is kept, or found; default: a fresh one that is removed")
-	profile := flag.String("cpuprofile", "", "a file for the CPU profile of the signing")
-	flag.Parse()
+// Run is the subcommand "sign"; args are its flags.
+func Run(ctx context.Context, args []string) (err error) {
+	flags := flag.NewFlagSet("sign", flag.ExitOnError)
+	domains := flags.Int("domains", 1_000_000, "delegations of the zone")
+	keep := flags.String("dir", "", "a folder in which the filled state is kept, or found; default: a fresh one that is removed")
+	profile := flags.String("cpuprofile", "", "a file for the CPU profile of the signing")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	dir := *keep
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "cadastre-sign-"); err != nil {

@@ -1,6 +1,4 @@
-// Command soakfaults mixes faults of processes, networks and disks at random under load, on
-// real processes in network namespaces, and checks that nothing acknowledged is lost.
-package main
+package soak
 
 import (
 	"context"
@@ -15,14 +13,16 @@ import (
 	"cadastre/bench/load"
 )
 
-func main() { os.Exit(load.Main("soakfaults", run)) }
-
-func run(ctx context.Context) (err error) {
-	bin := flag.String("bin", "bin/cadastre", "the program")
-	duration := flag.Duration("time", 10*time.Minute, "how long faults are injected")
-	seed := flag.Uint64("seed", uint64(time.Now().UnixNano()), "of the choice of faults")
-	kills := flag.Bool("kills", false, "only kill nodes, one, two or all at once, under full load")
-	flag.Parse()
+// Run is the subcommand "soak"; args are its flags.
+func Run(ctx context.Context, args []string) (err error) {
+	flags := flag.NewFlagSet("soak", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	duration := flags.Duration("time", 10*time.Minute, "how long faults are injected")
+	seed := flags.Uint64("seed", uint64(time.Now().UnixNano()), "of the choice of faults")
+	kills := flags.Bool("kills", false, "only kill nodes, one, two or all at once, under full load")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
 	binary, err := filepath.Abs(*bin)
 	if err != nil {
 		return err

@@ -1,0 +1,3 @@
+// Package dns measures the name server beside NSD and Knot (Debian: nsd, knot, dnsperf) on the same zone with the same
+// questions, each server alone on one processor and the load on another, and a Go program that only echoes.
+package dns

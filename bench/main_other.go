@@ -1,0 +1,17 @@
+//go:build !linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+)
+
+func runDNS(context.Context, []string) error   { return skip("dns") }
+func runNight(context.Context, []string) error { return skip("night") }
+func runSoak(context.Context, []string) error  { return skip("soak") }
+
+func skip(name string) error {
+	fmt.Printf("SKIPPED: bench %s needs Linux\n", name)
+	return nil
+}
