@@ -2,6 +2,10 @@
 SHELL := /bin/bash
 GO ?= go
 BIN := bin/cadastre
+# The program with the benchmarks and fault tests. NAME chooses one for `make bench`; ARGS are further flags for it.
+BENCH = $(GO) run ./bench
+NAME :=
+ARGS :=
 # How long one package's tests may take on a busy machine.
 TEST_TIMEOUT := 20m
 # How long each fuzz target runs in fuzz-short.
@@ -16,9 +20,19 @@ FILL_DOMAINS ?= 1000000
 .DEFAULT_GOAL := help
 include deploy/package/package.mk
 
+# What `make help` shows, in this order.
+COMMON_TARGETS := build run demo test test-stories test-console race lint check generate bench install package help-all
+
+# list-targets prints the targets that match the pattern $(1), each with the comment in its line.
+list-targets = grep -hE "^($(1)):.*\#\# " $(MAKEFILE_LIST) | awk -F':.*\#\# ' '{printf "  %-15s %s\n", $$1, $$2}'
+
 .PHONY: help
-help: ## List the targets.
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F':.*## ' '{printf "  %-14s %s\n", $$1, $$2}'
+help: ## List the common targets.
+	@for target in $(COMMON_TARGETS); do $(call list-targets,$$target); done
+
+.PHONY: help-all
+help-all: ## List all targets: also long tests, fault tests and the steps of a release.
+	@$(call list-targets,[a-z-]+) | grep -v '^  bench-' | sort
 
 .PHONY: build
 build: ## Build the program into bin/.
@@ -49,11 +63,12 @@ STORIES = $(shell grep -rl --include='*_test.go' '^func TestStory' . | xargs -n 
 STORY ?= .
 
 .PHONY: test-stories
-test-stories: ## Run what `make test` leaves out: clusters of real processes that lose nodes, links, disks and majorities; up to ten minutes.
+test-stories: ## Run the end-to-end tests that `make test` leaves out; up to ten minutes.
 	@set -o pipefail; $(GO) test -vet=off -v -run '^TestStory($(STORY))' -parallel 3 -timeout $(TEST_TIMEOUT) $(STORIES) 2>&1 | awk -f .ci/report.awk
 
+# MANUAL=1 renews the screenshots of docs/.
 .PHONY: test-console
-test-console: ## The console in Chromium: tasks, logins, failures, every page. PICTURES=DIR saves screenshots, MANUAL=1 renews those of docs/.
+test-console: ## Drive the console in Chromium. PICTURES=DIR saves screenshots.
 	@set -o pipefail; CADASTRE_TEST_CONSOLE=1 CADASTRE_TEST_PICTURES=$(abspath $(PICTURES)) CADASTRE_TEST_MANUAL=$(MANUAL) \
 	  $(GO) test -v -count 1 -timeout 40m ./console/... 2>&1 | awk -f .ci/report.awk
 
@@ -142,12 +157,12 @@ upgrade-data: ## Keep data of release RELEASE, made by the present sources or PR
 keep-released: build ## At a release: add what the program offers (verbs, keys, metrics, output) to the lists of what stays.
 	CADASTRE_KEEP_RELEASED=$(CURDIR)/$(BIN) $(GO) test ./cmd/cadastre ./node -run '^TestReleased' -count 1
 
-# How many delegations `make bench-sign` signs.
+# How many delegations `make bench NAME=sign` signs.
 SIGN_DELEGATIONS ?= 1000000
 
 .PHONY: bench-sign
 bench-sign: ## The first signing of a zone of SIGN_DELEGATIONS delegations, then publications one by one; some minutes to fill it.
-	$(GO) run ./bench/sign -domains $(SIGN_DELEGATIONS)
+	$(BENCH) sign -domains $(SIGN_DELEGATIONS) $(ARGS)
 
 # How many domains go round in `make test-migration`.
 MIGRATION_DOMAINS ?= 100000
@@ -156,7 +171,7 @@ MIGRATION_DOMAINS ?= 100000
 test-migration: ## A registry of MIGRATION_DOMAINS domains rebuilt from its deposit, a month of differentials, a move from another name server.
 	CADASTRE_TEST_MIGRATION=1 CADASTRE_MIGRATION_DOMAINS=$(MIGRATION_DOMAINS) $(GO) test ./migration ./cmd/cadastre -run '^TestMigration' -count 1 -v -timeout 30m
 
-# How many delegations `make bench-import` imports.
+# How many delegations `make bench NAME=import` imports.
 IMPORT_DELEGATIONS ?= 1000000
 
 .PHONY: bench-import
@@ -171,10 +186,22 @@ fuzz-short: ## Run every fuzz target for FUZZ_TIME each.
 	  done; done
 
 .PHONY: bench
-bench: ## Run the Go benchmarks.
+bench: ## Run the Go benchmarks, or with NAME=x one large benchmark; NAME=help lists those.
+ifeq ($(NAME),)
 	$(GO) test -run '^$$' -bench . -benchmem ./...
+else
+	@$(MAKE) --no-print-directory bench-$(NAME)
+endif
 
-# How many domains `make bench-rdds` makes, and for how many seconds it asks for each figure.
+.PHONY: bench-help
+bench-help:
+	@echo 'make bench NAME=... [ARGS="flags"]'
+	@$(call list-targets,bench-[a-z-]+) | sed 's/bench-//' | sort
+
+bench-%:
+	@echo "there is no benchmark $*: make bench NAME=help lists them" >&2; exit 2
+
+# How many domains `make bench NAME=rdds` makes, and for how many seconds it asks for each figure.
 RDDS_DOMAINS ?= 1000000
 RDDS_SECONDS ?= 10
 
@@ -184,20 +211,20 @@ bench-rdds: ## Measure RDAP and WHOIS on one core, beside nginx with a file of t
 
 .PHONY: bench-publish
 bench-publish: build ## Measure create acknowledged -> referral served by all nodes, over 500 creates.
-	$(GO) run ./bench/publish -bin $(BIN)
-	$(GO) run ./bench/publish -bin $(BIN) -rate 200 -n 6000
+	$(BENCH) publish -bin $(BIN) $(ARGS)
+	$(BENCH) publish -bin $(BIN) -rate 200 -n 6000 $(ARGS)
 
 .PHONY: bench-failover
 bench-failover: build ## Kill the leader under load ten times and measure the time to the next create.
-	$(GO) run ./bench/failover -bin $(BIN)
+	$(BENCH) failover -bin $(BIN) $(ARGS)
 
 .PHONY: soak-kill
 soak-kill: build ## Kill -9 and restart of random nodes under full load, SOAK_TIME long; needs root on Linux.
-	$(GO) run ./bench/soakfaults -bin $(BIN) -time $(SOAK_TIME) -kills
+	$(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) -kills $(ARGS)
 
 .PHONY: soak-faults
 soak-faults: build ## All faults of processes, networks and disks at random under load, SOAK_TIME long; needs root on Linux.
-	nice -n 10 $(GO) run ./bench/soakfaults -bin $(BIN) -time $(SOAK_TIME)
+	nice -n 10 $(BENCH) soak -bin $(BIN) -time $(SOAK_TIME) $(ARGS)
 
 .PHONY: test-escrow
 test-escrow: ## Deposits from real nodes that are killed at each step, to a server that fails, fills and hangs; six minutes, mostly waiting.
@@ -205,7 +232,7 @@ test-escrow: ## Deposits from real nodes that are killed at each step, to a serv
 
 .PHONY: test-night
 test-night: build ## The manual's cluster in network namespaces, on small disks: what goes wrong at night, with the gaps in writes; three minutes, needs root on Linux.
-	$(GO) run ./bench/faults/night -bin $(BIN)
+	$(BENCH) night -bin $(BIN) $(ARGS)
 
 .PHONY: model
 model: ## Random commands of five seeds: a million against the plain model, ten minutes of a processor; a million each against the invariants, forty-five.
@@ -239,36 +266,35 @@ fuzz-responder: ## Two hundred million mutated queries to the responder, every r
 
 .PHONY: bench-dns
 bench-dns: ## The name server beside NSD, Knot and an echo (Debian: nsd, knot, dnsperf), a million delegations; ten minutes.
-	$(GO) build -o bin/bench-dns ./bench/dns
-	bin/bench-dns
+	$(BENCH) dns $(ARGS)
 
 .PHONY: bench-epp
 bench-epp: build ## Throughput and latency of EPP beside etcd (Debian: etcd-server) on the same machine.
-	$(GO) run ./bench/eppload -bin $(BIN)
+	$(BENCH) epp -bin $(BIN) $(ARGS)
 
 .PHONY: fill
 fill: build ## Make a stopped dev cluster of FILL_DOMAINS domains in FILL_DIR, for measurements.
-	$(GO) run ./bench/fill -bin $(BIN) -dir $(FILL_DIR) -domains $(FILL_DOMAINS)
+	$(BENCH) fill -bin $(BIN) -dir $(FILL_DIR) -domains $(FILL_DOMAINS) $(ARGS)
 
 .PHONY: bench-list
 bench-list: build ## List all names of the cluster that `make fill` has made in FILL_DIR: time and memory.
-	$(GO) run ./bench/list -bin $(BIN) -dir $(FILL_DIR)
+	$(BENCH) list -bin $(BIN) -dir $(FILL_DIR) $(ARGS)
 
 .PHONY: bench-console
 bench-console: build ## The console on the cluster in FILL_DIR: time of every page, memory of lists, and what ten users cost DNS and EPP.
-	$(GO) run ./bench/console -bin $(BIN) -dir $(FILL_DIR)
+	$(BENCH) console -bin $(BIN) -dir $(FILL_DIR) $(ARGS)
 
 .PHONY: bench-apply
 bench-apply: ## CPU time of applying a create on one node at 10 000 and at 1 000 000 domains, beside 300 TLDs and beside long lists, and checkpoints.
-	$(GO) run ./bench/apply
+	$(BENCH) apply $(ARGS)
 
-# How many domains `make bench-escrow` deposits.
+# How many domains `make bench NAME=escrow` deposits.
 ESCROW_DOMAINS ?= 1000000
 
 .PHONY: bench-escrow
 bench-escrow: build ## Time and memory of a deposit of ESCROW_DOMAINS domains with contacts into one node and out again, and of a tenth of that.
-	$(GO) run ./bench/escrow -bin $(BIN) -domains $(ESCROW_DOMAINS)
+	$(BENCH) escrow -bin $(BIN) -domains $(ESCROW_DOMAINS) $(ARGS)
 
 .PHONY: bench-join
 bench-join: build ## Measure the join of a node at a million domains while registrars write.
-	$(GO) run ./bench/join -bin $(BIN)
+	$(BENCH) join -bin $(BIN) $(ARGS)

@@ -55,7 +55,7 @@ func TestBenchRDDS(t *testing.T) {
 	}
 	n, err := strconv.Atoi(os.Getenv(benchDomains))
 	if err != nil || n < 1 {
-		t.Skip("SKIPPED: a measurement; run it with make bench-rdds")
+		t.Skip("SKIPPED: a measurement; run it with make bench NAME=rdds")
 	}
 	length := 10 * time.Second
 	if s, err := strconv.Atoi(os.Getenv(benchSeconds)); err == nil {

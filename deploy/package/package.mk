@@ -17,7 +17,8 @@ CYCLONEDX_VERSION := 1.10.0
 TOOLS = $(or $(shell $(GO) env GOBIN),$(shell $(GO) env GOPATH)/bin)
 
 .PHONY: install
-install: | $(BIN) ## Install what `make build` made into PREFIX (/usr/local) below DESTDIR; without DESTDIR also the user of the service.
+# Without DESTDIR it also creates the user of the service.
+install: | $(BIN) ## Install what `make build` made into PREFIX (/usr/local) below DESTDIR.
 	@$(MAKE) --no-print-directory stage PROGRAM=$(BIN)
 	@if [ -z "$(DESTDIR)" ] && [ "$$(id -u)" = 0 ]; then sh deploy/package/prepare.sh; fi
 
@@ -51,7 +52,8 @@ package-tools:
 	@[ -x $(TOOLS)/cyclonedx-gomod ] && $(GO) version -m $(TOOLS)/cyclonedx-gomod | grep -q "cyclonedx-gomod.*v$(CYCLONEDX_VERSION)" || GOFLAGS= $(GO) install github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v$(CYCLONEDX_VERSION)
 
 .PHONY: package
-package: build package-tools ## Make Debian packages, tarballs, bills of materials and checksums in dist/, the same for everybody with the same Go and gcc.
+# The files are the same for everybody with the same Go and gcc.
+package: build package-tools ## Make Debian packages, tarballs, bills of materials and checksums in dist/.
 	@[ -d .git ] || echo "NOTE: outside a clone Go records no commit: the program will not tell its version, and packages differ from those of a clone"
 	rm -rf $(DIST)
 	@set -e; for arch in $(PACKAGE_ARCHES); do $(MAKE) --no-print-directory package-$$arch; done
