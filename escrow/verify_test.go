@@ -110,12 +110,12 @@ func TestVerifyFinds(t *testing.T) {
 }
 
 // TestVerifyReadsDepositsOfAnotherRegistry reads the deposits of the import's tests. The comment
-// in each file says what it lacks.
+// in each file says what it lacks, and none has EPP parameters.
 func TestVerifyReadsDepositsOfAnotherRegistry(t *testing.T) {
 	for file, want := range map[string][]string{
-		"full-xml.xml": {"DOMAIN_HAS_INVALID_REGISTRANT", "DOMAIN_HAS_MISSING_NAMESERVER"},
+		"full-xml.xml": {"DOMAIN_HAS_INVALID_REGISTRANT", "DOMAIN_HAS_MISSING_NAMESERVER", "MISSING_EPP_PARAMS_OBJECT"},
 		"diff-xml.xml": nil,
-		"full-csv.xml": {"MISSING_FILES", "OBJECT_COUNT_MISMATCH"},
+		"full-csv.xml": {"MISSING_EPP_PARAMS_OBJECT", "MISSING_FILES", "OBJECT_COUNT_MISMATCH"},
 		"diff-csv.xml": {"MISSING_FILES"},
 	} {
 		data, err := os.ReadFile(filepath.Join("../migration/testdata", file))
