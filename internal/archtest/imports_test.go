@@ -39,7 +39,7 @@ func rules() []rule {
 		{"report", []string{"registry", "idn", "internal", "store", "listing"}, "a report is made from the state alone, so that every node makes the same"},
 		{"history", slices.Concat(level1, []string{"fsm", "disclose"}), "the past reads the same on the command line and in the console"},
 		{"why", slices.Concat(level1, []string{"zone", "cluster/clusterpb"}), "a name has the same explanation on the command line and in the console"},
-		{"check", []string{"registry", "idn", "internal", "policy", "store", "zone"}, "the state is checked without the code that wrote it"},
+		{"check", slices.Concat(level1, []string{"zone", "fsm"}), "the state is checked the same on a node and in a backup; only its tests apply commands"},
 		{"migration", level2, "an import reads files and makes commands; how they reach a cluster is its caller's matter"},
 		{"dnssec", []string{"registry", "idn", "internal", "policy", "store", "zone"}, "signing knows zones, not how they are agreed on"},
 		{"health", slices.Concat(level2, []string{"cluster/clusterpb"}), "the command line and the console judge alike what nodes say"},
