@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -16,6 +17,9 @@ func (s *adminService) ListCases(ctx context.Context, _ *clusterpb.ListCasesRequ
 	out := &clusterpb.ListCasesResponse{}
 	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
 		tx.EachCaseFile(func(c *store.CaseFile) bool {
+			if !fsm.SeesCase(tx, caller(ctx).Name, limitedTo(ctx), c) {
+				return true
+			}
 			shown := &clusterpb.CaseFile{
 				Id: c.ID, Type: c.Type, Secret: c.IsSecret, Reason: c.Reason, OpenedBy: c.OpenedBy, OpenedAtMs: unixMilli(c.OpenedAt), ReviewAtMs: unixMilli(c.ReviewAt),
 				ClosedAtMs: unixMilli(c.ClosedAt), Locks: c.Locks, Holds: c.Holds, Renews: c.Renews, Names: c.Names,
@@ -37,7 +41,7 @@ func (s *adminService) ListCases(ctx context.Context, _ *clusterpb.ListCasesRequ
 func (s *adminService) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest) (*clusterpb.CaseNamesResponse, error) {
 	out := &clusterpb.CaseNamesResponse{}
 	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
-		if _, found := tx.CaseFile(req.GetId()); !found {
+		if file, found := tx.CaseFile(req.GetId()); !found || !fsm.SeesCase(tx, caller(ctx).Name, limitedTo(ctx), file) {
 			return refuse(registry.CodeObjectDoesNotExist, "id", req.GetId(), "there is no such case; see: cadastre case list")
 		}
 		names := tx.CaseNamesAfter(req.GetId(), registry.DomainName(req.GetAfter()), caseNamesPage)

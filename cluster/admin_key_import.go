@@ -29,7 +29,7 @@ func (s *adminService) KeyImport(ctx context.Context, req *clusterpb.KeyImportRe
 		return nil, err
 	}
 	keys, body := importedKeys(&zone, req)
-	command := &fsmpb.Command{Actor: operator(ctx), Reason: req.GetReason(), Body: &fsmpb.Command_ZoneKeyImport{ZoneKeyImport: body}}
+	command := &fsmpb.Command{Actor: operator(ctx), Reason: req.GetReason(), Urgent: isUrgent(ctx), Body: &fsmpb.Command_ZoneKeyImport{ZoneKeyImport: body}}
 	if err := fsm.Validate(command); err != nil {
 		return nil, err
 	}
@@ -116,8 +116,8 @@ func (s *adminService) proposeImport(ctx context.Context, command *fsmpb.Command
 	if err != nil {
 		return err
 	}
-	if number := result.GetProposal(); number > 0 {
-		return waitsForSecond(number)
+	if err := heldError(ctx, result); err != nil {
+		return err
 	}
 	return fsm.ResultError(result)
 }

@@ -64,17 +64,23 @@ func (s *adminService) Execute(ctx context.Context, req *clusterpb.ExecuteReques
 	if err := s.requireKeepers(ctx, command.GetTldPut()); err != nil {
 		return nil, err
 	}
+	person, err := s.completePerson(ctx, command.GetPersonSet(), req.GetKeep())
+	if err != nil {
+		return nil, err
+	}
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
 		Actor: operator(ctx), Reason: command.GetReason(), Cltrid: command.GetCltrid(), Body: command.GetBody(), Urgent: isUrgent(ctx),
 	})
 	if err != nil {
 		return nil, err
 	}
-	isDone := isUrgent(ctx) && registry.Code(result.GetCode()) != registry.CodeOKPending // not everything can be urgent
-	if number := result.GetProposal(); number > 0 && !isDone {
-		return nil, waitsForSecond(number)
+	if err := heldError(ctx, result); err != nil {
+		return nil, err
 	}
-	return &clusterpb.ExecuteResponse{Result: result}, nil
+	if fsm.ResultError(result) != nil {
+		person = nil // the caller may have no right to see it
+	}
+	return &clusterpb.ExecuteResponse{Result: result, Person: person}, nil
 }
 
 // CreateToken makes a join token; the state keeps only its hash.

@@ -1,20 +1,21 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -27,6 +28,11 @@ const UrgentKey = "cadastre-urgent"
 
 // approvedKey is the context key of a call that a second person has approved.
 type approvedKey struct{}
+
+func isApproved(ctx context.Context) bool { return ctx.Value(approvedKey{}) != nil }
+
+// callEndTimeout bounds the recording of how an approved call ended; it covers an election.
+const callEndTimeout = 30 * time.Second
 
 // groupsOfCalls are the calls for which a second person can be asked.
 func groupsOfCalls() map[string]registry.ApprovalGroup {
@@ -51,34 +57,31 @@ func (s *Server) requireSecond(ctx context.Context, method string, request any) 
 	if roll, is := request.(*clusterpb.KeyRollRequest); is && roll.GetDryRun() {
 		return nil // it only tells what would follow
 	}
-	if group == 0 || ctx.Value(approvedKey{}) != nil {
+	if group == 0 || isApproved(ctx) {
 		return nil
 	}
-	asks := false
+	asks, level := false, uint32(0)
 	err := s.store.View(func(tx *store.ReadTx) error {
 		rules := tx.ApprovalRules()
-		asks = rules.Asks(group)
+		asks, level = rules.Asks(group), tx.FeatureLevel()
 		return nil
 	})
 	if err != nil || !asks {
 		return err
 	}
-	message, isMessage := request.(proto.Message)
-	if !isMessage {
-		return refuse(registry.CodeInternal, "method", method, "its request cannot be kept")
+	if err := s.requireNoLockout(ctx, request); err != nil {
+		return err
 	}
-	data, err := proto.Marshal(message)
+	call, err := proposedCall(method, request, level)
 	if err != nil {
 		return err
 	}
-	reason := ""
+	call.Group, call.Urgent = uint32(group), isUrgent(ctx)
+	command := &fsmpb.Command{Actor: operator(ctx), Body: &fsmpb.Command_CallPropose{CallPropose: call}}
 	if reasoned, hasReason := request.(interface{ GetReason() string }); hasReason {
-		reason = reasoned.GetReason()
+		command.Reason = reasoned.GetReason()
 	}
-	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
-		Actor: operator(ctx), Reason: reason,
-		Body: &fsmpb.Command_CallPropose{CallPropose: &fsmpb.CallPropose{Method: method, Request: data, Group: uint32(group), Urgent: isUrgent(ctx)}},
-	})
+	result, err := s.forwarder.Propose(ctx, command)
 	if err == nil {
 		err = fsm.ResultError(result)
 	}
@@ -88,21 +91,69 @@ func (s *Server) requireSecond(ctx context.Context, method string, request any) 
 	return waitsForSecond(result.GetProposal())
 }
 
+// requireNoLockout refuses to propose a call that would shut its author out. Only now is the author's
+// certificate known.
+func (s *Server) requireNoLockout(ctx context.Context, request any) error {
+	switch req := request.(type) {
+	case *clusterpb.RevokeOperatorRequest:
+		return requireOthersCertificate(ctx, req)
+	case *clusterpb.PutTrustRequest:
+		return s.checkAuthorities(ctx, req)
+	default:
+		return nil
+	}
+}
+
+// proposedCall returns a call as it waits in a cluster of the feature level.
+func proposedCall(method string, request any, level uint32) (*fsmpb.CallPropose, error) {
+	message, isMessage := request.(proto.Message)
+	if !isMessage {
+		return nil, refuse(registry.CodeInternal, "method", method, "its request cannot be kept")
+	}
+	data, err := proto.Marshal(message)
+	call := &fsmpb.CallPropose{Method: method, Request: data}
+	if level >= registry.LevelProposalLife {
+		switch about := request.(type) {
+		case interface{ GetNodeId() string }:
+			call.NodeId = about.GetNodeId()
+		case interface{ GetTld() string }:
+			call.Tld = about.GetTld()
+		}
+	}
+	return call, err
+}
+
 func waitsForSecond(number uint64) error {
 	return refuse(registry.CodeSecondPerson, "proposal", fmt.Sprint(number), fmt.Sprintf("this takes a second person: cadastre approval approve %d", number))
 }
 
-// DecideProposal approves or refuses what somebody else proposed. An approved call is made here; if it fails, it can be approved again.
+// heldError says that an operator's command waits for a second person, and is nil if it does not.
+func heldError(ctx context.Context, result *fsmpb.Result) error {
+	switch number := result.GetProposal(); {
+	case number == 0:
+		return nil
+	case !isUrgent(ctx):
+		return waitsForSecond(number)
+	case registry.Code(result.GetCode()) == registry.CodeOKPending:
+		return refuse(registry.CodeSecondPerson, "proposal", fmt.Sprint(number),
+			fmt.Sprintf("this cannot be urgent, and takes a second person: cadastre approval approve %d", number))
+	default:
+		return nil
+	}
+}
+
+// DecideProposal approves or refuses what somebody else proposed. An approved call is made here; if it
+// fails, it can be approved again.
 func (s *adminService) DecideProposal(ctx context.Context, req *clusterpb.DecideProposalRequest) (*clusterpb.DecideProposalResponse, error) {
 	if err := checkReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
 		Actor: operator(ctx), Reason: req.GetReason(),
-		Body: &fsmpb.Command_ApprovalDecide{ApprovalDecide: &fsmpb.ApprovalDecide{Number: req.GetNumber(), Approve: req.GetApprove()}},
+		Body: &fsmpb.Command_ApprovalDecide{ApprovalDecide: &fsmpb.ApprovalDecide{Number: req.GetNumber(), Approve: req.GetApprove(), Undone: req.GetUndone()}},
 	})
 	if err == nil {
-		err = fsm.ResultError(result)
+		err = cmp.Or(fsm.ResultError(result), fsm.DecisionError(result))
 	}
 	if err != nil {
 		return nil, err
@@ -110,15 +161,48 @@ func (s *adminService) DecideProposal(ctx context.Context, req *clusterpb.Decide
 	if err := s.catchUp(ctx, result.GetIndex()); err != nil {
 		return nil, err
 	}
-	var proposal *registry.Proposal
+	var p *registry.Proposal
 	err = s.store.View(func(tx *store.ReadTx) error {
-		proposal, _ = tx.Proposal(req.GetNumber())
+		p, _ = tx.Proposal(req.GetNumber())
 		return nil
 	})
-	if err == nil && proposal != nil && proposal.State == registry.ProposalApproved && proposal.Method != "" && !result.GetConfirmed() {
-		err = s.makeCall(ctx, proposal)
+	response := &clusterpb.DecideProposalResponse{Index: result.GetIndex()}
+	if err != nil || p == nil {
+		return response, err
 	}
-	return &clusterpb.DecideProposalResponse{Index: result.GetIndex()}, err
+	response.State = uint32(p.State)
+	switch decided := registry.ProposalState(result.GetProposalState()); {
+	case decided == registry.ProposalRunning && p.State == registry.ProposalRunning:
+		response.State, err = uint32(registry.ProposalApproved), s.runApproved(ctx, p)
+	case decided == 0 && p.State == registry.ProposalApproved && p.Method != "" && !result.GetConfirmed():
+		err = s.makeCall(ctx, p) // below registry.LevelProposalLife the outcome is not recorded
+	}
+	return response, err
+}
+
+// runApproved makes an approved call and records how it ended, also if the approver has hung up.
+func (s *adminService) runApproved(ctx context.Context, p *registry.Proposal) error {
+	callCtx, cancel := context.WithTimeout(ctx, fsm.CallTimeout/2)
+	defer cancel()
+	failure := s.makeCall(callCtx, p)
+	end := &fsmpb.CallEnd{Number: p.Number}
+	if refused, isRefusal := errors.AsType[*registry.Error](failure); isRefusal {
+		end.Code = uint32(refused.Code)
+	} else if failure != nil {
+		end.Code = uint32(registry.CodeOutcomeUnknown)
+	}
+	if failure == nil && p.Method == clusterpb.Admin_Remove_FullMethodName && p.NodeID == s.nodeID {
+		return nil // the removal has recorded it, and this node can propose nothing any more
+	}
+	endCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callEndTimeout)
+	defer cancel()
+	if _, err := s.forwarder.Propose(endCtx, &fsmpb.Command{Actor: operator(ctx), Body: &fsmpb.Command_CallEnd{CallEnd: end}}); err != nil && failure == nil {
+		return &registry.Error{
+			Code: registry.CodeOutcomeUnknown, Field: "proposal", Value: fmt.Sprint(p.Number), Err: err,
+			Reason: "it was done, but that could not be recorded: do not approve it again",
+		}
+	}
+	return failure
 }
 
 // makeCall makes an approved call in the name of its author.
@@ -136,34 +220,4 @@ func (s *adminService) makeCall(ctx context.Context, p *registry.Proposal) error
 		return err
 	}
 	return refuse(registry.CodeUnimplementedOption, "method", p.Method, "this program does not know the call: approve it at a node that runs a newer one")
-}
-
-// ListProposals lists what waits for a second person, or did, the newest first.
-func (s *adminService) ListProposals(ctx context.Context, _ *clusterpb.ListProposalsRequest) (*clusterpb.ListProposalsResponse, error) {
-	out := &clusterpb.ListProposalsResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
-		rules := tx.ApprovalRules()
-		out.Rules = &fsmpb.ApprovalRules{ListRows: rules.ListRows, MoneyMinor: rules.MoneyMinor, LapseDays: rules.LapseDays}
-		for _, group := range rules.Groups {
-			out.Rules.Groups = append(out.Rules.Groups, uint32(group))
-		}
-		tx.EachProposal(func(p *registry.Proposal) bool {
-			out.Proposals = append(out.Proposals, proposalMessage(p))
-			return true
-		})
-		return nil
-	})
-	return out, err
-}
-
-func proposalMessage(p *registry.Proposal) *clusterpb.Proposal {
-	verb, says := history.Proposed(p)
-	details, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(says)
-	if err != nil || says == nil {
-		details = nil
-	}
-	return &clusterpb.Proposal{
-		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: p.Reason, AtMs: unixMilli(p.At),
-		Verb: verb, Details: string(details), DecidedBy: p.DecidedBy, DecidedAtMs: unixMilli(p.DecidedAt),
-	}
 }

@@ -35,12 +35,8 @@ func (s *adminService) RevokeOperator(ctx context.Context, req *clusterpb.Revoke
 	if err := identity.CheckName(string(identity.KindOperator), req.GetName()); err != nil {
 		return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "name", Value: req.GetName(), Reason: err.Error()}
 	}
-	own, err := callerCertificate(ctx)
-	if err != nil {
+	if err := requireOthersCertificate(ctx, req); err != nil {
 		return nil, err
-	}
-	if caller(ctx).Name == req.GetName() && (len(req.GetSha256()) == 0 || bytes.Equal(req.GetSha256(), identity.Fingerprint(own))) {
-		return nil, refuse(registry.CodeStatusProhibits, "name", req.GetName(), "this would revoke the certificate you are using; use another operator's, or name another of yours by its fingerprint")
 	}
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
 		Actor: operator(ctx), Reason: req.GetReason(),
@@ -54,6 +50,19 @@ func (s *adminService) RevokeOperator(ctx context.Context, req *clusterpb.Revoke
 	}
 	s.log.Warn("operator revoked", "name", req.GetName(), "operator", caller(ctx).Name, "reason", req.GetReason())
 	return &clusterpb.RevokeOperatorResponse{}, nil
+}
+
+// requireOthersCertificate refuses a revocation of the certificate with which the caller has come. In
+// the console there may be none.
+func requireOthersCertificate(ctx context.Context, req *clusterpb.RevokeOperatorRequest) error {
+	if caller(ctx).Name != req.GetName() {
+		return nil
+	}
+	own, err := callerCertificate(ctx)
+	if len(req.GetSha256()) == 0 || err == nil && bytes.Equal(req.GetSha256(), identity.Fingerprint(own)) {
+		return refuse(registry.CodeStatusProhibits, "name", req.GetName(), "this would revoke the certificate you are using; use another operator's, or name another of yours by its fingerprint")
+	}
+	return nil
 }
 
 // ListRevoked lists what was revoked.

@@ -73,6 +73,10 @@ func methodsOfOneTLD() []string {
 		clusterpb.Admin_ReportShow_FullMethodName, // a statement that names a TLD is refused
 		clusterpb.Admin_ListObjects_FullMethodName,
 		clusterpb.Admin_CountDomains_FullMethodName,
+		clusterpb.Admin_DecideProposal_FullMethodName, // judged where it is applied
+		clusterpb.Admin_ListProposals_FullMethodName,  // these three show what stays within the caller's TLDs
+		clusterpb.Admin_ListCases_FullMethodName,
+		clusterpb.Admin_CaseNames_FullMethodName,
 	}
 }
 
@@ -90,7 +94,8 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 	}
 	var about string
 	switch r := request.(type) {
-	case *clusterpb.ExecuteRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest:
+	case *clusterpb.ExecuteRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest,
+		*clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
 		return nil
 	case interface{ GetTld() string }:
 		about = r.GetTld()
@@ -140,6 +145,7 @@ func (s *adminService) ListPeople(ctx context.Context, _ *clusterpb.ListPeopleRe
 		for _, p := range tx.People() {
 			person := &clusterpb.Person{
 				Name: p.Name, Registrar: string(p.Registrar), CertificateSha256: p.CertificateSHA256, OpenidIssuer: p.OpenID.Issuer, OpenidSubject: p.OpenID.Subject,
+				OpenidRevoked: p.OpenID.Subject != "" && tx.LoginsOf(p.Registrar, p.Name).IsRevoked,
 			}
 			for _, role := range p.Roles {
 				person.Roles = append(person.Roles, uint32(role))

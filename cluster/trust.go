@@ -95,23 +95,8 @@ func (s *adminService) PutTrust(ctx context.Context, req *clusterpb.PutTrustRequ
 	if err := checkReason(req.GetReason()); err != nil {
 		return nil, err
 	}
-	own, err := callerCertificate(ctx)
-	if err != nil {
+	if err := s.checkAuthorities(ctx, req); err != nil {
 		return nil, err
-	}
-	trustsCaller := false
-	for _, der := range req.GetAuthorities() {
-		cert, err := x509.ParseCertificate(der)
-		if err != nil {
-			return nil, &registry.Error{Code: registry.CodeParameterSyntax, Field: "authorities", Reason: "not a certificate", Err: err}
-		}
-		if id, err := identity.AuthorityClusterID(cert); err != nil || id != s.creds.ClusterID() {
-			return nil, refuse(registry.CodeParameterPolicy, "authorities", cert.Subject.CommonName, "it is not an authority of this cluster")
-		}
-		trustsCaller = trustsCaller || own.CheckSignatureFrom(cert) == nil
-	}
-	if !trustsCaller {
-		return nil, refuse(registry.CodeStatusProhibits, "authorities", "", "the certificate that you are using is from none of these authorities: get a new one from the new authority first")
 	}
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
 		Actor: operator(ctx), Reason: req.GetReason(),
@@ -167,4 +152,28 @@ func (s *adminService) InstallCertificate(ctx context.Context, req *clusterpb.In
 	s.requested.key = nil
 	s.log.Warn("certificate replaced", "operator", caller(ctx).Name, "not_after", s.creds.Certificate().NotAfter)
 	return &clusterpb.InstallCertificateResponse{}, nil
+}
+
+// checkAuthorities refuses authorities that are not this cluster's, or that would shut the caller out.
+// Who approves in the console has no certificate; the author's was checked with the proposal.
+func (s *Server) checkAuthorities(ctx context.Context, req *clusterpb.PutTrustRequest) error {
+	own, err := callerCertificate(ctx)
+	if err != nil && !isApproved(ctx) {
+		return err
+	}
+	trustsCaller := own == nil
+	for _, der := range req.GetAuthorities() {
+		cert, err := x509.ParseCertificate(der)
+		if err != nil {
+			return &registry.Error{Code: registry.CodeParameterSyntax, Field: "authorities", Reason: "not a certificate", Err: err}
+		}
+		if id, err := identity.AuthorityClusterID(cert); err != nil || id != s.creds.ClusterID() {
+			return refuse(registry.CodeParameterPolicy, "authorities", cert.Subject.CommonName, "it is not an authority of this cluster")
+		}
+		trustsCaller = trustsCaller || own.CheckSignatureFrom(cert) == nil
+	}
+	if !trustsCaller {
+		return refuse(registry.CodeStatusProhibits, "authorities", "", "the certificate that you are using is from none of these authorities: get a new one from the new authority first")
+	}
+	return nil
 }

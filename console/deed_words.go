@@ -29,6 +29,7 @@ func newDeedWords() deedWords {
 		"allocation_token_create": "Token made", "allocation_token_revoke": "Token revoked", "reserved_load": "Names reserved", "reserved_remove": "Reserved names released",
 		"premium_load": "Premium prices set", "premium_remove": "Premium prices removed", "launch_application_create": "Applied for", "launch_application_update": "Application changed",
 		"launch_application_delete": "Application withdrawn", "launch_application_decide": "Application decided", "approval_decide": "Proposal decided", "call_propose": "Proposal made",
+		"call_end":           "Outcome of a proposal recorded",
 		"maintenance_create": "Maintenance announced", "maintenance_update": "Maintenance changed", "maintenance_cancel": "Maintenance cancelled",
 		"disclosure_grant": "Access to personal data granted", "disclosure_revoke": "Access to personal data revoked", "disclosure_record": "Personal data seen",
 		"escrow_send": "Deposit ordered", "escrow_step": "Deposit under way", "report_sent": "Report sent to ICANN", "freeze": "Registrars' changes frozen or unfrozen",

@@ -116,10 +116,10 @@ func court(t *testing.T, before string) *world {
 		return fmt.Sprintf(`domain_create {"name": %q, "registrant": "c-linked", "auth_info": %s%s}`, name, proofJSON(), more)
 	}
 	steps := []string{
-		`system cluster_init {"cluster_id": "test-cluster", "clock_mode": 2, "clock_start_ms": 946684800000, "first_node": {"id": "n1"}, "feature_level": 5}`,
+		`system cluster_init {"cluster_id": "test-cluster", "clock_mode": 2, "clock_start_ms": 946684800000, "first_node": {"id": "n1"}, "feature_level": 6}`,
 		`operator join_token_create {"token_sha256": "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=", "role": 1, "lifetime_seconds": 60}`,
 		`operator join_token_create {"token_sha256": "AgICAgICAgICAgICAgICAgICAgICAgICAgICAgICAgI=", "role": 1, "lifetime_seconds": 60}`,
-		`system node_join {"token_sha256": "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=", "node": {"id": "n2", "raft_address": "n2:1", "grpc_address": "n2:2", "max_feature_level": 5}}`,
+		`system node_join {"token_sha256": "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=", "node": {"id": "n2", "raft_address": "n2:1", "grpc_address": "n2:2", "max_feature_level": 6}}`,
 		"operator tld_put @tld.json", "operator tld_put " + keptTLD(t),
 		`operator registrar_create {"id": "sponsor", "roid": "RS", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 100000}`,
 		`operator registrar_create {"id": "other", "roid": "RO", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 100000}`,
@@ -145,7 +145,8 @@ func court(t *testing.T, before string) *world {
 		`operator premium_load {"tld": "example", "names": [{"label": "gold", "class": "b", "create_price_minor": 7000, "renew_price_minor": 3000, "restore_price_minor": 4000}]}`,
 		"sponsor "+domain("locked.example", ""), `operator! domain_lock {"name": "locked.example"}`,
 		`operator person_set {"name": "known", "roles": [1]}`, `operator! case_open {"id": "C-KNOWN", "type": "court"}`,
-		`operator approval_rules {"groups": [9]}`, `operator call_propose {"method": "x", "group": 9}`, "operator tld_put "+spareTLD(t), "operator tld_put "+launchTLD(t), `operator registrar_update {"id": "sponsor", "add_tlds": ["launch"]}`, `operator registrar_update {"id": "other", "add_tlds": ["launch"]}`,
+		`operator approval_rules {"groups": [9]}`, `operator call_propose {"method": "x", "group": 9}`,
+		`as-author call_propose {"method": "x", "group": 9}`, `operator approval_decide {"number": 2, "approve": true}`, "operator tld_put "+spareTLD(t), "operator tld_put "+launchTLD(t), `operator registrar_update {"id": "sponsor", "add_tlds": ["launch"]}`, `operator registrar_update {"id": "other", "add_tlds": ["launch"]}`,
 		`sponsor launch_application_create {"application_roid": "APLAIN", "domain": {"name": "plain.launch", "roid": "DAPLAIN", "registrant": "c-linked", "launch_phase": {"type": "landrush"}}}`,
 		`operator allocation_token_create {"token_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAI=", "tld": "example"}`,
 		`operator disclosure_grant {"id": "GKNOWN", "requester": "court", "certificate_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAQ=", "purpose": "case 7", "expires_at_ms": 951782400000}`,

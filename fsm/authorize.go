@@ -33,6 +33,9 @@ func (r *applier) admit(command *fsmpb.Command, from senders) error {
 	if kind != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
 		return nil
 	}
+	if command.GetPersonRemove() != nil && r.tx.FeatureLevel() >= registry.LevelSuspendedRemoval {
+		from |= fromSuspended // a stolen credential is a usual reason for a suspension or a freeze
+	}
 	if err := r.requireThawed(command, from); err != nil {
 		return err
 	}

@@ -115,6 +115,8 @@ func rowOf(command *fsmpb.Command) commandRow {
 		return row(5, fromOperatorCall|forAnyStaff, c.ApprovalDecide, nil, (*applier).approvalDecide)
 	case *fsmpb.Command_CallPropose:
 		return row(5, fromOperatorCall, c.CallPropose, (*checker).callPropose, (*applier).callPropose)
+	case *fsmpb.Command_CallEnd:
+		return row(6, fromOperatorCall|forAnyStaff, c.CallEnd, (*checker).callEnd, (*applier).callEnd)
 	case *fsmpb.Command_Freeze:
 		return row(5, fromOperator, c.Freeze, (*checker).freeze, (*applier).freeze)
 	case *fsmpb.Command_Tick:

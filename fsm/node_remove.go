@@ -13,6 +13,7 @@ func (r *applier) nodeRemove(c *fsmpb.NodeRemove) (*fsmpb.Result, error) {
 	if len(r.tx.Nodes()) == 1 {
 		return nil, refuse(registry.CodeAssociationForbids, "node", c.GetNodeId(), "it is the last member")
 	}
+	r.endRunningRemoval(c.GetNodeId())
 	r.tx.DeleteNode(c.GetNodeId())
 	r.tx.PutRemovedNode(c.GetNodeId(), r.tx.LeaderNow())
 	return ok(), nil

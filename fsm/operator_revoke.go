@@ -6,5 +6,6 @@ import "cadastre/fsm/fsmpb"
 func (r *applier) operatorRevoke(c *fsmpb.OperatorRevoke) (*fsmpb.Result, error) {
 	r.tx.PutRevocation(c.GetName(), c.GetSha256(), r.tx.LeaderNow())
 	r.followRevocation(c.GetName(), len(c.GetSha256()) == 0)
+	r.voidProposalsOf(c.GetName())
 	return ok(), nil
 }

@@ -71,7 +71,23 @@ func (r *applier) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 		return nil, err
 	}
 	person.TLDs = changeTLDs(nil, tlds, nil)
+	if r.tx.FeatureLevel() >= registry.LevelPersonRules {
+		return person, requireEffect(person)
+	}
 	return person, nil
+}
+
+// requireEffect refuses settings that nothing would heed for this kind of person.
+func requireEffect(p *registry.Person) error {
+	switch {
+	case p.Registrar != "" && len(p.TLDs) > 0:
+		return refuse(registry.CodeParameterPolicy, "tld", string(p.TLDs[0]), "only the roles of staff can be limited to TLDs")
+	case p.Registrar == "" && len(p.CertificateSHA256) > 0:
+		return refuse(registry.CodeParameterPolicy, "certificate", "", "staff are known by the name in an operator's certificate; a requester's certificate is for a registrar's people")
+	case p.Name == registry.Others && p.OpenID.Subject != "":
+		return refuse(registry.CodeParameterPolicy, "openid", p.OpenID.Subject, "an OpenID identity belongs to one person: name that person")
+	}
+	return nil
 }
 
 // sameIdentity returns somebody else who logs in with the same certificate or OpenID identity, nil if nobody does.

@@ -2,9 +2,10 @@ package fsm
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -32,9 +33,54 @@ func IsBeingMade(tx *store.ReadTx, p *registry.Proposal) bool {
 	return p.State == registry.ProposalRunning && tx.LeaderNow().Before(p.DecidedAt.Add(CallTimeout))
 }
 
-// IsOutdated says whether the object of a proposal that waits has changed since, so that it cannot be approved.
+// IsOutdated reports whether the object of a proposal of staff that is not done yet has changed since,
+// so that it cannot be approved.
 func IsOutdated(tx *store.ReadTx, p *registry.Proposal) bool {
-	return p.State == registry.ProposalWaits && p.Method == "" && p.Group != registry.ApproveRegistration && versionOf(tx, proposedCommand(p)) != p.Seen
+	switch {
+	case !p.IsOpen() || p.IsUnsettled() || p.Group == registry.ApproveRegistration || IsBeingMade(tx, p):
+		return false
+	case p.Method != "":
+		return versionOfCall(tx, p) != p.Seen
+	default:
+		return versionOf(tx, proposedCommand(p)) != p.Seen
+	}
+}
+
+// IsAuthor reports whether the operator made the proposal. A registrar may have the same name.
+func IsAuthor(p *registry.Proposal, operator string) bool {
+	return p.Author == operator && p.Group != registry.ApproveRegistration
+}
+
+// SeesProposal reports whether a member of staff may see a proposal. Those whose roles are limited to
+// some TLDs see their own, and those that stay within these TLDs.
+func SeesProposal(tx *store.ReadTx, operator string, tlds []registry.DomainName, p *registry.Proposal) bool {
+	return len(tlds) == 0 || IsAuthor(p, operator) || p.Method == "" && staysWithin(tx, operator, tlds, proposedCommand(p))
+}
+
+// MayDecide reports whether the roles of an operator allow a decision on the proposal.
+func MayDecide(tx *store.ReadTx, operator string, p *registry.Proposal) bool {
+	return requireRoleToDecide(tx, operator, p) == nil
+}
+
+// DecisionError returns why a proposal that was approved has not taken effect, nil if it has or still
+// may. The decision itself is on record either way.
+func DecisionError(result *fsmpb.Result) error {
+	state := registry.ProposalState(result.GetProposalState())
+	if state != registry.ProposalVoid && state != registry.ProposalFailed {
+		return nil
+	}
+	e := &registry.Error{Code: registry.Code(result.GetProposalCode())}
+	if e.Code.IsSuccess() {
+		e.Code = registry.CodeConflict
+	}
+	why := e.Code.String()
+	if list := result.GetErrors(); len(list) > 0 {
+		e.Field, e.Value, why = list[0].GetField(), list[0].GetValue(), list[0].GetReason()
+	}
+	if e.Reason = "nothing was done, the proposal failed: " + why; state == registry.ProposalVoid {
+		e.Reason = "nothing was done, the proposal is void: " + why
+	}
+	return e
 }
 
 // RolesToDecide returns the roles that it takes to decide on a proposal.
@@ -52,49 +98,10 @@ func IsAbout(p *registry.Proposal, roid registry.ROID) bool {
 	return seen == string(roid)
 }
 
-// versionOf names the version of the object that a command is about, "" where it is about none.
-func versionOf(tx *store.ReadTx, command *fsmpb.Command) string {
-	roid := roidOfSubject(tx, command)
-	if roid == "" {
-		return ""
+func proposedCommand(p *registry.Proposal) *fsmpb.Command {
+	command := &fsmpb.Command{}
+	if err := proto.Unmarshal(p.Command, command); err != nil {
+		panic(&store.Fault{Op: "read a proposal", Err: err})
 	}
-	version := string(roid)
-	tx.HistoryBack(roid, func(v *store.Version) bool {
-		version = fmt.Sprintf("%s %d.%d", roid, v.Index, v.InEntry)
-		return false
-	})
-	return version
-}
-
-func roidOfSubject(tx *store.ReadTx, command *fsmpb.Command) registry.ROID {
-	name := subjectOf(command)
-	switch command.GetBody().(type) {
-	case *fsmpb.Command_DomainServerUpdate, *fsmpb.Command_DomainServerTransfer, *fsmpb.Command_DomainServerDelete, *fsmpb.Command_DomainServerSet:
-		if d, found := tx.Domain(registry.DomainName(name)); found {
-			return d.ROID
-		}
-	case *fsmpb.Command_HostServerUpdate:
-		if h, found := tx.Host(registry.DomainName(name)); found {
-			return h.ROID
-		}
-	case *fsmpb.Command_ContactServerUpdate:
-		if c, found := tx.Contact(registry.ContactID(name)); found {
-			return c.ROID
-		}
-	case *fsmpb.Command_OrgServerUpdate:
-		if o, found := tx.Org(registry.OrgID(name)); found {
-			return o.ROID
-		}
-	case *fsmpb.Command_RegistrarUpdate, *fsmpb.Command_RegistrarMove:
-		if g, found := tx.Registrar(registry.RegistrarID(name)); found {
-			return g.ROID
-		}
-	case *fsmpb.Command_CaseAct: // or it would reach names that were added while it waited
-		return store.CaseROID(name)
-	case *fsmpb.Command_TldPut, *fsmpb.Command_TldRemove:
-		if t, found := tx.TLD(registry.DomainName(name)); found {
-			return t.ROID
-		}
-	}
-	return ""
+	return command
 }

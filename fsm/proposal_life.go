@@ -44,12 +44,13 @@ func (r *applier) moveProposal(p *registry.Proposal, state registry.ProposalStat
 	r.tx.PutProposal(p)
 }
 
-// lapseProposals ends the proposals of staff whose time is over, and reports whether there may be
-// more. Those of registrars end with what waits at their domains.
+// lapseProposals ends the proposals of staff whose time is over or that were undone, and reports
+// whether there may be more. Those of registrars end with what waits at their domains.
 func (r *applier) lapseProposals() bool {
 	if r.tx.FeatureLevel() < registry.LevelProposalLife {
 		return false
 	}
+	r.endUndoneProposals()
 	var lapsed []*registry.Proposal
 	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
 		if !HasLapsed(&r.tx.ReadTx, p) {
@@ -66,13 +67,39 @@ func (r *applier) lapseProposals() bool {
 	return len(lapsed) == tickLapseLimit
 }
 
-// beginProposalLife indexes the proposals of earlier levels, and ends those of registrars for which
-// nothing waits any more.
+// voidProposalsOf ends what a revoked operator has proposed. What was done at once stays to be settled.
+func (r *applier) voidProposalsOf(operator string) {
+	if r.tx.FeatureLevel() < registry.LevelProposalLife {
+		return
+	}
+	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
+		if p.Author == operator && !IsBeingMade(&r.tx.ReadTx, p) {
+			r.moveProposal(p, registry.ProposalVoid, registry.CodeAuthentication)
+		}
+		return true
+	})
+}
+
+// beginProposalLife indexes the proposals of earlier levels. It ends those of registrars for which
+// nothing waits any more, and ties those of staff that had no version to the present one.
 func (r *applier) beginProposalLife() {
-	for _, p := range r.tx.BeginProposalQueues() {
+	tx := &r.tx.ReadTx
+	r.tx.BeginProposalQueues()
+	r.tx.EachOpenProposal(store.QueueOfRegistrars, 0, func(p *registry.Proposal) bool {
 		d, found := r.tx.Domain(registry.DomainName(subjectOf(proposedCommand(p))))
 		if !found || d.Pending == nil || d.Pending.Proposal != p.Number {
 			r.moveProposal(p, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
 		}
-	}
+		return true
+	})
+	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
+		if p.Method != "" {
+			return true
+		}
+		if command := proposedCommand(p); versionAtLevel5(tx, command) == p.Seen {
+			p.Seen = versionOf(tx, command)
+			r.tx.PutProposal(p)
+		}
+		return true
+	})
 }

@@ -8,31 +8,67 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // requireRole says whether the acting operator has the roles that the command needs, for the TLD that it is about. Without a person of that
 // name, and without a word on all others, every operator may do everything.
 func (r *applier) requireRole(command *fsmpb.Command, from senders) error {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	return requireRoleOf(&r.tx.ReadTx, r.actor.GetId(), command, from)
+}
+
+// requireRoleOf is requireRole for any operator.
+func requireRoleOf(tx *store.ReadTx, operator string, command *fsmpb.Command, from senders) error {
+	if tx.FeatureLevel() < registry.Level5 {
 		return nil
 	}
-	person, found := r.tx.StaffPerson(r.actor.GetId())
+	person, found := tx.StaffPerson(operator)
 	if !found {
 		return nil
 	}
 	for _, role := range rolesFor(command, from) {
 		if !person.Has(role) {
-			return refuse(registry.CodeAuthorization, "role", role.String(), "this needs the role %s, which %s does not have; see: cadastre person list", role, r.actor.GetId())
+			return refuse(registry.CodeAuthorization, "role", role.String(), "this needs the role %s, which %s does not have; see: cadastre person list", role, operator)
 		}
 	}
-	if len(person.TLDs) == 0 || from&forAnyStaff != 0 {
+	if len(person.TLDs) == 0 || from&forAnyStaff != 0 || staysWithin(tx, operator, person.TLDs, command) {
 		return nil
 	}
-	tld, about := r.tldOfCommand(command)
-	if !about || !slices.Contains(person.TLDs, tld) {
-		return refuse(registry.CodeAuthorization, "tld", string(tld), "the roles of %s are for %s only, and this reaches further", r.actor.GetId(), joinTLDs(person.TLDs))
+	tld, _ := tldOf(tx, command)
+	return refuse(registry.CodeAuthorization, "tld", string(tld), "the roles of %s are for %s only, and this reaches further", operator, joinTLDs(person.TLDs))
+}
+
+// staysWithin reports whether all that an operator's command reaches lies in the TLDs.
+func staysWithin(tx *store.ReadTx, operator string, tlds []registry.DomainName, command *fsmpb.Command) bool {
+	if tx.FeatureLevel() >= registry.LevelOwnTLD {
+		switch subject := subjectOf(command); {
+		case command.GetNoteAdd() != nil:
+			tld, found := tx.TLDOf(registry.DomainName(subject))
+			return slices.Contains(tlds, registry.DomainName(subject)) || found && slices.Contains(tlds, tld.Name)
+		case strings.HasPrefix(Verb(command), "case_"):
+			isOutside := func(name string) bool {
+				tld, found := tx.TLDOf(registry.DomainName(name))
+				return found && !slices.Contains(tlds, tld.Name)
+			}
+			file, found := tx.CaseFile(subject)
+			return (!found || SeesCase(tx, operator, tlds, file)) && !slices.ContainsFunc(command.GetCaseOpen().GetNames(), isOutside)
+		}
 	}
-	return nil
+	tld, isAboutOne := tldOf(tx, command)
+	return isAboutOne && slices.Contains(tlds, tld)
+}
+
+// SeesCase reports whether a member of staff may see and work on a case. For those whose roles are
+// limited to some TLDs, all names that it ever had lie there, or it has none yet and is their own.
+func SeesCase(tx *store.ReadTx, operator string, tlds []registry.DomainName, file *store.CaseFile) bool {
+	if len(tlds) == 0 {
+		return true
+	}
+	reached := tx.CaseTLDs(file.ID)
+	if len(reached) == 0 {
+		return file.Names == 0 && file.OpenedBy == operator
+	}
+	return !slices.ContainsFunc(reached, func(tld registry.DomainName) bool { return !slices.Contains(tlds, tld) })
 }
 
 func joinTLDs(tlds []registry.DomainName) string {
@@ -90,11 +126,15 @@ func rolesForUpdate(c *fsmpb.RegistrarUpdate) []registry.PersonRole {
 
 // tldOfCommand returns the one TLD to which a command reaches, false if it reaches further: what belongs to no TLD belongs to all.
 func (r *applier) tldOfCommand(command *fsmpb.Command) (registry.DomainName, bool) {
+	return tldOf(&r.tx.ReadTx, command)
+}
+
+func tldOf(tx *store.ReadTx, command *fsmpb.Command) (registry.DomainName, bool) {
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_TldPut:
 		return registry.DomainName(c.TldPut.GetName()), true
 	case *fsmpb.Command_LaunchApplicationDecide:
-		if a, found := r.tx.Application(c.LaunchApplicationDecide.GetApplicationId()); found {
+		if a, found := tx.Application(c.LaunchApplicationDecide.GetApplicationId()); found {
 			return a.Domain.TLD, true
 		}
 		return "", false
@@ -108,7 +148,7 @@ func (r *applier) tldOfCommand(command *fsmpb.Command) (registry.DomainName, boo
 	if !strings.HasPrefix(Verb(command), "domain_") && !strings.HasPrefix(Verb(command), "host_") {
 		return "", false
 	}
-	tld, found := r.tx.TLDOf(registry.DomainName(subjectOf(command)))
+	tld, found := tx.TLDOf(registry.DomainName(subjectOf(command)))
 	if !found {
 		return "", false
 	}

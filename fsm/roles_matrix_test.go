@@ -61,7 +61,7 @@ func TestRolesOfStaff(t *testing.T) {
 			cells[i] = append(cells[i], eppCode(t, code))
 			duty := dutyOf(a)
 			// What somebody may decide or ask for depends on what it is about.
-			depends := a.verb == "approval_decide" || a.verb == "call_propose" || a.verb == "registrar_create"
+			depends := a.verb == "approval_decide" || a.verb == "call_propose" || a.verb == "call_end" || a.verb == "registrar_create"
 			isTheirs := slices.Contains(m.roles, duty)
 			switch {
 			case code.IsSuccess() && !isTheirs && !depends:

@@ -225,6 +225,9 @@ func describe(r *fsmpb.Result) string {
 	if err := fsm.ResultError(r); errors.As(err, &refused) {
 		return fmt.Sprintf("%s: %s", refused.Code, refused)
 	}
+	if err := fsm.DecisionError(r); err != nil {
+		return "ok, but " + err.Error()
+	}
 	parts := []string{registry.Code(r.GetCode()).String()}
 	add := func(name, value string) {
 		if value != "" && value != "0" {

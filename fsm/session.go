@@ -116,7 +116,8 @@ func (r *applier) followIdentity(next *registry.Person) {
 	if found && (len(old.CertificateSHA256) > 0 && !bytes.Equal(old.CertificateSHA256, next.CertificateSHA256) || old.OpenID.Subject != "" && old.OpenID != next.OpenID) {
 		logins.Sessions, logins.Passkeys = nil, nil
 	}
-	logins.IsRevoked = false
+	keepsOpenID := found && old.OpenID == next.OpenID
+	logins.IsRevoked = logins.IsRevoked && keepsOpenID && r.tx.FeatureLevel() >= registry.LevelPersonRules
 	r.tx.PutLogins(logins)
 }
 

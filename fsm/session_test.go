@@ -124,6 +124,9 @@ func TestRevokedOperatorStaysOut(t *testing.T) {
 	w.holds("nothing is left", !w.isLoggedIn("ann", "a") && len(w.loginsOf("ann").Passkeys) == 0)
 	w.holds("the certificate is refused", !w.logsIn("ann", "b", registry.LoginByCertificate, "certificate", ""))
 	w.holds("OpenID is refused", !w.logsIn("ann", "b", registry.LoginByOpenID, identity, ""))
+	w.must(strings.Replace(set, "[2]", "[1]", 1))
+	w.holds("other roles do not let her in again", !w.logsIn("ann", "b", registry.LoginByOpenID, identity, ""))
+	w.must(`operator person_set {"name": "ann", "roles": [2]}`)
 	w.must(set)
 	w.holds("there is a way back", w.logsIn("ann", "b", registry.LoginByOpenID, identity, ""))
 }

@@ -16,6 +16,28 @@ import (
 // Proposed returns what somebody proposed: the name of the command or call, and what it says without secrets. That is nil where
 // this program does not know it.
 func Proposed(p *registry.Proposal) (verb string, says proto.Message) {
+	verb, message := proposedMessage(p)
+	if message == nil {
+		return verb, nil
+	}
+	for _, field := range secretFields(message) {
+		message.Clear(field)
+	}
+	return verb, message.Interface()
+}
+
+// ProposedSecrets returns the names of the fields that Proposed leaves out because they set a secret.
+// Whoever decides has to see that one is set.
+func ProposedSecrets(p *registry.Proposal) (names []string) {
+	if _, message := proposedMessage(p); message != nil {
+		for _, field := range secretFields(message) {
+			names = append(names, string(field.Name()))
+		}
+	}
+	return names
+}
+
+func proposedMessage(p *registry.Proposal) (verb string, says protoreflect.Message) {
 	if p.Method != "" {
 		return strings.ToLower(path.Base(p.Method)), proposedCall(p)
 	}
@@ -24,10 +46,10 @@ func Proposed(p *registry.Proposal) (verb string, says proto.Message) {
 		return "unknown", nil
 	}
 	message := command.ProtoReflect()
-	return fsm.Verb(command), withoutSecrets(message.Get(message.WhichOneof(message.Descriptor().Oneofs().ByName("body"))).Message())
+	return fsm.Verb(command), message.Get(message.WhichOneof(message.Descriptor().Oneofs().ByName("body"))).Message()
 }
 
-func proposedCall(p *registry.Proposal) proto.Message {
+func proposedCall(p *registry.Proposal) protoreflect.Message {
 	found, err := protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName(strings.ReplaceAll(strings.TrimPrefix(p.Method, "/"), "/", ".")))
 	method, isMethod := found.(protoreflect.MethodDescriptor)
 	if err != nil || !isMethod {
@@ -41,16 +63,21 @@ func proposedCall(p *registry.Proposal) proto.Message {
 	if proto.Unmarshal(p.Command, request.Interface()) != nil {
 		return nil
 	}
-	return withoutSecrets(request)
+	return request
 }
 
-// withoutSecrets clears what nobody is to read.
-func withoutSecrets(message protoreflect.Message) proto.Message {
-	message.Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
-		if name := string(field.Name()); strings.Contains(name, "password") || strings.Contains(name, "auth_info") || strings.Contains(name, "key") && field.Kind() == protoreflect.BytesKind {
-			message.Clear(field)
+// secretFields returns the fields that are set and that nobody is to read. An empty message, which
+// removes a secret, is none.
+func secretFields(message protoreflect.Message) (secret []protoreflect.FieldDescriptor) {
+	for i, fields := 0, message.Descriptor().Fields(); i < fields.Len(); i++ {
+		field, name := fields.Get(i), string(fields.Get(i).Name())
+		isSecret := strings.Contains(name, "password") || strings.HasPrefix(name, "auth_") || strings.Contains(name, "key") && field.Kind() == protoreflect.BytesKind
+		if !isSecret || !message.Has(field) {
+			continue
 		}
-		return true
-	})
-	return message.Interface()
+		if value, isMessage := message.Get(field).Interface().(protoreflect.Message); !isMessage || proto.Size(value.Interface()) > 0 {
+			secret = append(secret, field)
+		}
+	}
+	return secret
 }

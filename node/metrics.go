@@ -190,18 +190,20 @@ func (c *nodeCollector) collectRaft(out chan<- prometheus.Metric) {
 // unconfirmedAfter is how long a second person has to confirm what was done at once.
 const unconfirmedAfter = 24 * time.Hour
 
-// collectProposals tells how much was done at once that nobody has confirmed within a day, and how much waits of registrars with a limit.
+// collectProposals tells how much was done at once that nobody has confirmed within a day, or that was refused and is not undone, and
+// how much waits of registrars with a limit.
 func (c *nodeCollector) collectProposals(out chan<- prometheus.Metric) {
 	unconfirmed, held := 0, 0
 	_ = c.node.store.View(func(tx *store.ReadTx) error { // a failing store ends the node
-		tx.EachProposal(func(p *registry.Proposal) bool {
-			if p.State == registry.ProposalUrgent && time.Since(p.At) > unconfirmedAfter {
+		tx.EachOpenProposal(store.QueueOfUnsettled, 0, func(p *registry.Proposal) bool {
+			if p.State == registry.ProposalDisputed || time.Since(p.At) > unconfirmedAfter {
 				unconfirmed++
 			}
-			if p.State == registry.ProposalWaits && p.Group == registry.ApproveRegistration {
-				if author, found := tx.Registrar(registry.RegistrarID(p.Author)); found && author.ChangeLimit > 0 {
-					held++
-				}
+			return true
+		})
+		tx.EachOpenProposal(store.QueueOfRegistrars, 0, func(p *registry.Proposal) bool {
+			if author, found := tx.Registrar(registry.RegistrarID(p.Author)); found && author.ChangeLimit > 0 {
+				held++
 			}
 			return true
 		})

@@ -118,6 +118,9 @@ type Proposal struct {
 	Method  string
 	// Seen is the version of the object that the author saw, "" where there is none.
 	Seen string
+	// NodeID and TLD say what a call is about, if it is about either.
+	NodeID string
+	TLD    DomainName
 	// DecidedBy and DecidedAt say who last changed its state, and when. DecidedBy is empty where
 	// time did.
 	DecidedBy string

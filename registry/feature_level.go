@@ -29,9 +29,12 @@ const (
 	// LevelProposalLife gives proposals one life cycle: each is judged again when it takes effect,
 	// runs at most once and records how it ended, and only those that have ended are forgotten.
 	LevelProposalLife uint32 = 6
-	// LevelPersonMerge lets a change of a person keep what it does not name, and keeps the OpenID
-	// identity of a revoked operator out until it is given again.
-	LevelPersonMerge uint32 = 6
+	// LevelPersonRules refuses settings of a person that would have no effect, and keeps the OpenID
+	// identity of a revoked operator out until it is removed or replaced.
+	LevelPersonRules uint32 = 6
+	// LevelSecretReason marks the versions that a decision for a secret case makes, so that its
+	// reason is kept from registrars.
+	LevelSecretReason uint32 = 6
 	// LevelOwnTLD lets staff whose roles are limited to some TLDs review registrations, work on
 	// cases and write notes there.
 	LevelOwnTLD uint32 = 6

@@ -43,7 +43,8 @@ type Logins struct {
 	Name      string
 	Sessions  []Session
 	Passkeys  []Passkey
-	// IsRevoked keeps out, at OpenID too, an operator all of whose certificates were revoked, until the person is given roles again.
+	// IsRevoked keeps out, at OpenID too, an operator all of whose certificates were revoked, until the
+	// OpenID identity is removed or replaced.
 	IsRevoked bool
 }
 

@@ -82,6 +82,8 @@ func proposalFields(f *fields, p *registry.Proposal) {
 	text(f, 9, &p.DecidedBy)
 	f.time(10, &p.DecidedAt)
 	number(f, 11, &p.Code)
+	text(f, 12, &p.NodeID)
+	text(f, 13, &p.TLD)
 }
 
 // ProposalsBack calls fn for the proposals before the number, the latest first, until it returns false.

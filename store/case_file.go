@@ -106,6 +106,7 @@ func (tx *ReadTx) HasCaseName(id string, name registry.DomainName) bool {
 
 // PutCaseName adds a name to an open case, or notes what was done for it.
 func (tx *Tx) PutCaseName(id string, n CaseName) {
+	tx.noteCaseTLD(id, n.Name.Parent())
 	var value []byte
 	if n.IsRenewed {
 		value = []byte{1}

@@ -1,6 +1,10 @@
 package store
 
-import "cadastre/registry"
+import (
+	"time"
+
+	"cadastre/registry"
+)
 
 // tablePerson has the people whom the registry knows.
 const tablePerson table = 0x97 // registrar or nothing, name → roles
@@ -65,4 +69,13 @@ func personFields(f *fields, p *registry.Person) {
 	text(f, 7, &p.OpenID.Subject)
 	text(f, 8, &p.OpenID.Email)
 	f.time(9, &p.UnlocksFrom)
+}
+
+// IsRevokedAfter reports whether any certificate of the operator was revoked after the instant.
+func (tx *ReadTx) IsRevokedAfter(operator string, at time.Time) (isRevoked bool) {
+	tx.scan(tableRevocation.key().str(operator), nil, func(_, value []byte) bool {
+		isRevoked = int64(decodeUint("revocation", value)) > at.UnixMilli()
+		return !isRevoked
+	})
+	return isRevoked
 }

@@ -1,6 +1,10 @@
 package store
 
-import "cadastre/registry"
+import (
+	"slices"
+
+	"cadastre/registry"
+)
 
 // From registry.LevelProposalLife on, open proposals are found without reading those that have
 // ended, and only the latter are ever forgotten.
@@ -63,6 +67,37 @@ func (tx *ReadTx) EachOpenProposal(queue ProposalQueue, after uint64, fn func(*r
 		}
 		return fn(p)
 	})
+}
+
+// openProposalBatch is how many numbers of each queue OpenProposalsAfter merges at a time.
+const openProposalBatch = 256
+
+// OpenProposalsAfter calls fn for the open proposals of all queues after the number, the oldest first,
+// until it returns false.
+func (tx *ReadTx) OpenProposalsAfter(after uint64, fn func(*registry.Proposal) bool) {
+	if !tx.hasProposalQueues() {
+		tx.ProposalsAfter(after, func(p *registry.Proposal) bool { return !p.IsOpen() || fn(p) })
+		return
+	}
+	for {
+		var numbers []uint64
+		for _, queue := range []ProposalQueue{QueueOfStaff, QueueOfRegistrars, QueueOfUnsettled} {
+			limit := len(numbers) + openProposalBatch
+			tx.scan(queue.key(), queue.key().uint(after+1), func(rest, _ []byte) bool {
+				numbers = append(numbers, decodeUint("open proposal", rest))
+				return len(numbers) < limit
+			})
+		}
+		if len(numbers) == 0 {
+			return
+		}
+		slices.Sort(numbers)
+		for _, after = range numbers[:min(len(numbers), openProposalBatch)] {
+			if p, found := tx.Proposal(after); found && !fn(p) {
+				return
+			}
+		}
+	}
 }
 
 // ProposalsAfter calls fn for all proposals after the number, the oldest first, until it returns
@@ -132,14 +167,10 @@ func (tx *Tx) keepEndedProposal(number uint64) {
 }
 
 // BeginProposalQueues indexes the proposals from below registry.LevelProposalLife, whose number was
-// bounded. It returns the open ones of registrars.
-func (tx *Tx) BeginProposalQueues() (ofRegistrars []*registry.Proposal) {
+// bounded.
+func (tx *Tx) BeginProposalQueues() {
 	tx.EachProposal(func(p *registry.Proposal) bool {
 		tx.requeueProposal(nil, p)
-		if queueOf(p) == QueueOfRegistrars {
-			ofRegistrars = append(ofRegistrars, p)
-		}
 		return true
 	})
-	return ofRegistrars
 }

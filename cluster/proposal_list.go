@@ -1,0 +1,101 @@
+package cluster
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// proposalsPerPage bounds the proposals that are read for one answer.
+	proposalsPerPage = 1000
+	// proposalPageBytes is the size from which an answer takes no further proposal, and
+	// maxDetailsBytes bounds what one proposal says. Together they stay below maxMessageBytes.
+	proposalPageBytes, maxDetailsBytes = 200 << 10, 750 << 10
+)
+
+// ListProposals lists what waits for a second person, or did, the oldest first.
+func (s *adminService) ListProposals(ctx context.Context, req *clusterpb.ListProposalsRequest) (*clusterpb.ListProposalsResponse, error) {
+	out := &clusterpb.ListProposalsResponse{}
+	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+		rules := tx.ApprovalRules()
+		out.Rules = &fsmpb.ApprovalRules{ListRows: rules.ListRows, MoneyMinor: rules.MoneyMinor, LapseDays: rules.LapseDays}
+		for _, group := range rules.Groups {
+			out.Rules.Groups = append(out.Rules.Groups, uint32(group))
+		}
+		read, size := 0, 0
+		eachAskedProposal(tx, req, func(p *registry.Proposal) bool {
+			if fsm.SeesProposal(tx, caller(ctx).Name, limitedTo(ctx), p) {
+				shown := proposalMessage(tx, p)
+				out.Proposals, size = append(out.Proposals, shown), size+proto.Size(shown)
+			}
+			if read++; req.GetPaged() && (read == proposalsPerPage || size >= proposalPageBytes) {
+				out.NextAfter = p.Number
+			}
+			return out.GetNextAfter() == 0
+		})
+		return nil
+	})
+	return out, err
+}
+
+func eachAskedProposal(tx *store.ReadTx, req *clusterpb.ListProposalsRequest, fn func(*registry.Proposal) bool) {
+	switch {
+	case req.GetRulesOnly():
+	case req.GetNumber() != 0:
+		if p, found := tx.Proposal(req.GetNumber()); found {
+			fn(p)
+		}
+	case req.GetOpenOnly():
+		tx.OpenProposalsAfter(req.GetAfter(), func(p *registry.Proposal) bool { return fsm.HasLapsed(tx, p) || fn(p) })
+	default:
+		tx.ProposalsAfter(req.GetAfter(), fn)
+	}
+}
+
+func proposalMessage(tx *store.ReadTx, p *registry.Proposal) *clusterpb.Proposal {
+	verb, says := history.Proposed(p)
+	shown := &clusterpb.Proposal{
+		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: p.Reason, AtMs: unixMilli(p.At),
+		Verb: verb, Details: proposalDetails(says, history.ProposedSecrets(p)), DecidedBy: p.DecidedBy, DecidedAtMs: unixMilli(p.DecidedAt), Code: uint32(p.Code),
+	}
+	if fsm.HasLapsed(tx, p) { // the next tick records it
+		shown.State = uint32(registry.ProposalLapsed)
+	}
+	return shown
+}
+
+// proposalDetails returns what a proposal says as JSON, with a mark in the place of each secret.
+func proposalDetails(says proto.Message, secrets []string) string {
+	if says == nil {
+		return ""
+	}
+	details, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(says)
+	if err != nil {
+		return ""
+	}
+	if len(details) > maxDetailsBytes {
+		return fmt.Sprintf(`{"omitted":"%d bytes are too many to send; the console shows them"}`, len(details))
+	}
+	fields := map[string]json.RawMessage{}
+	if len(secrets) == 0 || json.Unmarshal(details, &fields) != nil {
+		return string(details)
+	}
+	for _, name := range secrets {
+		fields[name] = json.RawMessage(`"(set, not shown)"`)
+	}
+	if details, err = json.Marshal(fields); err != nil {
+		return ""
+	}
+	return string(details)
+}

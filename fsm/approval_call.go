@@ -1,0 +1,80 @@
+package fsm
+
+import (
+	"fmt"
+	"path"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// A call that does more than a command waits as its request. Once it is approved, the approver's node
+// makes it and reports how it ended.
+
+// maxCallOctets is far above the request of any call that changes the cluster.
+const maxCallOctets = 64 << 10
+
+// callPropose keeps a call for a second person.
+func (r *applier) callPropose(c *fsmpb.CallPropose) (*fsmpb.Result, error) {
+	rules, group := r.tx.ApprovalRules(), registry.ApprovalGroup(min(c.GetGroup(), 255))
+	if !rules.Asks(group) {
+		return nil, refuse(registry.CodeConflict, "group", group.String(), "no second person is asked for this any more: send it again")
+	}
+	p := &registry.Proposal{
+		Group: group, State: registry.ProposalWaits, Author: r.actor.GetId(), Reason: r.reason, At: r.tx.LeaderNow(), Command: c.GetRequest(), Method: c.GetMethod(),
+		NodeID: c.GetNodeId(), TLD: registry.DomainName(c.GetTld()),
+	}
+	p.Seen = versionOfCall(&r.tx.ReadTx, p)
+	if c.GetUrgent() {
+		p.State = registry.ProposalUrgent
+	}
+	if err := r.addProposal(p); err != nil {
+		return nil, err
+	}
+	result := ok()
+	result.Proposal = p.Number
+	return result, nil
+}
+
+// callEnd records how an approved call ended. One that failed can be approved again.
+func (r *applier) callEnd(c *fsmpb.CallEnd) (*fsmpb.Result, error) {
+	p, found := r.tx.Proposal(c.GetNumber())
+	switch number := fmt.Sprint(c.GetNumber()); {
+	case !found || p.State != registry.ProposalRunning:
+		return nil, refuse(registry.CodeStatusProhibits, "proposal", number, "no call is being made for it")
+	case p.DecidedBy != r.actor.GetId():
+		return nil, refuse(registry.CodeAuthorization, "proposal", number, "the call is being made for %s", p.DecidedBy)
+	}
+	if code := registry.Code(c.GetCode()); code.IsSuccess() {
+		r.moveProposal(p, registry.ProposalApproved, registry.CodeOK)
+	} else {
+		r.moveProposal(p, registry.ProposalFailed, code)
+	}
+	result := ok()
+	result.Proposal = p.Number
+	return result, nil
+}
+
+// endRunningRemoval records the success of an approved removal of the node. If the node makes that
+// call itself, it cannot report anything afterwards.
+func (r *applier) endRunningRemoval(nodeID string) {
+	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
+		if p.State == registry.ProposalRunning && p.NodeID == nodeID && path.Base(p.Method) == "Remove" {
+			p.State = registry.ProposalApproved
+			r.tx.PutProposal(p)
+		}
+		return true
+	})
+}
+
+func (k *checker) callPropose(c *fsmpb.CallPropose) {
+	k.text("method", c.GetMethod())
+	k.require(c.GetMethod() != "" && len(c.GetRequest()) <= maxCallOctets, "request", "", "a proposed call has a method and a request of at most %d octets", maxCallOctets)
+	k.text("node", c.GetNodeId())
+	k.text("tld", c.GetTld())
+}
+
+func (k *checker) callEnd(c *fsmpb.CallEnd) {
+	k.require(c.GetCode() <= 255, "code", fmt.Sprint(c.GetCode()), "there is no such code")
+}
