@@ -19,6 +19,10 @@ import (
 // inceptionMargin lets signatures begin in the past, for validators whose clocks are slow.
 const inceptionMargin = time.Hour
 
+// expirationStep has signatures end on whole minutes, so that renewals are published once a minute
+// and not name by name, which would fill the journal that secondaries follow.
+const expirationStep = time.Minute
+
 // job is a signature to be made.
 type job struct {
 	owner registry.DomainName
@@ -119,8 +123,8 @@ func (s *signer) reusable(set *set, key *Key) *dns.RRSIG {
 func (s *signer) expiration(owner registry.DomainName) time.Time {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(owner)) // cannot fail
-	spread := s.validity / 4
-	return s.now.Add(s.validity + time.Duration(h.Sum32())%spread)
+	steps := uint32(s.validity / 4 / expirationStep)
+	return s.now.Add(s.validity).Truncate(expirationStep).Add(time.Duration(1+h.Sum32()%steps) * expirationStep)
 }
 
 // sign makes the planned signatures, on all processors.
