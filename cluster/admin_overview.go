@@ -33,11 +33,12 @@ func (s *adminService) Overview(ctx context.Context, req *clusterpb.OverviewRequ
 		}
 	}
 	err = s.store.View(func(tx *store.ReadTx) error {
+		leftOut := dnssec.LeftOut(tx)
 		for _, tld := range tx.TLDs() {
 			if req.GetTld() != "" && req.GetTld() != string(tld.Name) {
 				continue
 			}
-			status := zoneStatus(tx, tld)
+			status := zoneStatus(tx, tld, leftOut[tld.Name])
 			out.Zones = append(out.Zones, status)
 			if tld.Policy.Signing.Denial == registry.DenialNone {
 				continue

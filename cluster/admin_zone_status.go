@@ -16,6 +16,7 @@ func (s *adminService) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatus
 	out := &clusterpb.ZoneStatusResponse{}
 	signed := make(map[int]dnssec.Situation) // by place in the answer
 	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+		leftOut := dnssec.LeftOut(tx)
 		for _, tld := range tx.TLDs() {
 			if req.GetTld() != "" && req.GetTld() != string(tld.Name) {
 				continue
@@ -27,7 +28,7 @@ func (s *adminService) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatus
 				}
 				signed[len(out.GetZones())] = situation
 			}
-			out.Zones = append(out.Zones, zoneStatus(tx, tld))
+			out.Zones = append(out.Zones, zoneStatus(tx, tld, leftOut[tld.Name]))
 		}
 		if req.GetTld() != "" && len(out.GetZones()) == 0 {
 			return refuse(registry.CodeObjectDoesNotExist, "tld", req.GetTld(), "there is no such TLD here")
@@ -48,13 +49,13 @@ func (s *adminService) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatus
 	return out, nil
 }
 
-func zoneStatus(tx *store.ReadTx, tld *registry.TLD) *clusterpb.ZoneStatus {
+func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterpb.ZoneStatus {
 	state, guard := tx.ZoneState(tld.Name), tx.ZoneGuard(tld.Name)
 	out := &clusterpb.ZoneStatus{
 		Tld: string(tld.Name), Serial: state.Serial, Publications: state.Publications, SignedAs: state.SignedAs,
 		Delegations: guard.Delegations, Counted: guard.IsCounted, Limit: guard.Limit, MaxRemoved: policy.MaxRemoved(tld, guard.Delegations),
 		HeldAtMs: milliseconds(guard.HeldAt), DsGoneAtMs: milliseconds(guard.DSGoneAt),
-		FirstExpiryMs: milliseconds(tx.FirstExpiry(tld.Name)), HasWaiting: len(tx.Dirty(tld.Name, 1)) > 0,
+		FirstExpiryMs: milliseconds(tx.FirstExpiry(tld.Name)), HasWaiting: len(tx.Dirty(tld.Name, 1)) > 0, LeftOut: leftOut,
 	}
 	if tx.Now().Sub(guard.WindowAt) < policy.PublicationWindow {
 		out.Removed, out.MaxRemoved = guard.Removed, policy.MaxRemoved(tld, guard.WindowBase)

@@ -1,7 +1,9 @@
 package dnsedge
 
 import (
+	"bytes"
 	"net/netip"
+	"strings"
 	"testing"
 
 	"github.com/miekg/dns"
@@ -34,7 +36,10 @@ func TestDelegationSignersAreAnswered(t *testing.T) {
 		SOAExpireSeconds: 604800, SOAMinimumSeconds: 300, ApexTTLSeconds: 3600, DelegationTTLSeconds: 7200,
 	}}
 	state := oneDomain{&registry.Domain{Name: "signed.example", TLD: "example", NameServers: []registry.DomainName{"ns.hoster.net"},
-		DS: []registry.DelegationSigner{{KeyTag: 60485, Algorithm: 13, DigestType: 2, Digest: []byte{2}}, {KeyTag: 5, Algorithm: 8, DigestType: 4, Digest: []byte{1}}}}}
+		DS: []registry.DelegationSigner{
+			{KeyTag: 60485, Algorithm: 13, DigestType: 2, Digest: bytes.Repeat([]byte{2}, 32)},
+			{KeyTag: 5, Algorithm: 8, DigestType: 4, Digest: bytes.Repeat([]byte{1}, 48)},
+		}}}
 	answerOf := func() *dns.Msg {
 		var owners []Owner
 		for _, owner := range []registry.DomainName{"example", "a.nic.example", "signed.example"} {
@@ -49,7 +54,7 @@ func TestDelegationSignersAreAnswered(t *testing.T) {
 		return ask(t, NewView(buildZone(t, "example", owners)), pack(t, newQuery("signed.example", dns.TypeDS)), UDP)
 	}
 	got := answerOf()
-	want := "signed.example. 7200 IN DS 5 8 4 01\nsigned.example. 7200 IN DS 60485 13 2 02"
+	want := "signed.example. 7200 IN DS 5 8 4 " + strings.Repeat("01", 48) + "\nsigned.example. 7200 IN DS 60485 13 2 " + strings.Repeat("02", 32)
 	if !got.Authoritative || got.Rcode != dns.RcodeSuccess || lines(got.Answer) != want {
 		t.Errorf("got\n%s", got)
 	}

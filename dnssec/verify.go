@@ -17,9 +17,10 @@ import (
 	"cadastre/registry"
 )
 
-// Verify checks a publication before it is proposed: every record belongs where it stands, the SOA has the serial, all
-// that is the zone's own word bears a good signature of every key in use, now and nothing else is signed, and the denial
-// chain is closed around what changes and lists the types that are there. The error names the first record that is wrong.
+// Verify checks a publication before it is proposed: every record belongs where it stands and can be
+// read by other name servers, the SOA has the serial, all that is the zone's own word bears a good
+// signature of every key in use, now, and nothing else is signed, and the denial chain is closed
+// around what changes and lists the types that are there. The error names the first wrong record.
 func Verify(ctx context.Context, view View, req *Request, changes []Change) error {
 	c := &checker{view: view, req: req, changed: make(map[registry.DomainName]*checkedOwner, len(changes)), chain: make(map[string][]wireRecord), below: newBelowDomains(view, req.TLD)}
 	if err := c.read(changes); err != nil {
@@ -83,6 +84,9 @@ func (c *checker) read(changes []Change) error {
 		records, err := parseWire(change.RRs)
 		if err != nil {
 			return fmt.Errorf("check %s: %w", change.Owner, err)
+		}
+		if err := c.checkReadable(change.Owner, records); err != nil {
+			return err
 		}
 		owner, err := c.owner(change.Owner, records)
 		if err != nil {

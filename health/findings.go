@@ -213,6 +213,9 @@ func (r *Reading) zoneFindings(now time.Time, on func(Topic) addFinding) {
 		for _, trouble := range z.GetKeyTroubles() {
 			add(Now, z.GetTld(), trouble, "")
 		}
+		for _, record := range z.GetLeftOut() {
+			on(TopicOther)(Soon, z.GetTld(), record, "")
+		}
 		if first := time.UnixMilli(z.GetFirstExpiryMs()); z.GetFirstExpiryMs() != 0 && first.Sub(now) < signaturesWarning {
 			add(Now, z.GetTld(), "signatures start to expire at "+first.UTC().Format(time.RFC3339)+" and are not renewed", "cadastre key list "+z.GetTld())
 		}

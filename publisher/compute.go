@@ -49,6 +49,7 @@ func compute(ctx context.Context, tx *store.ReadTx, tld *registry.TLD, keys *dns
 	c.request = dnssec.Request{TLD: tld, Keys: keys, Serial: c.command.GetSerial(), Now: tx.Now(), Announce: isWhole(current.SignedAs), KeepContent: keepContent}
 	if !keepContent {
 		c.dirty()
+		c.repair(sweeps)
 	}
 	c.request.Apex = c.request.Apex || current.Beyond != 0 && current.Publications > 0
 	c.resign(sweeps)
@@ -97,6 +98,17 @@ func (c *computation) dirty() {
 		c.request.Owners = append(c.request.Owners, owner)
 		c.request.Apex = c.request.Apex || owner == c.tld.Name
 	}
+}
+
+// repair asks for the owners at which an earlier release published a record that stops secondaries.
+// This program publishes none, so a leader looks only until it finds no more.
+func (c *computation) repair(sweeps *sweeps) {
+	if sweeps.repaired[c.tld.Name] {
+		return
+	}
+	owners := dnssec.PublishedUnreadable(c.tx.ReadTx, c.tld.Name, maxRenewals)
+	c.request.Owners = append(c.request.Owners, owners...)
+	sweeps.repaired[c.tld.Name] = len(owners) == 0
 }
 
 // What a delegation takes that is not published yet: its NS records, and where something of it is signed the signatures

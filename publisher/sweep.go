@@ -14,6 +14,8 @@ import (
 type sweeps struct {
 	of     map[registry.DomainName]*sweep
 	bounds sweepBounds
+	// repaired are the zones that are known to hold no record that other name servers cannot read.
+	repaired map[registry.DomainName]bool
 }
 
 // sweepBounds bound the steps of a sweep.
@@ -29,7 +31,10 @@ type sweepBounds struct {
 }
 
 func newSweeps() *sweeps {
-	return &sweeps{of: make(map[registry.DomainName]*sweep), bounds: sweepBounds{owners: 250, rows: 50_000, links: 5000, waiting: 250_000}}
+	return &sweeps{
+		of: make(map[registry.DomainName]*sweep), repaired: make(map[registry.DomainName]bool),
+		bounds: sweepBounds{owners: 250, rows: 50_000, links: 5000, waiting: 250_000},
+	}
 }
 
 // sweep walks a whole zone to have all of it signed in another way. A new leader begins anew; what is right already

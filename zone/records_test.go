@@ -1,6 +1,7 @@
 package zone_test
 
 import (
+	"bytes"
 	"encoding/base64"
 	"maps"
 	"net/netip"
@@ -183,11 +184,13 @@ func newObjects() objects {
 	held.Statuses = registry.Statuses{registry.StatusClientHold}
 	leaving := domain("leaving.example", "ns1.one.example")
 	leaving.Phase = registry.PhaseRedemption
-	leaving.DS = []registry.DelegationSigner{{KeyTag: 1, Algorithm: 13, DigestType: 2, Digest: []byte{1}}}
+	leaving.DS = []registry.DelegationSigner{{KeyTag: 1, Algorithm: 13, DigestType: 2, Digest: bytes.Repeat([]byte{1}, 32)}}
 	signed := domain("signed.example", "ns.outside.net")
 	signed.DS = []registry.DelegationSigner{
-		{KeyTag: 60485, Algorithm: 13, DigestType: 4, Digest: []byte{0xab, 0xcd}}, {KeyTag: 5, Algorithm: 8, DigestType: 2, Digest: []byte{2}},
-		{KeyTag: 60485, Algorithm: 13, DigestType: 2, Digest: []byte{0xff}, Key: &registry.PublicKey{Flags: 257}},
+		{KeyTag: 60485, Algorithm: 13, DigestType: 4, Digest: bytes.Repeat([]byte{0xab, 0xcd}, 24)},
+		{KeyTag: 5, Algorithm: 8, DigestType: 2, Digest: bytes.Repeat([]byte{2}, 32)},
+		{KeyTag: 60485, Algorithm: 13, DigestType: 2, Digest: bytes.Repeat([]byte{0xff}, 32), Key: &registry.PublicKey{Flags: 257}},
+		{KeyTag: 6, Algorithm: 13, DigestType: 2, Digest: make([]byte, 31)}, // left out
 	}
 	back := domain("back.example", "ns.outside.net")
 	back.Phase, back.Statuses, back.DS = registry.PhasePendingRestore, registry.Statuses{registry.StatusPendingDelete}, signed.DS[:1]
@@ -239,15 +242,15 @@ func TestRecords(t *testing.T) {
 		{"domain in redemption", "leaving.example", nil},
 		{"nothing there", "absent.example", nil},
 		{"secure delegation, sorted", "signed.example", []string{
-			"signed.example. 600 IN NS ns.outside.net.", "signed.example. 600 IN DS 5 8 2 02",
-			"signed.example. 600 IN DS 60485 13 2 FF", "signed.example. 600 IN DS 60485 13 4 ABCD",
+			"signed.example. 600 IN NS ns.outside.net.", "signed.example. 600 IN DS 5 8 2 " + strings.Repeat("02", 32),
+			"signed.example. 600 IN DS 60485 13 2 " + strings.Repeat("FF", 32), "signed.example. 600 IN DS 60485 13 4 " + strings.Repeat("ABCD", 24),
 		}},
-		{"restore pending", "back.example", []string{"back.example. 600 IN NS ns.outside.net.", "back.example. 600 IN DS 60485 13 4 ABCD"}},
+		{"restore pending", "back.example", []string{"back.example. 600 IN NS ns.outside.net.", "back.example. 600 IN DS 60485 13 4 " + strings.Repeat("ABCD", 24)}},
 		{"restore pending, but on hold", "heldtoo.example", nil},
 		{"DS record of a key", "dskey.example", []string{"dskey.example. 600 IN NS ns.outside.net.",
 			"dskey.example. 600 IN DS 60485 5 2 " + keyDigest}},
 		{"TTLs of a domain", "patient.example", []string{"patient.example. 86400 IN NS ns1.patient.example.",
-			"patient.example. 300 IN DS 60485 13 4 ABCD"}},
+			"patient.example. 300 IN DS 60485 13 4 " + strings.Repeat("ABCD", 24)}},
 		{"TTLs of a host, and the default", "ns1.patient.example", []string{"ns1.patient.example. 600 IN A 192.0.2.14",
 			"ns1.patient.example. 0 IN AAAA 2001:db8::c"}},
 		{"DS records without a delegation", "baresigned.example", nil},

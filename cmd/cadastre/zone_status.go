@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -26,6 +27,8 @@ type zoneStatusDocument struct {
 	DSGoneSince   string  `json:"ds_gone_since,omitempty"`
 	// KeyTroubles say what is to be done about the keys.
 	KeyTroubles []string `json:"key_troubles,omitempty"`
+	// LeftOut names the records that are not published because other name servers cannot read them.
+	LeftOut []string `json:"left_out,omitempty"`
 }
 
 func newZoneStatusCommand(a *app, flags *connFlags) *cobra.Command {
@@ -60,7 +63,7 @@ present hour, and how many may. A zone that would lose more is held: its content
 				}
 				text := table(rows)
 				for i := range documents {
-					for _, trouble := range documents[i].KeyTroubles {
+					for _, trouble := range slices.Concat(documents[i].KeyTroubles, documents[i].LeftOut) {
 						text += fmt.Sprintf("\n%s: %s", documents[i].TLD, trouble)
 					}
 				}
@@ -74,7 +77,7 @@ func documentOfZone(z *clusterpb.ZoneStatus) zoneStatusDocument {
 	d := zoneStatusDocument{
 		TLD: z.GetTld(), Serial: z.GetSerial(), Publications: z.GetPublications(), SignedAs: z.GetSignedAs(), Removed: z.GetRemoved(), MaxRemoved: z.GetMaxRemoved(),
 		HeldSince: instant(z.GetHeldAtMs()), Limit: z.GetLimit(), ReleasedUntil: instant(z.GetReleasedUntilMs()), DSGoneSince: instant(z.GetDsGoneAtMs()),
-		KeyTroubles: z.GetKeyTroubles(),
+		KeyTroubles: z.GetKeyTroubles(), LeftOut: z.GetLeftOut(),
 	}
 	if z.GetCounted() {
 		count := z.GetDelegations()
