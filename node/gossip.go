@@ -85,7 +85,7 @@ func (n *node) heard(id string) cluster.Hint {
 
 // memberIDs returns the nodes of the state; none if it cannot be read, which ends the node elsewhere.
 func (n *node) memberIDs() (ids []string) {
-	nodes, err := n.members()
+	nodes, err := members(n.store)
 	if err != nil {
 		return nil
 	}

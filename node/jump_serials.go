@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/registry"
 	"cadastre/store"
 )
 
@@ -26,26 +25,11 @@ func serialJump(lost time.Duration) uint32 {
 	return uint32(min(seconds*maxPublicationsPerSecond, maxSerialJump))
 }
 
-// jumpSerials has all published zones go on with serials beyond those that were published after this node's state: secondaries that
-// saw them would keep what they have (RFC 1034 section 4.3.5). It raises the feature level to one that can say so. This node must be the
-// only voter, and commit nothing before: the last entry tells how old the state is.
-func (n *node) jumpSerials(ctx context.Context, reason string) error {
-	if err := waitLeading(ctx, n); err != nil {
-		return err
-	}
-	index, err := n.raft.ReadIndex(ctx)
-	if err != nil {
-		return err
-	}
-	if err := n.raft.WaitApplied(ctx, index); err != nil {
-		return err
-	}
-	raise := &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}
-	var jumps []*fsmpb.ZoneSerialRaise
-	err = n.store.View(func(tx *store.ReadTx) error {
-		for _, member := range tx.Nodes() {
-			raise.NodeIds = append(raise.NodeIds, member.ID)
-		}
+// serialJumps returns the commands by which all published zones go on with serials beyond those that
+// were published after this state: secondaries that saw them would keep what they have (RFC 1034
+// section 4.3.5). The time of the last entry tells how old the state is.
+func (t *takeover) serialJumps() (jumps []*fsmpb.ZoneSerialRaise, err error) {
+	err = t.store.View(func(tx *store.ReadTx) error {
 		jump := serialJump(time.Since(tx.LeaderNow()))
 		for _, tld := range tx.TLDs() {
 			if zone := tx.ZoneState(tld.Name); zone.Publications > 0 {
@@ -54,15 +38,12 @@ func (n *node) jumpSerials(ctx context.Context, reason string) error {
 		}
 		return nil
 	})
-	if err != nil || len(jumps) == 0 {
-		return err
-	}
-	if err := n.commit(ctx, &fsmpb.Command{Actor: offlineOperator(), Reason: reason, Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: raise}}); err != nil {
-		return fmt.Errorf("raise the feature level to %d: %w", raise.GetLevel(), err)
-	}
+	return jumps, err
+}
+
+func (t *takeover) jumpSerials(ctx context.Context, jumps []*fsmpb.ZoneSerialRaise) error {
 	for _, jump := range jumps {
-		err := n.commit(ctx, &fsmpb.Command{Actor: offlineOperator(), Reason: reason, Body: &fsmpb.Command_ZoneSerialRaise{ZoneSerialRaise: jump}})
-		if err != nil {
+		if err := t.commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneSerialRaise{ZoneSerialRaise: jump}}); err != nil {
 			return fmt.Errorf("raise the serial of %s above %d: %w", jump.GetTld(), jump.GetBeyond(), err)
 		}
 	}

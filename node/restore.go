@@ -18,6 +18,9 @@ import (
 // an interrupted restore left there is removed by the next.
 const restoringDirName = "restoring"
 
+// restoreReason is what the audit log says about the commands of a restore.
+const restoreReason = "the cluster was restored from a backup"
+
 // Restore makes the node in a folder of its own within the data folder and moves it
 // into place when it is complete, the state last: without a state nothing starts. So a
 // half-made node can never meet what is left of the old cluster.
@@ -58,10 +61,13 @@ func Restore(ctx context.Context, cfg *Config, from string, log io.Writer) (info
 
 // restoreAlone makes the unpacked state that of a node which is alone and will run with cfg.
 func (n *node) restoreAlone(ctx context.Context, cfg *Config) (report *SoleReport, err error) {
+	if err := n.prepareSpace(); err != nil {
+		return nil, err
+	}
 	if n.store, err = openStore(n.cfg); err != nil {
 		return nil, err
 	}
-	report, err = n.becomeSoleMember(ctx, "the cluster was restored from a backup")
+	report, err = n.becomeSoleMember(ctx, restoreReason)
 	if err == nil {
 		report.MissingKeys, err = missingKeys(cfg, n.store)
 	}

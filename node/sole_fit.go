@@ -24,14 +24,14 @@ type SoleReport struct {
 
 // fitFiles makes the state, which may be of another time than this node's files, fit them: a
 // voter keeps the keys of zones, and somebody must be let in.
-func (n *node) fitFiles(ctx context.Context, reason string) (trusted int, err error) {
+func (t *takeover) fitFiles(ctx context.Context) (trusted int, err error) {
 	var (
 		role    registry.NodeRole
 		version uint64
 		named   [][]byte
 	)
-	err = n.store.View(func(tx *store.ReadTx) error {
-		if self, ok := tx.Node(n.cfg.NodeID); ok {
+	err = t.store.View(func(tx *store.ReadTx) error {
+		if self, ok := tx.Node(t.self.ID); ok {
 			role = self.Role
 		}
 		version, named = tx.Trust()
@@ -41,24 +41,22 @@ func (n *node) fitFiles(ctx context.Context, reason string) (trusted int, err er
 		return 0, err
 	}
 	if role != registry.RoleVoter {
-		err := n.commit(ctx, &fsmpb.Command{
-			Actor: offlineOperator(), Reason: reason,
-			Body: &fsmpb.Command_NodeRole{NodeRole: &fsmpb.NodeRole{NodeId: n.cfg.NodeID, Role: uint32(registry.RoleVoter)}},
+		err := t.commit(ctx, &fsmpb.Command{
+			Body: &fsmpb.Command_NodeRole{NodeRole: &fsmpb.NodeRole{NodeId: t.self.ID, Role: uint32(registry.RoleVoter)}},
 		})
 		if err != nil {
-			return 0, fmt.Errorf("make node %s a voter in the state: %w", n.cfg.NodeID, err)
+			return 0, fmt.Errorf("make node %s a voter in the state: %w", t.self.ID, err)
 		}
 	}
-	authorities := n.creds.FittingTrust(named)
-	if authorities == nil {
+	authorities := t.fittingTrust(named)
+	if len(authorities) == 0 {
 		return 0, nil
 	}
-	err = n.commit(ctx, &fsmpb.Command{
-		Actor: offlineOperator(), Reason: reason,
+	err = t.commit(ctx, &fsmpb.Command{
 		Body: &fsmpb.Command_TrustPut{TrustPut: &fsmpb.TrustPut{ExpectedVersion: version, Authorities: authorities}},
 	})
 	if err != nil {
-		return 0, fmt.Errorf("have the state trust the authorities of %s: %w", n.cfg.TLS.CA, err)
+		return 0, fmt.Errorf("have the state trust the authorities of %s: %w", t.caFile, err)
 	}
 	return len(authorities), nil
 }

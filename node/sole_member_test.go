@@ -9,7 +9,6 @@ import (
 // TestKeeper: one node stays a member until this one has joined, and never one that is in
 // its way.
 func TestKeeper(t *testing.T) {
-	cfg := &Config{NodeID: "n1", Raft: RaftConfig{Listen: "a:1"}, GRPC: GRPCConfig{Listen: "a:2"}}
 	self := registry.Node{ID: "n1", RaftAddress: "a:1", GRPCAddress: "a:2"}
 	moved := registry.Node{ID: "n1", RaftAddress: "b:1", GRPCAddress: "b:2"}
 	other := registry.Node{ID: "n2", RaftAddress: "c:1", GRPCAddress: "c:2"}
@@ -26,7 +25,7 @@ func TestKeeper(t *testing.T) {
 		{"moved and alone", []registry.Node{moved}, ""},
 		{"another alone at its address", []registry.Node{inTheWay}, ""},
 	} {
-		if got, ok := (&node{cfg: cfg}).keeper(tt.nodes); got.ID != tt.want || ok != (tt.want != "") {
+		if got, ok := (&takeover{self: self}).keeper(tt.nodes); got.ID != tt.want || ok != (tt.want != "") {
 			t.Errorf("%s: %q, %v, want %q", tt.name, got.ID, ok, tt.want)
 		}
 	}

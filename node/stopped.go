@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 
 	"cadastre/cluster/seed"
@@ -56,6 +57,9 @@ func (h *Held) BeyondState() uint64 {
 	return h.Log.LastLogIndex - min(h.Log.LastLogIndex, h.State.AppliedIndex)
 }
 
+// recoverReason is what the audit log says about the commands of a recovery.
+const recoverReason = "the cluster was recovered after the loss of its majority"
+
 // Recover makes a stopped node the only member of its cluster and returns what it holds then.
 func Recover(ctx context.Context, cfg *Config, log io.Writer) (held *Held, report *SoleReport, err error) {
 	n, err := openStopped(cfg, log)
@@ -67,7 +71,13 @@ func Recover(ctx context.Context, cfg *Config, log io.Writer) (held *Held, repor
 		return nil, nil, err
 	}
 	committed := held.BeyondState()
-	if report, err = n.becomeSoleMember(ctx, "the cluster was recovered after the loss of its majority"); err != nil {
+	if err := n.prepareSpace(); err != nil {
+		return nil, nil, err
+	}
+	if err := n.rehearseRecovery(ctx); err != nil {
+		return nil, nil, fmt.Errorf("%w (nothing was changed)", err)
+	}
+	if report, err = n.becomeSoleMember(ctx, recoverReason); err != nil {
 		return nil, nil, err
 	}
 	report.Committed = committed

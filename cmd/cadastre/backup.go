@@ -16,7 +16,6 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/seed"
-	"cadastre/internal/evenwrite"
 	"cadastre/node"
 )
 
@@ -84,26 +83,22 @@ func newBackupVerifyCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Check a backup completely, without a cluster",
-		Long: `Checks every checksum, unpacks the state into a temporary folder, computes its hash anew from
-all rows and compares it with the one that was stored. The folder is beside the file unless
---temp-dir names another; it needs room for the state.`,
+		Long: `Checks every checksum, unpacks the state into a temporary directory, computes its hash from all
+rows and compares it with the stored one. Then it tries the steps that "cadastre restore" would
+take on that copy. If there is room for the state but not for these steps, it says that they were
+not tried. The directory is beside the file unless --temp-dir names another.`,
 		Example: "  cadastre backup verify monday.backup\n  cadastre backup verify /mnt/archive/monday.backup --temp-dir /var/tmp",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) (err error) {
-			dir, err := os.MkdirTemp(cmp.Or(temp, filepath.Dir(args[0])), "cadastre-verify-")
-			if err != nil {
-				return fmt.Errorf("make a temporary folder: %w", err)
-			}
-			defer func() {
-				if removeErr := evenwrite.RemoveAll(dir); err == nil {
-					err = removeErr
-				}
-			}()
-			info, err := seed.UnpackBackup(args[0], filepath.Join(dir, "backup"))
+		RunE: func(cmd *cobra.Command, args []string) error {
+			found, err := node.VerifyBackup(cmd.Context(), args[0], cmp.Or(temp, filepath.Dir(args[0])))
 			if err != nil {
 				return err
 			}
-			return a.result(info, backupText(info)+"\nThe backup is whole: all checksums are right and its rows give its state hash.")
+			text := backupText(found.BackupInfo) + "\nThe backup is whole: all checksums are right and its rows give its state hash.\n"
+			if !found.RestoreTried {
+				return a.result(found, text+"The steps of a restore were NOT tried: "+found.NotTriedBecause+".")
+			}
+			return a.result(found, text+"It can be restored: the steps of a restore succeeded on a copy.")
 		},
 	}
 	cmd.Flags().StringVar(&temp, "temp-dir", "", "where to unpack (default: beside the file)")
