@@ -84,7 +84,7 @@ func TestNewLeaderRemovesUnreadableRecord(t *testing.T) {
 				state := tx.ZoneState("example")
 				rrs, _ := tx.Published("example", "botnet.example")
 				old.BaseSerial, old.Serial, old.SignedAs = state.Serial, state.Serial+1, state.SignedAs
-				old.Changes = []*fsmpb.OwnerChange{{Owner: "botnet.example", Rrs: slices.Concat(rrs, record)}}
+				old.Changes = []*fsmpb.OwnerChange{{Owner: "botnet.example", Rrs: slices.Concat(rrs, record), ResignAtMs: time.Now().Add(7 * day).UnixMilli()}}
 				return nil
 			})
 			if err != nil {
