@@ -23,6 +23,8 @@ type access struct {
 	members bool
 	// role is what an operator needs for a call that does more than a command; 0: none, for one that only reads.
 	role registry.PersonRole
+	// wrapsCall leaves roles to the call that this one makes, which is admitted by itself.
+	wrapsCall bool
 }
 
 // methodAccess is the table of everything that may be called; what is not in it is refused.
@@ -73,6 +75,7 @@ func methodAccess() map[string]access {
 	for _, method := range keeperMethods() {
 		methods[method] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.KeeperRole}
 	}
+	methods[clusterpb.Admin_InParts_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator, identity.KindRequester}, wrapsCall: true}
 	return methods
 }
 
@@ -83,6 +86,7 @@ func keeperMethods() []string {
 		clusterpb.Admin_TransferLeader_FullMethodName,
 		clusterpb.Admin_Remove_FullMethodName,
 		clusterpb.Admin_Backup_FullMethodName,
+		clusterpb.Admin_Check_FullMethodName,
 		clusterpb.Admin_EscrowWrite_FullMethodName,
 		clusterpb.Admin_RaiseLevel_FullMethodName,
 		clusterpb.Admin_ZoneImport_FullMethodName,
@@ -206,6 +210,9 @@ func (g *gatekeeper) admitAs(ctx context.Context, id identity.Identity, method s
 	rule, ok := g.methods[method]
 	if !ok || id.ClusterID != g.clusterID || !slices.Contains(rule.kinds, id.Kind) {
 		return nil, refuse(registry.CodeAuthorization, "method", method, "this certificate may not call it")
+	}
+	if rule.wrapsCall {
+		return ctx, nil
 	}
 	if id.Kind == identity.KindOperator && g.staff != nil {
 		person, err := g.staff(id.Name)

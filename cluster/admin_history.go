@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"google.golang.org/grpc"
-	"google.golang.org/protobuf/proto"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
@@ -15,17 +14,13 @@ import (
 	"cadastre/store"
 )
 
-// maxChunkOctets is from when on versions are sent though there are few: that of a TLD may hold
-// thousands of premium names.
-const maxChunkOctets = 1 << 20
-
 // History sends every version of the objects that ever had the name, one object after the
 // other, or only those versions that were in force at an instant.
 func (s *adminService) History(req *clusterpb.HistoryRequest, stream grpc.ServerStreamingServer[clusterpb.HistoryChunk]) error {
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
 	return s.readNewest(ctx, func(tx *store.ReadTx) error {
-		h := &sentHistory{ctx: ctx, stream: stream, at: req.GetAtMs(), chunk: &clusterpb.HistoryChunk{}}
+		h := &sentHistory{rowSender: newRowSender(ctx, stream), at: req.GetAtMs()}
 		objects := history.Objects(tx, req.GetName())
 		switch {
 		case len(objects) == 0 && !isHistoryName(req.GetName()):
@@ -42,7 +37,7 @@ func (s *adminService) History(req *clusterpb.HistoryRequest, stream grpc.Server
 			h.addNotes(tx, req.GetName())
 		}
 		h.chunk.Done = true
-		return sendChunk(h.ctx, h.stream, h.chunk)
+		return h.flush()
 	})
 }
 
@@ -54,11 +49,8 @@ func isHistoryName(name string) bool {
 
 // sentHistory is a history being sent.
 type sentHistory struct {
-	ctx    context.Context
-	stream grpc.ServerStreamingServer[clusterpb.HistoryChunk]
-	at     int64 // Unix milliseconds; 0: all versions
-	chunk  *clusterpb.HistoryChunk
-	octets int // of the chunk, about
+	*rowSender[clusterpb.HistoryChunk]
+	at int64 // Unix milliseconds; 0: all versions
 }
 
 // maxShownNotes bounds the notes that come with a history.
@@ -67,7 +59,7 @@ const maxShownNotes = 1000
 // addNotes adds what staff wrote about the name, as versions without facts.
 func (h *sentHistory) addNotes(tx *store.ReadTx, name string) {
 	for _, note := range tx.NotesOf(name, maxShownNotes) {
-		h.chunk.Versions = append(h.chunk.Versions, &clusterpb.ObjectVersion{
+		h.addMessage(&clusterpb.ObjectVersion{
 			Name: name, AtMs: unixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By, Reason: note.Text,
 		})
 	}
@@ -100,14 +92,13 @@ func (h *sentHistory) send(tx *store.ReadTx, o history.Object) error {
 func (h *sentHistory) add(v *store.Version, roid registry.ROID, of ...*clusterpb.ObjectFact) error {
 	version := versionMessage(v, roid)
 	version.Facts = append(version.Facts, of...)
-	h.chunk.Versions = append(h.chunk.Versions, version)
-	h.octets += proto.Size(version)
-	if len(h.chunk.GetVersions()) < rowsPerChunk && h.octets < maxChunkOctets {
-		return nil
-	}
-	full := h.chunk
-	h.chunk, h.octets = &clusterpb.HistoryChunk{}, 0
-	return sendChunk(h.ctx, h.stream, full)
+	h.addMessage(version)
+	return h.err
+}
+
+func (h *sentHistory) addMessage(version *clusterpb.ObjectVersion) {
+	chunk := h.chunkFor(version)
+	chunk.Versions = append(chunk.Versions, version)
 }
 
 func versionMessage(v *store.Version, roid registry.ROID) *clusterpb.ObjectVersion {

@@ -54,10 +54,11 @@ func TestLedgerSumsToTheBalance(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1")
 	start := time.UnixMilli(1_000_000_000).UTC()
 	account := store.RegistrarAccount("reg-a")
+	const rows = partBytes / 30 // several chunks
 	change(t, c.nodes["n1"], func(tx *store.Tx) {
 		tx.PutRegistrar(&registry.Registrar{ID: "reg-a", ROID: "R1-REG", Currency: "EUR"})
 		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: account, AmountMinor: 100_000, Currency: "EUR", At: start})
-		for i := range 3 * rowsPerChunk {
+		for i := range rows {
 			tx.PostLedger(store.LedgerRow{Kind: store.LedgerCreate, From: account, To: store.AccountRevenue, AmountMinor: 10, Currency: "EUR",
 				Object: fmt.Sprintf("n%d.example", i), Years: 1, At: start.Add(time.Duration(i+1) * time.Second)})
 		}
@@ -73,7 +74,7 @@ func TestLedgerSumsToTheBalance(t *testing.T) {
 			t.Fatalf("row %d says %d, the sum is %d", e.GetNumber(), e.GetBalanceMinor(), sum)
 		}
 	}
-	if len(entries) != 3*rowsPerChunk+1 || sum != last.GetBalanceMinor() || last.GetClosingMinor() != sum || last.GetOpeningMinor() != 0 || last.GetCurrency() != "EUR" {
+	if len(entries) != rows+1 || sum != last.GetBalanceMinor() || last.GetClosingMinor() != sum || last.GetOpeningMinor() != 0 || last.GetCurrency() != "EUR" {
 		t.Errorf("%d rows, sum %d, last %v", len(entries), sum, last)
 	}
 	entries, last, err = statementOf(t, admin, &clusterpb.LedgerRequest{RegistrarId: "reg-a",

@@ -16,20 +16,15 @@ func (s *adminService) AllocationTokens(_ *clusterpb.AllocationTokensRequest, st
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
 	return s.readNewest(ctx, func(tx *store.ReadTx) error {
-		chunk := &clusterpb.AllocationTokensChunk{}
-		var sendErr error
+		out := newRowSender(ctx, stream)
 		tx.EachAllocationToken(func(t *registry.AllocationToken) bool {
-			if chunk.Tokens = append(chunk.Tokens, tokenMessage(t)); len(chunk.GetTokens()) == rowsPerChunk {
-				sendErr = sendChunk(ctx, stream, chunk)
-				chunk = &clusterpb.AllocationTokensChunk{}
-			}
-			return sendErr == nil
+			token := tokenMessage(t)
+			chunk := out.chunkFor(token)
+			chunk.Tokens = append(chunk.Tokens, token)
+			return out.err == nil
 		})
-		if sendErr != nil {
-			return sendErr
-		}
-		chunk.Done = true
-		return sendChunk(ctx, stream, chunk)
+		out.chunk.Done = true
+		return out.flush()
 	})
 }
 
@@ -51,28 +46,23 @@ func (s *adminService) Applications(req *clusterpb.ApplicationsRequest, stream g
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
 	return s.readNewest(ctx, func(tx *store.ReadTx) error {
-		chunk := &clusterpb.ApplicationsChunk{}
-		var sendErr error
+		out := newRowSender(ctx, stream)
 		add := func(a *registry.Application) bool {
 			if !isAskedFor(req, a) {
 				return ctx.Err() == nil
 			}
-			if chunk.Applications = append(chunk.Applications, applicationMessage(tx, a)); len(chunk.GetApplications()) == rowsPerChunk {
-				sendErr = sendChunk(ctx, stream, chunk)
-				chunk = &clusterpb.ApplicationsChunk{}
-			}
-			return sendErr == nil
+			application := applicationMessage(tx, a)
+			chunk := out.chunkFor(application)
+			chunk.Applications = append(chunk.Applications, application)
+			return out.err == nil
 		}
 		if req.GetName() != "" {
 			tx.EachApplicationFor(registry.DomainName(req.GetName()), add)
 		} else {
 			tx.EachApplication(add)
 		}
-		if sendErr != nil {
-			return sendErr
-		}
-		chunk.Done = true
-		return sendChunk(ctx, stream, chunk)
+		out.chunk.Done = true
+		return out.flush()
 	})
 }
 

@@ -12,12 +12,8 @@ import (
 	"cadastre/store"
 )
 
-const (
-	// rowsPerChunk keeps a message of a statement or a history well below gRPC's bound.
-	rowsPerChunk = 200
-	// maxStatementTime bounds how long a statement or a history holds a view of the state.
-	maxStatementTime = 2 * time.Minute
-)
+// maxStatementTime bounds how long a statement or a history holds a view of the state.
+const maxStatementTime = 2 * time.Minute
 
 // Ledger sends the statement of a registrar's account. The running balance starts with the
 // account, so that the last one is that of the account unless the statement ends earlier.
@@ -36,32 +32,22 @@ func (s *adminService) Ledger(req *clusterpb.LedgerRequest, stream grpc.ServerSt
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
 	return s.readNewest(ctx, func(tx *store.ReadTx) error {
-		chunk := &clusterpb.LedgerChunk{}
+		out := newRowSender(ctx, stream)
 		st, err := report.ReadStatement(ctx, tx, id, time.UnixMilli(req.GetFromMs()), to, func(e *report.Entry) error {
-			chunk.Entries = append(chunk.Entries, &clusterpb.LedgerEntry{
+			entry := &clusterpb.LedgerEntry{
 				Number: e.Number, AtMs: e.At.UnixMilli(), Kind: uint32(e.Kind), AmountMinor: e.ChangeMinor, BalanceMinor: e.BalanceMinor,
 				Counterparty: string(e.Counterparty), Object: e.Object, Years: e.Years, Undoes: e.Undoes, Index: e.Index,
-			})
-			if len(chunk.GetEntries()) < rowsPerChunk {
-				return nil
 			}
-			full := chunk
-			chunk = &clusterpb.LedgerChunk{}
-			return sendChunk(ctx, stream, full)
+			chunk := out.chunkFor(entry)
+			chunk.Entries = append(chunk.Entries, entry)
+			return out.err
 		})
 		if err != nil {
 			return err
 		}
+		chunk := out.chunk
 		chunk.Done, chunk.Currency = true, st.Currency
 		chunk.OpeningMinor, chunk.ClosingMinor, chunk.BalanceMinor = st.OpeningMinor, st.ClosingMinor, st.BalanceMinor
-		return sendChunk(ctx, stream, chunk)
+		return out.flush()
 	})
-}
-
-// sendChunk sends a piece unless the time is up.
-func sendChunk[M any](ctx context.Context, stream grpc.ServerStreamingServer[M], chunk *M) error {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	return stream.Send(chunk)
 }

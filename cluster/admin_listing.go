@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -18,8 +17,6 @@ const (
 	maxLists = 4
 	// maxListTime bounds one list, as that of an export of a zone.
 	maxListTime = maxZoneExportTime
-	// listedPerChunk is how many objects are sent at a time.
-	listedPerChunk = 500
 )
 
 // ListObjects sends the objects that pass a filter.
@@ -30,21 +27,19 @@ func (s *adminService) ListObjects(req *clusterpb.ListObjectsRequest, stream grp
 		return err
 	}
 	return s.overRegister(stream.Context(), func(ctx context.Context, tx *store.ReadTx) error {
-		chunk := &clusterpb.ListObjectsChunk{Columns: listing.Columns(kind)}
-		var sendErr error
+		out := newRowSender(ctx, stream)
+		out.chunk.Columns = listing.Columns(kind)
 		err := filter.Each(ctx, tx, func(cells []string) bool {
-			chunk.Objects = append(chunk.Objects, &clusterpb.ListedObject{Cells: cells})
-			if len(chunk.GetObjects()) == listedPerChunk {
-				sendErr = sendChunk(ctx, stream, chunk)
-				chunk = &clusterpb.ListObjectsChunk{} // the last one may still be on its way
-			}
-			return sendErr == nil
+			object := &clusterpb.ListedObject{Cells: cells}
+			chunk := out.chunkFor(object)
+			chunk.Objects = append(chunk.Objects, object)
+			return out.err == nil
 		})
-		if err = cmp.Or(err, sendErr); err != nil {
+		if err != nil {
 			return err
 		}
-		chunk.Done = true
-		return sendChunk(ctx, stream, chunk)
+		out.chunk.Done = true
+		return out.flush()
 	})
 }
 

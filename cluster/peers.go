@@ -122,6 +122,8 @@ func dialNoting(creds *identity.Credentials, nodeID, address string, trouble *di
 			MinConnectTimeout: dialTimeout,
 		}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessageBytes), grpc.MaxCallSendMsgSize(maxMessageBytes)),
+		grpc.WithUnaryInterceptor(callInParts),
+		grpc.WithStreamInterceptor(streamInParts),
 		grpc.WithMaxHeaderListSize(maxHeaderListBytes),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveTime, Timeout: keepaliveTimeout}),
 	)

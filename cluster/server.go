@@ -111,6 +111,7 @@ type Server struct {
 	told      *ToldAddresses
 	// checkpoints holds a place for each checkpoint being sent, zoneExports for each zone, lists for each list of objects.
 	checkpoints, zoneExports, lists chan struct{}
+	checks                          chan struct{} // a place for each check that is running
 
 	escrow   EscrowConfig
 	deposits chan struct{} // a place for each deposit being written
@@ -133,7 +134,7 @@ func NewServer(cfg ServerConfig) *Server {
 		log: cfg.Log, gossip: cfg.Gossip, version: cfg.Version, tell: cfg.Tell, maxLevel: cfg.MaxFeatureLevel, requested: &requestedKey{}, refused: &refusedClones{}, checkpoints: make(chan struct{}, maxCheckpoints), seeds: newSeeder(cfg.Seed),
 		zoneExports: make(chan struct{}, maxZoneExports), lists: make(chan struct{}, maxLists), secondaries: cfg.Secondaries, activity: cfg.Activity,
 		escrow: cfg.Escrow, deposits: make(chan struct{}, maxDeposits),
-		reports: cfg.Reports, reporting: make(chan struct{}, maxReports),
+		reports: cfg.Reports, reporting: make(chan struct{}, maxReports), checks: make(chan struct{}, maxChecks),
 		removalCheck: removalCheckInterval, leaderless: leaderlessBeforeAsking, consoleURL: cfg.ConsoleURL,
 	}
 	if s.custodian = cfg.Custodian; s.custodian == nil {

@@ -25,6 +25,7 @@ func clusterRoutes() []route {
 		{Path: "/cluster/nodes/{node}", Who: staff, Page: showNode},
 		{Path: "/cluster/nodes/{node}/request", Who: keeper, Page: sendRenewalRequest},
 		{Path: "/cluster/nodes/{node}/certificate", Who: keeper, Change: renewNodeCertificate},
+		{Path: "/cluster/check", Who: keeper, Page: showCheck, Post: runCheck},
 		{Path: "/cluster/leader", Who: keeper, Change: moveLeadership},
 		{Path: "/cluster/admit", Who: keeper, Change: admitNode},
 	}
@@ -75,7 +76,7 @@ func showCluster(v *visit) error {
 		page.NodeActions = []link{{Text: "Move leadership", URL: "/cluster/leader?preview=1"}}
 	}
 	page.NodeActions = v.allowed(append(page.NodeActions, link{Text: "Add a node", URL: "/cluster/admit?preview=1"}))
-	page.DutyActions = v.allowed([]link{{Text: "Announce maintenance", URL: "/maintenance/new"}})
+	page.DutyActions = v.allowed([]link{{Text: "Announce maintenance", URL: "/maintenance/new"}, {Text: "Check the data", URL: "/cluster/check"}})
 	var waiting []chore
 	err = v.view(func(tx *store.ReadTx) error {
 		page.Zones, page.Duties = c.zoneTable(tx), dutyTable(v, tx, c)

@@ -1326,6 +1326,8 @@ const (
 	Admin_CountDomains_FullMethodName       = "/cadastre.cluster.v1.Admin/CountDomains"
 	Admin_EscrowStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/EscrowStatus"
 	Admin_EscrowWrite_FullMethodName        = "/cadastre.cluster.v1.Admin/EscrowWrite"
+	Admin_Check_FullMethodName              = "/cadastre.cluster.v1.Admin/Check"
+	Admin_InParts_FullMethodName            = "/cadastre.cluster.v1.Admin/InParts"
 )
 
 // AdminClient is the client API for Admin service.
@@ -1451,6 +1453,11 @@ type AdminClient interface {
 	EscrowStatus(ctx context.Context, in *EscrowStatusRequest, opts ...grpc.CallOption) (*EscrowStatusResponse, error)
 	// EscrowWrite sends a deposit of a TLD.
 	EscrowWrite(ctx context.Context, in *EscrowWriteRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[EscrowWriteChunk], error)
+	// Check checks one state of this node, and sends its progress and the problems that it finds.
+	Check(ctx context.Context, in *CheckRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckChunk], error)
+	// InParts makes one of the calls that only read and answer with rows, and sends the answer in
+	// parts, so that it may be larger than a message. Other calls are answered with UNIMPLEMENTED.
+	InParts(ctx context.Context, in *InPartsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[AnswerPart], error)
 }
 
 type adminClient struct {
@@ -2142,6 +2149,44 @@ func (c *adminClient) EscrowWrite(ctx context.Context, in *EscrowWriteRequest, o
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_EscrowWriteClient = grpc.ServerStreamingClient[EscrowWriteChunk]
 
+func (c *adminClient) Check(ctx context.Context, in *CheckRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckChunk], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[9], Admin_Check_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[CheckRequest, CheckChunk]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Admin_CheckClient = grpc.ServerStreamingClient[CheckChunk]
+
+func (c *adminClient) InParts(ctx context.Context, in *InPartsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[AnswerPart], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[10], Admin_InParts_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[InPartsRequest, AnswerPart]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Admin_InPartsClient = grpc.ServerStreamingClient[AnswerPart]
+
 // AdminServer is the server API for Admin service.
 // All implementations must embed UnimplementedAdminServer
 // for forward compatibility.
@@ -2265,6 +2310,11 @@ type AdminServer interface {
 	EscrowStatus(context.Context, *EscrowStatusRequest) (*EscrowStatusResponse, error)
 	// EscrowWrite sends a deposit of a TLD.
 	EscrowWrite(*EscrowWriteRequest, grpc.ServerStreamingServer[EscrowWriteChunk]) error
+	// Check checks one state of this node, and sends its progress and the problems that it finds.
+	Check(*CheckRequest, grpc.ServerStreamingServer[CheckChunk]) error
+	// InParts makes one of the calls that only read and answer with rows, and sends the answer in
+	// parts, so that it may be larger than a message. Other calls are answered with UNIMPLEMENTED.
+	InParts(*InPartsRequest, grpc.ServerStreamingServer[AnswerPart]) error
 	mustEmbedUnimplementedAdminServer()
 }
 
@@ -2454,6 +2504,12 @@ func (UnimplementedAdminServer) EscrowStatus(context.Context, *EscrowStatusReque
 }
 func (UnimplementedAdminServer) EscrowWrite(*EscrowWriteRequest, grpc.ServerStreamingServer[EscrowWriteChunk]) error {
 	return status.Error(codes.Unimplemented, "method EscrowWrite not implemented")
+}
+func (UnimplementedAdminServer) Check(*CheckRequest, grpc.ServerStreamingServer[CheckChunk]) error {
+	return status.Error(codes.Unimplemented, "method Check not implemented")
+}
+func (UnimplementedAdminServer) InParts(*InPartsRequest, grpc.ServerStreamingServer[AnswerPart]) error {
+	return status.Error(codes.Unimplemented, "method InParts not implemented")
 }
 func (UnimplementedAdminServer) mustEmbedUnimplementedAdminServer() {}
 func (UnimplementedAdminServer) testEmbeddedByValue()               {}
@@ -3493,6 +3549,28 @@ func _Admin_EscrowWrite_Handler(srv interface{}, stream grpc.ServerStream) error
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_EscrowWriteServer = grpc.ServerStreamingServer[EscrowWriteChunk]
 
+func _Admin_Check_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(CheckRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(AdminServer).Check(m, &grpc.GenericServerStream[CheckRequest, CheckChunk]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Admin_CheckServer = grpc.ServerStreamingServer[CheckChunk]
+
+func _Admin_InParts_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(InPartsRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(AdminServer).InParts(m, &grpc.GenericServerStream[InPartsRequest, AnswerPart]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Admin_InPartsServer = grpc.ServerStreamingServer[AnswerPart]
+
 // Admin_ServiceDesc is the grpc.ServiceDesc for Admin service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -3749,6 +3827,16 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			StreamName:    "EscrowWrite",
 			Handler:       _Admin_EscrowWrite_Handler,
+			ServerStreams: true,
+		},
+		{
+			StreamName:    "Check",
+			Handler:       _Admin_Check_Handler,
+			ServerStreams: true,
+		},
+		{
+			StreamName:    "InParts",
+			Handler:       _Admin_InParts_Handler,
 			ServerStreams: true,
 		},
 	},

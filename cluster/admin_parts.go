@@ -1,0 +1,190 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"io"
+	"path"
+	"slices"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
+)
+
+// No list has to fit one message. A client makes every call of listMethods through InParts, which
+// streams the answer in parts. Callers see none of this: Dial installs the
+// client's side.
+
+const (
+	// partBytes is the size of a part of an answer, and of the rows in a chunk of a stream. It leaves
+	// room below maxMessageBytes for the row that exceeds it.
+	partBytes = maxMessageBytes / 4
+	// maxAnswerBytes bounds the memory that a client gives one answer: some million rows.
+	maxAnswerBytes = 1 << 30
+)
+
+// listMethods are the calls that change nothing and answer with rows.
+func listMethods() []string {
+	return []string{
+		clusterpb.Admin_Audit_FullMethodName,
+		clusterpb.Admin_CaseNames_FullMethodName,
+		clusterpb.Admin_CountDomains_FullMethodName,
+		clusterpb.Admin_DisclosureGrants_FullMethodName,
+		clusterpb.Admin_Disclosures_FullMethodName,
+		clusterpb.Admin_EscrowStatus_FullMethodName,
+		clusterpb.Admin_GetTLD_FullMethodName,
+		clusterpb.Admin_History_FullMethodName, // one version of a TLD can exceed a message
+		clusterpb.Admin_HostUsers_FullMethodName,
+		clusterpb.Admin_KeyList_FullMethodName,
+		clusterpb.Admin_ListCases_FullMethodName,
+		clusterpb.Admin_ListLabels_FullMethodName,
+		clusterpb.Admin_ListPeople_FullMethodName,
+		clusterpb.Admin_ListProposals_FullMethodName,
+		clusterpb.Admin_ListRegistrars_FullMethodName,
+		clusterpb.Admin_ListRevoked_FullMethodName,
+		clusterpb.Admin_ListTLDs_FullMethodName,
+		clusterpb.Admin_MaintenanceList_FullMethodName,
+		clusterpb.Admin_MaintenanceShow_FullMethodName,
+		clusterpb.Admin_Overview_FullMethodName,
+		clusterpb.Admin_ReadObject_FullMethodName,
+		clusterpb.Admin_ZoneSecondaries_FullMethodName,
+		clusterpb.Admin_ZoneStatus_FullMethodName,
+	}
+}
+
+// InParts makes one of listMethods and streams its answers. The caller is admitted to that call
+// exactly as if it were made directly.
+func (s *adminService) InParts(req *clusterpb.InPartsRequest, stream grpc.ServerStreamingServer[clusterpb.AnswerPart]) error {
+	if !slices.Contains(listMethods(), req.GetMethod()) {
+		return status.Error(codes.Unimplemented, "this call is not answered in parts")
+	}
+	name, parts := path.Base(req.GetMethod()), &partSender{ServerStream: stream, request: req.GetRequest()}
+	for _, m := range clusterpb.Admin_ServiceDesc.Streams {
+		if m.StreamName == name {
+			return s.stream(s, parts, &grpc.StreamServerInfo{FullMethod: req.GetMethod(), IsServerStream: true}, m.Handler)
+		}
+	}
+	methods := clusterpb.Admin_ServiceDesc.Methods
+	at := slices.IndexFunc(methods, func(m grpc.MethodDesc) bool { return m.MethodName == name })
+	answer, err := methods[at].Handler(s, stream.Context(), parts.RecvMsg, s.unary)
+	if err != nil {
+		return err
+	}
+	return parts.SendMsg(answer)
+}
+
+// partSender is the stream of InParts as the call inside it sees it.
+type partSender struct {
+	grpc.ServerStream
+	request []byte
+}
+
+func (p *partSender) RecvMsg(request any) error {
+	if err := proto.Unmarshal(p.request, request.(proto.Message)); err != nil {
+		return refuse(registry.CodeParameterSyntax, "request", "", "this is not a request of the call")
+	}
+	return nil
+}
+
+func (p *partSender) SendMsg(answer any) error {
+	data, err := proto.Marshal(answer.(proto.Message))
+	for ; err == nil && len(data) > partBytes; data = data[partBytes:] {
+		err = p.ServerStream.SendMsg(&clusterpb.AnswerPart{Data: data[:partBytes]})
+	}
+	if err != nil {
+		return err
+	}
+	return p.ServerStream.SendMsg(&clusterpb.AnswerPart{Data: data, Last: true})
+}
+
+// callInParts makes a call with one answer through InParts, if it is a list.
+func callInParts(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+	if !slices.Contains(listMethods(), method) {
+		return invoke(ctx, method, request, reply, conn, options...)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stream, err := conn.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true}, method, options...)
+	if err != nil {
+		return err
+	}
+	if err := stream.SendMsg(request); err != nil {
+		return err
+	}
+	if err := stream.RecvMsg(reply); err != nil {
+		return err
+	}
+	if err := stream.RecvMsg(reply); !errors.Is(err, io.EOF) { // the status of the call
+		return err
+	}
+	return nil
+}
+
+// streamInParts opens a stream through InParts, if it is a list.
+func streamInParts(ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption) (grpc.ClientStream, error) {
+	if !slices.Contains(listMethods(), method) {
+		return open(ctx, desc, conn, method, options...)
+	}
+	parts, err := open(ctx, desc, conn, clusterpb.Admin_InParts_FullMethodName, options...)
+	if err != nil {
+		return nil, err
+	}
+	direct := func() (grpc.ClientStream, error) { return open(ctx, desc, conn, method, options...) }
+	return &partReceiver{ClientStream: parts, method: method, openDirectly: direct}, nil
+}
+
+// partReceiver puts answers together again. It asks a node of an earlier release directly.
+type partReceiver struct {
+	grpc.ClientStream
+	method       string
+	request      any
+	openDirectly func() (grpc.ClientStream, error)
+	isDirect     bool
+}
+
+func (p *partReceiver) SendMsg(request any) error {
+	encoded, err := proto.Marshal(request.(proto.Message))
+	if err != nil {
+		return err
+	}
+	p.request = request
+	return p.ClientStream.SendMsg(&clusterpb.InPartsRequest{Method: p.method, Request: encoded})
+}
+
+func (p *partReceiver) RecvMsg(answer any) error {
+	if p.isDirect {
+		return p.ClientStream.RecvMsg(answer)
+	}
+	var data []byte
+	for len(data) <= maxAnswerBytes {
+		part := &clusterpb.AnswerPart{}
+		err := p.ClientStream.RecvMsg(part)
+		if status.Code(err) == codes.Unimplemented {
+			return p.receiveDirectly(answer)
+		}
+		if err != nil {
+			return err
+		}
+		if data = append(data, part.GetData()...); part.GetLast() {
+			return proto.Unmarshal(data, answer.(proto.Message))
+		}
+	}
+	return status.Errorf(codes.ResourceExhausted, "the answer has more than %d MiB: ask for less", maxAnswerBytes>>20)
+}
+
+func (p *partReceiver) receiveDirectly(answer any) error {
+	direct, err := p.openDirectly()
+	if err != nil {
+		return err
+	}
+	p.ClientStream, p.isDirect = direct, true
+	if err := direct.SendMsg(p.request); err != nil {
+		return err
+	}
+	return direct.RecvMsg(answer)
+}

@@ -1,0 +1,64 @@
+package console
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+)
+
+const (
+	// maxShownProblems bounds the page; the others are counted.
+	maxShownProblems = 200
+	// maxCheckWait is how long a browser is kept waiting. Larger registries use the command line.
+	maxCheckWait = 4 * time.Minute
+)
+
+func checkHead(title, how string) head {
+	return head{Title: title, Tab: "Check the data", Crumbs: clusterCrumbs(), How: how}
+}
+
+func showCheck(v *visit) error {
+	how := "A check compares objects, indexes, counters, money and the published zones of this node with each other. It changes nothing."
+	return v.render("check.html", checkHead("Check the data", how), table{})
+}
+
+// runCheck is `cadastre check` for the node that serves the console.
+func runCheck(v *visit) error {
+	ctx, cancel := context.WithTimeout(v.ctx, maxCheckWait)
+	defer cancel()
+	stream, err := v.admin.Check(ctx, &clusterpb.CheckRequest{})
+	if err != nil {
+		return err
+	}
+	problems := table{Label: "Problems", Columns: []column{{Label: "Object"}, {Label: "What is wrong"}, {Label: "What to do"}}}
+	var node string
+	var found uint64
+	for done := false; !done; {
+		chunk, err := stream.Recv()
+		if err != nil && ctx.Err() != nil {
+			return v.render("check.html", checkHead("The check takes too long for a page", "Run cadastre check on the command line."), problems)
+		}
+		if err != nil {
+			return err
+		}
+		if node == "" {
+			node = chunk.GetNodeId()
+		}
+		for _, p := range chunk.GetProblems() {
+			if found++; found <= maxShownProblems {
+				problems.Rows = append(problems.Rows, row{Cells: []cell{{Text: p.GetObject()}, {Text: p.GetMessage()}, {Text: p.GetFix()}}})
+			}
+		}
+		done = chunk.GetDone()
+	}
+	if found == 0 {
+		return v.render("check.html", checkHead("The check found no problems", "The data of node "+node+" is consistent."), problems)
+	}
+	how := fmt.Sprintf("Problems on node %s: %s.", node, formatCount(found))
+	if found > maxShownProblems {
+		how += fmt.Sprintf(" These are the first %d; cadastre check lists all.", maxShownProblems)
+	}
+	return v.render("check.html", checkHead("The check found problems", how), problems)
+}
