@@ -57,6 +57,13 @@ func shownChange(m *registry.PollMessage) *eppxml.ChangeData {
 		State: change.State.String(), Operation: string(change.Operation), Date: m.At,
 		SvTRID: placeTRID(m.Action.Term, m.Action.Index, m.Action.InEntry), Who: change.By(), Reason: change.Why(),
 	}
+	switch change.Operation { // these two need a sub-operation (RFC 8590 section 2.1)
+	case registry.ChangeTransfer:
+		shown.Op = "approve"
+	case registry.ChangeRestore:
+		shown.Op = "report"
+	default:
+	}
 	if about := change.Case; about != (registry.Case{}) {
 		shown.CaseID = &eppxml.ChangeCase{ID: about.ID, Type: about.Type, Name: about.Name}
 	}

@@ -12,8 +12,10 @@ import (
 
 // applier applies one command.
 type applier struct {
-	tx     *store.Tx
-	now    time.Time // registry time
+	tx  *store.Tx
+	now time.Time // registry time
+	// level is the cluster's feature level.
+	level  uint32
 	actor  *fsmpb.Actor
 	reason string // why an operator does it
 	// behalf is the registrar for whom an operator acts; "": the actor acts for itself.
@@ -29,6 +31,26 @@ type applier struct {
 	isApproved bool
 	// isHeldUp says that a thing that is due can only go on with the next tick.
 	isHeldUp bool
+	// isSecret keeps change messages from registrars, because the command is about a secret case.
+	isSecret bool
+
+	// party is on whose authority objects are changed at the moment.
+	party party
+	// refusal is the first one of the gate.
+	refusal error
+	// staffEffects are the effects of all that staff has changed.
+	staffEffects effect
+	// counted holds the names that have counted against a change limit.
+	counted map[registry.DomainName]bool
+}
+
+// has reports whether the rule of the feature level holds.
+func (r *applier) has(level uint32) bool { return r.level >= level }
+
+// setLevel raises the feature level.
+func (r *applier) setLevel(level uint32) {
+	r.level = level
+	r.tx.SetFeatureLevel(level)
 }
 
 // apply checks the command's shape and the actor's kind, and does what it says. A
@@ -47,10 +69,26 @@ func (r *applier) apply(command *fsmpb.Command) (*fsmpb.Result, error) {
 	if err := r.requireSeen(command.GetSeen()); err != nil {
 		return nil, err
 	}
-	if group := r.groupOf(command); group != 0 {
-		return r.holdForApproval(command, known, group)
+	if rules, applies := r.approvalRulesFor(command); applies {
+		return r.runOrHold(command, known, &rules)
 	}
-	return known.body.apply(r)
+	return r.run(known)
+}
+
+// run does what a command says, unless it or the gate refuses.
+func (r *applier) run(known commandRow) (*fsmpb.Result, error) {
+	result, err := known.body.apply(r)
+	if err == nil {
+		err = r.refusal
+	}
+	r.refusal = nil
+	return result, err
+}
+
+// drop forgets all that the command has written so far.
+func (r *applier) drop() {
+	r.tx.Drop()
+	r.watched, r.made = nil, 0
 }
 
 // refusal turns an error of the rules into a result. Any other error is a defect and stops the node.

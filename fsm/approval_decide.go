@@ -120,8 +120,8 @@ func (r *applier) approveProposal(p *registry.Proposal) *fsmpb.Result {
 			r.moveProposal(p, registry.ProposalApproved, registry.CodeOK)
 			return result
 		}
-		r.tx.Drop()
-		r.watched, r.made, state = nil, 0, registry.ProposalFailed
+		r.drop()
+		state = registry.ProposalFailed
 	}
 	result := refusal(err)
 	r.moveProposal(p, state, registry.Code(result.GetCode()))
@@ -158,5 +158,5 @@ func (r *applier) applyProposed(p *registry.Proposal) (*fsmpb.Result, error) {
 	if err := r.admit(command, known.from); err != nil { // the author's rights count when it takes effect
 		return nil, err
 	}
-	return known.body.apply(r)
+	return r.run(known)
 }

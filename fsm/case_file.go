@@ -28,6 +28,8 @@ func (r *applier) caseOpen(c *fsmpb.CaseOpen) (*fsmpb.Result, error) {
 		return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the case is closed")
 	case found && c.GetType() != "" && c.GetType() != file.Type:
 		return nil, refuse(registry.CodeObjectExists, "id", c.GetId(), "there is a case of this id of the type %s", file.Type)
+	case found && c.GetSecret() && !file.IsSecret && r.has(registry.LevelCaseRules):
+		return nil, refuse(registry.CodeStatusProhibits, "secret", c.GetId(), "the case is open and not secret, and registrars may know of it: open another case")
 	case !found && c.GetType() == "":
 		return nil, refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "there is no such case yet: say of which type it is (--type)")
 	case !found:
@@ -46,6 +48,10 @@ func (r *applier) caseOpen(c *fsmpb.CaseOpen) (*fsmpb.Result, error) {
 		}
 		if tld, inside := r.tx.TLDOf(name); !inside || name.Parent() != tld.Name {
 			result.Errors = append(result.Errors, &fsmpb.FieldError{Field: "name", Value: text, Reason: "no domain of this registry can have this name"})
+			continue
+		}
+		if r.has(registry.LevelCaseRules) && servesRedirect(name, file.Redirect) {
+			result.Errors = append(result.Errors, &fsmpb.FieldError{Field: "name", Value: text, Reason: "the case redirects its names to a name server below this name"})
 			continue
 		}
 		if !c.GetCheck() {
@@ -76,17 +82,99 @@ func (r *applier) caseAct(c *fsmpb.CaseAct) (*fsmpb.Result, error) {
 		}
 		file.Renews = true
 	default:
-		redirect := &registry.Redirect{At: r.now}
-		for _, name := range c.GetRedirect().GetNames() {
-			redirect.NameServers = append(redirect.NameServers, registry.DomainName(name))
+		if file.Redirect, err = r.redirectOf(file, c); err != nil {
+			return nil, err
 		}
-		for _, given := range c.GetDs() {
-			redirect.DS = append(redirect.DS, delegationSignerFromProto(given))
-		}
-		file.Redirect = redirect
 	}
 	r.putCase(file)
 	return ok(), nil
+}
+
+// redirectOf returns the delegation that a command lays over the names of a case. It has to meet the
+// rules of any other.
+func (r *applier) redirectOf(file *store.CaseFile, c *fsmpb.CaseAct) (*registry.Redirect, error) {
+	redirect := &registry.Redirect{At: r.now}
+	for _, name := range c.GetRedirect().GetNames() {
+		redirect.NameServers = append(redirect.NameServers, registry.DomainName(name))
+	}
+	if !r.has(registry.LevelCaseRules) {
+		for _, given := range c.GetDs() {
+			redirect.DS = append(redirect.DS, delegationSignerFromProto(given))
+		}
+		return redirect, nil
+	}
+	for i, name := range redirect.NameServers {
+		if slices.Contains(redirect.NameServers[:i], name) {
+			return nil, refuse(registry.CodeParameterPolicy, "ns", string(name), "the name server is given twice")
+		}
+		if err := r.requireRedirectServer(file, name); err != nil {
+			return nil, err
+		}
+	}
+	var signed registry.Domain // a case spans TLDs, so the bounds are those of a TLD that sets none
+	err := r.addSecurity(&registry.TLD{}, &signed, c.GetDs(), nil)
+	redirect.DS = signed.DS
+	return redirect, err
+}
+
+// requireRedirectServer refuses a name server inside the registry that anybody could register, or that
+// could not be resolved: a redirect has no glue.
+func (r *applier) requireRedirectServer(file *store.CaseFile, name registry.DomainName) error {
+	if _, isTLD := r.tx.TLD(name); isTLD {
+		return refuse(registry.CodeParameterPolicy, "ns", string(name), "a TLD is not a host name")
+	}
+	tld, inside := r.tx.TLDOf(name)
+	if !inside {
+		return nil
+	}
+	parent := name.AncestorWithLabels(tld.Name.Labels() + 1)
+	d, found := r.tx.Domain(parent)
+	switch {
+	case !found || isUngranted(d) || d.Phase != registry.PhaseNone:
+		return refuse(registry.CodeObjectDoesNotExist, "ns", string(name), "%s is not registered or is being deleted, and whoever gets it would have the redirected names: register it first", parent)
+	case r.tx.HasCaseName(file.ID, parent):
+		return refuse(registry.CodeParameterPolicy, "ns", string(name), "%s is a name of this case, so the name server would have no address: choose one elsewhere", parent)
+	}
+	return nil
+}
+
+// servesRedirect reports whether a name server of the redirect lies in or below the name.
+func servesRedirect(name registry.DomainName, redirect *registry.Redirect) bool {
+	return redirect != nil && slices.ContainsFunc(redirect.NameServers, func(server registry.DomainName) bool { return isInOrBelow(server, name) })
+}
+
+// caseRelease takes names out of a case, or takes a measure back for all its names. A further year stays.
+func (r *applier) caseRelease(c *fsmpb.CaseRelease) (*fsmpb.Result, error) {
+	file, err := r.openCase(c.GetId())
+	if err != nil {
+		return nil, err
+	}
+	if c.GetLock() && !file.Locks || c.GetHold() && !file.Holds || c.GetRedirect() && file.Redirect == nil {
+		return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the case has not taken this measure; see: cadastre case show")
+	}
+	file.Locks, file.Holds = file.Locks && !c.GetLock(), file.Holds && !c.GetHold()
+	if c.GetRedirect() {
+		file.Redirect = nil
+	}
+	file.Cause = r.tx.Cause()
+	for _, text := range c.GetNames() {
+		name := registry.DomainName(text)
+		if !r.tx.HasCaseName(file.ID, name) {
+			return nil, refuse(registry.CodeObjectDoesNotExist, "name", text, "the name is not in the case, or is given twice")
+		}
+		r.tx.DeleteCaseName(file.ID, name)
+		file.Names--
+		if d, found := r.tx.Domain(name); found {
+			r.layCases(d, changeOfCase(file), file.IsSecret)
+		}
+	}
+	r.putCase(file)
+	return ok(), nil
+}
+
+// changeOfCase is what registrars are told about the last thing that was done for a case.
+func changeOfCase(file *store.CaseFile) registry.Change {
+	return registry.Change{Operation: registry.ChangeUpdate, Who: file.Cause.Actor, Reason: file.Cause.Reason, Case: file.Reference()}
 }
 
 // caseClose takes away what a case laid over its names.
@@ -114,6 +202,8 @@ func (r *applier) openCase(id string) (*store.CaseFile, error) {
 // putCase writes a case and has its names follow: the first ones now, the others with the next ticks.
 func (r *applier) putCase(file *store.CaseFile) {
 	file.Cause = r.tx.Cause()
+	old, _ := r.tx.CaseFile(file.ID)
+	r.tx.MoveRedirectServers(old, file)
 	r.tx.PutCaseFile(file)
 	r.followCase(file, "")
 }
@@ -144,12 +234,12 @@ func (r *applier) followCase(file *store.CaseFile, after registry.DomainName) {
 		if !found {
 			continue
 		}
-		if file.Renews && !n.IsRenewed && file.ClosedAt.IsZero() && d.Phase == registry.PhaseNone {
-			d = r.renewForCase(file, d)
+		if file.Renews && !n.IsRenewed && file.ClosedAt.IsZero() && r.isRenewableByCase(d) {
+			d = r.renewForCase(file, r.withFrozenTime(d))
 			n.IsRenewed = true
 			r.tx.PutCaseName(file.ID, *n)
 		}
-		r.layCases(d, registry.Change{Operation: registry.ChangeUpdate, Who: file.Cause.Actor, Reason: file.Cause.Reason, Case: file.Reference()}, file.IsSecret)
+		r.layCases(d, changeOfCase(file), file.IsSecret)
 	}
 	if len(names) < caseStep {
 		r.tx.EndTask(store.TaskCase, file.ID)
@@ -178,9 +268,14 @@ func (r *applier) layCases(d *registry.Domain, change registry.Change, isSecret 
 			redirect = file.Redirect
 		}
 	}
-	if slices.Equal(statuses, d.CaseStatuses) && sameRedirect(redirect, d.Redirect) {
+	if slices.Equal(statuses, d.CaseStatuses) && r.showsRedirect(d, redirect) {
+		if r.shouldPause(d) == d.PausedAt.IsZero() { // a case's lock has come or gone beside the registry lock
+			next := *d
+			r.putDomain(d, &next)
+		}
 		return
 	}
+	d = r.withFrozenTime(d)
 	if statuses.Has(registry.StatusServerTransferProhibited) && d.Transfer.IsPending() {
 		d = r.failDomainTransfer(d, registry.TransferServerCancelled, r.now)
 	}
@@ -188,21 +283,30 @@ func (r *applier) layCases(d *registry.Domain, change registry.Change, isSecret 
 	next.SetStatuses(d.OwnStatuses(), statuses)
 	next.Redirect = redirect
 	r.serverUpdated(&next.Provenance)
-	r.tx.PutDomain(d, &next)
+	r.setDelegation(d, &next)
 	if d.IsDelegated() && !next.IsDelegated() {
 		r.expectRemoval(d.TLD)
 	}
-	r.markDelegationDirty(&next, d)
 	if !isSecret {
 		r.notifyChangeBy(registry.KindDomain, &next.Provenance, string(next.Name), change)
 	}
+}
+
+// showsRedirect reports whether the domain has the redirect already. Below registry.LevelCaseRules
+// other DS records alone made no other redirect.
+func (r *applier) showsRedirect(d *registry.Domain, redirect *registry.Redirect) bool {
+	if !r.has(registry.LevelCaseRules) && redirect != nil && d.Redirect != nil {
+		return redirect.At.Equal(d.Redirect.At) && slices.Equal(redirect.NameServers, d.Redirect.NameServers)
+	}
+	return sameRedirect(redirect, d.Redirect)
 }
 
 func sameRedirect(a, b *registry.Redirect) bool {
 	if a == nil || b == nil {
 		return a == b
 	}
-	return a.At.Equal(b.At) && slices.Equal(a.NameServers, b.NameServers)
+	return a.At.Equal(b.At) && slices.Equal(a.NameServers, b.NameServers) &&
+		slices.EqualFunc(a.DS, b.DS, func(x, y registry.DelegationSigner) bool { return x.SameAs(&y) })
 }
 
 // expectRemoval has a delegation that leaves the zone by a decision not count as one that leaves by mistake.
@@ -218,20 +322,30 @@ func (r *applier) renewForCase(file *store.CaseFile, d *registry.Domain) *regist
 	if !found {
 		return d
 	}
-	next := *d
-	next.ExpiresAt = policy.CapTerm(r.now, d.ExpiresAt, policy.AddYears(d.ExpiresAt, autoRenewYears))
 	prices := policy.PricesOf(r.tx, tld, d, r.now)
-	row := r.charge(tld, d.Sponsor, store.LedgerRenew, d.Name, autoRenewYears, prices.RenewMinor(autoRenewYears))
-	next.Graces = append(runningGraces(d.Graces, r.now), registry.Grace{
-		Kind: registry.GraceRenew, EndsAt: policy.AddDays(r.now, tld.Policy.RenewGraceDays), ChargeRow: row,
-		RevertsTo: r.revertsTo(d.ExpiresAt, next.ExpiresAt, autoRenewYears),
-	})
-	r.serverUpdated(&next.Provenance)
-	r.tx.PutDomain(d, &next)
-	if !file.IsSecret {
-		r.notifyDomain(d.Sponsor, &next, registry.PollMessage{Kind: registry.PollAutoRenew, ExpiresAt: next.ExpiresAt, ActAt: r.now})
+	until := policy.CapTerm(r.now, d.ExpiresAt, policy.AddYears(d.ExpiresAt, autoRenewYears))
+	next := r.renew(tld, d, until, autoRenewYears, prices.RenewMinor(autoRenewYears))
+	if !r.has(registry.LevelCaseRules) { // the grace after expiry ran on
+		next.ExpiryGraceEndsAt, next.ExpiryWaits = d.ExpiryGraceEndsAt, d.ExpiryWaits
 	}
-	return &next
+	r.serverUpdated(&next.Provenance)
+	r.putDomain(d, next)
+	if !file.IsSecret {
+		r.notifyDomain(d.Sponsor, next, registry.PollMessage{Kind: registry.PollAutoRenew, ExpiresAt: next.ExpiresAt, ActAt: r.now})
+	}
+	return next
+}
+
+// isRenewableByCase reports whether the domain would have all of the year for which its registrar pays.
+func (r *applier) isRenewableByCase(d *registry.Domain) bool {
+	if d.Phase != registry.PhaseNone || !r.has(registry.LevelCaseRules) {
+		return d.Phase == registry.PhaseNone
+	}
+	until := policy.AddYears(d.ExpiresAt, autoRenewYears)
+	if d.Transfer.IsPending() {
+		until = policy.AddYears(until, d.Transfer.PeriodYears)
+	}
+	return !isUngranted(d) && policy.CheckTerm(r.now, until) == nil
 }
 
 func (k *checker) caseID(id string) {
@@ -276,4 +390,14 @@ func (k *checker) caseAct(c *fsmpb.CaseAct) {
 func (k *checker) caseClose(c *fsmpb.CaseClose) {
 	k.caseID(c.GetId())
 	k.require(k.reason != "", "reason", fmt.Sprint(c.GetId()), "say why the case closes")
+}
+
+func (k *checker) caseRelease(c *fsmpb.CaseRelease) {
+	k.caseID(c.GetId())
+	k.require(len(c.GetNames()) > 0 || c.GetLock() || c.GetHold() || c.GetRedirect(), "id", c.GetId(), "say which names to take out of the case, or which measure to take back")
+	k.require(k.reason != "", "reason", "", "a change by the registry needs a reason, which the registrar is told")
+	k.count("name", len(c.GetNames()), maxCaseNames)
+	for _, name := range c.GetNames() {
+		k.name("name", name)
+	}
 }

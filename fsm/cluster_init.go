@@ -20,7 +20,7 @@ func (r *applier) clusterInit(c *fsmpb.ClusterInit) (*fsmpb.Result, error) {
 		r.tx.SetNow(r.now)
 	}
 	r.haltUnlessSupported(c.GetFeatureLevel())
-	r.tx.SetFeatureLevel(c.GetFeatureLevel())
+	r.setLevel(c.GetFeatureLevel())
 	node := nodeFromProto(c.GetFirstNode())
 	node.JoinedAt = r.tx.LeaderNow()
 	r.tx.PutNode(&node)

@@ -233,6 +233,12 @@ func rowOf(command *fsmpb.Command) commandRow {
 		return row(5, fromOperator|forSupport, c.DomainServerDelete, (*checker).domainServerDelete, (*applier).domainServerDelete)
 	case *fsmpb.Command_DomainServerSet:
 		return row(5, fromOperator|forSupport, c.DomainServerSet, (*checker).domainServerSet, (*applier).domainServerSet)
+	case *fsmpb.Command_DomainServerRestore:
+		return row(6, fromOperator|forSupport, c.DomainServerRestore, (*checker).domainServerRestore, (*applier).domainServerRestore)
+	case *fsmpb.Command_DomainServerRenew:
+		return row(6, fromOperator|forSupport, c.DomainServerRenew, (*checker).domainServerRenew, (*applier).domainServerRenew)
+	case *fsmpb.Command_CaseRelease:
+		return row(6, fromOperator|forSupport, c.CaseRelease, (*checker).caseRelease, (*applier).caseRelease)
 	case *fsmpb.Command_CaseOpen:
 		return row(5, fromOperator|forSupport, c.CaseOpen, (*checker).caseOpen, (*applier).caseOpen)
 	case *fsmpb.Command_CaseAct:

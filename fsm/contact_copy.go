@@ -117,7 +117,7 @@ func (r *applier) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 		Postal: c.Postal, Voice: c.Voice, Fax: c.Fax, Email: c.Email, AdditionalEmail: c.AdditionalEmail,
 		Disclose: c.Disclose, Statuses: serverStatusesOf(c), IsCopy: true, Verified: c.Verified,
 	}
-	r.tx.PutContact(nil, &made)
+	r.putContact(nil, &made)
 	return id
 }
 
@@ -147,7 +147,7 @@ func (r *applier) forgetCopies() {
 
 func (r *applier) forgetUnusedCopy(id registry.ContactID) {
 	if contact, found := r.tx.Contact(id); found && contact.IsCopy && !r.tx.ContactIsLinked(id) {
-		r.tx.DeleteContact(contact)
+		r.putContact(contact, nil)
 	}
 }
 
@@ -156,7 +156,7 @@ func (r *applier) keepCopy(id registry.ContactID) {
 	if contact, found := r.tx.Contact(id); found && contact.IsCopy {
 		next := *contact
 		next.IsCopy = false
-		r.tx.PutContact(contact, &next)
+		r.putContact(contact, &next)
 	}
 }
 
@@ -206,7 +206,7 @@ func (r *applier) replaceInUsers(left registry.ContactID, sponsor registry.Regis
 			}
 			return id
 		})
-		r.tx.PutDomain(d, &next)
+		r.putDomain(d, &next)
 	}
 	if len(users) < copyStep {
 		r.tx.EndTask(store.TaskContactLeft, left.Key())
@@ -253,7 +253,7 @@ func (r *applier) mendContacts(tld *registry.TLD, d *registry.Domain) bool {
 		return false
 	}
 	r.serverUpdated(&next.Provenance)
-	r.tx.PutDomain(d, &next)
+	r.putDomain(d, &next)
 	r.notifyRegistryChange(registry.KindDomain, &next.Provenance, string(next.Name), registry.CauseContactsCopied)
 	return true
 }

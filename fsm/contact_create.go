@@ -30,7 +30,7 @@ func (r *applier) contactCreate(c *fsmpb.ContactCreate) (*fsmpb.Result, error) {
 	for _, p := range c.GetPostal() {
 		contact.Postal = append(contact.Postal, postalFromProto(p))
 	}
-	r.tx.PutContact(nil, contact)
+	r.putContact(nil, contact)
 	return r.createdResult(roid), nil
 }
 

@@ -19,6 +19,6 @@ func (r *applier) contactDelete(c *fsmpb.ContactDelete) (*fsmpb.Result, error) {
 		}
 		return nil, refuse(registry.CodeAssociationForbids, "id", c.GetId(), "domains name this contact; it cannot be deleted while linked (RFC 5733 section 3.2.2)")
 	}
-	r.tx.DeleteContact(contact)
+	r.putContact(contact, nil)
 	return ok(), nil
 }

@@ -22,7 +22,7 @@ func (r *applier) contactServerUpdate(c *fsmpb.ContactServerUpdate) (*fsmpb.Resu
 	next := *old
 	next.Statuses = statuses
 	r.serverUpdated(&next.Provenance)
-	r.tx.PutContact(old, &next)
+	r.putContact(old, &next)
 	r.notifyChange(registry.KindContact, &next.Provenance, string(next.ID), c.GetCase())
 	return ok(), nil
 }

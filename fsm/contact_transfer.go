@@ -23,6 +23,7 @@ func (r *applier) completeContactTransfer(c *registry.Contact, status registry.T
 	next.Sponsor, next.TransferredAt = c.Transfer.Requester, at
 	next.AuthInfo, next.Orgs, next.IsCopy = registry.AuthInfo{}, nil, false
 	done := r.endContactTransfer(c, &next, status, at)
+	defer r.as(byRegistry)() // the names keep the same data
 	r.replaceLeftContact(c)
 	return done
 }
@@ -37,7 +38,7 @@ func (r *applier) endContactTransfer(old, next *registry.Contact, status registr
 	next.Transfer = ended(old.Transfer, status, at, time.Time{})
 	next.Statuses = old.Statuses.Without(registry.StatusPendingTransfer)
 	r.touched(&next.Provenance, at)
-	r.tx.PutContact(old, next)
+	r.putContact(old, next)
 	for _, told := range toldOfEnd(next.Transfer) {
 		r.notifyContactTransfer(told, next)
 	}
@@ -51,11 +52,15 @@ func (r *applier) contactDue(due store.Due) error {
 	if !found || !contact.Transfer.IsPending() {
 		return refuse(registry.CodeInternal, "contact", string(due.Contact), "something is due for a contact that does not wait for anything")
 	}
+	if r.has(registry.LevelPausedPeriods) && r.postponesContact(contact, due) {
+		return nil
+	}
 	contact = r.withContactSuccessor(contact)
 	if !contact.Transfer.IsPending() {
 		return nil
 	}
-	if mayNot := r.requireReceiver(contact.Transfer.Requester, ""); mayNot == nil {
+	_, isLocked := r.tx.LockedUser(contactLink(contact))
+	if mayNot := r.requireReceiver(contact.Transfer.Requester, ""); mayNot == nil && !isLocked {
 		r.completeContactTransfer(contact, registry.TransferServerApproved, due.At)
 	} else {
 		r.failContactTransfer(contact, registry.TransferServerCancelled, due.At)

@@ -31,7 +31,7 @@ func (r *applier) contactTransferRequest(c *fsmpb.ContactTransferRequest) (*fsmp
 	}
 	next.Statuses = contact.Statuses.With(registry.StatusPendingTransfer)
 	r.touched(&next.Provenance, r.now)
-	r.tx.PutContact(contact, &next)
+	r.putContact(contact, &next)
 	r.notifyContactTransfer(contact.Sponsor, &next)
 	return transferResult(next.Transfer), nil
 }

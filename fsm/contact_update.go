@@ -54,7 +54,7 @@ func (r *applier) contactUpdate(c *fsmpb.ContactUpdate) (*fsmpb.Result, error) {
 		next.Verified = registry.Verification{}
 	}
 	r.updated(&next.Provenance)
-	r.tx.PutContact(old, &next)
+	r.putContact(old, &next)
 	return ok(), nil
 }
 

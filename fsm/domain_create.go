@@ -22,15 +22,14 @@ func (r *applier) domainCreate(c *fsmpb.DomainCreate) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	if r.needsStaff(o.tld, registry.NeedCreate, o.domain.Registrant) {
-		return r.createPending(o, c), nil
+		return r.createPending(o, c)
 	}
 	tld, domain := o.tld, o.domain
 	row := r.charge(tld, o.registrar.ID, store.LedgerCreate, domain.Name, o.years, o.price)
 	domain.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
 	r.countAdd(domain)
 	r.spendToken(o.token, domain.Name)
-	r.tx.PutDomain(nil, domain)
-	r.markDelegationDirty(domain, nil)
+	r.setDelegation(nil, domain)
 	if tld.Policy.SacrificialDomain != "" {
 		r.returnHosts(domain) // only below feature level 5
 	}

@@ -24,21 +24,15 @@ func (r *applier) domainDelete(c *fsmpb.DomainDelete) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	result := ok()
-	before, expiresAt := r.balance(tld), r.expiryWithoutRefunds(domain)
-	refunded, inAddGrace := r.refundForDeletion(domain)
+	before := r.balance(tld)
+	refunded, isGone := r.endName(tld, domain, ending{at: r.now, refunds: true, atOnce: true})
 	if r.tx.FeatureLevel() >= registry.Level5 {
 		refunded = r.balance(tld) - before // a former sponsor may have paid
 	}
 	r.settled(result, tld, -refunded, 0)
-	if inAddGrace && len(r.tx.SubordinateHosts(domain.Name, 1)) == 0 {
-		r.purgeDomain(domain)
-		return result, nil
+	if !isGone {
+		result.Code = uint32(registry.CodeOKPending)
 	}
-	r.redeem(tld, domain, expiresAt, r.now)
-	if inAddGrace { // the next ticks move its hosts and purge it
-		r.purgeSoon(domain.Name)
-	}
-	result.Code = uint32(registry.CodeOKPending)
 	return result, nil
 }
 
@@ -83,24 +77,4 @@ func (r *applier) revertsTo(before, after time.Time, years uint32) time.Time {
 		return time.Time{}
 	}
 	return before
-}
-
-// enterRedemption takes the domain out of the zone; it can still be restored until the
-// period ends.
-func (r *applier) enterRedemption(tld *registry.TLD, domain *registry.Domain, at time.Time) {
-	r.redeem(tld, domain, domain.ExpiresAt, at)
-}
-
-// redeem is enterRedemption with another expiry.
-func (r *applier) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt, at time.Time) {
-	next := *domain
-	next.ExpiresAt = expiresAt
-	next.Statuses = domain.Statuses.With(registry.StatusPendingDelete)
-	next.Phase = registry.PhaseRedemption
-	next.PhaseEndsAt = policy.AddDays(at, tld.Policy.RedemptionDays)
-	next.Graces = nil
-	next.ExpiryGraceEndsAt = time.Time{}
-	r.touched(&next.Provenance, at)
-	r.tx.PutDomain(domain, &next)
-	r.markDelegationDirty(&next, domain)
 }

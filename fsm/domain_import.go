@@ -45,8 +45,7 @@ func (r *applier) domainImport(c *fsmpb.DomainImport) (*fsmpb.Result, error) {
 		row := r.charge(o.tld, o.registrar.ID, store.LedgerCreate, name, o.years, o.price)
 		o.domain.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, o.tld.Policy.AddGraceDays), ChargeRow: row}}
 	}
-	r.tx.PutDomain(nil, o.domain)
-	r.markDelegationDirty(o.domain, nil)
+	r.setDelegation(nil, o.domain)
 	r.adoptHosts(o.domain)
 	result := r.createdResult(o.domain.ROID)
 	result.ExpiresAtMs = o.domain.ExpiresAt.UnixMilli()
@@ -95,7 +94,7 @@ func (r *applier) importHosts(tld *registry.TLD, domain registry.DomainName, hos
 			return err
 		}
 		if isAdopted {
-			r.tx.PutHost(known, r.adopt(known, domain, addresses))
+			r.putHost(known, r.adopt(known, domain, addresses))
 			continue
 		}
 		roid, err := r.newROID(h.GetRoid(), tld.Policy.ROIDSuffix)
@@ -103,7 +102,7 @@ func (r *applier) importHosts(tld *registry.TLD, domain registry.DomainName, hos
 			return err
 		}
 		slices.SortFunc(addresses, netip.Addr.Compare)
-		r.tx.PutHost(nil, &registry.Host{Provenance: r.created(roid), Name: name, Addresses: addresses, Superordinate: domain})
+		r.putHost(nil, &registry.Host{Provenance: r.created(roid), Name: name, Addresses: addresses, Superordinate: domain})
 	}
 	return nil
 }
@@ -151,8 +150,7 @@ func (r *applier) importAgain(domain *registry.Domain, c *fsmpb.DomainImport) (*
 		return nil, err
 	}
 	r.updated(&changed.Provenance)
-	r.tx.PutDomain(domain, &changed)
-	r.markDelegationDirty(&changed, domain)
+	r.setDelegation(domain, &changed)
 	return ok(), nil
 }
 

@@ -6,7 +6,6 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/policy"
 	"cadastre/registry"
-	"cadastre/store"
 )
 
 // domainRenew extends a registration. The expiry date that the registrar believes in must
@@ -31,9 +30,8 @@ func (r *applier) domainRenew(c *fsmpb.DomainRenew) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	next := *domain
-	next.ExpiresAt = policy.AddYears(domain.ExpiresAt, years)
-	if err := policy.CheckTerm(r.now, next.ExpiresAt); err != nil {
+	until := policy.AddYears(domain.ExpiresAt, years)
+	if err := policy.CheckTerm(r.now, until); err != nil {
 		return nil, err
 	}
 	prices := policy.PricesOf(r.tx, tld, domain, r.now)
@@ -41,14 +39,9 @@ func (r *applier) domainRenew(c *fsmpb.DomainRenew) (*fsmpb.Result, error) {
 	if err := r.requirePayment(tld, registrar, &prices, c.GetFee(), price); err != nil {
 		return nil, err
 	}
-	row := r.charge(tld, registrar.ID, store.LedgerRenew, domain.Name, years, price)
-	next.Graces = append(runningGraces(domain.Graces, r.now), registry.Grace{
-		Kind: registry.GraceRenew, EndsAt: policy.AddDays(r.now, tld.Policy.RenewGraceDays), ChargeRow: row,
-		RevertsTo: r.revertsTo(domain.ExpiresAt, next.ExpiresAt, years),
-	})
-	next.ExpiryGraceEndsAt = time.Time{}
+	next := r.renew(tld, domain, until, years, price)
 	r.updated(&next.Provenance)
-	r.tx.PutDomain(domain, &next)
+	r.putDomain(domain, next)
 	result := ok()
 	result.ExpiresAtMs = next.ExpiresAt.UnixMilli()
 	r.settled(result, tld, price, years)

@@ -22,19 +22,21 @@ func (r *applier) domainRestoreReport(c *fsmpb.DomainRestoreReport) (*fsmpb.Resu
 	if err := policy.CheckRestoreReport(r.now, report); err != nil {
 		return nil, err
 	}
-	next := *domain
-	next.Phase, next.PhaseEndsAt = registry.PhaseNone, time.Time{}
-	next.RedemptionEndsAt, next.RestoreRequestedAt, next.RestoreAgreed = time.Time{}, time.Time{}, registry.AgreedPrices{}
-	next.Statuses = domain.Statuses.Without(registry.StatusPendingDelete)
-	price := r.restoreRenewalMinor(tld, domain, domain.RestoreRequestedAt)
-	if !domain.ExpiresAt.After(r.now) {
-		next.ExpiresAt = policy.AddYears(domain.ExpiresAt, restoreRenewYears)
-		r.charge(tld, domain.Sponsor, store.LedgerRenew, domain.Name, restoreRenewYears, price)
+	expiredBy := r.now
+	if r.has(registry.LevelAgreedRestore) { // only then did the fee of the request cover a renewal
+		expiredBy = domain.RestoreRequestedAt
 	}
+	var price int64
+	var renewal *extension
+	if !domain.ExpiresAt.After(expiredBy) {
+		price = r.restoreRenewalMinor(tld, domain, domain.RestoreRequestedAt)
+		r.charge(tld, domain.Sponsor, store.LedgerRenew, domain.Name, restoreRenewYears, price)
+		renewal = &extension{until: policy.AddYears(domain.ExpiresAt, restoreRenewYears)}
+	}
+	next := r.restored(tld, domain, renewal)
 	r.updated(&next.Provenance)
 	r.tx.SetReport(report)
-	r.tx.PutDomain(domain, &next)
-	r.markDelegationDirty(&next, domain)
+	r.setDelegation(domain, next)
 	result := ok()
 	result.ExpiresAtMs = next.ExpiresAt.UnixMilli()
 	r.settled(result, tld, price, 0)
@@ -49,7 +51,6 @@ func (r *applier) endPendingRestore(domain *registry.Domain, at time.Time) {
 	next.PhaseEndsAt = at.Add(domain.RedemptionEndsAt.Sub(domain.RestoreRequestedAt))
 	next.RedemptionEndsAt, next.RestoreRequestedAt, next.RestoreAgreed = time.Time{}, time.Time{}, registry.AgreedPrices{}
 	r.touched(&next.Provenance, at)
-	r.tx.PutDomain(domain, &next)
-	r.markDelegationDirty(&next, domain)
+	r.setDelegation(domain, &next)
 	r.notifyDomain(domain.Sponsor, &next, registry.PollMessage{Kind: registry.PollRestoreLapsed, ExpiresAt: next.ExpiresAt, ActAt: next.PhaseEndsAt})
 }

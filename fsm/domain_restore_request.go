@@ -40,8 +40,7 @@ func (r *applier) domainRestoreRequest(c *fsmpb.DomainRestoreRequest) (*fsmpb.Re
 		next.RestoreAgreed = prices.Agreed(r.now)
 	}
 	r.updated(&next.Provenance)
-	r.tx.PutDomain(domain, &next)
-	r.markDelegationDirty(&next, domain)
+	r.setDelegation(domain, &next)
 	result := ok()
 	r.settled(result, tld, price, 0)
 	return result, nil

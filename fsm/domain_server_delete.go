@@ -18,18 +18,8 @@ func (r *applier) domainServerDelete(c *fsmpb.DomainServerDelete) (*fsmpb.Result
 	if domain.Phase != registry.PhaseNone && !c.GetNow() {
 		return nil, refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingDelete), "the domain is being deleted already; it can be purged now (--now)")
 	}
-	if domain.Transfer.IsPending() {
-		domain = r.failDomainTransfer(domain, registry.TransferServerCancelled, r.now)
-	}
-	purges := c.GetNow()
-	if domain.Phase == registry.PhaseNone {
-		expiresAt := r.expiryWithoutRefunds(domain)
-		_, inAddGrace := r.refundForDeletion(domain)
-		purges = purges || inAddGrace
-		r.redeem(tld, domain, expiresAt, r.now)
-	}
-	if purges {
-		r.purgeSoon(domain.Name)
+	if _, isGone := r.endName(tld, domain, ending{at: r.now, refunds: true, purges: c.GetNow()}); isGone {
+		return ok(), nil // it was never granted, which its registrar is told
 	}
 	r.notifyChangeBy(registry.KindDomain, &domain.Provenance, string(domain.Name), r.changeBy(registry.ChangeDelete, c.GetCase()))
 	result := ok()

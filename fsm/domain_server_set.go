@@ -17,6 +17,7 @@ func (r *applier) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 	if err := r.requireCase(c.GetCase()); err != nil {
 		return nil, err
 	}
+	old = r.voidUpdate(old)
 	next := *old
 	r.behalf = old.Sponsor // whose contacts and hosts the domain names
 	if c.Registrant != nil {
@@ -37,9 +38,10 @@ func (r *applier) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 	}
 	r.behalf = ""
 	r.serverUpdated(&next.Provenance)
-	r.tx.PutDomain(old, &next)
-	if !sameNameServers(old, &next) || !sameSecurity(old, &next) {
-		r.markDelegationDirty(&next, old)
+	if sameNameServers(old, &next) && sameSecurity(old, &next) {
+		r.putDomain(old, &next)
+	} else {
+		r.setDelegation(old, &next)
 	}
 	r.notifyChange(registry.KindDomain, &next.Provenance, string(next.Name), c.GetCase())
 	return ok(), nil
@@ -66,7 +68,7 @@ func (r *applier) replaceNameServers(tld *registry.TLD, domain *registry.Domain,
 		if roid == "" {
 			return refuse(registry.CodeConflict, "ns", s, "no identifier is free for the new host; send the command again")
 		}
-		r.tx.PutHost(nil, &registry.Host{Provenance: r.created(roid), Name: name})
+		r.putHost(nil, &registry.Host{Provenance: r.created(roid), Name: name})
 	}
 	return r.addNameServers(tld, domain, names)
 }

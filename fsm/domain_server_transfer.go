@@ -22,6 +22,9 @@ func (r *applier) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Re
 	if domain.Sponsor == to {
 		return nil, refuse(registry.CodeNotTransferable, "to", c.GetTo(), "the registrar sponsors the domain already")
 	}
+	if err := r.requireDecided(domain); err != nil {
+		return nil, err
+	}
 	if err := r.requireNewSponsor(to, tld); err != nil {
 		return nil, err
 	}
@@ -40,7 +43,9 @@ func (r *applier) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Re
 	change := r.changeBy(registry.ChangeTransfer, c.GetCase())
 	var transfer *registry.Transfer
 	for _, d := range append(policy.VariantsOf(r.tx, tld, domain.Name, domain.IDN), domain) {
-		transfer = r.decideTransfer(tld, d, to, registrant, change)
+		if !r.endsUngranted(tld, d) {
+			transfer = r.decideTransfer(tld, d, to, registrant, change)
+		}
 	}
 	result := ok()
 	result.Transfer = TransferToProto(transfer)
@@ -67,7 +72,7 @@ func (r *applier) decideTransfer(tld *registry.TLD, d *registry.Domain, to regis
 		d = r.failDomainTransfer(d, registry.TransferServerCancelled, r.now)
 	}
 	transfer := r.handedOver(d, to)
-	next := r.handOver(d, to, func(next *registry.Domain) {
+	next := r.changeSponsor(d, to, r.now, func(next *registry.Domain) {
 		next.Transfer, next.Orgs = transfer, nil
 		if registrant == "" {
 			r.takeContacts(tld, next)
@@ -82,4 +87,12 @@ func (r *applier) decideTransfer(tld *registry.TLD, d *registry.Domain, to regis
 	change.State = registry.ChangeAfter
 	r.notifyState(to, registry.KindDomain, next.ROID, string(next.Name), change)
 	return transfer
+}
+
+// requireDecided refuses a decision about a name whose registration still waits for staff.
+func (r *applier) requireDecided(d *registry.Domain) error {
+	if isUngranted(d) && r.has(registry.LevelRequestLife) {
+		return refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingCreate), "the registration waits for the registry: approve or refuse it first; see: cadastre approval list")
+	}
+	return nil
 }

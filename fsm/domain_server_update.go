@@ -27,9 +27,10 @@ func (r *applier) domainServerUpdate(c *fsmpb.DomainServerUpdate) (*fsmpb.Result
 	next := *old
 	next.SetStatuses(own, old.CaseStatuses)
 	r.serverUpdated(&next.Provenance)
-	r.tx.PutDomain(old, &next)
-	if old.IsDelegated() != next.IsDelegated() {
-		r.markDelegationDirty(&next, old)
+	if old.IsDelegated() == next.IsDelegated() {
+		r.putDomain(old, &next)
+	} else {
+		r.setDelegation(old, &next)
 	}
 	r.notifyChange(registry.KindDomain, &next.Provenance, string(next.Name), c.GetCase())
 	return ok(), nil

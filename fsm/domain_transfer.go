@@ -17,7 +17,7 @@ func (r *applier) pendingDomain(name string) (*registry.Domain, *registry.TLD, e
 		return nil, nil, refuse(registry.CodeObjectDoesNotExist, "name", name, "the name is not registered")
 	}
 	tld, err := r.requireTLD(domain.TLD)
-	return domain, tld, err
+	return r.withFrozenTime(domain), tld, err
 }
 
 // completeDomainTransfer gives the domain, and the hosts below it, to the registrar that
@@ -34,21 +34,15 @@ func (r *applier) completeDomainTransfer(tld *registry.TLD, d *registry.Domain, 
 		Kind: store.LedgerTransfer, From: store.RegistrarAccount(d.Transfer.Requester), To: store.AccountRevenue,
 		AmountMinor: reserved.AmountMinor, Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Transfer.PeriodYears, At: r.now,
 	})
-	next := *d
-	next.Transfer = ended(d.Transfer, status, at, expiresAt)
-	next.Sponsor, next.TransferredAt, next.ExpiresAt = d.Transfer.Requester, at, expiresAt
-	next.ExpiryGraceEndsAt, next.ExpiryWaits = time.Time{}, false
-	next.AuthInfo, next.Orgs = registry.AuthInfo{}, nil
-	r.takeContacts(tld, &next)
-	next.Pending, next.Statuses = nil, d.Statuses.Without(registry.StatusPendingTransfer)
-	grace := registry.Grace{Kind: registry.GraceTransfer, EndsAt: policy.AddDays(at, tld.Policy.TransferGraceDays), ChargeRow: row}
-	grace.RevertsTo = r.revertsTo(before, expiresAt, d.Transfer.PeriodYears)
-	next.Graces = []registry.Grace{grace}
-	r.touched(&next.Provenance, at)
-	r.tx.PutDomain(d, &next)
-	r.moveSubordinateHosts(&next, at)
-	r.notifyDomainTransfer(&next)
-	return &next
+	moved := r.changeSponsor(d, d.Transfer.Requester, at, func(next *registry.Domain) {
+		next.Transfer, next.Orgs = ended(d.Transfer, status, at, expiresAt), nil
+		next.Pending, next.Statuses = nil, d.Statuses.Without(registry.StatusPendingTransfer)
+		r.takeContacts(tld, next)
+		next.ExpiresAt, next.Graces = before, nil
+		r.extendTerm(tld, next, extension{until: expiresAt, years: d.Transfer.PeriodYears, row: row, grace: registry.GraceTransfer, at: at})
+	})
+	r.notifyDomainTransfer(moved)
+	return moved
 }
 
 // failDomainTransfer ends a transfer that leaves the domain where it is.
@@ -61,7 +55,7 @@ func (r *applier) failDomainTransfer(d *registry.Domain, status registry.Transfe
 		next.ExpiryGraceEndsAt, next.ExpiryWaits = at, false
 	}
 	r.touched(&next.Provenance, at)
-	r.tx.PutDomain(d, &next)
+	r.putDomain(d, &next)
 	r.notifyDomainTransfer(&next)
 	r.giveMissedNotice(&next, d.Transfer.RequestedAt)
 	return &next
@@ -119,7 +113,7 @@ func (r *applier) moveSubordinateHosts(d *registry.Domain, at time.Time) {
 		}
 		next := *host
 		next.Sponsor, next.TransferredAt, next.Orgs = d.Sponsor, at, nil
-		r.tx.PutHost(host, &next)
+		r.putHost(host, &next)
 	}
 }
 

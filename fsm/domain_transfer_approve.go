@@ -22,12 +22,10 @@ func (r *applier) domainTransferApprove(c *fsmpb.DomainTransferApprove) (*fsmpb.
 	if err := r.requireReceiver(domain.Transfer.Requester, tld.Name); err != nil {
 		return nil, err
 	}
-	if domain.Pending == nil && r.tx.FeatureLevel() >= registry.Level5 && r.exceedsChangeLimit(domain.Sponsor) {
-		held := *domain
-		held.Pending = r.pend(tld, registry.NeedTransfer, &fsmpb.Command{Actor: r.actor, Body: &fsmpb.Command_DomainTransferApprove{DomainTransferApprove: c}})
-		domain = &held
+	if domain, err = r.holdTransfer(tld, domain, true); err != nil {
+		return nil, err
 	}
-	if r.waitsForStaff(domain) {
+	if waitsOnlyForStaff(domain) {
 		result := transferResult(domain.Transfer)
 		return r.accounted(result, tld, r.balance(tld)), nil
 	}

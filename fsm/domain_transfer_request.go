@@ -50,10 +50,13 @@ func (r *applier) domainTransferRequest(c *fsmpb.DomainTransferRequest) (*fsmpb.
 	next.Transfer = transfer
 	next.Statuses = domain.Statuses.With(registry.StatusPendingTransfer)
 	if r.needsStaff(tld, registry.NeedTransfer, domain.Registrant) {
-		next.Pending = r.pend(tld, registry.NeedTransfer, &fsmpb.Command{Actor: r.actor, Body: &fsmpb.Command_DomainTransferRequest{DomainTransferRequest: c}})
+		request := &fsmpb.Command{Actor: r.actor, Body: &fsmpb.Command_DomainTransferRequest{DomainTransferRequest: c}}
+		if next.Pending, err = r.pend(tld, registry.NeedTransfer, request); err != nil {
+			return nil, err
+		}
 	}
 	r.touched(&next.Provenance, r.now)
-	r.tx.PutDomain(domain, &next)
+	r.putDomain(domain, &next)
 	r.notifyDomain(domain.Sponsor, &next, registry.PollMessage{Kind: registry.PollTransfer, Transfer: transfer})
 	result := transferResult(transfer)
 	r.settled(result, tld, price, transfer.PeriodYears)

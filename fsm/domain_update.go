@@ -13,6 +13,19 @@ func (r *applier) domainUpdate(c *fsmpb.DomainUpdate) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	next, err := r.updatedDomain(tld, old, c)
+	if err != nil {
+		return nil, err
+	}
+	if need := r.staffNeedOf(tld, old, next, c.AuthInfo != nil); need != 0 {
+		return r.updatePending(old, tld, c, need)
+	}
+	r.putUpdate(old, next)
+	return r.accounted(ok(), tld, r.balance(tld)), nil
+}
+
+// updatedDomain returns the version of a domain that an update asks for. It writes nothing.
+func (r *applier) updatedDomain(tld *registry.TLD, old *registry.Domain, c *fsmpb.DomainUpdate) (*registry.Domain, error) {
 	onlyStatuses := len(c.GetAddHostAttributes()) == 0 && len(c.GetRemoveHostAttributes()) == 0 &&
 		len(c.GetAddNameServers()) == 0 && len(c.GetRemoveNameServers()) == 0 && len(c.GetAddContacts()) == 0 &&
 		len(c.GetRemoveContacts()) == 0 && c.Registrant == nil && c.AuthInfo == nil && len(c.GetTtls()) == 0 && !changesSecurity(c) && !changesOrgs(c)
@@ -20,6 +33,7 @@ func (r *applier) domainUpdate(c *fsmpb.DomainUpdate) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	next := *old
+	var err error
 	next.Statuses, err = changeStatuses(registry.KindDomain, old.Statuses, c.GetAddStatuses(), c.GetRemoveStatuses())
 	if err != nil {
 		return nil, err
@@ -42,15 +56,17 @@ func (r *applier) domainUpdate(c *fsmpb.DomainUpdate) (*fsmpb.Result, error) {
 	if c.AuthInfo != nil {
 		next.AuthInfo = r.newAuthInfo(c.GetAuthInfo(), tld)
 	}
-	if need := r.staffNeedOf(tld, old, &next, c.AuthInfo != nil); need != 0 {
-		return r.updatePending(old, tld, c, need)
-	}
+	return &next, nil
+}
+
+// putUpdate writes a domain that its registrar has updated.
+func (r *applier) putUpdate(old, next *registry.Domain) {
 	r.updated(&next.Provenance)
-	r.tx.PutDomain(old, &next)
-	if !sameNameServers(old, &next) || !sameSecurity(old, &next) || !slices.Equal(old.TTLs, next.TTLs) || old.IsDelegated() != next.IsDelegated() {
-		r.markDelegationDirty(&next, old)
+	if sameNameServers(old, next) && sameSecurity(old, next) && slices.Equal(old.TTLs, next.TTLs) && old.IsDelegated() == next.IsDelegated() {
+		r.putDomain(old, next)
+		return
 	}
-	return r.accounted(ok(), tld, r.balance(tld)), nil
+	r.setDelegation(old, next)
 }
 
 func sameNameServers(old, next *registry.Domain) bool {
@@ -69,7 +85,7 @@ func (r *applier) ownDomain(name string) (*registry.Domain, *registry.TLD, error
 		return nil, nil, err
 	}
 	tld, err := r.requireTLD(domain.TLD)
-	return domain, tld, err
+	return r.withFrozenTime(domain), tld, err
 }
 
 // changeDomainLinks removes first, so that a swap stays within the bounds.

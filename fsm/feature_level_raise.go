@@ -6,6 +6,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // featureLevelRaise raises the cluster's level. That the members support it was asked of
@@ -32,7 +33,12 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 		r.tx.BeginAudit()
 	}
 	beginsProposalLife := r.tx.FeatureLevel() < registry.LevelProposalLife && c.GetLevel() >= registry.LevelProposalLife
-	r.tx.SetFeatureLevel(c.GetLevel())
+	beginsGate := !r.has(registry.LevelGate) && c.GetLevel() >= registry.LevelGate
+	r.party = byRegistry
+	r.setLevel(c.GetLevel())
+	if beginsGate {
+		r.beginGate()
+	}
 	if beginsProposalLife {
 		r.beginProposalLife()
 	}
@@ -47,5 +53,31 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 func (r *applier) haltUnlessSupported(level uint32) {
 	if err := registry.CheckFeatureLevel(level); err != nil {
 		panic(&Halt{Index: r.tx.At().Index, Reason: err.Error()})
+	}
+}
+
+// beginGate brings the locks, redirects and freezes that are in force under the rules of level 6.
+func (r *applier) beginGate() {
+	r.tx.EachDomainAfter("", func(*registry.Domain) bool {
+		r.tx.PutTask(store.TaskLockedNames, "", "")
+		return false
+	})
+	var redirects []*store.CaseFile
+	r.tx.EachCaseFile(func(file *store.CaseFile) bool {
+		if file.Redirect != nil && file.ClosedAt.IsZero() {
+			redirects = append(redirects, file)
+		}
+		return true
+	})
+	for _, file := range redirects {
+		r.tx.MoveRedirectServers(nil, file)
+	}
+	// When a freeze began is not known. What fell due in it is given a day at least.
+	from := r.now
+	if due := r.tx.DueUntil(r.now, 1); len(due) > 0 {
+		from = due[0].At.Add(-day)
+	}
+	for _, tld := range r.tx.Frozen() {
+		r.beginFreeze(tld, from)
 	}
 }

@@ -2,9 +2,12 @@ package fsm
 
 import (
 	"slices"
+	"time"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // freeze stops what registrars change, under one TLD or everywhere, and with it what falls due. Reading and the name service go on.
@@ -29,10 +32,67 @@ func (r *applier) freeze(c *fsmpb.Freeze) (*fsmpb.Result, error) {
 		return nil, refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "it is not frozen")
 	}
 	r.tx.PutFrozen(frozen)
+	switch {
+	case !r.has(registry.LevelPausedPeriods):
+	case c.GetOn():
+		r.beginFreeze(tld, r.now)
+	default:
+		r.endFreeze(tld)
+	}
 	return ok(), nil
 }
 
-// requireThawed refuses a registrar's change while its TLD, or everything, is frozen.
+const (
+	// freezeMemoryYears is how long a freeze is remembered: longer than any period that it extends.
+	freezeMemoryYears = 2
+	// maxFreezes bounds the freezes that are remembered. Beyond it the oldest one that has ended goes.
+	maxFreezes = 500
+	// thawStep bounds the parked objects at which one command looks.
+	thawStep = 1000
+)
+
+func (r *applier) beginFreeze(tld registry.DomainName, from time.Time) {
+	hasEnded := func(f store.Freeze) bool { return !f.Until.IsZero() }
+	freezes := slices.DeleteFunc(r.tx.Freezes(), func(f store.Freeze) bool {
+		return hasEnded(f) && policy.AddYears(f.Until, freezeMemoryYears).Before(r.now)
+	})
+	if at := slices.IndexFunc(freezes, hasEnded); len(freezes) >= maxFreezes && at >= 0 {
+		freezes = slices.Delete(freezes, at, at+1)
+	}
+	r.tx.PutFreezes(append(freezes, store.Freeze{TLD: tld, From: from}))
+}
+
+func (r *applier) endFreeze(tld registry.DomainName) {
+	freezes := r.tx.Freezes()
+	for i := range freezes {
+		if freezes[i].TLD == tld && freezes[i].Until.IsZero() {
+			freezes[i].Until = r.now
+		}
+	}
+	r.tx.PutFreezes(freezes)
+	r.tx.PutTask(store.TaskThaw, "", "")
+	r.carryOnThaw()
+}
+
+// carryOnThaw makes further objects due again that were parked during a freeze.
+func (r *applier) carryOnThaw() {
+	cursor, found := r.tx.Task(store.TaskThaw, "")
+	if !found {
+		return
+	}
+	if cursor = r.tx.Unpark(cursor, thawStep); cursor == "" {
+		r.tx.EndTask(store.TaskThaw, "")
+		return
+	}
+	r.tx.PutTask(store.TaskThaw, "", cursor)
+}
+
+func errFrozen(name string) error {
+	return refuse(registry.CodeOverloaded, "name", name, "operators have stopped all changes: try again later")
+}
+
+// requireThawed refuses a registrar's change while its TLD, or everything, is frozen. The gate refuses
+// what reaches a frozen TLD through a host or contact.
 func (r *applier) requireThawed(command *fsmpb.Command, from senders) error {
 	if from&fromSuspended != 0 || r.tx.FeatureLevel() < registry.Level5 {
 		return nil
@@ -43,7 +103,7 @@ func (r *applier) requireThawed(command *fsmpb.Command, from senders) error {
 	}
 	tld, _ := r.tldOfCommand(command)
 	if slices.Contains(frozen, "") || tld != "" && slices.Contains(frozen, tld) {
-		return refuse(registry.CodeOverloaded, "name", subjectOf(command), "operators have stopped all changes: try again later")
+		return errFrozen(subjectOf(command))
 	}
 	return nil
 }
@@ -53,18 +113,4 @@ func (k *checker) freeze(c *fsmpb.Freeze) {
 		k.name("tld", c.GetTld())
 	}
 	k.require(k.reason != "", "reason", "", "say why; the history keeps it")
-}
-
-// maxNoteOctets is a page.
-const maxNoteOctets = 4096
-
-// noteAdd keeps what staff wrote about a name or an id.
-func (r *applier) noteAdd(c *fsmpb.NoteAdd) (*fsmpb.Result, error) {
-	r.tx.AddNote(&registry.Note{Name: c.GetName(), By: r.actor.GetId(), At: r.now, Text: c.GetText()})
-	return ok(), nil
-}
-
-func (k *checker) noteAdd(c *fsmpb.NoteAdd) {
-	k.require(c.GetName() != "" && len(c.GetName()) <= maxTextChars && isLine(c.GetName()), "name", c.GetName(), "a note is about a name, an id or a ROID")
-	k.require(c.GetText() != "" && len(c.GetText()) <= maxNoteOctets, "text", "", "a note has 1 to %d octets", maxNoteOctets)
 }

@@ -5,19 +5,8 @@ import (
 	"cadastre/store"
 )
 
-// handOver gives a domain with the hosts below it to another registrar at once, whatever its state: it costs nothing and adds
-// nothing to the term. Grace periods run on, and give what they refund to whoever paid. change finishes the new version.
-func (r *applier) handOver(old *registry.Domain, to registry.RegistrarID, change func(next *registry.Domain)) *registry.Domain {
-	next := *old
-	next.Sponsor, next.TransferredAt, next.AuthInfo = to, r.now, registry.AuthInfo{}
-	change(&next)
-	r.touched(&next.Provenance, r.now)
-	r.tx.PutDomain(old, &next)
-	r.haveHostsFollow(&next, "")
-	return &next
-}
-
-// handedOver is the transfer that a handover stands for.
+// handedOver is the transfer that stands for a change of sponsor by the registry. That costs nothing and adds nothing to
+// the term. Grace periods run on, and give what they refund to whoever paid.
 func (r *applier) handedOver(old *registry.Domain, to registry.RegistrarID) *registry.Transfer {
 	return &registry.Transfer{
 		Status: registry.TransferServerApproved, Requester: to, RequestedAt: r.now, Losing: old.Sponsor, ActAt: r.now, ExpiresAt: old.ExpiresAt,
@@ -85,7 +74,7 @@ func (r *applier) requestInstead(move *store.RegistrarMove, d *registry.Domain) 
 	transfer.ReservedRow = r.reserveInstead(r.releaseReserved(d.Transfer), move.To)
 	next := *d
 	next.Transfer = &transfer
-	r.tx.PutDomain(d, &next)
+	r.putDomain(d, &next)
 	r.notifyDomain(move.To, &next, registry.PollMessage{Kind: registry.PollTransfer, Transfer: &transfer})
 	return &next
 }
@@ -119,7 +108,7 @@ func (r *applier) requestContactInstead(move *store.RegistrarMove, c *registry.C
 	transfer.Requester = move.To
 	next := *c
 	next.Transfer = &transfer
-	r.tx.PutContact(c, &next)
+	r.putContact(c, &next)
 	r.notifyContactTransfer(move.To, &next)
 	return &next
 }

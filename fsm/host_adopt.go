@@ -51,9 +51,9 @@ func (r *applier) place(host *registry.Host) {
 	}
 	next := *host
 	next.Superordinate = host.Name.AncestorWithLabels(tld.Name.Labels() + 1)
-	r.tx.PutHost(host, &next)
+	r.putHost(host, &next)
 	domain, found := r.tx.Domain(next.Superordinate)
-	if !found {
+	if !found || isUngranted(domain) && r.has(registry.LevelGate) {
 		r.tx.PutTask(store.TaskHostsWait, string(next.Superordinate), "")
 		return
 	}
@@ -119,7 +119,7 @@ func (r *applier) adoptByCreate(c *fsmpb.HostCreate) (*fsmpb.Result, error) {
 	if next.Orgs, err = r.addOrgs(next.Orgs, c.GetOrgs()); err != nil {
 		return nil, err
 	}
-	r.tx.PutHost(host, next)
+	r.putHost(host, next)
 	r.markHostDirty(name)
 	result := r.createdResult(next.ROID)
 	result.CreatedAtMs = next.CreatedAt.UnixMilli()

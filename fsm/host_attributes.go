@@ -83,6 +83,8 @@ func (r *applier) checkHostAttribute(tld *registry.TLD, domain *registry.Domain,
 		return refuse(registry.CodeObjectDoesNotExist, "hostAttr", string(name), "the superordinate domain %s is not registered", superordinate)
 	case above.Phase != registry.PhaseNone:
 		return refuse(registry.CodeStatusProhibits, "hostAttr", string(name), "the superordinate domain %s is being deleted", superordinate)
+	case isUngranted(above) && r.has(registry.LevelGate):
+		return r.requireGranted("hostAttr", superordinate)
 	case other.Name != tld.Name: // another zone, which need not have it as attribute
 		return nil
 	case !slices.ContainsFunc(above.HostAttributes, isHostAttribute(name)):

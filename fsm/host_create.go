@@ -32,7 +32,7 @@ func (r *applier) hostCreate(c *fsmpb.HostCreate) (*fsmpb.Result, error) {
 	if host.Orgs, err = r.addOrgs(nil, c.GetOrgs()); err != nil {
 		return nil, err
 	}
-	r.tx.PutHost(nil, host)
+	r.putHost(nil, host)
 	return r.createdResult(roid), nil
 }
 

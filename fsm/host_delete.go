@@ -19,7 +19,7 @@ func (r *applier) hostDelete(c *fsmpb.HostDelete) (*fsmpb.Result, error) {
 	if host.FormerName != "" {
 		r.tx.DropMovedHost(formerSuperordinate(host), host.Name)
 	}
-	r.tx.DeleteHost(host)
+	r.putHost(host, nil)
 	r.markHostDirty(host.Name)
 	return ok(), nil
 }

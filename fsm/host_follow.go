@@ -41,7 +41,7 @@ func (r *applier) follow(d *registry.Domain, host *registry.Host) *registry.Host
 	if next.TransferredAt.After(next.UpdatedAt) {
 		next.UpdatedAt = next.TransferredAt
 	}
-	r.tx.PutHost(host, &next)
+	r.putHost(host, &next)
 	return &next
 }
 
@@ -50,7 +50,7 @@ func (r *applier) followed(host *registry.Host) *registry.Host {
 	if host.Superordinate == "" || r.tx.FeatureLevel() < registry.Level5 {
 		return host
 	}
-	if d, found := r.tx.Domain(host.Superordinate); found {
+	if d, found := r.tx.Domain(host.Superordinate); found && (!isUngranted(d) || !r.has(registry.LevelGate)) {
 		return r.follow(d, host)
 	}
 	return host

@@ -23,6 +23,6 @@ func (r *applier) hostImport(c *fsmpb.HostImport) (*fsmpb.Result, error) {
 
 // actFor lets an operator do what follows as the registrar, whose objects they become. The history names the operator.
 func (r *applier) actFor(registrar string) error {
-	r.behalf = registry.RegistrarID(registrar)
+	r.behalf, r.party = registry.RegistrarID(registrar), byImport
 	return r.requireActiveRegistrar(fromRegistrar)
 }

@@ -51,7 +51,7 @@ func (r *applier) requireReturnable(host *registry.Host) (*registry.Domain, erro
 	case r.tx.HasHost(host.FormerName):
 		return nil, refuse(registry.CodeObjectExists, "name", string(host.FormerName), "there is another host of the former name by now")
 	}
-	return domain, nil
+	return domain, r.requireGranted("name", name)
 }
 
 // formerSuperordinate is the domain that a moved host was below. The sacrificial domain has
@@ -107,7 +107,7 @@ func (r *applier) carryOnReturn() {
 		r.returnUser(host, user)
 	}
 	if len(users) < returnStep {
-		r.tx.ForgetHostName(host)
+		r.removeHostName(host)
 		r.tx.DropMovedHost(formerSuperordinate(host), host.Name)
 		r.markHostDirty(host.Name)
 		r.tx.EndTask(store.TaskHostReturn, task.Subject)
@@ -123,7 +123,7 @@ func (r *applier) beginReturn(host *registry.Host, domain *registry.Domain) {
 	}
 	next.FormerName, next.WasLocked = "", false
 	r.serverUpdated(&next.Provenance)
-	r.tx.MoveHost(&next)
+	r.addHostName(&next)
 	r.markHostDirty(next.Name)
 	r.notifyRegistryChange(registry.KindHost, &next.Provenance, string(next.Name), registry.CauseHostReturned, domain.Name)
 }

@@ -18,7 +18,7 @@ func (r *applier) hostServerUpdate(c *fsmpb.HostServerUpdate) (*fsmpb.Result, er
 		return nil, err
 	}
 	r.serverUpdated(&next.Provenance)
-	r.tx.PutHost(old, &next)
+	r.putHost(old, &next)
 	r.notifyChange(registry.KindHost, &next.Provenance, string(next.Name), c.GetCase())
 	return ok(), nil
 }

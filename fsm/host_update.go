@@ -51,7 +51,7 @@ func (r *applier) hostUpdate(c *fsmpb.HostUpdate) (*fsmpb.Result, error) {
 			return nil, err
 		}
 	}
-	r.tx.PutHost(old, &next)
+	r.putHost(old, &next)
 	r.markHostDirty(next.Name)
 	return ok(), nil
 }
@@ -112,8 +112,7 @@ func (r *applier) renameHost(old, next *registry.Host) (*fsmpb.Result, error) {
 		r.tx.DropMovedHost(formerSuperordinate(old), old.Name)
 		next.FormerName, next.WasLocked = "", false
 	}
-	r.tx.DeleteHost(old)
-	r.tx.PutHost(nil, next)
+	r.putHost(old, next)
 	for _, user := range users {
 		if err := r.renameServer(user, old, next); err != nil {
 			return nil, err
@@ -155,7 +154,7 @@ func (r *applier) renameServer(user registry.DomainName, old, next *registry.Hos
 		return nil
 	}
 	r.touched(&moved.Provenance, r.now)
-	r.tx.PutDomain(domain, &moved)
+	r.putDomain(domain, &moved)
 	r.markDirty(domain.TLD, domain.Name)
 	return nil
 }

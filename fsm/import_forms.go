@@ -69,8 +69,7 @@ func (r *applier) completeImport(tld *registry.TLD, domain *registry.Domain, c *
 		return nil, err
 	}
 	r.updated(&changed.Provenance)
-	r.tx.PutDomain(domain, &changed)
-	r.markDelegationDirty(&changed, domain)
+	r.setDelegation(domain, &changed)
 	return ok(), nil
 }
 
@@ -123,8 +122,7 @@ func (r *applier) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 		return nil, err
 	}
 	r.updated(&changed.Provenance)
-	r.tx.PutDomain(domain, &changed)
-	r.markDelegationDirty(&changed, domain)
+	r.setDelegation(domain, &changed)
 	return ok(), nil
 }
 

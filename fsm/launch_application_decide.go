@@ -66,8 +66,7 @@ func (r *applier) allocate(a *registry.Application) error {
 	domain.CreatedAt, domain.ExpiresAt = r.now, policy.AddYears(r.now, a.PeriodYears)
 	domain.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
 	r.countAdd(&domain)
-	r.tx.PutDomain(nil, &domain)
-	r.markDelegationDirty(&domain, nil)
+	r.setDelegation(nil, &domain)
 	if tld.Policy.SacrificialDomain != "" {
 		r.returnHosts(&domain)
 	}

@@ -166,9 +166,12 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 		m.Before(command)
 	}
 	at := tx.At()
-	r := &applier{tx: tx, now: now, actor: command.GetActor(), reason: command.GetReason(), clTRID: command.GetCltrid(), effects: effects}
-	cause := store.Cause{ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), Person: r.actor.GetPerson(), CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now}
 	level := tx.FeatureLevel()
+	r := &applier{
+		tx: tx, now: now, level: level, effects: effects,
+		actor: command.GetActor(), party: partyOf(command.GetActor()), reason: command.GetReason(), clTRID: command.GetCltrid(),
+	}
+	cause := store.Cause{ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), Person: r.actor.GetPerson(), CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now}
 	causeVerb(&cause, command, level)
 	if level >= registry.Level5 {
 		cause.Node = cmp.Or(command.GetRequestId().GetViaNode(), id.Origin)

@@ -44,6 +44,7 @@ type importer struct {
 }
 
 func (r *applier) objectImport(c *fsmpb.ObjectImport) (*fsmpb.Result, error) {
+	r.party = byImport
 	return (&importer{tx: &r.tx.ReadTx, now: r.now, writer: r}).run(c), nil
 }
 

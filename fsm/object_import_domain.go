@@ -48,7 +48,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		m.remark("its term, transfer or deletion fell due at %s: the registry acts on that at once, with the usual charges and messages", due.Format(time.RFC3339))
 	}
 	if m.writer != nil {
-		m.writer.putImportedDomain(tld, d)
+		return ImportCreated, m.writer.putImportedDomain(tld, d)
 	}
 	return ImportCreated, nil
 }
@@ -183,33 +183,41 @@ func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.D
 }
 
 // putImportedDomain writes a domain. What waited for the staff of the other registry waits for ours.
-func (r *applier) putImportedDomain(tld *registry.TLD, d *registry.Domain) {
+func (r *applier) putImportedDomain(tld *registry.TLD, d *registry.Domain) (err error) {
 	pend := func(need registry.StaffNeed, by registry.RegistrarID, asked *fsmpb.Command) {
 		r.behalf, asked.Actor = by, &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(by)}
-		d.Pending = r.pend(tld, need, asked)
+		d.Pending, err = r.pend(tld, need, asked)
 		r.behalf = ""
 	}
 	switch {
 	case d.Statuses.Has(registry.StatusPendingCreate):
 		create := &fsmpb.DomainCreate{Name: string(d.Name), Registrant: string(d.Registrant), PeriodYears: yearsBetween(d.CreatedAt, d.ExpiresAt)}
 		pend(registry.NeedCreate, d.Sponsor, &fsmpb.Command{Body: &fsmpb.Command_DomainCreate{DomainCreate: create}})
-		d.Pending.Years = create.GetPeriodYears()
+		if err == nil {
+			d.Pending.Years = create.GetPeriodYears()
+		}
 	case d.Statuses.Has(registry.StatusPendingUpdate):
 		pend(registry.NeedDelegation, d.Sponsor, &fsmpb.Command{Body: &fsmpb.Command_DomainUpdate{DomainUpdate: &fsmpb.DomainUpdate{Name: string(d.Name)}}})
 	case d.Transfer.IsPending() && r.needsStaff(tld, registry.NeedTransfer, d.Registrant):
 		request := &fsmpb.DomainTransferRequest{Name: string(d.Name), PeriodYears: d.Transfer.PeriodYears}
 		pend(registry.NeedTransfer, d.Transfer.Requester, &fsmpb.Command{Body: &fsmpb.Command_DomainTransferRequest{DomainTransferRequest: request}})
 	}
+	if err != nil {
+		return err
+	}
+	if len(r.frozenTimes(d.TLD, d.CreatedAt)) > 0 { // it was not here then
+		d.PeriodsAsOf = r.now
+	}
 	r.tx.AvoidROID(d.ROID)
-	r.tx.PutDomain(nil, d)
-	r.markDelegationDirty(d, nil)
+	r.setDelegation(nil, d)
 	if _, waited := r.tx.Task(store.TaskHostsWait, string(d.Name)); !waited {
-		return
+		return nil
 	}
 	r.adoptHosts(d)
 	for _, host := range r.tx.SubordinateHosts(d.Name, purgeSubordinateLimit) { // their glue waited for the domain
 		r.markDirty(d.TLD, host)
 	}
+	return nil
 }
 
 // domainAgain finds that a domain is here, or gives one that nobody has touched since the contacts and name servers that it came without.
@@ -225,11 +233,14 @@ func (m *importer) domainAgain(first *store.Version, d *registry.Domain) ImportO
 	if !isPartOf(have, d) || have.IsLocked() || !m.isUntouched(d.ROID) {
 		return m.present(false)
 	}
+	if err := checkImportMayChange(m.tx, have); err != nil {
+		m.lose("%s", ruleOf(err))
+		return ImportPresent
+	}
 	if m.writer != nil {
 		next := *have
 		next.Registrant, next.Contacts, next.NameServers, next.HostAttributes = d.Registrant, d.Contacts, d.NameServers, d.HostAttributes
-		m.writer.tx.PutDomain(have, &next)
-		m.writer.markDelegationDirty(&next, have)
+		m.writer.setDelegation(have, &next)
 	}
 	return ImportCreated
 }

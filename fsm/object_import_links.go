@@ -46,7 +46,7 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	}
 	if m.writer != nil {
 		m.writer.tx.AvoidROID(roid)
-		m.writer.tx.PutContact(nil, contact)
+		m.writer.putContact(nil, contact)
 	}
 	return other | ImportCreated, nil
 }
@@ -120,7 +120,7 @@ func (m *importer) sharedHost(o *fsmpb.ImportedObject, have, host *registry.Host
 // yieldToDomain keeps an import from giving addresses to names below a domain that somebody else has here, or that is locked.
 func (m *importer) yieldToDomain(host *registry.Host) {
 	above, found := m.tx.Domain(host.Superordinate)
-	if !found || above.Sponsor == host.Sponsor && !above.IsLocked() {
+	if !found || above.Sponsor == host.Sponsor && !above.IsLocked() && checkImportMayChange(m.tx, above) == nil {
 		return
 	}
 	if len(host.Addresses) > 0 {
@@ -135,7 +135,7 @@ func (m *importer) putHost(old, host *registry.Host) {
 		return
 	}
 	r.tx.AvoidROID(host.ROID)
-	r.tx.PutHost(old, host)
+	r.putHost(old, host)
 	if host.Superordinate != "" && host.FormerName == "" && !r.tx.HasDomain(host.Superordinate) {
 		r.tx.PutTask(store.TaskHostsWait, string(host.Superordinate), "")
 	}

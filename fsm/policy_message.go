@@ -104,3 +104,22 @@ func isPlain(t reflect.Type) bool {
 		return true
 	}
 }
+
+func staffApprovalFromProto(a *fsmpb.StaffApproval) registry.StaffApproval {
+	out := registry.StaffApproval{People: a.GetPeople(), Days: a.GetDays(), VerifiedPasses: a.GetVerifiedPasses(), IsGiven: a.GetIsGiven()}
+	for _, need := range a.GetNeededFor() {
+		out.NeededFor = append(out.NeededFor, registry.StaffNeed(min(need, 255)))
+	}
+	return out
+}
+
+func staffApprovalToProto(a *registry.StaffApproval) *fsmpb.StaffApproval {
+	if a.IsZero() {
+		return nil // older nodes do not know it
+	}
+	out := &fsmpb.StaffApproval{People: a.People, Days: a.Days, VerifiedPasses: a.VerifiedPasses, IsGiven: a.IsGiven}
+	for _, need := range a.NeededFor {
+		out.NeededFor = append(out.NeededFor, uint32(need))
+	}
+	return out
+}

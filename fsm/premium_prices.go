@@ -27,7 +27,7 @@ func (r *applier) mendPrices(d *registry.Domain) {
 	if next.Agreed.At.IsZero() {
 		next.PriceClass = ""
 	}
-	r.tx.PutDomain(d, &next)
+	r.putDomain(d, &next)
 }
 
 // agreedBefore finds what a premium name cost when it was registered; nothing for one that was imported free of charge or

@@ -31,8 +31,8 @@ func (r *applier) purgeSoon(name registry.DomainName) {
 		return
 	}
 	next := *domain
-	next.Phase, next.PhaseEndsAt = registry.PhasePendingDelete, r.now
-	r.tx.PutDomain(domain, &next)
+	next.Phase, next.PhaseEndsAt, next.PausedAt = registry.PhasePendingDelete, r.now, time.Time{}
+	r.putDomain(domain, &next)
 }
 
 // endPendingDelete purges a domain, over several ticks if many use the hosts below it. What an operator deleted, the history says so.
@@ -62,17 +62,16 @@ func (r *applier) purgeDomain(domain *registry.Domain) {
 		}
 		r.markDirty(domain.TLD, name)
 	}
-	r.tx.DeleteDomain(domain)
-	r.markDelegationDirty(domain, nil)
+	r.setDelegation(domain, nil)
 }
 
 // forgetHost deletes a host or, if it lives on under another name, this name of it.
 func (r *applier) forgetHost(host *registry.Host) {
 	if _, name, found := r.tx.ROID(host.ROID); found && name != string(host.Name) {
-		r.tx.ForgetHostName(host)
+		r.removeHostName(host)
 		return
 	}
-	r.tx.DeleteHost(host)
+	r.putHost(host, nil)
 }
 
 // releaseHosts takes the name servers below a domain that is purged out of the delegations
@@ -168,8 +167,7 @@ func (r *applier) releaseUser(tld *registry.TLD, d *registry.Domain, user regist
 // tells its sponsor.
 func (r *applier) changeDelegation(old, next *registry.Domain, cause registry.ChangeCause, names ...registry.DomainName) {
 	r.serverUpdated(&next.Provenance)
-	r.tx.PutDomain(old, next)
-	r.markDelegationDirty(next, old)
+	r.setDelegation(old, next)
 	r.notifyRegistryChange(registry.KindDomain, &next.Provenance, string(next.Name), cause, names...)
 }
 
@@ -194,7 +192,7 @@ func (r *applier) sacrifice(tld *registry.TLD, d *registry.Domain, name registry
 	next.WasLocked = host.Statuses.Has(registry.StatusServerUpdateProhibited)
 	next.Statuses = host.Statuses.With(registry.StatusServerUpdateProhibited)
 	r.serverUpdated(&next.Provenance)
-	r.tx.MoveHost(&next)
+	r.addHostName(&next)
 	if isListed {
 		r.tx.AddMovedHost(d.Name, next.Name)
 	}

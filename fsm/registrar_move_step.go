@@ -87,8 +87,11 @@ func (r *applier) moveDomain(move *store.RegistrarMove, d *registry.Domain) bool
 	if !found {
 		return false
 	}
+	if r.endsUngranted(tld, d) {
+		return true
+	}
 	transfer := r.handedOver(d, move.To)
-	next := r.handOver(d, move.To, func(next *registry.Domain) {
+	next := r.changeSponsor(d, move.To, r.now, func(next *registry.Domain) {
 		next.Transfer = transfer
 		if d.Transfer.IsPending() {
 			asked := *d.Transfer
@@ -149,7 +152,7 @@ func (r *applier) handContact(move *store.RegistrarMove, c *registry.Contact) {
 		next.Transfer = &asked
 	}
 	r.touched(&next.Provenance, r.now)
-	r.tx.PutContact(c, &next)
+	r.putContact(c, &next)
 	if next.Transfer.IsPending() {
 		r.notifyContactTransfer(move.To, &next)
 	}
@@ -180,7 +183,7 @@ func (r *applier) moveHost(move *store.RegistrarMove, h *registry.Host) bool {
 	next := *h
 	next.Sponsor, next.TransferredAt, next.Orgs = move.To, r.now, r.orgsOf(h.Orgs, move.To)
 	r.touched(&next.Provenance, r.now)
-	r.tx.PutHost(h, &next)
+	r.putHost(h, &next)
 	return true
 }
 

@@ -108,7 +108,7 @@ func (r *applier) unlockByTwo(old *registry.Domain, c *fsmpb.DomainUnlock) (*fsm
 	if !isSecond {
 		next := *old
 		next.UnlockAsk = &registry.UnlockAsk{Registrar: old.Sponsor, Person: person, Seconds: c.GetSeconds(), At: r.now}
-		r.tx.PutDomain(old, &next)
+		r.putDomain(old, &next)
 		result := ok()
 		result.Code = uint32(registry.CodeOKPending)
 		return result, nil

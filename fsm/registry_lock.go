@@ -51,7 +51,7 @@ func (r *applier) setLock(old *registry.Domain, isLocked bool, unlockedUntil tim
 	if !unlockedUntil.IsZero() {
 		r.tx.PutRelock(unlockedUntil, next.Name)
 	}
-	r.tx.PutDomain(old, &next)
+	r.putDomain(old, &next)
 	r.layCases(&next, r.changeBy(registry.ChangeUpdate, nil), false)
 	return nil
 }
@@ -70,7 +70,7 @@ func (r *applier) relock() {
 		}
 		next := *d
 		next.UnlockedUntil = time.Time{}
-		r.tx.PutDomain(d, &next)
+		r.putDomain(d, &next)
 		r.layCases(&next, registry.Change{Operation: registry.ChangeUpdate, Cause: registry.CauseLockReturned}, false)
 	}
 }

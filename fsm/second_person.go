@@ -7,36 +7,110 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
-// groupOf returns for which rule a second person is asked before the command is done, 0 for none.
-func (r *applier) groupOf(command *fsmpb.Command) registry.ApprovalGroup {
-	if r.actor.GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || r.tx.FeatureLevel() < registry.Level5 {
+// approvalRulesFor returns the two-person rules, and whether they apply to the command. What a second
+// person approves is not asked about again.
+func (r *applier) approvalRulesFor(command *fsmpb.Command) (rules registry.ApprovalRules, applies bool) {
+	if r.actor.GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || r.tx.FeatureLevel() < registry.Level5 || command.GetApprovalDecide() != nil {
+		return rules, false
+	}
+	rules = r.tx.ApprovalRules()
+	return rules, len(rules.Groups) > 0
+}
+
+// runOrHold does an operator's command, or keeps it for a second person if it or its effects come
+// under a rule. What would be refused is refused at once. An urgent one is done all the same, where
+// that is allowed, and is to be confirmed.
+func (r *applier) runOrHold(command *fsmpb.Command, known commandRow, rules *registry.ApprovalRules) (*fsmpb.Result, error) {
+	groups, later := groupsOf(command, rules), r.laterEffects(command)
+	if !r.has(registry.LevelGate) && r.widensHold(command.GetCaseOpen()) {
+		groups = []registry.ApprovalGroup{registry.ApproveHold}
+	}
+	seen := versionOf(&r.tx.ReadTx, command)
+	result, err := r.run(known)
+	if err != nil {
+		return nil, err
+	}
+	effects := r.staffEffects | later
+	asked := slices.DeleteFunc(append(groupsOfEffects(effects), groups...), func(g registry.ApprovalGroup) bool { return !rules.Asks(g) })
+	if len(asked) == 0 {
+		return result, nil
+	}
+	kept := &fsmpb.Command{Actor: command.GetActor(), Reason: command.GetReason(), Body: command.GetBody()}
+	p := &registry.Proposal{
+		Group: asked[0], State: registry.ProposalUrgent, Author: r.actor.GetId(), Reason: r.reason, At: r.tx.LeaderNow(), Command: marshal(kept), Seen: seen,
+	}
+	if !command.GetUrgent() || !slices.Contains(urgentGroups, p.Group) || effects.has(effectRedirect) {
+		r.drop()
+		result, p.State = &fsmpb.Result{Code: uint32(registry.CodeOKPending)}, registry.ProposalWaits
+	}
+	if err := r.addProposal(p); err != nil {
+		return nil, err
+	}
+	result.Proposal = p.Number
+	return result, nil
+}
+
+// urgentGroups are the rules under which a command can be done at once and confirmed afterwards.
+var urgentGroups = []registry.ApprovalGroup{registry.ApproveHold, registry.ApproveKeys, registry.ApproveNodes}
+
+// marshal returns the same bytes for a message on every node.
+func marshal(m proto.Message) []byte {
+	data, err := proto.MarshalOptions{Deterministic: true}.Marshal(m)
+	if err != nil {
+		panic(err) // it was unmarshalled before
+	}
+	return data
+}
+
+// groupsOfEffects returns the rules under which the effects come, those that allow no urgency first.
+// A redirect changes the delegation, overrides holds, and takes the name from its holder.
+func groupsOfEffects(e effect) []registry.ApprovalGroup {
+	var groups []registry.ApprovalGroup
+	if e.has(decisionEffects) {
+		groups = append(groups, registry.ApproveNames)
+	}
+	if e.has(effectUnlock | effectRedirect) {
+		groups = append(groups, registry.ApproveUnlock)
+	}
+	if e.has(effectHold | effectRedirect) {
+		groups = append(groups, registry.ApproveHold)
+	}
+	return groups
+}
+
+// laterEffects returns what a command has the following ticks do, which the gate does not see while
+// the command runs.
+func (r *applier) laterEffects(command *fsmpb.Command) effect {
+	if !r.has(registry.LevelGate) {
 		return 0
 	}
-	rules := r.tx.ApprovalRules()
-	if len(rules.Groups) == 0 {
-		return 0
-	}
-	if rules.Asks(registry.ApproveHold) && r.widensHold(command.GetCaseOpen()) {
-		return registry.ApproveHold
-	}
-	for _, group := range groupsOf(command, &rules) {
-		if rules.Asks(group) {
-			return group
+	switch c := command.GetBody().(type) {
+	case *fsmpb.Command_CaseOpen:
+		if file := r.widenedCase(c.CaseOpen); file != nil {
+			return when(file.Holds, effectHold) | when(file.Redirect != nil, effectRedirect) | when(file.Renews, effectTerm)
 		}
+	case *fsmpb.Command_CaseAct:
+		return when(c.CaseAct.GetRedirect() != nil, effectRedirect) | when(c.CaseAct.GetRenew(), effectTerm)
+	case *fsmpb.Command_HostReturn:
+		return effectDelegation
 	}
 	return 0
 }
 
-// widensHold says whether names come into a case that takes its names out of the zone, or redirects them.
-func (r *applier) widensHold(c *fsmpb.CaseOpen) bool {
+// widenedCase returns the case to which the command adds names, nil if it is new or gets none.
+func (r *applier) widenedCase(c *fsmpb.CaseOpen) *store.CaseFile {
 	if len(c.GetNames()) == 0 || c.GetCheck() {
-		return false
+		return nil
 	}
 	file, found := r.tx.CaseFile(c.GetId())
 	isNew := func(name string) bool { return !r.tx.HasCaseName(file.ID, registry.DomainName(name)) }
-	return found && (file.Holds || file.Redirect != nil) && slices.ContainsFunc(c.GetNames(), isNew)
+	if !found || !slices.ContainsFunc(c.GetNames(), isNew) {
+		return nil
+	}
+	return file
 }
 
 // statusChanges is what the commands have that set and remove server statuses.
@@ -45,6 +119,7 @@ type statusChanges interface {
 	GetRemoveStatuses() []string
 }
 
+// groupsOf returns the rules under which a command comes whatever its effects are.
 func groupsOf(command *fsmpb.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
 	var c statusChanges
 	switch body := command.GetBody().(type) {
@@ -78,7 +153,8 @@ const maxListRows = 250
 func otherGroupOf(command *fsmpb.Command, rules *registry.ApprovalRules) registry.ApprovalGroup {
 	rows := 0
 	switch c := command.GetBody().(type) {
-	case *fsmpb.Command_DomainServerTransfer, *fsmpb.Command_DomainServerDelete, *fsmpb.Command_DomainServerSet:
+	case *fsmpb.Command_DomainServerTransfer, *fsmpb.Command_DomainServerDelete, *fsmpb.Command_DomainServerSet,
+		*fsmpb.Command_DomainServerRestore, *fsmpb.Command_DomainServerRenew:
 		return registry.ApproveNames
 	case *fsmpb.Command_RegistrarMove:
 		if c.RegistrarMove.GetCheck() {
@@ -92,7 +168,7 @@ func otherGroupOf(command *fsmpb.Command, rules *registry.ApprovalRules) registr
 			return registry.ApproveHold
 		}
 		return 0
-	case *fsmpb.Command_CaseClose:
+	case *fsmpb.Command_CaseClose, *fsmpb.Command_CaseRelease:
 		return registry.ApproveUnlock
 	case *fsmpb.Command_TldPut, *fsmpb.Command_TldRemove:
 		return registry.ApproveTLD
@@ -126,34 +202,4 @@ func moneyGroup(rules *registry.ApprovalRules, amountsMinor ...int64) registry.A
 		}
 	}
 	return 0
-}
-
-// holdForApproval keeps a command for a second person. What would be refused is refused at once. An urgent one is done all the same, where that is
-// allowed, and is to be confirmed.
-func (r *applier) holdForApproval(command *fsmpb.Command, known commandRow, group registry.ApprovalGroup) (*fsmpb.Result, error) {
-	isUrgent := command.GetUrgent() && slices.Contains([]registry.ApprovalGroup{registry.ApproveHold, registry.ApproveKeys, registry.ApproveNodes}, group)
-	seen := versionOf(&r.tx.ReadTx, command)
-	result, err := known.body.apply(r)
-	if err != nil {
-		return nil, err
-	}
-	if !isUrgent {
-		r.tx.Drop()
-		r.watched, r.made, result = nil, 0, ok()
-		result.Code = uint32(registry.CodeOKPending)
-	}
-	kept := &fsmpb.Command{Actor: command.GetActor(), Reason: command.GetReason(), Body: command.GetBody()}
-	data, err := proto.MarshalOptions{Deterministic: true}.Marshal(kept)
-	if err != nil {
-		panic(err) // it was unmarshalled before
-	}
-	p := &registry.Proposal{
-		Group: group, State: registry.ProposalWaits, Author: r.actor.GetId(), Reason: r.reason, At: r.tx.LeaderNow(), Command: data, Seen: seen,
-	}
-	if isUrgent {
-		p.State = registry.ProposalUrgent
-	}
-	r.tx.AddProposal(p, maxProposals)
-	result.Proposal = p.Number
-	return result, nil
 }

@@ -58,8 +58,11 @@ func (r *applier) changeBy(operation registry.ChangeOperation, about *fsmpb.Case
 		Operation: operation, Who: r.actor.GetId(), Reason: r.reason,
 		Case: registry.Case{Type: about.GetType(), Name: about.GetName(), ID: about.GetId()},
 	}
-	if file, found := r.tx.CaseFile(about.GetId()); found && about.GetType() == "" && about.GetId() != "" {
-		change.Case = file.Reference()
+	if file, found := r.tx.CaseFile(about.GetId()); found && about.GetId() != "" {
+		r.isSecret = file.IsSecret && r.has(registry.LevelCaseRules)
+		if about.GetType() == "" {
+			change.Case = file.Reference()
+		}
 	}
 	return change
 }
@@ -94,6 +97,9 @@ func (r *applier) notifyChangeBy(kind registry.ObjectKind, p *registry.Provenanc
 
 // notifyState tells a registrar how an object was before the present command, or is after it.
 func (r *applier) notifyState(told registry.RegistrarID, kind registry.ObjectKind, roid registry.ROID, key string, change registry.Change) {
+	if r.isSecret {
+		return
+	}
 	at := r.tx.At()
 	r.notify(registry.PollMessage{
 		Registrar: told, Kind: registry.PollChange, Object: kind, Key: key, ROID: roid,

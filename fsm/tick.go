@@ -42,6 +42,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	if known {
 		r.effects.HashComparedIndex = c.GetHashIndex()
 	}
+	r.carryOnThaw()
 	done, more, err := r.doDue(tickDueLimit)
 	if err != nil {
 		return nil, err
@@ -70,6 +71,8 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 		r.tx.CarryOnContactNames()
 		r.tx.CarryOnAudit()
 	}
+	r.carryOnLockedNames()
+	more = r.lapseProposals() || more
 	more = r.forget() || more
 	more = r.tx.CarryOnNameCounts(tickNameLimit, r.mendPrices) || more
 	purged := r.tx.PurgeResults(r.tx.LeaderNow().Add(-resultWindow), tickPurgeLimit)
@@ -91,9 +94,19 @@ func (r *applier) domainDue(due store.Due) error {
 	if err != nil {
 		return err
 	}
+	if r.has(registry.LevelPausedPeriods) {
+		if r.tx.IsFrozen(d.TLD) {
+			r.tx.Park(due)
+			return nil
+		}
+		if d = r.withFrozenTime(d); !d.NextDueAt().Equal(due.At) {
+			r.tx.ForgetDue(due)
+			return nil
+		}
+	}
 	switch {
-	case d.Pending != nil && !d.Pending.EndsAt.After(due.At):
-		r.endPending(tld, d, false)
+	case d.Pending != nil && (!d.Pending.EndsAt.After(due.At) || isUngranted(d) && r.has(registry.LevelRequestLife)):
+		r.refuseRequest(tld, d, registry.ProposalLapsed, registry.CodeOK)
 	case d.Transfer.IsPending() && !d.Transfer.ActAt.After(due.At):
 		r.endDomainTransfer(tld, d)
 	case d.Phase == registry.PhasePendingRestore:
@@ -103,15 +116,15 @@ func (r *applier) domainDue(due store.Due) error {
 		next.Phase = registry.PhasePendingDelete
 		next.PhaseEndsAt = policy.PurgeAt(tld, policy.AddDays(due.At, tld.Policy.PendingDeleteDays))
 		r.touched(&next.Provenance, due.At)
-		r.tx.PutDomain(d, &next)
+		r.putDomain(d, &next)
 	case d.Phase == registry.PhasePendingDelete:
 		r.endPendingDelete(tld, d, due.At)
 	case !d.ExpiryGraceEndsAt.IsZero(): // what the registrar was told holds, whatever the policy is by now
 		r.expire(tld, d, due.At)
 	case tld.Policy.AutoRenew:
 		r.autoRenew(tld, d, due.At)
-	case tld.Policy.ExpiryGraceDays > 0:
-		r.beginExpiryGrace(tld, d, due.At)
+	case tld.Policy.ExpiryGraceDays > 0 || r.renewableUntil(d.TLD, due.At).After(due.At):
+		r.beginExpiryGrace(tld, d, r.renewableUntil(d.TLD, due.At))
 	default:
 		r.expire(tld, d, due.At)
 	}
@@ -122,15 +135,13 @@ func (r *applier) domainDue(due store.Due) error {
 // the auto-renew grace period to delete the domain and get it back.
 func (r *applier) autoRenew(tld *registry.TLD, d *registry.Domain, at time.Time) {
 	next := *d
-	next.ExpiresAt = policy.AddYears(d.ExpiresAt, autoRenewYears)
 	prices := policy.PricesOf(r.tx, tld, d, at)
 	row := r.charge(tld, d.Sponsor, store.LedgerAutoRen, d.Name, autoRenewYears, prices.RenewMinor(autoRenewYears))
-	next.Graces = append(runningGraces(d.Graces, at), registry.Grace{
-		Kind: registry.GraceAutoRenew, EndsAt: policy.AddDays(at, tld.Policy.AutoRenewGraceDays), ChargeRow: row,
-		RevertsTo: r.revertsTo(d.ExpiresAt, next.ExpiresAt, autoRenewYears),
+	r.extendTerm(tld, &next, extension{
+		until: policy.AddYears(d.ExpiresAt, autoRenewYears), years: autoRenewYears, row: row, grace: registry.GraceAutoRenew, at: r.thawedAt(d.TLD, at),
 	})
 	r.touched(&next.Provenance, at)
-	r.tx.PutDomain(d, &next)
+	r.putDomain(d, &next)
 	r.notifyDomain(d.Sponsor, &next, registry.PollMessage{Kind: registry.PollAutoRenew, ExpiresAt: next.ExpiresAt, ActAt: at})
 }
 
@@ -138,21 +149,18 @@ func (r *applier) autoRenew(tld *registry.TLD, d *registry.Domain, at time.Time)
 func (r *applier) beginExpiryGrace(tld *registry.TLD, d *registry.Domain, at time.Time) {
 	next := *d
 	next.ExpiryGraceEndsAt = policy.AddDays(at, tld.Policy.ExpiryGraceDays)
-	r.tx.PutDomain(d, &next)
+	r.putDomain(d, &next)
 	r.notifyDomain(d.Sponsor, &next, registry.PollMessage{Kind: registry.PollExpired, ExpiresAt: next.ExpiresAt, ActAt: next.ExpiryGraceEndsAt})
 }
 
-// expire deletes a domain whose TLD does not renew by itself, unless a transfer is pending. Below
-// registry.Level5 that ends: it has nothing left to transfer.
+// expire deletes a domain whose TLD does not renew by itself, unless a transfer is pending or a case locks it. Below
+// registry.Level5 the transfer ends: it has nothing left to transfer.
 func (r *applier) expire(tld *registry.TLD, d *registry.Domain, at time.Time) {
-	if d.Transfer.IsPending() && r.tx.FeatureLevel() >= registry.Level5 {
-		r.waitForTransfer(d)
+	if d.Transfer.IsPending() && r.tx.FeatureLevel() >= registry.Level5 || r.shouldPause(d) {
+		r.deferExpiry(d)
 		return
 	}
-	if d.Transfer.IsPending() {
-		d = r.failDomainTransfer(d, registry.TransferServerCancelled, at)
-	}
-	r.enterRedemption(tld, d, at)
+	r.endName(tld, d, ending{at: at})
 	r.notifyDomain(d.Sponsor, d, registry.PollMessage{
 		Kind: registry.PollRedemption, ExpiresAt: d.ExpiresAt, ActAt: policy.AddDays(at, tld.Policy.RedemptionDays),
 	})

@@ -23,25 +23,30 @@ func (r *applier) requireReceiver(id registry.RegistrarID, tld registry.DomainNa
 }
 
 // endDomainTransfer gives a domain whose sponsor did not answer in time to the registrar that asked for it, if that
-// one may have it.
+// one may have it. It counts against the sponsor's change limit like a transfer that it approved.
 func (r *applier) endDomainTransfer(tld *registry.TLD, d *registry.Domain) {
 	if d = r.withSuccessor(d); !d.Transfer.IsPending() {
 		return
 	}
-	if r.waitsForStaff(d) {
-		return
-	}
-	if r.requireReceiver(d.Transfer.Requester, tld.Name) != nil {
+	mayNot := r.requireReceiver(d.Transfer.Requester, tld.Name)
+	counts := r.has(registry.LevelGate) && mayNot == nil
+	d, err := r.holdTransfer(tld, d, counts)
+	switch {
+	case waitsOnlyForStaff(d):
+	case err != nil || mayNot != nil:
 		r.failDomainTransfer(d, registry.TransferServerCancelled, d.Transfer.ActAt)
-		return
+	default:
+		if counts {
+			r.countChanges(d.Sponsor, 1)
+		}
+		r.completeDomainTransfer(tld, d, registry.TransferServerApproved, d.Transfer.ActAt)
 	}
-	r.completeDomainTransfer(tld, d, registry.TransferServerApproved, d.Transfer.ActAt)
 }
 
-// waitForTransfer leaves a domain as it is whose term ends while a transfer is pending: the transfer was promised to
-// add to the term, and nobody can renew the domain meanwhile. If it fails, the domain expires then.
-func (r *applier) waitForTransfer(d *registry.Domain) {
+// deferExpiry leaves a domain as it is whose term ends while a transfer is pending, which was promised to add to the
+// term, or while a case locks it. If the transfer fails or the lock goes, the domain expires then.
+func (r *applier) deferExpiry(d *registry.Domain) {
 	next := *d
 	next.ExpiryWaits = true
-	r.tx.PutDomain(d, &next)
+	r.putDomain(d, &next)
 }

@@ -66,6 +66,9 @@ func (d *Domain) Shown() *Domain {
 // IsLocked says whether the name is under registry lock, lifted for a while or not.
 func (d *Domain) IsLocked() bool { return d.HasRegistryLock }
 
+// IsLockInForce reports whether a case locks the name, or a registry lock that is not lifted.
+func (d *Domain) IsLockInForce() bool { return d.CaseStatuses.Has(StatusServerUpdateProhibited) }
+
 // OwnStatuses are those that no case lays over the domain.
 func (d *Domain) OwnStatuses() Statuses {
 	own := d.Statuses

@@ -27,6 +27,8 @@ const (
 	ChangeUpdate   ChangeOperation = "update"
 	ChangeTransfer ChangeOperation = "transfer"
 	ChangeDelete   ChangeOperation = "delete"
+	ChangeRenew    ChangeOperation = "renew"
+	ChangeRestore  ChangeOperation = "restore"
 )
 
 // Types of cases (RFC 8590 section 3.1.2).

@@ -23,6 +23,17 @@ const (
 	// LevelGate makes every change of a domain, host or contact pass one function, which applies
 	// locks, freeze, change limits, manual review and the two-person rule to its effects.
 	LevelGate uint32 = 6
+	// LevelRequestLife judges a registrar's request again when staff approves it, and ends it when
+	// its name ends or goes to another registrar.
+	LevelRequestLife uint32 = 6
+	// LevelPausedPeriods keeps periods from running during a freeze or under a lock, and a frozen
+	// TLD from delaying others.
+	LevelPausedPeriods uint32 = 6
+	// LevelAgreedRestore charges a renewal with a restore only if the fee of the request covered it.
+	LevelAgreedRestore uint32 = 6
+	// LevelCaseRules gives a case's redirect and renewal the rules of any other delegation and
+	// renewal, and keeps decisions for a secret case from registrars.
+	LevelCaseRules uint32 = 6
 	// LevelOfflineActor lets whoever has a node's data directory restore or recover the cluster
 	// without a role or a second person.
 	LevelOfflineActor uint32 = 6

@@ -138,9 +138,13 @@ type Domain struct {
 	HostAttributes []HostAttribute
 	// ExpiryGraceEndsAt is, for an expired domain that can still be renewed, until when.
 	ExpiryGraceEndsAt time.Time
-	// ExpiryWaits says that the term, or the grace after it, ended while a transfer was pending,
-	// whose end decides what becomes of the domain.
+	// ExpiryWaits says that the term, or the grace after it, ended while a transfer was pending
+	// or a case locked the domain. The end of that decides what becomes of the domain.
 	ExpiryWaits bool
+	// PausedAt is since when a lock keeps the domain's periods from running; zero if none does.
+	PausedAt time.Time
+	// PeriodsAsOf is up to when the periods have been extended by the time of freezes.
+	PeriodsAsOf time.Time
 	Statuses    Statuses // explicit ones only
 	AuthInfo    AuthInfo
 	Graces      []Grace
@@ -484,8 +488,12 @@ const (
 )
 
 // NextDueAt returns when time next changes the domain: the end of its deletion phase, the
-// approval of a pending transfer, its expiry or the end of the grace after that.
+// approval of a pending transfer, its expiry or the end of the grace after that. It is zero while
+// a lock keeps all of that from happening.
 func (d *Domain) NextDueAt() time.Time {
+	if !d.PausedAt.IsZero() && (d.Phase != PhaseNone || d.ExpiryWaits && d.Pending == nil && !d.Transfer.IsPending()) {
+		return time.Time{}
+	}
 	if d.Phase != PhaseNone {
 		return d.PhaseEndsAt
 	}

@@ -67,9 +67,9 @@ func (tx *ReadTx) HasOpenCases() bool { return tx.OpenCases() > 0 }
 // OpenCases returns how many are.
 func (tx *ReadTx) OpenCases() uint64 { return tx.counted(tableMeta.key().tail(metaOpenCases)) }
 
-// IsInCase says whether an open case is about the name.
+// IsInCase reports whether an open case is about the name, or redirects others to a server below it.
 func (tx *ReadTx) IsInCase(name registry.DomainName) bool {
-	return tx.HasOpenCases() && tx.anyRow(tableNameCase.key().str(string(name)))
+	return tx.HasOpenCases() && (tx.anyRow(tableNameCase.key().str(string(name))) || tx.servesRedirect(name))
 }
 
 // CasesOf returns the open cases about a name, by id.
@@ -113,6 +113,12 @@ func (tx *Tx) PutCaseName(id string, n CaseName) {
 	}
 	tx.set(tableCaseName.key().str(id).tail(string(n.Name)), value)
 	tx.set(tableNameCase.key().str(string(n.Name)).tail(id), nil)
+}
+
+// DeleteCaseName takes a name out of an open case.
+func (tx *Tx) DeleteCaseName(id string, name registry.DomainName) {
+	tx.del(tableCaseName.key().str(id).tail(string(name)))
+	tx.LeaveCase(id, name)
 }
 
 // LeaveCase ends that a case counts for a name. The case goes on naming it.

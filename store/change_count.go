@@ -28,6 +28,35 @@ func (tx *Tx) PutChangeCount(id registry.RegistrarID, count ChangeCount) {
 	tx.set(tableChangeCount.key().tail(string(id)), writeRow(&count, changeCountFields))
 }
 
+// RecentChanges returns the counts of a registrar by the minute, the oldest first. They take the
+// place of ChangeCount from registry.LevelGate on, and begin with the last of that.
+func (tx *ReadTx) RecentChanges(id registry.RegistrarID) []ChangeCount {
+	value, found := tx.get(tableChangeCount.key().tail(string(id)))
+	if !found {
+		return nil
+	}
+	row := readValue("counts of changes", value, recentChangesFields)
+	if row.former.Changes > 0 {
+		return []ChangeCount{row.former}
+	}
+	return row.counts
+}
+
+// PutRecentChanges writes them.
+func (tx *Tx) PutRecentChanges(id registry.RegistrarID, counts []ChangeCount) {
+	tx.set(tableChangeCount.key().tail(string(id)), writeRow(&recentChanges{counts: counts}, recentChangesFields))
+}
+
+type recentChanges struct {
+	former ChangeCount
+	counts []ChangeCount
+}
+
+func recentChangesFields(f *fields, row *recentChanges) {
+	changeCountFields(f, &row.former)
+	messages(f, 3, &row.counts, changeCountFields)
+}
+
 func changeCountFields(f *fields, c *ChangeCount) {
 	f.time(1, &c.Since)
 	number(f, 2, &c.Changes)

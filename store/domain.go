@@ -31,6 +31,7 @@ func (tx *Tx) PutDomain(old, d *registry.Domain) {
 	tx.countDomain(old, d)
 	tx.moveSponsored(old, d)
 	tx.moveDomainIndexes(old, d)
+	tx.moveLockedUses(old, d)
 	tx.moveSearchRows(domainSearchKeys(old), domainSearchKeys(d))
 	tx.addHistory(registry.KindDomain, d.ROID, string(d.Name), row)
 }
@@ -42,6 +43,7 @@ func (tx *Tx) DeleteDomain(d *registry.Domain) {
 	tx.countDomain(d, nil)
 	tx.moveSponsored(d, nil)
 	tx.moveDomainIndexes(d, nil)
+	tx.moveLockedUses(d, nil)
 	tx.moveSearchRows(domainSearchKeys(d), nil)
 	tx.addHistory(registry.KindDomain, d.ROID, string(d.Name), nil)
 }
@@ -170,6 +172,8 @@ func domainFields(f *fields, d *registry.Domain) {
 	})
 	agreedPrices(f, 150, &d.Agreed)
 	agreedPrices(f, 151, &d.RestoreAgreed)
+	f.time(160, &d.PausedAt)
+	f.time(161, &d.PeriodsAsOf)
 }
 
 func decodeDomain(value []byte) *registry.Domain {

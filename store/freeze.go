@@ -10,8 +10,20 @@ import (
 // metaFrozen has the TLDs whose registrations stand still; the empty name stands for everything.
 const metaFrozen = "frozen"
 
-// maxFrozenDue is past how many things that wait under frozen TLDs others are looked for. If more wait, the others wait too.
-const maxFrozenDue = 1000
+// metaFreezes has when TLDs were frozen, from registry.LevelPausedPeriods on.
+const metaFreezes = "freezes"
+
+// tableParked has what fell due while it was frozen. Its row of the due table is gone meanwhile, so
+// that it holds up nothing else.
+const tableParked table = 0xe2 // kind, name or key
+
+// Freeze is a time in which registrars could change nothing under a TLD.
+type Freeze struct {
+	// TLD is empty for all of them, and for what belongs to none.
+	TLD registry.DomainName
+	// Until is zero while the freeze lasts.
+	From, Until time.Time
+}
 
 // Frozen returns the TLDs that are frozen; the empty name stands for all, and for what belongs to none.
 func (tx *ReadTx) Frozen() []registry.DomainName {
@@ -34,19 +46,90 @@ func (tx *Tx) PutFrozen(tlds []registry.DomainName) {
 	tx.set(k, writeRow(&tlds, func(f *fields, tlds *[]registry.DomainName) { texts(f, 1, tlds) }))
 }
 
-// NextDue returns the first thing that is due until then and not frozen, none if there is none.
-func (tx *ReadTx) NextDue(until time.Time) []Due {
+// IsFrozen reports whether the TLD is frozen, by itself or with all others.
+func (tx *ReadTx) IsFrozen(tld registry.DomainName) bool {
 	frozen := tx.Frozen()
-	if len(frozen) == 0 {
-		return tx.DueUntil(until, 1)
-	}
-	if slices.Contains(frozen, "") {
+	return slices.Contains(frozen, "") || slices.Contains(frozen, tld)
+}
+
+// Freezes returns the present and the recent freezes, in the order in which they began.
+func (tx *ReadTx) Freezes() []Freeze {
+	value, found := tx.get(tableMeta.key().tail(metaFreezes))
+	if !found {
 		return nil
 	}
-	for _, due := range tx.DueUntil(until, maxFrozenDue) {
-		if tld, inside := tx.TLDOf(due.Domain); !inside || !slices.Contains(frozen, tld.Name) {
-			return []Due{due}
-		}
-	}
-	return nil
+	return readValue("freezes", value, freezesFields)
 }
+
+// PutFreezes replaces the list.
+func (tx *Tx) PutFreezes(freezes []Freeze) {
+	tx.set(tableMeta.key().tail(metaFreezes), writeRow(&freezes, freezesFields))
+}
+
+func freezesFields(f *fields, freezes *[]Freeze) {
+	messages(f, 1, freezes, func(f *fields, freeze *Freeze) {
+		text(f, 1, &freeze.TLD)
+		f.time(2, &freeze.From)
+		f.time(3, &freeze.Until)
+	})
+}
+
+// NextDue returns the first thing that is due until then, none if there is none.
+func (tx *ReadTx) NextDue(until time.Time) []Due {
+	if frozen := tx.Frozen(); len(frozen) > 0 && tx.FeatureLevel() < registry.LevelPausedPeriods {
+		return tx.nextUnfrozenDue(until, frozen)
+	}
+	return tx.DueUntil(until, 1)
+}
+
+func parkedKey(due Due) key {
+	if due.Contact != "" {
+		return tableParked.key().bytes([]byte{byte(registry.KindContact)}).tail(due.Contact.Key())
+	}
+	return tableParked.key().bytes([]byte{byte(registry.KindDomain)}).tail(string(due.Domain))
+}
+
+// Park takes a domain or contact out of what is due, until Unpark brings it back.
+func (tx *Tx) Park(due Due) {
+	if due.Contact != "" {
+		tx.del(dueContactKey(due.At, due.Contact))
+	} else {
+		tx.del(dueKey(due.At, due.Domain))
+	}
+	tx.set(parkedKey(due), nil)
+}
+
+// standsParked reports whether a parked row stands in the place of an object's due row.
+func (tx *ReadTx) standsParked(row key, due Due) bool {
+	return len(tx.Freezes()) > 0 && tx.has(parkedKey(due)) && !tx.has(row)
+}
+
+// Unpark looks at up to limit parked objects after the cursor, and makes those due again whose TLD
+// is not frozen. It returns the next cursor, "" after the last object.
+func (tx *Tx) Unpark(cursor string, limit int) string {
+	var parked []string
+	tx.eachRowAfter(tableParked, cursor, func(rest string, _ []byte) bool {
+		parked = append(parked, rest)
+		return len(parked) < limit
+	})
+	for _, rest := range parked {
+		name := registry.DomainName(rest[1:])
+		if registry.ObjectKind(rest[0]) == registry.KindContact {
+			if c, found := tx.Contact(registry.ContactID(name)); found {
+				tx.moveContactDue(nil, c)
+			}
+		} else if tx.IsFrozen(name.Parent()) {
+			continue
+		} else if d, found := tx.Domain(name); found && !d.NextDueAt().IsZero() {
+			tx.set(dueKey(d.NextDueAt(), name), nil)
+		}
+		tx.del(tableParked.key().tail(rest))
+	}
+	if len(parked) < limit {
+		return ""
+	}
+	return parked[len(parked)-1]
+}
+
+// ForgetDue removes a due row that does not stand for its domain any more.
+func (tx *Tx) ForgetDue(due Due) { tx.del(dueKey(due.At, due.Domain)) }

@@ -12,24 +12,26 @@ type TaskKind byte
 
 // The kinds.
 const (
-	TaskAddGraceMonths TaskKind = 1  // takes old months out of tableAddGrace
-	TaskRepublish      TaskKind = 2  // has all of a TLD's zone computed anew
-	TaskHostReturn     TaskKind = 3  // gives a host under a sacrificial domain its former name
-	TaskNameCounts     TaskKind = 5  // counts the names that were there before
-	TaskSponsored      TaskKind = 34 // has the domains from before registry.LevelSponsorIndex found by their registrar
-	TaskHostsFollow    TaskKind = 10 // gives the hosts below a domain to its sponsor
-	TaskHostsAdopt     TaskKind = 11 // looks for hosts that lie in a TLD by now
-	TaskHostsWait      TaskKind = 12 // notes that there are hosts below a name that is not registered
-	TaskHostsRenamed   TaskKind = 13 // notes how many domains renames of hosts have rewritten just now
-	TaskHostsPublish   TaskKind = 70 // has the addresses of all hosts computed anew
-	TaskContactNames   TaskKind = 80 // writes the names by which searches find contacts anew
-	TaskAudit          TaskKind = 90 // has versions from before registry.LevelAuditIndex found by time
-	TaskContactsCopy   TaskKind = 91 // gives the names of a TLD contacts of their own registrar
-	TaskContactLeft    TaskKind = 92 // does so for the names of a contact that went to another registrar
-	TaskExpiryNotices  TaskKind = 93 // a NoticeLook
-	TaskCase           TaskKind = 95 // lays a case over its names, or takes it away
-	TaskRelock         TaskKind = 96 // brings back a registry lock
-	TaskForgetLists    TaskKind = 94 // deletes the lists of labels of a TLD that is gone
+	TaskAddGraceMonths TaskKind = 1   // takes old months out of tableAddGrace
+	TaskRepublish      TaskKind = 2   // has all of a TLD's zone computed anew
+	TaskHostReturn     TaskKind = 3   // gives a host under a sacrificial domain its former name
+	TaskNameCounts     TaskKind = 5   // counts the names that were there before
+	TaskSponsored      TaskKind = 34  // has the domains from before registry.LevelSponsorIndex found by their registrar
+	TaskHostsFollow    TaskKind = 10  // gives the hosts below a domain to its sponsor
+	TaskHostsAdopt     TaskKind = 11  // looks for hosts that lie in a TLD by now
+	TaskHostsWait      TaskKind = 12  // notes that there are hosts below a name that is not registered
+	TaskHostsRenamed   TaskKind = 13  // notes how many domains renames of hosts have rewritten just now
+	TaskHostsPublish   TaskKind = 70  // has the addresses of all hosts computed anew
+	TaskContactNames   TaskKind = 80  // writes the names by which searches find contacts anew
+	TaskAudit          TaskKind = 90  // has versions from before registry.LevelAuditIndex found by time
+	TaskContactsCopy   TaskKind = 91  // gives the names of a TLD contacts of their own registrar
+	TaskContactLeft    TaskKind = 92  // does so for the names of a contact that went to another registrar
+	TaskExpiryNotices  TaskKind = 93  // a NoticeLook
+	TaskCase           TaskKind = 95  // lays a case over its names, or takes it away
+	TaskRelock         TaskKind = 96  // brings back a registry lock
+	TaskForgetLists    TaskKind = 94  // deletes the lists of labels of a TLD that is gone
+	TaskThaw           TaskKind = 100 // makes due again what was parked during a freeze
+	TaskLockedNames    TaskKind = 101 // indexes and pauses the names that were locked before registry.LevelGate
 	// The daily walks over what is done with.
 	TaskOldApplications TaskKind = 61
 	TaskOldTokens       TaskKind = 62
@@ -72,7 +74,7 @@ func (tx *ReadTx) Tasks(kind TaskKind, limit int) []Task {
 
 // HasWork says whether there is a task that the next tick carries on.
 func (tx *ReadTx) HasWork() bool {
-	for _, kind := range []TaskKind{TaskRepublish, TaskHostReturn, TaskNameCounts, TaskSponsored, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase} {
+	for _, kind := range []TaskKind{TaskRepublish, TaskHostReturn, TaskNameCounts, TaskSponsored, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase, TaskThaw, TaskLockedNames} {
 		if _, found := tx.FirstTask(kind); found {
 			return true
 		}

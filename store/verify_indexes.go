@@ -48,6 +48,7 @@ func indexes() []index {
 		{tableContactName, "contacts by name", last(registry.KindContact)},
 		{tableOrgContact, "organisations by contact", last(registry.KindOrg)},
 		{tableApplicationName, "applications by name", last(registry.KindApplication)},
+		{tableLockedUse, "locked domains by host and contact", last(registry.KindDomain)},
 		{tableDue, "due domains", afterTime(registry.KindDomain)},
 		{tableDueContact, "due contacts", afterTime(registry.KindContact)},
 		{tableDueMaint, "due maintenance", afterTime(registry.KindMaintenance)},
@@ -94,7 +95,8 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 	return []indexedTable{
 		{tableDomain, registry.KindDomain, func(_, value []byte) []key {
 			d := decodeDomain(value)
-			return append(append(domainIndexKeys(d), domainSearchKeys(d)...), sponsoredKey(d))
+			keys := slices.Concat(domainIndexKeys(d), domainSearchKeys(d), lockedUseKeys(d), []key{sponsoredKey(d)})
+			return slices.DeleteFunc(keys, func(k key) bool { return table(k[0]) == tableDue && tx.standsParked(k, Due{Domain: d.Name}) })
 		}},
 		{tableHost, registry.KindHost, func(_, value []byte) []key {
 			h := decodeHost(value)
@@ -107,7 +109,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		{tableContact, registry.KindContact, func(_, value []byte) []key {
 			c := decodeContact(value)
 			keys := append(contactOrgKeys(c), tx.contactSearchKeys(c)...)
-			if at := c.NextDueAt(); !at.IsZero() {
+			if at := c.NextDueAt(); !at.IsZero() && !tx.standsParked(dueContactKey(at, c.ID), Due{Contact: c.ID}) {
 				keys = append(keys, dueContactKey(at, c.ID))
 			}
 			return keys
@@ -140,7 +142,7 @@ func (tx *ReadTx) VerifyIndexes(next func() bool, report func(IndexMismatch)) {
 	var sums [lastTable + 1]uint64
 	tx.eachExpectedIndexRow(objects, next, func(k key) { sums[k[0]] += maphash.Bytes(seed, k[1:]) })
 	for _, in := range indexes() {
-		if in.table == tableSponsored && !tx.HasNamesByRegistrar() {
+		if in.table == tableSponsored && !tx.HasNamesByRegistrar() || in.table == tableLockedUse && !tx.hasLockedUses() {
 			continue
 		}
 		tx.scan(in.table.key(), nil, func(rest, _ []byte) bool {

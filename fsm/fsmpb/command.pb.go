@@ -139,7 +139,7 @@ func (x EscrowStep_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use EscrowStep_Kind.Descriptor instead.
 func (EscrowStep_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54, 0}
 }
 
 // Envelope is the content of one Raft log entry.
@@ -465,6 +465,9 @@ type Command struct {
 	//	*Command_Freeze
 	//	*Command_NoteAdd
 	//	*Command_ContactVerify
+	//	*Command_CaseRelease
+	//	*Command_DomainServerRestore
+	//	*Command_DomainServerRenew
 	Body          isCommand_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1503,6 +1506,33 @@ func (x *Command) GetContactVerify() *ContactVerify {
 	return nil
 }
 
+func (x *Command) GetCaseRelease() *CaseRelease {
+	if x != nil {
+		if x, ok := x.Body.(*Command_CaseRelease); ok {
+			return x.CaseRelease
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetDomainServerRestore() *DomainServerRestore {
+	if x != nil {
+		if x, ok := x.Body.(*Command_DomainServerRestore); ok {
+			return x.DomainServerRestore
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetDomainServerRenew() *DomainServerRenew {
+	if x != nil {
+		if x, ok := x.Body.(*Command_DomainServerRenew); ok {
+			return x.DomainServerRenew
+		}
+	}
+	return nil
+}
+
 type isCommand_Body interface {
 	isCommand_Body()
 }
@@ -1931,6 +1961,18 @@ type Command_ContactVerify struct {
 	ContactVerify *ContactVerify `protobuf:"bytes,278,opt,name=contact_verify,json=contactVerify,proto3,oneof"`
 }
 
+type Command_CaseRelease struct {
+	CaseRelease *CaseRelease `protobuf:"bytes,400,opt,name=case_release,json=caseRelease,proto3,oneof"`
+}
+
+type Command_DomainServerRestore struct {
+	DomainServerRestore *DomainServerRestore `protobuf:"bytes,401,opt,name=domain_server_restore,json=domainServerRestore,proto3,oneof"`
+}
+
+type Command_DomainServerRenew struct {
+	DomainServerRenew *DomainServerRenew `protobuf:"bytes,402,opt,name=domain_server_renew,json=domainServerRenew,proto3,oneof"`
+}
+
 func (*Command_ClusterInit) isCommand_Body() {}
 
 func (*Command_JoinTokenCreate) isCommand_Body() {}
@@ -2142,6 +2184,12 @@ func (*Command_Freeze) isCommand_Body() {}
 func (*Command_NoteAdd) isCommand_Body() {}
 
 func (*Command_ContactVerify) isCommand_Body() {}
+
+func (*Command_CaseRelease) isCommand_Body() {}
+
+func (*Command_DomainServerRestore) isCommand_Body() {}
+
+func (*Command_DomainServerRenew) isCommand_Body() {}
 
 // FieldError is one reason of a refusal.
 type FieldError struct {
@@ -5275,6 +5323,83 @@ func (x *CaseClose) GetId() string {
 	return ""
 }
 
+// CaseRelease takes names out of a case, or takes measures back for all its names.
+type CaseRelease struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Names         []string               `protobuf:"bytes,2,rep,name=names,proto3" json:"names,omitempty"`
+	Lock          bool                   `protobuf:"varint,3,opt,name=lock,proto3" json:"lock,omitempty"`
+	Hold          bool                   `protobuf:"varint,4,opt,name=hold,proto3" json:"hold,omitempty"`
+	Redirect      bool                   `protobuf:"varint,5,opt,name=redirect,proto3" json:"redirect,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CaseRelease) Reset() {
+	*x = CaseRelease{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CaseRelease) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CaseRelease) ProtoMessage() {}
+
+func (x *CaseRelease) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CaseRelease.ProtoReflect.Descriptor instead.
+func (*CaseRelease) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *CaseRelease) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *CaseRelease) GetNames() []string {
+	if x != nil {
+		return x.Names
+	}
+	return nil
+}
+
+func (x *CaseRelease) GetLock() bool {
+	if x != nil {
+		return x.Lock
+	}
+	return false
+}
+
+func (x *CaseRelease) GetHold() bool {
+	if x != nil {
+		return x.Hold
+	}
+	return false
+}
+
+func (x *CaseRelease) GetRedirect() bool {
+	if x != nil {
+		return x.Redirect
+	}
+	return false
+}
+
 // ApprovalRules say for which commands a second person is asked.
 type ApprovalRules struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5290,7 +5415,7 @@ type ApprovalRules struct {
 
 func (x *ApprovalRules) Reset() {
 	*x = ApprovalRules{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5302,7 +5427,7 @@ func (x *ApprovalRules) String() string {
 func (*ApprovalRules) ProtoMessage() {}
 
 func (x *ApprovalRules) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[44]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5315,7 +5440,7 @@ func (x *ApprovalRules) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApprovalRules.ProtoReflect.Descriptor instead.
 func (*ApprovalRules) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{44}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ApprovalRules) GetGroups() []uint32 {
@@ -5359,7 +5484,7 @@ type ApprovalDecide struct {
 
 func (x *ApprovalDecide) Reset() {
 	*x = ApprovalDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5371,7 +5496,7 @@ func (x *ApprovalDecide) String() string {
 func (*ApprovalDecide) ProtoMessage() {}
 
 func (x *ApprovalDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[45]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5384,7 +5509,7 @@ func (x *ApprovalDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApprovalDecide.ProtoReflect.Descriptor instead.
 func (*ApprovalDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{45}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ApprovalDecide) GetNumber() uint64 {
@@ -5420,7 +5545,7 @@ type CallEnd struct {
 
 func (x *CallEnd) Reset() {
 	*x = CallEnd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5432,7 +5557,7 @@ func (x *CallEnd) String() string {
 func (*CallEnd) ProtoMessage() {}
 
 func (x *CallEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[46]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5445,7 +5570,7 @@ func (x *CallEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallEnd.ProtoReflect.Descriptor instead.
 func (*CallEnd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{46}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *CallEnd) GetNumber() uint64 {
@@ -5479,7 +5604,7 @@ type CallPropose struct {
 
 func (x *CallPropose) Reset() {
 	*x = CallPropose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5491,7 +5616,7 @@ func (x *CallPropose) String() string {
 func (*CallPropose) ProtoMessage() {}
 
 func (x *CallPropose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[47]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5504,7 +5629,7 @@ func (x *CallPropose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPropose.ProtoReflect.Descriptor instead.
 func (*CallPropose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{47}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *CallPropose) GetMethod() string {
@@ -5559,7 +5684,7 @@ type PersonRemove struct {
 
 func (x *PersonRemove) Reset() {
 	*x = PersonRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5571,7 +5696,7 @@ func (x *PersonRemove) String() string {
 func (*PersonRemove) ProtoMessage() {}
 
 func (x *PersonRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[48]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5584,7 +5709,7 @@ func (x *PersonRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PersonRemove.ProtoReflect.Descriptor instead.
 func (*PersonRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{48}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *PersonRemove) GetName() string {
@@ -5611,7 +5736,7 @@ type TLDRemove struct {
 
 func (x *TLDRemove) Reset() {
 	*x = TLDRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5623,7 +5748,7 @@ func (x *TLDRemove) String() string {
 func (*TLDRemove) ProtoMessage() {}
 
 func (x *TLDRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[49]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5636,7 +5761,7 @@ func (x *TLDRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDRemove.ProtoReflect.Descriptor instead.
 func (*TLDRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{49}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *TLDRemove) GetTld() string {
@@ -5748,7 +5873,7 @@ type TLDPolicy struct {
 
 func (x *TLDPolicy) Reset() {
 	*x = TLDPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5760,7 +5885,7 @@ func (x *TLDPolicy) String() string {
 func (*TLDPolicy) ProtoMessage() {}
 
 func (x *TLDPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[50]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5773,7 +5898,7 @@ func (x *TLDPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLDPolicy.ProtoReflect.Descriptor instead.
 func (*TLDPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{50}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *TLDPolicy) GetRoidSuffix() string {
@@ -6233,7 +6358,7 @@ type EscrowRecipient struct {
 
 func (x *EscrowRecipient) Reset() {
 	*x = EscrowRecipient{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6245,7 +6370,7 @@ func (x *EscrowRecipient) String() string {
 func (*EscrowRecipient) ProtoMessage() {}
 
 func (x *EscrowRecipient) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[51]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6258,7 +6383,7 @@ func (x *EscrowRecipient) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowRecipient.ProtoReflect.Descriptor instead.
 func (*EscrowRecipient) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{51}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *EscrowRecipient) GetType() string {
@@ -6328,7 +6453,7 @@ type EscrowSend struct {
 
 func (x *EscrowSend) Reset() {
 	*x = EscrowSend{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6340,7 +6465,7 @@ func (x *EscrowSend) String() string {
 func (*EscrowSend) ProtoMessage() {}
 
 func (x *EscrowSend) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[52]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6353,7 +6478,7 @@ func (x *EscrowSend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSend.ProtoReflect.Descriptor instead.
 func (*EscrowSend) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{52}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *EscrowSend) GetTld() string {
@@ -6421,7 +6546,7 @@ type EscrowStep struct {
 
 func (x *EscrowStep) Reset() {
 	*x = EscrowStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6433,7 +6558,7 @@ func (x *EscrowStep) String() string {
 func (*EscrowStep) ProtoMessage() {}
 
 func (x *EscrowStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[53]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6446,7 +6571,7 @@ func (x *EscrowStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStep.ProtoReflect.Descriptor instead.
 func (*EscrowStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *EscrowStep) GetTld() string {
@@ -6578,7 +6703,7 @@ type StaffApproval struct {
 
 func (x *StaffApproval) Reset() {
 	*x = StaffApproval{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6590,7 +6715,7 @@ func (x *StaffApproval) String() string {
 func (*StaffApproval) ProtoMessage() {}
 
 func (x *StaffApproval) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[54]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6603,7 +6728,7 @@ func (x *StaffApproval) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StaffApproval.ProtoReflect.Descriptor instead.
 func (*StaffApproval) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *StaffApproval) GetNeededFor() []uint32 {
@@ -6657,7 +6782,7 @@ type PriceChange struct {
 
 func (x *PriceChange) Reset() {
 	*x = PriceChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6669,7 +6794,7 @@ func (x *PriceChange) String() string {
 func (*PriceChange) ProtoMessage() {}
 
 func (x *PriceChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[55]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6682,7 +6807,7 @@ func (x *PriceChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PriceChange.ProtoReflect.Descriptor instead.
 func (*PriceChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{55}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *PriceChange) GetFromMs() int64 {
@@ -6743,7 +6868,7 @@ type RDDSPolicy struct {
 
 func (x *RDDSPolicy) Reset() {
 	*x = RDDSPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6755,7 +6880,7 @@ func (x *RDDSPolicy) String() string {
 func (*RDDSPolicy) ProtoMessage() {}
 
 func (x *RDDSPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[56]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6768,7 +6893,7 @@ func (x *RDDSPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RDDSPolicy.ProtoReflect.Descriptor instead.
 func (*RDDSPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{56}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *RDDSPolicy) GetAvailability() bool {
@@ -6825,7 +6950,7 @@ type DisclosureGrant struct {
 
 func (x *DisclosureGrant) Reset() {
 	*x = DisclosureGrant{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6837,7 +6962,7 @@ func (x *DisclosureGrant) String() string {
 func (*DisclosureGrant) ProtoMessage() {}
 
 func (x *DisclosureGrant) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[57]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6850,7 +6975,7 @@ func (x *DisclosureGrant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureGrant.ProtoReflect.Descriptor instead.
 func (*DisclosureGrant) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{57}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *DisclosureGrant) GetId() string {
@@ -6914,7 +7039,7 @@ type OpenIDRequester struct {
 
 func (x *OpenIDRequester) Reset() {
 	*x = OpenIDRequester{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6926,7 +7051,7 @@ func (x *OpenIDRequester) String() string {
 func (*OpenIDRequester) ProtoMessage() {}
 
 func (x *OpenIDRequester) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[58]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6939,7 +7064,7 @@ func (x *OpenIDRequester) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenIDRequester.ProtoReflect.Descriptor instead.
 func (*OpenIDRequester) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{58}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *OpenIDRequester) GetIssuer() string {
@@ -6972,7 +7097,7 @@ type DisclosureRevoke struct {
 
 func (x *DisclosureRevoke) Reset() {
 	*x = DisclosureRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6984,7 +7109,7 @@ func (x *DisclosureRevoke) String() string {
 func (*DisclosureRevoke) ProtoMessage() {}
 
 func (x *DisclosureRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[59]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6997,7 +7122,7 @@ func (x *DisclosureRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureRevoke.ProtoReflect.Descriptor instead.
 func (*DisclosureRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{59}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *DisclosureRevoke) GetId() string {
@@ -7024,7 +7149,7 @@ type DisclosureRecord struct {
 
 func (x *DisclosureRecord) Reset() {
 	*x = DisclosureRecord{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7036,7 +7161,7 @@ func (x *DisclosureRecord) String() string {
 func (*DisclosureRecord) ProtoMessage() {}
 
 func (x *DisclosureRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[60]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7049,7 +7174,7 @@ func (x *DisclosureRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureRecord.ProtoReflect.Descriptor instead.
 func (*DisclosureRecord) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{60}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *DisclosureRecord) GetGrantId() string {
@@ -7124,7 +7249,7 @@ type SigningPolicy struct {
 
 func (x *SigningPolicy) Reset() {
 	*x = SigningPolicy{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7136,7 +7261,7 @@ func (x *SigningPolicy) String() string {
 func (*SigningPolicy) ProtoMessage() {}
 
 func (x *SigningPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[61]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7149,7 +7274,7 @@ func (x *SigningPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SigningPolicy.ProtoReflect.Descriptor instead.
 func (*SigningPolicy) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{61}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *SigningPolicy) GetDenial() uint32 {
@@ -7249,7 +7374,7 @@ type ZoneKeyAdd struct {
 
 func (x *ZoneKeyAdd) Reset() {
 	*x = ZoneKeyAdd{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7261,7 +7386,7 @@ func (x *ZoneKeyAdd) String() string {
 func (*ZoneKeyAdd) ProtoMessage() {}
 
 func (x *ZoneKeyAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[62]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7274,7 +7399,7 @@ func (x *ZoneKeyAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyAdd.ProtoReflect.Descriptor instead.
 func (*ZoneKeyAdd) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{62}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *ZoneKeyAdd) GetTld() string {
@@ -7349,7 +7474,7 @@ type ZoneKeyImport struct {
 
 func (x *ZoneKeyImport) Reset() {
 	*x = ZoneKeyImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7361,7 +7486,7 @@ func (x *ZoneKeyImport) String() string {
 func (*ZoneKeyImport) ProtoMessage() {}
 
 func (x *ZoneKeyImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[63]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7374,7 +7499,7 @@ func (x *ZoneKeyImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyImport.ProtoReflect.Descriptor instead.
 func (*ZoneKeyImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{63}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *ZoneKeyImport) GetTld() string {
@@ -7418,7 +7543,7 @@ type ImportedKey struct {
 
 func (x *ImportedKey) Reset() {
 	*x = ImportedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7430,7 +7555,7 @@ func (x *ImportedKey) String() string {
 func (*ImportedKey) ProtoMessage() {}
 
 func (x *ImportedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[64]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7443,7 +7568,7 @@ func (x *ImportedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedKey.ProtoReflect.Descriptor instead.
 func (*ImportedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{64}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ImportedKey) GetId() string {
@@ -7485,7 +7610,7 @@ type ZoneKeyStep struct {
 
 func (x *ZoneKeyStep) Reset() {
 	*x = ZoneKeyStep{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7497,7 +7622,7 @@ func (x *ZoneKeyStep) String() string {
 func (*ZoneKeyStep) ProtoMessage() {}
 
 func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[65]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7510,7 +7635,7 @@ func (x *ZoneKeyStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyStep.ProtoReflect.Descriptor instead.
 func (*ZoneKeyStep) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{65}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ZoneKeyStep) GetTld() string {
@@ -7541,7 +7666,7 @@ type ZoneKeyMove struct {
 
 func (x *ZoneKeyMove) Reset() {
 	*x = ZoneKeyMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7553,7 +7678,7 @@ func (x *ZoneKeyMove) String() string {
 func (*ZoneKeyMove) ProtoMessage() {}
 
 func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[66]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7566,7 +7691,7 @@ func (x *ZoneKeyMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyMove.ProtoReflect.Descriptor instead.
 func (*ZoneKeyMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{66}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ZoneKeyMove) GetId() string {
@@ -7608,7 +7733,7 @@ type ZoneKeyDSSeen struct {
 
 func (x *ZoneKeyDSSeen) Reset() {
 	*x = ZoneKeyDSSeen{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7620,7 +7745,7 @@ func (x *ZoneKeyDSSeen) String() string {
 func (*ZoneKeyDSSeen) ProtoMessage() {}
 
 func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[67]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7633,7 +7758,7 @@ func (x *ZoneKeyDSSeen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyDSSeen.ProtoReflect.Descriptor instead.
 func (*ZoneKeyDSSeen) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{67}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ZoneKeyDSSeen) GetTld() string {
@@ -7661,7 +7786,7 @@ type ZoneDSMissing struct {
 
 func (x *ZoneDSMissing) Reset() {
 	*x = ZoneDSMissing{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7673,7 +7798,7 @@ func (x *ZoneDSMissing) String() string {
 func (*ZoneDSMissing) ProtoMessage() {}
 
 func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[68]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7686,7 +7811,7 @@ func (x *ZoneDSMissing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSMissing.ProtoReflect.Descriptor instead.
 func (*ZoneDSMissing) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{68}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ZoneDSMissing) GetTld() string {
@@ -7714,7 +7839,7 @@ type ZoneKeyRetire struct {
 
 func (x *ZoneKeyRetire) Reset() {
 	*x = ZoneKeyRetire{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7726,7 +7851,7 @@ func (x *ZoneKeyRetire) String() string {
 func (*ZoneKeyRetire) ProtoMessage() {}
 
 func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[69]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7739,7 +7864,7 @@ func (x *ZoneKeyRetire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKeyRetire.ProtoReflect.Descriptor instead.
 func (*ZoneKeyRetire) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{69}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ZoneKeyRetire) GetTld() string {
@@ -7770,7 +7895,7 @@ type ZoneHold struct {
 
 func (x *ZoneHold) Reset() {
 	*x = ZoneHold{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7782,7 +7907,7 @@ func (x *ZoneHold) String() string {
 func (*ZoneHold) ProtoMessage() {}
 
 func (x *ZoneHold) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[70]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7795,7 +7920,7 @@ func (x *ZoneHold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHold.ProtoReflect.Descriptor instead.
 func (*ZoneHold) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{70}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ZoneHold) GetTld() string {
@@ -7829,7 +7954,7 @@ type ZoneRelease struct {
 
 func (x *ZoneRelease) Reset() {
 	*x = ZoneRelease{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7841,7 +7966,7 @@ func (x *ZoneRelease) String() string {
 func (*ZoneRelease) ProtoMessage() {}
 
 func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[71]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7854,7 +7979,7 @@ func (x *ZoneRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneRelease.ProtoReflect.Descriptor instead.
 func (*ZoneRelease) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{71}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ZoneRelease) GetTld() string {
@@ -7876,7 +8001,7 @@ type ZoneSerialRaise struct {
 
 func (x *ZoneSerialRaise) Reset() {
 	*x = ZoneSerialRaise{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7888,7 +8013,7 @@ func (x *ZoneSerialRaise) String() string {
 func (*ZoneSerialRaise) ProtoMessage() {}
 
 func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[72]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7901,7 +8026,7 @@ func (x *ZoneSerialRaise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSerialRaise.ProtoReflect.Descriptor instead.
 func (*ZoneSerialRaise) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{72}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ZoneSerialRaise) GetTld() string {
@@ -7928,7 +8053,7 @@ type ZoneDSGone struct {
 
 func (x *ZoneDSGone) Reset() {
 	*x = ZoneDSGone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7940,7 +8065,7 @@ func (x *ZoneDSGone) String() string {
 func (*ZoneDSGone) ProtoMessage() {}
 
 func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[73]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7953,7 +8078,7 @@ func (x *ZoneDSGone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneDSGone.ProtoReflect.Descriptor instead.
 func (*ZoneDSGone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{73}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ZoneDSGone) GetTld() string {
@@ -7978,7 +8103,7 @@ type PremiumName struct {
 
 func (x *PremiumName) Reset() {
 	*x = PremiumName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7990,7 +8115,7 @@ func (x *PremiumName) String() string {
 func (*PremiumName) ProtoMessage() {}
 
 func (x *PremiumName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[74]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8003,7 +8128,7 @@ func (x *PremiumName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumName.ProtoReflect.Descriptor instead.
 func (*PremiumName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{74}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *PremiumName) GetLabel() string {
@@ -8052,7 +8177,7 @@ type PremiumLoad struct {
 
 func (x *PremiumLoad) Reset() {
 	*x = PremiumLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8064,7 +8189,7 @@ func (x *PremiumLoad) String() string {
 func (*PremiumLoad) ProtoMessage() {}
 
 func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[75]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8077,7 +8202,7 @@ func (x *PremiumLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumLoad.ProtoReflect.Descriptor instead.
 func (*PremiumLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{75}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *PremiumLoad) GetTld() string {
@@ -8104,7 +8229,7 @@ type PremiumRemove struct {
 
 func (x *PremiumRemove) Reset() {
 	*x = PremiumRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8116,7 +8241,7 @@ func (x *PremiumRemove) String() string {
 func (*PremiumRemove) ProtoMessage() {}
 
 func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[76]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8129,7 +8254,7 @@ func (x *PremiumRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PremiumRemove.ProtoReflect.Descriptor instead.
 func (*PremiumRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{76}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *PremiumRemove) GetTld() string {
@@ -8157,7 +8282,7 @@ type ReservedLoad struct {
 
 func (x *ReservedLoad) Reset() {
 	*x = ReservedLoad{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8169,7 +8294,7 @@ func (x *ReservedLoad) String() string {
 func (*ReservedLoad) ProtoMessage() {}
 
 func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[77]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8182,7 +8307,7 @@ func (x *ReservedLoad) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedLoad.ProtoReflect.Descriptor instead.
 func (*ReservedLoad) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{77}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ReservedLoad) GetTld() string {
@@ -8209,7 +8334,7 @@ type ReservedRemove struct {
 
 func (x *ReservedRemove) Reset() {
 	*x = ReservedRemove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8221,7 +8346,7 @@ func (x *ReservedRemove) String() string {
 func (*ReservedRemove) ProtoMessage() {}
 
 func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[78]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8234,7 +8359,7 @@ func (x *ReservedRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReservedRemove.ProtoReflect.Descriptor instead.
 func (*ReservedRemove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{78}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ReservedRemove) GetTld() string {
@@ -8262,7 +8387,7 @@ type ApexServer struct {
 
 func (x *ApexServer) Reset() {
 	*x = ApexServer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8274,7 +8399,7 @@ func (x *ApexServer) String() string {
 func (*ApexServer) ProtoMessage() {}
 
 func (x *ApexServer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[79]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8287,7 +8412,7 @@ func (x *ApexServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApexServer.ProtoReflect.Descriptor instead.
 func (*ApexServer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{79}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ApexServer) GetName() string {
@@ -8320,7 +8445,7 @@ type PostalInfo struct {
 
 func (x *PostalInfo) Reset() {
 	*x = PostalInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8332,7 +8457,7 @@ func (x *PostalInfo) String() string {
 func (*PostalInfo) ProtoMessage() {}
 
 func (x *PostalInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[80]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8345,7 +8470,7 @@ func (x *PostalInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfo.ProtoReflect.Descriptor instead.
 func (*PostalInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{80}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *PostalInfo) GetType() string {
@@ -8414,7 +8539,7 @@ type Phone struct {
 
 func (x *Phone) Reset() {
 	*x = Phone{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8426,7 +8551,7 @@ func (x *Phone) String() string {
 func (*Phone) ProtoMessage() {}
 
 func (x *Phone) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[81]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8439,7 +8564,7 @@ func (x *Phone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Phone.ProtoReflect.Descriptor instead.
 func (*Phone) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{81}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Phone) GetNumber() string {
@@ -8466,7 +8591,7 @@ type Disclose struct {
 
 func (x *Disclose) Reset() {
 	*x = Disclose{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8478,7 +8603,7 @@ func (x *Disclose) String() string {
 func (*Disclose) ProtoMessage() {}
 
 func (x *Disclose) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[82]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8491,7 +8616,7 @@ func (x *Disclose) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disclose.ProtoReflect.Descriptor instead.
 func (*Disclose) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{82}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Disclose) GetFlag() bool {
@@ -8523,7 +8648,7 @@ type AuthInfo struct {
 
 func (x *AuthInfo) Reset() {
 	*x = AuthInfo{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8535,7 +8660,7 @@ func (x *AuthInfo) String() string {
 func (*AuthInfo) ProtoMessage() {}
 
 func (x *AuthInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[83]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8548,7 +8673,7 @@ func (x *AuthInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfo.ProtoReflect.Descriptor instead.
 func (*AuthInfo) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{83}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *AuthInfo) GetSalt() []byte {
@@ -8591,7 +8716,7 @@ type AuthInfoFailure struct {
 
 func (x *AuthInfoFailure) Reset() {
 	*x = AuthInfoFailure{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8603,7 +8728,7 @@ func (x *AuthInfoFailure) String() string {
 func (*AuthInfoFailure) ProtoMessage() {}
 
 func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[84]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8616,7 +8741,7 @@ func (x *AuthInfoFailure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthInfoFailure.ProtoReflect.Descriptor instead.
 func (*AuthInfoFailure) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{84}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *AuthInfoFailure) GetRoid() string {
@@ -8645,7 +8770,7 @@ type ContactCreate struct {
 
 func (x *ContactCreate) Reset() {
 	*x = ContactCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8657,7 +8782,7 @@ func (x *ContactCreate) String() string {
 func (*ContactCreate) ProtoMessage() {}
 
 func (x *ContactCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[85]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8670,7 +8795,7 @@ func (x *ContactCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactCreate.ProtoReflect.Descriptor instead.
 func (*ContactCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{85}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ContactCreate) GetId() string {
@@ -8768,7 +8893,7 @@ type ContactUpdate struct {
 
 func (x *ContactUpdate) Reset() {
 	*x = ContactUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8780,7 +8905,7 @@ func (x *ContactUpdate) String() string {
 func (*ContactUpdate) ProtoMessage() {}
 
 func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[86]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8793,7 +8918,7 @@ func (x *ContactUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactUpdate.ProtoReflect.Descriptor instead.
 func (*ContactUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{86}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ContactUpdate) GetId() string {
@@ -8902,7 +9027,7 @@ type PostalInfoChange struct {
 
 func (x *PostalInfoChange) Reset() {
 	*x = PostalInfoChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8914,7 +9039,7 @@ func (x *PostalInfoChange) String() string {
 func (*PostalInfoChange) ProtoMessage() {}
 
 func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[87]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8927,7 +9052,7 @@ func (x *PostalInfoChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PostalInfoChange.ProtoReflect.Descriptor instead.
 func (*PostalInfoChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{87}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *PostalInfoChange) GetType() string {
@@ -8978,7 +9103,7 @@ type Address struct {
 
 func (x *Address) Reset() {
 	*x = Address{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8990,7 +9115,7 @@ func (x *Address) String() string {
 func (*Address) ProtoMessage() {}
 
 func (x *Address) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[88]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9003,7 +9128,7 @@ func (x *Address) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Address.ProtoReflect.Descriptor instead.
 func (*Address) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{88}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Address) GetStreet() []string {
@@ -9050,7 +9175,7 @@ type ContactDelete struct {
 
 func (x *ContactDelete) Reset() {
 	*x = ContactDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9062,7 +9187,7 @@ func (x *ContactDelete) String() string {
 func (*ContactDelete) ProtoMessage() {}
 
 func (x *ContactDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[89]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9075,7 +9200,7 @@ func (x *ContactDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactDelete.ProtoReflect.Descriptor instead.
 func (*ContactDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{89}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ContactDelete) GetId() string {
@@ -9099,7 +9224,7 @@ type HostCreate struct {
 
 func (x *HostCreate) Reset() {
 	*x = HostCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9111,7 +9236,7 @@ func (x *HostCreate) String() string {
 func (*HostCreate) ProtoMessage() {}
 
 func (x *HostCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[90]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9124,7 +9249,7 @@ func (x *HostCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostCreate.ProtoReflect.Descriptor instead.
 func (*HostCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{90}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *HostCreate) GetName() string {
@@ -9182,7 +9307,7 @@ type HostUpdate struct {
 
 func (x *HostUpdate) Reset() {
 	*x = HostUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9194,7 +9319,7 @@ func (x *HostUpdate) String() string {
 func (*HostUpdate) ProtoMessage() {}
 
 func (x *HostUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[91]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9207,7 +9332,7 @@ func (x *HostUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUpdate.ProtoReflect.Descriptor instead.
 func (*HostUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{91}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *HostUpdate) GetName() string {
@@ -9289,7 +9414,7 @@ type HostDelete struct {
 
 func (x *HostDelete) Reset() {
 	*x = HostDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9301,7 +9426,7 @@ func (x *HostDelete) String() string {
 func (*HostDelete) ProtoMessage() {}
 
 func (x *HostDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[92]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9314,7 +9439,7 @@ func (x *HostDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostDelete.ProtoReflect.Descriptor instead.
 func (*HostDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{92}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *HostDelete) GetName() string {
@@ -9335,7 +9460,7 @@ type HostReturn struct {
 
 func (x *HostReturn) Reset() {
 	*x = HostReturn{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9347,7 +9472,7 @@ func (x *HostReturn) String() string {
 func (*HostReturn) ProtoMessage() {}
 
 func (x *HostReturn) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[93]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9360,7 +9485,7 @@ func (x *HostReturn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostReturn.ProtoReflect.Descriptor instead.
 func (*HostReturn) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{93}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *HostReturn) GetName() string {
@@ -9381,7 +9506,7 @@ type DomainContact struct {
 
 func (x *DomainContact) Reset() {
 	*x = DomainContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9393,7 +9518,7 @@ func (x *DomainContact) String() string {
 func (*DomainContact) ProtoMessage() {}
 
 func (x *DomainContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[94]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9406,7 +9531,7 @@ func (x *DomainContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainContact.ProtoReflect.Descriptor instead.
 func (*DomainContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{94}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *DomainContact) GetRole() string {
@@ -9438,7 +9563,7 @@ type DelegationSigner struct {
 
 func (x *DelegationSigner) Reset() {
 	*x = DelegationSigner{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9450,7 +9575,7 @@ func (x *DelegationSigner) String() string {
 func (*DelegationSigner) ProtoMessage() {}
 
 func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[95]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9463,7 +9588,7 @@ func (x *DelegationSigner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSigner.ProtoReflect.Descriptor instead.
 func (*DelegationSigner) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{95}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *DelegationSigner) GetKeyTag() uint32 {
@@ -9514,7 +9639,7 @@ type PublicKey struct {
 
 func (x *PublicKey) Reset() {
 	*x = PublicKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9526,7 +9651,7 @@ func (x *PublicKey) String() string {
 func (*PublicKey) ProtoMessage() {}
 
 func (x *PublicKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[96]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9539,7 +9664,7 @@ func (x *PublicKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublicKey.ProtoReflect.Descriptor instead.
 func (*PublicKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{96}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *PublicKey) GetFlags() uint32 {
@@ -9582,7 +9707,7 @@ type HostAttribute struct {
 
 func (x *HostAttribute) Reset() {
 	*x = HostAttribute{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9594,7 +9719,7 @@ func (x *HostAttribute) String() string {
 func (*HostAttribute) ProtoMessage() {}
 
 func (x *HostAttribute) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[97]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9607,7 +9732,7 @@ func (x *HostAttribute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostAttribute.ProtoReflect.Descriptor instead.
 func (*HostAttribute) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{97}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *HostAttribute) GetName() string {
@@ -9657,7 +9782,7 @@ type DomainCreate struct {
 
 func (x *DomainCreate) Reset() {
 	*x = DomainCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9669,7 +9794,7 @@ func (x *DomainCreate) String() string {
 func (*DomainCreate) ProtoMessage() {}
 
 func (x *DomainCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[98]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9682,7 +9807,7 @@ func (x *DomainCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCreate.ProtoReflect.Descriptor instead.
 func (*DomainCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{98}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *DomainCreate) GetName() string {
@@ -9852,7 +9977,7 @@ type DomainUpdate struct {
 
 func (x *DomainUpdate) Reset() {
 	*x = DomainUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9864,7 +9989,7 @@ func (x *DomainUpdate) String() string {
 func (*DomainUpdate) ProtoMessage() {}
 
 func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[99]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9877,7 +10002,7 @@ func (x *DomainUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainUpdate.ProtoReflect.Descriptor instead.
 func (*DomainUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{99}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *DomainUpdate) GetName() string {
@@ -10036,7 +10161,7 @@ type DomainDelete struct {
 
 func (x *DomainDelete) Reset() {
 	*x = DomainDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10048,7 +10173,7 @@ func (x *DomainDelete) String() string {
 func (*DomainDelete) ProtoMessage() {}
 
 func (x *DomainDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[100]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10061,7 +10186,7 @@ func (x *DomainDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDelete.ProtoReflect.Descriptor instead.
 func (*DomainDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{100}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *DomainDelete) GetName() string {
@@ -10085,7 +10210,7 @@ type DomainRenew struct {
 
 func (x *DomainRenew) Reset() {
 	*x = DomainRenew{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10097,7 +10222,7 @@ func (x *DomainRenew) String() string {
 func (*DomainRenew) ProtoMessage() {}
 
 func (x *DomainRenew) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[101]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10110,7 +10235,7 @@ func (x *DomainRenew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRenew.ProtoReflect.Descriptor instead.
 func (*DomainRenew) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{101}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *DomainRenew) GetName() string {
@@ -10153,7 +10278,7 @@ type Fee struct {
 
 func (x *Fee) Reset() {
 	*x = Fee{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10165,7 +10290,7 @@ func (x *Fee) String() string {
 func (*Fee) ProtoMessage() {}
 
 func (x *Fee) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[102]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10178,7 +10303,7 @@ func (x *Fee) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fee.ProtoReflect.Descriptor instead.
 func (*Fee) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{102}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Fee) GetAmountMinor() int64 {
@@ -10206,7 +10331,7 @@ type DomainRestoreRequest struct {
 
 func (x *DomainRestoreRequest) Reset() {
 	*x = DomainRestoreRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10218,7 +10343,7 @@ func (x *DomainRestoreRequest) String() string {
 func (*DomainRestoreRequest) ProtoMessage() {}
 
 func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[103]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10231,7 +10356,7 @@ func (x *DomainRestoreRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreRequest.ProtoReflect.Descriptor instead.
 func (*DomainRestoreRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{103}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *DomainRestoreRequest) GetName() string {
@@ -10265,7 +10390,7 @@ type DomainRestoreReport struct {
 
 func (x *DomainRestoreReport) Reset() {
 	*x = DomainRestoreReport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10277,7 +10402,7 @@ func (x *DomainRestoreReport) String() string {
 func (*DomainRestoreReport) ProtoMessage() {}
 
 func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[104]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10290,7 +10415,7 @@ func (x *DomainRestoreReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainRestoreReport.ProtoReflect.Descriptor instead.
 func (*DomainRestoreReport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{104}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *DomainRestoreReport) GetName() string {
@@ -10363,7 +10488,7 @@ type Case struct {
 
 func (x *Case) Reset() {
 	*x = Case{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10375,7 +10500,7 @@ func (x *Case) String() string {
 func (*Case) ProtoMessage() {}
 
 func (x *Case) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[105]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10388,7 +10513,7 @@ func (x *Case) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Case.ProtoReflect.Descriptor instead.
 func (*Case) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{105}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Case) GetType() string {
@@ -10425,7 +10550,7 @@ type DomainServerUpdate struct {
 
 func (x *DomainServerUpdate) Reset() {
 	*x = DomainServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10437,7 +10562,7 @@ func (x *DomainServerUpdate) String() string {
 func (*DomainServerUpdate) ProtoMessage() {}
 
 func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[106]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10450,7 +10575,7 @@ func (x *DomainServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerUpdate.ProtoReflect.Descriptor instead.
 func (*DomainServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{106}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *DomainServerUpdate) GetName() string {
@@ -10495,7 +10620,7 @@ type DomainServerTransfer struct {
 
 func (x *DomainServerTransfer) Reset() {
 	*x = DomainServerTransfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10507,7 +10632,7 @@ func (x *DomainServerTransfer) String() string {
 func (*DomainServerTransfer) ProtoMessage() {}
 
 func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[107]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10520,7 +10645,7 @@ func (x *DomainServerTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerTransfer.ProtoReflect.Descriptor instead.
 func (*DomainServerTransfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{107}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *DomainServerTransfer) GetName() string {
@@ -10564,7 +10689,7 @@ type DomainServerDelete struct {
 
 func (x *DomainServerDelete) Reset() {
 	*x = DomainServerDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10576,7 +10701,7 @@ func (x *DomainServerDelete) String() string {
 func (*DomainServerDelete) ProtoMessage() {}
 
 func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[108]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10589,7 +10714,7 @@ func (x *DomainServerDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerDelete.ProtoReflect.Descriptor instead.
 func (*DomainServerDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{108}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *DomainServerDelete) GetName() string {
@@ -10613,6 +10738,130 @@ func (x *DomainServerDelete) GetCase() *Case {
 	return nil
 }
 
+// DomainServerRestore takes back the deletion of a domain, free of charge.
+type DomainServerRestore struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Case          *Case                  `protobuf:"bytes,2,opt,name=case,proto3" json:"case,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DomainServerRestore) Reset() {
+	*x = DomainServerRestore{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DomainServerRestore) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DomainServerRestore) ProtoMessage() {}
+
+func (x *DomainServerRestore) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DomainServerRestore.ProtoReflect.Descriptor instead.
+func (*DomainServerRestore) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{110}
+}
+
+func (x *DomainServerRestore) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *DomainServerRestore) GetCase() *Case {
+	if x != nil {
+		return x.Case
+	}
+	return nil
+}
+
+// DomainServerRenew extends a registration for its registrar.
+type DomainServerRenew struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// 0: the TLD's usual period.
+	PeriodYears uint32 `protobuf:"varint,2,opt,name=period_years,json=periodYears,proto3" json:"period_years,omitempty"`
+	// Whether the registrar pays nothing.
+	Free          bool  `protobuf:"varint,3,opt,name=free,proto3" json:"free,omitempty"`
+	Case          *Case `protobuf:"bytes,4,opt,name=case,proto3" json:"case,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DomainServerRenew) Reset() {
+	*x = DomainServerRenew{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DomainServerRenew) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DomainServerRenew) ProtoMessage() {}
+
+func (x *DomainServerRenew) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DomainServerRenew.ProtoReflect.Descriptor instead.
+func (*DomainServerRenew) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{111}
+}
+
+func (x *DomainServerRenew) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *DomainServerRenew) GetPeriodYears() uint32 {
+	if x != nil {
+		return x.PeriodYears
+	}
+	return 0
+}
+
+func (x *DomainServerRenew) GetFree() bool {
+	if x != nil {
+		return x.Free
+	}
+	return false
+}
+
+func (x *DomainServerRenew) GetCase() *Case {
+	if x != nil {
+		return x.Case
+	}
+	return nil
+}
+
 // DomainServerSet replaces what a domain names. What is not set stays.
 type DomainServerSet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -10628,7 +10877,7 @@ type DomainServerSet struct {
 
 func (x *DomainServerSet) Reset() {
 	*x = DomainServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10640,7 +10889,7 @@ func (x *DomainServerSet) String() string {
 func (*DomainServerSet) ProtoMessage() {}
 
 func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[109]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10653,7 +10902,7 @@ func (x *DomainServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainServerSet.ProtoReflect.Descriptor instead.
 func (*DomainServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{109}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *DomainServerSet) GetName() string {
@@ -10700,7 +10949,7 @@ type NameServerSet struct {
 
 func (x *NameServerSet) Reset() {
 	*x = NameServerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10712,7 +10961,7 @@ func (x *NameServerSet) String() string {
 func (*NameServerSet) ProtoMessage() {}
 
 func (x *NameServerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[110]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10725,7 +10974,7 @@ func (x *NameServerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NameServerSet.ProtoReflect.Descriptor instead.
 func (*NameServerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{110}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *NameServerSet) GetNames() []string {
@@ -10744,7 +10993,7 @@ type DelegationSignerSet struct {
 
 func (x *DelegationSignerSet) Reset() {
 	*x = DelegationSignerSet{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10756,7 +11005,7 @@ func (x *DelegationSignerSet) String() string {
 func (*DelegationSignerSet) ProtoMessage() {}
 
 func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[111]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10769,7 +11018,7 @@ func (x *DelegationSignerSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationSignerSet.ProtoReflect.Descriptor instead.
 func (*DelegationSignerSet) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{111}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *DelegationSignerSet) GetRecords() []*DelegationSigner {
@@ -10795,7 +11044,7 @@ type RegistrarMove struct {
 
 func (x *RegistrarMove) Reset() {
 	*x = RegistrarMove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10807,7 +11056,7 @@ func (x *RegistrarMove) String() string {
 func (*RegistrarMove) ProtoMessage() {}
 
 func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[112]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10820,7 +11069,7 @@ func (x *RegistrarMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarMove.ProtoReflect.Descriptor instead.
 func (*RegistrarMove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{112}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *RegistrarMove) GetId() string {
@@ -10870,7 +11119,7 @@ type HostServerUpdate struct {
 
 func (x *HostServerUpdate) Reset() {
 	*x = HostServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10882,7 +11131,7 @@ func (x *HostServerUpdate) String() string {
 func (*HostServerUpdate) ProtoMessage() {}
 
 func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[113]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10895,7 +11144,7 @@ func (x *HostServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostServerUpdate.ProtoReflect.Descriptor instead.
 func (*HostServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{113}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *HostServerUpdate) GetName() string {
@@ -10938,7 +11187,7 @@ type ContactServerUpdate struct {
 
 func (x *ContactServerUpdate) Reset() {
 	*x = ContactServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10950,7 +11199,7 @@ func (x *ContactServerUpdate) String() string {
 func (*ContactServerUpdate) ProtoMessage() {}
 
 func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[114]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10963,7 +11212,7 @@ func (x *ContactServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactServerUpdate.ProtoReflect.Descriptor instead.
 func (*ContactServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{114}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *ContactServerUpdate) GetId() string {
@@ -11007,7 +11256,7 @@ type TTL struct {
 
 func (x *TTL) Reset() {
 	*x = TTL{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11019,7 +11268,7 @@ func (x *TTL) String() string {
 func (*TTL) ProtoMessage() {}
 
 func (x *TTL) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[115]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11032,7 +11281,7 @@ func (x *TTL) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTL.ProtoReflect.Descriptor instead.
 func (*TTL) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{115}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *TTL) GetType() string {
@@ -11064,7 +11313,7 @@ type TTLBounds struct {
 
 func (x *TTLBounds) Reset() {
 	*x = TTLBounds{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11076,7 +11325,7 @@ func (x *TTLBounds) String() string {
 func (*TTLBounds) ProtoMessage() {}
 
 func (x *TTLBounds) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[116]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11089,7 +11338,7 @@ func (x *TTLBounds) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TTLBounds.ProtoReflect.Descriptor instead.
 func (*TTLBounds) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{116}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *TTLBounds) GetType() string {
@@ -11132,7 +11381,7 @@ type AdditionalEmail struct {
 
 func (x *AdditionalEmail) Reset() {
 	*x = AdditionalEmail{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11144,7 +11393,7 @@ func (x *AdditionalEmail) String() string {
 func (*AdditionalEmail) ProtoMessage() {}
 
 func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[117]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11157,7 +11406,7 @@ func (x *AdditionalEmail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdditionalEmail.ProtoReflect.Descriptor instead.
 func (*AdditionalEmail) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{117}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *AdditionalEmail) GetAddress() string {
@@ -11188,7 +11437,7 @@ type AuthProof struct {
 
 func (x *AuthProof) Reset() {
 	*x = AuthProof{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11200,7 +11449,7 @@ func (x *AuthProof) String() string {
 func (*AuthProof) ProtoMessage() {}
 
 func (x *AuthProof) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[118]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11213,7 +11462,7 @@ func (x *AuthProof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuthProof.ProtoReflect.Descriptor instead.
 func (*AuthProof) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{118}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *AuthProof) GetRoid() string {
@@ -11251,7 +11500,7 @@ type DomainTransferRequest struct {
 
 func (x *DomainTransferRequest) Reset() {
 	*x = DomainTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11263,7 +11512,7 @@ func (x *DomainTransferRequest) String() string {
 func (*DomainTransferRequest) ProtoMessage() {}
 
 func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[119]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11276,7 +11525,7 @@ func (x *DomainTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferRequest.ProtoReflect.Descriptor instead.
 func (*DomainTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{119}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *DomainTransferRequest) GetName() string {
@@ -11323,7 +11572,7 @@ type DomainTransferApprove struct {
 
 func (x *DomainTransferApprove) Reset() {
 	*x = DomainTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11335,7 +11584,7 @@ func (x *DomainTransferApprove) String() string {
 func (*DomainTransferApprove) ProtoMessage() {}
 
 func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[120]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11348,7 +11597,7 @@ func (x *DomainTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferApprove.ProtoReflect.Descriptor instead.
 func (*DomainTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{120}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *DomainTransferApprove) GetName() string {
@@ -11367,7 +11616,7 @@ type DomainTransferReject struct {
 
 func (x *DomainTransferReject) Reset() {
 	*x = DomainTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11379,7 +11628,7 @@ func (x *DomainTransferReject) String() string {
 func (*DomainTransferReject) ProtoMessage() {}
 
 func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[121]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11392,7 +11641,7 @@ func (x *DomainTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferReject.ProtoReflect.Descriptor instead.
 func (*DomainTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{121}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *DomainTransferReject) GetName() string {
@@ -11411,7 +11660,7 @@ type DomainTransferCancel struct {
 
 func (x *DomainTransferCancel) Reset() {
 	*x = DomainTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11423,7 +11672,7 @@ func (x *DomainTransferCancel) String() string {
 func (*DomainTransferCancel) ProtoMessage() {}
 
 func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[122]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11436,7 +11685,7 @@ func (x *DomainTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainTransferCancel.ProtoReflect.Descriptor instead.
 func (*DomainTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{122}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *DomainTransferCancel) GetName() string {
@@ -11456,7 +11705,7 @@ type ContactTransferRequest struct {
 
 func (x *ContactTransferRequest) Reset() {
 	*x = ContactTransferRequest{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11468,7 +11717,7 @@ func (x *ContactTransferRequest) String() string {
 func (*ContactTransferRequest) ProtoMessage() {}
 
 func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[123]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11481,7 +11730,7 @@ func (x *ContactTransferRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferRequest.ProtoReflect.Descriptor instead.
 func (*ContactTransferRequest) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{123}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *ContactTransferRequest) GetId() string {
@@ -11507,7 +11756,7 @@ type ContactTransferApprove struct {
 
 func (x *ContactTransferApprove) Reset() {
 	*x = ContactTransferApprove{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11519,7 +11768,7 @@ func (x *ContactTransferApprove) String() string {
 func (*ContactTransferApprove) ProtoMessage() {}
 
 func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[124]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11532,7 +11781,7 @@ func (x *ContactTransferApprove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferApprove.ProtoReflect.Descriptor instead.
 func (*ContactTransferApprove) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{124}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *ContactTransferApprove) GetId() string {
@@ -11551,7 +11800,7 @@ type ContactTransferReject struct {
 
 func (x *ContactTransferReject) Reset() {
 	*x = ContactTransferReject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11563,7 +11812,7 @@ func (x *ContactTransferReject) String() string {
 func (*ContactTransferReject) ProtoMessage() {}
 
 func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[125]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11576,7 +11825,7 @@ func (x *ContactTransferReject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferReject.ProtoReflect.Descriptor instead.
 func (*ContactTransferReject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{125}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *ContactTransferReject) GetId() string {
@@ -11595,7 +11844,7 @@ type ContactTransferCancel struct {
 
 func (x *ContactTransferCancel) Reset() {
 	*x = ContactTransferCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11607,7 +11856,7 @@ func (x *ContactTransferCancel) String() string {
 func (*ContactTransferCancel) ProtoMessage() {}
 
 func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[126]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11620,7 +11869,7 @@ func (x *ContactTransferCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactTransferCancel.ProtoReflect.Descriptor instead.
 func (*ContactTransferCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{126}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *ContactTransferCancel) GetId() string {
@@ -11647,7 +11896,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11659,7 +11908,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[127]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11672,7 +11921,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{127}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Transfer) GetStatus() uint32 {
@@ -11727,7 +11976,7 @@ type PollAck struct {
 
 func (x *PollAck) Reset() {
 	*x = PollAck{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11739,7 +11988,7 @@ func (x *PollAck) String() string {
 func (*PollAck) ProtoMessage() {}
 
 func (x *PollAck) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[128]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11752,7 +12001,7 @@ func (x *PollAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PollAck.ProtoReflect.Descriptor instead.
 func (*PollAck) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{128}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *PollAck) GetSequence() uint64 {
@@ -11785,7 +12034,7 @@ type ZonePublish struct {
 
 func (x *ZonePublish) Reset() {
 	*x = ZonePublish{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11797,7 +12046,7 @@ func (x *ZonePublish) String() string {
 func (*ZonePublish) ProtoMessage() {}
 
 func (x *ZonePublish) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[129]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11810,7 +12059,7 @@ func (x *ZonePublish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZonePublish.ProtoReflect.Descriptor instead.
 func (*ZonePublish) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{129}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *ZonePublish) GetTld() string {
@@ -11889,7 +12138,7 @@ type OwnerChange struct {
 
 func (x *OwnerChange) Reset() {
 	*x = OwnerChange{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11901,7 +12150,7 @@ func (x *OwnerChange) String() string {
 func (*OwnerChange) ProtoMessage() {}
 
 func (x *OwnerChange) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[130]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11914,7 +12163,7 @@ func (x *OwnerChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnerChange.ProtoReflect.Descriptor instead.
 func (*OwnerChange) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{130}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *OwnerChange) GetOwner() string {
@@ -11971,7 +12220,7 @@ type OrgLink struct {
 
 func (x *OrgLink) Reset() {
 	*x = OrgLink{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11983,7 +12232,7 @@ func (x *OrgLink) String() string {
 func (*OrgLink) ProtoMessage() {}
 
 func (x *OrgLink) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[131]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11996,7 +12245,7 @@ func (x *OrgLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgLink.ProtoReflect.Descriptor instead.
 func (*OrgLink) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{131}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *OrgLink) GetRole() string {
@@ -12025,7 +12274,7 @@ type OrgRole struct {
 
 func (x *OrgRole) Reset() {
 	*x = OrgRole{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12037,7 +12286,7 @@ func (x *OrgRole) String() string {
 func (*OrgRole) ProtoMessage() {}
 
 func (x *OrgRole) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[132]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12050,7 +12299,7 @@ func (x *OrgRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgRole.ProtoReflect.Descriptor instead.
 func (*OrgRole) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{132}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *OrgRole) GetType() string {
@@ -12087,7 +12336,7 @@ type OrgContact struct {
 
 func (x *OrgContact) Reset() {
 	*x = OrgContact{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12099,7 +12348,7 @@ func (x *OrgContact) String() string {
 func (*OrgContact) ProtoMessage() {}
 
 func (x *OrgContact) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[133]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12112,7 +12361,7 @@ func (x *OrgContact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgContact.ProtoReflect.Descriptor instead.
 func (*OrgContact) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{133}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *OrgContact) GetType() string {
@@ -12157,7 +12406,7 @@ type OrgCreate struct {
 
 func (x *OrgCreate) Reset() {
 	*x = OrgCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12169,7 +12418,7 @@ func (x *OrgCreate) String() string {
 func (*OrgCreate) ProtoMessage() {}
 
 func (x *OrgCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[134]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12182,7 +12431,7 @@ func (x *OrgCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgCreate.ProtoReflect.Descriptor instead.
 func (*OrgCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{134}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *OrgCreate) GetId() string {
@@ -12287,7 +12536,7 @@ type OrgUpdate struct {
 
 func (x *OrgUpdate) Reset() {
 	*x = OrgUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12299,7 +12548,7 @@ func (x *OrgUpdate) String() string {
 func (*OrgUpdate) ProtoMessage() {}
 
 func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[135]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12312,7 +12561,7 @@ func (x *OrgUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgUpdate.ProtoReflect.Descriptor instead.
 func (*OrgUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{135}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *OrgUpdate) GetId() string {
@@ -12415,7 +12664,7 @@ type OrgDelete struct {
 
 func (x *OrgDelete) Reset() {
 	*x = OrgDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12427,7 +12676,7 @@ func (x *OrgDelete) String() string {
 func (*OrgDelete) ProtoMessage() {}
 
 func (x *OrgDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[136]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12440,7 +12689,7 @@ func (x *OrgDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgDelete.ProtoReflect.Descriptor instead.
 func (*OrgDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{136}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *OrgDelete) GetId() string {
@@ -12462,7 +12711,7 @@ type OrgServerUpdate struct {
 
 func (x *OrgServerUpdate) Reset() {
 	*x = OrgServerUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12474,7 +12723,7 @@ func (x *OrgServerUpdate) String() string {
 func (*OrgServerUpdate) ProtoMessage() {}
 
 func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[137]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12487,7 +12736,7 @@ func (x *OrgServerUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrgServerUpdate.ProtoReflect.Descriptor instead.
 func (*OrgServerUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{137}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *OrgServerUpdate) GetId() string {
@@ -12530,7 +12779,7 @@ type KeyrelayCreate struct {
 
 func (x *KeyrelayCreate) Reset() {
 	*x = KeyrelayCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12542,7 +12791,7 @@ func (x *KeyrelayCreate) String() string {
 func (*KeyrelayCreate) ProtoMessage() {}
 
 func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[138]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12555,7 +12804,7 @@ func (x *KeyrelayCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyrelayCreate.ProtoReflect.Descriptor instead.
 func (*KeyrelayCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{138}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *KeyrelayCreate) GetName() string {
@@ -12592,7 +12841,7 @@ type RelayedKey struct {
 
 func (x *RelayedKey) Reset() {
 	*x = RelayedKey{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12604,7 +12853,7 @@ func (x *RelayedKey) String() string {
 func (*RelayedKey) ProtoMessage() {}
 
 func (x *RelayedKey) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[139]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12617,7 +12866,7 @@ func (x *RelayedKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedKey.ProtoReflect.Descriptor instead.
 func (*RelayedKey) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{139}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *RelayedKey) GetKey() *PublicKey {
@@ -12668,7 +12917,7 @@ type MaintenanceItem struct {
 
 func (x *MaintenanceItem) Reset() {
 	*x = MaintenanceItem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12680,7 +12929,7 @@ func (x *MaintenanceItem) String() string {
 func (*MaintenanceItem) ProtoMessage() {}
 
 func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[140]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12693,7 +12942,7 @@ func (x *MaintenanceItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceItem.ProtoReflect.Descriptor instead.
 func (*MaintenanceItem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{140}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *MaintenanceItem) GetName() string {
@@ -12800,7 +13049,7 @@ type MaintenanceText struct {
 
 func (x *MaintenanceText) Reset() {
 	*x = MaintenanceText{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12812,7 +13061,7 @@ func (x *MaintenanceText) String() string {
 func (*MaintenanceText) ProtoMessage() {}
 
 func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[141]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12825,7 +13074,7 @@ func (x *MaintenanceText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceText.ProtoReflect.Descriptor instead.
 func (*MaintenanceText) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{141}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *MaintenanceText) GetText() string {
@@ -12861,7 +13110,7 @@ type MaintenanceSystem struct {
 
 func (x *MaintenanceSystem) Reset() {
 	*x = MaintenanceSystem{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12873,7 +13122,7 @@ func (x *MaintenanceSystem) String() string {
 func (*MaintenanceSystem) ProtoMessage() {}
 
 func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[142]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12886,7 +13135,7 @@ func (x *MaintenanceSystem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceSystem.ProtoReflect.Descriptor instead.
 func (*MaintenanceSystem) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{142}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *MaintenanceSystem) GetName() string {
@@ -12921,7 +13170,7 @@ type MaintenanceIntervention struct {
 
 func (x *MaintenanceIntervention) Reset() {
 	*x = MaintenanceIntervention{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12933,7 +13182,7 @@ func (x *MaintenanceIntervention) String() string {
 func (*MaintenanceIntervention) ProtoMessage() {}
 
 func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[143]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12946,7 +13195,7 @@ func (x *MaintenanceIntervention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceIntervention.ProtoReflect.Descriptor instead.
 func (*MaintenanceIntervention) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{143}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *MaintenanceIntervention) GetConnection() bool {
@@ -12974,7 +13223,7 @@ type MaintenanceCreate struct {
 
 func (x *MaintenanceCreate) Reset() {
 	*x = MaintenanceCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12986,7 +13235,7 @@ func (x *MaintenanceCreate) String() string {
 func (*MaintenanceCreate) ProtoMessage() {}
 
 func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[144]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12999,7 +13248,7 @@ func (x *MaintenanceCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCreate.ProtoReflect.Descriptor instead.
 func (*MaintenanceCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{144}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *MaintenanceCreate) GetRoid() string {
@@ -13029,7 +13278,7 @@ type MaintenanceUpdate struct {
 
 func (x *MaintenanceUpdate) Reset() {
 	*x = MaintenanceUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13041,7 +13290,7 @@ func (x *MaintenanceUpdate) String() string {
 func (*MaintenanceUpdate) ProtoMessage() {}
 
 func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[145]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13054,7 +13303,7 @@ func (x *MaintenanceUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceUpdate.ProtoReflect.Descriptor instead.
 func (*MaintenanceUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{145}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *MaintenanceUpdate) GetId() string {
@@ -13087,7 +13336,7 @@ type MaintenanceCancel struct {
 
 func (x *MaintenanceCancel) Reset() {
 	*x = MaintenanceCancel{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13099,7 +13348,7 @@ func (x *MaintenanceCancel) String() string {
 func (*MaintenanceCancel) ProtoMessage() {}
 
 func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[146]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13112,7 +13361,7 @@ func (x *MaintenanceCancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceCancel.ProtoReflect.Descriptor instead.
 func (*MaintenanceCancel) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{146}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *MaintenanceCancel) GetId() string {
@@ -13133,7 +13382,7 @@ type LaunchPhaseName struct {
 
 func (x *LaunchPhaseName) Reset() {
 	*x = LaunchPhaseName{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13145,7 +13394,7 @@ func (x *LaunchPhaseName) String() string {
 func (*LaunchPhaseName) ProtoMessage() {}
 
 func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[147]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13158,7 +13407,7 @@ func (x *LaunchPhaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhaseName.ProtoReflect.Descriptor instead.
 func (*LaunchPhaseName) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{147}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *LaunchPhaseName) GetType() string {
@@ -13190,7 +13439,7 @@ type LaunchPhase struct {
 
 func (x *LaunchPhase) Reset() {
 	*x = LaunchPhase{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13202,7 +13451,7 @@ func (x *LaunchPhase) String() string {
 func (*LaunchPhase) ProtoMessage() {}
 
 func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[148]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13215,7 +13464,7 @@ func (x *LaunchPhase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchPhase.ProtoReflect.Descriptor instead.
 func (*LaunchPhase) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{148}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *LaunchPhase) GetPhase() *LaunchPhaseName {
@@ -13266,7 +13515,7 @@ type ClaimsNotice struct {
 
 func (x *ClaimsNotice) Reset() {
 	*x = ClaimsNotice{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13278,7 +13527,7 @@ func (x *ClaimsNotice) String() string {
 func (*ClaimsNotice) ProtoMessage() {}
 
 func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[149]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13291,7 +13540,7 @@ func (x *ClaimsNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimsNotice.ProtoReflect.Descriptor instead.
 func (*ClaimsNotice) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{149}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *ClaimsNotice) GetId() string {
@@ -13335,7 +13584,7 @@ type LaunchCode struct {
 
 func (x *LaunchCode) Reset() {
 	*x = LaunchCode{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13347,7 +13596,7 @@ func (x *LaunchCode) String() string {
 func (*LaunchCode) ProtoMessage() {}
 
 func (x *LaunchCode) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[150]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13360,7 +13609,7 @@ func (x *LaunchCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchCode.ProtoReflect.Descriptor instead.
 func (*LaunchCode) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{150}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *LaunchCode) GetCode() string {
@@ -13397,7 +13646,7 @@ type LaunchApplicationCreate struct {
 
 func (x *LaunchApplicationCreate) Reset() {
 	*x = LaunchApplicationCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13409,7 +13658,7 @@ func (x *LaunchApplicationCreate) String() string {
 func (*LaunchApplicationCreate) ProtoMessage() {}
 
 func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[151]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13422,7 +13671,7 @@ func (x *LaunchApplicationCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationCreate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{151}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *LaunchApplicationCreate) GetDomain() *DomainCreate {
@@ -13457,7 +13706,7 @@ type LaunchApplicationUpdate struct {
 
 func (x *LaunchApplicationUpdate) Reset() {
 	*x = LaunchApplicationUpdate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13469,7 +13718,7 @@ func (x *LaunchApplicationUpdate) String() string {
 func (*LaunchApplicationUpdate) ProtoMessage() {}
 
 func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[152]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13482,7 +13731,7 @@ func (x *LaunchApplicationUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationUpdate.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationUpdate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{152}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *LaunchApplicationUpdate) GetApplicationId() string {
@@ -13517,7 +13766,7 @@ type LaunchApplicationDelete struct {
 
 func (x *LaunchApplicationDelete) Reset() {
 	*x = LaunchApplicationDelete{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13529,7 +13778,7 @@ func (x *LaunchApplicationDelete) String() string {
 func (*LaunchApplicationDelete) ProtoMessage() {}
 
 func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[153]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13542,7 +13791,7 @@ func (x *LaunchApplicationDelete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDelete.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDelete) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{153}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *LaunchApplicationDelete) GetApplicationId() string {
@@ -13582,7 +13831,7 @@ type LaunchApplicationDecide struct {
 
 func (x *LaunchApplicationDecide) Reset() {
 	*x = LaunchApplicationDecide{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13594,7 +13843,7 @@ func (x *LaunchApplicationDecide) String() string {
 func (*LaunchApplicationDecide) ProtoMessage() {}
 
 func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[154]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13607,7 +13856,7 @@ func (x *LaunchApplicationDecide) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LaunchApplicationDecide.ProtoReflect.Descriptor instead.
 func (*LaunchApplicationDecide) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{154}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *LaunchApplicationDecide) GetApplicationId() string {
@@ -13665,7 +13914,7 @@ type AllocationTokenCreate struct {
 
 func (x *AllocationTokenCreate) Reset() {
 	*x = AllocationTokenCreate{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13677,7 +13926,7 @@ func (x *AllocationTokenCreate) String() string {
 func (*AllocationTokenCreate) ProtoMessage() {}
 
 func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[155]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13690,7 +13939,7 @@ func (x *AllocationTokenCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenCreate.ProtoReflect.Descriptor instead.
 func (*AllocationTokenCreate) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{155}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *AllocationTokenCreate) GetTokenSha256() []byte {
@@ -13772,7 +14021,7 @@ type AllocationTokenRevoke struct {
 
 func (x *AllocationTokenRevoke) Reset() {
 	*x = AllocationTokenRevoke{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13784,7 +14033,7 @@ func (x *AllocationTokenRevoke) String() string {
 func (*AllocationTokenRevoke) ProtoMessage() {}
 
 func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[156]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13797,7 +14046,7 @@ func (x *AllocationTokenRevoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokenRevoke.ProtoReflect.Descriptor instead.
 func (*AllocationTokenRevoke) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{156}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *AllocationTokenRevoke) GetTokenSha256() []byte {
@@ -13819,7 +14068,7 @@ type HostImport struct {
 
 func (x *HostImport) Reset() {
 	*x = HostImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13831,7 +14080,7 @@ func (x *HostImport) String() string {
 func (*HostImport) ProtoMessage() {}
 
 func (x *HostImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[157]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13844,7 +14093,7 @@ func (x *HostImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostImport.ProtoReflect.Descriptor instead.
 func (*HostImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{157}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *HostImport) GetRegistrar() string {
@@ -13878,7 +14127,7 @@ type ObjectImport struct {
 
 func (x *ObjectImport) Reset() {
 	*x = ObjectImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13890,7 +14139,7 @@ func (x *ObjectImport) String() string {
 func (*ObjectImport) ProtoMessage() {}
 
 func (x *ObjectImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[158]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13903,7 +14152,7 @@ func (x *ObjectImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectImport.ProtoReflect.Descriptor instead.
 func (*ObjectImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{158}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *ObjectImport) GetObjects() []*ImportedObject {
@@ -13952,7 +14201,7 @@ type ImportedObject struct {
 
 func (x *ImportedObject) Reset() {
 	*x = ImportedObject{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13964,7 +14213,7 @@ func (x *ImportedObject) String() string {
 func (*ImportedObject) ProtoMessage() {}
 
 func (x *ImportedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[159]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13977,7 +14226,7 @@ func (x *ImportedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedObject.ProtoReflect.Descriptor instead.
 func (*ImportedObject) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{159}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *ImportedObject) GetKind() uint32 {
@@ -14146,7 +14395,7 @@ type ImportedPeriod struct {
 
 func (x *ImportedPeriod) Reset() {
 	*x = ImportedPeriod{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14158,7 +14407,7 @@ func (x *ImportedPeriod) String() string {
 func (*ImportedPeriod) ProtoMessage() {}
 
 func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[160]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14171,7 +14420,7 @@ func (x *ImportedPeriod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedPeriod.ProtoReflect.Descriptor instead.
 func (*ImportedPeriod) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{160}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *ImportedPeriod) GetStatus() string {
@@ -14214,7 +14463,7 @@ type DomainImport struct {
 
 func (x *DomainImport) Reset() {
 	*x = DomainImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14226,7 +14475,7 @@ func (x *DomainImport) String() string {
 func (*DomainImport) ProtoMessage() {}
 
 func (x *DomainImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[161]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14239,7 +14488,7 @@ func (x *DomainImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainImport.ProtoReflect.Descriptor instead.
 func (*DomainImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{161}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *DomainImport) GetRegistrar() string {
@@ -14330,7 +14579,7 @@ type ImportedHost struct {
 
 func (x *ImportedHost) Reset() {
 	*x = ImportedHost{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14342,7 +14591,7 @@ func (x *ImportedHost) String() string {
 func (*ImportedHost) ProtoMessage() {}
 
 func (x *ImportedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[162]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14355,7 +14604,7 @@ func (x *ImportedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedHost.ProtoReflect.Descriptor instead.
 func (*ImportedHost) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{162}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *ImportedHost) GetName() string {
@@ -14389,7 +14638,7 @@ type EscrowStep_Count struct {
 
 func (x *EscrowStep_Count) Reset() {
 	*x = EscrowStep_Count{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14401,7 +14650,7 @@ func (x *EscrowStep_Count) String() string {
 func (*EscrowStep_Count) ProtoMessage() {}
 
 func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[163]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14414,7 +14663,7 @@ func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStep_Count.ProtoReflect.Descriptor instead.
 func (*EscrowStep_Count) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{53, 0}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{54, 0}
 }
 
 func (x *EscrowStep_Count) GetUri() string {
@@ -14451,7 +14700,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\n" +
 	"boot_epoch\x18\x02 \x01(\x04R\tbootEpoch\x12\x18\n" +
 	"\acounter\x18\x03 \x01(\x04R\acounter\x12\x19\n" +
-	"\bvia_node\x18\x04 \x01(\tR\aviaNode\"\xd8?\n" +
+	"\bvia_node\x18\x04 \x01(\tR\aviaNode\"\xd0A\n" +
 	"\aCommand\x12,\n" +
 	"\x05actor\x18\x01 \x01(\v2\x16.cadastre.fsm.v1.ActorR\x05actor\x129\n" +
 	"\n" +
@@ -14587,7 +14836,10 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x10contact_disclose\x18\xd4\x02 \x01(\v2 .cadastre.fsm.v1.ContactDiscloseH\x00R\x0fcontactDisclose\x122\n" +
 	"\x06freeze\x18\x94\x02 \x01(\v2\x17.cadastre.fsm.v1.FreezeH\x00R\x06freeze\x126\n" +
 	"\bnote_add\x18\x95\x02 \x01(\v2\x18.cadastre.fsm.v1.NoteAddH\x00R\anoteAdd\x12H\n" +
-	"\x0econtact_verify\x18\x96\x02 \x01(\v2\x1e.cadastre.fsm.v1.ContactVerifyH\x00R\rcontactVerifyB\x06\n" +
+	"\x0econtact_verify\x18\x96\x02 \x01(\v2\x1e.cadastre.fsm.v1.ContactVerifyH\x00R\rcontactVerify\x12B\n" +
+	"\fcase_release\x18\x90\x03 \x01(\v2\x1c.cadastre.fsm.v1.CaseReleaseH\x00R\vcaseRelease\x12[\n" +
+	"\x15domain_server_restore\x18\x91\x03 \x01(\v2$.cadastre.fsm.v1.DomainServerRestoreH\x00R\x13domainServerRestore\x12U\n" +
+	"\x13domain_server_renew\x18\x92\x03 \x01(\v2\".cadastre.fsm.v1.DomainServerRenewH\x00R\x11domainServerRenewB\x06\n" +
 	"\x04body\"\x83\x01\n" +
 	"\n" +
 	"FieldError\x12\x14\n" +
@@ -14884,7 +15136,13 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\buntil_ms\x18\x02 \x01(\x03R\auntilMs\x12'\n" +
 	"\x0fevidence_sha256\x18\x03 \x01(\fR\x0eevidenceSha256\"\x1b\n" +
 	"\tCaseClose\x12\x0e\n" +
-	"\x02id\x18\x01 \x01(\tR\x02id\"\x84\x01\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"w\n" +
+	"\vCaseRelease\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
+	"\x05names\x18\x02 \x03(\tR\x05names\x12\x12\n" +
+	"\x04lock\x18\x03 \x01(\bR\x04lock\x12\x12\n" +
+	"\x04hold\x18\x04 \x01(\bR\x04hold\x12\x1a\n" +
+	"\bredirect\x18\x05 \x01(\bR\bredirect\"\x84\x01\n" +
 	"\rApprovalRules\x12\x16\n" +
 	"\x06groups\x18\x01 \x03(\rR\x06groups\x12\x1b\n" +
 	"\tlist_rows\x18\x02 \x01(\rR\blistRows\x12\x1f\n" +
@@ -15365,7 +15623,15 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x12DomainServerDelete\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x10\n" +
 	"\x03now\x18\x02 \x01(\bR\x03now\x12)\n" +
-	"\x04case\x18\x03 \x01(\v2\x15.cadastre.fsm.v1.CaseR\x04case\"\xfd\x01\n" +
+	"\x04case\x18\x03 \x01(\v2\x15.cadastre.fsm.v1.CaseR\x04case\"T\n" +
+	"\x13DomainServerRestore\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12)\n" +
+	"\x04case\x18\x02 \x01(\v2\x15.cadastre.fsm.v1.CaseR\x04case\"\x89\x01\n" +
+	"\x11DomainServerRenew\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12!\n" +
+	"\fperiod_years\x18\x02 \x01(\rR\vperiodYears\x12\x12\n" +
+	"\x04free\x18\x03 \x01(\bR\x04free\x12)\n" +
+	"\x04case\x18\x04 \x01(\v2\x15.cadastre.fsm.v1.CaseR\x04case\"\xfd\x01\n" +
 	"\x0fDomainServerSet\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12#\n" +
 	"\n" +
@@ -15696,7 +15962,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 }
 
 var file_fsm_fsmpb_command_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 164)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 167)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(ActorKind)(0),                  // 0: cadastre.fsm.v1.ActorKind
 	(EscrowStep_Kind)(0),            // 1: cadastre.fsm.v1.EscrowStep.Kind
@@ -15744,126 +16010,129 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*NoteAdd)(nil),                 // 43: cadastre.fsm.v1.NoteAdd
 	(*ContactVerify)(nil),           // 44: cadastre.fsm.v1.ContactVerify
 	(*CaseClose)(nil),               // 45: cadastre.fsm.v1.CaseClose
-	(*ApprovalRules)(nil),           // 46: cadastre.fsm.v1.ApprovalRules
-	(*ApprovalDecide)(nil),          // 47: cadastre.fsm.v1.ApprovalDecide
-	(*CallEnd)(nil),                 // 48: cadastre.fsm.v1.CallEnd
-	(*CallPropose)(nil),             // 49: cadastre.fsm.v1.CallPropose
-	(*PersonRemove)(nil),            // 50: cadastre.fsm.v1.PersonRemove
-	(*TLDRemove)(nil),               // 51: cadastre.fsm.v1.TLDRemove
-	(*TLDPolicy)(nil),               // 52: cadastre.fsm.v1.TLDPolicy
-	(*EscrowRecipient)(nil),         // 53: cadastre.fsm.v1.EscrowRecipient
-	(*EscrowSend)(nil),              // 54: cadastre.fsm.v1.EscrowSend
-	(*EscrowStep)(nil),              // 55: cadastre.fsm.v1.EscrowStep
-	(*StaffApproval)(nil),           // 56: cadastre.fsm.v1.StaffApproval
-	(*PriceChange)(nil),             // 57: cadastre.fsm.v1.PriceChange
-	(*RDDSPolicy)(nil),              // 58: cadastre.fsm.v1.RDDSPolicy
-	(*DisclosureGrant)(nil),         // 59: cadastre.fsm.v1.DisclosureGrant
-	(*OpenIDRequester)(nil),         // 60: cadastre.fsm.v1.OpenIDRequester
-	(*DisclosureRevoke)(nil),        // 61: cadastre.fsm.v1.DisclosureRevoke
-	(*DisclosureRecord)(nil),        // 62: cadastre.fsm.v1.DisclosureRecord
-	(*SigningPolicy)(nil),           // 63: cadastre.fsm.v1.SigningPolicy
-	(*ZoneKeyAdd)(nil),              // 64: cadastre.fsm.v1.ZoneKeyAdd
-	(*ZoneKeyImport)(nil),           // 65: cadastre.fsm.v1.ZoneKeyImport
-	(*ImportedKey)(nil),             // 66: cadastre.fsm.v1.ImportedKey
-	(*ZoneKeyStep)(nil),             // 67: cadastre.fsm.v1.ZoneKeyStep
-	(*ZoneKeyMove)(nil),             // 68: cadastre.fsm.v1.ZoneKeyMove
-	(*ZoneKeyDSSeen)(nil),           // 69: cadastre.fsm.v1.ZoneKeyDSSeen
-	(*ZoneDSMissing)(nil),           // 70: cadastre.fsm.v1.ZoneDSMissing
-	(*ZoneKeyRetire)(nil),           // 71: cadastre.fsm.v1.ZoneKeyRetire
-	(*ZoneHold)(nil),                // 72: cadastre.fsm.v1.ZoneHold
-	(*ZoneRelease)(nil),             // 73: cadastre.fsm.v1.ZoneRelease
-	(*ZoneSerialRaise)(nil),         // 74: cadastre.fsm.v1.ZoneSerialRaise
-	(*ZoneDSGone)(nil),              // 75: cadastre.fsm.v1.ZoneDSGone
-	(*PremiumName)(nil),             // 76: cadastre.fsm.v1.PremiumName
-	(*PremiumLoad)(nil),             // 77: cadastre.fsm.v1.PremiumLoad
-	(*PremiumRemove)(nil),           // 78: cadastre.fsm.v1.PremiumRemove
-	(*ReservedLoad)(nil),            // 79: cadastre.fsm.v1.ReservedLoad
-	(*ReservedRemove)(nil),          // 80: cadastre.fsm.v1.ReservedRemove
-	(*ApexServer)(nil),              // 81: cadastre.fsm.v1.ApexServer
-	(*PostalInfo)(nil),              // 82: cadastre.fsm.v1.PostalInfo
-	(*Phone)(nil),                   // 83: cadastre.fsm.v1.Phone
-	(*Disclose)(nil),                // 84: cadastre.fsm.v1.Disclose
-	(*AuthInfo)(nil),                // 85: cadastre.fsm.v1.AuthInfo
-	(*AuthInfoFailure)(nil),         // 86: cadastre.fsm.v1.AuthInfoFailure
-	(*ContactCreate)(nil),           // 87: cadastre.fsm.v1.ContactCreate
-	(*ContactUpdate)(nil),           // 88: cadastre.fsm.v1.ContactUpdate
-	(*PostalInfoChange)(nil),        // 89: cadastre.fsm.v1.PostalInfoChange
-	(*Address)(nil),                 // 90: cadastre.fsm.v1.Address
-	(*ContactDelete)(nil),           // 91: cadastre.fsm.v1.ContactDelete
-	(*HostCreate)(nil),              // 92: cadastre.fsm.v1.HostCreate
-	(*HostUpdate)(nil),              // 93: cadastre.fsm.v1.HostUpdate
-	(*HostDelete)(nil),              // 94: cadastre.fsm.v1.HostDelete
-	(*HostReturn)(nil),              // 95: cadastre.fsm.v1.HostReturn
-	(*DomainContact)(nil),           // 96: cadastre.fsm.v1.DomainContact
-	(*DelegationSigner)(nil),        // 97: cadastre.fsm.v1.DelegationSigner
-	(*PublicKey)(nil),               // 98: cadastre.fsm.v1.PublicKey
-	(*HostAttribute)(nil),           // 99: cadastre.fsm.v1.HostAttribute
-	(*DomainCreate)(nil),            // 100: cadastre.fsm.v1.DomainCreate
-	(*DomainUpdate)(nil),            // 101: cadastre.fsm.v1.DomainUpdate
-	(*DomainDelete)(nil),            // 102: cadastre.fsm.v1.DomainDelete
-	(*DomainRenew)(nil),             // 103: cadastre.fsm.v1.DomainRenew
-	(*Fee)(nil),                     // 104: cadastre.fsm.v1.Fee
-	(*DomainRestoreRequest)(nil),    // 105: cadastre.fsm.v1.DomainRestoreRequest
-	(*DomainRestoreReport)(nil),     // 106: cadastre.fsm.v1.DomainRestoreReport
-	(*Case)(nil),                    // 107: cadastre.fsm.v1.Case
-	(*DomainServerUpdate)(nil),      // 108: cadastre.fsm.v1.DomainServerUpdate
-	(*DomainServerTransfer)(nil),    // 109: cadastre.fsm.v1.DomainServerTransfer
-	(*DomainServerDelete)(nil),      // 110: cadastre.fsm.v1.DomainServerDelete
-	(*DomainServerSet)(nil),         // 111: cadastre.fsm.v1.DomainServerSet
-	(*NameServerSet)(nil),           // 112: cadastre.fsm.v1.NameServerSet
-	(*DelegationSignerSet)(nil),     // 113: cadastre.fsm.v1.DelegationSignerSet
-	(*RegistrarMove)(nil),           // 114: cadastre.fsm.v1.RegistrarMove
-	(*HostServerUpdate)(nil),        // 115: cadastre.fsm.v1.HostServerUpdate
-	(*ContactServerUpdate)(nil),     // 116: cadastre.fsm.v1.ContactServerUpdate
-	(*TTL)(nil),                     // 117: cadastre.fsm.v1.TTL
-	(*TTLBounds)(nil),               // 118: cadastre.fsm.v1.TTLBounds
-	(*AdditionalEmail)(nil),         // 119: cadastre.fsm.v1.AdditionalEmail
-	(*AuthProof)(nil),               // 120: cadastre.fsm.v1.AuthProof
-	(*DomainTransferRequest)(nil),   // 121: cadastre.fsm.v1.DomainTransferRequest
-	(*DomainTransferApprove)(nil),   // 122: cadastre.fsm.v1.DomainTransferApprove
-	(*DomainTransferReject)(nil),    // 123: cadastre.fsm.v1.DomainTransferReject
-	(*DomainTransferCancel)(nil),    // 124: cadastre.fsm.v1.DomainTransferCancel
-	(*ContactTransferRequest)(nil),  // 125: cadastre.fsm.v1.ContactTransferRequest
-	(*ContactTransferApprove)(nil),  // 126: cadastre.fsm.v1.ContactTransferApprove
-	(*ContactTransferReject)(nil),   // 127: cadastre.fsm.v1.ContactTransferReject
-	(*ContactTransferCancel)(nil),   // 128: cadastre.fsm.v1.ContactTransferCancel
-	(*Transfer)(nil),                // 129: cadastre.fsm.v1.Transfer
-	(*PollAck)(nil),                 // 130: cadastre.fsm.v1.PollAck
-	(*ZonePublish)(nil),             // 131: cadastre.fsm.v1.ZonePublish
-	(*OwnerChange)(nil),             // 132: cadastre.fsm.v1.OwnerChange
-	(*OrgLink)(nil),                 // 133: cadastre.fsm.v1.OrgLink
-	(*OrgRole)(nil),                 // 134: cadastre.fsm.v1.OrgRole
-	(*OrgContact)(nil),              // 135: cadastre.fsm.v1.OrgContact
-	(*OrgCreate)(nil),               // 136: cadastre.fsm.v1.OrgCreate
-	(*OrgUpdate)(nil),               // 137: cadastre.fsm.v1.OrgUpdate
-	(*OrgDelete)(nil),               // 138: cadastre.fsm.v1.OrgDelete
-	(*OrgServerUpdate)(nil),         // 139: cadastre.fsm.v1.OrgServerUpdate
-	(*KeyrelayCreate)(nil),          // 140: cadastre.fsm.v1.KeyrelayCreate
-	(*RelayedKey)(nil),              // 141: cadastre.fsm.v1.RelayedKey
-	(*MaintenanceItem)(nil),         // 142: cadastre.fsm.v1.MaintenanceItem
-	(*MaintenanceText)(nil),         // 143: cadastre.fsm.v1.MaintenanceText
-	(*MaintenanceSystem)(nil),       // 144: cadastre.fsm.v1.MaintenanceSystem
-	(*MaintenanceIntervention)(nil), // 145: cadastre.fsm.v1.MaintenanceIntervention
-	(*MaintenanceCreate)(nil),       // 146: cadastre.fsm.v1.MaintenanceCreate
-	(*MaintenanceUpdate)(nil),       // 147: cadastre.fsm.v1.MaintenanceUpdate
-	(*MaintenanceCancel)(nil),       // 148: cadastre.fsm.v1.MaintenanceCancel
-	(*LaunchPhaseName)(nil),         // 149: cadastre.fsm.v1.LaunchPhaseName
-	(*LaunchPhase)(nil),             // 150: cadastre.fsm.v1.LaunchPhase
-	(*ClaimsNotice)(nil),            // 151: cadastre.fsm.v1.ClaimsNotice
-	(*LaunchCode)(nil),              // 152: cadastre.fsm.v1.LaunchCode
-	(*LaunchApplicationCreate)(nil), // 153: cadastre.fsm.v1.LaunchApplicationCreate
-	(*LaunchApplicationUpdate)(nil), // 154: cadastre.fsm.v1.LaunchApplicationUpdate
-	(*LaunchApplicationDelete)(nil), // 155: cadastre.fsm.v1.LaunchApplicationDelete
-	(*LaunchApplicationDecide)(nil), // 156: cadastre.fsm.v1.LaunchApplicationDecide
-	(*AllocationTokenCreate)(nil),   // 157: cadastre.fsm.v1.AllocationTokenCreate
-	(*AllocationTokenRevoke)(nil),   // 158: cadastre.fsm.v1.AllocationTokenRevoke
-	(*HostImport)(nil),              // 159: cadastre.fsm.v1.HostImport
-	(*ObjectImport)(nil),            // 160: cadastre.fsm.v1.ObjectImport
-	(*ImportedObject)(nil),          // 161: cadastre.fsm.v1.ImportedObject
-	(*ImportedPeriod)(nil),          // 162: cadastre.fsm.v1.ImportedPeriod
-	(*DomainImport)(nil),            // 163: cadastre.fsm.v1.DomainImport
-	(*ImportedHost)(nil),            // 164: cadastre.fsm.v1.ImportedHost
-	(*EscrowStep_Count)(nil),        // 165: cadastre.fsm.v1.EscrowStep.Count
+	(*CaseRelease)(nil),             // 46: cadastre.fsm.v1.CaseRelease
+	(*ApprovalRules)(nil),           // 47: cadastre.fsm.v1.ApprovalRules
+	(*ApprovalDecide)(nil),          // 48: cadastre.fsm.v1.ApprovalDecide
+	(*CallEnd)(nil),                 // 49: cadastre.fsm.v1.CallEnd
+	(*CallPropose)(nil),             // 50: cadastre.fsm.v1.CallPropose
+	(*PersonRemove)(nil),            // 51: cadastre.fsm.v1.PersonRemove
+	(*TLDRemove)(nil),               // 52: cadastre.fsm.v1.TLDRemove
+	(*TLDPolicy)(nil),               // 53: cadastre.fsm.v1.TLDPolicy
+	(*EscrowRecipient)(nil),         // 54: cadastre.fsm.v1.EscrowRecipient
+	(*EscrowSend)(nil),              // 55: cadastre.fsm.v1.EscrowSend
+	(*EscrowStep)(nil),              // 56: cadastre.fsm.v1.EscrowStep
+	(*StaffApproval)(nil),           // 57: cadastre.fsm.v1.StaffApproval
+	(*PriceChange)(nil),             // 58: cadastre.fsm.v1.PriceChange
+	(*RDDSPolicy)(nil),              // 59: cadastre.fsm.v1.RDDSPolicy
+	(*DisclosureGrant)(nil),         // 60: cadastre.fsm.v1.DisclosureGrant
+	(*OpenIDRequester)(nil),         // 61: cadastre.fsm.v1.OpenIDRequester
+	(*DisclosureRevoke)(nil),        // 62: cadastre.fsm.v1.DisclosureRevoke
+	(*DisclosureRecord)(nil),        // 63: cadastre.fsm.v1.DisclosureRecord
+	(*SigningPolicy)(nil),           // 64: cadastre.fsm.v1.SigningPolicy
+	(*ZoneKeyAdd)(nil),              // 65: cadastre.fsm.v1.ZoneKeyAdd
+	(*ZoneKeyImport)(nil),           // 66: cadastre.fsm.v1.ZoneKeyImport
+	(*ImportedKey)(nil),             // 67: cadastre.fsm.v1.ImportedKey
+	(*ZoneKeyStep)(nil),             // 68: cadastre.fsm.v1.ZoneKeyStep
+	(*ZoneKeyMove)(nil),             // 69: cadastre.fsm.v1.ZoneKeyMove
+	(*ZoneKeyDSSeen)(nil),           // 70: cadastre.fsm.v1.ZoneKeyDSSeen
+	(*ZoneDSMissing)(nil),           // 71: cadastre.fsm.v1.ZoneDSMissing
+	(*ZoneKeyRetire)(nil),           // 72: cadastre.fsm.v1.ZoneKeyRetire
+	(*ZoneHold)(nil),                // 73: cadastre.fsm.v1.ZoneHold
+	(*ZoneRelease)(nil),             // 74: cadastre.fsm.v1.ZoneRelease
+	(*ZoneSerialRaise)(nil),         // 75: cadastre.fsm.v1.ZoneSerialRaise
+	(*ZoneDSGone)(nil),              // 76: cadastre.fsm.v1.ZoneDSGone
+	(*PremiumName)(nil),             // 77: cadastre.fsm.v1.PremiumName
+	(*PremiumLoad)(nil),             // 78: cadastre.fsm.v1.PremiumLoad
+	(*PremiumRemove)(nil),           // 79: cadastre.fsm.v1.PremiumRemove
+	(*ReservedLoad)(nil),            // 80: cadastre.fsm.v1.ReservedLoad
+	(*ReservedRemove)(nil),          // 81: cadastre.fsm.v1.ReservedRemove
+	(*ApexServer)(nil),              // 82: cadastre.fsm.v1.ApexServer
+	(*PostalInfo)(nil),              // 83: cadastre.fsm.v1.PostalInfo
+	(*Phone)(nil),                   // 84: cadastre.fsm.v1.Phone
+	(*Disclose)(nil),                // 85: cadastre.fsm.v1.Disclose
+	(*AuthInfo)(nil),                // 86: cadastre.fsm.v1.AuthInfo
+	(*AuthInfoFailure)(nil),         // 87: cadastre.fsm.v1.AuthInfoFailure
+	(*ContactCreate)(nil),           // 88: cadastre.fsm.v1.ContactCreate
+	(*ContactUpdate)(nil),           // 89: cadastre.fsm.v1.ContactUpdate
+	(*PostalInfoChange)(nil),        // 90: cadastre.fsm.v1.PostalInfoChange
+	(*Address)(nil),                 // 91: cadastre.fsm.v1.Address
+	(*ContactDelete)(nil),           // 92: cadastre.fsm.v1.ContactDelete
+	(*HostCreate)(nil),              // 93: cadastre.fsm.v1.HostCreate
+	(*HostUpdate)(nil),              // 94: cadastre.fsm.v1.HostUpdate
+	(*HostDelete)(nil),              // 95: cadastre.fsm.v1.HostDelete
+	(*HostReturn)(nil),              // 96: cadastre.fsm.v1.HostReturn
+	(*DomainContact)(nil),           // 97: cadastre.fsm.v1.DomainContact
+	(*DelegationSigner)(nil),        // 98: cadastre.fsm.v1.DelegationSigner
+	(*PublicKey)(nil),               // 99: cadastre.fsm.v1.PublicKey
+	(*HostAttribute)(nil),           // 100: cadastre.fsm.v1.HostAttribute
+	(*DomainCreate)(nil),            // 101: cadastre.fsm.v1.DomainCreate
+	(*DomainUpdate)(nil),            // 102: cadastre.fsm.v1.DomainUpdate
+	(*DomainDelete)(nil),            // 103: cadastre.fsm.v1.DomainDelete
+	(*DomainRenew)(nil),             // 104: cadastre.fsm.v1.DomainRenew
+	(*Fee)(nil),                     // 105: cadastre.fsm.v1.Fee
+	(*DomainRestoreRequest)(nil),    // 106: cadastre.fsm.v1.DomainRestoreRequest
+	(*DomainRestoreReport)(nil),     // 107: cadastre.fsm.v1.DomainRestoreReport
+	(*Case)(nil),                    // 108: cadastre.fsm.v1.Case
+	(*DomainServerUpdate)(nil),      // 109: cadastre.fsm.v1.DomainServerUpdate
+	(*DomainServerTransfer)(nil),    // 110: cadastre.fsm.v1.DomainServerTransfer
+	(*DomainServerDelete)(nil),      // 111: cadastre.fsm.v1.DomainServerDelete
+	(*DomainServerRestore)(nil),     // 112: cadastre.fsm.v1.DomainServerRestore
+	(*DomainServerRenew)(nil),       // 113: cadastre.fsm.v1.DomainServerRenew
+	(*DomainServerSet)(nil),         // 114: cadastre.fsm.v1.DomainServerSet
+	(*NameServerSet)(nil),           // 115: cadastre.fsm.v1.NameServerSet
+	(*DelegationSignerSet)(nil),     // 116: cadastre.fsm.v1.DelegationSignerSet
+	(*RegistrarMove)(nil),           // 117: cadastre.fsm.v1.RegistrarMove
+	(*HostServerUpdate)(nil),        // 118: cadastre.fsm.v1.HostServerUpdate
+	(*ContactServerUpdate)(nil),     // 119: cadastre.fsm.v1.ContactServerUpdate
+	(*TTL)(nil),                     // 120: cadastre.fsm.v1.TTL
+	(*TTLBounds)(nil),               // 121: cadastre.fsm.v1.TTLBounds
+	(*AdditionalEmail)(nil),         // 122: cadastre.fsm.v1.AdditionalEmail
+	(*AuthProof)(nil),               // 123: cadastre.fsm.v1.AuthProof
+	(*DomainTransferRequest)(nil),   // 124: cadastre.fsm.v1.DomainTransferRequest
+	(*DomainTransferApprove)(nil),   // 125: cadastre.fsm.v1.DomainTransferApprove
+	(*DomainTransferReject)(nil),    // 126: cadastre.fsm.v1.DomainTransferReject
+	(*DomainTransferCancel)(nil),    // 127: cadastre.fsm.v1.DomainTransferCancel
+	(*ContactTransferRequest)(nil),  // 128: cadastre.fsm.v1.ContactTransferRequest
+	(*ContactTransferApprove)(nil),  // 129: cadastre.fsm.v1.ContactTransferApprove
+	(*ContactTransferReject)(nil),   // 130: cadastre.fsm.v1.ContactTransferReject
+	(*ContactTransferCancel)(nil),   // 131: cadastre.fsm.v1.ContactTransferCancel
+	(*Transfer)(nil),                // 132: cadastre.fsm.v1.Transfer
+	(*PollAck)(nil),                 // 133: cadastre.fsm.v1.PollAck
+	(*ZonePublish)(nil),             // 134: cadastre.fsm.v1.ZonePublish
+	(*OwnerChange)(nil),             // 135: cadastre.fsm.v1.OwnerChange
+	(*OrgLink)(nil),                 // 136: cadastre.fsm.v1.OrgLink
+	(*OrgRole)(nil),                 // 137: cadastre.fsm.v1.OrgRole
+	(*OrgContact)(nil),              // 138: cadastre.fsm.v1.OrgContact
+	(*OrgCreate)(nil),               // 139: cadastre.fsm.v1.OrgCreate
+	(*OrgUpdate)(nil),               // 140: cadastre.fsm.v1.OrgUpdate
+	(*OrgDelete)(nil),               // 141: cadastre.fsm.v1.OrgDelete
+	(*OrgServerUpdate)(nil),         // 142: cadastre.fsm.v1.OrgServerUpdate
+	(*KeyrelayCreate)(nil),          // 143: cadastre.fsm.v1.KeyrelayCreate
+	(*RelayedKey)(nil),              // 144: cadastre.fsm.v1.RelayedKey
+	(*MaintenanceItem)(nil),         // 145: cadastre.fsm.v1.MaintenanceItem
+	(*MaintenanceText)(nil),         // 146: cadastre.fsm.v1.MaintenanceText
+	(*MaintenanceSystem)(nil),       // 147: cadastre.fsm.v1.MaintenanceSystem
+	(*MaintenanceIntervention)(nil), // 148: cadastre.fsm.v1.MaintenanceIntervention
+	(*MaintenanceCreate)(nil),       // 149: cadastre.fsm.v1.MaintenanceCreate
+	(*MaintenanceUpdate)(nil),       // 150: cadastre.fsm.v1.MaintenanceUpdate
+	(*MaintenanceCancel)(nil),       // 151: cadastre.fsm.v1.MaintenanceCancel
+	(*LaunchPhaseName)(nil),         // 152: cadastre.fsm.v1.LaunchPhaseName
+	(*LaunchPhase)(nil),             // 153: cadastre.fsm.v1.LaunchPhase
+	(*ClaimsNotice)(nil),            // 154: cadastre.fsm.v1.ClaimsNotice
+	(*LaunchCode)(nil),              // 155: cadastre.fsm.v1.LaunchCode
+	(*LaunchApplicationCreate)(nil), // 156: cadastre.fsm.v1.LaunchApplicationCreate
+	(*LaunchApplicationUpdate)(nil), // 157: cadastre.fsm.v1.LaunchApplicationUpdate
+	(*LaunchApplicationDelete)(nil), // 158: cadastre.fsm.v1.LaunchApplicationDelete
+	(*LaunchApplicationDecide)(nil), // 159: cadastre.fsm.v1.LaunchApplicationDecide
+	(*AllocationTokenCreate)(nil),   // 160: cadastre.fsm.v1.AllocationTokenCreate
+	(*AllocationTokenRevoke)(nil),   // 161: cadastre.fsm.v1.AllocationTokenRevoke
+	(*HostImport)(nil),              // 162: cadastre.fsm.v1.HostImport
+	(*ObjectImport)(nil),            // 163: cadastre.fsm.v1.ObjectImport
+	(*ImportedObject)(nil),          // 164: cadastre.fsm.v1.ImportedObject
+	(*ImportedPeriod)(nil),          // 165: cadastre.fsm.v1.ImportedPeriod
+	(*DomainImport)(nil),            // 166: cadastre.fsm.v1.DomainImport
+	(*ImportedHost)(nil),            // 167: cadastre.fsm.v1.ImportedHost
+	(*EscrowStep_Count)(nil),        // 168: cadastre.fsm.v1.EscrowStep.Count
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	5,   // 0: cadastre.fsm.v1.Envelope.commands:type_name -> cadastre.fsm.v1.Command
@@ -15880,94 +16149,94 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	31,  // 11: cadastre.fsm.v1.Command.registrar_create:type_name -> cadastre.fsm.v1.RegistrarCreate
 	33,  // 12: cadastre.fsm.v1.Command.registrar_update:type_name -> cadastre.fsm.v1.RegistrarUpdate
 	35,  // 13: cadastre.fsm.v1.Command.tld_put:type_name -> cadastre.fsm.v1.TLDPut
-	87,  // 14: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
-	88,  // 15: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
-	91,  // 16: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
-	92,  // 17: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
-	93,  // 18: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
-	94,  // 19: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
-	100, // 20: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
-	101, // 21: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
-	102, // 22: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
-	103, // 23: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
-	131, // 24: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
-	121, // 25: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
-	122, // 26: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
-	123, // 27: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
-	124, // 28: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
-	125, // 29: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
-	126, // 30: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
-	127, // 31: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
-	128, // 32: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
-	130, // 33: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
-	105, // 34: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
-	106, // 35: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
+	88,  // 14: cadastre.fsm.v1.Command.contact_create:type_name -> cadastre.fsm.v1.ContactCreate
+	89,  // 15: cadastre.fsm.v1.Command.contact_update:type_name -> cadastre.fsm.v1.ContactUpdate
+	92,  // 16: cadastre.fsm.v1.Command.contact_delete:type_name -> cadastre.fsm.v1.ContactDelete
+	93,  // 17: cadastre.fsm.v1.Command.host_create:type_name -> cadastre.fsm.v1.HostCreate
+	94,  // 18: cadastre.fsm.v1.Command.host_update:type_name -> cadastre.fsm.v1.HostUpdate
+	95,  // 19: cadastre.fsm.v1.Command.host_delete:type_name -> cadastre.fsm.v1.HostDelete
+	101, // 20: cadastre.fsm.v1.Command.domain_create:type_name -> cadastre.fsm.v1.DomainCreate
+	102, // 21: cadastre.fsm.v1.Command.domain_update:type_name -> cadastre.fsm.v1.DomainUpdate
+	103, // 22: cadastre.fsm.v1.Command.domain_delete:type_name -> cadastre.fsm.v1.DomainDelete
+	104, // 23: cadastre.fsm.v1.Command.domain_renew:type_name -> cadastre.fsm.v1.DomainRenew
+	134, // 24: cadastre.fsm.v1.Command.zone_publish:type_name -> cadastre.fsm.v1.ZonePublish
+	124, // 25: cadastre.fsm.v1.Command.domain_transfer_request:type_name -> cadastre.fsm.v1.DomainTransferRequest
+	125, // 26: cadastre.fsm.v1.Command.domain_transfer_approve:type_name -> cadastre.fsm.v1.DomainTransferApprove
+	126, // 27: cadastre.fsm.v1.Command.domain_transfer_reject:type_name -> cadastre.fsm.v1.DomainTransferReject
+	127, // 28: cadastre.fsm.v1.Command.domain_transfer_cancel:type_name -> cadastre.fsm.v1.DomainTransferCancel
+	128, // 29: cadastre.fsm.v1.Command.contact_transfer_request:type_name -> cadastre.fsm.v1.ContactTransferRequest
+	129, // 30: cadastre.fsm.v1.Command.contact_transfer_approve:type_name -> cadastre.fsm.v1.ContactTransferApprove
+	130, // 31: cadastre.fsm.v1.Command.contact_transfer_reject:type_name -> cadastre.fsm.v1.ContactTransferReject
+	131, // 32: cadastre.fsm.v1.Command.contact_transfer_cancel:type_name -> cadastre.fsm.v1.ContactTransferCancel
+	133, // 33: cadastre.fsm.v1.Command.poll_ack:type_name -> cadastre.fsm.v1.PollAck
+	106, // 34: cadastre.fsm.v1.Command.domain_restore_request:type_name -> cadastre.fsm.v1.DomainRestoreRequest
+	107, // 35: cadastre.fsm.v1.Command.domain_restore_report:type_name -> cadastre.fsm.v1.DomainRestoreReport
 	34,  // 36: cadastre.fsm.v1.Command.registrar_password:type_name -> cadastre.fsm.v1.RegistrarPassword
-	108, // 37: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
-	115, // 38: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
-	116, // 39: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
-	153, // 40: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
-	154, // 41: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
-	155, // 42: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
-	156, // 43: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
-	157, // 44: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
-	158, // 45: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
-	86,  // 46: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
+	109, // 37: cadastre.fsm.v1.Command.domain_server_update:type_name -> cadastre.fsm.v1.DomainServerUpdate
+	118, // 38: cadastre.fsm.v1.Command.host_server_update:type_name -> cadastre.fsm.v1.HostServerUpdate
+	119, // 39: cadastre.fsm.v1.Command.contact_server_update:type_name -> cadastre.fsm.v1.ContactServerUpdate
+	156, // 40: cadastre.fsm.v1.Command.launch_application_create:type_name -> cadastre.fsm.v1.LaunchApplicationCreate
+	157, // 41: cadastre.fsm.v1.Command.launch_application_update:type_name -> cadastre.fsm.v1.LaunchApplicationUpdate
+	158, // 42: cadastre.fsm.v1.Command.launch_application_delete:type_name -> cadastre.fsm.v1.LaunchApplicationDelete
+	159, // 43: cadastre.fsm.v1.Command.launch_application_decide:type_name -> cadastre.fsm.v1.LaunchApplicationDecide
+	160, // 44: cadastre.fsm.v1.Command.allocation_token_create:type_name -> cadastre.fsm.v1.AllocationTokenCreate
+	161, // 45: cadastre.fsm.v1.Command.allocation_token_revoke:type_name -> cadastre.fsm.v1.AllocationTokenRevoke
+	87,  // 46: cadastre.fsm.v1.Command.auth_info_failure:type_name -> cadastre.fsm.v1.AuthInfoFailure
 	25,  // 47: cadastre.fsm.v1.Command.feature_level_raise:type_name -> cadastre.fsm.v1.FeatureLevelRaise
-	136, // 48: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
-	137, // 49: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
-	138, // 50: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
-	139, // 51: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
-	140, // 52: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
-	77,  // 53: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
-	78,  // 54: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
-	79,  // 55: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
-	80,  // 56: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
-	95,  // 57: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
-	146, // 58: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
-	147, // 59: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
-	148, // 60: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
+	139, // 48: cadastre.fsm.v1.Command.org_create:type_name -> cadastre.fsm.v1.OrgCreate
+	140, // 49: cadastre.fsm.v1.Command.org_update:type_name -> cadastre.fsm.v1.OrgUpdate
+	141, // 50: cadastre.fsm.v1.Command.org_delete:type_name -> cadastre.fsm.v1.OrgDelete
+	142, // 51: cadastre.fsm.v1.Command.org_server_update:type_name -> cadastre.fsm.v1.OrgServerUpdate
+	143, // 52: cadastre.fsm.v1.Command.keyrelay_create:type_name -> cadastre.fsm.v1.KeyrelayCreate
+	78,  // 53: cadastre.fsm.v1.Command.premium_load:type_name -> cadastre.fsm.v1.PremiumLoad
+	79,  // 54: cadastre.fsm.v1.Command.premium_remove:type_name -> cadastre.fsm.v1.PremiumRemove
+	80,  // 55: cadastre.fsm.v1.Command.reserved_load:type_name -> cadastre.fsm.v1.ReservedLoad
+	81,  // 56: cadastre.fsm.v1.Command.reserved_remove:type_name -> cadastre.fsm.v1.ReservedRemove
+	96,  // 57: cadastre.fsm.v1.Command.host_return:type_name -> cadastre.fsm.v1.HostReturn
+	149, // 58: cadastre.fsm.v1.Command.maintenance_create:type_name -> cadastre.fsm.v1.MaintenanceCreate
+	150, // 59: cadastre.fsm.v1.Command.maintenance_update:type_name -> cadastre.fsm.v1.MaintenanceUpdate
+	151, // 60: cadastre.fsm.v1.Command.maintenance_cancel:type_name -> cadastre.fsm.v1.MaintenanceCancel
 	20,  // 61: cadastre.fsm.v1.Command.node_update:type_name -> cadastre.fsm.v1.NodeUpdate
 	21,  // 62: cadastre.fsm.v1.Command.node_role:type_name -> cadastre.fsm.v1.NodeRole
 	23,  // 63: cadastre.fsm.v1.Command.trust_put:type_name -> cadastre.fsm.v1.TrustPut
 	22,  // 64: cadastre.fsm.v1.Command.leader_transfer:type_name -> cadastre.fsm.v1.NodeDeed
 	22,  // 65: cadastre.fsm.v1.Command.node_certificate:type_name -> cadastre.fsm.v1.NodeDeed
 	24,  // 66: cadastre.fsm.v1.Command.operator_revoke:type_name -> cadastre.fsm.v1.OperatorRevoke
-	64,  // 67: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
-	67,  // 68: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
-	69,  // 69: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
-	71,  // 70: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
-	72,  // 71: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
-	73,  // 72: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
-	75,  // 73: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
-	74,  // 74: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
-	65,  // 75: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
+	65,  // 67: cadastre.fsm.v1.Command.zone_key_add:type_name -> cadastre.fsm.v1.ZoneKeyAdd
+	68,  // 68: cadastre.fsm.v1.Command.zone_key_step:type_name -> cadastre.fsm.v1.ZoneKeyStep
+	70,  // 69: cadastre.fsm.v1.Command.zone_key_ds_seen:type_name -> cadastre.fsm.v1.ZoneKeyDSSeen
+	72,  // 70: cadastre.fsm.v1.Command.zone_key_retire:type_name -> cadastre.fsm.v1.ZoneKeyRetire
+	73,  // 71: cadastre.fsm.v1.Command.zone_hold:type_name -> cadastre.fsm.v1.ZoneHold
+	74,  // 72: cadastre.fsm.v1.Command.zone_release:type_name -> cadastre.fsm.v1.ZoneRelease
+	76,  // 73: cadastre.fsm.v1.Command.zone_ds_gone:type_name -> cadastre.fsm.v1.ZoneDSGone
+	75,  // 74: cadastre.fsm.v1.Command.zone_serial_raise:type_name -> cadastre.fsm.v1.ZoneSerialRaise
+	66,  // 75: cadastre.fsm.v1.Command.zone_key_import:type_name -> cadastre.fsm.v1.ZoneKeyImport
 	29,  // 76: cadastre.fsm.v1.Command.report_sent:type_name -> cadastre.fsm.v1.ReportSent
-	70,  // 77: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
-	59,  // 78: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	61,  // 79: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
-	62,  // 80: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
-	54,  // 81: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
-	55,  // 82: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
-	159, // 83: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
-	163, // 84: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
-	160, // 85: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
-	109, // 86: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
-	110, // 87: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
-	111, // 88: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
-	114, // 89: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
-	51,  // 90: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
+	71,  // 77: cadastre.fsm.v1.Command.zone_ds_missing:type_name -> cadastre.fsm.v1.ZoneDSMissing
+	60,  // 78: cadastre.fsm.v1.Command.disclosure_grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	62,  // 79: cadastre.fsm.v1.Command.disclosure_revoke:type_name -> cadastre.fsm.v1.DisclosureRevoke
+	63,  // 80: cadastre.fsm.v1.Command.disclosure_record:type_name -> cadastre.fsm.v1.DisclosureRecord
+	55,  // 81: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
+	56,  // 82: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
+	162, // 83: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
+	166, // 84: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
+	163, // 85: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
+	110, // 86: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
+	111, // 87: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
+	114, // 88: cadastre.fsm.v1.Command.domain_server_set:type_name -> cadastre.fsm.v1.DomainServerSet
+	117, // 89: cadastre.fsm.v1.Command.registrar_move:type_name -> cadastre.fsm.v1.RegistrarMove
+	52,  // 90: cadastre.fsm.v1.Command.tld_remove:type_name -> cadastre.fsm.v1.TLDRemove
 	36,  // 91: cadastre.fsm.v1.Command.person_set:type_name -> cadastre.fsm.v1.PersonSet
-	50,  // 92: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
+	51,  // 92: cadastre.fsm.v1.Command.person_remove:type_name -> cadastre.fsm.v1.PersonRemove
 	10,  // 93: cadastre.fsm.v1.Command.session_open:type_name -> cadastre.fsm.v1.SessionOpen
 	11,  // 94: cadastre.fsm.v1.Command.session_use:type_name -> cadastre.fsm.v1.SessionUse
 	12,  // 95: cadastre.fsm.v1.Command.login_end:type_name -> cadastre.fsm.v1.LoginEnd
 	13,  // 96: cadastre.fsm.v1.Command.login_refuse:type_name -> cadastre.fsm.v1.LoginRefuse
 	14,  // 97: cadastre.fsm.v1.Command.passkey_add:type_name -> cadastre.fsm.v1.PasskeyAdd
-	46,  // 98: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	47,  // 99: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
-	49,  // 100: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
-	48,  // 101: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
+	47,  // 98: cadastre.fsm.v1.Command.approval_rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	48,  // 99: cadastre.fsm.v1.Command.approval_decide:type_name -> cadastre.fsm.v1.ApprovalDecide
+	50,  // 100: cadastre.fsm.v1.Command.call_propose:type_name -> cadastre.fsm.v1.CallPropose
+	49,  // 101: cadastre.fsm.v1.Command.call_end:type_name -> cadastre.fsm.v1.CallEnd
 	37,  // 102: cadastre.fsm.v1.Command.case_open:type_name -> cadastre.fsm.v1.CaseOpen
 	38,  // 103: cadastre.fsm.v1.Command.case_act:type_name -> cadastre.fsm.v1.CaseAct
 	45,  // 104: cadastre.fsm.v1.Command.case_close:type_name -> cadastre.fsm.v1.CaseClose
@@ -15977,138 +16246,143 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	41,  // 108: cadastre.fsm.v1.Command.freeze:type_name -> cadastre.fsm.v1.Freeze
 	43,  // 109: cadastre.fsm.v1.Command.note_add:type_name -> cadastre.fsm.v1.NoteAdd
 	44,  // 110: cadastre.fsm.v1.Command.contact_verify:type_name -> cadastre.fsm.v1.ContactVerify
-	6,   // 111: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
-	129, // 112: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
-	8,   // 113: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
-	16,  // 114: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
-	16,  // 115: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
-	27,  // 116: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
-	28,  // 117: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
-	32,  // 118: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	32,  // 119: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	52,  // 120: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	112, // 121: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
-	97,  // 122: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	81,  // 123: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
-	76,  // 124: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
-	57,  // 125: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
-	118, // 126: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
-	150, // 127: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
-	63,  // 128: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
-	58,  // 129: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
-	56,  // 130: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
-	53,  // 131: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
-	1,   // 132: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
-	165, // 133: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
-	60,  // 134: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
-	66,  // 135: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
-	66,  // 136: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
-	68,  // 137: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
-	76,  // 138: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
-	82,  // 139: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	83,  // 140: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	83,  // 141: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	85,  // 142: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	84,  // 143: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	119, // 144: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	133, // 145: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	89,  // 146: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	83,  // 147: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	83,  // 148: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	85,  // 149: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	84,  // 150: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
-	119, // 151: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
-	133, // 152: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	133, // 153: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	133, // 154: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	90,  // 155: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
-	117, // 156: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	133, // 157: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	117, // 158: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	133, // 159: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	133, // 160: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	133, // 161: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	98,  // 162: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
-	96,  // 163: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
-	85,  // 164: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	97,  // 165: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	98,  // 166: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
-	104, // 167: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
-	117, // 168: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
-	133, // 169: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
-	99,  // 170: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	149, // 171: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	151, // 172: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
-	96,  // 173: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	96,  // 174: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
-	85,  // 175: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
-	97,  // 176: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	98,  // 177: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
-	97,  // 178: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	98,  // 179: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
-	117, // 180: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
-	133, // 181: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	133, // 182: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	133, // 183: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
-	99,  // 184: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
-	104, // 185: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
-	104, // 186: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	107, // 187: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	107, // 188: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
-	107, // 189: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
-	112, // 190: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
-	113, // 191: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
-	107, // 192: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
-	97,  // 193: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
-	107, // 194: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
-	107, // 195: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	107, // 196: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	120, // 197: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	104, // 198: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
-	120, // 199: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	132, // 200: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
-	134, // 201: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
-	82,  // 202: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
-	83,  // 203: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
-	83,  // 204: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
-	135, // 205: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
-	135, // 206: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	135, // 207: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
-	134, // 208: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
-	134, // 209: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
-	89,  // 210: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
-	83,  // 211: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
-	83,  // 212: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
-	107, // 213: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
-	120, // 214: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
-	141, // 215: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
-	98,  // 216: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
-	143, // 217: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
-	144, // 218: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
-	143, // 219: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
-	145, // 220: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
-	142, // 221: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	142, // 222: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	149, // 223: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	100, // 224: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	152, // 225: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
-	149, // 226: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	101, // 227: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
-	149, // 228: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
-	161, // 229: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
-	129, // 230: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
-	100, // 231: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
-	92,  // 232: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
-	87,  // 233: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
-	31,  // 234: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
-	162, // 235: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
-	164, // 236: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
-	97,  // 237: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	238, // [238:238] is the sub-list for method output_type
-	238, // [238:238] is the sub-list for method input_type
-	238, // [238:238] is the sub-list for extension type_name
-	238, // [238:238] is the sub-list for extension extendee
-	0,   // [0:238] is the sub-list for field type_name
+	46,  // 111: cadastre.fsm.v1.Command.case_release:type_name -> cadastre.fsm.v1.CaseRelease
+	112, // 112: cadastre.fsm.v1.Command.domain_server_restore:type_name -> cadastre.fsm.v1.DomainServerRestore
+	113, // 113: cadastre.fsm.v1.Command.domain_server_renew:type_name -> cadastre.fsm.v1.DomainServerRenew
+	6,   // 114: cadastre.fsm.v1.Result.errors:type_name -> cadastre.fsm.v1.FieldError
+	132, // 115: cadastre.fsm.v1.Result.transfer:type_name -> cadastre.fsm.v1.Transfer
+	8,   // 116: cadastre.fsm.v1.Result.account:type_name -> cadastre.fsm.v1.Account
+	16,  // 117: cadastre.fsm.v1.ClusterInit.first_node:type_name -> cadastre.fsm.v1.Node
+	16,  // 118: cadastre.fsm.v1.NodeJoin.node:type_name -> cadastre.fsm.v1.Node
+	27,  // 119: cadastre.fsm.v1.Tick.activity:type_name -> cadastre.fsm.v1.ActivityBatch
+	28,  // 120: cadastre.fsm.v1.ActivityBatch.counts:type_name -> cadastre.fsm.v1.ActivityCount
+	32,  // 121: cadastre.fsm.v1.RegistrarCreate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	32,  // 122: cadastre.fsm.v1.RegistrarUpdate.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	53,  // 123: cadastre.fsm.v1.TLDPut.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	115, // 124: cadastre.fsm.v1.CaseAct.redirect:type_name -> cadastre.fsm.v1.NameServerSet
+	98,  // 125: cadastre.fsm.v1.CaseAct.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	82,  // 126: cadastre.fsm.v1.TLDPolicy.apex_servers:type_name -> cadastre.fsm.v1.ApexServer
+	77,  // 127: cadastre.fsm.v1.TLDPolicy.premium_names:type_name -> cadastre.fsm.v1.PremiumName
+	58,  // 128: cadastre.fsm.v1.TLDPolicy.price_changes:type_name -> cadastre.fsm.v1.PriceChange
+	121, // 129: cadastre.fsm.v1.TLDPolicy.ttl_bounds:type_name -> cadastre.fsm.v1.TTLBounds
+	153, // 130: cadastre.fsm.v1.TLDPolicy.launch_phases:type_name -> cadastre.fsm.v1.LaunchPhase
+	64,  // 131: cadastre.fsm.v1.TLDPolicy.signing:type_name -> cadastre.fsm.v1.SigningPolicy
+	59,  // 132: cadastre.fsm.v1.TLDPolicy.rdds:type_name -> cadastre.fsm.v1.RDDSPolicy
+	57,  // 133: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
+	54,  // 134: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
+	1,   // 135: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
+	168, // 136: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
+	61,  // 137: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
+	67,  // 138: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
+	67,  // 139: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
+	69,  // 140: cadastre.fsm.v1.ZoneKeyStep.moves:type_name -> cadastre.fsm.v1.ZoneKeyMove
+	77,  // 141: cadastre.fsm.v1.PremiumLoad.names:type_name -> cadastre.fsm.v1.PremiumName
+	83,  // 142: cadastre.fsm.v1.ContactCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	84,  // 143: cadastre.fsm.v1.ContactCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	84,  // 144: cadastre.fsm.v1.ContactCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	86,  // 145: cadastre.fsm.v1.ContactCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	85,  // 146: cadastre.fsm.v1.ContactCreate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	122, // 147: cadastre.fsm.v1.ContactCreate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	136, // 148: cadastre.fsm.v1.ContactCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	90,  // 149: cadastre.fsm.v1.ContactUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	84,  // 150: cadastre.fsm.v1.ContactUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	84,  // 151: cadastre.fsm.v1.ContactUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	86,  // 152: cadastre.fsm.v1.ContactUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	85,  // 153: cadastre.fsm.v1.ContactUpdate.disclose:type_name -> cadastre.fsm.v1.Disclose
+	122, // 154: cadastre.fsm.v1.ContactUpdate.additional_email:type_name -> cadastre.fsm.v1.AdditionalEmail
+	136, // 155: cadastre.fsm.v1.ContactUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	136, // 156: cadastre.fsm.v1.ContactUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	136, // 157: cadastre.fsm.v1.ContactUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	91,  // 158: cadastre.fsm.v1.PostalInfoChange.address:type_name -> cadastre.fsm.v1.Address
+	120, // 159: cadastre.fsm.v1.HostCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	136, // 160: cadastre.fsm.v1.HostCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	120, // 161: cadastre.fsm.v1.HostUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	136, // 162: cadastre.fsm.v1.HostUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	136, // 163: cadastre.fsm.v1.HostUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	136, // 164: cadastre.fsm.v1.HostUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	99,  // 165: cadastre.fsm.v1.DelegationSigner.key:type_name -> cadastre.fsm.v1.PublicKey
+	97,  // 166: cadastre.fsm.v1.DomainCreate.contacts:type_name -> cadastre.fsm.v1.DomainContact
+	86,  // 167: cadastre.fsm.v1.DomainCreate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	98,  // 168: cadastre.fsm.v1.DomainCreate.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	99,  // 169: cadastre.fsm.v1.DomainCreate.keys:type_name -> cadastre.fsm.v1.PublicKey
+	105, // 170: cadastre.fsm.v1.DomainCreate.fee:type_name -> cadastre.fsm.v1.Fee
+	120, // 171: cadastre.fsm.v1.DomainCreate.ttls:type_name -> cadastre.fsm.v1.TTL
+	136, // 172: cadastre.fsm.v1.DomainCreate.orgs:type_name -> cadastre.fsm.v1.OrgLink
+	100, // 173: cadastre.fsm.v1.DomainCreate.host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	152, // 174: cadastre.fsm.v1.DomainCreate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	154, // 175: cadastre.fsm.v1.DomainCreate.claims_notices:type_name -> cadastre.fsm.v1.ClaimsNotice
+	97,  // 176: cadastre.fsm.v1.DomainUpdate.add_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	97,  // 177: cadastre.fsm.v1.DomainUpdate.remove_contacts:type_name -> cadastre.fsm.v1.DomainContact
+	86,  // 178: cadastre.fsm.v1.DomainUpdate.auth_info:type_name -> cadastre.fsm.v1.AuthInfo
+	98,  // 179: cadastre.fsm.v1.DomainUpdate.remove_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	99,  // 180: cadastre.fsm.v1.DomainUpdate.remove_keys:type_name -> cadastre.fsm.v1.PublicKey
+	98,  // 181: cadastre.fsm.v1.DomainUpdate.add_ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	99,  // 182: cadastre.fsm.v1.DomainUpdate.add_keys:type_name -> cadastre.fsm.v1.PublicKey
+	120, // 183: cadastre.fsm.v1.DomainUpdate.ttls:type_name -> cadastre.fsm.v1.TTL
+	136, // 184: cadastre.fsm.v1.DomainUpdate.add_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	136, // 185: cadastre.fsm.v1.DomainUpdate.remove_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	136, // 186: cadastre.fsm.v1.DomainUpdate.change_orgs:type_name -> cadastre.fsm.v1.OrgLink
+	100, // 187: cadastre.fsm.v1.DomainUpdate.add_host_attributes:type_name -> cadastre.fsm.v1.HostAttribute
+	105, // 188: cadastre.fsm.v1.DomainRenew.fee:type_name -> cadastre.fsm.v1.Fee
+	105, // 189: cadastre.fsm.v1.DomainRestoreRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	108, // 190: cadastre.fsm.v1.DomainServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	108, // 191: cadastre.fsm.v1.DomainServerTransfer.case:type_name -> cadastre.fsm.v1.Case
+	108, // 192: cadastre.fsm.v1.DomainServerDelete.case:type_name -> cadastre.fsm.v1.Case
+	108, // 193: cadastre.fsm.v1.DomainServerRestore.case:type_name -> cadastre.fsm.v1.Case
+	108, // 194: cadastre.fsm.v1.DomainServerRenew.case:type_name -> cadastre.fsm.v1.Case
+	115, // 195: cadastre.fsm.v1.DomainServerSet.name_servers:type_name -> cadastre.fsm.v1.NameServerSet
+	116, // 196: cadastre.fsm.v1.DomainServerSet.ds:type_name -> cadastre.fsm.v1.DelegationSignerSet
+	108, // 197: cadastre.fsm.v1.DomainServerSet.case:type_name -> cadastre.fsm.v1.Case
+	98,  // 198: cadastre.fsm.v1.DelegationSignerSet.records:type_name -> cadastre.fsm.v1.DelegationSigner
+	108, // 199: cadastre.fsm.v1.RegistrarMove.case:type_name -> cadastre.fsm.v1.Case
+	108, // 200: cadastre.fsm.v1.HostServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	108, // 201: cadastre.fsm.v1.ContactServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	123, // 202: cadastre.fsm.v1.DomainTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	105, // 203: cadastre.fsm.v1.DomainTransferRequest.fee:type_name -> cadastre.fsm.v1.Fee
+	123, // 204: cadastre.fsm.v1.ContactTransferRequest.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	135, // 205: cadastre.fsm.v1.ZonePublish.changes:type_name -> cadastre.fsm.v1.OwnerChange
+	137, // 206: cadastre.fsm.v1.OrgCreate.roles:type_name -> cadastre.fsm.v1.OrgRole
+	83,  // 207: cadastre.fsm.v1.OrgCreate.postal:type_name -> cadastre.fsm.v1.PostalInfo
+	84,  // 208: cadastre.fsm.v1.OrgCreate.voice:type_name -> cadastre.fsm.v1.Phone
+	84,  // 209: cadastre.fsm.v1.OrgCreate.fax:type_name -> cadastre.fsm.v1.Phone
+	138, // 210: cadastre.fsm.v1.OrgCreate.contacts:type_name -> cadastre.fsm.v1.OrgContact
+	138, // 211: cadastre.fsm.v1.OrgUpdate.add_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	138, // 212: cadastre.fsm.v1.OrgUpdate.remove_contacts:type_name -> cadastre.fsm.v1.OrgContact
+	137, // 213: cadastre.fsm.v1.OrgUpdate.add_roles:type_name -> cadastre.fsm.v1.OrgRole
+	137, // 214: cadastre.fsm.v1.OrgUpdate.remove_roles:type_name -> cadastre.fsm.v1.OrgRole
+	90,  // 215: cadastre.fsm.v1.OrgUpdate.postal:type_name -> cadastre.fsm.v1.PostalInfoChange
+	84,  // 216: cadastre.fsm.v1.OrgUpdate.voice:type_name -> cadastre.fsm.v1.Phone
+	84,  // 217: cadastre.fsm.v1.OrgUpdate.fax:type_name -> cadastre.fsm.v1.Phone
+	108, // 218: cadastre.fsm.v1.OrgServerUpdate.case:type_name -> cadastre.fsm.v1.Case
+	123, // 219: cadastre.fsm.v1.KeyrelayCreate.auth_proof:type_name -> cadastre.fsm.v1.AuthProof
+	144, // 220: cadastre.fsm.v1.KeyrelayCreate.keys:type_name -> cadastre.fsm.v1.RelayedKey
+	99,  // 221: cadastre.fsm.v1.RelayedKey.key:type_name -> cadastre.fsm.v1.PublicKey
+	146, // 222: cadastre.fsm.v1.MaintenanceItem.types:type_name -> cadastre.fsm.v1.MaintenanceText
+	147, // 223: cadastre.fsm.v1.MaintenanceItem.systems:type_name -> cadastre.fsm.v1.MaintenanceSystem
+	146, // 224: cadastre.fsm.v1.MaintenanceItem.descriptions:type_name -> cadastre.fsm.v1.MaintenanceText
+	148, // 225: cadastre.fsm.v1.MaintenanceItem.intervention:type_name -> cadastre.fsm.v1.MaintenanceIntervention
+	145, // 226: cadastre.fsm.v1.MaintenanceCreate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	145, // 227: cadastre.fsm.v1.MaintenanceUpdate.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	152, // 228: cadastre.fsm.v1.LaunchPhase.phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	101, // 229: cadastre.fsm.v1.LaunchApplicationCreate.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	155, // 230: cadastre.fsm.v1.LaunchApplicationCreate.codes:type_name -> cadastre.fsm.v1.LaunchCode
+	152, // 231: cadastre.fsm.v1.LaunchApplicationUpdate.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	102, // 232: cadastre.fsm.v1.LaunchApplicationUpdate.change:type_name -> cadastre.fsm.v1.DomainUpdate
+	152, // 233: cadastre.fsm.v1.LaunchApplicationDelete.launch_phase:type_name -> cadastre.fsm.v1.LaunchPhaseName
+	164, // 234: cadastre.fsm.v1.ObjectImport.objects:type_name -> cadastre.fsm.v1.ImportedObject
+	132, // 235: cadastre.fsm.v1.ImportedObject.transfer:type_name -> cadastre.fsm.v1.Transfer
+	101, // 236: cadastre.fsm.v1.ImportedObject.domain:type_name -> cadastre.fsm.v1.DomainCreate
+	93,  // 237: cadastre.fsm.v1.ImportedObject.host:type_name -> cadastre.fsm.v1.HostCreate
+	88,  // 238: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
+	31,  // 239: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
+	165, // 240: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
+	167, // 241: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
+	98,  // 242: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	243, // [243:243] is the sub-list for method output_type
+	243, // [243:243] is the sub-list for method input_type
+	243, // [243:243] is the sub-list for extension type_name
+	243, // [243:243] is the sub-list for extension extendee
+	0,   // [0:243] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -16223,27 +16497,30 @@ func file_fsm_fsmpb_command_proto_init() {
 		(*Command_Freeze)(nil),
 		(*Command_NoteAdd)(nil),
 		(*Command_ContactVerify)(nil),
+		(*Command_CaseRelease)(nil),
+		(*Command_DomainServerRestore)(nil),
+		(*Command_DomainServerRenew)(nil),
 	}
 	file_fsm_fsmpb_command_proto_msgTypes[30].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[31].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[33].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[86].OneofWrappers = []any{}
 	file_fsm_fsmpb_command_proto_msgTypes[87].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[99].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[109].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[115].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[129].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[135].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[139].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[140].OneofWrappers = []any{}
-	file_fsm_fsmpb_command_proto_msgTypes[155].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[88].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[100].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[112].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[118].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[132].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[138].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[142].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[143].OneofWrappers = []any{}
+	file_fsm_fsmpb_command_proto_msgTypes[158].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   164,
+			NumMessages:   167,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,0 +1,178 @@
+package fsm
+
+import (
+	"time"
+
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// The steps in the life of a name. Registrars, staff, cases, ticks and imports all take them through
+// these functions.
+
+// setDelegation writes a domain and has it published anew, with the glue of its present and former
+// name servers. old is nil for a new domain, and next is nil for one that is purged.
+func (r *applier) setDelegation(old, next *registry.Domain) {
+	r.putDomain(old, next)
+	if next == nil {
+		r.markDelegationDirty(old, nil)
+		return
+	}
+	r.markDelegationDirty(next, old)
+}
+
+// extension is a further term of a registration.
+type extension struct {
+	until time.Time
+	years uint32
+	// row is the ledger row that paid for it, 0 if it was free.
+	row uint64
+	// grace is the period, from at on, in which a deletion takes it back; 0 for none.
+	grace registry.GraceKind
+	at    time.Time
+}
+
+// extendTerm gives the new version of a domain a later expiry. A name that had expired no longer has.
+func (r *applier) extendTerm(tld *registry.TLD, next *registry.Domain, by extension) {
+	if by.grace != 0 {
+		next.Graces = append(runningGraces(next.Graces, by.at), registry.Grace{
+			Kind: by.grace, EndsAt: policy.AddDays(by.at, graceDays(tld, by.grace)), ChargeRow: by.row,
+			RevertsTo: r.revertsTo(next.ExpiresAt, by.until, by.years),
+		})
+	}
+	next.ExpiresAt = by.until
+	next.ExpiryGraceEndsAt, next.ExpiryWaits = time.Time{}, false
+}
+
+func graceDays(tld *registry.TLD, kind registry.GraceKind) uint32 {
+	switch kind {
+	case registry.GraceAdd:
+		return tld.Policy.AddGraceDays
+	case registry.GraceRenew:
+		return tld.Policy.RenewGraceDays
+	case registry.GraceAutoRenew:
+		return tld.Policy.AutoRenewGraceDays
+	default:
+		return tld.Policy.TransferGraceDays
+	}
+}
+
+// renew charges the sponsor for further years and returns the new version of the domain.
+func (r *applier) renew(tld *registry.TLD, d *registry.Domain, until time.Time, years uint32, priceMinor int64) *registry.Domain {
+	next := *d
+	row := r.charge(tld, d.Sponsor, store.LedgerRenew, d.Name, years, priceMinor)
+	r.extendTerm(tld, &next, extension{until: until, years: years, row: row, grace: registry.GraceRenew, at: r.now})
+	return &next
+}
+
+// changeSponsor gives a domain and the hosts below it to another registrar. What the former one asked
+// for ends, and its transfer code is void. finish completes the new version.
+func (r *applier) changeSponsor(old *registry.Domain, to registry.RegistrarID, at time.Time, finish func(next *registry.Domain)) *registry.Domain {
+	old = r.voidUpdate(old)
+	next := *old
+	next.Sponsor, next.TransferredAt, next.AuthInfo = to, at, registry.AuthInfo{}
+	if r.has(registry.LevelRequestLife) {
+		next.UnlockAsk = nil
+	}
+	finish(&next)
+	r.touched(&next.Provenance, at)
+	r.putDomain(old, &next)
+	r.moveSubordinateHosts(&next, at)
+	return &next
+}
+
+// ending says how a name ends.
+type ending struct {
+	at time.Time
+	// refunds gives back what the running grace periods allow. In that of the create, the name is purged.
+	refunds bool
+	// purges skips the redemption period.
+	purges bool
+	// atOnce purges in this command where no hosts lie below the name. Otherwise the next ticks do.
+	atOnce bool
+}
+
+// endName deletes a domain, together with all that is pending for it. It returns the refunds in minor
+// units, and whether the name is free already.
+func (r *applier) endName(tld *registry.TLD, d *registry.Domain, how ending) (refundedMinor int64, isGone bool) {
+	if d.Transfer.IsPending() {
+		d = r.failDomainTransfer(d, registry.TransferServerCancelled, how.at)
+	}
+	if d.Pending != nil && r.has(registry.LevelRequestLife) {
+		d = r.closeRequest(d, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
+	}
+	if isUngranted(d) && r.has(registry.LevelRequestLife) {
+		if r.hasOnlyWaitingHosts(d) {
+			r.putDomain(d, nil)
+			return 0, true
+		}
+		how = ending{at: how.at, purges: true}
+	}
+	if d.Phase == registry.PhaseNone {
+		expiresAt := d.ExpiresAt
+		if how.refunds {
+			var inAddGrace bool
+			expiresAt = r.expiryWithoutRefunds(d)
+			refundedMinor, inAddGrace = r.refundForDeletion(d)
+			how.purges = how.purges || inAddGrace
+		}
+		if how.purges && how.atOnce && len(r.tx.SubordinateHosts(d.Name, 1)) == 0 {
+			r.purgeDomain(d)
+			return refundedMinor, true
+		}
+		r.redeem(tld, d, expiresAt, how.at)
+	}
+	if how.purges {
+		r.purgeSoon(d.Name)
+	}
+	return refundedMinor, false
+}
+
+// hasOnlyWaitingHosts reports whether nothing hangs on a name that was never granted. Hosts that were
+// known before it, without addresses, go on waiting for its next holder.
+func (r *applier) hasOnlyWaitingHosts(d *registry.Domain) bool {
+	hosts := r.tx.SubordinateHosts(d.Name, purgeSubordinateLimit)
+	if len(hosts) == 0 {
+		return len(r.usersBelow(d, 1)) == 0
+	}
+	for _, name := range hosts {
+		if host, found := r.tx.Host(name); found && len(host.Addresses) > 0 {
+			return false
+		}
+	}
+	_, waits := r.tx.Task(store.TaskHostsWait, string(d.Name))
+	return waits
+}
+
+// redeem takes the domain out of the zone. It can be restored until the redemption period ends.
+func (r *applier) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt, at time.Time) {
+	next := *domain
+	next.ExpiresAt = expiresAt
+	next.Statuses = domain.Statuses.With(registry.StatusPendingDelete)
+	if r.has(registry.LevelRequestLife) {
+		next.Statuses, next.ExpiryWaits = next.Statuses.Without(registry.StatusPendingCreate), false
+	}
+	next.Phase = registry.PhaseRedemption
+	next.PhaseEndsAt = policy.AddDays(at, tld.Policy.RedemptionDays)
+	next.Graces = nil
+	next.ExpiryGraceEndsAt = time.Time{}
+	r.touched(&next.Provenance, at)
+	r.setDelegation(domain, &next)
+}
+
+// restored returns the new version of a deleted domain that is back. One that has expired is renewed
+// by the next tick where its TLD does that, and can otherwise be renewed for some days.
+func (r *applier) restored(tld *registry.TLD, d *registry.Domain, renewal *extension) *registry.Domain {
+	next := *d
+	next.Phase, next.PhaseEndsAt = registry.PhaseNone, time.Time{}
+	next.RedemptionEndsAt, next.RestoreRequestedAt, next.RestoreAgreed = time.Time{}, time.Time{}, registry.AgreedPrices{}
+	next.Statuses = d.Statuses.Without(registry.StatusPendingDelete)
+	if renewal != nil {
+		r.extendTerm(tld, &next, *renewal)
+	}
+	if r.has(registry.LevelAgreedRestore) && !next.ExpiresAt.After(r.now) && !tld.Policy.AutoRenew {
+		next.ExpiryGraceEndsAt = later(policy.AddDays(r.now, tld.Policy.ExpiryGraceDays), r.now.Add(timeToRenew))
+	}
+	return &next
+}

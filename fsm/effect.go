@@ -1,0 +1,141 @@
+package fsm
+
+import (
+	"bytes"
+	"slices"
+
+	"cadastre/registry"
+)
+
+// effect is a set of consequences that a change has for a domain. Rules are attached to effects, so
+// that they hold whichever command has them.
+type effect uint16
+
+const (
+	effectCreate       effect = 1 << iota // the name is granted
+	effectEnd                             // it is deleted or purged
+	effectRestore                         // its deletion is taken back
+	effectTerm                            // it expires at another time
+	effectSponsor                         // it goes to another registrar
+	effectTransfer                        // another registrar asks for it
+	effectDelegation                      // its name servers or their addresses change
+	effectDS                              // its DS records or keys change
+	effectRegistrant                      // it gets another holder
+	effectTransferCode                    // a code is set that opens it
+	effectClientHold                      // its registrar sets or lifts a hold
+	effectDetails                         // anything else changes that a registrar can set
+	effectHold                            // the registry takes it out of the zone
+	effectUnlock                          // a lock or hold of the registry goes
+	effectRedirect                        // a case points it to other name servers
+
+	// updateEffects are those that a lock against updates forbids.
+	updateEffects = effectRestore | effectDelegation | effectDS | effectRegistrant | effectTransferCode | effectClientHold | effectDetails
+	// limitedEffects are those that count against a registrar's change limit.
+	limitedEffects = effectEnd | effectSponsor | effectDelegation | effectDS | effectRegistrant | effectTransferCode | effectClientHold
+	// decisionEffects are those for which the rule "names" asks a second person.
+	decisionEffects = effectEnd | effectRestore | effectTerm | effectSponsor | effectDelegation | effectDS | effectRegistrant | effectRedirect
+)
+
+func (e effect) has(other effect) bool { return e&other != 0 }
+
+// when returns the effect if the condition holds, and otherwise none.
+func when(condition bool, e effect) effect {
+	if condition {
+		return e
+	}
+	return 0
+}
+
+// domainEffects compares two versions of a domain. Either is nil where there is none.
+func domainEffects(old, next *registry.Domain) effect {
+	switch {
+	case old == nil && isUngranted(next):
+		return effectDetails
+	case old == nil:
+		return effectCreate
+	case next == nil, next.Phase != old.Phase && (old.Phase == registry.PhaseNone || next.Phase == registry.PhasePendingDelete):
+		return effectEnd
+	case next.Phase != old.Phase && next.Phase != registry.PhaseRedemption:
+		return effectRestore
+	case isUngranted(old) && !isUngranted(next):
+		return effectCreate
+	case old.Sponsor != next.Sponsor: // with all that a transfer brings about
+		return effectSponsor
+	}
+	return statusEffects(registry.KindDomain, old.Statuses, next.Statuses) |
+		codeEffects(old.AuthInfo, next.AuthInfo) |
+		when(!old.ExpiresAt.Equal(next.ExpiresAt), effectTerm) |
+		when(!sameNameServers(old, next), effectDelegation) |
+		when(!sameSecurity(old, next), effectDS) |
+		when(old.Registrant.Key() != next.Registrant.Key(), effectRegistrant) |
+		when(!sameDetails(old, next), effectDetails) |
+		when(old.HasRegistryLock && !next.HasRegistryLock, effectUnlock) |
+		when(next.Redirect != nil && !sameRedirect(old.Redirect, next.Redirect), effectRedirect) |
+		when(old.Redirect != nil && next.Redirect == nil, effectUnlock)
+}
+
+// isUngranted reports whether the registration still waits for staff.
+func isUngranted(d *registry.Domain) bool { return d.Statuses.Has(registry.StatusPendingCreate) }
+
+func sameDetails(old, next *registry.Domain) bool {
+	return slices.Equal(old.Contacts, next.Contacts) && slices.Equal(old.TTLs, next.TTLs) &&
+		slices.Equal(old.Orgs, next.Orgs) && old.MaxSigLifeSeconds == next.MaxSigLifeSeconds
+}
+
+// hostEffects compares two versions of a host. effectDelegation stands for the domains that use it.
+func hostEffects(old, next *registry.Host) effect {
+	if old == nil || next == nil {
+		return effectDetails
+	}
+	return statusEffects(registry.KindHost, old.Statuses, next.Statuses) |
+		when(old.Name != next.Name || !slices.Equal(old.Addresses, next.Addresses), effectDelegation) |
+		when(!slices.Equal(old.TTLs, next.TTLs) || old.Sponsor == next.Sponsor && !slices.Equal(old.Orgs, next.Orgs), effectDetails)
+}
+
+// contactEffects compares two versions of a contact. effectRegistrant stands for the domains that it
+// holds. Nobody uses a contact that is created or deleted.
+func contactEffects(old, next *registry.Contact) effect {
+	switch {
+	case old == nil || next == nil:
+		return 0
+	case old.Sponsor != next.Sponsor:
+		return effectSponsor
+	}
+	return statusEffects(registry.KindContact, old.Statuses, next.Statuses) |
+		codeEffects(old.AuthInfo, next.AuthInfo) |
+		when(!keepsIdentity(old, next), effectRegistrant) |
+		when(!saysTheSame(old, next) || !slices.Equal(old.Orgs, next.Orgs), effectDetails)
+}
+
+func statusEffects(kind registry.ObjectKind, old, next registry.Statuses) effect {
+	var e effect
+	for _, status := range slices.Concat(old, next) {
+		isAdded := !old.Has(status)
+		switch {
+		case !isAdded && next.Has(status):
+		case status == registry.StatusClientHold:
+			e |= effectClientHold
+		case registry.IsClientStatus(kind, status):
+			e |= effectDetails
+		case !isAdded:
+			e |= when(registry.IsServerStatus(kind, status), effectUnlock)
+		case status == registry.StatusServerHold:
+			e |= effectHold
+		case status == registry.StatusPendingTransfer:
+			e |= effectTransfer
+		}
+	}
+	return e
+}
+
+// codeEffects compares authorisation information. Removing it opens nothing.
+func codeEffects(old, next registry.AuthInfo) effect {
+	switch {
+	case bytes.Equal(old.Hash, next.Hash) && old.ExpiresAt.Equal(next.ExpiresAt):
+		return 0
+	case len(next.Hash) == 0:
+		return effectDetails
+	default:
+		return effectTransferCode
+	}
+}

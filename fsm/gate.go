@@ -1,0 +1,142 @@
+package fsm
+
+import (
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// party is on whose authority objects are changed, which decides the rules that apply.
+type party uint8
+
+const (
+	// byRegistry covers what time brings, and what follows from a change that was judged already.
+	byRegistry party = iota
+	// byRegistrar is subject to locks, freezes, manual review and its change limit.
+	byRegistrar
+	// byStaff passes those, and is subject to the two-person rule.
+	byStaff
+	// byImport brings new objects, and completes those that nothing protects.
+	byImport
+)
+
+func partyOf(actor *fsmpb.Actor) party {
+	switch actor.GetKind() {
+	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR:
+		return byRegistrar
+	case fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
+		return byStaff
+	default:
+		return byRegistry
+	}
+}
+
+// as has another party make the changes that follow, until the returned function is called.
+func (r *applier) as(p party) (end func()) {
+	own := r.party
+	r.party = p
+	return func() { r.party = own }
+}
+
+// change is the old and the new version of a domain, host or contact.
+type change interface {
+	effects() effect
+	// validate refuses a new version that nobody may write.
+	validate(r *applier) error
+	// reach returns the domains for which the change, with the effects e, counts.
+	reach(r *applier, e effect) reach
+	write(tx *store.Tx)
+}
+
+// reach describes the domains that a change affects.
+type reach struct {
+	// domain is the one that is changed, as it was, or the one above a host. It may be nil.
+	domain *registry.Domain
+	// isIndirect reports that a host or contact is changed, not domain itself.
+	isIndirect bool
+	// isHarmless reports that the host has no address, so that it cannot lead anybody anywhere.
+	isHarmless bool
+	// effects are those on domain, and registrant is its holder afterwards.
+	effects    effect
+	registrant registry.ContactID
+	// links are the hosts or the contact through which other domains are affected.
+	links []registry.ObjectLink
+	// userEffects is the most that can happen to such a domain, and effectsOn what happens to one.
+	userEffects effect
+	effectsOn   func(*registry.Domain) effect
+}
+
+// gate is the only function that writes domains, hosts and contacts. It derives the effects of the
+// change and applies the rules of the acting party to them. A refusal is kept in r.refusal, and run
+// then drops all that the command wrote, so that callers need no error path of their own.
+func (r *applier) gate(c change) {
+	if r.party != byRegistry && r.refusal == nil && r.has(registry.LevelGate) {
+		r.refusal = r.judge(c)
+	}
+	c.write(r.tx)
+}
+
+func (r *applier) judge(c change) error {
+	e := c.effects()
+	if e == 0 {
+		return nil
+	}
+	if err := c.validate(r); err != nil {
+		return err
+	}
+	switch r.party {
+	case byRegistrar:
+		return r.judgeRegistrar(c.reach(r, e))
+	case byImport:
+		if reached := c.reach(r, e); reached.domain != nil && !reached.isHarmless {
+			return checkImportMayChange(&r.tx.ReadTx, reached.domain)
+		}
+	default:
+		r.staffEffects |= e // second_person.go asks for them once the command is done
+	}
+	return nil
+}
+
+// importWindow is how long after importing a name a further import counts as part of the same move.
+const importWindow = 24 * time.Hour
+
+// checkImportMayChange refuses an import's change of an existing domain, or of a host below it, that
+// is protected. An import has no second person and sends no message.
+func checkImportMayChange(tx *store.ReadTx, d *registry.Domain) error {
+	if tx.FeatureLevel() < registry.LevelGate || !tx.HasDomain(d.Name) {
+		return nil
+	}
+	refusal := func(why string) error {
+		return refuse(registry.CodeStatusProhibits, "name", string(d.Name), "%s, so an import leaves it as it is; use: cadastre domain set", why)
+	}
+	rules := tx.ApprovalRules()
+	switch {
+	case d.IsLocked():
+		return refusal("the name is under registry lock")
+	case tx.HasOpenCases() && len(tx.CasesOf(d.Name)) > 0:
+		return refusal("the name is in an open case")
+	case d.Statuses.Has(registry.StatusServerUpdateProhibited) && !isBeingImported(tx, d):
+		return refusal("the registry has forbidden updates of the name")
+	case rules.Asks(registry.ApproveNames) && !isBeingImported(tx, d):
+		return refusal("a change of the name takes a second person")
+	}
+	return nil
+}
+
+// isBeingImported reports whether the domain came by an import within importWindow, and an import
+// changed it last.
+func isBeingImported(tx *store.ReadTx, d *registry.Domain) bool {
+	byAnImport := func(v *store.Version) bool { return isImported(v) || VerbOf(&v.Cause) == "domain_import" }
+	is := false
+	tx.History(d.ROID, func(first *store.Version) bool {
+		is = byAnImport(first) && tx.Now().Sub(first.At) < importWindow
+		return false
+	})
+	tx.HistoryBack(d.ROID, func(last *store.Version) bool {
+		is = is && byAnImport(last)
+		return false
+	})
+	return is
+}

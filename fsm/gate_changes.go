@@ -1,0 +1,193 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// The three kinds of changes that pass the gate. Only their write methods call the store's.
+
+// putDomain writes a domain. old is nil for a new one, and next is nil for one that is removed.
+func (r *applier) putDomain(old, next *registry.Domain) {
+	if r.has(registry.LevelPausedPeriods) && next != nil {
+		r.pauseOrResume(old, next)
+	}
+	if old != nil && old.Pending != nil && (next == nil || next.Pending == nil || next.Pending.Proposal != old.Pending.Proposal) {
+		r.endProposal(old.Pending.Proposal, registry.ProposalVoid, registry.CodeConflict) // unless it has ended
+	}
+	r.gate(&domainChange{old: old, next: next})
+}
+
+type domainChange struct{ old, next *registry.Domain }
+
+func (c *domainChange) effects() effect { return domainEffects(c.old, c.next) }
+
+func (c *domainChange) validate(*applier) error {
+	if c.next == nil {
+		return nil
+	}
+	var had []registry.DelegationSigner
+	if c.old != nil {
+		had = signersOf(c.old)
+	}
+	for _, ds := range signersOf(c.next) {
+		if !ds.IsWellFormed() && !slices.ContainsFunc(had, func(other registry.DelegationSigner) bool { return other.SameAs(&ds) }) {
+			return refuse(registry.CodeParameterSyntax, "digest", "", "the digest of the DS record with key tag %d does not have the length of its type", ds.KeyTag)
+		}
+	}
+	return nil
+}
+
+func signersOf(d *registry.Domain) []registry.DelegationSigner {
+	if d.Redirect == nil {
+		return d.DS
+	}
+	return slices.Concat(d.DS, d.Redirect.DS)
+}
+
+// reach includes the users of the name servers below a domain that ends, or whose glue changes.
+func (c *domainChange) reach(r *applier, e effect) reach {
+	reached := reach{domain: cmp.Or(c.old, c.next), effects: e, registrant: cmp.Or(c.next, c.old).Registrant}
+	if c.old == nil || !e.has(effectEnd|effectDelegation) {
+		return reached
+	}
+	var servers []registry.DomainName
+	if e.has(effectEnd) {
+		servers = r.tx.SubordinateHosts(c.old.Name, purgeSubordinateLimit)
+	}
+	for _, attribute := range c.old.HostAttributes {
+		if len(attribute.Addresses) > 0 && (e.has(effectEnd) || !slices.Equal(attribute.Addresses, addressesOf(c.next.HostAttributes, attribute.Name))) {
+			servers = append(servers, attribute.Name)
+		}
+	}
+	return reached.through(effectDelegation, servers...)
+}
+
+// through adds the domains that use the name servers.
+func (reached reach) through(e effect, servers ...registry.DomainName) reach {
+	for _, server := range servers {
+		reached.links = append(reached.links, registry.ObjectLink{Kind: registry.KindHost, ID: string(server)})
+	}
+	reached.userEffects, reached.effectsOn = e, func(*registry.Domain) effect { return e }
+	return reached
+}
+
+func (c *domainChange) write(tx *store.Tx) {
+	if c.next == nil {
+		tx.DeleteDomain(c.old)
+		return
+	}
+	tx.PutDomain(c.old, c.next)
+}
+
+// putHost writes a host, which may get another name. old is nil for a new one, and next is nil for
+// one that is deleted.
+func (r *applier) putHost(old, next *registry.Host) { r.gate(&hostChange{old: old, next: next}) }
+
+// addHostName writes a host under a second name. Both stand until removeHostName, so that no
+// delegation is without its host while its users are changed in steps.
+func (r *applier) addHostName(next *registry.Host) { r.gate(&hostChange{next: next}) }
+
+// removeHostName removes the name that a host had before addHostName.
+func (r *applier) removeHostName(old *registry.Host) { r.gate(&hostChange{old: old, livesOn: true}) }
+
+type hostChange struct {
+	old, next *registry.Host
+	livesOn   bool
+}
+
+func (c *hostChange) effects() effect { return hostEffects(c.old, c.next) }
+
+func (c *hostChange) validate(r *applier) error {
+	if c.next == nil || r.party != byRegistrar {
+		return nil
+	}
+	return r.requireGranted("name", c.next.Superordinate)
+}
+
+// requireGranted refuses name servers below a name that waits for staff, which may yet be refused.
+func (r *applier) requireGranted(field string, name registry.DomainName) error {
+	if name == "" || !r.has(registry.LevelGate) {
+		return nil
+	}
+	if d, found := r.tx.Domain(name); found && isUngranted(d) {
+		return refuse(registry.CodeStatusProhibits, field, string(name), "the registration waits for the registry; name servers can lie below it once it is approved")
+	}
+	return nil
+}
+
+func (c *hostChange) reach(r *applier, e effect) reach {
+	reached := reach{isIndirect: true, isHarmless: c.next != nil && len(c.next.Addresses) == 0, effects: effectDetails}
+	for _, host := range []*registry.Host{c.next, c.old} { // of a rename, the parent that is locked
+		if host == nil || host.Superordinate == "" || reached.domain != nil && reached.domain.IsLockInForce() {
+			continue
+		}
+		if above, found := r.tx.Domain(host.Superordinate); found {
+			reached.domain = above
+		}
+	}
+	switch {
+	case c.old == nil || c.next == nil:
+		return reached
+	case e.has(effectDelegation):
+		return reached.through(effectDelegation, c.old.Name)
+	case !slices.Equal(c.old.TTLs, c.next.TTLs):
+		return reached.through(effectDetails, c.old.Name)
+	}
+	return reached
+}
+
+func (c *hostChange) write(tx *store.Tx) {
+	switch {
+	case c.livesOn:
+		tx.ForgetHostName(c.old)
+	case c.next == nil:
+		tx.DeleteHost(c.old)
+	case c.old != nil && c.old.Name != c.next.Name:
+		tx.DeleteHost(c.old)
+		tx.PutHost(nil, c.next)
+	default:
+		tx.PutHost(c.old, c.next)
+	}
+}
+
+// putContact writes a contact. old is nil for a new one, and next is nil for one that is deleted.
+func (r *applier) putContact(old, next *registry.Contact) {
+	r.gate(&contactChange{old: old, next: next})
+}
+
+type contactChange struct{ old, next *registry.Contact }
+
+func (c *contactChange) effects() effect { return contactEffects(c.old, c.next) }
+
+func (c *contactChange) validate(*applier) error { return nil }
+
+// reach counts a new identity for the names that the contact holds, and a new code for those that it
+// opens (requireDomainProof).
+func (c *contactChange) reach(_ *applier, e effect) reach {
+	return reach{
+		isIndirect:  true,
+		links:       []registry.ObjectLink{contactLink(c.old)},
+		userEffects: e&(effectRegistrant|effectTransferCode) | effectDetails,
+		effectsOn: func(d *registry.Domain) effect {
+			return effectDetails |
+				when(d.Registrant.Key() == c.old.ID.Key(), e&effectRegistrant) |
+				when(d.Sponsor == c.old.Sponsor, e&effectTransferCode)
+		},
+	}
+}
+
+func contactLink(c *registry.Contact) registry.ObjectLink {
+	return registry.ObjectLink{Kind: registry.KindContact, ID: c.ID.Key()}
+}
+
+func (c *contactChange) write(tx *store.Tx) {
+	if c.next == nil {
+		tx.DeleteContact(c.old)
+		return
+	}
+	tx.PutContact(c.old, c.next)
+}

@@ -1,0 +1,58 @@
+package fsm
+
+import (
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Rules of feature level 5 that level 6 has replaced. Logs of that level are still replayed, and a
+// cluster stays there until its operators raise the level.
+
+// staffNeedOfCommand is staffNeedOf below registry.LevelGate.
+func (r *applier) staffNeedOfCommand(tld *registry.TLD, old, next *registry.Domain, setsAuthInfo bool) registry.StaffNeed {
+	if r.isApproved || r.tx.FeatureLevel() < registry.Level5 {
+		return 0
+	}
+	changesRegistrant := old.Registrant.Key() != next.Registrant.Key()
+	changesDelegation := !sameNameServers(old, next) || !sameSecurity(old, next)
+	switch {
+	case changesRegistrant && r.needsStaff(tld, registry.NeedRegistrant, next.Registrant):
+		return registry.NeedRegistrant
+	case changesDelegation && r.needsStaff(tld, registry.NeedDelegation, next.Registrant):
+		return registry.NeedDelegation
+	case (changesRegistrant || changesDelegation || setsAuthInfo) && r.exceedsChangeLimit(old.Sponsor):
+		return registry.NeedDelegation
+	default:
+		return 0
+	}
+}
+
+// exceedsChangeLimit counts a change of a registrar that has a limit, and says whether it is one too many.
+func (r *applier) exceedsChangeLimit(id registry.RegistrarID) bool {
+	registrar, found := r.tx.Registrar(id)
+	if !found || registrar.ChangeLimit == 0 {
+		return false
+	}
+	count := r.tx.ChangeCount(id)
+	if r.now.Sub(count.Since) >= changeWindow {
+		count = store.ChangeCount{Since: r.now}
+	}
+	count.Changes++
+	r.tx.PutChangeCount(id, count)
+	return count.Changes > uint64(registrar.ChangeLimit)
+}
+
+// widensHold reports whether names come into a case that takes its names out of the zone, or redirects them.
+func (r *applier) widensHold(c *fsmpb.CaseOpen) bool {
+	file := r.widenedCase(c)
+	return file != nil && (file.Holds || file.Redirect != nil)
+}
+
+// withPending returns the version that level 5 took for the old one when it held a transfer back. It
+// was never stored, so the due row of the stored one could stay behind.
+func withPending(d *registry.Domain, pending *registry.PendingAction) *registry.Domain {
+	held := *d
+	held.Pending = pending
+	return &held
+}

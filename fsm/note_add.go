@@ -1,0 +1,20 @@
+package fsm
+
+import (
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// maxNoteOctets is a page.
+const maxNoteOctets = 4096
+
+// noteAdd keeps what staff wrote about a name or an id.
+func (r *applier) noteAdd(c *fsmpb.NoteAdd) (*fsmpb.Result, error) {
+	r.tx.AddNote(&registry.Note{Name: c.GetName(), By: r.actor.GetId(), At: r.now, Text: c.GetText()})
+	return ok(), nil
+}
+
+func (k *checker) noteAdd(c *fsmpb.NoteAdd) {
+	k.require(c.GetName() != "" && len(c.GetName()) <= maxTextChars && isLine(c.GetName()), "name", c.GetName(), "a note is about a name, an id or a ROID")
+	k.require(c.GetText() != "" && len(c.GetText()) <= maxNoteOctets, "text", "", "a note has 1 to %d octets", maxNoteOctets)
+}

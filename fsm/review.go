@@ -1,0 +1,137 @@
+package fsm
+
+import (
+	"cmp"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
+	"cadastre/registry"
+)
+
+// Where a TLD's policy asks for it, registrars' changes wait for the staff of the registry: the answer is 1001, the status says what is pending,
+// and the end comes as a message (RFC 5731 section 3.3).
+
+// defaultStaffDays is how long a change waits before it is refused.
+const defaultStaffDays = 14
+
+// needsStaff says whether the change waits. A registrant whose identity was checked may pass.
+func (r *applier) needsStaff(tld *registry.TLD, need registry.StaffNeed, registrant registry.ContactID) bool {
+	rules := &tld.Policy.Approval
+	if !rules.Needs(need) || r.isApproved {
+		return false
+	}
+	if !rules.VerifiedPasses {
+		return true
+	}
+	contact, found := r.tx.Contact(registrant)
+	return !found || !contact.Verified.Until.After(r.now)
+}
+
+// pend returns what is to wait with its domain, and adds it to the proposals, where staff finds it.
+func (r *applier) pend(tld *registry.TLD, need registry.StaffNeed, command *fsmpb.Command) (*registry.PendingAction, error) {
+	p := &registry.Proposal{Group: registry.ApproveRegistration, State: registry.ProposalWaits, Author: string(r.registrarID()), At: r.tx.LeaderNow(), Command: marshal(command)}
+	if err := r.addProposal(p); err != nil {
+		return nil, err
+	}
+	at := r.tx.At()
+	return &registry.PendingAction{
+		Need: need, Proposal: p.Number, EndsAt: policy.AddDays(r.now, cmp.Or(tld.Policy.Approval.Days, defaultStaffDays)),
+		Action: registry.Action{CLTRID: r.clTRID, Term: at.Term, Index: at.Index, InEntry: at.InEntry},
+	}, nil
+}
+
+// staffNeedOf returns for which part of an update staff is asked, 0 for none. A registrar that changes
+// too much within an hour waits as well.
+func (r *applier) staffNeedOf(tld *registry.TLD, old, next *registry.Domain, setsAuthInfo bool) registry.StaffNeed {
+	if !r.has(registry.LevelGate) {
+		return r.staffNeedOfCommand(tld, old, next, setsAuthInfo)
+	}
+	c := &domainChange{old: old, next: next}
+	reached := c.reach(r, c.effects())
+	found := r.reviewOf(&reached)
+	if found.need == 0 && found.isOverLimit {
+		return registry.NeedDelegation
+	}
+	return found.need
+}
+
+// createPending takes a name and sets its price aside until staff has decided.
+func (r *applier) createPending(o *offer, c *fsmpb.DomainCreate) (*fsmpb.Result, error) {
+	pending, err := r.pend(o.tld, registry.NeedCreate, &fsmpb.Command{Actor: r.actor, Body: &fsmpb.Command_DomainCreate{DomainCreate: c}})
+	if err != nil {
+		return nil, err
+	}
+	pending.Years, pending.ReservedRow = o.years, r.reserve(o.tld, o.domain, o.years, o.price)
+	o.domain.Pending = pending
+	o.domain.Statuses = o.domain.Statuses.With(registry.StatusPendingCreate)
+	r.spendToken(o.token, o.domain.Name)
+	r.putDomain(nil, o.domain)
+	result := r.createdResult(o.domain.ROID)
+	result.Code, result.ExpiresAtMs, result.IdnTable = uint32(registry.CodeOKPending), o.domain.ExpiresAt.UnixMilli(), o.domain.IDN.Table
+	r.settled(result, o.tld, o.price, o.years)
+	return result, nil
+}
+
+// updatePending keeps an update that could be done until staff has decided.
+func (r *applier) updatePending(old *registry.Domain, tld *registry.TLD, c *fsmpb.DomainUpdate, need registry.StaffNeed) (*fsmpb.Result, error) {
+	if old.Pending != nil {
+		return nil, refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingUpdate), "another change waits for the registry")
+	}
+	pending, err := r.pend(tld, need, &fsmpb.Command{Actor: r.actor, Body: &fsmpb.Command_DomainUpdate{DomainUpdate: c}})
+	if err != nil {
+		return nil, err
+	}
+	pending.Update = marshal(c)
+	next := *old
+	next.Pending, next.Statuses = pending, old.Statuses.With(registry.StatusPendingUpdate)
+	r.putDomain(old, &next)
+	result := ok()
+	result.Code = uint32(registry.CodeOKPending)
+	return r.accounted(result, tld, r.balance(tld)), nil
+}
+
+// isTransferOverLimit reports whether the sponsor of a domain has changed too many names to lose this
+// one as well without the consent of staff.
+func (r *applier) isTransferOverLimit(d *registry.Domain) bool {
+	if !r.has(registry.LevelGate) {
+		return r.tx.FeatureLevel() >= registry.Level5 && r.exceedsChangeLimit(d.Sponsor)
+	}
+	return r.exceedsLimit(d.Sponsor, r.changeLimit(d.Sponsor), 1)
+}
+
+// holdTransfer has a transfer that could be completed wait for staff, if it was sent there or its
+// sponsor is over its change limit. It returns the domain as it is then.
+func (r *applier) holdTransfer(tld *registry.TLD, d *registry.Domain, counts bool) (*registry.Domain, error) {
+	pending := d.Pending
+	if pending == nil && counts && r.isTransferOverLimit(d) {
+		actor := r.actor
+		if r.party == byRegistry {
+			actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(d.Sponsor)}
+		}
+		approve := &fsmpb.DomainTransferApprove{Name: string(d.Name)}
+		var err error
+		r.behalf = d.Sponsor
+		pending, err = r.pend(tld, registry.NeedTransfer, &fsmpb.Command{Actor: actor, Body: &fsmpb.Command_DomainTransferApprove{DomainTransferApprove: approve}})
+		r.behalf = ""
+		if err != nil {
+			return d, err
+		}
+	}
+	if pending == nil || pending.Need != registry.NeedTransfer {
+		return d, nil
+	}
+	next, due := *d, *pending
+	due.IsDue, next.Pending = true, &due
+	old := d
+	if r.has(registry.LevelRequestLife) { // the losing registrar's time no longer decides anything
+		transfer := *d.Transfer
+		transfer.ActAt, next.Transfer = due.EndsAt, &transfer
+	} else {
+		old = withPending(d, pending)
+	}
+	r.putDomain(old, &next)
+	return &next, nil
+}
+
+// waitsOnlyForStaff reports whether nothing but the consent of staff is missing for a transfer.
+func waitsOnlyForStaff(d *registry.Domain) bool { return d.Pending != nil && d.Pending.IsDue }

@@ -1,0 +1,223 @@
+package fsm
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/policy"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// How a registrar's request ends that waited for staff. It is judged again when it takes effect, and
+// its proposal records what became of it.
+
+// decideRegistration takes one voice of staff about a registrar's change. It happens once enough
+// agree, and is refused by the first who does not.
+func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDecided bool, err error) {
+	d, found := r.tx.Domain(registry.DomainName(subjectOf(proposedCommand(p))))
+	if !found || d.Pending == nil || d.Pending.Proposal != p.Number {
+		r.endProposal(p.Number, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
+		return true, nil
+	}
+	tld, err := r.requireTLD(d.TLD)
+	if err != nil {
+		return false, err
+	}
+	d = r.withFrozenTime(d)
+	if !approve {
+		r.refuseRequest(tld, d, registry.ProposalRefused, registry.CodeOK)
+		return true, nil
+	}
+	if slices.Contains(d.Pending.ApprovedBy, r.actor.GetId()) {
+		return false, refuse(registry.CodeStatusProhibits, "proposal", "", "you have agreed already: it takes another person too")
+	}
+	voices := slices.Clone(d.Pending.ApprovedBy)
+	if r.has(registry.LevelRequestLife) {
+		if r.tx.IsFrozen(d.TLD) {
+			return false, refuse(registry.CodeStatusProhibits, "tld", string(d.TLD), "the TLD is frozen: approve the request afterwards, its time does not run meanwhile")
+		}
+		voices = slices.DeleteFunc(voices, func(name string) bool { return !r.mayStillDecide(name, p) })
+	}
+	voices = append(voices, r.actor.GetId())
+	if uint32(len(voices)) >= max(1, tld.Policy.Approval.People) {
+		r.grantRequest(tld, d, proposedCommand(p))
+		return true, nil
+	}
+	pending := *d.Pending
+	pending.ApprovedBy = voices
+	next := *d
+	next.Pending = &pending
+	r.putDomain(d, &next)
+	return false, nil
+}
+
+// grantRequest does what the registrar asked for, in its name, or ends the request if that has become
+// impossible.
+func (r *applier) grantRequest(tld *registry.TLD, d *registry.Domain, asked *fsmpb.Command) {
+	end := r.as(byRegistrar)
+	r.behalf, r.isApproved = d.Sponsor, true
+	err := r.requireStillEntitled(d, asked)
+	if err == nil {
+		switch d.Pending.Need {
+		case registry.NeedCreate:
+			r.grantCreate(tld, d)
+		case registry.NeedTransfer:
+			err = r.grantTransfer(tld, d)
+		default:
+			err = r.grantUpdate(tld, d)
+		}
+	}
+	r.behalf, r.isApproved = "", false
+	end()
+	if err != nil {
+		r.refuseRequest(tld, d, registry.ProposalFailed, registry.Code(refusal(err).GetCode()))
+	}
+}
+
+// requireStillEntitled refuses a request whose registrar, or the person who sent it, could not send
+// it now. The receiver of a transfer is judged by grantTransfer.
+func (r *applier) requireStillEntitled(d *registry.Domain, asked *fsmpb.Command) error {
+	if !r.has(registry.LevelRequestLife) {
+		return nil
+	}
+	if actor := asked.GetActor(); actor.GetPerson() != "" {
+		if person, found := r.tx.Person(registry.RegistrarID(actor.GetId()), actor.GetPerson()); !found || !keepsNames(person) {
+			return refuse(registry.CodeAuthorization, "person", actor.GetPerson(), "the person who asked for it may not change names any more")
+		}
+	}
+	switch {
+	case d.Phase != registry.PhaseNone:
+		return refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingDelete), "the name is being deleted")
+	case d.Pending.Need == registry.NeedCreate:
+		return r.requireReceiver(d.Sponsor, d.TLD)
+	case d.Pending.Need == registry.NeedTransfer:
+		return nil
+	case asked.GetActor().GetId() != string(d.Sponsor):
+		return refuse(registry.CodeAuthorization, "name", string(d.Name), "the name is with another registrar by now")
+	default:
+		return r.requireActiveRegistrar(fromRegistrar)
+	}
+}
+
+func (r *applier) grantCreate(tld *registry.TLD, d *registry.Domain) {
+	r.endProposal(d.Pending.Proposal, registry.ProposalApproved, registry.CodeOK)
+	reserved := r.releaseRow(d.Pending.ReservedRow)
+	next := *d
+	next.Pending, next.Statuses = nil, d.Statuses.Without(registry.StatusPendingCreate)
+	next.CreatedAt, next.ExpiresAt = r.now, policy.AddYears(r.now, d.Pending.Years)
+	row := r.post(store.LedgerRow{
+		Kind: store.LedgerCreate, From: store.RegistrarAccount(d.Sponsor), To: store.AccountRevenue,
+		AmountMinor: reserved.AmountMinor, Currency: cmp.Or(reserved.Currency, tld.Policy.Currency), Object: string(d.Name), Years: d.Pending.Years, At: r.now,
+	})
+	next.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
+	r.countAdd(&next)
+	r.setDelegation(d, &next)
+	r.adoptHosts(&next)
+	r.tellDecision(d, true)
+}
+
+// grantTransfer lets a transfer go on. Transfers have messages of their own.
+func (r *applier) grantTransfer(tld *registry.TLD, d *registry.Domain) error {
+	if !d.Transfer.IsPending() {
+		return refuse(registry.CodeNotPendingTransfer, "name", string(d.Name), "no transfer of the name is pending")
+	}
+	if r.has(registry.LevelRequestLife) {
+		receiver := d.Transfer.Requester
+		if move, found := r.tx.RegistrarMove(receiver); found && move.Concerns(d.TLD) {
+			receiver = move.To
+		}
+		if receiver == d.Sponsor {
+			return refuse(registry.CodeNotTransferable, "clID", string(receiver), "the registrar sponsors the domain already")
+		}
+		if err := r.requireReceiver(receiver, d.TLD); err != nil {
+			return err
+		}
+		d = r.withSuccessor(d)
+	}
+	r.endProposal(d.Pending.Proposal, registry.ProposalApproved, registry.CodeOK)
+	next := *d
+	next.Pending = nil
+	r.putDomain(d, &next)
+	if d.Pending.IsDue {
+		r.completeDomainTransfer(tld, &next, registry.TransferServerApproved, r.now)
+	}
+	return nil
+}
+
+// grantUpdate does an update as if its registrar sent it now.
+func (r *applier) grantUpdate(tld *registry.TLD, d *registry.Domain) error {
+	if len(d.Pending.Update) == 0 {
+		return refuse(registry.CodeParameterMissing, "name", string(d.Name), "an import does not bring what the registrar asked for")
+	}
+	update := &fsmpb.DomainUpdate{}
+	if err := proto.Unmarshal(d.Pending.Update, update); err != nil {
+		panic(&store.Fault{Op: "read a pending update", Err: err})
+	}
+	next, err := r.updatedDomain(tld, withoutRequest(d), update)
+	if err != nil {
+		return err
+	}
+	r.endProposal(d.Pending.Proposal, registry.ProposalApproved, registry.CodeOK)
+	r.putUpdate(d, next)
+	r.tellDecision(d, true)
+	return nil
+}
+
+func withoutRequest(d *registry.Domain) *registry.Domain {
+	next := *d
+	next.Pending, next.Statuses = nil, d.Statuses.Without(registry.StatusPendingUpdate)
+	return &next
+}
+
+// refuseRequest ends a request without doing it. A name that was asked for is free again.
+func (r *applier) refuseRequest(tld *registry.TLD, d *registry.Domain, state registry.ProposalState, code registry.Code) {
+	isCreate := d.Pending.Need == registry.NeedCreate
+	d = r.closeRequest(d, state, code)
+	switch {
+	case !isCreate:
+	case r.has(registry.LevelRequestLife):
+		r.endName(tld, d, ending{at: r.now})
+	default:
+		r.putDomain(d, nil)
+	}
+}
+
+// closeRequest records how a request ended, gives back what was set aside for it, tells its registrar,
+// and returns the domain without it.
+func (r *applier) closeRequest(d *registry.Domain, state registry.ProposalState, code registry.Code) *registry.Domain {
+	r.endProposal(d.Pending.Proposal, state, code)
+	if d.Pending.Need == registry.NeedTransfer {
+		return r.failDomainTransfer(d, registry.TransferServerCancelled, r.now)
+	}
+	r.releaseRow(d.Pending.ReservedRow)
+	next := withoutRequest(d)
+	r.putDomain(d, next)
+	r.tellDecision(d, false)
+	return next
+}
+
+// voidUpdate ends an update that waits for a domain about which something else is decided.
+func (r *applier) voidUpdate(d *registry.Domain) *registry.Domain {
+	if !d.Pending.IsUpdate() || !r.has(registry.LevelRequestLife) {
+		return d
+	}
+	return r.closeRequest(d, registry.ProposalVoid, registry.CodeConflict)
+}
+
+// endsUngranted ends a registration that waits and is to go to another registrar, which never asked
+// for it. It reports whether the domain was one.
+func (r *applier) endsUngranted(tld *registry.TLD, d *registry.Domain) bool {
+	if !isUngranted(d) || !r.has(registry.LevelRequestLife) {
+		return false
+	}
+	r.endName(tld, d, ending{at: r.now})
+	return true
+}
+
+func (r *applier) tellDecision(d *registry.Domain, isGranted bool) {
+	r.notifyDomain(d.Sponsor, d, registry.PollMessage{Kind: registry.PollDecision, Action: d.Pending.Action, ActAt: r.now, IsRefused: !isGranted})
+}
