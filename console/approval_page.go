@@ -25,6 +25,7 @@ type shownProposal struct {
 	title, state, about     string
 	effects                 []difference
 	isUndecided, isOutdated bool
+	isBeingMade, mayDecide  bool
 	// agreed are those who approved so far, where a TLD asks for several.
 	agreed []string
 }
@@ -34,17 +35,21 @@ func (v *visit) readProposal() (*shownProposal, error) {
 	return shown, v.view(func(tx *store.ReadTx) error {
 		number, err := strconv.ParseUint(v.path("number"), 10, 64)
 		p, found := tx.Proposal(number)
-		if err != nil || !found || !v.seesProposal(p) {
+		if err != nil || !found || !v.seesProposal(tx, p) {
 			return notFound("There is no such proposal")
 		}
 		verb, says := history.Proposed(p)
 		*shown = shownProposal{
 			Proposal: p, says: says, title: proposalTitle(verb, says), state: proposalState(tx, p).Text, isUndecided: isUndecided(tx, p), isOutdated: fsm.IsOutdated(tx, p),
+			isBeingMade: fsm.IsBeingMade(tx, p), mayDecide: fsm.MayDecide(tx, v.Name, p),
 		}
 		if shown.isUndecided && p.State == registry.ProposalWaits {
 			shown.effects = effectsOf(tx, says)
 		} else { // the state of today is not the one that it was to change
 			shown.effects = fieldDifferences(nil, says)
+		}
+		for _, name := range history.ProposedSecrets(p) {
+			shown.effects = append(shown.effects, difference{What: secretInWords(name), After: "Set; the value is not shown"})
 		}
 		for _, kind := range auditedKinds() {
 			if strings.HasPrefix(verb, kind.String()+"_") {
@@ -58,16 +63,27 @@ func (v *visit) readProposal() (*shownProposal, error) {
 	})
 }
 
+func secretInWords(field string) string {
+	if strings.HasPrefix(field, "auth_") {
+		return "Transfer code"
+	}
+	return keyInWords(field)
+}
+
 // obstacle says why the viewer cannot decide so, "" if nothing is in the way. The same is judged again where the decision is applied.
 func (p *shownProposal) obstacle(v *visit, approves bool) string {
 	switch {
 	case !p.isUndecided:
 		return "It can no longer be decided."
+	case p.isBeingMade:
+		return "Wait for its outcome."
+	case p.IsUnsettled() && v.isAuthorOf(p.Proposal):
+		return "Somebody else has to decide on it."
 	case approves && p.isOutdated:
 		return "It cannot be approved: look at the record, and propose anew."
 	case approves && (v.isAuthorOf(p.Proposal) || slices.Contains(p.agreed, v.Name)):
 		return "Somebody else has to approve it."
-	case !v.mayDecide(p.Proposal):
+	case !p.mayDecide && !v.isAuthorOf(p.Proposal):
 		return "Deciding needs the " + strings.Trim(fmt.Sprint(fsm.RolesToDecide(p.Proposal)), "[]") + " role for all TLDs."
 	default:
 		return ""
@@ -115,7 +131,8 @@ func showProposal(v *visit) error {
 	if p.obstacle(v, false) == "" {
 		h.Actions = append(h.Actions, link{Text: p.refusing(v), URL: proposalAddress(p.Number) + "/refuse"})
 	}
-	if p.State == registry.ProposalWaits && (p.isOutdated || !p.isUndecided) && p.about != "" {
+	cameToNothing := p.State != registry.ProposalApproved && p.State != registry.ProposalRefused && (p.isOutdated || !p.isUndecided)
+	if cameToNothing && p.about != "" && p.Group != registry.ApproveRegistration {
 		h.Actions = append(h.Actions, link{Text: "Propose anew", URL: p.anew()})
 	}
 	facts := []recordFact{plainFact("Proposed", formatMinute(p.At)+" by "+p.Author), plainFact("Why", cmp.Or(p.Reason, "not said")), plainFact("Rule", ruleInWords(p.Group))}
@@ -180,18 +197,23 @@ func decidingProposal(approves bool) func(*visit) (*change, error) {
 		if approves && addsHold(p.says) {
 			decision.Warnings = []string{holdWarning}
 		}
-		if p.State == registry.ProposalUrgent {
+		var fields []field
+		if p.IsUnsettled() {
 			decision.Notes = []string{"It is done already, and stays so whatever you decide."}
 		}
+		if p.IsUnsettled() && !approves {
+			decision.Notes = append(decision.Notes, "Refused, it stays on the list until it is undone. A hold leaves the list when it is lifted.")
+			fields = []field{{Name: "undone", Label: "Undone", Kind: fieldTicks, Options: []option{{"true", "What it did has been undone"}}, Late: true}}
+		}
 		decision.Do = func() (*outcome, error) {
-			_, err := v.admin.DecideProposal(v.ctx, &clusterpb.DecideProposalRequest{Number: p.Number, Approve: approves, Reason: v.reason()})
+			_, err := v.admin.DecideProposal(v.ctx, &clusterpb.DecideProposalRequest{Number: p.Number, Approve: approves, Reason: v.reason(), Undone: v.value("undone") != ""})
 			return &outcome{Sentence: "Your decision is on record."}, err
 		}
 		return &change{
 			Head: head{
 				Title: p.title, How: p.Author + " proposed it: " + cmp.Or(p.Reason, "no reason given"), Crumbs: []link{{Text: "Approvals", URL: "/approvals"}, {Text: "Proposal " + number, URL: address}},
 			},
-			Back: address,
+			Back: address, Fields: fields,
 			Plan: func() (*plan, error) {
 				if obstacle := p.obstacle(v, approves); obstacle != "" {
 					return nil, conflicting(p.state + ". " + obstacle)

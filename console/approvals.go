@@ -17,38 +17,44 @@ import (
 	"cadastre/store"
 )
 
-// maxCountedProposals is among how many of the latest proposals the menu counts those that wait.
+// maxCountedProposals is how many proposals of a queue the menu and the page of a record read.
 const maxCountedProposals = 200
 
 func approvalRoutes() []route {
-	// Staff for some TLDs follow their own proposals; as on the command line, they decide none.
-	staff, deciders := access{Staff: registry.ViewerRole, Scoped: true}, access{Staff: registry.ViewerRole}
+	staff := access{Staff: registry.ViewerRole, Scoped: true}
 	return []route{
 		{Path: "/approvals", Who: staff, List: listProposals},
 		{Path: "/approvals/{number}", Who: staff, Page: showProposal},
-		{Path: "/approvals/{number}/approve", Who: deciders, Change: decidingProposal(true)},
-		{Path: "/approvals/{number}/refuse", Who: deciders, Change: decidingProposal(false)},
+		{Path: "/approvals/{number}/approve", Who: staff, Change: decidingProposal(true)},
+		{Path: "/approvals/{number}/refuse", Who: staff, Change: decidingProposal(false)},
 	}
 }
 
 func proposalAddress(number uint64) string { return pathTo("approvals", fmt.Sprint(number)) }
 
-// isUndecided says whether a proposal can still be decided. Those of registrars end by their domains' time.
+// isUndecided reports whether a proposal can still be decided.
 func isUndecided(tx *store.ReadTx, p *registry.Proposal) bool {
-	return p.State == registry.ProposalUrgent ||
-		p.State == registry.ProposalWaits && (p.Group == registry.ApproveRegistration || tx.LeaderNow().Before(fsm.LapsesAt(tx, p)))
+	return p.IsOpen() && !fsm.HasLapsed(tx, p)
 }
 
-func (w *viewer) isAuthorOf(p *registry.Proposal) bool {
-	return p.Author == w.Name && p.Group != registry.ApproveRegistration
+func (w *viewer) isAuthorOf(p *registry.Proposal) bool { return fsm.IsAuthor(p, w.Name) }
+
+func (w *viewer) seesProposal(tx *store.ReadTx, p *registry.Proposal) bool {
+	return w.isStaff() && fsm.SeesProposal(tx, w.Name, w.TLDs, p)
 }
 
-func (w *viewer) seesProposal(p *registry.Proposal) bool {
-	return w.seesEverything() || w.isAuthorOf(p)
-}
-
-func (w *viewer) mayDecide(p *registry.Proposal) bool {
-	return w.seesEverything() && !slices.ContainsFunc(fsm.RolesToDecide(p), func(role registry.PersonRole) bool { return !w.has(role) })
+// eachUndecided calls fn for the undecided ones among the oldest proposals of each queue.
+func eachUndecided(tx *store.ReadTx, most int, fn func(*registry.Proposal)) {
+	for _, queue := range []store.ProposalQueue{store.QueueOfUnsettled, store.QueueOfStaff, store.QueueOfRegistrars} {
+		read := 0
+		tx.EachOpenProposal(queue, 0, func(p *registry.Proposal) bool {
+			if isUndecided(tx, p) { // below registry.LevelProposalLife the lapsed ones stay in their queue
+				fn(p)
+				read++
+			}
+			return read < most
+		})
+	}
 }
 
 // queueOf returns under which tab the viewer finds a proposal; "" is for those that the viewer can decide.
@@ -58,7 +64,7 @@ func (w *viewer) queueOf(tx *store.ReadTx, p *registry.Proposal) string {
 		return "decided"
 	case w.isAuthorOf(p):
 		return "mine"
-	case w.mayDecide(p):
+	case fsm.MayDecide(tx, w.Name, p):
 		return ""
 	default:
 		return "others"
@@ -67,26 +73,23 @@ func (w *viewer) queueOf(tx *store.ReadTx, p *registry.Proposal) string {
 
 func (w *viewer) countQueues(tx *store.ReadTx, most int) map[string]int {
 	counts := map[string]int{}
-	tx.ProposalsBack(math.MaxUint64, func(p *registry.Proposal) bool {
-		counts[w.queueOf(tx, p)]++
-		most--
-		return most > 0
+	eachUndecided(tx, most, func(p *registry.Proposal) {
+		if w.seesProposal(tx, p) {
+			counts[w.queueOf(tx, p)]++
+		}
 	})
 	return counts
 }
 
-// waitingProposals tells of those among the latest that are about the record, so that nobody proposes the same again or spoils them by a change.
+// waitingProposals tells of those that are about the record, so that nobody proposes the same again or spoils them by a change.
 func (p *recordPage) waitingProposals() (says phrase) {
 	if !p.v.isStaff() {
 		return nil
 	}
-	read := 0
-	p.tx.ProposalsBack(math.MaxUint64, func(proposal *registry.Proposal) bool {
-		if fsm.IsAbout(proposal, p.r.ROID) && p.v.seesProposal(proposal) && isUndecided(p.tx, proposal) && !fsm.IsOutdated(p.tx, proposal) {
+	eachUndecided(p.tx, maxCountedProposals, func(proposal *registry.Proposal) {
+		if fsm.IsAbout(proposal, p.r.ROID) && proposal.State != registry.ProposalDisputed && p.v.seesProposal(p.tx, proposal) && !fsm.IsOutdated(p.tx, proposal) {
 			says = append(says, link{Text: " "}, link{Text: fmt.Sprint("Proposal ", proposal.Number), URL: proposalAddress(proposal.Number)}, link{Text: " waits for a second person."})
 		}
-		read++
-		return read < maxCountedProposals
 	})
 	return says
 }
@@ -97,7 +100,7 @@ func countProposals(v *visit, tx *store.ReadTx) int {
 
 func listProposals(v *visit) (*list, error) {
 	l := &list{
-		Head: head{Title: "Approvals", How: "Nothing waits for you"}, NewestFirst: true, Empty: "What takes a second person would stand here.",
+		Head: head{Title: "Approvals", How: "Nothing waits for you"}, NewestFirst: v.value("show") == "decided", Empty: "What takes a second person would stand here.",
 		Filters: []field{{Name: "q", Label: "Person or object"}, {Name: "show", Kind: fieldHidden}},
 		Columns: []column{
 			{Name: "number", Label: "No."}, {Name: "deed", Label: "What"}, {Name: "author", Label: "Proposed by"}, {Name: "at", Label: "When"}, {Name: "reason", Label: "Why"},
@@ -127,13 +130,17 @@ func beginsAny(search string, texts ...string) bool {
 }
 
 func (v *visit) eachProposal(after string, yield func(row) bool) error {
-	before, err := numberCursor(after, math.MaxInt64)
+	each, start := (*store.ReadTx).OpenProposalsAfter, uint64(0)
+	if v.value("show") == "decided" {
+		each, start = (*store.ReadTx).ProposalsBack, math.MaxInt64
+	}
+	start, err := numberCursor(after, start)
 	if err != nil {
 		return err
 	}
 	return v.view(func(tx *store.ReadTx) error {
-		tx.ProposalsBack(before, func(p *registry.Proposal) bool {
-			if !v.seesProposal(p) || v.queueOf(tx, p) != v.value("show") {
+		each(tx, start, func(p *registry.Proposal) bool {
+			if !v.seesProposal(tx, p) || v.queueOf(tx, p) != v.value("show") {
 				return true
 			}
 			verb, says := history.Proposed(p)
@@ -185,8 +192,20 @@ func proposalState(tx *store.ReadTx, p *registry.Proposal) cell {
 		return cell{Text: "Refused by " + cmp.Or(p.DecidedBy, "the registry")}
 	case p.State == registry.ProposalUrgent:
 		return cell{Text: "Done at once; a second person is to confirm it", Class: "st warn"}
-	case !isUndecided(tx, p):
+	case p.State == registry.ProposalDisputed:
+		return cell{Text: "Done at once and refused by " + p.DecidedBy + "; it is to be undone", Class: "st stop"}
+	case p.State == registry.ProposalVoid:
+		return cell{Text: "Void: " + history.WhyEnded(p.State, p.Code), Class: "soft"}
+	case p.State == registry.ProposalLapsed:
+		return cell{Text: "Lapsed on " + formatDay(p.DecidedAt), Class: "soft"}
+	case fsm.HasLapsed(tx, p):
 		return cell{Text: "Lapsed on " + formatDay(fsm.LapsesAt(tx, p)), Class: "soft"}
+	case p.State == registry.ProposalFailed:
+		return cell{Text: "Failed when " + p.DecidedBy + " approved it: " + history.WhyEnded(p.State, p.Code), Class: "st stop"}
+	case fsm.IsBeingMade(tx, p):
+		return cell{Text: "Being done, with the approval of " + p.DecidedBy, Class: "st wait"}
+	case p.State == registry.ProposalRunning:
+		return cell{Text: "Its node did not report the outcome: check whether it was done before you approve it again", Class: "st warn"}
 	case fsm.IsOutdated(tx, p):
 		return cell{Text: "The record has changed since", Class: "st stop"}
 	default:

@@ -163,6 +163,8 @@ func (a *auditReader) deedOf(c *store.Change) cell {
 	switch verb, step := fsm.VerbOf(&c.Cause), a.roleStepOf(c); {
 	case c.Proposal != 0 && verb == "approval_decide":
 		return cell{Text: fmt.Sprint("Decided on proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
+	case c.Proposal != 0 && verb == "call_end":
+		return cell{Text: fmt.Sprint("Recorded the outcome of proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
 	case c.Proposal != 0:
 		return cell{Text: fmt.Sprint("Made proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
 	case !a.v.isStaff() && strings.HasPrefix(verb, "case_"):

@@ -92,6 +92,8 @@ func (v *visit) planCase(button, id string, names []string, locks bool) (*plan, 
 		switch {
 		case !found:
 			c, open.Type, flags, p.Done = &store.CaseFile{}, v.value("type"), append(flags, "--type", v.value("type")), "Case "+id+" is open."
+		case !v.seesCase(tx, c):
+			return invalid("id", "The number "+id+" is that of a case beyond your TLDs")
 		case !c.ClosedAt.IsZero():
 			return invalid("id", "The case "+id+" is closed")
 		case open.GetSecret() && !c.IsSecret:
@@ -107,6 +109,9 @@ func (v *visit) planCase(button, id string, names []string, locks bool) (*plan, 
 			p.Lines = append(p.Lines, v.lineAbout([]string{"case", "act"}, nil, cmp.Or(id, "NUMBER"), "lock"))
 		}
 		for _, name := range names {
+			if tld, isInside := tx.TLDOf(registry.DomainName(name)); isInside && !v.seesTLD(tld.Name) {
+				return invalid("names", "Your roles are not for ."+string(tld.Name))
+			}
 			p.Rows = append(p.Rows, joiningCase(tx, c, registry.DomainName(name)))
 		}
 		return nil
@@ -172,7 +177,7 @@ func actInCase(v *visit, c *store.CaseFile) *change {
 			}
 			leavesDNS := act.GetHold() || act.GetRedirect() != nil
 			return v.withEffects(act, &plan{
-				Button: keyInWords(measure) + " " + counted(c.Names, "name", "names"), Done: "The measure is taken.", Dangerous: leavesDNS, MayBeUrgent: leavesDNS,
+				Button: keyInWords(measure) + " " + counted(c.Names, "name", "names"), Done: "The measure is taken.", Dangerous: leavesDNS, MayBeUrgent: act.GetHold(),
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseAct{CaseAct: act}}}, Lines: []string{v.lineAbout([]string{"case", "act"}, flags, c.ID, measure)},
 			})
 		},

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/fsm"
 	"cadastre/listing"
 	"cadastre/registry"
 	"cadastre/store"
@@ -16,7 +17,7 @@ import (
 const openCasePath = "/cases/-/open"
 
 func caseRoutes() []route {
-	staff, support := access{Staff: registry.ViewerRole}, access{Staff: registry.SupportRole}
+	staff, support := access{Staff: registry.ViewerRole, Scoped: true}, access{Staff: registry.SupportRole, Scoped: true}
 	return []route{
 		{Path: "/cases", Who: staff, List: listCases},
 		{Path: "/cases/{id}", Who: staff, Page: showCase},
@@ -68,7 +69,18 @@ func isOverdue(c *store.CaseFile, now time.Time) bool {
 	return c.ClosedAt.IsZero() && !c.ReviewAt.IsZero() && !c.ReviewAt.After(now)
 }
 
-func countOpenCases(_ *visit, tx *store.ReadTx) int { return int(tx.OpenCases()) }
+// seesCase reports whether the viewer may open the page of a case.
+func (w *viewer) seesCase(tx *store.ReadTx, c *store.CaseFile) bool {
+	return w.isStaff() && fsm.SeesCase(tx, w.Name, w.TLDs, c)
+}
+
+// countOpenCases counts for staff of all TLDs only: no counter tells the cases of some.
+func countOpenCases(v *visit, tx *store.ReadTx) int {
+	if !v.seesEverything() {
+		return 0
+	}
+	return int(tx.OpenCases())
+}
 
 func listCases(v *visit) (*list, error) {
 	showsClosed, search := v.value("show") == "closed", strings.ToLower(v.value("q"))
@@ -76,6 +88,9 @@ func listCases(v *visit) (*list, error) {
 	overdue := 0
 	err := v.view(func(tx *store.ReadTx) error {
 		tx.EachCaseFile(func(c *store.CaseFile) bool {
+			if !v.seesCase(tx, c) {
+				return v.ctx.Err() == nil
+			}
 			if c.ClosedAt.IsZero() != showsClosed && (strings.HasPrefix(strings.ToLower(c.ID), search) || tx.HasCaseName(c.ID, registry.DomainName(search))) {
 				cases = append(cases, c)
 			}
@@ -130,7 +145,7 @@ func caseRow(c *store.CaseFile, now time.Time) row {
 func (v *visit) viewCase(read func(*store.ReadTx, *store.CaseFile)) error {
 	return v.view(func(tx *store.ReadTx) error {
 		c, found := tx.CaseFile(v.path("id"))
-		if !found {
+		if !found || !v.seesCase(tx, c) {
 			return notFound("There is no such case")
 		}
 		read(tx, c)

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -11,7 +10,7 @@ import (
 	"cadastre/store"
 )
 
-// proposalsLookedAt bounds how many of the newest proposals /cluster reads.
+// proposalsLookedAt bounds how many proposals of a queue /cluster reads.
 const proposalsLookedAt = 5000
 
 // chore is something worth doing, with the page or the advice for it.
@@ -74,14 +73,14 @@ func mendingPage(f *health.Finding) link {
 
 // proposalChores tells what was done at once and is not confirmed, and what waits for a second person.
 func proposalChores(tx *store.ReadTx) (unconfirmed, waiting []chore) {
-	counts, oldest, read := map[registry.ProposalState]int{}, map[registry.ProposalState]time.Duration{}, 0
-	tx.ProposalsBack(math.MaxUint64, func(p *registry.Proposal) bool {
-		if isUndecided(tx, p) {
-			counts[p.State]++
-			oldest[p.State] = max(oldest[p.State], tx.LeaderNow().Sub(p.At))
+	counts, oldest := map[registry.ProposalState]int{}, map[registry.ProposalState]time.Duration{}
+	eachUndecided(tx, proposalsLookedAt, func(p *registry.Proposal) {
+		state := registry.ProposalWaits
+		if p.IsUnsettled() {
+			state = registry.ProposalUrgent
 		}
-		read++
-		return read < proposalsLookedAt
+		counts[state]++
+		oldest[state] = max(oldest[state], tx.LeaderNow().Sub(p.At))
 	})
 	if n := counts[registry.ProposalUrgent]; n > 0 {
 		unconfirmed = []chore{{Class: "stop", Link: link{Text: "Confirm", URL: "/approvals"},

@@ -17,6 +17,8 @@ const (
 	openIDCookie = "__Host-openid"
 	// providerTimeout bounds the wait for a provider.
 	providerTimeout = 15 * time.Second
+	// providerMaxAge is how old an authentication may be for a fresh login. It leaves most of freshLoginTime.
+	providerMaxAge = time.Minute
 	// maxNextOctets keeps the cookie within what browsers store.
 	maxNextOctets = 1500
 )
@@ -49,7 +51,7 @@ func goToProvider(v *visit) error {
 	}
 	ctx, cancel := context.WithTimeout(v.ctx, providerTimeout)
 	defer cancel()
-	address, flow, err := v.server.cfg.OpenID.BeginLogin(ctx, v.value("issuer"), "", v.server.callbackURL())
+	address, flow, err := v.beginOpenID(ctx)
 	if err != nil {
 		return v.showLogin(v.providerError(err))
 	}
@@ -64,6 +66,14 @@ func goToProvider(v *visit) error {
 	v.setCookie(openIDCookie, string(kept), loginTime)
 	http.Redirect(v.w, v.r, address, http.StatusFound)
 	return nil
+}
+
+// beginOpenID lets a session at the provider do, unless the link asks for a fresh login.
+func (v *visit) beginOpenID(ctx context.Context) (address string, flow *openid.Flow, err error) {
+	if v.value("fresh") != "" {
+		return v.server.cfg.OpenID.BeginFreshLogin(ctx, v.value("issuer"), v.server.callbackURL(), providerMaxAge)
+	}
+	return v.server.cfg.OpenID.BeginLogin(ctx, v.value("issuer"), "", v.server.callbackURL())
 }
 
 func (v *visit) providerError(err error) error {
@@ -90,6 +100,7 @@ func proveOpenID(v *visit) (*fsmpb.SessionOpen, error) {
 	}
 	identity := registry.OpenIDRequester{Issuer: who.Issuer, Subject: who.Subject}
 	open := &fsmpb.SessionOpen{Name: who.Subject + " at " + who.Issuer, Proof: identity.Key()}
+	v.authenticatedAt = who.AuthenticatedAt
 	return open, v.view(func(tx *store.ReadTx) error {
 		for _, person := range tx.People() {
 			if person.OpenID == identity && person.Name != registry.Others {

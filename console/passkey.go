@@ -40,6 +40,8 @@ func (v *visit) relyingParty() (*webauthn.WebAuthn, error) {
 	}
 	return webauthn.New(&webauthn.Config{
 		RPID: v.server.base.Hostname(), RPDisplayName: "Cadastre", RPOrigins: origins,
+		// Some browsers add outputs that were not asked for, and the console reads none.
+		ExtensionsUnsolicitedOutputPolicy: protocol.UnsolicitedOutputPolicyIgnore,
 		AuthenticatorSelection: protocol.AuthenticatorSelection{
 			ResidentKey: protocol.ResidentKeyRequirementRequired, RequireResidentKey: new(true), UserVerification: protocol.VerificationRequired,
 		},

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"encoding/binary"
 	"encoding/json"
 	"time"
 
@@ -9,14 +10,34 @@ import (
 	"github.com/go-webauthn/webauthn/webauthn"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
 )
 
 // freshLoginTime is for how long after a login passkeys can be added, and removed without one. Who finds a browser logged in is not to make
 // a lasting way in of that, and who has lost a passkey needs a way back.
 const freshLoginTime = 15 * time.Minute
 
-func (w *viewer) isFreshlyLoggedIn() bool {
-	return w.session != nil && time.Since(w.session.BeganAt) < freshLoginTime
+// isFreshlyLoggedIn reports whether the viewer has proved who they are a short while ago. A pass through
+// an OpenID provider that still had a session of its own proves nothing of the kind.
+func (v *visit) isFreshlyLoggedIn() bool {
+	if v.session == nil || time.Since(v.session.BeganAt) >= freshLoginTime {
+		return false
+	}
+	if v.session.Way != registry.LoginByOpenID {
+		return true
+	}
+	token := []byte(v.cookie(sessionCookie))
+	age := time.Now().Unix() - int64(binary.BigEndian.Uint64(token[len(token)-tokenTimeBytes:]))
+	limit := int64(freshLoginTime / time.Second)
+	return -limit < age && age < limit // the provider's clock may be ahead
+}
+
+// freshLoginAddress returns where the viewer logs in so that it counts as fresh.
+func (v *visit) freshLoginAddress() string {
+	if v.session != nil && v.session.Way == registry.LoginByOpenID {
+		return withQuery("/login/openid", "issuer", v.OpenID.Issuer, "next", "/me", "fresh", "1")
+	}
+	return "/login?next=/me"
 }
 
 func (v *visit) mayAddPasskey() bool { return v.isFreshlyLoggedIn() && v.server.hasPasskeys() }

@@ -20,7 +20,7 @@ type personPage struct {
 	Sessions, Passkeys table
 	// The rest is for the viewer's own page.
 	IsOwn, HasSession, HasPasskeys bool
-	NewPasskey                     string
+	NewPasskey, FreshLogin         string
 }
 
 func ownPage(v *visit) error { return v.showPerson(&v.Person) }
@@ -61,6 +61,7 @@ func (v *visit) showPerson(p *registry.Person) error {
 			{Text: key.Label}, loginTimeCell(key.AddedAt), {Text: cmp.Or(formatMinute(key.ChallengedAt), "never")}, v.endingCell("Remove", logins, key.ID),
 		}})
 	}
+	page.FreshLogin = v.freshLoginAddress()
 	if page.IsOwn && v.mayAddPasskey() {
 		if page.NewPasskey, err = v.offerPasskey(); err != nil {
 			return err
@@ -74,7 +75,7 @@ func (v *visit) showPerson(p *registry.Person) error {
 		h.Actions = append(h.Actions, link{Text: "Remove this person", URL: personURL("/people/remove", p)})
 	}
 	if logins.IsRevoked {
-		h.How += " The certificates were revoked, so OpenID is refused too, until the roles are set again."
+		h.How += " The certificates were revoked, so OpenID is refused too, until that identity is removed or replaced."
 	}
 	if v.isStaff() && p.Name != registry.Others {
 		h.Actions = append(h.Actions, link{Text: "All changes", URL: withQuery("/audit", "actor", p.Name)})

@@ -63,7 +63,7 @@ func recordRoutes() []route {
 	all := []route{
 		{Path: "/search", Who: domains.readers(), List: searchAll},
 		{Path: "/domains/{name}/extract", Who: domains.readers(), Page: domains.extract},
-		{Path: "/domains/{name}/case", Who: support, Change: domains.changing(lockForCase)},
+		{Path: "/domains/{name}/case", Who: access{Staff: registry.SupportRole, Scoped: true}, Change: domains.changing(lockForCase)},
 		{Path: "/contacts/{name}/disclose", Who: support, Change: discloseContact},
 	}
 	for _, k := range recordKinds() {
@@ -73,7 +73,7 @@ func recordRoutes() []route {
 			route{Path: k.Path + "/{name}", Who: k.readers(), Page: k.page},
 			route{Path: k.Path + "/{name}/locks", Who: deciders, Change: k.changing(chooseLocks)},
 			route{Path: k.Path + "/{name}/status", Who: deciders, Change: k.changing(changeStatus)},
-			route{Path: k.Path + "/{name}/note", Who: support, Change: k.changing(writeNote)},
+			route{Path: k.Path + "/{name}/note", Who: deciders, Change: k.changing(writeNote)},
 		)
 	}
 	return slices.Concat(all, decisionRoutes(domains), bulkRoutes(), caseRoutes(), approvalRoutes(), auditRoutes())

@@ -24,7 +24,7 @@ func (p *recordPage) describeDomain() error {
 		inDNS.Title = "Not in the DNS"
 	}
 	if p.isPresent {
-		p.cases = slices.DeleteFunc(p.tx.CasesOf(d.Name), func(c *store.CaseFile) bool { return c.IsSecret && !p.v.isStaff() })
+		p.cases = slices.DeleteFunc(p.tx.CasesOf(d.Name), func(c *store.CaseFile) bool { return !p.v.seesCase(p.tx, c) && (c.IsSecret || p.v.isStaff()) })
 		if err := p.explainDomain(&inDNS); err != nil {
 			return err
 		}
@@ -215,7 +215,7 @@ func (p *recordPage) offerDomainDeeds() {
 	} else {
 		further = append(further, link{Text: "Put under registry lock", URL: p.Address + "/lock"})
 	}
-	if d.Pending != nil && p.v.seesEverything() {
+	if d.Pending != nil && p.v.isStaff() {
 		first = append(first, link{Text: "Decide", URL: proposalAddress(d.Pending.Proposal), Main: true})
 	}
 	section := recordSection{Title: "Further changes", Links: p.v.allowed(further)}

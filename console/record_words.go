@@ -157,7 +157,7 @@ func (w *viewer) doerOf(tx *store.ReadTx, c *store.Cause) string {
 func (w *viewer) reasonOf(c *store.Cause) string {
 	verb := fsm.VerbOf(c)
 	isOwn := fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && c.Actor == string(w.Registrar)
-	if !w.isStaff() && !isOwn && !strings.Contains(verb, "_server_") {
+	if !w.isStaff() && !isOwn && (c.IsSecret || !strings.Contains(verb, "_server_")) {
 		return ""
 	}
 	if c.Report != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
+	"encoding/binary"
 	"time"
 
 	"cadastre/fsm"
@@ -16,6 +17,10 @@ const (
 	sessionCookie = "__Host-session"
 	// useInterval is how often, at most, the log is told that a session is in use.
 	useInterval = 5 * time.Minute
+	// tokenTimeBytes is the end of the token of a login by OpenID, which says when the person last
+	// authenticated at the provider. The state has the token's hash, so nobody can change that time, and
+	// 192 random bits are left.
+	tokenTimeBytes = 8
 )
 
 // identify finds out who the viewer is: by the cookie, or else by a certificate, which needs no leader. It may be nobody.
@@ -114,6 +119,9 @@ func newLoginSecret() []byte {
 // openSession logs in whom the command names, in the place of whoever was logged in with this browser.
 func (v *visit) openSession(open *fsmpb.SessionOpen) error {
 	token := append(registry.LoginHandle(registry.RegistrarID(open.GetRegistrar()), open.GetName()), newLoginSecret()...)
+	if registry.LoginWay(open.GetWay()) == registry.LoginByOpenID {
+		binary.BigEndian.PutUint64(token[len(token)-tokenTimeBytes:], uint64(v.authenticatedAt.Unix()))
+	}
 	sum := sha256.Sum256(token)
 	open.TokenSha256, open.Address = sum[:], clientOf(v.r.RemoteAddr).String()
 	if err := v.server.keepLogins(v.ctx, &fsmpb.Command{Body: &fsmpb.Command_SessionOpen{SessionOpen: open}}); err != nil {

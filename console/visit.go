@@ -33,6 +33,8 @@ type visit struct {
 	hasSessions bool
 	// seen is the version of the object that a change builds on.
 	seen *fsmpb.Seen
+	// authenticatedAt is when an OpenID provider says that whoever is logging in last authenticated.
+	authenticatedAt time.Time
 }
 
 // view reads the node's state. It is not to be called within itself, nor are render and calls of admin.

@@ -81,3 +81,19 @@ func secretFields(message protoreflect.Message) (secret []protoreflect.FieldDesc
 	}
 	return secret
 }
+
+// WhyEnded says in a few words why a proposal failed or is void, and is "" for other states.
+func WhyEnded(state registry.ProposalState, code registry.Code) string {
+	switch {
+	case state == registry.ProposalFailed:
+		return code.String()
+	case state != registry.ProposalVoid:
+		return ""
+	case code == registry.CodeAuthentication:
+		return "a certificate of its author was revoked"
+	case code == registry.CodeAuthorization:
+		return "its author lost the right to it"
+	default:
+		return "what it was about has changed or is gone"
+	}
+}

@@ -95,6 +95,7 @@ func (f *Filter) Set(name, value string) (err error) {
 func domainStatuses() []string {
 	all := []string{
 		string(registry.StatusOK), string(registry.StatusInactive), string(registry.StatusPendingCreate), string(registry.StatusPendingTransfer), string(registry.StatusPendingDelete),
+		string(registry.StatusPendingUpdate),
 		string(registry.RGPAddPeriod), string(registry.RGPRenewPeriod), string(registry.RGPAutoRenewPeriod), string(registry.RGPTransferPeriod),
 		string(registry.RGPRedemptionPeriod), string(registry.RGPPendingRestore),
 	}

@@ -3,12 +3,9 @@ package main
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -63,7 +60,10 @@ lists   premium and reserved labels          nodes   nodes, authorities, revocat
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
 				if file == "" {
-					response, err := client.ListProposals(ctx, &clusterpb.ListProposalsRequest{})
+					if reason != "" {
+						return &usageError{"--reason goes with -f: without a file nothing is changed"}
+					}
+					response, err := client.ListProposals(ctx, &clusterpb.ListProposalsRequest{RulesOnly: true})
 					if err != nil {
 						return plainError(err)
 					}
@@ -95,6 +95,9 @@ func readApprovalRules(name string) (*fsmpb.ApprovalRules, error) {
 	if err := tomlfile.Decode(file, name, &document); err != nil {
 		return nil, err
 	}
+	if document.SecondPerson == nil {
+		return nil, fmt.Errorf("%s has no second_person, so nothing was changed: list the rules, or write second_person = [] to ask nobody", name)
+	}
 	rules := &fsmpb.ApprovalRules{ListRows: document.ListRows, LapseDays: document.LapseDays}
 	for _, text := range document.SecondPerson {
 		group, err := registry.ParseApprovalGroup(text)
@@ -121,156 +124,55 @@ func (a *app) showRules(rules *fsmpb.ApprovalRules) error {
 	return a.result(document, fmt.Sprintf("second_person = [%s]\nlist_rows = %d\nmoney = '%s'\nlapse_days = %d", strings.Join(quoted, ", "), document.ListRows, document.Money, document.LapseDays))
 }
 
-// proposalDocument is a proposal as JSON has it.
-type proposalDocument struct {
-	Number    uint64 `json:"number"`
-	State     string `json:"state"`
-	Rule      string `json:"rule"`
-	Author    string `json:"author"`
-	At        string `json:"at"`
-	Reason    string `json:"reason"`
-	Verb      string `json:"verb"`
-	Details   string `json:"details"`
-	DecidedBy string `json:"decided_by"`
-	DecidedAt string `json:"decided_at"`
-}
-
-func proposalDocumentOf(p *clusterpb.Proposal) proposalDocument {
-	states := map[registry.ProposalState]string{
-		registry.ProposalWaits: "waits", registry.ProposalApproved: "approved", registry.ProposalRefused: "refused", registry.ProposalUrgent: "done, to be confirmed",
-	}
-	return proposalDocument{
-		Number: p.GetNumber(), State: states[registry.ProposalState(p.GetState())], Rule: registry.ApprovalGroup(p.GetGroup()).String(), Author: p.GetAuthor(),
-		At: instant(p.GetAtMs()), Reason: p.GetReason(), Verb: p.GetVerb(), Details: p.GetDetails(), DecidedBy: p.GetDecidedBy(), DecidedAt: instant(p.GetDecidedAtMs()),
-	}
-}
-
-// proposalText says in words what a proposal is to do: its verb, what it is about, then the rest.
-func proposalText(verb, details string) string {
-	text := strings.ReplaceAll(verb, "_", " ")
-	var fields map[string]any
-	if json.Unmarshal([]byte(details), &fields) != nil {
-		return text + " " + details
-	}
-	for _, key := range []string{"name", "id"} {
-		if about, isText := fields[key].(string); isText {
-			text += " " + about
-			delete(fields, key)
-		}
-	}
-	for _, key := range slices.Sorted(maps.Keys(fields)) {
-		value := fmt.Sprint(fields[key])
-		text += "; " + strings.ReplaceAll(key, "_", " ") + ": " + strings.Trim(value, "[]")
-	}
-	return text
-}
-
-func newApprovalListCommand(a *app, flags *connFlags) *cobra.Command {
-	var all bool
-	cmd := &cobra.Command{
-		Use:     "list",
-		Short:   "List what waits for a second person",
-		Long:    "Lists what waits for a second person, the oldest first; with --all also what was decided.",
-		Example: "  cadastre approval list --dev /tmp/cadastre",
-		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				response, err := client.ListProposals(ctx, &clusterpb.ListProposalsRequest{})
-				if err != nil {
-					return plainError(err)
-				}
-				rows, documents := [][]string{{"NUMBER", "STATE", "BY", "AT", "COMMAND", "REASON"}}, []proposalDocument{}
-				for _, p := range response.GetProposals() {
-					state := registry.ProposalState(p.GetState())
-					if !all && state != registry.ProposalWaits && state != registry.ProposalUrgent {
-						continue
-					}
-					d := proposalDocumentOf(p)
-					documents = append(documents, d)
-					rows = append(rows, []string{fmt.Sprint(d.Number), d.State, d.Author, d.At, proposalText(d.Verb, d.Details), d.Reason})
-				}
-				if len(documents) == 0 {
-					return a.result(documents, "Nothing waits for a second person.")
-				}
-				return a.result(documents, table(rows))
-			})
-		},
-	}
-	cmd.Flags().BoolVar(&all, "all", false, "also what was decided")
-	return cmd
-}
-
-func newApprovalShowCommand(a *app, flags *connFlags) *cobra.Command {
-	return &cobra.Command{
-		Use:     "show NUMBER",
-		Short:   "Show what somebody proposed",
-		Long:    "Shows a proposal with all that its command says.",
-		Example: "  cadastre approval show 7 --dev /tmp/cadastre",
-		Args:    cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			number, err := proposalNumber(args[0])
-			if err != nil {
-				return err
-			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				response, err := client.ListProposals(ctx, &clusterpb.ListProposalsRequest{})
-				if err != nil {
-					return plainError(err)
-				}
-				at := slices.IndexFunc(response.GetProposals(), func(p *clusterpb.Proposal) bool { return p.GetNumber() == number })
-				if at < 0 {
-					return fmt.Errorf("there is no proposal %d; see: cadastre approval list --all", number)
-				}
-				d := proposalDocumentOf(response.GetProposals()[at])
-				text := fmt.Sprintf("proposal %d: %s\n  %s %s\n  by %s at %s, because: %s", d.Number, d.State, d.Verb, d.Details, d.Author, d.At, d.Reason)
-				if d.DecidedBy != "" {
-					text += fmt.Sprintf("\n  decided by %s at %s", d.DecidedBy, d.DecidedAt)
-				}
-				return a.result(d, text)
-			})
-		},
-	}
-}
-
 func proposalNumber(text string) (uint64, error) {
 	number, err := strconv.ParseUint(text, 10, 64)
-	if err != nil {
+	if err != nil || number == 0 {
 		return 0, &usageError{fmt.Sprintf("%s is not the number of a proposal", text)}
 	}
 	return number, nil
 }
 
 func newApprovalDecideCommand(a *app, flags *connFlags, approve bool) *cobra.Command {
-	var reason string
+	var (
+		reason string
+		undone bool
+	)
 	cmd := &cobra.Command{
-		Use:     "approve NUMBER...",
-		Short:   "Approve and run somebody else's proposals",
-		Long:    "Runs each proposed command now, in its author's name, unless its object has changed since. An urgent command has already run and is only confirmed.",
+		Use:   "approve NUMBER...",
+		Short: "Approve and run somebody else's proposals",
+		Long: `Runs each proposed command now, in its author's name. If its object has changed since, or its author has lost the right to it,
+the proposal is void and nothing is done. An urgent command has already run and is only confirmed.`,
 		Example: "  cadastre approval approve 7 --dev /tmp/cadastre",
 		Args:    cobra.MinimumNArgs(1),
 	}
-	done := "Approved proposal %d."
 	if !approve {
-		done = "Refused proposal %d."
 		cmd.Use, cmd.Short = "refuse NUMBER...", "Refuse somebody else's proposals, or withdraw your own"
-		cmd.Long, cmd.Example = "Refuses proposals, so they never run. An urgent command has already run: undo it yourself.", "  cadastre approval refuse 7 --dev /tmp/cadastre"
+		cmd.Long = `Refuses proposals, so they never run. An urgent command has already run, and only somebody other than its author can refuse it.
+It then stays on the list until it is undone: a hold until it is lifted, anything else until it is refused with --undone.`
+		cmd.Example = "  cadastre approval refuse 7 --dev /tmp/cadastre"
+		cmd.Flags().BoolVar(&undone, "undone", false, "confirm that what an urgent command did has been undone")
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+		numbers := make([]uint64, len(args))
+		for i, text := range args {
+			var err error
+			if numbers[i], err = proposalNumber(text); err != nil {
+				return err
+			}
+		}
+		return flags.withAdmin(cmd, func(_ context.Context, client *admin) error {
 			var errs []error
 			var decided []uint64
 			var lines []string
-			for _, text := range args {
-				number, err := proposalNumber(text)
+			for _, number := range numbers {
+				ctx, cancel := context.WithTimeout(cmd.Context(), adminTimeout) // a long list has thousands of parts
+				response, err := client.DecideProposal(ctx, &clusterpb.DecideProposalRequest{Number: number, Approve: approve, Reason: reason, Undone: undone})
+				cancel()
 				if err != nil {
-					return err
-				}
-				if _, err = client.DecideProposal(ctx, &clusterpb.DecideProposalRequest{Number: number, Approve: approve, Reason: reason}); err != nil {
-					err = fmt.Errorf("proposal %d: %w", number, plainError(err))
-					errs = append(errs, err)
+					errs = append(errs, fmt.Errorf("proposal %d: %w", number, plainError(err)))
 					continue
 				}
-				decided, lines = append(decided, number), append(lines, fmt.Sprintf(done, number))
+				decided, lines = append(decided, number), append(lines, decisionText(number, approve, registry.ProposalState(response.GetState())))
 			}
 			if len(decided) > 0 {
 				errs = append(errs, a.result(map[string]any{"decided": decided, "approved": approve}, strings.Join(lines, "\n")))
@@ -280,4 +182,18 @@ func newApprovalDecideCommand(a *app, flags *connFlags, approve bool) *cobra.Com
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
 	return cmd
+}
+
+// decisionText says what a decision has come to.
+func decisionText(number uint64, approve bool, state registry.ProposalState) string {
+	switch {
+	case state == registry.ProposalDisputed:
+		return fmt.Sprintf("Refused proposal %d. What it did is still in force, and it stays on the list until that is undone.", number)
+	case state == registry.ProposalWaits:
+		return fmt.Sprintf("Approved proposal %d. It takes the consent of another person too.", number)
+	case approve:
+		return fmt.Sprintf("Approved proposal %d.", number)
+	default:
+		return fmt.Sprintf("Refused proposal %d.", number)
+	}
 }

@@ -91,7 +91,7 @@ func dialTrusting(ctx context.Context, flags *connFlags, dir string) (*admin, er
 	if err := creds.Trust(authorities); err != nil {
 		return nil, err
 	}
-	return dialFirst(ctx, creds, addresses)
+	return flags.dialFirst(ctx, creds, addresses)
 }
 
 // rotation is one run of `ca rotate`.

@@ -103,19 +103,32 @@ func (f *connFlags) dial(ctx context.Context) (*admin, error) {
 	if err != nil {
 		return nil, err
 	}
-	return dialFirst(ctx, creds, addresses)
+	return f.dialFirst(ctx, creds, addresses)
 }
 
-func dialFirst(ctx context.Context, creds *identity.Credentials, addresses []string) (*admin, error) {
+// dialFirst is dial with given credentials and addresses. Every call over the connection says whether
+// it is urgent.
+func (f *connFlags) dialFirst(ctx context.Context, creds *identity.Credentials, addresses []string) (*admin, error) {
 	var errs []error
 	for _, address := range addresses {
 		client, err := dialAdmin(ctx, creds, address)
-		if err == nil {
-			return client, nil
+		if err != nil {
+			errs = append(errs, err)
+			continue
 		}
-		errs = append(errs, err)
+		if f.urgent {
+			client.AdminClient = clusterpb.NewAdminClient(urgentConn{client.conn})
+		}
+		return client, nil
 	}
 	return nil, errors.Join(errs...)
+}
+
+// urgentConn marks calls as urgent. Streams only read.
+type urgentConn struct{ grpc.ClientConnInterface }
+
+func (c urgentConn) Invoke(ctx context.Context, method string, request, reply any, options ...grpc.CallOption) error {
+	return c.ClientConnInterface.Invoke(metadata.AppendToOutgoingContext(ctx, cluster.UrgentKey, "1"), method, request, reply, options...)
 }
 
 // dialAdmin connects to the admin service at the address and sees that it answers.
@@ -164,9 +177,6 @@ func (f *connFlags) withAdmin(cmd *cobra.Command, fn func(ctx context.Context, c
 		return err
 	}
 	defer client.close()
-	if f.urgent {
-		ctx = metadata.AppendToOutgoingContext(ctx, cluster.UrgentKey, "1")
-	}
 	return fn(ctx, client)
 }
 

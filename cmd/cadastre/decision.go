@@ -27,7 +27,7 @@ func (d *decision) check() error {
 	switch {
 	case d.reason == "":
 		return &usageError{"--reason is missing: the registrar is told why"}
-	case d.caseID == "" && d.caseType != "":
+	case d.caseID == "" && (d.caseType != "" || d.caseName != ""):
 		return &usageError{"--case-id is missing"}
 	}
 	switch d.caseType {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -41,7 +42,7 @@ type factDocument struct {
 // text shows amounts of money as people write them.
 func (f factDocument) text() string {
 	shown := history.Fact(f).Readable()
-	return shown.Name + ": " + shown.Value
+	return shown.Name + ": " + printable(shown.Value)
 }
 
 func newHistoryCommand(a *app) *cobra.Command {
@@ -141,6 +142,19 @@ func versionDocumentOf(v *clusterpb.ObjectVersion) versionDocument {
 	return d
 }
 
+// printable writes the characters that could end a line or steer a terminal as escapes, such as \n.
+func printable(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if registry.IsDeceptive(r) {
+			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
+}
+
 // historyText lists the versions of each object with the facts that became different.
 func historyText(versions []versionDocument) string {
 	var b strings.Builder
@@ -149,7 +163,7 @@ func historyText(versions []versionDocument) string {
 	for i := range versions {
 		v := &versions[i]
 		if v.ROID == "" {
-			fmt.Fprintf(&b, "\nnote of %s by %s: %s\n", v.At, v.Actor, v.Reason)
+			fmt.Fprintf(&b, "\nnote of %s by %s: %s\n", v.At, printable(v.Actor), printable(v.Reason))
 			continue
 		}
 		if v.ROID != roid {
@@ -159,15 +173,15 @@ func historyText(versions []versionDocument) string {
 			fmt.Fprintf(&b, "%s %s (%s)\n", v.Kind, v.Name, v.ROID)
 			before, roid = nil, v.ROID
 		}
-		fmt.Fprintf(&b, "  %s  %s by %s %s  svTRID %s", v.At, v.Verb, v.ActorKind, withPerson(v.Actor, v.Person), v.SvTRID)
+		fmt.Fprintf(&b, "  %s  %s by %s %s  svTRID %s", v.At, v.Verb, v.ActorKind, printable(withPerson(v.Actor, v.Person)), v.SvTRID)
 		if v.ClTRID != "" {
-			fmt.Fprintf(&b, "  clTRID %s", v.ClTRID)
+			fmt.Fprintf(&b, "  clTRID %s", printable(v.ClTRID))
 		}
 		if v.Reason != "" {
-			fmt.Fprintf(&b, "  because: %s", v.Reason)
+			fmt.Fprintf(&b, "  because: %s", printable(v.Reason))
 		}
 		if v.Approver != "" {
-			fmt.Fprintf(&b, "  approved by %s", v.Approver)
+			fmt.Fprintf(&b, "  approved by %s", printable(v.Approver))
 		}
 		b.WriteString("\n")
 		if v.Deleted {

@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
-	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/cluster/identity"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
@@ -37,71 +35,6 @@ A person can have several. People of a registrar are technical (names and messag
 	return cmd
 }
 
-func newPersonSetCommand(a *app, flags *connFlags) *cobra.Command {
-	var (
-		roles        []string
-		cert, reason string
-		others       bool
-		person       fsmpb.PersonSet
-	)
-	cmd := &cobra.Command{
-		Use:   "set NAME --role ROLE",
-		Short: "Set a person's roles, replacing the current ones",
-		Long: `Staff are known by the name in their certificate (cadastre ca operator). With --others instead of a name, the roles are those of
-every operator who has none: this takes a keeper. A registrar's people log in by a requester's certificate (cadastre ca requester) or
-by OpenID.`,
-		Example: `  cadastre person set ann --role support --role policy --tld example --dev /tmp/cadastre
-  cadastre person set eve --registrar reg-a --role technical --openid-issuer https://idp.example --openid-subject 7 --dev /tmp/cadastre`,
-		Args: cobra.MaximumNArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if others == (len(args) == 1) {
-				return &usageError{"name the person, or give --others"}
-			}
-			person.Name = strings.Join(args, "")
-			for _, text := range roles {
-				role, err := registry.ParsePersonRole(text)
-				if err != nil {
-					return err
-				}
-				person.Roles = append(person.Roles, uint32(role))
-			}
-			if cert != "" {
-				fingerprints, err := readFingerprints([]string{cert}, func(id identity.Identity) error {
-					if id.Kind != identity.KindRequester {
-						return fmt.Errorf("it is a certificate of kind %s, not of a requester", id.Kind)
-					}
-					return nil
-				})
-				if err != nil {
-					return err
-				}
-				person.CertificateSha256 = fingerprints[0]
-			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_PersonSet{PersonSet: &person}})
-				if err != nil {
-					return err
-				}
-				text := fmt.Sprintf("%s is %s now.", person.GetName(), strings.Join(roles, " and "))
-				if others {
-					text = fmt.Sprintf("Whoever has no roles of their own is %s now. That holds for you too: see \"cadastre person list\".", strings.Join(roles, " and "))
-				}
-				return a.result(map[string]any{"name": person.GetName(), "roles": roles, "raft_index": result.GetIndex()}, text)
-			})
-		},
-	}
-	f := cmd.Flags()
-	f.StringSliceVar(&roles, "role", nil, "viewer, support, policy, finance, keeper; for a registrar's people technical, billing, manager (repeatable)")
-	f.StringSliceVar(&person.Tlds, "tld", nil, "TLD to which the roles are limited (repeatable; default: all)")
-	f.BoolVar(&others, "others", false, "every operator who has no roles")
-	f.StringVar(&person.Registrar, "registrar", "", "registrar for which the person works")
-	f.StringVar(&cert, "requester-cert", "", "the person's certificate, from cadastre ca requester")
-	f.StringVar(&person.OpenidIssuer, "openid-issuer", "", "OpenID provider that knows the person")
-	f.StringVar(&person.OpenidSubject, "openid-subject", "", "the person's subject there")
-	f.StringVar(&reason, "reason", "", "why; kept in the history")
-	return cmd
-}
-
 // personDocument is somebody with roles. An empty name stands for all others.
 type personDocument struct {
 	Name          string   `json:"name"`
@@ -111,6 +44,7 @@ type personDocument struct {
 	Certificate   string   `json:"certificate_sha256"`
 	OpenIDIssuer  string   `json:"openid_issuer"`
 	OpenIDSubject string   `json:"openid_subject"`
+	OpenIDRevoked bool     `json:"openid_revoked,omitempty"`
 }
 
 func newPersonListCommand(a *app, flags *connFlags) *cobra.Command {
@@ -131,12 +65,17 @@ func newPersonListCommand(a *app, flags *connFlags) *cobra.Command {
 					d := personDocument{
 						Name: p.GetName(), Registrar: p.GetRegistrar(), Roles: []string{}, TLDs: append([]string{}, p.GetTlds()...),
 						Certificate: hex.EncodeToString(p.GetCertificateSha256()), OpenIDIssuer: p.GetOpenidIssuer(), OpenIDSubject: p.GetOpenidSubject(),
+						OpenIDRevoked: p.GetOpenidRevoked(),
 					}
 					for _, role := range p.GetRoles() {
 						d.Roles = append(d.Roles, registry.PersonRole(role).String())
 					}
+					login := cmp.Or(d.OpenIDSubject, d.Certificate)
+					if d.OpenIDRevoked {
+						login += " (revoked)"
+					}
 					documents = append(documents, d)
-					rows = append(rows, []string{cmp.Or(d.Name, othersName), d.Registrar, strings.Join(d.Roles, ","), cmp.Or(strings.Join(d.TLDs, ","), "all"), cmp.Or(d.OpenIDSubject, d.Certificate)})
+					rows = append(rows, []string{cmp.Or(d.Name, othersName), d.Registrar, strings.Join(d.Roles, ","), cmp.Or(strings.Join(d.TLDs, ","), "all"), login})
 				}
 				if len(documents) == 0 {
 					return a.result(documents, "Nobody has roles: every operator may do everything.")

@@ -157,7 +157,14 @@ func rebuildIsDone(at, step node.RebuildStep) bool {
 func (r *rebuild) removeMember(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
 	defer cancel()
-	_, err := r.client.Remove(ctx, &clusterpb.RemoveRequest{NodeId: r.cfg.NodeID, Reason: r.reason})
+	found, err := r.look(ctx)
+	if err != nil {
+		return err
+	}
+	if !found.member { // a second person's approval has removed it, and asking again would be another proposal
+		return nil
+	}
+	_, err = r.client.Remove(ctx, &clusterpb.RemoveRequest{NodeId: r.cfg.NodeID, Reason: r.reason})
 	if err == nil {
 		return nil
 	}
@@ -167,6 +174,8 @@ func (r *rebuild) removeMember(ctx context.Context) error {
 	case errors.Is(err, registry.CodeStatusProhibits), errors.Is(err, registry.CodeAssociationForbids), errors.Is(err, registry.CodeAuthorization):
 		// Nothing was done, so nothing is under way.
 		return errors.Join(fmt.Errorf("remove node %s, which is to join anew: %w", r.cfg.NodeID, err), r.journal.Drop(r.cfg))
+	case errors.Is(err, registry.CodeSecondPerson):
+		return fmt.Errorf("remove node %s, which is to join anew: %w; after the approval, run this again", r.cfg.NodeID, err)
 	default:
 		return fmt.Errorf("remove node %s, which is to join anew: %w; run this again", r.cfg.NodeID, err)
 	}

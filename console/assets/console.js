@@ -110,6 +110,19 @@ function warnBeforeEnd(notice) {
   follow(notice);
 }
 
+/**
+ * Writes the answer field by field: toJSON throws for the credentials of some password managers.
+ * @param {PublicKeyCredential} credential
+ */
+function passkeyAnswer(credential) {
+  /** @param {ArrayBuffer} bytes */
+  const encode = (bytes) => btoa(String.fromCharCode(...new Uint8Array(bytes))).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  const given = /** @type {Record<string, ArrayBuffer>} */ (/** @type {unknown} */ (credential.response));
+  const parts = ["clientDataJSON", "attestationObject", "authenticatorData", "signature", "userHandle"].filter((name) => given[name]);
+  const response = Object.fromEntries(parts.map((name) => [name, encode(given[name])]));
+  return JSON.stringify({ id: credential.id, rawId: credential.id, type: credential.type, response });
+}
+
 /** @param {HTMLButtonElement} button */
 async function usePasskey(button) {
   const options = JSON.parse(button.dataset.passkey ?? "");
@@ -118,7 +131,7 @@ async function usePasskey(button) {
     const credential = options.user
       ? await navigator.credentials.create({ publicKey: PublicKeyCredential.parseCreationOptionsFromJSON(options) })
       : await navigator.credentials.get({ publicKey: PublicKeyCredential.parseRequestOptionsFromJSON(options) });
-    /** @type {HTMLInputElement} */ (form.elements.namedItem("_passkey")).value = JSON.stringify(credential);
+    /** @type {HTMLInputElement} */ (form.elements.namedItem("_passkey")).value = passkeyAnswer(/** @type {PublicKeyCredential} */ (credential));
     form.requestSubmit(button);
   } catch (error) {
     complain(`The passkey was not used: ${/** @type {Error} */ (error).message}`);

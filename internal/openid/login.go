@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
@@ -60,6 +61,21 @@ func (p *Providers) DefaultIssuer() string {
 // BeginLogin returns where to send a browser so that its user logs in, and what it has to keep. An issuer of "" stands
 // for the first provider through which that is possible; hint is whom the user says to be, or "".
 func (p *Providers) BeginLogin(ctx context.Context, issuer, hint, returnURL string) (address string, flow *Flow, err error) {
+	var options []oauth2.AuthCodeOption
+	if hint != "" {
+		options = append(options, oauth2.SetAuthURLParam("login_hint", hint))
+	}
+	return p.beginLogin(ctx, issuer, returnURL, options...)
+}
+
+// BeginFreshLogin is BeginLogin for a user who has to authenticate at the provider unless that was done
+// within maxAge (OpenID Connect Core 1.0 section 3.1.2.1). The user can take the parameter out of the
+// address, so only Identity.AuthenticatedAt proves it.
+func (p *Providers) BeginFreshLogin(ctx context.Context, issuer, returnURL string, maxAge time.Duration) (address string, flow *Flow, err error) {
+	return p.beginLogin(ctx, issuer, returnURL, oauth2.SetAuthURLParam("max_age", fmt.Sprint(int64(maxAge/time.Second))))
+}
+
+func (p *Providers) beginLogin(ctx context.Context, issuer, returnURL string, options ...oauth2.AuthCodeOption) (address string, flow *Flow, err error) {
 	if issuer == "" {
 		issuer = p.DefaultIssuer()
 	}
@@ -68,10 +84,7 @@ func (p *Providers) BeginLogin(ctx context.Context, issuer, hint, returnURL stri
 		return "", nil, err
 	}
 	flow = &Flow{Issuer: source.provider.Issuer, State: rand.Text(), Nonce: rand.Text(), Verifier: oauth2.GenerateVerifier()}
-	options := []oauth2.AuthCodeOption{oidc.Nonce(flow.Nonce), oauth2.S256ChallengeOption(flow.Verifier)}
-	if hint != "" {
-		options = append(options, oauth2.SetAuthURLParam("login_hint", hint))
-	}
+	options = append(options, oidc.Nonce(flow.Nonce), oauth2.S256ChallengeOption(flow.Verifier))
 	return config.AuthCodeURL(flow.State, options...), flow, nil
 }
 

@@ -49,6 +49,8 @@ type Identity struct {
 	MayNotBeTracked bool
 	// ExpiresAt is until when the provider says so.
 	ExpiresAt time.Time
+	// AuthenticatedAt is when the person last proved who they are to the provider, zero if it does not say.
+	AuthenticatedAt time.Time
 }
 
 // Providers are those that are trusted.
@@ -111,12 +113,16 @@ func identityOf(verified *oidc.IDToken) (*Identity, error) {
 		EmailVerified any      `json:"email_verified"` // some providers have it as text
 		Purposes      []string `json:"rdap_allowed_purposes"`
 		NoTracking    bool     `json:"rdap_dnt_allowed"`
+		AuthTime      any      `json:"auth_time"`
 		Events        any      `json:"events"` // it tells of a logout or the like, and is proof of nothing else
 	}
 	if err := verified.Claims(&claims); err != nil || verified.Subject == "" || claims.Events != nil {
 		return nil, fmt.Errorf("%w: its claims are malformed", ErrToken)
 	}
 	who := &Identity{Issuer: verified.Issuer, Subject: verified.Subject, AllowedPurposes: claims.Purposes, MayNotBeTracked: claims.NoTracking, ExpiresAt: verified.Expiry}
+	if seconds, isNumber := claims.AuthTime.(float64); isNumber {
+		who.AuthenticatedAt = time.Unix(int64(seconds), 0)
+	}
 	if claims.EmailVerified == true || claims.EmailVerified == "true" {
 		who.Email = claims.Email
 	}

@@ -19,7 +19,11 @@ const (
 )
 
 // login is one that somebody has begun.
-type login struct{ redirect, nonce, challenge string }
+type login struct {
+	redirect, nonce, challenge string
+	// isFresh says that the user had to authenticate anew.
+	isFresh bool
+}
 
 // authorize logs the user in at once and sends the browser back with a code (RFC 6749 section 4.1).
 func (p *Provider) authorize(w http.ResponseWriter, r *http.Request) {
@@ -38,7 +42,7 @@ func (p *Provider) authorize(w http.ResponseWriter, r *http.Request) {
 	} else {
 		code := rand.Text()
 		p.mu.Lock()
-		p.codes[code] = &login{redirect: q.Get("redirect_uri"), nonce: q.Get("nonce"), challenge: q.Get("code_challenge")}
+		p.codes[code] = &login{redirect: q.Get("redirect_uri"), nonce: q.Get("nonce"), challenge: q.Get("code_challenge"), isFresh: q.Has("max_age")}
 		p.mu.Unlock()
 		answer.Set("code", code)
 	}
@@ -76,6 +80,9 @@ func (p *Provider) exchange(w http.ResponseWriter, r *http.Request) {
 	}
 	claims := Claims{"iss": p.Issuer, "aud": ClientID, "exp": time.Now().Add(time.Hour).Unix(), "nonce": begun.nonce}
 	maps.Copy(claims, p.User)
+	if begun.isFresh {
+		claims["auth_time"] = time.Now().Unix()
+	}
 	tokens := map[string]any{"access_token": rand.Text(), "token_type": "Bearer", "expires_in": 3600, "refresh_token": refresh}
 	if r.FormValue("code") != "" || !p.RefreshesQuietly.Load() {
 		tokens["id_token"] = p.Token(claims)
