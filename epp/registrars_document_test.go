@@ -15,32 +15,40 @@ import (
 )
 
 // registrarsDocuments are what registrars read. Their frames are sent, and their answers compared.
-func registrarsDocuments() []string {
-	return []string{"../docs/registrars.md", "testdata/extensions.md"}
+// Each list of pages is one conversation.
+func registrarsDocuments() [][]string {
+	return [][]string{
+		{"sessions", "contacts", "domains", "transfers", "deletion", "prices", "messages", "contact-transfers"},
+		{"extensions"},
+	}
 }
 
-// TestRegistrarsDocument runs each document against a real server of its own: every command is sent
+func registrarsPage(name string) string { return "../docs/registrars/epp-" + name + ".md" }
+
+// TestRegistrarsDocument runs each conversation against a real server of its own: every command is sent
 // in order, on one connection for each registrar, and every answer must be the one shown, with
 // what is random masked. All frames, of both sides, must be valid against the schemas. What moves
 // the clock in the document moves that of the test; what an operator does stands in comments.
 // Together the documents must show every command and every extension on offer.
 func TestRegistrarsDocument(t *testing.T) {
 	frames, shown, around := &frameCollector{}, &exchanges{}, readEnvelope(t)
-	for _, path := range registrarsDocuments() {
-		t.Run(strings.TrimSuffix(path[strings.LastIndex(path, "/")+1:], ".md"), func(t *testing.T) {
-			runDocument(t, path, around, frames, shown)
+	for _, pages := range registrarsDocuments() {
+		t.Run(pages[0], func(t *testing.T) {
+			s := &script{t: t, h: newHarness(t, Limits{}, io.Discard), clients: map[string]*client{}, frames: frames}
+			for _, page := range pages {
+				runDocument(t, s, registrarsPage(page), around, shown)
+			}
 		})
 	}
 	t.Run("complete", func(t *testing.T) { shown.wantAll(t) })
 	t.Run("schema", func(t *testing.T) { frames.validate(t) })
 }
 
-func runDocument(t *testing.T, path string, around *envelope, frames *frameCollector, shown *exchanges) {
+func runDocument(t *testing.T, s *script, path string, around *envelope, shown *exchanges) {
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &script{t: t, h: newHarness(t, Limits{}, io.Discard), clients: map[string]*client{}, frames: frames}
 	block := regexp.MustCompile("(?s)```(xml [ab]|sh)\n(.*?)```(?:\n\n```xml answer\n(.*?)```)?|<!-- operator (.*?) -->")
 	text := block.ReplaceAllStringFunc(string(data), func(found string) string {
 		parts := block.FindStringSubmatch(found)
@@ -94,13 +102,13 @@ type envelope struct {
 // readEnvelope finds the block that registrars read.
 func readEnvelope(t *testing.T) *envelope {
 	t.Helper()
-	data, err := os.ReadFile(registrarsDocuments()[0])
+	data, err := os.ReadFile(registrarsPage("sessions"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	found := regexp.MustCompile("(?s)```xml envelope\n(.*?)\\[example\\](.*?)```").FindStringSubmatch(string(data))
 	if found == nil {
-		t.Fatalf("%s shows no envelope", registrarsDocuments()[0])
+		t.Fatalf("%s shows no envelope", registrarsPage("sessions"))
 	}
 	return &envelope{before: found[1], after: found[2], namespaces: regexp.MustCompile(` xmlns:\w+="[^"]+"`).FindAllString(found[1], -1)}
 }

@@ -101,16 +101,14 @@ func (c *Cluster) manualCommands(path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	_, part, begins := strings.Cut(string(text), "\n## Certificates\n")
-	part, _, ends := strings.Cut(part, "\n## What a registrar may do\n")
-	if !begins || !ends {
-		return "", fmt.Errorf("%s has other sections than this program knows", path)
-	}
 	var commands strings.Builder
-	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(part, -1) {
+	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(string(text), -1) {
 		commands.WriteString(block[1])
 	}
 	out := commands.String()
+	if !strings.Contains(out, "cadastre cluster init") {
+		return "", fmt.Errorf("%s has no commands that make a cluster", path)
+	}
 	for n := 1; n <= c.cfg.Voters; n++ {
 		out = strings.ReplaceAll(out, fmt.Sprintf("--host 127.0.0.1 --out n%d", n), fmt.Sprintf("--host %s.%d --out n%d", c.net.subnet, n, n))
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -13,12 +12,8 @@ import (
 // TestNamedCommands: every command that the manual, an alert or a help text names is there, with its flags.
 func TestNamedCommands(t *testing.T) {
 	root := newRoot(&app{})
-	texts := map[string]string{}
-	pages, err := filepath.Glob("../../docs/*.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, path := range append(pages, "../../README.md", "../../CHANGELOG.md", "../../deploy/prometheus/cadastre.rules.yml") {
+	texts := readManual(t)
+	for _, path := range []string{"../../README.md", "../../CHANGELOG.md", "../../deploy/prometheus/cadastre.rules.yml"} {
 		data, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
@@ -28,6 +23,12 @@ func TestNamedCommands(t *testing.T) {
 	addHelp(texts, root)
 	named := 0
 	for place, text := range texts {
+		// Commands in bash blocks are not run by any test, so they are checked like quoted ones.
+		for _, block := range regexp.MustCompile("(?s)```bash\n(.*?)```").FindAllStringSubmatch(text, -1) {
+			for _, line := range regexp.MustCompile(`(?m)^ *(cadastre [^#|"\n]*)`).FindAllStringSubmatch(block[1], -1) {
+				text += "\n`" + line[1] + "`"
+			}
+		}
 		for _, found := range regexp.MustCompile("[`\"]cadastre ([a-z][^`\"]*)[`\"]").FindAllStringSubmatch(text, -1) {
 			named++
 			words := strings.Fields(found[1])

@@ -97,11 +97,14 @@ func (d *debian) run(t *testing.T, script string) string {
 // playFirstCommands runs the first commands of the manual.
 func (d *debian) playFirstCommands(t *testing.T, wanted func(command string) bool) {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/operations.md")
+	page, err := os.ReadFile("../../docs/getting-started/install.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	first := regexp.MustCompile("(?s)```(\\w+)\n(.*?)```").FindSubmatch(page)
+	first := regexp.MustCompile("(?s)```(\\w+)\n(apt install .*?)```").FindSubmatch(page)
+	if first == nil {
+		t.Fatal("the manual does not say how to install the package")
+	}
 	commands := strings.Split(strings.TrimSpace(string(first[2])), "\n")
 	if string(first[1]) != "bash" || len(commands) > 5 {
 		t.Fatalf("the manual does not begin with at most five commands: %q", commands)

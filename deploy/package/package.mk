@@ -36,10 +36,8 @@ stage:
 	install -Dm 644 bin/package-files/completion/cadastre.bash $(DESTDIR)$(PREFIX)/share/bash-completion/completions/cadastre
 	install -Dm 644 bin/package-files/completion/_cadastre $(DESTDIR)$(PREFIX)/share/zsh/site-functions/_cadastre
 	install -Dm 644 bin/package-files/completion/cadastre.fish $(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/cadastre.fish
-	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/doc/cadastre bin/package-files/node.toml README.md CHANGELOG.md
-	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/doc/cadastre/docs docs/*.md
-	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/doc/cadastre/docs/pictures docs/pictures/*.png
-	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/doc/cadastre/epp/testdata epp/testdata/extensions.md
+	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/doc/cadastre bin/package-files/node.toml README.md CHANGELOG.md ARCHITECTURE.md CONTRIBUTING.md
+	find docs -type f | while read -r file; do install -Dm 644 $$file $(DESTDIR)$(PREFIX)/share/doc/cadastre/$$file || exit; done
 	install -Dm 644 -t $(DESTDIR)$(PREFIX)/share/cadastre deploy/prometheus/cadastre.rules.yml deploy/grafana/cadastre.json
 	install -Dm 755 -t $(DESTDIR)$(PREFIX)/share/cadastre deploy/package/prepare.sh
 	install -d $(DESTDIR)$(PREFIX)/lib/systemd/system

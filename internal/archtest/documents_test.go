@@ -3,6 +3,7 @@ package archtest_test
 import (
 	"go/ast"
 	"go/token"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -40,12 +41,44 @@ func anchors(t *testing.T, page string) map[string]string {
 	return all
 }
 
-// TestLinksOfTheManual: every link from a page to a file or section here leads to it.
-func TestLinksOfTheManual(t *testing.T) {
-	pages, err := filepath.Glob(filepath.Join(repository, "docs", "*.md"))
+// manualPages returns the paths of all pages under docs.
+func manualPages(t *testing.T) (pages []string) {
+	t.Helper()
+	err := filepath.WalkDir(filepath.Join(repository, "docs"), func(path string, _ fs.DirEntry, err error) error {
+		if filepath.Ext(path) == ".md" {
+			pages = append(pages, path)
+		}
+		return err
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
+	return pages
+}
+
+// TestContentsListEveryPage checks that the manual's contents link to every page, except for those
+// that only say where a page has moved.
+func TestContentsListEveryPage(t *testing.T) {
+	docs := filepath.Join(repository, "docs")
+	contents, err := os.ReadFile(filepath.Join(docs, "README.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, page := range manualPages(t) {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		name := strings.TrimPrefix(filepath.ToSlash(page), filepath.ToSlash(docs)+"/")
+		if name != "README.md" && !strings.Contains(string(text), "This page has moved.") && !strings.Contains(string(contents), "]("+name+")") {
+			t.Errorf("docs/README.md does not list %s", name)
+		}
+	}
+}
+
+// TestLinksOfTheManual: every link from a page to a file or section here leads to it.
+func TestLinksOfTheManual(t *testing.T) {
+	pages := manualPages(t)
 	for _, name := range []string{"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"} {
 		pages = append(pages, filepath.Join(repository, name))
 	}
@@ -124,8 +157,8 @@ func TestFilesOfTheArchitecture(t *testing.T) {
 	}
 }
 
-// TestMessagesNameSections: a message of the program or an alert that sends people to a page of the manual names a
-// section, as in: docs/operations.md, "Lost quorum"; and the page has it.
+// TestMessagesNameSections: a message of the program or an alert that sends people to the manual names a page that
+// exists. If it names a section, as in docs/operators/recovery.md, "Lost quorum", the page has it.
 func TestMessagesNameSections(t *testing.T) {
 	messages := map[string]string{} // by place
 	for _, s := range sources(t) {
@@ -150,10 +183,10 @@ func TestMessagesNameSections(t *testing.T) {
 	}
 	named := 0
 	for place, text := range messages {
-		for _, found := range regexp.MustCompile(`docs/[\w-]+\.md(?:, "([^"]+)")?`).FindAllStringSubmatch(text, -1) {
+		for _, found := range regexp.MustCompile(`docs/[\w/-]+\.md(?:, "([^"]+)")?`).FindAllStringSubmatch(text, -1) {
 			named++
 			page, _, _ := strings.Cut(found[0], ",")
-			if _, has := anchors(t, filepath.Join(repository, page))[found[1]]; !has {
+			if _, has := anchors(t, filepath.Join(repository, page))[found[1]]; !has && found[1] != "" {
 				t.Errorf("%s names %s, and there is no such section", place, found[0])
 			}
 		}
