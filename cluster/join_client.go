@@ -73,6 +73,9 @@ func JoinCluster(ctx context.Context, cfg JoinConfig) (*Joined, error) {
 	return joined, nil
 }
 
+// ErrAlreadyJoined is returned by JoinCluster if an earlier join has filled the data directory.
+var ErrAlreadyJoined = errors.New("already holds a state of this cluster; start the node instead")
+
 // openEmptyStore refuses a folder that is in use, and says by which cluster.
 func openEmptyStore(cfg JoinConfig) (*store.Store, error) {
 	if err := requireEmptyDir(cfg.RaftDir); err != nil {
@@ -97,7 +100,7 @@ func openEmptyStore(cfg JoinConfig) (*store.Store, error) {
 		err = fmt.Errorf("%s is a data folder of another cluster: it holds a state of cluster %s, the certificate is of cluster %s",
 			cfg.StoreDir, clusterID, cfg.Credentials.ClusterID())
 	case clusterID != "" || applied > 0:
-		err = fmt.Errorf("%s already holds a state of this cluster; start the node instead", cfg.StoreDir)
+		err = fmt.Errorf("%s %w", cfg.StoreDir, ErrAlreadyJoined)
 	}
 	if err != nil {
 		return nil, errors.Join(err, st.Close())

@@ -25,7 +25,7 @@ const (
 	CertificateSoonDays = 30              // days
 	certificateNow      = 3               // days
 	signaturesWarning   = 48 * time.Hour  // before the first ends; they are renewed days earlier
-	addMemberCommand    = "cadastre cluster token, then cadastre cluster join on a new machine"
+	addMemberCommand    = "cadastre cluster token, then cadastre setup --join on a new machine"
 	backupFolderAdvice  = "set backup.folder in a node's configuration, or run cadastre backup daily"
 )
 
@@ -37,6 +37,11 @@ type Finding struct {
 	// Command mends it or tells more, "" if there is none.
 	Command string `json:"command,omitempty"`
 	Topic   Topic  `json:"-"`
+}
+
+// Severity returns the urgency in the words of the alert rules. JSON output has Urgency.
+func (f *Finding) Severity() string {
+	return map[string]string{Now: "critical", Soon: "warning", Note: "info"}[f.Urgency]
 }
 
 // Topic is what a finding is about, for those who link to where it is mended.
@@ -66,7 +71,7 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	add := on(TopicVoters)
 	switch {
 	case r.Members.GetLeaderId() == "":
-		add(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters answer", up, voters), `bring voters back; if they are lost for good, see docs/operations.md, "Lost quorum"`)
+		add(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters answer", up, voters), `bring voters back; if they are lost permanently, see docs/operations.md, "Lost quorum"`)
 	case voters > 1 && up <= voters/2+1 && up < voters:
 		add(Now, "cluster", "registrations stop if one more voter fails", "bring the missing voter back, or replace it: "+addMemberCommand)
 	case voters < 3:
@@ -169,9 +174,9 @@ func (r *Reading) nodeFindings(now time.Time, on func(Topic) addFinding) {
 func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertificate, add addFinding) {
 	expires := time.UnixMilli(c.GetExpiresAtMs())
 	days := WholeDays(expires.Sub(now))
-	command := fmt.Sprintf("cadastre ca node %s --dir CA --out %s, with the folders of your authority and of the node's files", node, node)
+	command := fmt.Sprintf("cadastre ca node %s --dir CA --out %s, with the directories of your CA and of the node's files", node, node)
 	if c.GetService() != "node" {
-		command = "renew the files that the configuration names; they are read again by themselves"
+		command = "renew the files that the configuration names; they are read again automatically"
 	}
 	switch {
 	case !expires.After(now):
@@ -200,7 +205,7 @@ func (r *Reading) backupFindings(now time.Time, add addFinding) {
 		}
 	}
 	if !saves && r.isEverybodyHeard() {
-		add(Note, "backups", "no node saves any automatically", backupFolderAdvice)
+		add(Note, "backups", "no node saves daily backups", backupFolderAdvice)
 	}
 }
 
@@ -208,7 +213,7 @@ func (r *Reading) zoneFindings(now time.Time, on func(Topic) addFinding) {
 	add := on(TopicKeys)
 	for _, z := range r.Zones {
 		if z.GetHeldAtMs() != 0 {
-			on(TopicHeld)(Now, z.GetTld(), "the zone is held: "+z.GetLimit(), "cadastre zone release "+z.GetTld()+", once you have checked that the removals are intended")
+			on(TopicHeld)(Now, z.GetTld(), "zone publication is paused: "+z.GetLimit(), "cadastre zone release "+z.GetTld()+", once you have checked that the removals are intended")
 		}
 		for _, trouble := range z.GetKeyTroubles() {
 			add(Now, z.GetTld(), trouble, "")

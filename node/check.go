@@ -106,7 +106,7 @@ func (c *Checked) checkKeys(cfg *Config) {
 		return
 	}
 	if !keystore.HasTokens {
-		c.fail(fmt.Errorf("key %q: this program was built without cgo and cannot use a token", "keys.pkcs11"))
+		c.fail(fmt.Errorf("key %q: this program was built without cgo and cannot use an HSM", "keys.pkcs11"))
 	}
 	for _, path := range []string{cfg.Keys.PKCS11.Module, cfg.Keys.PKCS11.PINFile} { // a login could cost one of few tries
 		if _, err := os.Stat(path); err != nil {
@@ -169,6 +169,6 @@ func (c *Checked) checkAddresses(cfg *Config) {
 		c.note("key %q: anyone who can reach %s can run profiles, which slow this node down", "metrics.profiles", cfg.Metrics.Listen)
 	}
 	if filepath.Dir(cfg.Keys.SealFile) == cfg.DataDir || filepath.Dir(cfg.Keys.SealFile) == cfg.KeysDir() {
-		c.note("key %q: the seal key lies beside the keys that it seals; move it out of the data folder", "keys.seal_file")
+		c.note("key %q: the seal key lies beside the keys that it seals; move it out of the data directory", "keys.seal_file")
 	}
 }

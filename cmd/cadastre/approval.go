@@ -21,10 +21,11 @@ func newApprovalCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:   "approval",
-		Short: "Approve commands that need a second person, and choose which do",
-		Long: `Some commands can be made to wait for a second person. They print the number of their proposal and end with status 3. Whoever may send such
-a command may approve it, except its author.`,
-		Example: "  cadastre approval list --dev /tmp/cadastre\n  cadastre approval approve 7 --dev /tmp/cadastre",
+		Short: "Manage two-person approval",
+		Long: `With two-person approval, selected commands wait until a second staff user approves them. Such a
+command prints the number of its proposal and exits with status 3. Anybody who may run the command
+may approve it, except its author.`,
+		Example: "  cadastre approval list\n  cadastre approval approve 7",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newApprovalRulesCommand(a, flags), newApprovalListCommand(a, flags), newApprovalShowCommand(a, flags), newApprovalDecideCommand(a, flags, true), newApprovalDecideCommand(a, flags, false))
@@ -44,7 +45,8 @@ func newApprovalRulesCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rules",
 		Short: "Show or set which commands need a second person",
-		Long: `Without -f, shows the rules of the cluster in the form of the file. An empty list, the default, asks nobody:
+		Long: `Without -f, prints the current rules in the format of the file. By default the list is empty, and no
+command needs approval:
 
     second_person = ['unlock', 'hold', 'names', 'tld', 'lists', 'money', 'people', 'keys', 'nodes']
     list_rows = 50      # lists: this many labels or more; a value above 250 counts as 250
@@ -54,8 +56,8 @@ func newApprovalRulesCommand(a *app, flags *connFlags) *cobra.Command {
 unlock  removing server statuses             names   domain transfer, delete and set, registrar move
 hold    serverHold, also by a case           people  roles, and these rules
 tld     policies                             keys    keys of zones
-lists   premium and reserved labels          nodes   nodes, authorities, revocations`,
-		Example: "  cadastre approval rules -f approvals.toml --dev /tmp/cadastre",
+lists   premium and reserved labels          nodes   nodes, CAs, revocations`,
+		Example: "  cadastre approval rules -f approvals.toml",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -81,7 +83,7 @@ lists   premium and reserved labels          nodes   nodes, authorities, revocat
 		},
 	}
 	cmd.Flags().StringVarP(&file, "file", "f", "", "the rules, TOML")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 
@@ -142,14 +144,14 @@ func newApprovalDecideCommand(a *app, flags *connFlags, approve bool) *cobra.Com
 		Short: "Approve and run somebody else's proposals",
 		Long: `Runs each proposed command now, in its author's name. If its object has changed since, or its author has lost the right to it,
 the proposal is void and nothing is done. An urgent command has already run and is only confirmed.`,
-		Example: "  cadastre approval approve 7 --dev /tmp/cadastre",
+		Example: "  cadastre approval approve 7",
 		Args:    cobra.MinimumNArgs(1),
 	}
 	if !approve {
 		cmd.Use, cmd.Short = "refuse NUMBER...", "Refuse somebody else's proposals, or withdraw your own"
 		cmd.Long = `Refuses proposals, so they never run. An urgent command has already run, and only somebody other than its author can refuse it.
 It then stays on the list until it is undone: a hold until it is lifted, anything else until it is refused with --undone.`
-		cmd.Example = "  cadastre approval refuse 7 --dev /tmp/cadastre"
+		cmd.Example = "  cadastre approval refuse 7"
 		cmd.Flags().BoolVar(&undone, "undone", false, "confirm that what an urgent command did has been undone")
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -180,7 +182,7 @@ It then stays on the list until it is undone: a hold until it is lifted, anythin
 			return errors.Join(errs...)
 		})
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 

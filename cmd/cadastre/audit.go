@@ -30,10 +30,11 @@ func newAuditCommand(a *app) *cobra.Command {
 	req := &clusterpb.AuditRequest{}
 	cmd := &cobra.Command{
 		Use:   "audit",
-		Short: "Show who changed what, by time",
-		Long: `Lists the latest changes, the earliest first: of all objects, and of the cluster itself (nodes, roles, authorities, revoked
-operators). The history of one object with every fact is "cadastre history".`,
-		Example: "  cadastre audit --since 24h --actor alice --dev /tmp/cadastre\n  cadastre audit --object example.example --since 2026-12-01\n  cadastre audit --kind cluster",
+		Short: "Show the audit log: who changed what, and when",
+		Long: `Lists the latest changes in time order. They include changes of all objects and of the cluster
+itself: nodes, roles, CAs and revoked certificates. For every detail of one object, use "cadastre
+history".`,
+		Example: "  cadastre audit --since 24h --actor alice\n  cadastre audit --object example.example --since 2026-12-01\n  cadastre audit --kind cluster",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if req.SinceMs, err = auditTime("--since", since); err != nil {
@@ -61,8 +62,8 @@ operators). The history of one object with every fact is "cadastre history".`,
 	flags.register(cmd)
 	f := cmd.Flags()
 	f.StringVar(&since, "since", "", "only later changes: a time, a date, or a span such as 24h")
-	f.StringVar(&until, "until", "", "only changes up to then")
-	f.StringVar(&req.Actor, "actor", "", "only what this operator, registrar or person of a registrar did")
+	f.StringVar(&until, "until", "", "only changes up to this time")
+	f.StringVar(&req.Actor, "actor", "", "only changes by this staff user, registrar or registrar's user")
 	f.StringVar(&req.Object, "object", "", "only changes of the objects or the case with this name, id or ROID")
 	f.StringVar(&kind, "kind", "", "only domain, host, contact, org, registrar, tld, case, or cluster")
 	f.Uint32Var(&req.Limit, "limit", 100, "how many of the latest changes to show, at most 10000")

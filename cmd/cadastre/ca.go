@@ -16,9 +16,10 @@ import (
 func newCACommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ca",
-		Short: "Make the certificates of a cluster",
-		Long: `The cluster's own certificate authority is a folder. Keep it away from the nodes: whoever
-holds it can join nodes, log in as any registrar and operate the cluster.`,
+		Short: "Create the cluster's CA and issue certificates",
+		Long: `Each cluster has its own certificate authority (CA), which is a directory of files. Keep it on a
+machine that is not a node: anybody who has it can issue a certificate for any node, registrar or
+staff user.`,
 		Example: "  cadastre ca init --dir ca\n  cadastre ca node n1 --dir ca --out n1 --host 192.0.2.10 --host n1.nic.example",
 	}
 	cmd.AddCommand(newCAInitCommand(a), newCARotateCommand(a))
@@ -37,8 +38,8 @@ func newCAInitCommand(a *app) *cobra.Command {
 	var dir, clusterID string
 	cmd := &cobra.Command{
 		Use:     "init --dir DIR",
-		Short:   "Make the certificate authority of a new cluster",
-		Long:    "Makes a certificate authority and a gossip key in DIR. The cluster's id is chosen at random unless it is given.",
+		Short:   "Create the CA of a new cluster",
+		Long:    "Creates a CA and a gossip key in DIR. The cluster's id is random unless you give one.",
 		Example: "  cadastre ca init --dir ca",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -50,10 +51,10 @@ func newCAInitCommand(a *app) *cobra.Command {
 				return err
 			}
 			return a.result(map[string]string{"cluster_id": ca.ClusterID(), "dir": dir},
-				fmt.Sprintf("Made the certificate authority of cluster %s in %s.", ca.ClusterID(), dir))
+				fmt.Sprintf("Made the CA of cluster %s in %s.", ca.ClusterID(), dir))
 		},
 	}
-	cmd.Flags().StringVar(&dir, "dir", "", "folder to make it in")
+	cmd.Flags().StringVar(&dir, "dir", "", "directory in which to create the CA")
 	cmd.Flags().StringVar(&clusterID, "cluster-id", "", "id of the cluster (default: random)")
 	return cmd
 }
@@ -72,18 +73,18 @@ func newCAIssueCommand(a *app, k issueKind) *cobra.Command {
 		hosts             []string
 		lifetime          time.Duration
 	)
-	again := "Issue again for the same name to renew it. A node's certificate keeps its hosts unless you give --host."
+	again := "To renew a certificate, issue another for the same name. A node's certificate keeps its hosts unless you give --host."
 	if k.kind == identity.KindRequester {
 		again = "A new certificate needs a new grant: cadastre disclosure grant."
 	}
-	who := "a " + string(k.kind)
-	if k.kind == identity.KindOperator {
-		who = "an operator"
-	}
+	who := map[identity.Kind]string{
+		identity.KindNode: "a node", identity.KindRegistrar: "a registrar", identity.KindOperator: "a staff user",
+		identity.KindRequester: "an authorised RDAP user or a registrar's employee",
+	}[k.kind]
 	cmd := &cobra.Command{
 		Use:   fmt.Sprintf("%s %s --dir CA --out DIR", k.kind, k.argument),
 		Short: fmt.Sprintf("Issue a certificate for %s", who),
-		Long: fmt.Sprintf(`Issues a key and a certificate for %s and writes them to a folder, with the CA's
+		Long: fmt.Sprintf(`Issues a key and a certificate for %s and writes them to a directory, with the CA's
 certificate beside them. %s`, who, again),
 		Example: fmt.Sprintf("  cadastre ca %s %s --dir ca --out %s", k.kind, k.example, k.example),
 		Args:    cobra.ExactArgs(1),
@@ -108,11 +109,11 @@ certificate beside them. %s`, who, again),
 			return a.issued(bundle, identity.PathsIn(out, args[0]), request == "")
 		},
 	}
-	cmd.Flags().StringVar(&dir, "dir", "", "folder of the certificate authority")
-	cmd.Flags().StringVar(&out, "out", "", "folder to write to")
-	cmd.Flags().DurationVar(&lifetime, "lifetime", k.lifetime, "how long the certificate is valid")
+	cmd.Flags().StringVar(&dir, "dir", "", "directory of the CA")
+	cmd.Flags().StringVar(&out, "out", "", "directory to write to")
+	cmd.Flags().DurationVar(&lifetime, "lifetime", k.lifetime, fmt.Sprintf("how long the certificate is valid, in hours; the default is %d days", k.lifetime/(24*time.Hour)))
 	if k.kind != identity.KindNode {
-		cmd.Flags().StringVar(&request, "request", "", "certificate request (PKCS #10) of a holder who made the key and keeps it")
+		cmd.Flags().StringVar(&request, "request", "", "certificate request (PKCS #10), if the owner has created the key and keeps it")
 	} else {
 		cmd.Flags().StringVar(&request, "request", "", "the node's request, from its page in the console: the node keeps its key")
 		cmd.Flags().StringSliceVar(&hosts, "host", nil, "IP address or host name at which the node is reached (repeatable)")

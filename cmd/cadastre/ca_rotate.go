@@ -36,16 +36,21 @@ func newCARotateCommand(a *app) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "rotate --dir CA",
-		Short: "Replace the certificate authority of a running cluster",
-		Long: `Replaces the authority in two runs, while the cluster works. The first makes a new authority
-in the folder, has every node trust both, and lets the new authority issue from then on. Nodes
-keep their certificates, so that those who know only the old ca.crt can still connect. Then
-issue certificates anew for every operator, registrar and requester and give them the new ca.crt, which
-holds both. Repeated, the first run lists who still came with an old certificate. The second run, with
---finish, gives every node a certificate of the new authority (its key is made on the node and stays
-there) and has every node trust the new authority only; certificates of the old one are refused from
-then on. Each run may be repeated if it was interrupted, and says what it does. Every member must be up.`,
-		Example: "  cadastre ca rotate --dir ca --dev /tmp/cadastre\n  cadastre ca rotate --dir ca --dev /tmp/cadastre --finish",
+		Short: "Replace the CA of a running cluster",
+		Long: `Replaces the CA in two runs while the cluster keeps working. All nodes must be up. If a run is
+interrupted, repeat it.
+
+The first run creates a new CA in the directory and makes every node trust both CAs. The new CA
+issues all certificates from then on. Nodes keep their certificates, so clients with the old ca.crt
+can still connect.
+
+Next, issue a new certificate for every staff user, registrar and holder of a personal certificate,
+and give them the new ca.crt, which has both CAs. Repeat the first run to list who still uses an old
+certificate.
+
+The second run, with --finish, gives every node a certificate from the new CA. Each node creates its
+own key. From then on, certificates from the old CA are refused.`,
+		Example: "  cadastre ca rotate --dir ca\n  cadastre ca rotate --dir ca --finish",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if dir == "" {
@@ -66,9 +71,9 @@ then on. Each run may be repeated if it was interrupted, and says what it does. 
 		},
 	}
 	flags.register(cmd)
-	cmd.Flags().StringVar(&dir, "dir", "", "folder of the certificate authority")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
-	cmd.Flags().BoolVar(&finish, "finish", false, "drop the old authority; its certificates are refused from then on")
+	cmd.Flags().StringVar(&dir, "dir", "", "directory of the CA")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
+	cmd.Flags().BoolVar(&finish, "finish", false, "drop the old CA; its certificates are refused from then on")
 	cmd.Flags().DurationVar(&lifetime, "lifetime", identity.DefaultNodeLifetime, "how long the nodes' new certificates are valid")
 	return cmd
 }
@@ -129,14 +134,14 @@ func (r *rotation) begin(ctx context.Context) error {
 		if err := r.listOldClients(ctx); err != nil {
 			return err
 		}
-		return errors.New("a rotation is under way and the new authority issues already: issue certificates anew for operators and registrars, then run this with --finish")
+		return errors.New("a rotation is under way and the new CA is already in use: issue new certificates for staff users and registrars, then run this with --finish")
 	}
 	next, made, err := identity.NextCA(r.dir)
 	if err != nil {
 		return err
 	}
 	if made {
-		r.step("made a new authority in %s/next, SHA-256 %x", r.dir, identity.Fingerprint(next.Certificate()))
+		r.step("made a new CA in %s/next, SHA-256 %x", r.dir, identity.Fingerprint(next.Certificate()))
 	}
 	both := []*x509.Certificate{next.Certificate(), present.Certificate()}
 	if err := r.trust(ctx, both); err != nil {
@@ -145,8 +150,8 @@ func (r *rotation) begin(ctx context.Context) error {
 	if err := identity.PromoteNext(r.dir); err != nil {
 		return err
 	}
-	r.step("the new authority issues from %s", r.dir)
-	return r.result(`Every node trusts both authorities. Now issue certificates anew for every operator, registrar and requester
+	r.step("the new CA issues from %s", r.dir)
+	return r.result(`Every node trusts both CAs. Now issue a new certificate for every staff user, registrar and RDAP user
 (cadastre ca operator|registrar|requester) and give them their new ca.crt. Run this again to see who still comes with an old
 certificate. When nobody does, finish with:
 cadastre ca rotate --finish`)
@@ -155,14 +160,14 @@ cadastre ca rotate --finish`)
 // finish makes the new authority the only one.
 func (r *rotation) finish(ctx context.Context) error {
 	if identity.IsRotating(r.dir) {
-		return errors.New("the nodes do not all trust the new authority yet: run this without --finish first")
+		return errors.New("the nodes do not all trust the new CA yet: run this without --finish first")
 	}
 	present, err := identity.LoadCA(r.dir)
 	if err != nil {
 		return err
 	}
 	if !r.client.creds.IssuedBy(present.Certificate()) {
-		return fmt.Errorf("the certificate that you use is from the old authority and would lock you out: issue one anew with `cadastre ca operator --dir %s`", r.dir)
+		return fmt.Errorf("the certificate that you use is from the old CA and would lock you out: issue a new one with `cadastre ca operator --dir %s`", r.dir)
 	}
 	status, err := r.status(ctx)
 	if err != nil {
@@ -185,7 +190,7 @@ func (r *rotation) finish(ctx context.Context) error {
 	if err := present.DropOld(r.dir); err != nil {
 		return err
 	}
-	return r.result("The old authority is no longer trusted.")
+	return r.result("The old CA is no longer trusted.")
 }
 
 func (r *rotation) status(ctx context.Context) (*clusterpb.TrustResponse, error) {
@@ -218,12 +223,12 @@ func (r *rotation) trust(ctx context.Context, authorities []*x509.Certificate) e
 				}
 			}
 			if waiting == "" {
-				r.step("every node trusts %d of 2 authorities", len(list))
+				r.step("every node trusts %d of 2 CAs", len(list))
 				return nil
 			}
 		}
 		if pause.For(ctx, rotatePoll) != nil {
-			return fmt.Errorf("node %s has not confirmed the list of trusted authorities yet; run this again (%w)", waiting, errors.Join(err, context.Cause(ctx)))
+			return fmt.Errorf("node %s has not confirmed the list of trusted CAs yet; run this again (%w)", waiting, errors.Join(err, context.Cause(ctx)))
 		}
 	}
 }
@@ -236,7 +241,7 @@ func (r *rotation) listOldClients(ctx context.Context) error {
 	}
 	for _, m := range members.GetMembers() {
 		for _, c := range m.GetOldClients() {
-			r.step("%s %s came to node %s with a certificate of the old authority, last at %s", c.GetKind(), c.GetName(), m.GetId(), time.UnixMilli(c.GetLastAtMs()).UTC().Format(time.RFC3339))
+			r.step("%s %s came to node %s with a certificate of the old CA, last at %s", c.GetKind(), c.GetName(), m.GetId(), time.UnixMilli(c.GetLastAtMs()).UTC().Format(time.RFC3339))
 		}
 	}
 	return nil
@@ -281,7 +286,7 @@ func (r *rotation) reissue(ctx context.Context, next *identity.CA) error {
 		if err := r.reissueNode(ctx, next, m); err != nil {
 			return fmt.Errorf("give node %s a new certificate: %w", m.GetNodeId(), err)
 		}
-		r.step("node %s has a certificate of the new authority", m.GetNodeId())
+		r.step("node %s has a certificate of the new CA", m.GetNodeId())
 	}
 	return nil
 }

@@ -46,7 +46,7 @@ func TestStoryAuthorityRotation(t *testing.T) {
 	if code, out := do(oldOperator, "ca", "rotate", "--dir", ca); code != exitOK {
 		t.Fatalf("rotate: %s\n%s", out, c.Logs())
 	} else {
-		requireLines(t, "rotate", out, "every node trusts 2 of 2 authorities", "the new authority issues")
+		requireLines(t, "rotate", out, "every node trusts 2 of 2 CAs", "the new CA issues")
 	}
 	// oldOperator has nothing but the old ca.crt.
 	if code, out := do(oldOperator, "cluster", "members"); code != exitOK {

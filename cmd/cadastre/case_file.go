@@ -24,10 +24,11 @@ func newCaseCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:   "case",
-		Short: "Act on names for a dispute, an order or a report, and undo it when that ends",
-		Long: `A case locks, holds or redirects its names. The registrars' own settings are kept and apply again when the case closes.
-If several cases cover a name, the measures of each last until that case closes.`,
-		Example: "  cadastre case open D2027-0001 --type udrp --name example.example --reason 'complaint received' --dev /tmp/cadastre\n  cadastre case act D2027-0001 lock --reason 'complaint received' --dev /tmp/cadastre",
+		Short: "Handle abuse reports, disputes and court orders",
+		Long: `A case locks, holds or redirects its names. The registrars' own settings are kept and apply again
+when the case closes. If several cases cover a name, the actions of each last until that case
+closes.`,
+		Example: "  cadastre case open D2027-0001 --type udrp --name example.example --reason 'complaint received'\n  cadastre case act D2027-0001 lock --reason 'complaint received'",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newCaseOpenCommand(a, flags), newCaseListCommand(a, flags), newCaseShowCommand(a, flags), newCaseActCommand(a, flags), newCaseCloseCommand(a, flags))
@@ -50,9 +51,10 @@ func newCaseOpenCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "open ID --type TYPE --name NAME --reason TEXT",
 		Short: "Open a case, or add names to an open one",
-		Long: `Opens a case about names: --name for a few, -f for a file with one on each line. Unregistered names are reserved until the case
-closes. With a case that is open already, adds further names; --type is not needed then. --secret sends registrars no messages.`,
-		Example: "  cadastre case open 4-O-17 --type court -f botnet.txt --review 2027-06-01 --secret --reason 'order of 3 March' --dev /tmp/cadastre",
+		Long: `Opens a case about domains. Give a few with --name, or a file with one on each line with -f. Names
+that are not registered are reserved until the case closes. If the case is already open, the names
+are added to it and --type is not needed. With --secret, registrars get no messages.`,
+		Example: "  cadastre case open 4-O-17 --type court -f botnet.txt --review 2027-06-01 --secret --reason 'order of 3 March'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			open.Id = args[0]
@@ -82,10 +84,10 @@ closes. With a case that is open already, adds further names; --type is not need
 	f.StringVar(&open.Type, "type", "", "udrp, urs, court or abuse")
 	f.StringSliceVar(&names, "name", nil, "domain that it is about (repeatable)")
 	f.StringVarP(&file, "file", "f", "", "file with a domain on each line, or the CSV of \"cadastre domain list\"")
-	f.StringVar(&review, "review", "", "date on which somebody is to look at it again")
+	f.StringVar(&review, "review", "", "date by which the case should be reviewed")
 	f.BoolVar(&open.Secret, "secret", false, "send registrars no messages")
-	f.StringVar(&reason, "reason", "", "why; registrars are told, unless the case is secret")
-	f.BoolVar(&dryRun, "dry-run", false, "only say what would become of each name")
+	f.StringVar(&reason, "reason", "", "reason, which registrars see unless the case is secret")
+	f.BoolVar(&dryRun, "dry-run", false, "only show what would happen to each name")
 	return cmd
 }
 
@@ -197,7 +199,7 @@ func newCaseListCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "list",
 		Short:   "List the open cases, those due for review first",
 		Long:    "Lists the open cases: first those whose day of review has come, then the others by that day. With --all also the closed ones.",
-		Example: "  cadastre case list --dev /tmp/cadastre",
+		Example: "  cadastre case list",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -245,9 +247,9 @@ func namesOfCase(ctx context.Context, client *admin, id string) (names []*cluste
 func newCaseShowCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "show ID",
-		Short:   "Show the names of a case and how they stand",
+		Short:   "Show the names in a case and their statuses",
 		Long:    "Shows the names of a case with their registrars and statuses. A name without a registrar is reserved while the case is open.",
-		Example: "  cadastre case show D2027-0001 --dev /tmp/cadastre",
+		Example: "  cadastre case show D2027-0001",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -275,12 +277,12 @@ func newCaseActCommand(a *app, flags *connFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "act ID lock|hold|redirect|renew",
-		Short: "Do something for all names of a case",
+		Short: "Lock, hold, redirect or renew all names in a case",
 		Long: `lock      nobody but the registry changes, deletes or transfers the names
 hold      the names leave the zone
 redirect  the names point to --ns, with --ds or without DS records; this overrides any hold
 renew     the names get a further year, which their registrars pay, once in a case`,
-		Example:   "  cadastre case act 4-O-17 redirect --ns ns1.sinkhole.org,ns2.sinkhole.org --reason 'order of 3 March' --dev /tmp/cadastre",
+		Example:   "  cadastre case act 4-O-17 redirect --ns ns1.sinkhole.org,ns2.sinkhole.org --reason 'order of 3 March'",
 		Args:      cobra.ExactArgs(2),
 		ValidArgs: []string{"lock", "hold", "redirect", "renew"},
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -303,7 +305,7 @@ renew     the names get a further year, which their registrars pay, once in a ca
 					}
 				}
 				if leave > 0 && !yes {
-					if err := a.confirm(fmt.Sprintf("%d names leave the zone. Do it?", leave)); err != nil {
+					if err := a.confirm(fmt.Sprintf("%s will leave the zone. Continue?", countedNames(leave))); err != nil {
 						return err
 					}
 				}
@@ -311,15 +313,16 @@ renew     the names get a further year, which their registrars pay, once in a ca
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"case": act.GetId(), "names": len(names), "leave_zone": leave, "raft_index": result.GetIndex()}, fmt.Sprintf("Done for the %d names of the case %s.", len(names), act.GetId()))
+				return a.result(map[string]any{"case": act.GetId(), "names": len(names), "leave_zone": leave, "raft_index": result.GetIndex()},
+					caseActText(args[1], len(names), act.GetId()))
 			})
 		},
 	}
 	f := cmd.Flags()
 	f.StringSliceVar(&servers, "ns", nil, "redirect: name servers, separated by commas")
 	f.StringArrayVar(&ds, "ds", nil, "redirect: DS record as "+dsFormat+" (repeatable)")
-	f.StringVar(&reason, "reason", "", "why; registrars are told, unless the case is secret")
-	f.BoolVar(&yes, "yes", false, "do not ask")
+	f.StringVar(&reason, "reason", "", "reason, which registrars see unless the case is secret")
+	f.BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return cmd
 }
 
@@ -360,7 +363,7 @@ func newCaseCloseCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "close ID",
 		Short:   "Close a case and lift its locks, hold and redirect",
 		Long:    "Closes a case. Its names return to their registrars' settings. Other cases and changes made with \"cadastre domain\" stay in effect.",
-		Example: "  cadastre case close D2027-0001 --reason 'complaint denied' --dev /tmp/cadastre",
+		Example: "  cadastre case close D2027-0001 --reason 'complaint denied'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if reason == "" {
@@ -375,6 +378,19 @@ func newCaseCloseCommand(a *app, flags *connFlags) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "why; registrars are told, unless the case is secret")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, which registrars see unless the case is secret")
 	return cmd
+}
+
+// caseActText confirms an action of "cadastre case act".
+func caseActText(action string, names int, id string) string {
+	done := map[string]string{"lock": "locked", "hold": "put on hold", "redirect": "redirected", "renew": "renewed"}[action]
+	return fmt.Sprintf("%s %s (case %s).", countedNames(names), done, id)
+}
+
+func countedNames(n int) string {
+	if n == 1 {
+		return "1 name"
+	}
+	return fmt.Sprintf("%d names", n)
 }

@@ -25,9 +25,9 @@ func newClockCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "clock",
 		Short: "Show or move registry time",
-		Long: `Registry time decides about expiry and all other periods. In a cluster made with a manual
-clock it stands still until it is moved; it never goes back.`,
-		Example: "  cadastre clock get --dev /tmp/cadastre\n  cadastre clock advance 45d --dev /tmp/cadastre",
+		Long: `Registry time determines expiry and all other periods. It never goes back. In a cluster with a
+manual clock, it stands still until you move it.`,
+		Example: "  cadastre clock get\n  cadastre clock advance 45d",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newClockGetCommand(a, flags), newClockAdvanceCommand(a, flags), newClockSetCommand(a, flags),
@@ -40,7 +40,7 @@ func newClockGetCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "get",
 		Short:   "Show registry time",
 		Long:    "Shows registry time and where it comes from.",
-		Example: "  cadastre clock get --dev /tmp/cadastre",
+		Example: "  cadastre clock get",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -57,7 +57,7 @@ func newClockAdvanceCommand(a *app, flags *connFlags) *cobra.Command {
 		Long: `Moves registry time forward, and returns when everything that fell due by then is applied and
 published on every node that runs. A span is made of years (y), days (d), hours, minutes and
 seconds: 45d, 1y, 1d12h, 90s.`,
-		Example: "  cadastre clock advance 45d --dev /tmp/cadastre",
+		Example: "  cadastre clock advance 45d",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			move, err := parseSpan(args[0])
@@ -74,7 +74,7 @@ func newClockSetCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "set TIME",
 		Short:   "Move a manual clock forward to a time",
 		Long:    "Moves registry time forward to TIME, and returns when everything due by then is applied and published on every node that runs.",
-		Example: "  cadastre clock set 2027-01-01T00:00:00Z --dev /tmp/cadastre",
+		Example: "  cadastre clock set 2027-01-01T00:00:00Z",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			target, err := timetext.Parse(args[0])

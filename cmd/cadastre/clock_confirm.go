@@ -20,7 +20,7 @@ command. Run it to confirm that the clock is right. Registry time jumps forward 
 If registry time is ahead of the clock, it runs at half speed until both agree.
 
 Check the leader's clock first: everything that falls due by its time happens at once.`,
-		Example: "  cadastre clock confirm --dev /tmp/cadastre",
+		Example: "  cadastre clock confirm",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {

@@ -15,11 +15,11 @@ func newClusterFeaturesCommand(a *app) *cobra.Command {
 	var flags connFlags
 	cmd := &cobra.Command{
 		Use:   "features",
-		Short: "Show the cluster's feature level and what each node's program supports",
-		Long: `Shows the feature level of the cluster, which says what all of its programs can do, and the
-program of each node with the levels that it supports. During a rolling upgrade the level stays
-as it was; when every node runs the new program, raise it: cadastre cluster raise-level.`,
-		Example: "  cadastre cluster features --dev /tmp/cadastre",
+		Short: "Show the cluster's feature level and each node's version",
+		Long: `Shows the cluster's feature level, which determines the rules and commands in use, and the version
+and supported levels of each node. The level does not change during a rolling upgrade. When every
+node runs the new version, raise it with "cadastre cluster raise-level".`,
+		Example: "  cadastre cluster features",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -82,10 +82,10 @@ func newClusterRaiseLevelCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "raise-level",
 		Short: "Raise the feature level after all nodes are upgraded",
-		Long: `Raises the feature level, to the highest that the program of the answering node supports
-unless --to says otherwise. Every member must answer and support it. There is no way back: from
-then on a version that lacks this level can neither start on the data nor join.`,
-		Example: "  cadastre cluster raise-level --dev /tmp/cadastre --reason 'all nodes upgraded'",
+		Long: `Raises the feature level to the highest that the connected node supports, or to the level given with
+--to. Every node must be up and support that level. This cannot be undone: afterwards, a version
+that does not support the level can neither start on the data nor join.`,
+		Example: "  cadastre cluster raise-level --reason 'all nodes upgraded'",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -102,7 +102,7 @@ then on a version that lacks this level can neither start on the data nor join.`
 		},
 	}
 	flags.register(cmd)
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
-	cmd.Flags().Uint32Var(&to, "to", 0, "the level (default: the highest that the answering node's program supports)")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
+	cmd.Flags().Uint32Var(&to, "to", 0, "the level (default: the highest that the connected node supports)")
 	return cmd
 }

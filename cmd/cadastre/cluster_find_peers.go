@@ -35,6 +35,6 @@ func (a *app) findPeers(cmd *cobra.Command, flags *connFlags, peers []string) er
 			rows = append(rows, []string{n.GetNodeId(), n.GetGrpcAddress(), n.GetRaftAddress()})
 		}
 		return a.result(map[string]any{"found": found}, table(rows)+
-			"\nThe nodes know each other's addresses now and elect a leader by themselves. Nothing was written. See: cadastre cluster members")
+			"\nThe nodes know each other's addresses now and elect a leader automatically. Nothing was written. See: cadastre cluster members")
 	})
 }

@@ -15,11 +15,12 @@ func newClusterInitCommand(a *app) *cobra.Command {
 	var config, clock string
 	cmd := &cobra.Command{
 		Use:   "init --config FILE",
-		Short: "Make a new cluster with this node as its first voter",
-		Long: `Makes the state of a new cluster in this node's data folder. Do it once, on one node; the
-others join it. The clock cannot be changed later: "system" is for registries, "manual" (or a
-start time) for test environments whose time an operator moves. If it was interrupted, run it
-again.`,
+		Short: "Create a cluster with this node as its first voter",
+		Long: `Creates the database of a new cluster in this node's data directory. Run it once, on one node; the
+others join that node. If it is interrupted, run it again.
+
+The kind of clock cannot be changed later. Use "system" for a real registry. Use "manual" or a start
+time for a test environment in which you move the time yourself.`,
 		Example: "  cadastre cluster init --config n1.toml\n  cadastre cluster init --config n1.toml --clock 2000-06-01T00:00:00Z",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

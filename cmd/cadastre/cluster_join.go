@@ -20,9 +20,11 @@ func newClusterJoinCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "join --config FILE --peer ADDR --token TOKEN",
 		Short: "Join this node to a cluster",
-		Long: `Registers this node with a one-time token and fetches the state into its empty data folder, from
-the nearest node that has it. Then start it. If it fails half-way, also by being killed, run it
-again with the same token: it goes on where it was.`,
+		Long: `Adds this node to a cluster with a join token, and copies the database from the nearest node into
+its empty data directory. Start the node afterwards. If the command is interrupted, run it again
+with the same join token and it continues.
+
+"cadastre setup --join" also writes the configuration and installs the certificate.`,
 		Example: "  cadastre cluster join --config n4.toml --peer 192.0.2.10:7947 --token-file token",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -51,8 +53,8 @@ again with the same token: it goes on where it was.`,
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
 	cmd.Flags().StringVar(&peer, "peer", "", "host:port of the admin and peer service of any node")
-	cmd.Flags().StringVar(&token, "token", "", "the one-time token, from: cadastre cluster token")
-	cmd.Flags().StringVar(&tokenFile, "token-file", "", "file with the token, to keep it out of the process list")
+	cmd.Flags().StringVar(&token, "token", "", "the join token from \"cadastre cluster token\"")
+	cmd.Flags().StringVar(&tokenFile, "token-file", "", "file with the join token, to keep it out of the process list")
 	return cmd
 }
 

@@ -20,9 +20,10 @@ func newClusterMembersCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "members",
 		Short: "List the nodes of the cluster",
-		Long: `Lists the nodes as the state, the Raft configuration, gossip and the nodes themselves know
-them. It needs no leader. With --local, the node you connect to answers without asking the others.`,
-		Example: "  cadastre cluster members --dev /tmp/cadastre\n  cadastre cluster members --dev /tmp/cadastre --node n2 --local",
+		Long: `Lists the nodes, combining what the database, the Raft configuration, gossip and the nodes
+themselves report. It works without a leader. With --local, the node that you connect to answers
+without asking the others.`,
+		Example: "  cadastre cluster members\n  cadastre cluster members --dev /tmp/cadastre --node n2 --local",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {

@@ -16,10 +16,10 @@ func newClusterRemoveCommand(a *app) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "remove NODE-ID",
-		Short: "Remove a node for good",
+		Short: "Remove a node permanently",
 		Long: `Removes a node: it stops serving, and the others refuse its certificate. To bring it back, let it
-join again with an empty data folder. If the command fails half-way, run it again.`,
-		Example: "  cadastre cluster remove n4 --dev /tmp/cadastre --reason 'moved to another site'",
+join again with an empty data directory. If the command fails half-way, run it again.`,
+		Example: "  cadastre cluster remove n4 --reason 'moved to another site'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -36,6 +36,6 @@ join again with an empty data folder. If the command fails half-way, run it agai
 		},
 	}
 	flags.register(cmd)
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }

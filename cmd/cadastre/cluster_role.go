@@ -17,18 +17,18 @@ func newClusterPromoteCommand(a *app) *cobra.Command {
 		Long: `Makes a replica a voter. It gets its vote when it has answered and kept up for a while. The number
 of votes stays odd, because four voters tolerate no more failures than three: a fourth voter waits for
 its vote until there is a fifth.`,
-		Example: "  cadastre cluster promote n4 --dev /tmp/cadastre --reason 'n2 will be retired'",
+		Example: "  cadastre cluster promote n4 --reason 'n2 will be retired'",
 	})
 }
 
 func newClusterDemoteCommand(a *app) *cobra.Command {
 	return newRoleCommand(a, registry.RoleReplica, &cobra.Command{
 		Use:   "demote NODE-ID",
-		Short: "Take a node's vote away; it stays as a replica",
-		Long: `Takes a node's vote away for good; it goes on as a replica, with a full copy of the state and
-all services. The leader hands over first. It is refused if the voters that would stay could not
+		Short: "Turn a voter into a replica",
+		Long: `Turns a voter into a replica, which keeps a full copy of the database and all services but has no
+vote. A leader hands over leadership first. The command is refused if the remaining voters could not
 form a majority.`,
-		Example: "  cadastre cluster demote n2 --dev /tmp/cadastre --reason 'its site is far away'",
+		Example: "  cadastre cluster demote n2 --reason 'its site is far away'",
 	})
 }
 
@@ -59,6 +59,6 @@ func newRoleCommand(a *app, role registry.NodeRole, cmd *cobra.Command) *cobra.C
 		})
 	}
 	flags.register(cmd)
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }

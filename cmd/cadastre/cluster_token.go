@@ -19,10 +19,11 @@ func newClusterTokenCommand(a *app) *cobra.Command {
 		reason string
 	)
 	cmd := &cobra.Command{
-		Use:     "token",
-		Short:   "Make a one-time token with which a node can join",
-		Long:    "Makes a token that admits one node, as a voter or as a replica. It is shown once; the cluster keeps only its hash.",
-		Example: "  cadastre cluster token --dev /tmp/cadastre --role replica --ttl 10m",
+		Use:   "token",
+		Short: "Create a join token for a new node",
+		Long: `Creates a join token that admits one node, as a voter or as a replica. It is shown only once; the
+cluster keeps only its hash.`,
+		Example: "  cadastre cluster token --role replica --ttl 10m",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			wanted, err := parseRole(role)
@@ -43,8 +44,8 @@ func newClusterTokenCommand(a *app) *cobra.Command {
 	}
 	flags.register(cmd)
 	cmd.Flags().StringVar(&role, "role", "voter", "what the node becomes: voter or replica")
-	cmd.Flags().DurationVar(&ttl, "ttl", time.Hour, "how long the token can be used")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().DurationVar(&ttl, "ttl", time.Hour, "how long the join token is valid")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 

@@ -17,7 +17,7 @@ func newClusterTransferLeaderCommand(a *app) *cobra.Command {
 		Use:     "transfer-leader [NODE-ID]",
 		Short:   "Hand leadership to another voter",
 		Long:    "Hands leadership to the voter named, or to the one that is most up to date.",
-		Example: "  cadastre cluster transfer-leader n2 --dev /tmp/cadastre",
+		Example: "  cadastre cluster transfer-leader n2",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			to := ""
@@ -33,6 +33,6 @@ func newClusterTransferLeaderCommand(a *app) *cobra.Command {
 		},
 	}
 	flags.register(cmd)
-	cmd.Flags().StringVar(&reason, "reason", "", "why; if given, the handover is recorded in the audit log")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason; with one, the handover is recorded in the audit log")
 	return cmd
 }

@@ -25,6 +25,8 @@ import (
 // adminTimeout bounds one call of an operator; it covers an election.
 const adminTimeout = 45 * time.Second
 
+const urgentHelp = "do not wait for two-person approval; a second person confirms the command afterwards"
+
 // connFlags say which cluster to talk to, and as whom.
 type connFlags struct {
 	context, dev, node, addr, ca, cert, key string
@@ -34,14 +36,14 @@ type connFlags struct {
 
 func (f *connFlags) register(cmd *cobra.Command) {
 	flags := cmd.PersistentFlags()
-	flags.StringVar(&f.dev, "dev", "", "folder of a running \"cadastre dev\" cluster, in place of the other connection flags")
+	flags.StringVar(&f.dev, "dev", "", "directory of a running \"cadastre dev\" cluster, in place of the other connection flags")
 	flags.StringVar(&f.node, "node", "", "with --dev: the node to talk to (default: the first that answers)")
 	flags.StringVar(&f.context, "context", "", contextHelp)
-	flags.StringVar(&f.addr, "addr", "", "host:port of a node's admin service, several with commas; CADASTRE_ADDR")
-	flags.StringVar(&f.ca, "ca", "", "the cluster's CA certificate, PEM; CADASTRE_CA")
-	flags.StringVar(&f.cert, "cert", "", "your operator certificate, PEM; CADASTRE_CERT")
-	flags.StringVar(&f.key, "key", "", "your operator key, PEM; CADASTRE_KEY")
-	flags.BoolVar(&f.urgent, "urgent", false, "run a hold, a revocation, or a key or node command without waiting for a second person, who confirms it later")
+	flags.StringVar(&f.addr, "addr", "", "host:port of a node's admin service; separate several with commas (environment: CADASTRE_ADDR)")
+	flags.StringVar(&f.ca, "ca", "", "the cluster's CA certificate, PEM (environment: CADASTRE_CA)")
+	flags.StringVar(&f.cert, "cert", "", "your staff certificate (from \"cadastre ca operator\"), PEM (environment: CADASTRE_CERT)")
+	flags.StringVar(&f.key, "key", "", "the private key of that certificate, PEM (environment: CADASTRE_KEY)")
+	flags.BoolVar(&f.urgent, "urgent", false, urgentHelp)
 }
 
 // resolve returns the addresses to try and the files to use.

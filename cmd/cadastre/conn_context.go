@@ -18,7 +18,7 @@ const (
 	// contextVariable and contextsVariable name the context to use and the file that has it.
 	contextVariable  = "CADASTRE_CONTEXT"
 	contextsVariable = "CADASTRE_CONTEXTS"
-	contextHelp      = "name of a connection in " + contextsFileName + " (see \"cadastre --help\"); CADASTRE_CONTEXT"
+	contextHelp      = "name of a connection in " + contextsFileName + " (see \"cadastre --help\") (environment: CADASTRE_CONTEXT)"
 	contextsFileName = "contexts.toml"
 	// systemContexts is for all users of a machine; a user's own file comes first.
 	systemContexts = "/etc/cadastre/" + contextsFileName

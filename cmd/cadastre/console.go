@@ -21,9 +21,9 @@ func newConsoleCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:     "console",
-		Short:   "Use the registry in a browser",
+		Short:   "Log in to the web console",
 		Long:    `The console runs on the nodes whose configuration has [console] listen. See docs/console.md, "Set it up".`,
-		Example: "  cadastre console login --dev /tmp/cadastre",
+		Example: "  cadastre console login",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newConsoleLoginCommand(a, flags))
@@ -34,10 +34,10 @@ func newConsoleLoginCommand(a *app, flags *connFlags) *cobra.Command {
 	var person, baseURL string
 	cmd := &cobra.Command{
 		Use:   "login",
-		Short: "Print an address that lets you into the console",
+		Short: "Print a one-time login link for the console",
 		Long: `Open the address within a minute, and press the button there. It works once, on any node, and logs in the holder of your
 certificate with that person's roles: give it to nobody else. Then add a passkey, under your name at the top of the page.`,
-		Example: "  cadastre console login --dev /tmp/cadastre\n  cadastre console login --dev /tmp/cadastre --person manager-a",
+		Example: "  cadastre console login\n  cadastre console login --dev /tmp/cadastre --person manager-a",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if baseURL != "" && !strings.HasPrefix(baseURL, "https://") {

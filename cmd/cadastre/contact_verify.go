@@ -17,10 +17,11 @@ func newContactVerifyCommand(a *app, flags *connFlags) *cobra.Command {
 	var until, evidence, reason string
 	cmd := &cobra.Command{
 		Use:   "verify ID --until DATE --evidence FILE",
-		Short: "Note that somebody has checked who a contact is",
-		Long: `Notes until when a check of a contact's identity counts, with the hash of the file that proves it; the file stays with you. Another name or
-organisation ends the check. Where a TLD's policy has verified_passes, such a registrant needs no approval.`,
-		Example: "  cadastre contact verify sh8013 --until 2029-01-01 --evidence register-extract.pdf --dev /tmp/cadastre",
+		Short: "Record that a contact's identity was verified",
+		Long: `Records that a contact's identity was verified, until when this is valid, and the hash of the
+evidence file. You keep the file itself. A change of the contact's name or organisation ends the
+verification. If a TLD's policy sets verified_passes, a verified registrant skips manual review.`,
+		Example: "  cadastre contact verify sh8013 --until 2029-01-01 --evidence register-extract.pdf",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			at, err := time.Parse(time.DateOnly, until)
@@ -45,9 +46,9 @@ organisation ends the check. Where a TLD's policy has verified_passes, such a re
 			})
 		},
 	}
-	cmd.Flags().StringVar(&until, "until", "", "until when the check counts")
-	cmd.Flags().StringVar(&evidence, "evidence", "", "file that proves it; only its hash is kept")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().StringVar(&until, "until", "", "date until which the verification is valid")
+	cmd.Flags().StringVar(&evidence, "evidence", "", "evidence file; only its hash is stored")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 

@@ -16,7 +16,7 @@ type decision struct {
 }
 
 func (d *decision) register(f *pflag.FlagSet) {
-	f.StringVar(&d.reason, "reason", "", "why; the registrar is told")
+	f.StringVar(&d.reason, "reason", "", "reason, which the registrar sees")
 	f.StringVar(&d.caseID, "case-id", "", "identifier of the dispute or request; without --case-type, the id of a case opened with cadastre case")
 	f.StringVar(&d.caseType, "case-type", "", "urs, udrp or custom")
 	f.StringVar(&d.caseName, "case-name", "", "what kind of custom case it is")

@@ -31,11 +31,11 @@ func newDemoCommand(a *app) *cobra.Command {
 	var keep bool
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Show in half a minute what a cluster does",
-		Long: `Starts a cluster of three nodes in a temporary folder, registers a domain, shows that every
-node serves it, kills the leader, registers another, brings the killed node back, adds a fourth
-node and removes it, and compares the states of all nodes. It measures each step, and fails if
-anything is not as told. Nothing is left behind.`,
+		Short: "Run a half-minute demonstration on three nodes",
+		Long: `Starts a cluster of three nodes in a temporary directory, registers a domain, shows that every node
+serves it, kills the leader, registers another, brings the killed node back, adds a fourth node and
+removes it, and compares the states of all nodes. It measures each step, and fails if any step has
+an unexpected result. Nothing is left behind.`,
 		Example: "  cadastre demo",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -44,7 +44,7 @@ anything is not as told. Nothing is left behind.`,
 			return a.runDemo(ctx, keep)
 		},
 	}
-	cmd.Flags().BoolVar(&keep, "keep", false, "keep the temporary folder, for a look at the logs")
+	cmd.Flags().BoolVar(&keep, "keep", false, "keep the temporary directory, for a look at the logs")
 	return cmd
 }
 
@@ -66,7 +66,7 @@ type demoStep struct {
 func (a *app) runDemo(ctx context.Context, keep bool) (err error) {
 	dir, err := os.MkdirTemp("", "cadastre-demo-")
 	if err != nil {
-		return fmt.Errorf("make a temporary folder: %w", err)
+		return fmt.Errorf("make a temporary directory: %w", err)
 	}
 	if !keep {
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()

@@ -28,15 +28,15 @@ func newDevCommand(a *app) *cobra.Command {
 	var o devOptions
 	cmd := &cobra.Command{
 		Use:   "dev --dir DIR",
-		Short: "Run a whole cluster on this machine, to try things on",
-		Long: `Starts real nodes on 127.0.0.1 with a fresh certificate authority, a TLD and two registrars
-with certificates and credit, keeps them running until Ctrl-C, and prints what to try. When all
-is ready, DIR/dev.json says where everything is. Started again on the same folder it resumes the
-cluster. Node I (from 1) has the ports BASE+100*I for EPP, then +1 DNS, +2 WHOIS, +3 RDAP,
-+4 admin, +5 metrics, +6 Raft, +7 gossip, +8 console, +9 console with a certificate.
+		Short: "Run a trial cluster on this machine",
+		Long: `Starts real nodes on 127.0.0.1 with a fresh CA, a TLD and two registrars with certificates and
+credit, keeps them running until Ctrl-C, and prints what to try. When all is ready, DIR/dev.json
+says where everything is. Started again on the same directory it resumes the cluster. Node I (from
+1) has the ports BASE+100*I for EPP, then +1 DNS, +2 WHOIS, +3 RDAP, +4 admin, +5 metrics, +6 Raft,
++7 gossip, +8 console, +9 console with a certificate.
 
-A node that is killed from outside stays down until "cadastre dev --dir DIR --start NODE" in
-another shell brings it back.`,
+A node that is killed from outside stays down until "cadastre dev --dir DIR --start NODE" in another
+shell brings it back.`,
 		Example: `  cadastre dev --dir /tmp/cadastre
   cadastre dev --dir /tmp/cadastre --start n2
   cadastre dev --dir /tmp/months --clock 2000-06-01T00:00:00Z --tld example --tld test`,
@@ -44,13 +44,13 @@ another shell brings it back.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return a.runDev(cmd, &o) },
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.dir, "dir", "", "folder of the cluster")
-	f.StringVar(&o.start, "start", "", "bring back this node of the cluster that runs in the folder")
+	f.StringVar(&o.dir, "dir", "", "directory of the cluster")
+	f.StringVar(&o.start, "start", "", "bring back this node of the cluster that runs in the directory")
 	f.IntVar(&o.nodes, "nodes", 3, "voting nodes")
 	f.IntVar(&o.replicas, "replicas", 0, "nodes without a vote, beside the voting ones")
 	f.IntVar(&o.basePort, "base-port", defaultDevPort, "where the blocks of ports begin")
 	f.StringSliceVar(&o.tlds, "tld", []string{"example"}, "TLD to serve (repeatable)")
-	f.StringVar(&o.tldFile, "tld-file", "", "policy document of the TLD to serve, instead of --tld")
+	f.StringVar(&o.tldFile, "tld-file", "", "policy file of the TLD to serve, instead of --tld")
 	f.StringVar(&o.clock, "clock", "system", "system, manual, or the time at which a manual clock starts")
 	return cmd
 }
@@ -87,7 +87,7 @@ func (a *app) runDev(cmd *cobra.Command, o *devOptions) error {
 		return a.result(map[string]string{"started": o.start}, fmt.Sprintf("%s is back.", o.start))
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return fmt.Errorf("make the folder: %w", err)
+		return fmt.Errorf("make the directory: %w", err)
 	}
 	unlock, err := lockFolder(dir)
 	if err != nil {

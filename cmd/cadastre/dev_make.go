@@ -98,7 +98,7 @@ func (d *devCluster) clearLeftovers() error {
 	}
 	for _, entry := range entries {
 		if entry.Name() != devLockFile && entry.Name() != filepath.Base(devSocketPath(d.dir)) {
-			return fmt.Errorf("%s is not empty and holds no dev cluster (found %q); use another folder", d.dir, entry.Name())
+			return fmt.Errorf("%s is not empty and holds no dev cluster (found %q); use another directory", d.dir, entry.Name())
 		}
 	}
 	return nil

@@ -96,7 +96,7 @@ func (o *devOptions) policies() ([]*registry.TLD, error) {
 	if o.tldFile != "" {
 		f, err := os.Open(o.tldFile)
 		if err != nil {
-			return nil, fmt.Errorf("read the policy document: %w", err)
+			return nil, fmt.Errorf("read the policy file: %w", err)
 		}
 		defer func() { _ = f.Close() }() // only read
 		tld, err := document.Read(f, o.tldFile)

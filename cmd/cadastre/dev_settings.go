@@ -83,7 +83,7 @@ const maxApexServers = 13
 // checkSame compares what was asked for with what the cluster was made with.
 func (s *devSettings) checkSame(o *devOptions, given func(flag string) bool) error {
 	differ := func(flag string, have, want any) error {
-		return fmt.Errorf("the cluster in %s was made with --%s %v, not %v; leave the option out or use another folder", o.dir, flag, have, want)
+		return fmt.Errorf("the cluster in %s was made with --%s %v, not %v; leave the option out or use another directory", o.dir, flag, have, want)
 	}
 	switch {
 	case given("nodes") && o.nodes != s.Nodes:

@@ -21,11 +21,12 @@ func newDisclosureCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:   "disclosure",
-		Short: "Let authorised requesters see personal data, and see who has seen which",
-		Long: `Personal data of registrants are withheld from the public. A requester with a legitimate interest, such as law
-enforcement or the owner of a mark, is given a grant for a purpose and a time, and sees the data over RDAP with the
-certificate that the grant names. Each answer under a grant is put on record before it is given.`,
-		Example: "  cadastre disclosure list --dev /tmp/cadastre",
+		Short: "Grant access to personal data, and list who has seen it",
+		Long: `The public does not see registrants' personal data. Somebody with a legitimate interest, such as the
+police or a trademark owner, can get a grant for a stated purpose and a limited time. This
+authorised RDAP user then sees the data over RDAP, with the certificate or OpenID account that the
+grant specifies. Each answer is recorded before it is sent.`,
+		Example: "  cadastre disclosure list",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newDisclosureGrantCommand(a, flags), newDisclosureListCommand(a, flags), newDisclosureRevokeCommand(a, flags), newDisclosureLogCommand(a, flags))
@@ -41,12 +42,13 @@ func newDisclosureGrantCommand(a *app, flags *connFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "grant REQUESTER",
-		Short: "Let a requester see personal data",
-		Long: `Lets a requester see the full contacts of domains for --days days. The requester is identified by a certificate from
-"cadastre ca requester", or by an OpenID provider that the nodes trust ([[rdap.openid]] in their configuration). With OpenID,
-give the requester's subject or an e-mail address that the provider has verified.`,
-		Example: `  cadastre disclosure grant police --requester-cert police/police.crt --purpose 'case 2027-113' --days 30 --dev /tmp/cadastre
-  cadastre disclosure grant court --openid-issuer https://idp.example --openid-email clerk@court.example --purpose 'case 7' --dev /tmp/cadastre`,
+		Short: "Let an authorised RDAP user see personal data",
+		Long: `Lets an authorised RDAP user see the full contacts of domains for --days days. The user is
+identified by a personal certificate from "cadastre ca requester", or by an OpenID provider that the
+nodes trust ([[rdap.openid]] in their configuration). With OpenID, give the user's subject or an
+e-mail address that the provider has verified.`,
+		Example: `  cadastre disclosure grant police --requester-cert police/police.crt --purpose 'case 2027-113' --days 30
+  cadastre disclosure grant court --openid-issuer https://idp.example --openid-email clerk@court.example --purpose 'case 7'`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if days < 1 || days > fsm.MaxGrantDays {
@@ -71,14 +73,14 @@ give the requester's subject or an e-mail address that the provider has verified
 			})
 		},
 	}
-	cmd.Flags().StringVar(&cert, "requester-cert", "", "the requester's certificate, PEM")
-	cmd.Flags().StringVar(&openID.Issuer, "openid-issuer", "", "instead: the OpenID provider that identifies the requester")
-	cmd.Flags().StringVar(&openID.Subject, "openid-subject", "", "the requester's subject at the provider")
-	cmd.Flags().StringVar(&openID.Email, "openid-email", "", "or an e-mail address that the provider has verified")
+	cmd.Flags().StringVar(&cert, "requester-cert", "", "the user's personal certificate, PEM")
+	cmd.Flags().StringVar(&openID.Issuer, "openid-issuer", "", "OpenID provider that identifies the user, instead of a certificate")
+	cmd.Flags().StringVar(&openID.Subject, "openid-subject", "", "the user's subject at the OpenID provider")
+	cmd.Flags().StringVar(&openID.Email, "openid-email", "", "e-mail address that the provider has verified, instead of the subject")
 	cmd.Flags().StringVar(&purpose, "purpose", "", "what the data are for")
 	cmd.Flags().Uint32Var(&days, "days", 30, fmt.Sprintf("for how many days, at most %d", fsm.MaxGrantDays))
 	cmd.Flags().StringSliceVar(&tlds, "tld", nil, "only data of this TLD (repeatable; default: all)")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; disclosure list --json shows it")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, shown by \"cadastre disclosure list --json\"")
 	return cmd
 }
 
@@ -113,7 +115,7 @@ func newDisclosureRevokeCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "revoke ID",
 		Short:   "End a grant at once",
 		Long:    "Ends a grant at once. It stays on record, with what was disclosed under it.",
-		Example: "  cadastre disclosure revoke ABCDEFGHIJKLMNOPQ --dev /tmp/cadastre",
+		Example: "  cadastre disclosure revoke ABCDEFGHIJKLMNOPQ",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -125,7 +127,7 @@ func newDisclosureRevokeCommand(a *app, flags *connFlags) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "why; disclosure list --json shows it")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, shown by \"cadastre disclosure list --json\"")
 	return cmd
 }
 
@@ -159,10 +161,11 @@ func (d *grantDocument) knownBy() string {
 
 func newDisclosureListCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
-		Use:     "list",
-		Short:   "List the grants",
-		Long:    "Lists the grants, those that have ended among them; with --json also who gave and revoked each, and why.",
-		Example: "  cadastre disclosure list --dev /tmp/cadastre --json",
+		Use:   "list",
+		Short: "List the grants",
+		Long: `Lists all grants, including those that have ended. With --json, it also shows who gave and revoked
+each grant, and why.`,
+		Example: "  cadastre disclosure list --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -210,9 +213,10 @@ func newDisclosureLogCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "log",
 		Short: "Show who has seen which personal data, and why",
-		Long: `Shows the answers with personal data that are on record, newest first, 500 at a time. A million are kept. An answer is put
-on record before it is given, so that one that was cut off may be there too.`,
-		Example: "  cadastre disclosure log --grant ABCDEFGHIJKLMNOPQ --dev /tmp/cadastre",
+		Long: `Lists the recorded answers that contained personal data, newest first, 500 at a time. The latest
+million are kept. An answer is recorded before it is sent, so the list can include answers that
+never arrived.`,
+		Example: "  cadastre disclosure log --grant ABCDEFGHIJKLMNOPQ",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {

@@ -35,11 +35,12 @@ func newDoctorCommand(a *app) *cobra.Command {
 	var resolver string
 	cmd := &cobra.Command{
 		Use:   "doctor",
-		Short: "Look for what is wrong from outside: ports, name servers, the parent",
-		Long: `Begins with what "cadastre status" finds, then tries from this machine: the ports of all nodes, each name server of each TLD over
-UDP and TCP, and, by a resolver, the delegation and the DS records at the parent. Each finding has the command that mends it.
+		Short: "Check ports, name servers and the parent zone from outside",
+		Long: `Reports what "cadastre status" finds, and then runs checks from this machine. It connects to the
+ports of all nodes, queries each name server of each TLD over UDP and TCP, and asks a resolver for
+the delegation and DS records at the parent. Each finding says how to fix it.
 
-The exit status is that of "cadastre status".`,
+The exit status is the same as for "cadastre status".`,
 		Example: "  cadastre doctor --context prod\n  cadastre doctor --dev /tmp/cadastre --resolver none",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -86,7 +87,7 @@ type diagnosis struct {
 }
 
 func (d *diagnosis) text() string {
-	text := fmt.Sprintf("%d things were tried from this machine.\n", d.Checks)
+	text := fmt.Sprintf("Ran %d checks from this machine.\n", d.Checks)
 	if len(d.ToDo) == 0 {
 		text += "All is well."
 	}
@@ -168,7 +169,7 @@ func checkDisk(m *clusterpb.Member) checkup {
 		if took < slowDisk {
 			return nil
 		}
-		return finding(health.Soon, m.GetId(), fmt.Sprintf("writing to its log takes %s on average, and registrars wait for that", took.Round(time.Millisecond)), "put its data folder on a faster disk")
+		return finding(health.Soon, m.GetId(), fmt.Sprintf("writing to its log takes %s on average, and registrars wait for that", took.Round(time.Millisecond)), "put its data directory on a faster disk")
 	}
 }
 
@@ -177,7 +178,7 @@ func checkGossip(m *clusterpb.Member) checkup {
 		if m.GetGossip() != "" || !m.GetReachable() {
 			return nil
 		}
-		return finding(health.Soon, m.GetId(), "the node asked does not hear its gossip", "look at gossip.listen and gossip.advertise, and let UDP and TCP through on that port")
+		return finding(health.Soon, m.GetId(), "the connected node receives no gossip from it", "look at gossip.listen and gossip.advertise, and let UDP and TCP through on that port")
 	}
 }
 
@@ -248,7 +249,7 @@ func checkDelegation(tld *clusterpb.TLD, resolver string) checkup {
 	return func(ctx context.Context) *health.Finding {
 		answer, err := askResolver(ctx, resolver, tld.GetName(), dns.TypeNS)
 		if err != nil {
-			return finding(health.Note, tld.GetName(), fmt.Sprintf("the resolver %s does not tell its name servers: %v", resolver, err), "name another with --resolver")
+			return finding(health.Note, tld.GetName(), fmt.Sprintf("the resolver %s does not return its name servers: %v", resolver, err), "choose another resolver with --resolver")
 		}
 		var have, want []string
 		for _, rr := range answer.Answer {
@@ -264,7 +265,7 @@ func checkDelegation(tld *clusterpb.TLD, resolver string) checkup {
 		if slices.Equal(have, want) {
 			return nil
 		}
-		return finding(health.Soon, tld.GetName(), fmt.Sprintf("the world knows the name servers %s, the policy has %s", cmp.Or(strings.Join(have, ", "), "none"), strings.Join(want, ", ")), "have the parent delegate to the latter, or correct apex_servers (cadastre tld apply)")
+		return finding(health.Soon, tld.GetName(), fmt.Sprintf("the resolver returns the name servers %s, but the policy lists %s", cmp.Or(strings.Join(have, ", "), "none"), strings.Join(want, ", ")), "ask the parent to delegate to the servers in the policy, or correct apex_servers (cadastre tld apply)")
 	}
 }
 

@@ -17,13 +17,15 @@ func newDomainTransferCommand(a *app, flags *connFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "transfer NAME --to REGISTRAR",
-		Short: "Give a domain to another registrar at once",
-		Long: `Gives a domain to another registrar, whatever its state and locks; the locks stay. It costs
-nothing and adds nothing to the term. Grace periods continue, and any refund goes to the registrar
-that paid. Variants of the name and the hosts below it go along, a running transfer ends, and the
-authorisation information is void. Contacts stay or are copied, as the TLD's policy has it; with
---registrant, a contact of the new registrar takes the place of all of them.`,
-		Example: "  cadastre domain transfer example.example --to reg-b --reason 'decision of the panel' --case-type udrp --case-id D2027-0001 --dev /tmp/cadastre",
+		Short: "Transfer a domain to another registrar immediately",
+		Long: `Transfers a domain to another registrar, regardless of its statuses and locks. The locks stay. The
+transfer is free and does not extend the registration. Grace periods continue, and any refund goes
+to the registrar that paid.
+
+Variants of the name and the hosts under it move too. A pending transfer ends, and the transfer code
+is cleared. Contacts stay or are copied, as the TLD's policy specifies. With --registrant, a contact
+of the new registrar replaces all of them.`,
+		Example: "  cadastre domain transfer example.example --to reg-b --reason 'decision of the panel' --case-type udrp --case-id D2027-0001",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if to == "" {
@@ -49,12 +51,14 @@ func newDomainDeleteCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "delete NAME",
 		Short: "Delete a domain as its registrar would, overriding all locks",
-		Long: `Deletes a domain as its registrar would, with the refunds of its grace periods. It overrides all locks.
-Its registrar can restore it while the redemption period runs; serverUpdateProhibited keeps it
-from that (cadastre domain status NAME --add serverUpdateProhibited). With --now the name is free
-within seconds and cannot be restored. Hosts below it that other domains use live on under the
-sacrificial domain of the TLD; without one those domains lose them.`,
-		Example: "  cadastre domain delete example.example --reason 'court order' --dev /tmp/cadastre\n  cadastre domain delete example.example --now --reason 'registered in error' --dev /tmp/cadastre",
+		Long: `Deletes a domain as its registrar would, with the refunds of its grace periods, and overrides all
+locks. The registrar can restore it during the redemption period. To prevent that, run "cadastre
+domain status NAME --add serverUpdateProhibited". With --now, the name is available within seconds
+and cannot be restored.
+
+Hosts under the domain that other domains use are renamed into the TLD's sacrificial domain. If the
+TLD has none, those domains lose these name servers.`,
+		Example: "  cadastre domain delete example.example --reason 'court order'\n  cadastre domain delete example.example --now --reason 'registered in error'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
@@ -81,10 +85,10 @@ func newDomainSetCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "set NAME",
 		Short: "Replace the registrant, name servers or DS records of a domain",
-		Long: `Changes a domain, overriding all locks. Each flag replaces all current values of its kind; an
-empty one, such as --ds '', removes them. The registrant is a contact of the domain's registrar. Name
-servers outside the TLDs of this registry need no host object: it is made.`,
-		Example: "  cadastre domain set example.example --ns ns1.provider.net,ns2.provider.net --ds '' --reason 'court order' --dev /tmp/cadastre",
+		Long: `Changes a domain, overriding all locks. Each flag replaces all current values of its kind; an empty
+one, such as --ds '', removes them. The registrant is a contact of the domain's registrar. Name
+servers outside the TLDs of this registry need no host object; it is created for you.`,
+		Example: "  cadastre domain set example.example --ns ns1.provider.net,ns2.provider.net --ds '' --reason 'court order'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			changed := cmd.Flags().Changed

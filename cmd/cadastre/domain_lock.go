@@ -14,9 +14,10 @@ func newDomainLockCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lock NAME",
 		Short: "Put a domain under registry lock",
-		Long: `Under registry lock no command of its registrar changes, deletes or transfers a domain, nor changes the hosts below it, which
-server statuses alone would leave open. Renewal goes on. EPP and RDAP show the usual server statuses.`,
-		Example: "  cadastre domain lock bank.example --reason 'contract 12' --dev /tmp/cadastre",
+		Long: `Under registry lock, the registrar cannot change, delete or transfer the domain. It also cannot
+change the hosts under the domain, which server statuses alone would allow. Renewals still work. EPP
+and RDAP show the usual server statuses.`,
+		Example: "  cadastre domain lock bank.example --reason 'contract 12'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
@@ -24,7 +25,7 @@ server statuses alone would leave open. Renewal goes on. EPP and RDAP show the u
 			})
 		},
 	}
-	cmd.Flags().StringVar(&why.reason, "reason", "", "why; the registrar is told")
+	cmd.Flags().StringVar(&why.reason, "reason", "", "reason, which the registrar sees")
 	return cmd
 }
 
@@ -35,10 +36,11 @@ func newDomainUnlockCommand(a *app, flags *connFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "unlock NAME",
-		Short: "Lift a registry lock, for a while or for good",
-		Long: `Lifts the registry lock of a domain. With --for it comes back after that time. "approval rules" can ask a second person for it, as for
-other locks. Two people of its registrar can lift it too, each with the same command and --for, within 24 hours.`,
-		Example: "  cadastre domain unlock bank.example --for 2h --reason 'call back to the number on file' --dev /tmp/cadastre",
+		Short: "Lift a registry lock, temporarily or permanently",
+		Long: `Lifts the registry lock of a domain. With --for, the lock returns after that time. "cadastre
+approval rules" can require two-person approval for this. Two users of the domain's registrar can
+also lift the lock, if both send the same command with --for within 24 hours.`,
+		Example: "  cadastre domain unlock bank.example --for 2h --reason 'call back to the number on file'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			hours := time.Duration(0)
@@ -60,6 +62,6 @@ other locks. Two people of its registrar can lift it too, each with the same com
 		},
 	}
 	cmd.Flags().StringVar(&span, "for", "", "how long until the lock comes back, such as 2h or 1d (default: never)")
-	cmd.Flags().StringVar(&why.reason, "reason", "", "why; the registrar is told")
+	cmd.Flags().StringVar(&why.reason, "reason", "", "reason, which the registrar sees")
 	return cmd
 }

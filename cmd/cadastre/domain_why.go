@@ -15,13 +15,14 @@ import (
 func newDomainWhyCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "why NAME",
-		Short: "Say why a name does not resolve",
-		Long: `Looks at a name from the registry to its own name servers: whether it is registered, delegated and published, whether a node
-answers for it, whether its name servers answer, and whether its DS records fit their keys. Says what is wrong in one sentence,
-and what it saw. This machine asks the name servers over UDP and TCP.
+		Short: "Explain why a name does not resolve",
+		Long: `Looks at a name from the registry to its own name servers: whether it is registered, delegated and
+published, whether a node answers for it, whether its name servers answer, and whether its DS
+records fit their keys. It prints the cause in one sentence, followed by its observations. This
+machine asks the name servers over UDP and TCP.
 
-Ends with status 0 if the name resolves, 3 if it does not.`,
-		Example: "  cadastre domain why shop.example --dev /tmp/cadastre",
+Exits with status 0 if the name resolves, 3 if it does not.`,
+		Example: "  cadastre domain why shop.example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := document.ParseDomainName(args[0])

@@ -34,11 +34,11 @@ func newEPPCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "epp",
 		Short: "Send EPP commands as a registrar",
-		Long: `A small EPP client: it logs in, sends one command, prints the answer and ends with status 0
-if the result code is 1xxx and 1 otherwise. With --raw it sends frames as they are.`,
-		Example: `  cadastre epp --dev /tmp/cadastre -r registrar-a create domain demo.example --period 1y
+		Long: `A small EPP client: it logs in, sends one command, prints the answer and exits with status 0 if the
+result code is 1xxx and 1 otherwise. With --raw it sends frames as they are.`,
+		Example: `  cadastre epp create domain demo.example --period 1y
   cadastre epp --dev /tmp/cadastre -r registrar-a --node n2 info domain demo.example --xml
-  cadastre epp --dev /tmp/cadastre -r registrar-a --raw command.xml`,
+  cadastre epp --raw command.xml`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if len(flags.raw) == 0 {
@@ -48,17 +48,17 @@ if the result code is 1xxx and 1 otherwise. With --raw it sends frames as they a
 		},
 	}
 	f := cmd.PersistentFlags()
-	f.StringVar(&flags.dev, "dev", "", "folder of a running \"cadastre dev\" cluster")
+	f.StringVar(&flags.dev, "dev", "", "directory of a running \"cadastre dev\" cluster")
 	f.StringVar(&flags.node, "node", "", "with --dev: the node to connect to (default: the first)")
 	f.StringVarP(&flags.registrar, "registrar", "r", "", "with --dev: the registrar to log in as (default: the first)")
 	f.StringVar(&flags.context, "context", "", contextHelp)
-	f.StringVar(&flags.addr, "addr", "", "host:port of the EPP server; CADASTRE_EPP_ADDR")
-	f.StringVar(&flags.ca, "ca", "", "CA certificate of the server, PEM; CADASTRE_EPP_CA")
-	f.StringVar(&flags.cert, "cert", "", "your client certificate, PEM; CADASTRE_EPP_CERT")
-	f.StringVar(&flags.key, "key", "", "your client key, PEM; CADASTRE_EPP_KEY")
-	f.StringVar(&flags.id, "id", "", "your registrar id; CADASTRE_EPP_ID")
-	f.StringVar(&flags.passwordFile, "password-file", "", "file whose first line is your password; CADASTRE_EPP_PASSWORD_FILE")
-	f.BoolVar(&flags.xml, "xml", false, "print the answer as it came")
+	f.StringVar(&flags.addr, "addr", "", "host:port of the EPP server (environment: CADASTRE_EPP_ADDR)")
+	f.StringVar(&flags.ca, "ca", "", "CA certificate of the server, PEM (environment: CADASTRE_EPP_CA)")
+	f.StringVar(&flags.cert, "cert", "", "your client certificate, PEM (environment: CADASTRE_EPP_CERT)")
+	f.StringVar(&flags.key, "key", "", "your client key, PEM (environment: CADASTRE_EPP_KEY)")
+	f.StringVar(&flags.id, "id", "", "your registrar id (environment: CADASTRE_EPP_ID)")
+	f.StringVar(&flags.passwordFile, "password-file", "", "file whose first line is your password (environment: CADASTRE_EPP_PASSWORD_FILE)")
+	f.BoolVar(&flags.xml, "xml", false, "print the server's response as XML")
 	cmd.Flags().StringSliceVar(&flags.raw, "raw", nil, "file with a frame to send as it is, - for standard input (repeatable)")
 	cmd.Flags().BoolVar(&flags.noLogin, "no-login", false, "with --raw: send no login before the frames")
 	cmd.AddCommand(newEPPHelloCommand(a, flags), newEPPCreateCommand(a, flags), newEPPInfoCommand(a, flags),

@@ -2,16 +2,18 @@ package main
 
 import (
 	"github.com/spf13/cobra"
+	"strings"
 
 	"cadastre/epp/eppxml"
+	"cadastre/idn/unicode15"
 )
 
 func newEPPCreateCommand(a *app, flags *eppFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "create",
 		Short:   "Create a domain, host, contact or organisation",
-		Long:    "Creates an object. Without --auth a domain or contact gets a random authInfo, which is shown.",
-		Example: "  cadastre epp --dev /tmp/cadastre create domain demo.example --ns ns1.host.invalid",
+		Long:    "Creates an object. Without --auth a domain or contact gets a random transfer code (authInfo), which is shown.",
+		Example: "  cadastre epp create domain demo.example --ns ns1.host.invalid",
 	}
 	cmd.AddCommand(newEPPCreateDomainCommand(a, flags), newEPPCreateHostCommand(a, flags), newEPPCreateContactCommand(a, flags), newEPPCreateOrgCommand(a, flags))
 	return cmd
@@ -27,9 +29,9 @@ func newEPPCreateDomainCommand(a *app, flags *eppFlags) *cobra.Command {
 		Use:   "domain NAME",
 		Short: "Register a domain",
 		Long:  "Registers a domain. Its name servers and contacts must exist.",
-		Example: "  cadastre epp --dev /tmp/cadastre create domain demo.example --period 2y --registrant jd1 --contact admin:jd1\n" +
-			"  cadastre epp --dev /tmp/cadastre create domain demo.example --ds '12345 13 2 <DIGEST>' --fee 10.00 --currency EUR\n" +
-			"  cadastre epp --dev /tmp/cadastre create domain demo.example --phase landrush --apply",
+		Example: "  cadastre epp create domain demo.example --period 2y --registrant jd1 --contact admin:jd1\n" +
+			"  cadastre epp create domain demo.example --ds '12345 13 2 <DIGEST>' --fee 10.00 --currency EUR\n" +
+			"  cadastre epp create domain demo.example --phase landrush --apply",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p, err := parsePeriod(period)
@@ -56,7 +58,7 @@ func newEPPCreateDomainCommand(a *app, flags *eppFlags) *cobra.Command {
 	f.StringSliceVar(&ns, "ns", nil, "name servers, by host name")
 	f.StringVar(&registrant, "registrant", "", "contact id of the registrant")
 	f.StringSliceVar(&contacts, "contact", nil, "other contact as ROLE:ID (repeatable)")
-	f.StringVar(&auth, "auth", "", "authInfo (default: random)")
+	f.StringVar(&auth, "auth", "", "transfer code, called authInfo in EPP (default: random)")
 	f.StringArrayVar(&extras.ds, "ds", nil, "DS record as "+dsFormat+" (repeatable)")
 	extras.registerFee(f)
 	extras.registerToken(f)
@@ -73,7 +75,7 @@ func newEPPCreateHostCommand(a *app, flags *eppFlags) *cobra.Command {
 		Use:     "host NAME",
 		Short:   "Create a host",
 		Long:    "Creates a name server. One inside a TLD served here needs addresses, any other must have none.",
-		Example: "  cadastre epp --dev /tmp/cadastre create host ns1.demo.example --ip 192.0.2.53",
+		Example: "  cadastre epp create host ns1.demo.example --ip 192.0.2.53",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			addrs, err := parseAddrs("ip", addresses)
@@ -96,12 +98,13 @@ func newEPPCreateContactCommand(a *app, flags *eppFlags) *cobra.Command {
 		Use:     "contact ID",
 		Short:   "Create a contact",
 		Long:    "Creates a contact with one postal address.",
-		Example: "  cadastre epp --dev /tmp/cadastre create contact jd1 --name 'Jane Doe' --city Berlin --cc DE --email jd@host.invalid",
+		Example: "  cadastre epp create contact jd1 --name 'Jane Doe' --city Berlin --cc DE --email jd@host.invalid",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := requireFlags(cmd, "name", "city", "cc", "email"); err != nil {
 				return err
 			}
+			info.Type = postalType(info.Type, append([]string{info.Name, info.Org, info.Addr.City, info.Addr.SP, info.Addr.PC}, info.Addr.Street...)...)
 			return a.withAuthInfo(auth, func(auth *eppxml.AuthInfo) error {
 				return a.eppSend(cmd.Context(), flags, &eppxml.ContactCreate{
 					ID: args[0], PostalInfos: []eppxml.PostalInfo{info}, Voice: optionalPhone(voice), Email: email, AuthInfo: auth,
@@ -110,7 +113,7 @@ func newEPPCreateContactCommand(a *app, flags *eppFlags) *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&info.Type, "type", eppxml.PostalInt, "int (ASCII) or loc")
+	f.StringVar(&info.Type, "type", "", postalTypeHelp)
 	f.StringVar(&info.Name, "name", "", "name")
 	f.StringVar(&info.Org, "org", "", "organisation")
 	f.StringSliceVar(&info.Addr.Street, "street", nil, "street, up to three lines")
@@ -120,6 +123,20 @@ func newEPPCreateContactCommand(a *app, flags *eppFlags) *cobra.Command {
 	f.StringVar(&info.Addr.CC, "cc", "", "country code")
 	f.StringVar(&voice, "voice", "", "telephone, such as +49.301234567")
 	f.StringVar(&email, "email", "", "e-mail address")
-	f.StringVar(&auth, "auth", "", "authInfo (default: random)")
+	f.StringVar(&auth, "auth", "", "transfer code, called authInfo in EPP (default: random)")
 	return cmd
+}
+
+const postalTypeHelp = "int, which allows only ASCII, or loc (default: loc if there are other characters, otherwise int)"
+
+// postalType returns the given form of a name and address, or else the one that can hold the texts.
+func postalType(given string, texts ...string) string {
+	switch {
+	case given != "":
+		return given
+	case unicode15.IsASCII(strings.Join(texts, "")):
+		return eppxml.PostalInt
+	default:
+		return eppxml.PostalLoc
+	}
 }

@@ -15,7 +15,7 @@ func newEPPHelloCommand(a *app, flags *eppFlags) *cobra.Command {
 		Use:     "hello",
 		Short:   "Show the server's greeting",
 		Long:    "Connects, sends a hello and shows the greeting that comes back. It does not log in.",
-		Example: "  cadastre epp --dev /tmp/cadastre hello",
+		Example: "  cadastre epp hello",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			client, err := flags.open(cmd.Context(), a, false)

@@ -26,13 +26,13 @@ type eppMany struct {
 const manyHelp = `
 
 With -f, the command is sent for every domain of a file: a name a line, or the CSV of "cadastre domain list". It shows first what it
-would do. The file of --results gets a line for each name: name,code,message. Started again with the same files, it goes on: names
-that are done are passed over, those that were refused are tried again.`
+would do. The file of --results gets a line for each name: name,code,message. If you run it again with the same files,
+it skips the names that are done and retries those that were refused.`
 
 func (m *eppMany) register(f *pflag.FlagSet) {
 	f.StringVarP(&m.file, "file", "f", "", "file with the names of many domains, - for standard input")
 	f.StringVar(&m.results, "results", "", "with -f: file for the results; a rerun skips the names that it lists as done")
-	f.BoolVar(&m.yes, "yes", false, "with -f: do not ask")
+	f.BoolVar(&m.yes, "yes", false, "with -f: do not ask for confirmation")
 	f.BoolVar(&m.dryRun, "dry-run", false, "with -f: show what would be done, and end")
 }
 

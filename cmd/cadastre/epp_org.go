@@ -10,13 +10,13 @@ func newEPPCreateOrgCommand(a *app, flags *eppFlags) *cobra.Command {
 	var (
 		roles, contacts          []string
 		parent, name, email, url string
-		postalType               string
+		form                     string
 	)
 	cmd := &cobra.Command{
 		Use:     "org ID",
 		Short:   "Create an organisation",
 		Long:    "Creates an organisation, such as a reseller (RFC 8543).",
-		Example: "  cadastre epp --dev /tmp/cadastre create org res1 --role reseller --name 'Example Resale' --contact admin:jd1",
+		Example: "  cadastre epp create org res1 --role reseller --name 'Example Resale' --contact admin:jd1",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(roles) == 0 {
@@ -27,7 +27,7 @@ func newEPPCreateOrgCommand(a *app, flags *eppFlags) *cobra.Command {
 				create.Roles = append(create.Roles, eppxml.OrgRole{Type: role})
 			}
 			if name != "" {
-				create.PostalInfos = []eppxml.OrgPostalInfo{{Type: postalType, Name: name}}
+				create.PostalInfos = []eppxml.OrgPostalInfo{{Type: postalType(form, name), Name: name}}
 			}
 			if url != "" {
 				create.URL = &url
@@ -45,7 +45,7 @@ func newEPPCreateOrgCommand(a *app, flags *eppFlags) *cobra.Command {
 	f := cmd.Flags()
 	f.StringSliceVar(&roles, "role", nil, "registrar, reseller, privacyproxy or dns-operator (repeatable)")
 	f.StringVar(&parent, "parent", "", "id of the parent organisation")
-	f.StringVar(&postalType, "type", eppxml.PostalInt, "form of the name: int (ASCII) or loc")
+	f.StringVar(&form, "type", "", postalTypeHelp)
 	f.StringVar(&name, "name", "", "name")
 	f.StringVar(&email, "email", "", "e-mail address")
 	f.StringVar(&url, "url", "", "web page")

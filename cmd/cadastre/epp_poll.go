@@ -11,8 +11,8 @@ func newEPPPollCommand(a *app, flags *eppFlags) *cobra.Command {
 		Use: "poll", Short: "Read the first message of the queue",
 		Long: `Shows the first message that waits for you: a change to your objects by others or by the registry. It stays first
 until you acknowledge it with its number.`,
-		Example: `  cadastre epp --dev /tmp/cadastre poll
-  cadastre epp --dev /tmp/cadastre poll ack 1`,
+		Example: `  cadastre epp poll
+  cadastre epp poll ack 1`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.eppSend(cmd.Context(), flags, &eppxml.Poll{Op: eppxml.PollRequest})
@@ -21,7 +21,7 @@ until you acknowledge it with its number.`,
 	cmd.AddCommand(&cobra.Command{
 		Use: "ack ID", Short: "Take the first message out of the queue",
 		Long:    "Removes the first message from the queue. ID is its number.",
-		Example: "  cadastre epp --dev /tmp/cadastre poll ack 1",
+		Example: "  cadastre epp poll ack 1",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.eppSend(cmd.Context(), flags, &eppxml.Poll{Op: eppxml.PollAck, MsgID: args[0]})

@@ -14,8 +14,8 @@ import (
 func newEPPRenewCommand(a *app, flags *eppFlags) *cobra.Command {
 	group := &cobra.Command{
 		Use: "renew", Short: "Renew domains", Long: "Extends the registration of a domain, or of many.",
-		Example: "  cadastre epp --dev /tmp/cadastre renew domain demo.example --period 1y\n" +
-			"  cadastre epp --dev /tmp/cadastre renew domain -f expiring.csv --results renewed.csv --period 1y",
+		Example: "  cadastre epp renew domain demo.example --period 1y\n" +
+			"  cadastre epp renew domain -f expiring.csv --results renewed.csv --period 1y",
 	}
 	var expires, period string
 	extras, many := &eppExtras{}, &eppMany{}

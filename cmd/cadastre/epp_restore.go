@@ -12,7 +12,7 @@ func newEPPRestoreCommand(a *app, flags *eppFlags) *cobra.Command {
 		Short: "Restore a deleted domain",
 		Long: `Restores a domain in its redemption period (RFC 3915): a request, which costs the price
 of a restore, and then the report that explains it.`,
-		Example: "  cadastre epp --dev /tmp/cadastre restore request domain demo.example --fee 40.00",
+		Example: "  cadastre epp restore request domain demo.example --fee 40.00",
 	}
 	cmd.AddCommand(newEPPRestoreRequestCommand(a, flags), newEPPRestoreReportCommand(a, flags))
 	return cmd
@@ -22,7 +22,7 @@ func newEPPRestoreRequestCommand(a *app, flags *eppFlags) *cobra.Command {
 	extras := &eppExtras{}
 	group := &cobra.Command{
 		Use: "request", Short: "Ask for a restore", Long: "Asks for the restore of a domain in its redemption period.",
-		Example: "  cadastre epp --dev /tmp/cadastre restore request domain demo.example",
+		Example: "  cadastre epp restore request domain demo.example",
 	}
 	domain := &cobra.Command{
 		Use: "domain NAME", Short: "Ask for the restore of a domain", Long: group.Long, Example: group.Example, Args: cobra.ExactArgs(1),
@@ -41,7 +41,7 @@ func newEPPRestoreReportCommand(a *app, flags *eppFlags) *cobra.Command {
 	report := &eppxml.RGPReport{}
 	group := &cobra.Command{
 		Use: "report", Short: "Send the report of a restore", Long: "Sends the report that a restore needs. Without it the domain is deleted after all.",
-		Example: `  cadastre epp --dev /tmp/cadastre restore report domain demo.example --deleted 2027-03-01 --restored 2027-03-05 \
+		Example: `  cadastre epp restore report domain demo.example --deleted 2027-03-01 --restored 2027-03-05 \
     --reason 'deleted by mistake' --pre 'ns1.host.invalid' --post 'ns1.host.invalid' --statement 'The registrant asked for it.'`,
 	}
 	domain := &cobra.Command{

@@ -72,9 +72,9 @@ func newEPPCheckCommand(a *app, flags *eppFlags) *cobra.Command {
 			extras.registerPhase(f)
 			f.BoolVar(&extras.claims, "claims", false, "with --phase: ask for trademark claims instead")
 		},
-		verb: "check", short: "Ask whether names are free", many: true,
-		long:    "Asks whether names or ids are free.",
-		example: "  cadastre epp --dev /tmp/cadastre check domain demo.example other.example",
+		verb: "check", short: "Check whether names are available", many: true,
+		long:    "Checks whether names or ids are available.",
+		example: "  cadastre epp check domain demo.example other.example",
 		bodies: map[string]func([]string) eppxml.Body{
 			"domain":  func(names []string) eppxml.Body { return &eppxml.DomainCheck{Names: names} },
 			"host":    func(names []string) eppxml.Body { return &eppxml.HostCheck{Names: names} },
@@ -91,8 +91,8 @@ func newEPPDeleteCommand(a *app, flags *eppFlags) *cobra.Command {
 		register: func(cmd *cobra.Command) { extras.registerApplication(cmd.Flags()) },
 		forMany:  &eppMany{}, done: "deleted",
 		verb: "delete", short: "Delete an object",
-		long:    "Deletes an object that you sponsor, or withdraws the application that --phase and --application name.",
-		example: "  cadastre epp --dev /tmp/cadastre delete domain demo.example",
+		long:    "Deletes one of your objects, or withdraws the application that --phase and --application name.",
+		example: "  cadastre epp delete domain demo.example",
 		bodies: map[string]func([]string) eppxml.Body{
 			"domain":  func(names []string) eppxml.Body { return &eppxml.DomainDelete{Name: names[0]} },
 			"host":    func(names []string) eppxml.Body { return &eppxml.HostDelete{Name: names[0]} },
@@ -112,8 +112,8 @@ func newEPPInfoCommand(a *app, flags *eppFlags) *cobra.Command {
 			cmd.Flags().BoolVar(&extras.mark, "include-mark", false, "with --application: show its marks")
 		},
 		verb: "info", short: "Show an object",
-		long:    "Shows an object. With its authInfo (--auth) you also see what only its sponsor sees.",
-		example: "  cadastre epp --dev /tmp/cadastre info domain demo.example",
+		long:    "Shows an object. With its transfer code (--auth), you also see what only its registrar sees.",
+		example: "  cadastre epp info domain demo.example",
 		bodies: map[string]func([]string) eppxml.Body{
 			"domain": func(names []string) eppxml.Body {
 				return &eppxml.DomainInfo{Name: names[0], AuthInfo: optionalAuthInfo(auth)}
@@ -125,6 +125,6 @@ func newEPPInfoCommand(a *app, flags *eppFlags) *cobra.Command {
 			"org": func(names []string) eppxml.Body { return &eppxml.OrgInfo{ID: names[0]} },
 		},
 	})
-	cmd.PersistentFlags().StringVar(&auth, "auth", "", "authInfo of the object")
+	cmd.PersistentFlags().StringVar(&auth, "auth", "", "transfer code (authInfo) of the object")
 	return cmd
 }

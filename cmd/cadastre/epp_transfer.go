@@ -16,7 +16,7 @@ type transferVerb struct {
 
 func transferVerbs() []transferVerb {
 	return []transferVerb{
-		{eppxml.TransferRequest, "Ask for a transfer", "Asks for the transfer of an object of another registrar, with the authInfo that its holder gave you."},
+		{eppxml.TransferRequest, "Ask for a transfer", "Asks for the transfer of an object of another registrar, with the transfer code (authInfo) that its registrant gave you."},
 		{eppxml.TransferQuery, "Show the state of a transfer", "Shows the state of the latest transfer of an object. Both registrars see it; others need --auth."},
 		{eppxml.TransferApprove, "Approve a transfer", "Approves the transfer of an object of yours to the registrar that asked for it."},
 		{eppxml.TransferReject, "Reject a transfer", "Rejects the transfer of an object of yours that another registrar asked for."},
@@ -30,7 +30,7 @@ func newEPPTransferCommand(a *app, flags *eppFlags) *cobra.Command {
 		Long: `Asks for the transfer of a domain or contact, answers such a request, or shows its state.
 Without an answer the registry approves after the time that the TLD's policy sets.`,
 		Example: `  cadastre epp --dev /tmp/cadastre -r registrar-b transfer request domain demo.example --auth SECRET --period 1y
-  cadastre epp --dev /tmp/cadastre -r registrar-a transfer approve domain demo.example`,
+  cadastre epp transfer approve domain demo.example`,
 	}
 	for _, verb := range transferVerbs() {
 		group.AddCommand(newEPPTransferVerb(a, flags, verb))
@@ -41,7 +41,7 @@ Without an answer the registry approves after the time that the TLD's policy set
 func newEPPTransferVerb(a *app, flags *eppFlags, verb transferVerb) *cobra.Command {
 	var auth, roid, period string
 	extras := &eppExtras{}
-	example := fmt.Sprintf("  cadastre epp --dev /tmp/cadastre transfer %s domain demo.example", verb.op)
+	example := fmt.Sprintf("  cadastre epp transfer %s domain demo.example", verb.op)
 	group := &cobra.Command{Use: string(verb.op), Short: verb.short, Long: verb.long, Example: example}
 	authInfo := func() *eppxml.AuthInfo {
 		given := optionalAuthInfo(auth)
@@ -65,7 +65,7 @@ func newEPPTransferVerb(a *app, flags *eppFlags, verb transferVerb) *cobra.Comma
 	}
 	contact := &cobra.Command{
 		Use: "contact ID", Short: verb.short + " (contact)", Long: verb.long, Args: cobra.ExactArgs(1),
-		Example: fmt.Sprintf("  cadastre epp --dev /tmp/cadastre transfer %s contact jd1", verb.op),
+		Example: fmt.Sprintf("  cadastre epp transfer %s contact jd1", verb.op),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if verb.op == eppxml.TransferRequest {
 				if err := requireFlags(cmd, "auth"); err != nil {
@@ -75,7 +75,7 @@ func newEPPTransferVerb(a *app, flags *eppFlags, verb transferVerb) *cobra.Comma
 			return a.eppSend(cmd.Context(), flags, &eppxml.ContactTransfer{Op: verb.op, ID: args[0], AuthInfo: authInfo()})
 		},
 	}
-	group.PersistentFlags().StringVar(&auth, "auth", "", "authInfo of the object, or of a contact of the domain")
+	group.PersistentFlags().StringVar(&auth, "auth", "", "transfer code (authInfo) of the object, or of a contact of the domain")
 	group.PersistentFlags().StringVar(&roid, "auth-roid", "", "with --auth: object identifier of the contact that it belongs to")
 	if verb.op == eppxml.TransferRequest {
 		extras.registerFee(domain.Flags())

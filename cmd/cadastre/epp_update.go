@@ -13,8 +13,8 @@ func newEPPUpdateCommand(a *app, flags *eppFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "update",
 		Short:   "Change a domain, host or contact",
-		Long:    "Changes what the flags name and leaves the rest.",
-		Example: "  cadastre epp --dev /tmp/cadastre update domain demo.example --add-ns ns1.demo.example",
+		Long:    "Changes only the values that you give with flags.",
+		Example: "  cadastre epp update domain demo.example --add-ns ns1.demo.example",
 	}
 	cmd.AddCommand(newEPPUpdateDomainCommand(a, flags), newEPPUpdateHostCommand(a, flags), newEPPUpdateContactCommand(a, flags))
 	return cmd
@@ -31,10 +31,10 @@ func newEPPUpdateDomainCommand(a *app, flags *eppFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "domain NAME",
 		Short: "Change a domain, or many",
-		Long: `Changes name servers, contacts, statuses, DS records, the registrant or the authInfo of a domain,
+		Long: `Changes name servers, contacts, statuses, DS records, the registrant or the transfer code (authInfo) of a domain,
 or of an application that is named by --phase and --application.` + manyHelp,
-		Example: "  cadastre epp --dev /tmp/cadastre update domain demo.example --add-ns ns1.demo.example --add-status clientHold\n" +
-			"  cadastre epp --dev /tmp/cadastre update domain -f moving.txt --results moved.csv --add-ns ns2.host.invalid --rem-ns ns1.host.invalid",
+		Example: "  cadastre epp update domain demo.example --add-ns ns1.demo.example --add-status clientHold\n" +
+			"  cadastre epp update domain -f moving.txt --results moved.csv --add-ns ns2.host.invalid --rem-ns ns1.host.invalid",
 		Args: many.args,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			update := &eppxml.DomainUpdate{Name: strings.Join(args, "")} // none for many
@@ -137,7 +137,7 @@ func newEPPUpdateHostCommand(a *app, flags *eppFlags) *cobra.Command {
 		Use:     "host NAME",
 		Short:   "Change a host",
 		Long:    "Changes addresses, statuses or the name of a host.",
-		Example: "  cadastre epp --dev /tmp/cadastre update host ns1.demo.example --add-addr 192.0.2.54",
+		Example: "  cadastre epp update host ns1.demo.example --add-addr 192.0.2.54",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			update := &eppxml.HostUpdate{Name: args[0], NewName: newName}
@@ -174,8 +174,8 @@ func newEPPUpdateContactCommand(a *app, flags *eppFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "contact ID",
 		Short:   "Change a contact",
-		Long:    "Changes statuses, telephone, e-mail address or authInfo of a contact.",
-		Example: "  cadastre epp --dev /tmp/cadastre update contact jd1 --email new@host.invalid",
+		Long:    "Changes statuses, telephone, e-mail address or transfer code (authInfo) of a contact.",
+		Example: "  cadastre epp update contact jd1 --email new@host.invalid",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			update := &eppxml.ContactUpdate{ID: args[0], Add: eppxml.StatusesOf(addStatus), Rem: eppxml.StatusesOf(remStatus)}

@@ -23,10 +23,11 @@ func newEscrowSendCommand(a *app) *cobra.Command {
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "send TLD",
-		Short: "Send the deposit of a day now, or anew",
-		Long: `Has a node send the deposit of a day to the recipients in the TLD's policy, and waits for the outcome. One that failed is tried at once,
-under the same name. One that had arrived is made anew, with resend and the R in its name one higher. The exit status is 1 if an
-attempt fails or --wait is over; the cluster goes on trying.`,
+		Short: "Send or resend the deposit of a day",
+		Long: `Makes a node send the deposit of a day to the recipients in the TLD's policy, and waits for the
+result. A deposit that failed is retried immediately, under the same name. A deposit that had
+arrived is created again, with its resend number (the R in its name) raised by one. The exit status
+is 1 if an attempt fails or --wait runs out; the cluster keeps trying.`,
 		Example: "  cadastre escrow send example --date 2027-03-01\n  cadastre escrow send example --date 2027-03-01 --full --to sftp://example@sftp.agent.example/in/",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -54,7 +55,7 @@ attempt fails or --wait is over; the cluster goes on trying.`,
 	cmd.Flags().BoolVar(&send.Full, "full", false, "a full deposit in the place of a differential one")
 	cmd.Flags().BoolVar(&send.GiveUp, "give-up", false, "stop trying an open deposit, which ends its alarms")
 	cmd.Flags().DurationVar(&wait, "wait", 10*time.Minute, "how long to wait for the outcome; 0: not at all")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 

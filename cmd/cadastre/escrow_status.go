@@ -48,7 +48,7 @@ func newEscrowStatusCommand(a *app) *cobra.Command {
 		Short: "Show which deposits have arrived, and why others have not",
 		Long: `Shows for each recipient the open deposits and the last one; for one TLD the last seven. States: waiting, sending, failed (it is tried
 again), reporting (it has arrived, ICANN is yet to be told), reported, delivered (without a report to ICANN), given-up.`,
-		Example: "  cadastre escrow status --dev /tmp/cadastre\n  cadastre escrow status example --date 2027-03-01 --json",
+		Example: "  cadastre escrow status\n  cadastre escrow status example --date 2027-03-01 --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			request := &clusterpb.EscrowStatusRequest{}

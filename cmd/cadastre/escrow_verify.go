@@ -29,10 +29,15 @@ func newEscrowVerifyCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify FILE...",
 		Short: "Check deposits, without a cluster",
-		Long: `Checks the form of deposits, their counts, and that all that their objects name is there, as ICANN's tests of registries do; findings have the codes
-of those tests. The exit status is 1 if there are any. An encrypted file (.ryde) needs the private key that it is for; with --signer the signature beside
-it (.sig) is checked too. Name all parts of a deposit that was split. Some of ICANN's tests depend on the data model, the host model and the
-IDN tables: --policy adds them. A FILE may also be a folder of deposits, a .tar, or the XML document with the files of the CSV model beside it.`,
+		Long: `Checks the format of deposits, their counts, and that every object they refer to is present, as
+ICANN's registry tests do. Findings have the codes of those tests, and the exit status is 1 if there
+are any.
+
+A FILE is an encrypted deposit (.ryde), a .tar file, an XML document with the files of the CSV model
+beside it, or a directory of deposits. List all parts of a deposit that was split. An encrypted
+deposit needs the recipient's private key. With --signer, the signature beside it (.sig) is checked
+too. With --policy, the tests that depend on the data model, the host model and the IDN tables run
+too.`,
 		Example: "  cadastre escrow verify example_2027-03-01_full_S1_R0.xml\n  cadastre escrow verify example_2027-03-01_full_S1_R0.ryde --pgp-key agent-private.asc --signer registry-public.asc",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {

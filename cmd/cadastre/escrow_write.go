@@ -35,13 +35,15 @@ func newEscrowWriteCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "write TLD",
 		Short: "Write a deposit of a TLD",
-		Long: `Writes a deposit into a folder, under the name that ICANN's contracts give it. It holds what is there now or, with --date, what was there at the
-midnight (UTC) with which that day began; every node writes the same octets. Types: full; diff, what changed since the midnight before; thin, names and
-registrars alone, as for ICANN's bulk access. The file is compressed and encrypted for the recipient (.ryde), with a signature beside it (.sig).
-Registrars without an IANA number and their domains are left out, unless --all-registrars is given.
---pgp-key, --part-mb and --all-registrars default to those of the policy's first [[escrow]] for such deposits. Without --sign-key the node
-signs, with its escrow.pgp_key_file.`,
-		Example: "  cadastre escrow write example --dev /tmp/cadastre --out /tmp --plain --all-registrars\n  cadastre escrow write example --date 2027-03-01 --type diff --out /srv/escrow --pgp-key agent.asc --sign-key registry.asc",
+		Long: `Writes a deposit into a directory, under the name that ICANN's contracts give it. It holds the
+current data or, with --date, the data at 00:00 UTC on that day; every node writes the same bytes.
+Types: full; diff, what changed since the midnight before; thin, names and registrars alone, as for
+ICANN's bulk access. The file is compressed and encrypted for the recipient (.ryde), with a
+signature beside it (.sig). Registrars without an IANA number and their domains are left out, unless
+--all-registrars is given. --pgp-key, --part-mb and --all-registrars default to those of the
+policy's first [[escrow]] for such deposits. Without --sign-key the node signs, with its
+escrow.pgp_key_file.`,
+		Example: "  cadastre escrow write example --out /tmp --plain --all-registrars\n  cadastre escrow write example --date 2027-03-01 --type diff --out /srv/escrow --pgp-key agent.asc --sign-key registry.asc",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := w.check(args[0]); err != nil {
@@ -65,13 +67,13 @@ signs, with its escrow.pgp_key_file.`,
 	flags.register(cmd)
 	cmd.Flags().StringVar(&w.date, "date", "", "deposit the data as of 00:00 UTC on this day, such as 2027-03-01 (default: now)")
 	cmd.Flags().StringVar(&w.request.Type, "type", string(escrow.Full), "full, diff or thin")
-	cmd.Flags().StringVar(&w.dir, "out", ".", "the folder for the file")
+	cmd.Flags().StringVar(&w.dir, "out", ".", "the directory for the file")
 	cmd.Flags().BoolVar(&w.plain, "plain", false, "write the XML alone, neither packed nor encrypted")
 	cmd.Flags().StringVar(&w.to, "pgp-key", "", "file with the OpenPGP key of the recipient, such as the escrow agent")
 	cmd.Flags().StringVar(&w.by, "sign-key", "", "file with the private OpenPGP key of the registry")
 	cmd.Flags().StringVar(&w.request.Registrar, "registrar", "", "only the names of this registrar, with what they use")
 	cmd.Flags().BoolVar(&w.request.AllRegistrars, "all-registrars", false, "include registrars without an IANA number, and their domains")
-	cmd.Flags().Uint32Var(&w.request.PartMb, "part-mb", 0, "split the packed file into parts of so many million octets; 0: never")
+	cmd.Flags().Uint32Var(&w.request.PartMb, "part-mb", 0, "split the packed file into parts of so many million bytes; 0: never")
 	cmd.Flags().Uint32Var(&w.request.Resend, "resend", 0, "how often this deposit was sent before: the R in its name")
 	return cmd
 }

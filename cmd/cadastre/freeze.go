@@ -19,9 +19,10 @@ func newFreezeCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "freeze on|off --tld TLD",
 		Short: "Freeze or unfreeze changes by registrars",
-		Long: `While a TLD is frozen, or with --all everything, registrars' changes are answered with 2400 (try again later), and what falls due waits:
-expiry, purges, transfers. Queries, poll messages, DNS and operators' commands still work.`,
-		Example:   "  cadastre freeze on --tld example --reason 'stolen credentials' --dev /tmp/cadastre\n  cadastre freeze off --tld example --reason 'over' --dev /tmp/cadastre",
+		Long: `While a TLD is frozen (or all TLDs, with --all), registrars' changes are answered with 2400 (try
+again later). Expiry, purges and automatic transfers wait too. Queries, poll messages, DNS and staff
+commands still work.`,
+		Example:   "  cadastre freeze on --tld example --reason 'stolen credentials'\n  cadastre freeze off --tld example --reason 'over'",
 		Args:      cobra.ExactArgs(1),
 		ValidArgs: []string{"on", "off"},
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -55,7 +56,7 @@ expiry, purges, transfers. Queries, poll messages, DNS and operators' commands s
 	flags.register(cmd)
 	cmd.Flags().StringVar(&tld, "tld", "", "the TLD")
 	cmd.Flags().BoolVar(&all, "all", false, "everything")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 
@@ -63,16 +64,16 @@ func newNoteCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:     "note",
-		Short:   "Write notes about names, which staff alone sees",
+		Short:   "Add internal notes that only staff can see",
 		Long:    "Notes about a domain, host, contact or registrar, for staff. \"cadastre history\" shows them.",
-		Example: "  cadastre note add example.example 'called the holder' --dev /tmp/cadastre",
+		Example: "  cadastre note add example.example 'called the holder'",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(&cobra.Command{
 		Use:     "add NAME TEXT",
 		Short:   "Add a note",
 		Long:    "Adds a note about a name, an id or a ROID. It cannot be changed or removed.",
-		Example: "  cadastre note add example.example 'called the holder' --dev /tmp/cadastre",
+		Example: "  cadastre note add example.example 'called the holder'",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := typedKey(args[0])

@@ -13,9 +13,9 @@ import (
 func newGossipCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "gossip",
-		Short:   "Change the key with which nodes gossip",
+		Short:   "Replace the gossip key",
 		Long:    "Gossip carries hints between nodes, encrypted with one key that all of them have.",
-		Example: "  cadastre gossip rotate --dev /tmp/cadastre",
+		Example: "  cadastre gossip rotate",
 	}
 	cmd.AddCommand(newGossipRotateCommand(a))
 	return cmd
@@ -29,11 +29,13 @@ func newGossipRotateCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rotate",
 		Short: "Replace the gossip key on every node",
-		Long: `Makes a new gossip key and has every node install it, then use it, then forget the old one. The
-key travels between nodes over TLS only, is kept in each node's key file, and is never in the log.
-Every member must be up; if it was interrupted, run it again. A node with an old key file, such as
-one that joins, gets the present key from the others.`,
-		Example: "  cadastre gossip rotate --dev /tmp/cadastre --reason 'yearly'",
+		Long: `Creates a gossip key. Every node installs it, starts to use it, and then forgets the old key. The
+key travels between nodes only over TLS. It is stored in each node's key file and never in the Raft
+log.
+
+All nodes must be up. If the command is interrupted, run it again. A node with an old key file, such
+as one that joins, gets the current key from the others.`,
+		Example: "  cadastre gossip rotate --reason 'yearly'",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -48,6 +50,6 @@ one that joins, gets the present key from the others.`,
 		},
 	}
 	flags.register(cmd)
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the node's log")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the node's log")
 	return cmd
 }

@@ -15,9 +15,9 @@ func grpcMessage(err error) error {
 	}
 	switch s.Code() {
 	case codes.Unavailable:
-		return fmt.Errorf("the node cannot be reached: %s", s.Message())
+		return fmt.Errorf("the node cannot be reached: %s; check that it runs, and the address and certificate that you use", s.Message())
 	case codes.DeadlineExceeded:
-		return fmt.Errorf("no answer in time: %s", s.Message())
+		return fmt.Errorf("no answer in time: %s; a change may still have been made, so check before you repeat it", s.Message())
 	default:
 		return fmt.Errorf("%s", s.Message())
 	}

@@ -50,11 +50,12 @@ func newHistoryCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "history NAME",
 		Short: "Show every change of a domain, host, contact, registrar, TLD or other object",
-		Long: `Shows who changed the objects of a name, when, by which command and why, and what became different; also of
-domains, hosts, contacts and organisations that are gone, whose name may be registered anew. NAME is that of a
-domain, host or TLD, the id of a contact, organisation or registrar, or the ROID of any object, such as an
-application or a maintenance.`,
-		Example: "  cadastre history example.example --dev /tmp/cadastre\n  cadastre history registrar-a --dev /tmp/cadastre",
+		Long: `Shows each change of an object: who made it, when, with which command and why, and what changed.
+This includes deleted objects whose name may have been registered again.
+
+NAME is the name of a domain, host or TLD, the id of a contact, organisation or registrar, or the
+ROID of any object, such as an application or a maintenance.`,
+		Example: "  cadastre history example.example\n  cadastre history registrar-a",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -77,8 +78,8 @@ func newShowCommand(a *app) *cobra.Command {
 		Use:   "show NAME --at TIME",
 		Short: "Show a domain, host, contact, registrar, TLD or other object as it was at a time",
 		Long:  "Shows what the objects of a name were like at an instant, from the history. NAME is as for \"cadastre history\".",
-		Example: "  cadastre show example.example --at 2027-03-01T12:00:00Z --dev /tmp/cadastre\n" +
-			"  cadastre show example.example --at 2027-03-01 --json --dev /tmp/cadastre",
+		Example: "  cadastre show example.example --at 2027-03-01T12:00:00Z\n" +
+			"  cadastre show example.example --at 2027-03-01 --json",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if at == "" {

@@ -28,10 +28,9 @@ func newHostUsersCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "users NAME",
 		Short: "List the domains that are delegated to a host",
-		Long: `Lists the domains that are delegated to a host, with their sponsors: whom it concerns when the
-host is to be deleted or its superordinate domain ends. The sponsor of the host is told the
-same by info over EPP.`,
-		Example: "  cadastre host users ns1.example.example --dev /tmp/cadastre",
+		Long: `Lists the domains that are delegated to a host, with their registrars. These domains are affected if
+the host or its parent domain is deleted. The host's registrar sees the same in an EPP info.`,
+		Example: "  cadastre host users ns1.example.example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -88,13 +87,14 @@ func newHostReturnCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "return NAME",
 		Short: "Give a host under a sacrificial domain its former name again",
-		Long: `Moves a host, and the delegations to it, from under the sacrificial domain of its TLD back to the
-name that it had before its superordinate domain was purged. That domain must be registered
-again, at the sponsor of the host. Its holder gains power over all domains that use the host:
-make sure that it is the former one, and ask those concerned (cadastre host users NAME). No
-domain with serverUpdateProhibited may use the host. Large numbers of delegations move over
-some seconds.`,
-		Example: "  cadastre host return ns1.op.h1a2b-ex.sacrificial.example --dev /tmp/cadastre",
+		Long: `Renames a host from the TLD's sacrificial domain back to the name that it had before its parent
+domain was purged. The delegations to it follow, which takes some seconds if there are many. The
+parent domain must be registered again, with the host's registrar. No domain with
+serverUpdateProhibited may use the host.
+
+The registrant of the parent domain gains control over all domains that use the host. Make sure that
+it is the former registrant, and ask those affected ("cadastre host users NAME").`,
+		Example: "  cadastre host return ns1.op.h1a2b-ex.sacrificial.example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -106,6 +106,6 @@ some seconds.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the log")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the log")
 	return cmd
 }

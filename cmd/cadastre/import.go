@@ -48,9 +48,9 @@ func newImportCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:     "import",
-		Short:   "Take over registrations from elsewhere",
-		Long:    "Makes registrations of what another registry has.",
-		Example: "  cadastre import zone example.zone --registrar registrar-a --dev /tmp/cadastre",
+		Short:   "Import registrations from another system",
+		Long:    "Imports registrations from a zone file, from escrow deposits or from CSV files.",
+		Example: "  cadastre import zone example.zone --registrar registrar-a",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newImportZoneCommand(a, flags), newImportEscrowCommand(a, flags), newImportCSVCommand(a, flags))
@@ -61,7 +61,7 @@ func newImportZoneCommand(a *app, flags *connFlags) *cobra.Command {
 	o := &importOptions{}
 	cmd := &cobra.Command{
 		Use:   "zone FILE",
-		Short: "Make registrations of the delegations in a zone file",
+		Short: "Import the delegations of a zone file as registrations",
 		Long: `Registers every delegation of a zone file for one registrar: its name servers become
 hosts, those inside the TLD with their addresses, and DS records are kept. The rules of
 the TLD hold as for a create; what they refuse is skipped and reported with the reason.
@@ -72,7 +72,7 @@ The file may be any master file without $INCLUDE. If one record of a name cannot
 is registered without it. Names that are missing or incomplete are reported, and the exit status is 1.
 Correct the file and import it again: that adds what was missing. An import that was interrupted goes
 on where it was when you start it again.`,
-		Example: "  cadastre import zone example.zone --registrar registrar-a --registrant c-100 --dev /tmp/cadastre",
+		Example: "  cadastre import zone example.zone --registrar registrar-a --registrant c-100",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.registrar == "" {

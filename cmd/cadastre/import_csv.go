@@ -44,9 +44,9 @@ func newImportCSVCommand(a *app, flags *connFlags) *cobra.Command {
 	o, source := &objectImport{}, &migration.Tables{}
 	cmd := &cobra.Command{
 		Use:     "csv",
-		Short:   "Take over a registry from tables",
+		Short:   "Import a registry from CSV files",
 		Long:    importCSVHelp + objectImportHelp,
-		Example: "  cadastre import csv --domains domains.csv --contacts contacts.csv --hosts hosts.csv --registrars registrars.csv --map map.toml --dry-run --dev /tmp/cadastre",
+		Example: "  cadastre import csv --domains domains.csv --contacts contacts.csv --hosts hosts.csv --registrars registrars.csv --map map.toml --dry-run",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			first := cmp.Or(source.Domains, source.Contacts, source.Hosts, source.Registrars)

@@ -16,11 +16,11 @@ func newImportEscrowCommand(a *app, flags *connFlags) *cobra.Command {
 		Long: `Takes over the registrars, contacts, hosts, domains and reserved names of a full deposit and of
 the differential or incremental ones after it, named in any order (RFC 8909, RFC 9022). A FILE is
 the XML document, with the files of the CSV model beside it, a .tar, or a .ryde with all its parts.
-A folder stands for the deposits in it.
+A directory stands for the deposits in it.
 
 ` + objectImportHelp,
-		Example: "  cadastre import escrow example_2027-03-07_full_S1_R0.xml --dry-run --dev /tmp/cadastre\n" +
-			"  cadastre import escrow deposits/*.ryde --pgp-key agent-private.asc --registrars ids.csv --compare-zone example.zone --dev /tmp/cadastre",
+		Example: "  cadastre import escrow example_2027-03-07_full_S1_R0.xml --dry-run\n" +
+			"  cadastre import escrow deposits/*.ryde --pgp-key agent-private.asc --registrars ids.csv --compare-zone example.zone",
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if source.Files = filesOfFolders(args); keyFile != "" {

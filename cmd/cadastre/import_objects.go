@@ -26,8 +26,8 @@ and DS records are kept. What the rules would refuse of a new object, such as a 
 taken over and listed. Nothing is charged and no message is sent. Registrars that are not here are
 made, disabled. What is here is never replaced or deleted: rehearse on an empty cluster.
 
-All files are read before anything changes; sorting takes about their size in the folder of the
-report. Started again, an import goes on where it was, and adds what a corrected file brings. The
+All files are read before anything changes; sorting takes about their size in the directory of the
+report. Started again, an import continues where it stopped, and adds what a corrected file brings. The
 exit status is 1 if something does not fit; the report names it with file and line.`
 
 // objectImport is an import of deposits or tables, and the cluster as its migration.Registry.

@@ -68,7 +68,7 @@ func planImport(c *zone.Contents, tld *registry.TLD, tlds servedTLDs) *importPla
 	}
 	for _, d := range c.Delegations {
 		if slices.Contains(tlds, d.Name) {
-			p.notes = append(p.notes, zone.Skipped{Line: d.Line, Name: d.Name, Reason: "it is a TLD of its own here, which the zone delegates by itself"})
+			p.notes = append(p.notes, zone.Skipped{Line: d.Line, Name: d.Name, Reason: "it is a TLD of its own here, which the zone delegates automatically"})
 			continue
 		}
 		d = p.fitting(d)

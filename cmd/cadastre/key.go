@@ -20,10 +20,11 @@ func newKeyCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:   "key",
-		Short: "Show, make and replace the keys that zones are signed with",
-		Long: `The public halves of keys are replicated data; the private halves are on the voters only, sealed. The
-first keys of a zone are made once its policy says that it is signed ("cadastre tld apply").`,
-		Example: "  cadastre key list example --dev /tmp/cadastre\n  cadastre key roll example --dry-run --dev /tmp/cadastre",
+		Short: "Manage the DNSSEC keys of zones",
+		Long: `Public keys are stored in the database. Private keys are stored only on the voters, encrypted with
+each node's seal key. A zone gets its first keys when its policy turns DNSSEC on ("cadastre tld
+apply").`,
+		Example: "  cadastre key list example\n  cadastre key roll example --dry-run",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newKeyListCommand(a, flags), newKeyDSCommand(a, flags), newKeyGenerateCommand(a, flags), newKeyRollCommand(a, flags),
@@ -77,8 +78,8 @@ func newKeyListCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list TLD",
 		Short:   "Show the keys of a zone, who has them and what they wait for",
-		Long:    "Shows the keys of a zone with their states, the voters that have the private halves, and what a rollover waits for.",
-		Example: "  cadastre key list example --dev /tmp/cadastre",
+		Long:    "Shows the keys of a zone with their states, the voters that have the private keys, and what a rollover waits for.",
+		Example: "  cadastre key list example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -95,10 +96,12 @@ func newKeyListCommand(a *app, flags *connFlags) *cobra.Command {
 
 func newKeyDSCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
-		Use:     "ds TLD",
-		Short:   "Print the DS records that the parent should have",
-		Long:    "Prints the DS records (SHA-256) of the keys that the parent is to point to now: of the new key once it is ready, else of the active one. A comment says so where the parent is not to have it yet.",
-		Example: "  cadastre key ds example --dev /tmp/cadastre",
+		Use:   "ds TLD",
+		Short: "Print the DS records that the parent should have",
+		Long: `Prints the DS records (SHA-256) that the parent zone should publish now: that of the new key once it
+is ready, otherwise that of the active key. A comment marks a record that the parent should not
+publish yet.`,
+		Example: "  cadastre key ds example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -145,10 +148,11 @@ func newKeyGenerateCommand(a *app, flags *connFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "generate TLD",
-		Short: "Make a key that stands by for the next rollover",
-		Long: `Makes a key on the voter that answers; the other voters take it over. It stands by until the next
-rollover of a key of its role and algorithm. The first keys of a zone are made without being asked for.`,
-		Example: "  cadastre key generate example --role csk --dev /tmp/cadastre",
+		Short: "Create a standby key for the next rollover",
+		Long: `Creates a key on the connected voter, from which the other voters copy it. The key stands by until
+the next rollover of a key with the same role and algorithm. The first keys of a zone are created
+automatically.`,
+		Example: "  cadastre key generate example --role csk",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			wanted, err := parseKeyRole(role)
@@ -171,7 +175,7 @@ rollover of a key of its role and algorithm. The first keys of a zone are made w
 	}
 	cmd.Flags().StringVar(&role, "role", "", "ksk, zsk or csk (default: what signs the zone)")
 	cmd.Flags().Uint8Var(&algorithm, "algorithm", 0, "13, 15 or 8 (default: the policy's)")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the log")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the log")
 	return cmd
 }
 
@@ -184,12 +188,15 @@ func newKeyRollCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "roll TLD",
 		Short: "Replace a key, or all keys by those of another algorithm",
-		Long: `Makes the successor of a key and starts the rollover, which then goes on by itself (RFC 7583): a ZSK is
-published before it signs; a KSK or CSK waits for the parent's DS record; another algorithm signs all of the zone before
-its keys are published. --dry-run only prints the timeline. --emergency waits for no cache: resolvers may fail
-for as long as they keep what the old key signed. It also replaces keys whose private halves are gone: the new ones sign all
-of the zone alone, and resolvers that validate fail until the parent has the new DS record.`,
-		Example: "  cadastre key roll example --dry-run --dev /tmp/cadastre\n  cadastre key roll example --algorithm 15 --dev /tmp/cadastre",
+		Long: `Creates the successor of a key and starts a rollover, which continues automatically (RFC 7583). A
+new ZSK is published before it signs. A new KSK or CSK waits for the parent's DS record. A new
+algorithm signs the whole zone before its keys are published. With --dry-run, the command only
+prints the timeline.
+
+With --emergency, the rollover does not wait for caches, so resolvers may fail for as long as they
+cache what the old key signed. It also replaces keys whose private keys are lost. The new keys then
+sign the whole zone alone, and validating resolvers fail until the parent has the new DS record.`,
+		Example: "  cadastre key roll example --dry-run\n  cadastre key roll example --algorithm 15",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			wanted, err := parseKeyRole(role)
@@ -210,8 +217,8 @@ of the zone alone, and resolvers that validate fail until the parent has the new
 	cmd.Flags().StringVar(&role, "role", "", "ksk, zsk or csk (default: what signs the zone)")
 	cmd.Flags().Uint8Var(&algorithm, "algorithm", 0, "13, 15 or 8 (default: that of the key)")
 	cmd.Flags().BoolVar(&emergency, "emergency", false, "the old key is not trusted any more: do not wait for caches")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only say what would happen")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the log")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would happen")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the log")
 	return cmd
 }
 
@@ -257,10 +264,12 @@ func keyOf(ctx context.Context, client *admin, tld, name string) (*clusterpb.Zon
 func newKeyDSSeenCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ds-seen TLD TAG",
-		Short: "Say that the parent has the DS record of a key",
-		Long: `Says that every server of the parent has the DS record of the key, named by tag or id. A rollover that waits for it goes on once the
-old DS record has left caches. It undoes "cadastre key ds-gone". For an active key, it makes the key's successor wait for the parent again.`,
-		Example: "  cadastre key ds-seen example 12345 --dev /tmp/cadastre",
+		Short: "Confirm that the parent has published a key's DS record",
+		Long: `Confirms that every name server of the parent has the DS record of the key, which you give by tag or
+id. A rollover that waits for this continues once the old DS record has expired from caches. The
+command undoes "cadastre key ds-gone". For an active key, it makes the key's successor wait for the
+parent again.`,
+		Example: "  cadastre key ds-seen example 12345",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -282,11 +291,12 @@ func newKeyDSGoneCommand(a *app, flags *connFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "ds-gone TLD",
-		Short: "Say that the parent has no DS record of a zone any more",
-		Long: `Says that no server of the parent has a DS record of the zone: the first step out of signing. Once the record has left
-caches ("signing.ds_ttl_seconds" and "propagation_seconds" of the policy), "signing.denial" may become "none". "cadastre key ds-seen"
-takes it back.`,
-		Example: "  cadastre key ds-gone example --reason 'the TLD leaves DNSSEC' --dev /tmp/cadastre",
+		Short: "Confirm that the parent has removed all DS records of a zone",
+		Long: `Confirms that no name server of the parent has a DS record for the zone. This is the first step in
+turning DNSSEC off. Once the record has expired from caches (ds_ttl_seconds plus propagation_seconds
+in the policy), you can set "signing.denial" to "none". "cadastre key ds-seen" undoes this
+confirmation.`,
+		Example: "  cadastre key ds-gone example --reason 'the TLD leaves DNSSEC'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -298,7 +308,7 @@ takes it back.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the log")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the log")
 	return cmd
 }
 
@@ -306,11 +316,14 @@ func newKeyRetireCommand(a *app, flags *connFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "retire TLD TAG",
-		Short: "Give up a key that has not taken over yet",
-		Long: `Gives up a key, named by tag or id, that stands by or is on its way to replace another, and so ends that rollover; the voters
-delete its private half. Keys of a new algorithm go together. An active key is rolled instead, and one that the parent points to stays
-until the parent points to the old one again. A key of another signer leaves the DNSKEY set.`,
-		Example: "  cadastre key retire example 12345 --dev /tmp/cadastre",
+		Short: "Retire a key that is not active yet",
+		Long: `Retires a standby key or a key that is about to replace another, which ends that rollover. Give the
+key by tag or id. The voters delete its private key. Keys of a new algorithm are retired together. A
+key of another signer is removed from the DNSKEY set.
+
+To replace an active key, use "cadastre key roll". A key that the parent points to stays until the
+parent points to the old key again.`,
+		Example: "  cadastre key retire example 12345",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -326,17 +339,18 @@ until the parent points to the old one again. A key of another signer leaves the
 			})
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the log")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the log")
 	return cmd
 }
 
 func newKeyNewSealCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "new-seal FILE",
-		Short: "Make the key under which a node seals its private keys",
-		Long: `Writes a new random seal key to a file that must not be there yet, for "keys.seal_file" of the node's
-configuration or as the credential cadastre-seal-key of its service. Each node has its own; keep it apart from the data
-folder and from backups of it.`,
+		Short: "Create a node's seal key (key-encryption key)",
+		Long: `Writes a random seal key to a new file. The seal key is the key-encryption key that protects the
+private DNSSEC keys on one node's disk. Give the file as "keys.seal_file" in the node's
+configuration, or as the systemd credential cadastre-seal-key. Each node has its own. Keep it
+outside the data directory and its backups.`,
 		Example: "  cadastre key new-seal /etc/cadastre/seal.key",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {

@@ -17,8 +17,8 @@ const keyImportHelp = `Reads BIND's key files, so that the zone is signed with t
 parent stays. Name a key by its .key or .private file; the others beside it are found. The keys that sign
 are a KSK and a ZSK, or a CSK, of algorithm 8, 13 or 15; "signing.layout" of the policy follows. The timing
 fields in the files apply: a key that is not active is only published, and a deleted one is left out.
-The voters keep the private halves sealed, also where they have a token. Importing a key again brings back
-a private half that was lost.
+The voters keep the private keys sealed, even if they have an HSM. Importing a key again brings back
+a private key that was lost.
 
 With --public the files hold DNSKEY records, as .key files and the output of dig do. The zone publishes
 them beside its own keys (RFC 6781 section 4.3.5.1) until "cadastre key retire".
@@ -29,7 +29,7 @@ func newKeyImportCommand(a *app, flags *connFlags) *cobra.Command {
 	request, isPublic := &clusterpb.KeyImportRequest{}, false
 	cmd := &cobra.Command{
 		Use:     "import TLD FILE...",
-		Short:   "Take over the keys of a zone that moves here, or publish those of another signer",
+		Short:   "Import a zone's DNSSEC keys, or publish another signer's keys",
 		Long:    keyImportHelp,
 		Example: "  cadastre key import example Kexample.+013+*\n  cadastre key import example --public old.dnskey",
 		Args:    cobra.MinimumNArgs(2),
@@ -52,9 +52,9 @@ func newKeyImportCommand(a *app, flags *connFlags) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&isPublic, "public", false, "only publish the keys: another signer has their private halves")
+	cmd.Flags().BoolVar(&isPublic, "public", false, "only publish the keys: another signer has their private keys")
 	cmd.Flags().BoolVar(&request.Replace, "replace", false, "delete the keys that the zone has here; refused once the parent is known to point to them")
-	cmd.Flags().StringVar(&request.Reason, "reason", "", "why; kept in the log")
+	cmd.Flags().StringVar(&request.Reason, "reason", "", "reason, recorded in the log")
 	cmd.MarkFlagsMutuallyExclusive("public", "replace")
 	return cmd
 }

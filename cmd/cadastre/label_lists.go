@@ -32,7 +32,7 @@ func (l *listFlags) register(cmd *cobra.Command, withFile bool) {
 	if withFile {
 		cmd.Flags().StringVarP(&l.file, "file", "f", "", "the list; - reads standard input")
 	}
-	cmd.Flags().StringVar(&l.reason, "reason", "", "why; kept in the log")
+	cmd.Flags().StringVar(&l.reason, "reason", "", "reason, recorded in the log")
 }
 
 func (l *listFlags) require(withFile bool) error {
@@ -90,8 +90,8 @@ func newListLabelsCommand(a *app, flags *connFlags, reserved bool) *cobra.Comman
 	cmd := &cobra.Command{
 		Use:     "list --tld TLD",
 		Short:   short,
-		Long:    "Lists what is on the list of the TLD, by label. What the policy document names is shown by: cadastre tld show.",
-		Example: fmt.Sprintf("  cadastre %s list --tld example --dev /tmp/cadastre", name),
+		Long:    "Lists what is on the list of the TLD, by label. What the policy file names is shown by: cadastre tld show.",
+		Example: fmt.Sprintf("  cadastre %s list --tld example", name),
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if tld == "" {
@@ -160,9 +160,9 @@ func newRemoveLabelsCommand(a *app, flags *connFlags, reserved bool) *cobra.Comm
 	}
 	cmd := &cobra.Command{
 		Use:     "remove LABEL... --tld TLD",
-		Short:   "Take labels off the list",
+		Short:   "Remove labels from the list",
 		Long:    "Takes labels off the list of the TLD. One that is not on it is an error, and nothing of its batch of up to 500 is done then.",
-		Example: fmt.Sprintf("  cadastre %s remove gold silver --tld example --dev /tmp/cadastre", name),
+		Example: fmt.Sprintf("  cadastre %s remove gold silver --tld example", name),
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := list.require(false); err != nil {

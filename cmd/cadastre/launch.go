@@ -20,7 +20,7 @@ func newLaunchCommand(a *app) *cobra.Command {
 		Long: `During the launch of a TLD (RFC 8334) some phases take applications for names instead of
 registrations: those with "applications = true" in the policy. Decide here which are valid and who gets
 the names. Registrars get a message for each decision.`,
-		Example: "  cadastre launch applications --tld example --status pendingValidation --dev /tmp/cadastre\n  cadastre launch allocate APPLICATION --dev /tmp/cadastre",
+		Example: "  cadastre launch applications --tld example --status pendingValidation\n  cadastre launch allocate APPLICATION",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newLaunchApplicationsCommand(a, flags))
@@ -54,7 +54,7 @@ func newLaunchApplicationsCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "applications",
 		Short:   "List the applications",
 		Long:    "Lists applications: all, or those of a TLD, for a name or in a status. RESERVED is the price that is set aside for one.",
-		Example: "  cadastre launch applications --name shop.example --dev /tmp/cadastre\n  cadastre launch applications --status pendingValidation --json --dev /tmp/cadastre",
+		Example: "  cadastre launch applications --name shop.example\n  cadastre launch applications --status pendingValidation --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if status != "" {
@@ -140,7 +140,7 @@ func newLaunchDecideCommand(a *app, flags *connFlags, verb launchVerb) *cobra.Co
 	var reserved bool
 	cmd := &cobra.Command{
 		Use: verb.use + " APPLICATION…", Short: verb.short, Long: verb.long, Args: cobra.MinimumNArgs(1),
-		Example: fmt.Sprintf("  cadastre launch %s AIFZ3WDKX5QQH2V4E-EXAMPLE --reason 'checked by hand' --dev /tmp/cadastre", verb.use),
+		Example: fmt.Sprintf("  cadastre launch %s AIFZ3WDKX5QQH2V4E-EXAMPLE --reason 'checked by hand'", verb.use),
 		RunE: func(cmd *cobra.Command, ids []string) error {
 			if verb.status == registry.ApplicationCustom && name == "" {
 				return &usageError{"--as NAME is required"}
@@ -162,7 +162,7 @@ func newLaunchDecideCommand(a *app, flags *connFlags, verb launchVerb) *cobra.Co
 			})
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "why; the registrar is told, and it is kept in the history")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, which the registrar sees and the history records")
 	if verb.status == registry.ApplicationAllocated {
 		cmd.Flags().BoolVar(&reserved, "reserved", false, "also names whose labels were reserved since they were applied for")
 	}

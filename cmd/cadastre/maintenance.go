@@ -18,11 +18,11 @@ func newMaintenanceCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:   "maintenance",
-		Short: "Announce maintenance to registrars",
+		Short: "Announce maintenance windows to registrars",
 		Long: `Announces planned or urgent work on the registry's systems. Every registrar that it concerns finds
 messages in its queue when it is announced, changed or cancelled, before it begins and when it has ended, and can
 ask for it (RFC 9167).`,
-		Example: "  cadastre maintenance list --dev /tmp/cadastre",
+		Example: "  cadastre maintenance list",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newMaintenanceCreateCommand(a, flags), newMaintenanceUpdateCommand(a, flags), newMaintenanceCancelCommand(a, flags),
@@ -42,7 +42,7 @@ type maintenanceFlags struct {
 
 func (m *maintenanceFlags) register(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&m.name, "name", "", "name for people")
+	f.StringVar(&m.name, "name", "", "short title")
 	f.StringVar(&m.start, "start", "", "when it begins, such as 2027-03-01T02:00:00Z")
 	f.StringVar(&m.end, "end", "", "when it ends")
 	f.StringArrayVar(&m.systems, "system", nil, "system and impact, such as EPP=full or EPP@epp.registry.example=partial; none, partial or full (repeatable)")
@@ -50,15 +50,15 @@ func (m *maintenanceFlags) register(cmd *cobra.Command) {
 	f.StringVar(&m.environmentName, "environment-name", "", "name of a custom environment")
 	f.BoolVar(&m.emergency, "emergency", false, "it is urgent rather than planned")
 	f.StringSliceVar(&m.tlds, "tld", nil, "TLD that it concerns (repeatable; default: all)")
-	f.StringArrayVar(&m.types, "type", nil, "kind of work, for people (repeatable)")
+	f.StringArrayVar(&m.types, "type", nil, "kind of work, in words (repeatable)")
 	f.StringArrayVar(&m.descriptions, "description", nil, "what happens, plain text (repeatable)")
 	f.StringArrayVar(&m.htmlTexts, "description-html", nil, "what happens, HTML (repeatable)")
 	f.StringVar(&m.lang, "lang", "en", "language of types and descriptions")
 	f.StringVar(&m.detail, "detail", "", "address of a page about it")
-	f.BoolVar(&m.reconnect, "reconnect", false, "registrars must connect anew afterwards")
+	f.BoolVar(&m.reconnect, "reconnect", false, "registrars must connect again afterwards")
 	f.BoolVar(&m.changePrograms, "change-programs", false, "registrars must change their programs")
 	f.DurationVar(&m.courtesy, "courtesy", 24*time.Hour, "remind registrars this long before the start, in whole hours; 0: no reminder")
-	f.StringVar(&m.reason, "reason", "", "why; kept in the history")
+	f.StringVar(&m.reason, "reason", "", "reason, recorded in the history")
 }
 
 // apply puts what the flags say into the item; given says which flags to heed.

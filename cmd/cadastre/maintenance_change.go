@@ -17,7 +17,7 @@ func newMaintenanceCreateCommand(a *app, flags *connFlags) *cobra.Command {
 		Short: "Announce a maintenance",
 		Long:  "Announces a maintenance to all registrars that are accredited for the TLDs that it concerns, and prints its id.",
 		Example: `  cadastre maintenance create --name 'New disks' --start 2027-03-01T02:00:00Z --end 2027-03-01T04:00:00Z \
-    --system EPP@epp.registry.example=full --system DNS=none --reconnect --dev /tmp/cadastre`,
+    --system EPP@epp.registry.example=full --system DNS=none --reconnect`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			for _, flag := range []string{"start", "end", "system"} {
@@ -53,7 +53,7 @@ func newMaintenanceUpdateCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "update ID",
 		Short:   "Change a maintenance",
 		Long:    "Changes what the flags name of a maintenance that is not over, and tells the registrars. Flags that can be repeated replace all that was there.",
-		Example: "  cadastre maintenance update ABCDEFGHIJKLMNOPQ-REG --end 2027-03-01T05:00:00Z --dev /tmp/cadastre",
+		Example: "  cadastre maintenance update ABCDEFGHIJKLMNOPQ-REG --end 2027-03-01T05:00:00Z",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			// What is wrong with the flags is found before a node is asked.
@@ -89,7 +89,7 @@ func newMaintenanceCancelCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "cancel ID",
 		Short:   "Cancel a maintenance",
 		Long:    "Tells the registrars that a maintenance does not take place.",
-		Example: "  cadastre maintenance cancel ABCDEFGHIJKLMNOPQ-REG --reason 'not needed' --dev /tmp/cadastre",
+		Example: "  cadastre maintenance cancel ABCDEFGHIJKLMNOPQ-REG --reason 'not needed'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -103,6 +103,6 @@ func newMaintenanceCancelCommand(a *app, flags *connFlags) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }

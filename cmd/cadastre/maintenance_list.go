@@ -67,7 +67,7 @@ func maintenanceDocumentOf(m *clusterpb.MaintenanceRecord) maintenanceDocument {
 		d.Descriptions = append(d.Descriptions, text(t))
 	}
 	if item.GetIntervention().GetConnection() {
-		d.Intervention = append(d.Intervention, "connect anew")
+		d.Intervention = append(d.Intervention, "connect again")
 	}
 	if item.GetIntervention().GetImplementation() {
 		d.Intervention = append(d.Intervention, "change programs")
@@ -90,8 +90,8 @@ func newMaintenanceListCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the maintenances",
-		Long:    "Lists the maintenances by start. They are kept for 90 days after their end or cancellation.",
-		Example: "  cadastre maintenance list --dev /tmp/cadastre --json",
+		Long:    "Lists the maintenance windows by start time. They are kept for 90 days after their end or cancellation.",
+		Example: "  cadastre maintenance list --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -117,7 +117,7 @@ func newMaintenanceShowCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "show ID",
 		Short:   "Show a maintenance and its history",
 		Long:    "Shows a maintenance, who changed it, when and why; also one that is not kept any more.",
-		Example: "  cadastre maintenance show ABCDEFGHIJKLMNOPQ-REG --dev /tmp/cadastre",
+		Example: "  cadastre maintenance show ABCDEFGHIJKLMNOPQ-REG",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {

@@ -21,7 +21,7 @@ func operateMaintenance(t *testing.T, c *devtest.Cluster) {
 	}
 	c.MustCLI("maintenance", "cancel", id, "--reason", "disks are out of stock")
 	shown := c.MustCLI("maintenance", "show", id)
-	for _, want := range []string{"state         cancelled", "maintenance_create by", "because: old disks", "because: many disks", "maintenance_cancel by", "intervention  connect anew", "courtesy      24 hours before"} {
+	for _, want := range []string{"state         cancelled", "maintenance_create by", "because: old disks", "because: many disks", "maintenance_cancel by", "intervention  connect again", "courtesy      24 hours before"} {
 		if !strings.Contains(shown, want) {
 			t.Errorf("show lacks %q: %s", want, shown)
 		}

@@ -22,17 +22,18 @@ func newNodeRebuildCommand(a *app) *cobra.Command {
 	var o rebuildOptions
 	cmd := &cobra.Command{
 		Use:   "rebuild --config FILE --addr PEER",
-		Short: "Replace the damaged data of a stopped node by what its peers have",
-		Long: `For a node whose disk broke, whose data is damaged, or that fenced itself. Run it on the node's
-machine, with an operator's certificate and the address of any other node. The node keeps its id,
-certificate, addresses and role: it is removed from the cluster, its state and log are set aside
-within the data folder, it joins anew, fetches the state from the nearest node, and what has
-arrived is verified row by row; only then is what was set aside removed. The data folder needs
-room for the state twice. With --dry-run it says what it would do and changes nothing.
+		Short: "Rebuild a stopped node from the other nodes",
+		Long: `Rebuilds a node whose disk failed, whose data is damaged, or that stopped because its data differs
+from the others' (it is "fenced"). Run it on that node's machine, with a staff certificate and the
+address of any other node. The node keeps its id, certificate, addresses and role.
 
-It is refused while the node runs, if the node is the only voter, and if the other voters that
-answer are no majority. If it breaks off, also by being killed, run it again: it goes on where it
-was, and the node does not start meanwhile.`,
+The command removes the node from the cluster, moves its database and log aside, joins again, copies
+the database from the nearest node and verifies every row. Only then does it delete the old data, so
+the data directory needs space for twice the database. With --dry-run, it only shows the plan.
+
+It is refused while the node runs, if the node is the only voter, or if the other reachable voters
+are not a majority. If it is interrupted, run it again. The node does not start until the rebuild is
+complete.`,
 		Example: "  cadastre node rebuild --config n3.toml --addr 192.0.2.10:7947 --ca alice/ca.crt --cert alice/alice.crt --key alice/alice.key --dry-run",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -45,10 +46,10 @@ was, and the node does not start meanwhile.`,
 	}
 	o.conn.register(cmd)
 	cmd.Flags().StringVar(&o.config, "config", "", "the node's configuration file")
-	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "say what would be done, and whether it would be refused")
-	cmd.Flags().BoolVar(&o.keep, "keep-damaged", false, "leave what was set aside in the data folder, to be looked at")
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only show the plan, and whether it would be refused")
+	cmd.Flags().BoolVar(&o.keep, "keep-damaged", false, "keep the old data in the data directory for inspection")
 	cmd.Flags().StringVar(&o.role, "role", "", "voter or replica, if the cluster does not know the node any more (default: what it was)")
-	cmd.Flags().StringVar(&o.reason, "reason", "", "why; kept in the history")
+	cmd.Flags().StringVar(&o.reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 
@@ -135,7 +136,7 @@ func (r *rebuild) begin(ctx context.Context, role string) error {
 		role = found.role
 	}
 	if role == "" {
-		return &usageError{fmt.Sprintf("the cluster does not know node %s any more: say with --role what it is to be, voter or replica", r.cfg.NodeID)}
+		return &usageError{fmt.Sprintf("the cluster does not know node %s any more: give --role voter or --role replica", r.cfg.NodeID)}
 	}
 	if _, err := parseRole(role); err != nil {
 		return err
@@ -159,7 +160,7 @@ func (r *rebuild) explain(found *rebuildFindings) string {
 			r.cfg.NodeID, r.journal.Role, strings.Join(found.sources, ", "), found.leader, found.answer, found.voters),
 		fmt.Sprintf("  1. %s the cluster removes it, so that its old votes and log no longer count", marks(node.RebuildRemoved)),
 		fmt.Sprintf("  2. %s the cluster makes a token for it", marks(node.RebuildInvited)),
-		fmt.Sprintf("  3. %s its state and log in %s are moved to the subfolder %s", marks(node.RebuildAside), r.cfg.DataDir, r.journal.Aside),
+		fmt.Sprintf("  3. %s its state and log in %s are moved to the subdirectory %s", marks(node.RebuildAside), r.cfg.DataDir, r.journal.Aside),
 		fmt.Sprintf("  4. %s it joins under its id and fetches the state; what arrives is checked against its hash", marks(node.RebuildFetched)),
 		fmt.Sprintf("  5. %s the new state is read back from the disk and verified row by row", marks(node.RebuildVerified)),
 		fmt.Sprintf("  6. %s %s is removed", marks("end"), r.journal.Aside),

@@ -62,7 +62,7 @@ func newObjectListCommand(a *app, flags *connFlags, kind registry.ObjectKind) *c
 		Long: fmt.Sprintf(`Lists the %s that pass all filters, by name, as they are now. Columns, also of --csv and --json: %s.
 The values are those of "cadastre %s status", with all statuses that EPP shows. In --csv an apostrophe stands before what a
 spreadsheet would take for a formula.`, plural, strings.Join(listing.Columns(kind), ", "), kind),
-		Example: fmt.Sprintf("  cadastre %s list --registrar registrar-a --dev /tmp/cadastre", kind),
+		Example: fmt.Sprintf("  cadastre %s list --registrar registrar-a", kind),
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			given, err := parameters.request()
@@ -132,7 +132,7 @@ func newDomainCountCommand(a *app, flags *connFlags) *cobra.Command {
 		Short: "Count domains by TLD, registrar and status",
 		Long: `Counts the domains that pass all filters by TLD, registrar and status. A domain may have several statuses: the rows with the status
 "` + listing.AnyStatus + `" count each domain once.`,
-		Example: "  cadastre domain count --dev /tmp/cadastre\n  cadastre domain count --tld example --status serverHold --dev /tmp/cadastre",
+		Example: "  cadastre domain count\n  cadastre domain count --tld example --status serverHold",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			given, err := parameters.request()

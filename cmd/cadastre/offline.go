@@ -13,7 +13,7 @@ import (
 func newNodeCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "node",
-		Short:   "Look at a node's data folder while the node does not run, or replace it",
+		Short:   "Verify or repair the data of a stopped node",
 		Long:    "Works on the files of a stopped node.",
 		Example: "  cadastre node verify --config n1.toml",
 	}
@@ -26,9 +26,9 @@ func newNodeVerifyCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify --config FILE",
 		Short: "Check the data of a stopped node",
-		Long: `Computes the state hash anew from all rows and compares it with the stored one, and reads the
-Raft log from its first entry to its last. It changes nothing. Nodes whose state hashes are equal
-at equal applied indexes have equal states.`,
+		Long: `Recomputes the state hash from all rows and compares it with the stored hash. It also reads the
+whole Raft log. It changes nothing. Two nodes with the same state hash at the same applied index
+have the same data.`,
 		Example: "  cadastre node verify --config n1.toml --json",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
@@ -81,19 +81,21 @@ func newClusterRecoverCommand(a *app) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "recover --config FILE | --peer NODE=ADDR",
-		Short: "Go on after the majority was lost for good, or after all nodes have moved",
-		Long: `For a cluster most of whose voters will never come back with their data. Shows what this stopped
-node holds; compare the survivors and choose the one with the highest last term, among equals
-the one with the highest last index. With --yes that node becomes the only voter and the only
-member. Entries that it holds become committed, even those that the old cluster never committed;
-what only the lost nodes held is lost. The others empty their data folders and join again.
+		Short: "Recover from a permanently lost majority, or after all addresses changed",
+		Long: `Recovers a cluster after most voters were lost with their data. Without --yes, it only shows what
+this stopped node holds. Run it on every surviving node and choose the one with the highest last
+term, and among those the one with the highest last index.
 
-Never do this on two nodes, and never start the lost nodes on their old data again: either way
-two registries would run under one name.
+With --yes, that node becomes the only member. All entries in its log become committed, even those
+that the old cluster never committed. Changes that only the lost nodes held are lost. Empty the data
+directories of the other nodes and join them again.
 
-With --peer it does none of this. It is for nodes that all run, but with new addresses, so that they
-do not find each other: it tells the running node that you connect to where the others are, and has
-that node tell them too. It writes nothing and removes nobody.`,
+Never do this on two nodes, and never start the lost nodes on their old data. Either would run two
+registries under one name.
+
+With --peer, the command does something else. Use it when all nodes run but have new addresses and
+cannot find each other. It gives the new addresses to the running node that you connect to, which
+passes them on. It writes nothing and removes no node.`,
 		Example: "  cadastre cluster recover --config n1.toml\n  cadastre cluster recover --config n1.toml --yes\n  cadastre cluster recover --peer n2=192.0.2.12:7947 --peer n3=192.0.2.13:7947 --context prod",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -144,16 +146,16 @@ log after the applied index become committed, whether the cluster had committed 
 func soleText(cfg *node.Config, r *node.SoleReport) string {
 	text := ""
 	if len(r.Removed) > 0 {
-		text += fmt.Sprintf("No longer members: %s. On each, empty the data folder and join again with a new token.\n", strings.Join(r.Removed, ", "))
+		text += fmt.Sprintf("No longer members: %s. On each, empty the data directory and join again with a new token.\n", strings.Join(r.Removed, ", "))
 	}
 	if r.Trusted > 0 {
-		text += fmt.Sprintf("The cluster now trusts the certificate authorities in %s, which differ from those it trusted before.\n", cfg.TLS.CA)
+		text += fmt.Sprintf("The cluster now trusts the CAs in %s, which differ from those it trusted before.\n", cfg.TLS.CA)
 	}
 	if r.Trusted > 1 {
 		text += "One of them predates the last rotation: if you had finished that rotation, run `cadastre ca rotate --finish` again.\n"
 	}
 	if len(r.MissingKeys) > 0 {
-		text += fmt.Sprintf("Keys of zones that are not here: %s. Restore your copy of the keys folder to %s before you start the node, or these zones are not published.\n",
+		text += fmt.Sprintf("Keys of zones that are not here: %s. Restore your copy of the keys directory to %s before you start the node, or these zones are not published.\n",
 			strings.Join(r.MissingKeys, ", "), cfg.KeysDir())
 	}
 	return text

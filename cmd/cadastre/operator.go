@@ -14,10 +14,11 @@ import (
 
 func newOperatorCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     "operator",
-		Short:   "Take operators' certificates out of use",
-		Long:    "An operator is whoever holds an operator's certificate of the cluster (cadastre ca operator).",
-		Example: "  cadastre operator revoke bob --dev /tmp/cadastre --reason 'left the company'",
+		Use:   "operator",
+		Short: "Revoke the certificates of staff users",
+		Long: `Staff users identify themselves with certificates from "cadastre ca operator". These commands revoke
+such certificates and list the revoked ones.`,
+		Example: "  cadastre operator revoke bob --reason 'left the company'",
 	}
 	cmd.AddCommand(newOperatorRevokeCommand(a), newOperatorRevokedCommand(a))
 	return cmd
@@ -30,11 +31,11 @@ func newOperatorRevokeCommand(a *app) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "revoke NAME",
-		Short: "Revoke an operator's certificates",
-		Long: `Revokes all certificates that were issued for the operator so far, or the one with the SHA-256
-fingerprint given. Every node refuses calls with them from then on, even on open
-connections. A certificate issued afterwards is accepted.`,
-		Example: "  cadastre operator revoke bob --dev /tmp/cadastre --reason 'left the company'",
+		Short: "Revoke a staff user's certificates",
+		Long: `Revokes all certificates that were issued for the staff user so far, or the one with the SHA-256
+fingerprint given. Every node refuses calls with them from then on, even on open connections. A
+certificate issued afterwards is accepted.`,
+		Example: "  cadastre operator revoke bob --reason 'left the company'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			fingerprint, err := hex.DecodeString(strings.ReplaceAll(sum, ":", ""))
@@ -53,7 +54,7 @@ connections. A certificate issued afterwards is accepted.`,
 	}
 	flags.register(cmd)
 	cmd.Flags().StringVar(&sum, "sha256", "", "fingerprint of the one certificate (default: all so far)")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 
@@ -61,9 +62,9 @@ func newOperatorRevokedCommand(a *app) *cobra.Command {
 	var flags connFlags
 	cmd := &cobra.Command{
 		Use:     "revoked",
-		Short:   "List the revoked certificates of operators",
+		Short:   "List the revoked certificates of staff users",
 		Long:    "Lists what was revoked and when. An empty fingerprint stands for all certificates up to then.",
-		Example: "  cadastre operator revoked --dev /tmp/cadastre",
+		Example: "  cadastre operator revoked",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {

@@ -23,12 +23,14 @@ func newOverviewCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show on one screen how the registry is, and what to do first",
-		Long: `Shows the nodes with their disks, certificates and backups, the zones with their keys and secondaries, and how many voters
-the cluster can lose. What needs a person stands first, the most urgent on top, with the command that mends it.
+		Short: "Show the health of the registry and what needs attention",
+		Long: `Shows the nodes with their disks, certificates and backups, the zones with their keys and
+secondaries, and how many voters the cluster can lose. Problems come first, the most urgent on top,
+each with the command that fixes it.
 
-Ends with status 0 if all is well, 3 if something needs attention, 4 if it is urgent, and 1 if no node answers.`,
-		Example: "  cadastre status --dev /tmp/cadastre\n  cadastre status --context prod --json",
+Exits with status 0 if all is well, 3 if something needs attention, 4 if it is urgent, and 1 if no
+node answers.`,
+		Example: "  cadastre status\n  cadastre status --context prod --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -90,6 +92,8 @@ type overview struct {
 	Nodes   []nodeOverview   `json:"nodes"`
 	Zones   []zoneOverview   `json:"zones"`
 	Escrow  string           `json:"escrow,omitempty"`
+
+	votersUp int
 }
 
 type nodeOverview struct {
@@ -124,7 +128,7 @@ type keyOverview struct {
 
 func overviewOf(g *health.Reading, now time.Time) *overview {
 	out := &overview{ClusterID: g.Members.GetClusterId(), Leader: g.Members.GetLeaderId(), Nodes: []nodeOverview{}, Zones: []zoneOverview{}}
-	_, out.Voters = g.Voters()
+	out.votersUp, out.Voters = g.Voters()
 	newest := g.NewestIndex()
 	for _, m := range g.Members.GetMembers() {
 		n := nodeOverview{ID: m.GetId(), Role: cmp.Or(roleName(m.GetRole()), "not a member"), Up: m.GetReachable(), DiskFreeBytes: m.GetDiskFreeBytes(),
@@ -178,9 +182,20 @@ func (o *overview) exitStatus() error {
 	}
 }
 
+func (o *overview) tolerance() string {
+	switch {
+	case 2*o.votersUp <= o.Voters:
+		return "that is not a majority"
+	case o.CanLose <= 0:
+		return "the cluster survives no further loss"
+	default:
+		return fmt.Sprintf("the cluster survives the loss of %d", o.CanLose)
+	}
+}
+
 // text is for people: what to do first, then nodes, zones and keys.
 func (o *overview) text() string {
-	head := fmt.Sprintf("Cluster %s, leader %s: of %d voters %d more may fail.\n", o.ClusterID, cmp.Or(o.Leader, "none"), o.Voters, o.CanLose)
+	head := fmt.Sprintf("Cluster %s, leader %s: %d of %d voters are up; %s.\n", o.ClusterID, cmp.Or(o.Leader, "none"), o.votersUp, o.Voters, o.tolerance())
 	if o.Status == "ok" {
 		head += "All is well.\n"
 	}
@@ -216,9 +231,9 @@ func (o *overview) text() string {
 
 func findingsText(list []health.Finding) (text string) {
 	for _, f := range list {
-		text += fmt.Sprintf("%-6s %s: %s\n", f.Urgency, f.About, f.Text)
+		text += fmt.Sprintf("%-8s %s: %s\n", f.Severity(), f.About, f.Text)
 		if f.Command != "" {
-			text += "       " + f.Command + "\n"
+			text += "         " + f.Command + "\n"
 		}
 	}
 	return text

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cadastre/cluster/identity"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -11,6 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
+
+	"cadastre/cluster/identity"
+	"cadastre/node"
 )
 
 // newPackageFilesCommand is for `make package` and `make install`: only the program knows its verbs.
@@ -42,7 +44,7 @@ func writePackageFiles(root *cobra.Command, dir string, made time.Time) error {
 	if err := errors.Join(os.MkdirAll(pages, 0o755), os.MkdirAll(filepath.Join(dir, "completion"), 0o755)); err != nil {
 		return err
 	}
-	header := &doc.GenManHeader{Title: "CADASTRE", Section: "1", Date: &made, Source: "Cadastre", Manual: "Cadastre"}
+	header := &doc.GenManHeader{Title: "CADASTRE", Section: "1", Date: &made, Source: "Cadastre " + node.Version, Manual: "Cadastre"}
 	if err := doc.GenManTree(root, header, pages); err != nil {
 		return fmt.Errorf("write the manual pages: %w", err)
 	}

@@ -39,6 +39,7 @@ func TestPackage(t *testing.T) {
 	d.run(t, "mkdir -p /root && cp /package/*.deb /root/")
 	d.playFirstCommands(t, func(string) bool { return true })
 	d.requireRegistry(t)
+	d.run(t, "cd /usr/share/doc/cadastre && test -s docs/reference/commands.md && grep -q hashicorp/raft THIRD-PARTY-NOTICES")
 	// An upgrade leaves the running node alone, a removal the data.
 	pid := d.server.Process.Pid
 	d.run(t, "cd /root && apt-get install -y --reinstall ./cadastre_*.deb")

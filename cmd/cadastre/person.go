@@ -20,15 +20,15 @@ func newPersonCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:   "person",
-		Short: "Give people roles",
-		Long: `Whoever holds an operator's certificate may do everything, until people have roles. Every staff role may read.
+		Short: "Manage users and their roles",
+		Long: `Until you assign roles, every staff user may do everything. Every staff role may read.
 viewer      only reads
 support     sets statuses, and transfers, deletes and changes domains
 policy      makes the rules: TLDs, lists, tokens, launches, registrars
 finance     manages deposits and credit
-keeper      manages people, keys, nodes, the clock, and everything else
+keeper      the administrator: manages users, keys, nodes, the clock, and everything else
 A person can have several. People of a registrar are technical (names and messages), billing (money) or manager (both, and its people).`,
-		Example: "  cadastre person set ann --role keeper --dev /tmp/cadastre\n  cadastre person set --others --role viewer --dev /tmp/cadastre",
+		Example: "  cadastre person set ann --role keeper\n  cadastre person set --others --role viewer",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newPersonSetCommand(a, flags), newPersonListCommand(a, flags), newPersonRemoveCommand(a, flags))
@@ -52,7 +52,7 @@ func newPersonListCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "list",
 		Short:   "List who has which roles",
 		Long:    "Lists staff, then the people of registrars. Whoever is not on it has the roles of " + othersName + " or, without that line, all.",
-		Example: "  cadastre person list --dev /tmp/cadastre",
+		Example: "  cadastre person list",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -93,9 +93,9 @@ func newPersonRemoveCommand(a *app, flags *connFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:     "remove NAME",
-		Short:   "Take somebody's roles away",
+		Short:   "Remove a person's roles",
 		Long:    "Takes the roles of a person away: a member of staff then has those of all others. With --others, everybody without roles may do everything again.",
-		Example: "  cadastre person remove bob --dev /tmp/cadastre",
+		Example: "  cadastre person remove bob",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if others == (len(args) == 1) {
@@ -115,8 +115,8 @@ func newPersonRemoveCommand(a *app, flags *connFlags) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&others, "others", false, "every operator who has no roles")
+	cmd.Flags().BoolVar(&others, "others", false, "all staff users without roles of their own")
 	cmd.Flags().StringVar(&registrar, "registrar", "", "registrar for which the person works")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }

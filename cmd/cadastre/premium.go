@@ -15,9 +15,9 @@ func newPremiumCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "premium",
 		Short: "Load, list and remove premium names of a TLD",
-		Long: `Premium names have prices of their own. The list may have any length. Its prices
-replace those of the premium names in the policy document.`,
-		Example: "  cadastre premium load -f premium.csv --tld example --dev /tmp/cadastre\n  cadastre premium list --tld example --dev /tmp/cadastre",
+		Long: `Premium names have prices of their own. The list may have any length. Its prices replace those of
+the premium names in the policy file.`,
+		Example: "  cadastre premium load -f premium.csv --tld example\n  cadastre premium list --tld example",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newPremiumLoadCommand(a, flags), newListLabelsCommand(a, flags, false), newRemoveLabelsCommand(a, flags, false))
@@ -28,13 +28,13 @@ func newPremiumLoadCommand(a *app, flags *connFlags) *cobra.Command {
 	var list listFlags
 	cmd := &cobra.Command{
 		Use:   "load -f FILE --tld TLD",
-		Short: "Put names on the list, or change their prices",
+		Short: "Add premium names, or change their prices",
 		Long: `Reads lines of comma-separated values: label, price class, and the prices of a registration and a
 renewal for a year and of a restore. Lines that begin with # are left out. What spreadsheets save is
 read too: semicolons or tabs, a row of headings, prices such as 1.500,00. All of it is checked before
 any is sent; then batches of up to 500 are applied one after another, so that a load that is broken off can
 be repeated. Labels that the file does not name stay as they are.`,
-		Example: "  cadastre premium load -f premium.csv --tld example --dev /tmp/cadastre\n  echo gold,tier-1,500.00,500.00,80.00 | cadastre premium load -f - --tld example --dev /tmp/cadastre",
+		Example: "  cadastre premium load -f premium.csv --tld example\n  echo gold,tier-1,500.00,500.00,80.00 | cadastre premium load -f - --tld example",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := list.require(true); err != nil {

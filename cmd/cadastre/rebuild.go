@@ -173,11 +173,11 @@ func (r *rebuild) removeMember(ctx context.Context) error {
 		return nil // by an earlier attempt, perhaps
 	case errors.Is(err, registry.CodeStatusProhibits), errors.Is(err, registry.CodeAssociationForbids), errors.Is(err, registry.CodeAuthorization):
 		// Nothing was done, so nothing is under way.
-		return errors.Join(fmt.Errorf("remove node %s, which is to join anew: %w", r.cfg.NodeID, err), r.journal.Drop(r.cfg))
+		return errors.Join(fmt.Errorf("remove node %s, which is to join again: %w", r.cfg.NodeID, err), r.journal.Drop(r.cfg))
 	case errors.Is(err, registry.CodeSecondPerson):
-		return fmt.Errorf("remove node %s, which is to join anew: %w; after the approval, run this again", r.cfg.NodeID, err)
+		return fmt.Errorf("remove node %s, which is to join again: %w; after the approval, run this again", r.cfg.NodeID, err)
 	default:
-		return fmt.Errorf("remove node %s, which is to join anew: %w; run this again", r.cfg.NodeID, err)
+		return fmt.Errorf("remove node %s, which is to join again: %w; run this again", r.cfg.NodeID, err)
 	}
 }
 

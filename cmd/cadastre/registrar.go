@@ -28,10 +28,11 @@ const (
 func newRegistrarCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
-		Use:     "registrar",
-		Short:   "Create, list and change registrars",
-		Long:    "Registrars are replicated data: their certificates and passwords for EPP, the TLDs that they may register in, and their money.",
-		Example: "  cadastre registrar list --dev /tmp/cadastre",
+		Use:   "registrar",
+		Short: "Create, list and change registrars",
+		Long: `A registrar's record holds its EPP certificates and password, the TLDs in which it may register
+domains, and its account.`,
+		Example: "  cadastre registrar list",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newRegistrarCreateCommand(a, flags), newRegistrarListCommand(a, flags), newRegistrarSetCommand(a, flags), newRegistrarLedgerCommand(a, flags), newRegistrarMoveCommand(a, flags))
@@ -70,7 +71,7 @@ func newRegistrarListCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "list",
 		Short:   "List the registrars with their balances",
 		Long:    "Lists the registrars of the cluster with their states and money.",
-		Example: "  cadastre registrar list --dev /tmp/cadastre --json",
+		Example: "  cadastre registrar list --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {

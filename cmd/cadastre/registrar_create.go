@@ -38,7 +38,7 @@ func newRegistrarCreateCommand(a *app, flags *connFlags) *cobra.Command {
 		Long: `Creates a registrar. Its certificate comes from "cadastre ca registrar"; its password from a
 file, or it is asked for.`,
 		Example: `  cadastre registrar create acme --name 'Acme Ltd' --email epp@acme.test --epp-cert acme/acme.crt \
-    --password-file pw --tld example --deposit 500.00 --dev /tmp/cadastre`,
+    --password-file pw --tld example --deposit 500.00`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			spec.id = args[0]
@@ -68,13 +68,13 @@ file, or it is asked for.`,
 	f.StringSliceVar(&spec.tlds, "tld", nil, "TLD that it may register in (repeatable)")
 	f.StringSliceVar(&spec.thinTLDs, "thin-tld", nil, "TLD with data_model 'per-registrar' in which this registrar's domains have no contacts (repeatable)")
 	f.StringSliceVar(&spec.sources, "source", nil, "network that it may log in from, such as 192.0.2.0/24 (repeatable; default: any)")
-	f.Uint32Var(&spec.queryRate, "query-rate", 0, "queries a second on one node; 0: the usual 1000")
-	f.Uint32Var(&spec.transformRate, "transform-rate", 0, "changes a second on one node; 0: the usual 200")
+	f.Uint32Var(&spec.queryRate, "query-rate", 0, "queries a second on one node; 0 selects the default of 1000")
+	f.Uint32Var(&spec.transformRate, "transform-rate", 0, "changes a second on one node; 0 selects the default of 200")
 	f.StringVar(&spec.currency, "currency", "EUR", "currency of its account")
 	f.StringVar(&spec.credit, "credit-limit", "0.00", "how far the account may go below zero")
 	f.StringVar(&spec.lowBalance, "low-balance", "0.00", "tell the registrar when the balance falls below this; 0: never")
 	f.StringVar(&spec.amount, "deposit", "0.00", "opening deposit")
-	f.StringVar(&spec.reason, "reason", "", "why; kept in the history")
+	f.StringVar(&spec.reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 

@@ -43,7 +43,7 @@ func newRegistrarLedgerCommand(a *app, flags *connFlags) *cobra.Command {
 		Short: "Show the statement of a registrar's account",
 		Long: `Shows every row of the registrar's account with the balance after it. The price of a pending
 transfer is reserved first; its end releases and, if it was approved, charges it.`,
-		Example: "  cadastre registrar ledger acme --from 2027-01-01 --to 2027-02-01 --dev /tmp/cadastre",
+		Example: "  cadastre registrar ledger acme --from 2027-01-01 --to 2027-02-01",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			request := &clusterpb.LedgerRequest{RegistrarId: args[0]}

@@ -24,17 +24,19 @@ func newRegistrarMoveCommand(a *app, flags *connFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "move ID --to ID",
-		Short: "Give everything of a registrar to another one",
-		Long: `Gives the domains of a registrar that stops or sells to another one, in every state, with its hosts,
-contacts, organisations and applications, which keep their ids. It costs nothing, and the terms stay.
-The registrar loses its accreditation at once, so that nothing new comes; the rest takes some seconds
-for each thousand names, during which both can work. In running transfers the new registrar takes its
-place; one between the two ends. Both are told of each name, a disabled registrar is not.
+		Short: "Move all objects of a registrar to another registrar",
+		Long: `Moves the domains of a registrar that closes or is sold to another registrar, whatever their
+statuses. Its hosts, contacts, organisations and applications move too and keep their ids. The move
+is free and does not change expiry dates. With --tld, only the domains under that TLD move, with the
+objects that no other domains use.
 
-With --tld, only the domains under that TLD move, with the objects that no other domains use.
+The old registrar loses its accreditation immediately. The move takes some seconds for each thousand
+names, and both registrars can work meanwhile. The new registrar takes over pending transfers; a
+transfer between the two ends. Both get a message for each name, unless they are disabled.
 
-The command waits until all is done. Interrupted, the move goes on; the same command waits again.`,
-		Example: "  cadastre registrar move reg-a --to reg-b --dry-run --dev /tmp/cadastre\n  cadastre registrar move reg-a --to reg-b --tld example --reason 'sold' --dev /tmp/cadastre",
+The command waits until the move is complete. If you interrupt it, the move continues, and the same
+command waits again.`,
+		Example: "  cadastre registrar move reg-a --to reg-b --dry-run\n  cadastre registrar move reg-a --to reg-b --tld example --reason 'sold'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
@@ -61,9 +63,9 @@ The command waits until all is done. Interrupted, the move goes on; the same com
 	f := cmd.Flags()
 	f.StringVar(&to, "to", "", "the registrar that gets everything")
 	f.StringVar(&tld, "tld", "", "only names under this TLD")
-	f.StringVar(&reason, "reason", "", "why; kept in the history")
-	f.BoolVar(&dryRun, "dry-run", false, "only say whether it is possible, and how many names would go")
-	f.BoolVar(&yes, "yes", false, "do not ask")
+	f.StringVar(&reason, "reason", "", "reason, recorded in the history")
+	f.BoolVar(&dryRun, "dry-run", false, "only show whether the move is possible and how many names would move")
+	f.BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return cmd
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/cluster/clusterpb"
 	"cadastre/disclose"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
@@ -34,9 +35,9 @@ func newRegistrarSetCommand(a *app, flags *connFlags) *cobra.Command {
 	var change registrarChange
 	cmd := &cobra.Command{
 		Use:     "set ID",
-		Short:   "Change a registrar, or book money",
-		Long:    "Changes what the flags name and leaves the rest.",
-		Example: "  cadastre registrar set acme --deposit 1000.00 --dev /tmp/cadastre\n  cadastre registrar set acme --state suspended --reason 'unpaid' --dev /tmp/cadastre\n  cadastre registrar set acme --source 192.0.2.0/24 --add-epp-cert acme/next.crt --dev /tmp/cadastre",
+		Short:   "Change a registrar, or book a payment",
+		Long:    "Changes only the values that you give with flags.",
+		Example: "  cadastre registrar set acme --deposit 1000.00\n  cadastre registrar set acme --state suspended --reason 'unpaid'\n  cadastre registrar set acme --source 192.0.2.0/24 --add-epp-cert acme/next.crt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			update, err := a.registrarUpdate(cmd, args[0], &change)
@@ -50,7 +51,7 @@ func newRegistrarSetCommand(a *app, flags *connFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Changed registrar %s.", args[0]))
+				return a.result(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, registrarChangedText(ctx, client, update))
 			})
 		},
 	}
@@ -71,13 +72,13 @@ func newRegistrarSetCommand(a *app, flags *connFlags) *cobra.Command {
 	f.StringSliceVar(&change.removeThin, "remove-thin-tld", nil, "TLD where its domains have contacts again (repeatable)")
 	f.StringSliceVar(&change.addSources, "source", nil, "network that it may log in from, such as 192.0.2.0/24; with none left, from anywhere (repeatable)")
 	f.StringSliceVar(&change.removeSources, "remove-source", nil, "network to take away (repeatable)")
-	f.Uint32Var(&change.queryRate, "query-rate", 0, "queries a second on one node; 0: the usual 1000")
-	f.Uint32Var(&change.transformRate, "transform-rate", 0, "changes a second on one node; 0: the usual 200")
-	f.Uint32Var(&change.changeLimit, "change-limit", 0, "hourly limit on outgoing transfers and changes of delegation, registrant or authInfo; further ones wait for staff; 0: no limit")
+	f.Uint32Var(&change.queryRate, "query-rate", 0, "queries a second on one node; 0 selects the default of 1000")
+	f.Uint32Var(&change.transformRate, "transform-rate", 0, "changes a second on one node; 0 selects the default of 200")
+	f.Uint32Var(&change.changeLimit, "change-limit", 0, "hourly limit on outgoing transfers and changes of delegation, registrant or transfer code; further ones wait for manual review; 0: no limit")
 	f.StringVar(&change.credit, "credit-limit", "", "how far the account may go below zero")
 	f.StringVar(&change.lowBalance, "low-balance", "", "tell the registrar when the balance falls below this; 0: never")
-	f.StringVar(&change.deposit, "deposit", "", "money paid in, or out if negative")
-	f.StringVar(&change.changeReason, "reason", "", "why; kept in the history")
+	f.StringVar(&change.deposit, "deposit", "", "payment to book to the account; negative for a payout")
+	f.StringVar(&change.changeReason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 
@@ -168,4 +169,21 @@ func (a *app) registrarUpdate(cmd *cobra.Command, id string, c *registrarChange)
 		update.RemoveCertificateSha256 = append(update.RemoveCertificateSha256, fingerprint)
 	}
 	return update, nil
+}
+
+// registrarChangedText confirms a change, with the new balance if it booked a payment.
+func registrarChangedText(ctx context.Context, client *admin, update *fsmpb.RegistrarUpdate) string {
+	changed := fmt.Sprintf("Changed registrar %s.", update.GetId())
+	if update.GetDepositMinor() == 0 {
+		return changed
+	}
+	amount := registry.FormatMinorUnits(update.GetDepositMinor())
+	// The payment is booked. An error here must not look like a failure, or it would be booked again.
+	list, _ := client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
+	for _, r := range list.GetRegistrars() {
+		if r.GetId() == update.GetId() {
+			return fmt.Sprintf("%s Booked %s %s; the balance is %s %[3]s.", changed, amount, r.GetCurrency(), registry.FormatMinorUnits(r.GetBalanceMinor()))
+		}
+	}
+	return fmt.Sprintf("%s Booked %s.", changed, amount)
 }

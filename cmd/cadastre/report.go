@@ -32,7 +32,7 @@ func newReportCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-const reportShowHelp = `Prints a report: the very octets that "report send" delivers. That of the present month reaches up to now.
+const reportShowHelp = `Prints a report: exactly the bytes that "report send" delivers. That of the present month reaches up to now.
 
 transactions (--tld) has a line for each registrar and follows from the history:
   - Registrations, renewals and transfers count when their grace period ends, unless they were

@@ -15,8 +15,8 @@ func newReservedCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "reserved",
 		Short:   "Load, list and remove reserved labels of a TLD",
-		Long:    "Reserved labels can be registered only with an allocation token. The list may have any length; the policy document can reserve more.",
-		Example: "  cadastre reserved load -f reserved.txt --tld example --dev /tmp/cadastre\n  cadastre reserved list --tld example --dev /tmp/cadastre",
+		Long:    "Reserved labels can be registered only with an allocation token. The list may have any length; the policy file can reserve more.",
+		Example: "  cadastre reserved load -f reserved.txt --tld example\n  cadastre reserved list --tld example",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newReservedLoadCommand(a, flags), newListLabelsCommand(a, flags, true), newRemoveLabelsCommand(a, flags, true))
@@ -32,7 +32,7 @@ func newReservedLoadCommand(a *app, flags *connFlags) *cobra.Command {
 with # are left out. A whole name, capitals, and letters of any script stand for the label that is
 meant. All of it is checked before any is sent; then batches of up to 500 are applied one after another.
 Names that are registered stay so.`,
-		Example: "  cadastre reserved load -f reserved.txt --tld example --dev /tmp/cadastre",
+		Example: "  cadastre reserved load -f reserved.txt --tld example",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := list.require(true); err != nil {

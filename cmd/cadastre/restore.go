@@ -15,12 +15,13 @@ func newRestoreCommand(a *app) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "restore --new-cluster --from FILE --config FILE",
-		Short: "Make a node from a backup, alone in its cluster",
-		Long: `Checks a backup completely and fills this node's empty data folder from it. The node is then the
-only voter and the only member; the others empty their data folders and join it with new tokens.
+		Short: "Restore a cluster from a backup, with this node as its only member",
+		Long: `Checks a backup completely and fills this node's empty data directory from it. The node is then the
+only voter and the only member; the others empty their data directories and join it with new tokens.
 The cluster keeps its id, so that certificates stay good: they must be of the cluster that the
-backup was taken from. Accounts and prices go on from where the backup was, zone serials beyond
-all that were published since; what was acknowledged after it is lost. Never start nodes of the old cluster on their old data again.`,
+backup was taken from. Accounts and prices go on from where the backup was, zone serials beyond all
+that were published since; what was acknowledged after it is lost. Never start nodes of the old
+cluster on their old data again.`,
 		Example: "  cadastre restore --new-cluster --from monday.backup --config n1.toml",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

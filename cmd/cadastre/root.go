@@ -96,31 +96,36 @@ func newRoot(a *app) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "cadastre",
 		Short: "A domain registry replicated by Raft",
-		Long: `Cadastre runs a top-level-domain registry: EPP for registrars, authoritative DNS,
-WHOIS and RDAP, replicated on every node of a cluster.
+		Long: `Cadastre runs the registry of a top-level domain: EPP for registrars, authoritative DNS, WHOIS,
+RDAP and a web console. Every node of a cluster holds the whole database.
 
-Try a whole cluster on this machine: cadastre dev --dir /tmp/cadastre
-Begin a registry: cadastre setup --tld example
+Commands that talk to a cluster need its address and your certificate. They look for them in this order:
 
-Verbs that talk to a cluster take its address and your certificate from flags, else from the variables CADASTRE_ADDR, CADASTRE_CA,
-CADASTRE_CERT and CADASTRE_KEY (for "cadastre epp" CADASTRE_EPP_ADDR and so on), else from a context: --context NAME,
-CADASTRE_CONTEXT, or the default of ~/.config/cadastre/contexts.toml or /etc/cadastre/contexts.toml (CADASTRE_CONTEXTS names another):
+  1. The flags --addr, --ca, --cert and --key, or --dev DIR for a cluster of "cadastre dev".
+  2. The variables CADASTRE_ADDR, CADASTRE_CA, CADASTRE_CERT and CADASTRE_KEY
+     (for "cadastre epp": CADASTRE_EPP_ADDR and so on).
+  3. The context that --context or CADASTRE_CONTEXT names, or the default context.
+
+Contexts are in ~/.config/cadastre/contexts.toml, in /etc/cadastre/contexts.toml, or in the file that
+CADASTRE_CONTEXTS names. The examples in this help assume a default context:
 
   default = "prod"
   [context.prod]
-  addr = ["n1.nic.example:7004", "n2.nic.example:7004"]
-  ca = "ca.crt"        # beside this file
+  addr = ["n1.nic.example:7947", "n2.nic.example:7947"]
+  ca = "ca.crt"        # relative to this file
   cert = "alice.crt"
   key = "alice.key"`,
-		Example:       "  cadastre dev --dir /tmp/cadastre\n  cadastre server --config /etc/cadastre/node.toml",
+		Example: `  cadastre dev --dir /tmp/cadastre   # try a whole cluster on this machine
+  cadastre setup --tld example       # start a real registry`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Version:       node.BuildVersion(),
 	}
+	root.SetVersionTemplate(versionText() + "\n")
 	root.SetIn(a.stdin)
 	root.SetOut(a.stdout)
 	root.SetErr(a.stderr)
-	root.PersistentFlags().BoolVar(&a.json, "json", false, "print JSON for machines")
+	root.PersistentFlags().BoolVar(&a.json, "json", false, "print the result as JSON")
 	root.AddCommand(
 		newSetupCommand(a), newServerCommand(a), newDevCommand(a), newDemoCommand(a), newEPPCommand(a),
 		newCACommand(a), newClusterCommand(a), newTLDCommand(a), newPremiumCommand(a), newReservedCommand(a), newRegistrarCommand(a), newTokenCommand(a), newLaunchCommand(a), newClockCommand(a),
@@ -130,7 +135,10 @@ CADASTRE_CONTEXT, or the default of ~/.config/cadastre/contexts.toml or /etc/cad
 	root.AddCommand(newObjectCommands(a)...)
 	root.AddCommand(newHistoryCommand(a), newShowCommand(a), newMaintenanceCommand(a), newDisclosureCommand(a), newOperatorCommand(a), newPersonCommand(a), newApprovalCommand(a), newCaseCommand(a), newFreezeCommand(a), newNoteCommand(a), newGossipCommand(a), newKeyCommand(a), newReportCommand(a))
 	root.AddCommand(newZoneCommand(a), newEscrowCommand(a), newImportCommand(a), newPackageFilesCommand(a))
+	root.AddCommand(newVersionCommand(a))
 	prepare(a, root)
+	groupCommands(root)
+	hideUnusedFlags(root)
 	return root
 }
 

@@ -17,14 +17,17 @@ func newServerCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "server --config FILE",
 		Short: "Run a node",
-		Long: `Runs one node of a cluster until SIGTERM or SIGINT. Its data folder must have been filled
-by "cadastre setup", "cadastre cluster init" or "cadastre cluster join" before.
+		Long: `Runs one node of a cluster until it receives SIGTERM or SIGINT. SIGHUP reloads the configuration.
+The data directory must have been prepared by "cadastre setup", "cadastre cluster init" or "cadastre
+cluster join".
 
-With --check it says whether the node would start with the configuration and what is odd about it. It takes no port and
-changes nothing, so you can ask beside a running node; ask as the node's user, who must be able to read the files.
+With --check, it only reports whether the node would start with the configuration, and any warnings.
+The check uses no port and changes nothing, so you can run it beside a running node. Run it as the
+node's user, who must be able to read the files.
 
-The exit status is 3 if the node must not be started again before you have acted: it was removed from the cluster, is fenced
-or is being rebuilt.`,
+The exit status is 3 if the node must not be restarted until you have acted: it was removed from the
+cluster, it is being rebuilt, or it stopped because its data differs from the others' (it is
+"fenced").`,
 		Example: "  cadastre server --config /etc/cadastre/node.toml\n  cadastre server --config /etc/cadastre/node.toml --check",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -47,8 +50,8 @@ or is being rebuilt.`,
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
-	cmd.Flags().BoolVar(&check, "check", false, "only say whether the node would start, and what is odd")
-	cmd.Flags().StringVar(&testDir, node.TestRegistryFlag, "", "run the test registry in this folder; for internal use by nodes")
+	cmd.Flags().BoolVar(&check, "check", false, "only check the configuration, and print errors and warnings")
+	cmd.Flags().StringVar(&testDir, node.TestRegistryFlag, "", "run the test registry in this directory; for internal use by nodes")
 	cmd.Flags().Lookup(node.TestRegistryFlag).Hidden = true
 	return cmd
 }

@@ -19,7 +19,7 @@ func (a *app) checkNode(config string) error {
 		fmt.Fprintf(&text, "error: %s\n", reason)
 	}
 	for _, reason := range checked.Odd {
-		fmt.Fprintf(&text, "odd: %s\n", reason)
+		fmt.Fprintf(&text, "warning: %s\n", reason)
 	}
 	switch {
 	case len(checked.Errors) > 0:

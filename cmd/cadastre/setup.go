@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"net/url"
 	"os"
 	"os/user"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -26,21 +28,28 @@ const (
 // setupOptions are the flags of `cadastre setup`.
 type setupOptions struct {
 	tld, tldFile, dir, data, node, address, user string
+	join, from, consoleURL, backupDir            string
 }
 
 func newSetupCommand(a *app) *cobra.Command {
 	var o setupOptions
 	cmd := &cobra.Command{
-		Use:   "setup --tld TLD",
-		Short: "Make the first node of a registry on this machine",
-		Long: `Makes all that a first node needs: a certificate authority, the certificates of the node and of an operator, the keys for
-gossip and for sealing, the node's configuration, a cluster and in it the signed TLD. Nothing runs afterwards; setup says how to
-start the node, how to add others and what to move to another machine.
+		Use:   "setup {--tld TLD | --join ADDR --from DIR}",
+		Short: "Set up a node on this machine",
+		Long: `With --tld, sets up the first node of a new registry. It creates a CA, certificates for the node and
+for one staff user, the node's keys and configuration, the cluster and the signed TLD. The prices and
+periods of the TLD are examples: change them in the policy file that setup writes.
 
-It overwrites nothing. If it was interrupted, run it again with the same options: it goes on where it was. Prices and periods of
-the TLD are examples; change them in the file that it names.`,
-		Example: "  cadastre setup --tld example\n  cadastre setup --tld-file example.toml --address 192.0.2.10\n  cadastre setup --tld example --dir try",
-		Args:    cobra.NoArgs,
+With --join, sets up a further node and copies the database from the cluster. --from is a directory
+that you prepare on a machine with the CA and copy here. It holds the files from "cadastre ca node"
+and, in a file named token, a join token from "cadastre cluster token".
+
+Setup overwrites nothing and leaves nothing running. It prints how to start the node. If it is
+interrupted, run it again with the same options and it continues.`,
+		Example: `  cadastre setup --tld example
+  cadastre setup --tld-file example.toml --address 192.0.2.1 --console-url https://console.nic.example:8443/
+  cadastre setup --join 192.0.2.1 --from n2 --backup-dir /var/lib/cadastre/backups`,
+		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s, err := o.plan(cmd.Flags().Changed)
 			if err != nil {
@@ -51,20 +60,27 @@ the TLD are examples; change them in the file that it names.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.tld, "tld", "", "the TLD to serve")
-	f.StringVar(&o.tldFile, "tld-file", "", "policy document of the TLD, instead of --tld")
-	f.StringVar(&o.dir, "dir", setupConfigDir, "folder for the configuration, the authority and the operator's certificate")
-	f.StringVar(&o.data, "data", setupDataDir, "folder for the node's data (with another --dir: the folder data in it)")
-	f.StringVar(&o.node, "node", "n1", "name of the node; it cannot be changed later")
-	f.StringVar(&o.address, "address", "", "IP address at which other nodes and resolvers reach this machine (default: its only one)")
-	f.StringVar(&o.user, "user", "", "user as whom the node runs (default: cadastre if there is one and you are root, else you)")
+	f.StringVar(&o.tld, "tld", "", "the TLD of the new registry")
+	f.StringVar(&o.tldFile, "tld-file", "", "policy file of the TLD, instead of --tld")
+	f.StringVar(&o.join, "join", "", "join the cluster of the node at this host or host:port")
+	f.StringVar(&o.from, "from", "", "with --join: directory with this node's certificate files and the join token")
+	f.StringVar(&o.consoleURL, "console-url", "", "serve the web console at this URL, such as https://console.nic.example:8443/")
+	f.StringVar(&o.backupDir, "backup-dir", "", "save a backup in this directory every day")
+	f.StringVar(&o.dir, "dir", setupConfigDir, "directory for the configuration, the CA and the staff user's certificate")
+	f.StringVar(&o.data, "data", setupDataDir, "directory for the node's data; with another --dir, its subdirectory data")
+	f.StringVar(&o.node, "node", "n1", "name of the node, which cannot be changed later; with --join, the name in the certificate")
+	f.StringVar(&o.address, "address", "", "IP address at which other nodes and resolvers reach this machine (default: its only one; with --join, the one in the certificate)")
+	f.StringVar(&o.user, "user", "", "user that runs the node (default: cadastre if that user exists and you are root, otherwise you)")
 	return cmd
 }
 
 // plan looks at the options and at the machine; it changes nothing.
 func (o *setupOptions) plan(given func(flag string) bool) (*setup, error) {
-	if (o.tld == "") == (o.tldFile == "") {
-		return nil, &usageError{"give either --tld TLD or --tld-file FILE"}
+	if len(slices.DeleteFunc([]string{o.tld, o.tldFile, o.join}, func(value string) bool { return value == "" })) != 1 {
+		return nil, &usageError{"give either --tld TLD or --tld-file FILE for the first node, or --join ADDR for a further node"}
+	}
+	if (o.join == "") != (o.from == "") {
+		return nil, &usageError{"--join ADDR and --from DIR must be used together"}
 	}
 	dir, err := filepath.Abs(o.dir)
 	if err != nil {
@@ -78,14 +94,42 @@ func (o *setupOptions) plan(given func(flag string) bool) (*setup, error) {
 		return nil, err
 	}
 	s := &setup{dir: dir, data: data, node: o.node}
-	if s.address, err = o.ownAddress(); err != nil {
+	if s.owner, err = o.serviceUser(); err != nil {
 		return nil, err
 	}
-	if s.owner, err = o.serviceUser(); err != nil {
+	if s.console, err = parseConsoleURL(o.consoleURL); err != nil {
+		return nil, err
+	}
+	if o.backupDir != "" {
+		if s.backupDir, err = filepath.Abs(o.backupDir); err != nil {
+			return nil, err
+		}
+	}
+	if o.join != "" {
+		return s, o.planJoin(s, given("node"))
+	}
+	if s.address, err = o.ownAddress(); err != nil {
 		return nil, err
 	}
 	s.tld, err = o.policy(s.address)
 	return s, err
+}
+
+// parseConsoleURL returns nil for an empty text. The URL needs a port, because RDAP has 443.
+func parseConsoleURL(text string) (*url.URL, error) {
+	if text == "" {
+		return nil, nil
+	}
+	u, err := url.Parse(text)
+	if err == nil && u.Hostname() != "" && strings.TrimSuffix(text, "/") == "https://"+u.Host {
+		port, err := strconv.ParseUint(u.Port(), 10, 16)
+		if err == nil && !slices.Contains([]uint64{0, 43, 53, 443, 700, 7946, 7947, 7948, 9153}, port) {
+			u.Path = "/"
+			return u, nil
+		}
+	}
+	return nil, &usageError{fmt.Sprintf("--console-url %s: use an https URL without a path, with a port that no other service of the node uses, "+
+		"such as https://console.nic.example:8443/", text)}
 }
 
 // ownAddress returns the given address, or that of this machine if there is but one that others could use; without any, that
@@ -161,7 +205,11 @@ func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
 
 // leftovers names what is in the way of a new node.
 func (s *setup) leftovers() (list []string) {
-	for _, path := range []string{s.path(setupCADir), s.path(setupOperatorDir), s.path(setupSealFile), s.path(contextsFileName), s.tldFile(), s.stateDir(), s.tlsDir()} {
+	paths := []string{s.path(setupSealFile), s.stateDir(), s.tlsDir()}
+	if s.join == nil {
+		paths = append(paths, s.path(setupCADir), s.path(setupOperatorDir), s.path(contextsFileName), s.tldFile())
+	}
+	for _, path := range paths {
 		if _, err := os.Lstat(path); err == nil {
 			list = append(list, path)
 		}

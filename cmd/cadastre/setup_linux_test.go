@@ -30,7 +30,7 @@ func TestSetup(t *testing.T) {
 	requireTool(t, "unshare", "util-linux")
 	requireTool(t, "ip", "iproute2")
 	dir := filepath.Join(t.TempDir(), "node")
-	for _, step := range []string{"Made the certificate authority", "Made the certificates", "Made cluster"} {
+	for _, step := range []string{"Created the CA", "Created the certificates", "Created cluster"} {
 		command := setupCommand(t, "--tld", "example", "--dir", dir)
 		progress, err := command.StderrPipe()
 		if err != nil {
@@ -53,7 +53,7 @@ func TestSetup(t *testing.T) {
 		t.Errorf("another TLD in the place of the first: %v, %s", err, out)
 	}
 	out, err := setupCommand(t, "--tld", "example", "--dir", dir).CombinedOutput()
-	if err != nil || !strings.Contains(string(out), "Going on with the setup") || !strings.Contains(string(out), "is ready to serve example") {
+	if err != nil || !strings.Contains(string(out), "Continuing the interrupted setup") || !strings.Contains(string(out), "is ready to serve example") {
 		t.Fatalf("going on: %v, %s", err, out)
 	}
 	before := treeOf(t, dir)
@@ -122,18 +122,20 @@ func TestStorySetupThreeNodes(t *testing.T) {
 		}
 		return commands
 	}
-	start, look, _ := strings.Cut(after("Start it, and look at it:"), "\n")
+	start, look, _ := strings.Cut(after("Start it and check it:"), "\n")
 	export, _, _ := strings.Cut(look, "\n")
 	// One machine has each port once: the nodes listen at their addresses only.
 	script := fmt.Sprintf("sed -i 's/listen = \":/listen = \"127.0.0.1:/' machine/node.toml\n%s 2> log1 &\n%s\nuntil cadastre cluster members; do sleep 0.1; done\n", start, export)
 	for _, n := range []string{"2", "3"} {
-		own := strings.NewReplacer("n2", "n"+n, "192.0.2.2", "127.0.0."+n, "TOKEN", "$(cat ../token"+n+")")
-		script += fmt.Sprintf("%s > token%s\nmv n%[2]s home%[2]s/\n", own.Replace(after("make a folder for it:")), n)
-		script += fmt.Sprintf("unshare --mount sh -ec 'mount --bind files%[1]s machine; cd home%[1]s\n%[2]s' 2> log%[1]s &\n", n, own.Replace(after("with the token that was printed:")))
+		own := strings.NewReplacer("n2", "n"+n, "192.0.2.2", "127.0.0."+n)
+		join, run, _ := strings.Cut(own.Replace(after("install Cadastre there, and run:")), "\n")
+		script += fmt.Sprintf("%s\nmv n%s home%[2]s/\n", own.Replace(after("prepare a directory for it:")), n)
+		script += fmt.Sprintf("unshare --mount sh -ec 'mount --bind files%[1]s machine; cd home%[1]s\n%[2]s\n"+
+			"sed -i \"s/listen = .:/listen = \\\"127.0.0.%[1]s:/\" ../machine/node.toml\n%[3]s' 2> log%[1]s &\n", n, join, run)
 	}
 	script += "until cadastre status > status; do sleep 0.1; done\ncat status\ndig +short @127.0.0.3 example SOA\ncadastre tld apply --dry-run -f machine/example.toml"
 	out := play(script)
-	for _, want := range []string{"of 3 voters 1 more may fail", "a.nic.example. hostmaster.nic.example.", "0 lines differ"} {
+	for _, want := range []string{"3 of 3 voters are up", "a.nic.example. hostmaster.nic.example.", "0 lines differ"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("%q is missing:\n%s", want, out)
 		}

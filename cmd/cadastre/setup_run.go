@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"net/netip"
+	"net/url"
 	"os"
 	"os/user"
 	"path/filepath"
@@ -47,15 +48,20 @@ key = "operator/admin.key"
 // setupTimeout bounds the making of a cluster and the signing of an empty zone on a busy machine.
 const setupTimeout = 2 * time.Minute
 
-// setup makes the first node of a cluster.
+// setup creates a node: the first of a new cluster, or one that joins a cluster.
 type setup struct {
 	app       *app
 	dir, data string // absolute
 	node      string
 	address   netip.Addr
 	owner     *user.User // nil: whoever runs this
-	tld       *registry.TLD
-	ca        *identity.CA
+	console   *url.URL   // nil: no console
+	backupDir string     // absolute; "": no daily backups
+
+	// The first node has a TLD and a CA; a further node has join.
+	tld  *registry.TLD
+	ca   *identity.CA
+	join *setupJoin
 }
 
 func (s *setup) path(name string) string { return filepath.Join(s.dir, name) }
@@ -63,26 +69,34 @@ func (s *setup) stateDir() string        { return filepath.Join(s.data, "state")
 func (s *setup) tlsDir() string          { return filepath.Join(s.data, "tls") }
 func (s *setup) tldFile() string         { return s.path(string(s.tld.Name) + ".toml") }
 
+// setupStep is a part of the setup that can be repeated after an interruption.
+type setupStep struct {
+	what string
+	do   func(ctx context.Context) error
+}
+
 // run does the steps in order. The configuration gets its name last, so that its presence says that all is done.
 func (s *setup) run(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
-	defer cancel()
+	steps := []setupStep{{"install the node's certificate", s.installCertificate}, {"join the cluster", s.joinCluster}}
+	if s.join == nil { // a join takes as long as copying the database does
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, setupTimeout)
+		defer cancel()
+		steps = []setupStep{
+			{"create the CA", s.makeAuthority}, {"create keys and certificates", s.makeKeys},
+			{"create the cluster", s.makeCluster}, {"create the signed TLD", s.makeTLD},
+		}
+	}
 	if err := s.begin(); err != nil {
 		return err
 	}
-	for _, step := range []struct {
-		what string
-		do   func(ctx context.Context) error
-	}{
-		{"make the certificate authority", s.makeAuthority},
-		{"make keys and certificates", s.makeKeys},
-		{"make the cluster", s.makeCluster},
-		{"make the signed TLD", s.makeTLD},
-		{"give the files to the node's user", s.handOver},
-	} {
+	for _, step := range append(steps, setupStep{"give the files to the node's user", s.handOver}) {
 		if err := step.do(ctx); err != nil {
-			return fmt.Errorf("%s: %w; what was done before is kept: run the same command again to go on", step.what, err)
+			return fmt.Errorf("%s: %w; the earlier steps are kept: run the same command again to continue", step.what, err)
 		}
+	}
+	if s.join != nil {
+		return s.finishJoin()
 	}
 	if err := os.Rename(s.path(setupUnfinished), s.path(setupConfigFile)); err != nil {
 		return fmt.Errorf("finish the configuration: %w", err)
@@ -93,17 +107,17 @@ func (s *setup) run(ctx context.Context) error {
 // begin refuses to overwrite anything, and tells an interrupted setup, whose files are its own, from another node's.
 func (s *setup) begin() error {
 	if _, err := os.Lstat(s.path(setupConfigFile)); err == nil {
-		return fmt.Errorf("%s is there already, so this machine has a node; nothing was changed", s.path(setupConfigFile))
+		return fmt.Errorf("%s already exists, so this machine has a node; nothing was changed", s.path(setupConfigFile))
 	}
-	config := s.config()
+	config := s.config(nil)
 	unfinished, err := os.ReadFile(s.path(setupUnfinished))
 	switch {
 	case err == nil && string(unfinished) == config:
-		s.app.say("Going on with the setup that was interrupted.\n")
+		s.app.say("Continuing the interrupted setup.\n")
 		return nil
 	case err == nil:
-		return fmt.Errorf("an interrupted setup with other options left %s: run it again with the same ones, or delete the files that it made: %s",
-			s.path(setupUnfinished), strings.Join(s.leftovers(), ", "))
+		return fmt.Errorf("an interrupted setup with other options left %s: run it again with the same ones, or delete the files that it created: %s",
+			s.path(setupUnfinished), strings.Join(append(s.leftovers(), s.path(setupUnfinished)), ", "))
 	case !errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("look for an earlier setup: %w", err)
 	}
@@ -111,7 +125,7 @@ func (s *setup) begin() error {
 		return fmt.Errorf("%s would be overwritten; nothing was changed", strings.Join(found, " and "))
 	}
 	if err := errors.Join(os.MkdirAll(s.dir, 0o755), os.MkdirAll(s.data, 0o750)); err != nil {
-		return fmt.Errorf("make the folders: %w", err)
+		return fmt.Errorf("create the directories: %w", err)
 	}
 	return writeWhole(s.path(setupUnfinished), config, 0o644)
 }
@@ -133,7 +147,7 @@ func (s *setup) makeAuthority(context.Context) (err error) {
 		if s.ca, err = identity.InitCA(dir, ""); err != nil {
 			return err
 		}
-		s.app.say("Made the certificate authority in %s.\n", dir)
+		s.app.say("Created the CA in %s.\n", dir)
 		return nil
 	}
 	s.ca, err = identity.LoadCA(dir)
@@ -159,13 +173,19 @@ func (s *setup) makeKeys(context.Context) error {
 			return err
 		}
 	}
-	if _, err := os.Stat(s.path(setupSealFile)); errors.Is(err, fs.ErrNotExist) {
-		if err := keystore.NewSealKey(s.path(setupSealFile)); err != nil {
-			return err
-		}
+	if err := s.makeSealKey(); err != nil {
+		return err
 	}
-	s.app.say("Made the certificates of node %s and operator %s, and the node's seal key.\n", s.node, setupOperatorName)
+	s.app.say("Created the certificates of node %s and staff user %s, and the node's seal key.\n", s.node, setupOperatorName)
 	return writeWhole(s.path(contextsFileName), setupContexts, 0o644)
+}
+
+// makeSealKey keeps the key of an interrupted run, which may have sealed something already.
+func (s *setup) makeSealKey() error {
+	if _, err := os.Stat(s.path(setupSealFile)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return keystore.NewSealKey(s.path(setupSealFile))
 }
 
 // makeCluster makes the state with this node as its only voter.
@@ -176,7 +196,7 @@ func (s *setup) makeCluster(ctx context.Context) error {
 			return nil
 		}
 		if err == nil {
-			s.app.say("Made cluster %s.\n", s.ca.ClusterID())
+			s.app.say("Created cluster %s.\n", s.ca.ClusterID())
 		}
 		return err
 	})
@@ -199,6 +219,7 @@ func (s *setup) withLog(fn func(cfg *node.Config, log io.Writer) error) error {
 func (s *setup) makeTLD(ctx context.Context) error {
 	err := s.withLog(func(cfg *node.Config, log io.Writer) error {
 		cfg.EPP.Listen, cfg.DNS.Listen, cfg.WHOIS.Listen, cfg.RDAP.Listen, cfg.Metrics.Listen, cfg.Gossip.Listen = "", nil, "", "", "", ""
+		cfg.Console, cfg.Backup = node.ConsoleConfig{}, node.BackupConfig{}
 		running, stop := context.WithCancel(ctx)
 		ended := make(chan error, 1)
 		go func() {
@@ -210,7 +231,7 @@ func (s *setup) makeTLD(ctx context.Context) error {
 		return errors.Join(err, <-ended)
 	})
 	if err == nil {
-		s.app.say("Made the TLD %s; its policy is in %s.\n", s.tld.Name, s.tldFile())
+		s.app.say("Created the TLD %s. Its policy is in %s.\n", s.tld.Name, s.tldFile())
 	}
 	return err
 }
@@ -281,6 +302,13 @@ func (s *setup) operatorFlags() *connFlags {
 
 // handOver makes the node's user the owner of its data. The seal key stays root's: the service manager hands it over.
 func (s *setup) handOver(context.Context) error {
+	_, err := os.Stat(s.backupDir)
+	isNewBackupDir := s.backupDir != "" && errors.Is(err, fs.ErrNotExist)
+	if isNewBackupDir {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(s.backupDir), 0o755), os.Mkdir(s.backupDir, 0o700)); err != nil {
+			return err
+		}
+	}
 	if s.owner == nil {
 		return nil
 	}
@@ -291,6 +319,11 @@ func (s *setup) handOver(context.Context) error {
 	gid, err := strconv.Atoi(s.owner.Gid)
 	if err != nil {
 		return fmt.Errorf("user %s: %w", s.owner.Username, err)
+	}
+	if isNewBackupDir { // one that existed may hold other people's files
+		if err := os.Lchown(s.backupDir, uid, gid); err != nil {
+			return err
+		}
 	}
 	return filepath.WalkDir(s.data, func(path string, _ fs.DirEntry, err error) error {
 		if err != nil {

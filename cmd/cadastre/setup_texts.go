@@ -1,24 +1,38 @@
 package main
 
 import (
-	"cadastre/cluster/identity"
-	"cmp"
 	"fmt"
 	"net"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
+
+	"cadastre/cluster/identity"
 )
 
-// config is the configuration of the node. It names the TLD, so that an interrupted setup goes on only with the same one.
-func (s *setup) config() string {
-	paths := identity.PathsIn(s.tlsDir(), s.node)
-	return fmt.Sprintf("# Made by \"cadastre setup\" for the TLD %s.\n", s.tld.Name) + configText(&configValues{
-		node: s.node, address: s.address, state: s.stateDir(), tls: paths,
-		gossipKey: filepath.Join(s.tlsDir(), identity.GossipKeyFile), seal: s.path(setupSealFile),
+// config is the configuration of the node. It names the TLD or the cluster, so that an interrupted setup continues only with the same one.
+func (s *setup) config(seeds []string) string {
+	var text string
+	if s.join != nil {
+		text = fmt.Sprintf("# Written by \"cadastre setup\" for cluster %s.\n", s.join.clusterID)
+	} else {
+		text = fmt.Sprintf("# Written by \"cadastre setup\" for the TLD %s.\n", s.tld.Name)
+	}
+	text += configText(&configValues{
+		node: s.node, address: s.address, state: s.stateDir(), tls: identity.PathsIn(s.tlsDir(), s.node),
+		gossipKey: filepath.Join(s.tlsDir(), identity.GossipKeyFile), seal: s.path(setupSealFile), seeds: seeds,
 	})
+	if s.console != nil {
+		text += fmt.Sprintf("\n# Browsers warn about the node's own certificate. Set tls_cert and tls_key to use a public one.\n"+
+			"[console]\nlisten = %q\nbase_url = %q\n", ":"+s.console.Port(), s.console)
+	}
+	if s.backupDir != "" {
+		text += fmt.Sprintf("\n[backup]\nfolder = %q\nhour = 0 # UTC\nkeep = 14\n", s.backupDir)
+	}
+	return text
 }
 
 // configValues are what differs between the configurations of nodes.
@@ -28,23 +42,29 @@ type configValues struct {
 	state, gossipKey string
 	seal             string
 	tls              identity.Paths
+	seeds            []string
 }
 
 // configText writes a configuration with the usual ports, for people to read and to change.
 func configText(v *configValues) string {
 	at := func(port string) string { return net.JoinHostPort(v.address.String(), port) }
-	return fmt.Sprintf(`# A node of Cadastre. "cadastre server --check --config FILE" says whether it would start with this file.
-# What all nodes share, such as the policy of a TLD, is not here: see "cadastre tld show".
+	var seeds []string
+	for _, seed := range v.seeds {
+		seeds = append(seeds, strconv.Quote(seed))
+	}
+	return fmt.Sprintf(`# Settings of one Cadastre node; docs/reference/node-settings.md describes them all.
+# Check this file with "cadastre server --check --config FILE".
+# Rules that all nodes share, such as the policy of a TLD, are not here: see "cadastre tld show".
 node_id = %q
 data_dir = %q
 
-# The node renews these files itself when the authority or the gossip key changes.
+# The node rewrites these files when the CA or the gossip key is replaced.
 [tls]
 ca = %q
 cert = %q
 key = %q
 
-# Where the other nodes and operators reach this one. Let firewalls pass these three ports between the nodes only.
+# Open these three ports between the nodes only. The command line also needs the grpc port.
 [raft]
 listen = ":7946"
 advertise = %q
@@ -54,13 +74,13 @@ advertise = %q
 [gossip]
 listen = %q # UDP and TCP
 key_file = %q
-seeds = [] # the same address of other nodes
+seeds = [%s] # gossip addresses of other nodes
 
-# What seals the private keys of signed zones on this disk. Keep a copy elsewhere.
+# The seal key encrypts the private DNSSEC keys on this disk. Keep a copy elsewhere.
 [keys]
 seal_file = %q
 
-# Services for the world; "" or [] switches one off.
+# Public services. An empty address or list turns a service off.
 [epp]
 listen = ":700"
 [dns]
@@ -72,7 +92,7 @@ listen = ":443"
 
 [metrics]
 listen = "127.0.0.1:9153"
-`, v.node, v.state, v.tls.CA, v.tls.Certificate, v.tls.Key, at("7946"), at("7947"), at("7948"), v.gossipKey, v.seal, at("53"))
+`, v.node, v.state, v.tls.CA, v.tls.Certificate, v.tls.Key, at("7946"), at("7947"), at("7948"), v.gossipKey, strings.Join(seeds, ", "), v.seal, at("53"))
 }
 
 // unitFolders are where systemd looks for the units of packages and of `make install`.
@@ -80,13 +100,24 @@ func unitFolders() []string {
 	return []string{"/etc/systemd/system", "/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"}
 }
 
-func (s *setup) at(port string) string { return net.JoinHostPort(s.address.String(), port) }
+// sharedOptions are the options of this setup that further nodes should repeat.
+func (s *setup) sharedOptions() (text string) {
+	if s.dir != setupConfigDir {
+		text += " --dir " + s.dir
+	}
+	if s.console != nil {
+		text += " --console-url " + s.console.String()
+	}
+	return text
+}
 
-func (s *setup) ownerName() string {
-	if s.owner == nil {
+// backupNote warns that the service cannot write to a backup directory outside its own.
+func (s *setup) backupNote() string {
+	if s.backupDir == "" || s.dir != setupConfigDir || strings.HasPrefix(s.backupDir+"/", setupDataDir+"/") {
 		return ""
 	}
-	return s.owner.Username
+	return fmt.Sprintf("\nThe service may write only under %s. Before you start it, run \"systemctl edit cadastre\", add\n"+
+		"ReadWritePaths=%s under [Service], and make sure that the node's user may write there.\n", setupDataDir, s.backupDir)
 }
 
 // startCommand starts the node: with its unit, if that is installed and for this folder.
@@ -109,38 +140,32 @@ func (s *setup) tellNext() error {
 		find = fmt.Sprintf("  export CADASTRE_CONTEXTS=%s\n", s.path(contextsFileName))
 	}
 	text := fmt.Sprintf(`
-Node %[1]s of cluster %[2]s is ready to serve %[3]s. Start it, and look at it:
+Node %[1]s of cluster %[2]s is ready to serve %[3]s. Start it and check it:
 
   %[4]s
 %[5]s  cadastre status
 
-Prices and periods in %[6]s are examples. Change them, then:
+The prices and periods in %[6]s are examples. Edit them, then apply the file:
 
   cadastre tld apply -f %[6]s
 
-To add a node, here n2 at 192.0.2.2, make a folder for it:
+To add a node, for example n2 at 192.0.2.2, prepare a directory for it:
 
   cadastre ca node n2 --dir %[7]s --host 192.0.2.2 --out n2
-  sed 's/\b%[1]s\b/n2/g; s/%[8]s/192.0.2.2/g; s/seeds = \[\]/seeds = ["%[9]s"]/' %[10]s > n2/node.toml
-  cadastre cluster token --role voter
+  cadastre cluster token > n2/token
 
-Copy it to n2, install cadastre there, and with the token that was printed:
+Copy the directory to that machine, install Cadastre there, and run:
 
-  mkdir -p %[11]s %[16]s && mv n2/node.toml %[10]s && mv n2 %[12]s
-  cadastre key new-seal %[13]s
-  cadastre cluster join --config %[10]s --peer %[14]s --token TOKEN
-  chown -R %[15]s: %[16]s
+  cadastre setup --join %[8]s --from n2%[9]s
   %[4]s
 
-To have it answer for %[3]s too, add it to the [[apex_servers]] of %[6]s, and apply that.
-`, s.node, s.ca.ClusterID(), s.tld.Name, s.startCommand(), find, s.tldFile(),
-		ca, strings.ReplaceAll(s.address.String(), ".", `\.`), s.at("7948"), s.path(setupConfigFile), s.dir, s.tlsDir(),
-		s.path(setupSealFile), s.at("7947"), cmp.Or(s.ownerName(), "$USER"), s.data)
+To make that node a name server of %[3]s, add it to [[apex_servers]] in %[6]s and apply the file.
+`, s.node, s.ca.ClusterID(), s.tld.Name, s.startCommand(), find, s.tldFile(), ca, s.address, s.sharedOptions())
 	if s.address.IsLoopback() {
-		text += fmt.Sprintf("\nThis machine had no address but %s, so other machines cannot join or ask it. Set the addresses in %s first.\n", s.address, s.path(setupConfigFile))
+		text += fmt.Sprintf("\nThis node has only the address %s, so other machines cannot reach it. Change the addresses in %s first.\n", s.address, s.path(setupConfigFile))
 	}
-	text += fmt.Sprintf(`
-Whoever has the folder %s can join nodes and log in as anybody. Move it to a machine that is no node, and delete it here.`, ca)
+	text += s.backupNote() + fmt.Sprintf(`
+Anybody who has the CA directory %s can log in as any user. When all nodes have joined, move it to a machine that is not a node.`, ca)
 	return s.app.result(map[string]string{
 		"cluster_id": s.ca.ClusterID(), "node": s.node, "tld": string(s.tld.Name), "config": s.path(setupConfigFile), "ca_dir": ca,
 		"addr": flags.addr, "ca": flags.ca, "cert": flags.cert, "key": flags.key,

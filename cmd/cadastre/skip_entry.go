@@ -32,7 +32,7 @@ the others once they run. If most nodes have applied it, do not skip it: run the
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if skip.Index == 0 {
-				return &usageError{"say with --index which entry to skip"}
+				return &usageError{"--index is required: the number of the entry to skip"}
 			}
 			cfg, err := loadConfig(config)
 			if err != nil {

@@ -96,7 +96,7 @@ func TestStoryWhatComesBackFitsTheFiles(t *testing.T) {
 
 	o.loseData("n1")
 	requireLines(t, "restore", o.must("restore", "--new-cluster", "--from", backup, "--config", n1.Config),
-		"The cluster now trusts the certificate authorities", "Keys of zones that are not here: "+key+".")
+		"The cluster now trusts the CAs", "Keys of zones that are not here: "+key+".")
 	o.start("n1")
 	c.Eventually(20*time.Second, "an operator of the present authority gets in", func() error {
 		_, err := as(n1.Admin, "cluster", "members")

@@ -67,8 +67,8 @@ func newObjectCommands(a *app) []*cobra.Command {
 		flags.register(group)
 		group.AddCommand(newStatusCommand(a, flags, object), newObjectListCommand(a, flags, object.kind))
 		if object.kind == registry.KindDomain {
-			group.Short = "List domains and say why one does not resolve; lock, transfer, change and delete it"
-			group.Long = "Shows a domain, and does with it what only the registry can: statuses, transfer, deletion and changes that override all locks. The registrar gets a message."
+			group.Short = "List, diagnose, lock, transfer, change and delete domains"
+			group.Long = "Shows domains, and makes the changes that only the registry can make: server statuses, and transfers, deletions and updates that override all locks. The registrar gets a message about each change."
 			group.AddCommand(newDomainWhyCommand(a, flags), newDomainTransferCommand(a, flags), newDomainDeleteCommand(a, flags), newDomainSetCommand(a, flags), newDomainLockCommand(a, flags), newDomainUnlockCommand(a, flags),
 				newDomainCountCommand(a, flags))
 		}
@@ -93,7 +93,7 @@ func (o *statusObject) phrase() string {
 }
 
 func statusExample(object statusObject) string {
-	return fmt.Sprintf("  cadastre %[1]s status %[2]s --dev /tmp/cadastre\n  cadastre %[1]s status %[2]s --add serverUpdateProhibited --reason 'court order' --dev /tmp/cadastre", object.kind, object.example)
+	return fmt.Sprintf("  cadastre %[1]s status %[2]s\n  cadastre %[1]s status %[2]s --add serverUpdateProhibited --reason 'court order'", object.kind, object.example)
 }
 
 func newStatusCommand(a *app, flags *connFlags, object statusObject) *cobra.Command {

@@ -17,10 +17,11 @@ import (
 func newTLDCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
-		Use:     "tld",
-		Short:   "Show and change the TLDs and their policies",
-		Long:    "The policy of a TLD (prices, periods, name servers, reserved labels) is replicated data, changed by applying a document.",
-		Example: "  cadastre tld show example --dev /tmp/cadastre > example.toml\n  cadastre tld apply -f example.toml --dev /tmp/cadastre",
+		Use:   "tld",
+		Short: "Create TLDs, and show and change their policies",
+		Long: `A TLD's policy holds its prices, periods, name servers and reserved labels. You change it by
+applying a policy file. docs/reference/tld-policy.md describes every setting.`,
+		Example: "  cadastre tld show example > example.toml\n  cadastre tld apply -f example.toml",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newTLDApplyCommand(a, flags), newTLDListCommand(a, flags), newTLDShowCommand(a, flags), newTLDTablesCommand(a), newTLDRemoveCommand(a, flags))
@@ -32,7 +33,7 @@ func newTLDListCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "list",
 		Short:   "List the TLDs",
 		Long:    "Lists the TLDs of the cluster, with the prices that hold now.",
-		Example: "  cadastre tld list --dev /tmp/cadastre",
+		Example: "  cadastre tld list",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -69,9 +70,9 @@ func newTLDListCommand(a *app, flags *connFlags) *cobra.Command {
 func newTLDShowCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "show TLD",
-		Short:   "Show the policy of a TLD as a document that can be applied",
+		Short:   "Print a TLD's policy as a file that you can edit and apply",
 		Long:    "Shows the policy of a TLD, in TOML (or JSON). Edit it and apply it to change the policy.",
-		Example: "  cadastre tld show example --dev /tmp/cadastre",
+		Example: "  cadastre tld show example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {

@@ -32,15 +32,15 @@ func newTLDApplyCommand(a *app, flags *connFlags) *cobra.Command {
 	var how tldApplication
 	cmd := &cobra.Command{
 		Use:   "apply -f FILE",
-		Short: "Make a TLD or change its policy",
-		Long: `Compares the document with the policy in force, shows the difference and asks before it
-changes anything. "-" reads the document from standard input, which needs --yes. It also lists
-prices that have no effect because price_changes override them by now. It warns of settings that
-are allowed but risky; with --strict it refuses them.
+		Short: "Create a TLD or change its policy",
+		Long: `Compares the file with the current policy, shows the difference and asks before it changes anything.
+With "-f -" it reads standard input, which needs --yes. It lists prices that have no effect because
+price_changes already override them. It warns about settings that are allowed but risky; with
+--strict it refuses them.
 
-What the document leaves out is zero or empty. Only sacrificial_domain, contacts_at_transfer and
-[approval] keep their values when left out; to clear them, set them to empty explicitly.`,
-		Example: "  cadastre tld apply -f example.toml --dev /tmp/cadastre\n  cadastre tld apply -f example.toml --dry-run --dev /tmp/cadastre",
+The file replaces the whole policy: a key that it leaves out gets its default. Only
+sacrificial_domain, contacts_at_transfer and [approval] keep their current values.`,
+		Example: "  cadastre tld apply -f example.toml\n  cadastre tld apply -f example.toml --dry-run",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
@@ -57,11 +57,11 @@ What the document leaves out is zero or empty. Only sacrificial_domain, contacts
 		},
 	}
 	f := cmd.Flags()
-	f.StringVarP(&how.file, "file", "f", "", "the policy document, TOML")
-	f.BoolVar(&how.yes, "yes", false, "do not ask")
+	f.StringVarP(&how.file, "file", "f", "", "the policy file, TOML")
+	f.BoolVar(&how.yes, "yes", false, "do not ask for confirmation")
 	f.BoolVar(&how.dryRun, "dry-run", false, "only show the difference")
 	f.BoolVar(&how.isStrict, "strict", false, "refuse a policy that has warnings")
-	f.StringVar(&how.reason, "reason", "", "why; kept in the history")
+	f.StringVar(&how.reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 
@@ -116,7 +116,7 @@ func (a *app) readTLDFile(file string) (*registry.TLD, error) {
 	}
 	f, err := os.Open(file)
 	if err != nil {
-		return nil, fmt.Errorf("read the policy document: %w", err)
+		return nil, fmt.Errorf("read the policy file: %w", err)
 	}
 	defer func() { _ = f.Close() }() // only read
 	return document.Read(f, file)

@@ -20,7 +20,7 @@ func newTLDRemoveCommand(a *app, flags *connFlags) *cobra.Command {
 		Long: `Removes a TLD. It must have no domains, hosts or open applications, and no DS record at the parent.
 Its policy, lists and keys go, and no registrar is accredited for it any more. History stays, and so
 does the serial: a TLD of the same name goes on where this one ended.`,
-		Example: "  cadastre tld remove test --reason 'the rehearsal is over' --dev /tmp/cadastre",
+		Example: "  cadastre tld remove test --reason 'the rehearsal is over'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := typedName(args[0])
@@ -41,7 +41,7 @@ does the serial: a TLD of the same name goes on where this one ended.`,
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the history")
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }

@@ -15,7 +15,7 @@ type idnTableDocument struct {
 func newTLDTablesCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "tables",
-		Short: "List the IDN tables that come with the program",
+		Short: "List the built-in IDN tables",
 		Long: `Lists the tables of code points for internationalised names that a TLD can name by idn_tables
 in its policy. Others are given there as text, by idn_custom_tables.`,
 		Example: "  cadastre tld tables",

@@ -23,10 +23,10 @@ func newTokenCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:   "token",
-		Short: "Make, list and revoke allocation tokens",
+		Short: "Create, list and revoke allocation tokens",
 		Long: `An allocation token (RFC 8495) lets a registrar have a reserved name, or a name at another
 price. It is shown once; the cluster keeps only its hash, and names it by the start of that.`,
-		Example: "  cadastre token create --name nic.example --unlocks-reserved --registrar acme --dev /tmp/cadastre\n  cadastre token list --dev /tmp/cadastre",
+		Example: "  cadastre token create --name nic.example --unlocks-reserved --registrar acme\n  cadastre token list",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newTokenCreateCommand(a, flags), newTokenListCommand(a, flags), newTokenRevokeCommand(a, flags))
@@ -38,10 +38,10 @@ func newTokenCreateCommand(a *app, flags *connFlags) *cobra.Command {
 	var from, until, price, reason string
 	cmd := &cobra.Command{
 		Use:   "create",
-		Short: "Make an allocation token",
-		Long: `Makes a token for one name or for a TLD, to be used once unless --unlimited is given. Without
---price or --discount the name costs its usual price.`,
-		Example: "  cadastre token create --tld example --discount 50 --unlimited --until 2027-12-31 --dev /tmp/cadastre",
+		Short: "Create an allocation token",
+		Long: `Creates an allocation token for one name or for a TLD, to be used once unless --unlimited is given.
+Without --price or --discount the name costs its usual price.`,
+		Example: "  cadastre token create --tld example --discount 50 --unlimited --until 2027-12-31",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if (command.Name == "") == (command.Tld == "") {
@@ -83,12 +83,12 @@ func newTokenCreateCommand(a *app, flags *connFlags) *cobra.Command {
 	f.StringVar(&command.Name, "name", "", "the one name that it is for")
 	f.StringVar(&command.Tld, "tld", "", "the TLD that it is for")
 	f.StringVar(&command.Registrar, "registrar", "", "the one registrar that may use it (default: any)")
-	f.BoolVar(&command.Unlimited, "unlimited", false, "it can be used any number of times")
+	f.BoolVar(&command.Unlimited, "unlimited", false, "allow any number of uses")
 	f.StringVar(&from, "from", "", "when it starts to be valid, such as 2027-03-01T12:00:00Z or a date")
 	f.StringVar(&until, "until", "", "when it stops being valid")
 	f.StringVar(&price, "price", "", "what a year costs with it")
 	f.Uint32Var(&command.DiscountPercent, "discount", 0, "per cent off the price")
-	f.BoolVar(&command.UnlocksReserved, "unlocks-reserved", false, "it opens reserved labels")
+	f.BoolVar(&command.UnlocksReserved, "unlocks-reserved", false, "allow the registration of reserved labels")
 	f.StringVar(&reason, "reason", "", "why")
 	return cmd
 }
@@ -149,7 +149,7 @@ func newTokenListCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "list",
 		Short:   "List the allocation tokens",
 		Long:    "Lists what the allocation tokens are for and how often each was used; the tokens themselves are not kept.",
-		Example: "  cadastre token list --dev /tmp/cadastre --json",
+		Example: "  cadastre token list --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -191,10 +191,11 @@ func readTokens(ctx context.Context, client *admin) ([]tokenDocument, error) {
 func newTokenRevokeCommand(a *app, flags *connFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
-		Use:     "revoke ID",
-		Short:   "Revoke an allocation token",
-		Long:    "Makes a token useless. ID is what list shows, or the token itself; what it was used for stays as it is.",
-		Example: "  cadastre token revoke 5f16f4c7f149ac4f --dev /tmp/cadastre",
+		Use:   "revoke ID",
+		Short: "Revoke an allocation token",
+		Long: `Revokes an allocation token. ID is the id from "cadastre token list", or the allocation token
+itself. Registrations that already used it are not affected.`,
+		Example: "  cadastre token revoke 5f16f4c7f149ac4f",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {

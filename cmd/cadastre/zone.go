@@ -13,9 +13,9 @@ func newZoneCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{
 		Use:     "zone",
-		Short:   "Export a zone, show its status and secondaries, or release it",
-		Long:    "Exports a TLD's published zone, shows its serial and whether it is held, and lists the secondaries that copy zones from a node.",
-		Example: "  cadastre zone export example --dev /tmp/cadastre -o example.zone\n  cadastre zone secondaries --dev /tmp/cadastre",
+		Short:   "Export zones, show their status, and resume paused publication",
+		Long:    "Exports a TLD's published zone, shows its serial and whether its publication is paused, and lists the secondaries that copy zones from a node.",
+		Example: "  cadastre zone export example -o example.zone\n  cadastre zone secondaries",
 	}
 	flags.register(cmd)
 	cmd.AddCommand(newZoneExportCommand(a, flags), newZoneSecondariesCommand(a, flags), newZoneStatusCommand(a, flags), newZoneReleaseCommand(a, flags))

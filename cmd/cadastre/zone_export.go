@@ -25,13 +25,13 @@ func newZoneExportCommand(a *app, flags *connFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export TLD",
 		Short: "Write the published zone as a zone file",
-		Long: `Writes a TLD's zone as one node serves it, from one serial: one record a line with its
-absolute name, TTL, class and type, in canonical order, the SOA first and once more last,
-as ICANN's zone file access wants it. The file appears only when it is whole. Sorting a
-large zone takes room for it in the folder of the file, or in TMPDIR without one. FILE.zonemd
-gets the digest of the zone as a ZONEMD record (RFC 8976, SIMPLE with SHA-384), with which
-a recipient can check that the file is complete.`,
-		Example: "  cadastre zone export example --dev /tmp/cadastre -o example.zone\n  cadastre zone export example --dev /tmp/cadastre --node n2 | dnssec-verify -o example /dev/stdin",
+		Long: `Writes a TLD's zone as one node serves it, from one serial: one record a line with its absolute
+name, TTL, class and type, in canonical order, the SOA first and once more last, as ICANN's zone
+file access wants it. The file appears only when it is whole. Sorting a large zone takes room for it
+in the directory of the file, or in TMPDIR without one. FILE.zonemd gets the digest of the zone as a
+ZONEMD record (RFC 8976, SIMPLE with SHA-384), with which a recipient can check that the file is
+complete.`,
+		Example: "  cadastre zone export example -o example.zone\n  cadastre zone export example --dev /tmp/cadastre --node n2 | dnssec-verify -o example /dev/stdin",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			client, err := flags.dial(cmd.Context())

@@ -34,11 +34,12 @@ type zoneStatusDocument struct {
 func newZoneStatusCommand(a *app, flags *connFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status [TLD]",
-		Short: "Show each zone's publication status and whether it is held",
-		Long: `Shows each zone's serial, how it is signed, how many delegations it has, how many left it within the
-present hour, and how many may. A zone that would lose more is held: its content stays as it was published last until
-"cadastre zone release". Below the table is what is wrong with keys and with the parent's DS records, and the command for it.`,
-		Example: "  cadastre zone status --dev /tmp/cadastre",
+		Short: "Show each zone's serial and whether its publication is paused",
+		Long: `Shows each zone's serial, how it is signed, how many delegations it has, how many left it in the
+current hour, and how many may leave. If more would leave, publication is paused (the zone is
+"held") until you run "cadastre zone release". Problems with keys or with the parent's DS records
+follow the table, each with the command that fixes it.`,
+		Example: "  cadastre zone status",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
@@ -103,11 +104,13 @@ func newZoneReleaseCommand(a *app, flags *connFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "release TLD",
-		Short: "Let a held zone be published again",
-		Long: `A zone that would lose more delegations within an hour than its policy allows is held: its content stays as it was
-published last, and is still signed in time. Look at what is about to leave it ("cadastre zone status", "cadastre history NAME"), then
-release it: everything that waits is published, and the limit is lifted for an hour.`,
-		Example: "  cadastre zone release example --reason 'deletions of registrar-b are intended, ticket 4711' --dev /tmp/cadastre",
+		Short: "Resume the paused publication of a zone",
+		Long: `If a zone would lose more delegations within an hour than its policy allows, its publication is
+paused. The zone keeps its last content, and its signatures are still renewed.
+
+First check what is about to leave the zone, with "cadastre zone status" and "cadastre history
+NAME". This command then publishes all waiting changes and lifts the limit for an hour.`,
+		Example: "  cadastre zone release example --reason 'deletions of registrar-b are intended, ticket 4711'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if reason == "" {
@@ -122,6 +125,6 @@ release it: everything that waits is published, and the limit is lifted for an h
 			})
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "why; kept in the log")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the log")
 	return cmd
 }

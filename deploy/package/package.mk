@@ -3,11 +3,17 @@ PREFIX ?= /usr/local
 DESTDIR ?=
 # What `make package` makes, and for which processors.
 DIST := dist
-PACKAGE_ARCHES ?= amd64 arm64
-# A release has the name of its tag; what lies between releases sorts before the next one, by time.
+# Another processor than this machine's needs its C cross compiler, and is left out without one.
+HOST_ARCH = $(shell $(GO) env GOHOSTARCH)
+CROSS_amd64 := x86_64-linux-gnu-gcc
+CROSS_arm64 := aarch64-linux-gnu-gcc
+KNOWN_ARCHES := amd64 arm64
+BUILDABLE_ARCHES = $(foreach arch,$(KNOWN_ARCHES),$(if $(or $(filter $(arch),$(HOST_ARCH)),$(shell command -v $(CROSS_$(arch)))),$(arch)))
+PACKAGE_ARCHES ?= $(BUILDABLE_ARCHES)
+# The release number is in node/version.go. 0.3.0-dev becomes 0.3.0~dev.TIME, which sorts before 0.3.0.
 COMMIT_TIME := $(shell git log -1 --format=%ct 2>/dev/null || echo 0)
 ifndef VERSION
-VERSION := $(shell git describe --tags --match 'v[0-9]*' 2>/dev/null | sed 's/^v//; s/-/+/g' | grep . || echo "0~$$(TZ=UTC git log -1 --date=format-local:%Y%m%d.%H%M%S --format=%cd 2>/dev/null || echo 0)")
+VERSION := $(subst -dev,~dev.$(shell date -u -d @$(COMMIT_TIME) +%Y%m%d.%H%M%S),$(shell sed -n 's/^const Version = "\(.*\)"$$/\1/p' node/version.go))
 endif
 export VERSION
 # The C library of the oldest Debian that is supported, 12, on which packages are made. Hardware tokens need one.
@@ -49,22 +55,23 @@ package-tools:
 	@[ -x $(TOOLS)/nfpm ] && $(GO) version -m $(TOOLS)/nfpm | grep -q "nfpm/v2.*v$(NFPM_VERSION)" || GOFLAGS= $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v$(NFPM_VERSION)
 	@[ -x $(TOOLS)/cyclonedx-gomod ] && $(GO) version -m $(TOOLS)/cyclonedx-gomod | grep -q "cyclonedx-gomod.*v$(CYCLONEDX_VERSION)" || GOFLAGS= $(GO) install github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v$(CYCLONEDX_VERSION)
 
+# Says what will be built, or fails, before anything takes time.
+.PHONY: package-check
+package-check:
+	@$(foreach arch,$(filter-out $(BUILDABLE_ARCHES),$(KNOWN_ARCHES)),echo "NOTE: no package for $(arch), because $(CROSS_$(arch)) is not installed (Debian: gcc-$(subst _,-,$(CROSS_$(arch):-gcc=)))";)
+	@$(if $(filter-out $(BUILDABLE_ARCHES),$(PACKAGE_ARCHES)),echo "PACKAGE_ARCHES=$(PACKAGE_ARCHES): this machine can build only for $(strip $(BUILDABLE_ARCHES))"; exit 1)
+	@[ -e .git ] || echo "NOTE: outside a Git clone the binary does not record its commit, so these packages differ from those of a clone"
+	@echo "Building Cadastre $(VERSION) for $(strip $(PACKAGE_ARCHES))."
+
 .PHONY: package
-# The files are the same for everybody with the same Go and gcc.
-package: build package-tools ## Make Debian packages, tarballs, bills of materials and checksums in dist/.
-	@[ -d .git ] || echo "NOTE: outside a clone Go records no commit: the program will not tell its version, and packages differ from those of a clone"
+package: package-check build package-tools ## Make Debian packages, tarballs, bills of materials and checksums in dist/, the same for everybody with the same Go and gcc.
 	rm -rf $(DIST)
 	@set -e; for arch in $(PACKAGE_ARCHES); do $(MAKE) --no-print-directory package-$$arch; done
 	cd $(DIST) && rm -r stage && sha256sum -- * > SHA256SUMS && cat SHA256SUMS
 
-# The C compiler for a processor that is not this machine's.
-package-amd64: CROSS := x86_64-linux-gnu-gcc
-package-arm64: CROSS := aarch64-linux-gnu-gcc
-
 .PHONY: package-amd64 package-arm64
 package-amd64 package-arm64: package-%:
-	@set -e; $(if $(filter $*,$(shell $(GO) env GOHOSTARCH)),,export CC=$(CROSS); command -v $(CROSS) >/dev/null || \
-	  { echo "$(CROSS) is missing (Debian: gcc-aarch64-linux-gnu or gcc-x86-64-linux-gnu); or leave it out: make package PACKAGE_ARCHES=$$($(GO) env GOHOSTARCH)"; exit 1; };) \
+	@set -e; $(if $(filter $*,$(HOST_ARCH)),,export CC=$(CROSS_$*);) \
 	export GOOS=linux GOARCH=$* CGO_ENABLED=1 GOFLAGS=; \
 	$(GO) build -trimpath -ldflags=-w -o $(DIST)/stage/$*/cadastre ./cmd/cadastre
 	$(MAKE) --no-print-directory package-files ARCH=$* STAGE=$(DIST)/stage/$* NAME=cadastre-$(VERSION)-linux-$*
@@ -73,6 +80,9 @@ package-amd64 package-arm64: package-%:
 package-files:
 	$(MAKE) --no-print-directory stage PROGRAM=$(STAGE)/cadastre DESTDIR=$(STAGE)/deb PREFIX=/usr
 	$(MAKE) --no-print-directory stage PROGRAM=$(STAGE)/cadastre DESTDIR=$(STAGE)/tar PREFIX=/usr/local
+	GO=$(GO) sh deploy/package/notices.sh $(STAGE)/cadastre > $(STAGE)/THIRD-PARTY-NOTICES
+	install -m 644 $(STAGE)/THIRD-PARTY-NOTICES $(STAGE)/deb/usr/share/doc/cadastre/
+	install -m 644 $(STAGE)/THIRD-PARTY-NOTICES $(STAGE)/tar/usr/local/share/doc/cadastre/
 	mv $(STAGE)/tar/usr/local $(STAGE)/$(NAME)
 	find $(STAGE) -exec touch --no-dereference --date=@$(COMMIT_TIME) {} +
 	SOURCE_DATE_EPOCH=$(COMMIT_TIME) VERSION='$(VERSION)' ARCH=$(ARCH) STAGE=$(STAGE)/deb GLIBC=$(GLIBC) \
