@@ -39,7 +39,10 @@ func (o *objectCheck) domain(d *registry.Domain) {
 func (o *objectCheck) term(object string, d *registry.Domain) {
 	isDeleted := d.Phase != registry.PhaseNone
 	o.requireStatus(object, d.Statuses, registry.StatusPendingDelete, isDeleted)
-	if d.NextDueAt().IsZero() {
+	switch isPaused := !d.PausedAt.IsZero(); {
+	case isPaused && !d.IsLockInForce():
+		o.problem(WrongStatus, object, "its periods stand still although nothing locks it")
+	case !isPaused && d.NextDueAt().IsZero():
 		o.problem(WrongStatus, object, "it has no date at which its term or its deletion ends")
 	}
 	if isDeleted && d.Transfer.IsPending() {

@@ -25,7 +25,7 @@ func (o *objectCheck) host(h *registry.Host) {
 	switch {
 	case !found:
 		o.repairable(OrphanedHost, object, "its parent domain %s is not registered; whoever registers it controls the host", h.Superordinate)
-	case parent.Sponsor != h.Sponsor && !o.tx.HostsMayLag(parent.Name):
+	case parent.Sponsor != h.Sponsor && !o.tx.HostMayLag(h, parent):
 		o.repairable(ForeignHost, object, "it belongs to %s, but its parent domain %s to %s", h.Sponsor, parent.Name, parent.Sponsor)
 	}
 }

@@ -9,14 +9,14 @@ import (
 
 func (c *checker) indexes() {
 	c.tx.VerifyIndexes(c.next, func(m store.IndexMismatch) {
-		switch {
-		case m.IsMissing:
-			c.problem(WrongIndex, c.indexedObject(m), "it is missing from the index of %s", m.Index)
-		case m.Index == store.IndexOfSubordinateHosts && c.tx.HasHost(registry.DomainName(m.Key)):
-			c.repairable(WrongIndex, c.indexedObject(m), "the index of %s still has it under a former parent", m.Index)
-		default:
-			c.problem(WrongIndex, c.indexedObject(m), "the index of %s has a row for it that should not be there", m.Index)
+		report, message := c.problem, "the index of %s has a row for it that should not be there"
+		if m.IsMissing {
+			message = "it is missing from the index of %s"
 		}
+		if c.isLeftByEarlierLevels(m) {
+			report = c.repairable
+		}
+		report(WrongIndex, c.indexedObject(m), message, m.Index)
 	})
 	c.tx.EachUnscheduledSettlement(c.next, func(account store.AddGraceAccount, month time.Time) {
 		c.problem(WrongIndex, "registrar "+string(account.Registrar), "its deletions in the add grace period under .%s in %s will never be settled",
@@ -24,12 +24,26 @@ func (c *checker) indexes() {
 	})
 }
 
-// indexedObject names the object of an index row. The id of a contact may be a person's name, and
-// the key of a token is a secret's hash.
+// isLeftByEarlierLevels reports whether the repair deals with a wrong index row: a host under a former
+// parent, or the due time of a transfer that waited for staff.
+func (c *checker) isLeftByEarlierLevels(m store.IndexMismatch) bool {
+	name := registry.DomainName(m.Key)
+	switch m.Index {
+	case store.IndexOfSubordinateHosts:
+		return !m.IsMissing && c.tx.HasHost(name)
+	case store.IndexOfDueDomains:
+		d, found := c.tx.Domain(name)
+		return !m.IsMissing || found && d.Pending != nil
+	default:
+		return false
+	}
+}
+
+// indexedObject names the object of an index row. The id of a contact may be a person's name.
 func (c *checker) indexedObject(m store.IndexMismatch) string {
 	switch m.Kind {
 	case 0:
-		return "an allocation token"
+		return m.Key
 	case registry.KindContact:
 		if contact, found := c.tx.Contact(registry.ContactID(m.Key)); found {
 			return "contact " + string(contact.ROID)

@@ -85,7 +85,7 @@ func (c *checker) problem(kind Kind, object, format string, args ...any) {
 func (c *checker) repairable(kind Kind, object, format string, args ...any) {
 	p := Problem{Kind: kind, Object: object, Message: fmt.Sprintf(format, args...), Fix: kind.fix()}
 	switch {
-	case c.level < registry.LevelGate:
+	case c.level < registry.LevelRepair:
 		p.IsRepairable, p.Fix = true, fixByRaise
 	case c.tx.IsRepairing():
 		p.IsRepairable, p.Fix = true, fixByWait

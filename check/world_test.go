@@ -123,21 +123,45 @@ func (w *world) write(fn func(tx *store.Tx)) {
 	}
 }
 
-// settle ticks until nothing is due, then publishes the zones. It returns the number of ticks.
-func (w *world) settle() (ticks int) {
+// raise raises the feature level as far as it goes, and ticks until the repair has finished.
+func (w *world) raise() {
 	w.t.Helper()
-	for isDue := true; isDue; ticks++ {
+	w.write(func(tx *store.Tx) { // whatever roles there are
+		if _, hasRoles := tx.StaffPerson("upgrader"); hasRoles {
+			tx.PutPerson(&registry.Person{Name: "upgrader", Roles: []registry.PersonRole{registry.KeeperRole}})
+		}
+	})
+	raise := w.command("upgrader", "feature_level_raise", `{"level": %d}`, registry.MaxFeatureLevel)
+	w.view(func(tx *store.ReadTx) {
+		for _, node := range tx.Nodes() {
+			raise.GetFeatureLevelRaise().NodeIds = append(raise.GetFeatureLevelRaise().NodeIds, node.ID)
+		}
+	})
+	w.apply(raise)
+	w.tickWhile((*store.ReadTx).IsRepairing)
+}
+
+func (w *world) tickWhile(condition func(*store.ReadTx) bool) {
+	w.t.Helper()
+	for ticks, isDue := 0, true; isDue; ticks++ {
 		if ticks > 1000 {
 			w.t.Fatal("work is due for ever")
 		}
 		w.do("system", "tick", "{}")
-		w.view(func(tx *store.ReadTx) { isDue = tx.DueNow() })
+		w.view(func(tx *store.ReadTx) { isDue = condition(tx) })
 	}
-	for _, tld := range []registry.DomainName{"example", "bank", "old"} {
-		for w.publish(tld) {
+}
+
+// settle does what is due and publishes the zones.
+func (w *world) settle() {
+	w.t.Helper()
+	w.tickWhile((*store.ReadTx).DueNow)
+	var tlds []*registry.TLD
+	w.view(func(tx *store.ReadTx) { tlds = tx.TLDs() })
+	for _, tld := range tlds {
+		for w.publish(tld.Name) {
 		}
 	}
-	return ticks
 }
 
 // publish publishes some of the names that await it, and reports whether there were any.
@@ -181,10 +205,10 @@ func (w *world) decide(name registry.DomainName, approve bool) {
 	w.do("clerk", "approval_decide", `{"number": %d, "approve": %t}`, w.domain(name).Pending.Proposal, approve)
 }
 
-func (w *world) problems() (found []check.Problem) {
+func (w *world) problems(skip ...check.Part) (found []check.Problem) {
 	w.t.Helper()
 	w.view(func(tx *store.ReadTx) {
-		if err := check.Run(w.t.Context(), tx, check.Options{}, func(p check.Problem) { found = append(found, p) }); err != nil {
+		if err := check.Run(w.t.Context(), tx, check.Options{Skip: skip}, func(p check.Problem) { found = append(found, p) }); err != nil {
 			w.t.Fatal(err)
 		}
 	})

@@ -107,17 +107,20 @@ func (z *zoneCheck) compare(tld *registry.TLD, owner registry.DomainName, publis
 		z.problem(WrongZone, object, "its published records cannot be parsed: %v", err)
 	case slices.EqualFunc(have, want, bytes.Equal):
 	case len(have) == 0:
-		z.problem(WrongZone, object, "it is not published, and does not await publication")
+		z.outdated(object, owner, "it is not published, and does not await publication")
 	case len(want) == 0:
-		z.staleGlue(object, owner, "it is published, although nothing in the registry calls for it")
+		z.outdated(object, owner, "it is published, although nothing in the registry calls for it")
 	default:
-		z.problem(WrongZone, object, "its published records differ from the registry's data, and it does not await publication")
+		z.outdated(object, owner, "its published records differ from the registry's data, and it does not await publication")
 	}
 }
 
-// staleGlue reports records that should have left the zone. The repair publishes all hosts again.
-func (z *zoneCheck) staleGlue(object string, owner registry.DomainName, message string) {
-	if z.tx.HasHost(owner) {
+// outdated reports wrong records. The repair publishes all hosts again, and the names whose redirect
+// has a malformed DS record.
+func (z *zoneCheck) outdated(object string, owner registry.DomainName, message string) {
+	isMalformed := func(ds registry.DelegationSigner) bool { return !ds.IsWellFormed() }
+	d, found := z.tx.Domain(owner)
+	if z.tx.HasHost(owner) || found && d.Redirect != nil && slices.ContainsFunc(d.Redirect.DS, isMalformed) {
 		z.repairable(WrongZone, object, "%s", message)
 		return
 	}

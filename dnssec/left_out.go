@@ -6,7 +6,6 @@ import (
 
 	"cadastre/registry"
 	"cadastre/store"
-	"cadastre/zone"
 )
 
 // Below feature level 6, a case could redirect names with a DS record whose digest has the wrong
@@ -70,7 +69,7 @@ func firstUnreadable(redirect *registry.Redirect) error {
 		return nil
 	}
 	for _, ds := range redirect.DS {
-		if err := zone.CheckDigest(ds.DigestType, len(ds.Digest)); err != nil {
+		if err := registry.CheckDigest(ds.DigestType, len(ds.Digest)); err != nil {
 			return fmt.Errorf("key tag %d: %w", ds.KeyTag, err)
 		}
 	}

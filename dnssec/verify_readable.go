@@ -11,7 +11,6 @@ import (
 
 	"cadastre/internal/dnswire"
 	"cadastre/registry"
-	"cadastre/zone"
 )
 
 // maxRecordsOfType is the most records of one type at a name that BIND takes from a primary unless
@@ -66,7 +65,7 @@ func (r *wireRecord) checkReadable() error {
 		if len(data) < 4 {
 			return errWire
 		}
-		return zone.CheckDigest(data[3], len(data)-4)
+		return registry.CheckDigest(data[3], len(data)-4)
 	case dns.TypeDNSKEY, dns.TypeCDNSKEY:
 		if len(data) <= 4 {
 			return errors.New("it has no key")

@@ -34,6 +34,7 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 	}
 	beginsProposalLife := r.tx.FeatureLevel() < registry.LevelProposalLife && c.GetLevel() >= registry.LevelProposalLife
 	beginsGate := !r.has(registry.LevelGate) && c.GetLevel() >= registry.LevelGate
+	beginsRepair := !r.has(registry.LevelRepair) && c.GetLevel() >= registry.LevelRepair
 	r.party = byRegistry
 	r.setLevel(c.GetLevel())
 	if beginsGate {
@@ -41,6 +42,9 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 	}
 	if beginsProposalLife {
 		r.beginProposalLife()
+	}
+	if beginsRepair {
+		r.beginRepair()
 	}
 	if isFirst {
 		r.mendZones()

@@ -67,7 +67,7 @@ func (r *applier) purgeDomain(domain *registry.Domain) {
 
 // forgetHost deletes a host or, if it lives on under another name, this name of it.
 func (r *applier) forgetHost(host *registry.Host) {
-	if _, name, found := r.tx.ROID(host.ROID); found && name != string(host.Name) {
+	if r.hasAnotherName(host) {
 		r.removeHostName(host)
 		return
 	}
@@ -178,14 +178,31 @@ func (r *applier) sacrifice(tld *registry.TLD, d *registry.Domain, name registry
 	if tld.Policy.SacrificialDomain == "" || !found {
 		return ""
 	}
+	if !r.hasAnotherName(host) {
+		host = r.followed(host)
+	}
+	return r.moveBelowSacrificial(tld, d.Name, host)
+}
+
+// hasAnotherName reports whether the host is on its way to another name, under which it stands too.
+func (r *applier) hasAnotherName(host *registry.Host) bool {
+	_, name, found := r.tx.ROID(host.ROID)
+	return found && name != string(host.Name)
+}
+
+// moveBelowSacrificial is sacrifice for a host that stays with its registrar.
+func (r *applier) moveBelowSacrificial(tld *registry.TLD, parent registry.DomainName, host *registry.Host) registry.DomainName {
+	name := host.Name
+	if tld.Policy.SacrificialDomain == "" {
+		return ""
+	}
 	if _, now, known := r.tx.ROID(host.ROID); known && now != string(name) {
 		return registry.DomainName(now) // moved by an earlier step
 	}
-	host = r.followed(host)
 	next := *host
 	next.Name = sacrificialName(tld, host)
 	isListed := r.tx.FeatureLevel() < registry.Level5
-	if r.tx.HasHost(next.Name) || isListed && len(r.tx.MovedHosts(d.Name)) >= maxMovedHosts {
+	if r.tx.HasHost(next.Name) || isListed && len(r.tx.MovedHosts(parent)) >= maxMovedHosts {
 		return ""
 	}
 	next.Superordinate, next.FormerName = tld.Policy.SacrificialDomain, name
@@ -194,10 +211,10 @@ func (r *applier) sacrifice(tld *registry.TLD, d *registry.Domain, name registry
 	r.serverUpdated(&next.Provenance)
 	r.addHostName(&next)
 	if isListed {
-		r.tx.AddMovedHost(d.Name, next.Name)
+		r.tx.AddMovedHost(parent, next.Name)
 	}
 	r.markHostDirty(next.Name)
-	r.notifyRegistryChange(registry.KindHost, &next.Provenance, string(next.Name), registry.CauseHostMoved, d.Name, name, next.Name)
+	r.notifyRegistryChange(registry.KindHost, &next.Provenance, string(next.Name), registry.CauseHostMoved, parent, name, next.Name)
 	return next.Name
 }
 

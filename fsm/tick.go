@@ -72,6 +72,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 		r.tx.CarryOnAudit()
 	}
 	r.carryOnLockedNames()
+	r.carryOnRepair()
 	more = r.lapseProposals() || more
 	more = r.forget() || more
 	more = r.tx.CarryOnNameCounts(tickNameLimit, r.mendPrices) || more

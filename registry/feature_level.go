@@ -34,6 +34,9 @@ const (
 	// LevelCaseRules gives a case's redirect and renewal the rules of any other delegation and
 	// renewal, and keeps decisions for a secret case from registrars.
 	LevelCaseRules uint32 = 6
+	// LevelRepair repairs, once, what earlier levels left behind, and takes a host that gets another
+	// parent out of the index of its former one.
+	LevelRepair uint32 = 6
 	// LevelOfflineActor lets whoever has a node's data directory restore or recover the cluster
 	// without a role or a second person.
 	LevelOfflineActor uint32 = 6

@@ -95,6 +95,9 @@ func (tx *Tx) PutHost(old, h *registry.Host) {
 	if old == nil {
 		tx.noteName(registry.KindHost, string(h.Name), h.ROID)
 	}
+	if old != nil && old.Superordinate != h.Superordinate && tx.FeatureLevel() >= registry.LevelRepair {
+		tx.ForgetFormerParents(h)
+	}
 	if h.Superordinate != "" {
 		tx.set(tableSubordinate.key().str(string(h.Superordinate)).tail(string(h.Name)), nil)
 	}

@@ -56,6 +56,33 @@ func (tx *ReadTx) VerifyCounters(next func() bool, report func(CounterMismatch))
 	})
 	c.compare("open cases", tx.OpenCases(), openCases)
 	c.pollQueues()
+	if tx.hasProposalQueues() {
+		c.openProposals()
+	}
+}
+
+// compareTables compares the counters in the tables with what was counted again, by key.
+func (c *counterCheck) compareTables(actual map[string]uint64, describe func(k string) string, tables ...table) {
+	for _, t := range tables {
+		c.tx.scan(t.key(), nil, func(rest, _ []byte) bool {
+			actual[string(t.key().bytes(rest))] += 0 // so that a counter of nothing is compared too
+			return c.next()
+		})
+	}
+	for _, k := range slices.Sorted(maps.Keys(actual)) {
+		c.compare(describe(k), c.tx.counted(key(k)), actual[k])
+	}
+}
+
+func (c *counterCheck) openProposals() {
+	actual := map[string]uint64{}
+	c.tx.EachProposal(func(p *registry.Proposal) bool {
+		if p.IsOpen() {
+			actual[string(proposalCountKey(p))]++
+		}
+		return c.next()
+	})
+	c.compareTables(actual, func(k string) string { return "open proposals of " + string(skipBytes([]byte(k), 2)) }, tableProposalCount)
 }
 
 func (c *counterCheck) names() {
@@ -74,20 +101,13 @@ func (c *counterCheck) names() {
 		}
 		return c.next()
 	})
-	for _, t := range []table{tableNameCount, tableAppliedFor} {
-		c.tx.scan(t.key(), nil, func(rest, _ []byte) bool {
-			actual[string(t.key().bytes(rest))] += 0 // so that a counter of nothing is compared too
-			return c.next()
-		})
-	}
-	for _, k := range slices.Sorted(maps.Keys(actual)) {
+	c.compareTables(actual, func(k string) string {
 		tld, subject, _ := strings.Cut(k[1:], string(rune(separator)))
-		counter := "names of " + subject + " under ." + tld
 		if table(k[0]) == tableAppliedFor {
-			counter = "open applications for " + cmp.Or(subject, "internationalised names") + " under ." + tld
+			return "open applications for " + cmp.Or(subject, "internationalised names") + " under ." + tld
 		}
-		c.compare(counter, c.tx.counted(key(k)), actual[k])
-	}
+		return "names of " + subject + " under ." + tld
+	}, tableNameCount, tableAppliedFor)
 }
 
 // pollQueues counts the messages that a registrar can reach: those from the head of its queue on,

@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"fmt"
 	"hash/maphash"
 	"slices"
 
@@ -12,14 +13,35 @@ import (
 type IndexMismatch struct {
 	// Index says what the index is for, such as "due domains".
 	Index string
-	// Kind and Key name the object of the row. Kind is zero for an allocation token.
+	// Kind and Key name the object of the row. For a proposal or a token Kind is zero, and Key says
+	// in words what it is.
 	Kind      registry.ObjectKind
 	Key       string
 	IsMissing bool
 }
 
-// IndexOfSubordinateHosts is the name of the index that leads from a domain to the hosts below it.
-const IndexOfSubordinateHosts = "hosts by parent domain"
+// Objects that have indexes, but no kind of their own.
+const (
+	kindProposal registry.ObjectKind = 254
+	kindToken    registry.ObjectKind = 255
+)
+
+func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
+	m := IndexMismatch{Index: in.name, IsMissing: isMissing}
+	switch m.Kind, m.Key = in.object(rest); m.Kind {
+	case kindProposal:
+		m.Kind, m.Key = 0, fmt.Sprint("proposal ", decodeUint("open proposal", []byte(m.Key)))
+	case kindToken: // its key is the hash of a secret
+		m.Kind, m.Key = 0, "an allocation token"
+	}
+	return m
+}
+
+// The names of the indexes that feature levels below registry.LevelRepair could damage.
+const (
+	IndexOfSubordinateHosts = "hosts by parent domain"
+	IndexOfDueDomains       = "due domains"
+)
 
 // index describes a table whose rows follow from objects.
 type index struct {
@@ -49,12 +71,14 @@ func indexes() []index {
 		{tableOrgContact, "organisations by contact", last(registry.KindOrg)},
 		{tableApplicationName, "applications by name", last(registry.KindApplication)},
 		{tableLockedUse, "locked domains by host and contact", last(registry.KindDomain)},
-		{tableDue, "due domains", afterTime(registry.KindDomain)},
+		{tableDue, IndexOfDueDomains, afterTime(registry.KindDomain)},
 		{tableDueContact, "due contacts", afterTime(registry.KindContact)},
 		{tableDueMaint, "due maintenance", afterTime(registry.KindMaintenance)},
 		{tableSponsored, "domains by registrar", func(rest []byte) (registry.ObjectKind, string) {
 			return registry.KindDomain, string(skipBytes(afterSeparator(rest), placeOctets))
 		}},
+		{tableRedirectServer, "name servers of redirects", last(registry.KindCase)},
+		{tableOpenProposal, "open proposals", func(rest []byte) (registry.ObjectKind, string) { return kindProposal, string(skipBytes(rest, 1)) }},
 		{tableAddress, "name servers by address", objectOfAddressRow},
 		{tableOrgUse, "objects by organisation", func(rest []byte) (registry.ObjectKind, string) {
 			if rest = afterSeparator(afterSeparator(rest)); len(rest) > 0 {
@@ -63,7 +87,7 @@ func indexes() []index {
 			return registry.KindOrg, ""
 		}},
 		{tableAllocationTokenName, "allocation tokens by name", func(rest []byte) (registry.ObjectKind, string) {
-			return 0, string(afterSeparator(rest))
+			return kindToken, string(afterSeparator(rest))
 		}},
 	}
 }
@@ -96,7 +120,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		{tableDomain, registry.KindDomain, func(_, value []byte) []key {
 			d := decodeDomain(value)
 			keys := slices.Concat(domainIndexKeys(d), domainSearchKeys(d), lockedUseKeys(d), []key{sponsoredKey(d)})
-			return slices.DeleteFunc(keys, func(k key) bool { return table(k[0]) == tableDue && tx.standsParked(k, Due{Domain: d.Name}) })
+			return slices.DeleteFunc(keys, func(k key) bool { return table(k[0]) == tableDue && tx.awaitsThaw(k, Due{Domain: d.Name}) })
 		}},
 		{tableHost, registry.KindHost, func(_, value []byte) []key {
 			h := decodeHost(value)
@@ -109,7 +133,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		{tableContact, registry.KindContact, func(_, value []byte) []key {
 			c := decodeContact(value)
 			keys := append(contactOrgKeys(c), tx.contactSearchKeys(c)...)
-			if at := c.NextDueAt(); !at.IsZero() && !tx.standsParked(dueContactKey(at, c.ID), Due{Contact: c.ID}) {
+			if at := c.NextDueAt(); !at.IsZero() && !tx.awaitsThaw(dueContactKey(at, c.ID), Due{Contact: c.ID}) {
 				keys = append(keys, dueContactKey(at, c.ID))
 			}
 			return keys
@@ -123,13 +147,30 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 			m := decodeMaintenance(value)
 			return []key{dueMaintenanceKey(m.NextDueAt(), m.ID)}
 		}},
-		{tableAllocationToken, 0, func(sha256, value []byte) []key {
+		{tableCase, registry.KindCase, func(id, value []byte) []key { return redirectServerKeys(decodeCase(string(id), value)) }},
+		{tableProposal, kindProposal, func(number, value []byte) []key {
+			p := decodeProposal(decodeUint("proposal", number), value)
+			if queue := queueOf(p); queue != 0 {
+				return []key{queue.key().uint(p.Number)}
+			}
+			return nil
+		}},
+		{tableAllocationToken, kindToken, func(sha256, value []byte) []key {
 			if t := decodeAllocationToken(sha256, value); t.Name != "" {
 				return []key{tableAllocationTokenName.key().str(string(t.Name)).bytes(t.SHA256)}
 			}
 			return nil
 		}},
 	}
+}
+
+// awaitsThaw reports whether a due row is parked, and will come back.
+func (tx *ReadTx) awaitsThaw(row key, due Due) bool {
+	if !tx.standsParked(row, due) {
+		return false
+	}
+	_, isThawing := tx.FirstTask(TaskThaw)
+	return isThawing || due.Contact != "" && len(tx.Frozen()) > 0 || tx.IsFrozen(due.Domain.Parent())
 }
 
 // VerifyIndexes compares the indexes with the objects in both directions. It calls next for each
@@ -142,7 +183,7 @@ func (tx *ReadTx) VerifyIndexes(next func() bool, report func(IndexMismatch)) {
 	var sums [lastTable + 1]uint64
 	tx.eachExpectedIndexRow(objects, next, func(k key) { sums[k[0]] += maphash.Bytes(seed, k[1:]) })
 	for _, in := range indexes() {
-		if in.table == tableSponsored && !tx.HasNamesByRegistrar() || in.table == tableLockedUse && !tx.hasLockedUses() {
+		if !tx.isComplete(in.table) {
 			continue
 		}
 		tx.scan(in.table.key(), nil, func(rest, _ []byte) bool {
@@ -152,6 +193,22 @@ func (tx *ReadTx) VerifyIndexes(next func() bool, report func(IndexMismatch)) {
 		if sums[in.table] != 0 && next() {
 			tx.searchIndex(in, objects, next, report)
 		}
+	}
+}
+
+// isComplete reports whether an index exists at this feature level, and ticks have filled it.
+func (tx *ReadTx) isComplete(t table) bool {
+	switch t {
+	case tableSponsored:
+		return tx.HasNamesByRegistrar()
+	case tableLockedUse:
+		return tx.hasLockedUses()
+	case tableRedirectServer:
+		return tx.FeatureLevel() >= registry.LevelCaseRules
+	case tableOpenProposal:
+		return tx.hasProposalQueues()
+	default:
+		return true
 	}
 }
 
@@ -178,8 +235,7 @@ func containsKey(keys []key, k key) bool {
 func (tx *ReadTx) searchIndex(in index, objects []indexedTable, next func() bool, report func(IndexMismatch)) {
 	tx.eachExpectedIndexRow(objects, next, func(k key) {
 		if table(k[0]) == in.table && !tx.has(k) {
-			kind, name := in.object(k[1:])
-			report(IndexMismatch{Index: in.name, Kind: kind, Key: name, IsMissing: true})
+			report(in.mismatch(k[1:], true))
 		}
 	})
 	tx.scan(in.table.key(), nil, func(rest, _ []byte) bool {
@@ -192,7 +248,7 @@ func (tx *ReadTx) searchIndex(in index, objects []indexedTable, next func() bool
 			return found && containsKey(o.keys([]byte(name), value), in.table.key().bytes(rest))
 		})
 		if !isExpected {
-			report(IndexMismatch{Index: in.name, Kind: kind, Key: name})
+			report(in.mismatch(rest, false))
 		}
 		return next()
 	})

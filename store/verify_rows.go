@@ -39,7 +39,7 @@ func (tx *ReadTx) AwaitingPublication() func(tld, owner registry.DomainName) boo
 
 // LedgerLength returns the number of the last row that was posted.
 func (tx *ReadTx) LedgerLength() uint64 {
-	return tx.counted(tableMeta.key().tail("counter/ledger"))
+	return tx.lastNumber("ledger")
 }
 
 // EachUnindexedAccount calls fn for each account whose statement would not show exactly its rows of
@@ -114,11 +114,10 @@ func (tx *ReadTx) HoldsReservation(row *LedgerRow) (held bool) {
 	return held
 }
 
-// HostsMayLag reports whether hosts below the domain may still be on their way to its sponsor.
-func (tx *ReadTx) HostsMayLag(domain registry.DomainName) bool {
-	if _, found := tx.Task(TaskHostsFollow, string(domain)); found {
-		return true
-	}
-	_, isMoving := tx.FirstRegistrarMove()
-	return isMoving
+// HostMayLag reports whether ticks may still be giving a host to the sponsor of its parent.
+func (tx *ReadTx) HostMayLag(host *registry.Host, parent *registry.Domain) bool {
+	_, isFollowing := tx.Task(TaskHostsFollow, string(parent.Name))
+	_, hostMoves := tx.RegistrarMove(host.Sponsor)
+	_, parentMoves := tx.RegistrarMove(parent.Sponsor)
+	return isFollowing || hostMoves || parentMoves
 }

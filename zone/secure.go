@@ -64,7 +64,7 @@ func digestKey(owner registry.DomainName, key *registry.PublicKey) (registry.Del
 func dsRecords(owner registry.DomainName, signers []registry.DelegationSigner, ttlSeconds uint32) []dns.RR {
 	rrs := make([]dns.RR, 0, len(signers))
 	for _, ds := range signers {
-		if CheckDigest(ds.DigestType, len(ds.Digest)) != nil {
+		if !ds.IsWellFormed() {
 			continue // it would stop secondaries and can match no key; dnssec.LeftOut reports it
 		}
 		rrs = append(rrs, &dns.DS{
