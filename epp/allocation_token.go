@@ -14,17 +14,15 @@ import (
 const reasonTokenMismatch = "Allocation Token mismatch"
 
 // allocationTokenElements are what commands carry of allocation tokens (RFC 8495 section 3).
-func allocationTokenElements() []extensionElement {
-	return []extensionElement{
-		{"allocationToken", takesAllocationToken, func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-			x.allocationToken, err = eppxml.DecodeAllocationToken(e)
-			return err
-		}},
-		{"info", isBody[*eppxml.DomainInfo], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-			x.tokenInfo, err = eppxml.DecodeAllocationTokenInfo(e)
-			return err
-		}},
-	}
+var allocationTokenElements = []extensionElement{
+	{"allocationToken", takesAllocationToken, func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+		x.allocationToken, err = eppxml.DecodeAllocationToken(e)
+		return err
+	}},
+	{"info", isBody[*eppxml.DomainInfo], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+		x.tokenInfo, err = eppxml.DecodeAllocationTokenInfo(e)
+		return err
+	}},
 }
 
 func takesAllocationToken(body eppxml.Body) bool {

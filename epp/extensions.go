@@ -47,46 +47,44 @@ type commandExtensions struct {
 	launchDelete    *eppxml.LaunchID
 }
 
-// extensions is the table of all that the server implements: what is not here is refused,
+// supportedExtensions is the table of all that the server implements: what is not here is refused,
 // and all that is here is offered.
-func extensions() []extension {
-	return []extension{
-		{uri: eppxml.NSSecDNS, elements: []extensionElement{
-			{"create", isBody[*eppxml.DomainCreate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-				x.secDNSCreate, err = eppxml.DecodeSecDNSCreate(e)
-				return err
-			}},
-			{"update", isBody[*eppxml.DomainUpdate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-				x.secDNSUpdate, err = eppxml.DecodeSecDNSUpdate(e)
-				return err
-			}},
-		}},
-		{uri: eppxml.NSRGP, elements: []extensionElement{
-			{"update", isBody[*eppxml.DomainUpdate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-				x.restore, err = eppxml.DecodeRGPUpdate(e)
-				return err
-			}},
-		}},
-		{uri: eppxml.NSChangePoll},
-		{uri: eppxml.NSTTL, elements: ttlElements()},
-		{uri: eppxml.NSAddlEmail, elements: []extensionElement{{"addlEmail", isContactChange, func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-			x.addlEmail, err = eppxml.DecodeAddlEmail(e)
+var supportedExtensions = []extension{
+	{uri: eppxml.NSSecDNS, elements: []extensionElement{
+		{"create", isBody[*eppxml.DomainCreate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+			x.secDNSCreate, err = eppxml.DecodeSecDNSCreate(e)
 			return err
-		}}}},
-		{uri: eppxml.NSFee, elements: feeElements()},
-		{uri: eppxml.NSOrgExt, elements: orgExtElements()},
-		{uri: eppxml.NSIDN, elements: idnElements()},
-		{uri: eppxml.NSAllocationToken, elements: allocationTokenElements()},
-		{uri: eppxml.NSLaunch, elements: launchElements()},
-		{uri: eppxml.NSUnhandledNamespaces},
-		{uri: eppxml.NSSecureAuthInfo},
-		{uri: eppxml.NSLoginSec, elements: []extensionElement{
-			{"loginSec", isBody[*eppxml.Login], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-				x.loginSec, err = eppxml.DecodeLoginSec(e)
-				return err
-			}},
 		}},
-	}
+		{"update", isBody[*eppxml.DomainUpdate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+			x.secDNSUpdate, err = eppxml.DecodeSecDNSUpdate(e)
+			return err
+		}},
+	}},
+	{uri: eppxml.NSRGP, elements: []extensionElement{
+		{"update", isBody[*eppxml.DomainUpdate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+			x.restore, err = eppxml.DecodeRGPUpdate(e)
+			return err
+		}},
+	}},
+	{uri: eppxml.NSChangePoll},
+	{uri: eppxml.NSTTL, elements: ttlElements()},
+	{uri: eppxml.NSAddlEmail, elements: []extensionElement{{"addlEmail", isContactChange, func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+		x.addlEmail, err = eppxml.DecodeAddlEmail(e)
+		return err
+	}}}},
+	{uri: eppxml.NSFee, elements: feeElements()},
+	{uri: eppxml.NSOrgExt, elements: orgExtElements()},
+	{uri: eppxml.NSIDN, elements: idnElements},
+	{uri: eppxml.NSAllocationToken, elements: allocationTokenElements},
+	{uri: eppxml.NSLaunch, elements: launchElements},
+	{uri: eppxml.NSUnhandledNamespaces},
+	{uri: eppxml.NSSecureAuthInfo},
+	{uri: eppxml.NSLoginSec, elements: []extensionElement{
+		{"loginSec", isBody[*eppxml.Login], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+			x.loginSec, err = eppxml.DecodeLoginSec(e)
+			return err
+		}},
+	}},
 }
 
 func isBody[B eppxml.Body](body eppxml.Body) bool {
@@ -102,7 +100,7 @@ func isContactChange(body eppxml.Body) bool {
 // extensionURIs are the service extensions on offer.
 func extensionURIs() []string {
 	var uris []string
-	for _, x := range extensions() {
+	for _, x := range supportedExtensions {
 		uris = append(uris, x.uri)
 	}
 	return uris
@@ -134,14 +132,14 @@ func (s *services) readExtensions(command *eppxml.Command) (commandExtensions, e
 		if slices.ContainsFunc(command.Extensions[:i], func(other eppxml.Element) bool { return other.NS == e.NS && other.Name == e.Name }) {
 			return read, refuseExtension(codeSyntaxError, e, "the element is given twice")
 		}
-		at := slices.IndexFunc(extensions(), func(x extension) bool { return x.uri == e.NS })
+		at := slices.IndexFunc(supportedExtensions, func(x extension) bool { return x.uri == e.NS })
 		if at < 0 {
 			return read, refuseExtension(codeUnimplementedExtension, e, "the server implements no extension of this namespace")
 		}
 		if !s.hasExtension(e.NS) {
 			return read, refuseExtension(codeUnimplementedExtension, e, "the login did not ask for this extension")
 		}
-		elements := extensions()[at].elements
+		elements := supportedExtensions[at].elements
 		which := slices.IndexFunc(elements, func(x extensionElement) bool { return x.name == e.Name && x.on(command.Body) })
 		if which < 0 {
 			return read, refuseExtension(codeUnimplementedExtension, e, "the extension has no such element for this command")

@@ -7,12 +7,10 @@ import (
 )
 
 // idnElements are what commands carry about internationalised names.
-func idnElements() []extensionElement {
-	return []extensionElement{{"data", isBody[*eppxml.DomainCreate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-		x.idn, err = eppxml.DecodeIDNData(e)
-		return err
-	}}}
-}
+var idnElements = []extensionElement{{"data", isBody[*eppxml.DomainCreate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+	x.idn, err = eppxml.DecodeIDNData(e)
+	return err
+}}}
 
 // addIDN puts what the registrar says of an internationalised name into the command.
 func (c *call) addIDN(command *fsmpb.DomainCreate) {

@@ -11,29 +11,27 @@ import (
 )
 
 // launchElements are what commands carry of launch phases (RFC 8334 section 3).
-func launchElements() []extensionElement {
-	return []extensionElement{
-		{"check", isBody[*eppxml.DomainCheck], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-			x.launchCheck, err = eppxml.DecodeLaunchCheck(e)
-			return err
-		}},
-		{"info", isBody[*eppxml.DomainInfo], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-			x.launchInfo, err = eppxml.DecodeLaunchInfo(e)
-			return err
-		}},
-		{"create", isBody[*eppxml.DomainCreate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-			x.launchCreate, err = eppxml.DecodeLaunchCreate(e)
-			return err
-		}},
-		{"update", isBody[*eppxml.DomainUpdate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-			x.launchUpdate, err = eppxml.DecodeLaunchUpdate(e)
-			return err
-		}},
-		{"delete", isBody[*eppxml.DomainDelete], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
-			x.launchDelete, err = eppxml.DecodeLaunchDelete(e)
-			return err
-		}},
-	}
+var launchElements = []extensionElement{
+	{"check", isBody[*eppxml.DomainCheck], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+		x.launchCheck, err = eppxml.DecodeLaunchCheck(e)
+		return err
+	}},
+	{"info", isBody[*eppxml.DomainInfo], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+		x.launchInfo, err = eppxml.DecodeLaunchInfo(e)
+		return err
+	}},
+	{"create", isBody[*eppxml.DomainCreate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+		x.launchCreate, err = eppxml.DecodeLaunchCreate(e)
+		return err
+	}},
+	{"update", isBody[*eppxml.DomainUpdate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+		x.launchUpdate, err = eppxml.DecodeLaunchUpdate(e)
+		return err
+	}},
+	{"delete", isBody[*eppxml.DomainDelete], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+		x.launchDelete, err = eppxml.DecodeLaunchDelete(e)
+		return err
+	}},
 }
 
 // maxShownOctets bounds names and identifiers that the schemas leave open, so that an answer

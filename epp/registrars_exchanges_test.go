@@ -51,7 +51,7 @@ func (x *exchanges) wantAll(t *testing.T) {
 			t.Errorf("no document shows a successful %s", key)
 		}
 	}
-	for _, offered := range extensions() {
+	for _, offered := range supportedExtensions {
 		for _, element := range offered.elements {
 			if !x.carried(offered.uri, element) {
 				t.Errorf("no document shows a command with <%s> of %s", element.name, offered.uri)
@@ -61,7 +61,7 @@ func (x *exchanges) wantAll(t *testing.T) {
 			t.Errorf("no document shows a use of %s", offered.uri)
 		}
 	}
-	t.Logf("%d exchanges show %d commands and %d extensions", x.count, len(wanted), len(extensions()))
+	t.Logf("%d exchanges show %d commands and %d extensions", x.count, len(wanted), len(supportedExtensions))
 }
 
 func (x *exchanges) carried(uri string, element extensionElement) bool {

@@ -133,7 +133,7 @@ func subjects(t *testing.T, schemas *schemaSet) []subject {
 			out = append(out, subject{name, commandFrameOf})
 		}
 	}
-	for _, offered := range extensions() {
+	for _, offered := range supportedExtensions {
 		for name := range schemas.elements {
 			if name.ns != offered.uri || strings.HasSuffix(name.local, "Data") {
 				continue

@@ -35,18 +35,16 @@ func Batches(count int) iter.Seq2[int, int] {
 }
 
 // premiumColumns are those of a list of premium names, in their usual order.
-func premiumColumns() []rowfile.Column {
-	return []rowfile.Column{
-		{Name: "label", Others: []string{"name", "domain", "domainname"}}, {Name: "class", Others: []string{"tier", "priceclass", "category"}},
-		{Name: "create", Others: []string{"createprice", "registration", "registrationprice"}, IsAmount: true},
-		{Name: "renew", Others: []string{"renewprice", "renewal", "renewalprice"}, IsAmount: true},
-		{Name: "restore", Others: []string{"restoreprice"}, IsAmount: true},
-	}
+var premiumColumns = []rowfile.Column{
+	{Name: "label", Others: []string{"name", "domain", "domainname"}}, {Name: "class", Others: []string{"tier", "priceclass", "category"}},
+	{Name: "create", Others: []string{"createprice", "registration", "registrationprice"}, IsAmount: true},
+	{Name: "renew", Others: []string{"renewprice", "renewal", "renewalprice"}, IsAmount: true},
+	{Name: "restore", Others: []string{"restoreprice"}, IsAmount: true},
 }
 
 // ReadPremium reads labels with their prices; file is for messages.
 func ReadPremium(in io.Reader, file string, tld registry.DomainName) ([]*fsmpb.PremiumName, error) {
-	rows, err := rowfile.NewReader(in, premiumColumns())
+	rows, err := rowfile.NewReader(in, premiumColumns)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}

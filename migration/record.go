@@ -21,9 +21,7 @@ const (
 	kindReserved registry.ObjectKind = 'r'
 )
 
-func kinds() []registry.ObjectKind {
-	return []registry.ObjectKind{registry.KindRegistrar, registry.KindContact, registry.KindHost, registry.KindDomain, kindReserved}
-}
+var kinds = []registry.ObjectKind{registry.KindRegistrar, registry.KindContact, registry.KindHost, registry.KindDomain, kindReserved}
 
 func kindName(kind registry.ObjectKind) string {
 	if kind == kindReserved {

@@ -123,7 +123,7 @@ func (m *takeover) resolve() error {
 	if !fits && foreign != "" {
 		m.obstruct(".%s is no TLD of this registry: make it first, with its policy (cadastre tld apply)", foreign)
 	}
-	for _, kind := range kinds() {
+	for _, kind := range kinds {
 		if want, isCounted := m.counted[kind]; isCounted && want != m.summary.count(kind).Found {
 			m.lose(nil, "the header of the last deposit counts %d %ss, and there are %d", want, kindName(kind), m.summary.count(kind).Found)
 		}

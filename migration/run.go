@@ -82,7 +82,7 @@ type takeover struct {
 func Run(ctx context.Context, source Source, options *Options) (*Summary, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	m := &takeover{
-		Options: options, ctx: ctx, asOf: options.Now, summary: Summary{DryRun: options.DryRun, NeverHeld: neverHeld(), First: []string{}},
+		Options: options, ctx: ctx, asOf: options.Now, summary: Summary{DryRun: options.DryRun, NeverHeld: neverHeld, First: []string{}},
 		renamed: map[string][]renaming{}, recentHosts: map[string]bool{}, registrarIDs: map[string]string{}, registrars: map[string]*record{},
 		tlds: map[registry.DomainName]bool{},
 	}

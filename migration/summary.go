@@ -63,16 +63,14 @@ func (s *Summary) count(kind registry.ObjectKind) *Count {
 	}
 }
 
-func neverHeld() []string {
-	return []string{
-		"certificates and passwords of registrars: those that were made stay disabled until you have set them (cadastre registrar set)",
-		"authInfo: none is set; a registrar sets one before a transfer",
-		"balances: nothing was charged, and a deletion in a grace period that came along refunds nothing",
-		"prices: those of the TLD's policy hold, for premium names too",
-		"keys of the zone: take them over, or go on with those made here (cadastre key list)",
-		"the DS at the parent: it must match a key here before resolvers are sent to this registry",
-		"history, messages, organisations, launch applications, checks of contacts and cases; statuses that a case had set are plain server statuses now",
-	}
+var neverHeld = []string{
+	"certificates and passwords of registrars: those that were made stay disabled until you have set them (cadastre registrar set)",
+	"authInfo: none is set; a registrar sets one before a transfer",
+	"balances: nothing was charged, and a deletion in a grace period that came along refunds nothing",
+	"prices: those of the TLD's policy hold, for premium names too",
+	"keys of the zone: take them over, or go on with those made here (cadastre key list)",
+	"the DS at the parent: it must match a key here before resolvers are sent to this registry",
+	"history, messages, organisations, launch applications, checks of contacts and cases; statuses that a case had set are plain server statuses now",
 }
 
 // Text is the summary for people; report is the file with all findings.
@@ -85,7 +83,7 @@ func (s *Summary) Text(report string) string {
 		fmt.Fprintf(&b, "Deposit %s\n", deposit)
 	}
 	fmt.Fprintf(&b, "%-14s %9s %9s %9s %9s\n", "", "found", "new", "here", "refused")
-	for _, kind := range kinds() {
+	for _, kind := range kinds {
 		c := s.count(kind)
 		fmt.Fprintf(&b, "%-14s %9d %9d %9d %9d\n", kindName(kind)+"s", c.Found, c.Created, c.Present, c.Refused)
 	}

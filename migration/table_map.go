@@ -91,7 +91,7 @@ func (w *tableMap) take(section, key, value string) (err error) {
 		w.place, err = time.LoadLocation(value)
 	case section == "" && key == "encoding":
 		w.encoding = value
-	case slices.ContainsFunc(kinds(), func(k registry.ObjectKind) bool { return (kind == 0 || k == kind) && hasFact(k, key) }):
+	case slices.ContainsFunc(kinds, func(k registry.ObjectKind) bool { return (kind == 0 || k == kind) && hasFact(k, key) }):
 		w.columns = append(w.columns, &mappedColumn{kind: kind, fact: key, heading: value})
 	default:
 		return errors.New("there is no such fact; see: cadastre import csv --help")

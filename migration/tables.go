@@ -45,12 +45,12 @@ func (s *Tables) read(m *takeover) error {
 		if file == "" {
 			continue
 		}
-		if err := m.readTable(file, &table{kind: kinds()[i], words: words}); err != nil {
+		if err := m.readTable(file, &table{kind: kinds[i], words: words}); err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
 	}
 	for _, c := range words.columns {
-		if !c.isFound && (c.kind == 0 || []string{s.Registrars, s.Contacts, s.Hosts, s.Domains}[slices.Index(kinds(), c.kind)] != "") {
+		if !c.isFound && (c.kind == 0 || []string{s.Registrars, s.Contacts, s.Hosts, s.Domains}[slices.Index(kinds, c.kind)] != "") {
 			m.obstruct("%s gives %q for %s, and there is no such column", s.Map, c.heading, c.fact)
 		}
 	}

@@ -135,7 +135,7 @@ func (l *logStore) writeVariable(key, value []byte) error {
 const stableCheckedKey = "VariablesChecked"
 
 // raftVariables are the names of raft's durable variables.
-func raftVariables() []string { return []string{currentTermKey, lastVoteTermKey, lastVoteCandidateKey} }
+var raftVariables = []string{currentTermKey, lastVoteTermKey, lastVoteCandidateKey}
 
 const (
 	lastVoteTermKey      = "LastVoteTerm"
@@ -175,7 +175,7 @@ func (l *logStore) loadStable() error {
 
 // checkVariables reads every variable of raft.
 func (l *logStore) checkVariables() error {
-	for _, name := range raftVariables() {
+	for _, name := range raftVariables {
 		if _, err := l.readVariable([]byte(name)); err != nil && !errors.Is(err, raftboltdb.ErrKeyNotFound) {
 			return err
 		}

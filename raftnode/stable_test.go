@@ -42,7 +42,7 @@ func TestEveryFlippedBitOfAVariableIsDetected(t *testing.T) {
 	dir := t.TempDir()
 	writeVote(t, dir)
 	flips := 0
-	for _, name := range raftVariables() {
+	for _, name := range raftVariables {
 		for _, key := range []string{name, stableCopyPrefix + name} {
 			var whole []byte
 			rewriteVariables(t, dir, func(b *bbolt.Bucket) error { whole = append(whole, b.Get([]byte(key))...); return nil })

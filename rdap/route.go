@@ -214,7 +214,7 @@ func (c *call) help() error {
 		}, nil)
 	})
 	w.array("reverse_search_properties")
-	for _, p := range reverseProperties() {
+	for _, p := range reverseProperties {
 		w.open('{')
 		w.own("searchableResourceType", "domains")
 		w.own("relatedResourceType", "entity")

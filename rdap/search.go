@@ -246,9 +246,9 @@ func (c *call) reverseSearch() error {
 	if err != nil {
 		return err
 	}
-	in.reverse = reverseProperties()[:1]
+	in.reverse = reverseProperties[:1]
 	if role != "" {
-		in.reverse = reverseProperties()
+		in.reverse = reverseProperties
 	}
 	return c.writeDomains(in, list)
 }
@@ -257,6 +257,4 @@ func (c *call) reverseSearch() error {
 // sections 3 and 4).
 type reverseProperty struct{ name, path string }
 
-func reverseProperties() []reverseProperty {
-	return []reverseProperty{{"handle", "$.entities[*].handle"}, {"role", "$.entities[*].roles"}}
-}
+var reverseProperties = []reverseProperty{{"handle", "$.entities[*].handle"}, {"role", "$.entities[*].roles"}}

@@ -41,9 +41,7 @@ type kind struct {
 	make func(*node) *fsmpb.Command
 }
 
-func kinds() []kind {
-	return []kind{{"domain", (*node).create}, {"contact", (*node).contact}, {"host", (*node).host}}
-}
+var kinds = []kind{{"domain", (*node).create}, {"contact", (*node).contact}, {"host", (*node).host}}
 
 // compareStates prints what creates cost in each state, and how many times as much as in a plain one.
 func compareStates(ctx context.Context, dir string, creates int) (err error) {
@@ -59,7 +57,7 @@ func compareStates(ctx context.Context, dir string, creates int) (err error) {
 		defer func() { err = errors.Join(err, st.Close()) }()
 		defer func() { stop(); filled.Wait() }()
 		filled.Go(func() { _ = st.FillFilter(filling) }) // ends with its context only
-		s.node, s.spent = newNode(st), make([][]time.Duration, len(kinds()))
+		s.node, s.spent = newNode(st), make([][]time.Duration, len(kinds))
 		s.node.setUp()
 		if s.change != nil {
 			if err := s.change(s.node); err != nil {
@@ -68,7 +66,7 @@ func compareStates(ctx context.Context, dir string, creates int) (err error) {
 		}
 	}
 	for range stateRounds {
-		for k, made := range kinds() {
+		for k, made := range kinds {
 			for _, s := range states {
 				runtime.GC()
 				began := cpuTime()
@@ -83,14 +81,14 @@ func compareStates(ctx context.Context, dir string, creates int) (err error) {
 		}
 	}
 	fmt.Printf("%-16s", "CPU of a create")
-	for _, made := range kinds() {
+	for _, made := range kinds {
 		fmt.Printf("%18s", made.name)
 	}
 	fmt.Println()
 	each := float64(creates / stateRounds / (commandsPerEntry * entriesPerBatch) * commandsPerEntry * entriesPerBatch)
 	for _, s := range states {
 		fmt.Printf("%-16s", s.name)
-		for k := range kinds() {
+		for k := range kinds {
 			own, plain := median(s.spent[k]), median(states[0].spent[k])
 			fmt.Printf("%9.1f µs %4.2f×", float64(own.Microseconds())/each, float64(own)/float64(plain))
 		}

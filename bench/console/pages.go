@@ -17,10 +17,8 @@ import (
 const maxPages = 400
 
 // scans are lists whose filters nothing passes, so that they read as much as they may.
-func scans() []string {
-	return []string{
-		"/domains?status=serverHold", "/domains?status=serverHold&order=name", "/domains?ns=ns1.bulk-hosting.test&status=serverHold", "/audit?actor=nobody", "/audit?q=nothing",
-	}
+var scans = []string{
+	"/domains?status=serverHold", "/domains?status=serverHold&order=name", "/domains?ns=ns1.bulk-hosting.test&status=serverHold", "/audit?actor=nobody", "/audit?q=nothing",
 }
 
 // measurePages times one page of each kind that links lead to. The time is that from request to last octet on the same machine, and so
@@ -33,7 +31,7 @@ func (b *bench) measurePages(ctx context.Context) {
 		queue := append([]string{
 			"/", "/domains/" + middle, "/domains/" + middle + "?at=2999-01-01", "/search?q=" + middle, "/search?q=bulk", "/search?q=Holder", "/domains?q=bulk-00",
 			"/audit?since=2000-01-01&until=2999-01-01",
-		}, scans()...)
+		}, scans...)
 		seen := map[string]bool{}
 		for i := 0; i < min(len(queue), maxPages) && ctx.Err() == nil; i++ {
 			body, err := b.measurePage(ctx, u, queue[i])
@@ -66,7 +64,7 @@ func (b *bench) measurePage(ctx context.Context, u *user, address string) (strin
 		took = append(took, time.Since(began))
 	}
 	bound, remark := maxPageTime, ""
-	if goesOn(body.String()) || slices.Contains(scans(), address) {
+	if goesOn(body.String()) || slices.Contains(scans, address) {
 		bound, remark = maxScanTime, " (scan)"
 	}
 	median := took.Quantile(0.5)
@@ -79,7 +77,7 @@ func (b *bench) measureMemory(ctx context.Context) error {
 	for _, r := range []struct {
 		by      *user
 		address string
-	}{{b.staff, "/domains"}, {b.staff, "/search?q=bulk"}, {b.staff, scans()[0]}, {b.staff, "/domains.csv"}, {b.registrar, "/domains.json?q=bulk-00"}} {
+	}{{b.staff, "/domains"}, {b.staff, "/search?q=bulk"}, {b.staff, scans[0]}, {b.staff, "/domains.csv"}, {b.registrar, "/domains.json?q=bulk-00"}} {
 		began := time.Now()
 		beforeKB, highestKB, err := load.WatchMemory(b.node.PID, func() error { return r.by.get(ctx, r.address, io.Discard) })
 		if err != nil {

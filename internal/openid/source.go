@@ -29,9 +29,7 @@ const (
 )
 
 // algorithms are those that a provider may sign with: keys of both sides are different ones.
-func algorithms() []string {
-	return []string{oidc.RS256, oidc.RS384, oidc.RS512, oidc.ES256, oidc.ES384, oidc.ES512, oidc.PS256, oidc.PS384, oidc.PS512, oidc.EdDSA}
-}
+var algorithms = []string{oidc.RS256, oidc.RS384, oidc.RS512, oidc.ES256, oidc.ES384, oidc.ES512, oidc.PS256, oidc.PS384, oidc.PS512, oidc.EdDSA}
 
 // source is what is known of a provider.
 type source struct {
@@ -152,7 +150,7 @@ func discover(ctx context.Context, issuer string) (*metadata, error) {
 			return nil, errors.New("one of its addresses does not begin with https://")
 		}
 	}
-	used := slices.DeleteFunc(claims.Algorithms, func(name string) bool { return !slices.Contains(algorithms(), name) })
+	used := slices.DeleteFunc(claims.Algorithms, func(name string) bool { return !slices.Contains(algorithms, name) })
 	return &metadata{keys: &watchedKeys{set: oidc.NewRemoteKeySet(ctx, claims.KeysURL)}, algorithms: used, endpoint: endpoint, scopes: claims.Scopes, revocationURL: claims.Revocation, saysIssuer: claims.SaysIssuer, authMethods: claims.Methods}, nil
 }
 
