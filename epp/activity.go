@@ -14,12 +14,13 @@ import (
 )
 
 const (
-	// keptRefusals is the size of a registrar's ring, some 50 KB. Each has its own, so that none pushes out those of another.
-	keptRefusals = 200
-	// keptTextOctets bounds each text of a refusal; a domain name fits.
-	keptTextOctets = 256
-	// keptCertificates is as many as a registrar can pin.
-	keptCertificates = 16
+	// maxRecentRefusals is the size of a registrar's ring, some 50 KB. Each has its own, so that
+	// none pushes out those of another.
+	maxRecentRefusals = 200
+	// maxStoredTextBytes bounds each text of a refusal; a domain name fits.
+	maxStoredTextBytes = 256
+	// maxRecentCertificates is as many as a registrar can pin.
+	maxRecentCertificates = 16
 	// maxActivities is more registrars than ICANN has accredited.
 	maxActivities = 5000
 )
@@ -40,11 +41,12 @@ type UsedCertificate struct {
 	ExpiresAt, UsedAt time.Time
 }
 
-// Activity is what a server remembers of a registrar since it started.
+// Activity is a server's record of a registrar's activity since the server started.
 type Activity struct {
 	Sessions int
 	Limits   Limits
-	// Refused are the latest refusals, oldest first; RefusedToday counts all since midnight UTC by result code.
+	// Refused are the latest refusals, oldest first; RefusedToday counts all since midnight UTC by
+	// result code.
 	Refused      []Refusal
 	RefusedToday map[int]uint64
 	Certificates []UsedCertificate
@@ -86,16 +88,16 @@ func (all *activities) with(id registry.RegistrarID, now time.Time, fn func(*act
 
 func (a *activity) refused(r *Refusal) {
 	a.byCode[r.Code]++
-	if len(a.ring) < keptRefusals {
+	if len(a.ring) < maxRecentRefusals {
 		a.ring = append(a.ring, *r)
 		return
 	}
-	a.ring[a.oldest], a.oldest = *r, (a.oldest+1)%keptRefusals
+	a.ring[a.oldest], a.oldest = *r, (a.oldest+1)%maxRecentRefusals
 }
 
 func (a *activity) used(c UsedCertificate) {
 	others := slices.DeleteFunc(a.certificates, func(old UsedCertificate) bool { return bytes.Equal(old.SHA256, c.SHA256) })
-	a.certificates = append(others[max(0, len(others)+1-keptCertificates):], c)
+	a.certificates = append(others[max(0, len(others)+1-maxRecentCertificates):], c)
 }
 
 // Activity returns what the server remembers of a registrar.
@@ -108,7 +110,8 @@ func (s *Server) Activity(id registry.RegistrarID) Activity {
 	return out
 }
 
-// remember keeps logins and refusals. Before a login they go to the registrar of the certificate, whomever the client claims to be.
+// remember keeps logins and refusals. Before a login they go to the registrar of the certificate,
+// whomever the client claims to be.
 func (s *session) remember(c *call, verb eppxml.Verb, a *commandResult) {
 	isRefused := a.code >= codeUnknownCommand
 	if !isRefused && verb != eppxml.VerbLogin {
@@ -120,11 +123,11 @@ func (s *session) remember(c *call, verb eppxml.Verb, a *commandResult) {
 		return
 	}
 	r := &Refusal{
-		At: now, Code: a.code, Verb: keptText(string(verb)), Object: keptText(c.object.Text), Reason: message(a.code),
-		ClTRID: keptText(c.clTRID), SvTRID: a.svTRID, Sender: s.source.String(),
+		At: now, Code: a.code, Verb: boundedCopy(string(verb)), Object: boundedCopy(c.object.Text), Reason: message(a.code),
+		ClTRID: boundedCopy(c.clTRID), SvTRID: a.svTRID, Sender: s.source.String(),
 	}
 	if len(a.extValues) > 0 { // not its value, which may be a password or a holder's data
-		r.Reason = keptText(a.extValues[0].Reason)
+		r.Reason = boundedCopy(a.extValues[0].Reason)
 	}
 	if s.person != nil {
 		r.Sender = s.person.Name
@@ -132,7 +135,7 @@ func (s *session) remember(c *call, verb eppxml.Verb, a *commandResult) {
 	s.server.activities.with(id, now, func(own *activity) { own.refused(r) })
 }
 
-// keptText returns a bounded copy: a part of a frame would keep all of it in memory.
-func keptText(text string) string {
-	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), keptTextOctets)], ""))
+// boundedCopy returns a bounded copy: a part of a frame would keep all of it in memory.
+func boundedCopy(text string) string {
+	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), maxStoredTextBytes)], ""))
 }

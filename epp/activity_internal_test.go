@@ -19,16 +19,16 @@ func TestRefusalsAreBoundedAndCountedByDay(t *testing.T) {
 		(&session{server: server, registrar: id}).remember(c, eppxml.VerbCreate, c.refused(codeObjectExists, eppxml.Value{}, strings.Repeat("€", 1000)))
 	}
 	refuse("quiet", "only")
-	for i := range keptRefusals + 5 {
+	for i := range maxRecentRefusals + 5 {
 		refuse("loud", strconv.Itoa(i))
 	}
 	loud := server.Activity("loud")
-	if len(loud.Refused) != keptRefusals || loud.Refused[0].ClTRID != "5" || loud.RefusedToday[codeObjectExists] != keptRefusals+5 {
+	if len(loud.Refused) != maxRecentRefusals || loud.Refused[0].ClTRID != "5" || loud.RefusedToday[codeObjectExists] != maxRecentRefusals+5 {
 		t.Errorf("%d kept from %s on, counted %v", len(loud.Refused), loud.Refused[0].ClTRID, loud.RefusedToday)
 	}
 	now = now.Add(time.Minute)
 	quiet := server.Activity("quiet")
-	if len(quiet.Refused) != 1 || quiet.Refused[0].Reason != strings.Repeat("€", keptTextOctets/3) || len(quiet.RefusedToday) != 0 {
+	if len(quiet.Refused) != 1 || quiet.Refused[0].Reason != strings.Repeat("€", maxStoredTextBytes/3) || len(quiet.RefusedToday) != 0 {
 		t.Errorf("the other registrar on the next day: %+v", quiet)
 	}
 }

@@ -39,7 +39,7 @@ func (c *call) contactCreate(ctx context.Context, q *eppxml.ContactCreate) (*com
 		return nil, err
 	}
 	return c.done(result, eppxml.AppendContactCreData(nil, &eppxml.ContactCreData{
-		ID: command.GetId(), CrDate: instant(result.GetCreatedAtMs()),
+		ID: command.GetId(), CrDate: fromMillis(result.GetCreatedAtMs()),
 	})), nil
 }
 

@@ -63,7 +63,7 @@ func (c *call) createDomain(ctx context.Context, command *fsmpb.DomainCreate) (*
 		return nil, err
 	}
 	a := c.done(result, eppxml.AppendDomainCreData(nil, &eppxml.DomainCreData{
-		Name: command.GetName(), CrDate: instant(result.GetCreatedAtMs()), ExDate: instant(result.GetExpiresAtMs()),
+		Name: command.GetName(), CrDate: fromMillis(result.GetCreatedAtMs()), ExDate: fromMillis(result.GetExpiresAtMs()),
 	}))
 	a.extensions = append(a.extensions, shownIDN(command.GetName(), result.GetIdnTable())...)
 	return c.withFees(a, "creData", chargedUntil(feeRegistration, result, c.policyOf(command.GetName()).AddGraceDays), result), nil
@@ -88,8 +88,8 @@ func domainContacts(given []eppxml.DomainContact) ([]*fsmpb.DomainContact, error
 	return links, nil
 }
 
-// instant returns the time of Unix milliseconds, the zero time for 0.
-func instant(ms int64) time.Time {
+// fromMillis returns the time of Unix milliseconds, the zero time for 0.
+func fromMillis(ms int64) time.Time {
 	if ms == 0 {
 		return time.Time{}
 	}

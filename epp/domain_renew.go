@@ -29,7 +29,7 @@ func (c *call) domainRenew(ctx context.Context, q *eppxml.DomainRenew) (*command
 		return nil, err
 	}
 	a := c.done(result, eppxml.AppendDomainRenData(nil, &eppxml.DomainRenData{
-		Name: name, ExDate: instant(result.GetExpiresAtMs()),
+		Name: name, ExDate: fromMillis(result.GetExpiresAtMs()),
 	}))
 	return c.withFees(a, "renData", chargedUntil(feeRenewal, result, c.policyOf(name).RenewGraceDays), result), nil
 }

@@ -28,6 +28,6 @@ func (c *call) hostCreate(ctx context.Context, q *eppxml.HostCreate) (*commandRe
 		return nil, err
 	}
 	return c.done(result, eppxml.AppendHostCreData(nil, &eppxml.HostCreData{
-		Name: command.GetName(), CrDate: instant(result.GetCreatedAtMs()),
+		Name: command.GetName(), CrDate: fromMillis(result.GetCreatedAtMs()),
 	})), nil
 }

@@ -23,7 +23,7 @@ func (c *call) launchApplicationCreate(ctx context.Context, domain *fsmpb.Domain
 	if err != nil {
 		return nil, err
 	}
-	a := c.done(result, eppxml.AppendDomainCreData(nil, &eppxml.DomainCreData{Name: domain.GetName(), CrDate: instant(result.GetCreatedAtMs())}))
+	a := c.done(result, eppxml.AppendDomainCreData(nil, &eppxml.DomainCreData{Name: domain.GetName(), CrDate: fromMillis(result.GetCreatedAtMs())}))
 	a.extensions = append(a.extensions, extensionData{uri: eppxml.NSLaunch, xml: eppxml.AppendLaunchCreData(nil, &eppxml.LaunchID{
 		Phase: given.Phase, ApplicationID: result.GetApplicationId(),
 	})})

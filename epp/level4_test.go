@@ -8,8 +8,8 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-// TestSessionsBeforeTheLevelIsRaised: while the cluster is at the level of the first release, this program sends nothing that it
-// refuses but what it had no answer for then.
+// TestSessionsBeforeTheLevelIsRaised: while the cluster is at the level of the first release, this
+// program sends nothing that it refuses but what it had no answer for then.
 func TestSessionsBeforeTheLevelIsRaised(t *testing.T) {
 	h := newHarnessOver(t, newLocalRegistryAt(t, 4), Limits{}, io.Discard)
 	h.dial(t, registrarA).want(codeOK, loginCommand(&eppxml.Login{

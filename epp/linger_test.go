@@ -9,8 +9,8 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-// TestTheReasonReachesWhoStillSends: the answer to a frame that is too long comes through although most of the frame is unread when it is
-// sent.
+// TestTheReasonReachesWhoStillSends: the answer to a frame that is too long comes through although
+// most of the frame is unread when it is sent.
 func TestTheReasonReachesWhoStillSends(t *testing.T) {
 	h := newHarness(t, Limits{}, io.Discard)
 	for range 5 {
@@ -28,7 +28,8 @@ func TestTheReasonReachesWhoStillSends(t *testing.T) {
 	}
 }
 
-// TestTheReasonReachesWhoSendsAhead: the same for frames that come after the one that ends the session.
+// TestTheReasonReachesWhoSendsAhead: the same for frames that come after the one that ends the
+// session.
 func TestTheReasonReachesWhoSendsAhead(t *testing.T) {
 	h := newHarness(t, Limits{CommandsPerSession: 1}, io.Discard)
 	c := h.login(t, registrarA, passwordA)

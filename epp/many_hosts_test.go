@@ -13,7 +13,8 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// TestInfoListsAllHosts: all hosts of a hosting company's domain are in its info. Where they do not fit, the answer says so.
+// TestInfoListsAllHosts: all hosts of a hosting company's domain are in its info. Where they do not
+// fit, the answer says so.
 func TestInfoListsAllHosts(t *testing.T) {
 	h := newHarness(t, Limits{}, io.Discard)
 	a := h.login(t, registrarA, passwordA)

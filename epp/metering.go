@@ -7,47 +7,48 @@ import (
 	"cadastre/registry"
 )
 
-// countActivity counts an answered command for the monthly reports, whatever its result. A frame that could not be decoded counts if it shows
-// which command it was to be.
+// countActivity counts an answered command for the monthly reports, whatever its result. A frame
+// that could not be decoded counts if it shows which command it was to be.
 func (c *call) countActivity(request *eppxml.Request, err error) {
 	meter := c.server.cfg.Meter
 	if bad, is := errors.AsType[*eppxml.Error](err); is {
-		if what := activityOf(bad.NS, bad.Verb); what != 0 {
-			meter.Count(what, c.registrar)
+		if activity := verbActivity(bad.NS, bad.Verb); activity != 0 {
+			meter.Count(activity, c.registrar)
 		}
 	}
 	if err != nil || request.Hello {
 		return
 	}
-	what, names := activityOf(c.object.NS, request.Command.Body.Verb()), []string{c.object.Text}
+	activity, names := verbActivity(c.object.NS, request.Command.Body.Verb()), []string{c.object.Text}
 	switch body := request.Command.Body.(type) {
 	case *eppxml.DomainCheck:
 		names = body.Names
 	case *eppxml.HostCheck:
 		names = body.Names
 	case *eppxml.DomainTransfer:
-		what, _ = transferActivities(body.Op)
+		activity, _ = transferActivities(body.Op)
 	case *eppxml.ContactTransfer:
-		_, what = transferActivities(body.Op)
+		_, activity = transferActivities(body.Op)
 	case *eppxml.DomainUpdate:
 		if restore := c.extensions.restore; restore != nil && restore.Op == eppxml.RestoreReport {
-			what = registry.ActivityDomainRestoreReport
+			activity = registry.ActivityDomainRestoreReport
 		} else if restore != nil {
-			what = registry.ActivityDomainRestoreRequest
+			activity = registry.ActivityDomainRestoreRequest
 		}
 	}
 	switch c.object.NS {
 	case eppxml.NSDomain:
-		meter.Count(what, c.registrar, names...)
+		meter.Count(activity, c.registrar, names...)
 	case eppxml.NSHost:
-		meter.CountShared(what, names...)
+		meter.CountShared(activity, names...)
 	case eppxml.NSContact:
-		meter.CountShared(what)
+		meter.CountShared(activity)
 	}
 }
 
-// activityOf returns as what a command other than a transfer counts, 0 for one that is not reported.
-func activityOf(ns string, verb eppxml.Verb) registry.Activity {
+// verbActivity returns as what a command other than a transfer counts, 0 for one that is not
+// reported.
+func verbActivity(ns string, verb eppxml.Verb) registry.Activity {
 	of := func(domain, host, contact registry.Activity) registry.Activity {
 		switch ns {
 		case eppxml.NSDomain:

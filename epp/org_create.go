@@ -47,7 +47,7 @@ func (c *call) orgCreate(ctx context.Context, q *eppxml.OrgCreate) (*commandResu
 	if err != nil {
 		return nil, err
 	}
-	return c.done(result, eppxml.AppendOrgCreData(nil, &eppxml.OrgCreData{ID: command.GetId(), CrDate: instant(result.GetCreatedAtMs())})), nil
+	return c.done(result, eppxml.AppendOrgCreData(nil, &eppxml.OrgCreData{ID: command.GetId(), CrDate: fromMillis(result.GetCreatedAtMs())})), nil
 }
 
 // withoutOK leaves out the status ok if it stands alone: a new object without other statuses

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// TestPanicEndsOneSession meets a fault of the program in one session after the other, with one place for a session.
+// TestPanicEndsOneSession meets a fault of the program in one session after the other, with one
+// place for a session.
 func TestPanicEndsOneSession(t *testing.T) {
 	h := newHarness(t, Limits{SessionsPerRegistrar: 1}, io.Discard)
 	for range 3 {

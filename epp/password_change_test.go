@@ -11,8 +11,9 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-// TestOfTwoPasswordChangesTheLaterOneFails: both programs have shown the old password before either change is made. The one that is
-// answered 1000 logs in with its new password, the other one knows that it did not get through (RFC 5730 section 2.9.1.1).
+// TestOfTwoPasswordChangesTheLaterOneFails: both programs have shown the old password before either
+// change is made. The one that is answered 1000 logs in with its new password, the other one knows
+// that it did not get through (RFC 5730 section 2.9.1.1).
 func TestOfTwoPasswordChangesTheLaterOneFails(t *testing.T) {
 	h := newHarness(t, Limits{}, io.Discard)
 	login := func(password, next string) int {

@@ -13,15 +13,16 @@ import (
 )
 
 const (
-	// passwordMemory is for how long the outcome of a password check is known: clients that log in for each command
-	// take a core for the first one only.
+	// passwordMemory is for how long the outcome of a password check is known: clients that log in
+	// for each command take a core for the first one only.
 	passwordMemory = 5 * time.Minute
-	// passwordMemoryEntries bounds what is known, at some 100 octets each; the entry that gives way is an arbitrary one.
+	// passwordMemoryEntries bounds what is known, at some 100 bytes each; the entry that gives way
+	// is an arbitrary one.
 	passwordMemoryEntries = 10_000
 )
 
-// passwordDigest stands for a password that a party showed for a stored hash. Nothing can be learned from it without the
-// key of the process.
+// passwordDigest stands for a password that a party showed for a stored hash. Nothing can be
+// learned from it without the key of the process.
 type passwordDigest [sha256.Size]byte
 
 // passwordChecks compares passwords, a few at a time, because each takes memory and a core.
@@ -46,7 +47,8 @@ func newPasswordChecks(atOnce int) (*passwordChecks, error) {
 	return &passwordChecks{turns: newTurns(atOnce), key: key, known: map[passwordDigest]passwordOutcome{}}, nil
 }
 
-// digest is another one for each party, so that no party finds out from a quick answer what another one showed.
+// digest is another one for each party, so that no party finds out from a quick answer what another
+// one showed.
 func (p *passwordChecks) digest(party, hash, password string) (d passwordDigest) {
 	mac := hmac.New(sha256.New, p.key)
 	_, _ = fmt.Fprintf(mac, "%d %s%d %s%s", len(party), party, len(hash), hash, password) // a hash never fails
@@ -54,24 +56,24 @@ func (p *passwordChecks) digest(party, hash, password string) (d passwordDigest)
 	return d
 }
 
-// verify says whether the password is that of the hash.
-func (p *passwordChecks) verify(ctx context.Context, party, hash, password string) (matches bool, shown passwordDigest, err error) {
-	shown = p.digest(party, hash, password)
-	if outcome, known := p.outcome(shown, time.Now()); known {
-		return outcome, shown, nil
+// verify reports whether the password matches the hash.
+func (p *passwordChecks) verify(ctx context.Context, party, hash, password string) (matches bool, presented passwordDigest, err error) {
+	presented = p.digest(party, hash, password)
+	if outcome, known := p.outcome(presented, time.Now()); known {
+		return outcome, presented, nil
 	}
 	if err := p.turns.take(ctx, party); err != nil {
-		return false, shown, fmt.Errorf("wait for a password check: %w", err)
+		return false, presented, fmt.Errorf("wait for a password check: %w", err)
 	}
 	defer p.turns.give()
-	if outcome, known := p.outcome(shown, time.Now()); known { // while it waited, for another session
-		return outcome, shown, nil
+	if outcome, known := p.outcome(presented, time.Now()); known { // while it waited, for another session
+		return outcome, presented, nil
 	}
 	if matches, err = argon2id.Verify(hash, password); err != nil {
-		return false, shown, fmt.Errorf("check the password: %w", err)
+		return false, presented, fmt.Errorf("check the password: %w", err)
 	}
-	p.note(shown, matches, time.Now())
-	return matches, shown, nil
+	p.record(presented, matches, time.Now())
+	return matches, presented, nil
 }
 
 // hash makes the hash of a new password.
@@ -87,39 +89,39 @@ func (p *passwordChecks) hash(ctx context.Context, party, password string) (stri
 	return argon2id.Hash(password, salt), nil
 }
 
-func (p *passwordChecks) outcome(shown passwordDigest, now time.Time) (matches, known bool) {
+func (p *passwordChecks) outcome(presented passwordDigest, now time.Time) (matches, known bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	outcome, found := p.known[shown]
+	outcome, found := p.known[presented]
 	return outcome.matches, found && now.Before(outcome.until)
 }
 
-func (p *passwordChecks) note(shown passwordDigest, matches bool, now time.Time) {
+func (p *passwordChecks) record(presented passwordDigest, matches bool, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.known) >= passwordMemoryEntries {
-		makeRoom(p.known, passwordMemoryEntries, func(o passwordOutcome) bool { return !now.Before(o.until) })
+		evict(p.known, passwordMemoryEntries, func(o passwordOutcome) bool { return !now.Before(o.until) })
 	}
-	p.known[shown] = passwordOutcome{matches: matches, until: now.Add(passwordMemory)}
+	p.known[presented] = passwordOutcome{matches: matches, until: now.Add(passwordMemory)}
 }
 
-// roomSample bounds the entries of a full map that are looked at to make room.
-const roomSample = 50
+// evictionSample bounds the entries of a full map that are looked at to make room.
+const evictionSample = 50
 
-// makeRoom drops what has run out among some entries of a full map, or one entry if nothing has.
-func makeRoom[K comparable, V any](entries map[K]V, most int, isOver func(V) bool) {
+// evict removes the expired entries from a sample of a full map, or one entry if none has expired.
+func evict[K comparable, V any](entries map[K]V, limit int, isExpired func(V) bool) {
 	var some K
-	seen := 0
+	examined := 0
 	for key, entry := range entries {
 		some = key
-		if isOver(entry) {
+		if isExpired(entry) {
 			delete(entries, key)
 		}
-		if seen++; seen == roomSample {
+		if examined++; examined == evictionSample {
 			break
 		}
 	}
-	if len(entries) >= most {
+	if len(entries) >= limit {
 		delete(entries, some)
 	}
 }

@@ -9,7 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// Person is one of a registrar's people, whom another door has let in, with what goes with one command.
+// Person is one of a registrar's people, whom another door has let in, with what goes with one
+// command.
 type Person struct {
 	Registrar registry.RegistrarID
 	Name      string
@@ -27,14 +28,16 @@ func (p *Person) sign(command *fsmpb.Command) {
 	}
 }
 
-// Exchange answers a frame as a session of the registrar with all extensions would, within the same rates. The person's roles are
-// judged where a command is applied; who may query is the caller's to say. The server need not listen.
+// Exchange answers a frame as a session of the registrar with all extensions would, within the same
+// rates. The person's roles are judged where a command is applied; who may query is the caller's to
+// say. The server need not listen.
 func (s *Server) Exchange(ctx context.Context, from *Person, frame []byte) []byte {
 	response, _ := s.sessionOf(from).answer(ctx, frame)
 	return response
 }
 
-// Message returns the sentence of a message anywhere in a queue, and the frame that a poll would bring.
+// Message returns the sentence of a message anywhere in a queue, and the frame that a poll would
+// bring.
 func (s *Server) Message(tx *store.ReadTx, m *registry.PollMessage) (text string, frame []byte, err error) {
 	reader := s.sessionOf(&Person{Registrar: m.Registrar})
 	c := &call{server: s, registrar: m.Registrar, services: &reader.services, queue: tx.PollQueue(m.Registrar)}

@@ -6,7 +6,8 @@ import (
 	"cadastre/registry"
 )
 
-// TestTakenCertificatesAdmitNobody: without certificates of its own any of the authority admits a registrar, unless it had some.
+// TestTakenCertificatesAdmitNobody: without certificates of its own any of the authority admits a
+// registrar, unless it had some.
 func TestTakenCertificatesAdmitNobody(t *testing.T) {
 	s := &session{fingerprint: []byte{1}}
 	for _, test := range []struct {

@@ -2,8 +2,8 @@ package epp
 
 import "context"
 
-// Relayed is a session of a test registry. Another process holds its connection and has judged its certificate, so the password alone says
-// which registrar logs in.
+// Relayed is a session of a test registry. Another process holds its connection and has judged its
+// certificate, so the password alone says which registrar logs in.
 type Relayed struct{ session session }
 
 // Relay opens such a session.

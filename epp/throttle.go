@@ -67,7 +67,7 @@ func (t *throttle) failed(now time.Time, d door, shown passwordDigest) {
 func (t *throttle) count(now time.Time, key string, shown passwordDigest) {
 	g := t.guesses[key]
 	if g == nil && len(t.guesses) >= throttleEntries {
-		makeRoom(t.guesses, throttleEntries, func(g *guesses) bool { return now.Sub(g.since) >= throttleWindow })
+		evict(t.guesses, throttleEntries, func(g *guesses) bool { return now.Sub(g.since) >= throttleWindow })
 	}
 	if g == nil || now.Sub(g.since) >= throttleWindow {
 		g = &guesses{since: now, shown: map[passwordDigest]bool{}}
@@ -83,7 +83,7 @@ func (t *throttle) succeeded(now time.Time, d door) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if _, known := t.trusted[d.place]; !known && len(t.trusted) >= throttleEntries {
-		makeRoom(t.trusted, throttleEntries, func(until time.Time) bool { return !now.Before(until) })
+		evict(t.trusted, throttleEntries, func(until time.Time) bool { return !now.Before(until) })
 	}
 	t.trusted[d.place] = now.Add(throttleTrust)
 }

@@ -94,8 +94,9 @@ func TestGuessingPasswordsIsThrottled(t *testing.T) {
 	}
 }
 
-// TestOutsidersKeepNobodyOut: whatever somebody does whose certificate or address is not the registrar's any more, or not yet, and
-// whatever a forgotten program of the registrar's own repeats, the registrar logs in.
+// TestOutsidersKeepNobodyOut: whatever somebody does whose certificate or address is not the
+// registrar's any more, or not yet, and whatever a forgotten program of the registrar's own
+// repeats, the registrar logs in.
 func TestOutsidersKeepNobodyOut(t *testing.T) {
 	h := newHarness(t, Limits{}, io.Discard)
 	removed, current := make([]byte, 32), []byte(strings.Repeat("c", 32))

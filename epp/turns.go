@@ -6,8 +6,8 @@ import (
 	"sync"
 )
 
-// turns shares out a few places among parties that wait for one: whoever waits is served in turn with the other parties, so
-// that one which comes often delays itself.
+// turns shares out a few places among parties that wait for one: whoever waits is served in turn
+// with the other parties, so that one which comes often delays itself.
 type turns struct {
 	mu      sync.Mutex // guards what follows
 	free    int
@@ -15,7 +15,7 @@ type turns struct {
 	order   []string // the parties that wait, next one first
 }
 
-func newTurns(places int) *turns { return &turns{free: places, waiting: map[string][]chan struct{}{}} }
+func newTurns(slots int) *turns { return &turns{free: slots, waiting: map[string][]chan struct{}{}} }
 
 // take waits for a place, which give gives back.
 func (t *turns) take(ctx context.Context, party string) error {
@@ -42,7 +42,7 @@ func (t *turns) take(ctx context.Context, party string) error {
 	}
 }
 
-// leave says whether the party was still waiting for the place.
+// leave reports whether the party was still waiting for the place.
 func (t *turns) leave(party string, place chan struct{}) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

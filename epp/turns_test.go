@@ -31,7 +31,8 @@ func (t *turns) waiters() int {
 	return count
 }
 
-// TestTurns: ten that came before wait for the one of another party, and who gives up holds up nobody.
+// TestTurns: ten that came before wait for the one of another party, and who gives up holds up
+// nobody.
 func TestTurns(t *testing.T) {
 	turns := newTurns(1)
 	if err := turns.take(t.Context(), "first"); err != nil {
@@ -76,7 +77,8 @@ func TestTurns(t *testing.T) {
 	}
 }
 
-// TestRegistrarsShareThePasswordChecks: the login of a registrar waits for one check at most, however many another one has sent.
+// TestRegistrarsShareThePasswordChecks: the login of a registrar waits for one check at most,
+// however many another one has sent.
 func TestRegistrarsShareThePasswordChecks(t *testing.T) {
 	checks, err := newPasswordChecks(1)
 	if err != nil {
@@ -109,8 +111,8 @@ func TestRegistrarsShareThePasswordChecks(t *testing.T) {
 	}
 }
 
-// TestAPasswordIsVerifiedOnceInAWhile: with all places taken, a login with the password of a moment ago goes through, and one with the
-// password from before a change does not.
+// TestAPasswordIsVerifiedOnceInAWhile: with all places taken, a login with the password of a moment
+// ago goes through, and one with the password from before a change does not.
 func TestAPasswordIsVerifiedOnceInAWhile(t *testing.T) {
 	h := newHarness(t, Limits{PasswordChecks: 1}, io.Discard)
 	h.login(t, registrarA, passwordA)
