@@ -23,17 +23,19 @@ func (q *slowQuery) countsAs() zoneNumber {
 	return a.zone.countsAs()
 }
 
-// zoneCount is small, so that those of many zones stay in the processor's cache; it is drained every second.
+// zoneCount is small, so that those of many zones stay in the processor's cache; it is drained
+// every second.
 type zoneCount struct{ received, responded uint32 }
 
-// tally counts the queries of one socket by zone. One lock for a batch costs less than an atomic addition for each query.
+// tally counts the queries of one socket by zone. One lock for a batch costs less than an atomic
+// addition for each query.
 type tally struct {
 	mu    sync.Mutex
 	zones []zoneCount // by zoneNumber
 }
 
-// note counts a query for each number.
-func (t *tally) note(isResponded bool, numbers ...zoneNumber) {
+// record counts a query for each number.
+func (t *tally) record(isResponded bool, numbers ...zoneNumber) {
 	if len(numbers) == 0 {
 		return
 	}
@@ -80,9 +82,9 @@ func (n *zoneNumbers) assign(view *View) {
 	}
 }
 
-// DrainActivity hands over how many queries about each zone were received and responded to since the last call. It may be called at any
-// time after Listen.
-func (s *Server) DrainActivity(add func(tld string, what registry.Activity, count uint64)) {
+// DrainActivity hands over how many queries about each zone were received and responded to since
+// the last call. It may be called at any time after Listen.
+func (s *Server) DrainActivity(add func(tld string, activity registry.Activity, count uint64)) {
 	s.numbers.mu.Lock()
 	defer s.numbers.mu.Unlock()
 	drain := func(t *tally, received, responded registry.Activity) {

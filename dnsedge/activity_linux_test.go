@@ -13,8 +13,9 @@ import (
 	"github.com/miekg/dns"
 )
 
-// BenchmarkActivity shows which share of a worker's time goes into counting by zone. It times full batches from the socket to the socket, on
-// loopback and with small zones, which is as cheap as a query gets; and then the counting alone, since a difference would drown in noise.
+// BenchmarkActivity shows which share of a worker's time goes into counting by zone. It times full
+// batches from the socket to the socket, on loopback and with small zones, which is as cheap as a
+// query gets; and then the counting alone, since a difference would drown in noise.
 func BenchmarkActivity(b *testing.B) {
 	for _, zones := range []int{1, 100} {
 		b.Run(fmt.Sprint(zones, " zones"), func(b *testing.B) { benchActivity(b, zones) })
@@ -55,18 +56,18 @@ func benchActivity(b *testing.B, zoneCount int) {
 			asked[i] = zones[rand.IntN(zoneCount)]
 			_, _ = client.Write(pack(b, newQuery("name."+asked[i].tld+".", dns.TypeA)))
 		}
-		began := time.Now()
+		start := time.Now()
 		for i, z := range asked { // first, so that it finds the caches cold
 			w.zones[i] = z.countsAs()
 		}
-		w.counters.tally.note(true, w.zones[:]...)
+		w.counters.tally.record(true, w.zones[:]...)
 		counted := time.Now()
 		clock := time.Since(counted)
 		_ = w.raw.Read(w.receiveFn)
 		w.toSend, w.sent, w.read, w.accepted, w.answered, w.isAhead = 0, 0, 0, 0, 0, true
-		w.respond(s, view, began)
+		w.respond(s, view, start)
 		w.flush()
-		serving, counting = append(serving, time.Since(counted)), append(counting, counted.Sub(began)-clock)
+		serving, counting = append(serving, time.Since(counted)), append(counting, counted.Sub(start)-clock)
 		for range w.sent {
 			_, _ = client.Read(w.slots[0].reply[:])
 		}

@@ -11,7 +11,8 @@ import (
 	"cadastre/internal/dnswire"
 )
 
-// addFaultyZones adds zones about which some or all questions meet a fault of the program, at different steps.
+// addFaultyZones adds zones about which some or all questions meet a fault of the program, at
+// different steps.
 func addFaultyZones(t *testing.T, s *Server) []*dns.Msg {
 	t.Helper()
 	noNames, noChain := *s.view.Load().Zone("example"), *s.view.Load().Zone("example")
@@ -30,7 +31,8 @@ func addFaultyZones(t *testing.T, s *Server) []*dns.Msg {
 	return []*dns.Msg{newQuery("a.nonames", dns.TypeA), secure}
 }
 
-// TestPanicCostsOneDatagram mixes queries that meet faults with good ones, so that they come in one batch.
+// TestPanicCostsOneDatagram mixes queries that meet faults with good ones, so that they come in one
+// batch.
 func TestPanicCostsOneDatagram(t *testing.T) {
 	s := serve(t, exampleSource(t), func(c *Config) { c.Workers, c.Published = 1, make(chan struct{}) })
 	<-s.Loaded()
@@ -92,7 +94,8 @@ func TestPanicCostsOneStream(t *testing.T) {
 	}
 }
 
-// TestPanicLeavesTheZoneServed has a publication that cannot be taken over for a fault of the program.
+// TestPanicLeavesTheZoneServed has a publication that cannot be taken over for a fault of the
+// program.
 func TestPanicLeavesTheZoneServed(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	source := exampleSource(t)

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// transferAccess is what can change of a primary while it runs.
+// transferAccess holds the settings of a primary that can change while it runs.
 type transferAccess struct {
 	keys                   tsigKeys
 	allow                  []TransferRule
@@ -73,8 +73,8 @@ func (k *tsigKey) isSame(other *tsigKey) bool {
 	return k.name == other.name && k.algorithm == other.algorithm && k.secret == other.secret
 }
 
-// tellSecondaries tells those that there are of new serials until the context is done.
-func (p *primary) tellSecondaries(ctx context.Context) {
+// notifySecondaries notifies the current secondaries of new serials until the context is done.
+func (p *primary) notifySecondaries(ctx context.Context) {
 	for ctx.Err() == nil {
 		running, stop := context.WithCancel(ctx)
 		stopped := make(chan struct{})
@@ -91,8 +91,8 @@ func (p *primary) tellSecondaries(ctx context.Context) {
 	}
 }
 
-// noteSerials lets the secondaries' followers know what is served.
-func (s *Server) noteSerials() {
+// recordSerials lets the secondaries' followers know what is served.
+func (s *Server) recordSerials() {
 	if s.primary == nil {
 		return
 	}
@@ -117,8 +117,8 @@ func (l *limiter) isSame(other *limiter) bool {
 	return l.intervalMicros == other.intervalMicros && l.burstMicros == other.burstMicros && l.slip == other.slip && slices.Equal(l.exempt, other.exempt)
 }
 
-// Prepare checks another limit and other transfers for a server that runs, of which the source and the timeout stay. It
-// changes nothing; apply does, and cannot fail. Call both from one goroutine.
+// Prepare checks another limit and other transfers for a server that runs, of which the source and
+// the timeout stay. It changes nothing; apply does, and cannot fail. Call both from one goroutine.
 func (s *Server) Prepare(limit RateLimit, transfers TransferConfig) (apply func(), err error) {
 	if s.primary == nil {
 		return nil, errors.New("dns: the server was made without transfers")
@@ -136,6 +136,6 @@ func (s *Server) Prepare(limit RateLimit, transfers TransferConfig) (apply func(
 			s.setLimiter(limiter)
 		}
 		s.primary.setAccess(access)
-		s.noteSerials()
+		s.recordSerials()
 	}, nil
 }

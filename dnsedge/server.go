@@ -46,7 +46,7 @@ type Server struct {
 	// sourceSeed makes the sockets hash addresses alike.
 	sourceSeed maphash.Seed
 	view       atomic.Pointer[View]
-	noting     sync.Mutex    // see noteSerials
+	noting     sync.Mutex    // see recordSerials
 	loaded     chan struct{} // closed once there is a view
 	panics     *panics.Guard
 	numbers    zoneNumbers
@@ -218,7 +218,7 @@ func (s *Server) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { s.followSource(ctx, retry); return nil })
 	if s.primary != nil {
-		group.Go(func() error { s.primary.tellSecondaries(ctx); return nil })
+		group.Go(func() error { s.primary.notifySecondaries(ctx); return nil })
 	}
 	if s.tap != nil {
 		group.Go(func() error { s.tap.run(ctx); return nil })
@@ -245,7 +245,7 @@ func (s *Server) refresh(ctx context.Context, lastRetry time.Duration) time.Dura
 		s.loads.Add(1)
 		s.loadNanos.Add(int64(time.Since(began)))
 	}
-	s.noteSerials()
+	s.recordSerials()
 	s.behind.Store(err != nil)
 	if err == nil || ctx.Err() != nil {
 		return 0

@@ -142,7 +142,7 @@ func (p *slowPath) enqueue(c *counters, q *slowQuery, send func(reply []byte) er
 	default:
 		p.shed.Add(1)
 		c.dropped.Add(1)
-		c.tally.note(false, q.countsAs())
+		c.tally.record(false, q.countsAs())
 	}
 }
 
@@ -178,7 +178,7 @@ func (p *slowPath) answer(ctx context.Context, job *slowJob) {
 func (p *slowPath) serve(ctx context.Context, handler slowHandler, q *slowQuery, c *counters, send func(reply []byte) error) (answered bool) {
 	defer p.panics.Catch(nil, "client", q.client)
 	answered = handler.serve(ctx, q, counted(c, send))
-	c.tally.note(answered, q.countsAs())
+	c.tally.record(answered, q.countsAs())
 	return answered
 }
 
@@ -198,7 +198,7 @@ func (p *slowPath) serveStream(ctx context.Context, t *tcpListener, c *tcpConn, 
 		<-c.free
 		p.shed.Add(1)
 		t.counters.dropped.Add(1)
-		t.counters.tally.note(false, q.countsAs())
+		t.counters.tally.record(false, q.countsAs())
 		return false
 	}
 	var k peeked

@@ -201,10 +201,10 @@ func (t *tcpListener) flush(c *tcpConn) bool {
 	}
 	if !c.write(c.out, t.server.cfg.TCPIOTimeout) {
 		t.counters.failed.Add(n)
-		t.counters.tally.note(false, c.zones...)
+		t.counters.tally.record(false, c.zones...)
 		return false
 	}
-	t.counters.tally.note(true, c.zones...)
+	t.counters.tally.record(true, c.zones...)
 	c.out, c.zones = c.out[:0], c.zones[:0]
 	t.counters.responses.Add(n)
 	return true

@@ -275,7 +275,7 @@ func (w *udpWorker) respond(s *Server, view *View, now time.Time) (done bool) {
 			w.zones[w.toSend] = zone
 			w.queue(slot, &w.recv[q.slot], reply)
 		} else {
-			w.counters.tally.note(false, zone)
+			w.counters.tally.record(false, zone)
 		}
 	}
 	return true
@@ -417,13 +417,13 @@ func (w *udpWorker) flush() {
 		}
 		if w.errno != 0 && w.errno != unix.EINTR {
 			failed++
-			w.counters.tally.note(false, w.zones[w.sent])
+			w.counters.tally.record(false, w.zones[w.sent])
 			w.zones[w.sent] = 0
 			w.sent++
 		}
 	}
-	w.counters.tally.note(true, w.zones[:w.sent]...)
-	w.counters.tally.note(false, w.zones[w.sent:total]...)
+	w.counters.tally.record(true, w.zones[:w.sent]...)
+	w.counters.tally.record(false, w.zones[w.sent:total]...)
 	w.counters.failed.Add(uint64(failed))
 	w.counters.responses.Add(uint64(total - failed))
 }

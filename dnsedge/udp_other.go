@@ -98,11 +98,11 @@ func (w *udpWorker) answer(s *Server, query []byte, from netip.AddrPort, buf []b
 		s.tap.note(UDP, peer, w.local, now, message, reply)
 	}
 	if len(reply) == 0 {
-		w.counters.tally.note(false, zone)
+		w.counters.tally.record(false, zone)
 		return
 	}
 	_, err := w.conn.WriteToUDPAddrPort(reply, from)
-	w.counters.tally.note(err == nil, zone)
+	w.counters.tally.record(err == nil, zone)
 	if err != nil {
 		w.counters.failed.Add(1)
 		return

@@ -13,8 +13,8 @@ import (
 	"cadastre/whois"
 )
 
-// TestNoDoorShowsWhatADomainWithholds asks for a person in every way, as every kind of asker: nobody learns more than from the
-// answer about the person's domains.
+// TestNoDoorShowsWhatADomainWithholds asks for a person in every way, as every kind of asker:
+// nobody learns more than from the answer about the person's domains.
 func TestNoDoorShowsWhatADomainWithholds(t *testing.T) {
 	var st *store.Store
 	ended := []byte(strings.Repeat("e", 32))
@@ -87,7 +87,8 @@ func TestNoDoorShowsWhatADomainWithholds(t *testing.T) {
 	}
 }
 
-// TestNobodyCountsContacts: to the public a contact that is there is as one that is not, by any of its names.
+// TestNobodyCountsContacts: to the public a contact that is there is as one that is not, by any of
+// its names.
 func TestNobodyCountsContacts(t *testing.T) {
 	w := newSearchWorld(t, nil)
 	for _, path := range []string{"/entity/%s", "/entities?handle=%s"} {
@@ -105,7 +106,8 @@ func person(id, roid, name string, more ...registry.PostalInfo) *registry.Contac
 	return &registry.Contact{Provenance: registry.Provenance{ROID: registry.ROID(roid), Sponsor: "reg-b"}, ID: registry.ContactID(id), Postal: append([]registry.PostalInfo{{Type: "int", Name: name}}, more...)}
 }
 
-// TestTheHandleOfAHolderLeadsToHim, also if somebody has a contact of that id, and to nobody when he is gone.
+// TestTheHandleOfAHolderLeadsToHim, also if somebody has a contact of that id, and to nobody when
+// he is gone.
 func TestTheHandleOfAHolderLeadsToHim(t *testing.T) {
 	var gone *registry.Contact
 	w := newSearchWorld(t, func(tx *store.Tx) {
@@ -164,7 +166,8 @@ func TestWhoHasNoDomainIsNotPublished(t *testing.T) {
 	}
 }
 
-// TestWhoSeesAllSeesBothForms: in both scripts, and with both addresses; a search finds either name, and the person once.
+// TestWhoSeesAllSeesBothForms: in both scripts, and with both addresses; a search finds either
+// name, and the person once.
 func TestWhoSeesAllSeesBothForms(t *testing.T) {
 	w := newSearchWorld(t, func(tx *store.Tx) {
 		c := person("ivan", "C5-EX", "I. Petrov", registry.PostalInfo{Type: "loc", Name: "Иван Сергеевич Петров", Street: []string{"ул. Ленина 1, кв. 7"}})

@@ -41,7 +41,8 @@ func TestTheLinkOfARegistrarLeadsToIt(t *testing.T) {
 	}
 }
 
-// TestRegistrarsWithoutCertificates of their own may show any of the authority in their name, as in EPP.
+// TestRegistrarsWithoutCertificates of their own may show any of the authority in their name, as in
+// EPP.
 func TestRegistrarsWithoutCertificates(t *testing.T) {
 	for _, pins := range []bool{false, true} {
 		w := newSearchWorld(t, func(tx *store.Tx) {
@@ -67,7 +68,8 @@ func TestAnEndedGrantIsSaid(t *testing.T) {
 	}
 }
 
-// TestServiceBelowAPath answers at the addresses that it gives, whether or not a proxy takes the path away.
+// TestServiceBelowAPath answers at the addresses that it gives, whether or not a proxy takes the
+// path away.
 func TestServiceBelowAPath(t *testing.T) {
 	w := newWorld(t, func(cfg *rdap.Config) { cfg.BaseURL = "https://nic.example/rdap/" })
 	for _, path := range []string{"/rdap/domain/one.example", "/domain/one.example"} {
@@ -98,7 +100,8 @@ func TestRelatedLinks(t *testing.T) {
 	}
 }
 
-// TestPageTakesWhatPeopleType: names as written, pasted addresses, and the full stops of other keyboards.
+// TestPageTakesWhatPeopleType: names as written, pasted addresses, and the full stops of other
+// keyboards.
 func TestPageTakesWhatPeopleType(t *testing.T) {
 	w := newWorld(t, nil)
 	for typed, want := range map[string]struct {

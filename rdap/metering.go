@@ -7,7 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// countActivity counts a question that is answered for the monthly reports; path is one that was routed.
+// countActivity counts a question that is answered for the monthly reports; path is one that was
+// routed.
 func (s *Server) countActivity(r *http.Request, path []string) {
 	switch meter := s.cfg.Meter; path[0] {
 	case "domain":

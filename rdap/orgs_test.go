@@ -8,7 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// TestOrganisationsOfADomain: everybody sees who sold a name, only its registrar who else acts for it.
+// TestOrganisationsOfADomain: everybody sees who sold a name, only its registrar who else acts for
+// it.
 func TestOrganisationsOfADomain(t *testing.T) {
 	w := newWorld(t, func(cfg *rdap.Config) {
 		st, _ := cfg.Viewer.(*store.Store)

@@ -12,15 +12,15 @@ import (
 )
 
 // lookUp fills in the domain as the public sees it and returns the HTTP status.
-func (v *page) lookUp(tx *store.ReadTx, asked string) int {
-	asked = strings.TrimSpace(asked)
-	if asked == "" || len(asked) > maxAskedOctets || !isText(asked) {
+func (v *page) lookUp(tx *store.ReadTx, query string) int {
+	query = strings.TrimSpace(query)
+	if query == "" || len(query) > maxAskedOctets || !isText(query) {
 		v.Problem.Text = "Type a domain name."
 		return http.StatusBadRequest
 	}
-	v.Asked, v.Title = asked, asked+" - registration data"
-	typed, isAddress := nameIn(asked)
-	name, err := domainName(typed)
+	v.Asked, v.Title = query, query+" - registration data"
+	input, isAddress := nameIn(query)
+	name, err := domainName(input)
 	if err != nil {
 		v.Problem.Text = "This is no domain name: " + err.Error() + "."
 		return http.StatusBadRequest
@@ -31,18 +31,19 @@ func (v *page) lookUp(tx *store.ReadTx, asked string) int {
 		d, found = disclose.DomainOf(tx, above, disclose.Audience{})
 	}
 	if !found {
-		v.Problem = notFound(tx, name, above, typed)
+		v.Problem = notFound(tx, name, above, input)
 		return http.StatusNotFound
 	}
 	v.TermsURI = d.TermsURI
 	v.Domain = pageDomainOf(d)
 	if d.Name != name {
-		v.Domain.Address = typed
+		v.Domain.Address = input
 	}
 	return http.StatusOK
 }
 
-// nameIn returns the domain name in what somebody typed or pasted, which may be the address of a page or of a mailbox.
+// nameIn returns the domain name in what somebody typed or pasted, which may be the address of a
+// page or of a mailbox.
 func nameIn(text string) (name string, isAddress bool) {
 	name = text
 	if _, rest, found := strings.Cut(name, "://"); found {
@@ -66,7 +67,8 @@ func nameIn(text string) (name string, isAddress bool) {
 	return name, true
 }
 
-// registrable returns the name directly below a TLD of this registry to which the name belongs, the name itself if there is none.
+// registrable returns the name directly below a TLD of this registry to which the name belongs, the
+// name itself if there is none.
 func registrable(tx *store.ReadTx, name registry.DomainName) registry.DomainName {
 	tld, found := tx.TLDOf(name)
 	if !found {
@@ -75,28 +77,28 @@ func registrable(tx *store.ReadTx, name registry.DomainName) registry.DomainName
 	return name.AncestorWithLabels(tld.Name.Labels() + 1)
 }
 
-// notFound says why there is nothing to show of the name, whether it can be had, and what to look up instead.
-func notFound(tx *store.ReadTx, name, above registry.DomainName, typed string) problem {
+// notFound explains why the name has no data, whether it is available, and what to look up instead.
+func notFound(tx *store.ReadTx, name, above registry.DomainName, input string) problem {
 	tld, found := tx.TLDOf(name)
 	if !found {
 		var served []string
 		for _, tld := range tx.TLDs() {
 			served = append(served, "."+string(tld.Name))
 		}
-		return problem{Text: typed + " is not kept here: this registry has the names under " + strings.Join(served, ", ") + "."}
+		return problem{Text: input + " is not kept here: this registry has the names under " + strings.Join(served, ", ") + "."}
 	}
 	if above != name {
 		if tx.HasDomain(above) {
-			return problem{Text: typed + " belongs to " + idn.Display(string(above)) + ": ", Name: string(above), After: "."}
+			return problem{Text: input + " belongs to " + idn.Display(string(above)) + ": ", Name: string(above), After: "."}
 		}
-		return problem{Text: typed + " is not registered here. Names are registered directly below ." + string(tld.Name) + ": ", Name: string(above), After: "."}
+		return problem{Text: input + " is not registered here. Names are registered directly below ." + string(tld.Name) + ": ", Name: string(above), After: "."}
 	}
 	switch available, isTold := disclose.IsAvailable(tx, name); {
 	case !isTold:
-		return problem{Text: typed + " is not registered here. A registrar can say whether it can be had."}
+		return problem{Text: input + " is not registered here. A registrar can say whether it can be had."}
 	case available:
-		return problem{Text: typed + " is not registered here. It can be had: ask a registrar for it."}
+		return problem{Text: input + " is not registered here. It can be had: ask a registrar for it."}
 	default:
-		return problem{Text: typed + " is not registered here. It cannot be had now."}
+		return problem{Text: input + " is not registered here. It cannot be had now."}
 	}
 }

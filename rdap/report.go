@@ -18,11 +18,12 @@ import (
 )
 
 const (
-	// maxReportTime bounds a report: ten million names over 20 Mbit/s take a quarter of it when they are compressed.
+	// maxReportTime bounds a report: ten million names over 20 Mbit/s take a quarter of it when
+	// they are compressed.
 	maxReportTime = 10 * time.Minute
-	// reportOctets are written at a time, each within writeTimeout.
-	reportOctets = 64 << 10
-	// reportRetry is when one who has to wait may ask again: a report takes seconds.
+	// reportBytes are written at a time, each within writeTimeout.
+	reportBytes = 64 << 10
+	// reportRetry is the delay after which a waiting client may ask again: a report takes seconds.
 	reportRetry = 30 * time.Second
 	// domainsReport is the name of the one report that there is.
 	domainsReport = "domains.csv"
@@ -36,7 +37,8 @@ func (s *Server) routeReport(path []string) query {
 	return query{report: s.reportDomains, cost: searchCost}
 }
 
-// reportDomains sends a registrar the list of its names. One is made at a time: it keeps a processor busy.
+// reportDomains sends a registrar the list of its names. One is made at a time: it keeps a
+// processor busy.
 func (s *Server) reportDomains(rw http.ResponseWriter, r *http.Request) {
 	var filter *listing.Filter
 	err := s.cfg.Viewer.View(func(tx *store.ReadTx) error {
@@ -125,8 +127,8 @@ func reportFilter(r *http.Request, registrar registry.RegistrarID) (*listing.Fil
 	return filter, filter.Set("registrar", string(registrar))
 }
 
-// pinnedRegistrar returns the registrar that asks. There is no password here: a certificate proves who it is of only if it is
-// pinned in the record of the registrar.
+// pinnedRegistrar returns the registrar that asks. There is no password here: a certificate proves
+// who it is of only if it is pinned in the record of the registrar.
 func (s *Server) pinnedRegistrar(tx *store.ReadTx, r *http.Request) (registry.RegistrarID, error) {
 	const rule = "this list is for registrars, who are known here by a certificate that is pinned in their record: ask the registry to pin yours; "
 	if r.TLS == nil || len(r.TLS.PeerCertificates) == 0 || s.cfg.Identify == nil {
@@ -162,11 +164,11 @@ type report struct {
 
 func newReport(rw http.ResponseWriter, r *http.Request) *report {
 	out := &report{rw: rw, control: http.NewResponseController(rw), isHead: r.Method == http.MethodHead}
-	out.pieces = bufio.NewWriterSize(out, reportOctets)
+	out.pieces = bufio.NewWriterSize(out, reportBytes)
 	out.lines = out.pieces
 	if takesGzip(r) {
 		if z, err := gzip.NewWriterLevel(out.pieces, gzip.BestSpeed); err == nil {
-			out.zip, out.lines = z, bufio.NewWriterSize(z, reportOctets)
+			out.zip, out.lines = z, bufio.NewWriterSize(z, reportBytes)
 		}
 	}
 	return out

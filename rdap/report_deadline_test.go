@@ -25,8 +25,8 @@ func TestReportsMayTakeLong(t *testing.T) {
 		w := &timedWriter{ResponseRecorder: httptest.NewRecorder()}
 		r := httptest.NewRequest(http.MethodGet, "/reports/domains.csv", nil)
 		r.Header.Set("Accept-Encoding", encoding)
-		out, began := newReport(w, r), time.Now()
-		noise := make([]byte, reportOctets) // does not compress
+		out, start := newReport(w, r), time.Now()
+		noise := make([]byte, reportBytes) // does not compress
 		for i, x := 0, uint32(1); i < len(noise); i++ {
 			x = x*1664525 + 1013904223
 			noise[i] = byte(x >> 24)
@@ -39,7 +39,7 @@ func TestReportsMayTakeLong(t *testing.T) {
 		if err := out.close(); err != nil {
 			t.Fatal(err)
 		}
-		if len(w.write) < 3 || !slices.IsSortedFunc(w.write, time.Time.Compare) || w.write[0].Before(began.Add(writeTimeout)) {
+		if len(w.write) < 3 || !slices.IsSortedFunc(w.write, time.Time.Compare) || w.write[0].Before(start.Add(writeTimeout)) {
 			t.Errorf("%d deadlines were set for %d octets", len(w.write), w.Body.Len())
 		}
 	}

@@ -68,7 +68,8 @@ func TestReportOfDomains(t *testing.T) {
 	}
 }
 
-// TestReportsNeedAPinnedCertificate also of registrars that EPP knows by any certificate in their name.
+// TestReportsNeedAPinnedCertificate also of registrars that EPP knows by any certificate in their
+// name.
 func TestReportsNeedAPinnedCertificate(t *testing.T) {
 	w := newWorld(t, func(cfg *rdap.Config) {
 		st, _ := cfg.Viewer.(*store.Store)

@@ -9,7 +9,8 @@ import (
 	"cadastre/whois"
 )
 
-// faulty stands for a state that a number of queries cannot be answered from for a fault of the program.
+// faulty stands for a state that a number of queries cannot be answered from for a fault of the
+// program.
 type faulty struct {
 	*store.Store
 	left atomic.Int32
