@@ -12,9 +12,9 @@ import (
 // caughtUpInterval is how often a starting node looks whether its log is applied.
 const caughtUpInterval = 20 * time.Millisecond
 
-// CaughtUp returns once the state has all that it had before the node was opened, as far as its log tells: all that was
-// ever applied is in the log, beside entries of which only a leader knows whether they are committed. What a leader cuts
-// off is not waited for.
+// CaughtUp returns once the state has all that it had before the node was opened, as far as its log
+// tells: all that was ever applied is in the log, beside entries of which only a leader knows
+// whether they are committed. What a leader cuts off is not waited for.
 func (n *Node) CaughtUp(ctx context.Context) error {
 	ticker := time.NewTicker(caughtUpInterval)
 	defer ticker.Stop()
@@ -31,7 +31,8 @@ func (n *Node) CaughtUp(ctx context.Context) error {
 	}
 }
 
-// leftToApply counts the entries that the log held when the node was opened and that are not yet in the state.
+// leftToApply counts the entries that the log held when the node was opened and that are not yet in
+// the state.
 func (n *Node) leftToApply() (uint64, error) {
 	last, err := n.log.LastIndex()
 	if err != nil {

@@ -94,7 +94,7 @@ func (c *leaderClock) report(step time.Duration) {
 		"ahead_seconds", step.Seconds())
 }
 
-// noteStamp is called when a stamp of the leader that this node follows is applied.
+// recordStamp is called when a stamp of the leader that this node follows is applied.
 func (c *leaderClock) noteStamp() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

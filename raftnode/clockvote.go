@@ -16,21 +16,21 @@ import (
 // be wrong by years, and no way back for registry time. Then the clocks of the voters decide.
 
 const (
-	// clockPatience is how long a new leader waits for the others' clocks, serving nothing.
-	clockPatience = time.Second
+	// clockTimeout is how long a new leader waits for the others' clocks, serving nothing.
+	clockTimeout = time.Second
 	// clockInterval is how often a leader that is in doubt about the time asks again.
 	clockInterval = 5 * time.Second
-	// clockTries is how often a majority is asked for before this machine's clock alone is believed,
-	// within maxUnconfirmedLeap: after a power cut the others may come up later.
+	// clockTries is how often a majority is asked for before this machine's clock alone is
+	// believed, within maxUnconfirmedLeap: after a power cut the others may come up later.
 	clockTries = 3
 	// agreedLagEntries is how far the state may be behind what is committed for the latest stamp
 	// in it to tell the time.
 	agreedLagEntries = 8
 )
 
-// noteStamp is called when a stamp of the term is in the state. One of an earlier term tells
+// recordStamp is called when a stamp of the term is in the state. One of an earlier term tells
 // nothing about the time: it is applied late, by a node that was away.
-func (n *Node) noteStamp(term uint64) {
+func (n *Node) recordStamp(term uint64) {
 	if r := n.raft.Load(); r != nil && r.CurrentTerm() == term {
 		n.clock.noteStamp()
 	}
@@ -88,9 +88,9 @@ func (n *Node) askClocks(r *raft.Raft) (offset time.Duration, agreed bool) {
 	if err != nil {
 		return 0, false
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), clockPatience)
-	var asked sync.WaitGroup
-	defer asked.Wait()
+	ctx, cancel := context.WithTimeout(context.Background(), clockTimeout)
+	var wg sync.WaitGroup
+	defer wg.Wait()
 	defer cancel() // also ends questions whose answers are no longer needed
 	offsets, voters := []time.Duration{0}, 1
 	answers := make(chan clockAnswer, len(servers))
@@ -100,7 +100,7 @@ func (n *Node) askClocks(r *raft.Raft) (offset time.Duration, agreed bool) {
 		}
 		voters++
 		if n.cfg.AskClock != nil {
-			asked.Go(func() { answers <- n.askClock(ctx, s.ID) })
+			wg.Go(func() { answers <- n.askClock(ctx, s.ID) })
 		}
 	}
 	for waiting := voters - 1; ; waiting-- {
@@ -127,13 +127,13 @@ type clockAnswer struct {
 }
 
 func (n *Node) askClock(ctx context.Context, nodeID string) clockAnswer {
-	began, asked := time.Now(), n.cfg.Now().Round(0)
+	start, sentAt := time.Now(), n.cfg.Now().Round(0)
 	at, err := n.cfg.AskClock(ctx, nodeID)
 	if err != nil {
 		n.cfg.Logger.Debug("a voter did not tell its clock", "node_id", nodeID, "error", err)
 	}
 	// It was read half-way, as far as one can know.
-	return clockAnswer{offset: at.Round(0).Sub(asked.Add(time.Since(began) / 2)), err: err}
+	return clockAnswer{offset: at.Round(0).Sub(sentAt.Add(time.Since(start) / 2)), err: err}
 }
 
 // majorityOffset returns the offset of clocks that are a majority of the voters' and no further
@@ -219,7 +219,8 @@ func (c *leaderClock) open(term uint64) {
 	c.opened = make(chan struct{})
 }
 
-// openFor returns the term in which commands may be stamped, and a channel that is closed at the next one.
+// openFor returns the term in which commands may be stamped, and a channel that is closed at the
+// next one.
 func (c *leaderClock) openFor() (term uint64, changed <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -235,7 +236,7 @@ func (n *Node) stampCommands() time.Time {
 		if r == nil || r.State() != raft.Leader || r.CurrentTerm() == term {
 			return n.clock.stamp()
 		}
-		retry := time.NewTimer(clockPatience) // leadership may end without another term
+		retry := time.NewTimer(clockTimeout) // leadership may end without another term
 		select {
 		case <-changed:
 		case <-retry.C:

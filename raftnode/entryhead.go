@@ -41,15 +41,16 @@ func (l raftLog) GetLog(index uint64, out *raft.Log) error {
 	return err
 }
 
-// installedEntry is the place of the latest checkpoint that a leader had this node install. The log begins behind it, and the
-// leader goes on by asking whether the entry there is of the same term. raft knows that only until the first entries have
-// come: a leader that misses the answer to those would ask again, be refused, and send the same checkpoint for ever.
+// installedEntry is the place of the latest checkpoint that a leader had this node install. The log
+// begins behind it, and the leader goes on by asking whether the entry there is of the same term.
+// raft knows that only until the first entries have come: a leader that misses the answer to those
+// would ask again, be refused, and send the same checkpoint for ever.
 type installedEntry struct{ at atomic.Pointer[position] }
 
-func (e *installedEntry) note(at position) { e.at.Store(&at) }
+func (e *installedEntry) record(at position) { e.at.Store(&at) }
 
-// is says whether the entry at index is known from a checkpoint, and gives its term. raft sends it to nobody, for it knows no
-// entry before it; index 1 has none before it.
+// is reports whether the entry at index is known from a checkpoint, and gives its term. raft sends
+// it to nobody, for it knows no entry before it; index 1 has none before it.
 func (e *installedEntry) is(index uint64, out *raft.Log) bool {
 	at := e.at.Load()
 	if at == nil || at.index != index || index <= 1 {

@@ -12,11 +12,11 @@ import (
 const (
 	// slowestLineBytesPerSecond is the slowest line to a peer over which it is kept up to date.
 	slowestLineBytesPerSecond = 100_000
-	// installPatience is what a peer has, beyond rpcTimeout, to put in place the state that it was
-	// referred to. Together they are less than fetchHoldFor: the next attempt renews the hold on
-	// the log, without which the peer would be behind it again.
-	installPatience = 40 * time.Second
-	// installMark ends the dial target of an exchange that gets installPatience.
+	// installTimeout is the time that a peer has, beyond rpcTimeout, to install the state that it
+	// was referred to. Together they are less than fetchHoldFor: the next attempt renews the hold
+	// on the log, without which the peer would be behind it again.
+	installTimeout = 40 * time.Second
+	// installMark ends the dial target of an exchange that gets installTimeout.
 	installMark = "@install"
 )
 
@@ -24,13 +24,13 @@ const (
 // carries: here it gets more by what is sent, and by what the peer has to do.
 type exchangeConn struct {
 	net.Conn
-	patience time.Duration
+	timeout  time.Duration
 	deadline time.Time
 }
 
 // SetDeadline begins an exchange.
 func (c *exchangeConn) SetDeadline(deadline time.Time) error {
-	c.deadline = deadline.Add(c.patience)
+	c.deadline = deadline.Add(c.timeout)
 	return c.Conn.SetDeadline(c.deadline)
 }
 
@@ -53,14 +53,14 @@ func installTarget(id raft.ServerID, address raft.ServerAddress) raft.ServerAddr
 	return dialTarget(id, address) + installMark
 }
 
-func splitDialTarget(target raft.ServerAddress) (id, address string, patience time.Duration, err error) {
+func splitDialTarget(target raft.ServerAddress) (id, address string, timeout time.Duration, err error) {
 	node, isInstall := strings.CutSuffix(string(target), installMark)
 	if isInstall {
-		patience = installPatience
+		timeout = installTimeout
 	}
 	id, address, ok := strings.Cut(node, "@")
 	if !ok || id == "" || address == "" {
 		return "", "", 0, fmt.Errorf("dial target %q names no node", target)
 	}
-	return id, address, patience, nil
+	return id, address, timeout, nil
 }

@@ -22,24 +22,24 @@ func TestExchangesHaveTheTimeThatTheyNeed(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
 		target string
-		octets int
+		bytes  int
 		want   time.Duration
 	}{
 		{"heartbeat", string(dialTarget("n2", "192.0.2.1:7000")), 100, rpcTimeout},
 		{"4 MB of entries", string(dialTarget("n2", "192.0.2.1:7000")), 4_000_000, rpcTimeout + 40*time.Second},
 		{"reference to a checkpoint", string(installTarget("n2", "192.0.2.1:7000")), 200, 45 * time.Second},
 	} {
-		id, address, patience, err := splitDialTarget(raft.ServerAddress(tt.target))
+		id, address, timeout, err := splitDialTarget(raft.ServerAddress(tt.target))
 		if err != nil || id != "n2" || address != "192.0.2.1:7000" {
 			t.Fatalf("%s: the target %q is node %q at %q, %v", tt.name, tt.target, id, address, err)
 		}
 		line := &deadlineConn{}
-		conn := &exchangeConn{Conn: line, patience: patience}
+		conn := &exchangeConn{Conn: line, timeout: timeout}
 		begun := time.Unix(1_900_000_000, 0)
 		if err := conn.SetDeadline(begun.Add(rpcTimeout)); err != nil {
 			t.Fatal(err)
 		}
-		for left := tt.octets; left > 0; left -= 1000 {
+		for left := tt.bytes; left > 0; left -= 1000 {
 			if _, err := conn.Write(make([]byte, min(left, 1000))); err != nil {
 				t.Fatal(err)
 			}

@@ -187,7 +187,7 @@ func (a *stateAdapter) Restore(source io.ReadCloser) error {
 	if !ok {
 		return fmt.Errorf("there is no received checkpoint %q", name)
 	}
-	a.log.installed.note(install.at)
+	a.log.installed.record(install.at)
 	if install.dir == "" {
 		return nil // the state is already there
 	}

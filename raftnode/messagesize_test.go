@@ -14,7 +14,7 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// brittleLine passes connections on to the target and breaks each after so many octets towards it.
+// brittleLine passes connections on to the target and breaks each after so many bytes towards it.
 func brittleLine(t *testing.T, target string, octets int64) (address string) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -93,8 +93,8 @@ func TestNodeFarBehindCatchesUpOverABrittleLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.agree("n1", "n2")
-	if most := machine.most.Load(); most > 17_000_000 {
-		t.Errorf("%d octets were applied at once", most)
+	if limit := machine.most.Load(); limit > 17_000_000 {
+		t.Errorf("%d octets were applied at once", limit)
 	}
 	if err := errors.Join(behind.stop(t), leader.stop(t)); err != nil { // before the line is closed
 		t.Error(err)

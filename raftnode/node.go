@@ -137,7 +137,7 @@ func (n *Node) openParts(background context.Context) (err error) {
 	}
 	n.adapter.installs, n.snapshots.stats = n.snapshots, n.stats
 	n.clock = newLeaderClock(n.cfg.Now, n.cfg.Logger)
-	n.adapter.stamped = n.noteStamp
+	n.adapter.stamped = n.recordStamp
 	n.batcher = newBatcher(n.stampCommands, n.classify, n.stopping)
 	n.batcher.stats = n.stats
 	n.stream, err = listenTLS(&n.cfg)

@@ -61,8 +61,8 @@ func readSkips(dir string) (skips []Skip, err error) {
 	return skips, nil
 }
 
-// passOver puts what is applied in its place into an entry that is skipped. Followers get it like that
-// too, whether they were told or not.
+// passOver puts what is applied in its place into an entry that is skipped. Followers get it like
+// that too, whether they were told or not.
 func (l *logStore) passOver(entry *raft.Log) {
 	if len(l.skips) == 0 || entry.Type != raft.LogCommand {
 		return
@@ -74,8 +74,8 @@ func (l *logStore) passOver(entry *raft.Log) {
 	}
 }
 
-// ReadCommands returns the data of an entry in the log in dir, found false if it is not there. No node may be
-// open on dir.
+// ReadCommands returns the data of an entry in the log in dir, found false if it is not there. No
+// node may be open on dir.
 func ReadCommands(dir string, index uint64) (data []byte, found bool, err error) {
 	path := (&Config{Dir: dir}).logPath()
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {

@@ -6,11 +6,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// SetShortOfRoom names the voters whose disks are nearly full: they are to lead only if no other can.
+// SetShortOfRoom names the voters whose disks are nearly full: they are to lead only if no other
+// can.
 func (n *Node) SetShortOfRoom(ids []string) { n.shortOfRoom.Store(&ids) }
 
-// successor returns the voter that is to lead next: one with room on its disk that was heard lately, and the most up to date
-// among those. "" leaves the choice to raft, which asks for the latter only.
+// successor returns the voter that is to lead next: one with room on its disk that was heard
+// lately, and the most up to date among those. "" leaves the choice to raft, which asks for the
+// latter only.
 func (n *Node) successor() string {
 	short := n.shortOfRoom.Load()
 	if short == nil || len(*short) == 0 {

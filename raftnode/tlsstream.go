@@ -278,7 +278,7 @@ func (s *tlsStream) dialAt(id, address string, patience, timeout time.Duration) 
 		_ = conn.Close() // the handshake's error says it all
 		return nil, fmt.Errorf("authenticate node %s at %s: %w", id, address, err)
 	}
-	return &exchangeConn{Conn: conn, patience: patience}, nil
+	return &exchangeConn{Conn: conn, timeout: patience}, nil
 }
 
 // Close stops accepting and cuts every connection, in both directions.

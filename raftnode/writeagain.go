@@ -31,7 +31,7 @@ func writeVariablesAgain(path string) (err error) {
 		return fmt.Errorf("open the log %s: %w", path, err)
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	content, err := segments.ReadWhole(file)
+	content, err := segments.ReadAll(file)
 	if err != nil {
 		return fmt.Errorf("read the log %s: %w", path, err)
 	}

@@ -7,8 +7,8 @@ import (
 	"os"
 )
 
-// ReadWhole reads a file of the log, which is never longer than an offset of four octets says.
-func ReadWhole(file *os.File) ([]byte, error) {
+// ReadAll reads a file of the log, which is never longer than an offset of four bytes says.
+func ReadAll(file *os.File) ([]byte, error) {
 	info, err := file.Stat()
 	if err != nil {
 		return nil, err

@@ -6,9 +6,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// ReadHead reads an entry without its data if it is a command of at least so many octets; ok is false if it is none, or not
-// readable.
-func (l *Log) ReadHead(index uint64, octets int64, out *raft.Log) (ok bool) {
+// ReadHead reads an entry without its data if it is a command of at least so many bytes; ok is
+// false if it is none, or not readable.
+func (l *Log) ReadHead(index uint64, size int64, out *raft.Log) (ok bool) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	at, ok := l.holding(index)
@@ -17,7 +17,7 @@ func (l *Log) ReadHead(index uint64, octets int64, out *raft.Log) (ok bool) {
 	}
 	s := l.segments[at]
 	from, to := s.place(index)
-	if to-from < recordHead+octets {
+	if to-from < recordHead+size {
 		return false
 	}
 	content := make([]byte, recordHead)

@@ -132,7 +132,7 @@ func (l *Log) load(base uint64, newest, readOnly bool) (err error) {
 			err = errors.Join(err, file.Close())
 		}
 	}()
-	content, err := ReadWhole(file)
+	content, err := ReadAll(file)
 	if err != nil {
 		return fmt.Errorf("read the log %s: %w", path, err)
 	}
