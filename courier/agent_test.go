@@ -41,7 +41,8 @@ func check(err error) {
 	}
 }
 
-// agent is an escrow agent's SFTP server and ICANN's interface on 127.0.0.1, with the keys of both sides.
+// agent is an escrow agent's SFTP server and ICANN's interface on 127.0.0.1, with the keys of both
+// sides.
 type agent struct {
 	t *testing.T
 	// dir has what was uploaded, keys the files agent.asc, registry.asc, ssh and the passwords.
@@ -52,7 +53,8 @@ type agent struct {
 	hook atomic.Pointer[func(event string) error]
 
 	mu sync.Mutex
-	// named are the files in the order in which they got their names, reports what ICANN accepted by path.
+	// named are the files in the order in which they got their names, reports what ICANN accepted
+	// by path.
 	named   []string
 	reports map[string]string
 }
@@ -101,7 +103,7 @@ func newSSHKey(file string) ssh.Signer {
 	return must(ssh.NewSignerFromKey(key))
 }
 
-// newPGPKey writes the private half and returns the public one, which asks for no compression.
+// newPGPKey writes the private key and returns the public one, which asks for no compression.
 func newPGPKey(file string, config *packet.Config) string {
 	config.Algorithm = packet.PubKeyAlgoEdDSA
 	entity := must(openpgp.NewEntity(filepath.Base(file), "", "escrow@example.com", config))
@@ -263,7 +265,8 @@ func (a *agent) report(date string) string {
 	return a.reports["/report/registry-escrow-report/example/"+strings.ReplaceAll(date, "-", "")+"00000"]
 }
 
-// arrived wants these deposits of one part, and nothing else, to have got their names since it was last called, and returns their XML.
+// arrived wants these deposits of one part, and nothing else, to have got their names since it was
+// last called, and returns their XML.
 func (a *agent) arrived(names ...string) (deposits []string) {
 	a.t.Helper()
 	a.mu.Lock()

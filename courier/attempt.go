@@ -21,8 +21,8 @@ import (
 const (
 	// renewInterval lets some renewals of the lease be lost.
 	renewInterval = policy.EscrowLease / 4
-	// maxAttemptTime ends one with a recipient that takes a trickle, while the others can still be served that day. Ten million names
-	// need about an hour.
+	// maxAttemptTime ends one with a recipient that takes a trickle, while the others can still be
+	// served that day. Ten million names need about an hour.
 	maxAttemptTime = 4 * time.Hour
 )
 
@@ -147,7 +147,7 @@ func (a *attempt) work(ctx context.Context) (isReported bool, err error) {
 	return isReported, err
 }
 
-// report tells ICANN of the deposit, where it is to hear of it.
+// report reports the deposit to ICANN, if the TLD is set up for that.
 func (a *attempt) report(ctx context.Context) (isReported bool, _ error) {
 	if a.ICANN == nil || !policy.IsReported(a.tld, a.key) {
 		return false, nil

@@ -24,8 +24,8 @@ import (
 	"cadastre/internal/pause"
 )
 
-// patience is for a machine that is busy with much else.
-const patience = 2 * time.Minute
+// waitTimeout is for a machine that is busy with much else.
+const waitTimeout = 2 * time.Minute
 
 // site is three processes with a clock that is set by hand, and their agent.
 type site struct {
@@ -86,7 +86,7 @@ func (s *site) midnight() string {
 func (s *site) await(states ...string) string {
 	s.t.Helper()
 	var r devcluster.Result
-	for end := time.Now().Add(patience); time.Now().Before(end); check(pause.For(s.t.Context(), 500*time.Millisecond)) {
+	for end := time.Now().Add(waitTimeout); time.Now().Before(end); check(pause.For(s.t.Context(), 500*time.Millisecond)) {
 		var recipients []struct {
 			Deposits []struct{ State, Node string }
 		}
@@ -121,7 +121,8 @@ func (s *site) withGnuPG(name, want string) {
 	}
 }
 
-// TestStoryOfTheSenderThatWasDownAtMidnight: the others raise the alarm, and it delivers the very XML that they wrote then.
+// TestStoryOfTheSenderThatWasDownAtMidnight: the others raise the alarm, and it delivers the very
+// XML that they wrote then.
 func TestStoryOfTheSenderThatWasDownAtMidnight(t *testing.T) {
 	s := newSite(t, "n3")
 	check(s.cluster.KillNode(t.Context(), "n3"))
@@ -153,7 +154,8 @@ func TestStoryOfTheSenderThatWasDownAtMidnight(t *testing.T) {
 		"--pgp-key", s.key("agent.asc"), "--signer", s.key("registry.asc"))).Stdout, "Nothing is wrong")
 }
 
-// TestEscrowNodeKilledAtEveryStep kills the sending process, which stays down until another has delivered.
+// TestEscrowNodeKilledAtEveryStep kills the sending process, which stays down until another has
+// delivered.
 func TestEscrowNodeKilledAtEveryStep(t *testing.T) {
 	long(t)
 	t.Parallel()
@@ -180,7 +182,7 @@ func TestEscrowNodeKilledAtEveryStep(t *testing.T) {
 		date := s.midnight()
 		select {
 		case <-reached:
-		case <-time.After(patience):
+		case <-time.After(waitTimeout):
 			t.Fatalf("%s is not reached", step)
 		}
 		victim := s.await("sending", "reporting")
@@ -200,7 +202,8 @@ func TestEscrowNodeKilledAtEveryStep(t *testing.T) {
 	}
 }
 
-// TestEscrowAlarms: of a server that fails, fills or hangs, status and the alerting rules tell hours before the deadline.
+// TestEscrowAlarms: of a server that fails, fills or hangs, status and the alerting rules tell
+// hours before the deadline.
 func TestEscrowAlarms(t *testing.T) {
 	long(t)
 	t.Parallel()
@@ -235,7 +238,8 @@ func TestEscrowAlarms(t *testing.T) {
 	s.alerts("CadastreEscrowLacksNames")
 }
 
-// alerts has promtool say which alerts about deposits fire if the metrics of n2 stay as they are for an hour.
+// alerts has promtool say which alerts about deposits fire if the metrics of n2 stay as they are
+// for an hour.
 func (s *site) alerts(firing ...string) {
 	s.t.Helper()
 	if _, err := exec.LookPath("promtool"); err != nil {

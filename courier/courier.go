@@ -1,8 +1,11 @@
-// Package courier sends the deposits that the replicated state orders, from any node that has the keys.
+// Package courier sends the deposits that the replicated state orders, from any node that has the
+// keys.
 //
-// A deposit arrives once and whole, wherever its node dies. The node takes the cluster's lease, writes, checks and packs the deposit, and
-// uploads it under provisional names that carry the number of its attempt. Then the log decides that this upload is the one, and only
-// then do the files get their names. Before that entry a successor begins again; after it, it renames what is left.
+// A deposit arrives once and whole, wherever its node dies. The node takes the cluster's lease,
+// writes, checks and packs the deposit, and uploads it under provisional names that carry the
+// number of its attempt. Then the log decides that this upload is the one, and only then do the
+// files get their names. Before that entry a successor begins again; after it, it renames what is
+// left.
 package courier
 
 import (
@@ -21,11 +24,13 @@ import (
 )
 
 const (
-	// lookInterval is how often the state is asked for work. It also keeps reports as far apart as ICANN wants them.
-	lookInterval = time.Second
-	// othersFirst is how much longer the node waits whose attempt failed: the fault may be its own. It is more than between two ticks.
+	// pollInterval is how often the state is asked for work. It also keeps reports as far apart as
+	// ICANN wants them.
+	pollInterval = time.Second
+	// othersFirst is the extra wait of a node whose attempt failed, since the fault may be its own.
+	// It is more than between two ticks.
 	othersFirst = 6 * time.Second
-	// stallTimeout is how long a recipient may take nothing.
+	// stallTimeout is how long an upload may make no progress.
 	stallTimeout = time.Minute
 )
 
@@ -36,7 +41,8 @@ type Cluster interface {
 	Linearizable(ctx context.Context) error
 }
 
-// Courier sends deposits from one node. Keys are read for each, so that they can be replaced while it runs.
+// Courier sends deposits from one node. Keys are read for each, so that they can be replaced while
+// it runs.
 type Courier struct {
 	Packer
 	NodeID  string
@@ -45,14 +51,14 @@ type Courier struct {
 	SSHKeyFile string
 	// ICANN is nil where reports go nowhere.
 	ICANN *icann.Client
-	// Stall is how long a recipient may take nothing; 0 means stallTimeout.
+	// Stall is how long an upload may make no progress; 0 means stallTimeout.
 	Stall time.Duration
 	Log   *slog.Logger
 }
 
 // Run sends deposits until ctx ends.
 func (c *Courier) Run(ctx context.Context) {
-	for pause.For(ctx, lookInterval) == nil {
+	for pause.For(ctx, pollInterval) == nil {
 		c.SendNext(ctx)
 	}
 }

@@ -30,7 +30,8 @@ func has(t *testing.T, text string, parts ...string) {
 	}
 }
 
-// TestWeek: the first deposit and Sunday's are full, thin ones come on Tuesday, and ICANN hears of the agent's alone.
+// TestWeek: the first deposit and Sunday's are full, thin ones come on Tuesday, and ICANN hears of
+// the agent's alone.
 func TestWeek(t *testing.T) {
 	w := newWorld(t)
 	diff, thin := w.recipient, w.recipient
@@ -84,7 +85,8 @@ func TestDaysAreCaughtUpAndGivenUp(t *testing.T) {
 	}
 }
 
-// TestEscrowOfAHundredTLDs: the small ones come first, and one whose recipient fails keeps none waiting.
+// TestEscrowOfAHundredTLDs: the small ones come first, and one whose recipient fails keeps none
+// waiting.
 func TestEscrowOfAHundredTLDs(t *testing.T) {
 	long(t)
 	w := newWorld(t)

@@ -21,7 +21,8 @@ import (
 	"cadastre/registry"
 )
 
-// everyStep sends the deposit of a day for each event of writing, uploading, reporting and of the log, with something done at that event.
+// everyStep sends the deposit of a day for each event of writing, uploading, reporting and of the
+// log, with something done at that event.
 func everyStep(t *testing.T, strike func(w *world, kill func()) error) {
 	w := newWorld(t)
 	var struck, documents []string
@@ -62,7 +63,8 @@ func TestNodeDiesAtEveryStep(t *testing.T) {
 	everyStep(t, func(_ *world, kill func()) error { kill(); return errors.New("dead") })
 }
 
-// TestNodeSleepsAtEveryStep: it wakes up when another node has done all, and goes on as if nothing had happened.
+// TestNodeSleepsAtEveryStep: it wakes up when another node has done all, and goes on as if nothing
+// had happened.
 func TestNodeSleepsAtEveryStep(t *testing.T) {
 	everyStep(t, func(w *world, _ func()) error { w.finish(w.n2); return nil })
 }
@@ -72,7 +74,8 @@ func TestEscrowEveryStepFails(t *testing.T) {
 	everyStep(t, func(*world, func()) error { return errors.New("failure") })
 }
 
-// TestFaultsAreNamed: while a fault lasts the deposit stays open with its cause, from which the alarms come; then it arrives, under the same name.
+// TestFaultsAreNamed: while a fault lasts the deposit stays open with its cause, from which the
+// alarms come; then it arrives, under the same name.
 func TestFaultsAreNamed(t *testing.T) {
 	w := newWorld(t)
 	fail := func(event string, err error) func() { return func() { w.at(event, func() error { return err }) } }
@@ -133,7 +136,8 @@ func TestFaultsAreNamed(t *testing.T) {
 	}
 }
 
-// TestNoNameIsUsedTwice: not where the agent has taken files away before the cluster knew of them, nor where somebody else has brought some.
+// TestNoNameIsUsedTwice: not where the agent has taken files away before the cluster knew of them,
+// nor where somebody else has brought some.
 func TestNoNameIsUsedTwice(t *testing.T) {
 	w := newWorld(t)
 	name := "example_" + w.midnight() + "_full_S1_R"

@@ -26,7 +26,8 @@ func ReadSSHKey(file string) (ssh.Signer, error) {
 	return signer, nil
 }
 
-// parseHostKeys reads lines of a .pub file, of known_hosts or of ssh-keyscan. There are two while a server changes its key.
+// parseHostKeys reads lines of a .pub file, of known_hosts or of ssh-keyscan. There are two while a
+// server changes its key.
 func parseHostKeys(text string) (keys []ssh.PublicKey, _ error) {
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
@@ -44,8 +45,9 @@ func parseHostKeys(text string) (keys []ssh.PublicKey, _ error) {
 	return keys, nil
 }
 
-// CheckRecipients finds keys that cannot be used when a policy is given, rather than at midnight. The state machine cannot: it has no
-// clock. What the policy had before passes, so that an expired key blocks no other change.
+// CheckRecipients finds keys that cannot be used when a policy is given, rather than at midnight.
+// The state machine cannot: it has no clock. What the policy had before passes, so that an expired
+// key blocks no other change.
 func CheckRecipients(old, next []registry.EscrowRecipient) error {
 	for i, r := range next {
 		if slices.Contains(old, r) {

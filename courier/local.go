@@ -15,14 +15,15 @@ import (
 // depositMode lets a server beside the node read the files, which are encrypted.
 const depositMode = 0o644
 
-// localFolder is one of this machine. It is never made: where it is missing, it is on another node or not mounted.
-type localFolder string
+// localDir is a directory on this machine. It is never made: where it is missing, it is on another
+// node or not mounted.
+type localDir string
 
-func (l localFolder) path(name string) string               { return filepath.Join(string(l), name) }
-func (l localFolder) stat(name string) (fs.FileInfo, error) { return os.Stat(l.path(name)) }
-func (l localFolder) remove(name string) error              { return os.Remove(l.path(name)) }
+func (l localDir) path(name string) string               { return filepath.Join(string(l), name) }
+func (l localDir) stat(name string) (fs.FileInfo, error) { return os.Stat(l.path(name)) }
+func (l localDir) remove(name string) error              { return os.Remove(l.path(name)) }
 
-func (l localFolder) put(name string, content io.Reader) error {
+func (l localDir) put(name string, content io.Reader) error {
 	f, err := os.OpenFile(l.path(name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, depositMode) // follows no link that the recipient has laid
 	if err != nil {
 		return err
@@ -32,13 +33,13 @@ func (l localFolder) put(name string, content io.Reader) error {
 	return errors.Join(err, f.Sync(), f.Close(), durable.SyncFolder(string(l)))
 }
 
-func (l localFolder) rename(from, to string) error {
+func (l localDir) rename(from, to string) error {
 	if err := os.Rename(l.path(from), l.path(to)); err != nil {
 		return err
 	}
 	return durable.SyncFolder(string(l))
 }
 
-func (l localFolder) list(context.Context) ([]string, error) {
+func (l localDir) list(context.Context) ([]string, error) {
 	return fs.Glob(os.DirFS(string(l)), "*"+provisionalEnding)
 }

@@ -15,35 +15,36 @@ import (
 	"cadastre/store"
 )
 
-// roomStep is how much is written between two looks at the disk.
-const roomStep = 8 << 20
+// diskCheckBytes is the number of bytes written between two checks of the free disk space.
+const diskCheckBytes = 8 << 20
 
 // Packer makes the files of deposits on a node.
 type Packer struct {
 	Store *store.Store
-	// Services is what the EPP server offers.
+	// Services describes the services of the EPP server.
 	Services escrow.Services
-	// Dir takes a deposit while it is made, and Room says how many octets more it may take.
+	// Dir holds a deposit while it is made, and Room returns how many more bytes fit there.
 	Dir  string
 	Room func() (uint64, error)
 	// PGPKeyFile has the key that signs.
 	PGPKeyFile string
 }
 
-// Parcel is a deposit, checked and packed. It takes room on the disk until it is closed.
-type Parcel struct {
+// Archive is a deposit, checked and packed. It takes room on the disk until it is closed.
+type Archive struct {
 	*escrow.Summary
 	Files []sealed.File
-	// Findings do not keep it back: they are true of the registry, such as of a name in its expiry grace period.
+	// Findings do not keep it back: they are true of the registry, such as of a name in its expiry
+	// grace period.
 	Findings []escrow.Finding
 	message  *scratch
 }
 
 // Close gives the room back.
-func (p *Parcel) Close() { p.message.close() }
+func (ar *Archive) Close() { ar.message.close() }
 
 // Pack writes a deposit, checks what is on the disk, encrypts it and signs its parts.
-func (p *Packer) Pack(ctx context.Context, request *escrow.Request, to sealed.Keys, partMB uint32) (_ *Parcel, err error) {
+func (p *Packer) Pack(ctx context.Context, request *escrow.Request, to sealed.Keys, partMB uint32) (_ *Archive, err error) {
 	defer func() {
 		if errors.Is(err, syscall.ENOSPC) {
 			err = failed(registry.ProblemRoom, err)
@@ -59,44 +60,45 @@ func (p *Packer) Pack(ctx context.Context, request *escrow.Request, to sealed.Ke
 		return nil, err
 	}
 	defer plain.close()
-	parcel := &Parcel{}
+	archive := &Archive{}
 	request.EPP, request.Dir = p.Services, p.Dir
 	if err := p.Store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) (err error) {
-		parcel.Summary, err = escrow.Write(ctx, tx, request, plain)
+		archive.Summary, err = escrow.Write(ctx, tx, request, plain)
 		return err
 	}); err != nil {
 		return nil, err
 	}
-	name := escrow.NameOf(request, parcel.Watermark)
-	report, err := escrow.Verify(endingReader{ctx, io.NewSectionReader(plain.file, 0, plain.octets)}, name, p.Dir)
+	name := escrow.NameOf(request, archive.Watermark)
+	report, err := escrow.Verify(endingReader{ctx, io.NewSectionReader(plain.file, 0, plain.written)}, name, p.Dir)
 	if err != nil {
 		return nil, err
 	}
 	if report.Broken != nil {
 		return nil, failed(registry.ProblemCheck, fmt.Errorf("%s: %s", report.Broken.Code, report.Broken.Text))
 	}
-	parcel.Findings = report.Findings
-	if parcel.message, err = p.newScratch(ctx); err != nil {
+	archive.Findings = report.Findings
+	if archive.message, err = p.newScratch(ctx); err != nil {
 		return nil, err
 	}
-	if err = sealed.Seal(parcel.message, plain.file, name.String()+".xml", parcel.Watermark, to); err == nil {
-		parcel.Files, err = sealed.Split(parcel.message.file, partMB, name.Files, by)
+	if err = sealed.Seal(archive.message, plain.file, name.String()+".xml", archive.Watermark, to); err == nil {
+		archive.Files, err = sealed.Split(archive.message.file, partMB, name.Files, by)
 	}
 	if err != nil {
-		parcel.Close()
+		archive.Close()
 		return nil, err
 	}
-	return parcel, nil
+	return archive, nil
 }
 
-// scratch is a file without a name, so that a node that is killed leaves no personal data behind. It stops short of filling the disk.
+// scratch is a file without a name, so that a node that is killed leaves no personal data behind.
+// It stops short of filling the disk.
 type scratch struct {
 	ctx    context.Context
 	packer *Packer
 	file   *os.File
 	out    io.Writer
-	// octets are written, and up to allowed there was room.
-	octets, allowed int64
+	// written are written, and up to allowed there was room.
+	written, allowed int64
 }
 
 func (p *Packer) newScratch(ctx context.Context) (*scratch, error) {
@@ -119,19 +121,19 @@ func (s *scratch) Write(p []byte) (int, error) {
 	if err := s.ctx.Err(); err != nil {
 		return 0, err
 	}
-	if s.octets >= s.allowed {
-		room, err := s.packer.Room()
+	if s.written >= s.allowed {
+		free, err := s.packer.Room()
 		if err != nil {
 			return 0, err
 		}
 		// Half as much again is for what the writer and the check sort on the disk.
-		if room < uint64(roomStep+s.octets/2) {
-			return 0, fmt.Errorf("%s has %d MiB above the low-water mark after %d MiB of the deposit: %w", s.packer.Dir, room>>20, s.octets>>20, syscall.ENOSPC)
+		if free < uint64(diskCheckBytes+s.written/2) {
+			return 0, fmt.Errorf("%s has %d MiB above the low-water mark after %d MiB of the deposit: %w", s.packer.Dir, free>>20, s.written>>20, syscall.ENOSPC)
 		}
-		s.allowed = s.octets + roomStep
+		s.allowed = s.written + diskCheckBytes
 	}
 	n, err := s.out.Write(p)
-	s.octets += int64(n)
+	s.written += int64(n)
 	return n, err
 }
 

@@ -20,18 +20,18 @@ import (
 	"cadastre/registry"
 )
 
-// maxHeardOctets bounds what a server says in one connection, and so the memory for the list of its folder: it is enough for a hundred
-// thousand files, or to acknowledge ten gigabytes.
-const maxHeardOctets = 64 << 20
+// maxReceivedBytes bounds what a server says in one connection, and so the memory for the list of
+// its directory: it is enough for a hundred thousand files, or to acknowledge ten gigabytes.
+const maxReceivedBytes = 64 << 20
 
-// remoteFolder is one on an SFTP server.
-type remoteFolder struct {
+// remoteDir is one on an SFTP server.
+type remoteDir struct {
 	client *sftp.Client
 	dir    string
 }
 
 // dialSFTP logs in to a server that has one of the host keys. The connection ends with ctx.
-func dialSFTP(ctx context.Context, address policy.EscrowAddress, hostKeys, keyFile string) (*remoteFolder, error) {
+func dialSFTP(ctx context.Context, address policy.EscrowAddress, hostKeys, keyFile string) (*remoteDir, error) {
 	signer, err := ReadSSHKey(keyFile)
 	if err != nil {
 		return nil, failed(registry.ProblemOwnKey, err)
@@ -45,7 +45,7 @@ func dialSFTP(ctx context.Context, address policy.EscrowAddress, hostKeys, keyFi
 		return nil, failed(registry.ProblemConnect, err)
 	}
 	context.AfterFunc(ctx, func() { _ = conn.Close() }) // what matters was acknowledged
-	session, channels, requests, err := ssh.NewClientConn(boundedConn{conn, io.LimitReader(conn, maxHeardOctets)}, address.HostPort, config)
+	session, channels, requests, err := ssh.NewClientConn(boundedConn{conn, io.LimitReader(conn, maxReceivedBytes)}, address.HostPort, config)
 	if err != nil {
 		return nil, failed(handshakeProblem(err), fmt.Errorf("log in to %s as %s: %w", address.HostPort, address.User, err))
 	}
@@ -53,7 +53,7 @@ func dialSFTP(ctx context.Context, address policy.EscrowAddress, hostKeys, keyFi
 	if err != nil {
 		return nil, failed(registry.ProblemConnect, fmt.Errorf("begin SFTP with %s: %w", address.HostPort, err))
 	}
-	return &remoteFolder{client: client, dir: address.Folder}, nil
+	return &remoteDir{client: client, dir: address.Folder}, nil
 }
 
 func handshakeProblem(err error) registry.DepositProblem {
@@ -75,11 +75,11 @@ func pinHostKeys(config *ssh.ClientConfig, text string) error {
 		}
 		config.HostKeyAlgorithms = append(config.HostKeyAlgorithms, key.Type())
 	}
-	config.HostKeyCallback = func(_ string, _ net.Addr, shown ssh.PublicKey) error {
-		if slices.ContainsFunc(keys, func(key ssh.PublicKey) bool { return bytes.Equal(key.Marshal(), shown.Marshal()) }) {
+	config.HostKeyCallback = func(_ string, _ net.Addr, presented ssh.PublicKey) error {
+		if slices.ContainsFunc(keys, func(key ssh.PublicKey) bool { return bytes.Equal(key.Marshal(), presented.Marshal()) }) {
 			return nil
 		}
-		return failed(registry.ProblemHostKey, fmt.Errorf("the server has the key %s, which is not the policy's host_key", ssh.FingerprintSHA256(shown)))
+		return failed(registry.ProblemHostKey, fmt.Errorf("the server has the key %s, which is not the policy's host_key", ssh.FingerprintSHA256(presented)))
 	}
 	return err
 }
@@ -92,14 +92,14 @@ type boundedConn struct {
 
 func (c boundedConn) Read(p []byte) (int, error) { return c.limited.Read(p) }
 
-func (r *remoteFolder) path(name string) string               { return path.Join(r.dir, name) }
-func (r *remoteFolder) stat(name string) (fs.FileInfo, error) { return r.client.Stat(r.path(name)) }
-func (r *remoteFolder) remove(name string) error              { return r.client.Remove(r.path(name)) }
-func (r *remoteFolder) rename(from, to string) error {
+func (r *remoteDir) path(name string) string               { return path.Join(r.dir, name) }
+func (r *remoteDir) stat(name string) (fs.FileInfo, error) { return r.client.Stat(r.path(name)) }
+func (r *remoteDir) remove(name string) error              { return r.client.Remove(r.path(name)) }
+func (r *remoteDir) rename(from, to string) error {
 	return r.client.Rename(r.path(from), r.path(to))
 }
 
-func (r *remoteFolder) list(ctx context.Context) (names []string, _ error) {
+func (r *remoteDir) list(ctx context.Context) (names []string, _ error) {
 	files, err := r.client.ReadDirContext(ctx, r.dir)
 	for _, file := range files {
 		names = append(names, file.Name())
@@ -107,7 +107,7 @@ func (r *remoteFolder) list(ctx context.Context) (names []string, _ error) {
 	return names, err
 }
 
-func (r *remoteFolder) put(name string, content io.Reader) error {
+func (r *remoteDir) put(name string, content io.Reader) error {
 	f, err := r.client.OpenFile(r.path(name), os.O_WRONLY|os.O_CREATE|os.O_TRUNC)
 	if err != nil {
 		return err

@@ -20,7 +20,8 @@ import (
 	"cadastre/store"
 )
 
-// world is a state machine with a clock of its own, the couriers of two nodes and an agent. It begins on a Thursday.
+// world is a state machine with a clock of its own, the couriers of two nodes and an agent. It
+// begins on a Thursday.
 type world struct {
 	*agent
 	store   *store.Store

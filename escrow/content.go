@@ -13,15 +13,18 @@ import (
 )
 
 const (
-	// contextInterval is how many objects are looked at between two looks at the context: some milliseconds' worth.
+	// contextInterval is the number of objects between two checks of the context: some
+	// milliseconds' worth.
 	contextInterval = 1024
-	// sortOctets is what is kept in memory of the keys of the hosts and contacts that names use.
-	sortOctets = 1 << 20
-	// recentNames are those that are not noted again: names that follow one another often have the same contacts and hosts.
+	// sortBytes limits the memory for sorting the keys of the hosts and contacts that names use.
+	sortBytes = 1 << 20
+	// recentNames is the number of recent names that are not recorded again: consecutive domains
+	// often have the same contacts and hosts.
 	recentNames = 4096
 )
 
-// content is what a deposit holds of an instant. The kinds must be read in their order.
+// content selects the objects of a deposit as of its watermark. The kinds must be read in their
+// order.
 type content struct {
 	ctx       context.Context
 	tx        *store.ReadTx
@@ -29,7 +32,7 @@ type content struct {
 	request   *Request
 	watermark time.Time
 	tld       *registry.TLD
-	// isOnly says that there is no other TLD: what nobody uses belongs to this one.
+	// isOnly is set if there is no other TLD: what nobody uses belongs to this one.
 	isOnly     bool
 	registrars map[registry.RegistrarID]*registry.Registrar
 	// named are the registrars, and tables the IDN tables, that written objects name.
@@ -38,9 +41,9 @@ type content struct {
 	// used are the hosts and contacts of written domains.
 	used    usedKeys
 	omitted uint64
-	// lacksRegistrant says that a written domain has none.
+	// lacksRegistrant is set if a written domain has none.
 	lacksRegistrant bool
-	looked          int
+	scanned         int
 	err             error
 	w               writer
 }
@@ -55,7 +58,7 @@ func newContent(ctx context.Context, tx *store.ReadTx, request *Request, at time
 		return nil, absent("tld", string(request.TLD), "there is no such TLD here, or was none then")
 	}
 	c := &content{
-		ctx: ctx, tx: tx, register: reg, request: request, watermark: watermarkOf(tx, at), tld: tld, isOnly: len(reg.TLDs()) == 1 && request.Registrar == "",
+		ctx: ctx, tx: tx, register: reg, request: request, watermark: watermarkAt(tx, at), tld: tld, isOnly: len(reg.TLDs()) == 1 && request.Registrar == "",
 		registrars: map[registry.RegistrarID]*registry.Registrar{}, named: map[registry.RegistrarID]bool{}, tables: map[string]bool{},
 	}
 	for _, r := range reg.Registrars() {
@@ -64,13 +67,14 @@ func newContent(ctx context.Context, tx *store.ReadTx, request *Request, at time
 	if _, found := c.registrars[request.Registrar]; !found && request.Registrar != "" {
 		return nil, absent("registrar", string(request.Registrar), "there is no such registrar, or was none then")
 	}
-	c.used = usedKeys{sorter: linesort.Sorter{Dir: request.Dir, Run: sortOctets}, recent: map[string]bool{}}
+	c.used = usedKeys{sorter: linesort.Sorter{Dir: request.Dir, Run: sortBytes}, recent: map[string]bool{}}
 	return c, nil
 }
 
 func (c *content) close() { c.used.close() }
 
-// kinds returns those that the deposit holds. Contacts and hosts are left out where the TLD has none, and names alone have neither.
+// kinds returns those that the deposit holds. Contacts and hosts are left out where the TLD has
+// none, and names alone have neither.
 func (c *content) kinds() []kind {
 	if c.request.Type == Thin {
 		return []kind{kindDomain, kindRegistrar}
@@ -97,7 +101,7 @@ func (c *content) requiresRegistrant() bool {
 	return c.tld.Policy.DataModel == registry.DataModelThick && c.tld.Policy.RegistrantRequired
 }
 
-// objects yields the objects of a kind, by their keys. The octets are good until the next one.
+// objects yields the objects of a kind, by their keys. The bytes are good until the next one.
 func (c *content) objects(k kind) iter.Seq2[string, []byte] {
 	return func(yield func(string, []byte) bool) {
 		if !slices.Contains(c.kinds(), k) {
@@ -134,15 +138,16 @@ func (c *content) objects(k kind) iter.Seq2[string, []byte] {
 	}
 }
 
-// goesOn says that nothing has gone wrong; it is asked for each object looked at, written or not.
-func (c *content) goesOn() bool {
-	if c.looked++; c.looked%contextInterval == 0 && c.err == nil {
+// canContinue reports whether no error has occurred. It is called for each object scanned, written
+// or not.
+func (c *content) canContinue() bool {
+	if c.scanned++; c.scanned%contextInterval == 0 && c.err == nil {
 		c.err = c.ctx.Err()
 	}
 	return c.err == nil
 }
 
-// takesPart says whether the registrar's objects are deposited for its own sake.
+// takesPart reports whether the registrar's objects are deposited for its own sake.
 func (c *content) takesPart(id registry.RegistrarID) bool {
 	r, found := c.registrars[id]
 	return found && (c.request.AllRegistrars || r.IANAID != 0)
@@ -195,7 +200,7 @@ func statuses(w *writer, all []string) {
 	}
 }
 
-// isThin says whether the domain has no contacts here.
+// isThin reports whether the domain has no contacts here.
 func (c *content) isThin(d *registry.Domain) bool {
 	r, found := c.registrars[d.Sponsor]
 	return found && policy.IsThin(c.tld, r)

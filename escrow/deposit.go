@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// bufferOctets is what is gathered before it is written on.
-	bufferOctets = 64 << 10
+	// bufferBytes is the size of the output buffer.
+	bufferBytes = 64 << 10
 	// xmlOpen begins every deposit.
 	xmlOpen = `<?xml version="1.0" encoding="UTF-8"?>` + "\n"
 )
@@ -26,7 +26,7 @@ func Write(ctx context.Context, tx *store.ReadTx, request *Request, out io.Write
 		return nil, err
 	}
 	defer now.close()
-	d := &deposit{out: bufio.NewWriterSize(out, bufferOctets), request: request, content: now}
+	d := &deposit{out: bufio.NewWriterSize(out, bufferBytes), request: request, content: now}
 	if request.Type == Diff {
 		before, err := newContent(ctx, tx, request, previous(now.watermark))
 		if err != nil {
@@ -67,7 +67,8 @@ func (d *deposit) flush() {
 	d.w.b = d.w.b[:0]
 }
 
-// open writes all that stands before the contents. since is the id of the deposit that a differential one builds on.
+// open writes all that stands before the contents. since is the id of the deposit that a
+// differential one builds on.
 func (d *deposit) open(since string) {
 	_, _ = d.out.WriteString(xmlOpen)
 	attributes := []string{"type", "FULL", "id", depositID(d.content.watermark), "prevId", since}
@@ -78,7 +79,7 @@ func (d *deposit) open(since string) {
 		attributes = append(attributes, "resend", strconv.FormatUint(uint64(d.request.Resend), 10))
 	}
 	for _, prefix := range []string{"rde", "domain", "contact", "secDNS", "epp"} {
-		attributes = append(attributes, "xmlns:"+prefix, namespaceOf(prefix))
+		attributes = append(attributes, "xmlns:"+prefix, prefixNamespace(prefix))
 	}
 	for k := range kinds {
 		attributes = append(attributes, "xmlns:"+k.prefix(), k.uri())
@@ -121,8 +122,8 @@ func (d *deposit) end() (*Summary, error) {
 	return summary, nil
 }
 
-// watermarkOf is the instant that a deposit says it is of.
-func watermarkOf(tx *store.ReadTx, at time.Time) time.Time {
+// watermarkAt is the instant that a deposit says it is of.
+func watermarkAt(tx *store.ReadTx, at time.Time) time.Time {
 	if at.IsZero() {
 		return tx.Now().UTC()
 	}

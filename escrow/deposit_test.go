@@ -46,7 +46,8 @@ func checkSchema(t *testing.T, deposits ...string) {
 	}
 }
 
-// lines returns the objects of a deposit, which have a line each, by what they are of; the first and last ones are not among them.
+// lines returns the objects of a deposit, which have a line each, by what they are of; the first
+// and last ones are not among them.
 func lines(t *testing.T, deposit string) map[string]string {
 	t.Helper()
 	_, contents, found := strings.Cut(deposit, "<rde:contents>\n")
@@ -63,8 +64,8 @@ func lines(t *testing.T, deposit string) map[string]string {
 	return objects
 }
 
-// TestHistoryGivesWhatWas writes each evening what is there, and all of it once more from the history in the end, as a node does that was
-// down meanwhile.
+// TestHistoryGivesWhatWas writes each evening what is there, and all of it once more from the
+// history in the end, as a node does that was down meanwhile.
 func TestHistoryGivesWhatWas(t *testing.T) {
 	for seed, tlds := range [][]string{{"example"}, {"example", "test"}} {
 		t.Run(strings.Join(tlds, " and "), func(t *testing.T) {
@@ -170,7 +171,8 @@ func TestRefusedRequests(t *testing.T) {
 	}
 }
 
-// TestDifferentialsLeadToTheWhole applies each day's changes to the first full deposit, which gives the last full one.
+// TestDifferentialsLeadToTheWhole applies each day's changes to the first full deposit, which gives
+// the last full one.
 func TestDifferentialsLeadToTheWhole(t *testing.T) {
 	w := newWorld(t, 11, "example", "test")
 	w.day(80)
@@ -256,8 +258,8 @@ func TestDepositOfARegistrar(t *testing.T) {
 	}
 }
 
-// TestLateWorkBelongsToItsDay: a name that expired just before midnight and was renewed by the first tick after it is deposited as renewed, or
-// the deposit would have an expired name.
+// TestLateWorkBelongsToItsDay: a name that expired just before midnight and was renewed by the
+// first tick after it is deposited as renewed, or the deposit would have an expired name.
 func TestLateWorkBelongsToItsDay(t *testing.T) {
 	w := newWorld(t, 1, "example")
 	w.pass(time.Date(2026, 3, 5, 23, 59, 59, 500e6, time.UTC))

@@ -9,8 +9,8 @@ import (
 	"os"
 )
 
-// writeDiff writes what makes the content of the deposit out of an earlier one. Deletions come first in a deposit, and counts are those
-// of the whole.
+// writeDiff writes what makes the content of the deposit out of an earlier one. Deletions come
+// first in a deposit, and counts are those of the whole.
 func (d *deposit) writeDiff(before *content) (*Summary, error) {
 	rest, err := os.CreateTemp(d.request.Dir, ".deposit-*")
 	if err != nil {
@@ -20,7 +20,7 @@ func (d *deposit) writeDiff(before *content) (*Summary, error) {
 	if err := os.Remove(rest.Name()); err != nil { // it stays for who has it open, and no longer
 		return nil, fmt.Errorf("write the deposit: %w", err)
 	}
-	changed := bufio.NewWriterSize(rest, bufferOctets)
+	changed := bufio.NewWriterSize(rest, bufferBytes)
 	d.open(depositID(before.watermark))
 	d.w.open("deletes")
 	d.flush()
@@ -46,7 +46,8 @@ func (d *deposit) writeDiff(before *content) (*Summary, error) {
 	return d.end()
 }
 
-// compare writes the objects of a kind that are gone as deletions, and to changed those that are new or other than before.
+// compare writes the objects of a kind that are gone as deletions, and to changed those that are
+// new or other than before.
 func (d *deposit) compare(k kind, before *content, changed *bufio.Writer) {
 	nextOld, stop := iter.Pull2(before.objects(k))
 	defer stop()
@@ -58,7 +59,7 @@ func (d *deposit) compare(k kind, before *content, changed *bufio.Writer) {
 		d.w.prefix = k.prefix()
 		d.w.open("delete")
 		d.w.open(k.keyElement())
-		d.w.b = append(d.w.b, nameOf(k, oldKey, old)...)
+		d.w.b = append(d.w.b, newFileName(k, oldKey, old)...)
 		d.w.close(k.keyElement())
 		d.w.close("delete")
 		d.flush()
@@ -71,7 +72,7 @@ func (d *deposit) compare(k kind, before *content, changed *bufio.Writer) {
 		// What cannot be deleted stands in each deposit, so that the last one tells what holds.
 		isSame := more && oldKey == key && bytes.Equal(old, object) && k.keyElement() != ""
 		if more && oldKey == key {
-			if !isSame && nameOf(k, key, old) != nameOf(k, key, object) { // an id in other letters
+			if !isSame && newFileName(k, key, old) != newFileName(k, key, object) { // an id in other letters
 				gone()
 			}
 			oldKey, old, more = nextOld()
@@ -86,8 +87,9 @@ func (d *deposit) compare(k kind, before *content, changed *bufio.Writer) {
 	}
 }
 
-// nameOf returns what the object of the key is called, as XML: ids of contacts are sorted without their case.
-func nameOf(k kind, key string, object []byte) string {
+// newFileName returns what the object of the key is called, as XML: ids of contacts are sorted
+// without their case.
+func newFileName(k kind, key string, object []byte) string {
 	tag := k.prefix() + ":" + k.keyElement() + ">"
 	if _, rest, found := bytes.Cut(object, []byte("<"+tag)); found {
 		name, _, _ := bytes.Cut(rest, []byte("</"+tag))

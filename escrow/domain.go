@@ -13,7 +13,7 @@ import (
 func (c *content) eachDomain(emit func(key string) bool) {
 	c.register.EachDomain(func(d *registry.Domain) bool {
 		switch {
-		case !c.goesOn():
+		case !c.canContinue():
 			return false
 		case d.TLD != c.tld.Name, c.request.Registrar != "" && d.Sponsor != c.request.Registrar:
 			return true
@@ -26,28 +26,28 @@ func (c *content) eachDomain(emit func(key string) bool) {
 			return emit(string(d.Name))
 		}
 		c.domain(d)
-		if c.err = cmp.Or(c.err, c.noteUse(d.Shown())); c.err != nil {
+		if c.err = cmp.Or(c.err, c.recordUse(d.Shown())); c.err != nil {
 			return false
 		}
 		return emit(string(d.Name))
 	})
 }
 
-// noteUse notes the contacts and hosts of a domain.
-func (c *content) noteUse(d *registry.Domain) error {
+// recordUse notes the contacts and hosts of a domain.
+func (c *content) recordUse(d *registry.Domain) error {
 	c.lacksRegistrant = c.lacksRegistrant || d.Registrant == ""
 	if d.Registrant != "" {
-		if err := c.used.note(usedContact + d.Registrant.Key()); err != nil {
+		if err := c.used.add(usedContact + d.Registrant.Key()); err != nil {
 			return err
 		}
 	}
 	for _, link := range d.Contacts {
-		if err := c.used.note(usedContact + link.ID.Key()); err != nil {
+		if err := c.used.add(usedContact + link.ID.Key()); err != nil {
 			return err
 		}
 	}
 	for _, host := range d.NameServers {
-		if err := c.used.note(usedHost + string(host)); err != nil {
+		if err := c.used.add(usedHost + string(host)); err != nil {
 			return err
 		}
 	}
@@ -99,19 +99,20 @@ func (c *content) thinDomain(d *registry.Domain) {
 func (c *content) domainName(d *registry.Domain) {
 	c.w.leaf("name", string(d.Name))
 	c.w.leaf("roid", string(d.ROID))
-	if shown := idn.Display(string(d.Name)); shown != string(d.Name) {
-		c.w.leaf("uName", shown)
+	if display := idn.Display(string(d.Name)); display != string(d.Name) {
+		c.w.leaf("uName", display)
 	}
 }
 
-// domainStatuses returns the explicit statuses and those that follow from the rest (RFC 5731 section 2.3).
+// domainStatuses returns the explicit statuses and those that follow from the rest (RFC 5731
+// section 2.3).
 func domainStatuses(d *registry.Domain) []string {
 	var all []string
 	for _, s := range d.Statuses.Shown() {
 		all = append(all, string(s))
 	}
-	const most = 11 // that the schema allows
-	if !d.HasNameServers() && len(all) < most {
+	const limit = 11 // that the schema allows
+	if !d.HasNameServers() && len(all) < limit {
 		all = append(all, string(registry.StatusInactive))
 	}
 	if len(all) == 0 {

@@ -13,10 +13,12 @@ import (
 )
 
 const (
-	// EndDate begins the text of a grace period's status, as in EPP answers: the schema has no other place for its end.
+	// EndDate begins the text of a grace period's status, as in EPP answers: the schema has no
+	// other place for its end.
 	EndDate = "endDate="
-	// ExtraTarget marks the processing instructions that hold what RFC 9022 has no element for and a rebuilt registry would
-	// miss: <?cadastre ttl_NS 300?>. Schemas and other programs pass over them, while ICANN's tests refuse further namespaces.
+	// ExtraTarget marks the processing instructions that hold what RFC 9022 has no element for and
+	// a rebuilt registry would miss: <?cadastre ttl_NS 300?>. Schemas and other programs pass over
+	// them, while ICANN's tests refuse further namespaces.
 	ExtraTarget = "cadastre"
 )
 
@@ -54,7 +56,8 @@ func (w *writer) domainExtras(d *registry.Domain) {
 	}
 }
 
-// ownDelegation writes what a redirected domain gets back when its case closes, in the words of a zone file, and its holds.
+// ownDelegation writes what a redirected domain gets back when its case closes, in the words of a
+// zone file, and its holds.
 func (w *writer) ownDelegation(d *registry.Domain) {
 	if d.Redirect == nil {
 		return

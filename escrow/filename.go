@@ -12,7 +12,7 @@ import (
 	"cadastre/registry"
 )
 
-// FileName is what the name of a deposit's file says.
+// FileName holds the parts of a deposit's file name.
 type FileName struct {
 	TLD  registry.DomainName
 	Date string // YYYY-MM-DD
@@ -37,8 +37,8 @@ func (n FileName) String() string {
 	return name
 }
 
-// Files returns the names of the files of a packed deposit in the order in which they are to appear: the signatures first, since
-// recipients look for the others.
+// Files returns the names of the files of a packed deposit in the order in which they are to
+// appear: the signatures first, since recipients look for the others.
 func (n FileName) Files(parts uint32) (names []string) {
 	for _, ending := range []string{".sig", ".ryde"} {
 		for n.Part = 1; n.Part <= uint64(parts); n.Part++ {
@@ -63,9 +63,10 @@ func ParseFileName(name string) (FileName, error) {
 	return out, err
 }
 
-// GroupFiles returns the files of each deposit, in the order in which the deposits are first named. The parts of a packed one (.ryde)
-// are pieces of one message, and come in their order; a missing one before the last is an error. What a pattern of the shell brings
-// along is left out: signatures, tables, reports and unfinished uploads.
+// GroupFiles returns the files of each deposit, in the order in which the deposits are first named.
+// The parts of a packed one (.ryde) are pieces of one message, and come in their order; a missing
+// one before the last is an error. What a pattern of the shell brings along is left out:
+// signatures, tables, reports and unfinished uploads.
 func GroupFiles(paths []string) ([][]string, error) {
 	var groups [][]string
 	places, parts := map[string]int{}, map[string]uint64{}

@@ -16,7 +16,7 @@ const (
 	kinds
 )
 
-// prefix is what the names of the kind's elements begin with.
+// prefix is the prefix of the kind's element names.
 func (k kind) prefix() string {
 	return [kinds]string{"rdeDomain", "rdeHost", "rdeContact", "rdeRegistrar", "rdeIDN", "rdeNNDN", "rdeEppParams", "rdePolicy", "rdeHeader"}[k]
 }

@@ -9,7 +9,8 @@ import (
 	"cadastre/registry"
 )
 
-// isWanted says whether a contact or host is deposited: one that a written domain uses, or, of the only TLD, one that nobody uses.
+// isWanted reports whether a contact or host is deposited: one that a written domain uses, or, of
+// the only TLD, one that nobody uses.
 func (c *content) isWanted(isUsed bool, sponsor registry.RegistrarID) bool {
 	return isUsed || c.isOnly && c.takesPart(sponsor)
 }
@@ -17,7 +18,7 @@ func (c *content) isWanted(isUsed bool, sponsor registry.RegistrarID) bool {
 // eachHost writes the hosts, by name: also those below the TLD's own names, whoever uses them.
 func (c *content) eachHost(emit func(key string) bool) {
 	c.register.EachHost(func(h *registry.Host) bool {
-		if !c.goesOn() {
+		if !c.canContinue() {
 			return false
 		}
 		isUsed := c.used.has(usedHost + string(h.Name))
@@ -44,7 +45,7 @@ func (c *content) eachHost(emit func(key string) bool) {
 // eachContact writes the contacts, by the keys of their ids.
 func (c *content) eachContact(emit func(key string) bool) {
 	c.register.EachContact(func(contact *registry.Contact) bool {
-		if !c.goesOn() {
+		if !c.canContinue() {
 			return false
 		}
 		isUsed := c.used.has(usedContact + contact.ID.Key())

@@ -11,7 +11,7 @@ import (
 	"cadastre/registry"
 )
 
-// tablePages is where IANA publishes the IDN tables of TLDs.
+// tablePages is the address at which IANA publishes the IDN tables of TLDs.
 const tablePages = "https://www.iana.org/domains/idn-tables"
 
 // eachTable writes references to the IDN tables that the TLD offers or a written name has, by tag.
@@ -76,8 +76,8 @@ func (c *content) eachReserved(emit func(key string) bool) {
 		}
 		c.w.open("NNDN")
 		c.w.leaf("aName", string(name))
-		if shown := idn.Display(string(name)); shown != string(name) {
-			c.w.leaf("uName", shown)
+		if display := idn.Display(string(name)); display != string(name) {
+			c.w.leaf("uName", display)
 		}
 		c.w.leaf("nameState", "blocked")
 		c.w.close("NNDN")
@@ -87,7 +87,8 @@ func (c *content) eachReserved(emit func(key string) bool) {
 	}
 }
 
-// ownReserved returns the labels that the policy of the TLD reserves, and those that its own zone needs, sorted.
+// ownReserved returns the labels that the policy of the TLD reserves, and those that its own zone
+// needs, sorted.
 func (c *content) ownReserved() []string {
 	p := &c.tld.Policy
 	labels := slices.Clone(p.ReservedLabels)

@@ -12,7 +12,8 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// TestPastKnowsListsAndRemovedTLDs: neither has versions that are found by name, and a later change of either must leave a midnight as it was.
+// TestPastKnowsListsAndRemovedTLDs: neither has versions that are found by name, and a later change
+// of either must leave a midnight as it was.
 func TestPastKnowsListsAndRemovedTLDs(t *testing.T) {
 	w := newWorld(t, 1, "example", "test")
 	evenings := map[time.Time]map[string]string{}

@@ -9,12 +9,14 @@ import (
 	"cadastre/registry"
 )
 
-// What the schema allows. The record of a registrar may have more, which must not make the whole deposit invalid.
+// What the schema allows. The record of a registrar may have more, which must not make the whole
+// deposit invalid.
 const maxLineChars, maxPostalCodeChars, maxPhoneChars = 255, 16, 17
 
 func cut(text string, chars int) string { return fmt.Sprintf("%.*s", chars, text) }
 
-// eachRegistrar writes the registrars, by id: those that the objects before name, and those that may register under the TLD.
+// eachRegistrar writes the registrars, by id: those that the objects before name, and those that
+// may register under the TLD.
 func (c *content) eachRegistrar(emit func(key string) bool) {
 	for _, id := range slices.Sorted(maps.Keys(c.registrars)) {
 		r := c.registrars[id]
@@ -75,7 +77,7 @@ func (c *content) registrar(r *registry.Registrar) {
 	w.close("registrar")
 }
 
-// addressForm says whether an address is in ASCII or in a script of its own.
+// addressForm reports whether an address is in ASCII or in a script of its own.
 func addressForm(p *registry.RegistrarPublic) string {
 	for _, line := range append(slices.Clone(p.Street), p.City, p.StateProvince, p.PostalCode) {
 		for i := range len(line) {

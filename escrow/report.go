@@ -6,7 +6,8 @@ import (
 	"cadastre/registry"
 )
 
-// ICANNReport returns the report that tells ICANN of a deposit that was uploaded, and the id of the deposit.
+// ICANNReport returns the report that tells ICANN of a deposit that was uploaded, and the id of the
+// deposit.
 func ICANNReport(d *registry.Deposit) (id string, report []byte) {
 	id = depositID(d.Day)
 	w := writer{b: []byte(xmlOpen), prefix: "rdeReport"}

@@ -7,7 +7,7 @@ import (
 	"cadastre/registry"
 )
 
-// Type is what a deposit holds.
+// Type is the type of a deposit.
 type Type = registry.DepositType
 
 // The types, in the words of file names.
@@ -27,21 +27,22 @@ func ParseType(s string) (Type, error) {
 	}
 }
 
-// Request says what to write.
+// Request describes the deposit to write.
 type Request struct {
 	TLD  registry.DomainName
 	Type Type
-	// At is a midnight (UTC): the deposit holds what was there just before it. Zero: what is there now.
+	// At is a midnight (UTC): the deposit holds what was there just before it. Zero: what is there
+	// now.
 	At time.Time
 	// Registrar leaves only its names, with what they use; "": those of all.
 	Registrar registry.RegistrarID
 	// AllRegistrars takes in registrars without a number of IANA, with their names.
 	AllRegistrars bool
-	// Resend is how often the deposit was made before.
+	// Resend is the number of earlier versions of the deposit.
 	Resend uint32
-	// EPP is what the servers offer.
+	// EPP describes the services of the EPP servers.
 	EPP Services
-	// Dir is where what does not fit into memory goes meanwhile; "": that of the system.
+	// Dir is the directory for temporary files; "" means the system's.
 	Dir string
 }
 
@@ -50,10 +51,10 @@ type Services struct {
 	Objects, Extensions []string
 }
 
-// Count is how many objects of a namespace there are.
+// Count is the number of objects of a namespace.
 type Count = registry.DepositCount
 
-// Summary says what a deposit holds.
+// Summary describes the contents of a deposit.
 type Summary struct {
 	ID        string
 	Type      Type
@@ -65,7 +66,8 @@ type Summary struct {
 
 const secondsOfDayDigits = 5
 
-// depositID returns the id of the deposit of an instant: the date and how many seconds of the day have passed.
+// depositID returns the id of the deposit of an instant: the date and how many seconds of the day
+// have passed.
 func depositID(at time.Time) string {
 	at = at.UTC()
 	return fmt.Sprintf("%s%0*d", at.Format("20060102"), secondsOfDayDigits, at.Hour()*3600+at.Minute()*60+at.Second())

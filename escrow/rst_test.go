@@ -27,7 +27,8 @@ func verifyBy(t *testing.T, deposit string, p *registry.TLDPolicy) *escrow.Repor
 	return report
 }
 
-// TestCasesOfICANN has, with TestVerifyFinds, a fault for the codes of rde-04 to rde-15. rde-01 is there, rde-02 and rde-03 in package sealed.
+// TestCasesOfICANN has, with TestVerifyFinds, a fault for the codes of rde-04 to rde-15. rde-01 is
+// there, rde-02 and rde-03 in package sealed.
 func TestCasesOfICANN(t *testing.T) {
 	const ns = "urn:ietf:params:xml:ns:"
 	good := strings.Replace(small, "<e:dcp/>", "<e:objURI>"+ns+"host-1.0</e:objURI><e:objURI>"+ns+`contact-1.0</e:objURI><e:svcExtension xmlns="`+ns+`epp-1.0">`+
@@ -100,7 +101,8 @@ func TestVerifyAsksNoCountryForIANANumbers(t *testing.T) {
 	}
 }
 
-// livelyDeposit returns one of a registry with the policy after some days, with what the EPP server really offers.
+// livelyDeposit returns one of a registry with the policy after some days, with what the EPP server
+// really offers.
 func livelyDeposit(t *testing.T, p *registry.TLDPolicy) string {
 	t.Helper()
 	w := newWorld(t, 3, "example")
@@ -134,7 +136,8 @@ func TestOwnDepositsPassTheCasesOfICANN(t *testing.T) {
 	}
 }
 
-// TestSchemaAgreesWithXmllint drops, doubles, empties and overfills each kind of element that has a text, and spoils each kind of attribute.
+// TestSchemaAgreesWithXmllint drops, doubles, empties and overfills each kind of element that has a
+// text, and spoils each kind of attribute.
 func TestSchemaAgreesWithXmllint(t *testing.T) {
 	schema := filepath.Join(vectors, "xsd/all-rde.xsd")
 	_, noSchema := os.Stat(schema)

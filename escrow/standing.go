@@ -12,12 +12,12 @@ import (
 // maxLookBack bounds the deposits among which the last one that arrived is sought: those of a year.
 const maxLookBack = 366
 
-// Standing is how the deposits for a recipient go.
+// Standing is the status of a recipient's deposits.
 type Standing struct {
 	Recipient *registry.EscrowRecipient
 	// Last is the one of the latest day that has arrived, nil if none has.
 	Last *registry.Deposit
-	// Open are those with something left to do, the oldest first.
+	// Open lists the unfinished deposits, the oldest first.
 	Open []*registry.Deposit
 	// Next is the midnight of the next one.
 	Next time.Time
@@ -27,17 +27,17 @@ type Standing struct {
 func Standings(tx *store.ReadTx, tld *registry.TLD) (all []Standing) {
 	today, open := policy.Midnight(tx.Now()), tx.OpenDeposits(tld.Name)
 	for i := range tld.Policy.Escrow {
-		s, looked := Standing{Recipient: &tld.Policy.Escrow[i]}, 0
+		s, scanned := Standing{Recipient: &tld.Policy.Escrow[i]}, 0
 		for _, d := range open {
 			if d.Is(s.Recipient.Key(tld.Name, d.Day)) {
 				s.Open = append(s.Open, d)
 			}
 		}
 		tx.DepositsBack(s.Recipient.Key(tld.Name, today), func(d *registry.Deposit) bool {
-			if looked++; !d.ArrivedAt.IsZero() {
+			if scanned++; !d.ArrivedAt.IsZero() {
 				s.Last = d
 			}
-			return s.Last == nil && looked < maxLookBack
+			return s.Last == nil && scanned < maxLookBack
 		})
 		for days := 7; days > 0; days-- {
 			if _, isDue := policy.DepositOn(s.Recipient, today.AddDate(0, 0, days)); isDue {
@@ -49,7 +49,8 @@ func Standings(tx *store.ReadTx, tld *registry.TLD) (all []Standing) {
 	return all
 }
 
-// Progress says in a word how far a deposit has come: waiting, sending, failed, reporting, delivered, reported or given-up.
+// Progress returns the stage of a deposit as one word: waiting, sending, failed, reporting,
+// delivered, reported or given-up.
 func Progress(tx *store.ReadTx, d *registry.Deposit) string {
 	lease, isHeld := tx.EscrowLease()
 	switch {
@@ -70,7 +71,8 @@ func Progress(tx *store.ReadTx, d *registry.Deposit) string {
 	}
 }
 
-// Problem says why the last attempt at a deposit failed, "" if it did not. The log of its node has the particulars.
+// Problem returns the reason why the last attempt at a deposit failed, or "". The log of its node
+// has the particulars.
 func Problem(d *registry.Deposit) string {
 	return map[registry.DepositProblem]string{
 		registry.ProblemWrite:        "it could not be written in escrow.dir",

@@ -7,10 +7,12 @@ import (
 	"cadastre/internal/linesort"
 )
 
-// What the keys begin with. They sort as a deposit has them, so that both kinds share one bound on memory.
+// What the keys begin with. They sort as a deposit has them, so that both kinds share one bound on
+// memory.
 const usedHost, usedContact = "1", "2"
 
-// usedKeys are those of the hosts and contacts that domains use: noted in any order, asked for in that of the keys.
+// usedKeys holds the keys of the hosts and contacts that domains use. They are added in any order
+// and queried in key order.
 type usedKeys struct {
 	sorter linesort.Sorter
 	recent map[string]bool
@@ -21,7 +23,7 @@ type usedKeys struct {
 	err    error
 }
 
-func (u *usedKeys) note(key string) error {
+func (u *usedKeys) add(key string) error {
 	if u.recent[key] {
 		return nil
 	}
@@ -32,7 +34,7 @@ func (u *usedKeys) note(key string) error {
 	return u.sorter.Add([]byte(key), "")
 }
 
-// has says whether the key was noted. The keys asked for must grow.
+// has reports whether the key was noted. The keys asked for must grow.
 func (u *usedKeys) has(key string) bool {
 	if u.next == nil {
 		u.next, u.stop = iter.Pull(u.each)

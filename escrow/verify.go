@@ -17,11 +17,11 @@ import (
 	"cadastre/registry"
 )
 
-// maxFindings is how many are listed; one mistake of a program is often in every object.
+// maxFindings limits the listed findings; one mistake of a program is often in every object.
 const maxFindings = 100
 
-// verifySortOctets is what is kept in memory of the names that objects define and use.
-const verifySortOctets = 4 << 20
+// verifySortBytes limits the memory for sorting the names that objects define and use.
+const verifySortBytes = 4 << 20
 
 // Finding is something wrong with a deposit. Code names it as ICANN's tests of registries (RST) do.
 type Finding struct {
@@ -29,7 +29,7 @@ type Finding struct {
 	Text string `json:"text"`
 }
 
-// Report is what a check found.
+// Report is the result of verifying a deposit.
 type Report struct {
 	ID        string    `json:"id"`
 	Type      string    `json:"type"` // FULL, DIFF or INCR
@@ -38,25 +38,28 @@ type Report struct {
 	// Objects counts what is there, by namespace.
 	Objects  map[string]uint64 `json:"objects"`
 	Findings []Finding         `json:"findings"`
-	// More is how many findings are not listed.
+	// More is the number of findings that are not listed.
 	More int `json:"more,omitempty"`
-	// Broken is the first finding against XML, the schema or the counts, listed or not: no recipient would take the deposit.
+	// Broken is the first finding against XML, the schema or the counts, listed or not: no
+	// recipient would take the deposit.
 	Broken *Finding `json:"-"`
 }
 
-// Verify checks a deposit: its form, its counts, and that what is named in it is there. name is that of its file, dir takes what does not
-// fit into memory. The error is one of reading; what is wrong with the deposit is in the report.
+// Verify checks a deposit: its form, its counts, and that what is named in it is there. name is the
+// field's name, with "other" in place of its "f" if it belongs to another kind of object; "" for an
+// extension's. The error is one of reading; what is wrong with the deposit is in the report.
 func Verify(r io.Reader, name FileName, dir string) (*Report, error) {
 	return Check{Name: name, Dir: dir}.Verify(r)
 }
 
-// Check is what is known of a deposit beforehand.
+// Check holds the expectations that a deposit is verified against.
 type Check struct {
 	Name FileName
 	Dir  string
 	// Folder has the files of the CSV model, unless the deposit is an archive.
 	Folder string
-	// TLD has the policy to which the deposit is held, as ICANN's tests hold it to what the registry says of itself; nil: to none.
+	// TLD has the policy to which the deposit is held, as ICANN's tests hold it to what the
+	// registry says of itself; nil: to none.
 	TLD *registry.TLD
 }
 
@@ -68,8 +71,8 @@ func (c Check) Verify(r io.Reader) (*Report, error) {
 // VerifyArchive checks a deposit whose files unpack hands over, in any order.
 func (c Check) VerifyArchive(unpack func(member func(name string, content io.Reader) error) error) (*Report, error) {
 	v := &verifier{
-		Check: c, report: Report{Objects: map[string]uint64{}, Findings: []Finding{}}, grammar: grammar(), files: rdecsv.Files{Folder: c.Folder},
-		names: linesort.Sorter{Dir: c.Dir, Run: verifySortOctets}, recent: map[string]bool{}, having: map[string]uint64{}, counted: map[string]uint64{}, tables: map[string]bool{},
+		Check: c, report: Report{Objects: map[string]uint64{}, Findings: []Finding{}}, grammar: grammar(), files: rdecsv.Files{Dir: c.Folder},
+		names: linesort.Sorter{Dir: c.Dir, Run: verifySortBytes}, recent: map[string]bool{}, having: map[string]uint64{}, counted: map[string]uint64{}, tables: map[string]bool{},
 	}
 	defer v.names.Remove()
 	defer v.files.Close()
@@ -77,8 +80,8 @@ func (c Check) VerifyArchive(unpack func(member func(name string, content io.Rea
 		if v.d != nil || !rdecsv.IsDocument(name) {
 			return v.files.Keep(c.Dir, name, content)
 		}
-		v.in = objectReader{content, maxObjectOctets}
-		v.d = xml.NewDecoder(bufio.NewReaderSize(&v.in, bufferOctets))
+		v.in = objectReader{content, maxObjectBytes}
+		v.d = xml.NewDecoder(bufio.NewReaderSize(&v.in, bufferBytes))
 		return v.read()
 	})
 	if syntax, isSyntax := errors.AsType[*xml.SyntaxError](err); isSyntax {
@@ -95,7 +98,7 @@ func (c Check) VerifyArchive(unpack func(member func(name string, content io.Rea
 	if err := v.checkTables(); err != nil {
 		return nil, fmt.Errorf("read the tables of the deposit: %w", err)
 	}
-	v.checkWhole()
+	v.checkTotals()
 	if err := cmp.Or(v.err, v.checkNames()); err != nil {
 		return nil, err
 	}
@@ -108,16 +111,17 @@ type verifier struct {
 	in      objectReader
 	d       *xml.Decoder
 	grammar map[string]*shape
-	// names are those of objects, and what refers to them; recent are references noted lately.
+	// names has the names of objects and the references to them; recent has the latest references.
 	names  linesort.Sorter
 	recent map[string]bool
 	menu   []string
-	// counted is what the header says, having how many domains have an optional element, policies which of them all must have.
+	// counted has the header's counts, having the number of domains with each optional element, and
+	// policies the elements that all must have.
 	counted  map[string]uint64
 	hasCount bool
 	having   map[string]uint64
 	policies []string
-	// tables are those of the policy that were found.
+	// tables has the policy's tables that were found.
 	tables map[string]bool
 	// csvTables name namedFiles files, which are sought among files.
 	csvTables  []*csvTable
@@ -153,7 +157,7 @@ func (v *verifier) read() error {
 	outline := &element{space: root.Name.Space, name: root.Name.Local, attributes: root.Attr}
 	section := "" // deletes or contents
 	for {
-		v.in.left = maxObjectOctets
+		v.in.left = maxObjectBytes
 		token, err := v.d.Token()
 		if errors.Is(err, io.EOF) {
 			v.checkOutline(outline)
@@ -205,13 +209,13 @@ func (v *verifier) checkOutline(e *element) {
 	}
 }
 
-// checkShape holds an element to the schema, and says whether that knows it.
+// checkShape holds an element to the schema, and reports whether that knows it.
 func (v *verifier) checkShape(e *element, what string) bool {
 	shape, known := v.grammar[e.space+" "+e.name]
 	if !known {
 		v.find("SCHEMA_VALIDATION_ERROR", "<%s> of %s has no place in a deposit (RFC 9022)", e.name, e.space)
-	} else if wrong := shape.breaks(e); wrong != "" {
-		v.find("SCHEMA_VALIDATION_ERROR", "%s: %s", what, wrong)
+	} else if problem := shape.breaks(e); problem != "" {
+		v.find("SCHEMA_VALIDATION_ERROR", "%s: %s", what, problem)
 	}
 	return known
 }
@@ -220,7 +224,7 @@ func (v *verifier) checkShape(e *element, what string) bool {
 func (v *verifier) deletion(e *element) {
 	if isCSV(e.space) {
 		v.csv(e, true)
-	} else if v.checkShape(e, v.what(e)) && e.name != "delete" {
+	} else if v.checkShape(e, v.describe(e)) && e.name != "delete" {
 		v.find("SCHEMA_VALIDATION_ERROR", "<%s> has no place among the deletions", e.name)
 	}
 }
@@ -255,13 +259,13 @@ func (v *verifier) preface(e *element) {
 	}
 }
 
-// checkWhole compares what was counted while reading.
-func (v *verifier) checkWhole() {
+// checkTotals compares what was counted while reading.
+func (v *verifier) checkTotals() {
 	if v.Name.TLD != "" {
 		v.checkName()
 	}
 	if v.TLD != nil {
-		v.wholeByPolicy()
+		v.checkKindsByPolicy()
 	}
 	for k := range kinds {
 		if v.isInCSV[k] && v.report.Objects[k.uri()] > 0 {
@@ -324,7 +328,7 @@ func (v *verifier) header(e *element) {
 	}
 }
 
-// checkDate says what is wrong with when something began.
+// checkDate returns the problem with a start date, if any.
 func (v *verifier) checkDate(code, what, text string) time.Time {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
@@ -333,7 +337,7 @@ func (v *verifier) checkDate(code, what, text string) time.Time {
 	return at
 }
 
-// isCSV says that the objects are in files beside the document.
+// isCSV reports whether the objects are in files beside the document.
 func isCSV(uri string) bool { return strings.HasPrefix(uri, namespaceStart+"csv") }
 
 func isDomainName(name string) bool {

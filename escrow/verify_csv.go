@@ -23,13 +23,15 @@ type csvTable struct {
 }
 
 type csvColumn struct {
-	// name is that of the field, with "other" for its "f" if it is of another kind of objects; "" for an extension's.
+	// name is the field's name, with "other" in place of its "f" if it belongs to another kind of
+	// object; "" for an extension's.
 	name, field string
 	isRequired  bool
 	allows      func(string) bool
 }
 
-// csvTables names the tables of a kind, first that with a row for each object, and the field that joins them.
+// csvTables names the tables of a kind, first that with a row for each object, and the field that
+// joins them.
 func (k kind) csvTables() (names []string, key string) {
 	return strings.Fields([kinds]string{
 		"domain domainContacts domainStatuses domainNameServers domainNameServersAddresses dnssec domainTransfer", "host hostStatuses hostAddresses",
@@ -37,7 +39,8 @@ func (k kind) csvTables() (names []string, key string) {
 	}[k]), [kinds]string{"fName", "fRoid", "fId", "fId", "fIdnTableId", "fAName"}[k]
 }
 
-// csvFields restates the types of fields in the notation of schemaTypes. Others are optional texts; statuses are checked with their object.
+// csvFields restates the types of fields in the notation of schemaTypes. Others are optional texts;
+// statuses are checked with their object.
 const csvFields = " fName:1..255 fAName:1..255 fUName:1..255? fOriginalName:1..255? fRoid:roid fId:3..16 fRegistrant:3..16? fGurid:positive?" +
 	" fClID:3..16 fCrRr:3..16? fCrID:3..16? fUpRr:3..16? fUpID:3..16? fReRr:3..16 fReID:3..16? fAcRr:3..16 fAcID:3..16?" +
 	" fCrDate:time? fUpDate:time? fExDate:time? fTrDate:time? fReDate:time fAcDate:time fLang:language? fStatus:text" +
@@ -46,10 +49,10 @@ const csvFields = " fName:1..255 fAName:1..255 fUName:1..255? fOriginalName:1..2
 	" fAddr:ip? fAddrVersion:v4|v6? fVoice:e164? fFax:e164? fEmail:1.. fPostalType:int|loc fOrg:0..255? fStreet:0..255? fCity:1..255" +
 	" fSp:0..255? fPc:0..16? fCc:2..2 fDiscloseFlag:0|1|true|false? fMirroringNS:0|1|true|false?"
 
-func columnOf(k kind, field *element) csvColumn {
+func newCSVColumn(k kind, field *element) csvColumn {
 	c, of := csvColumn{field: field.name}, "text?"
 	switch {
-	case field.space == k.csvURI() || field.space == namespaceOf("rdeCsv"):
+	case field.space == k.csvURI() || field.space == prefixNamespace("rdeCsv"):
 		c.name = field.name
 	case isCSV(field.space):
 		c.name = "other" + strings.TrimPrefix(field.name, "f")
@@ -60,7 +63,7 @@ func columnOf(k kind, field *element) csvColumn {
 	if k == kindRegistrar && c.name == "fStatus" {
 		of = "ok|readonly|terminated?"
 	}
-	p := partOf(schemaTypes(), c.name, of)
+	p := newPart(schemaTypes(), c.name, of)
 	c.isRequired, c.allows = p.min > 0, p.shape.text
 	if said := field.attribute("isRequired"); said != "" {
 		c.isRequired = said == "true" || said == "1"
@@ -68,7 +71,8 @@ func columnOf(k kind, field *element) csvColumn {
 	return c
 }
 
-// csv takes in what the document says of tables. They are read after it: in an archive they may follow it.
+// csv takes in what the document says of tables. They are read after it: in an archive they may
+// follow it.
 func (v *verifier) csv(e *element, isDeletion bool) {
 	k := kindDomain
 	for k <= kindNNDN && k.csvURI() != e.space {
@@ -90,7 +94,7 @@ func (v *verifier) csv(e *element, isDeletion bool) {
 			continue
 		}
 		for _, field := range fields {
-			t.columns = append(t.columns, columnOf(k, field))
+			t.columns = append(t.columns, newCSVColumn(k, field))
 		}
 		for _, f := range files {
 			t.files = append(t.files, rdecsv.File{
@@ -103,7 +107,7 @@ func (v *verifier) csv(e *element, isDeletion bool) {
 
 // checkTables checks each row by itself, and then the objects that the rows make up.
 func (v *verifier) checkTables() error {
-	rows := linesort.Sorter{Dir: v.Dir, Run: verifySortOctets}
+	rows := linesort.Sorter{Dir: v.Dir, Run: verifySortBytes}
 	defer rows.Remove()
 	for _, t := range v.csvTables {
 		for _, file := range t.files {

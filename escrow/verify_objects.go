@@ -22,11 +22,11 @@ func (v *verifier) object(e *element) {
 	if e.space != kindHeader.uri() {
 		v.report.Objects[e.space]++
 	}
-	what := v.what(e)
+	what := v.describe(e)
 	if !v.checkShape(e, what) {
 		return
 	}
-	if e.name == "delete" || e.space == namespaceOf("rde") {
+	if e.name == "delete" || e.space == prefixNamespace("rde") {
 		v.find("SCHEMA_VALIDATION_ERROR", "<%s> has no place among the contents", e.name)
 		return
 	}
@@ -67,8 +67,8 @@ func (v *verifier) meaning(e *element, what string) {
 	}
 }
 
-// what names an object to people.
-func (v *verifier) what(e *element) string {
+// describe returns a readable name for an object.
+func (v *verifier) describe(e *element) string {
 	for _, name := range []string{"name", "id", "aName"} {
 		if text := e.one(name); text != "" && e.space != kindRegistrar.uri() || name == "id" && text != "" {
 			return e.name + " " + text
@@ -180,7 +180,8 @@ func (v *verifier) roid(e *element, what, kind string) {
 	v.define("roid", e.one("roid"), kind+"_HAS_NON_UNIQUE_ROID")
 }
 
-// require finds children that are missing or not of their type, for which ICANN's tests have codes of their own.
+// require finds children that are missing or not of their type, for which ICANN's tests have codes
+// of their own.
 func (v *verifier) require(e *element, what, kind string, names ...string) {
 	object := v.grammar[e.space+" "+e.name]
 	for _, name := range names {
@@ -216,12 +217,13 @@ const alias = "\x01"
 
 // define notes an object; code is for two of the same key.
 func (v *verifier) define(what, key, code string) {
-	v.note(what, key, definition+code)
+	v.record(what, key, definition+code)
 }
 
-// refer notes that something needs an object; code is for its absence. Other deposits than full ones leave out what they need.
+// refer notes that something needs an object; code is for its absence. Other deposits than full
+// ones leave out what they need.
 func (v *verifier) refer(what, key, code, who string) {
-	if key == "" || v.report.Type != "FULL" || !v.isOnMenu(targetOf(what)) {
+	if key == "" || v.report.Type != "FULL" || !v.isOnMenu(targetKind(what)) {
 		return
 	}
 	if short := what + "\x00" + key; !v.recent[short] {
@@ -229,15 +231,15 @@ func (v *verifier) refer(what, key, code, who string) {
 			clear(v.recent)
 		}
 		v.recent[short] = true
-		v.note(what, key, code+" "+who)
+		v.record(what, key, code+" "+who)
 	}
 }
 
-func targetOf(what string) kind {
+func targetKind(what string) kind {
 	return map[string]kind{"contact": kindContact, "host": kindHost, "registrar": kindRegistrar, "table": kindIDN}[what]
 }
 
-func (v *verifier) note(what, key, line string) {
+func (v *verifier) record(what, key, line string) {
 	if v.err == nil {
 		v.err = v.names.Add([]byte(what+"\x00"+key), line)
 	}
@@ -280,7 +282,7 @@ func (v *verifier) checkNames() error {
 	return nil
 }
 
-// Text says in lines what was found.
+// Text returns the findings, one on each line.
 func (r *Report) Text() string {
 	var text strings.Builder
 	if r.Type == "" {

@@ -8,10 +8,10 @@ import (
 	"cadastre/registry"
 )
 
-// ICANN's tests are told the data model, the host model and the IDN tables of the TLD, and want a deposit that shows all of them. Here
-// its policy tells them.
+// ICANN's tests are told the data model, the host model and the IDN tables of the TLD, and want a
+// deposit that shows all of them. Here its policy tells them.
 
-// isMaximum says that every domain has a registrant.
+// isMaximum reports whether every domain has a registrant.
 func (v *verifier) isMaximum() bool {
 	return v.TLD.Policy.DataModel == registry.DataModelThick && v.TLD.Policy.RegistrantRequired
 }
@@ -22,7 +22,7 @@ func (v *verifier) needsIANANumbers() bool {
 }
 
 // csvURI is the namespace of the kind in the CSV model.
-func (k kind) csvURI() string { return namespaceOf("csv" + strings.TrimPrefix(k.prefix(), "rde")) }
+func (k kind) csvURI() string { return prefixNamespace("csv" + strings.TrimPrefix(k.prefix(), "rde")) }
 
 func (v *verifier) isOnMenu(k kind) bool {
 	return slices.Contains(v.menu, k.uri()) || slices.Contains(v.menu, k.csvURI())
@@ -86,8 +86,8 @@ func (v *verifier) services(e *element) {
 
 func (v *verifier) namespaces(code string, offered []*element, needed ...string) {
 	for _, prefix := range needed {
-		if !slices.ContainsFunc(offered, func(uri *element) bool { return uri.text == namespaceOf(prefix) }) {
-			v.find("EPP_PARAMS_MISSING_"+code, "the EPP parameters lack %s", namespaceOf(prefix))
+		if !slices.ContainsFunc(offered, func(uri *element) bool { return uri.text == prefixNamespace(prefix) }) {
+			v.find("EPP_PARAMS_MISSING_"+code, "the EPP parameters lack %s", prefixNamespace(prefix))
 		}
 	}
 	for _, uri := range offered {
@@ -97,8 +97,9 @@ func (v *verifier) namespaces(code string, offered []*element, needed ...string)
 	}
 }
 
-// wholeByPolicy checks that the deposit has the kinds of objects that the TLD has, and no others.
-func (v *verifier) wholeByPolicy() {
+// checkKindsByPolicy checks that the deposit has the kinds of objects that the TLD has, and no
+// others.
+func (v *verifier) checkKindsByPolicy() {
 	p, isThick, isFull := &v.TLD.Policy, v.Name.Type != Thin, v.report.Type == "FULL"
 	if v.report.TLD != string(v.TLD.Name) {
 		v.find("INVALID_FILENAME", "the deposit is of .%s, the policy of .%s", v.report.TLD, v.TLD.Name)
@@ -134,7 +135,8 @@ func (v *verifier) wholeByPolicy() {
 	}
 }
 
-// registrantColumn checks that a table of domains in the CSV model says of the registrant what the policy says.
+// registrantColumn checks that a table of domains in the CSV model says of the registrant what the
+// policy says.
 func (v *verifier) registrantColumn(table *element) {
 	required := ""
 	for _, fields := range table.all("fields") {

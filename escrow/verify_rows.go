@@ -17,15 +17,16 @@ type csvRow struct {
 	Values       map[string]string
 }
 
-// joinRows puts each object together as the XML model has it, so that the same checks hold for both.
+// joinRows puts each object together as the XML model has it, so that the same checks hold for
+// both.
 func (v *verifier) joinRows(rows *linesort.Sorter) error {
 	var parts []csvRow
-	last, octets := "", 0
+	last, size := "", 0
 	end := func() {
 		if len(parts) > 0 {
 			v.find("INVALID_CSV", "%s belongs to no %s of the deposit", parts[0].Place, parts[0].Kind.element())
 		}
-		parts, octets = nil, 0
+		parts, size = nil, 0
 	}
 	err := rows.Each(func(key []byte, line string) error {
 		var row csvRow
@@ -36,11 +37,11 @@ func (v *verifier) joinRows(rows *linesort.Sorter) error {
 			end()
 			last = object
 		}
-		switch octets += len(line); {
+		switch size += len(line); {
 		case row.IsObject:
 			v.objectOfRows(row, parts)
 			parts = nil
-		case octets > maxObjectOctets:
+		case size > maxObjectBytes:
 			v.find("INVALID_CSV", "%s: its object is too large to be a registry object", row.Place)
 		default:
 			parts = append(parts, row)
@@ -63,15 +64,15 @@ func (v *verifier) objectOfRows(row csvRow, parts []csvRow) {
 		e.children = append(e.children, &element{name: "clID", text: "IANA " + number})
 	}
 	if number := row.Values["fGurid"]; number != "" {
-		v.note("registrar", "IANA "+number, alias)
+		v.record("registrar", "IANA "+number, alias)
 	}
 	if row.Kind == kindHost {
-		v.note("host", e.one("roid"), alias)
+		v.record("host", e.one("roid"), alias)
 	}
 	for _, part := range parts {
 		e.children = append(e.children, part.child())
 	}
-	v.meaning(e, v.what(e))
+	v.meaning(e, v.describe(e))
 }
 
 // element has the named children, as far as the row has their fields.
@@ -85,7 +86,7 @@ func (r csvRow) element(name, children string) *element {
 	return e
 }
 
-// child is what a row adds to its object, as far as that is checked.
+// child returns the element that a row adds to its object, as far as it is checked.
 func (r csvRow) child() *element {
 	switch r.Table {
 	case "domainStatuses", "hostStatuses", "contactStatuses":

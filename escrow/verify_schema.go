@@ -19,10 +19,12 @@ const (
 	rgpStatuses      = "addPeriod|autoRenewPeriod|renewPeriod|transferPeriod|pendingDelete|pendingRestore|redemptionPeriod"
 )
 
-// schemaTypes restates the schemas of RFC 8909 and RFC 9022, with what they take from EPP. A type lists its children in their order as
-// name:type, with ? for at most one, * for any number and + for one or more, and perhaps a bound after that. @name:type is an attribute and
-// =type the text. in:prefix is the namespace of the children where it is not their parent's; "either" asks for exactly one of the kinds
-// of children that can be repeated. Types that are not listed here are those of simpleType.
+// schemaTypes restates the schemas of RFC 8909 and RFC 9022, with what they take from EPP. A type
+// lists its children in their order as name:type, with ? for at most one, * for any number and +
+// for one or more, and perhaps a bound after that. @name:type is an attribute and =type the text.
+// in:prefix is the namespace of the children where it is not their parent's; "either" asks for
+// exactly one of the kinds of children that can be repeated. Types that are not listed here are
+// those of simpleType.
 func schemaTypes() map[string]string {
 	const (
 		made       = " clID:3..16 crRr:rr? crDate:time?"
@@ -83,7 +85,8 @@ func schemaTypes() map[string]string {
 	}
 }
 
-// simpleType returns the check of a text: a named one, a range of lengths such as 3..16, or alternatives such as int|loc.
+// simpleType returns the check of a text: a named one, a range of lengths such as 3..16, or
+// alternatives such as int|loc.
 func simpleType(name string) func(string) bool {
 	switch name {
 	case "text":
@@ -117,16 +120,16 @@ func simpleType(name string) func(string) bool {
 	}
 	if from, to, isRange := strings.Cut(name, ".."); isRange {
 		least, _ := strconv.Atoi(from)
-		most, _ := strconv.Atoi(to)
-		return func(s string) bool { n := utf8.RuneCountInString(s); return n >= least && (n <= most || to == "") }
+		limit, _ := strconv.Atoi(to)
+		return func(s string) bool { n := utf8.RuneCountInString(s); return n >= least && (n <= limit || to == "") }
 	}
 	words := strings.Split(name, "|")
 	return func(s string) bool { return slices.Contains(words, s) }
 }
 
 // isWord is \w{1,most} of XML Schema.
-func isWord(s string, most int) bool {
-	return s != "" && utf8.RuneCountInString(s) <= most && !strings.ContainsFunc(s, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.N, unicode.M, unicode.S) })
+func isWord(s string, limit int) bool {
+	return s != "" && utf8.RuneCountInString(s) <= limit && !strings.ContainsFunc(s, func(r rune) bool { return !unicode.In(r, unicode.L, unicode.N, unicode.M, unicode.S) })
 }
 
 // shape is a type of the schema; nil allows anything.
@@ -150,20 +153,20 @@ func grammar() map[string]*shape {
 	types, all := schemaTypes(), map[string]*shape{}
 	for name := range types {
 		if prefix, element, standsAlone := strings.Cut(name, ":"); standsAlone {
-			all[namespaceOf(prefix)+" "+element] = shapeOf(types, name)
+			all[prefixNamespace(prefix)+" "+element] = newShape(types, name)
 		}
 	}
 	return all
 }
 
-func namespaceOf(prefix string) string {
+func prefixNamespace(prefix string) string {
 	if prefix == "secDNS" {
 		return namespaceStart + prefix + "-1.1"
 	}
 	return namespaceStart + prefix + "-1.0"
 }
 
-func shapeOf(types map[string]string, name string) *shape {
+func newShape(types map[string]string, name string) *shape {
 	if name == "any" {
 		return nil
 	}
@@ -175,17 +178,17 @@ func shapeOf(types map[string]string, name string) *shape {
 		case word[0] == '=':
 			s.text = simpleType(word[1:])
 		case name == "in":
-			s.space = namespaceOf(of)
+			s.space = prefixNamespace(of)
 		case word[0] == '@':
-			s.attributes = append(s.attributes, partOf(types, name[1:], of))
+			s.attributes = append(s.attributes, newPart(types, name[1:], of))
 		default:
-			s.children = append(s.children, partOf(types, name, of))
+			s.children = append(s.children, newPart(types, name, of))
 		}
 	}
 	return s
 }
 
-func partOf(types map[string]string, name, of string) part {
+func newPart(types map[string]string, name, of string) part {
 	p := part{name: name, min: 1, max: 1}
 	if at := strings.IndexAny(of, "?*+"); at >= 0 {
 		if of[at] != '+' {
@@ -196,11 +199,12 @@ func partOf(types map[string]string, name, of string) part {
 		}
 		of = of[:at]
 	}
-	p.shape = shapeOf(types, of)
+	p.shape = newShape(types, of)
 	return p
 }
 
-// breaks returns the first thing in which an element is not of the shape, "" if there is none. It repeats no value: nodes log it.
+// breaks returns the first thing in which an element is not of the shape, "" if there is none. It
+// repeats no value: nodes log it.
 func (s *shape) breaks(e *element) string {
 	if s == nil {
 		return ""
@@ -212,8 +216,8 @@ func (s *shape) breaks(e *element) string {
 	for _, p := range s.children {
 		n := 0
 		for ; at < len(e.children) && e.children[at].name == p.name && e.children[at].space == space && n < p.max; at, n = at+1, n+1 {
-			if wrong := p.shape.breaks(e.children[at]); wrong != "" {
-				return wrong
+			if problem := p.shape.breaks(e.children[at]); problem != "" {
+				return problem
 			}
 		}
 		if n < p.min {

@@ -49,7 +49,8 @@ const small = `<?xml version="1.0"?>
 <x:header><x:tld>example</x:tld><x:count uri="urn:ietf:params:xml:ns:rdeDomain-1.0">1</x:count><x:count uri="urn:ietf:params:xml:ns:rdeHost-1.0">1</x:count><x:count uri="urn:ietf:params:xml:ns:rdeContact-1.0">1</x:count><x:count uri="urn:ietf:params:xml:ns:rdeRegistrar-1.0">1</x:count><x:count uri="urn:ietf:params:xml:ns:rdeIDN-1.0">1</x:count><x:count uri="urn:ietf:params:xml:ns:rdeNNDN-1.0">1</x:count><x:count uri="urn:ietf:params:xml:ns:rdeEppParams-1.0">1</x:count></x:header>
 </rde:contents></rde:deposit>`
 
-// TestVerifyFinds changes a deposit in one place and asks for the code that ICANN's tests have for it.
+// TestVerifyFinds changes a deposit in one place and asks for the code that ICANN's tests have for
+// it.
 func TestVerifyFinds(t *testing.T) {
 	name := func(s string) escrow.FileName {
 		parsed, err := escrow.ParseFileName(s)
@@ -130,7 +131,8 @@ func TestVerifyReadsDepositsOfAnotherRegistry(t *testing.T) {
 	}
 }
 
-// TestVerifyReadsForeignDeposits reads the examples of RFC 9022. The full one is of another TLD than its names, and lacks a host and a contact.
+// TestVerifyReadsForeignDeposits reads the examples of RFC 9022. The full one is of another TLD
+// than its names, and lacks a host and a contact.
 func TestVerifyReadsForeignDeposits(t *testing.T) {
 	for file, want := range map[string][]string{
 		"rfc9022-full-xml.xml": {"DOMAIN_HAS_INVALID_NAME", "DOMAIN_HAS_INVALID_REGISTRANT", "DOMAIN_HAS_MISSING_NAMESERVER"},

@@ -12,7 +12,7 @@ const (
 	// These bound an object of a deposit, which is read whole: far more than any has.
 	maxObjectElements = 100_000
 	maxObjectDepth    = 16
-	maxObjectOctets   = 16 << 20
+	maxObjectBytes    = 16 << 20
 )
 
 // element is one with what is in it.

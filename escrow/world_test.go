@@ -139,8 +139,8 @@ func (w *world) pass(until time.Time) {
 func (w *world) day(commands int) {
 	midnight := w.now.Add(time.Millisecond).Truncate(24*time.Hour).AddDate(0, 0, 1)
 	for left := commands; left > 0; left-- {
-		most := int(midnight.Sub(w.now)/time.Millisecond) / (left + 1)
-		w.pass(w.now.Add(time.Duration(w.random.IntN(most)) * time.Millisecond))
+		limit := int(midnight.Sub(w.now)/time.Millisecond) / (left + 1)
+		w.pass(w.now.Add(time.Duration(w.random.IntN(limit)) * time.Millisecond))
 		c := w.command()
 		_ = w.send(w.sender(c), c) // it may be refused
 		if w.random.IntN(12) == 0 {

@@ -14,7 +14,8 @@ import (
 // timeLayout leaves out the milliseconds where there are none.
 const timeLayout = "2006-01-02T15:04:05.999Z"
 
-// writer appends XML. Its tags begin with the prefix of the object that is written, unless they have one.
+// writer appends XML. Its tags begin with the prefix of the object that is written, unless they
+// have one.
 type writer struct {
 	b      []byte
 	prefix string

@@ -16,7 +16,7 @@ const (
 	CodeFullDue = 2205
 )
 
-// ErrLogin says that ICANN does not let the TLD in.
+// ErrLogin means that ICANN does not let the TLD in.
 var ErrLogin = errors.New("ICANN refuses the password of the TLD, or the address of this node")
 
 // Refusal is ICANN's answer to a report that it has read and does not accept.
@@ -30,7 +30,8 @@ func (r *Refusal) Error() string {
 	return fmt.Sprintf("ICANN refuses the report with code %d: %.300q", r.Code, r.Message)
 }
 
-// verdict returns nil only for an answer that accepts the report in so many words: a proxy's page may have status 200 too.
+// verdict returns nil only for an answer that accepts the report in so many words: a proxy's page
+// may have status 200 too.
 func verdict(status int, answer []byte) error {
 	if status == http.StatusUnauthorized || status == http.StatusForbidden {
 		return fmt.Errorf("%w (HTTP status %d)", ErrLogin, status)

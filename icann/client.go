@@ -1,4 +1,5 @@
-// Package icann delivers reports to ICANN's interface for registries (draft-lozano-icann-registry-interfaces).
+// Package icann delivers reports to ICANN's interface for registries
+// (draft-lozano-icann-registry-interfaces).
 package icann
 
 import (
@@ -22,8 +23,8 @@ import (
 const (
 	// requestTimeout bounds a report with its answer: both are small.
 	requestTimeout = time.Minute
-	// maxAnswerOctets is far more than a code with its message takes.
-	maxAnswerOctets = 64 << 10
+	// maxAnswerBytes is far more than a code with its message takes.
+	maxAnswerBytes = 64 << 10
 )
 
 // Report is a kind of report, as the interface calls it.
@@ -36,7 +37,7 @@ const (
 	Activity     Report = "registry-functions-activity"
 )
 
-// ErrNoPassword says that there is no file with the password of a TLD.
+// ErrNoPassword means that there is no file with the password of a TLD.
 var ErrNoPassword = errors.New("there is no password for ICANN")
 
 // Client reports to one address.
@@ -46,7 +47,7 @@ type Client struct {
 	PasswordDir string
 }
 
-// CheckURL says whether passwords may be sent to the address: over TLS, or to this machine.
+// CheckURL reports whether passwords may be sent to the address: over TLS, or to this machine.
 func CheckURL(address string) error {
 	u, err := url.Parse(address)
 	if err != nil || u.Hostname() == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
@@ -59,8 +60,8 @@ func CheckURL(address string) error {
 	return nil
 }
 
-// Put delivers a report; id is that of the deposit, or the month (2027-03). It replaces one of the same id, so that repeating it is safe.
-// What ICANN refuses with a code is a *Refusal.
+// Put delivers a report; id is that of the deposit, or the month (2027-03). It replaces one of the
+// same id, so that repeating it is safe. What ICANN refuses with a code is a *Refusal.
 func (c *Client) Put(ctx context.Context, kind Report, tld registry.DomainName, id string, report []byte) error {
 	password, err := c.password(tld)
 	if err != nil {
@@ -85,7 +86,7 @@ func (c *Client) Put(ctx context.Context, kind Report, tld registry.DomainName, 
 		return fmt.Errorf("report to ICANN: %w", err)
 	}
 	defer func() { _ = response.Body.Close() }() // only read
-	answer, err := io.ReadAll(io.LimitReader(response.Body, maxAnswerOctets))
+	answer, err := io.ReadAll(io.LimitReader(response.Body, maxAnswerBytes))
 	if err != nil {
 		return fmt.Errorf("read the answer of ICANN: %w", err)
 	}

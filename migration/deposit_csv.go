@@ -24,17 +24,18 @@ type csvTable struct {
 type csvField struct {
 	XMLName xml.Name
 	IsLoc   bool `xml:"isLoc,attr"`
-	// element is what the XML model calls it, with "other" before it if it names an object of another kind.
+	// element is its name in the XML model, prefixed with "other" if it names an object of another
+	// kind.
 	element string
 }
 
-func (m *takeover) readCSVTables(d *deposit) error {
+func (m *importer) readCSVTables(d *deposit) error {
 	parts := strings.Fields("domainContacts domainStatuses domainNameServers domainNameServersAddresses dnssec domainTransfer " +
 		"hostStatuses hostAddresses contactStatuses contactPostal contactTransfer contactDisclose")
 	for _, t := range d.tables {
 		switch {
 		case slices.Contains([]string{"domain", "host", "contact", "registrar", "NNDN"}, t.Name):
-		case slices.Contains(parts, t.Name) && t.role == roleWhole:
+		case slices.Contains(parts, t.Name) && t.role == roleObject:
 			t.role = rolePart
 		default:
 			m.lose(nil, "%s: the table %q is not taken over", d.file, t.Name)
@@ -51,11 +52,11 @@ func (m *takeover) readCSVTables(d *deposit) error {
 	return m.failed()
 }
 
-func (m *takeover) nameFields(d *deposit, t *csvTable) {
+func (m *importer) nameFields(d *deposit, t *csvTable) {
 	for i := range t.Fields.All {
 		f := &t.Fields.All[i]
-		schema, name := schemaOf(f.XMLName.Space), strings.TrimPrefix(f.XMLName.Local, "f")
-		switch kind := kindOf(schema); {
+		schema, name := schemaName(f.XMLName.Space), strings.TrimPrefix(f.XMLName.Local, "f")
+		switch kind := schemaKind(schema); {
 		case schema == "" || name == "" || name == "Custom":
 			m.lose(nil, "%s: column %d of the table %q, <%s>, is not taken over", d.file, i+1, t.Name, f.XMLName.Local)
 		case kind != 0 && kind != t.kind && t.kind != registry.KindRegistrar, name == "Roid" && t.Name == "domainNameServers":
@@ -66,7 +67,7 @@ func (m *takeover) nameFields(d *deposit, t *csvTable) {
 	}
 }
 
-func (m *takeover) readCSVFile(d *deposit, t *csvTable, file *rdecsv.File) error {
+func (m *importer) readCSVFile(d *deposit, t *csvTable, file *rdecsv.File) error {
 	f, err := d.files.Open(file.Name)
 	if err != nil {
 		return err
@@ -75,7 +76,7 @@ func (m *takeover) readCSVFile(d *deposit, t *csvTable, file *rdecsv.File) error
 	at := m.place(file.Name, d.number)
 	return file.Rows(f, t.Separator, len(t.Fields.All), func(values []string, line int) error {
 		at.line = line
-		m.csvRow(csvRow{t, values}, at.beside(t.kind, "", t.role))
+		m.csvRow(csvRow{t, values}, at.sibling(t.kind, "", t.role))
 		return m.failed()
 	})
 }

@@ -17,9 +17,9 @@ const maxObjectDepth = 10
 // xmlObject is an object of the XML model while it is read.
 type xmlObject struct {
 	*record
-	// words are the texts so far of a DS record, key or host attribute.
-	words []string
-	// form is that of the postal address that is open, and addresses counts them.
+	// values are the texts so far of a DS record, key or host attribute.
+	values []string
+	// form is the form of the open postal address, and addresses counts the addresses.
 	form      string
 	addresses int
 }
@@ -37,7 +37,7 @@ func (x *document) element(o *xmlObject, e *xml.StartElement, parent string, dep
 	if depth > maxObjectDepth {
 		return fmt.Errorf("the elements of an object lie more than %d deep", maxObjectDepth)
 	}
-	if schemaOf(e.Name.Space) == "" {
+	if schemaName(e.Name.Space) == "" {
 		return x.passOver(e)
 	}
 	o.begin(e, parent)
@@ -55,9 +55,9 @@ func (x *document) element(o *xmlObject, e *xml.StartElement, parent string, dep
 		case xml.CharData:
 			x.text = append(x.text, token...)
 		case xml.ProcInst:
-			fact, escaped, _ := strings.Cut(string(token.Inst), " ")
+			field, escaped, _ := strings.Cut(string(token.Inst), " ")
 			if value, err := url.PathUnescape(escaped); err == nil && token.Target == escrow.ExtraTarget {
-				o.set(strings.ToLower(fact), value)
+				o.set(strings.ToLower(field), value)
 			}
 		case xml.EndElement:
 			o.end(e, parent, string(x.text))
@@ -69,12 +69,12 @@ func (x *document) element(o *xmlObject, e *xml.StartElement, parent string, dep
 func (o *xmlObject) begin(e *xml.StartElement, parent string) {
 	switch name := e.Name.Local; {
 	case name == "keyData" && parent == "dsData":
-		o.words = append(o.words, keyMark)
+		o.values = append(o.values, keyMark)
 	case name == "postalInfo":
 		o.form = attribute(e, "type")
 		o.addresses++
 	case name == "disclose" && o.kind() == registry.KindContact:
-		made(&o.Contact.Disclose).Flag = o.flag("disclose", attribute(e, "flag"))
+		ensure(&o.Contact.Disclose).Flag = o.flag("disclose", attribute(e, "flag"))
 	}
 }
 
@@ -82,12 +82,12 @@ func (o *xmlObject) begin(e *xml.StartElement, parent string) {
 func (o *xmlObject) end(e *xml.StartElement, parent, text string) {
 	switch name := e.Name.Local; parent {
 	case "dsData", "keyData", "hostAttr":
-		o.words = append(o.words, printable(text))
+		o.values = append(o.values, printable(text))
 	case "postalInfo", "addr":
 		if o.kind() == registry.KindContact {
-			o.setPostal(factOf(name), o.form, printable(text))
+			o.setPostal(elementField(name), o.form, printable(text))
 		} else if o.addresses == 1 { // a registrar has one here
-			o.set(factOf(name), text)
+			o.set(elementField(name), text)
 		}
 	case "disclose":
 		if d := o.GetContact().GetDisclose(); d != nil {
@@ -98,7 +98,7 @@ func (o *xmlObject) end(e *xml.StartElement, parent, text string) {
 			o.set("whois_server", text)
 		}
 	case "trnData":
-		o.set(transferFactOf(name), text)
+		o.set(transferElementField(name), text)
 	default:
 		o.leaf(e, text)
 	}
@@ -107,8 +107,8 @@ func (o *xmlObject) end(e *xml.StartElement, parent, text string) {
 func (o *xmlObject) leaf(e *xml.StartElement, text string) {
 	switch name := e.Name.Local; name {
 	case "dsData", "keyData", "hostAttr":
-		o.set(factOf(name), strings.Join(o.words, " "))
-		o.words = o.words[:0]
+		o.set(elementField(name), strings.Join(o.values, " "))
+		o.values = o.values[:0]
 	case "status":
 		o.set("statuses", attribute(e, "s"))
 		o.set("state", text) // of a registrar
@@ -127,7 +127,7 @@ func (o *xmlObject) leaf(e *xml.StartElement, text string) {
 	case "nameState":
 		o.Statuses = []string{printable(text)}
 	default:
-		o.set(factOf(name), text)
+		o.set(elementField(name), text)
 	}
 }
 
@@ -137,8 +137,8 @@ func (r *record) addContact(role, id string) {
 	}
 }
 
-// factOf translates the name of an element; some are called as their facts are.
-func factOf(element string) string {
+// elementField translates the name of an element; some are called as their facts are.
+func elementField(element string) string {
 	switch element {
 	case "aName":
 		return "name"
@@ -185,7 +185,7 @@ func factOf(element string) string {
 	}
 }
 
-func transferFactOf(element string) string {
+func transferElementField(element string) string {
 	switch element {
 	case "trStatus":
 		return "transfer_status"
@@ -200,6 +200,6 @@ func transferFactOf(element string) string {
 	case "exDate":
 		return "transfer_expires_at"
 	default:
-		return factOf(element)
+		return elementField(element)
 	}
 }

@@ -12,8 +12,8 @@ type csvRow struct {
 	values []string
 }
 
-// words returns the values of some fields, with spaces between.
-func (row csvRow) words(elements ...string) string {
+// join returns the values of some fields, with spaces between.
+func (row csvRow) join(elements ...string) string {
 	var words []string
 	for _, element := range elements {
 		for i, f := range row.table.Fields.All {
@@ -25,7 +25,7 @@ func (row csvRow) words(elements ...string) string {
 	return strings.TrimSpace(strings.Join(words, " "))
 }
 
-func (m *takeover) csvRow(row csvRow, r *record) {
+func (m *importer) csvRow(row csvRow, r *record) {
 	for i := range row.values {
 		if value := printable(row.values[i]); value != "" {
 			row.take(r, &row.table.Fields.All[i], value)
@@ -33,14 +33,14 @@ func (m *takeover) csvRow(row csvRow, r *record) {
 	}
 	switch row.table.Name {
 	case "dnssec":
-		ds, key := row.words("keyTag", "dsAlg", "digestType", "digest"), row.words("flags", "protocol", "keyAlg", "pubKey")
+		ds, key := row.join("keyTag", "dsAlg", "digestType", "digest"), row.join("flags", "protocol", "keyAlg", "pubKey")
 		if ds != "" && key != "" {
 			ds, key = ds+" "+keyMark+" "+key, ""
 		}
 		r.set("ds", ds)
 		r.set("key", key)
 	case "domainNameServers":
-		if r.Roid = row.words("otherRoid"); r.GetRoid() != "" && r.GetDomain() != nil && len(r.GetDomain().GetNameServers()) == 0 {
+		if r.Roid = row.join("otherRoid"); r.GetRoid() != "" && r.GetDomain() != nil && len(r.GetDomain().GetNameServers()) == 0 {
 			r.role = roleMention
 			m.keep(m.byROID.add(r.GetRoid(), r))
 			return
@@ -62,33 +62,33 @@ func (row csvRow) take(r *record, f *csvField, value string) {
 	case "voiceExt", "faxExt":
 		r.set(strings.TrimSuffix(f.element, "Ext")+"_extension", value)
 	case "otherId":
-		r.addContact(row.words("contactType"), value)
+		r.addContact(row.join("contactType"), value)
 	case "otherName":
-		r.set("host_attributes", row.words("otherName", "otherAddr"))
+		r.set("host_attributes", row.join("otherName", "otherAddr"))
 	case "otherGurid":
 		if r.GetSponsor() == "" {
 			r.Sponsor = byIANAID + value
 		}
 	case "name", "org", "street", "city", "sp", "pc", "cc":
-		fact := factOf(f.element)
-		if r.kind() == registry.KindContact && (f.IsLoc || row.words("postalType") == "loc") {
-			fact += "_loc"
+		field := elementField(f.element)
+		if r.kind() == registry.KindContact && (f.IsLoc || row.join("postalType") == "loc") {
+			field += "_loc"
 		}
-		r.set(fact, value)
+		r.set(field, value)
 	default:
 		if field, found := strings.CutPrefix(f.element, "disclose"); found && r.kind() == registry.KindContact {
 			r.disclose(strings.ToLower(field), r.flag(f.element, value))
 		} else if strings.HasSuffix(row.table.Name, "Transfer") {
-			r.set(transferFactOf(f.element), value)
+			r.set(transferElementField(f.element), value)
 		} else {
-			r.set(factOf(f.element), value)
+			r.set(elementField(f.element), value)
 		}
 	}
 }
 
 // disclose takes a column such as flag, email or nameloc.
 func (r *record) disclose(field string, isSet bool) {
-	d := made(&r.Contact.Disclose)
+	d := ensure(&r.Contact.Disclose)
 	for _, form := range []string{"int", "loc"} {
 		if name, found := strings.CutSuffix(field, form); found {
 			field = name + "." + form

@@ -18,15 +18,15 @@ import (
 )
 
 const (
-	// readOctets is what is read from a file at once.
-	readOctets = 64 << 10
+	// readBytes is the size of the read buffer.
+	readBytes = 64 << 10
 	// maxUnknownKinds bounds the kinds of foreign elements that are told apart.
 	maxUnknownKinds = 100
 )
 
 // document is the XML of a deposit while it is read.
 type document struct {
-	*takeover
+	*importer
 	deposit *deposit
 	in      *rdecsv.Bounded
 	decoder *xml.Decoder
@@ -35,9 +35,9 @@ type document struct {
 	text    []byte
 }
 
-func (m *takeover) readXML(d *deposit, in io.Reader) error {
-	x := &document{takeover: m, deposit: d, at: m.place(d.file, d.number), unknown: map[string]bool{}}
-	x.in = &rdecsv.Bounded{From: transform.NewReader(bufio.NewReaderSize(in, readOctets), unicode.BOMOverride(encoding.Nop.NewDecoder()))}
+func (m *importer) readXML(d *deposit, in io.Reader) error {
+	x := &document{importer: m, deposit: d, at: m.place(d.file, d.number), unknown: map[string]bool{}}
+	x.in = &rdecsv.Bounded{From: transform.NewReader(bufio.NewReaderSize(in, readBytes), unicode.BOMOverride(encoding.Nop.NewDecoder()))}
 	x.decoder = xml.NewDecoder(x.in)
 	x.decoder.CharsetReader = rdecsv.Decoded
 	if err := x.children(x.root); !errors.Is(err, io.EOF) {
@@ -47,7 +47,8 @@ func (m *takeover) readXML(d *deposit, in io.Reader) error {
 	return nil
 }
 
-// children calls fn, which reads it to its end, for each element until the end of the one that is open.
+// children calls fn, which reads it to its end, for each element until the end of the one that is
+// open.
 func (x *document) children(fn func(*xml.StartElement) error) error {
 	for x.failed() == nil {
 		x.in.Taken = 0
@@ -77,8 +78,9 @@ func attribute(e *xml.StartElement, name string) string {
 	return ""
 }
 
-// schemaOf returns the short name of one of the IETF's namespaces, such as rdeDomain; "" for others.
-func schemaOf(uri string) string {
+// schemaName returns the short name of one of the IETF's namespaces, such as rdeDomain; "" for
+// others.
+func schemaName(uri string) string {
 	if rest, found := strings.CutPrefix(uri, "urn:ietf:params:xml:ns:"); found {
 		name, _, _ := strings.Cut(rest, "-")
 		return name
@@ -86,8 +88,8 @@ func schemaOf(uri string) string {
 	return ""
 }
 
-// kindOf returns the objects of a schema of either model, 0 if there are none to be imported.
-func kindOf(schema string) registry.ObjectKind {
+// schemaKind returns the objects of a schema of either model, 0 if there are none to be imported.
+func schemaKind(schema string) registry.ObjectKind {
 	switch schema {
 	case "rdeDomain", "csvDomain":
 		return registry.KindDomain
@@ -106,7 +108,7 @@ func kindOf(schema string) registry.ObjectKind {
 
 func (x *document) root(e *xml.StartElement) error {
 	d := x.deposit
-	if schemaOf(e.Name.Space) != "rde" || e.Name.Local != "deposit" || d.kind != "" {
+	if schemaName(e.Name.Space) != "rde" || e.Name.Local != "deposit" || d.kind != "" {
 		return fmt.Errorf("found <%s> where a document has its one <rde:deposit> (RFC 8909 section 5.1)", e.Name.Local)
 	}
 	d.kind, d.id, d.prevID = attribute(e, "type"), attribute(e, "id"), attribute(e, "prevId")
@@ -124,7 +126,7 @@ func (x *document) root(e *xml.StartElement) error {
 		case "deletes":
 			return x.children(func(e *xml.StartElement) error { return x.item(e, roleDeletion) })
 		case "contents":
-			return x.children(func(e *xml.StartElement) error { return x.item(e, roleWhole) })
+			return x.children(func(e *xml.StartElement) error { return x.item(e, roleObject) })
 		default:
 			return x.decoder.Skip()
 		}
@@ -133,8 +135,8 @@ func (x *document) root(e *xml.StartElement) error {
 
 // item reads a child of the deletions or of the contents.
 func (x *document) item(e *xml.StartElement, as role) error {
-	schema := schemaOf(e.Name.Space)
-	switch kind := kindOf(schema); {
+	schema := schemaName(e.Name.Space)
+	switch kind := schemaKind(schema); {
 	case schema == "rdeHeader":
 		return x.header(e)
 	case schema == "rdeIDN" || schema == "csvIDN" || schema == "rdeEppParams" || schema == "rdePolicy": // the TLD's policy says that here
@@ -150,9 +152,9 @@ func (x *document) item(e *xml.StartElement, as role) error {
 			return x.decoder.DecodeElement(table, e)
 		})
 	case as == roleDeletion:
-		return x.children(func(e *xml.StartElement) error { return x.object(e, x.at.beside(kind, "", as)) })
+		return x.children(func(e *xml.StartElement) error { return x.object(e, x.at.sibling(kind, "", as)) })
 	default:
-		return x.object(e, x.at.beside(kind, "", as))
+		return x.object(e, x.at.sibling(kind, "", as))
 	}
 }
 
@@ -181,7 +183,7 @@ func (x *document) header(e *xml.StartElement) error {
 	x.deposit.tld = canonicalName(strings.TrimPrefix(printable(header.TLD), "."))
 	isTotal := map[registry.ObjectKind]bool{}
 	for _, count := range header.Counts {
-		switch kind := kindOf(schemaOf(strings.TrimSpace(count.URI))); {
+		switch kind := schemaKind(schemaName(strings.TrimSpace(count.URI))); {
 		case count.RCDN == "" && count.Registrar == "":
 			x.deposit.counted[kind], isTotal[kind] = count.Objects, true
 		case !isTotal[kind]:

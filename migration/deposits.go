@@ -20,7 +20,8 @@ import (
 
 // Deposits are a full deposit and those that build on it, in any order.
 type Deposits struct {
-	// Files are XML documents with their CSV files beside them, tar archives, or encrypted ones with all their parts.
+	// Files are XML documents with their CSV files beside them, tar archives, or encrypted ones
+	// with all their parts.
 	Files []string
 	// Key decrypts them. Signer, if there is one, must have signed each.
 	Key, Signer sealed.Keys
@@ -28,7 +29,7 @@ type Deposits struct {
 	RegistrarIDs string
 }
 
-// deposit is what one says of itself.
+// deposit holds the header data of a deposit.
 type deposit struct {
 	number                      int
 	file, kind, id, prevID, tld string
@@ -39,7 +40,7 @@ type deposit struct {
 	files                       rdecsv.Files
 }
 
-func (s *Deposits) read(m *takeover) error {
+func (s *Deposits) read(m *importer) error {
 	if err := m.readRegistrarIDs(s.RegistrarIDs); err != nil {
 		return err
 	}
@@ -65,7 +66,7 @@ func (s *Deposits) read(m *takeover) error {
 	return nil
 }
 
-func (s *Deposits) readOne(m *takeover, d *deposit, parts []string) error {
+func (s *Deposits) readOne(m *importer, d *deposit, parts []string) error {
 	var pieces []io.Reader
 	for _, part := range parts {
 		f, err := os.Open(part)
@@ -90,7 +91,7 @@ func (s *Deposits) readOne(m *takeover, d *deposit, parts []string) error {
 	case ".tar":
 		err = sealed.EachFile(bufio.NewReader(in), member)
 	default:
-		d.files.Folder = filepath.Dir(d.file)
+		d.files.Dir = filepath.Dir(d.file)
 		err = m.readXML(d, in)
 	}
 	if err != nil {
@@ -118,16 +119,18 @@ func (s *Deposits) checkSignature(f *os.File) error {
 	return err
 }
 
-// readMember reads the document of an archive, and keeps its other files until that has said what they are.
-func (m *takeover) readMember(d *deposit, name string, file io.Reader) error {
+// readMember reads the document of an archive, and keeps its other files until that has said what
+// they are.
+func (m *importer) readMember(d *deposit, name string, file io.Reader) error {
 	if rdecsv.IsDocument(name) && d.kind == "" {
 		return m.readXML(d, file)
 	}
 	return d.files.Keep(m.Dir, name, file)
 }
 
-// order finds the deposits that count: the last full one, the last incremental one after it, and the differential ones after those.
-func (m *takeover) order(all []*deposit) {
+// order finds the deposits that count: the last full one, the last incremental one after it, and
+// the differential ones after those.
+func (m *importer) order(all []*deposit) {
 	m.ranks = make([]int, len(all))
 	slices.SortStableFunc(all, func(a, b *deposit) int {
 		return cmp.Or(a.watermark.Compare(b.watermark), a.after(b)-b.after(a), cmp.Compare(a.resend, b.resend))
@@ -170,7 +173,8 @@ func (m *takeover) order(all []*deposit) {
 	}
 }
 
-// after weighs why a deposit comes after another of the same watermark: it builds on that, or makes it needless.
+// after weighs why a deposit comes after another of the same watermark: it builds on that, or makes
+// it needless.
 func (d *deposit) after(other *deposit) int {
 	switch {
 	case d.kind != "FULL" && d.prevID == other.id:

@@ -71,7 +71,8 @@ func TestDepositsOfAnotherRegistry(t *testing.T) {
 	w.view(func(tx *store.ReadTx) { want(t, "true", tx.IsReserved("example", "oak")) })
 }
 
-// withTables gives a deposit of the CSV model tables; those that are not named are empty. That of domains is compressed.
+// withTables gives a deposit of the CSV model tables; those that are not named are empty. That of
+// domains is compressed.
 func withTables(t *testing.T, example string, tables map[string]string) string {
 	dir := t.TempDir()
 	document := strings.Replace(string(must(os.ReadFile(example))), `id="20191017001" prevId="20191010001"`, `id="2" prevId="20191017001"`, 1)
@@ -91,7 +92,7 @@ func withTables(t *testing.T, example string, tables map[string]string) string {
 	return writeFile(t, filepath.Join(dir, "deposit.xml"), document)
 }
 
-// seal packs a folder into two parts.
+// seal packs a directory into two parts.
 func seal(t *testing.T, dir string, keys sealed.Keys) (parts []string) {
 	var b bytes.Buffer
 	message := must(openpgp.Encrypt(&b, keys, nil, &openpgp.FileHints{IsBinary: true}, nil))
@@ -222,7 +223,7 @@ func TestBadDepositsChangeNothing(t *testing.T) {
 	want(t, "0", w.calls)
 }
 
-// FuzzFiles reads the same octets as a deposit with a table, and as tables of every kind.
+// FuzzFiles reads the same bytes as a deposit with a table, and as tables of every kind.
 func FuzzFiles(f *testing.F) {
 	f.Add(document(`type="FULL" id="1"`, "1", domainElement("a", attributes+`<d:rgpStatus s="pendingRestore"/><?cadastre ttl_NS 300?>`)+
 		`<c:contents><csv name="domainNameServers"><fields><c:fName/><fRoid/></fields><files><file>t.csv</file></files></csv></c:contents>`), "a.example,H1-T\n")

@@ -16,40 +16,42 @@ import (
 	"cadastre/registry"
 )
 
-// All readers say what they find as facts, with the names and in the forms that `cadastre show --json` has.
+// All readers say what they find as facts, with the names and in the forms that `cadastre show
+// --json` has.
 
 // maxQuotedChars bounds what a finding repeats of a value.
 const maxQuotedChars = 80
 
-// set takes a fact, and says whether objects of the kind have one of that name. An empty value says nothing.
-func (r *record) set(fact, value string) bool {
+// set takes a fact, and reports whether objects of the kind have one of that name. An empty value
+// says nothing.
+func (r *record) set(field, value string) bool {
 	if value = printable(value); value == "" {
 		return true
 	}
-	if instant := r.instant(fact); instant != nil {
-		*instant = r.millis(fact, value)
+	if millis := r.timeField(field); millis != nil {
+		*millis = r.millis(field, value)
 		return true
 	}
 	switch r.kind() {
 	case registry.KindDomain:
-		return r.setCommon(fact, value) || r.setDomain(fact, value) || r.setTransfer(fact, value)
+		return r.setCommon(field, value) || r.setDomain(field, value) || r.setTransfer(field, value)
 	case registry.KindHost:
-		return r.setCommon(fact, value) || r.setHost(fact, value)
+		return r.setCommon(field, value) || r.setHost(field, value)
 	case registry.KindContact:
-		return r.setContact(fact, value) || r.setCommon(fact, value) || r.setTransfer(fact, value)
+		return r.setContact(field, value) || r.setCommon(field, value) || r.setTransfer(field, value)
 	case registry.KindRegistrar:
-		return r.setRegistrar(fact, value)
+		return r.setRegistrar(field, value)
 	default:
-		return r.setCommon(fact, value)
+		return r.setCommon(field, value)
 	}
 }
 
-func (r *record) fail(fact, value, want string) {
-	r.flaw = cmp.Or(r.flaw, fmt.Sprintf("%s is %.*q; want %s", fact, maxQuotedChars, value, want))
+func (r *record) fail(field, value, want string) {
+	r.problem = cmp.Or(r.problem, fmt.Sprintf("%s is %.*q; want %s", field, maxQuotedChars, value, want))
 }
 
-func (r *record) instant(fact string) *int64 {
-	switch fact {
+func (r *record) timeField(field string) *int64 {
+	switch field {
 	case "created_at":
 		return &r.CreatedAtMs
 	case "updated_at":
@@ -65,34 +67,35 @@ func (r *record) instant(fact string) *int64 {
 	case "redemption_ends_at":
 		return &r.RedemptionEndsAtMs
 	case "transfer_requested_at":
-		return &made(&r.Transfer).RequestedAtMs
+		return &ensure(&r.Transfer).RequestedAtMs
 	case "transfer_act_at":
-		return &made(&r.Transfer).ActAtMs
+		return &ensure(&r.Transfer).ActAtMs
 	case "transfer_expires_at":
-		return &made(&r.Transfer).ExpiresAtMs
+		return &ensure(&r.Transfer).ExpiresAtMs
 	default:
 		return nil
 	}
 }
 
-// made returns a part of a message, which it makes if it is not there.
-func made[T any](part **T) *T {
+// ensure returns a part of a message, and creates it if it is missing.
+func ensure[T any](part **T) *T {
 	if *part == nil {
 		*part = new(T)
 	}
 	return *part
 }
 
-func (r *record) millis(fact, value string) int64 {
+func (r *record) millis(field, value string) int64 {
 	at, ok := parseTime(value, time.DateOnly, time.UTC)
 	if !ok {
-		r.fail(fact, value, "a time such as 2027-03-01T12:00:00Z; for tables the map can give a date_format")
+		r.fail(field, value, "a time such as 2027-03-01T12:00:00Z; for tables the map can give a date_format")
 		return 0
 	}
 	return at.UnixMilli()
 }
 
-// parseTime reads a date of the layout, with or without a time of day, which is one of the place unless it says otherwise.
+// parseTime reads a date of the layout, with or without a time of day, which is one of the place
+// unless it says otherwise.
 func parseTime(value, date string, place *time.Location) (time.Time, bool) {
 	if at, err := time.Parse(time.RFC3339, value); err == nil {
 		return at, true
@@ -110,18 +113,18 @@ func parseTime(value, date string, place *time.Location) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-func (r *record) number(fact, value string) uint32 {
+func (r *record) number(field, value string) uint32 {
 	n, err := strconv.ParseUint(value, 10, 32)
 	if err != nil {
-		r.fail(fact, value, "a whole number")
+		r.fail(field, value, "a whole number")
 	}
 	return uint32(n)
 }
 
-func (r *record) flag(fact, value string) bool {
+func (r *record) flag(field, value string) bool {
 	is, err := strconv.ParseBool(value)
 	if err != nil {
-		r.fail(fact, value, "true or false")
+		r.fail(field, value, "true or false")
 	}
 	return is
 }
@@ -142,8 +145,8 @@ func canonicalName(name string) string {
 	return name
 }
 
-func (r *record) setCommon(fact, value string) bool {
-	switch fact {
+func (r *record) setCommon(field, value string) bool {
+	switch field {
 	case "name":
 		r.Key = canonicalName(value)
 	case "roid":
@@ -164,8 +167,8 @@ func (r *record) setCommon(fact, value string) bool {
 	return true
 }
 
-// plain is a word without what differs between those who write it.
-func plain(word string) string {
+// normalizeWord returns a word without the differences of spelling between sources.
+func normalizeWord(word string) string {
 	return strings.Map(func(c rune) rune {
 		if c == ' ' || c == '_' || c == '-' {
 			return -1
@@ -176,7 +179,7 @@ func plain(word string) string {
 
 // spelled returns the one of the known words that is meant.
 func spelled[S ~string](word string, known ...S) (S, bool) {
-	wanted := plain(word)
+	wanted := normalizeWord(word)
 	if at := slices.IndexFunc(known, func(s S) bool { return strings.EqualFold(string(s), wanted) }); at >= 0 {
 		return known[at], true
 	}
@@ -202,51 +205,51 @@ func (r *record) addStatus(word string) {
 	}
 }
 
-func (r *record) setTransfer(fact, value string) bool {
-	switch fact {
+func (r *record) setTransfer(field, value string) bool {
+	switch field {
 	case "transfer":
 		words := items(value)
 		if len(words) != 4 || words[2] != "to" {
-			r.fail(fact, value, `"pending, LOSING to GAINING"`)
+			r.fail(field, value, `"pending, LOSING to GAINING"`)
 			break
 		}
 		r.setTransfer("transfer_status", words[0])
 		r.Transfer.Losing, r.Transfer.Requester = words[1], words[3]
 	case "transfer_status":
-		transfer := made(&r.Transfer)
+		transfer := ensure(&r.Transfer)
 		for status := registry.TransferPending; status <= registry.TransferServerCancelled; status++ {
 			if _, is := spelled(value, status.String()); is {
 				transfer.Status = uint32(status)
 				return true
 			}
 		}
-		r.fail(fact, value, "a status of a transfer in EPP, such as pending")
+		r.fail(field, value, "a status of a transfer in EPP, such as pending")
 	case "transfer_requester":
-		made(&r.Transfer).Requester = value
+		ensure(&r.Transfer).Requester = value
 	case "transfer_losing":
-		made(&r.Transfer).Losing = value
+		ensure(&r.Transfer).Losing = value
 	default:
 		return false
 	}
 	return true
 }
 
-func (r *record) setHost(fact, value string) bool {
-	switch fact {
+func (r *record) setHost(field, value string) bool {
+	switch field {
 	case "addresses":
 		r.Host.Addresses = append(r.Host.Addresses, r.addresses(items(value))...)
 	case "former_name":
 		r.FormerName = canonicalName(value)
 	case "ttl_a", "ttl_aaaa":
-		r.Host.Ttls = append(r.Host.Ttls, r.ttl(fact, value))
+		r.Host.Ttls = append(r.Host.Ttls, r.ttl(field, value))
 	default:
 		return false
 	}
 	return true
 }
 
-func (r *record) ttl(fact, value string) *fsmpb.TTL {
-	return &fsmpb.TTL{Type: strings.ToUpper(strings.TrimPrefix(fact, "ttl_")), Seconds: new(r.number(fact, value))}
+func (r *record) ttl(field, value string) *fsmpb.TTL {
+	return &fsmpb.TTL{Type: strings.ToUpper(strings.TrimPrefix(field, "ttl_")), Seconds: new(r.number(field, value))}
 }
 
 func (r *record) addresses(words []string) (all [][]byte) {

@@ -6,35 +6,35 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// maxProvinceCodeChars is that of ISO 3166-2.
+// maxProvinceCodeChars is the limit of ISO 3166-2.
 const maxProvinceCodeChars = 3
 
-func (r *record) setContact(fact, value string) bool {
+func (r *record) setContact(field, value string) bool {
 	c := r.Contact
-	switch fact {
+	switch field {
 	case "id":
 		r.Key = value
 	case "email":
 		c.Email = value
 	case "additional_email", "primary_email":
 		address, isPrimary := strings.CutSuffix(strings.TrimPrefix(value, "address="), " primary=true")
-		c.AdditionalEmail = &fsmpb.AdditionalEmail{Address: address, Primary: isPrimary || fact == "primary_email"}
+		c.AdditionalEmail = &fsmpb.AdditionalEmail{Address: address, Primary: isPrimary || field == "primary_email"}
 	case "voice":
-		made(&c.Voice).Number = value
+		ensure(&c.Voice).Number = value
 	case "voice_extension":
-		made(&c.Voice).Extension = value
+		ensure(&c.Voice).Extension = value
 	case "fax":
-		made(&c.Fax).Number = value
+		ensure(&c.Fax).Number = value
 	case "fax_extension":
-		made(&c.Fax).Extension = value
+		ensure(&c.Fax).Extension = value
 	case "disclosed", "not_disclosed":
-		made(&c.Disclose).Flag = fact == "disclosed"
+		ensure(&c.Disclose).Flag = field == "disclosed"
 		c.Disclose.Fields = append(c.Disclose.Fields, items(value)...)
 	default:
-		if field, isLocal := strings.CutSuffix(fact, "_loc"); isLocal {
+		if field, isLocal := strings.CutSuffix(field, "_loc"); isLocal {
 			return r.setPostal(field, "loc", value)
 		}
-		return r.setPostal(strings.TrimSuffix(fact, "_int"), "int", value)
+		return r.setPostal(strings.TrimSuffix(field, "_int"), "int", value)
 	}
 	return true
 }
@@ -76,8 +76,8 @@ func (r *record) setPostal(field, form, value string) bool {
 	return true
 }
 
-// divideAddress reads "street, city, province, postal code, country" from its end. All but city and country may be missing, so that a
-// postal code is told by a digit and a province by being a code.
+// divideAddress reads "street, city, province, postal code, country" from its end. All but city and
+// country may be missing, so that a postal code is told by a digit and a province by being a code.
 func divideAddress(p *fsmpb.PostalInfo, parts []string) {
 	take := func(into *string, is func(string) bool) {
 		if last := len(parts) - 1; last > 0 && is(parts[last]) {
@@ -90,13 +90,13 @@ func divideAddress(p *fsmpb.PostalInfo, parts []string) {
 	p.City, p.Street = parts[len(parts)-1], parts[:len(parts)-1]
 }
 
-func (r *record) setRegistrar(fact, value string) bool {
+func (r *record) setRegistrar(field, value string) bool {
 	c, p := r.Registrar, r.Registrar.GetPublic()
 	public := map[string]**string{
 		"city": &p.City, "state_province": &p.StateProvince, "postal_code": &p.PostalCode, "phone": &p.Phone, "voice": &p.Phone, "fax": &p.Fax,
 		"abuse_email": &p.AbuseEmail, "abuse_phone": &p.AbusePhone, "rdap_base_url": &p.RdapBaseUrl,
 	}
-	switch fact {
+	switch field {
 	case "id":
 		r.Key = value
 	case "name":
@@ -106,7 +106,7 @@ func (r *record) setRegistrar(fact, value string) bool {
 	case "url":
 		c.Url = value
 	case "iana_id":
-		c.IanaId = r.number(fact, value)
+		c.IanaId = r.number(field, value)
 	case "currency":
 		c.Currency = strings.ToUpper(value)
 	case "state":
@@ -118,10 +118,10 @@ func (r *record) setRegistrar(fact, value string) bool {
 	case "whois_server":
 		p.WhoisServer = new(canonicalName(value))
 	default:
-		if public[fact] == nil {
+		if public[field] == nil {
 			return false
 		}
-		*public[fact] = &value
+		*public[field] = &value
 	}
 	return true
 }

@@ -12,13 +12,13 @@ import (
 // keyMark stands between a DS record and the key that it was made of.
 const keyMark = "key"
 
-func (r *record) setDomain(fact, value string) bool {
+func (r *record) setDomain(field, value string) bool {
 	d := r.Domain
-	switch fact {
+	switch field {
 	case "registrant":
 		d.Registrant = value
 	case "contact_admin", "contact_tech", "contact_billing":
-		d.Contacts = append(d.Contacts, &fsmpb.DomainContact{Role: strings.TrimPrefix(fact, "contact_"), Id: value})
+		d.Contacts = append(d.Contacts, &fsmpb.DomainContact{Role: strings.TrimPrefix(field, "contact_"), Id: value})
 	case "name_servers":
 		for _, name := range items(value) {
 			d.NameServers = append(d.NameServers, canonicalName(name))
@@ -34,19 +34,19 @@ func (r *record) setDomain(fact, value string) bool {
 	case "key":
 		d.Keys = append(d.Keys, r.publicKey(value))
 	case "max_sig_life_seconds":
-		d.MaxSigLifeSeconds = r.number(fact, value)
+		d.MaxSigLifeSeconds = r.number(field, value)
 	case "idn":
 		d.IdnTable, _, _ = strings.Cut(strings.TrimPrefix(value, "table="), " ")
 	case "ttl_ns", "ttl_ds":
-		d.Ttls = append(d.Ttls, r.ttl(fact, value))
+		d.Ttls = append(d.Ttls, r.ttl(field, value))
 	case "has_registry_lock":
-		r.HasRegistryLock = r.flag(fact, value)
+		r.HasRegistryLock = r.flag(field, value)
 	case "own_delegation":
 		r.loss = "a case had redirected it, and it comes so; when the case ends, give it back its own delegation: " + value
 	case "grace", "deletion_phase":
-		r.setPeriod(fact, value)
+		r.setPeriod(field, value)
 	case "phase_ends_at": // the phase may be in a later column
-		r.period("").EndsAtMs = r.millis(fact, value)
+		r.period("").EndsAtMs = r.millis(field, value)
 	default:
 		return false
 	}
@@ -54,19 +54,19 @@ func (r *record) setDomain(fact, value string) bool {
 }
 
 // setPeriod reads "add", "addPeriod" or "add until 2027-03-01T00:00:00Z".
-func (r *record) setPeriod(fact, value string) {
+func (r *record) setPeriod(field, value string) {
 	name, end, hasEnd := strings.Cut(value, " until ")
 	status, found := periodNamed(name)
 	if !found {
 		status, found = periodNamed(name + "Period")
 	}
 	if !found {
-		r.fail(fact, value, `a period of RFC 3915, such as "auto-renew until 2027-03-01" or "redemption"`)
+		r.fail(field, value, `a period of RFC 3915, such as "auto-renew until 2027-03-01" or "redemption"`)
 		return
 	}
 	if period := r.period(status); hasEnd {
 		end, _, _ = strings.Cut(end, ",")
-		period.EndsAtMs = max(period.GetEndsAtMs(), r.millis(fact, end))
+		period.EndsAtMs = max(period.GetEndsAtMs(), r.millis(field, end))
 	}
 }
 
@@ -101,16 +101,16 @@ func (r *record) publicKey(value string) *fsmpb.PublicKey {
 	return &fsmpb.PublicKey{Flags: numbers[0], Protocol: numbers[1], Algorithm: numbers[2], Data: data}
 }
 
-// rdata reads three numbers and octets, as zone files have them for DS records and keys.
-func (r *record) rdata(fact, value string, decode func(string) ([]byte, error), want string) (numbers [3]uint32, data []byte) {
+// rdata reads three numbers and bytes, as zone files have them for DS records and keys.
+func (r *record) rdata(field, value string, decode func(string) ([]byte, error), want string) (numbers [3]uint32, data []byte) {
 	words := strings.Fields(value)
 	data, err := decode(strings.Join(words[min(len(numbers), len(words)):], ""))
 	if err != nil || len(data) == 0 {
-		r.fail(fact, value, want)
+		r.fail(field, value, want)
 		return numbers, nil
 	}
 	for i := range numbers {
-		numbers[i] = r.number(fact, words[i])
+		numbers[i] = r.number(field, words[i])
 	}
 	return numbers, data
 }

@@ -10,15 +10,16 @@ import (
 	"cadastre/registry"
 )
 
-// A domain gets only contacts that came with it: one that is here under the same id may be a stranger. So the ids that domains
-// name are sorted together with those of the contacts that arrived. A key is the id without case, and one of these:
+// A domain gets only contacts that came with it: one that is here under the same id may be a
+// stranger. So the ids that domains name are sorted together with those of the contacts that
+// arrived. A key is the id without case, and one of these:
 const (
 	linkArrived = "\x00\x01" // the line has the id there and here
 	linkNamed   = "\x00\x02" // the line has the id and the domain
 	linkROID    = "\x00\x03" // the key is a ROID, the line its object
 )
 
-func (m *takeover) noteContacts(domain *record) {
+func (m *importer) recordContacts(domain *record) {
 	ids := []string{domain.GetDomain().GetRegistrant()}
 	for _, c := range domain.GetDomain().GetContacts() {
 		ids = append(ids, c.GetId())
@@ -31,23 +32,23 @@ func (m *takeover) noteContacts(domain *record) {
 	}
 }
 
-func (m *takeover) noteContactHere(r *record, outcome fsm.ImportOutcome) {
-	here := r.GetKey()
+func (m *importer) recordLocalContact(r *record, outcome fsm.ImportOutcome) {
+	local := r.GetKey()
 	if outcome&fsm.ImportOtherID != 0 {
-		here = string(fsm.OtherContactID(r.ImportedObject))
+		local = string(fsm.OtherContactID(r.ImportedObject))
 	}
-	m.keep(m.links.Add([]byte(strings.ToLower(r.GetKey())+linkArrived), r.GetKey()+"\x00"+here))
+	m.keep(m.links.Add([]byte(strings.ToLower(r.GetKey())+linkArrived), r.GetKey()+"\x00"+local))
 }
 
-// noteROID lets a dry run find what the registry finds when the second object comes.
-func (m *takeover) noteROID(r *record) {
+// recordROID lets a dry run find what the registry finds when the second object comes.
+func (m *importer) recordROID(r *record) {
 	if m.DryRun && r.GetRoid() != "" {
 		m.keep(m.links.Add([]byte(r.GetRoid()+linkROID), kindName(r.kind())+" "+r.GetKey()))
 	}
 }
 
-// amendLinks tells the domains whose contacts have another id here, or did not arrive.
-func (m *takeover) amendLinks() error {
+// amendLinks updates the domains whose contacts have another id here, or were not imported.
+func (m *importer) amendLinks() error {
 	defer m.links.Remove()
 	group, holder, arrived := "", "", map[string]string{}
 	return m.links.Each(func(key []byte, line string) error {
@@ -66,25 +67,25 @@ func (m *takeover) amendLinks() error {
 				m.note(nil, "the id of the contact %s differs from another by case alone: one gets another id", id)
 			}
 		case arrived[id] != id:
-			here := arrived[id]
+			local := arrived[id]
 			if len(arrived) == 1 { // it may be written in other letters
-				here = slices.Collect(maps.Values(arrived))[0]
+				local = slices.Collect(maps.Values(arrived))[0]
 			}
-			m.keep(m.domains.add(rest, &record{ImportedObject: &fsmpb.ImportedObject{Kind: uint32(registry.KindContact), Key: id, Roid: here}, role: roleRelink}))
+			m.keep(m.domains.add(rest, &record{ImportedObject: &fsmpb.ImportedObject{Kind: uint32(registry.KindContact), Key: id, Roid: local}, role: roleRelink}))
 		}
 		return m.failed()
 	})
 }
 
 // relink replaces the ids of a domain's contacts; "" takes one out.
-func (m *takeover) relink(domain *record, ids map[string]string) {
+func (m *importer) relink(domain *record, ids map[string]string) {
 	d := domain.GetDomain()
 	replace := func(id *string, as string) {
-		if here, found := ids[*id]; found {
-			if here == "" {
+		if local, found := ids[*id]; found {
+			if local == "" {
 				m.lose(domain, "without its %s contact %.*s, which is not in the files or was not taken", as, maxQuotedChars, *id)
 			}
-			*id = here
+			*id = local
 		}
 	}
 	replace(&d.Registrant, "registrant")

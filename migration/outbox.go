@@ -11,37 +11,38 @@ import (
 )
 
 const (
-	// callObjects are handed over at once: enough that the wait for the disk does not count, few enough that registrars' commands get between.
+	// callObjects are handed over at once: enough that the wait for the disk does not count, few
+	// enough that registrars' commands get between.
 	callObjects = 500
-	// callOctets keeps a call well below what a node takes.
-	callOctets = 256 << 10
-	// callsUnderWay lets one be made ready and written to the log while another is applied.
-	callsUnderWay = 2
+	// callBytes keeps a call well below what a node takes.
+	callBytes = 256 << 10
+	// maxCallsInFlight lets one be made ready and written to the log while another is applied.
+	maxCallsInFlight = 2
 )
 
 // outbox hands objects over, some hundred at a time.
 type outbox struct {
-	*takeover
+	*importer
 	// after is told of each object that is in the registry, or would be.
 	after   func(*record, fsm.ImportOutcome)
 	waiting []*record
-	octets  int
+	bytes   int
 	calls   []*call
 }
 
 func (o *outbox) add(r *record) error {
-	for _, id := range registrarsOf(r) {
-		*id = o.idHere(*id)
+	for _, id := range registrarFields(r) {
+		*id = o.localID(*id)
 	}
 	if err := fsm.ValidateImported(r.ImportedObject); err != nil {
 		o.refuse(r, err.Error())
 	} else {
-		o.waiting, o.octets = append(o.waiting, r), o.octets+proto.Size(r.ImportedObject)
+		o.waiting, o.bytes = append(o.waiting, r), o.bytes+proto.Size(r.ImportedObject)
 	}
-	if len(o.waiting) < callObjects && o.octets < callOctets {
+	if len(o.waiting) < callObjects && o.bytes < callBytes {
 		return nil
 	}
-	return o.send(callsUnderWay - 1)
+	return o.send(maxCallsInFlight - 1)
 }
 
 // flush returns when all that was added has been answered.
@@ -71,8 +72,8 @@ func (o *outbox) begin(records []*record) *call {
 	return c
 }
 
-// send hands over what waits, and settles calls until so many are left. It only asks as long as nothing was new, so that what an
-// earlier run did is not written to the log again.
+// send hands over what waits, and settles calls until so many are left. It only asks as long as
+// nothing was new, so that what an earlier run did is not written to the log again.
 func (o *outbox) send(left int) error {
 	if len(o.waiting) > 0 {
 		c := o.begin(o.waiting)
@@ -82,7 +83,7 @@ func (o *outbox) send(left int) error {
 				c = o.begin(o.waiting)
 			}
 		}
-		o.calls, o.waiting, o.octets = append(o.calls, c), nil, 0
+		o.calls, o.waiting, o.bytes = append(o.calls, c), nil, 0
 	}
 	for ; len(o.calls) > left; o.calls = slices.Delete(o.calls, 0, 1) {
 		c := o.calls[0]

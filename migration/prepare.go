@@ -12,22 +12,23 @@ import (
 	"cadastre/registry"
 )
 
-// maxRecentHosts are those whose mention is not sorted again: most names have the servers of a few providers.
+// maxRecentHosts is the number of recent hosts whose references are not sorted again: most names
+// have the servers of a few providers.
 const maxRecentHosts = 4096
 
 // prepare gives an object the form that it has here, and notes what it names.
-func (m *takeover) prepare(r *record) {
-	if r.flaw != "" {
-		if m.refuse(r, r.flaw); r.kind() == registry.KindHost { // no empty one is to be made in its place
-			m.keep(m.named.add(r.group(), r.beside(registry.KindHost, r.GetKey(), roleDeletion)))
+func (m *importer) prepare(r *record) {
+	if r.problem != "" {
+		if m.refuse(r, r.problem); r.kind() == registry.KindHost { // no empty one is to be made in its place
+			m.keep(m.named.add(r.group(), r.sibling(registry.KindHost, r.GetKey(), roleDeletion)))
 		}
 		return
 	}
 	if r.loss != "" {
 		m.lose(r, "%s", r.loss)
 	}
-	m.noteRegistrars(r)
-	m.noteROID(r)
+	m.recordRegistrars(r)
+	m.recordROID(r)
 	switch r.kind() {
 	case registry.KindRegistrar:
 		public := r.GetRegistrar().GetPublic()
@@ -42,7 +43,7 @@ func (m *takeover) prepare(r *record) {
 	m.keep(m.named.add(r.group(), r))
 }
 
-func (m *takeover) prepareContact(r *record) {
+func (m *importer) prepareContact(r *record) {
 	c := r.GetContact()
 	if len(c.GetPostal()) == 1 { // the international form is ASCII (RFC 5733 section 2.4)
 		p := c.GetPostal()[0]
@@ -57,8 +58,9 @@ func (m *takeover) prepareContact(r *record) {
 	}
 }
 
-// preparePhones writes +49 221 1234-5 as EPP has it. A number whose country cannot be told is not worth its object.
-func (m *takeover) preparePhones(r *record, numbers ...*string) {
+// preparePhones writes +49 221 1234-5 as EPP has it. A number whose country cannot be told is not
+// worth its object.
+func (m *importer) preparePhones(r *record, numbers ...*string) {
 	const maxCountryDigits, maxDigits = 3, 15 // of E.164
 	for _, number := range numbers {
 		if number == nil || *number == "" {
@@ -76,7 +78,7 @@ func (m *takeover) preparePhones(r *record, numbers ...*string) {
 	}
 }
 
-func (m *takeover) prepareDomain(r *record) {
+func (m *importer) prepareDomain(r *record) {
 	tld := m.TLDs[registry.DomainName(r.GetKey()).Parent()]
 	if _, err := registry.ParseDomainName(r.GetKey()); err != nil {
 		m.refuse(r, err.Error())
@@ -95,11 +97,11 @@ func (m *takeover) prepareDomain(r *record) {
 	if !tld.Policy.HostAttributes {
 		m.mentionHosts(r)
 	}
-	m.noteContacts(r)
+	m.recordContacts(r)
 	m.keep(m.domains.add(r.GetKey(), r))
 }
 
-func (m *takeover) prepareServers(r *record) {
+func (m *importer) prepareServers(r *record) {
 	d := r.GetDomain()
 	var servers []string
 	for _, name := range d.GetNameServers() {
@@ -115,20 +117,20 @@ func (m *takeover) prepareServers(r *record) {
 		}
 	}
 	var glue []*fsmpb.HostAttribute // the CSV model has a row for each address
-	for _, given := range d.GetHostAttributes() {
-		if at := slices.IndexFunc(glue, func(a *fsmpb.HostAttribute) bool { return a.GetName() == given.GetName() }); at >= 0 {
-			glue[at].Addresses = append(glue[at].Addresses, given.GetAddresses()...)
-		} else if m.superordinate(given.GetName()) == r.GetKey() && slices.Contains(servers, given.GetName()) {
-			glue = append(glue, given)
+	for _, input := range d.GetHostAttributes() {
+		if at := slices.IndexFunc(glue, func(a *fsmpb.HostAttribute) bool { return a.GetName() == input.GetName() }); at >= 0 {
+			glue[at].Addresses = append(glue[at].Addresses, input.GetAddresses()...)
+		} else if m.superordinate(input.GetName()) == r.GetKey() && slices.Contains(servers, input.GetName()) {
+			glue = append(glue, input)
 		} else {
-			m.note(r, "without the addresses that it gives %s, which is not below it", given.GetName())
+			m.note(r, "without the addresses that it gives %s, which is not below it", input.GetName())
 		}
 	}
 	d.NameServers, d.HostAttributes = servers, glue
 }
 
 // superordinate returns the domain in or below which a host lies, "" outside the TLDs.
-func (m *takeover) superordinate(host string) string {
+func (m *importer) superordinate(host string) string {
 	for name := registry.DomainName(host); name != ""; name = name.Parent() {
 		if m.TLDs[name.Parent()] != nil {
 			return string(name)
@@ -137,10 +139,11 @@ func (m *takeover) superordinate(host string) string {
 	return ""
 }
 
-// mentionHosts sees to it that there will be a host for each name server, whether the source has one or not.
-func (m *takeover) mentionHosts(r *record) {
+// mentionHosts sees to it that there will be a host for each name server, whether the source has
+// one or not.
+func (m *importer) mentionHosts(r *record) {
 	mention := func(name string, as role, addresses [][]byte) {
-		host := r.beside(registry.KindHost, name, as)
+		host := r.sibling(registry.KindHost, name, as)
 		host.Sponsor, host.CreatedAtMs, host.Host.Addresses = r.GetSponsor(), r.GetCreatedAtMs(), addresses
 		m.keep(m.named.add(host.group(), host))
 	}
@@ -165,10 +168,10 @@ func isPhase(p *fsmpb.ImportedPeriod) bool {
 }
 
 // preparePeriods gives each period an end. Other registries' deposits say only that one runs.
-func (m *takeover) preparePeriods(r *record, tld *registry.TLD) {
-	given, phaseEndsAtMs := r.GetPeriods(), int64(0)
+func (m *importer) preparePeriods(r *record, tld *registry.TLD) {
+	input, phaseEndsAtMs := r.GetPeriods(), int64(0)
 	r.Periods = nil
-	for _, p := range given { // rows may repeat one
+	for _, p := range input { // rows may repeat one
 		if p.GetStatus() == "" {
 			phaseEndsAtMs = p.GetEndsAtMs()
 		} else {
@@ -185,9 +188,9 @@ func (m *takeover) preparePeriods(r *record, tld *registry.TLD) {
 		if p.GetEndsAtMs() != 0 {
 			continue
 		}
-		began, days := m.beginningOf(r, registry.RGPStatus(p.GetStatus()), tld)
-		end := policy.AddDays(began, days)
-		if began.After(m.asOf) || !end.After(m.asOf) { // the date was not that of its beginning: nobody is to lose a day
+		start, days := m.beginningOf(r, registry.RGPStatus(p.GetStatus()), tld)
+		end := policy.AddDays(start, days)
+		if start.After(m.asOf) || !end.After(m.asOf) { // the date was not that of its beginning: nobody is to lose a day
 			end = policy.AddDays(m.asOf, days)
 		}
 		p.EndsAtMs = end.UnixMilli()
@@ -196,7 +199,7 @@ func (m *takeover) preparePeriods(r *record, tld *registry.TLD) {
 }
 
 // beginningOf returns when a period most likely began, and how long it is here.
-func (m *takeover) beginningOf(r *record, status registry.RGPStatus, tld *registry.TLD) (began time.Time, days uint32) {
+func (m *importer) beginningOf(r *record, status registry.RGPStatus, tld *registry.TLD) (start time.Time, days uint32) {
 	at := func(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 	switch p := &tld.Policy; status {
 	case registry.RGPAddPeriod:

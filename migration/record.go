@@ -13,11 +13,12 @@ import (
 )
 
 const (
-	// sortOctets is what each sorter keeps in memory.
-	sortOctets = 4 << 20
-	// maxGroupRecords bounds what all files together say of one object: a hundred rows in each deposit of a year.
+	// sortBytes limits the memory of each sorter.
+	sortBytes = 4 << 20
+	// maxGroupRecords bounds what all files together say of one object: a hundred rows in each
+	// deposit of a year.
 	maxGroupRecords = 40_000
-	// kindReserved is that of names which nobody can register.
+	// kindReserved is the kind of the names that nobody can register.
 	kindReserved registry.ObjectKind = 'r'
 )
 
@@ -30,36 +31,36 @@ func kindName(kind registry.ObjectKind) string {
 	return kind.String()
 }
 
-// role says what a record is to its object. The records of an object are sorted by it.
+// role is the relation of a record to its object. The records of an object are sorted by it.
 type role uint8
 
 const (
 	roleDeletion  role = iota
-	roleWhole          // the object
+	roleObject         // the object
 	rolePart           // a row that adds to it
 	roleRelink         // a contact of the domain, in Key, has another id here, in Roid, or is not here
 	roleAttribute      // a host that a domain has as an attribute with addresses
 	roleMention        // the object is only named by another one
 )
 
-// record is what one place in a file says of one object.
+// record holds the data about one object from one position in a file.
 type record struct {
 	*fsmpb.ImportedObject
 	role                role
 	deposit, file, line int
-	// flaw is the first thing that could not be read.
-	flaw string
-	// loss is what was read and has no place here.
+	// problem is the first thing that could not be read.
+	problem string
+	// loss describes data that were read and cannot be imported.
 	loss string
 }
 
 func (r *record) kind() registry.ObjectKind { return registry.ObjectKind(r.GetKind()) }
 
-// group is what the records of one object have in common.
+// group returns the key that the records of one object share.
 func (r *record) group() string { return string(rune(r.GetKind())) + r.GetKey() }
 
-// beside returns an empty record from the same place.
-func (r *record) beside(kind registry.ObjectKind, key string, as role) *record {
+// sibling returns an empty record from the same place.
+func (r *record) sibling(kind registry.ObjectKind, key string, as role) *record {
 	o := &fsmpb.ImportedObject{Kind: uint32(kind), Key: key}
 	switch kind {
 	case registry.KindDomain:
@@ -75,7 +76,7 @@ func (r *record) beside(kind registry.ObjectKind, key string, as role) *record {
 }
 
 // place returns a record that stands for the beginning of a file.
-func (m *takeover) place(file string, deposit int) *record {
+func (m *importer) place(file string, deposit int) *record {
 	m.files = append(m.files, file)
 	return &record{deposit: deposit, file: len(m.files) - 1}
 }
@@ -88,20 +89,20 @@ type pile struct {
 }
 
 const (
-	// keyTailOctets follow the group in a key: a separator, the role and the number.
-	keyTailOctets = 10
-	// headOctets stand before flaw, loss and object: five numbers.
-	headOctets = 20
+	// keyTailBytes follow the group in a key: a separator, the role and the number.
+	keyTailBytes = 10
+	// headBytes stand before flaw, loss and object: five numbers.
+	headBytes = 20
 )
 
 func (p *pile) add(group string, r *record) (err error) {
 	p.added++
-	key := append(append(make([]byte, 0, len(group)+keyTailOctets), group...), 0, byte(r.role))
+	key := append(append(make([]byte, 0, len(group)+keyTailBytes), group...), 0, byte(r.role))
 	p.buffer = p.buffer[:0]
-	for _, n := range [...]int{r.deposit, r.file, r.line, len(r.flaw), len(r.loss)} {
+	for _, n := range [...]int{r.deposit, r.file, r.line, len(r.problem), len(r.loss)} {
 		p.buffer = binary.BigEndian.AppendUint32(p.buffer, uint32(n))
 	}
-	if p.buffer, err = (proto.MarshalOptions{}).MarshalAppend(append(append(p.buffer, r.flaw...), r.loss...), r.ImportedObject); err != nil {
+	if p.buffer, err = (proto.MarshalOptions{}).MarshalAppend(append(append(p.buffer, r.problem...), r.loss...), r.ImportedObject); err != nil {
 		return fmt.Errorf("sort what line %d says: %w", r.line, err)
 	}
 	return p.Add(binary.BigEndian.AppendUint64(key, p.added), string(p.buffer))
@@ -109,18 +110,19 @@ func (p *pile) add(group string, r *record) (err error) {
 
 func decodeRecord(key, value []byte) (*record, error) {
 	number := func(i int) int { return int(binary.BigEndian.Uint32(value[4*i:])) }
-	if len(value) < headOctets || len(value) < headOctets+number(3)+number(4) {
+	if len(value) < headBytes || len(value) < headBytes+number(3)+number(4) {
 		return nil, errors.New("a temporary file is damaged")
 	}
-	r := &record{ImportedObject: &fsmpb.ImportedObject{}, role: role(key[len(key)-keyTailOctets+1]), deposit: number(0), file: number(1), line: number(2)}
-	flawEnd := headOctets + number(3)
-	lossEnd := flawEnd + number(4)
-	r.flaw, r.loss = string(value[headOctets:flawEnd]), string(value[flawEnd:lossEnd])
+	r := &record{ImportedObject: &fsmpb.ImportedObject{}, role: role(key[len(key)-keyTailBytes+1]), deposit: number(0), file: number(1), line: number(2)}
+	problemEnd := headBytes + number(3)
+	lossEnd := problemEnd + number(4)
+	r.problem, r.loss = string(value[headBytes:problemEnd]), string(value[problemEnd:lossEnd])
 	return r, proto.Unmarshal(value[lossEnd:], r.ImportedObject)
 }
 
-// eachGroup empties a pile. It calls object once for each group, and then mention for each mention of it: those have no bound.
-func (m *takeover) eachGroup(p *pile, object func([]*record) error, mention func(*record) error) error {
+// eachGroup empties a pile. It calls object once for each group, and then mention for each mention
+// of it: those have no bound.
+func (m *importer) eachGroup(p *pile, object func([]*record) error, mention func(*record) error) error {
 	defer p.Remove()
 	var records []*record
 	group, isOpen := "", false
@@ -136,7 +138,7 @@ func (m *takeover) eachGroup(p *pile, object func([]*record) error, mention func
 		if err != nil {
 			return err
 		}
-		if next := key[:len(key)-keyTailOctets]; string(next) != group {
+		if next := key[:len(key)-keyTailBytes]; string(next) != group {
 			if err := end(); err != nil {
 				return err
 			}

@@ -26,7 +26,7 @@ const (
 )
 
 // readRegistrarIDs reads rows old,new.
-func (m *takeover) readRegistrarIDs(file string) error {
+func (m *importer) readRegistrarIDs(file string) error {
 	if file == "" {
 		return nil
 	}
@@ -53,21 +53,21 @@ func (m *takeover) readRegistrarIDs(file string) error {
 	return nil
 }
 
-// registrarsOf returns the places at which an object names registrars.
-func registrarsOf(r *record) []*string {
+// registrarFields returns the places at which an object names registrars.
+func registrarFields(r *record) []*string {
 	if t := r.GetTransfer(); t != nil {
 		return []*string{&r.Sponsor, &r.Creator, &r.Updater, &t.Requester, &t.Losing}
 	}
 	return []*string{&r.Sponsor, &r.Creator, &r.Updater}
 }
 
-func (m *takeover) noteRegistrars(r *record) {
+func (m *importer) recordRegistrars(r *record) {
 	if r.kind() == registry.KindRegistrar {
 		m.registrars[r.GetKey()] = r
 	}
-	for _, id := range registrarsOf(r) {
+	for _, id := range registrarFields(r) {
 		if *id != "" && m.registrars[*id] == nil {
-			m.registrars[*id] = r.beside(registry.KindRegistrar, *id, roleMention)
+			m.registrars[*id] = r.sibling(registry.KindRegistrar, *id, roleMention)
 		}
 	}
 	if len(m.registrars) > maxRegistrars {
@@ -75,11 +75,11 @@ func (m *takeover) noteRegistrars(r *record) {
 	}
 }
 
-// idHere returns what a registrar of the source is called here.
-func (m *takeover) idHere(id string) string { return cmp.Or(m.registrarIDs[id], id) }
+// localID returns what a registrar of the source is called here.
+func (m *importer) localID(id string) string { return cmp.Or(m.registrarIDs[id], id) }
 
 // matchRegistrars makes sure that nobody gets names because another had the same id elsewhere.
-func (m *takeover) matchRegistrars() error {
+func (m *importer) matchRegistrars() error {
 	targets, spellings := map[string]bool{}, map[string]int{}
 	for _, old := range slices.Sorted(maps.Keys(m.registrarIDs)) {
 		if m.registrars[old] == nil {
@@ -94,15 +94,15 @@ func (m *takeover) matchRegistrars() error {
 		}
 		number := fmt.Sprint(byIANAID, m.registrars[old].GetRegistrar().GetIanaId())
 		if named := m.registrars[number]; named != nil && named.role == roleMention && number != old {
-			m.registrarIDs[number] = cmp.Or(m.registrarIDs[number], m.idHere(old))
+			m.registrarIDs[number] = cmp.Or(m.registrarIDs[number], m.localID(old))
 		}
 	}
 	for _, old := range slices.Sorted(maps.Keys(m.registrars)) {
 		number := m.registrars[old].GetRegistrar().GetIanaId()
-		id, err := registry.ParseRegistrarID(m.idHere(old))
+		id, err := registry.ParseRegistrarID(m.localID(old))
 		switch have := m.Registrars[id]; {
 		case err != nil:
-			m.obstruct("the registrar %.*q needs an id of 3 to 16 letters, digits, hyphens or underscores: map it to one (old,new)", maxQuotedChars, m.idHere(old))
+			m.obstruct("the registrar %.*q needs an id of 3 to 16 letters, digits, hyphens or underscores: map it to one (old,new)", maxQuotedChars, m.localID(old))
 		case m.registrarIDs[old] != "":
 		case have == nil && m.registrars[old].role == roleMention && spellings[strings.ToLower(old)] > 1:
 			m.obstruct("the registrar %s also appears in a different letter case: map it (old,new), to itself if it is a separate registrar", old)
@@ -115,18 +115,18 @@ func (m *takeover) matchRegistrars() error {
 	return nil
 }
 
-func (m *takeover) sendRegistrars() error {
+func (m *importer) sendRegistrars() error {
 	tlds := slices.Sorted(maps.Keys(m.tlds))
 	currency := ""
 	if paid := slices.Concat(tlds, slices.Sorted(maps.Keys(m.TLDs))); len(paid) > 0 {
 		currency = m.TLDs[paid[0]].Policy.Currency
 	}
-	out := &outbox{takeover: m, after: func(r *record, outcome fsm.ImportOutcome) { m.tellOfRegistrar(r, outcome, tlds) }}
+	out := &outbox{importer: m, after: func(r *record, outcome fsm.ImportOutcome) { m.reportRegistrar(r, outcome, tlds) }}
 	sent := map[string]bool{}
 	for _, r := range slices.SortedFunc(maps.Values(m.registrars), func(a, b *record) int {
 		return cmp.Or(cmp.Compare(a.role, b.role), strings.Compare(a.GetKey(), b.GetKey()))
 	}) {
-		if r.Key = m.idHere(r.GetKey()); sent[r.GetKey()] {
+		if r.Key = m.localID(r.GetKey()); sent[r.GetKey()] {
 			continue
 		}
 		sent[r.GetKey()] = true
@@ -147,7 +147,7 @@ func (m *takeover) sendRegistrars() error {
 	return out.flush()
 }
 
-func (m *takeover) tellOfRegistrar(r *record, outcome fsm.ImportOutcome, tlds []registry.DomainName) {
+func (m *importer) reportRegistrar(r *record, outcome fsm.ImportOutcome, tlds []registry.DomainName) {
 	if have := m.Registrars[registry.RegistrarID(r.GetKey())]; have != nil {
 		m.note(r, "the registrar exists here already and gets the objects")
 		for _, tld := range tlds {

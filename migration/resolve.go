@@ -10,17 +10,19 @@ import (
 	"cadastre/registry"
 )
 
-// maxRenamedHosts bounds those that differential deposits rename; a large registry has some hundred in a day.
+// maxRenamedHosts bounds those that differential deposits rename; a large registry has some hundred
+// in a day.
 const maxRenamedHosts = 1_000_000
 
-// renaming says that a host had another name in the deposits of some ranks.
+// renaming records that a host had another name in the deposits of some ranks.
 type renaming struct {
 	from, until int
 	name        string
 }
 
-// found takes what a reader has read. Hosts are first sorted by ROID, by which deposits rename and delete them.
-func (m *takeover) found(r *record) {
+// found takes what a reader has read. Hosts are first sorted by ROID, by which deposits rename and
+// delete them.
+func (m *importer) found(r *record) {
 	switch {
 	case r.kind() == registry.KindHost && r.GetRoid() != "":
 		m.keep(m.byROID.add(r.GetRoid(), r))
@@ -34,12 +36,12 @@ func (m *takeover) found(r *record) {
 	m.keep(m.byName.add(r.group(), r))
 }
 
-func (m *takeover) rank(r *record) int { return m.ranks[r.deposit] }
+func (m *importer) rank(r *record) int { return m.ranks[r.deposit] }
 
 // lastRank returns that of the last deposit which has the object or deletes it.
-func (m *takeover) lastRank(records []*record) (last int) {
+func (m *importer) lastRank(records []*record) (last int) {
 	for _, r := range records {
-		if r.role <= roleWhole {
+		if r.role <= roleObject {
 			last = max(last, m.rank(r))
 		}
 	}
@@ -47,25 +49,25 @@ func (m *takeover) lastRank(records []*record) (last int) {
 }
 
 // latest returns the object as the last deposit has it, more than one if that has it twice.
-func (m *takeover) latest(records []*record) (wholes []*record) {
+func (m *importer) latest(records []*record) (wholes []*record) {
 	last := m.lastRank(records)
 	for _, r := range records {
 		switch rank := m.rank(r); {
 		case rank == 0 || rank < last || r.role == roleDeletion:
-		case r.role == roleWhole:
+		case r.role == roleObject:
 			wholes = append(wholes, r)
 		case rank > last || len(wholes) == 0:
 			m.lose(r, "the row belongs to no object of its deposit %s", r.GetRoid())
 		default:
 			proto.Merge(wholes[0].ImportedObject, r.ImportedObject)
-			wholes[0].flaw = cmp.Or(wholes[0].flaw, r.flaw)
+			wholes[0].problem = cmp.Or(wholes[0].problem, r.problem)
 		}
 	}
 	return wholes
 }
 
 // nameHosts turns all that names hosts by ROID into what names them by name.
-func (m *takeover) nameHosts() error {
+func (m *importer) nameHosts() error {
 	name := ""
 	return m.eachGroup(&m.byROID, func(records []*record) error {
 		name = ""
@@ -76,10 +78,10 @@ func (m *takeover) nameHosts() error {
 		until := m.lastRank(records)
 		slices.SortStableFunc(records, func(a, b *record) int { return m.rank(b) - m.rank(a) })
 		for _, r := range records {
-			if r.role != roleWhole || m.rank(r) == 0 || m.rank(r) == until {
+			if r.role != roleObject || m.rank(r) == 0 || m.rank(r) == until {
 				continue
 			}
-			m.keep(m.byName.add(r.group(), r.beside(registry.KindHost, r.GetKey(), roleDeletion))) // or an older host of the name would count
+			m.keep(m.byName.add(r.group(), r.sibling(registry.KindHost, r.GetKey(), roleDeletion))) // or an older host of the name would count
 			if name != "" && name != r.GetKey() {
 				m.renamed[r.GetKey()] = append(m.renamed[r.GetKey()], renaming{m.rank(r), until, name})
 			}
@@ -97,7 +99,7 @@ func (m *takeover) nameHosts() error {
 }
 
 // resolve finds how each object was at the end, and sorts it in where it waits to be handed over.
-func (m *takeover) resolve() error {
+func (m *importer) resolve() error {
 	var foreign registry.DomainName
 	fits := false
 	err := m.eachGroup(&m.byName, func(records []*record) error {

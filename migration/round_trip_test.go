@@ -32,7 +32,8 @@ func sameLines(t testing.TB, what, a, b string) {
 	}
 }
 
-// depositText is a deposit without the dates of its registrars, which were made or enabled at other times.
+// depositText is a deposit without the dates of its registrars, which were made or enabled at other
+// times.
 func depositText(file string) string {
 	return regexp.MustCompile(`<rdeRegistrar:(cr|up)Date>[^>]*>`).ReplaceAllString(string(must(os.ReadFile(file))), "")
 }
@@ -175,11 +176,11 @@ func TestNewNamesHaveROIDsAndHistoriesOfTheirOwn(t *testing.T) {
 			return w.do("registrar-a", "domain_create", `"name": "%s-%d.example", "roid": "x"`, label, generation)
 		}
 		created("before")
-		if began := w.now(); file != "" {
-			w.pass(began.Add(time.Hour))
+		if start := w.now(); file != "" {
+			w.pass(start.Add(time.Hour))
 			w.take(deposits(file), migration.Options{}, fmt.Sprintf("before-%d.example\tits ROID is I", generation-1))
 			w.view(func(tx *store.ReadTx) {
-				_, wasThere := tx.Before(began.Add(time.Minute)).Domain("after0-0.example")
+				_, wasThere := tx.Before(start.Add(time.Minute)).Domain("after0-0.example")
 				want(t, "false", wasThere)
 			})
 		}

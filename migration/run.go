@@ -1,6 +1,7 @@
-// Package migration takes over the objects of another registry, from its deposits (RFC 8909, RFC 9022) or from tables. It reads all
-// files before it changes anything, sorts on disk, and then hands over registrars, contacts, hosts and domains in that order. It keeps
-// no state: a second run asks the registry what is there, and goes on where the first one ended.
+// Package migration takes over the objects of another registry, from its deposits (RFC 8909, RFC
+// 9022) or from tables. It reads all files before it changes anything, sorts on disk, and then
+// hands over registrars, contacts, hosts and domains in that order. It keeps no state: a second run
+// asks the registry what is there, and goes on where the first one ended.
 package migration
 
 import (
@@ -20,18 +21,19 @@ import (
 
 // Registry is the one that takes over.
 type Registry interface {
-	// Import returns a result for each command. A check changes nothing. Several calls may be under way.
+	// Import returns a result for each command. A check changes nothing. Several calls may be under
+	// way.
 	Import(ctx context.Context, commands []*fsmpb.ObjectImport, check bool) ([]*fsmpb.Result, error)
 	// Reserve puts labels on the list of a TLD. A *registry.Error is a refusal.
 	Reserve(ctx context.Context, tld registry.DomainName, labels []string) error
 }
 
-// Source is what is imported: Deposits or Tables.
+// Source is the input of an import: Deposits or Tables.
 type Source interface {
-	read(m *takeover) error
+	read(m *importer) error
 }
 
-// Options say where to, and how.
+// Options configures an import.
 type Options struct {
 	Registry Registry
 	// TLDs, Registrars and Now are the registry's.
@@ -41,7 +43,7 @@ type Options struct {
 	DryRun     bool
 	// Zone is the file with the last zone of the other registry, "" for none.
 	Zone string
-	// Dir is where what does not fit into memory goes meanwhile.
+	// Dir is the directory for temporary files.
 	Dir string
 	// Report gets a line for each finding.
 	Report io.Writer
@@ -49,24 +51,27 @@ type Options struct {
 	Progress func(done, all int)
 }
 
-// takeover is an import under way.
-type takeover struct {
+// importer holds the state of a running import.
+type importer struct {
 	*Options
 	ctx     context.Context
 	summary Summary
 	// err is the first failure of the disk; loops look at it.
-	err       error
-	obstacles []string
-	files     []string
-	// ranks has the place of each deposit in the order of time, from 1; 0 for one that does not count.
+	err      error
+	blockers []string
+	files    []string
+	// ranks has the place of each deposit in the order of time, from 1; 0 for one that does not
+	// count.
 	ranks []int
 	// asOf is the instant that the source tells of.
 	asOf time.Time
-	// counted is what the source says that it has.
+	// counted holds the counts that the source declares.
 	counted map[registry.ObjectKind]int
-	// byROID and byName have what was read, named the contacts and hosts that count, domains the domains with their amendments.
+	// byROID and byName have what was read, named the contacts and hosts that count, domains the
+	// domains with their amendments.
 	byROID, byName, named, domains pile
-	// links has who names which contact, and what became of the contacts; zone the records of both zones.
+	// links has who names which contact, and what became of the contacts; zone the records of both
+	// zones.
 	links, zone  linesort.Sorter
 	renamed      map[string][]renaming
 	recentHosts  map[string]bool
@@ -78,10 +83,11 @@ type takeover struct {
 	done         int
 }
 
-// Run imports the source. What stands against the import as a whole is an error before anything is changed; a dry run names it and goes on.
+// Run imports the source. What stands against the import as a whole is an error before anything is
+// changed; a dry run names it and goes on.
 func Run(ctx context.Context, source Source, options *Options) (*Summary, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	m := &takeover{
+	m := &importer{
 		Options: options, ctx: ctx, asOf: options.Now, summary: Summary{DryRun: options.DryRun, NeverHeld: neverHeld, First: []string{}},
 		renamed: map[string][]renaming{}, recentHosts: map[string]bool{}, registrarIDs: map[string]string{}, registrars: map[string]*record{},
 		tlds: map[registry.DomainName]bool{},
@@ -89,11 +95,11 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 	defer m.callers.Wait()
 	defer cancel()
 	for _, sorter := range []*linesort.Sorter{&m.byROID.Sorter, &m.byName.Sorter, &m.named.Sorter, &m.domains.Sorter, &m.links, &m.zone} {
-		sorter.Dir, sorter.Run = options.Dir, sortOctets
+		sorter.Dir, sorter.Run = options.Dir, sortBytes
 		defer sorter.Remove()
 	}
 	for _, step := range []func() error{
-		func() error { return source.read(m) }, m.nameHosts, m.resolve, m.readZone, m.matchRegistrars, m.requireNoObstacle,
+		func() error { return source.read(m) }, m.nameHosts, m.resolve, m.readZone, m.matchRegistrars, m.requireNoBlocker,
 		m.sendRegistrars, m.sendNamed, m.amendLinks, m.sendDomains, m.compareZone,
 	} {
 		if err := step(); err != nil || m.failed() != nil {
@@ -103,22 +109,22 @@ func Run(ctx context.Context, source Source, options *Options) (*Summary, error)
 	return &m.summary, nil
 }
 
-func (m *takeover) failed() error { return cmp.Or(m.err, m.ctx.Err()) }
+func (m *importer) failed() error { return cmp.Or(m.err, m.ctx.Err()) }
 
-func (m *takeover) keep(err error) { m.err = cmp.Or(m.err, err) }
+func (m *importer) keep(err error) { m.err = cmp.Or(m.err, err) }
 
 // obstruct names what keeps the import from beginning.
-func (m *takeover) obstruct(format string, args ...any) {
+func (m *importer) obstruct(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	m.report(findingObstacle, nil, text)
-	if len(m.obstacles) < maxShown {
-		m.obstacles = append(m.obstacles, printable(text))
+	if len(m.blockers) < maxListed {
+		m.blockers = append(m.blockers, printable(text))
 	}
 }
 
-func (m *takeover) requireNoObstacle() error {
-	if m.DryRun || len(m.obstacles) == 0 {
+func (m *importer) requireNoBlocker() error {
+	if m.DryRun || len(m.blockers) == 0 {
 		return nil
 	}
-	return errors.New("nothing was imported:\n  " + strings.Join(m.obstacles, "\n  "))
+	return errors.New("nothing was imported:\n  " + strings.Join(m.blockers, "\n  "))
 }

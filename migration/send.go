@@ -11,14 +11,14 @@ import (
 	"cadastre/registry"
 )
 
-// reservedAtOnce is how many labels one command takes.
+// reservedAtOnce is the number of labels in one command.
 const reservedAtOnce = 500
 
 // sendNamed hands over hosts, contacts and reserved names.
-func (m *takeover) sendNamed() error {
-	out := &outbox{takeover: m, after: func(r *record, outcome fsm.ImportOutcome) {
+func (m *importer) sendNamed() error {
+	out := &outbox{importer: m, after: func(r *record, outcome fsm.ImportOutcome) {
 		if r.kind() == registry.KindContact {
-			m.noteContactHere(r, outcome)
+			m.recordLocalContact(r, outcome)
 			return
 		}
 		m.noteGlue(r.GetKey(), r.GetHost().GetAddresses())
@@ -60,8 +60,9 @@ func (m *takeover) sendNamed() error {
 	return err
 }
 
-// becomesAttribute gives the addresses of a host to its domain where the TLD has no host objects, and says whether no TLD wants it as one.
-func (m *takeover) becomesAttribute(host *record) bool {
+// becomesAttribute gives the addresses of a host to its domain where the TLD has no host objects,
+// and reports whether no TLD wants it as one.
+func (m *importer) becomesAttribute(host *record) bool {
 	above := m.superordinate(host.GetKey())
 	if tld := m.TLDs[registry.DomainName(above).Parent()]; tld != nil && tld.Policy.HostAttributes {
 		glue := *host
@@ -77,7 +78,7 @@ func (m *takeover) becomesAttribute(host *record) bool {
 }
 
 // reserve adds a name to those that wait, unless the policy reserves it.
-func (m *takeover) reserve(waiting map[registry.DomainName][]*record, r *record) error {
+func (m *importer) reserve(waiting map[registry.DomainName][]*record, r *record) error {
 	name := registry.DomainName(r.GetKey())
 	tld := m.TLDs[name.Parent()]
 	if slices.Contains(r.GetStatuses(), "mirrored") {
@@ -100,7 +101,7 @@ func (m *takeover) reserve(waiting map[registry.DomainName][]*record, r *record)
 }
 
 // sendReserved takes the way of every list, with its role and its second person.
-func (m *takeover) sendReserved(tld registry.DomainName, records []*record) (err error) {
+func (m *importer) sendReserved(tld registry.DomainName, records []*record) (err error) {
 	var labels []string
 	for _, r := range records {
 		labels = append(labels, registry.DomainName(r.GetKey()).FirstLabel())
@@ -118,8 +119,8 @@ func (m *takeover) sendReserved(tld registry.DomainName, records []*record) (err
 	return err
 }
 
-func (m *takeover) sendDomains() error {
-	out := &outbox{takeover: m, after: func(r *record, _ fsm.ImportOutcome) { m.noteDelegation(r) }}
+func (m *importer) sendDomains() error {
+	out := &outbox{importer: m, after: func(r *record, _ fsm.ImportOutcome) { m.noteDelegation(r) }}
 	err := m.eachGroup(&m.domains, func(records []*record) error {
 		domain, ids := records[0], map[string]string{}
 		for _, r := range records {
@@ -133,7 +134,7 @@ func (m *takeover) sendDomains() error {
 				m.refuse(r, "its TLD has no host objects here, and the domain above it does not use it")
 			}
 		}
-		if domain.role != roleWhole {
+		if domain.role != roleObject {
 			return nil
 		}
 		m.relink(domain, ids)

@@ -9,8 +9,8 @@ import (
 	"cadastre/registry"
 )
 
-// maxShown bounds the findings on the screen; the report has all.
-const maxShown = 20
+// maxListed bounds the findings on the screen; the report has all.
+const maxListed = 20
 
 // The kinds of findings, as the report calls them.
 const (
@@ -21,7 +21,8 @@ const (
 	findingNote     = "note"
 )
 
-// Count says what became of the objects of a kind, or would in a dry run. Hosts and registrars that are only named are made without being found.
+// Count counts the outcomes for the objects of a kind, also in a dry run. Hosts and registrars that
+// are only named are made without being found.
 type Count struct {
 	Found   int `json:"found"`
 	Created int `json:"created"`
@@ -32,7 +33,7 @@ type Count struct {
 // Summary is the result of an import.
 type Summary struct {
 	DryRun bool `json:"dry_run"`
-	// Deposits are those that count, in their order.
+	// Deposits lists the deposits that were used, in their order.
 	Deposits   []string `json:"deposits,omitempty"`
 	Registrars Count    `json:"registrars"`
 	Contacts   Count    `json:"contacts"`
@@ -97,8 +98,9 @@ func (s *Summary) Text(report string) string {
 	return b.String()
 }
 
-// report writes a finding: its kind, file and line, the object, and the text, with tabs between. of may be nil.
-func (m *takeover) report(finding string, of *record, text string) {
+// report writes a finding: its kind, file and line, the object, and the text, with tabs between. of
+// may be nil.
+func (m *importer) report(finding string, of *record, text string) {
 	place, object := "-", "-"
 	text = printable(text)
 	shown := finding + ": " + text
@@ -115,18 +117,18 @@ func (m *takeover) report(finding string, of *record, text string) {
 		at = min(at, s.Misfits)
 		s.Misfits++
 	}
-	s.First = slices.Insert(s.First, at, shown)[:min(len(s.First)+1, maxShown)]
+	s.First = slices.Insert(s.First, at, shown)[:min(len(s.First)+1, maxListed)]
 }
 
-func (m *takeover) note(of *record, format string, args ...any) {
+func (m *importer) note(of *record, format string, args ...any) {
 	m.report(findingNote, of, fmt.Sprintf(format, args...))
 }
 
-func (m *takeover) lose(of *record, format string, args ...any) {
+func (m *importer) lose(of *record, format string, args ...any) {
 	m.report(findingLoss, of, fmt.Sprintf(format, args...))
 }
 
-func (m *takeover) refuse(r *record, reason string) {
+func (m *importer) refuse(r *record, reason string) {
 	m.summary.count(r.kind()).Refused++
 	m.report(findingRefused, r, reason)
 }

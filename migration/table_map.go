@@ -15,7 +15,7 @@ import (
 	"cadastre/registry"
 )
 
-// tableMap is what the tables of another registry call things.
+// tableMap maps the names in another registry's tables to those of the import.
 type tableMap struct {
 	columns                   []*mappedColumn
 	statusNames, registrarIDs map[string]string
@@ -24,9 +24,9 @@ type tableMap struct {
 }
 
 type mappedColumn struct {
-	kind          registry.ObjectKind // 0: of all files
-	fact, heading string
-	isFound       bool
+	kind           registry.ObjectKind // 0: of all files
+	field, heading string
+	isFound        bool
 }
 
 func readTableMap(file string) (*tableMap, error) {
@@ -80,7 +80,7 @@ func (w *tableMap) take(section, key, value string) (err error) {
 	}[section]
 	switch {
 	case section == "status_names":
-		w.statusNames[plain(key)] += " " + value
+		w.statusNames[normalizeWord(key)] += " " + value
 	case section == "registrar_ids":
 		w.registrarIDs[key] = value
 	case !isOfFile:
@@ -91,8 +91,8 @@ func (w *tableMap) take(section, key, value string) (err error) {
 		w.place, err = time.LoadLocation(value)
 	case section == "" && key == "encoding":
 		w.encoding = value
-	case slices.ContainsFunc(kinds, func(k registry.ObjectKind) bool { return (kind == 0 || k == kind) && hasFact(k, key) }):
-		w.columns = append(w.columns, &mappedColumn{kind: kind, fact: key, heading: value})
+	case slices.ContainsFunc(kinds, func(k registry.ObjectKind) bool { return (kind == 0 || k == kind) && hasField(k, key) }):
+		w.columns = append(w.columns, &mappedColumn{kind: kind, field: key, heading: value})
 	default:
 		return errors.New("there is no such fact; see: cadastre import csv --help")
 	}
@@ -113,45 +113,47 @@ func dateLayout(format string) (string, error) {
 	return layout, nil
 }
 
-func hasFact(kind registry.ObjectKind, fact string) bool {
-	return (&record{}).beside(kind, "", roleWhole).set(fact, "any")
+func hasField(kind registry.ObjectKind, field string) bool {
+	return (&record{}).sibling(kind, "", roleObject).set(field, "any")
 }
 
-// factsOf returns what each column gives: what the map says, or else the fact of its name unless the map takes that from another.
-func (w *tableMap) factsOf(kind registry.ObjectKind, headings []string) [][]string {
-	facts, isMapped := make([][]string, len(headings)), map[string]bool{}
+// columnFields returns what each column gives: what the map says, or else the fact of its name
+// unless the map takes that from another.
+func (w *tableMap) columnFields(kind registry.ObjectKind, headings []string) [][]string {
+	fields, isMapped := make([][]string, len(headings)), map[string]bool{}
 	for _, of := range []registry.ObjectKind{kind, 0} {
 		before := maps.Clone(isMapped)
 		for _, c := range w.columns {
 			for i, heading := range headings {
-				if c.kind == of && !before[c.fact] && plain(printable(heading)) == plain(c.heading) && hasFact(kind, c.fact) {
-					facts[i], isMapped[c.fact], c.isFound = append(facts[i], c.fact), true, true
+				if c.kind == of && !before[c.field] && normalizeWord(printable(heading)) == normalizeWord(c.heading) && hasField(kind, c.field) {
+					fields[i], isMapped[c.field], c.isFound = append(fields[i], c.field), true, true
 				}
 			}
 		}
 	}
 	for i, heading := range headings {
-		fact := strings.Join(strings.FieldsFunc(strings.ToLower(heading), func(c rune) bool { return unicode.IsSpace(c) && c != '\t' || c == '-' }), "_")
-		if len(facts[i]) == 0 && !isMapped[fact] && hasFact(kind, fact) {
-			facts[i] = []string{fact}
+		field := strings.Join(strings.FieldsFunc(strings.ToLower(heading), func(c rune) bool { return unicode.IsSpace(c) && c != '\t' || c == '-' }), "_")
+		if len(fields[i]) == 0 && !isMapped[field] && hasField(kind, field) {
+			fields[i] = []string{field}
 		}
 	}
-	return facts
+	return fields
 }
 
-// translate returns the statuses of a cell in the words of EPP. Theirs may have spaces, as those of RDAP have.
+// translate returns the statuses of a cell in the words of EPP. Theirs may have spaces, as those of
+// RDAP have.
 func (w *tableMap) translate(cell string) string {
 	var words []string
 	for phrase := range strings.FieldsFuncSeq(cell, func(c rune) bool { return strings.ContainsRune("\n,;|", c) }) {
 		parts := items(phrase)
 		if len(parts) > 1 {
-			whole := (&record{}).beside(registry.KindDomain, "", roleWhole)
-			if whole.addStatus(phrase); whole.flaw == "" || w.statusNames[plain(phrase)] != "" {
-				parts = []string{plain(phrase)}
+			object := (&record{}).sibling(registry.KindDomain, "", roleObject)
+			if object.addStatus(phrase); object.problem == "" || w.statusNames[normalizeWord(phrase)] != "" {
+				parts = []string{normalizeWord(phrase)}
 			}
 		}
 		for _, word := range parts {
-			if ours, found := w.statusNames[plain(word)]; found {
+			if ours, found := w.statusNames[normalizeWord(word)]; found {
 				word = ours
 			}
 			words = append(words, word)

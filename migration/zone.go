@@ -14,7 +14,8 @@ import (
 	"cadastre/zone"
 )
 
-// ZoneComparison says how the zone that follows from the import differs from the last one of the other registry.
+// ZoneComparison lists the differences between the zone that results from the import and the other
+// registry's last one.
 type ZoneComparison struct {
 	TLD         registry.DomainName `json:"tld"`
 	Serial      uint32              `json:"serial"`
@@ -25,19 +26,20 @@ type ZoneComparison struct {
 const (
 	inOldZone = "old"
 	inNewZone = "new"
-	// asGlue is in the new zone if a delegation points to the owner, which a line without a text says before.
+	// asGlue is in the new zone if a delegation points to the owner, which a line without a text
+	// says before.
 	asGlue = "glue"
 )
 
-func (m *takeover) noteRecord(owner registry.DomainName, text, where string) {
+func (m *importer) noteRecord(owner registry.DomainName, text, where string) {
 	m.keep(m.zone.Add([]byte(string(owner)+"\x00"+text), where))
 }
 
-func (m *takeover) isCompared(owner registry.DomainName) bool {
+func (m *importer) isCompared(owner registry.DomainName) bool {
 	return m.summary.Zone != nil && owner.IsBelow(m.summary.Zone.TLD)
 }
 
-func (m *takeover) readZone() error {
+func (m *importer) readZone() error {
 	if m.Zone == "" {
 		return nil
 	}
@@ -71,7 +73,7 @@ func (m *takeover) readZone() error {
 	return nil
 }
 
-func (m *takeover) noteOldRecord(r *zone.Record) {
+func (m *importer) noteOldRecord(r *zone.Record) {
 	switch {
 	case r.Server != "":
 		m.noteRecord(r.Owner, "NS "+string(r.Server), inOldZone)
@@ -87,11 +89,12 @@ func (m *takeover) noteOldRecord(r *zone.Record) {
 	}
 }
 
-// ofApex marks, in a line without a text, a name server of the TLD itself. Those are expected to change with the registry.
+// ofApex marks, in a line without a text, a name server of the TLD itself. Those are expected to
+// change with the registry.
 const ofApex = "apex"
 
 // noteServers notes what the zone has by the policies of its TLD and of those below it.
-func (m *takeover) noteServers(tld *registry.TLD) {
+func (m *importer) noteServers(tld *registry.TLD) {
 	for _, other := range m.TLDs {
 		if other != tld && other.Name.Parent() != tld.Name {
 			continue
@@ -120,15 +123,15 @@ func signerText(ds *registry.DelegationSigner) string {
 	return fmt.Sprintf("DS %d %d %d %X", ds.KeyTag, ds.Algorithm, ds.DigestType, ds.Digest)
 }
 
-func (m *takeover) noteGlue(host string, addresses [][]byte) {
-	for _, octets := range addresses {
-		if addr, ok := netip.AddrFromSlice(octets); ok && m.isCompared(registry.DomainName(host)) {
+func (m *importer) noteGlue(host string, addresses [][]byte) {
+	for _, raw := range addresses {
+		if addr, ok := netip.AddrFromSlice(raw); ok && m.isCompared(registry.DomainName(host)) {
 			m.noteRecord(registry.DomainName(host), addressText(addr), asGlue)
 		}
 	}
 }
 
-func (m *takeover) noteDelegation(r *record) {
+func (m *importer) noteDelegation(r *record) {
 	if m.summary.Zone == nil {
 		return
 	}
@@ -157,7 +160,7 @@ func (m *takeover) noteDelegation(r *record) {
 }
 
 // compareZone names each record that only one of the zones has.
-func (m *takeover) compareZone() error {
+func (m *importer) compareZone() error {
 	var owner, text string
 	var isUsed, isOfApex, isOld, isNew bool
 	end := func() {

@@ -5,8 +5,9 @@ import (
 	"io"
 )
 
-// maxObjectOctets bounds an object or a row in a file, with what is read ahead: a hundred times the largest that EPP can make.
-const maxObjectOctets = 1 << 20
+// maxObjectBytes bounds an object or a row in a file, with what is read ahead: a hundred times the
+// largest that EPP can make.
+const maxObjectBytes = 1 << 20
 
 // Bounded keeps a parser from gathering without end. Who has had an object from it sets Taken to 0.
 type Bounded struct {
@@ -16,8 +17,8 @@ type Bounded struct {
 
 // Read implements io.Reader.
 func (b *Bounded) Read(p []byte) (int, error) {
-	if b.Taken > maxObjectOctets {
-		return 0, fmt.Errorf("an object or row has more than %d octets", maxObjectOctets)
+	if b.Taken > maxObjectBytes {
+		return 0, fmt.Errorf("an object or row has more than %d octets", maxObjectBytes)
 	}
 	n, err := b.From.Read(p)
 	b.Taken += n

@@ -20,7 +20,7 @@ import (
 	"cadastre/internal/textfile"
 )
 
-// File is what a deposit says of one of its files.
+// File is a deposit's description of one of its files.
 type File struct {
 	Name        string `xml:",chardata"`
 	Checksum    string `xml:"cksum,attr"`
@@ -29,7 +29,8 @@ type File struct {
 	Encoding    string `xml:"encoding,attr"`
 }
 
-// Rows calls fn for the rows in the file's content. What fn has seen counts only if Rows returns nil.
+// Rows calls fn for the rows in the file's content. What fn has seen counts only if Rows returns
+// nil.
 func (f *File) Rows(content io.Reader, separator string, columns int, fn func(values []string, line int) error) (err error) {
 	// Of a compressed file, writers give the checksum of either form.
 	sums := []hash.Hash{crc32.NewIEEE(), crc32.NewIEEE()}
@@ -83,7 +84,7 @@ func EachRow(text io.Reader, separator rune, fn func(values []string, line int) 
 	}
 }
 
-// Decoded returns a text of the encoding in UTF-8; one in UTF-16 is known by its first octets.
+// Decoded returns a text of the encoding in UTF-8; one in UTF-16 is known by its first bytes.
 func Decoded(name string, in io.Reader) (io.Reader, error) {
 	switch label(name) {
 	case "", "utf8", "utf16", "usascii":

@@ -13,31 +13,31 @@ import (
 // MaxFiles bounds the files of one deposit; RFC 9022 knows eighteen kinds.
 const MaxFiles = 1000
 
-// Files are those that come with the document of a deposit.
+// Files holds the files that come with the document of a deposit.
 type Files struct {
-	// Folder is where they lie; "" for those of an archive, which are given to Keep.
-	Folder string
-	kept   map[string]*os.File
+	// Dir is their directory; "" for the files of an archive, which are passed to Keep.
+	Dir    string
+	stored map[string]*os.File
 }
 
-// IsDocument says whether a member of an archive can be the deposit's XML.
+// IsDocument reports whether a member of an archive can be the deposit's XML.
 func IsDocument(name string) bool {
 	return strings.HasSuffix(name, ".xml") && !strings.HasPrefix(path.Base(name), ".")
 }
 
 // Keep holds a member of an archive in dir until Close. It gets no name on disk.
 func (s *Files) Keep(dir, name string, content io.Reader) error {
-	if name = path.Base(name); s.kept[name] != nil || len(s.kept) == MaxFiles {
+	if name = path.Base(name); s.stored[name] != nil || len(s.stored) == MaxFiles {
 		return fmt.Errorf("it has two files called %q, or more than %d files", name, MaxFiles)
 	}
 	f, err := os.CreateTemp(dir, ".table-*")
 	if err != nil {
 		return err
 	}
-	if s.kept == nil {
-		s.kept = map[string]*os.File{}
+	if s.stored == nil {
+		s.stored = map[string]*os.File{}
 	}
-	s.kept[name] = f
+	s.stored[name] = f
 	if err := os.Remove(f.Name()); err != nil {
 		return err
 	}
@@ -45,12 +45,12 @@ func (s *Files) Keep(dir, name string, content io.Reader) error {
 	return err
 }
 
-// Open returns a file of the deposit: nothing outside its archive or folder.
+// Open returns a file of the deposit: nothing outside its archive or directory.
 func (s *Files) Open(name string) (io.ReadCloser, error) {
-	if s.Folder != "" {
-		return os.OpenInRoot(s.Folder, name)
+	if s.Dir != "" {
+		return os.OpenInRoot(s.Dir, name)
 	}
-	f := s.kept[path.Base(name)]
+	f := s.stored[path.Base(name)]
 	if f == nil {
 		return nil, errors.New("it is not in the archive")
 	}
@@ -59,7 +59,7 @@ func (s *Files) Open(name string) (io.ReadCloser, error) {
 
 // Close frees the room of what was kept.
 func (s *Files) Close() {
-	for _, f := range s.kept {
+	for _, f := range s.stored {
 		_ = f.Close() // what matters was read
 	}
 }

@@ -1,5 +1,5 @@
-// Package sealed packs deposits as escrow agents want them: in a tar archive, compressed and encrypted to their key (OpenPGP), with a
-// signature beside it.
+// Package sealed packs deposits as escrow agents want them: in a tar archive, compressed and
+// encrypted to their key (OpenPGP), with a signature beside it.
 package sealed
 
 import (
@@ -18,21 +18,22 @@ import (
 	"cadastre/internal/textfile"
 )
 
-// maxKeyFileOctets is far more than a file with some keys has.
-const maxKeyFileOctets = 1 << 20
+// maxKeyFileBytes is far more than a file with some keys has.
+const maxKeyFileBytes = 1 << 20
 
-// config has what every agent's program reads: no AEAD packets (RFC 9580), and an integrity-protected packet of version 1.
+// config has what every agent's program reads: no AEAD packets (RFC 9580), and an
+// integrity-protected packet of version 1.
 func config() *packet.Config {
 	return &packet.Config{DefaultHash: crypto.SHA256, DefaultCipher: packet.CipherAES256, DefaultCompressionAlgo: packet.CompressionZIP}
 }
 
-// Keys are those of a file.
+// Keys holds the keys of a key file.
 type Keys = openpgp.EntityList
 
 // ReadKeys reads the keys of a file, armoured or binary.
 func ReadKeys(file string) (Keys, error) {
 	info, err := os.Stat(file)
-	if err == nil && info.Size() > maxKeyFileOctets {
+	if err == nil && info.Size() > maxKeyFileBytes {
 		return nil, fmt.Errorf("%s has %d octets, which is more than keys take", file, info.Size())
 	}
 	data, err := os.ReadFile(file)
@@ -88,7 +89,8 @@ func ReadSigner(file string) (Keys, error) {
 	return keys, nil
 }
 
-// ReadPrivateKeys reads a file with private keys, which must not want a passphrase: nobody is there to type it at midnight.
+// ReadPrivateKeys reads a file with private keys, which must not want a passphrase: nobody is there
+// to type it at midnight.
 func ReadPrivateKeys(file string) (Keys, error) {
 	keys, err := ReadKeys(file)
 	if err != nil {

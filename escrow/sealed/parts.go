@@ -18,8 +18,8 @@ type File struct {
 	*io.SectionReader
 }
 
-// Split cuts a sealed deposit into parts, into one if partMB is 0, and signs each. The files come in the order of names: the signatures,
-// then the parts. They can be read while message is open.
+// Split cuts a sealed deposit into parts, into one if partMB is 0, and signs each. The files come
+// in the order of names: the signatures, then the parts. They can be read while message is open.
 func Split(message *os.File, partMB uint32, names func(parts uint32) []string, by Keys) ([]File, error) {
 	info, err := message.Stat()
 	if err != nil {

@@ -54,7 +54,8 @@ func Sign(out io.Writer, sealed io.Reader, by Keys) error {
 	return nil
 }
 
-// CheckSignature says whether one of the keys made the signature, which may be armoured, over the sealed deposit.
+// CheckSignature reports whether one of the keys made the signature, which may be armoured, over
+// the sealed deposit.
 func CheckSignature(sealed, signature io.Reader, by Keys) error {
 	buffered := bufio.NewReader(signature)
 	check := openpgp.CheckDetachedSignature
@@ -67,7 +68,8 @@ func CheckSignature(sealed, signature io.Reader, by Keys) error {
 	return nil
 }
 
-// Unpack decrypts a sealed deposit with one of the keys and calls fn with each file in it. What fn has seen counts only if Unpack returns nil.
+// Unpack decrypts a sealed deposit with one of the keys and calls fn with each file in it. What fn
+// has seen counts only if Unpack returns nil.
 func Unpack(sealed io.Reader, with Keys, fn func(name string, file io.Reader) error) error {
 	message, err := openpgp.ReadMessage(bufio.NewReaderSize(sealed, 1<<16), with, nil, config())
 	if err != nil {

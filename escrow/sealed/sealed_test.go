@@ -138,7 +138,7 @@ func TestGnuPG(t *testing.T) {
 		return out
 	}
 	t.Cleanup(func() {
-		_ = exec.Command("gpgconf", "--homedir", home, "--kill", "gpg-agent").Run() // the one that gpg started for this folder
+		_ = exec.Command("gpgconf", "--homedir", home, "--kill", "gpg-agent").Run() // the one that gpg started for this directory
 		_ = os.RemoveAll(home)
 	})
 	gpg("--import", agentPrivate, public)
