@@ -285,7 +285,7 @@ func isPublicRole(role Role) bool { return role == RoleRegistrant || role == Rol
 // findContact returns the contact with the handle. An object identifier names one object for ever, so that it goes before the ids
 // that registrars choose, also when its object is gone.
 func findContact(tx *store.ReadTx, handle string) (*registry.Contact, bool) {
-	if isROID(handle) {
+	if mayBeROID(handle) {
 		roid, isKnown := registry.ROID(strings.ToUpper(handle)), false
 		tx.HistoryBack(roid, func(*store.Version) bool { isKnown = true; return false })
 		if kind, id, found := tx.ROID(roid); found && kind == registry.KindContact {
@@ -302,8 +302,8 @@ func findContact(tx *store.ReadTx, handle string) (*registry.Contact, bool) {
 	return tx.Contact(id)
 }
 
-// isROID says whether the text could be an object identifier (RFC 5730 section 2.8).
-func isROID(text string) bool {
+// mayBeROID reports whether the text could be an object identifier (RFC 5730 section 2.8).
+func mayBeROID(text string) bool {
 	if len(text) > 89 || !strings.Contains(text, "-") {
 		return false
 	}

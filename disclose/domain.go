@@ -86,7 +86,7 @@ func DomainOf(tx *store.ReadTx, name registry.DomainName, to Audience) (*Domain,
 		out.NameServers = append(out.NameServers, NameServer{Name: server, Unicode: idn.Display(string(server))})
 	}
 	out.IsOwn = to.owns(d.Sponsor)
-	out.Orgs = orgsOf(tx, d, out.IsOwn)
+	out.Orgs = visibleOrgs(tx, d, out.IsOwn)
 	out.IsGranted = to.Grant != nil && to.Grant.Covers(d.TLD) && !out.IsOwn
 	if !policy.IsThin(tld, registrar) {
 		out.addContacts(tx, d, &tld.Policy.RDDS, to)

@@ -7,7 +7,8 @@ import (
 	"cadastre/store"
 )
 
-// RoleReseller is the role of the organisation through which a registrar sold a name; everybody sees it.
+// RoleReseller is the role of the organisation through which a registrar sold a name; everybody
+// sees it.
 const RoleReseller registry.OrgRoleType = "reseller"
 
 // Org is an organisation that acts in a role for a domain.
@@ -16,17 +17,18 @@ type Org struct {
 	Name string
 }
 
-// orgsOf returns the organisations of a domain: its reseller, and to its registrar the others too.
-func orgsOf(tx *store.ReadTx, d *registry.Domain, isOwn bool) (shown []Org) {
+// visibleOrgs returns the organisations of a domain: its reseller, and to its registrar the others
+// too.
+func visibleOrgs(tx *store.ReadTx, d *registry.Domain, isOwn bool) (visible []Org) {
 	for _, link := range d.Orgs {
 		if link.Role != RoleReseller && !isOwn {
 			continue
 		}
 		if org, found := tx.Org(link.ID); found {
-			shown = append(shown, Org{Role: link.Role, Name: orgName(org)})
+			visible = append(visible, Org{Role: link.Role, Name: orgName(org)})
 		}
 	}
-	return shown
+	return visible
 }
 
 // orgName returns the name of an organisation in ASCII if it has one, or else what it has.

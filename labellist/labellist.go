@@ -1,4 +1,5 @@
-// Package labellist reads lists of premium and reserved labels, for the command line and the console.
+// Package labellist reads lists of premium and reserved labels, for the command line and the
+// console.
 package labellist
 
 import (
@@ -15,14 +16,14 @@ import (
 )
 
 const (
-	// Batch is how many labels one command carries.
+	// Batch is the number of labels in one command.
 	Batch = 500
 	// MaxNames bounds what one file may hold, which is read into memory.
 	MaxNames = 1000000
 )
 
-// Batches yields where the parts of so many labels begin and end. They are of equal size: a short last one would pass below the number of
-// rows from which a second person is asked.
+// Batches yields where the parts of so many labels begin and end. They are of equal size: a short
+// last one would pass below the number of rows from which a second person is asked.
 func Batches(count int) iter.Seq2[int, int] {
 	return func(yield func(from, to int) bool) {
 		batches := (count + Batch - 1) / Batch
@@ -34,7 +35,7 @@ func Batches(count int) iter.Seq2[int, int] {
 	}
 }
 
-// premiumColumns are those of a list of premium names, in their usual order.
+// premiumColumns are the columns of a list of premium names, in their usual order.
 var premiumColumns = []rowfile.Column{
 	{Name: "label", Others: []string{"name", "domain", "domainname"}}, {Name: "class", Others: []string{"tier", "priceclass", "category"}},
 	{Name: "create", Others: []string{"createprice", "registration", "registrationprice"}, IsAmount: true},

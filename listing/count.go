@@ -10,10 +10,11 @@ import (
 	"cadastre/store"
 )
 
-// AnyStatus stands in the place of a status for all domains of a registrar in a TLD: one may have several statuses.
+// AnyStatus stands in the place of a status for all domains of a registrar in a TLD: one may have
+// several statuses.
 const AnyStatus = "any"
 
-// Count says how many domains of a registrar in a TLD have a status.
+// Count is the number of a registrar's domains in a TLD that have a status.
 type Count struct {
 	TLD     registry.DomainName
 	Sponsor registry.RegistrarID
@@ -21,7 +22,8 @@ type Count struct {
 	Domains uint64
 }
 
-// Count counts the domains that pass by TLD, registrar and status. Those with any status come first.
+// Count counts the domains that pass by TLD, registrar and status. Those with any status come
+// first.
 func (f *Filter) Count(ctx context.Context, tx *store.ReadTx) ([]Count, error) {
 	if f.kind != registry.KindDomain {
 		return nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "kind", Value: f.kind.String(), Reason: "only domains are counted"}

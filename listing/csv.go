@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// CSV writes rows as comma-separated values (RFC 4180) that spreadsheets can open without running anything.
+// CSV writes rows as comma-separated values (RFC 4180) that spreadsheets can open without running
+// anything.
 type CSV struct {
 	out *csv.Writer
 	row []string
@@ -32,8 +33,8 @@ func (c *CSV) Flush() error {
 	return c.out.Error()
 }
 
-// Inert puts an apostrophe before a cell that a spreadsheet would take for a formula, which has it shown as it is. A negative number
-// stays one, or sums would leave it out.
+// Inert puts an apostrophe before a cell that a spreadsheet would take for a formula, which has it
+// shown as it is. A negative number stays one, or sums would leave it out.
 func Inert(cell string) string {
 	if cell != "" && strings.IndexByte("=+-@\t\r\n", cell[0]) >= 0 && !isNegativeNumber(cell) {
 		return "'" + cell

@@ -12,7 +12,7 @@ import (
 // eachDomain calls fn for the domains that pass, with their statuses, until it returns false.
 func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domain, statuses []string) bool) {
 	now := tx.Now()
-	look := func(d *registry.Domain) bool {
+	visit := func(d *registry.Domain) bool {
 		if !f.passesDomain(d) || !w.isWithin(d.TLD) || w.Keeps != nil && !w.Keeps(d) {
 			return true
 		}
@@ -22,7 +22,7 @@ func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domai
 	lookUp := func(name registry.DomainName) bool {
 		w.read += lookUpRows
 		d, found := tx.Domain(name)
-		return !found || look(d)
+		return !found || visit(d)
 	}
 	named := func(name registry.DomainName) bool { return w.comesToName(string(name)) && lookUp(name) }
 	switch {
@@ -35,17 +35,18 @@ func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domai
 			return w.comesTo(place) && (f.tld != "" && name.Parent() != f.tld || lookUp(name))
 		})
 	default:
-		tx.EachDomainAfter(w.Start(), func(d *registry.Domain) bool { return w.comesToName(string(d.Name)) && look(d) })
+		tx.EachDomainAfter(w.Start(), func(d *registry.Domain) bool { return w.comesToName(string(d.Name)) && visit(d) })
 	}
 }
 
-// IsAsTheyCame says whether the part has a registrar's domains in the order of their creation, not by name.
+// IsAsTheyCame reports whether the part has a registrar's domains in the order of their creation,
+// not by name.
 func (f *Filter) IsAsTheyCame(tx *store.ReadTx, part *Part) bool {
 	return part.AsTheyCame && f.kind == registry.KindDomain && f.registrar != "" && f.nameServer == "" && f.contact == "" && part.Prefix == "" && tx.HasNamesByRegistrar()
 }
 
-// eachDelegatedTo calls fn for the domains that are delegated to the name server, by name, until it returns false. The index has
-// those with host objects before those with host attributes.
+// eachDelegatedTo calls fn for the domains that are delegated to the name server, by name, until it
+// returns false. The index has those with host objects before those with host attributes.
 func eachDelegatedTo(tx *store.ReadTx, server registry.DomainName, after string, fn func(registry.DomainName) bool) {
 	ofObjects, ofAttributes := tx.Delegations(server, after)
 	objects, stopObjects := iter.Pull(ofObjects)
@@ -71,8 +72,8 @@ func eachDelegatedTo(tx *store.ReadTx, server registry.DomainName, after string,
 func domainCells(tx *store.ReadTx, d *registry.Domain, statuses []string) []string {
 	freeAt := ""
 	if tld, found := tx.TLD(d.TLD); found {
-		freeAt = instant(disclose.FreeAt(tld, d))
+		freeAt = formatTime(disclose.FreeAt(tld, d))
 	}
 	d = d.Shown()
-	return append(commonCells(&d.Provenance, string(d.Name), statuses, 4), instant(d.ExpiresAt), freeAt, string(d.Registrant), joined(d.NameServerNames()))
+	return append(commonCells(&d.Provenance, string(d.Name), statuses, 4), formatTime(d.ExpiresAt), freeAt, string(d.Registrant), joined(d.NameServerNames()))
 }

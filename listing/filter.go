@@ -10,7 +10,8 @@ import (
 	"cadastre/registry"
 )
 
-// Parameter is something by which lists are filtered. A flag has hyphens where its name has underscores.
+// Parameter is something by which lists are filtered. A flag has hyphens where its name has
+// underscores.
 type Parameter struct{ Name, Meaning string }
 
 // Parameters returns what the objects of the kind can be filtered by.
@@ -31,7 +32,7 @@ func Parameters(kind registry.ObjectKind) []Parameter {
 	}
 }
 
-// Filter says which objects of a kind are listed.
+// Filter selects the objects of a kind to list.
 type Filter struct {
 	kind                                      registry.ObjectKind
 	tld, nameServer                           registry.DomainName
@@ -108,12 +109,12 @@ func domainStatuses() []string {
 	return all
 }
 
-// passes says whether an object passes what all kinds are filtered by.
+// passes reports whether an object passes what all kinds are filtered by.
 func (f *Filter) passes(p *registry.Provenance) bool {
 	return f.registrar == "" || p.Sponsor == f.registrar
 }
 
-// passesDomain says whether a domain passes but for its status.
+// passesDomain reports whether a domain passes but for its status.
 func (f *Filter) passesDomain(d *registry.Domain) bool {
 	switch {
 	case !f.passes(&d.Provenance), f.tld != "" && d.TLD != f.tld:

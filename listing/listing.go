@@ -1,5 +1,6 @@
-// Package listing finds the objects of the register that pass a filter and makes a row of each: for the command line, the
-// reports that registrars fetch, and whatever else shows lists. Rows come by name, as they are read; nothing is gathered.
+// Package listing finds the objects of the register that pass a filter and makes a row of each: for
+// the command line, the reports that registrars fetch, and whatever else shows lists. Rows come by
+// name, as they are read; nothing is gathered.
 package listing
 
 import (
@@ -11,8 +12,8 @@ import (
 	"cadastre/store"
 )
 
-// Columns returns the names of the cells of a row, which are those of the facts of an object. They are a promise: further
-// ones come last.
+// Columns returns the names of the cells of a row, which are those of the facts of an object. They
+// are a promise: further ones come last.
 func Columns(kind registry.ObjectKind) []string {
 	common := []string{"name", "sponsor", "statuses", "created_at", "updated_at"}
 	switch kind {
@@ -29,14 +30,15 @@ func Columns(kind registry.ObjectKind) []string {
 	}
 }
 
-// Each calls fn with the cells of each object that passes, by name, until it returns false. It ends with ctx, and refuses a
-// filter that names what is not there.
+// Each calls fn with the cells of each object that passes, by name, until it returns false. It ends
+// with ctx, and refuses a filter that names what is not there.
 func (f *Filter) Each(ctx context.Context, tx *store.ReadTx, fn func(cells []string) bool) error {
 	_, err := f.EachIn(ctx, tx, &Part{}, func(r *Row) bool { return fn(r.Cells) })
 	return err
 }
 
-// checkNamed refuses a TLD, registrar or contact that does not exist: an empty list would hide a slip of the pen.
+// checkNamed refuses a TLD, registrar or contact that does not exist: an empty list would hide a
+// slip of the pen.
 func (f *Filter) checkNamed(tx *store.ReadTx) error {
 	absent := func(field, value, what string) error {
 		return &registry.Error{Code: registry.CodeObjectDoesNotExist, Field: field, Value: value, Reason: "there is no such " + what}
@@ -58,11 +60,11 @@ func (f *Filter) checkNamed(tx *store.ReadTx) error {
 }
 
 func commonCells(p *registry.Provenance, name string, statuses []string, further int) []string {
-	return append(make([]string, 0, 5+further), name, string(p.Sponsor), strings.Join(statuses, " "), instant(p.CreatedAt), instant(p.UpdatedAt))
+	return append(make([]string, 0, 5+further), name, string(p.Sponsor), strings.Join(statuses, " "), formatTime(p.CreatedAt), formatTime(p.UpdatedAt))
 }
 
-// instant writes a time as the facts of an object do, "" for never.
-func instant(at time.Time) string {
+// formatTime formats a time as an object's attributes have it, and the zero time as "".
+func formatTime(at time.Time) string {
 	if at.IsZero() {
 		return ""
 	}

@@ -15,7 +15,8 @@ import (
 
 var now = time.Date(2027, 3, 1, 12, 0, 0, 0, time.UTC)
 
-// view runs fn over a register with domains in several states, of two registrars and two TLDs, one with host attributes.
+// view runs fn over a register with domains in several states, of two registrars and two TLDs, one
+// with host attributes.
 func view(t *testing.T, fn func(tx *store.ReadTx)) {
 	t.Helper()
 	st, err := store.Open(t.TempDir())
@@ -188,7 +189,8 @@ func TestRefusedFilters(t *testing.T) {
 	})
 }
 
-// TestCellsAreNoFormulas: a spreadsheet takes what begins with one of these for a formula, also within quotes.
+// TestCellsAreNoFormulas: a spreadsheet takes what begins with one of these for a formula, also
+// within quotes.
 func TestCellsAreNoFormulas(t *testing.T) {
 	var out strings.Builder
 	rows := listing.NewCSV(&out)

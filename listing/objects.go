@@ -18,7 +18,7 @@ func hostCells(tx *store.ReadTx, h *registry.Host) []string {
 }
 
 func contactCells(tx *store.ReadTx, c *registry.Contact) []string {
-	return append(commonCells(&c.Provenance, string(c.ID), disclose.ObjectStatuses(c.Statuses, tx.ContactIsLinked(c.ID)), 1), instant(c.TransferredAt))
+	return append(commonCells(&c.Provenance, string(c.ID), disclose.ObjectStatuses(c.Statuses, tx.ContactIsLinked(c.ID)), 1), formatTime(c.TransferredAt))
 }
 
 func orgCells(tx *store.ReadTx, o *registry.Org) []string {

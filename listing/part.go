@@ -10,21 +10,24 @@ import (
 )
 
 const (
-	// contextInterval is how many objects are looked at between two looks at the context: some milliseconds' worth.
+	// contextInterval is the number of objects between two checks of the context: some
+	// milliseconds' worth.
 	contextInterval = 1024
-	// lookUpRows is how many rows of a scan take as long as looking up one object that an index names.
+	// lookUpRows is the number of scanned rows that take as long as looking up one object from an
+	// index.
 	lookUpRows = 9
 )
 
-// Part says which of the objects that pass a filter are wanted; the zero value is all of them.
+// Part selects a part of the objects that pass a filter; the zero value is all of them.
 type Part struct {
-	// Prefix is what their names or ids begin with, in the form in which they are compared.
+	// Prefix is the prefix of their names or ids, in the form in which they are compared.
 	Prefix string
 	// After is the place of a row, or where a walk stopped.
 	After string
 	// TLDs confine it to the domains and hosts in them; none: it is not confined.
 	TLDs []registry.DomainName
-	// AsTheyCame asks for a registrar's domains in the order of their creation, which needs no scan.
+	// AsTheyCame asks for a registrar's domains in the order of their creation, which needs no
+	// scan.
 	AsTheyCame bool
 	// Keeps is a further condition for domains.
 	Keeps func(*registry.Domain) bool
@@ -50,7 +53,8 @@ type Row struct {
 	Domain *registry.Domain
 }
 
-// EachIn is Each for a part. Where it has read as much as it may, it returns the place after which to go on.
+// EachIn is Each for a part. Where it has read as much as it may, it returns the place after which
+// to go on.
 func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn func(*Row) bool) (stoppedAt string, err error) {
 	if err := f.checkNamed(tx); err != nil {
 		return "", err
@@ -92,9 +96,9 @@ func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn fu
 // walk is a way through many objects that ends with its context, or when it has read enough.
 type walk struct {
 	*Part
-	ctx        context.Context
-	seen, read int
-	// place is where it is, and halfway where it was after half of what it may read.
+	ctx            context.Context
+	examined, read int
+	// place is the current position, and halfway the position after half of the read limit.
 	place, halfway string
 	isStopped      bool
 	err            error
@@ -104,7 +108,7 @@ func (w *walk) comesToName(name string) bool {
 	return strings.HasPrefix(name, w.Prefix) && w.comesTo(name)
 }
 
-// comesTo says whether the walk goes on to the place.
+// comesTo reports whether the walk goes on to the place.
 func (w *walk) comesTo(place string) bool {
 	if w.isStopped = w.MaxRead > 0 && w.read >= w.MaxRead; w.isStopped {
 		return false
@@ -113,17 +117,18 @@ func (w *walk) comesTo(place string) bool {
 		w.halfway = place
 	}
 	w.place, w.read = place, w.read+1
-	if w.seen++; w.seen%contextInterval == 1 {
+	if w.examined++; w.examined%contextInterval == 1 {
 		w.err = w.ctx.Err()
 	}
 	return w.err == nil
 }
 
-// vaguePlace returns as little of where the walk is as takes it beyond halfway: the name there may be one that the reader is not to
-// learn of. A place in the order of creation is of use only with all that comes before the name.
-func (w *walk) vaguePlace(isAsTheyCame bool) string {
+// vaguePlace returns as little of where the walk is as takes it beyond halfway: the name there may
+// be one that the reader is not to learn of. A place in the order of creation is of use only with
+// all that comes before the name.
+func (w *walk) vaguePlace(isCreationOrder bool) string {
 	length := 1
-	if isAsTheyCame {
+	if isCreationOrder {
 		length += store.PlaceDigits
 	}
 	for length < len(w.place) && w.place[:length] <= w.halfway {

@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// TestPartsMakeTheWhole: however little a walk may read, going on from where it stopped gives each row once.
+// TestPartsMakeTheWhole: however little a walk may read, going on from where it stopped gives each
+// row once.
 func TestPartsMakeTheWhole(t *testing.T) {
 	view(t, func(tx *store.ReadTx) {
 		for _, condition := range [][2]string{{"registrar", ""}, {"registrar", "acme"}, {"registrar", "best"}, {"ns", "ns.host.invalid"}, {"tld", "test"}} {

@@ -20,9 +20,10 @@ type NamedDomain struct {
 	AuthInfo  string
 }
 
-// ReadNames reads at most so many names, one a line or in the column "name" of a CSV, which may have their expiry. Errors begin with file.
-func ReadNames(in io.Reader, file string, most int) ([]NamedDomain, error) {
-	return readNames(in, file, most, rowfile.Column{Name: "expiresat", IsOptional: true}, func(d *NamedDomain, text string) (err error) {
+// ReadNames reads at most so many names, one a line or in the column "name" of a CSV, which may
+// have their expiry. Errors begin with file.
+func ReadNames(in io.Reader, file string, limit int) ([]NamedDomain, error) {
+	return readNames(in, file, limit, rowfile.Column{Name: "expiresat", IsOptional: true}, func(d *NamedDomain, text string) (err error) {
 		if d.ExpiresAt, err = timetext.Parse(text); err != nil {
 			return fmt.Errorf("expires_at: %w", err)
 		}
@@ -31,15 +32,15 @@ func ReadNames(in io.Reader, file string, most int) ([]NamedDomain, error) {
 }
 
 // ReadTransfers is ReadNames for names that may have their authorisation information beside them.
-func ReadTransfers(in io.Reader, file string, most int) ([]NamedDomain, error) {
+func ReadTransfers(in io.Reader, file string, limit int) ([]NamedDomain, error) {
 	column := rowfile.Column{Name: "auth", Others: []string{"authinfo", "authcode", "code", "transfercode"}, IsOptional: true}
-	return readNames(in, file, most, column, func(d *NamedDomain, text string) error {
+	return readNames(in, file, limit, column, func(d *NamedDomain, text string) error {
 		d.AuthInfo = text
 		return nil
 	})
 }
 
-func readNames(in io.Reader, file string, most int, second rowfile.Column, take func(*NamedDomain, string) error) ([]NamedDomain, error) {
+func readNames(in io.Reader, file string, limit int, second rowfile.Column, take func(*NamedDomain, string) error) ([]NamedDomain, error) {
 	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "name", Others: []string{"domain", "domainname"}}, second})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
@@ -67,8 +68,8 @@ func readNames(in io.Reader, file string, most int, second rowfile.Column, take 
 		if first, twice := lines[d.Name]; twice {
 			return nil, fmt.Errorf("%s names %s in line %d and in line %d: leave one of them", file, d.Name, first, line)
 		}
-		if len(names) == most {
-			return nil, fmt.Errorf("%s: more than %d names; divide the file", file, most)
+		if len(names) == limit {
+			return nil, fmt.Errorf("%s: more than %d names; divide the file", file, limit)
 		}
 		lines[d.Name], names = line, append(names, d)
 	}

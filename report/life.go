@@ -8,8 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// charge is a registration, renewal or transfer in its grace period. It is reported when that ends, so that nothing is ever taken back and
-// no count is negative.
+// charge is a registration, renewal or transfer in its grace period. It is reported when that ends,
+// so that nothing is ever taken back and no count is negative.
 type charge struct {
 	registry.Grace
 	losing registry.RegistrarID // of a transfer
@@ -22,10 +22,11 @@ type follower struct {
 	isDeletedInAddGrace bool
 }
 
-// follow counts what happened to a domain in the month and returns it as it was at the end, nil if it was not there.
-func (t *tally) follow(life store.Life) (last *registry.Domain) {
+// follow counts what happened to a domain in the month and returns it as it was at the end, nil if
+// it was not there.
+func (t *tally) follow(versions store.Life) (last *registry.Domain) {
 	f := follower{tally: t}
-	for at, d := range life {
+	for at, d := range versions {
 		if !at.Before(t.end) {
 			break
 		}
@@ -33,7 +34,7 @@ func (t *tally) follow(life store.Life) (last *registry.Domain) {
 			f.change(at, last, d)
 		}
 		if d != nil {
-			f.noteCharges(at, last, d)
+			f.recordCharges(at, last, d)
 		}
 		last = d
 	}
@@ -55,8 +56,9 @@ func hasCharge(d *registry.Domain, row uint64) bool {
 	return d != nil && slices.ContainsFunc(d.Graces, func(g registry.Grace) bool { return g.ChargeRow == row })
 }
 
-// noteCharges takes up the grace periods that begin with a version. Those without a charge came from another registry.
-func (f *follower) noteCharges(at time.Time, old, next *registry.Domain) {
+// recordCharges takes up the grace periods that begin with a version. Those without a charge came
+// from another registry.
+func (f *follower) recordCharges(at time.Time, old, next *registry.Domain) {
 	for _, g := range next.Graces {
 		if g.ChargeRow == 0 || hasCharge(old, g.ChargeRow) {
 			continue

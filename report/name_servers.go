@@ -9,10 +9,12 @@ import (
 	"cadastre/store"
 )
 
-// maxRecentUses bounds the uses that are remembered so as not to be sorted again: most names share a few servers.
+// maxRecentUses bounds the uses that are remembered so as not to be sorted again: most names share
+// a few servers.
 const maxRecentUses = 1 << 14
 
-// serverUse is a name server that a domain uses. A host object is its sponsor's; by is set for an attribute, which has none.
+// serverUse is a name server that a domain uses. A host object is its sponsor's; by is set for an
+// attribute, which has none.
 type serverUse struct {
 	name registry.DomainName
 	by   registry.RegistrarID

@@ -1,6 +1,7 @@
-// Package report makes the monthly reports: transactions and activity of a TLD as ICANN's registry agreement asks for them
-// (specification 3), and the statement of a registrar's account. They follow from the state alone. What the history cannot tell, how many
-// queries and commands were answered, each node counts in package meter until a tick has carried it into the state.
+// Package report makes the monthly reports: transactions and activity of a TLD as ICANN's registry
+// agreement asks for them (specification 3), and the statement of a registrar's account. They
+// follow from the state alone. What the history cannot tell, how many queries and commands were
+// answered, each node counts in package meter until a tick has carried it into the state.
 package report
 
 import (
@@ -34,13 +35,13 @@ func ParseKind(text string) (Kind, error) {
 	return 0, refuse(registry.CodeParameterSyntax, "report", text, "the reports are transactions, activity and statement")
 }
 
-// Request says what to write: a statement is of a registrar, the others are of a TLD.
+// Request describes the report to write: a statement is for a registrar, the others are for a TLD.
 type Request struct {
 	Kind      Kind
 	TLD       registry.DomainName
 	Registrar registry.RegistrarID
 	Month     Month
-	// Dir is where what does not fit into memory goes meanwhile; "": that of the system.
+	// Dir is the directory for temporary files; "" means the system's.
 	Dir string
 }
 
@@ -49,7 +50,8 @@ func (r *Request) FileName() string {
 	return fmt.Sprintf("%s-%s-%s.csv", cmp.Or(string(r.TLD), string(r.Registrar)), r.Kind, r.Month.Begin().Format("200601"))
 }
 
-// Check refuses a request that names anything but what its report is of. Who may see a report is decided by what the request names.
+// Check refuses a request that names anything but what its report is of. Who may see a report is
+// decided by what the request names.
 func (r *Request) Check() error {
 	switch {
 	case r.Kind == AccountStatement && (r.Registrar == "" || r.TLD != ""):

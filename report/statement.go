@@ -26,7 +26,8 @@ type Statement struct {
 	OpeningMinor, ClosingMinor, BalanceMinor int64
 }
 
-// ReadStatement calls fn for the entries of a registrar's account from an instant on and before another, the oldest first. A zero time is no bound.
+// ReadStatement calls fn for the entries of a registrar's account from an instant on and before
+// another, the oldest first. A zero time is no bound.
 func ReadStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, from, to time.Time, fn func(*Entry) error) (s Statement, err error) {
 	registrar, found := tx.Registrar(id)
 	if !found {
@@ -56,14 +57,14 @@ func ReadStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarI
 	return s, err
 }
 
-// instantLayout is RFC 3339 with the precision of registry time.
-const instantLayout = "2006-01-02T15:04:05.000Z07:00"
+// timeLayout is RFC 3339 with the precision of registry time.
+const timeLayout = "2006-01-02T15:04:05.000Z07:00"
 
 func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
 	balance := func(kind string, at time.Time, minor int64, currency string) []string {
-		return []string{"", at.UTC().Format(instantLayout), kind, "", "", "", registry.FormatMinorUnits(minor), currency, ""}
+		return []string{"", at.UTC().Format(timeLayout), kind, "", "", "", registry.FormatMinorUnits(minor), currency, ""}
 	}
 	isOpen := false
 	open := func(minor int64, currency string) error {
@@ -81,7 +82,7 @@ func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writ
 			return err
 		}
 		return out.Write([]string{
-			unlessZero(e.Number), e.At.UTC().Format(instantLayout), e.Kind.String(), listing.Inert(e.Object), unlessZero(uint64(e.Years)),
+			unlessZero(e.Number), e.At.UTC().Format(timeLayout), e.Kind.String(), listing.Inert(e.Object), unlessZero(uint64(e.Years)),
 			registry.FormatMinorUnits(e.ChangeMinor), registry.FormatMinorUnits(e.BalanceMinor), e.Currency, unlessZero(e.Undoes),
 		})
 	})

@@ -26,7 +26,8 @@ const (
 	netRenews = netAdds + maxYears
 )
 
-// The registry keeps no disputes about transfers, and grants no exemptions from the limit of refunds: their columns stay zero.
+// The registry keeps no disputes about transfers, and grants no exemptions from the limit of
+// refunds: their columns stay zero.
 const (
 	gainingSuccessful column = netRenews + maxYears + iota
 	gainingNacked
@@ -76,8 +77,8 @@ func writeTransactions(ctx context.Context, tx *store.ReadTx, r *Request, end ti
 	t := &tally{tx: tx, begin: r.Month.Begin(), end: end, lines: map[registry.RegistrarID]*[columnCount]uint64{}}
 	servers := newNameServers(r.Dir)
 	defer servers.sorter.Remove()
-	tx.Before(t.begin).EachLife(r.TLD, func(life store.Life) bool {
-		if d := t.follow(life); d != nil && !d.Statuses.Has(registry.StatusPendingCreate) {
+	tx.Before(t.begin).EachLife(r.TLD, func(versions store.Life) bool {
+		if d := t.follow(versions); d != nil && !d.Statuses.Has(registry.StatusPendingCreate) {
 			t.line(d.Sponsor)[totalDomains]++
 			err = servers.add(d)
 		}
@@ -93,8 +94,8 @@ func writeTransactions(ctx context.Context, tx *store.ReadTx, r *Request, end ti
 	if err := servers.each(ctx, past, func(sponsor registry.RegistrarID) { t.line(sponsor)[totalNameServers]++ }); err != nil {
 		return err
 	}
-	tx.EachActivity(r.TLD, t.begin, func(what registry.Activity, by registry.RegistrarID, count uint64) {
-		if what == registry.ActivityDomainCreate {
+	tx.EachActivity(r.TLD, t.begin, func(activity registry.Activity, by registry.RegistrarID, count uint64) {
+		if activity == registry.ActivityDomainCreate {
 			t.line(by)[attemptedAdds] += count
 		}
 	})

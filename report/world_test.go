@@ -24,7 +24,8 @@ const (
 	code = `{"salt": "AAAAAAAAAAAAAAAAAAAAAA==", "hash": "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE="}`
 )
 
-// world is a registry of the TLDs example and other, and of the registrars reg-1 to reg-3 with the numbers 1 to 3.
+// world is a registry of the TLDs example and other, and of the registrars reg-1 to reg-3 with the
+// numbers 1 to 3.
 type world struct {
 	t       *testing.T
 	store   *store.Store
@@ -101,7 +102,8 @@ func (w *world) view(fn func(tx *store.ReadTx)) {
 	}
 }
 
-// pass lets time pass, with a tick whenever something falls due. Registry time follows with the next command.
+// pass lets time pass, with a tick whenever something falls due. Registry time follows with the
+// next command.
 func (w *world) pass(until time.Time) {
 	for {
 		var due []store.Due

@@ -19,8 +19,9 @@ var seeds = flag.Uint64("seeds", 1, "random registries that TestYears reports on
 
 type cell struct{ month, tld, registrar, column string }
 
-// rebuild makes the reports in another way than the package: totals by looking at the register as each month ends, charges from the ledger
-// and the lengths of the grace periods, the rest from the history's times and statuses.
+// rebuild makes the reports in another way than the package: totals by looking at the register as
+// each month ends, charges from the ledger and the lengths of the grace periods, the rest from the
+// history's times and statuses.
 type rebuild struct {
 	cells    map[cell]int
 	balances map[cell]int64
@@ -117,7 +118,8 @@ func (r *rebuild) charge(row store.LedgerRow, later []store.LedgerRow, v *store.
 	}
 }
 
-// TestYears compares every cell of every month over two years, of which the second has the automatic renewals.
+// TestYears compares every cell of every month over two years, of which the second has the
+// automatic renewals.
 func TestYears(t *testing.T) {
 	seen := map[string]int{}
 	for seed := range *seeds {
@@ -152,7 +154,8 @@ func TestYears(t *testing.T) {
 	}
 }
 
-// liveYears has a few names at a time see much, most of it around the turn of a month, and comes back to them a year later.
+// liveYears has a few names at a time see much, most of it around the turn of a month, and comes
+// back to them a year later.
 func liveYears(w *world, r *rebuild, random *rand.Rand) []string {
 	names := map[string]bool{}
 	for range 24 {

@@ -17,10 +17,10 @@ import (
 	"cadastre/report"
 )
 
-// fileName is that of two batches: the one on offer, and the counts behind it.
+// fileName is the file with two batches: the one on offer, and the counts after it.
 const fileName = "activity"
 
-// IsEmpty says that there is nothing to offer.
+// IsEmpty reports whether there is nothing to offer.
 func (m *Meter) IsEmpty() bool {
 	m.drain()
 	m.saving.Lock()
@@ -30,8 +30,8 @@ func (m *Meter) IsEmpty() bool {
 	return len(m.open)+len(m.batch.GetCounts()) == 0
 }
 
-// Batch returns the counts that are to go into the state next, nil if there are none, and whether others wait behind them. taken is the number
-// of the node's last batch in the newest state.
+// Batch returns the counts that are to go into the state next, nil if there are none, and whether
+// others wait behind them. taken is the number of the node's last batch in the newest state.
 func (m *Meter) Batch(taken uint64) (batch *fsmpb.ActivityBatch, hasMore bool, err error) {
 	m.saving.Lock()
 	defer m.saving.Unlock()
@@ -56,7 +56,7 @@ func (m *Meter) Batch(taken uint64) (batch *fsmpb.ActivityBatch, hasMore bool, e
 }
 
 func (s subject) message(count uint64) *fsmpb.ActivityCount {
-	return &fsmpb.ActivityCount{MonthMs: s.month.Begin().UnixMilli(), Tld: string(s.tld), Activity: uint32(s.what), Registrar: string(s.by), Count: count}
+	return &fsmpb.ActivityCount{MonthMs: s.month.Begin().UnixMilli(), Tld: string(s.tld), Activity: uint32(s.activity), Registrar: string(s.by), Count: count}
 }
 
 // save writes the file if anything changed. The caller holds m.saving.
@@ -106,7 +106,7 @@ func (m *Meter) load() error {
 	if err := errors.Join(options.UnmarshalFrom(in, &offered), options.UnmarshalFrom(in, &open)); err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
-	if open.GetNodeId() != m.cfg.NodeID { // the folder is a copy
+	if open.GetNodeId() != m.cfg.NodeID { // the directory is a copy
 		return nil
 	}
 	m.batch = &offered

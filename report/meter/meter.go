@@ -1,6 +1,7 @@
-// Package meter counts the queries and commands that one node answers, by month and TLD, until the replicated state has them. Counts leave
-// in numbered batches. A batch is on disk before it is offered, and is offered until the state has its number: none counts twice, and a node
-// that is killed loses at most its last second.
+// Package meter counts the queries and commands that one node answers, by month and TLD, until the
+// replicated state has them. Counts leave in numbered batches. A batch is on disk before it is
+// offered, and is offered until the state has its number: none counts twice, and a node that is
+// killed loses at most its last second.
 package meter
 
 import (
@@ -22,7 +23,8 @@ import (
 const (
 	// saveInterval is how often counts go to disk.
 	saveInterval = time.Second
-	// manualInterval is how often the month is looked at under a manual clock, which may jump at any time.
+	// manualInterval is how often the month is looked at under a manual clock, which may jump at
+	// any time.
 	manualInterval = 50 * time.Millisecond
 )
 
@@ -30,23 +32,25 @@ type viewer interface {
 	View(fn func(tx *store.ReadTx) error) error
 }
 
-// Config says what a Meter works with.
+// Config holds the dependencies and settings of a Meter.
 type Config struct {
 	NodeID string
 	// Dir takes the file of counts.
 	Dir    string
 	Viewer viewer
-	// Drain hands over, and forgets, what a service has counted by itself because it has no time for a call with each query.
-	Drain  func(add func(tld string, what registry.Activity, count uint64))
+	// Drain hands over, and forgets, what a service has counted by itself because it has no time
+	// for a call with each query.
+	Drain  func(add func(tld string, activity registry.Activity, count uint64))
 	Logger *slog.Logger
 }
 
-// subject is what a count is of. TLDs and registrars are those of the state, so that no client can make them many.
+// subject is the key of a count. TLDs and registrars are those of the state, so that no client can
+// make them many.
 type subject struct {
-	month report.Month
-	tld   registry.DomainName
-	what  registry.Activity
-	by    registry.RegistrarID
+	month    report.Month
+	tld      registry.DomainName
+	activity registry.Activity
+	by       registry.RegistrarID
 }
 
 // Meter is safe for concurrent use. A nil one counts nothing.
@@ -55,7 +59,7 @@ type Meter struct {
 
 	saving sync.Mutex // held before mu, and while the disk is waited for
 	batch  *fsmpb.ActivityBatch
-	// month is that of the last Drain, to which the next one belongs.
+	// month is the month of the last Drain, to which the next one belongs.
 	month report.Month
 
 	mu        sync.Mutex
@@ -72,18 +76,19 @@ func Open(cfg Config) *Meter {
 	return m
 }
 
-// Count counts a request about domains once for each TLD that they are under. One that names none counts for all TLDs. by is who asks,
-// if it is a registrar.
-func (m *Meter) Count(what registry.Activity, by registry.RegistrarID, domains ...string) {
-	if what != registry.ActivityDomainCreate {
+// Count counts a request about domains once for each TLD that they are under. One that names none
+// counts for all TLDs. by is who asks, if it is a registrar.
+func (m *Meter) Count(activity registry.Activity, by registry.RegistrarID, domains ...string) {
+	if activity != registry.ActivityDomainCreate {
 		by = ""
 	}
-	m.count(subject{what: what, by: by}, domains, len(domains) == 0)
+	m.count(subject{activity: activity, by: by}, domains, len(domains) == 0)
 }
 
-// CountShared is Count for names such as those of hosts, which serve all TLDs if they are under none.
-func (m *Meter) CountShared(what registry.Activity, names ...string) {
-	m.count(subject{what: what}, names, true)
+// CountShared is Count for names such as those of hosts, which serve all TLDs if they are under
+// none.
+func (m *Meter) CountShared(activity registry.Activity, names ...string) {
+	m.count(subject{activity: activity}, names, true)
 }
 
 func (m *Meter) count(s subject, names []string, isShared bool) {
@@ -93,7 +98,7 @@ func (m *Meter) count(s subject, names []string, isShared bool) {
 	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node ends
 		tlds := make([]registry.DomainName, 0, 4)
 		for _, name := range names {
-			if tld := tldOf(tx, name); tld != "" && !slices.Contains(tlds, tld) {
+			if tld := nearestTLD(tx, name); tld != "" && !slices.Contains(tlds, tld) {
 				tlds = append(tlds, tld)
 			}
 		}
@@ -115,8 +120,8 @@ func (m *Meter) add(s subject, count uint64) {
 	m.isUnsaved = true
 }
 
-// tldOf returns the nearest TLD above a name as a client wrote it, valid or not; "" for none.
-func tldOf(tx *store.ReadTx, name string) (nearest registry.DomainName) {
+// nearestTLD returns the nearest TLD above a name as a client wrote it, valid or not; "" for none.
+func nearestTLD(tx *store.ReadTx, name string) (nearest registry.DomainName) {
 	name = strings.ToLower(strings.TrimSuffix(name, "."))
 	if strings.ContainsFunc(name, func(r rune) bool { return r > '~' }) {
 		if ascii, err := disclose.ParseName(name); err == nil {
@@ -131,7 +136,8 @@ func tldOf(tx *store.ReadTx, name string) (nearest registry.DomainName) {
 	return nearest
 }
 
-// presentMonth goes by this machine's clock, since registry time stands still on a node that is cut off and answers on.
+// presentMonth goes by this machine's clock, since registry time stands still on a node that is cut
+// off and answers on.
 func presentMonth(tx *store.ReadTx) report.Month {
 	if tx.ClockMode() == registry.ClockManual {
 		return report.MonthOf(tx.ClockGoal())
@@ -153,8 +159,8 @@ func (m *Meter) drain() (after time.Duration) {
 	if month == 0 {
 		month = m.month
 	}
-	m.cfg.Drain(func(tld string, what registry.Activity, count uint64) {
-		m.add(subject{month: month, tld: registry.DomainName(tld), what: what}, count)
+	m.cfg.Drain(func(tld string, activity registry.Activity, count uint64) {
+		m.add(subject{month: month, tld: registry.DomainName(tld), activity: activity}, count)
 	})
 	return after
 }
