@@ -270,7 +270,7 @@ func (t *Token) Signer(k *registry.ZoneKey) (crypto.Signer, error) {
 	signer = &tokenSigner{token: t, kind: kind, id: id}
 	var found *link
 	err = t.do("look for key "+k.ID, func(l *link, session pkcs11.SessionHandle) error {
-		if _, err := l.privateHalf(session, id); err != nil {
+		if _, err := l.privateKey(session, id); err != nil {
 			return err
 		}
 		public, err := findOne(l.module, session, pkcs11.CKO_PUBLIC_KEY, id)

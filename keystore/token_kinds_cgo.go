@@ -132,7 +132,7 @@ func (s *tokenSigner) Sign(_ io.Reader, digest []byte, opts crypto.SignerOpts) (
 		message = append(sha256Info(), digest...)
 	}
 	err = s.token.do("sign", func(l *link, session pkcs11.SessionHandle) error {
-		private, err := l.privateHalf(session, s.id)
+		private, err := l.privateKey(session, s.id)
 		if err != nil {
 			return err
 		}

@@ -19,7 +19,7 @@ type link struct {
 	lost     chan struct{}             // closed when no call is to begin any more
 
 	mu      sync.Mutex
-	private map[string]pkcs11.ObjectHandle // private halves that were found, by id: handles end with the link
+	private map[string]pkcs11.ObjectHandle // private keys that were found, by id: handles end with the link
 }
 
 func newLink(m module) *link {
@@ -35,8 +35,8 @@ func (l *link) isLost() bool {
 	}
 }
 
-// privateHalf returns the handle of a private key.
-func (l *link) privateHalf(session pkcs11.SessionHandle, id []byte) (pkcs11.ObjectHandle, error) {
+// privateKey returns the handle of a private key.
+func (l *link) privateKey(session pkcs11.SessionHandle, id []byte) (pkcs11.ObjectHandle, error) {
 	l.mu.Lock()
 	handle, found := l.private[string(id)]
 	l.mu.Unlock()
@@ -65,7 +65,8 @@ type linker struct {
 	cfg    TokenConfig
 	load   func(path string) (module, error)
 	module module // nil until it is loaded
-	// isOwner says that the module was initialised here, and not by another user of it in the process, who also finalises it.
+	// isOwner is set if the module was initialised here, and not by another user of it in the
+	// process, who also finalises it.
 	isOwner bool
 	refused *refusedPIN
 	// last is the last link until it is wound up, open how many sessions it has.
@@ -165,7 +166,7 @@ func (k *linker) findSlot() (uint, error) {
 	return 0, fmt.Errorf("the PKCS #11 module %s has no token with the label %q", k.cfg.Module, k.cfg.Label)
 }
 
-// isRefusal says whether the token refused the PIN, rather than that it could not be asked.
+// isRefusal reports whether the token refused the PIN, rather than that it could not be asked.
 func isRefusal(err error) bool {
 	code := pkcs11.Error(0)
 	return errors.As(err, &code) && slices.Contains([]uint{
@@ -173,8 +174,9 @@ func isRefusal(err error) bool {
 	}, uint(code))
 }
 
-// windUp closes the sessions of the last link and finalises the module, without which many modules never reach a device
-// again. It waits for the calls under way: the module may only be finalised when there are none.
+// windUp closes the sessions of the last link and finalises the module, without which many modules
+// never reach a device again. It waits for the calls under way: the module may only be finalised
+// when there are none.
 func (k *linker) windUp() error {
 	timeout := time.NewTimer(k.timeout)
 	defer timeout.Stop()

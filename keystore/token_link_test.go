@@ -168,8 +168,8 @@ func writePIN(t *testing.T, cfg TokenConfig, pin string) {
 	}
 }
 
-// TestRefusedPINIsTriedOnce: a PIN that the token refused is not given to it again, neither by this process nor by the next,
-// until another one is in the file.
+// TestRefusedPINIsTriedOnce: a PIN that the token refused is not given to it again, neither by this
+// process nor by the next, until another one is in the file.
 func TestRefusedPINIsTriedOnce(t *testing.T) {
 	m, cfg := newFakeModule(t), pinConfig(t, "0815")
 	var log strings.Builder
@@ -208,7 +208,8 @@ func TestRefusedPINIsTriedOnce(t *testing.T) {
 	}
 }
 
-// TestFinalTryIsLeftToPeople: where one more wrong PIN would lock the token, or it is locked, none is given to it.
+// TestFinalTryIsLeftToPeople: where one more wrong PIN would lock the token, or it is locked, none
+// is given to it.
 func TestFinalTryIsLeftToPeople(t *testing.T) {
 	for _, flag := range []uint{pkcs11.CKF_USER_PIN_FINAL_TRY, pkcs11.CKF_USER_PIN_LOCKED} {
 		m, cfg := newFakeModule(t), pinConfig(t, "4711")
@@ -226,8 +227,8 @@ func TestFinalTryIsLeftToPeople(t *testing.T) {
 	}
 }
 
-// TestLostLinkIsWoundUp: when the device was away, the sessions are closed and the module is finalised before it is
-// initialised anew, and it is loaded once only.
+// TestLostLinkIsWoundUp: when the device was away, the sessions are closed and the module is
+// finalised before it is initialised again, and it is loaded once only.
 func TestLostLinkIsWoundUp(t *testing.T) {
 	m := newFakeModule(t)
 	token, err := openToken(pinConfig(t, "4711"), m.load, time.Second, 0)
@@ -304,8 +305,8 @@ func TestModuleInUseIsNotFinalised(t *testing.T) {
 	}
 }
 
-// TestBarePoint: a public key is the same whether a module wraps it into an OCTET STRING or not, also where its first octets
-// look like one (4 and the length of the rest).
+// TestBarePoint: a public key is the same whether a module wraps it into an OCTET STRING or not,
+// also where its first bytes look like one (4 and the length of the rest).
 func TestBarePoint(t *testing.T) {
 	for algorithm, octets := range map[uint8]int{13: 65, 15: 32} {
 		kind, err := kindOfKey(algorithm)

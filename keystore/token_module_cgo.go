@@ -8,7 +8,7 @@ import (
 	"github.com/miekg/pkcs11"
 )
 
-// module is what the package uses of a PKCS #11 library.
+// module is the part of a PKCS #11 library that this package uses.
 type module interface {
 	library
 	sessions
@@ -34,7 +34,7 @@ type objects interface {
 	GenerateKeyPair(session pkcs11.SessionHandle, mechanism []*pkcs11.Mechanism, public, private []*pkcs11.Attribute) (pkcs11.ObjectHandle, pkcs11.ObjectHandle, error)
 	DestroyObject(session pkcs11.SessionHandle, object pkcs11.ObjectHandle) error
 	FindObjectsInit(session pkcs11.SessionHandle, template []*pkcs11.Attribute) error
-	FindObjects(session pkcs11.SessionHandle, most int) ([]pkcs11.ObjectHandle, bool, error)
+	FindObjects(session pkcs11.SessionHandle, limit int) ([]pkcs11.ObjectHandle, bool, error)
 	FindObjectsFinal(session pkcs11.SessionHandle) error
 }
 
@@ -44,8 +44,8 @@ type signing interface {
 	Sign(session pkcs11.SessionHandle, message []byte) ([]byte, error)
 }
 
-// loadModule loads a vendor's library. It is never unloaded: a call may still be under way in it, and so may threads of its
-// own.
+// loadModule loads a vendor's library. It is never unloaded: a call may still be under way in it,
+// and so may threads of its own.
 func loadModule(path string) (module, error) {
 	loaded := pkcs11.New(path)
 	if loaded == nil {

@@ -12,8 +12,8 @@ import (
 	"cadastre/internal/durable"
 )
 
-// refusedPIN remembers the PIN that a token refused last. Tokens lock for all their users after a few wrong PINs, so none
-// is tried twice, by this process or the next.
+// refusedPIN remembers the PIN that a token refused last. Tokens lock for all their users after a
+// few wrong PINs, so none is tried twice, by this process or the next.
 type refusedPIN struct {
 	path string // where a slow hash of it is kept; "": only in memory
 	hash string // of the PIN, "" while none was refused
@@ -78,7 +78,7 @@ func (r *refusedPIN) forget() error {
 	return nil
 }
 
-// barredError says why no login is tried until somebody acts.
+// barredError gives the reason why no login is tried until an operator acts.
 type barredError struct{ reason string }
 
 func (e *barredError) Error() string { return e.reason }

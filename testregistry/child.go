@@ -9,25 +9,26 @@ import (
 )
 
 const (
-	// requestTimeout is when a process that does not answer is killed, and stopTimeout one that does not end.
+	// requestTimeout is the time after which a process that does not answer is killed, and
+	// stopTimeout the same for one that does not end.
 	requestTimeout, stopTimeout = time.Minute, 5 * time.Second
-	// maxComplaintBytes is how much of what a process says at its end goes into the log.
-	maxComplaintBytes = 2048
+	// maxStderrBytes limits how much of a process's last output goes into the log.
+	maxStderrBytes = 2048
 )
 
 // child is the process of a test registry from without.
 type child struct {
-	cmd       *exec.Cmd
-	requests  io.WriteCloser
-	replies   *json.Decoder
-	complaint complaint
+	cmd      *exec.Cmd
+	requests io.WriteCloser
+	replies  *json.Decoder
+	stderr   stderrBuffer
 }
 
-// complaint keeps the beginning of what is written to it.
-type complaint []byte
+// stderrBuffer keeps the beginning of what is written to it.
+type stderrBuffer []byte
 
-func (c *complaint) Write(p []byte) (int, error) {
-	*c = append(*c, p[:min(len(p), maxComplaintBytes-len(*c))]...)
+func (c *stderrBuffer) Write(p []byte) (int, error) {
+	*c = append(*c, p[:min(len(p), maxStderrBytes-len(*c))]...)
 	return len(p), nil
 }
 
@@ -40,16 +41,16 @@ func startChild(cmd *exec.Cmd) (c *child, err error) {
 	if err != nil {
 		return nil, err
 	}
-	c.replies, cmd.Stderr = json.NewDecoder(out), &c.complaint
+	c.replies, cmd.Stderr = json.NewDecoder(out), &c.stderr
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start a test registry: %w", err)
 	}
 	return c, nil
 }
 
-func (c *child) ask(asked *request) (*reply, error) {
+func (c *child) ask(req *request) (*reply, error) {
 	defer time.AfterFunc(requestTimeout, c.kill).Stop()
-	if err := json.NewEncoder(c.requests).Encode(asked); err != nil {
+	if err := json.NewEncoder(c.requests).Encode(req); err != nil {
 		return nil, err
 	}
 	answer := &reply{}
@@ -62,7 +63,7 @@ func (c *child) stop() error {
 	defer time.AfterFunc(stopTimeout, c.kill).Stop()
 	_ = c.requests.Close() // Wait says how it ended
 	if err := c.cmd.Wait(); err != nil {
-		return fmt.Errorf("%w: %s", err, c.complaint)
+		return fmt.Errorf("%w: %s", err, c.stderr)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 	"cadastre/store"
 )
 
-// playMoneyMinor is what both registrars of a test registry begin with.
+// playMoneyMinor is the initial balance of both registrars of a test registry.
 const playMoneyMinor = 100_000_00
 
 func operator() *fsmpb.Actor {
@@ -21,15 +21,16 @@ func operator() *fsmpb.Actor {
 }
 func system() *fsmpb.Actor { return &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "test"} }
 
-// partnerOf names the second registrar, with which one tries transfers.
-func partnerOf(id registry.RegistrarID) registry.RegistrarID {
+// partnerID names the second registrar, with which one tries transfers.
+func partnerID(id registry.RegistrarID) registry.RegistrarID {
 	if id == "partner" {
 		return "partner2"
 	}
 	return "partner"
 }
 
-// firstCommands make a registry with the time of the real one and the registrar's TLDs. No object and no secret comes along.
+// firstCommands make a registry with the time of the real one and the registrar's TLDs. No object
+// and no secret comes along.
 func firstCommands(tx *store.ReadTx, owner *registry.Registrar, password string) ([][]byte, error) {
 	commands := []*fsmpb.Command{{Actor: system(), Body: &fsmpb.Command_ClusterInit{ClusterInit: &fsmpb.ClusterInit{
 		ClusterId: "test-registry", ClockMode: uint32(registry.ClockManual), ClockStartMs: tx.Now().UnixMilli(), FeatureLevel: tx.FeatureLevel(),
@@ -53,7 +54,7 @@ func firstCommands(tx *store.ReadTx, owner *registry.Registrar, password string)
 		}}})
 	}
 	hash := argon2id.New(password)
-	for i, id := range []registry.RegistrarID{owner.ID, partnerOf(owner.ID)} {
+	for i, id := range []registry.RegistrarID{owner.ID, partnerID(owner.ID)} {
 		commands = append(commands, &fsmpb.Command{Actor: operator(), Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
 			Id: string(id), Name: string(id), Roid: "R" + strconv.Itoa(i), PasswordHash: hash, Tlds: tlds, ThinTlds: thin,
 			Currency: owner.Currency, OpeningDepositMinor: playMoneyMinor,

@@ -28,7 +28,8 @@ import (
 const (
 	// idleTime is after how long an unused one stops.
 	idleTime = time.Hour
-	// roomBytes holds some ten thousand domains with their history. It also bounds the database's caches.
+	// roomBytes holds some ten thousand domains with their history. It also bounds the database's
+	// caches.
 	roomBytes = 64 << 20
 	// passwordChars is the most that EPP allows.
 	passwordChars = 16
@@ -36,19 +37,19 @@ const (
 	loginFile = "login"
 )
 
-// Config says where and how many test registries are kept.
+// Config holds the location and the limits of the test registries.
 type Config struct {
-	// Dir gets a folder for each.
+	// Dir gets a directory for each.
 	Dir string
-	// Most is how many run at once. As many ports are opened at Host, from FirstPort on.
+	// Most limits how many run at once. As many ports are opened at Host, from FirstPort on.
 	Most      int
 	Host      string
 	FirstPort int
-	// TLS and Identify are those of the real EPP server, State is the real registry.
+	// TLS and Identify are the real EPP server's, and State is the real registry.
 	TLS      *tls.Config
 	Identify func(tls.ConnectionState) (registrarID string, fingerprintSHA256 []byte, err error)
 	State    *store.Store
-	// Command returns a program that calls Serve for the folder.
+	// Command returns a program that calls Serve for the directory.
 	Command func(dir string) *exec.Cmd
 	Logger  *slog.Logger
 }
@@ -62,12 +63,12 @@ type Keeper struct {
 	shares               *prefixlimit.Connections
 	lastSession          atomic.Uint64
 
-	mu   sync.Mutex
-	kept map[registry.RegistrarID]*kept // guarded by mu; of real registrars only
+	mu        sync.Mutex
+	instances map[registry.RegistrarID]*instance // guarded by mu; of real registrars only
 }
 
-// kept is the test registry of one registrar, whether it exists or not.
-type kept struct {
+// instance is the test registry of one registrar, whether it exists or not.
+type instance struct {
 	dir      string
 	sessions atomic.Int32
 	// turn is held by who uses what follows.
@@ -79,35 +80,35 @@ type kept struct {
 // NewKeeper opens and starts nothing.
 func NewKeeper(cfg Config) *Keeper {
 	return &Keeper{
-		cfg: cfg, kept: map[registry.RegistrarID]*kept{}, shares: prefixlimit.NewConnections(maxConnectionsOfClient),
+		cfg: cfg, instances: map[registry.RegistrarID]*instance{}, shares: prefixlimit.NewConnections(maxConnectionsOfClient),
 		running: make(chan struct{}, cfg.Most), connections: make(chan struct{}, maxHandshakes+cfg.Most*maxSessions),
 	}
 }
 
 // Run serves the ports and stops unused registries until ctx ends, and then stops all.
-func (k *Keeper) Run(ctx context.Context) error {
+func (sup *Keeper) Run(ctx context.Context) error {
 	var work sync.WaitGroup
-	for _, listener := range k.listeners {
-		work.Go(func() { k.accept(ctx, listener, &work) })
+	for _, listener := range sup.listeners {
+		work.Go(func() { sup.accept(ctx, listener, &work) })
 	}
 	for pause.For(ctx, time.Minute) == nil {
-		k.stopUnused(idleTime)
+		sup.stopUnused(idleTime)
 	}
-	k.Close()
+	sup.Close()
 	work.Wait()
-	k.stopUnused(0)
+	sup.stopUnused(0)
 	return nil
 }
 
-func (k *Keeper) stopUnused(idle time.Duration) {
-	k.mu.Lock()
-	all := slices.Collect(maps.Values(k.kept))
-	k.mu.Unlock()
+func (sup *Keeper) stopUnused(idle time.Duration) {
+	sup.mu.Lock()
+	all := slices.Collect(maps.Values(sup.instances))
+	sup.mu.Unlock()
 	for _, t := range all {
 		select {
 		case t.turn <- struct{}{}:
 			if time.Since(t.usedAt) >= idle {
-				k.stop(t)
+				sup.stop(t)
 			}
 			<-t.turn
 		default: // it is in use
@@ -115,28 +116,28 @@ func (k *Keeper) stopUnused(idle time.Duration) {
 	}
 }
 
-func (k *Keeper) stop(t *kept) {
+func (sup *Keeper) stop(t *instance) {
 	if t.child == nil {
 		return
 	}
 	if err := t.child.stop(); err != nil {
-		k.cfg.Logger.Warn("a test registry ended badly", "dir", t.dir, "error", err)
+		sup.cfg.Logger.Warn("a test registry ended badly", "dir", t.dir, "error", err)
 	}
 	t.child = nil
-	<-k.running
+	<-sup.running
 }
 
-func (k *Keeper) of(id registry.RegistrarID) *kept {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.kept[id] == nil { // an id may hold what a file name must not
-		k.kept[id] = &kept{dir: filepath.Join(k.cfg.Dir, hex.EncodeToString([]byte(id))), turn: make(chan struct{}, 1)}
+func (sup *Keeper) of(id registry.RegistrarID) *instance {
+	sup.mu.Lock()
+	defer sup.mu.Unlock()
+	if sup.instances[id] == nil { // an id may hold what a file name must not
+		sup.instances[id] = &instance{dir: filepath.Join(sup.cfg.Dir, hex.EncodeToString([]byte(id))), turn: make(chan struct{}, 1)}
 	}
-	return k.kept[id]
+	return sup.instances[id]
 }
 
 // use runs fn when it is the caller's turn.
-func (t *kept) use(ctx context.Context, fn func() error) error {
+func (t *instance) use(ctx context.Context, fn func() error) error {
 	select {
 	case t.turn <- struct{}{}:
 	case <-ctx.Done():
@@ -146,35 +147,36 @@ func (t *kept) use(ctx context.Context, fn func() error) error {
 	return fn()
 }
 
-// wake starts the process of one that is stopped, with isFresh in an emptied folder. Without room for it, the folder stays as it is.
-func (k *Keeper) wake(t *kept, isFresh bool) (err error) {
+// wake starts the process of one that is stopped, with isFresh in an emptied directory. Without
+// room for it, the directory stays as it is.
+func (sup *Keeper) wake(t *instance, isFresh bool) (err error) {
 	select {
-	case k.running <- struct{}{}:
+	case sup.running <- struct{}{}:
 	default:
-		return refuse(registry.CodeOverloaded, "this node runs %d test registries, which is its limit; each stops after an hour without use", k.cfg.Most)
+		return refuse(registry.CodeOverloaded, "this node runs %d test registries, which is its limit; each stops after an hour without use", sup.cfg.Most)
 	}
 	if isFresh {
 		err = errors.Join(os.RemoveAll(t.dir), os.MkdirAll(t.dir, 0o700))
 	}
 	if err == nil {
-		t.child, err = startChild(k.cfg.Command(filepath.Join(t.dir, "store")))
+		t.child, err = startChild(sup.cfg.Command(filepath.Join(t.dir, "store")))
 	}
 	if err != nil {
-		<-k.running
+		<-sup.running
 	}
 	return err
 }
 
 // ask starts the process if it is stopped. The caller has the turn.
-func (k *Keeper) ask(t *kept, asked *request) (answer *reply, err error) {
+func (sup *Keeper) ask(t *instance, req *request) (answer *reply, err error) {
 	if t.child == nil {
-		if err := k.wake(t, false); err != nil {
+		if err := sup.wake(t, false); err != nil {
 			return nil, err
 		}
 	}
 	t.usedAt = time.Now()
-	if answer, err = t.child.ask(asked); err != nil {
-		k.stop(t)
+	if answer, err = t.child.ask(req); err != nil {
+		sup.stop(t)
 		return nil, refuse(registry.CodeUnavailable, "the test registry has stopped. Try again, or start afresh")
 	}
 	if answer.Problem != "" {
@@ -184,8 +186,8 @@ func (k *Keeper) ask(t *kept, asked *request) (answer *reply, err error) {
 }
 
 // call is ask for a registry that must exist and have room.
-func (k *Keeper) call(ctx context.Context, id registry.RegistrarID, asked *request) (answer *reply, err error) {
-	t := k.of(id)
+func (sup *Keeper) call(ctx context.Context, id registry.RegistrarID, req *request) (answer *reply, err error) {
+	t := sup.of(id)
 	err = t.use(ctx, func() error {
 		login, err := os.ReadFile(filepath.Join(t.dir, loginFile))
 		if errors.Is(err, fs.ErrNotExist) {
@@ -193,26 +195,26 @@ func (k *Keeper) call(ctx context.Context, id registry.RegistrarID, asked *reque
 		} else if err != nil {
 			return err
 		}
-		if folderBytes(t.dir) > roomBytes {
-			k.stop(t)
+		if dirBytes(t.dir) > roomBytes {
+			sup.stop(t)
 			return refuse(registry.CodeStatusProhibits, "it has run out of room. Start afresh")
 		}
-		if answer, err = k.ask(t, asked); err != nil || answer.Overview == nil {
+		if answer, err = sup.ask(t, req); err != nil || answer.Overview == nil {
 			return err
 		}
 		o, place := answer.Overview, 0
 		_, err = fmt.Sscan(string(login), &place, &o.Password)
-		o.Port, o.Partner = k.listeners[place%len(k.listeners)].Addr().(*net.TCPAddr).Port, partnerOf(id)
+		o.Port, o.Partner = sup.listeners[place%len(sup.listeners)].Addr().(*net.TCPAddr).Port, partnerID(id)
 		return err
 	})
 	return answer, err
 }
 
-func folderBytes(dir string) (sum int64) {
+func dirBytes(dir string) (sum int64) {
 	entries, _ := os.ReadDir(dir) // what has just gone takes no room
 	for _, entry := range entries {
 		if entry.IsDir() {
-			sum += folderBytes(filepath.Join(dir, entry.Name()))
+			sum += dirBytes(filepath.Join(dir, entry.Name()))
 		} else if info, err := entry.Info(); err == nil {
 			sum += info.Size()
 		}
@@ -220,17 +222,18 @@ func folderBytes(dir string) (sum int64) {
 	return sum
 }
 
-// Start makes a new test registry for the registrar, in the place of the one that it has. Port and password stay.
-func (k *Keeper) Start(ctx context.Context, id registry.RegistrarID) error {
-	t := k.of(id)
+// Start makes a new test registry for the registrar, in the place of the one that it has. Port and
+// password stay.
+func (sup *Keeper) Start(ctx context.Context, id registry.RegistrarID) error {
+	t := sup.of(id)
 	return t.use(ctx, func() error {
-		others, _ := os.ReadDir(k.cfg.Dir) // there is none at first
+		others, _ := os.ReadDir(sup.cfg.Dir) // there is none at first
 		place, password, path := len(others), rand.Text()[:passwordChars], filepath.Join(t.dir, loginFile)
 		if login, err := os.ReadFile(path); err == nil {
 			_, _ = fmt.Sscan(string(login), &place, &password) // or else new ones
 		}
 		first := &request{}
-		err := k.cfg.State.View(func(tx *store.ReadTx) (err error) {
+		err := sup.cfg.State.View(func(tx *store.ReadTx) (err error) {
 			owner, found := tx.Registrar(id)
 			if !found || owner.State == registry.RegistrarDisabled {
 				return refuse(registry.CodeAuthorization, "the registrar is disabled")
@@ -241,21 +244,22 @@ func (k *Keeper) Start(ctx context.Context, id registry.RegistrarID) error {
 		if err != nil {
 			return err
 		}
-		k.stop(t)
-		if err := k.wake(t, true); err != nil {
+		sup.stop(t)
+		if err := sup.wake(t, true); err != nil {
 			return err
 		}
-		if _, err := k.ask(t, first); err != nil {
-			k.stop(t)
+		if _, err := sup.ask(t, first); err != nil {
+			sup.stop(t)
 			return errors.Join(err, os.RemoveAll(t.dir))
 		}
 		return os.WriteFile(path, fmt.Appendln(nil, place, password), 0o600)
 	})
 }
 
-// Look says how the registrar's test registry stands; registry.CodeObjectDoesNotExist if it has none.
-func (k *Keeper) Look(ctx context.Context, id registry.RegistrarID) (*Overview, error) {
-	answer, err := k.call(ctx, id, &request{Look: id})
+// Look returns the status of the registrar's test registry, or registry.CodeObjectDoesNotExist if
+// it has none.
+func (sup *Keeper) Look(ctx context.Context, id registry.RegistrarID) (*Overview, error) {
+	answer, err := sup.call(ctx, id, &request{Overview: id})
 	if err != nil {
 		return nil, err
 	}
@@ -263,8 +267,8 @@ func (k *Keeper) Look(ctx context.Context, id registry.RegistrarID) (*Overview, 
 }
 
 // Pass moves its clock to a time, unless it is there already, and does what falls due.
-func (k *Keeper) Pass(ctx context.Context, id registry.RegistrarID, until time.Time) error {
-	_, err := k.call(ctx, id, &request{Until: until})
+func (sup *Keeper) Pass(ctx context.Context, id registry.RegistrarID, until time.Time) error {
+	_, err := sup.call(ctx, id, &request{Until: until})
 	return err
 }
 

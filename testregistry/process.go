@@ -21,12 +21,14 @@ import (
 )
 
 const (
-	// softMemoryBytes is where the collector begins to work hard; at maxMemoryBytes the process ends, and the next one begins with empty caches.
+	// softMemoryBytes is the soft limit of the garbage collector; at maxMemoryBytes the process
+	// ends, and the next one starts with empty caches.
 	softMemoryBytes, maxMemoryBytes = 128 << 20, 256 << 20
-	// maxTicks bounds the work of one request at some 100 000 events. The rest is done with the next ones.
+	// maxTicks bounds the work of one request at some 100 000 events. The rest is done with the
+	// next ones.
 	maxTicks = 500
-	// shownRows is how many domains, ledger rows and messages an overview has.
-	shownRows = 20
+	// overviewRows is the number of domains, ledger rows and messages in an overview.
+	overviewRows = 20
 )
 
 // process is a test registry from within.
@@ -37,7 +39,8 @@ type process struct {
 	sessions map[uint64]*epp.Relayed
 }
 
-// Serve is the process of the test registry in the folder. It answers requests until there are no more.
+// Serve is the process of the test registry in the directory. It answers requests until there are
+// no more.
 func Serve(ctx context.Context, dir string, in io.Reader, out io.Writer) (err error) {
 	runtime.GOMAXPROCS(1)
 	debug.SetMemoryLimit(softMemoryBytes)
@@ -56,14 +59,14 @@ func Serve(ctx context.Context, dir string, in io.Reader, out io.Writer) (err er
 	}
 	requests, replies := json.NewDecoder(in), json.NewEncoder(out)
 	for usedMemoryBytes() < maxMemoryBytes {
-		var asked request
-		if err := requests.Decode(&asked); errors.Is(err, io.EOF) {
+		var req request
+		if err := requests.Decode(&req); errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
 			return err
 		}
 		var answer reply
-		if err := p.answer(ctx, &asked, &answer); err != nil {
+		if err := p.answer(ctx, &req, &answer); err != nil {
 			answer.Problem = err.Error()
 		}
 		if err := replies.Encode(&answer); err != nil {
@@ -79,8 +82,8 @@ func usedMemoryBytes() uint64 {
 	return samples[0].Value.Uint64() - samples[1].Value.Uint64()
 }
 
-func (p *process) answer(ctx context.Context, asked *request, answer *reply) error {
-	for _, data := range asked.Commands {
+func (p *process) answer(ctx context.Context, req *request, answer *reply) error {
+	for _, data := range req.Commands {
 		command := &fsmpb.Command{}
 		if err := proto.Unmarshal(data, command); err != nil {
 			return err
@@ -89,39 +92,39 @@ func (p *process) answer(ctx context.Context, asked *request, answer *reply) err
 			return err
 		}
 	}
-	if len(asked.Commands) > 0 { // the keeper notes next that the registry exists
+	if len(req.Commands) > 0 { // the keeper notes next that the registry exists
 		return p.store.Flush()
 	}
-	if asked.Until.After(p.now()) {
-		set := &fsmpb.Command_ClockSet{ClockSet: &fsmpb.ClockSet{TimeMs: asked.Until.UnixMilli()}}
+	if req.Until.After(p.now()) {
+		set := &fsmpb.Command_ClockSet{ClockSet: &fsmpb.ClockSet{TimeMs: req.Until.UnixMilli()}}
 		if err := p.carryOut(ctx, &fsmpb.Command{Actor: operator(), Body: set}); err != nil {
 			return err
 		}
 	}
-	if asked.Session != 0 {
-		p.relay(ctx, asked, answer)
+	if req.Session != 0 {
+		p.relay(ctx, req, answer)
 	}
-	if err := p.settle(ctx); err != nil || asked.Look == "" {
+	if err := p.settle(ctx); err != nil || req.Overview == "" {
 		return err
 	}
 	return p.store.View(func(tx *store.ReadTx) (err error) {
-		answer.Overview, err = p.overview(tx, asked.Look)
+		answer.Overview, err = p.overview(tx, req.Overview)
 		return err
 	})
 }
 
-func (p *process) relay(ctx context.Context, asked *request, answer *reply) {
-	session := p.sessions[asked.Session]
+func (p *process) relay(ctx context.Context, req *request, answer *reply) {
+	session := p.sessions[req.Session]
 	if session == nil {
 		session, answer.Frame = p.epp.Relay()
-		p.sessions[asked.Session] = session
+		p.sessions[req.Session] = session
 	}
-	if len(asked.Frame) > 0 {
-		answer.Frame, answer.Ends = session.Answer(ctx, asked.Frame)
+	if len(req.Frame) > 0 {
+		answer.Frame, answer.Ends = session.Answer(ctx, req.Frame)
 	}
-	if asked.Ends {
+	if req.Ends {
 		session.Close()
-		delete(p.sessions, asked.Session)
+		delete(p.sessions, req.Session)
 	}
 }
 
@@ -184,7 +187,7 @@ func (p *process) now() (now time.Time) {
 
 func (p *process) overview(tx *store.ReadTx, id registry.RegistrarID) (*Overview, error) {
 	o := &Overview{Now: tx.Now(), BalanceMinor: tx.Balance(id)}
-	for _, due := range tx.DueUntil(o.Now.AddDate(100, 0, 0), shownRows) {
+	for _, due := range tx.DueUntil(o.Now.AddDate(100, 0, 0), overviewRows) {
 		if o.NextEventAt.IsZero() {
 			o.NextEventAt = due.At
 		}
@@ -194,10 +197,10 @@ func (p *process) overview(tx *store.ReadTx, id registry.RegistrarID) (*Overview
 	}
 	tx.AccountRowsBefore(store.RegistrarAccount(id), ^uint64(0), func(row *store.LedgerRow) bool {
 		o.Ledger = append(o.Ledger, *row)
-		return len(o.Ledger) < shownRows
+		return len(o.Ledger) < overviewRows
 	})
 	queue := tx.PollQueue(id)
-	for back := range min(queue.Count, shownRows) {
+	for back := range min(queue.Count, overviewRows) {
 		m, found := tx.PollMessage(id, queue.Head+queue.Count-1-back)
 		if !found {
 			break
