@@ -70,7 +70,7 @@ func (n *node) Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Resu
 func (n *node) setUp() {
 	operator := &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "operator"}
 	n.must(&fsmpb.Command{Actor: operator, Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}})
-	n.putTLD(tld, "T1", plainPolicy(tld))
+	n.putTLD(tld, "T1", defaultPolicy(tld))
 	n.must(&fsmpb.Command{Actor: operator, Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
 		Id: registrar, Roid: "R1", Currency: "EUR", Tlds: []string{tld}, CreditLimitMinor: 1 << 60,
 	}}})

@@ -20,14 +20,17 @@ import (
 
 const (
 	otherTLDs = 300
-	// listedLabels are how many labels are premium ones, and how many are reserved; some of these are in another script.
+	// listedLabels is the number of premium labels, and of reserved ones; some of the latter are in
+	// another script.
 	listedLabels  = 10_000
 	foreignLabels = 500
-	// stateRounds is how often each measurement is made; the states take turns, and the median counts.
+	// stateRounds is the number of times each measurement is made. The states take turns, and the
+	// median counts.
 	stateRounds = 9
 )
 
-// state is a registry whose policies differ from those of a plain one in what the creates measured do not ask for.
+// state is a registry whose policies differ from those of a plain one in what the creates measured
+// do not ask for.
 type state struct {
 	name   string
 	change func(*node) error
@@ -43,7 +46,8 @@ type kind struct {
 
 var kinds = []kind{{"domain", (*node).create}, {"contact", (*node).contact}, {"host", (*node).host}}
 
-// compareStates prints what creates cost in each state, and how many times as much as in a plain one.
+// compareStates prints what creates cost in each state, and how many times as much as in a plain
+// one.
 func compareStates(ctx context.Context, dir string, creates int) (err error) {
 	states := []*state{{name: "plain"}, {name: fmt.Sprint(otherTLDs, " more TLDs"), change: addTLDs}, {name: "long lists", change: addLists}}
 	filling, stop := context.WithCancel(ctx)
@@ -66,31 +70,31 @@ func compareStates(ctx context.Context, dir string, creates int) (err error) {
 		}
 	}
 	for range stateRounds {
-		for k, made := range kinds {
+		for k, objectKind := range kinds {
 			for _, s := range states {
 				runtime.GC()
-				began := cpuTime()
+				start := cpuTime()
 				for range creates / stateRounds / (commandsPerEntry * entriesPerBatch) {
 					if ctx.Err() != nil {
 						return ctx.Err()
 					}
-					s.node.applyAll(made.make)
+					s.node.applyAll(objectKind.make)
 				}
-				s.spent[k] = append(s.spent[k], cpuTime()-began)
+				s.spent[k] = append(s.spent[k], cpuTime()-start)
 			}
 		}
 	}
 	fmt.Printf("%-16s", "CPU of a create")
-	for _, made := range kinds {
-		fmt.Printf("%18s", made.name)
+	for _, k := range kinds {
+		fmt.Printf("%18s", k.name)
 	}
 	fmt.Println()
 	each := float64(creates / stateRounds / (commandsPerEntry * entriesPerBatch) * commandsPerEntry * entriesPerBatch)
 	for _, s := range states {
 		fmt.Printf("%-16s", s.name)
 		for k := range kinds {
-			own, plain := median(s.spent[k]), median(states[0].spent[k])
-			fmt.Printf("%9.1f µs %4.2f×", float64(own.Microseconds())/each, float64(own)/float64(plain))
+			own, baseline := median(s.spent[k]), median(states[0].spent[k])
+			fmt.Printf("%9.1f µs %4.2f×", float64(own.Microseconds())/each, float64(own)/float64(baseline))
 		}
 		fmt.Println()
 	}
@@ -102,11 +106,11 @@ func median(all []time.Duration) time.Duration {
 }
 
 // applyAll applies one batch of commands, which cannot be refused.
-func (n *node) applyAll(made func(*node) *fsmpb.Command) {
+func (n *node) applyAll(newCommand func(*node) *fsmpb.Command) {
 	entries := make([][]*fsmpb.Command, entriesPerBatch)
 	for i := range entries {
 		for range commandsPerEntry {
-			entries[i] = append(entries[i], made(n))
+			entries[i] = append(entries[i], newCommand(n))
 		}
 	}
 	for _, results := range n.apply(entries) {
@@ -143,13 +147,13 @@ func (n *node) requestID() *fsmpb.RequestID {
 func addTLDs(n *node) error {
 	for i := range otherTLDs {
 		name := fmt.Sprint("other", i)
-		n.putTLD(name, fmt.Sprint("O", i), plainPolicy(name))
+		n.putTLD(name, fmt.Sprint("O", i), defaultPolicy(name))
 	}
 	return nil
 }
 
 func addLists(n *node) error {
-	p := plainPolicy(tld)
+	p := defaultPolicy(tld)
 	p.IDNTables = []string{"ru"}
 	for i := range listedLabels {
 		p.PremiumNames = append(p.PremiumNames, registry.PremiumName{Label: fmt.Sprint("gold", i), Class: "tier", CreatePriceMinor: 9000, RenewPriceMinor: 9000})
@@ -171,7 +175,7 @@ func (n *node) putTLD(name, roid string, p *registry.TLDPolicy) {
 		Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: name, Roid: roid, Policy: fsm.PolicyToProto(p)}}})
 }
 
-func plainPolicy(name string) *registry.TLDPolicy {
+func defaultPolicy(name string) *registry.TLDPolicy {
 	server := registry.DomainName("a.nic." + name)
 	return &registry.TLDPolicy{
 		ROIDSuffix: "EX", Currency: "EUR", CreatePriceMinor: 1000, RenewPriceMinor: 1000, RestorePriceMinor: 4000, MinPeriodYears: 1, MaxPeriodYears: 10,

@@ -21,8 +21,8 @@ var scans = []string{
 	"/domains?status=serverHold", "/domains?status=serverHold&order=name", "/domains?ns=ns1.bulk-hosting.test&status=serverHold", "/audit?actor=nobody", "/audit?q=nothing",
 }
 
-// measurePages times one page of each kind that links lead to. The time is that from request to last octet on the same machine, and so
-// a little more than the server's.
+// measurePages times one page of each kind that links lead to. The time is that from request to
+// last byte on the same machine, and so a little more than the server's.
 func (b *bench) measurePages(ctx context.Context) {
 	links, identifiers := regexp.MustCompile(`<a [^>]*href="(/[^"#]*)"[^>]*>`), regexp.MustCompile(`[^/?&=]*[0-9.][^/?&=]*`)
 	middle := b.name(b.domains / 2)
@@ -41,7 +41,7 @@ func (b *bench) measurePages(ctx context.Context) {
 			for _, found := range links.FindAllStringSubmatch(body, -1) {
 				address := html.UnescapeString(found[1])
 				isFile := strings.Contains(found[0], " download") || strings.Contains(address, ".csv") || strings.Contains(address, ".json")
-				if kind := identifiers.ReplaceAllString(address, "*"); !seen[kind] && !isFile && !strings.Contains(address, "trail=") && !goesOn(body) {
+				if kind := identifiers.ReplaceAllString(address, "*"); !seen[kind] && !isFile && !strings.Contains(address, "trail=") && !isPartialScan(body) {
 					seen[kind], queue = true, append(queue, address)
 				}
 			}
@@ -49,22 +49,22 @@ func (b *bench) measurePages(ctx context.Context) {
 	}
 }
 
-// goesOn says whether a page is that of a scan that has stopped.
-func goesOn(body string) bool { return strings.Contains(body, ">Go on</a>") }
+// isPartialScan reports whether the page shows a scan that stopped before the end.
+func isPartialScan(body string) bool { return strings.Contains(body, ">Go on</a>") }
 
 func (b *bench) measurePage(ctx context.Context, u *user, address string) (string, error) {
 	var body strings.Builder
 	var took load.Samples
 	for range runs {
 		body.Reset()
-		began := time.Now()
+		start := time.Now()
 		if err := u.get(ctx, address, &body); err != nil {
 			return "", err
 		}
-		took = append(took, time.Since(began))
+		took = append(took, time.Since(start))
 	}
 	bound, remark := maxPageTime, ""
-	if goesOn(body.String()) || slices.Contains(scans, address) {
+	if isPartialScan(body.String()) || slices.Contains(scans, address) {
 		bound, remark = maxScanTime, " (scan)"
 	}
 	median := took.Quantile(0.5)
@@ -78,13 +78,13 @@ func (b *bench) measureMemory(ctx context.Context) error {
 		by      *user
 		address string
 	}{{b.staff, "/domains"}, {b.staff, "/search?q=bulk"}, {b.staff, scans[0]}, {b.staff, "/domains.csv"}, {b.registrar, "/domains.json?q=bulk-00"}} {
-		began := time.Now()
+		start := time.Now()
 		beforeKB, highestKB, err := load.WatchMemory(b.node.PID, func() error { return r.by.get(ctx, r.address, io.Discard) })
 		if err != nil {
 			return err
 		}
 		addedMB := (highestKB - beforeKB) >> 10
-		fmt.Printf("%9d %6d %8.1f  %s %s%s\n", addedMB, beforeKB>>10, time.Since(began).Seconds(), r.by.kind, r.address, b.verdict(addedMB <= maxAddedMB))
+		fmt.Printf("%9d %6d %8.1f  %s %s%s\n", addedMB, beforeKB>>10, time.Since(start).Seconds(), r.by.kind, r.address, b.verdict(addedMB <= maxAddedMB))
 	}
 	return nil
 }

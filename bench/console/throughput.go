@@ -25,7 +25,7 @@ const (
 	thinkTime      = 4 * time.Second
 	// turnTime is the time in which one of them opens a page.
 	turnTime = thinkTime / simulatedUsers
-	// workers is how many queries or creates are under way at once.
+	// workers is the number of concurrent queries or creates.
 	workers = 16
 )
 
@@ -68,31 +68,32 @@ func (b *bench) resolver(conn net.Conn) worker {
 func (b *bench) creator(ctx context.Context, session *load.Session) worker {
 	return func() error {
 		name := fmt.Sprintf("load-%x.%s", rand.Uint64(), b.info.TLDs[0])
-		isMade, err := session.Create(ctx, name, load.HostName)
-		if err == nil && !isMade {
+		isCreated, err := session.Create(ctx, name, load.HostName)
+		if err == nil && !isCreated {
 			return fmt.Errorf("%s was refused", name)
 		}
 		return err
 	}
 }
 
-func (b *bench) compare(ctx context.Context, what string, all []worker, span time.Duration) error {
+func (b *bench) compare(ctx context.Context, label string, all []worker, span time.Duration) error {
 	var alone, shares []float64
 	for range runs {
 		without, with, err := b.rates(ctx, all, span)
 		if err != nil {
-			return fmt.Errorf("%s: %w", what, err)
+			return fmt.Errorf("%s: %w", label, err)
 		}
 		alone, shares = append(alone, without), append(shares, 100*with/without)
 	}
 	median := func(values []float64) float64 { return slices.Sorted(slices.Values(values))[runs/2] }
 	fmt.Printf("%s: %.0f alone, with users %.1f %% of that%s\n  runs: %.0f and %.1f %%\n",
-		what, median(alone), median(shares), b.verdict(median(shares) >= 100*minKeptShare), alone, shares)
+		label, median(alone), median(shares), b.verdict(median(shares) >= 100*minKeptShare), alone, shares)
 	return nil
 }
 
-// rates returns the answers a second without and with users. The two take short turns while the workers go on: merges of the
-// database halve the rate for seconds, and would decide a comparison of longer ones.
+// rates returns the answers a second without and with users. The two take short turns while the
+// workers go on: merges of the database halve the rate for seconds, and would decide a comparison
+// of longer ones.
 func (b *bench) rates(ctx context.Context, all []worker, span time.Duration) (without, with float64, err error) {
 	running, stop := context.WithCancel(ctx)
 	var group sync.WaitGroup
@@ -109,12 +110,12 @@ func (b *bench) rates(ctx context.Context, all []worker, span time.Duration) (wi
 	var took [2]time.Duration
 	for turn := 0; turn < int(span/turnTime) && err == nil; turn++ {
 		side := (turn + 1) / 2 % 2 // each pair in the other order than the last, so that a drift favours neither
-		before, began := answers.Load(), time.Now()
+		before, start := answers.Load(), time.Now()
 		if side == 1 {
 			err = b.browse(ctx, turn/2%simulatedUsers)
 		}
-		err = cmp.Or(err, pause.For(ctx, turnTime-time.Since(began)))
-		counts[side], took[side] = counts[side]+answers.Load()-before, took[side]+time.Since(began)
+		err = cmp.Or(err, pause.For(ctx, turnTime-time.Since(start)))
+		counts[side], took[side] = counts[side]+answers.Load()-before, took[side]+time.Since(start)
 	}
 	stop()
 	group.Wait()

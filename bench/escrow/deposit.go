@@ -10,7 +10,8 @@ import (
 const (
 	watermark = "2027-03-01T00:00:00Z"
 	nextDay   = "2027-03-02"
-	// Each domain has a contact of its own and two servers of a provider; some are signed, some have a server of their own.
+	// Each domain has a contact of its own and two servers of a provider; some are signed, some
+	// have a server of their own.
 	registrars  = 20
 	providers   = 500
 	signedEvery = 10
@@ -33,7 +34,8 @@ const (
 		`<rdeRegistrar:gurid>10%[1]d</rdeRegistrar:gurid></rdeRegistrar:registrar>`
 )
 
-// writeDeposit writes one as another registry might: in the order in which the names were registered.
+// writeDeposit writes one as another registry might: in the order in which the names were
+// registered.
 func writeDeposit(path string, domains int) error {
 	f, err := os.Create(path)
 	if err != nil {

@@ -23,10 +23,10 @@ import (
 )
 
 const (
-	// probeOctets is after how much of a deposit the writer's memory is looked at again.
-	probeOctets = 1 << 20
-	// A process is idle that hardly runs for idleSpan. mergePatience is for a slow disk.
-	idleSpan, mergePatience = 2 * time.Second, 5 * time.Minute
+	// probeBytes is after how much of a deposit the writer's memory is looked at again.
+	probeBytes = 1 << 20
+	// A process is idle that hardly runs for idleSpan. mergeTimeout is for a slow disk.
+	idleSpan, mergeTimeout = 2 * time.Second, 5 * time.Minute
 	// The goals, for goalDomains: memory may be goalGrowth times that for a tenth of them.
 	goalDomains = 1_000_000
 	goalIn      = 10 * time.Minute
@@ -35,8 +35,8 @@ const (
 	smallPart   = 10
 )
 
-// trip is the way of a deposit of one size.
-type trip struct {
+// roundTrip is the way of a deposit of one size.
+type roundTrip struct {
 	domains          int
 	dir, data        string
 	in, out          time.Duration
@@ -52,8 +52,8 @@ func Run(ctx context.Context, args []string) error {
 	if err := load.ParseFlags(flags, args); err != nil {
 		return err
 	}
-	small, large := &trip{domains: *domains / smallPart}, &trip{domains: *domains}
-	for _, t := range []*trip{small, large} {
+	small, large := &roundTrip{domains: *domains / smallPart}, &roundTrip{domains: *domains}
+	for _, t := range []*roundTrip{small, large} {
 		var err error
 		if t.dir, err = os.MkdirTemp("", "bench-escrow-"); err != nil {
 			return err
@@ -75,8 +75,9 @@ func Run(ctx context.Context, args []string) error {
 	return nil
 }
 
-// throughNode imports a deposit into a cluster of one node, which signs and publishes meanwhile, and has it write that of the next midnight.
-func (t *trip) throughNode(ctx context.Context, bin string, all bool) (err error) {
+// throughNode imports a deposit into a cluster of one node, which signs and publishes meanwhile,
+// and has it write that of the next midnight.
+func (t *roundTrip) throughNode(ctx context.Context, bin string, all bool) (err error) {
 	file := filepath.Join(t.dir, "in.xml")
 	port, err := devcluster.FreeBasePort()
 	if err := cmp.Or(err, writeDeposit(file, t.domains)); err != nil {
@@ -89,16 +90,16 @@ func (t *trip) throughNode(ctx context.Context, bin string, all bool) (err error
 	defer func() { err = errors.Join(err, c.Stop()) }()
 	node, err := c.Node("")
 	t.data = node.Data
-	step := func(what string, args ...string) (took time.Duration, mb float64) {
+	step := func(label string, args ...string) (took time.Duration, mb float64) {
 		if err != nil {
 			return 0, 0
 		}
-		cmd, began := exec.CommandContext(ctx, bin, args...), time.Now()
+		cmd, start := exec.CommandContext(ctx, bin, args...), time.Now()
 		if out, failure := cmd.CombinedOutput(); failure != nil {
-			err = fmt.Errorf("%s: %w\n%s", what, failure, out)
+			err = fmt.Errorf("%s: %w\n%s", label, failure, out)
 			return 0, 0
 		}
-		took = time.Since(began)
+		took = time.Since(start)
 		if usage, ok := cmd.ProcessState.SysUsage().(*syscall.Rusage); ok {
 			mb = float64(usage.Maxrss) / 1024
 		}
@@ -106,7 +107,7 @@ func (t *trip) throughNode(ctx context.Context, bin string, all bool) (err error
 		nodeKB, memoryErr := load.MemoryKB(node.PID)
 		err = cmp.Or(cpuErr, memoryErr)
 		fmt.Printf("%d domains %s: %.1f s; the command took %.1f s of CPU and %.1f MB; the node, with the zone in memory, is at %.1f s and %d MB\n",
-			t.domains, what, took.Seconds(), (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), mb, nodeCPU.Seconds(), nodeKB>>10)
+			t.domains, label, took.Seconds(), (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), mb, nodeCPU.Seconds(), nodeKB>>10)
 		return took, mb
 	}
 	write := func(kind string) []string {
@@ -122,9 +123,10 @@ func (t *trip) throughNode(ctx context.Context, bin string, all bool) (err error
 	return err
 }
 
-// measureWriter writes the deposit from the state of the stopped node: within a node its memory cannot be told from the rest. What the
-// open state holds before is not the writer's; it grows with the results of the import's commands, which a node keeps for a while.
-func (t *trip) measureWriter(ctx context.Context) error {
+// measureWriter writes the deposit from the state of the stopped node: within a node its memory
+// cannot be told from the rest. What the open state holds before is not the writer's; it grows with
+// the results of the import's commands, which a node keeps for a while.
+func (t *roundTrip) measureWriter(ctx context.Context) error {
 	st, err := store.Open(filepath.Join(t.data, "store"))
 	if err != nil {
 		return err
@@ -144,38 +146,40 @@ func (t *trip) measureWriter(ctx context.Context) error {
 		return err
 	})
 	stateMB = min(stateMB, liveHeapMB()) // what the state held only at first would be taken off the writer's
-	t.heapMB = probe.mostMB - stateMB
+	t.heapMB = probe.maxMB - stateMB
 	fmt.Printf("%d domains out: the writer held at most %.2f MB, beside %.2f MB of the open state\n", t.domains, t.heapMB, stateMB)
 	return err
 }
 
-// awaitMerges returns when this process is idle: a state that was just opened may be merging tables, with buffers of its own.
+// awaitMerges returns when this process is idle: a state that was just opened may be merging
+// tables, with buffers of its own.
 func awaitMerges(ctx context.Context) error {
 	before := -time.Hour
-	for tick, deadline := time.Tick(idleSpan), time.Now().Add(mergePatience); ctx.Err() == nil && time.Now().Before(deadline); <-tick {
+	for tick, deadline := time.Tick(idleSpan), time.Now().Add(mergeTimeout); ctx.Err() == nil && time.Now().Before(deadline); <-tick {
 		used, err := load.CPUTime(os.Getpid())
 		if err != nil || used-before < idleSpan/50 {
 			return err
 		}
 		before = used
 	}
-	return cmp.Or(ctx.Err(), fmt.Errorf("the state still merges tables after %v", mergePatience))
+	return cmp.Or(ctx.Err(), fmt.Errorf("the state still merges tables after %v", mergeTimeout))
 }
 
 // heapProbe throws a deposit away, and weighs the heap while its writer stands still.
 type heapProbe struct {
-	octets int
-	mostMB float64
+	bytes int
+	maxMB float64
 }
 
 func (p *heapProbe) Write(b []byte) (int, error) {
-	if p.octets += len(b); p.octets >= probeOctets {
-		p.octets, p.mostMB = 0, max(p.mostMB, liveHeapMB())
+	if p.bytes += len(b); p.bytes >= probeBytes {
+		p.bytes, p.maxMB = 0, max(p.maxMB, liveHeapMB())
 	}
 	return len(b), nil
 }
 
-// liveHeapMB leaves garbage out, of which there is more or less by when the collector last ran. Pools are emptied by the second collection.
+// liveHeapMB leaves garbage out, of which there is more or less by when the collector last ran.
+// Pools are emptied by the second collection.
 func liveHeapMB() float64 {
 	runtime.GC()
 	runtime.GC()

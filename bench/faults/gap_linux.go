@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	// writePace keeps the writer below what a node allows a registrar.
-	writePace = 12 * time.Millisecond
-	// writesAround is how many registrations there are before and after what is measured.
+	// writeInterval keeps the writer below what a node allows a registrar.
+	writeInterval = 12 * time.Millisecond
+	// writesAround is the number of registrations before and after the measured event.
 	writesAround = 40
 	// writeTurn is the pause before the next node is tried.
 	writeTurn = 2 * time.Millisecond
@@ -29,16 +29,18 @@ const (
 
 // gaps are times in which nothing was acknowledged.
 type gaps struct {
-	// before is the longest before the event: how quiet the machine is. during is the longest from its begin on.
+	// before is the longest before the event: how quiet the machine is. during is the longest from
+	// its begin on.
 	before, during time.Duration
-	// ended is when the longest gap was over, to find it in the logs.
+	// ended is the time at which the longest gap ended, to find it in the logs.
 	ended time.Time
-	// waiting is the part of the time in which something waited for a processor, in percent: on a busy machine gaps say little.
+	// waiting is the part of the time in which something waited for a processor, in percent: on a
+	// busy machine gaps say little.
 	waiting int
 }
 
-// processorWait returns for how long something has waited for a processor since the machine was started; 0 where the kernel does
-// not count it.
+// processorWait returns for how long something has waited for a processor since the machine was
+// started; 0 where the kernel does not count it.
 func processorWait() time.Duration {
 	text, err := os.ReadFile("/proc/pressure/cpu")
 	if err != nil {
@@ -52,8 +54,8 @@ func processorWait() time.Duration {
 	return time.Duration(microseconds) * time.Microsecond
 }
 
-// writer registers names one after the other, with a session at each node: a careful registrar that goes on at another node as soon as
-// one does not answer.
+// writer registers names one after the other, with a session at each node: a careful registrar that
+// goes on at another node as soon as one does not answer.
 type writer struct {
 	registrar   *load.Registrar
 	prefix, tld string
@@ -64,7 +66,7 @@ type writer struct {
 	failed error
 }
 
-// lane is the session with one node, made anew when it breaks.
+// lane is the session with one node, recreated when it breaks.
 type lane struct {
 	mu     sync.Mutex
 	client *eppclient.Client
@@ -111,15 +113,15 @@ func (c *Cluster) measure(ctx context.Context, r *load.Registrar, event func(ctx
 	if err := w.await(ctx, writesAround); err != nil {
 		return g, err
 	}
-	began, waited := time.Now(), processorWait()
+	start, waited := time.Now(), processorWait()
 	if err := event(ctx); err != nil {
 		return g, err
 	}
 	if err := w.await(ctx, w.count()+writesAround); err != nil {
 		return g, err
 	}
-	g = w.gaps(began)
-	g.waiting = int(100 * (processorWait() - waited) / time.Since(began))
+	g = w.gaps(start)
+	g.waiting = int(100 * (processorWait() - waited) / time.Since(start))
 	return g, nil
 }
 
@@ -140,11 +142,11 @@ func (w *writer) await(ctx context.Context, count int) error {
 	})
 }
 
-func (w *writer) gaps(began time.Time) (g gaps) {
+func (w *writer) gaps(start time.Time) (g gaps) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for i, at := range w.acked[1:] {
-		if gap := at.Sub(w.acked[i]); at.Before(began) {
+		if gap := at.Sub(w.acked[i]); at.Before(start) {
 			g.before = max(g.before, gap)
 		} else if gap > g.during {
 			g.during, g.ended = gap, at
@@ -160,11 +162,12 @@ func (w *writer) write(ctx context.Context) {
 		if !w.create(ctx, name, &at) {
 			return
 		}
-		_ = pause.For(ctx, writePace) // the loop sees the end
+		_ = pause.For(ctx, writeInterval) // the loop sees the end
 	}
 }
 
-// create registers a name at the node number at, or the next that answers; false when it is not to go on.
+// create registers a name at the node number at, or the next that answers; false when it is not to
+// go on.
 func (w *writer) create(ctx context.Context, name string, at *int) bool {
 	for unknown := false; ctx.Err() == nil; *at++ {
 		l := w.nodes[*at%len(w.nodes)]

@@ -18,8 +18,9 @@ import (
 // manualTimeout bounds the commands of the manual that make a cluster.
 const manualTimeout = 3 * time.Minute
 
-// StartManual makes the cluster of the operators' manual by the manual's own commands, each node in a network namespace and on a disk
-// of its own. Only the addresses are changed. The nodes are started anew afterwards, as processes of this one.
+// StartManual makes the cluster of the operators' manual by the manual's own commands, each node in
+// a network namespace and on a disk of its own. Only the addresses are changed. The nodes are
+// started again afterwards, as processes of this one.
 func StartManual(ctx context.Context, cfg Config, manual string) (_ *Cluster, err error) {
 	cfg.Voters, cfg.Replicas = 3, 0
 	c := &Cluster{cfg: cfg, nodes: make(map[string]*process), cuts: make(map[[2]string]bool)}
@@ -95,7 +96,8 @@ func manualNode(id, ip string, n int) devcluster.Node {
 	}
 }
 
-// manualCommands returns the manual's commands from the first certificate to the first domain, for the addresses of this network.
+// manualCommands returns the manual's commands from the first certificate to the first domain, for
+// the addresses of this network.
 func (c *Cluster) manualCommands(path string) (string, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// leave fills the file system until so many octets are free; without any it is full to the brim.
+// leave fills the file system until so many bytes are free; without any it is full to the brim.
 func (d *disk) leave(free uint64) error {
 	f, err := os.OpenFile(d.ballast(), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -40,7 +40,8 @@ func (d *disk) relieve() error { return os.Remove(d.ballast()) }
 
 func (d *disk) ballast() string { return filepath.Join(d.mount, "ballast") }
 
-// fullDisk fills the leader's disk below its low-water mark: another has to lead, and operators have to see why.
+// fullDisk fills the leader's disk below its low-water mark: another has to lead, and operators
+// have to see why.
 func (n *Night) fullDisk(ctx context.Context) (string, error) {
 	leader, err := n.leader(ctx)
 	if err != nil {
@@ -48,7 +49,7 @@ func (n *Night) fullDisk(ctx context.Context) (string, error) {
 	}
 	const nearlyFull = 40 << 20 // the mark of so small a disk is 64 MiB
 	disk := n.Cluster.nodes[leader].disk
-	figures, err := n.within(ctx, plannedGap, func(ctx context.Context) error {
+	stats, err := n.within(ctx, plannedGap, func(ctx context.Context) error {
 		if err := disk.leave(nearlyFull); err != nil {
 			return err
 		}
@@ -57,7 +58,7 @@ func (n *Night) fullDisk(ctx context.Context) (string, error) {
 	})
 	shown := eventually(ctx, noticeTimeout, "members and status name the disk", func(ctx context.Context) error {
 		for _, command := range [][]string{{"cluster", "members"}, {"status"}} {
-			out, err := n.say(ctx, command...)
+			out, err := n.runStatusCommand(ctx, command...)
 			if err != nil {
 				return err
 			}
@@ -73,7 +74,7 @@ func (n *Night) fullDisk(ctx context.Context) (string, error) {
 	} else if strings.Contains(back.Error(), "disk") {
 		back = nil
 	}
-	return figures, errors.Join(err, shown, back, disk.relieve(), n.Cluster.WaitReady(ctx, leader))
+	return stats, errors.Join(err, shown, back, disk.relieve(), n.Cluster.WaitReady(ctx, leader))
 }
 
 // startOnFullDisk starts a node that cannot write: one line says why, and the others go on.
@@ -98,11 +99,11 @@ func (n *Night) startOnFullDisk(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	said := strings.TrimSpace(string(after[len(before):]))
-	last := said[strings.LastIndex(said, "\n")+1:]
-	if !strings.Contains(last, "no space left") || strings.Contains(said, "goroutine ") {
-		err = fmt.Errorf("the node says:\n%s", said)
+	output := strings.TrimSpace(string(after[len(before):]))
+	last := output[strings.LastIndex(output, "\n")+1:]
+	if !strings.Contains(last, "no space left") || strings.Contains(output, "goroutine ") {
+		err = fmt.Errorf("the node says:\n%s", output)
 	}
-	return fmt.Sprintf("%d lines, the last: %.120s", strings.Count(said, "\n")+1, last),
+	return fmt.Sprintf("%d lines, the last: %.120s", strings.Count(output, "\n")+1, last),
 		errors.Join(err, disk.relieve(), n.Cluster.StartNode(id), n.Cluster.WaitReady(ctx, id))
 }

@@ -13,9 +13,10 @@ import (
 )
 
 const (
-	// electionGap is what a killed leader may cost: twice the manual's raft.heartbeat, which is the default of 1 s, and 0.5 s.
+	// electionGap is the longest gap allowed after the leader is killed: twice the manual's
+	// raft.heartbeat, which is the default of 1 s, plus 0.5 s.
 	electionGap = 2500 * time.Millisecond
-	// plannedGap is what is announced or foreseen may cost.
+	// plannedGap is the longest gap allowed for a planned or foreseen change.
 	plannedGap = 300 * time.Millisecond
 	// stopLimit is how long a node may take to end.
 	stopLimit = 10 * time.Second
@@ -36,7 +37,7 @@ type Night struct {
 // nightStep returns what it measured, also when it fails.
 type nightStep struct {
 	name string
-	play func(ctx context.Context) (figures string, err error)
+	play func(ctx context.Context) (stats string, err error)
 }
 
 // Run plays all steps, and fails if one did.
@@ -62,19 +63,19 @@ func (n *Night) Run(ctx context.Context) error {
 		{"a copied node", n.copied},
 		{"new addresses on all nodes", n.moved},
 		{"status and members", n.status},
-		{"nothing acknowledged is lost", n.kept},
+		{"nothing acknowledged is lost", n.verifyAcknowledged},
 	} {
 		if !strings.Contains(step.name, n.Only) {
 			continue
 		}
-		began := time.Now()
-		figures, err := step.play(ctx)
+		start := time.Now()
+		stats, err := step.play(ctx)
 		word := "ok   "
 		if err != nil {
 			word, failed = "FAIL ", failed+1
-			figures += fmt.Sprintf("\n      %v", err)
+			stats += fmt.Sprintf("\n      %v", err)
 		}
-		if _, err := fmt.Fprintf(n.Out, "%s %-34s %s (%.0f s)\n", word, step.name, figures, time.Since(began).Seconds()); err != nil {
+		if _, err := fmt.Fprintf(n.Out, "%s %-34s %s (%.0f s)\n", word, step.name, stats, time.Since(start).Seconds()); err != nil {
 			return err
 		}
 		if err := ctx.Err(); err != nil {
@@ -93,16 +94,16 @@ func (n *Night) operate(ctx context.Context, args ...string) (string, error) {
 }
 
 // within measures the gaps of an event, which may cost as much.
-func (n *Night) within(ctx context.Context, most time.Duration, event func(ctx context.Context) error) (string, error) {
+func (n *Night) within(ctx context.Context, limit time.Duration, event func(ctx context.Context) error) (string, error) {
 	g, err := n.Cluster.measure(ctx, n.registrar, event)
 	if err != nil {
 		return "", err
 	}
-	figures := fmt.Sprintf("longest gap in writes %.3f s of %.1f s (%.3f s before), processors short %d %% of the time", g.during.Seconds(), most.Seconds(), g.before.Seconds(), g.waiting)
-	if g.during > most {
+	stats := fmt.Sprintf("longest gap in writes %.3f s of %.1f s (%.3f s before), processors short %d %% of the time", g.during.Seconds(), limit.Seconds(), g.before.Seconds(), g.waiting)
+	if g.during > limit {
 		err = fmt.Errorf("the gap until %s is too long", g.ended.UTC().Format("15:04:05.000"))
 	}
-	return figures, err
+	return stats, err
 }
 
 func (n *Night) leader(ctx context.Context) (string, error) {
@@ -118,12 +119,12 @@ func (n *Night) restart(ctx context.Context, id string) (stopped time.Duration, 
 }
 
 func (n *Night) stop(id string) (took time.Duration, err error) {
-	began := time.Now()
+	start := time.Now()
 	if err := n.Cluster.Signal(id, syscall.SIGTERM); err != nil {
 		return 0, err
 	}
 	err = n.Cluster.AwaitEnd(id, stopTimeout)
-	if took = time.Since(began); err == nil && took > stopLimit {
+	if took = time.Since(start); err == nil && took > stopLimit {
 		err = fmt.Errorf("%s took %s to stop", id, took)
 	}
 	return took, err
@@ -145,8 +146,8 @@ func (n *Night) leaderKilled(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	figures, err := n.within(ctx, electionGap, func(context.Context) error { return n.Cluster.Kill(leader) })
-	return figures, errors.Join(err, n.Cluster.StartNode(leader), n.Cluster.WaitReady(ctx, leader))
+	stats, err := n.within(ctx, electionGap, func(context.Context) error { return n.Cluster.Kill(leader) })
+	return stats, errors.Join(err, n.Cluster.StartNode(leader), n.Cluster.WaitReady(ctx, leader))
 }
 
 // upgrade restarts the nodes one by one, the leader last.
@@ -156,7 +157,7 @@ func (n *Night) upgrade(ctx context.Context) (string, error) {
 		return "", err
 	}
 	slowest := time.Duration(0)
-	figures, err := n.within(ctx, plannedGap, func(ctx context.Context) error {
+	stats, err := n.within(ctx, plannedGap, func(ctx context.Context) error {
 		for _, id := range append(n.Cluster.Others(leader, true), leader) {
 			stopped, err := n.restart(ctx, id)
 			if err != nil {
@@ -166,7 +167,7 @@ func (n *Night) upgrade(ctx context.Context) (string, error) {
 		}
 		return nil
 	})
-	return fmt.Sprintf("%s, slowest stop %.1f s", figures, slowest.Seconds()), err
+	return fmt.Sprintf("%s, slowest stop %.1f s", stats, slowest.Seconds()), err
 }
 
 // ready: what says that it is ready takes logins and leadership at once.
@@ -198,9 +199,9 @@ func (n *Night) ready(ctx context.Context) (string, error) {
 	login := time.Since(isReady)
 	_ = client.Close() // nothing is pending
 	_, err = n.operate(ctx, "cluster", "transfer-leader", id)
-	figures := fmt.Sprintf("ready after %.1f s, login then took %.3f s, leadership moved there", isReady.Sub(started).Seconds(), login.Seconds())
+	stats := fmt.Sprintf("ready after %.1f s, login then took %.3f s, leadership moved there", isReady.Sub(started).Seconds(), login.Seconds())
 	if err == nil && login > time.Second {
 		err = errors.New("the login waited")
 	}
-	return figures, err
+	return stats, err
 }

@@ -16,13 +16,13 @@ import (
 	"cadastre/internal/devcluster"
 )
 
-// say runs an operator's command whose exit status says how the cluster is.
-func (n *Night) say(ctx context.Context, args ...string) (string, error) {
+// runStatusCommand runs an operator's command whose exit status says how the cluster is.
+func (n *Night) runStatusCommand(ctx context.Context, args ...string) (string, error) {
 	r, err := devcluster.Run(ctx, n.Cluster.cfg.Binary, append(args, "--dev", n.Cluster.cfg.Dir)...)
 	return r.Stdout + r.Stderr, err
 }
 
-// nightMember is what the night asks of `cluster members --json`.
+// nightMember holds the fields of `cluster members --json` that the steps use.
 type nightMember struct {
 	ID, Admin, Gossip, Problem string
 	Votes, Reachable           bool
@@ -43,7 +43,7 @@ func (n *Night) members(ctx context.Context, id string) ([]nightMember, error) {
 
 // gossip: the manual's configuration names no seeds, and all hear of each other.
 func (n *Night) gossip(ctx context.Context) (string, error) {
-	began := time.Now()
+	start := time.Now()
 	err := eventually(ctx, noticeTimeout, "all nodes hear of all", func(ctx context.Context) error {
 		for _, node := range n.Cluster.info.Nodes {
 			members, err := n.members(ctx, node.ID)
@@ -58,7 +58,7 @@ func (n *Night) gossip(ctx context.Context) (string, error) {
 		}
 		return nil
 	})
-	return fmt.Sprintf("all hear of all after %.1f s", time.Since(began).Seconds()), err
+	return fmt.Sprintf("all hear of all after %.1f s", time.Since(start).Seconds()), err
 }
 
 // wrongGossipKey gives one node another key: it takes the leader's.
@@ -81,14 +81,14 @@ func (n *Night) wrongGossipKey(ctx context.Context) (string, error) {
 	if err := errors.Join(os.WriteFile(file, []byte(base64.StdEncoding.EncodeToString(key)+"\n"), 0o600), n.Cluster.StartNode(id)); err != nil {
 		return "", err
 	}
-	began := time.Now()
+	start := time.Now()
 	err = eventually(ctx, noticeTimeout, "the node has the leader's key", func(context.Context) error {
 		if now, err := os.ReadFile(file); err != nil || !strings.HasPrefix(string(now), strings.TrimSpace(string(right))) { // the first one encrypts
 			return errors.Join(errors.New("it has another"), err)
 		}
 		return nil
 	})
-	took := time.Since(began)
+	took := time.Since(start)
 	if err == nil {
 		_, err = n.gossip(ctx)
 	}
@@ -113,13 +113,13 @@ func (n *Night) hangup(ctx context.Context) (string, error) {
 			return nil
 		})
 	}
-	figures, err := n.within(ctx, plannedGap, func(context.Context) error {
+	stats, err := n.within(ctx, plannedGap, func(context.Context) error {
 		return errors.Join(reload(string(text)+"[log]\nlevel = \"warn\"\n", "was read again"), reload("no configuration", "nothing was changed"))
 	})
 	if err == nil && n.Cluster.IsDown(node.ID) {
 		err = errors.New("the node has ended")
 	}
-	return figures, errors.Join(err, reload(string(text), "was read again"))
+	return stats, errors.Join(err, reload(string(text), "was read again"))
 }
 
 // copied runs a copy of a node at another address, as when its machine is cloned.
@@ -153,9 +153,9 @@ func (n *Night) copied(ctx context.Context) (string, error) {
 		return "", err
 	}
 	defer func() { _ = c.Kill(id) }() // it is not needed any more, and Close ends it otherwise
-	began := time.Now()
+	start := time.Now()
 	err = eventually(ctx, noticeTimeout, "copy, members and original tell of it", func(ctx context.Context) error {
-		out, err := n.say(ctx, "cluster", "members")
+		out, err := n.runStatusCommand(ctx, "cluster", "members")
 		if err != nil {
 			return err
 		}
@@ -170,7 +170,7 @@ func (n *Night) copied(ctx context.Context) (string, error) {
 		}
 		return nil
 	})
-	took := time.Since(began)
+	took := time.Since(start)
 	members, asked := n.members(ctx, "")
 	err = errors.Join(err, asked)
 	for _, m := range members {
@@ -231,11 +231,11 @@ func (n *Night) moved(ctx context.Context) (string, error) {
 	if err == nil {
 		_, err = n.leader(ctx)
 	}
-	figures := fmt.Sprintf("a leader %.1f s after `cluster recover --peer`", time.Since(told).Seconds())
+	stats := fmt.Sprintf("a leader %.1f s after `cluster recover --peer`", time.Since(told).Seconds())
 	for _, node := range c.info.Nodes {
 		if err == nil {
 			err = c.WaitReady(ctx, node.ID)
 		}
 	}
-	return figures, err
+	return stats, err
 }

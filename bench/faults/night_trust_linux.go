@@ -46,7 +46,7 @@ func (n *Night) sealKeys(ctx context.Context) (string, error) {
 			return "", err
 		}
 	}
-	began := time.Now()
+	start := time.Now()
 	if err := apply(); err != nil {
 		return "refused without keys", err
 	}
@@ -57,7 +57,7 @@ func (n *Night) sealKeys(ctx context.Context) (string, error) {
 		}
 		return err
 	})
-	return fmt.Sprintf("refused without keys; with them the zone was signed after %.1f s", time.Since(began).Seconds()), err
+	return fmt.Sprintf("refused without keys; with them the zone was signed after %.1f s", time.Since(start).Seconds()), err
 }
 
 // rotate replaces the authority. Who has the old files goes on until the second run.
@@ -75,7 +75,7 @@ func (n *Night) rotate(ctx context.Context) (string, error) {
 			"--ca", c.path("alice-old", "ca.crt"), "--cert", c.path("alice-old", "alice.crt"), "--key", c.path("alice-old", "alice.key"))
 		return err
 	}
-	figures, err := n.within(ctx, plannedGap, func(ctx context.Context) error {
+	stats, err := n.within(ctx, plannedGap, func(ctx context.Context) error {
 		if _, err := n.operate(ctx, "ca", "rotate", "--dir", c.path("ca"), "--reason", "yearly"); err != nil {
 			return err
 		}
@@ -95,23 +95,23 @@ func (n *Night) rotate(ctx context.Context) (string, error) {
 		if _, err := n.operate(ctx, "registrar", "set", "acme", "--add-epp-cert", c.path("acme", "acme.crt")); err != nil {
 			return err
 		}
-		out, err := n.say(ctx, "ca", "rotate", "--dir", c.path("ca")) // it ends with what is to be done next
+		out, err := n.runStatusCommand(ctx, "ca", "rotate", "--dir", c.path("ca")) // it ends with what is to be done next
 		if err == nil && !strings.Contains(out, "alice") {
 			err = fmt.Errorf("the operator with the old certificate is not on the list: %s", out)
 		}
 		return err
 	})
 	if err != nil {
-		return figures, err
+		return stats, err
 	}
 	if _, err := n.operate(ctx, "ca", "rotate", "--dir", c.path("ca"), "--finish"); err != nil {
-		return figures, err
+		return stats, err
 	}
 	if withOld(c.info.Nodes[0].ID) == nil {
-		return figures, errors.New("the old certificate still works after the second run")
+		return stats, errors.New("the old certificate still works after the second run")
 	}
 	_, err = n.within(ctx, electionGap, func(context.Context) error { return nil })
-	return figures, err
+	return stats, err
 }
 
 // expired lets a node's certificate expire: the others say so, and a new one is enough.
@@ -133,21 +133,21 @@ func (n *Night) expired(ctx context.Context) (string, error) {
 	if err := errors.Join(issue(lifetime.String()), pause.For(ctx, 2*lifetime), c.StartNode(id)); err != nil {
 		return "", err
 	}
-	began := time.Now()
+	start := time.Now()
 	err = eventually(ctx, noticeTimeout, "members name the expired certificate", func(ctx context.Context) error {
-		out, err := n.say(ctx, "cluster", "members", "--node", leader)
+		out, err := n.runStatusCommand(ctx, "cluster", "members", "--node", leader)
 		if err == nil && !strings.Contains(out, "its certificate is valid from") {
 			err = errors.New(out)
 		}
 		return err
 	})
-	figures := fmt.Sprintf("named after %.1f s", time.Since(began).Seconds())
+	stats := fmt.Sprintf("named after %.1f s", time.Since(start).Seconds())
 	renewed := time.Now()
 	if err := errors.Join(err, issue("9528h")); err != nil {
-		return figures, err
+		return stats, err
 	}
 	err = c.WaitReady(ctx, id)
-	return fmt.Sprintf("%s, well %.1f s after a new one, without a restart", figures, time.Since(renewed).Seconds()), err
+	return fmt.Sprintf("%s, well %.1f s after a new one, without a restart", stats, time.Since(renewed).Seconds()), err
 }
 
 // status: after the night the cluster is well, and says so.
@@ -164,15 +164,15 @@ func (n *Night) status(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	out, err := n.say(ctx, "status")
+	out, err := n.runStatusCommand(ctx, "status")
 	if err == nil && (strings.Contains(out, "no leader") || strings.Contains(out, "does not answer") || !strings.Contains(out, "example")) {
 		err = errors.New(out)
 	}
 	return "three voters, no problem", err
 }
 
-// kept looks for every acknowledged name on every node.
-func (n *Night) kept(ctx context.Context) (string, error) {
+// verifyAcknowledged checks that every node has every acknowledged name.
+func (n *Night) verifyAcknowledged(ctx context.Context) (string, error) {
 	c := n.Cluster
 	index, _, err := c.EqualHashes(ctx, noticeTimeout)
 	names := n.registrar.Acknowledged()

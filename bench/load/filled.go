@@ -16,14 +16,15 @@ import (
 )
 
 const (
-	// memoryInterval is how often the memory of the node is looked at.
+	// memoryInterval is the interval between two samples of the node's memory.
 	memoryInterval = 20 * time.Millisecond
 	// quietTime is for how long no name must have been published before anything is measured.
 	quietTime = 5 * time.Second
 )
 
-// AwaitQuiet waits until the cluster has published all names and its first node has stopped growing: after a start a node fills its
-// filter and adds up the ledger, which is no cost of what is measured next.
+// AwaitQuiet waits until the cluster has published all names and its first node has stopped
+// growing: after a start a node fills its filter and adds up the ledger, which is no cost of what
+// is measured next.
 func AwaitQuiet(ctx context.Context, c *devcluster.Cluster) error {
 	node, err := c.Node("")
 	if err != nil {

@@ -72,7 +72,7 @@ func domainCreate(name, host string) *eppxml.DomainCreate {
 	return create
 }
 
-// Do sends one command and returns the answer; after an error the next call connects anew.
+// Do sends one command and returns the answer; after an error the next call connects again.
 func (s *Session) Do(ctx context.Context, body eppxml.Body) (*eppxml.ParsedResponse, error) {
 	if err := s.Connect(ctx); err != nil {
 		return nil, err
@@ -85,8 +85,8 @@ func (s *Session) Do(ctx context.Context, body eppxml.Body) (*eppxml.ParsedRespo
 	return response, err
 }
 
-// Create registers a domain delegated to the host and says whether it was acknowledged.
-// An error means that it is not known whether the domain was made.
+// Create registers a domain delegated to the host and reports whether it was acknowledged. An error
+// means that it is not known whether the domain was made.
 func (s *Session) Create(ctx context.Context, name, host string) (bool, error) {
 	response, err := s.Do(ctx, domainCreate(name, host))
 	if err != nil {
