@@ -55,7 +55,7 @@ func (c cluster) zone(now time.Time) string {
 // answers returns what EPP tells two registrars of up to 2000 names, with their contacts and hosts.
 func (c cluster) answers(names int) string {
 	var b strings.Builder
-	info, neverHeld := must(c.Info()), regexp.MustCompile(`(?s)<trID>.*</trID>|<msgQ[^>]*/>|<\w+:authInfo>.*</\w+:authInfo>|<extension><fee:trnData.*</extension>`)
+	info, notInDeposits := must(c.Info()), regexp.MustCompile(`(?s)<trID>.*</trID>|<msgQ[^>]*/>|<\w+:authInfo>.*</\w+:authInfo>|<extension><fee:trnData.*</extension>`)
 	for _, r := range info.Registrars {
 		client := must(eppclient.Dial(c.t.Context(), eppclient.Config{Address: info.Nodes[0].EPP, TLS: must(eppclient.LoadTLS(info.CA, r.Cert, r.Key)), Timeout: time.Minute}))
 		defer func() { _ = client.Close() }()
@@ -65,7 +65,7 @@ func (c cluster) answers(names int) string {
 		ask := func(verb, op, object, key string, value any) {
 			frame := fmt.Appendf(nil, `<epp xmlns="urn:ietf:params:xml:ns:epp-1.0"><command><%s %s><o:%[1]s xmlns:o="urn:ietf:params:xml:ns:%[3]s-1.0">`+
 				`<o:%s>%s</o:%[4]s></o:%[1]s></%[1]s></command></epp>`, verb, op, object, key, value)
-			b.Write(append(neverHeld.ReplaceAll(must(client.Exchange(c.t.Context(), frame)), nil), '\n'))
+			b.Write(append(notInDeposits.ReplaceAll(must(client.Exchange(c.t.Context(), frame)), nil), '\n'))
 		}
 		for i := 0; i < names; i += (names / 2000) | 1 {
 			ask("info", "", "domain", "name", nameOf(i))
