@@ -29,7 +29,7 @@ func (r *applier) escrowSend(c *fsmpb.EscrowSend) (*fsmpb.Result, error) {
 	date := day.Format(time.DateOnly)
 	switch {
 	case len(tld.Policy.Escrow) == 0:
-		return nil, refuse(registry.CodeObjectDoesNotExist, "tld", c.GetTld(), `its policy has no [[escrow]]; see docs/escrow.md, "Setting it up"`)
+		return nil, refuse(registry.CodeObjectDoesNotExist, "tld", c.GetTld(), `its policy has no [[escrow]]; see docs/operators/escrow.md`)
 	case day.After(r.now):
 		return nil, refuse(registry.CodeParameterRange, "date", date, "that day has not begun")
 	case !tld.CreatedAt.Before(day):

@@ -71,7 +71,7 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	add := on(TopicVoters)
 	switch {
 	case r.Members.GetLeaderId() == "":
-		add(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters answer", up, voters), `bring voters back; if they are lost permanently, see docs/operations.md, "Lost quorum"`)
+		add(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters answer", up, voters), `bring voters back; if they are lost permanently, see docs/operators/recovery.md, "Lost quorum"`)
 	case voters > 1 && up <= voters/2+1 && up < voters:
 		add(Now, "cluster", "registrations stop if one more voter fails", "bring the missing voter back, or replace it: "+addMemberCommand)
 	case voters < 3:

@@ -10,7 +10,7 @@ import (
 	"cadastre/internal/filled"
 )
 
-// TestKeysOfARunningNode: a node that runs takes over what docs/settings.md says, and tells of every other key.
+// TestKeysOfARunningNode: a node that runs takes over what docs/operators/configure.md says, and tells of every other key.
 func TestKeysOfARunningNode(t *testing.T) {
 	var running, next Config
 	filled.Fill(&next)

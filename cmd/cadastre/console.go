@@ -22,7 +22,7 @@ func newConsoleCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "console",
 		Short:   "Log in to the web console",
-		Long:    `The console runs on the nodes whose configuration has [console] listen. See docs/console.md, "Set it up".`,
+		Long:    `The console runs on the nodes whose configuration has [console] listen. See docs/operators/console.md.`,
 		Example: "  cadastre console login",
 	}
 	flags.register(cmd)
@@ -53,7 +53,7 @@ certificate with that person's roles: give it to nobody else. Then add a passkey
 					return plainError(err)
 				}
 				if baseURL = cmp.Or(baseURL, response.GetBaseUrl()); baseURL == "" {
-					return errors.New(`this node has no console: ask one that has, give --base-url, or see docs/console.md, "Set it up"`)
+					return errors.New(`this node has no console: ask one that has, give --base-url, or see docs/operators/console.md`)
 				}
 				address := console.TicketURL(baseURL, response.GetTicket())
 				return a.result(map[string]any{"url": address, "person": response.GetName(), "valid_seconds": registry.TicketLifetime.Seconds()}, address)

@@ -83,7 +83,7 @@ func (a *app) awaitDeposits(cmd *cobra.Command, flags *connFlags, send *fsmpb.Es
 		switch {
 		case !isOpen || wait == 0:
 		case members != nil && !slices.ContainsFunc(members.GetMembers(), func(m *clusterpb.Member) bool { return m.GetSendsDeposits() || !m.GetReachable() }):
-			outcome = errors.New(`the deposit waits: no node has [escrow] in its configuration; see docs/escrow.md, "Setting it up"`)
+			outcome = errors.New(`the deposit waits: no node has [escrow] in its configuration; see docs/operators/escrow.md`)
 		case isUnderWay && time.Now().Before(end) && pause.For(cmd.Context(), depositPoll) == nil:
 			continue
 		default:

@@ -81,7 +81,7 @@ func senderNote(ctx context.Context, client *admin, recipients []escrowRecipient
 	if err != nil || slices.ContainsFunc(members.GetMembers(), (*clusterpb.Member).GetSendsDeposits) {
 		return ""
 	}
-	return "\nNo node that answers sends deposits: set [escrow] in a node's configuration. See docs/escrow.md, \"Setting it up\"."
+	return "\nNo node that answers sends deposits: set [escrow] in a node's configuration. See docs/operators/escrow.md."
 }
 
 // depositDay reads --date; 0 for none.
@@ -120,7 +120,7 @@ func readEscrowStatus(ctx context.Context, client *admin, request *clusterpb.Esc
 
 func escrowText(recipients []escrowRecipient) string {
 	if len(recipients) == 0 {
-		return `No deposits are sent: there is no [[escrow]] in the policy. See docs/escrow.md, "Setting it up".`
+		return `No deposits are sent: there is no [[escrow]] in the policy. See docs/operators/escrow.md.`
 	}
 	rows, notes := [][]string{{"TLD", "DATE", "TYPE", "RESEND", "STATE", "DOMAINS", "ARRIVED", "NODE", "TO"}}, ""
 	for _, r := range recipients {

@@ -23,7 +23,7 @@ a private key that was lost.
 With --public the files hold DNSKEY records, as .key files and the output of dig do. The zone publishes
 them beside its own keys (RFC 6781 section 4.3.5.1) until "cadastre key retire".
 
-See docs/migration.md, "Keys".`
+See docs/migration/keys.md.`
 
 func newKeyImportCommand(a *app, flags *connFlags) *cobra.Command {
 	request, isPublic := &clusterpb.KeyImportRequest{}, false

@@ -23,7 +23,7 @@ const (
 	switchZone = "@ NS a.nic\na.nic A 192.0.2.1\nsecure NS ns.provider.invalid.\nsecure DS " + switchDS + "\nplain NS ns.plain\nns.plain A 192.0.2.53\n"
 )
 
-// registrySwitch follows docs/migration.md. BIND is the root, the old registry's primary and both secondaries.
+// registrySwitch follows docs/migration/runbook.md. BIND is the root, the old registry's primary and both secondaries.
 type registrySwitch struct {
 	t           *testing.T
 	c           *devtest.Cluster

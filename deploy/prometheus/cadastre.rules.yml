@@ -20,7 +20,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "no leader: nothing can be registered"
-          description: "A majority of voters cannot reach each other. WHOIS and DNS answer from what each node has. See docs/operations.md, \"Lost quorum\"."
+          description: "A majority of voters cannot reach each other. WHOIS and DNS answer from what each node has. See docs/operators/recovery.md, \"Lost quorum\"."
 
       - alert: CadastreTwoLeaders
         expr: sum by (job) (cadastre_raft_is_leader) > 1
@@ -73,7 +73,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} gets the state again and again"
-          description: "A healthy node gets it once and then follows the log. Start the node again; if that does not help, rebuild it from its peers: docs/operations.md, \"A broken node\"."
+          description: "A healthy node gets it once and then follows the log. Start the node again; if that does not help, rebuild it from its peers: docs/operators/nodes.md, \"Rebuild a node\"."
 
       - alert: CadastreZoneStale
         expr: max by (job, tld) (cadastre_dns_zone_serial) - on (job, tld) group_right () cadastre_dns_zone_serial > 0
@@ -161,7 +161,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the zone {{ $labels.tld }} is held: too much would leave it"
-          description: "More delegations would leave the zone than its policy allows, so its content stays as it is. `cadastre zone status` names one of them. If all is intended: `cadastre zone release`. See docs/keys.md, \"A zone that is held\"."
+          description: "More delegations would leave the zone than its policy allows, so its content stays as it is. `cadastre zone status` names one of them. If all is intended: `cadastre zone release`. See docs/operators/paused-zone.md."
 
       - alert: CadastreSignaturesNotRenewed
         expr: (time() - max by (job, tld) (cadastre_zone_signature_renewal_seconds)) > 86400
@@ -190,7 +190,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not log in to its token of zone keys any more"
-          description: "The token refused the PIN, is locked, or would lock at the next wrong one. The node's log says which; what to do is in docs/keys.md, \"Keys in a token\". Signatures stay valid for at least a week."
+          description: "The token refused the PIN, is locked, or would lock at the next wrong one. The node's log says which; what to do is in docs/operators/hsm.md. Signatures stay valid for at least a week."
 
       - alert: CadastreTokenOutOfReach
         expr: cadastre_pkcs11_up == 0
@@ -240,28 +240,28 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "the certificate of {{ $labels.kind }} {{ $labels.name }} expires in {{ $value | humanizeDuration }}"
-          description: "Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operations.md, \"What a registrar may do\"."
+          description: "Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operators/certificates.md."
 
       - alert: CadastreClientCertificateExpires
         expr: max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() < 14 * 86400 and max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() >= 3 * 86400
         labels: {severity: warning}
         annotations:
           summary: "the certificate of {{ $labels.kind }} {{ $labels.name }} expires in {{ $value | humanizeDuration }}"
-          description: "Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operations.md, \"What a registrar may do\"."
+          description: "Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operators/certificates.md."
 
       - alert: CadastreClientCertificateExpiresNow
         expr: max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() < 3 * 86400 and max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() > 0
         labels: {severity: critical}
         annotations:
           summary: "the certificate of {{ $labels.kind }} {{ $labels.name }} expires in {{ $value | humanizeDuration }}"
-          description: "Then its holder is refused. Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operations.md, \"What a registrar may do\"."
+          description: "Then its holder is refused. Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operators/certificates.md."
 
       - alert: CadastreClientCertificateExpired
         expr: max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() <= 0
         labels: {severity: warning}
         annotations:
           summary: "the certificate of {{ $labels.kind }} {{ $labels.name }} has expired"
-          description: "Its holder came with no other since, and is refused. Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operations.md, \"What a registrar may do\"."
+          description: "Its holder came with no other since, and is refused. Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operators/certificates.md."
 
       - alert: CadastreBackupMissing
         expr: cadastre_backup_failed == 1 or time() - cadastre_backup_last_seconds > 26 * 3600
@@ -269,7 +269,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has saved no backup for more than a day"
-          description: "`cadastre status` says why. See docs/operations.md, \"Backup\"."
+          description: "`cadastre status` says why. See docs/operators/backup.md."
 
       - alert: CadastreEscrowFailing
         expr: max by (job, tld, to) (cadastre_escrow_failed_attempts) > 0 or min by (job, tld, to) (cadastre_escrow_time_left_seconds) < 18 * 3600
@@ -277,7 +277,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a deposit of {{ $labels.tld }} for {{ $labels.to }} fails or is slow"
-          description: "`cadastre escrow status` says why. See docs/escrow.md, \"When a deposit fails\"."
+          description: "`cadastre escrow status` says why. See docs/operators/escrow.md, \"When a deposit fails\"."
 
       - alert: CadastreEscrowDeadline
         expr: min by (job, tld, to) (cadastre_escrow_time_left_seconds) < 8 * 3600
@@ -285,7 +285,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "a deposit of {{ $labels.tld }} for {{ $labels.to }} is overdue, or due within 8 hours"
-          description: "It has not arrived, or ICANN has not been told. See docs/escrow.md, \"When a deposit fails\"."
+          description: "It has not arrived, or ICANN has not been told. See docs/operators/escrow.md, \"When a deposit fails\"."
 
       - alert: CadastreEscrowLacksNames
         expr: max by (job, tld, to) (cadastre_escrow_last_deposit_omitted_names > cadastre_escrow_last_deposit_names)
@@ -293,7 +293,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "deposits of {{ $labels.tld }} for {{ $labels.to }} lack most names"
-          description: "Their registrars have no IANA number. Give them one, or set all_registrars. See docs/escrow.md, \"Setting it up\"."
+          description: "Their registrars have no IANA number. Give them one, or set all_registrars. See docs/operators/escrow.md."
 
       - alert: CadastreEscrowNoSender
         expr: count by (job) (cadastre_escrow_open_deposits) > 0 and on (job) sum by (job) (cadastre_escrow_sender) == 0
@@ -301,7 +301,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "policies ask for deposits, and no running node sends any"
-          description: "See docs/escrow.md, \"Setting it up\"."
+          description: "See docs/operators/escrow.md."
 
       - alert: CadastreCertificateNotRenewed
         expr: cadastre_certificate_renewal_failed == 1
@@ -364,21 +364,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} commands were done at once and no second person has confirmed them within a day"
-          description: "cadastre approval list shows them: docs/staff.md, \"People and roles\"."
+          description: "cadastre approval list shows them: docs/staff/approvals.md."
 
       - alert: CadastreRegistrarChangesHeld
         expr: max by (job) (cadastre_registrar_changes_held) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} changes wait because a registrar changes more names than its limit allows"
-          description: "Ask the registrar whether its credential was stolen. cadastre approval list shows the changes: docs/staff.md, \"People and roles\"."
+          description: "Ask the registrar whether its credential was stolen. cadastre approval list shows the changes: docs/staff/approvals.md."
 
       - alert: CadastreStateDiffers
         expr: cadastre_state_hash_match == 0
         labels: {severity: critical}
         annotations:
           summary: "the state of {{ $labels.instance }} differs from the leader's"
-          description: "The node has fenced itself and ends. Rebuild it from its peers: docs/operations.md, \"A broken node\"."
+          description: "The node has fenced itself and ends. Rebuild it from its peers: docs/operators/nodes.md, \"Rebuild a node\"."
 
       - alert: CadastreStateNotCompared
         expr: cadastre_applied_index - cadastre_state_hash_compared_index > 100000

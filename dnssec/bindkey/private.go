@@ -80,7 +80,7 @@ func (f fields) privateHalf(k *Key) ([]byte, error) {
 		return nil, errors.New(`it is not a private key of BIND, which begins with "Private-key-format: v1."`)
 	}
 	if f["label"] != "" {
-		return nil, errors.New(`the key is in a token, which it cannot leave: see docs/migration.md, "Keys"`)
+		return nil, errors.New(`the key is in a token, which it cannot leave: see docs/migration/keys.md`)
 	}
 	signer := f.signer(k.Algorithm)
 	if signer == nil {

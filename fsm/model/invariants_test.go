@@ -22,7 +22,7 @@ import (
 const commandsOfRegistry = 500
 
 // TestInvariants lets random commands of several registrars and an operator, crossed over TLDs whose policies change, try to
-// break what registrars are promised (docs/registrars.md, RFC 5731 to 5733, RFC 9874):
+// break what registrars are promised (docs/registrars/rules.md, RFC 5731 to 5733, RFC 9874):
 //
 //   - A name is had by whoever registered it when it was free, or was asked for with its authorisation information; nobody
 //     else changes it, and nobody who may not register gets it.
