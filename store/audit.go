@@ -226,6 +226,8 @@ type entriesBack struct {
 	before uint64
 	rows   []entryRow
 	ended  bool
+	// ahead is how many rows the next read takes. It grows, since many callers want one entry only.
+	ahead int
 }
 
 // entriesAtOnce and octetsAtOnce bound what is read ahead.
@@ -236,12 +238,13 @@ func (e *entriesBack) fill() {
 		return
 	}
 	last, octets := uint64(0), 0
+	e.ahead = min(max(2, 8*e.ahead), entriesAtOnce)
 	e.tx.scanBack(e.table.key(), e.table.key().uint(e.before), func(rest, value []byte) bool {
 		if len(rest) < 8 {
 			corrupt("changes", errRow)
 		}
 		index := binary.BigEndian.Uint64(rest)
-		if (len(e.rows) >= entriesAtOnce || octets >= octetsAtOnce) && index != last {
+		if (len(e.rows) >= e.ahead || octets >= octetsAtOnce) && index != last {
 			return false // an entry is read as a whole
 		}
 		last, octets = index, octets+len(value)

@@ -115,13 +115,19 @@ type Store struct {
 	rows       *rowCache
 }
 
+// InMemory in the place of a directory opens an empty state that touches no disk and is lost when it
+// is closed. It has neither checkpoints nor restores. No path has this name.
+const InMemory = "\x00memory"
+
 // Open opens or creates the state in baseDir and finishes a restore that a crash cut off.
 func Open(baseDir string) (*Store, error) {
-	if err := os.MkdirAll(baseDir, 0o700); err != nil {
-		return nil, fmt.Errorf("create state folder: %w", err)
-	}
-	if err := finishSwap(baseDir); err != nil {
-		return nil, fmt.Errorf("finish an interrupted restore in %s: %w", baseDir, err)
+	if baseDir != InMemory {
+		if err := os.MkdirAll(baseDir, 0o700); err != nil {
+			return nil, fmt.Errorf("create state folder: %w", err)
+		}
+		if err := finishSwap(baseDir); err != nil {
+			return nil, fmt.Errorf("finish an interrupted restore in %s: %w", baseDir, err)
+		}
 	}
 	s := &Store{baseDir: baseDir, rows: newRowCache()}
 	if err := s.openDB(); err != nil {
@@ -151,6 +157,9 @@ func (s *Store) openDB() error {
 		FormatMajorVersion:          diskFormat,
 		Logger:                      quietLogger{faults: &s.faults},
 		EventListener:               s.faults.listener(),
+	}
+	if s.baseDir == InMemory {
+		opts.FS, opts.DisableWAL = vfs.NewMem(), true
 	}
 	for i := range opts.TargetFileSizes {
 		opts.TargetFileSizes[i] = tableFileBytes

@@ -25,7 +25,7 @@ import (
 const usualCommands = 600
 
 func TestMain(m *testing.M) {
-	flag.Int("commands", usualCommands, "how many random commands: against the model in each registry, against the invariants in all")
+	flag.Int("commands", usualCommands, "how many random commands each registry gets")
 	flag.Uint64("seed", 1, "of the random commands")
 	flag.Parse()
 	os.Exit(m.Run())

@@ -1,0 +1,140 @@
+package simulation_test
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/registry"
+)
+
+// locks sees that neither a registrar nor an import changes a locked name, directly or through a
+// host or contact. Renewal goes on.
+func (b *books) locks(e *event, t *touch) {
+	if t.old == nil || e.by == "" && !e.isImport() {
+		return
+	}
+	forbidden := t.effects &^ (term | returns)
+	if !e.was.isLocked(t.old) {
+		forbidden &= when(t.old.Statuses.Has(registry.StatusServerUpdateProhibited) && e.by != "" && !t.effects.has(sponsor), ownChanges)
+	}
+	b.require(e, forbidden == 0, locks, "%s is locked and was changed: %v", t.old.Name, forbidden)
+}
+
+// freezes sees that registrars change nothing under a frozen TLD, and that nothing falls due there.
+func (b *books) freezes(e *event, t *touch) {
+	d := t.domain()
+	if !e.was.isFrozen(d.TLD) {
+		return
+	}
+	if e.by != "" {
+		isRestore := t.old != nil && t.next != nil && t.old.Phase != t.next.Phase
+		b.require(e, t.effects == 0 && !isRestore, freezes, "%s is frozen and was changed: %v", d.Name, t.effects)
+	}
+	if e.verb == "tick" && !b.names[d.ROID].isPurgedByStaff && !d.Statuses.Has(registry.StatusPendingCreate) {
+		b.require(e, !t.effects.has(ends|term) && t.old.Phase == t.next.Phase, freezes, "%s is frozen and something fell due: %v", d.Name, t.effects)
+	}
+}
+
+// passesReview reports whether the registrant of the domain was checked, where that is enough.
+func (s *state) passesReview(d *registry.Domain) bool {
+	c := s.contact(d.Registrant)
+	return s.policyOf(d.Name).Approval.VerifiedPasses && c != nil && c.Verified.Until.After(s.now)
+}
+
+// review sees that what a TLD's policy names happens only with the consent of enough of its staff.
+func (b *books) review(e *event, t *touch) {
+	d := t.next
+	if d == nil || e.was.tldOf(d.Name) == nil {
+		return
+	}
+	rules := &e.was.policyOf(d.Name).Approval
+	if t.effects.has(sponsor) && b.isRequested(e, t.old, d) {
+		r := b.names[d.ROID].request
+		isFree := !rules.Needs(registry.NeedTransfer) || r.wasVerified || r.isImported || e.was.passesReview(t.old)
+		b.require(e, isFree || r.hasConsent, review, "%s went to %s without consent", d.Name, d.Sponsor)
+	}
+	if e.approver != "" && e.by != "" && t.old != nil && t.old.Pending != nil && d.Pending == nil && e.decided.State == registry.ProposalApproved {
+		voices := slices.DeleteFunc(append(slices.Clone(t.old.Pending.ApprovedBy), e.approver), func(name string) bool {
+			return !e.was.hasRole(name, registry.SupportRole, d.TLD)
+		})
+		slices.Sort(voices)
+		b.require(e, len(slices.Compact(voices)) >= int(max(1, rules.People)), review, "too few of those who agreed about %s have the role: %v", d.Name, voices)
+	}
+	if e.by == "" || e.approver != "" || e.was.passesReview(d) && !t.effects.has(holderName) || t.effects.has(sponsor) {
+		return
+	}
+	needed := when(rules.Needs(registry.NeedCreate) && d.Pending == nil, begins) |
+		when(rules.Needs(registry.NeedDelegation) && !e.was.passesReview(d), delegation|glue) | when(rules.Needs(registry.NeedRegistrant), registrant|holderName)
+	b.require(e, !t.effects.has(needed), review, "%s was changed without consent: %v", d.Name, t.effects&needed)
+}
+
+// counted is a change of a name that counts against a registrar's limit.
+type counted struct {
+	name registry.DomainName
+	at   time.Time
+}
+
+// changeLimit sees how many names a registrar's credentials affect in any hour, without staff.
+func (b *books) changeLimit(e *event, t *touch) {
+	const limited = delegation | glue | registrant | holderName | code | contactsCode | clientHold | ends
+	by := e.by
+	switch {
+	case t.old == nil:
+		return
+	case t.effects.has(sponsor):
+		if !b.isRequested(e, t.old, t.next) || b.names[t.old.ROID].request.hasConsent {
+			return
+		}
+		by = t.old.Sponsor
+	case by == "" || e.approver != "" || !t.effects.has(limited):
+		return
+	}
+	limit := e.was.registrar(by).ChangeLimit
+	if limit == 0 {
+		return
+	}
+	recent := slices.DeleteFunc(b.changes[by], func(c counted) bool { return c.name == t.old.Name || e.is.now.Sub(c.at) >= time.Hour })
+	b.changes[by] = append(recent, counted{t.old.Name, e.is.now})
+	// What earlier changes took beyond the limit has been blamed on those.
+	if len(recent) >= int(limit) {
+		b.require(e, false, changeLimit, "%s has the limit %d, and changed %s (%v) within an hour of %v", by, limit, t.old.Name, t.effects, recent)
+		b.changes[by] = recent
+	}
+}
+
+// pending sees that what waits for staff ends with its name or sponsor, and that its proposal knows.
+func (b *books) pending(e *event, t *touch) {
+	if t.old == nil || t.old.Pending == nil {
+		return
+	}
+	number := t.old.Pending.Proposal
+	if d := t.next; d != nil && d.Pending != nil && d.Pending.Proposal == number {
+		b.require(e, !t.effects.has(sponsor|ends), pending, "what waits for %s has outlived its %v", d.Name, t.effects&(sponsor|ends))
+		return
+	}
+	p, found := e.tx.Proposal(number)
+	if !found { // an import brought it
+		return
+	}
+	b.require(e, !p.IsOpen(), endings, "nothing waits for %s any more, and its proposal %v", t.old.Name, p.State)
+	for _, m := range e.messages {
+		if m.Kind == registry.PollDecision && m.Action == t.old.Pending.Action {
+			b.require(e, m.IsRefused != (p.State == registry.ProposalApproved), endings, "the proposal for %s is %v; refused to its registrar: %v", t.old.Name, p.State, m.IsRefused)
+		}
+	}
+}
+
+// secrets sees that no message names a secret case or gives a reason of one.
+func (b *books) secrets(e *event) {
+	for _, m := range e.messages {
+		if m.Change != nil {
+			id, _ := strings.CutPrefix(m.Change.Reason, reasonOfCase(""))
+			b.require(e, !b.secret[id] && !b.secret[m.Change.Case.ID], secrets, "%s is told about %s: %+v", m.Registrar, m.Key, *m.Change)
+		}
+	}
+	if c := e.deed.GetCaseAct(); b.secret[c.GetId()] && c.GetRenew() {
+		isTold := slices.ContainsFunc(e.messages, func(m *registry.PollMessage) bool { return m.Kind == registry.PollAutoRenew })
+		b.require(e, !isTold, secrets, "a registrar is told of a renewal for %s", c.GetId())
+	}
+}

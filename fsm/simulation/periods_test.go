@@ -1,0 +1,98 @@
+package simulation_test
+
+import (
+	"cmp"
+	"time"
+
+	"cadastre/registry"
+)
+
+// periodKind is something that a registrar has a time for.
+type periodKind int
+
+const (
+	toAnswer periodKind = iota // a request for transfer
+	toRenew                    // an expired name
+	toRestore
+	toReport // a restore
+	periodKinds
+)
+
+func (k periodKind) String() string { return [...]string{"answer", "renew", "restore", "report"}[k] }
+
+// period is what is left of such a time.
+type period struct {
+	runs bool
+	left time.Duration
+}
+
+// mostOverdue is by how much a period may be longer than it has to be: it gets up to a week after a
+// freeze or a lock.
+const mostOverdue = 8 * day
+
+// runPeriods takes the time that has passed off the periods whose owners could act.
+func (b *books) runPeriods(e *event) {
+	passed := e.is.now.Sub(e.was.now)
+	if passed == 0 {
+		return
+	}
+	for _, d := range e.was.domains.rows {
+		r := b.names[d.ROID]
+		for kind := range periodKinds {
+			p := &r.periods[kind]
+			if !p.runs || e.was.isFrozen(d.TLD) || e.was.isCaseLocked(d.Name) || kind >= toRestore && e.was.isLocked(d) {
+				continue
+			}
+			// Time stops wherever something falls due, so that only the step before can be too late.
+			b.require(e, p.left > -mostOverdue || d.Pending != nil || d.ExpiryWaits, periods, "the time to %v for %s does not end", kind, d.Name)
+			p.left -= passed
+		}
+	}
+}
+
+// periods begins and ends the periods of a name, and sees that time ends none too soon.
+func (b *books) periods(e *event, t *touch) {
+	if t.old == t.next {
+		return
+	}
+	d := t.domain()
+	r := b.names[d.ROID]
+	if e.verb == "tick" && t.effects.has(ends) && !r.isPurgedByStaff && !d.Statuses.Has(registry.StatusPendingCreate) {
+		b.require(e, !e.was.isCaseLocked(d.Name), periods, "%s is locked by a case, and time has deleted or purged it", d.Name)
+	}
+	if t.next == nil {
+		return
+	}
+	d = t.next
+	policy := e.is.policyOf(d.Name)
+	b.follow(e, t, toAnswer, isAskedFor(d), t.effects.has(sponsor) && b.isRequested(e, t.old, d) && !r.request.isAnswered, func() (time.Time, uint32) {
+		return d.Transfer.ActAt, cmp.Or(policy.TransferPendingDays, 5)
+	})
+	b.follow(e, t, toRenew, !d.ExpiryGraceEndsAt.IsZero(), e.verb == "tick" && t.effects.has(ends), func() (time.Time, uint32) {
+		return d.ExpiryGraceEndsAt, 0
+	})
+	b.follow(e, t, toRestore, d.Phase == registry.PhaseRedemption, e.verb == "tick", func() (time.Time, uint32) {
+		if t.effects.has(ends) {
+			return d.PhaseEndsAt, policy.RedemptionDays
+		}
+		return d.PhaseEndsAt, 0 // what a lapsed restore has left
+	})
+	b.follow(e, t, toReport, d.Phase == registry.PhasePendingRestore, e.verb == "tick", func() (time.Time, uint32) {
+		return d.PhaseEndsAt, cmp.Or(policy.RestoreReportDays, 7)
+	})
+}
+
+// follow keeps up with one period. told returns until when a new one runs, and how many days the
+// policy gives at least.
+func (b *books) follow(e *event, t *touch, kind periodKind, runs, hasRunOut bool, told func() (time.Time, uint32)) {
+	p := &b.names[t.next.ROID].periods[kind]
+	switch {
+	case runs && !p.runs:
+		until, days := told()
+		p.left = max(0, until.Sub(e.is.now))
+		b.require(e, p.left >= time.Duration(days)*day || e.isImport(), periods, "%s has %v to %v, not %d days", t.next.Name, p.left, kind, days)
+	case !runs && p.runs && hasRunOut:
+		b.require(e, p.left <= 0, periods, "the time to %v for %s has ended, though its registrar could not use %v of it", kind, t.next.Name, p.left)
+	}
+	p.runs = runs
+}

@@ -1,0 +1,110 @@
+package simulation_test
+
+import (
+	"bytes"
+	"context"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/miekg/dns"
+
+	"cadastre/check"
+	"cadastre/escrow"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/zone"
+)
+
+// checkObjects runs the parts of `cadastre check` that do not grow with the past.
+func (w *world) checkObjects() { w.runCheck(check.PartLedger, check.PartHash) }
+
+func (w *world) runCheck(skip ...check.Part) {
+	w.view(func(tx *store.ReadTx) {
+		must(0, check.Run(context.Background(), tx, check.Options{Skip: skip}, func(p check.Problem) {
+			w.books.fail(invariant(p.Kind), "", "%s", p.String())
+		}))
+	})
+}
+
+// checkEverything is for the end of a world.
+func (w *world) checkEverything() {
+	w.runCheck()
+	w.checkZones()
+	w.view(func(tx *store.ReadTx) {
+		w.checkHistory(tx)
+		for _, tld := range tx.TLDs() {
+			w.checkDeposit(tx, tld)
+		}
+	})
+}
+
+// checkHistory compares the store with the copy that was made by following the history.
+func (w *world) checkHistory(tx *store.ReadTx) {
+	var domains []*registry.Domain
+	var hosts []*registry.Host
+	var contacts []*registry.Contact
+	tx.EachDomain(func(d *registry.Domain) bool { domains = append(domains, d); return true })
+	tx.EachHost(func(h *registry.Host) bool { hosts = append(hosts, h); return true })
+	tx.EachContactFrom("", "", func(c *registry.Contact) bool { contacts = append(contacts, c); return true })
+	if !sameRows(domains, w.is.domains.rows) || !sameRows(hosts, w.is.hosts.rows) || !sameRows(contacts, w.is.contacts.rows) {
+		w.books.fail(history, "", "a domain, host or contact has changed without a version")
+	}
+}
+
+func sameRows[T any](a, b []*T) bool {
+	return len(a) == len(b) && (len(a) == 0 || reflect.DeepEqual(a, b) || sameElements(a, b))
+}
+
+// digestBytes is how long the digest of a DS record is, by its type (RFC 4034, RFC 4509, RFC 6605).
+// Name servers do not load a zone with another length.
+func digestBytes(digestType uint8) int { return map[uint8]int{1: 20, 2: 32, 4: 48}[digestType] }
+
+// checkZones writes each published zone as text and reads it again.
+func (w *world) checkZones() {
+	w.view(func(tx *store.ReadTx) {
+		for _, tld := range tx.TLDs() {
+			var text strings.Builder
+			tx.EachPublished(tld.Name, func(owner store.OwnerRecords) bool {
+				records, err := zone.Unpack(owner.RRs)
+				if err != nil {
+					w.books.fail(zones, "", "the records of %s cannot be read: %v", owner.Owner, err)
+				}
+				for _, rr := range records {
+					text.WriteString(rr.String() + "\n")
+				}
+				return true
+			})
+			parser := dns.NewZoneParser(strings.NewReader(text.String()), "", "")
+			for rr, more := parser.Next(); more; rr, more = parser.Next() {
+				if ds, is := rr.(*dns.DS); is && len(ds.Digest) != 2*digestBytes(ds.DigestType) {
+					w.books.fail(zones, "", "no name server loads %v", ds)
+				}
+			}
+			if err := parser.Err(); err != nil {
+				w.books.fail(zones, "", "the zone %s does not parse: %v", tld.Name, err)
+			}
+		}
+	})
+}
+
+// checkDeposit writes a full deposit and checks it as an escrow agent would.
+func (w *world) checkDeposit(tx *store.ReadTx, tld *registry.TLD) {
+	services := escrow.Services{Objects: []string{"urn:ietf:params:xml:ns:domain-1.0", "urn:ietf:params:xml:ns:host-1.0", "urn:ietf:params:xml:ns:contact-1.0"}}
+	request := &escrow.Request{TLD: tld.Name, Type: escrow.Full, AllRegistrars: true, EPP: services}
+	var deposit bytes.Buffer
+	if _, err := escrow.Write(context.Background(), tx, request, &deposit); err != nil {
+		w.books.fail(deposits, "", "the deposit of %s cannot be written: %v", tld.Name, err)
+		return
+	}
+	report := must(escrow.Verify(&deposit, escrow.NameOf(request, tx.Now()), ""))
+	for _, finding := range report.Findings {
+		// A name in its grace after expiry, or whose expiry has to wait, is deposited as it is.
+		if finding.Code == "DOMAIN_HAS_INVALID_EXDATE" && slices.ContainsFunc(w.is.domains.rows, func(d *registry.Domain) bool {
+			return !d.ExpiresAt.After(tx.Now()) && strings.Contains(finding.Text, " "+string(d.Name)+" expired")
+		}) {
+			continue
+		}
+		w.books.fail(deposits+invariant(" "+finding.Code), "", "the deposit of %s: %s", tld.Name, finding.Text)
+	}
+}

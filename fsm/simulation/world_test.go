@@ -1,0 +1,221 @@
+package simulation_test
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/dnssec"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/keptlog"
+	"cadastre/publisher"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// entriesOfStep is how many places in the log each step has. A step keeps them when others are
+	// left out, and with them the identifiers of what it makes.
+	entriesOfStep = 10_000
+	// maxTicks is far more than so few names need at one instant.
+	maxTicks = 300
+	// root is the operator who keeps all rights, so that a world never comes to a standstill.
+	root = "root"
+	day  = 24 * time.Hour
+)
+
+// step is one line of a script: the clock moves to a time, with a tick wherever something falls due,
+// and a command is sent.
+type step struct {
+	number int
+	at     time.Time
+	// settles has ticks do all that is left to them before the command, even if no time passes.
+	settles bool
+	// command is nil where the zones are published.
+	command *fsmpb.Command
+	// proposed is, of a command that names a proposal, the entry of the log that made it. Its number
+	// changes when steps are left out.
+	proposed uint64
+}
+
+// world is a state machine, and the invariants that watch it.
+type world struct {
+	store   *store.Store
+	machine *fsm.Machine
+	now     time.Time // of the leader
+	index   uint64
+	is      *state
+	books   *books
+	// hash is that of the state at hashedAt, by the leader's time.
+	hash     []byte
+	hashedAt time.Time
+	lastRow  uint64
+	lastSeen map[registry.RegistrarID]uint64 // of its messages
+	proposed []uint64                        // the entry that made each proposal, from number 1 on
+	ended    outcomes
+	// checksAlways has the whole state checked after every command.
+	checksAlways bool
+	// watch, if it is set, sees every command with its answer.
+	watch func(*event)
+	kept  *keptlog.History
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func newWorld() *world {
+	st := must(store.Open(store.InMemory))
+	return &world{
+		store: st, machine: fsm.New(st), now: beginning(), is: &state{}, books: newBooks(),
+		lastSeen: map[registry.RegistrarID]uint64{}, ended: outcomes{},
+	}
+}
+
+func beginning() time.Time { return time.Date(2024, 2, 1, 12, 0, 0, 0, time.UTC) }
+
+func (w *world) close() { must(0, w.store.Close()) }
+
+func (w *world) view(fn func(tx *store.ReadTx)) {
+	must(0, w.store.View(func(tx *store.ReadTx) error { fn(tx); return nil }))
+}
+
+// prepare does what comes before the command of the step.
+func (w *world) prepare(s *step) {
+	w.index, w.books.step = max(w.index, uint64(s.number)*entriesOfStep), s.number
+	if s.at.After(w.now) {
+		w.pass(s.at)
+	} else if s.settles {
+		w.settle()
+	}
+	w.index = max(w.index, uint64(s.number+1)*entriesOfStep-entriesOfStep/10)
+}
+
+// play sends the command of a step that was prepared, and returns its answer if it has one.
+func (w *world) play(s *step) *fsmpb.Result {
+	if s.command == nil {
+		w.publish()
+		return nil
+	}
+	c := s.command
+	if s.proposed != 0 {
+		c = withProposal(c, uint64(slices.Index(w.proposed, s.proposed)+1))
+	}
+	return w.send(c)
+}
+
+// pass lets time pass. It stops wherever something falls due, as it does in a cluster, where ticks
+// follow each other within seconds.
+func (w *world) pass(target time.Time) {
+	for isSettled := false; w.now.Before(target); isSettled = true {
+		next, isManual := target, false
+		w.view(func(tx *store.ReadTx) {
+			isManual = tx.ClockMode() == registry.ClockManual
+			if due := tx.NextDue(target); len(due) > 0 && due[0].At.After(w.now) {
+				next = due[0].At
+			} else if len(due) > 0 || !isSettled && tx.DueNow() { // what the last command left to ticks
+				next = w.now
+			}
+			if at, _, found := tx.NextRelock(next); found && at.After(w.now) {
+				next = at
+			}
+		})
+		w.now = next
+		if isManual {
+			w.send(command(operator(root), &fsmpb.ClockSet{TimeMs: next.UnixMilli()}, "clock_set"))
+		}
+		if !w.settle() {
+			w.now = target
+		}
+	}
+}
+
+// settle sends ticks until nothing is left to them, and reports whether it came to that.
+func (w *world) settle() bool {
+	for range maxTicks {
+		result := w.send(&fsmpb.Command{Actor: cluster(), Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})
+		if !succeeded(result) {
+			w.books.fail(ticks, "tick", "a tick is refused: %v", result.GetErrors())
+			return false
+		}
+		isDue := false
+		if w.view(func(tx *store.ReadTx) { isDue = tx.DueNow() }); !isDue {
+			return true
+		}
+	}
+	w.books.fail(ticks, "tick", "work is due for ever")
+	return false
+}
+
+func succeeded(result *fsmpb.Result) bool { return registry.Code(result.GetCode()).IsSuccess() }
+
+// send has the command applied and holds what came of it against the invariants.
+func (w *world) send(c *fsmpb.Command) *fsmpb.Result {
+	e := &event{command: c, verb: fsm.Verb(c), was: w.is, is: w.is}
+	if number := proposalOf(c); number != 0 {
+		w.view(func(tx *store.ReadTx) { e.proposal = orNil(tx.Proposal(number)) })
+	}
+	data := must(proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: []*fsmpb.Command{c}}))
+	w.index++
+	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
+	e.result = results[0][0]
+	w.ended.count(e.verb, e.result)
+	w.view(func(tx *store.ReadTx) {
+		hash := tx.StateHash()
+		if succeeded(e.result) {
+			w.observe(tx, e)
+			w.books.judge(e)
+		} else if w.hashedAt.Equal(w.now) && !slices.Equal(hash, w.hash) {
+			w.books.fail(refusals, e.verb, "it was refused and has changed the state")
+		}
+		w.hash, w.hashedAt = hash, w.now
+	})
+	if w.watch != nil {
+		w.watch(e)
+	}
+	if w.kept != nil {
+		w.kept.Entries = append(w.kept.Entries, keptlog.Entry{Index: w.index, Data: data, Hash: w.hash[:keptlog.HashBytes]})
+	}
+	if w.checksAlways && succeeded(e.result) {
+		w.checkObjects()
+	}
+	return e.result
+}
+
+// publish has the real publisher bring the zones up to date.
+func (w *world) publish() {
+	if err := publisher.New(w, w.store, w, slog.New(slog.DiscardHandler)).Settle(context.Background()); err != nil {
+		w.books.fail(zones, "", "the zones cannot be published: %v", err)
+	}
+}
+
+// Propose is how the publisher sends its commands.
+func (w *world) Propose(_ context.Context, c *fsmpb.Command) (*fsmpb.Result, error) {
+	return w.send(c), nil
+}
+
+// Keys leaves every zone without signatures; publisher/years simulates those.
+func (*world) Keys(*store.ReadTx, *registry.TLD) (*dnssec.KeySet, error) { return nil, nil }
+
+// survive turns a panic of the state machine, which would end every node, into a breach.
+func (w *world) survive(run func()) {
+	defer func() {
+		switch reason := recover().(type) {
+		case nil:
+		case *fsm.Halt:
+			w.books.fail(halts, "", "%v\n%s", reason, reason.Stack)
+		case *store.Fault:
+			w.books.fail(halts, "", "%v", reason)
+		default:
+			panic(reason)
+		}
+	}()
+	run()
+}
