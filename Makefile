@@ -234,10 +234,13 @@ test-escrow: ## Deposits from real nodes that are killed at each step, to a serv
 test-night: build ## The manual's cluster in network namespaces, on small disks: what goes wrong at night, with the gaps in writes; three minutes, needs root on Linux.
 	$(BENCH) night -bin $(BIN) $(ARGS)
 
+# The seeds of `make model`.
+SEEDS ?= 1 2 3 4 5
+
 .PHONY: model
-model: ## Random commands of five seeds: a million against the plain model, ten minutes of a processor; a million each against the invariants, forty-five.
-	set -e; for seed in 1 2 3 4 5; do $(GO) test ./fsm/model -run TestAgainstModel -commands 33400 -seed $$seed -timeout 60m -v; done
-	set -e; for seed in 1 2 3 4 5; do $(GO) test ./fsm/model -run TestInvariants -commands 1000000 -seed $$seed -timeout 60m; done
+model: ## Random commands of five seeds: a million against the plain model, and a million each in the simulation; half an hour of a processor.
+	set -e; for seed in $(SEEDS); do $(GO) test ./fsm/model -run TestAgainstModel -commands 33400 -seed $$seed -timeout 60m -v; done
+	set -e; for seed in $(SEEDS); do GOGC=400 $(GO) test ./fsm/simulation -run TestSimulation -commands 1000000 -seed $$seed -timeout 60m; done
 
 # How many registries `make zone-years` runs, from which seed on, and for how long each.
 YEARS_SEEDS ?= 40
