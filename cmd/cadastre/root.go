@@ -129,7 +129,7 @@ CADASTRE_CONTEXTS names. The examples in this help assume a default context:
 	root.AddCommand(
 		newSetupCommand(a), newServerCommand(a), newDevCommand(a), newDemoCommand(a), newEPPCommand(a),
 		newCACommand(a), newClusterCommand(a), newTLDCommand(a), newPremiumCommand(a), newReservedCommand(a), newRegistrarCommand(a), newTokenCommand(a), newLaunchCommand(a), newClockCommand(a),
-		newBackupCommand(a), newRestoreCommand(a), newNodeCommand(a), newOverviewCommand(a), newDoctorCommand(a), newAuditCommand(a),
+		newBackupCommand(a), newRestoreCommand(a), newNodeCommand(a), newOverviewCommand(a), newDoctorCommand(a), newCheckCommand(a), newAuditCommand(a),
 	)
 	root.AddCommand(newConsoleCommand(a))
 	root.AddCommand(newObjectCommands(a)...)
