@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
@@ -17,7 +18,8 @@ import (
 )
 
 // releasedSession has a command a line, of which the verbs' output for machines is kept. $NAME stands for a value that an
-// earlier line keeps with "=> NAME KEY"; $dir is a temporary folder.
+// earlier line keeps with "=> NAME KEY"; $dir is a temporary folder. "=> waits" marks a command that prints nothing
+// because it waits for a second person.
 const releasedSession = `
 epp hello
 epp create host ns1.host.invalid
@@ -39,6 +41,8 @@ reserved remove closed --tld example
 tld tables
 tld list
 tld show example
+epp create host ns2.host.invalid
+epp create domain three.example --ns ns2.host.invalid
 tld apply -f $dir/launch.toml --yes
 tld apply -f $dir/launch.toml --dry-run
 epp create domain wish.example --phase landrush --apply
@@ -73,6 +77,42 @@ key ds-seen example $key
 key generate example => standby tag
 key retire example $standby
 import zone $dir/import.zone --registrar registrar-b
+domain list
+domain count
+host list
+contact list
+epp create org resale --role reseller --name Resale
+org list
+contact verify jd1 --until 2999-01-01 --evidence $dir/reserved
+note add three.example called
+domain set three.example --ns ns1.host.invalid --reason test
+domain lock three.example --reason test
+domain unlock three.example --reason test
+domain transfer three.example --to registrar-b --reason test
+case open C-1 --type court --name three.example --review 2999-01-01 --reason test
+case act C-1 redirect --ns ns1.sinkhole.invalid --yes --reason test
+case list
+case show C-1
+case close C-1 --reason test
+freeze on --tld example --reason test
+freeze off --tld example --reason test
+registrar move registrar-b --to registrar-a --dry-run
+person set ann --role support --tld example
+person list
+person remove ann
+approval rules -f $dir/rules.toml
+approval rules
+domain delete three.example --reason test => waits
+approval list => proposal 0.number
+approval show $proposal
+approval refuse $proposal --reason test
+audit
+status
+escrow status
+escrow write example --plain --all-registrars --out $dir => deposit file
+escrow verify $deposit
+report show transactions --tld example --month $month
+console login
 cluster token
 cluster members
 cluster features
@@ -105,11 +145,17 @@ func TestReleasedOutput(t *testing.T) {
 	c := devtest.Start(t, binary, "--nodes", "1")
 	dir := t.TempDir()
 	writeSessionFiles(t, c, dir)
-	values := map[string]string{"dir": dir}
+	values := map[string]string{"dir": dir, "month": time.Now().UTC().Format("2006-01")}
 	var lines, texts []string
 	for line := range strings.Lines(strings.TrimSpace(releasedSession)) {
 		command, keep, _ := strings.Cut(strings.TrimSpace(line), " => ")
 		args := strings.Fields(os.Expand(command, func(name string) string { return values[name] }))
+		if keep == "waits" {
+			if r := c.CLI(args...); r.Code != exitWaits {
+				t.Errorf("%q does not wait: %d %s", args, r.Code, r.Stderr)
+			}
+			continue
+		}
 		document := machineOutput(t, binary, c.Dir, args)
 		verb := strings.Join(verbOf(args), " ")
 		for _, path := range jsonPaths(document, "") {
@@ -148,6 +194,7 @@ func writeSessionFiles(t *testing.T, c *devtest.Cluster, dir string) {
 	}
 	for name, content := range map[string]string{
 		"premium":     "gold,tier-1,500.00,500.00,80.00\nsilver,tier-2,50.00,50.00,80.00\n",
+		"rules.toml":  "second_person = ['names']\n",
 		"reserved":    "closed\n",
 		"password":    "s3cret-pw\n",
 		"import.zone": "example.\t3600\tIN\tSOA\ta.example. b.example. 1 2 3 4 5\nmoved.example.\t3600\tIN\tNS\tns1.host.invalid.\n",

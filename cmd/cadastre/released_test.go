@@ -58,6 +58,11 @@ func TestReleasedKeys(t *testing.T) {
 	released.Require(t, releasedDir+"tld-policy.txt", documentKeys(document.Type(), "toml", ""))
 	var printed []string
 	for verb, document := range map[string]reflect.Type{
+		"approval list [].":          reflect.TypeFor[proposalDocument](),
+		"approval rules ":            reflect.TypeFor[approvalRulesDocument](),
+		"audit changes[].":           reflect.TypeFor[auditedDocument](),
+		"case show ":                 reflect.TypeFor[caseDocument](),
+		"person list [].":            reflect.TypeFor[personDocument](),
 		"cluster members members[].": reflect.TypeFor[memberDocument](),
 		"disclosure list [].":        reflect.TypeFor[grantDocument](),
 		"disclosure log [].":         reflect.TypeFor[disclosureDocument](),

@@ -7,12 +7,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/internal/await"
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
 	"cadastre/store"
@@ -45,6 +47,8 @@ type upgradeManifest struct {
 	// What was paid by registrar-a, and what is set aside for a transfer to registrar-b, in minor units.
 	PaidMinor     int64 `json:"paid_minor"`
 	ReservedMinor int64 `json:"reserved_minor"`
+	// HasStaff reports whether the data has what fillKeptStaff makes.
+	HasStaff bool `json:"has_staff,omitempty"`
 }
 
 // Places in upgradeManifest.Domains with a fate of their own.
@@ -84,6 +88,9 @@ func TestMakeUpgradeData(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.Level = features.Level
+	if m.HasStaff = m.Level >= registry.Level5; m.HasStaff {
+		fillKeptStaff(t, c, &m)
+	}
 	backup := filepath.Join(out, keptBackup)
 	if err := os.RemoveAll(backup); err != nil {
 		t.Fatal(err)
@@ -205,6 +212,9 @@ func readKept(t *testing.T, dir string, m *upgradeManifest) {
 		if !hasContact || !hasOrg || !hasTLD || !tld.HasPremiumList || !tld.HasReservedList || tx.ZoneState("example").SignedAs == "" || len(tx.ZoneKeys("example")) == 0 {
 			t.Errorf("contact %t, organisation %t, TLD %+v, zone %+v", hasContact, hasOrg, tld, tx.ZoneState("example"))
 		}
+		if m.HasStaff {
+			readKeptStaff(t, tx, m)
+		}
 		paid, reserved := keptCreditMinor-tx.Balance("registrar-a"), tx.BalanceMinor(store.AccountReserved, "EUR")
 		if level := tx.FeatureLevel(); level != m.Level || paid != m.PaidMinor || reserved != m.ReservedMinor {
 			t.Errorf("level %d, paid %d, set aside %d, want %d, %d, %d", level, paid, reserved, m.Level, m.PaidMinor, m.ReservedMinor)
@@ -241,23 +251,27 @@ func TestUpgradeData(t *testing.T) {
 				if out, err := exec.Command("tar", "-xJf", keptFile(t, release, kept+".tar.xz"), "-C", dir).CombinedOutput(); err != nil {
 					t.Fatalf("tar: %s", out)
 				}
-				config, operator := keptNode(t, dir, m.ClusterID, "n1")
+				config, connection := keptNode(t, dir, m.ClusterID, "n1")
+				// The only member cannot move to the new ports. That is known before anything is changed.
+				if r := devtest.Run(t, program(t), "cluster", "recover", "--yes", "--config", config); !strings.Contains(r.Stderr, "keep these addresses") {
+					t.Errorf("recover: %d %s", r.Code, r.Stderr)
+				}
 				if held := verifyNode(t, program(t), config); held != m.Held[kept] || held.ClusterID != m.ClusterID {
 					t.Errorf("the folder holds %+v, the manifest says %+v", held, m.Held[kept])
 				}
 				readKept(t, filepath.Join(dir, "data", "store"), &m)
-				workOn(t, config, operator, &m)
+				workOn(t, config, connection, &m)
 			})
 		}
 		t.Run(filepath.Base(release)+"/backup", func(t *testing.T) {
-			config, operator := keptNode(t, t.TempDir(), m.ClusterID, "n2") // n1 would have to keep its addresses
+			config, connection := keptNode(t, t.TempDir(), m.ClusterID, "n2") // n1 would have to keep its addresses
 			if r := devtest.Run(t, program(t), "restore", "--new-cluster", "--from", keptFile(t, release, keptBackup), "--config", config); r.Code != exitOK {
 				t.Fatalf("restore: %s", r.Stderr)
 			}
 			restored := m
-			restored.Level = registry.MaxFeatureLevel // so that serials can go on beyond all that were published
+			restored.Level = registry.MaxFeatureLevel // a restore raises it
 			readKept(t, filepath.Join(filepath.Dir(config), "data", "store"), &restored)
-			workOn(t, config, operator, &m)
+			workOn(t, config, connection, &m)
 		})
 	}
 }
@@ -273,7 +287,7 @@ func keptFile(t *testing.T, release, name string) string {
 }
 
 // workOn runs the node, raises its level and changes something.
-func workOn(t *testing.T, config string, operator []string, m *upgradeManifest) {
+func workOn(t *testing.T, config string, connection []string, m *upgradeManifest) {
 	t.Helper()
 	server := exec.Command(program(t), "server", "--config", config)
 	var log strings.Builder
@@ -287,25 +301,33 @@ func workOn(t *testing.T, config string, operator []string, m *upgradeManifest) 
 			t.Errorf("the server: %v\n%s", err, log.String())
 		}
 	}()
-	operate := func(args ...string) devcluster.Result {
-		return devtest.Run(t, program(t), append(args, operator...)...)
-	}
-	deadline := time.Now().Add(30 * time.Second)
-	for r := operate("cluster", "raise-level"); r.Code != exitOK; r = operate("cluster", "raise-level") {
-		if time.Now().After(deadline) {
-			t.Fatalf("raise-level: %s", r.Stderr)
+	as := func(name string) operateFunc {
+		tls := filepath.Join(filepath.Dir(config), "tls")
+		certificate := []string{"--cert", filepath.Join(tls, name+".crt"), "--key", filepath.Join(tls, name+".key")}
+		return func(args ...string) devcluster.Result {
+			return devtest.Run(t, program(t), slices.Concat(args, connection, certificate)...)
 		}
 	}
-	for _, args := range [][]string{{"history", m.Domains[0]}, {"registrar", "set", "registrar-a", "--name", "Kept and renamed"}, {"registrar", "list"}} {
-		if r := operate(args...); r.Code != exitOK {
+	first, second := as("op"), as("op2")
+	await.True(t, 30*time.Second, "the node leads", func() bool { return first("zone", "status").Code == exitOK })
+	commands := [][]string{{"cluster", "raise-level"}, {"history", m.Domains[0]}, {"registrar", "set", "registrar-a", "--name", "Kept and renamed"}, {"registrar", "list"}}
+	for _, args := range commands {
+		if r := withSecondPerson(t, first, second, args...); r.Code != exitOK {
 			t.Errorf("%q: %s", args, r.Stderr)
 		}
+	}
+	if r := first("cluster", "features", "--json"); !strings.Contains(r.Stdout, fmt.Sprintf(`"level": %d`, registry.MaxFeatureLevel)) {
+		t.Errorf("features: %s%s", r.Stdout, r.Stderr)
+	}
+	if m.Level == registry.Level5 {
+		requireLines(t, "zone status", first("zone", "status").Stdout, "a DS record of case C-1 is left out")
+		requireLines(t, "status", first("status").Stdout, "a DS record of case C-1 is left out")
 	}
 }
 
 // keptNode writes a configuration for the data folder, with certificates of a new authority
 // of the same cluster: no key is kept with the data.
-func keptNode(t *testing.T, dir, clusterID, id string) (config string, operator []string) {
+func keptNode(t *testing.T, dir, clusterID, id string) (config string, connection []string) {
 	t.Helper()
 	ca, err := identity.InitCA(filepath.Join(dir, "ca"), clusterID)
 	if err != nil {
@@ -315,7 +337,7 @@ func keptNode(t *testing.T, dir, clusterID, id string) (config string, operator 
 		kind  identity.Kind
 		name  string
 		hosts []string
-	}{{identity.KindNode, id, []string{"127.0.0.1"}}, {identity.KindOperator, "op", nil}} {
+	}{{identity.KindNode, id, []string{"127.0.0.1"}}, {identity.KindOperator, "op", nil}, {identity.KindOperator, "op2", nil}} {
 		bundle, err := ca.Issue(holder.kind, holder.name, holder.hosts, time.Hour)
 		if err != nil {
 			t.Fatal(err)
@@ -341,7 +363,5 @@ metrics = {listen = ""}
 	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	tls := filepath.Join(dir, "tls")
-	return config, []string{"--addr", address(devcluster.PortAdmin), "--ca", filepath.Join(tls, "ca.crt"),
-		"--cert", filepath.Join(tls, "op.crt"), "--key", filepath.Join(tls, "op.key")}
+	return config, []string{"--addr", address(devcluster.PortAdmin), "--ca", filepath.Join(dir, "tls", "ca.crt")}
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -17,17 +16,13 @@ import (
 	"cadastre/registry"
 )
 
-const (
-	// upgradeFromVariable names the commit whose build a rolling upgrade starts from, if it is not to be the first release.
-	upgradeFromVariable = "CADASTRE_UPGRADE_FROM"
-	firstRelease        = "afb50cebdf247b05820e62e1a580cf1fedf66295"
-)
+// upgradeFromVariable names a commit whose build the rolling upgrade starts from instead of the releases.
+const upgradeFromVariable = "CADASTRE_UPGRADE_FROM"
 
 // earlierProgram builds the program of an earlier commit. It skips the test where the
 // history is missing, as in a shallow clone.
-func earlierProgram(t *testing.T) string {
+func earlierProgram(t *testing.T, revision string) string {
 	t.Helper()
-	revision := cmp.Or(os.Getenv(upgradeFromVariable), firstRelease)
 	git := func(args ...string) (string, error) {
 		out, err := exec.Command("git", args...).CombinedOutput()
 		return strings.TrimSpace(string(out)), err
@@ -117,12 +112,28 @@ func (o *offlineCluster) awaitMore(l *steadyLoad, more int) {
 	})
 }
 
-// TestStoryRollingUpgrade upgrades a cluster of the first release node by node under load, with the leader on each side of the mix,
-// and raises the feature level at the end. The load has commands that are refused, and such as are sent again later; all nodes
-// have one state hash at every step, and every answer stands.
+// TestStoryRollingUpgrade starts from each release. Their directories in testdata/upgrade are named after their commits.
 func TestStoryRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	before := earlierProgram(t)
+	revisions := strings.Fields(os.Getenv(upgradeFromVariable))
+	if len(revisions) == 0 {
+		releases, err := os.ReadDir(upgradeDir)
+		if err != nil || len(releases) == 0 {
+			t.Fatalf("no releases in %s: %v", upgradeDir, err)
+		}
+		for _, release := range releases {
+			revisions = append(revisions, release.Name())
+		}
+	}
+	for _, revision := range revisions {
+		t.Run(revision, func(t *testing.T) { rollingUpgrade(t, earlierProgram(t, revision)) })
+	}
+}
+
+// rollingUpgrade upgrades a cluster node by node under load, with the leader on each side of the
+// mix, and raises the feature level at the end. The load has commands that are refused, and such as
+// are sent again later; all nodes have one state hash at every step, and every answer stands.
+func rollingUpgrade(t *testing.T, before string) {
 	c := devtest.Start(t, before)
 	info := c.Info()
 	if code := c.Stop(); code != exitOK {
