@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -179,6 +180,68 @@ func actInCase(v *visit, c *store.CaseFile) *change {
 			return v.withEffects(act, &plan{
 				Button: keyInWords(measure) + " " + counted(c.Names, "name", "names"), Done: "The measure is taken.", Dangerous: leavesDNS, MayBeUrgent: act.GetHold(),
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseAct{CaseAct: act}}}, Lines: []string{v.lineAbout([]string{"case", "act"}, flags, c.ID, measure)},
+			})
+		},
+	}
+}
+
+func releaseNames(v *visit, c *store.CaseFile) *change {
+	return &change{
+		Head: head{Title: "Release names from " + caseTitle(c), How: "The case goes on for its other names."}, Fields: []field{v.pastedNamesField()},
+		Plan: func() (*plan, error) {
+			names, err := v.pastedNames()
+			if err != nil {
+				return nil, err
+			}
+			release := &fsmpb.CaseRelease{Id: c.ID, Names: names}
+			p, err := v.withEffects(release, &plan{
+				Button: "Release " + counted(len(names), "name", "names"), Done: "Released " + counted(len(names), "name", "names") + " from the case.",
+				Dangerous: len(measuresInForce(c)) > 0, Notes: []string{"Locks that have another cause stay."},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseRelease{CaseRelease: release}}},
+				Lines:    []string{v.lineAbout([]string{"case", "release"}, []string{"--name", strings.Join(names, ",")}, c.ID)},
+			})
+			for _, row := range p.Rows {
+				if row.Problem != "" { // the command is refused as a whole
+					return nil, invalid("names", row.What+" is not in the case")
+				}
+			}
+			return p, err
+		},
+	}
+}
+
+// measuresInForce are those of a case that can be taken back. A renewal cannot.
+func measuresInForce(c *store.CaseFile) (measures []option) {
+	if c.Locks {
+		measures = append(measures, option{"lock", "The lock"})
+	}
+	if c.Holds {
+		measures = append(measures, option{"hold", "The hold"})
+	}
+	if c.Redirect != nil {
+		measures = append(measures, option{"redirect", "The redirect"})
+	}
+	return measures
+}
+
+func liftMeasure(v *visit, c *store.CaseFile) *change {
+	h, measures := head{Title: "Lift a measure of " + caseTitle(c), How: "It ends for all names of the case."}, measuresInForce(c)
+	if len(measures) == 0 {
+		return &change{Head: h, Plan: func() (*plan, error) {
+			return &plan{Notes: []string{"Nothing: the case has no lock, hold or redirect."}}, nil
+		}}
+	}
+	return &change{
+		Head: h, Fields: []field{{Name: "measure", Label: "Measure", Kind: fieldSelect, Options: measures, Value: measures[0].Value}},
+		Plan: func() (*plan, error) {
+			measure := v.value("measure")
+			if !slices.ContainsFunc(measures, func(o option) bool { return o.Value == measure }) {
+				return nil, invalid("measure", "The case has not taken this measure")
+			}
+			release := &fsmpb.CaseRelease{Id: c.ID, Lock: measure == "lock", Hold: measure == "hold", Redirect: measure == "redirect"}
+			return v.withEffects(release, &plan{
+				Button: "Lift the " + measure, Done: "The " + measure + " is lifted.", Dangerous: true, Notes: []string{"Locks that have another cause stay."},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseRelease{CaseRelease: release}}}, Lines: []string{v.lineAbout([]string{"case", "release"}, nil, c.ID, measure)},
 			})
 		},
 	}

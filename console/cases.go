@@ -25,6 +25,8 @@ func caseRoutes() []route {
 		{Path: openCasePath, Who: support, Change: openCase},
 		{Path: "/cases/{id}/extend", Who: support, Change: changingCase(extendCase)},
 		{Path: "/cases/{id}/act", Who: support, Change: changingCase(actInCase)},
+		{Path: "/cases/{id}/release", Who: support, Change: changingCase(releaseNames)},
+		{Path: "/cases/{id}/lift", Who: support, Change: changingCase(liftMeasure)},
 		{Path: "/cases/{id}/close", Who: support, Change: changingCase(closeCase)},
 	}
 }
@@ -167,7 +169,11 @@ func showCase(v *visit) error {
 			h.How += " This has not reached all of them yet."
 		}
 		if c.ClosedAt.IsZero() {
-			h.Actions = []link{{Text: "Take a measure", URL: address + "/act"}, {Text: "Add names or a date", URL: address + "/extend"}, {Text: "Close the case", URL: address + "/close"}}
+			h.Actions = []link{{Text: "Take a measure", URL: address + "/act"}, {Text: "Add names or a date", URL: address + "/extend"}}
+			if len(measuresInForce(c)) > 0 {
+				h.Actions = append(h.Actions, link{Text: "Lift a measure", URL: address + "/lift"})
+			}
+			h.Actions = append(h.Actions, link{Text: "Release names", URL: address + "/release"}, link{Text: "Close the case", URL: address + "/close"})
 		}
 		names := table{Label: "Names of the case", Columns: glanceColumns()}
 		for _, n := range tx.CaseNamesAfter(c.ID, "", usersShown) {

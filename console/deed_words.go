@@ -19,6 +19,7 @@ func newDeedWords() deedWords {
 		"restore_request": "Restore asked for", "restore_report": "Restored", "transfer_request": "Transfer asked for", "transfer_approve": "Transfer approved",
 		"transfer_reject": "Transfer refused", "transfer_cancel": "Transfer taken back", "server_update": "Locks changed", "server_set": "Changed by decision",
 		"server_transfer": "Given to another registrar", "server_delete": "Deleted by decision", "lock": "Put under registry lock", "unlock": "Registry lock lifted",
+		"server_restore": "Restored by decision", "server_renew": "Renewed by decision", "case_release": "Released from a case or measure",
 		"case_open": "Added to a case", "case_act": "Measure taken", "case_close": "Case closed", "note_add": "Note written",
 		"contact_disclose": "Personal data seen", "contact_verify": "Identity checked", "tick": "Changed by itself", "tld_put": "Policy set",
 		"person_set": "Person changed", "person_remove": "Person removed", "approval_rules": "Rules for approvals set",

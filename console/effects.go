@@ -31,13 +31,18 @@ func effectsOf(tx *store.ReadTx, says proto.Message) []difference {
 	switch c := says.(type) {
 	case *fsmpb.DomainServerUpdate:
 		return lockDifferences(c.GetAddStatuses(), c.GetRemoveStatuses())
-	case *fsmpb.DomainServerTransfer, *fsmpb.DomainServerDelete, *fsmpb.DomainServerSet, *fsmpb.DomainLock, *fsmpb.DomainUnlock:
+	case *fsmpb.DomainServerTransfer, *fsmpb.DomainServerDelete, *fsmpb.DomainServerSet, *fsmpb.DomainLock, *fsmpb.DomainUnlock,
+		*fsmpb.DomainServerRestore, *fsmpb.DomainServerRenew:
 		if d, found := tx.Domain(registry.DomainName(subjectIn(says))); found {
 			return effectsOnDomain(tx, d, says)
 		}
 	case *fsmpb.CaseAct, *fsmpb.CaseClose:
 		if file, found := tx.CaseFile(subjectIn(says)); found {
 			return effectsOnCase(file, says)
+		}
+	case *fsmpb.CaseRelease:
+		if file, found := tx.CaseFile(c.GetId()); found {
+			return effectsOfRelease(tx, file, c)
 		}
 	case *fsmpb.TLDPut:
 		var before history.Facts
@@ -86,6 +91,10 @@ func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, says proto.Message) (
 		if add("Registration", "Paid until "+formatDay(d.ExpiresAt), "Deleted; its registrar can restore it for a while"); c.GetNow() || isNew {
 			rows[0].After = "Deleted and free; nobody can restore it"
 		}
+	case *fsmpb.DomainServerRestore:
+		add("Registration", domainState(tx, d, tx.Now()).Text, "Restored; paid until "+formatDay(d.ExpiresAt))
+	case *fsmpb.DomainServerRenew:
+		return effectsOfRenewal(tx, d, c)
 	case *fsmpb.DomainServerSet:
 		if c.Registrant != nil {
 			add("Registrant", string(d.Registrant), c.GetRegistrant())
@@ -96,6 +105,45 @@ func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, says proto.Message) (
 		if c.GetDs() != nil {
 			add("DS records", strings.Join(signerLines(d.DS), ", "), strings.Join(signerLines(signersIn(c.GetDs().GetRecords())), ", "))
 		}
+	}
+	return rows
+}
+
+func effectsOfRenewal(tx *store.ReadTx, d *registry.Domain, c *fsmpb.DomainServerRenew) []difference {
+	tld, found := tx.TLD(d.TLD)
+	if !found {
+		return nil
+	}
+	term := difference{What: "Paid until", Before: formatDay(d.ExpiresAt)}
+	years, err := policy.PeriodYears(tld, c.GetPeriodYears())
+	if err != nil {
+		term.Problem = "The TLD has no period of " + counted(c.GetPeriodYears(), "year", "years")
+		return []difference{term}
+	}
+	term.After = formatDay(policy.AddYears(d.ExpiresAt, years))
+	price := difference{What: "Charge to " + sponsorName(tx, d.Sponsor), After: "Nothing"}
+	if !c.GetFree() {
+		prices := policy.PricesOf(tx, tld, d, tx.Now())
+		price.After = registry.FormatMinorUnits(prices.RenewMinor(years)) + " " + tld.Policy.Currency
+	}
+	return []difference{term, price}
+}
+
+func effectsOfRelease(tx *store.ReadTx, c *store.CaseFile, release *fsmpb.CaseRelease) (rows []difference) {
+	before := caseMeasures(c)
+	for _, name := range release.GetNames() {
+		effect := difference{What: name, Before: "In the case. " + before, After: "Free of the case"}
+		if !tx.HasCaseName(c.ID, registry.DomainName(name)) {
+			effect = difference{What: name, Problem: "It is not in the case"}
+		}
+		rows = append(rows, effect)
+	}
+	c.Locks, c.Holds = c.Locks && !release.GetLock(), c.Holds && !release.GetHold()
+	if release.GetRedirect() {
+		c.Redirect = nil
+	}
+	if after := caseMeasures(c); after != before {
+		rows = append(rows, difference{What: counted(c.Names, "name", "names") + " of " + caseTitle(c), Before: before, After: after})
 	}
 	return rows
 }

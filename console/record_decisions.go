@@ -1,7 +1,9 @@
 package console
 
 import (
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -23,6 +25,8 @@ func decisionRoutes(domains recordKind) []route {
 		{Path: "/domains/{name}/transfer", Who: support, Change: domains.changing(decideTransfer)},
 		{Path: "/domains/{name}/delete", Who: support, Change: domains.changing(decideDelete)},
 		{Path: "/domains/{name}/set", Who: support, Change: domains.changing(decideSet)},
+		{Path: "/domains/{name}/restore", Who: support, Change: domains.changing(decideRestore)},
+		{Path: "/domains/{name}/renew", Who: support, Change: domains.changing(decideRenew)},
 	}
 }
 
@@ -120,6 +124,41 @@ func decideDelete(v *visit, r *record) *change {
 				Notes: []string{"It leaves the DNS, whatever its locks. Charges whose grace periods still run are refunded."},
 			}
 			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerDelete{DomainServerDelete: c}}, c, arguments...)
+		},
+	}
+}
+
+func decideRestore(v *visit, r *record) *change {
+	return &change{Head: head{Title: "Restore " + r.Key}, Fields: []field{caseField()}, Plan: func() (*plan, error) {
+		if r.Domain.Phase == registry.PhaseNone {
+			return &plan{Notes: []string{"Nothing: the name is not being deleted."}}, nil
+		}
+		c := &fsmpb.DomainServerRestore{Name: r.Key, Case: v.namedCase()}
+		p := &plan{
+			Button: "Restore " + r.Key, Done: r.Key + " is restored.", Dangerous: true,
+			Notes: []string{"It costs nothing and needs no report. The term stays as it was, so a name that has expired is restored as expired."},
+		}
+		return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerRestore{DomainServerRestore: c}}, c, "restore", r.Key)
+	}}
+}
+
+func decideRenew(v *visit, r *record) *change {
+	payers := []option{{"", "Its registrar, at the usual price"}, {"true", "Nobody: it is free"}}
+	return &change{
+		Head:   head{Title: "Renew " + r.Key + " for its registrar"},
+		Fields: []field{{Name: "years", Label: "Years", Value: "1", Required: true}, {Name: "free", Label: "Who pays", Kind: fieldSelect, Options: payers}, caseField()},
+		Plan: func() (*plan, error) {
+			years, err := strconv.ParseUint(v.value("years"), 10, 8)
+			if err != nil || years == 0 {
+				return nil, invalid("years", "A period is a number of years")
+			}
+			c := &fsmpb.DomainServerRenew{Name: r.Key, PeriodYears: uint32(years), Free: v.value("free") == "true", Case: v.namedCase()}
+			arguments := []string{"renew", r.Key, "--years", fmt.Sprint(years)}
+			if c.GetFree() {
+				arguments = append(arguments, "--free")
+			}
+			p := &plan{Button: "Renew " + r.Key, Done: r.Key + " is renewed.", Notes: []string{"It is renewed whatever its locks."}}
+			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerRenew{DomainServerRenew: c}}, c, arguments...)
 		},
 	}
 }

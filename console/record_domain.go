@@ -192,6 +192,11 @@ func (p *recordPage) offerDomainDeeds() {
 	further := []link{
 		{Text: "Replace registrant or name servers", URL: p.Address + "/set"}, {Text: "Give to another registrar", URL: p.Address + "/transfer"}, {Text: "Delete", URL: p.Address + "/delete"},
 	}
+	if d.Phase == registry.PhaseNone {
+		further = append(further, link{Text: "Renew for its registrar", URL: p.Address + "/renew"})
+	} else {
+		further = append(further, link{Text: "Restore for its registrar", URL: p.Address + "/restore"})
+	}
 	switch {
 	case d.Phase == registry.PhaseRedemption:
 		first = append(first, own("Restore", "restore"))

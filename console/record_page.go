@@ -252,7 +252,7 @@ func (p *recordPage) lifting(status registry.Status) link {
 	case !p.v.isStaff():
 		return link{Text: "Ask the registry"}
 	case c != nil:
-		return p.deed("Close the case", pathTo("cases", c.ID, "close"), "The support role can")
+		return p.deed("Release from the case", withQuery(pathTo("cases", c.ID, "release"), "names", p.r.Key, "preview", "1"), "The support role can")
 	case !slices.Contains(p.r.ownLocks(), string(status)) && p.r.Domain.IsLocked():
 		return p.deed("Lift the registry lock", p.Address+"/unlock?preview=1", "The support role can")
 	default:

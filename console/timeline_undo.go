@@ -113,6 +113,13 @@ func formerFields(old, d *registry.Domain) url.Values {
 
 func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan string) link {
 	switch now := p.r.Domain; {
+	case old.Phase == registry.PhaseNone && d.Phase != registry.PhaseNone && now.Phase != registry.PhaseNone && p.v.isStaff() &&
+		(verb == "domain_server_delete" || now.Phase != registry.PhaseRedemption):
+		return p.deed("Restore it", p.Address+"/restore", staffCan)
+	case verb == "domain_server_restore" && now.Phase == registry.PhaseNone:
+		return p.deed("Undo it", p.Address+"/delete?preview=1", staffCan)
+	case verb == "case_release":
+		return link{Text: "The case can take it up again."}
 	case old.Phase == registry.PhaseNone && d.Phase != registry.PhaseNone && now.Phase == registry.PhaseRedemption:
 		return p.askRegistrar("Restore it", "restore")
 	case d.ExpiresAt.After(old.ExpiresAt) && len(d.Graces) > 0 && p.isRefundable(d.Graces[len(d.Graces)-1]):

@@ -30,6 +30,10 @@ func versionOf(tx *store.ReadTx, command *fsmpb.Command) string {
 		return tx.ApprovalRulesDigest()
 	case *fsmpb.Command_CaseOpen:
 		return versionOfMeasures(tx, subject)
+	case *fsmpb.Command_CaseRelease:
+		if release := c.CaseRelease; !release.GetLock() && !release.GetHold() && !release.GetRedirect() {
+			return versionOfMeasures(tx, subject)
+		}
 	}
 	if roid, hasHistory := roidOfSubject(tx, command); hasHistory {
 		return lastVersionOf(tx, roid)
@@ -41,7 +45,7 @@ func versionOf(tx *store.ReadTx, command *fsmpb.Command) string {
 // false if the command is not about one object that has a history.
 func roidOfSubject(tx *store.ReadTx, command *fsmpb.Command) (roid registry.ROID, hasHistory bool) {
 	name := subjectOf(command)
-	if name == "" && strings.HasSuffix(Verb(command), "_import") {
+	if strings.HasSuffix(Verb(command), "_import") {
 		return "", false
 	}
 	switch kind, _, _ := strings.Cut(Verb(command), "_"); kind {

@@ -31,7 +31,7 @@ closes.`,
 		Example: "  cadastre case open D2027-0001 --type udrp --name example.example --reason 'complaint received'\n  cadastre case act D2027-0001 lock --reason 'complaint received'",
 	}
 	flags.register(cmd)
-	cmd.AddCommand(newCaseOpenCommand(a, flags), newCaseListCommand(a, flags), newCaseShowCommand(a, flags), newCaseActCommand(a, flags), newCaseCloseCommand(a, flags))
+	cmd.AddCommand(newCaseOpenCommand(a, flags), newCaseListCommand(a, flags), newCaseShowCommand(a, flags), newCaseActCommand(a, flags), newCaseReleaseCommand(a, flags), newCaseCloseCommand(a, flags))
 	return cmd
 }
 

@@ -122,6 +122,54 @@ servers outside the TLDs of this registry need no host object; it is created for
 	return cmd
 }
 
+func newDomainRestoreCommand(a *app, flags *connFlags) *cobra.Command {
+	var why decision
+	cmd := &cobra.Command{
+		Use:   "restore NAME",
+		Short: "Restore a deleted domain, overriding all locks",
+		Long: `Ends the deletion of a domain in any phase before its purge begins. It costs nothing and needs no report.
+The term stays as it was, so a name that has expired is restored as expired.`,
+		Example: "  cadastre domain restore example.example --reason 'deleted in error' --dev /tmp/cadastre",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+				c := &fsmpb.DomainServerRestore{Name: name, Case: why.about()}
+				return &fsmpb.Command{Body: &fsmpb.Command_DomainServerRestore{DomainServerRestore: c}}, name + " is restored.", nil
+			})
+		},
+	}
+	why.register(cmd.Flags())
+	return cmd
+}
+
+func newDomainRenewCommand(a *app, flags *connFlags) *cobra.Command {
+	var (
+		why   decision
+		years uint32
+		free  bool
+	)
+	cmd := &cobra.Command{
+		Use:     "renew NAME",
+		Short:   "Renew a domain for its registrar, overriding all locks",
+		Long:    "Extends the term of a domain. Its registrar pays the usual price, unless --free is given. Restore a deleted name first.",
+		Example: "  cadastre domain renew example.example --years 2 --reason 'decision of the panel' --dev /tmp/cadastre",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("years") && years == 0 {
+				return &usageError{"--years 0: want at least 1"}
+			}
+			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+				c := &fsmpb.DomainServerRenew{Name: name, PeriodYears: years, Free: free, Case: why.about()}
+				return &fsmpb.Command{Body: &fsmpb.Command_DomainServerRenew{DomainServerRenew: c}}, name + " is renewed.", nil
+			})
+		},
+	}
+	cmd.Flags().Uint32Var(&years, "years", 0, "years to add (default: the TLD's usual period)")
+	cmd.Flags().BoolVar(&free, "free", false, "do not charge the registrar")
+	why.register(cmd.Flags())
+	return cmd
+}
+
 // nameServerSet reads the names; what is empty is none.
 func nameServerSet(servers []string) (*fsmpb.NameServerSet, error) {
 	set := &fsmpb.NameServerSet{}
@@ -177,6 +225,15 @@ func (a *app) decide(cmd *cobra.Command, flags *connFlags, why *decision, name s
 		if wanted.GetDomainUnlock() != nil && registry.Code(result.GetCode()) == registry.CodeOKPending {
 			text = "A second person of the registrar has to send the same command within 24 hours."
 		}
-		return a.result(map[string]any{"domain": name, "raft_index": result.GetIndex()}, text)
+		document := map[string]any{"domain": name, "raft_index": result.GetIndex()}
+		if result.GetExpiresAtMs() != 0 && (wanted.GetDomainServerRestore() != nil || wanted.GetDomainServerRenew() != nil) {
+			document["expires_at"] = instant(result.GetExpiresAtMs())
+			text += fmt.Sprintf(" Its term ends at %s.", document["expires_at"])
+		}
+		if wanted.GetDomainServerRenew() != nil {
+			document["charged"], document["currency"] = registry.FormatMinorUnits(result.GetChargedMinor()), result.GetCurrency()
+			text += fmt.Sprintf(" Its registrar was charged %s %s.", document["charged"], result.GetCurrency())
+		}
+		return a.result(document, text)
 	})
 }

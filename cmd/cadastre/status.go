@@ -70,7 +70,7 @@ func newObjectCommands(a *app) []*cobra.Command {
 			group.Short = "List, diagnose, lock, transfer, change and delete domains"
 			group.Long = "Shows domains, and makes the changes that only the registry can make: server statuses, and transfers, deletions and updates that override all locks. The registrar gets a message about each change."
 			group.AddCommand(newDomainWhyCommand(a, flags), newDomainTransferCommand(a, flags), newDomainDeleteCommand(a, flags), newDomainSetCommand(a, flags), newDomainLockCommand(a, flags), newDomainUnlockCommand(a, flags),
-				newDomainCountCommand(a, flags))
+				newDomainRestoreCommand(a, flags), newDomainRenewCommand(a, flags), newDomainCountCommand(a, flags))
 		}
 		if object.kind == registry.KindContact {
 			group.AddCommand(newContactVerifyCommand(a, flags))

@@ -1,0 +1,231 @@
+package fsm_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	holdOne   = `! domain_server_update {"name": "one.example", "add_statuses": ["serverHold"]}`
+	removeN2  = `as-ann call_propose {"method": "/x/Remove", "group": 9}`
+	allRules  = `operator approval_rules {"groups": [1, 2, 3, 4, 5, 6, 7, 8, 9]}`
+	approves1 = ` approval_decide {"number": 1, "approve": true}`
+	refuses1  = ` approval_decide {"number": 1}`
+)
+
+// requireState fails unless the proposal is in the state.
+func (w *world) requireState(number uint64, want registry.ProposalState) {
+	w.t.Helper()
+	w.view(func(tx *store.ReadTx) {
+		w.t.Helper()
+		if p, found := tx.Proposal(number); !found || p.State != want {
+			w.t.Fatalf("proposal %d is %+v, want %s", number, p, want)
+		}
+	})
+}
+
+// requireAnswer fails unless the answer to the line contains the text.
+func (w *world) requireAnswer(line, text string) {
+	w.t.Helper()
+	if answer := w.run(line); !strings.Contains(answer, text) {
+		w.t.Fatalf("%s: %q, want %q", line, answer, text)
+	}
+}
+
+func (w *world) urgently(actor, verb, body string) *fsmpb.Result {
+	command := w.command(actor, verb, body)
+	command.Urgent = true
+	return w.apply(command)
+}
+
+func TestProposalIsVoidOnceItsObjectIsAnother(t *testing.T) {
+	for name, tt := range map[string]struct{ before, proposed, meanwhile string }{
+		"the next holder's lock": {`operator! domain_lock {"name": "one.example"}`, `domain_unlock {"name": "one.example"}`,
+			`operator! domain_server_delete {"name": "one.example", "now": true}` + "\ntick\n" +
+				`reg-a domain_create {"name": "one.example", "registrant": "c-one", "auth_info": $AUTH}` + "\n" + `operator! domain_lock {"name": "one.example"}`},
+		"a case with a later hold": {`operator! case_open {"id": "C1", "type": "abuse", "names": ["one.example"]}`, `case_close {"id": "C1"}`, `operator! case_act {"id": "C1", "hold": true}`},
+		"a person with other roles": {`operator person_set {"name": "cy", "roles": [1]}`, `person_set {"name": "cy", "roles": [5]}`,
+			`operator person_set {"name": "cy", "roles": [2]}` + "\n" + `as-bob approval_decide {"number": 2, "approve": true}`},
+		"a label that is free by now": {`operator reserved_load {"tld": "example", "labels": ["a", "b"]}`, `reserved_remove {"tld": "example", "labels": ["a", "b"]}`,
+			`operator reserved_remove {"tld": "example", "labels": ["a"]}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := worldWithPeople(t)
+			w.must(tt.before)
+			w.must(`operator approval_rules {"groups": [1, 5, 7], "list_rows": 2}`)
+			w.requireAnswer("as-ann! "+tt.proposed, "pending")
+			for line := range strings.Lines(tt.meanwhile) {
+				w.run(strings.TrimSpace(line))
+			}
+			before := w.show("shown one.example")
+			w.requireAnswer("as-bob"+approves1, "the proposal is void")
+			w.requireState(1, registry.ProposalVoid)
+			w.requireAnswer("as-bob"+approves1, "it ended at")
+			w.holds("the name is unchanged", w.show("shown one.example") == before)
+		})
+	}
+}
+
+func TestPartsOfAListDoNotVoidEachOther(t *testing.T) {
+	w := worldWithPeople(t)
+	w.must(`operator! case_open {"id": "C1", "type": "abuse", "names": ["a.example", "b.example"]}`)
+	w.must(`operator! case_act {"id": "C1", "hold": true}`)
+	w.must(allRules)
+	parts := []string{
+		`reserved_load {"tld": "example", "labels": ["x"]}`, `reserved_load {"tld": "example", "labels": ["y"]}`,
+		`case_open {"id": "C1", "names": ["c.example"]}`, `case_open {"id": "C1", "names": ["d.example"]}`,
+		`case_release {"id": "C1", "names": ["a.example"]}`, `case_release {"id": "C1", "names": ["b.example"]}`,
+	}
+	for _, part := range parts {
+		w.requireAnswer("as-ann! "+part, "pending")
+	}
+	for i := range parts {
+		w.must(fmt.Sprintf(`as-bob approval_decide {"number": %d, "approve": true}`, i+1))
+		w.requireState(uint64(i+1), registry.ProposalApproved)
+	}
+}
+
+func TestProposalEndsWithItsAuthorsRights(t *testing.T) {
+	for _, loss := range []string{
+		`operator operator_revoke {"name": "ann"}`,
+		`operator operator_revoke {"name": "ann", "sha256": "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE="}`,
+		`operator person_set {"name": "ann", "roles": [1]}`,
+	} {
+		for _, proposed := range []string{"as-ann" + holdOne, removeN2} {
+			w := worldWithPeople(t)
+			w.must(`operator approval_rules {"groups": [2, 9]}`)
+			w.must(proposed)
+			w.must(loss)
+			w.run("as-bob" + approves1)
+			w.requireState(1, registry.ProposalVoid)
+			w.holds("nothing was done", !strings.Contains(w.show("shown one.example"), "serverHold"))
+		}
+	}
+}
+
+func TestProposalThatCannotBeDoneFailsWhole(t *testing.T) {
+	w := worldWithPeople(t)
+	w.must(allRules)
+	w.must(`as-ann! domain_server_renew {"name": "one.example"}`)
+	w.must(`reg-a domain_create {"name": "two.example", "registrant": "c-one", "auth_info": $AUTH}`) // leaves 5.00 of 25.00
+	w.requireAnswer("as-bob"+approves1, "the proposal failed")
+	w.requireState(1, registry.ProposalFailed)
+	w.requireAnswer("show balance reg-a", "5.00")
+	w.requireAnswer("as-bob"+approves1, "it ended at")
+}
+
+func TestApprovedCallIsGoodForOneSuccess(t *testing.T) {
+	w := worldWithPeople(t)
+	w.must(allRules)
+	w.must(removeN2)
+	w.must("as-bob" + approves1)
+	w.requireAnswer("as-cy"+approves1, "it is being done")
+	w.requireAnswer(`as-cy call_end {"number": 1}`, "authorization error")
+	w.must(fmt.Sprintf(`as-bob call_end {"number": 1, "code": %d}`, registry.CodeUnavailable))
+	w.requireState(1, registry.ProposalFailed)
+	w.must("as-cy" + approves1)
+	w.now = w.now.Add(fsm.CallTimeout) // its node has died
+	w.must("as-bob" + approves1)
+	w.must(`as-bob call_end {"number": 1}`)
+	w.requireState(1, registry.ProposalApproved)
+	w.requireAnswer("as-bob"+approves1, "has decided on it already")
+}
+
+func TestProposalsLapseOnRecord(t *testing.T) {
+	w := worldWithPeople(t)
+	w.must(allRules)
+	w.must(removeN2)
+	w.must("as-ann" + holdOne)
+	w.urgently("as-ann!", "domain_server_update", `{"name": "one.example", "add_statuses": ["serverHold"]}`)
+	w.must("as-bob" + approves1)
+	w.must(fmt.Sprintf(`as-bob call_end {"number": 1, "code": %d}`, registry.CodeUnavailable))
+	w.now = w.now.Add(7*24*time.Hour - time.Second)
+	w.tickAll()
+	w.requireState(2, registry.ProposalWaits)
+	w.now = w.now.Add(time.Second)
+	w.requireAnswer("as-bob"+approves1, "it lapsed at")
+	w.tickAll()
+	w.requireState(1, registry.ProposalLapsed)
+	w.requireState(2, registry.ProposalLapsed)
+	w.requireState(3, registry.ProposalUrgent)
+}
+
+func TestRefusedUrgentHoldStaysOpenUntilItIsLifted(t *testing.T) {
+	w := worldWithPeople(t)
+	w.must(`operator approval_rules {"groups": [2]}`)
+	w.must(`as-ann! case_open {"id": "C1", "type": "abuse", "names": ["one.example"], "secret": true}`)
+	w.urgently("as-ann!", "case_act", `{"id": "C1", "hold": true}`)
+	w.requireAnswer("as-ann"+refuses1, "it takes a second person")
+	w.must("as-bob" + refuses1)
+	w.requireAnswer(`as-bob approval_decide {"number": 1, "undone": true}`, "still in force")
+	w.tickAll()
+	w.requireState(1, registry.ProposalDisputed)
+	w.must(`as-bob! case_release {"id": "C1", "hold": true}`)
+	w.tickAll()
+	w.requireState(1, registry.ProposalRefused)
+}
+
+func TestRefusedUrgentCallStaysOpenUntilAnotherSaysItIsUndone(t *testing.T) {
+	w := worldWithPeople(t)
+	w.must(allRules)
+	w.must(`as-ann call_propose {"method": "/x/KeyRoll", "group": 8, "urgent": true}`)
+	w.must("as-bob" + refuses1)
+	w.requireAnswer(`as-ann approval_decide {"number": 1, "undone": true}`, "it takes a second person")
+	w.tickAll()
+	w.requireState(1, registry.ProposalDisputed)
+	w.must(`as-bob approval_decide {"number": 1, "undone": true}`)
+	w.requireState(1, registry.ProposalRefused)
+}
+
+// TestOnlyEndedProposalsMakeRoom has one author reach the bound of 10 000, and end them all.
+func TestOnlyEndedProposalsMakeRoom(t *testing.T) {
+	const bound = 10_000
+	w := worldWithPeople(t)
+	w.must(allRules)
+	w.must(removeN2)
+	flood := make([]*fsmpb.Command, bound)
+	for i := range flood {
+		flood[i] = w.command("as-bob", "call_propose", `{"method": "x", "group": 9}`)
+	}
+	if result := w.apply(flood...); result.GetProposal() != bound+1 {
+		t.Fatalf("the last within the bound: %s", describe(result))
+	}
+	w.requireAnswer(`as-bob call_propose {"method": "x", "group": 9}`, "which is the most")
+	w.must(`operator operator_revoke {"name": "bob"}`)
+	w.must(`as-bob call_propose {"method": "x", "group": 9}`)
+	w.must(fmt.Sprintf(`as-bob approval_decide {"number": %d}`, bound+2))
+	w.requireState(1, registry.ProposalWaits)
+	w.requireState(3, registry.ProposalVoid)
+	w.requireAnswer(`as-ann approval_decide {"number": 2}`, "no such proposal")
+	w.view(func(tx *store.ReadTx) {
+		var open []uint64
+		tx.OpenProposalsAfter(0, func(p *registry.Proposal) bool { open = append(open, p.Number); return true })
+		if len(open) != 1 || open[0] != 1 {
+			t.Errorf("open: %v", open)
+		}
+	})
+}
+
+func TestOpenProposalsOutlastTheRaiseOfTheLevel(t *testing.T) {
+	w := newWorldAt(t, registry.Level5)
+	w.must(`operator tld_put @tld.json`)
+	w.must(allRules)
+	w.must(`as-ann person_set {"name": "cy", "roles": [1]}`)
+	w.must(removeN2)
+	w.must(`as-bob approval_decide {"number": 2, "approve": true}`)
+	w.must(`as-dee call_propose {"method": "x", "group": 9}`)
+	w.now = w.now.Add(time.Second)
+	w.must(`operator operator_revoke {"name": "dee"}`)
+	w.must(fmt.Sprintf(`operator feature_level_raise {"level": %d}`, registry.LevelProposalLife))
+	w.must("as-bob" + approves1)
+	w.requireState(1, registry.ProposalApproved)
+	w.requireAnswer(`as-bob approval_decide {"number": 2, "approve": true}`, "has decided on it already")
+	w.requireAnswer(`as-bob approval_decide {"number": 3, "approve": true}`, "has been revoked since")
+}
