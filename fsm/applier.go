@@ -12,8 +12,9 @@ import (
 
 // applier applies one command.
 type applier struct {
-	tx  *store.Tx
-	now time.Time // registry time
+	commands commandTable
+	tx       *store.Tx
+	now      time.Time // registry time
 	// level is the cluster's feature level.
 	level  uint32
 	actor  *fsmpb.Actor
@@ -59,7 +60,7 @@ func (r *applier) apply(command *fsmpb.Command) (*fsmpb.Result, error) {
 	if len(command.ProtoReflect().GetUnknown()) > 0 || command.GetBody() == nil {
 		panic(&Halt{Index: r.tx.At().Index, Reason: "it holds a command that this program does not know"})
 	}
-	known := rowOf(command)
+	known := r.commands.rowOf(command)
 	if err := known.validate(command); err != nil {
 		return nil, err
 	}
@@ -77,7 +78,7 @@ func (r *applier) apply(command *fsmpb.Command) (*fsmpb.Result, error) {
 
 // run does what a command says, unless it or the gate refuses.
 func (r *applier) run(known commandRow) (*fsmpb.Result, error) {
-	result, err := known.body.apply(r)
+	result, err := known.apply(r, known.body)
 	if err == nil {
 		err = r.refusal
 	}

@@ -48,7 +48,7 @@ func (r *applier) approvalDecide(c *fsmpb.ApprovalDecide) (*fsmpb.Result, error)
 func (r *applier) requireDecidable(p *registry.Proposal, c *fsmpb.ApprovalDecide) error {
 	tx, number, isAuthor := &r.tx.ReadTx, fmt.Sprint(p.Number), IsAuthor(p, r.actor.GetId())
 	if !isAuthor {
-		if err := requireRoleToDecide(tx, r.actor.GetId(), p); err != nil {
+		if err := r.commands.requireRoleToDecide(tx, r.actor.GetId(), p); err != nil {
 			return err
 		}
 	}
@@ -70,7 +70,7 @@ func (r *applier) requireDecidable(p *registry.Proposal, c *fsmpb.ApprovalDecide
 }
 
 // requireRoleToDecide refuses an operator who could not have made the proposal.
-func requireRoleToDecide(tx *store.ReadTx, operator string, p *registry.Proposal) error {
+func (t commandTable) requireRoleToDecide(tx *store.ReadTx, operator string, p *registry.Proposal) error {
 	if p.Method != "" {
 		person, found := tx.StaffPerson(operator)
 		switch {
@@ -85,12 +85,12 @@ func requireRoleToDecide(tx *store.ReadTx, operator string, p *registry.Proposal
 	if p.Group == registry.ApproveRegistration {
 		return requireRoleOf(tx, operator, command, forSupport)
 	}
-	return requireRoleOf(tx, operator, command, rowOf(command).from)
+	return requireRoleOf(tx, operator, command, t.rowOf(command).from)
 }
 
 // mayStillDecide reports whether the earlier consent of an operator to the proposal still counts.
 func (r *applier) mayStillDecide(operator string, p *registry.Proposal) bool {
-	return !r.tx.IsRevokedAfter(operator, p.At) && MayDecide(&r.tx.ReadTx, operator, p)
+	return !r.tx.IsRevokedAfter(operator, p.At) && r.commands.requireRoleToDecide(&r.tx.ReadTx, operator, p) == nil
 }
 
 // reviewRegistration takes one decision of staff about a registrar's change.
@@ -137,7 +137,7 @@ func (r *applier) requireStillValid(p *registry.Proposal) error {
 	case IsOutdated(tx, p):
 		return refuse(registry.CodeConflict, "proposal", fmt.Sprint(p.Number), "what it is about has changed since it was proposed: look again, and send the command anew")
 	default:
-		return requireRoleToDecide(tx, p.Author, p)
+		return r.commands.requireRoleToDecide(tx, p.Author, p)
 	}
 }
 
@@ -154,7 +154,7 @@ func (r *applier) applyProposed(p *registry.Proposal) (*fsmpb.Result, error) {
 	defer func() { r.actor, r.reason, r.behalf, r.isApproved = approver, reason, "", false }()
 	r.actor, r.reason = command.GetActor(), command.GetReason()
 	r.isApproved = r.tx.FeatureLevel() >= registry.LevelProposalLife
-	known := rowOf(command)
+	known := r.commands.rowOf(command)
 	if err := r.admit(command, known.from); err != nil { // the author's rights count when it takes effect
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // noteClusterChange has it found by time what operators and the people of registrars do beside objects, and nodes that join, from
-// registry.Level5 on: nodes, roles, authorities and revocations have no versions.
+// registry.LevelAuditIndex on: nodes, roles, authorities and revocations have no versions.
 func noteClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
 	isOperator := command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 	switch command.GetBody().(type) {
@@ -28,7 +28,7 @@ func noteClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
 		tx.NoteProposal(subjectOf(command), proposal)
 	} else if employer := cmp.Or(command.GetPersonSet().GetRegistrar(), command.GetPersonRemove().GetRegistrar()); employer != "" {
 		tx.NotePersonChange(registry.RegistrarID(employer), subjectOf(command))
-	} else if tx.FeatureLevel() >= registry.Level5 {
+	} else if tx.FeatureLevel() >= registry.LevelAuditIndex {
 		tx.NoteClusterChange(subjectOf(command))
 	}
 }

@@ -33,7 +33,7 @@ func (r *applier) admit(command *fsmpb.Command, from senders) error {
 	if kind != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
 		return nil
 	}
-	if command.GetPersonRemove() != nil && r.tx.FeatureLevel() >= registry.LevelSuspendedRemoval {
+	if command.GetPersonRemove() != nil && r.has(registry.LevelSuspendedRemoval) {
 		from |= fromSuspended // a stolen credential is a usual reason for a suspension or a freeze
 	}
 	if err := r.requireThawed(command, from); err != nil {
@@ -65,7 +65,7 @@ func (r *applier) requireActiveRegistrar(from senders) error {
 
 // MayExecute says whether an operator's tool may send the command as it is. The others have calls of their own, or are not
 // an operator's.
-func MayExecute(command *fsmpb.Command) bool { return rowOf(command).from&viaExecute != 0 }
+func MayExecute(command *fsmpb.Command) bool { return commands.rowOf(command).from&viaExecute != 0 }
 
 func (r *applier) registrarID() registry.RegistrarID {
 	if r.behalf != "" {

@@ -14,15 +14,19 @@ func TestTableOfCommands(t *testing.T) {
 		t.Fatal(err)
 	}
 	bodies := (&fsmpb.Command{}).ProtoReflect().Descriptor().Oneofs().ByName("body").Fields()
+	if len(commands) != bodies.Len() {
+		t.Errorf("the table has %d rows for %d commands", len(commands), bodies.Len())
+	}
 	for i := range bodies.Len() {
 		body := bodies.Get(i)
 		message := (&fsmpb.Command{}).ProtoReflect()
 		message.Set(body, message.NewField(body))
-		known := rowOf(message.Interface().(*fsmpb.Command))
-		if known.body == nil || known.from == 0 {
+		known := commands.rowOf(message.Interface().(*fsmpb.Command))
+		if known.apply == nil || known.from == 0 {
 			t.Errorf("%s has no row in the table of commands", body.Name())
 			continue
 		}
+		known.check(&checker{}, known.body) // it panics if the row is that of another command
 		want := registry.MaxFeatureLevel
 		for older := len(levels.frozen) - 1; older >= 0 && levels.frozen[older].Fields().ByNumber(body.Number()) != nil; older-- {
 			want = registry.MinFeatureLevel + uint32(older)

@@ -51,9 +51,9 @@ func (r *applier) updated(p *registry.Provenance) {
 }
 
 // touched notes that the object changed at that time by what became of it: a deletion, a transfer, a renewal. What a registrar's
-// command did names that registrar, what time or an operator did names nobody. Below registry.Level5 nothing is noted.
+// command did names that registrar, what time or an operator did names nobody. Below registry.LevelLastUpdate nothing is noted.
 func (r *applier) touched(p *registry.Provenance, at time.Time) {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelLastUpdate) {
 		return
 	}
 	if r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {

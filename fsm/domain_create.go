@@ -215,7 +215,7 @@ func (r *applier) markDelegationDirty(domain, old *registry.Domain) {
 			continue
 		}
 		for _, host := range d.NameServerNames() {
-			if r.tx.FeatureLevel() >= registry.Level5 {
+			if r.has(registry.LevelGlueOfOtherTLDs) {
 				r.markHostDirty(host)
 			} else if host.IsBelow(d.TLD) {
 				r.markDirty(d.TLD, host)

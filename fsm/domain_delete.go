@@ -26,7 +26,7 @@ func (r *applier) domainDelete(c *fsmpb.DomainDelete) (*fsmpb.Result, error) {
 	result := ok()
 	before := r.balance(tld)
 	refunded, isGone := r.endName(tld, domain, ending{at: r.now, refunds: true, atOnce: true})
-	if r.tx.FeatureLevel() >= registry.Level5 {
+	if r.has(registry.LevelAccountInResults) {
 		refunded = r.balance(tld) - before // a former sponsor may have paid
 	}
 	r.settled(result, tld, -refunded, 0)

@@ -27,7 +27,7 @@ func (r *applier) domainImport(c *fsmpb.DomainImport) (*fsmpb.Result, error) {
 		NameServers: c.GetNameServers(), Ds: c.GetDs(),
 	}
 	form, inside := r.tx.TLDOf(name)
-	if inside && r.tx.FeatureLevel() >= registry.Level5 {
+	if inside && r.has(registry.LevelLenientImport) {
 		form = importedForm(form, c, create)
 	}
 	o, err := r.offer(create)
@@ -71,7 +71,7 @@ func (r *applier) importedOffer(o *offer, create *fsmpb.DomainCreate, c *fsmpb.D
 		return err
 	}
 	o.domain.Provenance = r.created(roid)
-	if c.GetPremium() || r.tx.FeatureLevel() < registry.Level5 { // since then who has agreed to no other prices pays the usual ones
+	if c.GetPremium() || !r.has(registry.LevelAgreedPrices) { // since then who has agreed to no other prices pays the usual ones
 		o.domain.PriceClass = prices.Class
 		r.noteAgreed(o.domain, &prices)
 	}
@@ -80,7 +80,7 @@ func (r *applier) importedOffer(o *offer, create *fsmpb.DomainCreate, c *fsmpb.D
 
 // importHosts makes the hosts below a domain that is about to be registered.
 func (r *applier) importHosts(tld *registry.TLD, domain registry.DomainName, hosts []*fsmpb.ImportedHost) error {
-	if tld.Policy.HostAttributes && r.tx.FeatureLevel() >= registry.Level5 {
+	if tld.Policy.HostAttributes && r.has(registry.LevelLenientImport) {
 		return nil // they are attributes of the domain
 	}
 	for _, h := range hosts {
@@ -111,8 +111,8 @@ func (r *applier) importHosts(tld *registry.TLD, domain registry.DomainName, hos
 func (r *applier) importAgain(domain *registry.Domain, c *fsmpb.DomainImport) (*fsmpb.Result, error) {
 	exists := func(reason string) error { return refuse(registry.CodeObjectExists, "name", c.GetName(), "%s", reason) }
 	tld, _ := r.tx.TLD(domain.TLD) // a domain's TLD is never removed
-	since5 := r.tx.FeatureLevel() >= registry.Level5
-	completes := since5 && c.GetComplete() && !tld.Policy.HostAttributes
+	isLenient := r.has(registry.LevelLenientImport)
+	completes := isLenient && c.GetComplete() && !tld.Policy.HostAttributes
 	switch {
 	case domain.Sponsor != r.registrarID():
 		return nil, exists("the name is registered for another registrar")
@@ -125,7 +125,7 @@ func (r *applier) importAgain(domain *registry.Domain, c *fsmpb.DomainImport) (*
 	case !sameSigners(domain.DS, c.GetDs()):
 		return nil, exists("the name is registered with other DS records")
 	}
-	if tld.Policy.HostAttributes && since5 {
+	if tld.Policy.HostAttributes && isLenient {
 		return r.importAttributesAgain(lenientForm(tld), domain, c)
 	}
 	for _, h := range c.GetHosts() {

@@ -36,7 +36,7 @@ func (r *applier) domainRestoreRequest(c *fsmpb.DomainRestoreRequest) (*fsmpb.Re
 	next.Phase = registry.PhasePendingRestore
 	next.RedemptionEndsAt, next.RestoreRequestedAt = domain.PhaseEndsAt, r.now
 	next.PhaseEndsAt = policy.AddDays(r.now, policy.RestoreReportDays(tld))
-	if r.tx.FeatureLevel() >= registry.Level5 {
+	if r.has(registry.LevelAgreedPrices) {
 		next.RestoreAgreed = prices.Agreed(r.now)
 	}
 	r.updated(&next.Provenance)

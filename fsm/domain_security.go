@@ -60,7 +60,7 @@ func (r *applier) changeSecurity(tld *registry.TLD, domain *registry.Domain, c *
 		domain.Keys = slices.Delete(slices.Clone(domain.Keys), at, at+1)
 	}
 	setIf(&domain.MaxSigLifeSeconds, c.MaxSigLifeSeconds)
-	if len(domain.DS) > 0 && len(c.GetAddKeys()) > 0 && r.tx.FeatureLevel() >= registry.Level5 {
+	if len(domain.DS) > 0 && len(c.GetAddKeys()) > 0 && r.has(registry.LevelDSOrKeys) {
 		return refuse(registry.CodeParameterPolicy, "keyData", "", "the domain came here with DS records, which do not go with keys (RFC 5910 section 4): remove all of them in the same command")
 	}
 	return r.addSecurity(tld, domain, c.GetAddDs(), c.GetAddKeys())

@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"cmp"
-	"math"
 	"time"
 
 	"cadastre/policy"
@@ -102,19 +101,11 @@ func (r *applier) releaseRow(number uint64) store.LedgerRow {
 // moveSubordinateHosts gives the hosts below a domain to its new sponsor (RFC 5732 section
 // 2): all of them, because one left behind would lie below a domain of somebody else.
 func (r *applier) moveSubordinateHosts(d *registry.Domain, at time.Time) {
-	if r.tx.FeatureLevel() >= registry.Level5 {
+	if r.has(registry.LevelHostsFollow) {
 		r.haveHostsFollow(d, "")
 		return
 	}
-	for _, name := range r.tx.SubordinateHosts(d.Name, math.MaxInt) {
-		host, found := r.tx.Host(name)
-		if !found {
-			continue
-		}
-		next := *host
-		next.Sponsor, next.TransferredAt, next.Orgs = d.Sponsor, at, nil
-		r.putHost(host, &next)
-	}
+	r.moveAllHosts(d, at)
 }
 
 func (r *applier) notifyDomainTransfer(d *registry.Domain) {

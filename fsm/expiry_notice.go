@@ -94,7 +94,7 @@ func (r *applier) giveNotice(d *registry.Domain, days uint32) {
 // giveMissedNotice gives the notice of a name that a transfer kept from being found while it was pending.
 func (r *applier) giveMissedNotice(d *registry.Domain, since time.Time) {
 	tld, found := r.tx.TLD(d.TLD)
-	if !found || r.tx.FeatureLevel() < registry.Level5 {
+	if !found || !r.has(registry.LevelExpiryNotices) {
 		return
 	}
 	for _, days := range tld.Policy.ExpiryNoticeDays {

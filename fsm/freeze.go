@@ -94,7 +94,7 @@ func errFrozen(name string) error {
 // requireThawed refuses a registrar's change while its TLD, or everything, is frozen. The gate refuses
 // what reaches a frozen TLD through a host or contact.
 func (r *applier) requireThawed(command *fsmpb.Command, from senders) error {
-	if from&fromSuspended != 0 || r.tx.FeatureLevel() < registry.Level5 {
+	if from&fromSuspended != 0 || !r.has(registry.LevelFreeze) {
 		return nil
 	}
 	frozen := r.tx.Frozen()

@@ -55,7 +55,7 @@ func (r *applier) causeOfSponsor(d *registry.Domain) *store.Cause {
 // withSuccessor returns the domain as it is once the registrar that asked for it has been replaced by the one to which its
 // objects are moving.
 func (r *applier) withSuccessor(d *registry.Domain) *registry.Domain {
-	if d.Transfer.IsPending() && r.tx.FeatureLevel() >= registry.Level5 {
+	if d.Transfer.IsPending() && r.has(registry.LevelRegistrarMove) {
 		if move, found := r.tx.RegistrarMove(d.Transfer.Requester); found && move.Concerns(d.TLD) {
 			return r.requestInstead(move, d)
 		}
@@ -92,7 +92,7 @@ func (r *applier) reserveInstead(released store.LedgerRow, to registry.Registrar
 
 // withContactSuccessor is withSuccessor for a contact.
 func (r *applier) withContactSuccessor(c *registry.Contact) *registry.Contact {
-	if c.Transfer.IsPending() && r.tx.FeatureLevel() >= registry.Level5 {
+	if c.Transfer.IsPending() && r.has(registry.LevelRegistrarMove) {
 		if move, found := r.tx.RegistrarMove(c.Transfer.Requester); found && move.TLD == "" {
 			return r.requestContactInstead(move, c)
 		}

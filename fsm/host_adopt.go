@@ -10,7 +10,7 @@ import (
 )
 
 // A name server can be known before its TLD is served here, and before the domain above it is registered: as a host
-// outside the TLDs, without addresses. From registry.Level5 on it lies below that domain as soon as both are there,
+// outside the TLDs, without addresses. From registry.LevelHostAdoption on it lies below that domain as soon as both are there,
 // belongs to its sponsor and takes addresses (RFC 5732 section 1.1).
 
 // adoptStep bounds the hosts that one tick looks at.
@@ -18,7 +18,7 @@ const adoptStep = 500
 
 // isExternal says whether a host counts as one outside the TLDs: it does until it has an address.
 func (r *applier) isExternal(h *registry.Host) bool {
-	return h.Superordinate == "" || len(h.Addresses) == 0 && r.tx.FeatureLevel() >= registry.Level5
+	return h.Superordinate == "" || len(h.Addresses) == 0 && r.has(registry.LevelHostAdoption)
 }
 
 // seekAdoption has the following ticks look for hosts that lie in a TLD by now.
@@ -62,7 +62,7 @@ func (r *applier) place(host *registry.Host) {
 
 // adoptHosts gives the hosts that waited for a domain to its sponsor.
 func (r *applier) adoptHosts(d *registry.Domain) {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelHostAdoption) {
 		return
 	}
 	if _, found := r.tx.Task(store.TaskHostsWait, string(d.Name)); found {
@@ -73,7 +73,7 @@ func (r *applier) adoptHosts(d *registry.Domain) {
 
 // adoptable returns the host of the name if it has no address yet, though it lies in the TLD.
 func (r *applier) adoptable(tld *registry.TLD, name registry.DomainName) (*registry.Host, bool) {
-	if r.tx.FeatureLevel() < registry.Level5 || tld.Policy.HostAttributes {
+	if !r.has(registry.LevelHostAdoption) || tld.Policy.HostAttributes {
 		return nil, false
 	}
 	host, found := r.tx.Host(name)
@@ -129,7 +129,7 @@ func (r *applier) adoptByCreate(c *fsmpb.HostCreate) (*fsmpb.Result, error) {
 // requireResolvable says whether a domain of the TLD can be delegated to the host: to one inside the TLDs only if it has an
 // address. A host that was known before its own TLD goes on serving domains of others.
 func (r *applier) requireResolvable(tld *registry.TLD, host *registry.Host) error {
-	if r.tx.FeatureLevel() < registry.Level5 || len(host.Addresses) > 0 {
+	if !r.has(registry.LevelHostAdoption) || len(host.Addresses) > 0 {
 		return nil
 	}
 	if home, inside := r.tx.TLDOf(host.Name); !inside || home.Name != tld.Name {

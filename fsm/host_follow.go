@@ -5,7 +5,7 @@ import (
 	"cadastre/store"
 )
 
-// From registry.Level5 on the hosts below a domain follow it to its sponsor (RFC 5732 section 2) in steps: a hosting
+// From registry.LevelHostsFollow on the hosts below a domain follow it to its sponsor (RFC 5732 section 2) in steps: a hosting
 // company may have as many as it likes. The rights to a host are those to the domain above it all the while.
 
 // followStep bounds the hosts that one command gives to the sponsor of the domain above them.
@@ -47,7 +47,7 @@ func (r *applier) follow(d *registry.Domain, host *registry.Host) *registry.Host
 
 // followed returns a host that may not have followed its domain yet as it has to be.
 func (r *applier) followed(host *registry.Host) *registry.Host {
-	if host.Superordinate == "" || r.tx.FeatureLevel() < registry.Level5 {
+	if host.Superordinate == "" || !r.has(registry.LevelHostsFollow) {
 		return host
 	}
 	if d, found := r.tx.Domain(host.Superordinate); found && (!isUngranted(d) || !r.has(registry.LevelGate)) {

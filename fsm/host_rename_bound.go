@@ -20,7 +20,7 @@ const (
 
 // requireRenameRoom refuses the rename of a host with so many users while others of the kind have just been done, and counts it.
 func (r *applier) requireRenameRoom(host *registry.Host, users int) error {
-	if users <= fewRenameUsers || r.tx.FeatureLevel() < registry.Level5 {
+	if users <= fewRenameUsers || !r.has(registry.LevelRenameRules) {
 		return nil
 	}
 	window := r.tx.LeaderNow().Truncate(renameWindow).Unix()

@@ -23,7 +23,7 @@ func (r *applier) hostReturn(c *fsmpb.HostReturn) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	order := store.Task{Subject: c.GetName()}
-	if r.tx.FeatureLevel() >= registry.Level5 {
+	if r.has(registry.LevelHostReturnByOrder) {
 		order.Cursor = returnOrder(domain.ROID, "")
 		if _, err := r.examineReturn(order, host, domain); err != nil {
 			return nil, err
@@ -60,19 +60,6 @@ func formerSuperordinate(host *registry.Host) registry.DomainName {
 	return host.FormerName.AncestorWithLabels(host.Superordinate.Labels())
 }
 
-// returnHosts has the hosts of a domain come back that its registrar left behind when the
-// domain was purged, below registry.Level5.
-func (r *applier) returnHosts(d *registry.Domain) {
-	if r.tx.FeatureLevel() >= registry.Level5 {
-		return
-	}
-	for _, name := range r.tx.MovedHosts(d.Name) {
-		if host, found := r.tx.Host(name); found && host.Sponsor == d.Sponsor {
-			r.tx.PutTask(store.TaskHostReturn, string(name), "")
-		}
-	}
-}
-
 // carryOnReturn carries on with the first host that returns.
 func (r *applier) carryOnReturn() {
 	task, found := r.tx.FirstTask(store.TaskHostReturn)
@@ -86,7 +73,7 @@ func (r *applier) carryOnReturn() {
 	}
 	if task.Cursor != string(host.FormerName) {
 		domain, err := r.requireReturnable(host)
-		if err == nil && r.tx.FeatureLevel() >= registry.Level5 {
+		if err == nil && r.has(registry.LevelHostReturnByOrder) {
 			var done bool
 			if done, err = r.examineReturn(task, host, domain); err == nil && !done {
 				return // the next tick carries on

@@ -7,7 +7,7 @@ import (
 	"cadastre/store"
 )
 
-// From registry.Level5 on a host has its former name again only by the order of an operator. Whoever registers the
+// From registry.LevelHostReturnByOrder on a host has its former name again only by the order of an operator. Whoever registers the
 // domain above that name, at whichever registrar, would gain power over the delegations of others otherwise.
 
 // examineStep bounds the users of a host that one command looks at before the host returns.

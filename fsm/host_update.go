@@ -126,10 +126,10 @@ func (r *applier) renameHost(old, next *registry.Host) (*fsmpb.Result, error) {
 // mayLackAddress says whether a host can stay without an address inside a TLD. Until it has one no domain is delegated to it
 // (requireResolvable).
 func (r *applier) mayLackAddress(old *registry.Host) bool {
-	return len(old.Addresses) == 0 && r.tx.FeatureLevel() >= registry.Level5
+	return len(old.Addresses) == 0 && r.has(registry.LevelHostAdoption)
 }
 
-// renameServer puts the new name of a host into the delegation of a domain that uses it, and from registry.Level5 on tells
+// renameServer puts the new name of a host into the delegation of a domain that uses it, and from registry.LevelRenameRules on tells
 // the domain's sponsor, if that is another registrar.
 func (r *applier) renameServer(user registry.DomainName, old, next *registry.Host) error {
 	domain, found := r.tx.Domain(user)
@@ -149,7 +149,7 @@ func (r *applier) renameServer(user registry.DomainName, old, next *registry.Hos
 	moved := *domain
 	moved.NameServers = slices.Clone(domain.NameServers)
 	moved.NameServers[slices.Index(moved.NameServers, old.Name)] = next.Name
-	if !isOwn && r.tx.FeatureLevel() >= registry.Level5 {
+	if !isOwn && r.has(registry.LevelRenameRules) {
 		r.changeDelegation(domain, &moved, registry.CauseServerRenamed, old.Name, next.Name)
 		return nil
 	}

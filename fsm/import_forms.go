@@ -8,7 +8,7 @@ import (
 	"cadastre/registry"
 )
 
-// A zone says what is delegated, not how registrars write it: from registry.Level5 on, what a TLD asks of the form of
+// A zone says what is delegated, not how registrars write it: from registry.LevelLenientImport on, what a TLD asks of the form of
 // their commands is no reason to refuse an import. Name servers become hosts or attributes, whichever the TLD has, and may be
 // few, DS records stay DS records, and the IDN table is deduced.
 
@@ -128,7 +128,7 @@ func (r *applier) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 
 // isOtherRegistrant says whether an import names another registrant than the domain has. Ids have no case.
 func (r *applier) isOtherRegistrant(domain *registry.Domain, given string) bool {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelLenientImport) {
 		return string(domain.Registrant) != given
 	}
 	return domain.Registrant.Key() != registry.ContactID(given).Key()

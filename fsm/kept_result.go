@@ -8,7 +8,7 @@ import (
 	"cadastre/store"
 )
 
-// keepResult keeps what the command answered for a repeated request. From registry.Level5 on the
+// keepResult keeps what the command answered for a repeated request. From registry.LevelResultsWithoutText on the
 // replicated part says how it ended and not in which words, so that programs that word a refusal
 // differently come to the same state.
 func keepResult(tx *store.Tx, id store.RequestID, result *fsmpb.Result) {
@@ -17,7 +17,7 @@ func keepResult(tx *store.Tx, id store.RequestID, result *fsmpb.Result) {
 	}
 	var words []byte
 	said := result.GetErrors()
-	if len(said) > 0 && tx.FeatureLevel() >= registry.Level5 {
+	if len(said) > 0 && tx.FeatureLevel() >= registry.LevelResultsWithoutText {
 		words = encodeResult(&fsmpb.Result{Errors: said})
 		result.Errors = nil
 	}

@@ -43,7 +43,7 @@ func (r *applier) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fs
 		Action:      registry.Action{CLTRID: r.clTRID, Term: at.Term, Index: at.Index, InEntry: at.InEntry},
 		ReservedRow: r.reserve(o.tld, o.domain, o.years, o.price),
 		// Written down only where an allocation looks at it.
-		OpensReserved: r.tx.FeatureLevel() >= registry.Level5 && o.token != nil && o.token.UnlocksReserved,
+		OpensReserved: r.has(registry.LevelApplicationLinks) && o.token != nil && o.token.UnlocksReserved,
 	}
 	a.Domain.ExpiresAt = time.Time{} // the years begin when the name is allocated
 	for _, code := range c.GetCodes() {

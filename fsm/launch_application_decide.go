@@ -77,11 +77,8 @@ func (r *applier) allocate(a *registry.Application) error {
 
 // requireStillFree says whether the name can be had by the rules that hold now, not when it was applied for.
 func (r *applier) requireStillFree(tld *registry.TLD, a *registry.Application, domain *registry.Domain) error {
-	if r.tx.FeatureLevel() < registry.Level5 {
-		if variants := policy.VariantsOf(r.tx, tld, domain.Name, domain.IDN); len(variants) > 0 {
-			return policy.CheckVariant(tld, domain.Name, domain.Sponsor, variants)
-		}
-		return nil
+	if !r.has(registry.LevelApplicationLinks) {
+		return r.requireNoOtherVariant(tld, domain)
 	}
 	named, err := policy.CheckName(r.tx, &policy.Wish{
 		TLD: tld, Name: domain.Name, Registrar: domain.Sponsor, IDNTable: domain.IDN.Table, OpensReserved: a.OpensReserved, IsApplication: true,

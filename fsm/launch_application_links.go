@@ -8,12 +8,12 @@ import (
 )
 
 // An application holds nothing of what it names: contacts, hosts and organisations can be deleted meanwhile, and be made
-// anew, also by somebody else. From registry.Level5 on it keeps which objects were meant.
+// anew, also by somebody else. From registry.LevelApplicationLinks on it keeps which objects were meant.
 
 // linksOf returns the objects that the wish of an application names by now. The given ones are those that have the names
 // today; the others stay what they were.
 func (r *applier) linksOf(a *registry.Application, wish *registry.Domain, given []registry.ObjectLink) []registry.ObjectLink {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelApplicationLinks) {
 		return nil
 	}
 	links := namedBy(wish)
@@ -85,9 +85,9 @@ func (r *applier) provenanceOf(link registry.ObjectLink) (*registry.Provenance, 
 }
 
 // isMeant says whether an object is the one that the application names, and not another that has taken over its name. Of
-// an application from below registry.Level5 only the time can tell.
+// an application from below registry.LevelApplicationLinks only the time can tell.
 func (r *applier) isMeant(a *registry.Application, link registry.ObjectLink, p *registry.Provenance) bool {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelApplicationLinks) {
 		return true
 	}
 	for _, known := range a.Links {

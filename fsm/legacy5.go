@@ -11,7 +11,7 @@ import (
 
 // staffNeedOfCommand is staffNeedOf below registry.LevelGate.
 func (r *applier) staffNeedOfCommand(tld *registry.TLD, old, next *registry.Domain, setsAuthInfo bool) registry.StaffNeed {
-	if r.isApproved || r.tx.FeatureLevel() < registry.Level5 {
+	if r.isApproved || !r.has(registry.LevelRoles) {
 		return 0
 	}
 	changesRegistrant := old.Registrant.Key() != next.Registrant.Key()

@@ -25,7 +25,7 @@ func (r *applier) approvalDecideAtLevel5(c *fsmpb.ApprovalDecide) (*fsmpb.Result
 	case p.State == registry.ProposalWaits && p.Group != registry.ApproveRegistration && !r.tx.LeaderNow().Before(lapsesAt):
 		return nil, refuse(registry.CodeStatusProhibits, "proposal", number, "it lapsed at %s: send the command again", lapsesAt.Format(time.RFC3339))
 	}
-	if err := requireRoleToDecide(&r.tx.ReadTx, r.actor.GetId(), p); err != nil {
+	if err := r.commands.requireRoleToDecide(&r.tx.ReadTx, r.actor.GetId(), p); err != nil {
 		return nil, err
 	}
 	result := ok()

@@ -5,7 +5,7 @@ import "cadastre/registry"
 // requireListBound says whether a list of an object may have so many entries after an update. One that was longer
 // before can be changed, but does not grow.
 func (r *applier) requireListBound(field string, before, after, limit int) error {
-	if after <= max(before, limit) || r.tx.FeatureLevel() < registry.Level5 {
+	if after <= max(before, limit) || !r.has(registry.LevelListBounds) {
 		return nil
 	}
 	return refuse(registry.CodeParameterPolicy, field, "", "there would be %d of them, at most %d are allowed: remove those that are of no use any more", after, limit)

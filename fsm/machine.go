@@ -168,12 +168,12 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 	at := tx.At()
 	level := tx.FeatureLevel()
 	r := &applier{
-		tx: tx, now: now, level: level, effects: effects,
+		commands: commands, tx: tx, now: now, level: level, effects: effects,
 		actor: command.GetActor(), party: partyOf(command.GetActor()), reason: command.GetReason(), clTRID: command.GetCltrid(),
 	}
 	cause := store.Cause{ActorKind: uint32(r.actor.GetKind()), Actor: r.actor.GetId(), Person: r.actor.GetPerson(), CLTRID: command.GetCltrid(), Reason: command.GetReason(), At: now}
 	causeVerb(&cause, command, level)
-	if level >= registry.Level5 {
+	if level >= registry.LevelCauseDetails {
 		cause.Node = cmp.Or(command.GetRequestId().GetViaNode(), id.Origin)
 	}
 	cause.IsSecret = isForSecretCase(&tx.ReadTx, command)

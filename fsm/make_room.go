@@ -14,7 +14,7 @@ const droppedGrants = 100
 
 // dropOldGrants forgets the grants that ended or were revoked first, and says whether there were any.
 func (r *applier) dropOldGrants() bool {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelEviction) {
 		return false
 	}
 	ended := func(g *registry.DisclosureGrant) time.Time {
@@ -34,7 +34,7 @@ func (r *applier) dropOldGrants() bool {
 // dropCancelledMaintenance forgets the maintenance that was cancelled first, and says whether there was one: one that was
 // announced for a wrong year would keep its place until then.
 func (r *applier) dropCancelledMaintenance() bool {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelEviction) {
 		return false
 	}
 	cancelled := slices.DeleteFunc(r.tx.Maintenances(), func(m *registry.Maintenance) bool { return !m.Cancelled })

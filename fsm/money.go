@@ -34,11 +34,11 @@ func (r *applier) settled(result *fsmpb.Result, tld *registry.TLD, chargedMinor 
 	}
 }
 
-// accounted is settled for a command that costs nothing by itself, from registry.Level5 on: a registrar that is shown its
+// accounted is settled for a command that costs nothing by itself, from registry.LevelAccountInResults on: a registrar that is shown its
 // balance with some transforms is shown it with all (RFC 8748 section 3.5). before is what balance returned at its begin, so
 // that what it gave back all the same is told.
 func (r *applier) accounted(result *fsmpb.Result, tld *registry.TLD, before int64) *fsmpb.Result {
-	if r.tx.FeatureLevel() >= registry.Level5 {
+	if r.has(registry.LevelAccountInResults) {
 		r.settled(result, tld, before-r.balance(tld), 0)
 	}
 	return result
@@ -54,7 +54,7 @@ func (r *applier) requireCredit(tld *registry.TLD, registrar *registry.Registrar
 	if registrar.Currency != tld.Policy.Currency {
 		return refuse(registry.CodeBilling, "currency", registrar.Currency, "the registrar's account is not in %s, the currency of .%s", tld.Policy.Currency, tld.Name)
 	}
-	if amountMinor == 0 && r.tx.FeatureLevel() >= registry.Level5 {
+	if amountMinor == 0 && r.has(registry.LevelFreeOfCharge) {
 		return nil // also of an account that renewals have overdrawn
 	}
 	balance := r.tx.BalanceMinor(store.RegistrarAccount(registrar.ID), registrar.Currency)

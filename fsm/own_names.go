@@ -8,7 +8,7 @@ import (
 // checkOwnNames says whether the TLD can depend on the names of its new policy: nobody may have registered the name
 // above a name server that is new, unless the registry has locked it as its own.
 func (r *applier) checkOwnNames(old, next *registry.TLD) error {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelOwnNames) {
 		return nil
 	}
 	own := []registry.DomainName{next.Policy.SOAMName}

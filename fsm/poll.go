@@ -59,23 +59,3 @@ func actionOfDeletion(deletion *store.Version) registry.Action {
 	}
 	return registry.Action{CLTRID: deletion.CLTRID, Term: deletion.Term, Index: deletion.Index, InEntry: deletion.InEntry}
 }
-
-// deletionInHistory is actionOfDeletion below registry.Level5, which reads all of the history.
-func (r *applier) deletionInHistory(d *registry.Domain) (action registry.Action) {
-	phase := registry.PhaseNone
-	r.tx.History(d.ROID, func(v *store.Version) bool {
-		if v.Deleted {
-			return true
-		}
-		before := phase
-		phase = v.Domain().Phase
-		if before == registry.PhaseNone && phase != registry.PhaseNone {
-			action = registry.Action{}
-			if isDomainDelete(&v.Cause) {
-				action = registry.Action{CLTRID: v.CLTRID, Term: v.Term, Index: v.Index, InEntry: v.InEntry}
-			}
-		}
-		return true
-	})
-	return action
-}

@@ -19,7 +19,7 @@ func (r *applier) premiumLoad(c *fsmpb.PremiumLoad) (*fsmpb.Result, error) {
 	}
 	for _, name := range c.GetNames() {
 		listed := premiumNameFromProto(name)
-		if r.tx.FeatureLevel() >= registry.Level5 {
+		if r.has(registry.LevelAgreedPrices) {
 			if err := policy.CheckPremiumHolds(tld, listed, r.now); err != nil {
 				return nil, err
 			}

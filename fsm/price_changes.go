@@ -45,7 +45,7 @@ func (r *applier) checkCurrencyChange(old, next *registry.TLD) error {
 	if old.Policy.Currency == next.Policy.Currency {
 		return nil
 	}
-	if r.tx.FeatureLevel() >= registry.Level5 {
+	if r.has(registry.LevelCurrencyInUse) {
 		if err := r.requireNobodyPays(old, next.Policy.Currency); err != nil {
 			return err
 		}

@@ -20,7 +20,7 @@ const (
 	// releaseStep bounds the delegations of others that one step changes.
 	releaseStep = 100
 	// maxMovedHosts bounds the list of a domain's hosts that live on, which is kept below
-	// registry.Level5; further ones are deleted.
+	// registry.LevelHostReturnByOrder; further ones are deleted.
 	maxMovedHosts = 1000
 )
 
@@ -37,11 +37,8 @@ func (r *applier) purgeSoon(name registry.DomainName) {
 
 // endPendingDelete purges a domain, over several ticks if many use the hosts below it. What an operator deleted, the history says so.
 func (r *applier) endPendingDelete(tld *registry.TLD, d *registry.Domain, at time.Time) {
-	if r.tx.FeatureLevel() < registry.Level5 {
-		if r.releaseHosts(tld, d) {
-			r.notifyPurge(d, r.deletionInHistory(d), at)
-			r.purgeDomain(d)
-		}
+	if !r.has(registry.LevelPurgeInSteps) {
+		r.endPendingDeleteAtLevel4(tld, d, at)
 		return
 	}
 	deletion := r.deletionOf(d)
@@ -118,7 +115,7 @@ func (r *applier) usersBelow(d *registry.Domain, limit int) []registry.DomainNam
 			return users
 		}
 	}
-	if r.tx.EachAttributeUserBelow(d.Name, add); r.tx.FeatureLevel() < registry.Level5 {
+	if r.tx.EachAttributeUserBelow(d.Name, add); !r.has(registry.LevelPurgeInSteps) {
 		return users
 	}
 	for _, attribute := range d.HostAttributes { // domains of other TLDs are found by the name server
@@ -201,7 +198,7 @@ func (r *applier) moveBelowSacrificial(tld *registry.TLD, parent registry.Domain
 	}
 	next := *host
 	next.Name = sacrificialName(tld, host)
-	isListed := r.tx.FeatureLevel() < registry.Level5
+	isListed := !r.has(registry.LevelHostReturnByOrder)
 	if r.tx.HasHost(next.Name) || isListed && len(r.tx.MovedHosts(parent)) >= maxMovedHosts {
 		return ""
 	}

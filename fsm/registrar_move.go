@@ -84,7 +84,7 @@ func (r *applier) movedTLDs(move *store.RegistrarMove, from *registry.Registrar)
 
 // requireNotMoving refuses to accredit a registrar anew whose objects are on their way to another one.
 func (r *applier) requireNotMoving(id registry.RegistrarID, added []registry.DomainName) error {
-	if len(added) == 0 || r.tx.FeatureLevel() < registry.Level5 {
+	if len(added) == 0 || !r.has(registry.LevelRegistrarMove) {
 		return nil
 	}
 	if move, found := r.tx.RegistrarMove(id); found && slices.ContainsFunc(added, move.Concerns) {

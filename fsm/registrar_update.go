@@ -78,7 +78,7 @@ func (r *applier) pinCertificates(registrar *registry.Registrar, add, remove [][
 	if len(registrar.CertificateSHA256) > maxRegistrarCertificates {
 		return refuse(registry.CodeParameterPolicy, "certificate", "", "a registrar has at most %d certificates", maxRegistrarCertificates)
 	}
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelCertificatePins) {
 		return nil
 	}
 	registrar.PinsCertificates = registrar.PinsCertificates || len(registrar.CertificateSHA256) < len(before)

@@ -78,7 +78,7 @@ func (r *applier) relock() {
 // requireHostUnlocked refuses a registrar's change of a host below a name under registry lock, which would take the name elsewhere.
 func (r *applier) requireHostUnlocked(name registry.DomainName) error {
 	tld, inside := r.tx.TLDOf(name)
-	if !inside || r.tx.FeatureLevel() < registry.Level5 {
+	if !inside || !r.has(registry.LevelRegistryLock) {
 		return nil
 	}
 	above := name.AncestorWithLabels(tld.Name.Labels() + 1)

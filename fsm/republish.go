@@ -14,10 +14,10 @@ const maxWaitingZones = 1000
 
 // republish carries on with a zone whose records all may have changed, such as by another
 // TTL. A zone waits while its publisher is behind, so that the queue of dirty names does not grow
-// with it; one that is held must not keep others waiting, as it did below registry.Level5.
+// with it; one that is held must not keep others waiting, as it did below registry.LevelRepublishFairly.
 func (r *applier) republish() {
 	limit := maxWaitingZones
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelRepublishFairly) {
 		limit = 1
 	}
 	for _, task := range r.tx.Tasks(store.TaskRepublish, limit) {

@@ -94,7 +94,7 @@ func (r *applier) updatePending(old *registry.Domain, tld *registry.TLD, c *fsmp
 // one as well without the consent of staff.
 func (r *applier) isTransferOverLimit(d *registry.Domain) bool {
 	if !r.has(registry.LevelGate) {
-		return r.tx.FeatureLevel() >= registry.Level5 && r.exceedsChangeLimit(d.Sponsor)
+		return r.has(registry.LevelRoles) && r.exceedsChangeLimit(d.Sponsor)
 	}
 	return r.exceedsLimit(d.Sponsor, r.changeLimit(d.Sponsor), 1)
 }

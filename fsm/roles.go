@@ -19,7 +19,7 @@ func (r *applier) requireRole(command *fsmpb.Command, from senders) error {
 
 // requireRoleOf is requireRole for any operator.
 func requireRoleOf(tx *store.ReadTx, operator string, command *fsmpb.Command, from senders) error {
-	if tx.FeatureLevel() < registry.Level5 {
+	if tx.FeatureLevel() < registry.LevelRoles {
 		return nil
 	}
 	person, found := tx.StaffPerson(operator)

@@ -13,7 +13,7 @@ import (
 // approvalRulesFor returns the two-person rules, and whether they apply to the command. What a second
 // person approves is not asked about again.
 func (r *applier) approvalRulesFor(command *fsmpb.Command) (rules registry.ApprovalRules, applies bool) {
-	if r.actor.GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || r.tx.FeatureLevel() < registry.Level5 || command.GetApprovalDecide() != nil {
+	if r.actor.GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || !r.has(registry.LevelRoles) || command.GetApprovalDecide() != nil {
 		return rules, false
 	}
 	rules = r.tx.ApprovalRules()

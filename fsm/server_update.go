@@ -82,7 +82,7 @@ func (r *applier) requireCase(about *fsmpb.Case) error {
 // object.
 func (r *applier) notifyRegistryChange(kind registry.ObjectKind, p *registry.Provenance, key string, cause registry.ChangeCause, names ...registry.DomainName) {
 	change := registry.Change{Operation: registry.ChangeUpdate, Cause: cause, Names: names}
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelChangeCauses) {
 		change = registry.Change{Operation: registry.ChangeUpdate, Who: change.By(), Reason: change.Why()}
 	}
 	r.notifyChangeBy(kind, p, key, change)

@@ -36,7 +36,7 @@ func changeStatuses(kind registry.ObjectKind, have registry.Statuses, add, remov
 
 // requireUpdatable says whether the statuses admit an update. While clientUpdateProhibited is
 // set, only an update that lifts it does anything (RFC 5731 sections 2.3 and 3.2.5): from
-// registry.Level5 on together with whatever the other statuses allow, below alone.
+// registry.LevelUnlockAndUpdate on together with whatever the other statuses allow, below alone.
 func (r *applier) requireUpdatable(have registry.Statuses, onlyStatuses bool, add, remove []string) error {
 	if forbidding := firstOf(have, registry.StatusServerUpdateProhibited, registry.StatusPendingDelete, registry.StatusPendingTransfer,
 		registry.StatusPendingUpdate, registry.StatusPendingCreate); forbidding != "" {
@@ -46,11 +46,8 @@ func (r *applier) requireUpdatable(have registry.Statuses, onlyStatuses bool, ad
 	if !have.Has(registry.StatusClientUpdateProhibited) {
 		return nil
 	}
-	if r.tx.FeatureLevel() < registry.Level5 {
-		if onlyStatuses && len(remove) == 1 && remove[0] == lock && len(add) == 0 {
-			return nil
-		}
-		return refuse(registry.CodeStatusProhibits, "status", lock, "while it is set, an update may only remove it (RFC 5731 section 2.3)")
+	if !r.has(registry.LevelUnlockAndUpdate) {
+		return requireOnlyUnlock(onlyStatuses, add, remove)
 	}
 	if slices.Contains(remove, lock) && !slices.Contains(add, lock) {
 		return nil

@@ -6,9 +6,9 @@ import (
 	"cadastre/store"
 )
 
-// fillLeftOut keeps what a policy does not mention, where that matters, from registry.Level5 on.
+// fillLeftOut keeps what a policy does not mention, where that matters, from registry.LevelPolicyLeftOut on.
 func (r *applier) fillLeftOut(old, next *registry.TLD) {
-	if r.tx.FeatureLevel() >= registry.Level5 {
+	if r.has(registry.LevelPolicyLeftOut) {
 		policy.FillLeftOut(old, next)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"cadastre/store"
 )
 
-// From registry.Level5 on a TLD can lie directly below another, such as com.xx below xx: it owns its names, and the other delegates it.
+// From registry.LevelNestedTLDs on a TLD can lie directly below another, such as com.xx below xx: it owns its names, and the other delegates it.
 
 // checkNesting says whether a new TLD can stand beside those that are served.
 func (r *applier) checkNesting(tld *registry.TLD) error {
@@ -15,14 +15,14 @@ func (r *applier) checkNesting(tld *registry.TLD) error {
 	var below []*registry.TLD
 	for _, other := range r.tx.TLDs() {
 		overlaps := tld.Name.IsBelow(other.Name) || other.Name.IsBelow(tld.Name)
-		if overlaps && r.tx.FeatureLevel() < registry.Level5 {
+		if overlaps && !r.has(registry.LevelNestedTLDs) {
 			return refuse(registry.CodeObjectExists, "name", name, "it overlaps with .%s, which is served here", other.Name)
 		}
 		if other.Name.IsBelow(tld.Name) {
 			below = append(below, other)
 		}
 	}
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelNestedTLDs) {
 		return nil
 	}
 	if parent, found := r.tx.TLDOf(tld.Name); found {
@@ -79,7 +79,7 @@ func (r *applier) neighbours(tld *registry.TLD) []*registry.TLD {
 // takePlace has what was known before a new TLD follow it: its neighbours, of which its zone and the one above tell something else now,
 // and hosts that were known by names in it, or waited for a domain of its name.
 func (r *applier) takePlace(tld *registry.TLD, neighbours []*registry.TLD) {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelNestedTLDs) {
 		return
 	}
 	for _, other := range neighbours {
@@ -96,7 +96,7 @@ func (r *applier) takePlace(tld *registry.TLD, neighbours []*registry.TLD) {
 func (r *applier) markApexDirty(tld *registry.TLD) {
 	r.markDirty(tld.Name, tld.Name)
 	for _, server := range tld.Policy.ApexServers {
-		if r.tx.FeatureLevel() < registry.Level5 {
+		if !r.has(registry.LevelGlueOfOtherTLDs) {
 			if server.Name.IsBelow(tld.Name) {
 				r.markDirty(tld.Name, server.Name)
 			}

@@ -61,7 +61,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	r.tx.PutTLD(tld)
 	r.markApexDirty(tld)
 	r.beginNotices(tld)
-	if first := tld.Policy.FirstSerial; first != 0 && (!exists || old.Policy.FirstSerial != first) { // from registry.Level5 on
+	if first := tld.Policy.FirstSerial; first != 0 && (!exists || old.Policy.FirstSerial != first) { // from registry.LevelSerialRaise on
 		r.tx.RaiseSerial(tld.Name, first)
 	}
 	if !exists {
@@ -71,7 +71,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 		r.followSigning(old, tld)
 		r.markApexDirty(old)
 		r.noteShorterTTLs(old, tld)
-		if policy.ChangesTTLs(old, tld) || r.tx.FeatureLevel() >= registry.Level5 && policy.ChangesSigned(old, tld) {
+		if policy.ChangesTTLs(old, tld) || r.has(registry.LevelRepublishFairly) && policy.ChangesSigned(old, tld) {
 			r.tx.PutTask(store.TaskRepublish, string(tld.Name), "")
 		}
 	}
@@ -83,7 +83,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 // checkROIDSuffix refuses a new suffix that makes answers and deposits fail their schemas. One that feature level 4 admitted can stay.
 func (r *applier) checkROIDSuffix(old, next *registry.TLD) error {
 	suffix := next.Policy.ROIDSuffix
-	if r.tx.FeatureLevel() < registry.Level5 || !strings.Contains(suffix, "_") || old != nil && old.Policy.ROIDSuffix == suffix {
+	if !r.has(registry.LevelROIDSuffix) || !strings.Contains(suffix, "_") || old != nil && old.Policy.ROIDSuffix == suffix {
 		return nil
 	}
 	return refuse(registry.CodeParameterPolicy, "roid_suffix", suffix, "the schema of EPP allows no underscore in the suffix of a ROID (RFC 5730 section 4.2)")
@@ -114,7 +114,7 @@ func (r *applier) checkSacrificialDomain(old, next *registry.TLD) error {
 	if name != "" && r.tx.HasDomain(name) {
 		return refuse(registry.CodeObjectExists, "sacrificial_domain", string(name), "the sacrificial domain is registered")
 	}
-	if _, isTLD := r.tx.TLD(name); isTLD { // from registry.Level5 on
+	if _, isTLD := r.tx.TLD(name); isTLD { // from registry.LevelNestedTLDs on
 		return refuse(registry.CodeObjectExists, "sacrificial_domain", string(name), "it is a TLD of its own here")
 	}
 	return nil

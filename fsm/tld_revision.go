@@ -11,7 +11,7 @@ import (
 // checkRevision says whether the policy in force, nil for none, is still the one that the operator has seen, and whether all prices of
 // the new one take effect. It gives the new one its revision.
 func (r *applier) checkRevision(old, next *registry.TLD, c *fsmpb.TLDPut) error {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelTLDRevision) {
 		return nil
 	}
 	next.Revision = 1

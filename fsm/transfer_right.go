@@ -9,7 +9,7 @@ import (
 // requireReceiver says whether a registrar that asked for an object may still have it: whoever may not ask any more
 // does not get what he asked for before. tld is "" for a contact, which belongs to none.
 func (r *applier) requireReceiver(id registry.RegistrarID, tld registry.DomainName) error {
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelTransferRights) {
 		return nil
 	}
 	registrar, found := r.tx.Registrar(id)

@@ -98,7 +98,7 @@ func (k *checker) authInfo(a *fsmpb.AuthInfo) {
 
 // Validate checks the shape of a command: everything that can be said without the state.
 // The edges call it before they propose, Apply calls it again.
-func Validate(command *fsmpb.Command) error { return rowOf(command).validate(command) }
+func Validate(command *fsmpb.Command) error { return commands.rowOf(command).validate(command) }
 
 func (row commandRow) validate(command *fsmpb.Command) error {
 	k := &checker{reason: command.GetReason()}
@@ -107,8 +107,8 @@ func (row commandRow) validate(command *fsmpb.Command) error {
 	k.require(len(command.GetReason()) <= 1024, "reason", "", "a reason has at most 1024 octets")
 	id := command.GetRequestId()
 	k.require(max(len(id.GetOriginNode()), len(id.GetViaNode())) <= 64, "request_id", "", "a node id has at most 64 characters")
-	if row.body != nil {
-		row.body.check(k)
+	if row.check != nil {
+		row.check(k, row.body)
 	}
 	return k.err
 }

@@ -19,9 +19,9 @@ func Verb(command *fsmpb.Command) string {
 }
 
 // causeVerb notes the command as history keeps it: by the number of its body from
-// registry.Level5 on, by its name below.
+// registry.LevelCauseDetails on, by its name below.
 func causeVerb(cause *store.Cause, command *fsmpb.Command, level uint32) {
-	if level < registry.Level5 {
+	if level < registry.LevelCauseDetails {
 		cause.Verb = Verb(command)
 		return
 	}

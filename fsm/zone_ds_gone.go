@@ -25,7 +25,7 @@ func (r *applier) zoneDSGone(c *fsmpb.ZoneDSGone) (*fsmpb.Result, error) {
 		r.tx.PutZoneGuard(tld.Name, &guard)
 		r.markDirty(tld.Name, tld.Name) // the CDS and CDNSKEY records go
 	}
-	if r.tx.FeatureLevel() < registry.Level5 {
+	if !r.has(registry.LevelSigningEnd) {
 		return ok(), nil
 	}
 	keys := r.tx.ZoneKeys(tld.Name)
@@ -70,7 +70,7 @@ func (r *applier) checkSigningChange(old, next *registry.TLD) error {
 		inUse = inUse || k.State != registry.KeyStandby && k.State != registry.KeyRemoved
 	}
 	was, is := &old.Policy.Signing, &next.Policy.Signing
-	if !inUse && r.tx.FeatureLevel() >= registry.Level5 && was.Denial == registry.DenialNone {
+	if !inUse && r.has(registry.LevelSigningEnd) && was.Denial == registry.DenialNone {
 		inUse = r.tx.ZoneState(old.Name).SignedAs != "" // the keys went when signing was to end
 	}
 	if !inUse {
@@ -103,7 +103,7 @@ func (r *applier) checkSigningChange(old, next *registry.TLD) error {
 		return refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(),
 			"the DS record at the parent has not left caches until %s", until.Format(time.RFC3339))
 	}
-	if server := was.ParentServer; server != "" && !isDelegated && r.tx.FeatureLevel() >= registry.Level5 && r.now.Sub(guard.DSAbsentAt) > parentWordLifetime {
+	if server := was.ParentServer; server != "" && !isDelegated && r.has(registry.LevelSigningEnd) && r.now.Sub(guard.DSAbsentAt) > parentWordLifetime {
 		return refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(),
 			"%s, which is asked every ten minutes, has not said within the last hour that the parent has no DS record of the zone: wait for it, or first take parent_server out of the policy", server)
 	}
@@ -114,10 +114,10 @@ func (r *applier) checkSigningChange(old, next *registry.TLD) error {
 func (r *applier) followSigning(old, tld *registry.TLD) {
 	was, is := &old.Policy.Signing, &tld.Policy.Signing
 	begins := was.Denial == registry.DenialNone && is.Denial != registry.DenialNone
-	if r.tx.FeatureLevel() >= registry.Level5 && (begins || is.Denial == registry.DenialNone || was.Layout != is.Layout) {
+	if r.has(registry.LevelSigningEnd) && (begins || is.Denial == registry.DenialNone || was.Layout != is.Layout) {
 		r.dropKeys(tld)
 	}
-	if r.tx.FeatureLevel() >= registry.Level5 && was.Denial != registry.DenialNone && is.Denial == registry.DenialNone {
+	if r.has(registry.LevelSigningEnd) && was.Denial != registry.DenialNone && is.Denial == registry.DenialNone {
 		r.dropForeignKeys(tld, func(registry.ZoneKey) bool { return true })
 	}
 	if begins {

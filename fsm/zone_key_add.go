@@ -53,7 +53,7 @@ func (r *applier) checkReplaces(keys []registry.ZoneKey, k *registry.ZoneKey) er
 		if other.State == registry.KeyRemoved {
 			continue
 		}
-		if other.Rolling && other.State < registry.KeyActive && other.Role == k.Role && r.tx.FeatureLevel() >= registry.Level5 {
+		if other.Rolling && other.State < registry.KeyActive && other.Role == k.Role && r.has(registry.LevelEmergencyRollover) {
 			return refuse(registry.CodeStatusProhibits, "id", other.ID,
 				"key %d of the zone is on its way into use; wait for it, or give it up: cadastre key retire %s %d", other.Tag, k.TLD, other.Tag)
 		}
@@ -76,7 +76,7 @@ func (r *applier) checkReplaces(keys []registry.ZoneKey, k *registry.ZoneKey) er
 
 // useStandby asks for a key that is known to come into use.
 func (r *applier) useStandby(tld *registry.TLD, k *registry.ZoneKey, c *fsmpb.ZoneKeyAdd) (*fsmpb.Result, error) {
-	if r.tx.FeatureLevel() >= registry.Level5 && k.IsSuccessor() && c.GetEmergency() && !k.Emergency {
+	if r.has(registry.LevelEmergencyRollover) && k.IsSuccessor() && c.GetEmergency() && !k.Emergency {
 		k.Emergency = true // a rollover that is under way becomes urgent
 		r.tx.PutZoneKey(k)
 		return ok(), nil

@@ -21,7 +21,7 @@ func (r *applier) zoneKeyDSSeen(c *fsmpb.ZoneKeyDSSeen) (*fsmpb.Result, error) {
 		return nil, refuse(registry.CodeParameterPolicy, "id", c.GetId(), "the parent does not point to a %s", k.Role)
 	case k.State != registry.KeyReady && k.State != registry.KeyActive:
 		return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the key is %s; its DS record belongs at the parent once it is ready, not before", k.State)
-	case r.tx.FeatureLevel() < registry.Level5 && !k.DSSeenAt.IsZero():
+	case !r.has(registry.LevelDSMissing) && !k.DSSeenAt.IsZero():
 		return ok(), nil
 	}
 	if r.forgetDSGone(tld) || k.DSSeenAt.IsZero() {
@@ -29,7 +29,7 @@ func (r *applier) zoneKeyDSSeen(c *fsmpb.ZoneKeyDSSeen) (*fsmpb.Result, error) {
 	}
 	k.DSMissingAt = time.Time{}
 	r.tx.PutZoneKey(k)
-	if r.tx.FeatureLevel() >= registry.Level5 && r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
+	if r.has(registry.LevelDSMissing) && r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
 		r.parentWentBack(tld, k)
 	}
 	r.markDirty(tld.Name, tld.Name) // the CDS and CDNSKEY records go

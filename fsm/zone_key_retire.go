@@ -21,7 +21,7 @@ func (r *applier) zoneKeyRetire(c *fsmpb.ZoneKeyRetire) (*fsmpb.Result, error) {
 	switch {
 	case !found:
 		return nil, refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "the zone has no such key")
-	case r.tx.FeatureLevel() >= registry.Level5:
+	case r.has(registry.LevelEmergencyRollover):
 		return r.giveUp(tld, k)
 	case k.State == registry.KeyStandby, k.State == registry.KeyPublished && !policy.IsNewAlgorithm(r.tx.ZoneKeys(tld.Name), k.Algorithm):
 	case k.State == registry.KeyActive:
@@ -79,7 +79,7 @@ func (r *applier) abandon(tld *registry.TLD, k *registry.ZoneKey) {
 // makeWay gives up the successors on their way when another replaces the same key in an emergency: they were of no use, and
 // the zone may have no key that signs it.
 func (r *applier) makeWay(tld *registry.TLD, k *registry.ZoneKey) {
-	if r.tx.FeatureLevel() < registry.Level5 || !k.Emergency || k.Replaces == "" {
+	if !r.has(registry.LevelEmergencyRollover) || !k.Emergency || k.Replaces == "" {
 		return
 	}
 	for _, other := range r.tx.ZoneKeys(tld.Name) {

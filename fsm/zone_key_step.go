@@ -34,7 +34,7 @@ func (r *applier) zoneKeyStep(c *fsmpb.ZoneKeyStep) (*fsmpb.Result, error) {
 			k.ObservedAt = r.now
 		case from == to:
 			continue
-		case !policy.MayMoveKey(k, to) && (r.tx.FeatureLevel() < registry.Level5 || to != registry.KeyActive || !policy.MayTakeOver(k)):
+		case !policy.MayMoveKey(k, to) && (!r.has(registry.LevelEmergencyRollover) || to != registry.KeyActive || !policy.MayTakeOver(k)):
 			return nil, refuse(registry.CodeStatusProhibits, "id", move.GetId(), "a %s does not go from %s to %s", k.Role, from, to)
 		default:
 			k.State, k.StateAt, k.ObservedAt = to, r.now, time.Time{}
@@ -56,7 +56,7 @@ func (r *applier) zoneKeyStep(c *fsmpb.ZoneKeyStep) (*fsmpb.Result, error) {
 
 // noteActive notes of a key that became active before the parent pointed to it whether the parent should do so now.
 func (r *applier) noteActive(k *registry.ZoneKey) {
-	if r.tx.FeatureLevel() < registry.Level5 || k.State != registry.KeyActive || !k.Role.IsEntryPoint() || !k.DSSeenAt.IsZero() {
+	if !r.has(registry.LevelKeyAnnouncement) || k.State != registry.KeyActive || !k.Role.IsEntryPoint() || !k.DSSeenAt.IsZero() {
 		return
 	}
 	if k.Replaces != "" {

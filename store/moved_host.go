@@ -36,10 +36,6 @@ func (tx *Tx) setMovedHosts(domain registry.DomainName, names []registry.DomainN
 
 func movedHostsFields(f *fields, names *[]registry.DomainName) { texts(f, 1, names) }
 
-// MoveHost writes h, a host that exists under another name, under its new one. Both rows
-// stand until ForgetHostName, so that no delegation is without its host meanwhile.
-func (tx *Tx) MoveHost(h *registry.Host) { tx.PutHost(nil, h) }
-
 // ForgetHostName removes the row of a host under a name that it no longer has.
 func (tx *Tx) ForgetHostName(h *registry.Host) {
 	tx.del(tableHost.key().tail(string(h.Name)))
@@ -47,5 +43,5 @@ func (tx *Tx) ForgetHostName(h *registry.Host) {
 		tx.del(tableSubordinate.key().str(string(h.Superordinate)).tail(string(h.Name)))
 	}
 	tx.moveSearchRows(hostSearchKeys(h), nil)
-	tx.moveIndexes(hostOrgKeys(h), nil) // MoveHost wrote those of the new name
+	tx.moveIndexes(hostOrgKeys(h), nil) // PutHost wrote those of the new name
 }
