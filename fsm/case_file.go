@@ -72,6 +72,8 @@ func (r *applier) caseAct(c *fsmpb.CaseAct) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	switch {
+	case len(c.GetDs()) > 0 && c.GetRedirect() == nil && r.has(registry.LevelCaseRules):
+		return nil, refuse(registry.CodeParameterPolicy, "ds", "", "DS records go with a redirect: give its name servers too")
 	case c.GetLock():
 		file.Locks = true
 	case c.GetHold():

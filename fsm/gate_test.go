@@ -178,3 +178,15 @@ func TestSecondPersonFollowsEffects(t *testing.T) {
 		}
 	}
 }
+
+func TestRulesOfFormsHoldForEveryClient(t *testing.T) {
+	s := newScenario(t, "")
+	for url, answer := range map[string]string{
+		"https://www.example.com/a": answerDone, "www.example.com": answerDone, "": answerDone,
+		"javascript:alert(1)": "parameter syntax", "ftp://example.com": "parameter syntax", "https://a@example.com": "parameter syntax",
+	} {
+		s.expect(answer, `operator registrar_update {"id": "reg-a", "url": %q}`, url)
+	}
+	s.do(`operator! case_open {"id": "C", "type": "abuse"}`)
+	s.expect("parameter value refused", `operator! case_act {"id": "C", "lock": true, "ds": [{"key_tag": 1, "algorithm": 13, "digest_type": 2, "digest": "AAAA"}]}`)
+}

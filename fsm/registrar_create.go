@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"strconv"
+	"strings"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/idn/unicode15"
@@ -19,6 +20,9 @@ func (r *applier) registrarCreate(c *fsmpb.RegistrarCreate) (*fsmpb.Result, erro
 		return nil, refuse(registry.CodeObjectExists, "id", c.GetId(), "there is a registrar of this id")
 	}
 	if err := policy.CheckCurrency(c.GetCurrency()); err != nil {
+		return nil, err
+	}
+	if err := r.requireWebAddress(c.GetUrl()); err != nil {
 		return nil, err
 	}
 	tlds, err := r.requireTLDs(c.GetTlds())
@@ -102,4 +106,20 @@ func (r *applier) objectROID(letter, suffix string) registry.ROID {
 	part = strconv.AppendUint(part, at.Index, 36)
 	part = strconv.AppendUint(append(part, '_'), uint64(at.InEntry), 36)
 	return registry.ROID(unicode15.Upper(string(part)) + "-" + suffix)
+}
+
+// requireWebAddress refuses an address that WHOIS and RDAP could not link to. It may lack its scheme.
+func (r *applier) requireWebAddress(text string) error {
+	if text == "" || !r.has(registry.LevelWebAddress) {
+		return nil
+	}
+	scheme, rest, hasScheme := strings.Cut(text, "://")
+	if !hasScheme {
+		scheme, rest = "https", text
+	}
+	host, _, _ := strings.Cut(rest, "/")
+	if scheme != "https" && scheme != "http" || !strings.Contains(host, ".") || strings.Contains(host, "@") || strings.ContainsAny(text, " \t\"<>") {
+		return refuse(registry.CodeParameterSyntax, "url", text, "a web address is written as https://www.example.com")
+	}
+	return nil
 }

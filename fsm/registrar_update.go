@@ -20,6 +20,11 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	if !found {
 		return nil, refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "there is no such registrar")
 	}
+	if c.GetUrl() != old.URL {
+		if err := r.requireWebAddress(c.GetUrl()); err != nil {
+			return nil, err
+		}
+	}
 	next := *old
 	setIf(&next.Name, c.Name)
 	setIf(&next.Email, c.Email)

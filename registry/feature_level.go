@@ -37,6 +37,8 @@ const (
 	// LevelRepair repairs, once, what earlier levels left behind, and takes a host that gets another
 	// parent out of the index of its former one.
 	LevelRepair uint32 = 6
+	// LevelWebAddress refuses a registrar's URL that is no web address.
+	LevelWebAddress uint32 = 6
 	// LevelOfflineActor lets whoever has a node's data directory restore or recover the cluster
 	// without a role or a second person.
 	LevelOfflineActor uint32 = 6

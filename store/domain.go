@@ -159,21 +159,23 @@ func domainFields(f *fields, d *registry.Domain) {
 		number(f, 3, &a.Seconds)
 		f.time(4, &a.At)
 	})
-	optional(f, 145, &d.Pending, func(f *fields, p *registry.PendingAction) {
-		number(f, 1, &p.Need)
-		number(f, 2, &p.Proposal)
-		f.time(3, &p.EndsAt)
-		actionFields(f, 4, &p.Action)
-		number(f, 8, &p.Years)
-		number(f, 9, &p.ReservedRow)
-		f.octets(10, &p.Update)
-		f.flag(11, &p.IsDue)
-		texts(f, 12, &p.ApprovedBy)
-	})
+	optional(f, 145, &d.Pending, pendingFields)
 	agreedPrices(f, 150, &d.Agreed)
 	agreedPrices(f, 151, &d.RestoreAgreed)
 	f.time(160, &d.PausedAt)
 	f.time(161, &d.PeriodsAsOf)
+}
+
+func pendingFields(f *fields, p *registry.PendingAction) {
+	number(f, 1, &p.Need)
+	number(f, 2, &p.Proposal)
+	f.time(3, &p.EndsAt)
+	actionFields(f, 4, &p.Action)
+	number(f, 8, &p.Years)
+	number(f, 9, &p.ReservedRow)
+	f.octets(10, &p.Update)
+	f.flag(11, &p.IsDue)
+	texts(f, 12, &p.ApprovedBy)
 }
 
 func decodeDomain(value []byte) *registry.Domain {
