@@ -272,6 +272,7 @@ func (r *applier) layCases(d *registry.Domain, change registry.Change, isSecret 
 	}
 	if slices.Equal(statuses, d.CaseStatuses) && r.showsRedirect(d, redirect) {
 		if r.shouldPause(d) == d.PausedAt.IsZero() { // a case's lock has come or gone beside the registry lock
+			d = r.withFrozenTime(d)
 			next := *d
 			r.putDomain(d, &next)
 		}

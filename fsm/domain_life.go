@@ -117,7 +117,7 @@ func (r *applier) endName(tld *registry.TLD, d *registry.Domain, how ending) (re
 			refundedMinor, inAddGrace = r.refundForDeletion(d)
 			how.purges = how.purges || inAddGrace
 		}
-		if how.purges && how.atOnce && len(r.tx.SubordinateHosts(d.Name, 1)) == 0 {
+		if how.purges && how.atOnce && !r.hasServersBelow(d) {
 			r.purgeDomain(d)
 			return refundedMinor, true
 		}
@@ -127,6 +127,11 @@ func (r *applier) endName(tld *registry.TLD, d *registry.Domain, how ending) (re
 		r.purgeSoon(d.Name)
 	}
 	return refundedMinor, false
+}
+
+// hasServersBelow reports whether the purge of a domain has hosts, or delegations of others, to see to.
+func (r *applier) hasServersBelow(d *registry.Domain) bool {
+	return len(r.tx.SubordinateHosts(d.Name, 1)) > 0 || r.has(registry.LevelGate) && len(r.usersBelow(d, 1)) > 0
 }
 
 // hasOnlyWaitingHosts reports whether nothing hangs on a name that was never granted. Hosts that were

@@ -24,7 +24,7 @@ const (
 	effectTransferCode                    // a code is set that opens it
 	effectClientHold                      // its registrar sets or lifts a hold
 	effectDetails                         // anything else changes that a registrar can set
-	effectHold                            // the registry takes it out of the zone
+	effectHold                            // it leaves the zone, or is kept out of it by the registry
 	effectUnlock                          // a lock or hold of the registry goes
 	effectRedirect                        // a case points it to other name servers
 
@@ -54,7 +54,7 @@ func domainEffects(old, next *registry.Domain) effect {
 	case old == nil:
 		return effectCreate
 	case next == nil, next.Phase != old.Phase && (old.Phase == registry.PhaseNone || next.Phase == registry.PhasePendingDelete):
-		return effectEnd
+		return effectEnd | when(old.IsDelegated(), effectHold)
 	case next.Phase != old.Phase && next.Phase != registry.PhaseRedemption:
 		return effectRestore
 	case isUngranted(old) && !isUngranted(next):
@@ -64,6 +64,7 @@ func domainEffects(old, next *registry.Domain) effect {
 	}
 	return statusEffects(registry.KindDomain, old.Statuses, next.Statuses) |
 		codeEffects(old.AuthInfo, next.AuthInfo) |
+		when(old.IsDelegated() && !next.IsDelegated(), effectHold) |
 		when(!old.ExpiresAt.Equal(next.ExpiresAt), effectTerm) |
 		when(!sameNameServers(old, next), effectDelegation) |
 		when(!sameSecurity(old, next), effectDS) |

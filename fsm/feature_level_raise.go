@@ -24,7 +24,7 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 		return nil, refuse(registry.CodeConflict, "node_ids", strings.Join(asked, " "), "the members have changed meanwhile: %s", strings.Join(members, " "))
 	}
 	r.haltUnlessSupported(c.GetLevel())
-	isFirst := r.tx.FeatureLevel() < registry.Level5 && c.GetLevel() >= registry.Level5
+	isFirst := !r.has(registry.LevelTickTasks) && c.GetLevel() >= registry.LevelTickTasks
 	if isFirst {
 		r.tx.BeginNameCounts()
 		r.tx.BeginSponsored()

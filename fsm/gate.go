@@ -61,7 +61,7 @@ type reach struct {
 	// effects are those on domain, and registrant is its holder afterwards.
 	effects    effect
 	registrant registry.ContactID
-	// links are the hosts or the contact through which other domains are affected.
+	// links are the hosts, the contact or the parent of name servers through which other domains are affected.
 	links []registry.ObjectLink
 	// userEffects is the most that can happen to such a domain, and effectsOn what happens to one.
 	userEffects effect

@@ -49,17 +49,18 @@ func signersOf(d *registry.Domain) []registry.DelegationSigner {
 }
 
 // reach includes the users of the name servers below a domain that ends, or whose glue changes.
-func (c *domainChange) reach(r *applier, e effect) reach {
+func (c *domainChange) reach(_ *applier, e effect) reach {
 	reached := reach{domain: cmp.Or(c.old, c.next), effects: e, registrant: cmp.Or(c.next, c.old).Registrant}
 	if c.old == nil || !e.has(effectEnd|effectDelegation) {
 		return reached
 	}
-	var servers []registry.DomainName
 	if e.has(effectEnd) {
-		servers = r.tx.SubordinateHosts(c.old.Name, purgeSubordinateLimit)
+		reached.links = []registry.ObjectLink{{Kind: registry.KindDomain, ID: string(c.old.Name)}}
+		return reached.through(effectDelegation)
 	}
+	var servers []registry.DomainName
 	for _, attribute := range c.old.HostAttributes {
-		if len(attribute.Addresses) > 0 && (e.has(effectEnd) || !slices.Equal(attribute.Addresses, addressesOf(c.next.HostAttributes, attribute.Name))) {
+		if len(attribute.Addresses) > 0 && !slices.Equal(attribute.Addresses, addressesOf(c.next.HostAttributes, attribute.Name)) {
 			servers = append(servers, attribute.Name)
 		}
 	}

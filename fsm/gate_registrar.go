@@ -69,6 +69,9 @@ func (r *applier) requireUnlocked(reached *reach) error {
 		if d, found := r.tx.Domain(name); found && d.Sponsor == r.registrarID() {
 			user = string(name)
 		}
+		if link.Kind == registry.KindDomain {
+			return refuse(registry.CodeStatusProhibits, "name", link.ID, "%s has a name server below this name, and the registry has locked it: ask the registry", user)
+		}
 		return refuse(registry.CodeStatusProhibits, "name", link.ID,
 			"%s uses this %s, and the registry has locked that name: create another %[2]s for the other names, or ask the registry", user, link.Kind)
 	}
@@ -92,10 +95,14 @@ func (r *applier) requireUnfrozen(reached *reach) error {
 // usersOf returns up to maxAffected domains that use the objects, and whether those are all.
 func (r *applier) usersOf(links []registry.ObjectLink) (users []registry.DomainName, isComplete bool) {
 	for _, link := range links {
-		r.tx.EachUser(link, func(name registry.DomainName) bool {
-			users = append(users, name)
-			return len(users) <= maxAffected
-		})
+		if link.Kind != registry.KindDomain {
+			r.tx.EachUser(link, func(name registry.DomainName) bool {
+				users = append(users, name)
+				return len(users) <= maxAffected
+			})
+		} else if d, found := r.tx.Domain(registry.DomainName(link.ID)); found {
+			users = append(users, r.usersBelow(d, maxAffected+1)...)
+		}
 		if len(users) > maxAffected {
 			return nil, false
 		}

@@ -156,6 +156,7 @@ func TestSecondPersonFollowsEffects(t *testing.T) {
 		{"hold", "case_act", `{"id": "C", "hold": true}`, nil},
 		{"name out of a case", "case_release", `{"id": "C", "names": ["bank.example"]}`, []registry.ApprovalGroup{unlock}},
 		{"lock taken back", "case_release", `{"id": "C", "lock": true}`, []registry.ApprovalGroup{unlock}},
+		{"deletion", "domain_server_delete", `{"name": "bank.example"}`, []registry.ApprovalGroup{names, hold}},
 		{"renewal", "domain_server_renew", `{"name": "bank.example"}`, []registry.ApprovalGroup{names}},
 	} {
 		for _, group := range []registry.ApprovalGroup{names, unlock, hold} {
@@ -189,4 +190,19 @@ func TestRulesOfFormsHoldForEveryClient(t *testing.T) {
 	}
 	s.do(`operator! case_open {"id": "C", "type": "abuse"}`)
 	s.expect("parameter value refused", `operator! case_act {"id": "C", "lock": true, "ds": [{"key_tag": 1, "algorithm": 13, "digest_type": 2, "digest": "AAAA"}]}`)
+}
+
+// TestPurgeReleasesAttributesOfOtherTLDs follows RFC 9874: no delegation may point below a free name.
+func TestPurgeReleasesAttributesOfOtherTLDs(t *testing.T) {
+	s := newScenario(t, "")
+	s.do(`operator tld_put @tld_third.json {"host_attributes": true}`)
+	s.register("hoster.example")
+	s.do(`reg-a domain_create {"name": "bank.third", "registrant": "c-one", "host_attributes": [{"name": "ns.other.test"}, {"name": "a.ns.hoster.example"}]}`)
+	s.do(`operator! domain_lock {"name": "bank.third"}`)
+	s.expect(answerProhibits, `reg-a domain_delete {"name": "hoster.example"}`)
+	s.do(`operator! domain_unlock {"name": "bank.third"}`)
+	s.do(`reg-a domain_delete {"name": "hoster.example"}`)
+	s.tickAll()
+	want(s, "the provider's name", s.domain("hoster.example"), nil)
+	want(s, "name servers that are left", len(s.domain("bank.third").HostAttributes), 1)
 }

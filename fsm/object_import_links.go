@@ -93,6 +93,11 @@ func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	case found:
 		return m.sharedHost(o, have, host), nil
 	}
+	if above, found := m.tx.Domain(host.Superordinate); found && above.IsLockInForce() {
+		if err := checkImportMayChange(m.tx, above); err != nil {
+			return 0, err
+		}
+	}
 	m.yieldToDomain(host)
 	m.putHost(nil, host)
 	return ImportCreated, nil

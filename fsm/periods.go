@@ -83,15 +83,17 @@ func (r *applier) withFrozenTime(d *registry.Domain) *registry.Domain {
 		next.Pending = &pending
 		postpone(&pending.EndsAt)
 	}
-	if d.Phase == registry.PhaseRedemption || d.Phase == registry.PhasePendingRestore {
-		postpone(&next.PhaseEndsAt)
-	}
 	if !d.ExpiryWaits {
 		postpone(&next.ExpiryGraceEndsAt)
 	}
-	next.Graces = slices.Clone(d.Graces)
-	for i := range next.Graces {
-		postpone(&next.Graces[i].EndsAt)
+	if d.PausedAt.IsZero() { // otherwise resume gives these the time back
+		if d.Phase == registry.PhaseRedemption || d.Phase == registry.PhasePendingRestore {
+			postpone(&next.PhaseEndsAt)
+		}
+		next.Graces = slices.Clone(d.Graces)
+		for i := range next.Graces {
+			postpone(&next.Graces[i].EndsAt)
+		}
 	}
 	if isChanged {
 		r.putDomain(d, &next)
@@ -175,7 +177,8 @@ func (r *applier) resume(d *registry.Domain) {
 // lockedNamesStep bounds the domains at which one tick looks after the level was raised.
 const lockedNamesStep = 1000
 
-// carryOnLockedNames brings names that were locked or redirected before level 6 under its rules.
+// carryOnLockedNames adds the indexes of registry.LevelGate for further names, and pauses those that
+// were locked before it.
 func (r *applier) carryOnLockedNames() {
 	cursor, found := r.tx.Task(store.TaskLockedNames, "")
 	if !found {
@@ -192,10 +195,11 @@ func (r *applier) carryOnLockedNames() {
 				r.tx.PutTask(store.TaskLockedNames, "", cursor)
 				return
 			}
+			d = r.withFrozenTime(d)
 			next := *d
 			r.putDomain(d, &next)
 		}
-		r.tx.IndexLockedUses(d)
+		r.tx.AddGateIndexes(d)
 		cursor = string(d.Name)
 	}
 	if len(domains) < lockedNamesStep {

@@ -178,3 +178,19 @@ func TestRaisingTheLevelProtectsWhatWasLockedOrFrozen(t *testing.T) {
 	s.expect(answerDone, `reg-a domain_restore_request {"name": "frozen.third"}`)
 	s.expect(answerProhibits, `reg-a contact_update {"id": "c-one", "email": "thief@example.net"}`)
 }
+
+func TestFreezeAndLockTogetherCountOnce(t *testing.T) {
+	s := newScenario(t, "")
+	s.register("gone.example")
+	s.wait(days(6))
+	s.do(`reg-a domain_delete {"name": "gone.example"}`)
+	s.jump(days(20))
+	s.do(`operator! freeze {"tld": "example", "on": true}`)
+	s.jump(days(5))
+	s.lockByCase("C-1", "gone.example")
+	s.jump(days(50))
+	s.do(`operator! freeze {"tld": "example"}`)
+	s.jump(days(5))
+	s.do(`operator! case_close {"id": "C-1"}`)
+	want(s, "redemption that is left", s.domain("gone.example").PhaseEndsAt.Sub(s.now), days(10))
+}

@@ -118,6 +118,9 @@ func (r *applier) usersBelow(d *registry.Domain, limit int) []registry.DomainNam
 	if r.tx.EachAttributeUserBelow(d.Name, add); !r.has(registry.LevelPurgeInSteps) {
 		return users
 	}
+	if len(users) < limit && r.has(registry.LevelGate) {
+		r.tx.EachForeignAttributeUser(d.Name, add)
+	}
 	for _, attribute := range d.HostAttributes { // domains of other TLDs are found by the name server
 		if len(users) < limit && isInOrBelow(attribute.Name, d.Name) {
 			r.tx.EachAttributeUser(attribute.Name, add)

@@ -42,7 +42,7 @@ func (r *applier) runOrHold(command *fsmpb.Command, known commandRow, rules *reg
 	p := &registry.Proposal{
 		Group: asked[0], State: registry.ProposalUrgent, Author: r.actor.GetId(), Reason: r.reason, At: r.tx.LeaderNow(), Command: marshal(kept), Seen: seen,
 	}
-	if !command.GetUrgent() || !slices.Contains(urgentGroups, p.Group) || effects.has(effectRedirect) {
+	if !command.GetUrgent() || !slices.Contains(urgentGroups, p.Group) || effects.has(decisionEffects) {
 		r.drop()
 		result, p.State = &fsmpb.Result{Code: uint32(registry.CodeOKPending)}, registry.ProposalWaits
 	}

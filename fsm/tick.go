@@ -52,7 +52,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 		r.carryOnReturn()
 		r.tx.PurgeAddGraceMonths(r.now, tickAddGraceLimit)
 	}
-	if r.tx.FeatureLevel() >= registry.Level5 {
+	if r.has(registry.LevelTickTasks) {
 		if done == 0 { // history keeps one version of an object for each command
 			r.carryOnMoves()
 		}
@@ -155,9 +155,9 @@ func (r *applier) beginExpiryGrace(tld *registry.TLD, d *registry.Domain, at tim
 }
 
 // expire deletes a domain whose TLD does not renew by itself, unless a transfer is pending or a case locks it. Below
-// registry.Level5 the transfer ends: it has nothing left to transfer.
+// registry.LevelExpiryAwaitsTransfer the transfer ends: it has nothing left to transfer.
 func (r *applier) expire(tld *registry.TLD, d *registry.Domain, at time.Time) {
-	if d.Transfer.IsPending() && r.tx.FeatureLevel() >= registry.Level5 || r.shouldPause(d) {
+	if d.Transfer.IsPending() && r.has(registry.LevelExpiryAwaitsTransfer) || r.shouldPause(d) {
 		r.deferExpiry(d)
 		return
 	}

@@ -31,7 +31,7 @@ func (tx *Tx) PutDomain(old, d *registry.Domain) {
 	tx.countDomain(old, d)
 	tx.moveSponsored(old, d)
 	tx.moveDomainIndexes(old, d)
-	tx.moveLockedUses(old, d)
+	tx.moveGateIndexes(old, d)
 	tx.moveSearchRows(domainSearchKeys(old), domainSearchKeys(d))
 	tx.addHistory(registry.KindDomain, d.ROID, string(d.Name), row)
 }
@@ -43,7 +43,7 @@ func (tx *Tx) DeleteDomain(d *registry.Domain) {
 	tx.countDomain(d, nil)
 	tx.moveSponsored(d, nil)
 	tx.moveDomainIndexes(d, nil)
-	tx.moveLockedUses(d, nil)
+	tx.moveGateIndexes(d, nil)
 	tx.moveSearchRows(domainSearchKeys(d), nil)
 	tx.addHistory(registry.KindDomain, d.ROID, string(d.Name), nil)
 }

@@ -31,7 +31,7 @@ const (
 	TaskRelock         TaskKind = 96  // brings back a registry lock
 	TaskForgetLists    TaskKind = 94  // deletes the lists of labels of a TLD that is gone
 	TaskThaw           TaskKind = 100 // makes due again what was parked during a freeze
-	TaskLockedNames    TaskKind = 101 // indexes and pauses the names that were locked before registry.LevelGate
+	TaskLockedNames    TaskKind = 101 // adds the indexes of registry.LevelGate, and pauses the names that were locked before it
 	// The daily walks over what is done with.
 	TaskOldApplications TaskKind = 61
 	TaskOldTokens       TaskKind = 62

@@ -71,6 +71,7 @@ func indexes() []index {
 		{tableOrgContact, "organisations by contact", last(registry.KindOrg)},
 		{tableApplicationName, "applications by name", last(registry.KindApplication)},
 		{tableLockedUse, "locked domains by host and contact", last(registry.KindDomain)},
+		{tableAttributeAbove, "domains by the name above a host attribute", last(registry.KindDomain)},
 		{tableDue, IndexOfDueDomains, afterTime(registry.KindDomain)},
 		{tableDueContact, "due contacts", afterTime(registry.KindContact)},
 		{tableDueMaint, "due maintenance", afterTime(registry.KindMaintenance)},
@@ -119,7 +120,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 	return []indexedTable{
 		{tableDomain, registry.KindDomain, func(_, value []byte) []key {
 			d := decodeDomain(value)
-			keys := slices.Concat(domainIndexKeys(d), domainSearchKeys(d), lockedUseKeys(d), []key{sponsoredKey(d)})
+			keys := slices.Concat(domainIndexKeys(d), domainSearchKeys(d), gateIndexKeys(d), []key{sponsoredKey(d)})
 			return slices.DeleteFunc(keys, func(k key) bool { return table(k[0]) == tableDue && tx.awaitsThaw(k, Due{Domain: d.Name}) })
 		}},
 		{tableHost, registry.KindHost, func(_, value []byte) []key {
@@ -201,8 +202,8 @@ func (tx *ReadTx) isComplete(t table) bool {
 	switch t {
 	case tableSponsored:
 		return tx.HasNamesByRegistrar()
-	case tableLockedUse:
-		return tx.hasLockedUses()
+	case tableLockedUse, tableAttributeAbove:
+		return tx.hasGateIndexes()
 	case tableRedirectServer:
 		return tx.FeatureLevel() >= registry.LevelCaseRules
 	case tableOpenProposal:

@@ -2,9 +2,13 @@ package store
 
 import "cadastre/registry"
 
-// tableLockedUse leads from a host or contact to the locked domains that use it, from
-// registry.LevelGate on. A host may serve a million names, of which a few are locked.
+// tableLockedUse leads from a host, a contact or a name above a name server to the locked domains that
+// use it, from registry.LevelGate on. A host may serve a million names, of which a few are locked.
 const tableLockedUse table = 0xe0 // kind, name or key of the object, domain
+
+// tableAttributeAbove leads from a name to the domains of other TLDs that have a host attribute in or
+// below it, from registry.LevelGate on. Those of its own TLD are in tableHostUse.
+const tableAttributeAbove table = 0xe3 // name, domain
 
 // tableRedirectServer has the names in or below which the name servers of a redirect lie, from
 // registry.LevelCaseRules on.
@@ -14,7 +18,8 @@ func lockedUsePrefix(kind registry.ObjectKind, id string) key {
 	return tableLockedUse.key().bytes([]byte{byte(kind)}).str(id)
 }
 
-// LockedUser returns the first locked domain that uses the host or contact.
+// LockedUser returns the first locked domain that uses the host, the contact, or a name server in or
+// below the domain.
 func (tx *ReadTx) LockedUser(link registry.ObjectLink) (name registry.DomainName, found bool) {
 	tx.eachNameIn(lockedUsePrefix(link.Kind, link.ID), "", func(user registry.DomainName) bool {
 		name, found = user, true
@@ -40,27 +45,52 @@ func (tx *ReadTx) EachUser(link registry.ObjectLink, fn func(registry.DomainName
 	}
 }
 
-// IndexLockedUses adds the rows of a domain that was locked before the index existed.
-func (tx *Tx) IndexLockedUses(d *registry.Domain) { tx.moveLockedUses(nil, d) }
+// EachForeignAttributeUser calls fn for the domains of other TLDs that have a host attribute in or
+// below the name, until it returns false.
+func (tx *ReadTx) EachForeignAttributeUser(name registry.DomainName, fn func(registry.DomainName) bool) {
+	tx.eachNameIn(tableAttributeAbove.key().str(string(name)), "", fn)
+}
 
-// hasLockedUses reports whether the index is complete, which it is soon after the level was raised.
-func (tx *ReadTx) hasLockedUses() bool {
+// AddGateIndexes adds the rows of a domain from before registry.LevelGate.
+func (tx *Tx) AddGateIndexes(d *registry.Domain) { tx.moveGateIndexes(nil, d) }
+
+// hasGateIndexes reports whether the indexes are complete, which they are soon after the level was raised.
+func (tx *ReadTx) hasGateIndexes() bool {
 	_, isUnderway := tx.Task(TaskLockedNames, "")
 	return tx.FeatureLevel() >= registry.LevelGate && !isUnderway
 }
 
-func (tx *Tx) moveLockedUses(old, d *registry.Domain) {
-	before, after := lockedUseKeys(old), lockedUseKeys(d)
+func (tx *Tx) moveGateIndexes(old, d *registry.Domain) {
+	before, after := gateIndexKeys(old), gateIndexKeys(d)
 	if len(before)+len(after) > 0 && tx.FeatureLevel() >= registry.LevelGate {
 		tx.moveIndexes(before, after)
 	}
 }
 
-func lockedUseKeys(d *registry.Domain) []key {
-	if d == nil || !d.IsLockInForce() {
+// namesAbove returns the name and its ancestors that are, or may become, domains of a TLD served here.
+func namesAbove(name registry.DomainName) (names []registry.DomainName) {
+	for ; name.Labels() > 1; name = name.Parent() {
+		names = append(names, name)
+	}
+	return names
+}
+
+func gateIndexKeys(d *registry.Domain) []key {
+	if d == nil {
 		return nil
 	}
 	var keys []key
+	for i := range d.HostAttributes {
+		server := d.HostAttributes[i].Name
+		for _, above := range namesAbove(server) {
+			if above.Parent() != d.TLD && !above.IsBelow(d.Name) {
+				keys = appendNewKey(keys, tableAttributeAbove.key().str(string(above)).tail(string(d.Name)))
+			}
+		}
+	}
+	if !d.IsLockInForce() {
+		return keys
+	}
 	add := func(kind registry.ObjectKind, id string) {
 		keys = appendNewKey(keys, lockedUsePrefix(kind, id).tail(string(d.Name)))
 	}
@@ -72,6 +102,9 @@ func lockedUseKeys(d *registry.Domain) []key {
 	}
 	for _, server := range d.NameServerNames() {
 		add(registry.KindHost, string(server))
+		for _, above := range namesAbove(server) {
+			add(registry.KindDomain, string(above))
+		}
 	}
 	return keys
 }
@@ -88,15 +121,13 @@ func (tx *Tx) MoveRedirectServers(old, c *CaseFile) {
 	}
 }
 
-// redirectServerKeys has a row for every ancestor, since it may become a domain of a TLD that is
-// served here later.
 func redirectServerKeys(c *CaseFile) []key {
 	if c == nil || c.Redirect == nil || !c.ClosedAt.IsZero() {
 		return nil
 	}
 	var keys []key
-	for _, name := range c.Redirect.NameServers {
-		for ; name.Labels() > 1; name = name.Parent() {
+	for _, server := range c.Redirect.NameServers {
+		for _, name := range namesAbove(server) {
 			keys = appendNewKey(keys, tableRedirectServer.key().str(string(name)).tail(c.ID))
 		}
 	}
