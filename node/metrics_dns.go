@@ -16,11 +16,11 @@ func newDNSDescs(desc func(name, help string, labels ...string) *prometheus.Desc
 	return &dnsDescs{
 		queries:   desc("dns_volume_queries_total", "DNS messages received, by transport (udp, tcp, tls) and address family.", "transport", "family"),
 		responses: desc("dns_volume_responses_total", "DNS replies sent, by transport (udp, tcp, tls) and address family.", "transport", "family"),
-		querySize: desc("dns_query_size_octets", "Sizes of DNS queries in classes of 16 octets; tcp has those over TLS.", "transport"),
-		replySize: desc("dns_response_size_octets", "Sizes of DNS replies in classes of 16 octets; tcp has those over TLS.", "transport"),
-		sources:   desc("dns_sources", "Estimate of the different sources of DNS queries in a UTC day: of today so far, and of yesterday.", "kind", "day"),
-		load:      desc("dns_zone_load_seconds", "Time from the news of a publication to its being served."),
-		octets:    desc("dns_zone_octets", "Memory that the records of a zone take up.", "tld"),
+		querySize: desc("dns_query_size_octets", "Sizes of DNS queries, in buckets of 16 bytes. The transport tcp includes TLS.", "transport"),
+		replySize: desc("dns_response_size_octets", "Sizes of DNS replies, in buckets of 16 bytes. The transport tcp includes TLS.", "transport"),
+		sources:   desc("dns_sources", "Estimated number of distinct sources of DNS queries, for today so far and for yesterday (UTC).", "kind", "day"),
+		load:      desc("dns_zone_load_seconds", "Time from the notice of a zone update until the name server serves it."),
+		octets:    desc("dns_zone_octets", "Bytes of memory that the records of a zone use.", "tld"),
 		tapSent:   desc("dns_tap_sent_total", "Copies of DNS messages given to the dnstap collector."),
 		tapLost:   desc("dns_tap_dropped_total", "Copies of DNS messages dropped because the dnstap collector is away or slow."),
 	}

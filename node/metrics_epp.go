@@ -19,9 +19,9 @@ func newEPPDescs(desc func(name, help string, labels ...string) *prometheus.Desc
 		sessions:      desc("epp_sessions", "Logged-in EPP sessions."),
 		loginsRefused: desc("epp_logins_refused_total", "Logins that failed; the log says why."),
 		rateRefused:   desc("epp_rate_refused_total", "Commands refused because a registrar was over its rate."),
-		messages:      desc("poll_messages", "Messages that wait for registrars."),
+		messages:      desc("poll_messages", "Poll messages that registrars have not acknowledged."),
 		longest:       desc("poll_queue_longest", "Messages in the longest queue."),
-		overlong:      desc("poll_queue_overlong", "1 for each registrar whose queue is longer than anybody reads.", "registrar"),
+		overlong:      desc("poll_queue_overlong", "1 for each registrar with an excessive number of unread poll messages.", "registrar"),
 	}
 }
 

@@ -8,8 +8,8 @@ type grpcDescs struct{ requests, authorities, gossipKeys *prometheus.Desc }
 
 func newGRPCDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *grpcDescs {
 	return &grpcDescs{
-		requests:    desc("grpc_requests_total", "Calls of nodes and operators answered.", "service", "method", "code"),
-		authorities: desc("trusted_authorities", "Certificate authorities that this node trusts; more than 1 while they are being replaced."),
+		requests:    desc("grpc_requests_total", "Admin and peer calls answered.", "service", "method", "code"),
+		authorities: desc("trusted_authorities", "CAs that this node trusts; more than 1 while the CA is being replaced."),
 		gossipKeys:  desc("gossip_keys", "Gossip keys that this node knows; more than 1 while the key is being replaced."),
 	}
 }

@@ -15,12 +15,12 @@ type raftDescs struct {
 
 func newRaftDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *raftDescs {
 	return &raftDescs{
-		snapshots:    desc("raft_snapshots_total", "Flushes of the state that let the log be truncated."),
-		installsSent: desc("raft_installs_sent_total", "Whole states sent to nodes that were behind the log."),
+		snapshots:    desc("raft_snapshots_total", "Flushes of the database that allowed the log to be truncated."),
+		installsSent: desc("raft_installs_sent_total", "Copies of the database sent to nodes that had fallen behind the log."),
 		lag:          desc("applied_lag_entries", "Entries that are known to be committed and are not applied yet."),
 		hashMatch:    desc("state_hash_match", "0 once this node's state hash was found to differ from the leader's, else 1."),
 		hashCompared: desc("state_hash_compared_index", "Latest index at which this node's state hash was found equal to the leader's, since it was started."),
-		clockStep:    desc("clock_step_seconds", "By how much this machine's clock is ahead of the cluster's time, which is gone by while this node leads; 0 while it is right."),
+		clockStep:    desc("clock_step_seconds", "Seconds by which this leader's clock is ahead of registry time while it is being ignored, else 0."),
 		eppCommands:  desc("epp_commands_total", "EPP commands answered.", "verb", "code"),
 	}
 }

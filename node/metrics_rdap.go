@@ -14,12 +14,12 @@ func newRDAPDescs(desc func(name, help string, labels ...string) *prometheus.Des
 		lookups:    desc("rdap_lookups_total", "RDAP lookups, by class of object.", "class"),
 		searches:   desc("rdap_searches_total", "RDAP searches, by what is searched for.", "class"),
 		failures:   desc("rdap_failures_total", "RDAP answers that are errors, by HTTP status.", "status"),
-		webLookups: desc("rdap_web_lookups_total", "Domains asked for on the web look-up's pages."),
-		limited:    desc("rdap_limited_total", "RDAP questions refused because their network asked too often."),
-		refused:    desc("rdap_refused_total", "Connections to RDAP turned away or closed for others, because there were too many."),
+		webLookups: desc("rdap_web_lookups_total", "Domains looked up on the RDAP web page."),
+		limited:    desc("rdap_limited_total", "RDAP queries refused by the rate limit."),
+		refused:    desc("rdap_refused_total", "RDAP connections refused or closed because there were too many."),
 		redirected: desc("rdap_redirected_total", "Requests over plain HTTP that were redirected."),
 		truncated:  desc("rdap_truncated_total", "RDAP searches that found more than was shown."),
-		disclosed:  desc("rdap_disclosures_total", "RDAP answers with personal data to authorised requesters."),
+		disclosed:  desc("rdap_disclosures_total", "RDAP answers that disclosed personal data to authorised users."),
 	}
 }
 

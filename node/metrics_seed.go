@@ -9,11 +9,11 @@ type seedDescs struct {
 
 func newSeedDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *seedDescs {
 	return &seedDescs{
-		sent:     desc("seed_sent_bytes_total", "Octets of checkpoints sent to other nodes."),
+		sent:     desc("seed_sent_bytes_total", "Bytes of database copies sent to other nodes."),
 		held:     desc("seed_checkpoints_held", "Checkpoints held for other nodes to fetch."),
-		installs: desc("raft_installs_total", "Checkpoints that leaders had this node put in place; growing steadily is a fault."),
-		fetched:  desc("seed_fetched_bytes", "Octets of the state fetched so far while this node is behind the log, else 0."),
-		total:    desc("seed_total_bytes", "Octets of the state that is being fetched, else 0."),
+		installs: desc("raft_installs_total", "Copies of the database that this node had to install. Steady growth indicates a fault."),
+		fetched:  desc("seed_fetched_bytes", "Bytes fetched so far while this node copies the database, else 0."),
+		total:    desc("seed_total_bytes", "Size of the database that this node is copying, else 0."),
 	}
 }
 

@@ -17,17 +17,17 @@ type storageDescs struct {
 
 func newStorageDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *storageDescs {
 	return &storageDescs{
-		free:          desc("disk_free_bytes", "Free space on the file system of the data folder."),
-		lowWater:      desc("disk_low_water_bytes", "Free space below which this node takes no commands as a leader."),
-		isLow:         desc("disk_low", "1 while this node takes no commands for want of space, else 0."),
-		refused:       desc("proposals_refused_total", "Commands turned away by this node as a leader; nothing was done.", "reason"),
+		free:          desc("disk_free_bytes", "Free space on the file system of the data directory."),
+		lowWater:      desc("disk_low_water_bytes", "Free space below which this node accepts no changes as leader."),
+		isLow:         desc("disk_low", "1 while this node accepts no changes because its disk is nearly full, else 0."),
+		refused:       desc("proposals_refused_total", "Commands that this node refused as leader before they entered the log.", "reason"),
 		logFirst:      desc("raft_first_log_index", "First index in this node's log."),
-		logEntryBytes: desc("raft_log_entry_bytes", "What the entries of the log take."),
+		logEntryBytes: desc("raft_log_entry_bytes", "Total size of the entries in the log."),
 		logFileBytes:  desc("raft_log_file_bytes", "Size of the log's file, which never shrinks."),
 		logOldestAge:  desc("raft_log_oldest_entry_seconds", "Age of the oldest entry in the log."),
 
-		level:          desc("feature_level", "Feature level of the cluster, as this node's state has it."),
-		levelSupported: desc("feature_level_supported", "Highest feature level that this node's program supports."),
+		level:          desc("feature_level", "Feature level of the cluster, according to this node."),
+		levelSupported: desc("feature_level_supported", "Highest feature level that this node's binary supports."),
 	}
 }
 

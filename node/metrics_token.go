@@ -7,8 +7,8 @@ type tokenDescs struct{ reached, barred *prometheus.Desc }
 
 func newTokenDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *tokenDescs {
 	return &tokenDescs{
-		reached: desc("pkcs11_up", "1 while this node is logged in to its token of zone keys, else 0."),
-		barred:  desc("pkcs11_login_stopped", "1 while no login to the token is tried until somebody acts: it refused the PIN, or would lock at the next wrong one."),
+		reached: desc("pkcs11_up", "1 while this node is logged in to its HSM, else 0."),
+		barred:  desc("pkcs11_login_stopped", "1 while this node tries no more logins because the HSM refused the PIN or would lock, else 0."),
 	}
 }
 

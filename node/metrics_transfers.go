@@ -18,16 +18,16 @@ type transferDescs struct {
 
 func newTransferDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *transferDescs {
 	return &transferDescs{
-		transfers:     desc("dns_transfers_total", "Zone transfers by what became of them.", "kind"),
-		refused:       desc("dns_transfers_refused_total", "Zone transfers that were not begun.", "reason"),
-		octets:        desc("dns_transfer_octets_total", "Octets sent in zone transfers."),
-		active:        desc("dns_transfers_active", "Zone transfers now."),
-		badSignatures: desc("dns_tsig_failures_total", "DNS messages whose TSIG does not hold."),
+		transfers:     desc("dns_transfers_total", "Zone transfers, by outcome.", "kind"),
+		refused:       desc("dns_transfers_refused_total", "Zone transfers that were refused, by reason.", "reason"),
+		octets:        desc("dns_transfer_octets_total", "Bytes sent in zone transfers."),
+		active:        desc("dns_transfers_active", "Zone transfers in progress."),
+		badSignatures: desc("dns_tsig_failures_total", "DNS messages with an invalid TSIG signature."),
 		shed:          desc("dns_slow_shed_total", "DNS messages dropped because too many waited for the slow path."),
 		held:          desc("dns_secondary_serial", "SOA serial that a secondary serves, as far as is known.", "secondary", "zone"),
 		acknowledged:  desc("dns_secondary_acknowledged_serial", "Last serial of which a secondary acknowledged the NOTIFY.", "secondary", "zone"),
-		behind:        desc("dns_secondary_behind", "1 while a secondary is not known to serve the present serial, else 0.", "secondary", "zone"),
-		lagging:       desc("dns_secondaries_behind", "Zones on secondaries that are not known to serve the present serial."),
+		behind:        desc("dns_secondary_behind", "1 while a secondary is not known to serve the current serial, else 0.", "secondary", "zone"),
+		lagging:       desc("dns_secondaries_behind", "Zones on secondaries that are not known to serve the current serial."),
 		attempts:      desc("dns_secondary_notify_attempts", "NOTIFY messages in a row that a secondary did not acknowledge.", "secondary", "zone"),
 	}
 }

@@ -14,7 +14,7 @@ func commandGroups() []commandGroup {
 	return []commandGroup{
 		{"Try Cadastre", "dev demo"},
 		{"Set up and run a node", "setup server backup restore node"},
-		{"Operate the cluster", "status doctor cluster ca operator gossip clock"},
+		{"Operate the cluster", "status doctor check cluster ca operator gossip clock"},
 		{"TLDs, prices and launches", "tld premium reserved launch token"},
 		{"Registrars", "registrar maintenance"},
 		{"Domains, hosts and contacts", "domain host contact org history show note freeze disclosure"},
@@ -44,7 +44,7 @@ func groupCommands(root *cobra.Command) {
 // urgentCommands are those for which --urgent has an effect: holds, and changes of keys and nodes.
 func urgentCommands() []string {
 	return []string{
-		"domain status", "case open", "case act", "operator revoke", "gossip rotate",
+		"domain status", "case open", "case act", "operator revoke", "gossip rotate", "ca rotate", "node rebuild",
 		"cluster remove", "cluster promote", "cluster demote", "cluster raise-level",
 		"key roll", "key retire", "key ds-seen", "key ds-gone", "key import",
 	}

@@ -12,23 +12,23 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          description: "The others go on while a majority of voters is up. Look at the node's log; its last line says why it ended."
+          description: "The cluster keeps working while a majority of its voters is up. Read the node's log: its last line says why it stopped. See docs/operators/troubleshoot.md."
 
       - alert: CadastreNoLeader
         expr: sum by (job) (cadastre_raft_is_leader) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "no leader: nothing can be registered"
-          description: "A majority of voters cannot reach each other. WHOIS and DNS answer from what each node has. See docs/operators/recovery.md, \"Lost quorum\"."
+          summary: "the cluster has no leader, so nothing can be registered"
+          description: "A majority of the voters cannot reach each other. DNS, WHOIS and RDAP still answer from each node's copy. Start the missing voters or fix the network. If they are lost, see docs/operators/recovery.md, \"Lost quorum\"."
 
       - alert: CadastreTwoLeaders
         expr: sum by (job) (cadastre_raft_is_leader) > 1
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "two nodes say that they lead"
-          description: "For a moment this is normal: a leader has not yet heard of its successor. If it lasts, nodes of an old cluster run on old data beside a restored or recovered one: stop them."
+          summary: "two nodes claim to be the leader"
+          description: "This is normal for a moment after an election. If it lasts, nodes of an old cluster are running beside a restored or recovered one. Stop the old nodes."
 
       - alert: CadastreVoterMissing
         expr: count by (job) (cadastre_applied_index) < on (job) group_left () max by (job) (cadastre_raft_members{suffrage="voter"})
@@ -36,15 +36,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "fewer nodes answer than there are voters"
-          description: "The cluster tolerates fewer failures than it should. Bring the node back, or remove it and let another join."
+          description: "The cluster survives fewer failures than it should. Find the node with `cadastre status` and start it, or remove it and add another."
 
       - alert: CadastreEvenVoters
         expr: max by (job) (cadastre_raft_members{suffrage="voter"}) % 2 == 0
         for: 30m
         labels: {severity: info}
         annotations:
-          summary: "an even number of voters"
-          description: "Four voters tolerate no more failures than three. Add a node, or demote one."
+          summary: "the cluster has an even number of voters"
+          description: "Four voters survive no more failures than three. Add a voter, or run `cadastre cluster demote` for one."
 
       - alert: CadastreNodeLags
         expr: job:cadastre_commit_index:max - on (job) group_right () cadastre_applied_index > 10000
@@ -52,7 +52,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} entries behind"
-          description: "Its answers over WHOIS, RDAP and DNS are old. Its disk or network is too slow, or it is catching up after it was away."
+          description: "The node's DNS, WHOIS and RDAP answers are out of date. If it was down recently, wait until it has caught up. Otherwise check its disk and network."
 
       - alert: CadastreLeaderSilent
         expr: cadastre_raft_leader_contact_seconds > 10
@@ -60,20 +60,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has not heard from its leader for {{ $value | humanizeDuration }}"
+          description: "The node cannot reach the leader, and its data is ageing. Check the network and the firewall for the Raft port with `cadastre doctor`."
 
       - alert: CadastreElections
         expr: changes(cadastre_raft_term[15m]) > 3
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} saw {{ $value }} elections in a quarter of an hour"
-          description: "Disks are slow, or the network loses packets. On slow lines raise raft.heartbeat in the configuration."
+          summary: "{{ $labels.instance }} saw {{ $value }} elections in 15 minutes"
+          description: "A disk is slow or the network loses packets. Check both. On slow links, raise raft.heartbeat in the configuration of each node."
 
       - alert: CadastreRepeatedInstalls
         expr: increase(cadastre_raft_installs_total[1h]) > 2
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} gets the state again and again"
-          description: "A healthy node gets it once and then follows the log. Start the node again; if that does not help, rebuild it from its peers: docs/operators/nodes.md, \"Rebuild a node\"."
+          summary: "{{ $labels.instance }} copies the whole database repeatedly"
+          description: "A healthy node copies the database once and then follows the log. Restart the node. If that does not help, see docs/operators/nodes.md, \"Rebuild a node\"."
 
       - alert: CadastreZoneStale
         expr: max by (job, tld) (cadastre_dns_zone_serial) - on (job, tld) group_right () cadastre_dns_zone_serial > 0
@@ -81,30 +82,35 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} serves an old serial of .{{ $labels.tld }}"
+          description: "Other nodes serve a newer zone. Run `cadastre status` to see whether the node lags behind, and read its log."
 
       - alert: CadastreZoneRefreshFails
         expr: increase(cadastre_dns_refresh_failures_total[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} cannot follow the published zones"
+          summary: "{{ $labels.instance }} cannot load zone updates"
+          description: "The node's name server may be serving old data. Read its log for the cause, and restart the node if the failures continue."
 
       - alert: CadastreProgramFaults
         expr: increase(cadastre_panics_total[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} meets a fault of the program in {{ $labels.service }}: please report the stack in its log"
+          summary: "{{ $labels.instance }} hit a bug in {{ $labels.service }}"
+          description: "A query or call failed because of a bug in Cadastre. The node keeps running. Please report the stack trace from its log."
 
       - alert: CadastreTransfersFail
         expr: increase(cadastre_dns_transfers_total{kind="failed"}[30m]) + increase(cadastre_dns_transfers_refused_total{reason="too_many"}[30m]) > 5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot complete zone transfers"
+          description: "Transfers break off, or too many run at once. Check `cadastre zone secondaries` and the node's log. If there are too many, raise dns.max_transfers."
 
       - alert: CadastreTSIGFailures
         expr: increase(cadastre_dns_tsig_failures_total[15m]) > 10
         labels: {severity: info}
         annotations:
-          summary: "{{ $labels.instance }} gets DNS messages with invalid signatures: a wrong key, or clocks that differ"
+          summary: "{{ $labels.instance }} receives DNS messages with invalid TSIG signatures"
+          description: "A secondary has the wrong key, or its clock differs. Compare the key's name, algorithm and secret on both sides, and check both clocks."
 
       - alert: CadastreDNSServerFailures
         expr: sum by (instance) (rate(cadastre_dns_rcodes_total{rcode="2"}[5m])) > 1
@@ -112,20 +118,22 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} answers with SERVFAIL"
+          description: "The node cannot answer some DNS queries. Check its /dnsz health check, its log and `cadastre zone status`."
 
       - alert: CadastreConnectionsRefused
         expr: rate(cadastre_dns_tcp_rejected_total[5m]) > 1 or rate(cadastre_whois_refused_total[5m]) > 1 or rate(cadastre_rdap_refused_total[5m]) > 1
         for: 5m
         labels: {severity: info}
         annotations:
-          summary: "{{ $labels.instance }} has as many connections as it takes"
+          summary: "{{ $labels.instance }} refuses connections because it has too many"
+          description: "DNS, WHOIS or RDAP has reached a connection limit. Find the clients with the most connections, and block abusive ones in a firewall or add nodes."
 
       - alert: CadastreRDAPFaults
         expr: increase(cadastre_rdap_failures_total{status="500"}[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "RDAP on {{ $labels.instance }} answered {{ $value }} questions with a fault of its own"
-          description: "Its log says which, at \"query failed\"."
+          summary: "RDAP on {{ $labels.instance }} answered {{ $value }} queries with an internal error"
+          description: "Search the node's log for \"query failed\" to find the cause."
 
       - alert: CadastrePollQueueUnread
         expr: max by (job) (cadastre_poll_queue_longest) > 100000
@@ -133,135 +141,135 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a registrar has {{ $value }} unread messages"
-          description: "cadastre_poll_queue_overlong names it. Messages are never dropped: have the registrar poll and acknowledge them."
+          description: "The metric cadastre_poll_queue_overlong shows which registrar it is. Messages are never dropped, so ask the registrar to poll and acknowledge them."
 
       - alert: CadastreLoginsRefused
         expr: sum by (job) (increase(cadastre_epp_logins_refused_total[10m])) > 100
         labels: {severity: info}
         annotations:
           summary: "{{ $value }} EPP logins failed within ten minutes"
-          description: "The log of the nodes says whose and why."
+          description: "A client is misconfigured, or somebody is guessing passwords. The nodes' logs show the registrar, the address and the reason."
 
       - alert: CadastreZoneNotPublished
         expr: (time() - max by (job, tld) (cadastre_zone_publish_blocked_since_seconds > 0)) > 60
         labels: {severity: critical}
         annotations:
           summary: "the zone {{ $labels.tld }} has not been published for {{ $value | humanizeDuration }}"
-          description: "The last publication stays in force until its signatures end. The log and /readyz of the leader say why: most often a key that is not on it (`cadastre key list`)."
+          description: "The last version of the zone stays valid until its signatures expire. Read the leader's log and /readyz. Most often the leader lacks a private key, which `cadastre key list` shows."
 
       - alert: CadastreZoneKeys
         expr: (time() - max by (job, tld) (cadastre_zone_key_trouble_since_seconds > 0)) > 60
         labels: {severity: critical}
         annotations:
-          summary: "a key of the zone {{ $labels.tld }} is out of reach, or the parent lacks its DS record, for {{ $value | humanizeDuration }}"
-          description: "Resolvers may answer SERVFAIL for the whole zone, soon or already. `cadastre zone status {{ $labels.tld }}` says what is wrong and which command helps."
+          summary: "a key of the zone {{ $labels.tld }} is unavailable, or the parent lacks its DS record, for {{ $value | humanizeDuration }}"
+          description: "Validating resolvers may fail for the whole zone, now or soon. Run `cadastre zone status`, which shows the problem and the command that fixes it."
 
       - alert: CadastreZoneHeld
         expr: max by (job, tld) (cadastre_zone_held_since_seconds) > 0
         labels: {severity: critical}
         annotations:
-          summary: "the zone {{ $labels.tld }} is held: too much would leave it"
-          description: "More delegations would leave the zone than its policy allows, so its content stays as it is. `cadastre zone status` names one of them. If all is intended: `cadastre zone release`. See docs/operators/paused-zone.md."
+          summary: "publication of the zone {{ $labels.tld }} is paused"
+          description: "More delegations would leave the zone than its policy allows. `cadastre zone status` shows one of them. If the removals are intended, run `cadastre zone release`. See docs/operators/paused-zone.md."
 
       - alert: CadastreSignaturesNotRenewed
         expr: (time() - max by (job, tld) (cadastre_zone_signature_renewal_seconds)) > 86400
         labels: {severity: critical}
         annotations:
           summary: "signatures of the zone {{ $labels.tld }} should have been renewed {{ $value | humanizeDuration }} ago"
-          description: "Unless the policy says otherwise, they expire a week after that time. `cadastre zone status`, `cadastre key list` and the log of the leader say why the zone is not published."
+          description: "By default, the signatures expire a week after they were due for renewal. Find out why the zone is not updated with `cadastre zone status`, `cadastre key list` and the leader's log."
 
       - alert: CadastreSecondaryBehind
         expr: min by (job, instance, secondary, zone) (cadastre_dns_secondary_behind) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "the secondary {{ $labels.secondary }} has not had the present {{ $labels.zone }} for 15 minutes"
-          description: "`cadastre zone secondaries` says which serial it serves and what went wrong."
+          summary: "the secondary {{ $labels.secondary }} has served an old version of {{ $labels.zone }} for 15 minutes"
+          description: "Run `cadastre zone secondaries` to see its serial and the last error. See docs/operators/secondaries.md."
 
       - alert: CadastreTransfersRefused
         expr: sum by (job, instance, reason) (increase(cadastre_dns_transfers_refused_total[15m])) > 20
         labels: {severity: info}
         annotations:
-          summary: "{{ $value }} zone transfers refused within 15 minutes: {{ $labels.reason }}"
-          description: "A secondary has a wrong key or address, or a stranger tries. The log of {{ $labels.instance }} says who."
+          summary: "{{ $value }} zone transfers were refused within 15 minutes: {{ $labels.reason }}"
+          description: "A secondary has the wrong key or address, or a stranger is trying to copy the zone. The node's log shows the client."
 
       - alert: CadastreTokenLoginStopped
         expr: cadastre_pkcs11_login_stopped == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not log in to its token of zone keys any more"
-          description: "The token refused the PIN, is locked, or would lock at the next wrong one. The node's log says which; what to do is in docs/operators/hsm.md. Signatures stay valid for at least a week."
+          summary: "{{ $labels.instance }} has stopped logging in to its HSM"
+          description: "The HSM refused the PIN, is locked, or would lock after one more wrong PIN. The node's log says which. By default, signatures stay valid for at least a week. See docs/operators/hsm.md, \"The HSM refuses the login\"."
 
       - alert: CadastreTokenOutOfReach
         expr: cadastre_pkcs11_up == 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has not reached its token of zone keys for 10 minutes"
-          description: "While it leads, nothing is published. Its log says what the token answers."
+          summary: "{{ $labels.instance }} has not reached its HSM for 10 minutes"
+          description: "While this node is the leader, zones are not updated. Its log has the HSM's answer. Until the HSM works, move leadership with `cadastre cluster transfer-leader`."
 
       - alert: CadastreMetricsIncomplete
         expr: cadastre_metrics_failed == 1 or increase(promhttp_metric_handler_errors_total{job=~"cadastre.*"}[15m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not export all of its metrics"
-          description: "Alerts that need the missing ones do not fire. The node's log says what is wrong."
+          description: "Alerts that need the missing metrics cannot fire. Read the node's log for the cause."
 
       - alert: CadastreCertificateExpires
         expr: cadastre_certificate_expiry_seconds - time() < 14 * 86400
         labels: {severity: warning}
         annotations:
           summary: "the certificate of {{ $labels.instance }} ({{ $labels.service }}) expires in {{ $value | humanizeDuration }}"
-          description: "Issue a new one for a node with `cadastre ca node`. Renew those of services (rdap, epp, dns) with whoever issued them. No restart is needed."
+          description: "Renew a node's certificate with `cadastre ca node`. Renew a public certificate of EPP, RDAP, DNS or the console with its issuer. No restart is needed. See docs/operators/certificates.md."
 
       - alert: CadastreCertificateExpiresInAMonth
         expr: cadastre_certificate_expiry_seconds - time() < 30 * 86400 and cadastre_certificate_expiry_seconds - time() >= 14 * 86400
         labels: {severity: info}
         annotations:
           summary: "the certificate of {{ $labels.instance }} ({{ $labels.service }}) expires in {{ $value | humanizeDuration }}"
-          description: "Issue a new one for a node with `cadastre ca node`. Renew those of services (rdap, epp, dns) with whoever issued them. No restart is needed."
+          description: "Renew a node's certificate with `cadastre ca node`. Renew a public certificate of EPP, RDAP, DNS or the console with its issuer. No restart is needed. See docs/operators/certificates.md."
 
       - alert: CadastreCertificateExpiresNow
         expr: cadastre_certificate_expiry_seconds - time() < 3 * 86400 and cadastre_certificate_expiry_seconds - time() > 0
         labels: {severity: critical}
         annotations:
           summary: "the certificate of {{ $labels.instance }} ({{ $labels.service }}) expires in {{ $value | humanizeDuration }}"
-          description: "After that no other node, no client talks to it. Issue a new one for a node with `cadastre ca node`; no restart is needed."
+          description: "Once it has expired, other nodes and clients refuse it. Renew a node's certificate with `cadastre ca node`. Renew a public certificate of EPP, RDAP, DNS or the console with its issuer. No restart is needed. See docs/operators/certificates.md."
 
       - alert: CadastreCertificateExpired
         expr: cadastre_certificate_expiry_seconds - time() <= 0
         labels: {severity: critical}
         annotations:
           summary: "the certificate of {{ $labels.instance }} ({{ $labels.service }}) has expired"
-          description: "The other nodes and clients refuse it. Issue a new one for a node with `cadastre ca node`; no restart is needed."
+          description: "Other nodes and clients refuse this certificate. Renew a node's certificate with `cadastre ca node`. Renew a public certificate of EPP, RDAP, DNS or the console with its issuer. No restart is needed. See docs/operators/certificates.md."
 
       - alert: CadastreClientCertificateExpiresInAMonth
         expr: max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() < 30 * 86400 and max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() >= 14 * 86400
         labels: {severity: info}
         annotations:
           summary: "the certificate of {{ $labels.kind }} {{ $labels.name }} expires in {{ $value | humanizeDuration }}"
-          description: "Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operators/certificates.md."
+          description: "Issue a new certificate with `cadastre ca operator`, `cadastre ca registrar` or `cadastre ca requester`. Pin a registrar's new certificate beside the old one before you hand it over. See docs/operators/certificates.md."
 
       - alert: CadastreClientCertificateExpires
         expr: max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() < 14 * 86400 and max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() >= 3 * 86400
         labels: {severity: warning}
         annotations:
           summary: "the certificate of {{ $labels.kind }} {{ $labels.name }} expires in {{ $value | humanizeDuration }}"
-          description: "Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operators/certificates.md."
+          description: "Issue a new certificate with `cadastre ca operator`, `cadastre ca registrar` or `cadastre ca requester`. Pin a registrar's new certificate beside the old one before you hand it over. See docs/operators/certificates.md."
 
       - alert: CadastreClientCertificateExpiresNow
         expr: max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() < 3 * 86400 and max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() > 0
         labels: {severity: critical}
         annotations:
           summary: "the certificate of {{ $labels.kind }} {{ $labels.name }} expires in {{ $value | humanizeDuration }}"
-          description: "Then its holder is refused. Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operators/certificates.md."
+          description: "Once it has expired, its owner cannot log in. Issue a new certificate with `cadastre ca operator`, `cadastre ca registrar` or `cadastre ca requester`. Pin a registrar's new certificate beside the old one before you hand it over. See docs/operators/certificates.md."
 
       - alert: CadastreClientCertificateExpired
         expr: max by (job, kind, name) (cadastre_client_certificate_expiry_seconds) - time() <= 0
         labels: {severity: warning}
         annotations:
           summary: "the certificate of {{ $labels.kind }} {{ $labels.name }} has expired"
-          description: "Its holder came with no other since, and is refused. Issue a new one: `cadastre ca operator` or `cadastre ca registrar`. Pin a registrar's beside the old one before you hand it over: docs/operators/certificates.md."
+          description: "Its owner has not used a newer certificate and cannot log in. Issue a new certificate with `cadastre ca operator`, `cadastre ca registrar` or `cadastre ca requester`. Pin a registrar's new certificate beside the old one before you hand it over. See docs/operators/certificates.md."
 
       - alert: CadastreBackupMissing
         expr: cadastre_backup_failed == 1 or time() - cadastre_backup_last_seconds > 26 * 3600
@@ -269,7 +277,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has saved no backup for more than a day"
-          description: "`cadastre status` says why. See docs/operators/backup.md."
+          description: "Run `cadastre status` to see why. Check that the backup directory exists, is writable and has space. See docs/operators/backup.md."
 
       - alert: CadastreEscrowFailing
         expr: max by (job, tld, to) (cadastre_escrow_failed_attempts) > 0 or min by (job, tld, to) (cadastre_escrow_time_left_seconds) < 18 * 3600
@@ -277,7 +285,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a deposit of {{ $labels.tld }} for {{ $labels.to }} fails or is slow"
-          description: "`cadastre escrow status` says why. See docs/operators/escrow.md, \"When a deposit fails\"."
+          description: "Run `cadastre escrow status` to see why. See docs/operators/escrow.md, \"When a deposit fails\"."
 
       - alert: CadastreEscrowDeadline
         expr: min by (job, tld, to) (cadastre_escrow_time_left_seconds) < 8 * 3600
@@ -285,7 +293,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "a deposit of {{ $labels.tld }} for {{ $labels.to }} is overdue, or due within 8 hours"
-          description: "It has not arrived, or ICANN has not been told. See docs/operators/escrow.md, \"When a deposit fails\"."
+          description: "The deposit has not arrived, or has not been reported to ICANN. Run `cadastre escrow status` now. See docs/operators/escrow.md, \"When a deposit fails\"."
 
       - alert: CadastreEscrowLacksNames
         expr: max by (job, tld, to) (cadastre_escrow_last_deposit_omitted_names > cadastre_escrow_last_deposit_names)
@@ -293,15 +301,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "deposits of {{ $labels.tld }} for {{ $labels.to }} lack most names"
-          description: "Their registrars have no IANA number. Give them one, or set all_registrars. See docs/operators/escrow.md."
+          description: "Their registrars have no IANA ID. Give them one, or set all_registrars for this recipient in the TLD's policy. See docs/operators/escrow.md, \"Set up daily deposits\"."
 
       - alert: CadastreEscrowNoSender
         expr: count by (job) (cadastre_escrow_open_deposits) > 0 and on (job) sum by (job) (cadastre_escrow_sender) == 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "policies ask for deposits, and no running node sends any"
-          description: "See docs/operators/escrow.md."
+          summary: "deposits are due, but no running node is set up to send them"
+          description: "Start the node that sends deposits, or add [escrow] to a node's configuration. See docs/operators/escrow.md, \"Set up daily deposits\"."
 
       - alert: CadastreCertificateNotRenewed
         expr: cadastre_certificate_renewal_failed == 1
@@ -309,7 +317,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot use the renewed certificate of {{ $labels.service }}"
-          description: "The old one is still used, but the node would not start with the new files. Its log says what is wrong with them."
+          description: "The node still uses the old certificate, but would not start with the new files. Its log says what is wrong with them. Fix the files before the next restart."
 
       - alert: CadastreUpgradeUnfinished
         expr: min by (job) (cadastre_feature_level_supported) > on (job) max by (job) (cadastre_feature_level)
@@ -317,31 +325,31 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "every node supports a higher feature level"
-          description: "The upgrade is complete but for its last step: `cadastre cluster raise-level`. Until then the new commands are refused."
+          description: "The last step of the upgrade is missing, so the new rules and commands are not in use. When you no longer need a way back, run `cadastre cluster raise-level`. See docs/operators/upgrade.md."
 
       - alert: CadastreAuthorityRotationUnfinished
         expr: max by (job) (cadastre_trusted_authorities) > 1
         for: 7d
         labels: {severity: warning}
         annotations:
-          summary: "replacing the certificate authority has taken a week"
-          description: "Certificates of the old authority are still accepted. Give everyone a new certificate, then: cadastre ca rotate --finish."
+          summary: "the replacement of the CA has been unfinished for a week"
+          description: "Certificates from the old CA are still accepted. Give everybody a new certificate, then run `cadastre ca rotate --finish`."
 
       - alert: CadastreAuthoritiesDiffer
         expr: max by (job) (cadastre_trusted_authorities) != on (job) min by (job) (cadastre_trusted_authorities)
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "nodes trust different certificate authorities"
-          description: "A rotation was interrupted or a node lags. Repeat it: cadastre ca rotate."
+          summary: "the nodes trust different CAs"
+          description: "The replacement of the CA was interrupted, or a node lags behind. Run `cadastre ca rotate` again."
 
       - alert: CadastreGossipRotationUnfinished
         expr: max by (job) (cadastre_gossip_keys) > 1
         for: 1d
         labels: {severity: info}
         annotations:
-          summary: "a node knows an older gossip key than the one in use"
-          description: "A rotation was interrupted, or a node came back with an old key file. It ends with: cadastre gossip rotate."
+          summary: "a node still has an old gossip key"
+          description: "The replacement of the key was interrupted, or a node came back with an old key file. Run `cadastre gossip rotate` again."
 
       - alert: CadastreCallsFail
         expr: sum by (job, method) (rate(cadastre_grpc_requests_total{code=~"Internal|Unknown|DataLoss"}[5m])) > 0.1
@@ -349,55 +357,56 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "calls of {{ $labels.method }} between nodes fail"
-          description: "The log of the node that was called says why."
+          description: "Read the log of the node that received the calls for the cause."
 
       - alert: CadastreCallsRefused
         expr: sum by (job) (rate(cadastre_grpc_requests_total{code=~"Unauthenticated|PermissionDenied"}[10m])) > 0.2
         for: 10m
         labels: {severity: info}
         annotations:
-          summary: "somebody calls what its certificate does not allow"
-          description: "cadastre_grpc_requests_total by method shows what is tried; a removed node that still runs does this too."
+          summary: "a client makes calls that its certificate does not allow"
+          description: "The label method of cadastre_grpc_requests_total shows which calls. A removed node that still runs causes this too: stop it."
 
       - alert: CadastreUnconfirmed
         expr: max by (job) (cadastre_proposals_unconfirmed) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} commands were done at once and no second person has confirmed them within a day"
-          description: "cadastre approval list shows them: docs/staff/approvals.md."
+          summary: "{{ $value }} urgent commands are unconfirmed after a day, or were refused and not undone"
+          description: "Find them with `cadastre approval list`. A second person must confirm each, or it must be undone. See docs/staff/approvals.md, \"When it cannot wait\"."
 
       - alert: CadastreRegistrarChangesHeld
         expr: max by (job) (cadastre_registrar_changes_held) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} changes wait because a registrar changes more names than its limit allows"
-          description: "Ask the registrar whether its credential was stolen. cadastre approval list shows the changes: docs/staff/approvals.md."
+          summary: "{{ $value }} changes wait for review because a registrar exceeded its hourly limit"
+          description: "Ask the registrar whether its credentials were stolen. Then decide the changes in `cadastre approval list`. See docs/staff/registrars.md, \"Limit a registrar\"."
 
       - alert: CadastreStateDiffers
         expr: cadastre_state_hash_match == 0
         labels: {severity: critical}
         annotations:
-          summary: "the state of {{ $labels.instance }} differs from the leader's"
-          description: "The node has fenced itself and ends. Rebuild it from its peers: docs/operators/nodes.md, \"Rebuild a node\"."
+          summary: "the data of {{ $labels.instance }} differs from the leader's"
+          description: "The node stops and does not start again until you rebuild it. See docs/operators/nodes.md, \"Rebuild a node\"."
 
       - alert: CadastreStateNotCompared
         expr: cadastre_applied_index - cadastre_state_hash_compared_index > 100000
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has not compared its state with the leader's for {{ $value }} entries"
+          summary: "{{ $labels.instance }} has not compared its data with the leader's for {{ $value }} entries"
+          description: "Damage to this node's data would go unnoticed. A comparison needs a majority of voters with the same data, so check `cadastre status` and the logs of this node and the leader."
 
       - alert: CadastreCommitSlow
         expr: histogram_quantile(0.99, sum by (job, le) (rate(cadastre_raft_commit_seconds_bucket[5m]))) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "one command in a hundred takes more than {{ $value }} s to commit"
-          description: "cadastre_raft_append_seconds shows whose disk is slow, cadastre_raft_apply_seconds whose processor is."
+          summary: "the p99 commit latency is {{ $value }} s"
+          description: "Registrars wait this long for changes. Use cadastre_raft_append_seconds to find a slow disk, and cadastre_raft_apply_seconds to find an overloaded processor."
 
       - alert: CadastreClockWrong
         expr: cadastre_clock_step_seconds != 0
         labels: {severity: critical}
         annotations:
           summary: "the clock of {{ $labels.instance }} is {{ $value }} s ahead of the cluster's time"
-          description: "It leads and does not follow its clock, so that nothing expires by mistake. Correct the clock, or move leadership and restart the node."
+          description: "This node is the leader and ignores its own clock, so that nothing expires by mistake. Correct the clock. See docs/operators/troubleshoot.md, \"The time is wrong\"."
