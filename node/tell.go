@@ -33,7 +33,7 @@ type backupDescs struct{ last, failed *prometheus.Desc }
 
 func newBackupDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *backupDescs {
 	return &backupDescs{
-		last:   desc("backup_last_seconds", "When this node saved its last daily backup, Unix time; 0: there is none."),
+		last:   desc("backup_last_seconds", "Unix time at which this node saved its last daily backup, or 0 if it has none."),
 		failed: desc("backup_failed", "1 while the daily backup that is due cannot be saved, else 0."),
 	}
 }

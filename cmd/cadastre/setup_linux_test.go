@@ -131,7 +131,7 @@ func TestStorySetupThreeNodes(t *testing.T) {
 		join, run, _ := strings.Cut(own.Replace(after("install Cadastre there, and run:")), "\n")
 		script += fmt.Sprintf("%s\nmv n%s home%[2]s/\n", own.Replace(after("prepare a directory for it:")), n)
 		script += fmt.Sprintf("unshare --mount sh -ec 'mount --bind files%[1]s machine; cd home%[1]s\n%[2]s\n"+
-			"sed -i \"s/listen = .:/listen = \\\"127.0.0.%[1]s:/\" ../machine/node.toml\n%[3]s' 2> log%[1]s &\n", n, join, run)
+			"sed -i \"s/listen = .[0-9.]*:/listen = \\\"127.0.0.%[1]s:/\" ../machine/node.toml\n%[3]s' 2> log%[1]s &\n", n, join, run)
 	}
 	script += "until cadastre status > status; do sleep 0.1; done\ncat status\ndig +short @127.0.0.3 example SOA\ncadastre tld apply --dry-run -f machine/example.toml"
 	out := play(script)
