@@ -168,7 +168,7 @@ func TestSecondPersonFollowsEffects(t *testing.T) {
 				before := s.run("show shown bank.example") + s.run("show domain bank.example")
 				command := s.command("as-ann!", c.verb, c.body)
 				command.Urgent = true
-				waits := registry.Code(s.apply(command).GetCode()) == registry.CodeOKPending
+				waits := s.apply(command).GetProposal() != 0 && s.proposal(1).State == registry.ProposalWaits
 				want(s, "it waits", waits, slices.Contains(c.waitsUnder, group))
 				want(s, "the name is unchanged", before == s.run("show shown bank.example")+s.run("show domain bank.example"), waits)
 				if waits {
@@ -195,14 +195,16 @@ func TestRulesOfFormsHoldForEveryClient(t *testing.T) {
 // TestPurgeReleasesAttributesOfOtherTLDs follows RFC 9874: no delegation may point below a free name.
 func TestPurgeReleasesAttributesOfOtherTLDs(t *testing.T) {
 	s := newScenario(t, "")
-	s.do(`operator tld_put @tld_third.json {"host_attributes": true}`)
+	policy := strings.NewReplacer("third", "other", `"T3"`, `"T4"`).Replace(s.fileWith(`tld_third.json {"host_attributes": true}`))
+	s.do("operator tld_put %s", policy)
+	s.do(`operator registrar_update {"id": "reg-a", "add_tlds": ["other"]}`)
 	s.register("hoster.example")
-	s.do(`reg-a domain_create {"name": "bank.third", "registrant": "c-one", "host_attributes": [{"name": "ns.other.test"}, {"name": "a.ns.hoster.example"}]}`)
-	s.do(`operator! domain_lock {"name": "bank.third"}`)
+	s.do(`reg-a domain_create {"name": "bank.other", "registrant": "c-one", "host_attributes": [{"name": "ns.other.test"}, {"name": "a.ns.hoster.example"}]}`)
+	s.do(`operator! domain_lock {"name": "bank.other"}`)
 	s.expect(answerProhibits, `reg-a domain_delete {"name": "hoster.example"}`)
-	s.do(`operator! domain_unlock {"name": "bank.third"}`)
+	s.do(`operator! domain_unlock {"name": "bank.other"}`)
 	s.do(`reg-a domain_delete {"name": "hoster.example"}`)
 	s.tickAll()
 	want(s, "the provider's name", s.domain("hoster.example"), nil)
-	want(s, "name servers that are left", len(s.domain("bank.third").HostAttributes), 1)
+	want(s, "name servers that are left", len(s.domain("bank.other").HostAttributes), 1)
 }
