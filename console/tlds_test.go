@@ -44,9 +44,17 @@ func TestPagesOfOperations(t *testing.T) {
 	}{
 		{"rights", testOperationRights}, {"policy", testPolicyPages}, {"new TLD", testNewTLD}, {"labels", testLabelPages}, {"launch", testLaunchPages},
 		{"tokens", testTokenPages}, {"maintenance", testMaintenancePages}, {"keys", testKeyPages}, {"reports", testReportPages}, {"second person", testRulesWait},
+		{"check", testCheckPage},
 	} {
 		t.Run(part.name, func(t *testing.T) { part.test(t, s) })
 	}
+}
+
+// testCheckPage checks what the tests before it have made.
+func testCheckPage(t *testing.T, s *site) {
+	s.as(t, "auditor").get("/cluster/check").is(403)
+	s.as(t, "auditor").post("/cluster/check", nil).is(403)
+	s.as(t, "operator").get("/cluster").follow("Check the data").submit("Check now").is(200).has("The check found no problems", "node n1")
 }
 
 func testOperationRights(t *testing.T, s *site) {
