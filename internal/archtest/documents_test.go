@@ -41,6 +41,9 @@ func anchors(t *testing.T, page string) map[string]string {
 	return all
 }
 
+// movedPage is what the pages say that are kept only because released messages name them.
+const movedPage = "This page has moved."
+
 // manualPages returns the paths of all pages under docs.
 func manualPages(t *testing.T) (pages []string) {
 	t.Helper()
@@ -70,7 +73,7 @@ func TestContentsListEveryPage(t *testing.T) {
 			t.Fatal(err)
 		}
 		name := strings.TrimPrefix(filepath.ToSlash(page), filepath.ToSlash(docs)+"/")
-		if name != "README.md" && !strings.Contains(string(text), "This page has moved.") && !strings.Contains(string(contents), "]("+name+")") {
+		if name != "README.md" && !strings.Contains(string(text), movedPage) && !strings.Contains(string(contents), "]("+name+")") {
 			t.Errorf("docs/README.md does not list %s", name)
 		}
 	}
@@ -158,7 +161,7 @@ func TestFilesOfTheArchitecture(t *testing.T) {
 }
 
 // TestMessagesNameSections: a message of the program or an alert that sends people to the manual names a page that
-// exists. If it names a section, as in docs/operators/recovery.md, "Lost quorum", the page has it.
+// exists and has not moved. If it names a section, as in docs/operators/recovery.md, "Lost quorum", the page has it.
 func TestMessagesNameSections(t *testing.T) {
 	messages := map[string]string{} // by place
 	for _, s := range sources(t) {
@@ -186,6 +189,10 @@ func TestMessagesNameSections(t *testing.T) {
 		for _, found := range regexp.MustCompile(`docs/[\w/-]+\.md(?:, "([^"]+)")?`).FindAllStringSubmatch(text, -1) {
 			named++
 			page, _, _ := strings.Cut(found[0], ",")
+			if content, err := os.ReadFile(filepath.Join(repository, page)); err != nil || strings.Contains(string(content), movedPage) {
+				t.Errorf("%s names %s, which has moved or is not there", place, page)
+				continue
+			}
 			if _, has := anchors(t, filepath.Join(repository, page))[found[1]]; !has && found[1] != "" {
 				t.Errorf("%s names %s, and there is no such section", place, found[0])
 			}
