@@ -37,7 +37,7 @@ func entryWords(kind store.LedgerKind) (one, all string) {
 	case store.LedgerRefund:
 		return "Refund", "Refunds"
 	case store.LedgerReserve:
-		return "Set aside", "Set aside"
+		return "Reserved for a pending request", "Reserved for pending requests"
 	case store.LedgerRelease:
 		return "Released", "Released"
 	case store.LedgerRecharge:

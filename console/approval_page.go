@@ -80,7 +80,7 @@ func (p *shownProposal) obstacle(v *visit, approves bool) string {
 	case p.IsUnsettled() && v.isAuthorOf(p.Proposal):
 		return "Somebody else has to decide on it."
 	case approves && p.isOutdated:
-		return "It cannot be approved: look at the record, and propose anew."
+		return "It cannot be approved: look at the record, and propose again."
 	case approves && (v.isAuthorOf(p.Proposal) || slices.Contains(p.agreed, v.Name)):
 		return "Somebody else has to approve it."
 	case !p.mayDecide && !v.isAuthorOf(p.Proposal):
@@ -133,7 +133,7 @@ func showProposal(v *visit) error {
 	}
 	cameToNothing := p.State != registry.ProposalApproved && p.State != registry.ProposalRefused && (p.isOutdated || !p.isUndecided)
 	if cameToNothing && p.about != "" && p.Group != registry.ApproveRegistration {
-		h.Actions = append(h.Actions, link{Text: "Propose anew", URL: p.anew()})
+		h.Actions = append(h.Actions, link{Text: "Propose again", URL: p.anew()})
 	}
 	facts := []recordFact{plainFact("Proposed", formatMinute(p.At)+" by "+p.Author), plainFact("Why", cmp.Or(p.Reason, "not said")), plainFact("Rule", ruleInWords(p.Group))}
 	if p.about != "" {
@@ -158,7 +158,7 @@ func showProposal(v *visit) error {
 // ruleInWords says why a proposal waits.
 func ruleInWords(group registry.ApprovalGroup) string {
 	if group == registry.ApproveRegistration {
-		return "The TLD's policy, or the registrar's limit, asks for the registry's consent"
+		return "The TLD's policy, or the registrar's limit, requires manual review"
 	}
 	return "A second person approves " + cmp.Or(map[registry.ApprovalGroup]string{
 		registry.ApproveUnlock: "lifting a lock", registry.ApproveHold: "taking a name out of the DNS", registry.ApproveNames: "decisions about names",

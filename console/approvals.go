@@ -100,7 +100,7 @@ func countProposals(v *visit, tx *store.ReadTx) int {
 
 func listProposals(v *visit) (*list, error) {
 	l := &list{
-		Head: head{Title: "Approvals", How: "Nothing waits for you"}, NewestFirst: v.value("show") == "decided", Empty: "What takes a second person would stand here.",
+		Head: head{Title: "Approvals", How: "Nothing waits for you"}, NewestFirst: v.value("show") == "decided", Empty: "Commands that need two-person approval appear here.",
 		Filters: []field{{Name: "q", Label: "Person or object"}, {Name: "show", Kind: fieldHidden}},
 		Columns: []column{
 			{Name: "number", Label: "No."}, {Name: "deed", Label: "What"}, {Name: "author", Label: "Proposed by"}, {Name: "at", Label: "When"}, {Name: "reason", Label: "Why"},
@@ -161,13 +161,13 @@ func minuteCell(at time.Time) cell {
 func proposalTitle(verb string, says proto.Message) string {
 	deeds := map[string]string{
 		"domain_create": "Register", "domain_update": "Change", "domain_transfer_request": "Transfer", "domain_server_transfer": "Transfer", "domain_server_delete": "Delete",
-		"domain_server_set": "Change", "domain_unlock": "Lift the registry lock of", "case_act": "Take a measure in case", "case_close": "Close case",
+		"domain_server_set": "Change", "domain_unlock": "Lift the registry lock of", "case_act": "Take an action in case", "case_close": "Close case",
 		"domain_server_restore": "Restore", "domain_server_renew": "Renew", "case_release": "Release names or lift a measure in case",
 		"tld_put": "Set the policy of", "tld_remove": "Remove the TLD", "person_set": "Set the roles of", "person_remove": "Remove the person",
 		"registrar_create": "Admit the registrar", "registrar_update": "Change the account of", "registrar_move": "Move the names of",
 		"premium_load": "Set premium prices in", "premium_remove": "Remove premium names of", "reserved_load": "Reserve names in", "reserved_remove": "Release reserved names of",
 		"approval_rules": "Set the rules for approvals", "remove": "Remove the node", "setrole": "Change the role of node", "revokeoperator": "Revoke certificates of",
-		"puttrust": "Change the trusted authorities", "rotategossip": "Replace the gossip key", "raiselevel": "Raise the feature level", "keyroll": "Roll a key of",
+		"puttrust": "Change the trusted CAs", "rotategossip": "Replace the gossip key", "raiselevel": "Raise the feature level", "keyroll": "Roll a key of",
 	}
 	if addsHold(says) {
 		return "Take " + subjectIn(says) + " out of the DNS"

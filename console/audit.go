@@ -66,7 +66,7 @@ func listChanges(v *visit) (*list, error) {
 			{Name: "kind", Label: "Kind", Kind: fieldSelect, Options: append(kinds, kindOption(0))},
 		},
 		Columns: []column{
-			{Name: "at", Label: "Time"}, {Name: "actor", Label: "Person"}, {Name: "deed", Label: "Deed"}, {Name: "kind", Label: "Kind"}, {Name: "name", Label: "Object"},
+			{Name: "at", Label: "Time"}, {Name: "actor", Label: "Person"}, {Name: "deed", Label: "Action"}, {Name: "kind", Label: "Kind"}, {Name: "name", Label: "Object"},
 			{Name: "reason", Label: "Reason"}, {}, {}, {Name: "roid"}, {Name: "raft_index"}, {Label: "Undo"},
 		},
 		Each: v.eachChange,

@@ -14,7 +14,7 @@ import (
 // listDisclosures shows who saw personal data: staff in the console, and requesters over RDAP.
 func listDisclosures(v *visit) (*list, error) {
 	return &list{
-		Head: head{Title: "Who saw personal data", How: "Staff in the console and requesters with a grant. Each was put on record before the data were shown."},
+		Head: head{Title: "Who saw personal data", How: "This lists staff in the console and authorised RDAP users with a grant. Each access was recorded before the data was shown."},
 		Tabs: v.auditTabs(), NewestFirst: true, Empty: "Nobody did.", Filters: []field{{Name: "q", Label: "Person or object"}},
 		Columns: []column{{Name: "at", Label: "Time"}, {Name: "requester", Label: "Person"}, {Name: "name", Label: "Object"}, {Name: "purpose", Label: "Why"}, {Name: "grant", Label: "Grant"}},
 		Each:    v.eachDisclosure,

@@ -108,7 +108,7 @@ func (s *registrarStep) wayBack(tx *store.ReadTx) wayBack {
 	if s.isFirst {
 		return wayBack{text: "Disable it", role: registry.PolicyRole, address: withQuery(accountPath(r, "change"), "state", registry.RegistrarDisabled.String())}
 	}
-	byHand := wayBack{text: "See its page", role: registry.PolicyRole, address: accountPath(r)}
+	byHand := wayBack{text: "Open the record", role: registry.PolicyRole, address: accountPath(r)}
 	switch isAgain, isKnown := isChangedAgain(tx, s.change, changed); {
 	case len(changed)+len(paid) == 0:
 		return wayBack{}

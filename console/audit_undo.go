@@ -43,9 +43,9 @@ func (a *auditReader) undoCell(c *store.Change) cell {
 	}
 	switch page := objectAddress(c.Kind, c.Key); {
 	case c.Proposal != 0 && v.isStaff():
-		return cell{Text: "See its page", URL: proposalAddress(c.Proposal), Class: "nw"}
+		return cell{Text: "Open the record", URL: proposalAddress(c.Proposal), Class: "nw"}
 	case way.role == 0 && c.Kind != registry.KindRegistrar && page != "":
-		return cell{Text: "See its page", URL: page, Class: "nw"}
+		return cell{Text: "Open the record", URL: page, Class: "nw"}
 	case way.role == 0:
 		return cell{Text: cmp.Or(way.text, "Nobody can"), Class: "soft"}
 	case way.address != "" && v.may(cmp.Or(way.form, way.address)):

@@ -25,7 +25,7 @@ func changingCase(describe func(*visit, *store.CaseFile) *change) func(*visit) (
 }
 
 func reviewField() field {
-	return field{Name: "review", Label: "Look again on", Hint: "A date, such as 2027-06-01."}
+	return field{Name: "review", Label: "Review by", Hint: "A date, such as 2027-06-01."}
 }
 
 func newCaseFields() []field {
@@ -74,7 +74,7 @@ func extendCase(v *visit, c *store.CaseFile) *change {
 				}
 			}
 			if p, err = v.planCase("Change the case", c.ID, names, false); err == nil && v.value("review") != "" {
-				p.Rows = append(p.Rows, difference{What: "Look again on", Before: formatTime(c.ReviewAt, time.DateOnly), After: v.value("review")})
+				p.Rows = append(p.Rows, difference{What: "Review by", Before: formatTime(c.ReviewAt, time.DateOnly), After: v.value("review")})
 			}
 			return p, err
 		},
@@ -157,8 +157,8 @@ func actInCase(v *visit, c *store.CaseFile) *change {
 		redirect[i].Hint = "Only for a redirect. " + redirect[i].Hint
 	}
 	return &change{
-		Head:   head{Title: "Take a measure in " + caseTitle(c), How: "It holds for all names of the case, and for those that are added later."},
-		Fields: append([]field{{Name: "measure", Label: "Measure", Kind: fieldSelect, Options: measures, Value: "lock"}}, redirect...),
+		Head:   head{Title: "Take an action in " + caseTitle(c), How: "It holds for all names of the case, and for those that are added later."},
+		Fields: append([]field{{Name: "measure", Label: "Action", Kind: fieldSelect, Options: measures, Value: "lock"}}, redirect...),
 		Plan: func() (*plan, error) {
 			measure := v.value("measure")
 			act := &fsmpb.CaseAct{Id: c.ID, Lock: measure == "lock", Hold: measure == "hold", Renew: measure == "renew"}
@@ -178,7 +178,7 @@ func actInCase(v *visit, c *store.CaseFile) *change {
 			}
 			leavesDNS := act.GetHold() || act.GetRedirect() != nil
 			return v.withEffects(act, &plan{
-				Button: keyInWords(measure) + " " + counted(c.Names, "name", "names"), Done: "The measure is taken.", Dangerous: leavesDNS, MayBeUrgent: act.GetHold(),
+				Button: keyInWords(measure) + " " + counted(c.Names, "name", "names"), Done: "The action has been taken.", Dangerous: leavesDNS, MayBeUrgent: act.GetHold(),
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseAct{CaseAct: act}}}, Lines: []string{v.lineAbout([]string{"case", "act"}, flags, c.ID, measure)},
 			})
 		},
@@ -232,7 +232,7 @@ func liftMeasure(v *visit, c *store.CaseFile) *change {
 		}}
 	}
 	return &change{
-		Head: h, Fields: []field{{Name: "measure", Label: "Measure", Kind: fieldSelect, Options: measures, Value: measures[0].Value}},
+		Head: h, Fields: []field{{Name: "measure", Label: "Action", Kind: fieldSelect, Options: measures, Value: measures[0].Value}},
 		Plan: func() (*plan, error) {
 			measure := v.value("measure")
 			if !slices.ContainsFunc(measures, func(o option) bool { return o.Value == measure }) {

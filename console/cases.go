@@ -116,17 +116,17 @@ func listCases(v *visit) (*list, error) {
 		how = counted(overdue, "case is", "cases are") + " overdue."
 	}
 	return &list{
-		Head: head{Title: "Disputes and locks", How: how, Actions: []link{first}},
+		Head: head{Title: "Cases", How: how, Actions: []link{first}},
 		Tabs: []link{
 			{Text: "Open", URL: "/cases", Main: !showsClosed}, {Text: "Closed", URL: "/cases?show=closed", Main: showsClosed},
 			{Text: "Locks without a case", URL: "/domains?status=" + lockedWithoutCase},
 		},
 		Filters: []field{{Name: "q", Label: "Number or name"}, {Name: "show", Kind: fieldHidden}},
 		Columns: []column{
-			{Name: "id", Label: "Number"}, {Name: "type", Label: "Type"}, {Name: "names", Label: "Names", Right: true}, {Name: "measures", Label: "Measures"},
-			{Name: "opened_by", Label: "Who"}, {Name: "review_at", Label: "Looks again"}, {Name: "opened_at", Label: "Opened"}, {Name: "reason", Label: "Why"},
+			{Name: "id", Label: "Number"}, {Name: "type", Label: "Type"}, {Name: "names", Label: "Names", Right: true}, {Name: "measures", Label: "Actions"},
+			{Name: "opened_by", Label: "Who"}, {Name: "review_at", Label: "Review by"}, {Name: "opened_at", Label: "Opened"}, {Name: "reason", Label: "Why"},
 		},
-		Each: eachOfRows(rows, ""), Empty: "Disputes, orders and reports would stand here, the overdue ones first.", First: first,
+		Each: eachOfRows(rows, ""), Empty: "Abuse reports, disputes and court orders appear here, the overdue ones first.", First: first,
 	}, err
 }
 
@@ -156,7 +156,7 @@ func (v *visit) viewCase(read func(*store.ReadTx, *store.CaseFile)) error {
 }
 
 func caseCrumbs(id string) []link {
-	return []link{{Text: "Disputes and locks", URL: "/cases"}, {Text: id, URL: pathTo("cases", id)}}
+	return []link{{Text: "Cases", URL: "/cases"}, {Text: id, URL: pathTo("cases", id)}}
 }
 
 func showCase(v *visit) error {
@@ -169,7 +169,7 @@ func showCase(v *visit) error {
 			h.How += " This has not reached all of them yet."
 		}
 		if c.ClosedAt.IsZero() {
-			h.Actions = []link{{Text: "Take a measure", URL: address + "/act"}, {Text: "Add names or a date", URL: address + "/extend"}}
+			h.Actions = []link{{Text: "Take an action", URL: address + "/act"}, {Text: "Add names or a date", URL: address + "/extend"}}
 			if len(measuresInForce(c)) > 0 {
 				h.Actions = append(h.Actions, link{Text: "Lift a measure", URL: address + "/lift"})
 			}
@@ -188,7 +188,7 @@ func showCase(v *visit) error {
 		})
 		sections = []recordSection{
 			{Title: "Case", Facts: []recordFact{
-				plainFact("Why", c.Reason), plainFact("Opened", formatMinute(c.OpenedAt)+" by "+c.OpenedBy), plainFact("Look again", cmp.Or(formatDay(c.ReviewAt), "No date")),
+				plainFact("Why", c.Reason), plainFact("Opened", formatMinute(c.OpenedAt)+" by "+c.OpenedBy), plainFact("Review by", cmp.Or(formatDay(c.ReviewAt), "No date")),
 				plainFact("Registrars", secrecyInWords(c.IsSecret)),
 			}},
 			{Title: "Names", Aside: link{Text: "All of them, as a list", URL: address + "/names"}, Tables: []table{names}},
@@ -205,7 +205,7 @@ func secrecyInWords(isSecret bool) string {
 	if isSecret {
 		return "Are not told: the case is secret"
 	}
-	return "Are told of each measure, with the reason"
+	return "Are told of each action, with the reason"
 }
 
 func caseNameRow(tx *store.ReadTx, name registry.DomainName) row {

@@ -135,11 +135,11 @@ func (c *clusterState) summary() string {
 	all, changes, runs := len(c.hours), formatCount(c.NewestIndex()), strings.ReplaceAll(strings.Join(versions, " and "), "(devel)", "a development build")
 	switch {
 	case all == 1:
-		return fmt.Sprintf("It runs %s and holds %s changes.", runs, changes)
+		return fmt.Sprintf("It runs %s. Its log is at index %s.", runs, changes)
 	case len(odd) == 0:
-		return fmt.Sprintf("The nodes run %s. All %d hold the same %s changes.", runs, all, changes)
+		return fmt.Sprintf("The nodes run %s. All %d are up to date, at log index %s.", runs, all, changes)
 	}
-	return fmt.Sprintf("The nodes run %s. Known to hold all %s changes: %d of %d; %s.", runs, changes, all-len(odd), all, strings.Join(odd, ", "))
+	return fmt.Sprintf("The nodes run %s. Up to date with log index %s: %d of %d; %s.", runs, changes, all-len(odd), all, strings.Join(odd, ", "))
 }
 
 func (c *clusterState) behind(m *clusterpb.Member) uint64 {
@@ -169,7 +169,7 @@ func roughSpan(d time.Duration) string {
 
 func (c *clusterState) zoneTable(tx *store.ReadTx) table {
 	t := table{Label: "State of the zones", Columns: []column{{Label: "Zone"}, {Label: "State"}, {Label: "Serial", Right: true}, {Label: "Delegations", Right: true},
-		{Label: "Gone this hour", Right: true}, {Label: "Signed"}, {Label: "Secondaries"}}}
+		{Label: "Delegations removed this hour", Right: true}, {Label: "Signed"}, {Label: "Secondaries"}}}
 	for _, z := range c.Zones {
 		tld, found := tx.TLD(registry.DomainName(z.GetTld()))
 		if !found {
@@ -194,7 +194,7 @@ func (c *clusterState) zoneTable(tx *store.ReadTx) table {
 func (c *clusterState) zoneState(z *clusterpb.ZoneStatus) cell {
 	switch {
 	case z.GetHeldAtMs() != 0:
-		return cell{Text: "Held since " + nearTime(time.UnixMilli(z.GetHeldAtMs()), c.now), Class: "st stop"}
+		return cell{Text: "Paused since " + nearTime(time.UnixMilli(z.GetHeldAtMs()), c.now), Class: "st stop"}
 	case z.GetPublications() == 0:
 		return cell{Text: "Not published yet", Class: "st wait"}
 	}

@@ -53,11 +53,11 @@ func admitNode(v *visit) (*change, error) {
 		}
 	}
 	choice := field{Name: "role", Label: "The node becomes", Kind: fieldSelect, Value: "replica",
-		Options: []option{{"voter", "A voter: it helps to make changes safe"}, {"replica", "A replica: it answers, and slows nothing down"}}}
+		Options: []option{{"voter", "A voter: it counts towards the majority that commits changes"}, {"replica", "A replica: it answers queries, but has no vote"}}}
 	if counts["voter"] < 3 || counts["voter"]%2 == 0 {
 		choice.Value = "voter"
 	}
-	h := head{Title: "Add a node", Crumbs: clusterCrumbs(), How: "A new node needs a certificate from your authority, and a token from here."}
+	h := head{Title: "Add a node", Crumbs: clusterCrumbs(), How: "A new node needs a certificate from your CA, and a join token from here."}
 	return &change{Head: h, Back: "/cluster", Fields: []field{choice}, Plan: func() (*plan, error) {
 		name := v.value("role")
 		role, known := map[string]registry.NodeRole{"voter": registry.RoleVoter, "replica": registry.RoleReplica}[name]
@@ -67,11 +67,11 @@ func admitNode(v *visit) (*change, error) {
 		p := &plan{
 			Button: "Admit one " + name, Reason: "One more " + name, Dangerous: true, Lines: []string{v.reasoned("cluster", "token", "--role", name)},
 			Rows:  []difference{{What: upperFirst(name) + "s, once it has joined", Before: formatCount(counts[name]), After: formatCount(counts[name] + 1)}},
-			Notes: []string{"The token admits one node within an hour. That node gets all of the registry's data."},
+			Notes: []string{"The join token admits one node within an hour. That node gets all of the registry's data."},
 			Do: func() (*outcome, error) {
 				made, err := v.admin.CreateToken(v.ctx, &clusterpb.CreateTokenRequest{Role: uint32(role), Reason: v.reason()})
-				return &outcome{Sentence: "This token admits one " + name + " within an hour", Secret: made.GetToken(),
-					Template: "join steps", Data: commandLine("cluster", "join", "--config", "FILE", "--peer", peer, "--token-file", "token")}, err
+				return &outcome{Sentence: "This join token admits one " + name + " within an hour", Secret: made.GetToken(),
+					Template: "join steps", Data: commandLine("setup", "--join", peer, "--from", "NAME")}, err
 			},
 		}
 		if role == registry.RoleVoter && counts[name]%2 == 1 {
@@ -102,7 +102,7 @@ func renewNodeCertificate(v *visit) (*change, error) {
 		}
 	}
 	h := head{Title: "Renew the certificate of " + id, Crumbs: append(clusterCrumbs(), link{Text: id, URL: pathTo("cluster", "nodes", id)}),
-		How: "Take the request to your authority and bring the signed certificate back. No key leaves its place."}
+		How: "Take the request to your CA and bring the signed certificate back. No key leaves its place."}
 	signed := field{Name: "certificate", Label: "The signed certificate", Hint: "Paste all of signed/" + id + ".crt and press Enter.", Mono: true, Required: true, Late: true}
 	return &change{Head: h, Back: "/cluster", Fields: []field{signed}, Plan: func() (*plan, error) {
 		return &plan{

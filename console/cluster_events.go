@@ -71,13 +71,13 @@ func eventSentence(e *clusterpb.Event) string {
 		}
 		return about + " took over from " + e.GetOther() + "."
 	case clusterpb.Event_FLOOD:
-		return "Somebody asked too often: " + formatCount(e.GetCount()) + " queries a second were held back."
+		return "Too many queries: " + formatCount(e.GetCount()) + " queries a second were rate-limited."
 	}
 	text := cmp.Or(map[string]string{
 		"premium_load": "Prices of # premium names of @ were set", "premium_remove": "Premium names of @: # removed",
 		"reserved_load": "Reserved names of @: # added", "reserved_remove": "Reserved names of @: # removed",
 		"tld_put": "The policy of @ was set", "tld_remove": "The TLD @ was removed", "zone_key_add": "A key was made for @",
-		"zone_hold": "The zone @ was held: too many names were about to leave it", "zone_release": "The zone @ was released",
+		"zone_hold": "Publication of the zone @ was paused: too many names were about to leave it", "zone_release": "Publication of the zone @ was resumed",
 		"node_join": "@ joined", "node_remove": "@ was removed", "node_role": "The role of @ was changed",
 		"leader_transfer": "Leadership was handed to @", "node_certificate": "The certificate of @ was renewed",
 		"approval_decide": "Proposal @ was approved", "maintenance_create": "Maintenance was announced", "feature_level_raise": "The feature level was raised",

@@ -14,7 +14,7 @@ import (
 
 func (c *clusterState) nodeTable(v *visit) table {
 	t := table{Label: "State of the nodes", Columns: []column{{Label: "Node"}, {Label: "Role"}, {Label: "State"}, {Label: "Changes behind", Right: true},
-		{Label: "Disk free", Right: true}, {Label: "Certificate", Right: true}, {Label: "EPP sessions", Right: true}, {Label: "DNS a second", Right: true}}}
+		{Label: "Disk free", Right: true}, {Label: "Certificate", Right: true}, {Label: "EPP sessions", Right: true}, {Label: "DNS queries/s", Right: true}}}
 	for i, m := range c.Members.GetMembers() {
 		r := row{Cells: []cell{{Text: m.GetId(), URL: pathTo("cluster", "nodes", m.GetId())}, {Text: memberRole(m), Class: "nw"}, c.memberState(i)}}
 		if r.Cells = append(r.Cells, c.memberFigures(v, c.hours[i])...); !m.GetReachable() {
@@ -32,7 +32,7 @@ func memberRole(m *clusterpb.Member) string {
 	case m.GetVotes():
 		return "Voter"
 	case registry.NodeRole(m.GetRole()) == registry.RoleVoter:
-		return "To vote once in step"
+		return "Votes once up to date"
 	case m.GetRole() == 0:
 		return "Not a member"
 	}
@@ -52,7 +52,7 @@ func (c *clusterState) memberState(place int) cell {
 	case m.GetProblem() != "":
 		return cell{Text: "Not ready", Class: "st warn nw"}
 	}
-	return cell{Text: "In step", Class: "st nw"}
+	return cell{Text: "Up to date", Class: "st nw"}
 }
 
 // memberFigures are the last that the node gave.
@@ -116,13 +116,13 @@ func showNode(v *visit) error {
 	h := head{Title: m.GetId(), Crumbs: clusterCrumbs(), Live: true, How: memberRole(m) + ". " + c.memberState(place).Text + ". " + upperFirst(m.GetProblem()),
 		Actions: []link{{Text: "Renew its certificate", URL: pathTo("cluster", "nodes", m.GetId(), "certificate")}}}
 	if mayLead(m) {
-		h.Actions = append(h.Actions, link{Text: "Let it lead", URL: withQuery("/cluster/leader", "to", m.GetId(), "preview", "1")})
+		h.Actions = append(h.Actions, link{Text: "Make it the leader", URL: withQuery("/cluster/leader", "to", m.GetId(), "preview", "1")})
 	}
 	facts := [][2]string{{"Joined", formatMinute(time.UnixMilli(m.GetJoinedAtMs()))}, {"Version", heard.GetVersion()},
 		{"Raft", m.GetRaftAddress()}, {"gRPC", m.GetGrpcAddress()}, {"EPP", m.GetEppAddress()}, {"DNS", m.GetDnsAddress()}}
 	if heard != nil {
 		facts = append(facts, [][2]string{{"Changes held", formatCount(heard.GetAppliedIndex())}, {"EPP sessions", formatCount(heard.GetEppSessions())},
-			{"Disk free", formatOctets(heard.GetDiskFreeBytes())}, {"A write takes", formatFigure(float64(heard.GetAppendMicroseconds())/1e3) + " ms"}}...)
+			{"Disk free", formatOctets(heard.GetDiskFreeBytes())}, {"Disk write latency", formatFigure(float64(heard.GetAppendMicroseconds())/1e3) + " ms"}}...)
 	}
 	for _, certificate := range heard.GetCertificates() {
 		facts = append(facts, [2]string{strings.TrimSuffix("Certificate, "+certificate.GetService(), ", node"), "until " + formatDay(time.UnixMilli(certificate.GetExpiresAtMs()))})

@@ -30,12 +30,12 @@ type hourFigure struct {
 func hourFigures() []hourFigure {
 	return []hourFigure{
 		{"commands_per_second", "Commands", "a second", func(p *health.Point) float64 { return p.CommandsPerSecond }, false},
-		{"commit_ms", "A change is safe after", "ms", func(p *health.Point) float64 { return p.CommitMs }, false},
-		{"commit_p99_ms", "99 of 100 within", "ms", func(p *health.Point) float64 { return p.CommitP99Ms }, true},
-		{"resolve_ms", "A new name resolves after", "ms", func(p *health.Point) float64 { return p.ResolveMs }, false},
+		{"commit_ms", "Commit latency, average", "ms", func(p *health.Point) float64 { return p.CommitMs }, false},
+		{"commit_p99_ms", "Commit latency, p99", "ms", func(p *health.Point) float64 { return p.CommitP99Ms }, true},
+		{"resolve_ms", "Time until a new name resolves", "ms", func(p *health.Point) float64 { return p.ResolveMs }, false},
 		{"dns_per_second", "DNS answers", "a second", func(p *health.Point) float64 { return p.DNSPerSecond }, false},
 		{"registered_per_minute", "Names registered", "a minute", func(p *health.Point) float64 { return p.RegisteredPerMinute }, false},
-		{"held_back_per_second", "Queries held back", "a second", func(p *health.Point) float64 { return p.HeldBackPerSecond }, false},
+		{"held_back_per_second", "Rate-limited queries", "a second", func(p *health.Point) float64 { return p.HeldBackPerSecond }, false},
 	}
 }
 

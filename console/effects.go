@@ -79,7 +79,7 @@ func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, says proto.Message) (
 	case *fsmpb.DomainLock:
 		add("Registry lock", lock, "In force")
 	case *fsmpb.DomainUnlock:
-		if add("Registry lock", lock, "Lifted for good"); c.GetSeconds() > 0 {
+		if add("Registry lock", lock, "Lifted permanently"); c.GetSeconds() > 0 {
 			rows[0].After = fmt.Sprintf("Lifted for %.3g hours", float64(c.GetSeconds())/time.Hour.Seconds())
 		}
 	case *fsmpb.DomainServerTransfer:

@@ -51,7 +51,7 @@ func (v *visit) readForm(mostOctets int64) error {
 	maps.Copy(v.r.Form, v.r.PostForm)
 	for _, values := range v.r.Form {
 		if slices.ContainsFunc(values, isNoText) {
-			return invalid("", "The address or the form holds something that is no text in UTF-8")
+			return invalid("", "The address or the form holds something that is not UTF-8 text")
 		}
 	}
 	if isNoText(v.r.URL.Path) {

@@ -41,7 +41,7 @@ func TestListIsPagedAndExportedWhole(t *testing.T) {
 		return w.Body.String()
 	}
 	address := "/numbers?q=kept"
-	for _, step := range [][2]string{{"1", "Later"}, {"51", "Go on"}, {"71", "Later"}, {"121", "Earlier"}, {"71", "Earlier"}, {"51", "Earlier"}, {"1", "JSON"}} {
+	for _, step := range [][2]string{{"1", "Next"}, {"51", "Continue"}, {"71", "Next"}, {"121", "Previous"}, {"71", "Previous"}, {"51", "Previous"}, {"1", "JSON"}} {
 		body := get(address, "", nil)
 		if first := regexp.MustCompile(`<td>(\d+)`).FindStringSubmatch(body)[1]; first != step[0] || !strings.Contains(address, "q=kept") {
 			t.Fatalf("%s begins with %s, want %s", address, first, step[0])

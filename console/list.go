@@ -199,12 +199,12 @@ func (v *visit) linkPages(page *listPage, next string) {
 		return addressWith(path, query)
 	}
 	page.CSV, page.JSON = at(page.Path+".csv", nil), at(page.Path+".json", nil)
-	page.Previous.Text, page.Next.Text = "Earlier", "Later"
+	page.Previous.Text, page.Next.Text = "Previous", "Next"
 	if page.NewestFirst {
-		page.Previous.Text, page.Next.Text = "Later", "Earlier"
+		page.Previous.Text, page.Next.Text = "Newer", "Older"
 	}
 	if page.Stopped != "" {
-		page.Next.Text = "Go on"
+		page.Next.Text = "Continue"
 	}
 	if len(trail) > 0 {
 		page.Previous.URL = at(page.Path, trail[:len(trail)-1])

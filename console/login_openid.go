@@ -108,6 +108,6 @@ func proveOpenID(v *visit) (*fsmpb.SessionOpen, error) {
 				return nil
 			}
 		}
-		return forbidden("The registry does not know you. Ask a keeper, or your registrar's manager, to add the subject " + open.GetName())
+		return forbidden("The registry does not know you. Ask an administrator, or your registrar's manager, to add the subject " + open.GetName())
 	})
 }

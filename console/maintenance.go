@@ -159,7 +159,7 @@ func (v *visit) maintenanceFacts(m *registry.Maintenance) [][2]string {
 		texts = append(texts, d.Text)
 	}
 	if m.Intervention != nil && m.Intervention.Connection {
-		afterwards = append(afterwards, "Connect anew.")
+		afterwards = append(afterwards, "Connect again.")
 	}
 	if m.Intervention != nil && m.Intervention.Implementation {
 		afterwards = append(afterwards, "Programs must be changed.")
@@ -176,7 +176,7 @@ func showMaintenance(v *visit) error {
 	}
 	h := head{Title: cmp.Or(m.Name, "Maintenance"), Crumbs: maintenanceCrumbs(), How: maintenanceState(m, v.now).Text + "."}
 	if !m.IsOver() {
-		h.Actions = []link{{Text: "Change", URL: pathTo("maintenance", m.ID, "change")}, {Text: "Call it off", URL: pathTo("maintenance", m.ID, "cancel")}}
+		h.Actions = []link{{Text: "Change", URL: pathTo("maintenance", m.ID, "change")}, {Text: "Cancel the maintenance", URL: pathTo("maintenance", m.ID, "cancel")}}
 	}
 	return v.render("maintenance.html", h, append(v.maintenanceFacts(m)[1:], [][2]string{
 		{"Announced", formatMinute(m.CreatedAt)}, {"Changed", formatMinute(m.UpdatedAt)}, {"Reminder", formatMinute(m.CourtesyAt)}, {"Told", strings.Join(told, ", ")}, {"Identifier", m.ID},

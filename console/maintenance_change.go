@@ -79,7 +79,7 @@ func (v *visit) maintenanceForm(title string, old *registry.Maintenance) (*chang
 	if len(old.Descriptions) > 0 {
 		description.Value = old.Descriptions[0].Text
 	}
-	also := field{Name: "also", Label: "Besides", Kind: fieldTicks, Options: []option{{"emergency", "It is an emergency"}, {"reconnect", "Registrars must connect anew afterwards"}}}
+	also := field{Name: "also", Label: "Besides", Kind: fieldTicks, Options: []option{{"emergency", "It is an emergency"}, {"reconnect", "Registrars must connect again afterwards"}}}
 	if old.Emergency {
 		also.Values = []string{"emergency"}
 	}
@@ -171,13 +171,13 @@ func cancelMaintenance(v *visit) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Call the maintenance off", Crumbs: maintenanceCrumbs(), How: counted(len(told), "registrar is", "registrars are") + " told that it does not take place."}
+	h := head{Title: "Cancel the maintenance", Crumbs: maintenanceCrumbs(), How: counted(len(told), "registrar is", "registrars are") + " told that it does not take place."}
 	return &change{Head: h, Back: "/maintenance", About: m.ROID, Plan: func() (*plan, error) {
 		if m.IsOver() {
-			return &plan{Notes: []string{"It is over or called off already."}}, nil
+			return &plan{Notes: []string{"It is already over or cancelled."}}, nil
 		}
 		return &plan{
-			Button: "Call it off", Done: "The maintenance is called off.", Lines: []string{v.reasoned("maintenance", "cancel", m.ID)},
+			Button: "Cancel the maintenance", Done: "The maintenance is cancelled.", Lines: []string{v.reasoned("maintenance", "cancel", m.ID)},
 			Rows:     []difference{{What: cmp.Or(m.Name, "Maintenance"), Before: "From " + formatMinute(m.StartsAt), After: "Cancelled"}},
 			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_MaintenanceCancel{MaintenanceCancel: &fsmpb.MaintenanceCancel{Id: m.ID}}}},
 		}, nil

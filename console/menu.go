@@ -24,7 +24,7 @@ type menuItem struct {
 }
 
 func registerMenu() menuGroup {
-	return menuGroup{"Register", []menuItem{
+	return menuGroup{"Objects", []menuItem{
 		{Text: "Domains", URL: "/domains"},
 		{Text: "Hosts", URL: "/hosts"},
 		{Text: "Contacts", URL: "/contacts"},
@@ -42,12 +42,12 @@ func staffMenu() []menuGroup {
 		}},
 		{"To decide", []menuItem{
 			{Text: "Approvals", URL: "/approvals", count: countProposals},
-			{Text: "Disputes, locks", URL: "/cases", count: countOpenCases},
+			{Text: "Cases", URL: "/cases", count: countOpenCases},
 			{Text: "Launch", URL: "/launch", count: countAppliedNames},
 		}},
 		{"Rules", []menuItem{
 			{Text: "TLDs", URL: "/tlds"},
-			{Text: "Tokens", URL: "/tokens"},
+			{Text: "Allocation tokens", URL: "/tokens"},
 		}},
 		{"Records", []menuItem{
 			{Text: "Audit log", URL: "/audit"},

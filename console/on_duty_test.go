@@ -70,9 +70,9 @@ func TestTasksOfTheOperatorOnDuty(t *testing.T) {
 	s.run(t, "key", "roll", "example")
 	b.task("follow a key roll", 1, func() {
 		b.click("Key ")
-		b.has("a roll is under way", "ready becomes active")
+		b.has("a rollover is under way", "ready becomes active")
 	})
-	c.get("/reports/example/deposits").follow("Send anew").submit("Send the deposit", "reason", "The agent lost it").has("on its way")
+	c.get("/reports/example/deposits").follow("Resend").submit("Send the deposit", "reason", "The agent lost it").has("on its way")
 	s.showOperations(t, b)
 
 	must(t, s.KillNode(t.Context(), "n3"))

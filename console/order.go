@@ -204,7 +204,7 @@ func (o *ordering) load(i *orderItem) {
 	}
 	name, err := listing.TypedName(i.name)
 	if err != nil {
-		i.problem = "This is no valid name"
+		i.problem = "This is not a valid name"
 		return
 	}
 	i.name = string(name)

@@ -27,7 +27,7 @@ const (
 func domainOrders() []order {
 	const kind = registry.KindDomain
 	return []order{{
-		kind: kind, verb: "create", title: "Check and register names", how: "You see whether each is free, and its price, before you register it.",
+		kind: kind, verb: "create", title: "Check and register names", how: "You see whether each is available, and its price, before you register it.",
 		deed: "Register", done: "Registered", line: "create", fee: eppxml.FeeCreate, isForeign: true, fields: registrationFields, compose: composeRegistration,
 	}, {
 		kind: kind, verb: "renew", title: "Renew names", how: "You see the new date and the price first. A list exported from Domains renews each name only once, even if you send it twice.",
@@ -203,7 +203,7 @@ func composeRestoreReport(o *ordering, i *orderItem) error {
 func orderUnlock(v *visit) (*change, error) {
 	spans := []option{{"1", "An hour"}, {"24", "A day"}, {"168", "A week"}}
 	return &change{
-		Head: orderHead("Lift a registry lock", "Two of your people must ask within 24 hours and choose the same period. When it ends, the lock comes back by itself."),
+		Head: orderHead("Lift a registry lock", "Two of your people must ask within 24 hours and choose the same period. When it ends, the lock comes back automatically."),
 		Fields: []field{
 			{Name: "name", Label: "Name", Required: true, Mono: true}, {Name: "hours", Label: "For", Kind: fieldSelect, Options: spans, Value: "1"},
 		},

@@ -48,7 +48,7 @@ func (o *ordering) typedAddresses() ([]string, error) {
 	for i, word := range words {
 		addr, err := netip.ParseAddr(word)
 		if err != nil {
-			return nil, invalid("addresses", "“"+word+"” is no IP address")
+			return nil, invalid("addresses", "“"+word+"” is not an IP address")
 		}
 		words[i] = addr.String()
 	}
@@ -65,7 +65,7 @@ func addressElements(checked []string) (elements []eppxml.HostAddr) {
 func composeNewHost(o *ordering, i *orderItem) error {
 	addresses, err := o.typedAddresses()
 	if i.tld == nil && len(addresses) > 0 {
-		return invalid("addresses", "Leave the addresses empty: "+i.name+" lies outside this registry, so the DNS finds them elsewhere")
+		return invalid("addresses", "Leave the addresses empty: "+i.name+" is outside this registry, so the DNS finds them elsewhere")
 	}
 	if i.host != nil {
 		i.problem = "You have this host already"

@@ -86,7 +86,7 @@ func peopleList(v *visit) (*list, error) {
 			}
 		})
 		if _, areLimited := tx.Person("", registry.Others); !areLimited && v.isStaff() {
-			l.Head.How += " Whoever else holds an operator's certificate may do everything."
+			l.Head.How += " Whoever else holds a staff certificate may do everything."
 			l.Head.Actions = append(l.Head.Actions, link{Text: "Limit all others", URL: "/people/set?others=1"})
 		}
 		return nil
@@ -186,7 +186,7 @@ func personFields(p *registry.Person, isAnyKind bool) []field {
 		more = []field{{Name: "tlds", Label: "Only for these TLDs", Hint: "For staff. With spaces between them. Empty for all.", Value: strings.Join(personTLDs(p), " ")}}
 		roles = []option{
 			{"viewer", "viewer: reads, as all staff do"}, {"support", "support: locks, holds and cases"}, {"policy", "policy: TLDs, lists, launches and registrars"},
-			{"finance", "finance: deposits and credit"}, {"keeper", "keeper: people, keys and nodes"},
+			{"finance", "finance: deposits and credit"}, {"keeper", "keeper (administrator): users, keys and nodes"},
 		}
 	}
 	if p.Registrar != "" || isAnyKind {
@@ -288,7 +288,7 @@ func personPlan(old, next *registry.Person) *plan {
 	}
 	notes := []string{personName(next) + " works for " + cmp.Or(string(next.Registrar), "the registry") + "."}
 	if next.Name == registry.Others {
-		notes = []string{"This holds for every operator without roles of their own, and so perhaps for you."}
+		notes = []string{"This holds for every staff user without roles of their own, and so perhaps for you."}
 	} else if len(old.CertificateSHA256) > 0 || old.OpenID.Subject != "" {
 		notes = append(notes, "Replacing a certificate or an OpenID identity ends the person's sessions and removes the passkeys.")
 	}
@@ -324,9 +324,9 @@ func warnOfRolesLeft(tx *store.ReadTx, p *registry.Person, removal *plan) {
 		roles = "the roles of all other staff: " + cmp.Or(strings.Join(personRoles(others), ", "), "none")
 	}
 	if p.Name == registry.Others {
-		removal.Warnings = []string{"Everybody with an operator's certificate who is not listed then has all roles."}
+		removal.Warnings = []string{"Everybody with a staff certificate who is not listed then has all roles."}
 		return
 	}
-	removal.Warnings = []string{"With an operator's certificate, " + p.Name + " can still log in, and then has " + roles + ". To prevent that, also run: " +
+	removal.Warnings = []string{"With a staff certificate, " + p.Name + " can still log in, and then has " + roles + ". To prevent that, also run: " +
 		commandLine("operator", "revoke", p.Name)}
 }

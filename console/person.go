@@ -70,7 +70,7 @@ func (v *visit) showPerson(p *registry.Person) error {
 	h := head{Title: personName(p), Crumbs: v.allowed(peopleCrumbs()), Actions: []link{{Text: "Change roles", URL: personURL("/people/set", p)}}}
 	h.How = "Works for " + cmp.Or(string(p.Registrar), "the registry") + " as " + strings.Join(personRoles(p), ", ") + "."
 	if len(p.Roles) == 0 {
-		h.How = "An operator's certificate of this name has the roles of all other staff, or all roles if those are not limited."
+		h.How = "A staff certificate of this name has the roles of all other staff, or all roles if those are not limited."
 	} else if !page.IsOwn {
 		h.Actions = append(h.Actions, link{Text: "Remove this person", URL: personURL("/people/remove", p)})
 	}
@@ -115,7 +115,7 @@ func (v *visit) endingCell(text string, l *registry.Logins, id []byte) cell {
 	case v.may("/people/end"):
 		return cell{Text: text, URL: withQuery("/people/end", "id", digest(id), "person", l.Name, "of", string(l.Registrar))}
 	default:
-		return cell{Text: "for a keeper", Class: "soft nw"}
+		return cell{Text: "for an administrator", Class: "soft nw"}
 	}
 }
 

@@ -25,7 +25,7 @@ type bulkDeed struct {
 func bulkDeeds() []bulkDeed {
 	return []bulkDeed{
 		{"/domains/lock", "Lock", "Locked", "Their registrars can no longer change, delete or transfer them.", registry.CaseLocks()},
-		{"/domains/release", "Release", "Released", "Lifts the locks and holds that staff set by hand. Those of a case, and a registry lock, stay.", nil},
+		{"/domains/release", "Unlock", "Unlocked", "Lifts the locks and holds that staff set by hand. Those of a case, and a registry lock, stay.", nil},
 		{"/domains/hold", "Hold", "Held", "Takes them out of the DNS. If very many leave at once, the zone is not published until somebody confirms that.",
 			registry.Statuses{registry.StatusServerHold}},
 	}

@@ -62,7 +62,7 @@ func decideLock(v *visit, r *record) *change {
 }
 
 func decideUnlock(v *visit, r *record) *change {
-	spans := []option{{"2h", "For two hours"}, {"24h", "For a day"}, {"168h", "For a week"}, {"0", "For good"}}
+	spans := []option{{"2h", "For two hours"}, {"24h", "For a day"}, {"168h", "For a week"}, {"0", "Permanently"}}
 	return &change{
 		Head: head{Title: "Lift the registry lock of " + r.Key}, Fields: []field{{Name: "for", Label: "How long", Kind: fieldSelect, Options: spans, Value: "2h"}},
 		Plan: func() (*plan, error) {
@@ -228,7 +228,7 @@ func (v *visit) signerSet() (*fsmpb.DelegationSignerSet, error) {
 	for _, line := range typedLines(v.value("ds")) {
 		ds, isValid := eppxml.ParseDS(line)
 		if !isValid {
-			return nil, invalid("ds", "“"+line+"” is no DS record, such as 12345 13 2 49FD46E6…")
+			return nil, invalid("ds", "“"+line+"” is not a DS record, such as 12345 13 2 49FD46E6…")
 		}
 		set.Records = append(set.Records, &fsmpb.DelegationSigner{KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Alg), DigestType: uint32(ds.DigestType), Digest: ds.Digest})
 	}

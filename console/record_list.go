@@ -100,8 +100,8 @@ func (k recordKind) describeDomains(v *visit, tx *store.ReadTx, l *list) {
 
 func (v *visit) stateOptions() []option {
 	options := []option{
-		{"", "Any"}, {"ok", "No locks"}, {"inactive", "No name servers"}, {"addPeriod", "New"}, {"autoRenewPeriod", "Just renewed by itself"},
-		{"pendingCreate", "Waits for consent"}, {"pendingTransfer", "Transfer asked for"}, {"pendingDelete", "Deleted"}, {"redemptionPeriod", "Can be restored"},
+		{"", "Any"}, {"ok", "Active"}, {"inactive", "No name servers"}, {"addPeriod", "New"}, {"autoRenewPeriod", "Just renewed automatically"},
+		{"pendingCreate", "Waits for review"}, {"pendingTransfer", "Transfer requested"}, {"pendingDelete", "Deleted"}, {"redemptionPeriod", "Can be restored"},
 		{"pendingRestore", "Being restored"}, {"serverHold", "Held by the registry"}, {"clientHold", "Held by its registrar"},
 		{"serverTransferProhibited", "Registry bars transfer"}, {"clientTransferProhibited", "Registrar bars transfer"},
 	}

@@ -12,7 +12,7 @@ import (
 const (
 	// toldToRegistrar stands below the preview of what staff do to a registrar's object.
 	toldToRegistrar = "Its registrar gets a message with your name and reason."
-	holdWarning     = "Its web sites and mail stop working, and so may names whose servers lie below it."
+	holdWarning     = "Its web sites and mail stop working, and so may names whose servers are under it."
 )
 
 // ownLocks are the statuses that staff have set one by one, not by a case or a registry lock.
@@ -138,7 +138,7 @@ func writeNote(v *visit, r *record) *change {
 		Plan: func() (*plan, error) {
 			return &plan{
 				Button: "Keep the note", Done: "The note is kept.", NoReason: true,
-				Notes:    []string{"The note is kept for good, with your name and the time. Only staff see it."},
+				Notes:    []string{"The note is kept permanently, with your name and the time. Only staff see it."},
 				Lines:    []string{commandLine("note", "add", "--", r.Key, cmp.Or(v.value("text"), "TEXT"))},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_NoteAdd{NoteAdd: &fsmpb.NoteAdd{Name: r.Key, Text: v.value("text")}}}},
 			}, nil

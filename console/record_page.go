@@ -133,7 +133,7 @@ func (k recordKind) absent(v *visit, tx *store.ReadTx, key string, at time.Time)
 		return err
 	}
 	if facts.GetRegistered() {
-		return notFound(key + " is not registered itself: it lies below " + facts.GetDomain())
+		return notFound(key + " is not registered itself: it is under " + facts.GetDomain())
 	}
 	e := why.Explain(key, facts)
 	return notFound(strings.Join(append([]string{e.Sentence}, e.Evidence...), " "))
@@ -195,7 +195,7 @@ func (p *recordPage) withProvenance(made string, facts []recordFact) []recordFac
 	return slices.Concat(
 		[]recordFact{{Label: "Registrar", Says: phrase{sponsor, {Text: ", since " + cmp.Or(formatDay(r.TransferredAt), formatDay(r.CreatedAt))}}}},
 		facts,
-		[]recordFact{plainFact(made, created), {Label: "Object", Says: phrase{{Text: string(r.ROID)}}, Mono: true}},
+		[]recordFact{plainFact(made, created), {Label: "ROID", Says: phrase{{Text: string(r.ROID)}}, Mono: true}},
 	)
 }
 

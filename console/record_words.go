@@ -40,9 +40,9 @@ func lockWords(status registry.Status) string {
 // statusInWords says what any status means.
 func statusInWords(status string) string {
 	waits := map[registry.Status]string{
-		registry.StatusPendingDelete: "Being deleted", registry.StatusPendingTransfer: "A transfer is asked for",
+		registry.StatusPendingDelete: "Being deleted", registry.StatusPendingTransfer: "Transfer pending",
 		registry.StatusPendingCreate: "Waits for the registry", registry.StatusPendingUpdate: "A change waits for the registry",
-		registry.StatusInactive: "No name servers", registry.StatusOK: "No locks",
+		registry.StatusInactive: "No name servers", registry.StatusOK: noLocks,
 	}
 	return cmp.Or(lockWords(registry.Status(status)), waits[registry.Status(status)], keyInWords(status))
 }
@@ -60,6 +60,8 @@ func explainedStatuses(statuses []string) (explained []string) {
 	}
 	return explained
 }
+
+const noLocks = "No locks"
 
 // locksInWords sums up statuses: "Cannot be changed, deleted or transferred".
 func locksInWords[S ~string](statuses []S) string {
@@ -81,7 +83,7 @@ func locksInWords[S ~string](statuses []S) string {
 	case len(barred) == 1:
 		all = append(all, "Cannot be "+barred[0])
 	}
-	return cmp.Or(strings.Join(all, ". "), "No locks")
+	return cmp.Or(strings.Join(all, ". "), noLocks)
 }
 
 // serverLocks returns those of the statuses that staff set and lift.
@@ -102,13 +104,13 @@ func domainState(tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
 	case d.Phase == registry.PhasePendingRestore:
 		return cell{Text: "Being restored; the report is due by " + formatDay(d.PhaseEndsAt), Class: "st wait"}
 	case d.Phase == registry.PhasePendingDelete:
-		return cell{Text: "Becomes free on " + formatDay(d.PhaseEndsAt), Class: "st stop"}
+		return cell{Text: "Becomes available on " + formatDay(d.PhaseEndsAt), Class: "st stop"}
 	case d.Statuses.Has(registry.StatusServerHold):
 		return cell{Text: "Taken out of the DNS by the registry", Class: "st stop"}
 	case d.Statuses.Has(registry.StatusClientHold):
 		return cell{Text: "Taken out of the DNS by its registrar", Class: "st stop"}
 	case d.Pending != nil:
-		return cell{Text: "Waits for the registry's consent until " + formatDay(d.Pending.EndsAt), Class: "st wait"}
+		return cell{Text: "Waits for manual review until " + formatDay(d.Pending.EndsAt), Class: "st wait"}
 	case d.Transfer.IsPending():
 		return cell{Text: transferInWords(tx, d.Transfer), Class: "st wait"}
 	case !d.ExpiryGraceEndsAt.IsZero():
@@ -121,11 +123,14 @@ func domainState(tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
 	if periods := d.RGPPeriods(now); len(d.Statuses) == 0 && len(periods) > 0 && periods[0].Status == registry.RGPAddPeriod {
 		return cell{Text: "New; refunded if deleted by " + formatDay(periods[0].EndsAt)}
 	}
-	return cell{Text: locksInWords(d.Statuses)}
+	if locks := locksInWords(d.Statuses); locks != noLocks {
+		return cell{Text: locks}
+	}
+	return cell{Text: "Active"}
 }
 
 func transferInWords(tx *store.ReadTx, t *registry.Transfer) string {
-	return fmt.Sprintf("%s asks for it; %s answers by %s", sponsorName(tx, t.Requester), sponsorName(tx, t.Losing), formatDay(t.ActAt))
+	return fmt.Sprintf("Transfer to %s pending; %s answers by %s", sponsorName(tx, t.Requester), sponsorName(tx, t.Losing), formatDay(t.ActAt))
 }
 
 func sponsorName(tx *store.ReadTx, id registry.RegistrarID) string {

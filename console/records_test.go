@@ -22,7 +22,7 @@ func (s *site) delegate(t testing.TB, names ...string) {
 
 func TestSearchOpensWhatItHits(t *testing.T) {
 	c := sample(t).as(t, "support")
-	roid := regexp.MustCompile(`Object (\S+)`).FindStringSubmatch(c.get("/domains/meadow.example").Text)[1]
+	roid := regexp.MustCompile(`ROID (\S+)`).FindStringSubmatch(c.get("/domains/meadow.example").Text)[1]
 	for typed, want := range map[string]string{
 		"Meadow.Example.": "/domains/meadow.example", "https://www.meadow.example/shop": "/domains/meadow.example", strings.ToLower(roid): "/domains/meadow.example",
 		"HOLDER-A": "/contacts/holder-a", "10.9.8.7": "/hosts/ns1.secret-b.test", "meadow.example*": "/search", "*": "/search", hostile: "/search",
@@ -40,7 +40,7 @@ func TestSearchOpensWhatItHits(t *testing.T) {
 
 func TestRecordsOfOthersAreNotThere(t *testing.T) {
 	s := sample(t)
-	roid := regexp.MustCompile(`Object (\S+)`).FindStringSubmatch(s.as(t, "support").get("/domains/secret-b.test").Text)[1]
+	roid := regexp.MustCompile(`ROID (\S+)`).FindStringSubmatch(s.as(t, "support").get("/domains/secret-b.test").Text)[1]
 	for _, person := range []string{"tech-a", "scoped"} {
 		c := s.as(t, person)
 		if theirs, nobodys := c.get("/domains/secret-b.test").is(404), c.get("/domains/unheard.test"); theirs.Text != nobodys.Text {
@@ -91,7 +91,7 @@ func TestManyNamesAreLockedAndReleased(t *testing.T) {
 	c.get("/domains?status=lockedWithoutCase").has("many-2.example").lacks("many-1.example")
 	c.get("/domains/many-2.example").has("Cannot be deleted support, 16 Mar 2027 " + hostile).lacks(hostile)
 	c.get("/domains/release").submit("Show what", "names", "many-1.example\nMANY-2.example\nnone.example").has("Nothing to do", "There is no such name").
-		submit("Release 1 name", "reason", "mistake").has("Released 1 of 3 names")
+		submit("Unlock 1 name", "reason", "mistake").has("Unlocked 1 of 3 names")
 	c.get("/domains/many-2.example").has("No locks.", "Undone since.")
 	for address, isByName := range map[string]bool{"/domains.csv": false, "/domains.csv?order=name": true} {
 		if all := s.as(t, "tech-a").get(address).Body; strings.Index(all, "many-1.") < strings.Index(all, "many-2.") != isByName {
@@ -106,7 +106,7 @@ func TestSecretCaseStaysWithStaff(t *testing.T) {
 	c := s.as(t, "support")
 	c.get("/domains/seized.example").follow("Lock for a case").submit("Lock", "id", "4 O 17/27", "type", "court", "secret", "true", "review", "2027-03-01", "reason", "sealed order").
 		has("Court order 4 O 17/27 is open").follow("Write a note").submit("Keep", "text", "sealed note").has("sealed note")
-	file := c.get("/cases").has("Overdue since 1 Mar 2027").follow("4 O 17/27").follow("Take a measure").submit("Show what", "measure", "hold").
+	file := c.get("/cases").has("Overdue since 1 Mar 2027").follow("4 O 17/27").follow("Take an action").submit("Show what", "measure", "hold").
 		submit("Hold 1 name", "reason", "sealed again").has("Locked, out of the DNS")
 	for _, address := range []string{"/domains/seized.example", "/domains/seized.example/extract", "/audit?object=seized.example", "/audit.csv", "/search?q=4", "/cases"} {
 		s.as(t, "manager-a").get(address).lacks("17/27", "sealed", "Court", "in a case", "its case")
@@ -145,7 +145,7 @@ func TestProposalsTakeASecondPerson(t *testing.T) {
 	form := second.get("/approvals").has("1 proposal waits for you").follow("Take meadow.example out of the DNS").follow("Approve")
 	s.epp(t, "registrar-a", "update", "domain", "meadow.example", "--add-status", "clientDeleteProhibited")
 	form.submit("Approve", "reason", "seen").is(409).has("The record has changed since")
-	author.get("/approvals/1").follow("Propose anew").submit("Take")
+	author.get("/approvals/1").follow("Propose again").submit("Take")
 	author.get("/approvals/1").follow("Take back").submit("Take back", "reason", "outdated").has("Taken back")
 	second.get("/approvals/2/approve").submit("Approve", "reason", "seen").has("Approved by operator")
 	author.get("/domains/meadow.example").has("It does not resolve. Taken out of the DNS by the registry.", "support, approved by operator")
@@ -168,9 +168,9 @@ func TestTheFutureComesTrue(t *testing.T) {
 	long(t)
 	s := newSite(t, 1)
 	c, address := s.as(t, "auditor"), "/domains/meadow.example"
-	c.get(address).has("16 Mar 2028 Renews by itself.", "pays 10.00")
+	c.get(address).has("16 Mar 2028 Renews automatically.", "pays 10.00")
 	s.run(t, "clock", "advance", "370d")
-	c.get(address+"?by=money").has("Renewed by itself.", "paid 10.00", "+ until 16 Mar 2029")
+	c.get(address+"?by=money").has("Renewed automatically.", "paid 10.00", "+ until 16 Mar 2029")
 	for range 12 {
 		s.run(t, "domain", "status", "meadow.example", "--add", "serverRenewProhibited", "--reason", "on")
 		s.run(t, "domain", "status", "meadow.example", "--remove", "serverRenewProhibited", "--reason", "off")
@@ -202,9 +202,9 @@ func TestRegistrationWaitsForStaff(t *testing.T) {
 	s.as(t, "policy").get("/approvals/1").has("needed_for=create").lacks("price").follow("Approve").submit("Approve", "reason", "board")
 	s.delegate(t, "asked.example")
 	c := s.as(t, "support")
-	c.get("/domains/asked.example").has("It does not resolve. Waits for the registry's consent", "set aside 10.00").follow("Decide").has("Register asked.example", "holder-a").
+	c.get("/domains/asked.example").has("It does not resolve. Waits for manual review", "set aside 10.00").follow("Decide").has("Register asked.example", "holder-a").
 		follow("Approve").submit("Approve", "reason", "papers seen").has("Approved by support")
-	s.as(t, "manager-a").get("/domains/asked.example").has("The wait for the registry's consent ended", "paid 10.00").lacks("papers seen")
+	s.as(t, "manager-a").get("/domains/asked.example").has("Manual review ended", "paid 10.00").lacks("papers seen")
 }
 
 func TestOrganisationsAreLockedLikeNames(t *testing.T) {

@@ -153,7 +153,7 @@ func TestStaffKeepRegistrars(t *testing.T) {
 	s := newSite(t, 1)
 	policy, finance := s.as(t, "policy"), s.as(t, "finance")
 	made := policy.get("/registrars").follow("Add a registrar").submit(showChanges, "id", "acme", "name", hostile, "tld", "test").submit("Add", "reason", "contract")
-	made.is(200).follow("Go on").has(hostile, "nothing left to spend").lacks(hostile).follow("Change").
+	made.is(200).follow("Continue").has(hostile, "nothing left to spend").lacks(hostile).follow("Change").
 		submit(showChanges, "state", "suspended", "city", "Oslo", "tld", "example", "query-rate", "77").submit("Change the registrar", "reason", "unpaid").
 		has("is suspended", "Oslo", "0 names in .example")
 	policy.get("/registrars.csv").lacks(`,"=1+1`)
@@ -182,12 +182,12 @@ func TestStatementAddsUpOverItsParts(t *testing.T) {
 	const at = "/registrars/registrar-a/statements/"
 	m.get(at+"2027-03").has("Opening balance 0.00", "Closing balance 999,990.00")
 	m.get(at+"2027-04").has("Registrations 310 −3,100.00", "Opening balance 999,990.00", "Carried forward 997,990.00").
-		follow("Later").has("Brought forward 997,990.00", "n200.example", "Closing balance 996,890.00").lacks("n199")
+		follow("Next").has("Brought forward 997,990.00", "n200.example", "Closing balance 996,890.00").lacks("n199")
 	m.get(at + "2027-03").follow("Payments").has("+1,000,000.00 1,000,000.00")
 	m.get(at+"2027-05").has("Opening balance 996,890.00", "Closing balance 996,890.00")
 	m.get(at + "2027-04.csv").has("closing balance,,,,996890.00")
 	m.get("/").follow("Earlier").has("n293.example 1 year −10.00 997,050.00").follow("Earlier").has("n243.example 1 year −10.00 997,550.00")
-	m.get("/registrars/registrar-a/renewals?before=2028-05-01").follow("Later").has("n049.example 1 Apr 2028 Renewed automatically 10.00 510.00").lacks("n048.example<")
+	m.get("/registrars/registrar-a/renewals?before=2028-05-01").follow("Next").has("n049.example 1 Apr 2028 Renewed automatically 10.00 510.00").lacks("n048.example<")
 }
 
 func TestRefusalsAreAskedOfAllNodes(t *testing.T) {

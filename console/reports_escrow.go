@@ -30,7 +30,7 @@ func escrowDuties(tx *store.ReadTx, tld *registry.TLD) (all []duty) {
 		all = append(all, d)
 	}
 	if all == nil {
-		return []duty{{name: "Escrow", of: name, result: cell{Text: "The policy names no recipient", Class: "soft"}}}
+		return []duty{{name: "Escrow", of: name, result: cell{Text: "The policy lists no recipient", Class: "soft"}}}
 	}
 	return all
 }
@@ -59,7 +59,7 @@ func depositResult(tx *store.ReadTx, d *registry.Deposit) cell {
 func listDeposits(v *visit) (*list, error) {
 	name := v.path("tld")
 	l := &list{Head: head{Title: "Escrow deposits of " + name, Crumbs: reportCrumbs(), How: "Each holds the register as of the midnight at which its day begins, encrypted for its recipient."},
-		NewestFirst: true, Empty: "No deposit was due yet.", First: link{Text: "Name a recipient in the policy", URL: pathTo("tlds", name, "toml", "change")},
+		NewestFirst: true, Empty: "No deposit was due yet.", First: link{Text: "Add a recipient to the policy", URL: pathTo("tlds", name, "toml", "change")},
 		Columns: []column{{"day", "Day", false}, {"type", "Type", false}, {"to", "To", false}, {"state", "Result", false}, {"bytes", "Size", true}, {"node", "Sent by", false}, {}}}
 	if v.has(registry.KeeperRole) {
 		l.Columns[len(l.Columns)-1].Label = "Again"
@@ -71,7 +71,7 @@ func listDeposits(v *visit) (*list, error) {
 				day := formatTime(d.Day, time.DateOnly)
 				l.Rows = append(l.Rows, row{Key: day, Cells: []cell{{Text: formatDay(d.Day), Value: day, Class: "nw"}, {Text: string(d.Type)}, {Text: d.To, Class: "m brk"}, depositResult(tx, d),
 					{Text: formatOctets(d.Upload.Octets), Value: fmt.Sprint(d.Upload.Octets), Class: "nw"}, {Text: d.Node},
-					{Text: "Send anew", Class: "nw", URL: withQuery(pathTo("reports", name, "deposits", "send"), "date", day, "preview", "1")}}})
+					{Text: "Resend", Class: "nw", URL: withQuery(pathTo("reports", name, "deposits", "send"), "date", day, "preview", "1")}}})
 				return len(l.Rows) < end
 			})
 		}
@@ -83,7 +83,7 @@ func listDeposits(v *visit) (*list, error) {
 
 func sendDepositAnew(v *visit) (*change, error) {
 	name := v.path("tld")
-	h := head{Title: "Send a deposit of " + name, Crumbs: reportCrumbs(), How: "Deposits are sent by themselves. Send one anew if its recipient asks for that."}
+	h := head{Title: "Send a deposit of " + name, Crumbs: reportCrumbs(), How: "Deposits are sent automatically. Resend one if its recipient asks for it."}
 	date := field{Name: "date", Label: "Day", Value: formatTime(v.now, time.DateOnly), Required: true}
 	return &change{Head: h, Back: pathTo("reports", name, "deposits"), Fields: []field{date}, Plan: func() (*plan, error) {
 		day, err := time.Parse(time.DateOnly, v.value("date"))
@@ -95,13 +95,13 @@ func sendDepositAnew(v *visit) (*change, error) {
 		_, err = v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 			for _, recipient := range tld.Policy.Escrow {
 				if d, found := tx.Deposit(recipient.Key(tld.Name, day)); found {
-					p.Rows = append(p.Rows, difference{What: recipient.To, Before: depositResult(tx, d).Text, After: "Sent anew"})
+					p.Rows = append(p.Rows, difference{What: recipient.To, Before: depositResult(tx, d).Text, After: "Resent"})
 				} else if _, isDue := policy.DepositOn(&recipient, day); isDue {
 					p.Rows = append(p.Rows, difference{What: recipient.To, After: "Sent"})
 				}
 			}
 			if len(p.Rows) == 0 {
-				return invalid("date", "The policy names no recipient for that day")
+				return invalid("date", "The policy lists no recipient for that day")
 			}
 			return nil
 		})

@@ -123,7 +123,7 @@ func testNames(t *TestRegistry) table {
 		case d.Phase == registry.PhasePendingRestore:
 			what = "The report on its restore is due"
 		case d.Phase == registry.PhasePendingDelete:
-			what = "It becomes free"
+			what = "It becomes available"
 		case d.Transfer.IsPending() && d.NextDueAt().Equal(d.Transfer.ActAt):
 			what = "It goes to " + string(d.Transfer.Requester)
 		case !d.ExpiryGraceEndsAt.IsZero():

@@ -174,13 +174,13 @@ func changeInWords(old, r *record, changed []string) string {
 	case a.Phase == registry.PhaseNone && b.Phase == registry.PhaseRedemption:
 		return "Expired and was deleted"
 	case a.Phase != b.Phase:
-		return map[bool]string{true: "Restore asked for", false: "The restore lapsed"}[b.Phase == registry.PhasePendingRestore]
+		return map[bool]string{true: "Restore requested", false: "The restore lapsed"}[b.Phase == registry.PhasePendingRestore]
 	case a.Pending == nil && b.Pending != nil:
-		return "Asked for the registry's consent"
+		return "Submitted for manual review"
 	case a.Pending != nil && b.Pending == nil:
-		return "The wait for the registry's consent ended"
+		return "Manual review ended"
 	case b.ExpiresAt.After(a.ExpiresAt):
-		return map[bool]string{true: "Renewed by the registry", false: "Renewed by itself"}[strings.HasPrefix(verb, "case_")]
+		return map[bool]string{true: "Renewed by the registry", false: "Renewed automatically"}[strings.HasPrefix(verb, "case_")]
 	case a.ExpiryGraceEndsAt.IsZero() && !b.ExpiryGraceEndsAt.IsZero():
 		return "Expired"
 	case !bytes.Equal(a.AuthInfo.Hash, b.AuthInfo.Hash):
@@ -204,7 +204,7 @@ func (p *recordPage) addMoney(m *moment, v *store.Version) {
 			id, _ = posting.To.Registrar()
 			words = " %s got back %s %s."
 		} else if posting.Kind == store.LedgerReserve {
-			words = " %s set aside %s %s."
+			words = " %s reserved %s %s."
 		}
 		if p.v.seesRegistrar(id) && !p.told[posting.Number] {
 			m.Sentence += fmt.Sprintf(words, sponsorName(p.tx, id), formatAmount(posting.AmountMinor), posting.Currency)

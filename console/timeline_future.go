@@ -60,7 +60,7 @@ func (f *forecast) addDomain(d *registry.Domain) {
 	f.addTransfer(d.Transfer, d.AuthInfo)
 	f.add(d.UnlockedUntil, "The registry lock comes back.")
 	if d.Pending != nil {
-		f.add(d.Pending.EndsAt, "What waits for the registry's consent is refused, unless staff agree.")
+		f.add(d.Pending.EndsAt, "The request under manual review is rejected, unless staff approve it.")
 	}
 	for _, c := range f.cases {
 		if f.v.isStaff() {
@@ -91,7 +91,7 @@ func (f *forecast) addExpiry(tld *registry.TLD, d *registry.Domain) {
 	case !deletedAt.IsZero():
 	case tld.Policy.AutoRenew:
 		prices := policy.PricesOf(f.tx, tld, d, expiresAt)
-		f.addCharge(expiresAt, fmt.Sprintf("Renews by itself. %s pays %s %s.", sponsorName(f.tx, payer), formatAmount(prices.RenewMinor(1)), tld.Policy.Currency))
+		f.addCharge(expiresAt, fmt.Sprintf("Renews automatically. %s pays %s %s.", sponsorName(f.tx, payer), formatAmount(prices.RenewMinor(1)), tld.Policy.Currency))
 		return
 	default:
 		if deletedAt = policy.AddDays(expiresAt, tld.Policy.ExpiryGraceDays); deletedAt.After(expiresAt) {
@@ -110,8 +110,8 @@ func (f *forecast) addRelease(tld *registry.TLD, d *registry.Domain) {
 		f.add(d.PhaseEndsAt, "Can no longer be restored.")
 	}
 	if len(f.cases) > 0 {
-		f.add(disclose.FreeAt(tld, d), "Becomes free, if its cases are closed by then.")
+		f.add(disclose.FreeAt(tld, d), "Becomes available, if its cases are closed by then.")
 		return
 	}
-	f.add(disclose.FreeAt(tld, d), "Becomes free.")
+	f.add(disclose.FreeAt(tld, d), "Becomes available.")
 }

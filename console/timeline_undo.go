@@ -141,7 +141,7 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 		}
 		return p.deed("Undo it", addressWith(p.Address+"/set", back), staffCan)
 	default:
-		return link{Text: "Nothing of it can be undone now."}
+		return link{Text: "This can no longer be undone."}
 	}
 }
 

@@ -129,13 +129,13 @@ func (v *visit) planPolicy(old, next *registry.TLD) (*plan, error) {
 func randomROIDPart() string { return rand.Text()[:16] }
 
 func addTLD(v *visit) (*change, error) {
-	h := head{Title: "Add a TLD", Crumbs: []link{{Text: "TLDs", URL: "/tlds"}}, How: "It begins with the usual rules and a signed zone, or with a policy document of yours."}
+	h := head{Title: "Add a TLD", Crumbs: []link{{Text: "TLDs", URL: "/tlds"}}, How: "It begins with the usual rules and a signed zone, or with a policy file of yours."}
 	return &change{Head: h, Back: "/tlds", Fields: []field{
 		{Name: "name", Label: "Name", Hint: "Such as example or co.example", Mono: true},
-		{Name: "servers", Label: "Its name servers", Hint: "One a line, with its addresses if it lies in the TLD: a.nic.example 192.0.2.1", Kind: fieldLines, Mono: true},
+		{Name: "servers", Label: "Its name servers", Hint: "One a line, with its addresses if it is under the TLD: a.nic.example 192.0.2.1", Kind: fieldLines, Mono: true},
 		{Name: "currency", Label: "Currency", Value: "EUR"},
 		{Name: "create_price", Label: "Price of a year", Value: "10.00"},
-		{Name: "toml", Label: "Or a policy document, in the place of all this", Kind: fieldFile},
+		{Name: "toml", Label: "Or a policy file, in the place of all this", Kind: fieldFile},
 	}, Plan: func() (*plan, error) {
 		next, err := v.typedTLD()
 		if err != nil {
@@ -163,7 +163,7 @@ func (v *visit) typedTLD() (*registry.TLD, error) {
 		for _, word := range words[1:] {
 			address, err := netip.ParseAddr(word)
 			if err != nil {
-				return nil, invalid("servers", word+" is no IP address")
+				return nil, invalid("servers", word+" is not an IP address")
 			}
 			server.Addresses = append(server.Addresses, address)
 		}
@@ -181,13 +181,13 @@ func (v *visit) typedTLD() (*registry.TLD, error) {
 }
 
 func releaseZone(v *visit) (*change, error) {
-	p := &plan{Notes: []string{"The zone is not held."}}
+	p := &plan{Notes: []string{"Publication of the zone is not paused."}}
 	tld, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 		if guard, name := tx.ZoneGuard(tld.Name), string(tld.Name); !guard.HeldAt.IsZero() {
 			p = &plan{
 				Button: "Release " + name, Dangerous: true, Done: "The zone " + name + " is published again.", Lines: []string{v.reasoned("zone", "release", name)},
-				Rows:     []difference{{What: "Zone " + name, Before: "Held since " + formatMinute(guard.HeldAt), After: "Published, without a limit for " + roughSpan(policy.ReleaseTime)}},
-				Notes:    []string{"Why it is held: " + guard.Limit + "."},
+				Rows:     []difference{{What: "Zone " + name, Before: "Paused since " + formatMinute(guard.HeldAt), After: "Published, without a limit for " + roughSpan(policy.ReleaseTime)}},
+				Notes:    []string{"Why publication is paused: " + guard.Limit + "."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: name}}}},
 				Template: "leaving names", Data: leavingOf(tx, tld),
 			}
@@ -197,7 +197,7 @@ func releaseZone(v *visit) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Release the zone " + string(tld.Name), Crumbs: tldCrumbs(tld), How: "A zone is held when too many names are about to leave it. Release it once you know that they are meant to."}
+	h := head{Title: "Release the zone " + string(tld.Name), Crumbs: tldCrumbs(tld), How: "Publication pauses when too many names are about to leave the zone. Release the zone once you have checked that the removals are intended."}
 	return &change{Head: h, Back: tldPath(tld), Plan: func() (*plan, error) { return p, nil }}, nil
 }
 

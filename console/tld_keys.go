@@ -38,7 +38,7 @@ func signedCell(tx *store.ReadTx, tld *registry.TLD) cell {
 			next = ", rolling"
 		case k.State == registry.KeyActive && k.Role.SignsZone():
 			if c.Text = fmt.Sprint("Key ", k.Tag); k.Role == registry.KeyZSK && days > 0 {
-				next = cmp.Or(next, ", next roll in "+roughSpan(policy.AddDays(k.StateAt, days).Sub(tx.Now())))
+				next = cmp.Or(next, ", next rollover in "+roughSpan(policy.AddDays(k.StateAt, days).Sub(tx.Now())))
 			}
 		}
 	}
@@ -105,7 +105,7 @@ func showZoneKeys(v *visit) error {
 		Actions: []link{{Text: "Roll a key", URL: tldPath(tld, "keys", "roll") + "?preview=1"}}}
 	if tld.Policy.Signing.Denial == registry.DenialNone {
 		h.How = "Not signed: forged answers go unnoticed. Keys are made as soon as the policy asks for signatures."
-		h.Actions = []link{{Text: "Make a key", Main: true, URL: withQuery(tldPath(tld, "change"), "part", "Signing", "signing.denial", "nsec3", "preview", "1")}}
+		h.Actions = []link{{Text: "Create a key", Main: true, URL: withQuery(tldPath(tld, "change"), "part", "Signing", "signing.denial", "nsec3", "preview", "1")}}
 	}
 	return v.render("tld_keys.html", h, page)
 }
@@ -117,15 +117,15 @@ func keyStep(at time.Time, text string) dnssec.Event {
 func (p *zoneKeysPage) sentence(told *clusterpb.KeyListResponse) string {
 	switch {
 	case len(p.Troubles) > 0:
-		return "Resolvers may fail: something is wrong with the keys. Do what stands below now."
+		return "Resolvers may fail: something is wrong with the keys. Follow the steps below now."
 	case slices.ContainsFunc(told.GetKeys(), waitsForParent):
-		return "A new key is ready. The roll waits until the parent has its DS record."
+		return "A new key is ready. The rollover waits until the parent has its DS record."
 	case told.GetSignedAs() == "":
 		return "The zone is being signed."
 	case len(p.Coming) > 0:
-		return "The zone is signed, and a roll is under way. Its next step is on " + formatMinute(p.Coming[0].At) + " at the earliest."
+		return "The zone is signed, and a rollover is under way. Its next step is on " + formatMinute(p.Coming[0].At) + " at the earliest."
 	}
-	return "The zone is signed. No roll is under way."
+	return "The zone is signed. No rollover is under way."
 }
 
 func timeOfMs(ms int64) time.Time {
@@ -145,10 +145,10 @@ func (v *visit) shownZoneKey(tld *registry.TLD, k *clusterpb.ZoneKey, isForParen
 		}
 	}
 	if shown.IsWanted && shown.Seen.IsZero() {
-		shown.Actions = append(shown.Actions, link{Text: "Note that the parent has its record", URL: tldPath(tld, "keys", k.GetId(), "seen")})
+		shown.Actions = append(shown.Actions, link{Text: "Confirm that the DS record is published", URL: tldPath(tld, "keys", k.GetId(), "seen")})
 	}
 	if state < registry.KeyActive || state == registry.KeyForeign {
-		shown.Actions = append(shown.Actions, link{Text: "Give it up", URL: tldPath(tld, "keys", k.GetId(), "retire")})
+		shown.Actions = append(shown.Actions, link{Text: "Retire it", URL: tldPath(tld, "keys", k.GetId(), "retire")})
 	}
 	shown.Actions = v.allowed(shown.Actions)
 	return shown

@@ -20,7 +20,7 @@ func rollZoneKey(v *visit) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Roll a key of " + string(tld.Name), Crumbs: tldCrumbs(tld), How: "A roll goes on by itself, and waits wherever caches or the parent need time."}
+	h := head{Title: "Roll a key of " + string(tld.Name), Crumbs: tldCrumbs(tld), How: "A rollover continues automatically, and waits wherever caches or the parent need time."}
 	return &change{Head: h, Back: tldPath(tld, "keys"), Fields: []field{
 		{Name: "role", Label: "Key", Kind: fieldSelect, Options: []option{{"", "The one that signs the zone"}, {"ksk", "The KSK"}}},
 		{Name: "algorithm", Label: "Algorithm", Kind: fieldSelect, Options: []option{{"", "As now"}, {"13", "13, ECDSA P-256"}, {"15", "15, Ed25519"}, {"8", "8, RSA-2048"}}},
@@ -34,7 +34,7 @@ func (v *visit) planRoll(tld string, keys []registry.ZoneKey) (*plan, error) {
 		return nil, invalid("algorithm", "Choose one of the algorithms")
 	}
 	request := &clusterpb.KeyRollRequest{Tld: tld, Algorithm: uint32(algorithm), Emergency: v.value("emergency") != "", DryRun: true}
-	p, line := &plan{Button: "Begin the roll", Dangerous: true, MayBeUrgent: true, Template: "roll plan"}, append([]string{"key", "roll", tld}, v.asFlags("algorithm")...)
+	p, line := &plan{Button: "Start the rollover", Dangerous: true, MayBeUrgent: true, Template: "roll plan"}, append([]string{"key", "roll", tld}, v.asFlags("algorithm")...)
 	if v.value("role") == "ksk" {
 		request.Role, line = uint32(registry.KeyKSK), append(line, "--role=ksk")
 	}
@@ -61,7 +61,7 @@ func (v *visit) planRoll(tld string, keys []registry.ZoneKey) (*plan, error) {
 	p.Do = func() (*outcome, error) {
 		request.DryRun, request.Reason = false, v.reason()
 		_, err := v.admin.KeyRoll(v.ctx, request)
-		return &outcome{Sentence: "The roll has begun."}, err
+		return &outcome{Sentence: "The rollover has started."}, err
 	}
 	return p, nil
 }
@@ -94,9 +94,9 @@ func changeZoneKey(title string, planOf func(*registry.ZoneKey) *plan) func(*vis
 
 func planDSSeen(k *registry.ZoneKey) *plan {
 	return &plan{
-		Button: "Note that the parent has it", Dangerous: true, Done: fmt.Sprintf("Noted that the parent points to key %d.", k.Tag),
+		Button: "Confirm the DS record", Dangerous: true, Done: fmt.Sprintf("Noted that the parent points to key %d.", k.Tag),
 		Rows:     []difference{{What: "DS record seen at the parent", Before: cmp.Or(formatMinute(k.DSSeenAt), "Not yet"), After: "Now"}},
-		Notes:    []string{"Say so only once every server of the parent has it. A roll then goes on; without the record, resolvers would fail."},
+		Notes:    []string{"Confirm only when every name server of the parent has the record. The rollover then continues, and without the record resolvers would fail."},
 		Lines:    []string{commandLine("key", "ds-seen", string(k.TLD), fmt.Sprint(k.Tag))},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: &fsmpb.ZoneKeyDSSeen{Tld: string(k.TLD), Id: k.ID}}}},
 	}
@@ -107,9 +107,9 @@ func planKeyRetirement(k *registry.ZoneKey) *plan {
 		return &plan{Notes: []string{"Nothing: the zone rests on this key. Roll it instead."}}
 	}
 	return &plan{
-		Button: fmt.Sprint("Give up key ", k.Tag), Dangerous: true, Done: fmt.Sprintf("Key %d is given up.", k.Tag),
+		Button: fmt.Sprint("Retire key ", k.Tag), Dangerous: true, Done: fmt.Sprintf("Key %d is retired.", k.Tag),
 		Rows:     []difference{{What: fmt.Sprint("Key ", k.Tag), Before: upperFirst(k.State.String()), After: "Given up"}},
-		Notes:    []string{"Its roll ends, and the voters delete its private half. Other keys of the same new algorithm are given up with it."},
+		Notes:    []string{"Its rollover ends, and the voters delete its private key. Other keys of the same new algorithm are retired with it."},
 		Lines:    []string{commandLine("key", "retire", string(k.TLD), fmt.Sprint(k.Tag))},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneKeyRetire{ZoneKeyRetire: &fsmpb.ZoneKeyRetire{Tld: string(k.TLD), Id: k.ID}}}},
 	}

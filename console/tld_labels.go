@@ -69,7 +69,7 @@ func (k labelKind) list(v *visit) (*list, error) {
 	}
 	load := link{Text: "Add names", URL: tldPath(tld, string(k), "load"), Main: true}
 	l := &list{
-		Head: head{Title: upperFirst(string(k)) + " names of " + string(tld.Name), Crumbs: tldCrumbs(tld), Actions: []link{load}, How: "These can be registered only with a token."},
+		Head: head{Title: upperFirst(string(k)) + " names of " + string(tld.Name), Crumbs: tldCrumbs(tld), Actions: []link{load}, How: "These can be registered only with an allocation token."},
 		Tabs: v.tldTabs(tld), Filters: []field{{Name: "q", Label: "Begins with"}}, Empty: "No name is reserved.", First: load,
 		Columns: []column{{Name: "label", Label: "Label"}}, Bulk: []link{{Text: "Take off the list", URL: tldPath(tld, string(k), "remove")}},
 	}

@@ -138,7 +138,7 @@ func showTLD(v *visit) error {
 			page.Since = policyDifferences(document.Entries(shown), document.Entries(tld))
 			h.How = "This is the policy as " + version.Actor + " set it on " + formatMinute(version.At) + ". " + counted(len(page.Since), "setting is", "settings are") + " different now."
 		} else if !tx.ZoneGuard(tld.Name).HeldAt.IsZero() {
-			h.How = "The zone is held: changes do not reach the DNS until a keeper releases it. " + h.How
+			h.How = "Zone publication is paused: changes do not reach the DNS until an administrator releases the zone. " + h.How
 			h.Actions = append(h.Actions, link{Text: "Release the zone", URL: tldPath(tld, "release"), Main: true})
 		}
 		return nil

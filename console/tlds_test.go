@@ -96,7 +96,7 @@ func testPolicyPages(t *testing.T, s *site) {
 func testNewTLD(t *testing.T, s *site) {
 	form := s.as(t, "policy").get("/tlds").follow("Add a TLD")
 	form.submit(showChanges, "name", "example", "servers", "ns.hoster.invalid").is(422).has("is here already")
-	form.submit(showChanges, "name", "new", "servers", "a.nic.new 192.0.2").is(422).has("no IP address")
+	form.submit(showChanges, "name", "new", "servers", "a.nic.new 192.0.2").is(422).has("not an IP address")
 	form.submit(showChanges, "name", ".New", "servers", "a.nic.new 192.0.2.1\n\nns.hoster.invalid", "create_price", "7").
 		submit("Add new", "reason", "delegated").follow("new").has("A year costs 7.00 EUR")
 }
@@ -147,8 +147,8 @@ func testLaunchPages(t *testing.T, s *site) {
 func testTokenPages(t *testing.T, s *site) {
 	c := s.as(t, "policy")
 	preview := c.get("/tokens/new").submit(showChanges, "name", "example", "also", "unlocks-reserved", "discount", "50").has("--tld example --discount 50 --unlocks-reserved")
-	secret := regexp.MustCompile(`[A-Z2-7]{26}`).FindString(preview.submit("Make the token", "reason", "promised").is(200).Text)
-	preview.submit("Make the token", "reason", "promised").lacks(secret)
+	secret := regexp.MustCompile(`[A-Z2-7]{26}`).FindString(preview.submit("Create the allocation token", "reason", "promised").is(200).Text)
+	preview.submit("Create the allocation token", "reason", "promised").lacks(secret)
 	s.epp(t, "registrar-a", "create", "domain", "www.example", "--token", secret)
 	all := c.get("/tokens").has("Used for www.example", "50 % off").lacks(secret, "Usable")
 	all.submit("Revoke", "key", firstKey(all)).submit("Revoke 1 token", "reason", "done").has("Revoked")
@@ -163,23 +163,23 @@ func testMaintenancePages(t *testing.T, s *site) {
 	s.as(t, "tech-a").get("/maintenance.csv").is(200).lacks("registrars", "\n\"=1")
 	s.as(t, "scoped").get(one.URL.Path).is(404)
 	one.follow("Change").submit(showChanges).has("This is what was announced").submit(showChanges, "end", "2027-03-27 05:00").submit("Tell", "reason", "longer").has("05:00")
-	one.follow("Call it off").submit("Call it off", "reason", "not needed").has("Cancelled", "No maintenance is planned")
+	one.follow("Cancel the maintenance").submit("Cancel the maintenance", "reason", "not needed").has("Cancelled", "No maintenance is planned")
 }
 
 func testKeyPages(t *testing.T, s *site) {
 	c := s.as(t, "keeper")
 	s.run(t, "clock", "advance", "3d")
-	c.get("/tlds/example/keys").has("No roll is under way").follow("Roll a key").has("The new CSK: published becomes ready").submit("Begin the roll", "reason", "yearly").has("The roll has begun")
+	c.get("/tlds/example/keys").has("No rollover is under way").follow("Roll a key").has("The new CSK: published becomes ready").submit("Start the rollover", "reason", "yearly").has("The roll has begun")
 	s.run(t, "clock", "advance", "1s")
 	s.run(t, "clock", "advance", "2d")
 	record := strings.Join(strings.Fields(s.run(t, "key", "ds", "example")), " ")
 	c.get("/cluster").has("DS wanted at the parent").follow("Show the record").has("A new key is ready", record).
-		follow("Note that the parent").submit("Note", "reason", "seen at the root").has("a roll is under way")
+		follow("Confirm that the DS record").submit("Confirm the DS record", "reason", "seen at the root").has("a rollover is under way")
 }
 
 func testReportPages(t *testing.T, s *site) {
 	c := s.as(t, "keeper")
-	file := c.get("/reports").has("No automatic backup", "The policy names no recipient").follow("Files by month").follow("example-transactions-202703.csv").is(200)
+	file := c.get("/reports").has("No automatic backup", "The policy lists no recipient").follow("Files by month").follow("example-transactions-202703.csv").is(200)
 	if want := s.run(t, "report", "show", "transactions", "--tld", "example", "--month", "2027-03"); file.Body == "" || !strings.Contains(want, strings.TrimSpace(file.Body)) {
 		t.Errorf("the file is\n%s\nthe command line prints\n%s", file.Body, want)
 	}

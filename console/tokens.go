@@ -59,9 +59,9 @@ func tokenGives(t *registry.AllocationToken) string {
 }
 
 func listTokens(v *visit) (*list, error) {
-	first, search := link{Text: "Make a token", URL: "/tokens/new", Main: true}, strings.ToLower(v.value("q"))
+	first, search := link{Text: "Create an allocation token", URL: "/tokens/new", Main: true}, strings.ToLower(v.value("q"))
 	l := &list{
-		Head:    head{Title: "Tokens", Actions: []link{first}, How: "A token lets a registrar have a reserved name, or a name at another price. Only its hash is kept."},
+		Head:    head{Title: "Allocation tokens", Actions: []link{first}, How: "An allocation token lets a registrar have a reserved name, or a name at another price. Only its hash is kept."},
 		Filters: []field{{Name: "q", Label: "Hash, name or registrar"}}, Empty: "There is no such token.", First: first,
 		Bulk: []link{{Text: "Revoke", URL: "/tokens/revoke"}},
 		Columns: []column{{Name: "id", Label: "Hash"}, {Name: "for", Label: "For"}, {Name: "registrar", Label: "Registrar"}, {Name: "gives", Label: "Gives"},
@@ -98,7 +98,7 @@ func listTokens(v *visit) (*list, error) {
 const tokensSearched = 100000
 
 func makeToken(v *visit) (*change, error) {
-	h := head{Title: "Make a token", Crumbs: []link{{Text: "Tokens", URL: "/tokens"}}, How: "The token is shown once. Give it to whoever is to have the name."}
+	h := head{Title: "Create an allocation token", Crumbs: []link{{Text: "Allocation tokens", URL: "/tokens"}}, How: "The token is shown once. Give it to whoever is to have the name."}
 	return &change{Head: h, Back: "/tokens", Fields: []field{
 		{Name: "name", Label: "For", Hint: "One name, or a TLD for any name under it", Required: true, Mono: true},
 		{Name: "registrar", Label: "Only for the registrar", Hint: "Its id; empty for any"},
@@ -166,7 +166,7 @@ func (v *visit) planToken(t *registry.AllocationToken) *plan {
 	if t.UnlocksReserved {
 		line = append(line, "--unlocks-reserved")
 	}
-	return &plan{Button: "Make the token", Lines: []string{v.reasoned(line...)}, Rows: []difference{
+	return &plan{Button: "Create the allocation token", Lines: []string{v.reasoned(line...)}, Rows: []difference{
 		{What: "For", After: what}, {What: "Registrar", After: cmp.Or(string(t.Registrar), "Any")}, {What: "Gives", After: tokenGives(t)},
 		{What: "Valid", After: "From " + cmp.Or(formatMinute(t.ValidFrom), "now") + " until " + cmp.Or(formatMinute(t.ValidUntil), "it is revoked")},
 	}, Do: func() (*outcome, error) {
@@ -179,7 +179,7 @@ func (v *visit) planToken(t *registry.AllocationToken) *plan {
 }
 
 func revokeTokens(v *visit) (*change, error) {
-	h := head{Title: "Revoke tokens", Crumbs: []link{{Text: "Tokens", URL: "/tokens"}}, How: "Names that were registered with them stay as they are."}
+	h := head{Title: "Revoke tokens", Crumbs: []link{{Text: "Allocation tokens", URL: "/tokens"}}, How: "Names that were registered with them stay as they are."}
 	return &change{Head: h, Back: "/tokens", Fields: []field{{Name: "key", Kind: fieldHidden}}, Plan: func() (*plan, error) {
 		if n := len(v.values("key")); n == 0 || n > rowsPerPage {
 			return nil, invalid("key", fmt.Sprintf("Tick between 1 and %d tokens in the list", rowsPerPage))

@@ -50,7 +50,7 @@ func (b *bench) measurePages(ctx context.Context) {
 }
 
 // isPartialScan reports whether the page shows a scan that stopped before the end.
-func isPartialScan(body string) bool { return strings.Contains(body, ">Go on</a>") }
+func isPartialScan(body string) bool { return strings.Contains(body, ">Continue</a>") }
 
 func (b *bench) measurePage(ctx context.Context, u *user, address string) (string, error) {
 	var body strings.Builder

@@ -29,11 +29,13 @@ func newBackupCommand(a *app) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "backup --out FILE",
-		Short: "Save the whole registry to a file, from a running node",
-		Long: `Saves the state of one node, whichever is asked, to a file while the node goes on. The file
-is read back and checked before it gets its name; for that the folder needs room for the state
-twice. It holds everything up to one applied index, password hashes and authorisation
-information included: keep it like a key. An existing file is never overwritten.`,
+		Short: "Save a backup of the registry from a running node",
+		Long: `Saves the database of the node that you connect to. The node keeps running. The file is read back
+and verified before it gets its final name, so the directory needs free space for twice the
+database. An existing file is never overwritten.
+
+A backup holds all data, including the hashes of passwords and transfer codes. Protect it as you
+would a private key.`,
 		Example: "  cadastre backup --dev /tmp/cadastre --node n3 --out monday.backup\n  cadastre backup verify monday.backup",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -52,7 +54,7 @@ information included: keep it like a key. An existing file is never overwritten.
 	connection := &cobra.Command{}
 	flags.register(connection)
 	cmd.Flags().AddFlagSet(connection.PersistentFlags())
-	cmd.Flags().StringVar(&out, "out", "", "the file to make")
+	cmd.Flags().StringVar(&out, "out", "", "the backup file to create")
 	cmd.AddCommand(newBackupVerifyCommand(a), newBackupInspectCommand(a))
 	return cmd
 }
@@ -108,7 +110,7 @@ not tried. The directory is beside the file unless --temp-dir names another.`,
 func newBackupInspectCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "inspect FILE",
-		Short:   "Show what a backup says about itself",
+		Short:   "Show a backup's manifest",
 		Long:    "Shows the manifest. It checks only that, which takes a moment; `cadastre backup verify` checks everything.",
 		Example: "  cadastre backup inspect monday.backup --json",
 		Args:    cobra.ExactArgs(1),
@@ -130,7 +132,7 @@ func backupText(info *seed.BackupInfo) string {
 		{"term", strconv.FormatUint(info.AppliedTerm, 10)},
 		{"state hash", info.StateHash},
 		{"program", info.ProgramVersion},
-		{"archive", fmt.Sprintf("%d octets in %d files", info.ArchiveBytes, len(info.Files))},
+		{"archive", fmt.Sprintf("%s in %d files", sizeText(float64(info.ArchiveBytes)), len(info.Files))},
 	})
 }
 
@@ -176,4 +178,13 @@ func (b *progressBar) end() {
 		b.app.say("\n")
 		b.dirty = false
 	}
+}
+
+// sizeText writes a number of bytes with about three digits, such as 114 kB or 1.5 GB.
+func sizeText(bytes float64) string {
+	units := []string{"bytes", "kB", "MB", "GB", "TB"}
+	for bytes >= 999.5 && len(units) > 1 {
+		bytes, units = bytes/1000, units[1:]
+	}
+	return fmt.Sprintf("%.3g %s", bytes, units[0])
 }
