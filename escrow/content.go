@@ -39,8 +39,10 @@ type content struct {
 	named  map[registry.RegistrarID]bool
 	tables map[string]bool
 	// used are the hosts and contacts of written domains.
-	used    usedKeys
-	omitted uint64
+	used usedKeys
+	// standIns are hosts for the servers of redirects, by name. A case has 13 at most.
+	standIns []*registry.Host
+	omitted  uint64
 	// lacksRegistrant is set if a written domain has none.
 	lacksRegistrant bool
 	scanned         int

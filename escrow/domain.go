@@ -22,11 +22,12 @@ func (c *content) eachDomain(emit func(key string) bool) {
 			return true
 		}
 		if c.request.Type == Thin {
-			c.thinDomain(d.Shown())
+			c.thinDomain(c.shown(d))
 			return emit(string(d.Name))
 		}
 		c.domain(d)
-		if c.err = cmp.Or(c.err, c.recordUse(d.Shown())); c.err != nil {
+		c.addRedirectServers(d)
+		if c.err = cmp.Or(c.err, c.recordUse(c.shown(d))); c.err != nil {
 			return false
 		}
 		return emit(string(d.Name))
@@ -56,7 +57,7 @@ func (c *content) recordUse(d *registry.Domain) error {
 
 // domain writes a domain as the zone has it, also where a case redirects it.
 func (c *content) domain(own *registry.Domain) {
-	w, d := &c.w, own.Shown()
+	w, d := &c.w, c.shown(own)
 	w.open("domain")
 	c.domainName(d)
 	if d.IDN.Table != "" {

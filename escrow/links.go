@@ -17,7 +17,7 @@ func (c *content) isWanted(isUsed bool, sponsor registry.RegistrarID) bool {
 
 // eachHost writes the hosts, by name: also those below the TLD's own names, whoever uses them.
 func (c *content) eachHost(emit func(key string) bool) {
-	c.register.EachHost(func(h *registry.Host) bool {
+	c.eachHostOrStandIn(func(h *registry.Host) bool {
 		if !c.canContinue() {
 			return false
 		}

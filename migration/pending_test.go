@@ -63,7 +63,10 @@ func TestRedirectedNameBringsItsOwnDelegation(t *testing.T) {
 	old.do("registrar-a", "domain_update", `"name": "a.example", "add_statuses": ["clientHold"]`)
 	old.do("operator", "case_open", `"id": "URS-1", "type": "urs", "names": ["a.example"]`)
 	old.do("operator", "case_act", `"id": "URS-1", "redirect": {"names": ["ns1.urs.test"]}`)
-	wantSchema(t, old.deposit(escrow.Full, time.Time{}))
+	file := old.deposit(escrow.Full, time.Time{})
+	wantSchema(t, file)
+	report := must(escrow.Verify(strings.NewReader(string(must(os.ReadFile(file)))), escrow.FileName{}, t.TempDir()))
+	want(t, "false", strings.Contains(codesOf(report), "NAMESERVER"))
 	w := rebuilt(old, "its own delegation: NS ns1.provider.test, DS 7 13 2 "+strings.Repeat("0", 63)+"1, clientHold\n")
 	want(t, "[ns1.urs.test]", w.domain("a.example").NameServers)
 }

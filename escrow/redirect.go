@@ -1,0 +1,60 @@
+package escrow
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+
+	"cadastre/registry"
+)
+
+// The name servers to which a case redirects a domain need not be host objects of the registry. A
+// deposit must have a host for every hostObj, so that it gets stand-ins for them.
+
+// shown returns the domain as the zone has it, with the name servers in the form of its TLD.
+func (c *content) shown(own *registry.Domain) *registry.Domain {
+	d := own.Shown()
+	if own.Redirect == nil || !c.tld.Policy.HostAttributes {
+		return d
+	}
+	for _, name := range d.NameServers {
+		d.HostAttributes = append(d.HostAttributes, registry.HostAttribute{Name: name})
+	}
+	d.NameServers = nil
+	return d
+}
+
+// addRedirectServers makes stand-ins for the servers of a redirected domain. Each belongs to the
+// registrar of the first domain that uses it, and its identifier follows from its name.
+func (c *content) addRedirectServers(d *registry.Domain) {
+	if d.Redirect == nil {
+		return
+	}
+	for _, name := range d.Redirect.NameServers {
+		at, found := slices.BinarySearchFunc(c.standIns, name, func(h *registry.Host, name registry.DomainName) int { return cmp.Compare(h.Name, name) })
+		if found {
+			continue
+		}
+		sum := sha256.Sum256([]byte(name))
+		roid := registry.ROID(fmt.Sprintf("R%X-%s", sum[:12], c.tld.Policy.ROIDSuffix))
+		provenance := registry.Provenance{ROID: roid, Sponsor: d.Sponsor, Creator: d.Sponsor, CreatedAt: d.Redirect.At}
+		c.standIns = slices.Insert(c.standIns, at, &registry.Host{Provenance: provenance, Name: name})
+	}
+}
+
+// eachHostOrStandIn calls fn for all hosts and for the stand-ins of names that no host has, by name,
+// until it returns false.
+func (c *content) eachHostOrStandIn(fn func(*registry.Host) bool) {
+	rest, goesOn := c.standIns, true
+	c.register.EachHost(func(h *registry.Host) bool {
+		for ; goesOn && len(rest) > 0 && rest[0].Name <= h.Name; rest = rest[1:] {
+			goesOn = rest[0].Name == h.Name || fn(rest[0])
+		}
+		goesOn = goesOn && fn(h)
+		return goesOn
+	})
+	for ; goesOn && len(rest) > 0; rest = rest[1:] {
+		goesOn = fn(rest[0])
+	}
+}
