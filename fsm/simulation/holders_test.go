@@ -105,7 +105,7 @@ func (b *books) changed(e *event, t *touch) {
 	own := t.effects & (ownChanges &^ delegation) // others can move name servers
 	switch {
 	case own == 0, e.does == "domain_server_set", e.isImport():
-	case t.effects.has(sponsor) && (own == settings || e.deed.GetDomainServerTransfer().GetRegistrant() != ""): // organisations stay behind
+	case t.effects.has(sponsor) && !own.has(code|clientHold): // its contacts follow the policy or the decision; organisations stay behind
 	case e.verb == "tick" && own == settings && len(d.Orgs) < len(old.Orgs) && len(b.moves) > 0:
 	default:
 		b.require(e, e.does == "domain_update" && e.by == old.Sponsor, holders, "%q changed %s of %s: %v", e.by, d.Name, old.Sponsor, own)
@@ -150,6 +150,7 @@ func (b *books) isRequested(e *event, old, d *registry.Domain) bool {
 }
 
 // handedOver sees that a name goes only to whoever may have it, and asked for it or was given it.
+// That the losing registrar had its time to answer is seen with the periods.
 func (b *books) handedOver(e *event, old, d *registry.Domain) {
 	b.require(e, len(d.AuthInfo.Hash) == 0, codes, "%s went to %s and kept its code", d.Name, d.Sponsor)
 	if !b.isRequested(e, old, d) {
@@ -158,8 +159,6 @@ func (b *books) handedOver(e *event, old, d *registry.Domain) {
 		b.require(e, !isGiven || e.is.mayHold(d.Sponsor, d.TLD), rights, "%s went to %s, which may not register there", d.Name, d.Sponsor)
 		return
 	}
-	isAnswered := b.names[d.ROID].request.isAnswered
-	b.require(e, isAnswered || !old.Transfer.ActAt.After(e.is.now), holders, "%s went to %s before it was time", d.Name, d.Sponsor)
 	b.require(e, e.is.mayHold(d.Sponsor, d.TLD), rights, "%s went to %s, which may not register there any more", d.Name, d.Sponsor)
 	b.require(e, !old.Statuses.Has(registry.StatusServerTransferProhibited), locks, "%s went to %s though the registry had forbidden that", d.Name, d.Sponsor)
 }

@@ -23,7 +23,9 @@ func (k periodKind) String() string { return [...]string{"answer", "renew", "res
 // period is what is left of such a time.
 type period struct {
 	runs bool
-	left time.Duration
+	// left goes down whenever the registrar can act, most only while nothing pauses the period. They
+	// differ for the time to renew, since a locked name can be renewed.
+	left, most time.Duration
 }
 
 // mostOverdue is by how much a period may be longer than it has to be: it gets up to a week after a
@@ -40,12 +42,17 @@ func (b *books) runPeriods(e *event) {
 		r := b.names[d.ROID]
 		for kind := range periodKinds {
 			p := &r.periods[kind]
-			if !p.runs || e.was.isFrozen(d.TLD) || e.was.isCaseLocked(d.Name) || kind >= toRestore && e.was.isLocked(d) {
+			if !p.runs || e.was.isFrozen(d.TLD) {
 				continue
 			}
-			// Time stops wherever something falls due, so that only the step before can be too late.
-			b.require(e, p.left > -mostOverdue || d.Pending != nil || d.ExpiryWaits, periods, "the time to %v for %s does not end", kind, d.Name)
-			p.left -= passed
+			isPaused := e.was.isCaseLocked(d.Name) || kind >= toRestore && e.was.isLocked(d)
+			if !isPaused || kind == toRenew {
+				p.left -= passed
+			}
+			if !isPaused { // time stops wherever something falls due, so that it is late only if it was before
+				b.require(e, p.most > -mostOverdue || d.Pending != nil || d.ExpiryWaits, periods, "the time to %v for %s does not end", kind, d.Name)
+				p.most -= passed
+			}
 		}
 	}
 }
@@ -90,6 +97,7 @@ func (b *books) follow(e *event, t *touch, kind periodKind, runs, hasRunOut bool
 	case runs && !p.runs:
 		until, days := told()
 		p.left = max(0, until.Sub(e.is.now))
+		p.most = p.left
 		b.require(e, p.left >= time.Duration(days)*day || e.isImport(), periods, "%s has %v to %v, not %d days", t.next.Name, p.left, kind, days)
 	case !runs && p.runs && hasRunOut:
 		b.require(e, p.left <= 0, periods, "the time to %v for %s has ended, though its registrar could not use %v of it", kind, t.next.Name, p.left)

@@ -126,13 +126,13 @@ func (s script) withPlainSetting(at int, field protoreflect.FieldDescriptor) scr
 	return slices.Concat(s[:at], script{&changed}, s[at+1:])
 }
 
-// tell plays the script and returns a line for each command with its answer, and the breach.
+// tell plays the script and returns a line for each command that did something, and the breach.
 func (s script) tell(like breach) string {
 	var out strings.Builder
 	b := s.replay(like, func(w *world) {
 		w.watch = func(e *event) {
 			isRoutine := e.verb == "tick" || e.verb == "clock_set" || e.verb == "zone_publish"
-			if !isRoutine || len(e.objects) > 0 {
+			if (!isRoutine || len(e.objects) > 0) && succeeded(e.result) {
 				fmt.Fprintf(&out, "%s  %s%s\n", w.now.Format("2006-01-02 15:04"), describe(e.command, e.result), describeEffects(e))
 			}
 		}
@@ -195,7 +195,7 @@ func describeEffects(e *event) (text string) {
 }
 
 // noise is what tells nothing: placeholders, and all but the beginning of a hash.
-var noise = regexp.MustCompile(`roid:"X" |salt:"some salt" | expires:true|postal:\{[^}]*\} |[a-l]{28}\b`)
+var noise = regexp.MustCompile(`roid:"X" |salt:"some salt" | expires:true|postal:\{[^}]*\} |(certificate_sha256|data):"(\\.|[^"])*"|[a-l]{28}\b`)
 
 func compact(m proto.Message) string {
 	return noise.ReplaceAllString(strings.Join(strings.Fields(prototext.MarshalOptions{}.Format(m)), " "), "")
