@@ -18,16 +18,17 @@ func newCaseReleaseCommand(a *app, flags *connFlags) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "release ID [lock|hold|redirect]",
-		Short: "Take names out of a case, or take a measure back",
-		Long: `With --name or -f, takes these names out of the case: they return to their registrars' settings, and the case goes on for the others.
-With lock, hold or redirect instead, takes that measure back for all names of the case. A renewal cannot be taken back.`,
-		Example: `  cadastre case release 4-O-17 --name innocent.example --reason 'named in error' --dev /tmp/cadastre
-  cadastre case release 4-O-17 hold --reason 'order lifted in part' --dev /tmp/cadastre`,
+		Short: "Take names out of a case, or undo one of its actions",
+		Long: `With --name or -f, takes these names out of the case: they return to their registrars' settings, and
+the case goes on for the others. With lock, hold or redirect instead, undoes that action for all
+names of the case. A renewal cannot be undone.`,
+		Example: `  cadastre case release 4-O-17 --name innocent.example --reason 'named in error'
+  cadastre case release 4-O-17 hold --reason 'order lifted in part'`,
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch hasMeasure := len(args) == 2; {
 			case hasMeasure == (len(names) > 0 || file != ""):
-				return &usageError{"give either names (--name or -f) or a measure (lock, hold or redirect)"}
+				return &usageError{"give either names (--name or -f) or an action (lock, hold or redirect)"}
 			case hasMeasure && !slices.Contains([]string{"lock", "hold", "redirect"}, args[1]):
 				return &usageError{fmt.Sprintf("%s: want lock, hold or redirect", args[1])}
 			case reason == "":
@@ -55,7 +56,7 @@ With lock, hold or redirect instead, takes that measure back for all names of th
 	f := cmd.Flags()
 	f.StringSliceVar(&names, "name", nil, "domain to take out of the case (repeatable)")
 	f.StringVarP(&file, "file", "f", "", "file with a domain on each line, or the CSV of \"cadastre domain list\"")
-	f.StringVar(&reason, "reason", "", "why; registrars are told, unless the case is secret")
+	f.StringVar(&reason, "reason", "", "reason, which registrars see unless the case is secret")
 	return cmd
 }
 

@@ -129,7 +129,7 @@ func newDomainRestoreCommand(a *app, flags *connFlags) *cobra.Command {
 		Short: "Restore a deleted domain, overriding all locks",
 		Long: `Ends the deletion of a domain in any phase before its purge begins. It costs nothing and needs no report.
 The term stays as it was, so a name that has expired is restored as expired.`,
-		Example: "  cadastre domain restore example.example --reason 'deleted in error' --dev /tmp/cadastre",
+		Example: "  cadastre domain restore example.example --reason 'deleted in error'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
@@ -152,7 +152,7 @@ func newDomainRenewCommand(a *app, flags *connFlags) *cobra.Command {
 		Use:     "renew NAME",
 		Short:   "Renew a domain for its registrar, overriding all locks",
 		Long:    "Extends the term of a domain. Its registrar pays the usual price, unless --free is given. Restore a deleted name first.",
-		Example: "  cadastre domain renew example.example --years 2 --reason 'decision of the panel' --dev /tmp/cadastre",
+		Example: "  cadastre domain renew example.example --years 2 --reason 'decision of the panel'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("years") && years == 0 {
