@@ -85,10 +85,10 @@ func (t commandTable) rowOf(command *fsmpb.Command) commandRow {
 	return known
 }
 
-// commands lists all commands: from which feature level on each exists, who may send it, the check of
+// allCommands lists all commands: from which feature level on each exists, who may send it, the check of
 // its shape, and what applies it. The rules reach it through applier.commands, because Go allows no
 // cycle between a variable and the functions that it names.
-var commands commandTable = map[protoreflect.Name]commandRow{
+var allCommands commandTable = map[protoreflect.Name]commandRow{
 	// The cluster.
 	"cluster_init":        row(4, fromCluster, (*checker).clusterInit, (*applier).clusterInit),
 	"node_join":           row(4, fromCluster, (*checker).nodeJoin, (*applier).nodeJoin),

@@ -14,14 +14,14 @@ func TestTableOfCommands(t *testing.T) {
 		t.Fatal(err)
 	}
 	bodies := (&fsmpb.Command{}).ProtoReflect().Descriptor().Oneofs().ByName("body").Fields()
-	if len(commands) != bodies.Len() {
-		t.Errorf("the table has %d rows for %d commands", len(commands), bodies.Len())
+	if len(allCommands) != bodies.Len() {
+		t.Errorf("the table has %d rows for %d commands", len(allCommands), bodies.Len())
 	}
 	for i := range bodies.Len() {
 		body := bodies.Get(i)
 		message := (&fsmpb.Command{}).ProtoReflect()
 		message.Set(body, message.NewField(body))
-		known := commands.rowOf(message.Interface().(*fsmpb.Command))
+		known := allCommands.rowOf(message.Interface().(*fsmpb.Command))
 		if known.apply == nil || known.from == 0 {
 			t.Errorf("%s has no row in the table of commands", body.Name())
 			continue

@@ -63,6 +63,11 @@ func (r *applier) importedOffer(o *offer, create *fsmpb.DomainCreate, c *fsmpb.D
 		}
 		return r.completeOffer(o, create)
 	}
+	if r.has(registry.LevelGate) { // or its renewals would be charged in another currency
+		if err := r.requireCredit(o.tld, o.registrar, 0); err != nil {
+			return err
+		}
+	}
 	if err := r.fillDomainLinks(o.tld, o.domain, create); err != nil {
 		return err
 	}

@@ -42,6 +42,9 @@ func (r *applier) extendTerm(tld *registry.TLD, next *registry.Domain, by extens
 		})
 	}
 	next.ExpiresAt = by.until
+	if by.grace == registry.GraceRenew && !by.until.After(r.now) && r.has(registry.LevelPausedPeriods) {
+		return // it had expired for longer, under a lock, and still has
+	}
 	next.ExpiryGraceEndsAt, next.ExpiryWaits = time.Time{}, false
 }
 

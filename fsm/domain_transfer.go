@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"cadastre/policy"
@@ -63,11 +64,13 @@ func (r *applier) failDomainTransfer(d *registry.Domain, status registry.Transfe
 // voidAutoRenewals refunds the automatic renewals whose grace period runs and returns these
 // and by how many years they had extended the registration.
 func (r *applier) voidAutoRenewals(d *registry.Domain, at time.Time) (voided []registry.Grace, years uint32) {
-	for _, g := range runningGraces(d.Graces, at) {
-		if g.Kind == registry.GraceAutoRenew {
-			r.refundGrace(g)
-			voided, years = append(voided, g), years+autoRenewYears
-		}
+	voided = slices.DeleteFunc(runningGraces(d.Graces, at), func(g registry.Grace) bool { return g.Kind != registry.GraceAutoRenew })
+	if most := int(d.Transfer.PeriodYears); len(voided) > most && r.has(registry.LevelPausedPeriods) {
+		voided = voided[len(voided)-most:] // after a long freeze; the transfer replaces no more years than it adds
+	}
+	for _, g := range voided {
+		r.refundGrace(g)
+		years += autoRenewYears
 	}
 	return voided, years
 }

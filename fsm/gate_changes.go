@@ -122,9 +122,12 @@ func (r *applier) requireGranted(field string, name registry.DomainName) error {
 
 func (c *hostChange) reach(r *applier, e effect) reach {
 	reached := reach{isIndirect: true, isHarmless: c.next != nil && len(c.next.Addresses) == 0, effects: effectDetails}
-	for _, host := range []*registry.Host{c.next, c.old} { // of a rename, the parent that is locked
-		if host == nil || host.Superordinate == "" || reached.domain != nil && reached.domain.IsLockInForce() {
+	for _, host := range []*registry.Host{c.next, c.old} { // of a rename, the parent that is protected
+		if host == nil || host.Superordinate == "" {
 			continue
+		}
+		if d := reached.domain; d != nil && (d.IsLockInForce() || r.tx.IsFrozen(d.TLD)) {
+			break
 		}
 		if above, found := r.tx.Domain(host.Superordinate); found {
 			reached.domain = above

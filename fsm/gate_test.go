@@ -25,6 +25,7 @@ var indirectChanges = []struct {
 	{"holder's code", `reg-a contact_update {"id": "c-one", "auth_info": $AUTH}`, 0, true},
 	{"holder's e-mail", `reg-a contact_update {"id": "c-one", "email": "thief@example.net"}`, 0, false},
 	{"host below", `reg-a host_update {"name": "www.bank.example", "add_addresses": ["wAACQg=="]}`, 0, false},
+	{"rename to below", `reg-a host_update {"name": "spare.hoster.third", "new_name": "ns.bank.example"}`, 0, false},
 	{"new host below", `reg-a host_create {"name": "mail.bank.example", "addresses": ["wAACQg=="]}`, 0, false},
 }
 
@@ -35,6 +36,7 @@ func newBankScenario(t *testing.T) scenario {
 	s.do(`reg-a contact_create {"id": "c-two", "postal": [{"type": "int", "name": "B", "city": "Bern", "country_code": "CH"}], "email": "b@example.net"}`)
 	s.do(`reg-a domain_create {"name": "hoster.third", "registrant": "c-two"}`)
 	s.do(`reg-a host_create {"name": "ns.hoster.third", "addresses": ["wAACCg=="]}`)
+	s.do(`reg-a host_create {"name": "spare.hoster.third", "addresses": ["wAACDA=="]}`)
 	for _, name := range []string{"bank.example", "shop.example"} {
 		s.do(`reg-a domain_create {"name": %q, "registrant": "c-one", "name_servers": ["ns1.net.test", "ns.hoster.third"]}`, name)
 	}

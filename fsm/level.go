@@ -69,7 +69,7 @@ func commandDescriptor(data []byte) (protoreflect.MessageDescriptor, error) {
 
 // Required returns the lowest level at which the command may be in the log.
 func (l *Levels) Required(command *fsmpb.Command) uint32 {
-	since := commands.rowOf(command).since
+	since := allCommands.rowOf(command).since
 	for i, language := range l.frozen {
 		if level := registry.MinFeatureLevel + uint32(i); level >= since && speaks(language, command.ProtoReflect()) {
 			return level

@@ -41,7 +41,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	if first != nil {
 		return m.domainAgain(first, d), nil
 	}
-	if err := m.requireFree(tld, d); err != nil {
+	if err := cmp.Or(m.requireFree(tld, d), m.requireCurrency(tld, d.Sponsor)); err != nil {
 		return 0, err
 	}
 	if due := d.NextDueAt(); !due.After(m.now) {
@@ -79,6 +79,14 @@ func (m *importer) label(tld *registry.TLD, name registry.DomainName, table stri
 		}
 	}
 	return named
+}
+
+// requireCurrency refuses a name for a registrar that could not pay for its renewals.
+func (m *importer) requireCurrency(tld *registry.TLD, sponsor registry.RegistrarID) error {
+	if registrar, found := m.tx.Registrar(sponsor); found && registrar.Currency != tld.Policy.Currency && m.tx.FeatureLevel() >= registry.LevelGate {
+		return refuse(registry.CodeBilling, "currency", registrar.Currency, "the registrar's account is not in %s, the currency of .%s", tld.Policy.Currency, tld.Name)
+	}
+	return nil
 }
 
 // requireFree refuses a name to which somebody has a right here.

@@ -194,3 +194,14 @@ func TestFreezeAndLockTogetherCountOnce(t *testing.T) {
 	s.do(`operator! case_close {"id": "C-1"}`)
 	want(s, "redemption that is left", s.domain("gone.example").PhaseEndsAt.Sub(s.now), days(10))
 }
+
+func TestRenewalThatLeavesANameExpiredKeepsItsTime(t *testing.T) {
+	s := newScenario(t, noAutoRenew)
+	s.register("disputed.example")
+	s.lockByCase("D-1", "disputed.example")
+	s.jump(days(800))
+	s.do(`reg-a domain_renew {"name": "disputed.example", "current_expiry_date": "2001-01-01"}`)
+	s.do(`operator! case_close {"id": "D-1"}`)
+	s.wait(days(6))
+	s.expect(answerDone, `reg-a domain_renew {"name": "disputed.example", "current_expiry_date": "2002-01-01"}`)
+}

@@ -59,7 +59,7 @@ func SeesProposal(tx *store.ReadTx, operator string, tlds []registry.DomainName,
 
 // MayDecide reports whether the roles of an operator allow a decision on the proposal.
 func MayDecide(tx *store.ReadTx, operator string, p *registry.Proposal) bool {
-	return commands.requireRoleToDecide(tx, operator, p) == nil
+	return allCommands.requireRoleToDecide(tx, operator, p) == nil
 }
 
 // DecisionError returns why a proposal that was approved has not taken effect, nil if it has or still
@@ -89,7 +89,7 @@ func RolesToDecide(p *registry.Proposal) []registry.PersonRole {
 		return []registry.PersonRole{p.Group.Role()}
 	}
 	command := proposedCommand(p)
-	return rolesFor(command, commands.rowOf(command).from)
+	return rolesFor(command, allCommands.rowOf(command).from)
 }
 
 // IsAbout says whether a proposal was made for some version of the object.

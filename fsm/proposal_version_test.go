@@ -34,7 +34,7 @@ func TestEveryCommandThatCanWaitHasAVersion(t *testing.T) {
 			command := &fsmpb.Command{}
 			command.ProtoReflect().Set(bodies.Get(i), command.ProtoReflect().NewField(bodies.Get(i)))
 			switch isListed := slices.Contains(neverHeld, Verb(command)); {
-			case rowOf(command).from&fromOperatorCall == 0:
+			case allCommands.rowOf(command).from&fromOperatorCall == 0:
 			case isListed && len(groupsOf(command, rules)) > 0:
 				t.Errorf("%s is listed as never held, and a rule names it", Verb(command))
 			case !isListed && versionOf(&tx.ReadTx, command) == "":

@@ -98,7 +98,7 @@ func (k *checker) authInfo(a *fsmpb.AuthInfo) {
 
 // Validate checks the shape of a command: everything that can be said without the state.
 // The edges call it before they propose, Apply calls it again.
-func Validate(command *fsmpb.Command) error { return commands.rowOf(command).validate(command) }
+func Validate(command *fsmpb.Command) error { return allCommands.rowOf(command).validate(command) }
 
 func (row commandRow) validate(command *fsmpb.Command) error {
 	k := &checker{reason: command.GetReason()}
