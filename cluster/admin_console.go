@@ -16,7 +16,7 @@ import (
 // Identify says which person has a certificate that TLS has verified, as the command that opens a session for that one.
 func (s *Server) Identify(ctx context.Context, cert *x509.Certificate) (*fsmpb.SessionOpen, error) {
 	if !s.creds.TrustsClient(cert) {
-		return nil, refuse(registry.CodeAuthentication, "certificate", "", "the certificate has expired, or its authority is trusted no more")
+		return nil, refuse(registry.CodeAuthentication, "certificate", "", "the certificate has expired, or its CA is no longer trusted")
 	}
 	ctx, err := s.gate.admitHolder(ctx, cert, clusterpb.Admin_ConsoleTicket_FullMethodName)
 	if err != nil {

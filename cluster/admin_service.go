@@ -160,7 +160,7 @@ func (s *adminService) Backup(_ *clusterpb.BackupRequest, stream grpc.ServerStre
 
 func checkReason(reason string) error {
 	if len(reason) > maxReasonBytes {
-		return refuse(registry.CodeParameterRange, "reason", "", "a reason has at most 1024 octets")
+		return refuse(registry.CodeParameterRange, "reason", "", "a reason has at most 1024 bytes")
 	}
 	return nil
 }

@@ -120,7 +120,7 @@ func LoadGossipKeys(path string) ([][]byte, error) {
 		}
 		key, err := base64.StdEncoding.DecodeString(line)
 		if err != nil || memberlist.ValidateKey(key) != nil {
-			return nil, fmt.Errorf("load gossip keys: %s: key %d is not base64 of 16, 24 or 32 octets", path, len(keys)+1)
+			return nil, fmt.Errorf("load gossip keys: %s: key %d is not base64 of 16, 24 or 32 bytes", path, len(keys)+1)
 		}
 		keys = append(keys, key)
 	}
@@ -207,7 +207,7 @@ func (g *Gossip) encodeMeta() ([]byte, error) {
 		return nil, fmt.Errorf("gossip: encode hint: %w", err)
 	}
 	if len(meta) > memberlist.MetaMaxSize {
-		return nil, fmt.Errorf("gossip: the addresses of this node are too long together: %d octets, at most %d",
+		return nil, fmt.Errorf("gossip: the addresses of this node are too long together: %d bytes, at most %d",
 			len(meta), memberlist.MetaMaxSize)
 	}
 	return meta, nil

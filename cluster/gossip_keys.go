@@ -104,7 +104,7 @@ func (s *Server) changeGossipKeyHere(req *clusterpb.ChangeGossipKeyRequest) (*cl
 	}
 	changes := req.GetChange() != clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_NONE
 	if changes && len(req.GetKey()) != identity.GossipKeyBytes {
-		return nil, refuse(registry.CodeParameterSyntax, "key", "", "a gossip key has 32 octets")
+		return nil, refuse(registry.CodeParameterSyntax, "key", "", "a gossip key has 32 bytes")
 	}
 	if err := s.gossip.ChangeKey(req.GetChange(), req.GetKey()); err != nil {
 		return nil, err

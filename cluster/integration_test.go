@@ -234,7 +234,7 @@ func testOtherCluster(t *testing.T, c *realCluster) {
 	}
 	other := prepareChild(t, foreign, "n6")
 	cfg.Credentials = other.creds
-	if _, err := JoinCluster(testContext(t), cfg); err == nil || !strings.Contains(err.Error(), "data folder of another cluster") {
+	if _, err := JoinCluster(testContext(t), cfg); err == nil || !strings.Contains(err.Error(), "data directory of another cluster") {
 		t.Errorf("a foreign data folder: %v", err)
 	}
 	if _, err := c.admin(t, "n1").Remove(testContext(t), &clusterpb.RemoveRequest{NodeId: "n6"}); err != nil {

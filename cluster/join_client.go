@@ -97,7 +97,7 @@ func openEmptyStore(cfg JoinConfig) (*store.Store, error) {
 	switch {
 	case err != nil:
 	case clusterID != "" && clusterID != cfg.Credentials.ClusterID():
-		err = fmt.Errorf("%s is a data folder of another cluster: it holds a state of cluster %s, the certificate is of cluster %s",
+		err = fmt.Errorf("%s is a data directory of another cluster: it holds a state of cluster %s, the certificate is of cluster %s",
 			cfg.StoreDir, clusterID, cfg.Credentials.ClusterID())
 	case clusterID != "" || applied > 0:
 		err = fmt.Errorf("%s %w", cfg.StoreDir, ErrAlreadyJoined)
@@ -117,7 +117,7 @@ func requireEmptyDir(dir string) error {
 		return err
 	}
 	if len(entries) > 0 {
-		return fmt.Errorf("%s is in use: it holds %q; a node joins with an empty data folder", dir, entries[0].Name())
+		return fmt.Errorf("%s is in use: it holds %q; a node joins with an empty data directory", dir, entries[0].Name())
 	}
 	return nil
 }

@@ -162,7 +162,7 @@ func proposalTitle(verb string, says proto.Message) string {
 	deeds := map[string]string{
 		"domain_create": "Register", "domain_update": "Change", "domain_transfer_request": "Transfer", "domain_server_transfer": "Transfer", "domain_server_delete": "Delete",
 		"domain_server_set": "Change", "domain_unlock": "Lift the registry lock of", "case_act": "Take an action in case", "case_close": "Close case",
-		"domain_server_restore": "Restore", "domain_server_renew": "Renew", "case_release": "Release names or lift a measure in case",
+		"domain_server_restore": "Restore", "domain_server_renew": "Renew", "case_release": "Release names or undo an action in case",
 		"tld_put": "Set the policy of", "tld_remove": "Remove the TLD", "person_set": "Set the roles of", "person_remove": "Remove the person",
 		"registrar_create": "Admit the registrar", "registrar_update": "Change the account of", "registrar_move": "Move the names of",
 		"premium_load": "Set premium prices in", "premium_remove": "Remove premium names of", "reserved_load": "Reserve names in", "reserved_remove": "Release reserved names of",

@@ -225,7 +225,7 @@ func measuresInForce(c *store.CaseFile) (measures []option) {
 }
 
 func liftMeasure(v *visit, c *store.CaseFile) *change {
-	h, measures := head{Title: "Lift a measure of " + caseTitle(c), How: "It ends for all names of the case."}, measuresInForce(c)
+	h, measures := head{Title: "Undo an action of " + caseTitle(c), How: "It ends for all names of the case."}, measuresInForce(c)
 	if len(measures) == 0 {
 		return &change{Head: h, Plan: func() (*plan, error) {
 			return &plan{Notes: []string{"Nothing: the case has no lock, hold or redirect."}}, nil
@@ -236,7 +236,7 @@ func liftMeasure(v *visit, c *store.CaseFile) *change {
 		Plan: func() (*plan, error) {
 			measure := v.value("measure")
 			if !slices.ContainsFunc(measures, func(o option) bool { return o.Value == measure }) {
-				return nil, invalid("measure", "The case has not taken this measure")
+				return nil, invalid("measure", "The case has not taken this action")
 			}
 			release := &fsmpb.CaseRelease{Id: c.ID, Lock: measure == "lock", Hold: measure == "hold", Redirect: measure == "redirect"}
 			return v.withEffects(release, &plan{

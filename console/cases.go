@@ -171,7 +171,7 @@ func showCase(v *visit) error {
 		if c.ClosedAt.IsZero() {
 			h.Actions = []link{{Text: "Take an action", URL: address + "/act"}, {Text: "Add names or a date", URL: address + "/extend"}}
 			if len(measuresInForce(c)) > 0 {
-				h.Actions = append(h.Actions, link{Text: "Lift a measure", URL: address + "/lift"})
+				h.Actions = append(h.Actions, link{Text: "Undo an action", URL: address + "/lift"})
 			}
 			h.Actions = append(h.Actions, link{Text: "Release names", URL: address + "/release"}, link{Text: "Close the case", URL: address + "/close"})
 		}

@@ -19,7 +19,7 @@ func newDeedWords() deedWords {
 		"restore_request": "Restore requested", "restore_report": "Restored", "transfer_request": "Transfer requested", "transfer_approve": "Transfer approved",
 		"transfer_reject": "Transfer refused", "transfer_cancel": "Transfer cancelled", "server_update": "Locks changed", "server_set": "Changed by staff",
 		"server_transfer": "Given to another registrar", "server_delete": "Deleted by staff", "lock": "Put under registry lock", "unlock": "Registry lock lifted",
-		"server_restore": "Restored by decision", "server_renew": "Renewed by decision", "case_release": "Released from a case or measure",
+		"server_restore": "Restored by staff", "server_renew": "Renewed by staff", "case_release": "Released from a case or its action",
 		"case_open": "Added to a case", "case_act": "Case action taken", "case_close": "Case closed", "note_add": "Note written",
 		"contact_disclose": "Personal data seen", "contact_verify": "Identity checked", "tick": "Changed automatically", "tld_put": "Policy set",
 		"person_set": "Person changed", "person_remove": "Person removed", "approval_rules": "Rules for approvals set",

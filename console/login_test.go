@@ -143,5 +143,5 @@ func TestConnectionDoesNotOutlastItsAuthority(t *testing.T) {
 		_, err := s.Run(t.Context(), line...)
 		must(t, err)
 	}
-	eventually(t, "the certificate is refused", func() bool { return strings.Contains(c.get("/me").Text, "trusted no more") })
+	eventually(t, "the certificate is refused", func() bool { return strings.Contains(c.get("/me").Text, "no longer trusted") })
 }

@@ -133,7 +133,7 @@ func requireKeeper(people []*registry.Person, name string) error {
 		return p.Registrar == "" && p.Has(registry.KeeperRole) && len(p.TLDs) == 0
 	}
 	if isLimited && !slices.ContainsFunc(people, isKeeper) {
-		return refuse(registry.CodeStatusProhibits, "name", name, "somebody has to stay a keeper of all TLDs while others may not do everything: give another person that role first")
+		return refuse(registry.CodeStatusProhibits, "name", name, "nobody would be an administrator of all TLDs: first run cadastre person set NAME --role keeper for yourself or another person")
 	}
 	return nil
 }

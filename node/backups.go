@@ -151,7 +151,7 @@ type backupFile struct {
 func (b *backups) list() ([]backupFile, error) {
 	entries, err := os.ReadDir(b.cfg.Folder)
 	if err != nil {
-		return nil, fmt.Errorf(`look into the folder of backups (key "backup.folder"): %w`, err)
+		return nil, fmt.Errorf(`look into the directory of backups (key "backup.folder"): %w`, err)
 	}
 	var files []backupFile
 	for _, entry := range entries {
@@ -230,7 +230,7 @@ func (b *backups) requireRoom() error {
 		return fmt.Errorf("measure the free space for backups: %w", err)
 	}
 	if needed := backupRoom*size + b.lowWater(); free < needed {
-		return fmt.Errorf("%s has %d MiB free, a backup needs %d MiB: the state twice, to check it, and the low-water mark of the data folder", b.cfg.Folder, free>>20, needed>>20+1)
+		return fmt.Errorf("%s has %d MiB free, a backup needs %d MiB: the state twice, to check it, and the low-water mark of the data directory", b.cfg.Folder, free>>20, needed>>20+1)
 	}
 	return nil
 }

@@ -18,11 +18,11 @@ func lockDataDir(cfg *Config) (unlock func(), err error) {
 		return func() {}, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open the data folder: %w", err)
+		return nil, fmt.Errorf("open the data directory: %w", err)
 	}
 	if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); errors.Is(err, syscall.EWOULDBLOCK) {
 		_ = dir.Close() // nothing was locked
-		return nil, fmt.Errorf("the data folder %s is in use by node %s (is another server running on it?)", cfg.DataDir, cfg.NodeID)
+		return nil, fmt.Errorf("the data directory %s is in use by node %s (is another server running on it?)", cfg.DataDir, cfg.NodeID)
 	}
 	return func() { _ = dir.Close() }, nil // closing unlocks
 }

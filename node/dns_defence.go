@@ -35,7 +35,7 @@ func readCookieSecrets(path string) ([]dnsedge.CookieSecret, error) {
 		return nil, fmt.Errorf("read the cookie secrets: %w", err)
 	}
 	if info.Size() > maxSecretFileOctets {
-		return nil, fmt.Errorf("read the cookie secrets: %s has more than %d octets", path, maxSecretFileOctets)
+		return nil, fmt.Errorf("read the cookie secrets: %s has more than %d bytes", path, maxSecretFileOctets)
 	}
 	text, err := textfile.ReadFile(path)
 	if err != nil {

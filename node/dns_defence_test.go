@@ -18,7 +18,7 @@ func TestReadCookieSecrets(t *testing.T) {
 		{"# of November\n" + one + "\n\n" + two, 2, ""},
 		{"", 0, "no cookie secret"},
 		{one + "\n" + two[1:] + "\n", 0, ":2: a cookie secret is 32 hexadecimal digits"},
-		{strings.Repeat("#", 5000), 0, "more than 4096 octets"},
+		{strings.Repeat("#", 5000), 0, "more than 4096 bytes"},
 	} {
 		path := filepath.Join(t.TempDir(), "cookies")
 		if err := os.WriteFile(path, []byte(tt.text), 0o600); err != nil {

@@ -93,7 +93,7 @@ func readSecret(path string) ([]byte, error) {
 		return nil, fmt.Errorf("read the secret: %w", err)
 	}
 	if info.Size() > maxSecretFileOctets {
-		return nil, fmt.Errorf("read the secret: %s has more than %d octets", path, maxSecretFileOctets)
+		return nil, fmt.Errorf("read the secret: %s has more than %d bytes", path, maxSecretFileOctets)
 	}
 	text, err := textfile.ReadFile(path)
 	if err != nil {

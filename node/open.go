@@ -57,7 +57,7 @@ func loadIdentity(cfg *Config, logger *slog.Logger) (*identity.Credentials, erro
 // makeDataDir makes the folder; what is in it is nobody else's business.
 func makeDataDir(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return fmt.Errorf("make the data folder: %w", err)
+		return fmt.Errorf("make the data directory: %w", err)
 	}
 	return nil
 }
@@ -66,13 +66,13 @@ func makeDataDir(dir string) error {
 func openStore(cfg *Config) (*store.Store, error) {
 	st, err := store.Open(cfg.storeDir())
 	if store.IsDamage(err) {
-		return nil, fmt.Errorf("the state in the data folder %s is damaged: %w: rebuild the node from its peers with `cadastre node rebuild`", cfg.DataDir, err)
+		return nil, fmt.Errorf("the state in the data directory %s is damaged: %w: rebuild the node from its peers with `cadastre node rebuild`", cfg.DataDir, err)
 	}
 	if errors.Is(err, syscall.ENOSPC) {
-		return nil, fmt.Errorf("the disk of the data folder %s is full: make room, then start the node again: %w", cfg.DataDir, err)
+		return nil, fmt.Errorf("the disk of the data directory %s is full: make room, then start the node again: %w", cfg.DataDir, err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open the data folder %s (is another server running on it?): %w", cfg.DataDir, err)
+		return nil, fmt.Errorf("open the data directory %s (is another server running on it?): %w", cfg.DataDir, err)
 	}
 	return st, nil
 }
@@ -117,7 +117,7 @@ func (n *node) checkCluster() error {
 	return n.store.View(func(tx *store.ReadTx) error {
 		id := tx.ClusterID()
 		if id != "" && id != n.creds.ClusterID() {
-			return fmt.Errorf("%s is a data folder of another cluster: its state is of cluster %s, this node's certificate is of cluster %s",
+			return fmt.Errorf("%s is a data directory of another cluster: its state is of cluster %s, this node's certificate is of cluster %s",
 				n.cfg.DataDir, id, n.creds.ClusterID())
 		}
 		return nil
@@ -125,12 +125,12 @@ func (n *node) checkCluster() error {
 }
 
 func emptyFolderError(cfg *Config) error {
-	return fmt.Errorf("the data folder %s holds no state: make a new cluster with `cadastre cluster init`, or join one with `cadastre cluster join`", cfg.DataDir)
+	return fmt.Errorf("the data directory %s holds no state: make a new cluster with `cadastre cluster init`, or join one with `cadastre cluster join`", cfg.DataDir)
 }
 
 func removedError(cfg *Config) error {
 	reason, _ := os.ReadFile(cfg.RemovedFile()) // its presence is what counts
-	return &StayDownError{fmt.Errorf("node %s was removed from its cluster (%s): to join again, use `cadastre node rebuild --role voter|replica`, or empty the data folder %s and join with a new token", cfg.NodeID, reason, cfg.DataDir)}
+	return &StayDownError{fmt.Errorf("node %s was removed from its cluster (%s): to join again, use `cadastre node rebuild --role voter|replica`, or empty the data directory %s and join with a new token", cfg.NodeID, reason, cfg.DataDir)}
 }
 
 // markRemoved leaves a note in the data folder, so that the node is not started again by

@@ -57,7 +57,7 @@ func ReadRebuild(cfg *Config) (*RebuildJournal, error) {
 		err = fmt.Errorf("it is not of node %s", cfg.NodeID)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read the journal of a rebuild, %s: %w: to begin anew, delete it; what was set aside is in a folder damaged-… beside it",
+		return nil, fmt.Errorf("read the journal of a rebuild, %s: %w: to begin again, delete it; what was set aside is in a directory damaged-… beside it",
 			cfg.rebuildFile(), err)
 	}
 	return j, nil

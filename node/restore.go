@@ -95,7 +95,7 @@ func clearForRestore(cfg *Config) error {
 	}
 	for _, name := range names {
 		if !slices.Contains(remains, name) {
-			return fmt.Errorf("the data folder %s is in use: it holds %q; a restored node starts with an empty data folder", cfg.DataDir, name)
+			return fmt.Errorf("the data directory %s is in use: it holds %q; a restored node starts with an empty data directory", cfg.DataDir, name)
 		}
 	}
 	for _, name := range remains {

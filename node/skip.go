@@ -27,7 +27,7 @@ type EntryToSkip struct {
 // SkipEntry has a stopped node pass over an entry of its log. Without a digest it changes nothing and returns what the entry holds.
 func SkipEntry(cfg *Config, skip raftnode.Skip) (*EntryToSkip, error) {
 	if _, err := os.Stat(cfg.storeDir()); errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("the data folder %s holds no state", cfg.DataDir)
+		return nil, fmt.Errorf("the data directory %s holds no state", cfg.DataDir)
 	}
 	unlock, err := lockDataDir(cfg)
 	if err != nil {

@@ -66,7 +66,7 @@ func (n *node) prepareSpace() error {
 		return err
 	}
 	if free < minOfflineFreeBytes {
-		return fmt.Errorf("the file system of %s has %d MiB free and %d are needed: free some space, or move the data folder to a larger file system, and run this again",
+		return fmt.Errorf("the file system of %s has %d MiB free and %d are needed: free some space, or move the data directory to a larger file system, and run this again",
 			n.cfg.DataDir, free>>20, minOfflineFreeBytes>>20)
 	}
 	cfg := *n.cfg

@@ -185,7 +185,7 @@ func (n *node) openAll(ctx context.Context) error {
 		return err
 	}
 	if !n.creds.IsTrusted() {
-		n.logger.Error("this node's certificate is from none of the authorities that the cluster trusts, so that nobody can connect: issue it anew with `cadastre ca node`; if the node is alone, `cadastre cluster recover --yes` has the cluster trust those of the CA file",
+		n.logger.Error("this node's certificate is from none of the CAs that the cluster trusts, so nobody can connect: issue a new one with `cadastre ca node`; if the node is alone, `cadastre cluster recover --yes` has the cluster trust those of the CA file",
 			"certificate", n.cfg.TLS.Cert)
 	}
 	if err := n.openKeys(); err != nil {

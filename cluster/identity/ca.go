@@ -61,11 +61,11 @@ func InitCA(dir, clusterID string) (*CA, error) {
 		return nil, err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("create CA folder: %w", err)
+		return nil, fmt.Errorf("create CA directory: %w", err)
 	}
 	for _, name := range []string{CACertFile, CAKeyFile, GossipKeyFile} {
 		if _, err := os.Lstat(filepath.Join(dir, name)); err == nil {
-			return nil, fmt.Errorf("%s already holds a certificate authority (%s); it is not overwritten", dir, name)
+			return nil, fmt.Errorf("%s already holds a CA (%s); it is not overwritten", dir, name)
 		}
 	}
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

@@ -46,7 +46,7 @@ func NextCA(dir string) (next *CA, made bool, err error) {
 		return nil, false, err
 	}
 	if next.clusterID != present.clusterID {
-		return nil, false, fmt.Errorf("%s is an authority of cluster %s, not %s", nextDir, next.clusterID, present.clusterID)
+		return nil, false, fmt.Errorf("%s is a CA of cluster %s, not %s", nextDir, next.clusterID, present.clusterID)
 	}
 	return next, made, nil
 }

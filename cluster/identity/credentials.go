@@ -56,10 +56,10 @@ func (c *Credentials) Trust(authorities [][]byte) error {
 	for _, der := range authorities {
 		cert, err := x509.ParseCertificate(der)
 		if err != nil {
-			return fmt.Errorf("trust an authority: %w", err)
+			return fmt.Errorf("trust a CA: %w", err)
 		}
 		if id, err := AuthorityClusterID(cert); err != nil || id != c.ClusterID() {
-			return errors.Join(fmt.Errorf("trust an authority: %q is not one of cluster %s", cert.Subject.CommonName, c.ClusterID()), err)
+			return errors.Join(fmt.Errorf("trust a CA: %q is not one of cluster %s", cert.Subject.CommonName, c.ClusterID()), err)
 		}
 		if set == nil {
 			set = &trustSet{pool: x509.NewCertPool()}
@@ -232,7 +232,7 @@ func (c *Credentials) read() (*material, Identity, error) {
 		}
 		// Nobody else asks whether an authority has signed itself: it tells damage.
 		if err := ca.CheckSignatureFrom(ca); err != nil {
-			return nil, Identity{}, fmt.Errorf("read %s: the authority's own signature is wrong: %w", c.paths.CA, err)
+			return nil, Identity{}, fmt.Errorf("read %s: the CA's own signature is wrong: %w", c.paths.CA, err)
 		}
 		if caCluster != id.ClusterID {
 			return nil, Identity{}, fmt.Errorf("%s is the CA of cluster %s, but %s is of cluster %s",
@@ -275,13 +275,13 @@ func (c *Credentials) Replace(authoritiesPEM, certificatePEM []byte, key *ecdsa.
 	issued := false
 	for _, ca := range authorities {
 		if id, err := AuthorityClusterID(ca); err != nil || id != c.identity.ClusterID {
-			return fmt.Errorf("%q is not an authority of cluster %s", ca.Subject.CommonName, c.identity.ClusterID)
+			return fmt.Errorf("%q is not a CA of cluster %s", ca.Subject.CommonName, c.identity.ClusterID)
 		}
 		issued = issued || pair.Leaf.CheckSignatureFrom(ca) == nil
 	}
 	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: c.roots(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
 	if err != nil || !issued {
-		return errors.Join(errors.New("the certificate is from no authority that this node trusts"), err)
+		return errors.Join(errors.New("the certificate is from no CA that this node trusts"), err)
 	}
 	if err := replaceFiles(c.paths, authoritiesPEM, certificatePEM, keyPEM, nil); err != nil {
 		return err

@@ -215,7 +215,7 @@ func readBackupFile(f *os.File) (*BackupInfo, error) {
 func readBackup(f io.ReaderAt, size int64) (*BackupInfo, error) {
 	footer := make([]byte, backupFooterBytes)
 	if size < backupFooterBytes {
-		return nil, fmt.Errorf("%w: it has only %d octets", ErrBadBackup, size)
+		return nil, fmt.Errorf("%w: it has only %d bytes", ErrBadBackup, size)
 	}
 	if _, err := f.ReadAt(footer, size-backupFooterBytes); err != nil {
 		return nil, err
@@ -225,7 +225,7 @@ func readBackup(f io.ReaderAt, size int64) (*BackupInfo, error) {
 	}
 	length := int64(binary.BigEndian.Uint32(footer[sha256.Size:]))
 	if length > min(maxBackupManifestBytes, size-backupFooterBytes) {
-		return nil, fmt.Errorf("%w: its manifest cannot have %d octets", ErrBadBackup, length)
+		return nil, fmt.Errorf("%w: its manifest cannot have %d bytes", ErrBadBackup, length)
 	}
 	body := make([]byte, length)
 	if _, err := f.ReadAt(body, size-backupFooterBytes-length); err != nil {
@@ -242,7 +242,7 @@ func readBackup(f io.ReaderAt, size int64) (*BackupInfo, error) {
 		return nil, fmt.Errorf("%w: it has format version %d, this program reads version %d", ErrBadBackup, info.FormatVersion, backupFormat)
 	}
 	if info.ArchiveBytes != size-backupFooterBytes-length {
-		return nil, fmt.Errorf("%w: its archive has %d octets, the manifest says %d", ErrBadBackup, size-backupFooterBytes-length, info.ArchiveBytes)
+		return nil, fmt.Errorf("%w: its archive has %d bytes, the manifest says %d", ErrBadBackup, size-backupFooterBytes-length, info.ArchiveBytes)
 	}
 	return &info, nil
 }

@@ -50,7 +50,7 @@ func operatePeople(t *testing.T, c *devtest.Cluster) {
 		{tess, "registrar list", "tess sees some TLDs only"},
 		{kim, "cluster token", ""},
 		{kim, "domain status people.example --add serverHold --reason test", "this needs the role support"},
-		{kim, "person remove kim", "somebody has to stay a keeper"},
+		{kim, "person remove kim", "nobody would be an administrator"},
 	} {
 		code, out := test.who(strings.Fields(test.command)...)
 		if test.refusal == "" && code != exitOK || test.refusal != "" && (code == exitOK || !strings.Contains(out, test.refusal)) {
