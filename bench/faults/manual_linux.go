@@ -19,7 +19,7 @@ import (
 const manualTimeout = 3 * time.Minute
 
 // StartManual makes the cluster of the operators' manual by the manual's own commands, each node in
-// a network namespace and on a disk of its own. Only the addresses are changed. The nodes are
+// a network namespace and on a disk of its own. Only the addresses and seal keys differ. The nodes are
 // started again afterwards, as processes of this one.
 func StartManual(ctx context.Context, cfg Config, manual string) (_ *Cluster, err error) {
 	cfg.Voters, cfg.Replicas = 3, 0
@@ -111,6 +111,8 @@ func (c *Cluster) manualCommands(path string) (string, error) {
 	if !strings.Contains(out, "cadastre cluster init") {
 		return "", fmt.Errorf("%s has no commands that make a cluster", path)
 	}
+	// The nodes start without seal keys: a step of the night checks the refusal to sign, and adds them.
+	out = regexp.MustCompile(`(?m)^(.*key new-seal.*|\[keys\]|seal_file = .*)\n`).ReplaceAllString(out, "")
 	for n := 1; n <= c.cfg.Voters; n++ {
 		out = strings.ReplaceAll(out, fmt.Sprintf("--host 127.0.0.1 --out n%d", n), fmt.Sprintf("--host %s.%d --out n%d", c.net.subnet, n, n))
 	}
