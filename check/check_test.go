@@ -137,6 +137,18 @@ func bookDamage() map[string]damage {
 		"records cannot be read": found(publish("free.example", func(*store.Tx) []byte { return []byte{1} }), "wrong-zone: free.example in the zone .example"),
 		"count of delegations": found(func(tx *store.Tx) { tx.PutZoneGuard("example", &store.ZoneGuard{IsCounted: true, Delegations: 7}) },
 			"wrong-counter: count of delegations in .example"),
+		"month is never settled": found(func(tx *store.Tx) {
+			account, at := store.AddGraceAccount{Registrar: "reg-a", TLD: "example"}, time.Date(2027, 1, 9, 0, 0, 0, 0, time.UTC)
+			tx.PutAddGraceDeletion(account, at, &registry.AddGraceDeletion{Number: 1})
+			tx.EndAddGraceMonth(account, time.Date(2027, 2, 1, 0, 0, 0, 0, time.UTC))
+		}, "wrong-index: registrar reg-a"),
+		"key cannot be read": found(func(tx *store.Tx) {
+			tx.PutAddGraceDeletion(store.AddGraceAccount{Registrar: "reg-a", TLD: "exa\x00mple"}, tx.Now(), &registry.AddGraceDeletion{Number: 1})
+		}, "unreadable-row: indexes"),
+		"parked without a freeze": found(func(tx *store.Tx) {
+			d, _ := tx.Domain("plain.example")
+			tx.Park(store.Due{At: d.NextDueAt(), Domain: d.Name})
+		}, "wrong-index: domain plain.example"),
 		"rows written twice": found(func(tx *store.Tx) { // the hash counts index rows again that it takes for new
 			d, _ := tx.Domain("plain.example")
 			tx.PutDomain(nil, d)

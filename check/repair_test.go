@@ -203,3 +203,24 @@ func TestRepairOfAHostWithAFormerParent(t *testing.T) {
 	}
 	w.repair("wrong-index: host ns.one.co.test")
 }
+
+// A transfer that a change limit held for staff left the due index wrong, if staff had less time to
+// answer than the losing registrar.
+func TestRepairOfTheDueIndex(t *testing.T) {
+	const code = `{"salt": "c2FsdC1vbmU=", "hash": "BwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwc="}`
+	w := newWorld(t, registry.Level5)
+	w.do("operator", "tld_put", policyJSON, "old", `"approval": {"days": 3}, "no_sacrificial_domain": true`)
+	for _, name := range []string{"first.old", "second.old"} {
+		w.do("reg-a", "domain_create", `{"name": %q, "auth_info": %s}`, name, code)
+		w.do("reg-b", "domain_transfer_request", `{"name": %q, "auth_proof": %s}`, name, code)
+	}
+	w.do("operator", "registrar_update", `{"id": "reg-a", "change_limit": 1}`)
+	w.do("reg-a", "domain_transfer_approve", `{"name": "first.old"}`)
+	w.do("reg-a", "domain_transfer_approve", `{"name": "second.old"}`)
+	w.repair("wrong-index: domain second.old")
+	w.passDays(4)
+	if d := w.domain("second.old"); d.Pending != nil || d.Transfer.IsPending() {
+		t.Errorf("after the time for staff is over: %+v", d)
+	}
+	w.expect()
+}
