@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"net"
 	"os"
 	"path/filepath"
@@ -53,10 +54,9 @@ func TestStoryRecoverAndRestoreWithRoles(t *testing.T) {
 	startAlone()
 
 	requireLines(t, "verify", o.must("backup", "verify", backup), "It can be restored")
-	for _, part := range []string{"store", "raft", "activity"} { // the keys of the zone stay
-		if err := os.RemoveAll(filepath.Join(o.node("n1").Data, part)); err != nil {
-			t.Fatal(err)
-		}
+	data := o.node("n1").Data // all is lost but the keys of the zone
+	if err := errors.Join(os.Rename(data, data+".lost"), os.Mkdir(data, 0o700), os.Rename(data+".lost/keys", data+"/keys")); err != nil {
+		t.Fatal(err)
 	}
 	requireLines(t, "restore", o.must("restore", "--new-cluster", "--from", backup, "--config", config), "No longer members: n2, n3")
 	startAlone()
