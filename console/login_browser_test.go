@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"cadastre/internal/devcluster"
 	"cadastre/internal/openid/openidtest"
@@ -76,6 +77,22 @@ func TestPasskey(t *testing.T) {
 }
 
 // A stolen session is not enough for what takes a name out of the DNS, lifts a protection, or changes money, rights or rules.
+// TestPasskeyWithAnOutputThatWasNotAskedFor adds what WebKit does for security keys.
+func TestPasskeyWithAnOutputThatWasNotAskedFor(t *testing.T) {
+	long(t)
+	b := newSite(t, 1).browser(t, "support")
+	b.addPasskey()
+	b.click("Log out")
+	answer := b.passkeyAnswer()
+	withOutput := strings.Replace(answer, `"clientExtensionResults":{}`, `"clientExtensionResults":{"appid":false}`, 1)
+	if withOutput == answer {
+		t.Fatalf("the answer has no empty outputs: %s", answer)
+	}
+	b.sendWithAnswer("Log in with a passkey", withOutput)
+	b.open("/me")
+	b.has("Works for the registry as support")
+}
+
 func TestDeedsThatNeedThePasskey(t *testing.T) {
 	long(t)
 	s := newSite(t, 1)
@@ -149,6 +166,12 @@ func TestOpenID(t *testing.T) {
 	s.run(t, "person", "set", "olga", "--registrar", "registrar-b", "--role", "billing", "--openid-issuer", provider.Issuer, "--openid-subject", "4711")
 	b.click("Log in with Company login")
 	b.has("olga", "Works for registrar-b as billing")
+	b.has("Log in again to add one") // the provider has not said when she authenticated
+	provider.User = openidtest.Claims{"sub": "4711", "auth_time": time.Now().Add(-8 * time.Hour).Unix()}
+	b.open("/login/openid?next=/me")
+	b.has("Log in again to add one")
+	b.click("Log in again")
+	b.addPasskey()
 	b.open("/login/callback?code=x&state=y")
 	b.has("has begun no login")
 

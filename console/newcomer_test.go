@@ -36,7 +36,7 @@ func TestRecordSaysWhatHoldsNow(t *testing.T) {
 	s.as(t, "auditor").get(meadow).has(waits)
 	clerk.get("/domains/secret-b.test").lacks("Proposal")
 	tech.get(meadow).lacks("Proposal")
-	s.as(t, "scoped").get(meadow).lacks("Proposal")
+	s.as(t, "scoped").get(meadow).has(waits) // the name is in their TLD
 	s.as(t, "operator").get(meadow).follow("Proposal 1").follow("Approve").submit("Approve", "reason", "seen")
 	clerk.get(meadow).has("Taken out of the DNS (registry)").lacks("Proposal")
 }

@@ -141,7 +141,7 @@ func TestProposalsTakeASecondPerson(t *testing.T) {
 	author.get("/approvals").has("Nothing waits for you; 1 of yours waits for others.")
 	author.get("/approvals/1/approve").is(409).has("Somebody else has to approve it")
 	s.as(t, "finance").get("/approvals/1").has("needs the support role").lacks(hostile, "/approve")
-	s.as(t, "scoped").get("/approvals/1").is(404)
+	s.as(t, "scoped").get("/approvals/1").has("Approve") // the name is in their TLD
 	form := second.get("/approvals").has("1 proposal waits for you").follow("Take meadow.example out of the DNS").follow("Approve")
 	s.epp(t, "registrar-a", "update", "domain", "meadow.example", "--add-status", "clientDeleteProhibited")
 	form.submit("Approve", "reason", "seen").is(409).has("The record has changed since")
@@ -153,6 +153,7 @@ func TestProposalsTakeASecondPerson(t *testing.T) {
 		t.Error("roles were set by one person")
 	}
 	s.as(t, "keeper").get("/approvals/3").has("Set the roles of auditor", "Roles viewer keeper")
+	s.as(t, "scoped").get("/approvals/3").is(404)
 	second.get("/audit").has("operator Decided on proposal 2 other seen", "operator Made proposal 3 other auditor")
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -59,4 +60,65 @@ func operateApprovals(t *testing.T, c *devtest.Cluster) {
 	as(first, "domain delete urgent.example --reason test --urgent", exitWaits, "cadastre approval approve 5")
 	as(first, "approval refuse 5", exitOK, "5")
 	as(second, "approval list", exitOK, "Nothing waits")
+
+	as(second, "approval approve 2", exitError, "has decided on it already")
+	as(first, "approval rules -f "+tempFile(t, "empty.toml", ""), exitError, "has no second_person")
+	as(first, "domain set urgent.example --ns ns1.a.invalid,ns2.a.invalid --reason test --urgent", exitWaits, "this cannot be urgent")
+	as(second, "approval list", exitOK, "name servers: (names: ns1.a.invalid ns2.a.invalid)")
+	as(first, "domain status urgent.example --remove serverHold --reason test", exitOK, "Changed domain")
+	as(second, "approval approve 6", exitError, "nothing was done, the proposal is void")
+	as(second, "approval show 6", exitOK, "void (what it was about has changed")
+}
+
+// TestStaffVerbs goes through verbs of staff that need a cluster with nothing else in it.
+func TestStaffVerbs(t *testing.T) {
+	t.Parallel()
+	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", "2027-03-16T00:00:00Z")
+	do := func(command string, code int, wanted string) {
+		t.Helper()
+		r := devtest.Run(t, program(t), append(strings.Split(command, " "), "--dev", c.Dir)...)
+		if out := r.Stdout + r.Stderr; r.Code != code || !strings.Contains(out, wanted) {
+			t.Errorf("%s: %d %.500s, want %d %q", command, r.Code, out, code, wanted)
+		}
+	}
+
+	const identity = " --openid-issuer https://idp.example --openid-subject 7"
+	do("person set lea --role support --tld example"+identity, exitOK, "The roles are for .example only.")
+	do("person set lea --role support,policy", exitOK, "lea is support and policy now. The roles are for .example only. The OpenID subject 7")
+	do("person set lea --all-tlds", exitOK, "lea is support and policy now. The OpenID subject 7")
+	do("person set nobody --all-tlds", exitError, "a person has a role")
+	do("operator revoke lea --reason left", exitOK, "")
+	do("person set lea"+identity, exitOK, "stays revoked")
+	do("person set lea --role viewer", exitOK, "was revoked with the certificates, and is removed")
+
+	c.MustCLI("epp", "-r", "registrar-a", "create", "domain", "kept.example")
+	do("note add kept.example red\x1b[31m\nline", exitOK, "Noted")
+	do("history kept.example", exitOK, `red\x1b[31m\nline`)
+
+	do("clock advance 10d", exitOK, "")
+	do("domain restore kept.example --reason appeal", exitError, "not being deleted")
+	do("domain delete kept.example --reason error", exitOK, "deleted")
+	do("domain restore kept.example --reason appeal", exitOK, "kept.example is restored. Its term ends at 2028-03-16")
+	do("domain renew kept.example --years 2 --reason panel", exitOK, "2030-03-16T00:00:00.000Z. Its registrar was charged 20.00")
+	do("domain renew kept.example --free --reason panel", exitOK, "2031-03-16T00:00:00.000Z. Its registrar was charged 0.00")
+
+	do("case open C1 --type abuse --name kept.example,free.example --reason report", exitOK, "names added: 2")
+	do("case act C1 lock --reason report", exitOK, "Done")
+	do("case release C1 hold --reason cleaned", exitError, "has not taken this measure")
+	do("case release C1 lock --name kept.example --reason cleaned", exitUsage, "give either names")
+	do("case release C1 --name kept.example,other.example --reason innocent", exitError, "no name was taken out")
+	do("case release C1 --name kept.example --reason innocent", exitOK, "Names taken out of the case C1: 1.")
+	do("case release C1 lock --reason cleaned", exitOK, "Lifted the lock")
+
+	// 20 000 labels of 57 bytes wait in parts that are more than one message together.
+	do("approval rules -f "+tempFile(t, "rules.toml", "second_person = ['lists']\n"), exitOK, "lists")
+	var labels strings.Builder
+	for i := range 20_000 {
+		fmt.Fprintf(&labels, "%s%05d\n", strings.Repeat("a-long-label-", 4), i)
+	}
+	do("reserved load --tld example -f "+tempFile(t, "labels.txt", labels.String()), exitWaits, "second person")
+	do("approval list --json", exitOK, "label-19999")
+	do("approval list", exitOK, " more")
+	do("approval show 1", exitOK, "label-00000")
+	do("approval rules", exitOK, "lists")
 }

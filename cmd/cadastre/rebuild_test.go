@@ -257,3 +257,33 @@ func TestRebuildCountsVotersByRaft(t *testing.T) {
 		t.Errorf("with one voter that Raft does not reach: %v", err)
 	}
 }
+
+// TestStoryRebuildWithASecondPerson rebuilds one node after an approval, and again at once.
+func TestStoryRebuildWithASecondPerson(t *testing.T) {
+	o := runningOffline(t)
+	second := operatorOf(t, o.c, "second", t.TempDir(), "n1")
+	asSecond := func(args ...string) string {
+		t.Helper()
+		r := devtest.Run(t, program(t), append(args, second...)...)
+		if r.Code != exitOK {
+			t.Fatalf("%v: %d %s", args, r.Code, r.Stderr)
+		}
+		return r.Stdout
+	}
+	o.waitVoters("n1", 3)
+	asSecond("approval", "rules", "-f", tempFile(t, "rules.toml", "second_person = ['nodes']\n"))
+	o.stop("n3")
+	if r := o.rebuild("n3", "n1"); r.Code != exitWaits || !strings.Contains(r.Stderr, "approval approve 1") {
+		t.Fatalf("before the approval: %d %s", r.Code, r.Stderr)
+	}
+	asSecond("approval", "approve", "1")
+	for _, flags := range [][]string{nil, {"--urgent"}} {
+		if r := o.rebuild("n3", "n1", flags...); r.Code != exitOK {
+			t.Fatalf("with %v: %d %s", flags, r.Code, r.Stderr)
+		}
+		o.start("n3")
+		o.waitVoters("n1", 3)
+		o.stop("n3")
+	}
+	requireLines(t, "the urgent removal", asSecond("approval", "list"), "done, to be confirmed")
+}
