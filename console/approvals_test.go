@@ -42,7 +42,7 @@ func TestEveryCallIsApprovedInTheConsole(t *testing.T) {
 		errorOf(author.PutTrust(ctx, &clusterpb.PutTrustRequest{Authorities: [][]byte{block.Bytes}})),
 		errorOf(author.RotateGossip(ctx, &clusterpb.RotateGossipRequest{})),
 		errorOf(author.RaiseLevel(ctx, &clusterpb.RaiseLevelRequest{})),
-		errorOf(author.KeyRoll(ctx, &clusterpb.KeyRollRequest{Tld: "example", Role: uint32(registry.KeyZSK)})),
+		errorOf(author.KeyRoll(ctx, &clusterpb.KeyRollRequest{Tld: "example", Role: uint32(registry.KeyCSK)})),
 		errorOf(author.SetRole(ctx, &clusterpb.SetRoleRequest{NodeId: "n3", Role: uint32(registry.RoleReplica)})),
 		errorOf(author.Remove(ctx, &clusterpb.RemoveRequest{NodeId: "n3"})),
 	}
