@@ -64,9 +64,10 @@ func testAuditOfOwnPeople(t *testing.T, s *site) {
 func testUndoingRoles(t *testing.T, s *site) {
 	operator, manager := s.as(t, "operator"), s.as(t, "manager-a")
 	s.run(t, "person", "set", "sam", "--role", "support", "--tld", "example")
-	s.run(t, "person", "set", "sam", "--role", "keeper")
+	s.run(t, "person", "set", "sam", "--role", "keeper", "--all-tlds")
 	operator.get("/audit?q=sam").has("Roles set to keeper. Before: support for example", "Changed again since").follow("Undo it").submit("Give sam", "reason", "slip")
 	operator.get("/people.csv?q=sam").has("sam,,support,example")
+	operator.get("/people/set?person=sam").submit("Show", "tlds", "").has("cadastre person set --role support --all-tlds sam")
 	s.run(t, "person", "remove", "sam")
 	operator.get("/audit?q=sam").follow("Add again").submit("Show").submit("Give sam", "reason", "slip")
 	operator.get("/people.csv?q=sam").has("sam,,support,example")

@@ -260,18 +260,34 @@ func personDifferences(old, next *registry.Person) []difference {
 	}, func(d difference) bool { return d.Before == "" && d.After == "" })
 }
 
-// personLine is the command line of a verb of `person`, with the pairs of flag and value that have a value.
-func personLine(verb string, p *registry.Person, flags ...string) []string {
+// personLine is the command line of a verb of `person`, with the pairs of flag and value that have a value,
+// and the flags that take none.
+func personLine(verb string, p *registry.Person, switches []string, flags ...string) []string {
 	words := []string{"person", verb}
 	for pair := range slices.Chunk(append(flags, "--registrar", string(p.Registrar)), 2) {
 		if pair[1] != "" {
 			words = append(words, pair...)
 		}
 	}
+	words = append(words, switches...)
 	if strings.HasPrefix(p.Name, "-") {
 		words = append(words, "--")
 	}
 	return []string{commandLine(append(words, cmp.Or(p.Name, "--others"))...)}
+}
+
+// removalFlags are those of `person set` that take away what the person no longer has.
+func removalFlags(old, next *registry.Person) (flags []string) {
+	if len(old.TLDs) > 0 && len(next.TLDs) == 0 {
+		flags = append(flags, "--all-tlds")
+	}
+	if len(old.CertificateSHA256) > 0 && len(next.CertificateSHA256) == 0 {
+		flags = append(flags, "--no-requester-cert")
+	}
+	if old.OpenID.Subject != "" && next.OpenID.Subject == "" {
+		flags = append(flags, "--no-openid")
+	}
+	return flags
 }
 
 func personPlan(old, next *registry.Person) *plan {
@@ -297,7 +313,7 @@ func personPlan(old, next *registry.Person) *plan {
 		warnings = []string{next.Name + " cannot log in without a certificate or an OpenID identity."}
 	}
 	return &plan{
-		Warnings: warnings, Notes: notes, Button: "Give " + personName(next) + " these roles", Rows: personDifferences(old, next), Lines: personLine("set", next, flags...), Dangerous: true,
+		Warnings: warnings, Notes: notes, Button: "Give " + personName(next) + " these roles", Rows: personDifferences(old, next), Lines: personLine("set", next, removalFlags(old, next), flags...), Dangerous: true,
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonSet{PersonSet: set}}}, Done: "The roles of " + personName(next) + " hold from now on.",
 	}
 }
@@ -308,7 +324,7 @@ func removePerson(v *visit) (*change, error) {
 		return nil, cmp.Or(err, errNoPerson())
 	}
 	removal := &plan{
-		Button: "Remove " + personName(p), Rows: personDifferences(p, &registry.Person{}), Lines: personLine("remove", p), Dangerous: true, Done: "Removed " + personName(p) + ".",
+		Button: "Remove " + personName(p), Rows: personDifferences(p, &registry.Person{}), Lines: personLine("remove", p, nil), Dangerous: true, Done: "Removed " + personName(p) + ".",
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: p.Name, Registrar: string(p.Registrar)}}}},
 	}
 	if p.Registrar == "" {

@@ -229,3 +229,33 @@ func TestOpenProposalsOutlastTheRaiseOfTheLevel(t *testing.T) {
 	w.requireAnswer(`as-bob approval_decide {"number": 2, "approve": true}`, "has decided on it already")
 	w.requireAnswer(`as-bob approval_decide {"number": 3, "approve": true}`, "has been revoked since")
 }
+
+func TestApprovedRemovalOfANodeEndsItsProposal(t *testing.T) {
+	w := court(t, "")
+	const removal = `as-ann call_propose {"method": "/x/Remove", "group": 9, "node_id": "n2"}`
+	w.must(removal) // the court has two proposals
+	w.must(removal)
+	w.must(`as-bob approval_decide {"number": 3, "approve": true}`)
+	w.must(`as-ann node_remove {"node_id": "n2"}`)
+	w.requireState(3, registry.ProposalApproved)
+	w.requireAnswer(`as-bob approval_decide {"number": 4, "approve": true}`, "the proposal is void")
+}
+
+func TestApproverIsToldWhatBecameOfARegistrarsChange(t *testing.T) {
+	w := worldWithPeople(t)
+	w.must(`operator registrar_update {"id": "reg-a", "deposit_minor": 5000, "change_limit": 1}`)
+	w.must(`reg-a domain_update {"name": "one.example", "auth_info": $AUTH}`)
+	for _, name := range []string{"locked.example", "lapses.example"} {
+		w.must(fmt.Sprintf(`reg-a domain_create {"name": %q, "registrant": "c-one", "auth_info": $AUTH}`, name))
+		w.requireAnswer(fmt.Sprintf(`reg-a domain_update {"name": %q, "auth_info": $AUTH}`, name), "pending")
+	}
+	w.must(`operator! domain_lock {"name": "locked.example"}`)
+	w.requireAnswer("as-bob"+approves1, "nothing was done")
+	w.now = w.now.AddDate(0, 0, 30)
+	w.tickAll()
+	w.requireState(2, registry.ProposalLapsed)
+	w.requireAnswer(`as-bob approval_decide {"number": 2, "approve": true}`, "nothing was done")
+	w.view(func(tx *store.ReadTx) {
+		tx.OpenProposalsAfter(0, func(p *registry.Proposal) bool { t.Errorf("proposal %d is open", p.Number); return true })
+	})
+}

@@ -103,7 +103,7 @@ func TestStaffVerbs(t *testing.T) {
 	do("domain renew kept.example --free --reason panel", exitOK, "2031-03-16T00:00:00.000Z. Its registrar was charged 0.00")
 
 	do("case open C1 --type abuse --name kept.example,free.example --reason report", exitOK, "names added: 2")
-	do("case act C1 lock --reason report", exitOK, "Done")
+	do("case act C1 lock --reason report", exitOK, "2 names locked")
 	do("case release C1 hold --reason cleaned", exitError, "has not taken this measure")
 	do("case release C1 lock --name kept.example --reason cleaned", exitUsage, "give either names")
 	do("case release C1 --name kept.example,other.example --reason innocent", exitError, "no name was taken out")

@@ -42,6 +42,7 @@ func operateCases(t *testing.T, c *devtest.Cluster) {
 	do("case close D2027-0001", "Closed the case")
 	after := info()
 	for _, line := range strings.Split(before, "\n") {
+		line, _, _ = strings.Cut(line, "endDate=") // a grace period stands still under the lock
 		changes := strings.HasPrefix(line, "upDate") || strings.HasPrefix(line, "svTRID") || strings.HasPrefix(line, "messages waiting")
 		if !changes && !strings.Contains(after, line) {
 			t.Errorf("after the case %q is gone:\n%s", line, after)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
 	"cadastre/node"
@@ -261,7 +262,12 @@ func TestRebuildCountsVotersByRaft(t *testing.T) {
 // TestStoryRebuildWithASecondPerson rebuilds one node after an approval, and again at once.
 func TestStoryRebuildWithASecondPerson(t *testing.T) {
 	o := runningOffline(t)
-	second := operatorOf(t, o.c, "second", t.TempDir(), "n1")
+	dir := t.TempDir()
+	if r := devtest.Run(t, program(t), "ca", "operator", "second", "--dir", filepath.Join(o.c.Dir, "ca"), "--out", dir); r.Code != exitOK {
+		t.Fatal(r.Stderr)
+	}
+	files := identity.PathsIn(dir, "second")
+	second := []string{"--addr", o.node("n1").Admin, "--ca", files.CA, "--cert", files.Certificate, "--key", files.Key}
 	asSecond := func(args ...string) string {
 		t.Helper()
 		r := devtest.Run(t, program(t), append(args, second...)...)
