@@ -28,7 +28,7 @@ func TestNamesAndMeasuresLeaveACase(t *testing.T) {
 	c.get("/cases/C1/release").submit("Show what", "names", "other.example").has("other.example is not in the case")
 	c.get("/domains/meadow.example").follow("Release from the case").has("Free of the case").submit("Release 1 name", "reason", "innocent").has("1 name. Locked.")
 	c.get("/domains/meadow.example").has("No locks")
-	c.get("/audit").has("Released from a case or measure")
+	c.get("/audit").has("Released from a case or its action")
 	c.get("/domains/secret-b.test").has("Cannot be changed")
 }
 

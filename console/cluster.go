@@ -105,7 +105,7 @@ func (c *clusterState) headline(findings []health.Finding, isReadOnly bool) stri
 	case c.LacksRoom():
 		return "Nothing can be registered: too few voters have room on their disks"
 	case urgent >= 0 && findings[urgent].Topic == health.TopicHeld:
-		return "The registry takes changes, but the zone " + findings[urgent].About + " is held"
+		return "The registry takes changes, but publication of the zone " + findings[urgent].About + " is paused"
 	case urgent >= 0:
 		return "The registry works, but " + findings[urgent].About + " needs attention now"
 	case len(c.hours) == 1:

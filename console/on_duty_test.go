@@ -28,7 +28,7 @@ func TestTasksOfTheOperatorOnDuty(t *testing.T) {
 	c, b := s.as(t, "operator"), s.browser(t, "keeper")
 	awaitCluster(t, c, "can lose one voter", "read back and whole", "delivered", "All is well")
 	b.task("is all well", 0, func() { b.has("The registry works and can lose one voter", "All is well") })
-	b.task("who leads, who lags", 0, func() { b.has("Voter, leads In step", "Changes behind") })
+	b.task("who leads, who lags", 0, func() { b.has("Voter, leads Up to date", "Changes behind") })
 	b.task("are backup and escrow done", 0, func() { b.has("read back and whole", "Escrow Today", "delivered") })
 	b.task("move leadership", 2, func() {
 		b.click("Move leadership")
@@ -50,7 +50,7 @@ func TestTasksOfTheOperatorOnDuty(t *testing.T) {
 	b.task("admit a node", 2, func() {
 		b.click("Add a node")
 		b.click("Admit one replica")
-		b.has("Shown only this once", "cadastre cluster join")
+		b.has("Shown only this once", "cadastre setup --join")
 	})
 	b.task("announce maintenance", 4, func() {
 		b.click("Announce maintenance")
@@ -139,7 +139,7 @@ func (s *site) holdZone(t *testing.T, c *client) {
 	for _, name := range names {
 		s.epp(t, "registrar-a", "delete", "domain", name)
 	}
-	awaitCluster(t, c, "the zone example is held")
+	awaitCluster(t, c, "publication of the zone example is paused")
 }
 
 // showOperations opens the pages with something on them.

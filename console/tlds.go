@@ -88,7 +88,7 @@ func listTLDs(v *visit) (*list, error) {
 		for _, tld := range v.ownTLDs(tx) {
 			guard, prices, state := tx.ZoneGuard(tld.Name), policy.UsualPrices(tld, v.now), cell{Text: "Published", Class: "st"}
 			if all += guard.Delegations; !guard.HeldAt.IsZero() {
-				state = cell{Text: "Held", Class: "st stop"}
+				state = cell{Text: "Paused", Class: "st stop"}
 			} else if tx.ZoneState(tld.Name).Publications == 0 {
 				state = cell{Text: "Not published yet", Class: "st wait"}
 			}
