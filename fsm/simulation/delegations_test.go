@@ -25,6 +25,14 @@ func roidOf(d *registry.Domain) registry.ROID {
 	return d.ROID
 }
 
+// ruler returns the registration that a host is below, "" for none. One that waits rules nothing yet.
+func (s *state) ruler(host registry.DomainName) registry.ROID {
+	if d := s.above(host); d != nil && !d.Statuses.Has(registry.StatusPendingCreate) {
+		return d.ROID
+	}
+	return ""
+}
+
 // delegations sees that nobody but the sponsor of a domain, or staff, decides who rules its name
 // servers, and that a name that works goes on working.
 func (b *books) delegations(e *event) {
@@ -32,7 +40,7 @@ func (b *books) delegations(e *event) {
 		b.serversOfApplications(e)
 	}
 	isRelevant := len(e.hosts) > 0 || slices.ContainsFunc(e.touched, func(t touch) bool {
-		return t.effects.has(begins|ends|delegation|redirect) || t.old.IsDelegated() != t.next.IsDelegated()
+		return t.effects.has(begins|ends|delegation|redirect) || t.old.IsDelegated() != t.next.IsDelegated() || t.old.Statuses.Has(registry.StatusPendingCreate)
 	})
 	if !isRelevant {
 		return
@@ -66,7 +74,7 @@ func (b *books) serversOfApplications(e *event) {
 			return !slices.ContainsFunc(a.Domain.NameServers, func(name registry.DomainName) bool { return serverKey(name, e.is.host(name)) == p.server })
 		})
 		for _, name := range a.Domain.NameServers {
-			key, above := serverKey(name, e.is.host(name)), roidOf(e.is.above(name))
+			key, above := serverKey(name, e.is.host(name)), e.is.ruler(name)
 			if _, isKnown := r.power(key); !isKnown {
 				r.servers = append(r.servers, power{key, above, above != ""})
 			}
@@ -94,7 +102,7 @@ func (b *books) ruled(e *event, d *registry.Domain, name registry.DomainName, ho
 	if len(d.HostAttributes) > 0 {
 		host = nil
 	}
-	key, now := serverKey(name, host), roidOf(e.is.above(name))
+	key, now := serverKey(name, host), e.is.ruler(name)
 	before, isChosen := b.names[d.ROID].power(key)
 	switch {
 	case !isChosen:
@@ -111,7 +119,7 @@ func (b *books) ruled(e *event, d *registry.Domain, name registry.DomainName, ho
 
 // ruledByRedirect sees that nobody gets seized names by registering the name above their servers.
 func (b *books) ruledByRedirect(e *event, d *registry.Domain, name registry.DomainName) power {
-	key, now := "redirect to "+string(name), roidOf(e.is.above(name))
+	key, now := "redirect to "+string(name), e.is.ruler(name)
 	before, isChosen := b.names[d.ROID].power(key)
 	if isChosen && before.wasRuled && now != "" && now != before.above {
 		b.require(e, false, redirects, "the redirected name %s came into the power of whoever registered the name above %s", d.Name, name)

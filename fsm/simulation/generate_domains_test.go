@@ -134,8 +134,7 @@ func (g *dice) newDomain(name registry.DomainName) *fsmpb.DomainCreate {
 
 // registrantFor returns a contact of the sender, or none where the name takes none.
 func (g *dice) registrantFor(name registry.DomainName) string {
-	p, r := g.policyOf(name), g.registrar(g.by)
-	if p.DataModel == registry.DataModelThin || p.DataModel == registry.DataModelPerRegistrar && r != nil && slices.Contains(r.ThinTLDs, name.Parent()) {
+	if g.isThin(name, g.by) {
 		return ""
 	}
 	return g.contactOf(g.by)

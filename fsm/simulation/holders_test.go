@@ -106,6 +106,7 @@ func (b *books) changed(e *event, t *touch) {
 	switch {
 	case own == 0, e.does == "domain_server_set", e.isImport():
 	case t.effects.has(sponsor) && !own.has(code|clientHold): // its contacts follow the policy or the decision; organisations stay behind
+	case e.verb == "tick" && !own.has(code|clientHold) && d.Registrant == "" && len(d.Contacts) == 0 && e.is.isThin(d.Name, d.Sponsor):
 	case e.verb == "tick" && own == settings && len(d.Orgs) < len(old.Orgs) && len(b.moves) > 0:
 	default:
 		b.require(e, e.does == "domain_update" && e.by == old.Sponsor, holders, "%q changed %s of %s: %v", e.by, d.Name, old.Sponsor, own)

@@ -116,7 +116,7 @@ func (b *books) approvals(e *event) {
 	}
 }
 
-// measuresOf stands for what a case does to its names. The parts of a long list of further names are
+// measuresOf stands for what a case does to its names. The parts of a long list of names are
 // proposed for that, and do not void each other.
 func measuresOf(id string) object { return object{key: "the measures of " + id} }
 
@@ -128,6 +128,9 @@ func sameMeasures(a, b *openCase) bool {
 func subjectOf(c *fsmpb.Command, verb string) object {
 	if open := c.GetCaseOpen(); open != nil {
 		return measuresOf(open.GetId())
+	}
+	if release := c.GetCaseRelease(); len(release.GetNames()) > 0 {
+		return measuresOf(release.GetId())
 	}
 	first, _, _ := strings.Cut(verb, "_")
 	kind := map[string]registry.ObjectKind{
@@ -172,6 +175,9 @@ func (b *books) groupsOfEffects(e *event) (groups []registry.ApprovalGroup) {
 	for _, t := range e.touched {
 		if t.old == nil || e.isImport() && e.is.now.Sub(b.names[t.old.ROID].importedAt) <= day {
 			continue
+		}
+		if e.isImport() && !slices.ContainsFunc(e.hosts, func(c change[registry.Host]) bool { return c.old != nil && len(c.old.Addresses) > 0 }) {
+			t.effects &^= glue // a host that is older than its TLD gets the first address, which the former zone served
 		}
 		// A redirect that ends gives the registrar its own delegation back, as the end of a hold does.
 		isRedirected := t.effects.has(redirect) && t.next.Redirect != nil && e.does != "case_close" && e.does != "case_release"

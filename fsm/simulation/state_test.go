@@ -157,6 +157,12 @@ func (s *state) mayHold(id registry.RegistrarID, tld registry.DomainName) bool {
 	return r != nil && r.State == registry.RegistrarActive && slices.Contains(r.TLDs, tld)
 }
 
+// isThin reports whether the name has no contacts if it is with that registrar.
+func (s *state) isThin(name registry.DomainName, id registry.RegistrarID) bool {
+	model, r := s.policyOf(name).DataModel, s.registrar(id)
+	return model == registry.DataModelThin || model == registry.DataModelPerRegistrar && r != nil && slices.Contains(r.ThinTLDs, name.Parent())
+}
+
 func (s *state) isFrozen(tld registry.DomainName) bool {
 	return slices.Contains(s.frozen, "") || slices.Contains(s.frozen, tld)
 }
