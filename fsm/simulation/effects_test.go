@@ -124,7 +124,9 @@ func (e *event) findEffects() {
 	for _, d := range e.was.domains.rows {
 		var effects effect
 		for _, h := range e.hosts {
-			effects |= effectsOfHost(d, h.old, h.next)
+			// An import gives a host that is older than its TLD the address that the former zone served.
+			isFirstAddress := e.isImport() && h.old != nil && len(h.old.Addresses) == 0
+			effects |= effectsOfHost(d, h.old, h.next) &^ when(isFirstAddress, glue)
 		}
 		for _, c := range e.contacts {
 			if c.old != nil && c.next != nil && namesContact(d, c.old.ID) {
@@ -139,12 +141,12 @@ func (e *event) findEffects() {
 	}
 }
 
-// hasCopies reports whether the domain names the same people as before, in copies that the registry
-// made for its registrar.
+// hasCopies reports whether the domain names the same people as before, in contacts of its own
+// registrar: copies that the registry made, or equal ones that were there.
 func (e *event) hasCopies(old, next *registry.Domain) bool {
 	isSame := func(a, b registry.ContactID) bool {
 		original, copied := e.was.contact(a), e.is.contact(b)
-		return a == b || original != nil && copied != nil && copied.IsCopy && copied.Sponsor == next.Sponsor &&
+		return a == b || original != nil && copied != nil && copied.Sponsor == next.Sponsor &&
 			copied.Email == original.Email && reflect.DeepEqual(copied.Postal, original.Postal)
 	}
 	return (old.Registrant != next.Registrant || !slices.Equal(old.Contacts, next.Contacts)) && isSame(old.Registrant, next.Registrant) &&
@@ -152,7 +154,7 @@ func (e *event) hasCopies(old, next *registry.Domain) bool {
 }
 
 func effectsOfHost(d *registry.Domain, old, next *registry.Host) effect {
-	isBelow := func(h *registry.Host) bool { return h != nil && h.Name.IsBelow(d.Name) }
+	isBelow := func(h *registry.Host) bool { return h != nil && h.Name.IsBelow(d.Name) && (h.Superordinate != "" || len(h.Addresses) > 0) }
 	if old == nil || next == nil {
 		return when(isBelow(old) || isBelow(next), hostBelow)
 	}

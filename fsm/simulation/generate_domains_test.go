@@ -310,10 +310,21 @@ func (g *dice) transferRequest() proto.Message {
 		if contact := g.contact(d.Registrant); contact != nil && (!d.AuthInfo.IsSet(g.now) || g.oneIn(6)) {
 			c.AuthProof = g.proof(contact.AuthInfo)
 			c.AuthProof.Roid = string(contact.ROID)
+			g.planTheft(d, c.AuthProof)
 		}
 		c.Fee = g.fee(g.w.books.owed(g.state, d).ofTransfer(c.PeriodYears))
 		return c
 	})
+}
+
+// planTheft goes on to ask for all other names of a registrant whose code is known.
+func (g *dice) planTheft(first *registry.Domain, proof *fsmpb.AuthProof) {
+	for _, d := range g.domains.rows {
+		if d != first && d.Registrant == first.Registrant && isLiving(d) && g.registrar(d.Sponsor).ChangeLimit > 0 {
+			request := &fsmpb.DomainTransferRequest{Name: string(d.Name), AuthProof: proof}
+			g.planned = append(g.planned, command(&fsmpb.Actor{Kind: byRegistrar().kind, Id: string(g.by)}, request, "domain_transfer_request"))
+		}
+	}
 }
 
 func sunrise() *fsmpb.LaunchPhaseName { return &fsmpb.LaunchPhaseName{Type: registry.PhaseSunrise} }

@@ -135,5 +135,10 @@ func (g *dice) approvalDecide() proto.Message {
 		return nil
 	}
 	g.actor = operator(g.staffWith(p.Group.Role()))
+	if d := find(g, g.domains.rows, func(d *registry.Domain) bool { return d.Pending != nil && d.Pending.Proposal == p.Number }); d != nil && d.Pending.IsDue && g.oneIn(3) {
+		g.planned = append(g.planned, command(operator(root), &fsmpb.RegistrarUpdate{Id: string(d.Transfer.Requester), Disable: true}, "registrar_update"),
+			command(g.actor, &fsmpb.ApprovalDecide{Number: p.Number, Approve: true}, "approval_decide"))
+		return nil // the receiver loses its rights just before
+	}
 	return &fsmpb.ApprovalDecide{Number: p.Number, Approve: !g.oneIn(5), Undone: p.State == registry.ProposalDisputed && g.oneIn(2)}
 }

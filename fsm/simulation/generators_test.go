@@ -228,12 +228,7 @@ func (g *dice) nextTime() time.Time {
 // nextCommand returns what was planned, or else a random command.
 func (g *dice) nextCommand() *fsmpb.Command {
 	g.state = g.w.is
-	if len(g.planned) > 0 {
-		c := g.planned[0]
-		g.planned = g.planned[1:]
-		return c
-	}
-	for {
+	for len(g.planned) == 0 {
 		row := pick(g, g.urn...)
 		g.actor, g.by, g.reason = nil, g.someRegistrar(), usualReason
 		body := row.body(g)
@@ -248,6 +243,9 @@ func (g *dice) nextCommand() *fsmpb.Command {
 			return c
 		}
 	}
+	c := g.planned[0]
+	g.planned = g.planned[1:]
+	return c
 }
 
 // someRegistrar prefers one that is active.

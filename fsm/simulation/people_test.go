@@ -176,9 +176,6 @@ func (b *books) groupsOfEffects(e *event) (groups []registry.ApprovalGroup) {
 		if t.old == nil || e.isImport() && e.is.now.Sub(b.names[t.old.ROID].importedAt) <= day {
 			continue
 		}
-		if e.isImport() && !slices.ContainsFunc(e.hosts, func(c change[registry.Host]) bool { return c.old != nil && len(c.old.Addresses) > 0 }) {
-			t.effects &^= glue // a host that is older than its TLD gets the first address, which the former zone served
-		}
 		// A redirect that ends gives the registrar its own delegation back, as the end of a hold does.
 		isRedirected := t.effects.has(redirect) && t.next.Redirect != nil && e.does != "case_close" && e.does != "case_release"
 		add(t.effects.has(delegation|glue|registrant|sponsor|term|ends|returns) || isRedirected, registry.ApproveNames)

@@ -77,7 +77,7 @@ func (w *world) checkZones() {
 			})
 			parser := dns.NewZoneParser(strings.NewReader(text.String()), "", "")
 			for rr, more := parser.Next(); more; rr, more = parser.Next() {
-				if ds, is := rr.(*dns.DS); is && len(ds.Digest) != 2*digestBytes(ds.DigestType) {
+				if ds, is := rr.(*dns.DS); is && digestBytes(ds.DigestType) != 0 && len(ds.Digest) != 2*digestBytes(ds.DigestType) {
 					w.books.fail(zones, "", "no name server loads %v", ds)
 				}
 			}
