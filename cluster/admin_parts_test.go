@@ -109,8 +109,6 @@ func filledLists() map[protoreflect.Name]list {
 		"MaintenanceShow":  {request: &clusterpb.MaintenanceShowRequest{Id: "often"}, field: "versions", rows: listedRows},
 		"Overview":         {request: &clusterpb.OverviewRequest{}, field: "zones", rows: listedRows + 1},
 		"ZoneStatus":       {request: &clusterpb.ZoneStatusRequest{}, field: "zones", rows: listedRows + 1},
-		// The domains have no term, no TLD of theirs is published, and more.
-		"Check": {request: &clusterpb.CheckRequest{}},
 	}
 }
 
@@ -126,6 +124,7 @@ func smallLists() map[protoreflect.Name]string {
 		"ReadObject":      "the facts of one object",
 		"ExplainName":     "the name servers of one name",
 		"EscrowWrite":     "a count for each kind of object",
+		"Check":           "nothing; TestCheckSendsAnyNumberOfProblems has a state of its own",
 		"GetRegistrar":    "one registrar",
 	}
 }
@@ -297,5 +296,30 @@ func TestCheckNeedsAKeeperAndAFreeNode(t *testing.T) {
 	<-c.nodes["n1"].server.checks
 	if err := checkAs("root"); err != nil {
 		t.Errorf("as a keeper: %v", err)
+	}
+}
+
+func TestCheckSendsAnyNumberOfProblems(t *testing.T) {
+	c := startFakeCluster(t, "n1", "n1")
+	change(t, c.nodes["n1"], func(tx *store.Tx) {
+		for i := range listedRows { // hosts of a registrar that does not exist
+			tx.PutHost(nil, &registry.Host{Provenance: registry.Provenance{ROID: registry.ROID(fmt.Sprint("H", i)), Sponsor: "gone"}, Name: longName(i)})
+			tx.Keep()
+		}
+	})
+	stream, err := operatorOf(t, c, "n1").Check(testContext(t), &clusterpb.CheckRequest{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var problems, bytes int
+	for done := false; !done; {
+		chunk, err := stream.Recv()
+		if err != nil {
+			t.Fatal(err)
+		}
+		problems, bytes, done = problems+len(chunk.GetProblems()), bytes+proto.Size(chunk), chunk.GetDone()
+	}
+	if problems != listedRows || bytes <= maxMessageBytes {
+		t.Errorf("%d problems in %d bytes, want %d in more than one message", problems, bytes, listedRows)
 	}
 }
