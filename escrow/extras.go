@@ -45,6 +45,7 @@ func (w *writer) domainExtras(d *registry.Domain) {
 	w.extraTime("expiry_grace_ends_at", d.ExpiryGraceEndsAt)
 	w.extraTime("restore_requested_at", d.RestoreRequestedAt)
 	w.extraTime("redemption_ends_at", d.RedemptionEndsAt)
+	w.extraTime("paused_at", d.PausedAt)
 	if d.HasRegistryLock {
 		w.extra("has_registry_lock", "true")
 	}

@@ -35,6 +35,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		locks := registry.CaseLocks()
 		d.SetStatuses(slices.DeleteFunc(d.Statuses, func(s registry.Status) bool { return locks.Has(s) }), locks)
 	}
+	d.PausedAt = earlier(importedTime(o.GetPausedAtMs()), m.now) // without a lock here, the periods go on from now
 	m.linkContacts(tld, d, c)
 	m.linkServers(tld, d, c)
 	m.setSecurity(tld, d, c)

@@ -52,6 +52,7 @@ func (k *checker) importedObject(o *fsmpb.ImportedObject) {
 	}
 	for _, ms := range []int64{
 		o.GetCreatedAtMs(), o.GetUpdatedAtMs(), o.GetTransferredAtMs(), o.GetExpiresAtMs(), o.GetExpiryGraceEndsAtMs(), o.GetRestoreRequestedAtMs(),
+		o.GetPausedAtMs(),
 		o.GetRedemptionEndsAtMs(), t.GetRequestedAtMs(), t.GetActAtMs(), t.GetExpiresAtMs(),
 	} {
 		k.instant("date", ms)

@@ -66,6 +66,8 @@ func (r *record) timeField(field string) *int64 {
 		return &r.RestoreRequestedAtMs
 	case "redemption_ends_at":
 		return &r.RedemptionEndsAtMs
+	case "paused_at":
+		return &r.PausedAtMs
 	case "transfer_requested_at":
 		return &ensure(&r.Transfer).RequestedAtMs
 	case "transfer_act_at":

@@ -50,7 +50,7 @@ func newWorld(t testing.TB, now time.Time) *world { return newWorldWith(t, now, 
 func newWorldWith(t testing.TB, now time.Time, hostAttributes bool) *world {
 	w := openWorld(t, t.TempDir())
 	t.Cleanup(func() { _ = w.store.Close() })
-	w.do("system", "cluster_init", `"cluster_id": "12345678", "clock_mode": 2, "clock_start_ms": %d, "feature_level": 5, "first_node": {"id": "n1", "role": 1}`, now.UnixMilli())
+	w.do("system", "cluster_init", `"cluster_id": "12345678", "clock_mode": 2, "clock_start_ms": %d, "feature_level": %d, "first_node": {"id": "n1", "role": 1}`, now.UnixMilli(), registry.MaxFeatureLevel)
 	w.setPolicy(func(p *registry.TLDPolicy) {
 		if usualPolicy(p); hostAttributes {
 			p.HostAttributes, p.SacrificialDomain = true, ""

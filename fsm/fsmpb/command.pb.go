@@ -14193,6 +14193,8 @@ type ImportedObject struct {
 	RestoreRequestedAtMs int64             `protobuf:"varint,19,opt,name=restore_requested_at_ms,json=restoreRequestedAtMs,proto3" json:"restore_requested_at_ms,omitempty"`
 	RedemptionEndsAtMs   int64             `protobuf:"varint,20,opt,name=redemption_ends_at_ms,json=redemptionEndsAtMs,proto3" json:"redemption_ends_at_ms,omitempty"`
 	HasRegistryLock      bool              `protobuf:"varint,21,opt,name=has_registry_lock,json=hasRegistryLock,proto3" json:"has_registry_lock,omitempty"`
+	// Since when a lock has kept its periods from running. Their ends are as they were then.
+	PausedAtMs int64 `protobuf:"varint,23,opt,name=paused_at_ms,json=pausedAtMs,proto3" json:"paused_at_ms,omitempty"`
 	// Of a host under a sacrificial domain.
 	FormerName    string `protobuf:"bytes,22,opt,name=former_name,json=formerName,proto3" json:"former_name,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -14374,6 +14376,13 @@ func (x *ImportedObject) GetHasRegistryLock() bool {
 		return x.HasRegistryLock
 	}
 	return false
+}
+
+func (x *ImportedObject) GetPausedAtMs() int64 {
+	if x != nil {
+		return x.PausedAtMs
+	}
+	return 0
 }
 
 func (x *ImportedObject) GetFormerName() string {
@@ -15893,7 +15902,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
 	"\x04roid\x18\x03 \x01(\tR\x04roid\"I\n" +
 	"\fObjectImport\x129\n" +
-	"\aobjects\x18\x01 \x03(\v2\x1f.cadastre.fsm.v1.ImportedObjectR\aobjects\"\x8d\a\n" +
+	"\aobjects\x18\x01 \x03(\v2\x1f.cadastre.fsm.v1.ImportedObjectR\aobjects\"\xaf\a\n" +
 	"\x0eImportedObject\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\rR\x04kind\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x12\n" +
@@ -15916,7 +15925,9 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x17expiry_grace_ends_at_ms\x18\x12 \x01(\x03R\x13expiryGraceEndsAtMs\x125\n" +
 	"\x17restore_requested_at_ms\x18\x13 \x01(\x03R\x14restoreRequestedAtMs\x121\n" +
 	"\x15redemption_ends_at_ms\x18\x14 \x01(\x03R\x12redemptionEndsAtMs\x12*\n" +
-	"\x11has_registry_lock\x18\x15 \x01(\bR\x0fhasRegistryLock\x12\x1f\n" +
+	"\x11has_registry_lock\x18\x15 \x01(\bR\x0fhasRegistryLock\x12 \n" +
+	"\fpaused_at_ms\x18\x17 \x01(\x03R\n" +
+	"pausedAtMs\x12\x1f\n" +
 	"\vformer_name\x18\x16 \x01(\tR\n" +
 	"formerName\"F\n" +
 	"\x0eImportedPeriod\x12\x16\n" +
