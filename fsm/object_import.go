@@ -150,7 +150,7 @@ func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
 	var kept registry.Statuses
 	kind := registry.ObjectKind(o.GetKind())
 	isAsked := o.GetTransfer().GetStatus() == uint32(registry.TransferPending)
-	if kind != registry.KindHost && isAsked && !isTransferLocked(o) {
+	if kind != registry.KindHost && isAsked && !isTransferLocked(o) && !m.isTransferToSponsor(o) {
 		kept = kept.With(registry.StatusPendingTransfer)
 	}
 	for _, s := range o.GetStatuses() {
@@ -197,7 +197,17 @@ func (m *importer) transfer(o *fsmpb.ImportedObject) *registry.Transfer {
 		m.lose("its pending transfer is cancelled: the registry forbids it (RFC 5731 section 2.3)")
 		return ended(transfer, registry.TransferServerCancelled, m.now, time.Time{})
 	}
+	if transfer.IsPending() && m.isTransferToSponsor(o) {
+		m.lose("its pending transfer is cancelled: the registrar that asks for it sponsors it already")
+		return ended(transfer, registry.TransferServerCancelled, m.now, time.Time{})
+	}
 	return transfer
+}
+
+// isTransferToSponsor reports whether the object would go to the registrar that has it, as when two
+// registrars are mapped to one.
+func (m *importer) isTransferToSponsor(o *fsmpb.ImportedObject) bool {
+	return o.GetTransfer().GetRequester() == o.GetSponsor() && (m.tx == nil || m.tx.FeatureLevel() >= registry.LevelGate)
 }
 
 // ttls returns those that the TLD admits: rollovers and signatures count on its bounds.

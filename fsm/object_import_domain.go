@@ -173,10 +173,9 @@ func yearsBetween(from, to time.Time) uint32 {
 // setSecurity keeps DS records of algorithms that new delegations cannot have, but none at which secondaries would refuse the zone.
 func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
 	d.MaxSigLifeSeconds = c.GetMaxSigLifeSeconds()
-	digestOctets := [...]int{1: 20, 2: 32, 3: 32, 4: 48, 5: 32, 6: 32} // by digest type; 0 is reserved
 	for _, given := range c.GetDs() {
 		switch ds := delegationSignerFromProto(given); {
-		case int(ds.DigestType) < len(digestOctets) && len(ds.Digest) != digestOctets[ds.DigestType]:
+		case ds.DigestType == 0 || !ds.IsWellFormed(): // type 0 is reserved
 			m.lose("without the DS record of key tag %d, whose digest has not the length of type %d", ds.KeyTag, ds.DigestType)
 		case !hasSigner(d.DS, given):
 			m.tolerate(policy.CheckDelegationSigner(tld, &ds))

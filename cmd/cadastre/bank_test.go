@@ -13,7 +13,7 @@ import (
 // operateBank runs a TLD as a bank does: each name waits for two people, and resolves once both have agreed.
 func operateBank(t *testing.T, c *devtest.Cluster) {
 	policy := c.MustCLI("tld", "show", "example")
-	strict := strings.NewReplacer("needed_for = []", "needed_for = ['create']", "people = 0", "people = 2").Replace(policy)
+	strict := strings.NewReplacer("needed_for = []", "needed_for = ['create']", "people = 1", "people = 2").Replace(policy)
 	c.MustCLI("tld", "apply", "-f", tempFile(t, "bank.toml", strict), "--yes")
 	defer c.MustCLI("tld", "apply", "-f", tempFile(t, "usual.toml", policy), "--yes")
 	dir := t.TempDir()
