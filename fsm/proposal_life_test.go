@@ -244,10 +244,10 @@ func TestApprovedRemovalOfANodeEndsItsProposal(t *testing.T) {
 func TestApproverIsToldWhatBecameOfARegistrarsChange(t *testing.T) {
 	w := worldWithPeople(t)
 	w.must(`operator registrar_update {"id": "reg-a", "deposit_minor": 5000, "change_limit": 1}`)
-	w.must(`reg-a domain_update {"name": "one.example", "auth_info": $AUTH}`)
+	w.must(`reg-a domain_update {"name": "one.example", "add_statuses": ["clientHold"]}`)
 	for _, name := range []string{"locked.example", "lapses.example"} {
 		w.must(fmt.Sprintf(`reg-a domain_create {"name": %q, "registrant": "c-one", "auth_info": $AUTH}`, name))
-		w.requireAnswer(fmt.Sprintf(`reg-a domain_update {"name": %q, "auth_info": $AUTH}`, name), "pending")
+		w.requireAnswer(fmt.Sprintf(`reg-a domain_update {"name": %q, "add_statuses": ["clientHold"]}`, name), "pending")
 	}
 	w.must(`operator! domain_lock {"name": "locked.example"}`)
 	w.requireAnswer("as-bob"+approves1, "nothing was done")
