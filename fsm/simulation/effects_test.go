@@ -154,7 +154,9 @@ func (e *event) hasCopies(old, next *registry.Domain) bool {
 }
 
 func effectsOfHost(d *registry.Domain, old, next *registry.Host) effect {
-	isBelow := func(h *registry.Host) bool { return h != nil && h.Name.IsBelow(d.Name) && (h.Superordinate != "" || len(h.Addresses) > 0) }
+	isBelow := func(h *registry.Host) bool {
+		return h != nil && h.Name.IsBelow(d.Name) && (h.Superordinate != "" || len(h.Addresses) > 0)
+	}
 	if old == nil || next == nil {
 		return when(isBelow(old) || isBelow(next), hostBelow)
 	}

@@ -39,7 +39,7 @@ func faultsOfLevel5() []knownFault {
 		{"money that was set aside stays so", `^stranded-reservation`, 12},
 		{"a registrar's proposal waits after its end", `^endings by tick`, 0},
 		{"a redirect points below a free name", `^redirects by domain_create`, 0},
-		{"a redirect has a DS record that no server loads", `^zones: `, 0},
+		{"a redirect has a DS record that no server loads", `^invalid-ds: .* redirect`, 0},
 		{"a name expires under a case's lock", `^periods by tick: .* locked by a case`, 1},
 		{"the time for a restore's report runs while it is refused", `^periods by tick: the time to report .* could not use`, 12},
 		{"the time to answer a transfer runs in a freeze", `^periods by tick: the time to answer .* could not use`, 23},

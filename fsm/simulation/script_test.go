@@ -1,7 +1,9 @@
 package simulation_test
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -55,6 +57,11 @@ func (s script) shrink(like breach) script {
 		s = s.until(b.step)
 	}
 	try(s.withoutRefused())
+	for _, isLeftOut := range guesses(like) {
+		if shorter := s.without(isLeftOut); len(shorter) < len(s) {
+			try(shorter)
+		}
+	}
 	for isShorter := true; isShorter; {
 		before := len(s)
 		for size := max(1, len(s)/2); size > 0; size /= 2 {
@@ -73,6 +80,36 @@ func (s script) shrink(like breach) script {
 		}
 	}
 	return s
+}
+
+// guesses returns kinds of steps that may have no part in the breach: those about other names, and
+// those of each feature. Leaving them out at once saves most of the long replays.
+func guesses(like breach) []func(*step) bool {
+	kinds := []func(*step) bool{func(s *step) bool {
+		if s.command == nil {
+			return false
+		}
+		subject := subjectOf(s.command, fsm.Verb(s.command))
+		return subject.kind == registry.KindDomain && !strings.Contains(like.text, subject.key)
+	}}
+	verbs := map[string][]string{}
+	for _, row := range generators() {
+		kind := cmp.Or(row.feature, row.verb)
+		verbs[kind] = append(verbs[kind], row.verb)
+	}
+	for _, kind := range slices.Sorted(maps.Keys(verbs)) {
+		kinds = append(kinds, func(s *step) bool { return slices.Contains(verbs[kind], fsm.Verb(s.command)) })
+	}
+	return kinds
+}
+
+// without returns the script without these steps, but with its first and its last one.
+func (s script) without(isLeftOut func(*step) bool) script {
+	last := len(s) - 1
+	if last == 0 {
+		return s
+	}
+	return slices.Concat(s[:1], slices.DeleteFunc(slices.Clone(s[1:last]), isLeftOut), s[last:])
 }
 
 func (s script) until(number int) script {
