@@ -163,8 +163,8 @@ func (r *applier) reviewOf(reached *reach) review {
 	return found
 }
 
-// needOf returns for which of the effects the TLD asks staff, 0 for none. Transfers are reviewed when
-// they are requested.
+// needOf returns for which of the effects the TLD asks staff, 0 for none. Transfers are reviewed by
+// holdTransfer.
 func (r *applier) needOf(name registry.DomainName, e effect, registrant registry.ContactID) registry.StaffNeed {
 	tld, found := r.tx.TLD(name)
 	switch {

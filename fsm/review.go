@@ -90,20 +90,20 @@ func (r *applier) updatePending(old *registry.Domain, tld *registry.TLD, c *fsmp
 	return r.accounted(result, tld, r.balance(tld)), nil
 }
 
-// isTransferOverLimit reports whether the sponsor of a domain has changed too many names to lose this
-// one as well without the consent of staff.
-func (r *applier) isTransferOverLimit(d *registry.Domain) bool {
+// transferNeedsStaff reports whether staff has to agree to a transfer that is about to complete: the
+// policy may have begun to ask for that since the request, or the sponsor is over its change limit.
+func (r *applier) transferNeedsStaff(tld *registry.TLD, d *registry.Domain) bool {
 	if !r.has(registry.LevelGate) {
 		return r.has(registry.LevelRoles) && r.exceedsChangeLimit(d.Sponsor)
 	}
-	return r.exceedsLimit(d.Sponsor, r.changeLimit(d.Sponsor), 1)
+	return !d.Transfer.IsReviewed && r.needsStaff(tld, registry.NeedTransfer, d.Registrant) || r.exceedsLimit(d.Sponsor, r.changeLimit(d.Sponsor), 1)
 }
 
 // holdTransfer has a transfer that could be completed wait for staff, if it was sent there or its
 // sponsor is over its change limit. It returns the domain as it is then.
 func (r *applier) holdTransfer(tld *registry.TLD, d *registry.Domain, counts bool) (*registry.Domain, error) {
 	pending := d.Pending
-	if pending == nil && counts && r.isTransferOverLimit(d) {
+	if pending == nil && counts && r.transferNeedsStaff(tld, d) {
 		actor := r.actor
 		if r.party == byRegistry {
 			actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(d.Sponsor)}

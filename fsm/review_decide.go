@@ -141,6 +141,10 @@ func (r *applier) grantTransfer(tld *registry.TLD, d *registry.Domain) error {
 	r.endProposal(d.Pending.Proposal, registry.ProposalApproved, registry.CodeOK)
 	next := *d
 	next.Pending = nil
+	if r.has(registry.LevelRequestLife) {
+		transfer := *d.Transfer
+		transfer.IsReviewed, next.Transfer = true, &transfer
+	}
 	r.putDomain(d, &next)
 	if d.Pending.IsDue {
 		r.completeDomainTransfer(tld, &next, registry.TransferServerApproved, r.now)

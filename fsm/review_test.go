@@ -108,3 +108,18 @@ func TestNothingIsApprovedDuringAFreeze(t *testing.T) {
 	s.approve(1)
 	want(s, "the name is delegated", s.domain("wish.example").IsDelegated(), true)
 }
+
+func TestReviewCoversTransfersThatAreUnderWay(t *testing.T) {
+	s := newScenario(t, "")
+	s.register("shop.example")
+	s.do(`reg-b domain_transfer_request {"name": "shop.example", "auth_proof": $AUTH}`)
+	s.setPolicy(reviewsTransfers)
+	s.register("early.example")
+	s.do(`reg-b domain_transfer_request {"name": "early.example", "auth_proof": $AUTH}`)
+	s.approve(1)
+	s.wait(days(6))
+	want(s, "sponsor of the name that staff approved early", s.domain("early.example").Sponsor, "reg-b")
+	want(s, "sponsor of the other", s.domain("shop.example").Sponsor, "reg-a")
+	s.approve(2)
+	want(s, "its sponsor once staff agrees", s.domain("shop.example").Sponsor, "reg-b")
+}

@@ -108,7 +108,7 @@ func requirePending(t *registry.Transfer, field, value string) error {
 // ended returns the transfer as it stands after its end.
 func ended(t *registry.Transfer, status registry.TransferStatus, at time.Time, expiresAt time.Time) *registry.Transfer {
 	next := *t
-	next.Status, next.ActAt, next.ExpiresAt, next.ReservedRow = status, at, expiresAt, 0
+	next.Status, next.ActAt, next.ExpiresAt, next.ReservedRow, next.IsReviewed = status, at, expiresAt, 0, false
 	return &next
 }
 

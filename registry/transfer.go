@@ -56,6 +56,8 @@ type Transfer struct {
 	ExpiresAt time.Time
 	// ReservedRow is, of a domain, the ledger row that set the price aside.
 	ReservedRow uint64
+	// IsReviewed reports, while it is pending, that staff has agreed to it.
+	IsReviewed bool
 }
 
 // IsPending says whether there is a transfer that waits for an answer; nil is none.

@@ -205,6 +205,7 @@ func transferFields(f *fields, t *registry.Transfer) {
 	number(f, 6, &t.PeriodYears)
 	f.time(7, &t.ExpiresAt)
 	number(f, 8, &t.ReservedRow)
+	f.flag(9, &t.IsReviewed)
 }
 
 func agreedPrices(f *fields, num protowire.Number, p *registry.AgreedPrices) {
