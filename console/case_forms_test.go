@@ -40,8 +40,8 @@ func TestStaffRestoreAndRenew(t *testing.T) {
 	s.run(t, "domain", "delete", "meadow.example", "--reason", "error")
 	c := s.as(t, "support")
 	c.get("/domains/meadow.example").follow("Restore it").has("Restored; paid until 16 Mar 2028").submit("Restore meadow", "reason", "appeal").
-		has("Restored by decision").follow("Renew for its registrar").submit("Show what", "years", "2").has("16 Mar 2030", "20.00", "--years 2").
-		submit("Renew meadow", "reason", "panel").has("Renewed by decision", "16 Mar 2030")
+		has("Restored by staff").follow("Renew for its registrar").submit("Show what", "years", "2").has("16 Mar 2030", "20.00", "--years 2").
+		submit("Renew meadow", "reason", "panel").has("Renewed by staff", "16 Mar 2030")
 	c.get("/domains/meadow.example/restore").has("the name is not being deleted")
 	s.as(t, "manager-a").get("/domains/meadow.example/renew").is(403)
 }

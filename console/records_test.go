@@ -203,7 +203,7 @@ func TestRegistrationWaitsForStaff(t *testing.T) {
 	s.as(t, "policy").get("/approvals/1").has("needed_for=create").lacks("price").follow("Approve").submit("Approve", "reason", "board")
 	s.delegate(t, "asked.example")
 	c := s.as(t, "support")
-	c.get("/domains/asked.example").has("It does not resolve. Waits for manual review", "set aside 10.00").follow("Decide").has("Register asked.example", "holder-a").
+	c.get("/domains/asked.example").has("It does not resolve. Waits for manual review", "reserved 10.00").follow("Decide").has("Register asked.example", "holder-a").
 		follow("Approve").submit("Approve", "reason", "papers seen").has("Approved by support")
 	s.as(t, "manager-a").get("/domains/asked.example").has("Manual review ended", "paid 10.00").lacks("papers seen")
 }
