@@ -143,6 +143,9 @@ func (r *applier) pauseOrResume(old, next *registry.Domain) {
 	if old != nil && old.Phase != next.Phase {
 		next.PausedAt = time.Time{} // the period is a new one
 	}
+	if next.Phase == registry.PhasePendingDelete && next.IsLockInForce() && old != nil && !old.IsLockInForce() && r.tx.IsFrozen(next.TLD) {
+		next.PausedAt = r.now // even if its purge is overdue: the freeze has kept that from beginning
+	}
 	switch pauses := r.shouldPause(next); {
 	case pauses && next.PausedAt.IsZero():
 		next.PausedAt = r.now

@@ -205,3 +205,17 @@ func TestRenewalThatLeavesANameExpiredKeepsItsTime(t *testing.T) {
 	s.wait(days(6))
 	s.expect(answerDone, `reg-a domain_renew {"name": "disputed.example", "current_expiry_date": "2002-01-01"}`)
 }
+
+func TestLockSavesANameThatAFreezeKeptFromItsPurge(t *testing.T) {
+	s := newScenario(t, "")
+	s.register("gone.example")
+	s.wait(days(6))
+	s.do(`reg-a domain_delete {"name": "gone.example"}`)
+	s.jump(days(32))
+	s.do(`operator! freeze {"tld": "example", "on": true}`)
+	s.jump(days(10))
+	s.lockByCase("C-1", "gone.example")
+	s.do(`operator! freeze {"tld": "example"}`)
+	s.jump(days(1))
+	s.expect(answerDone, `operator! domain_server_restore {"name": "gone.example"}`)
+}
