@@ -85,7 +85,7 @@ func TestLinksOfTheManual(t *testing.T) {
 	for _, name := range []string{"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"} {
 		pages = append(pages, filepath.Join(repository, name))
 	}
-	links := 0
+	links, headings := 0, map[string]map[string]string{} // headings by page
 	for _, page := range pages {
 		data, err := os.ReadFile(page)
 		if err != nil {
@@ -108,7 +108,10 @@ func TestLinksOfTheManual(t *testing.T) {
 			if anchor == "" {
 				continue
 			}
-			if !slices.Contains(slices.Collect(maps.Values(anchors(t, target))), anchor) {
+			if headings[target] == nil {
+				headings[target] = anchors(t, target)
+			}
+			if !slices.Contains(slices.Collect(maps.Values(headings[target])), anchor) {
 				t.Errorf("%s links to %s, and %s has no such section", page, link[1], target)
 			}
 		}
