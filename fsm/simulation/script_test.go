@@ -45,7 +45,11 @@ func (s script) replay(like breach, prepare func(*world)) *breach {
 // shrink leaves out as many steps as it can without losing the breach, in ever smaller pieces, and
 // then makes the policies plainer.
 func (s script) shrink(like breach) script {
+	left := flagOf[int]("shrink")
 	try := func(shorter script) bool {
+		if left -= len(shorter); left < 0 {
+			return false
+		}
 		b := shorter.replay(like, nil)
 		if b != nil {
 			s = shorter.until(b.step)

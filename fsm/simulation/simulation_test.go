@@ -33,6 +33,7 @@ func TestMain(m *testing.M) {
 	flag.Uint("level", uint(registry.MaxFeatureLevel), "the feature level of the state machine, from 5 on")
 	flag.Bool("thorough", false, "check the whole state after every command")
 	flag.String("breaches", "", "go on after a breach, and shrink the first of each kind that matches this pattern")
+	flag.Int("shrink", 100_000, "how many steps may be played again to shrink a failure")
 	flag.Parse()
 	os.Exit(m.Run())
 }
