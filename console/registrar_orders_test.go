@@ -186,7 +186,7 @@ func TestStatementAddsUpOverItsParts(t *testing.T) {
 	m.get(at + "2027-03").follow("Payments").has("+1,000,000.00 1,000,000.00")
 	m.get(at+"2027-05").has("Opening balance 996,890.00", "Closing balance 996,890.00")
 	m.get(at + "2027-04.csv").has("closing balance,,,,996890.00")
-	m.get("/").follow("Earlier").has("n293.example 1 year −10.00 997,050.00").follow("Previous").has("n243.example 1 year −10.00 997,550.00")
+	m.get("/").follow("Earlier").has("n293.example 1 year −10.00 997,050.00").follow("Older").has("n243.example 1 year −10.00 997,550.00")
 	m.get("/registrars/registrar-a/renewals?before=2028-05-01").follow("Next").has("n049.example 1 Apr 2028 Renewed automatically 10.00 510.00").lacks("n048.example<")
 }
 
