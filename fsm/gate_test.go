@@ -197,9 +197,7 @@ func TestRulesOfFormsHoldForEveryClient(t *testing.T) {
 // TestPurgeReleasesAttributesOfOtherTLDs follows RFC 9874: no delegation may point below a free name.
 func TestPurgeReleasesAttributesOfOtherTLDs(t *testing.T) {
 	s := newScenario(t, "")
-	policy := strings.NewReplacer("third", "other", `"T3"`, `"T4"`).Replace(s.fileWith(`tld_third.json {"host_attributes": true}`))
-	s.do("operator tld_put %s", policy)
-	s.do(`operator registrar_update {"id": "reg-a", "add_tlds": ["other"]}`)
+	s.addAttributeTLD()
 	s.register("hoster.example")
 	s.do(`reg-a domain_create {"name": "bank.other", "registrant": "c-one", "host_attributes": [{"name": "ns.other.test"}, {"name": "a.ns.hoster.example"}]}`)
 	s.do(`operator! domain_lock {"name": "bank.other"}`)
@@ -209,4 +207,15 @@ func TestPurgeReleasesAttributesOfOtherTLDs(t *testing.T) {
 	s.tickAll()
 	want(s, "the provider's name", s.domain("hoster.example"), nil)
 	want(s, "name servers that are left", len(s.domain("bank.other").HostAttributes), 1)
+}
+
+func TestPurgeReleasesHostsThatAreOlderThanTheirTLD(t *testing.T) {
+	s := newScenario(t, "")
+	s.do(`reg-a host_create {"name": "ns.hoster.other"}`)
+	s.do(`reg-a domain_create {"name": "bank.example", "registrant": "c-one", "name_servers": ["ns1.net.test", "ns.hoster.other"]}`)
+	s.addAttributeTLD()
+	s.do(`reg-a domain_create {"name": "hoster.other", "registrant": "c-one"}`)
+	s.do(`operator! domain_server_delete {"name": "hoster.other", "now": true}`)
+	s.tickAll()
+	want(s, "name servers that are left", len(s.domain("bank.example").NameServers), 1)
 }

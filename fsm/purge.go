@@ -121,6 +121,9 @@ func (r *applier) usersBelow(d *registry.Domain, limit int) []registry.DomainNam
 	if len(users) < limit && r.has(registry.LevelGate) {
 		r.tx.EachForeignAttributeUser(d.Name, add)
 	}
+	if len(users) < limit && r.has(registry.LevelGate) {
+		r.tx.EachExternalHostUser(d.Name, add)
+	}
 	for _, attribute := range d.HostAttributes { // domains of other TLDs are found by the name server
 		if len(users) < limit && isInOrBelow(attribute.Name, d.Name) {
 			r.tx.EachAttributeUser(attribute.Name, add)

@@ -12,6 +12,7 @@ func (r *applier) repairHosts(cursor string) (string, bool) {
 	budget := releaseStep // of delegations that this tick may still change
 	for _, host := range hosts {
 		r.tx.ForgetFormerParents(host)
+		r.tx.IndexExternalHost(host)
 		if !r.repairHost(host, &budget) {
 			return cursor, false
 		}

@@ -128,3 +128,11 @@ func want[T comparable](s scenario, what string, got, expected T) {
 		s.t.Errorf("%s: got %v, want %v", what, got, expected)
 	}
 }
+
+// addAttributeTLD adds .other, whose name servers are attributes.
+func (s scenario) addAttributeTLD() {
+	s.t.Helper()
+	policy := strings.NewReplacer("third", "other", `"T3"`, `"T4"`).Replace(s.fileWith(`tld_third.json {"host_attributes": true}`))
+	s.do("operator tld_put %s", policy)
+	s.do(`operator registrar_update {"id": "reg-a", "add_tlds": ["other"]}`)
+}

@@ -10,6 +10,10 @@ const tableLockedUse table = 0xe0 // kind, name or key of the object, domain
 // below it, from registry.LevelGate on. Those of its own TLD are in tableHostUse.
 const tableAttributeAbove table = 0xe3 // name, domain
 
+// tableExternalHost leads from a name to the hosts in or below it that have no superordinate domain,
+// from registry.LevelGate on. They keep none if the name's TLD moves in with host attributes.
+const tableExternalHost table = 0xe4 // name, host
+
 // tableRedirectServer has the names in or below which the name servers of a redirect lie, from
 // registry.LevelCaseRules on.
 const tableRedirectServer table = 0xe1 // name, case
@@ -49,6 +53,38 @@ func (tx *ReadTx) EachUser(link registry.ObjectLink, fn func(registry.DomainName
 // below the name, until it returns false.
 func (tx *ReadTx) EachForeignAttributeUser(name registry.DomainName, fn func(registry.DomainName) bool) {
 	tx.eachNameIn(tableAttributeAbove.key().str(string(name)), "", fn)
+}
+
+// EachExternalHostUser calls fn for the domains that use a host in or below the name which has no
+// superordinate domain, until it returns false.
+func (tx *ReadTx) EachExternalHostUser(name registry.DomainName, fn func(registry.DomainName) bool) {
+	more := true
+	tx.eachNameIn(tableExternalHost.key().str(string(name)), "", func(host registry.DomainName) bool {
+		tx.EachHostUser(host, func(user registry.DomainName) bool {
+			more = fn(user)
+			return more
+		})
+		return more
+	})
+}
+
+// IndexExternalHost adds the rows of a host from before registry.LevelGate.
+func (tx *Tx) IndexExternalHost(h *registry.Host) { tx.moveExternalHost(nil, h) }
+
+func (tx *Tx) moveExternalHost(old, h *registry.Host) {
+	if tx.FeatureLevel() >= registry.LevelGate {
+		tx.moveIndexes(externalHostKeys(old), externalHostKeys(h))
+	}
+}
+
+func externalHostKeys(h *registry.Host) (keys []key) {
+	if h == nil || h.Superordinate != "" {
+		return nil
+	}
+	for _, above := range namesAbove(h.Name) {
+		keys = append(keys, tableExternalHost.key().str(string(above)).tail(string(h.Name)))
+	}
+	return keys
 }
 
 // AddGateIndexes adds the rows of a domain from before registry.LevelGate.

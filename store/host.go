@@ -102,6 +102,7 @@ func (tx *Tx) PutHost(old, h *registry.Host) {
 		tx.set(tableSubordinate.key().str(string(h.Superordinate)).tail(string(h.Name)), nil)
 	}
 	tx.moveIndexes(hostOrgKeys(old), hostOrgKeys(h))
+	tx.moveExternalHost(old, h)
 	tx.moveSearchRows(hostSearchKeys(old), hostSearchKeys(h))
 	tx.addHistory(registry.KindHost, h.ROID, string(h.Name), row)
 }
@@ -113,6 +114,7 @@ func (tx *Tx) DeleteHost(h *registry.Host) {
 		tx.del(tableSubordinate.key().str(string(h.Superordinate)).tail(string(h.Name)))
 	}
 	tx.moveIndexes(hostOrgKeys(h), nil)
+	tx.moveExternalHost(h, nil)
 	tx.moveSearchRows(hostSearchKeys(h), nil)
 	tx.addHistory(registry.KindHost, h.ROID, string(h.Name), nil)
 }

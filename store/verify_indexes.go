@@ -71,6 +71,7 @@ func indexes() []index {
 		{tableOrgContact, "organisations by contact", last(registry.KindOrg)},
 		{tableApplicationName, "applications by name", last(registry.KindApplication)},
 		{tableLockedUse, "locked domains by host and contact", last(registry.KindDomain)},
+		{tableExternalHost, "external hosts by the names above them", last(registry.KindHost)},
 		{tableAttributeAbove, "domains by the name above a host attribute", last(registry.KindDomain)},
 		{tableDue, IndexOfDueDomains, afterTime(registry.KindDomain)},
 		{tableDueContact, "due contacts", afterTime(registry.KindContact)},
@@ -125,7 +126,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		}},
 		{tableHost, registry.KindHost, func(_, value []byte) []key {
 			h := decodeHost(value)
-			keys := append(hostOrgKeys(h), hostSearchKeys(h)...)
+			keys := slices.Concat(hostOrgKeys(h), hostSearchKeys(h), externalHostKeys(h))
 			if h.Superordinate != "" {
 				keys = append(keys, tableSubordinate.key().str(string(h.Superordinate)).tail(string(h.Name)))
 			}
@@ -204,6 +205,8 @@ func (tx *ReadTx) isComplete(t table) bool {
 		return tx.HasNamesByRegistrar()
 	case tableLockedUse, tableAttributeAbove:
 		return tx.hasGateIndexes()
+	case tableExternalHost:
+		return tx.FeatureLevel() >= registry.LevelRepair && !tx.IsRepairing()
 	case tableRedirectServer:
 		return tx.FeatureLevel() >= registry.LevelCaseRules
 	case tableOpenProposal:
