@@ -67,6 +67,9 @@ func (f *forecast) addDomain(d *registry.Domain) {
 			f.add(c.ReviewAt, c.OpenedBy+" looks at "+caseTitle(c)+" again.")
 		}
 	}
+	if !d.PausedAt.IsZero() && (d.Phase != registry.PhaseNone || !tld.Policy.AutoRenew) {
+		return // nothing ends while the lock lasts
+	}
 	switch d.Phase {
 	case registry.PhaseNone:
 		charges := map[registry.RGPStatus]string{registry.RGPAddPeriod: "registration", registry.RGPTransferPeriod: "transfer", registry.RGPAutoRenewPeriod: "automatic renewal"}

@@ -91,14 +91,18 @@ func DomainOf(tx *store.ReadTx, name registry.DomainName, to Audience) (*Domain,
 	if !policy.IsThin(tld, registrar) {
 		out.addContacts(tx, d, &tld.Policy.RDDS, to)
 	}
-	if out.FreeAt = FreeAt(tld, d); d.Phase == registry.PhaseRedemption {
+	if out.FreeAt = FreeAt(tld, d); d.Phase == registry.PhaseRedemption && d.PausedAt.IsZero() {
 		out.RestorableUntil = d.PhaseEndsAt
 	}
 	return out, true
 }
 
-// FreeAt returns when others can have the name of a deleted domain if nobody restores it, zero if it is not deleted.
+// FreeAt returns when others can have the name of a deleted domain if nobody restores it, zero if it is not deleted or a lock
+// keeps it.
 func FreeAt(tld *registry.TLD, d *registry.Domain) time.Time {
+	if !d.PausedAt.IsZero() {
+		return time.Time{}
+	}
 	switch d.Phase {
 	case registry.PhaseRedemption:
 		return policy.PurgeAt(tld, policy.AddDays(d.PhaseEndsAt, tld.Policy.PendingDeleteDays))

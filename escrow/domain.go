@@ -65,7 +65,11 @@ func (c *content) domain(own *registry.Domain) {
 		c.tables[d.IDN.Table] = true
 	}
 	statuses(w, domainStatuses(d))
-	for _, period := range d.RGPPeriods(c.watermark) {
+	asOf := c.watermark
+	if !d.PausedAt.IsZero() { // the deposit says since when they stand still
+		asOf = d.PausedAt
+	}
+	for _, period := range d.RGPPeriods(asOf) {
 		w.leaf("rgpStatus", EndDate+period.EndsAt.UTC().Format(timeLayout), "s", string(period.Status))
 	}
 	if !c.isThin(d) {

@@ -55,7 +55,7 @@ func (r *applier) caseOpen(c *fsmpb.CaseOpen) (*fsmpb.Result, error) {
 			continue
 		}
 		if !c.GetCheck() {
-			r.tx.PutCaseName(file.ID, store.CaseName{Name: name})
+			r.tx.PutCaseName(file.ID, store.CaseName{Name: name, IsRenewed: r.tx.WasRenewedInCase(file.ID, name)})
 			file.Names++
 		}
 	}
@@ -236,10 +236,15 @@ func (r *applier) followCase(file *store.CaseFile, after registry.DomainName) {
 		if !found {
 			continue
 		}
-		if file.Renews && !n.IsRenewed && file.ClosedAt.IsZero() && r.isRenewableByCase(d) {
-			d = r.renewForCase(file, r.withFrozenTime(d))
-			n.IsRenewed = true
-			r.tx.PutCaseName(file.ID, *n)
+		if file.Renews && !n.IsRenewed && file.ClosedAt.IsZero() {
+			isRenewable := r.isRenewableByCase(d)
+			if isRenewable {
+				d = r.renewForCase(file, r.withStoppedTime(d))
+			}
+			if isRenewable || r.has(registry.LevelCaseRules) { // one that is passed over is not charged at some later time
+				n.IsRenewed = true
+				r.tx.PutCaseName(file.ID, *n)
+			}
 		}
 		r.layCases(d, changeOfCase(file), file.IsSecret)
 	}
@@ -272,13 +277,13 @@ func (r *applier) layCases(d *registry.Domain, change registry.Change, isSecret 
 	}
 	if slices.Equal(statuses, d.CaseStatuses) && r.showsRedirect(d, redirect) {
 		if r.shouldPause(d) == d.PausedAt.IsZero() { // a case's lock has come or gone beside the registry lock
-			d = r.withFrozenTime(d)
+			d = r.withStoppedTime(d)
 			next := *d
 			r.putDomain(d, &next)
 		}
 		return
 	}
-	d = r.withFrozenTime(d)
+	d = r.withStoppedTime(d)
 	if statuses.Has(registry.StatusServerTransferProhibited) && d.Transfer.IsPending() {
 		d = r.failDomainTransfer(d, registry.TransferServerCancelled, r.now)
 	}

@@ -86,3 +86,25 @@ func TestNameIsTakenOutOfACase(t *testing.T) {
 	s.do(`operator! case_release {"id": "C", "hold": true}`)
 	want(s, "the other is delegated without the hold", s.domain("guilty.example").IsDelegated(), true)
 }
+
+func TestYearOfACaseComesOnceAndNeverLate(t *testing.T) {
+	s := newScenario(t, "")
+	s.register("won.example")
+	s.do(`reg-a domain_create {"name": "long.example", "registrant": "c-one", "period_years": 10}`)
+	before := s.balance("reg-a")
+	s.do(`operator! case_open {"id": "C", "type": "urs", "names": ["won.example", "long.example"]}`)
+	s.do(`operator! case_act {"id": "C", "renew": true}`)
+	s.do(`operator! case_release {"id": "C", "names": ["won.example"]}`)
+	s.jump(days(400))
+	s.do(`operator! case_open {"id": "C", "names": ["won.example"]}`)
+	want(s, "charged", before-s.balance("reg-a"), 1000)
+}
+
+func TestLockProtectsTheServersOfARedirect(t *testing.T) {
+	s := newScenario(t, "")
+	s.register("seized.example", "sink.third")
+	s.do(`reg-a host_create {"name": "ns.sink.third", "addresses": ["wAACCg=="]}`)
+	s.lockByCase("C", "seized.example")
+	s.do(`operator! case_act {"id": "C", "redirect": {"names": ["ns.sink.third"]}}`)
+	s.expect(answerProhibits, `reg-a host_update {"name": "ns.sink.third", "add_addresses": ["wAACQg=="]}`)
+}

@@ -179,7 +179,11 @@ func (r *applier) restored(tld *registry.TLD, d *registry.Domain, renewal *exten
 	if renewal != nil {
 		r.extendTerm(tld, &next, *renewal)
 	}
-	if r.has(registry.LevelAgreedRestore) && !next.ExpiresAt.After(r.now) && !tld.Policy.AutoRenew {
+	switch {
+	case !r.has(registry.LevelAgreedRestore) || next.ExpiresAt.After(r.now):
+	case tld.Policy.AutoRenew:
+		next.PeriodsAsOf = r.now // the grace period of that renewal begins now
+	default:
 		next.ExpiryGraceEndsAt = later(policy.AddDays(r.now, tld.Policy.ExpiryGraceDays), r.now.Add(timeToRenew))
 	}
 	return &next

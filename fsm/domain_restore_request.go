@@ -54,7 +54,8 @@ func (r *applier) restorableDomain(name string, phase registry.DeletionPhase) (*
 	if err != nil {
 		return nil, nil, err
 	}
-	if domain.Statuses.Has(registry.StatusServerUpdateProhibited) { // the client's own cannot be removed from a deleted domain
+	isOnlyReport := phase == registry.PhasePendingRestore && !domain.IsLockInForce() && r.has(registry.LevelAgreedRestore)
+	if domain.Statuses.Has(registry.StatusServerUpdateProhibited) && !isOnlyReport { // the client's own cannot be removed from a deleted domain
 		return nil, nil, refuse(registry.CodeStatusProhibits, "status", string(registry.StatusServerUpdateProhibited), "the status forbids updates")
 	}
 	if domain.Phase != phase {

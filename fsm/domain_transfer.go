@@ -17,7 +17,7 @@ func (r *applier) pendingDomain(name string) (*registry.Domain, *registry.TLD, e
 		return nil, nil, refuse(registry.CodeObjectDoesNotExist, "name", name, "the name is not registered")
 	}
 	tld, err := r.requireTLD(domain.TLD)
-	return r.withFrozenTime(domain), tld, err
+	return r.withStoppedTime(domain), tld, err
 }
 
 // completeDomainTransfer gives the domain, and the hosts below it, to the registrar that
@@ -53,6 +53,9 @@ func (r *applier) failDomainTransfer(d *registry.Domain, status registry.Transfe
 	next.Pending, next.Statuses = nil, d.Statuses.Without(registry.StatusPendingTransfer)
 	if d.ExpiryWaits {
 		next.ExpiryGraceEndsAt, next.ExpiryWaits = at, false
+		if r.has(registry.LevelPausedPeriods) && r.tx.IsFrozen(d.TLD) { // nobody can renew it before the thaw
+			next.ExpiryGraceEndsAt = at.Add(timeToRenew)
+		}
 	}
 	r.touched(&next.Provenance, at)
 	r.putDomain(d, &next)

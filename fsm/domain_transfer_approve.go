@@ -30,6 +30,7 @@ func (r *applier) domainTransferApprove(c *fsmpb.DomainTransferApprove) (*fsmpb.
 		return r.accounted(result, tld, r.balance(tld)), nil
 	}
 	before := r.balance(tld)
+	r.isApproved = domain.Transfer.IsReviewed
 	result := transferResult(r.completeDomainTransfer(tld, domain, registry.TransferClientApproved, r.now).Transfer)
 	return r.accounted(result, tld, before), nil
 }

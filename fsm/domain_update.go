@@ -85,7 +85,7 @@ func (r *applier) ownDomain(name string) (*registry.Domain, *registry.TLD, error
 		return nil, nil, err
 	}
 	tld, err := r.requireTLD(domain.TLD)
-	return r.withFrozenTime(domain), tld, err
+	return r.withStoppedTime(domain), tld, err
 }
 
 // changeDomainLinks removes first, so that a swap stays within the bounds.

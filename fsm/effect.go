@@ -54,7 +54,7 @@ func domainEffects(old, next *registry.Domain) effect {
 	case old == nil:
 		return effectCreate
 	case next == nil, next.Phase != old.Phase && (old.Phase == registry.PhaseNone || next.Phase == registry.PhasePendingDelete):
-		return effectEnd | when(old.IsDelegated(), effectHold)
+		return effectEnd | when(old.IsDelegated(), effectHold) | when(old.Statuses.Has(registry.StatusServerDeleteProhibited), effectUnlock)
 	case next.Phase != old.Phase && next.Phase != registry.PhaseRedemption:
 		return effectRestore
 	case isUngranted(old) && !isUngranted(next):

@@ -70,6 +70,7 @@ func (r *applier) endFreeze(tld registry.DomainName) {
 		}
 	}
 	r.tx.PutFreezes(freezes)
+	r.tx.PutTask(store.TaskStoppedTime, "", "")
 	r.tx.PutTask(store.TaskThaw, "", "")
 	r.carryOnThaw()
 }

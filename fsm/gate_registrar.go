@@ -9,9 +9,11 @@ import (
 )
 
 const (
-	// maxAffected bounds the users of a host or contact that one change looks at. With more, the
-	// change is refused wherever a freeze, manual review or a change limit might apply to one of them.
-	maxAffected = maxRenameUsers
+	// maxAffected bounds the users of a host or contact whose names one change looks at, and only
+	// while a freeze, manual review or a change limit is in force. That takes tens of milliseconds.
+	maxAffected = 50_000
+	// maxAffectedRead bounds those that it loads. The others count as affected in full.
+	maxAffectedRead = 2000
 	// changeWindow is the time in which a registrar with a change limit changes at most so many names.
 	changeWindow = time.Hour
 )
@@ -49,7 +51,7 @@ func (r *applier) judgeRegistrar(reached reach) error {
 func (r *applier) requireUnlocked(reached *reach) error {
 	if d, e := reached.domain, reached.effects; d != nil {
 		statuses := d.Statuses
-		if reached.isIndirect {
+		if reached.isIndirect || d.Phase == registry.PhasePendingRestore { // a report only completes what is paid for
 			statuses = d.CaseStatuses
 		}
 		forbidden := when(statuses.Has(registry.StatusServerUpdateProhibited), updateEffects) |
@@ -104,7 +106,7 @@ func (r *applier) usersOf(links []registry.ObjectLink) (users []registry.DomainN
 			users = append(users, r.usersBelow(d, maxAffected+1)...)
 		}
 		if len(users) > maxAffected {
-			return nil, false
+			return users, false
 		}
 	}
 	slices.Sort(users)
@@ -130,37 +132,61 @@ func (r *applier) reviewOf(reached *reach) review {
 	if (reached.effects | reached.userEffects).has(limitedEffects) {
 		limit = r.changeLimit(r.registrarID())
 	}
-	add := func(d *registry.Domain, e effect, registrant registry.ContactID) {
+	add := func(name registry.DomainName, e effect, registrant registry.ContactID) {
 		if found.need == 0 {
-			found.need = r.needOf(d.TLD, e, registrant)
+			found.need = r.needOf(name.Parent(), e, registrant)
 		}
-		if limit > 0 && e.has(limitedEffects) && !r.counted[d.Name] {
-			found.counted = append(found.counted, d.Name)
+		if limit > 0 && e.has(limitedEffects) && !r.counted[name] {
+			found.counted = append(found.counted, name)
 		}
 	}
 	if reached.domain != nil {
-		add(reached.domain, reached.effects, reached.registrant)
+		add(reached.domain.Name, reached.effects, reached.registrant)
 	}
-	possible := r.possibleNeed(reached)
-	if possible != 0 || limit > 0 && reached.userEffects.has(limitedEffects) {
+	reviewed, counts := r.reviewingTLDs(reached), limit > 0 && reached.userEffects.has(limitedEffects)
+	if len(reviewed) > 0 || counts {
 		users, isComplete := r.usersOf(reached.links)
-		if !isComplete {
-			return review{need: possible, isOverLimit: limit > 0}
+		users = slices.DeleteFunc(users, func(name registry.DomainName) bool {
+			return !counts && !slices.Contains(reviewed, name.Parent()) || !reached.isIndirect && name == reached.domain.Name
+		})
+		for i, name := range users {
+			e, registrant := reached.userEffects, registry.ContactID("")
+			if i < maxAffectedRead {
+				e, registrant = r.effectsOnUser(reached, name)
+			}
+			add(name, e, registrant)
 		}
-		for _, name := range users {
-			d, exists := r.tx.Domain(name)
-			if !exists || !reached.isIndirect && name == reached.domain.Name {
-				continue
-			}
-			e, registrant := reached.effectsOn(d), d.Registrant
-			if e.has(effectRegistrant) {
-				registrant = "" // it is no longer the one who was verified
-			}
-			add(d, e, registrant)
+		if !isComplete && found.need == 0 {
+			found.need = r.needOfUnseenUsers(reached, reviewed)
 		}
 	}
 	found.isOverLimit = r.exceedsLimit(r.registrarID(), limit, len(found.counted))
 	return found
+}
+
+// effectsOnUser returns what a change does to a domain that it reaches, and the registrant whose
+// verification may spare it the review. A registration that waits is judged when it is approved.
+func (r *applier) effectsOnUser(reached *reach, name registry.DomainName) (effect, registry.ContactID) {
+	d, found := r.tx.Domain(name)
+	if !found || isUngranted(d) {
+		return 0, ""
+	}
+	e := reached.effectsOn(d)
+	if e.has(effectRegistrant) {
+		return e, "" // it is no longer the one who was verified
+	}
+	return e, d.Registrant
+}
+
+// needOfUnseenUsers takes the users beyond maxAffected to lie in a reviewing TLD if the registrar can
+// have names there.
+func (r *applier) needOfUnseenUsers(reached *reach, reviewed []registry.DomainName) registry.StaffNeed {
+	for _, tld := range reviewed {
+		if _, err := r.requireAccredited(tld); err == nil {
+			return r.needOf(tld, reached.userEffects, "")
+		}
+	}
+	return 0
 }
 
 // needOf returns for which of the effects the TLD asks staff, 0 for none. Transfers are reviewed by
@@ -180,17 +206,17 @@ func (r *applier) needOf(name registry.DomainName, e effect, registrant registry
 	return 0
 }
 
-// possibleNeed returns a need that some TLD has for what may happen to the users of the change.
-func (r *applier) possibleNeed(reached *reach) registry.StaffNeed {
+// reviewingTLDs returns the TLDs that ask staff about what may happen to the users of the change.
+func (r *applier) reviewingTLDs(reached *reach) (reviewed []registry.DomainName) {
 	if len(reached.links) == 0 || !reached.userEffects.has(effectRegistrant|effectDelegation) {
-		return 0
+		return nil
 	}
 	for _, tld := range r.tx.TLDs() {
-		if need := r.needOf(tld.Name, reached.userEffects, ""); need != 0 {
-			return need
+		if r.needOf(tld.Name, reached.userEffects, "") != 0 {
+			reviewed = append(reviewed, tld.Name)
 		}
 	}
-	return 0
+	return reviewed
 }
 
 // changeLimit returns the registrar's change limit, 0 if it has none.

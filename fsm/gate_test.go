@@ -158,7 +158,7 @@ func TestSecondPersonFollowsEffects(t *testing.T) {
 		{"hold", "case_act", `{"id": "C", "hold": true}`, nil},
 		{"name out of a case", "case_release", `{"id": "C", "names": ["bank.example"]}`, []registry.ApprovalGroup{unlock}},
 		{"lock taken back", "case_release", `{"id": "C", "lock": true}`, []registry.ApprovalGroup{unlock}},
-		{"deletion", "domain_server_delete", `{"name": "bank.example"}`, []registry.ApprovalGroup{names, hold}},
+		{"deletion", "domain_server_delete", `{"name": "bank.example"}`, []registry.ApprovalGroup{names, unlock, hold}},
 		{"renewal", "domain_server_renew", `{"name": "bank.example"}`, []registry.ApprovalGroup{names}},
 	} {
 		for _, group := range []registry.ApprovalGroup{names, unlock, hold} {

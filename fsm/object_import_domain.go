@@ -45,7 +45,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	if err := cmp.Or(m.requireFree(tld, d), m.requireCurrency(tld, d.Sponsor)); err != nil {
 		return 0, err
 	}
-	if due := d.NextDueAt(); !due.After(m.now) {
+	if due := d.NextDueAt(); !due.IsZero() && !due.After(m.now) {
 		m.remark("its term, transfer or deletion fell due at %s: the registry acts on that at once, with the usual charges and messages", due.Format(time.RFC3339))
 	}
 	if m.writer != nil {

@@ -12,8 +12,8 @@ import (
 // From registry.LevelPausedPeriods on, a period does not run while its owner cannot act: during a
 // freeze, and under a lock.
 
-// timeToRenew is how long a name can be renewed whose term ended while that could not be done. After
-// a shorter freeze or lock it is as long as that lasted.
+// timeToRenew is how long a name can be renewed whose term ended during a freeze or under a lock.
+// After a shorter freeze it is as long as that lasted.
 const timeToRenew = 7 * day
 
 func later(a, b time.Time) time.Time {
@@ -60,53 +60,104 @@ func postponed(end time.Time, freezes []store.Freeze) time.Time {
 	return end
 }
 
-// withFrozenTime gives the periods of a domain the time back for which it was frozen. That is done
-// when the domain is next looked at, since a TLD has too many names to change at the thaw.
-func (r *applier) withFrozenTime(d *registry.Domain) *registry.Domain {
+// withStoppedTime gives the periods of a domain the time back for which a freeze or a lock has stopped
+// them so far. Every command that decides by those periods loads the domain through it.
+func (r *applier) withStoppedTime(d *registry.Domain) *registry.Domain {
 	freezes := r.frozenTimes(d.TLD, later(d.PeriodsAsOf, d.CreatedAt))
-	if len(freezes) == 0 {
+	isPaused := !d.PausedAt.IsZero()
+	if len(freezes) == 0 && !isPaused {
 		return d
 	}
 	next, isChanged := *d, false
-	postpone := func(end *time.Time) {
-		moved := postponed(*end, freezes)
-		isChanged, *end = isChanged || !moved.Equal(*end), moved
+	if len(freezes) > 0 {
+		next.PeriodsAsOf = r.now
+		isChanged = postponeRequests(&next, freezes)
 	}
-	next.PeriodsAsOf = r.now
-	if d.Transfer.IsPending() {
-		transfer := *d.Transfer
-		next.Transfer = &transfer
-		postpone(&transfer.ActAt)
+	if isPaused { // which covers any freeze meanwhile
+		freezes, next.PausedAt = []store.Freeze{{From: d.PausedAt, Until: r.now}}, r.now
 	}
-	if d.Pending != nil {
-		pending := *d.Pending
-		next.Pending = &pending
-		postpone(&pending.EndsAt)
-	}
-	if !d.ExpiryWaits {
-		postpone(&next.ExpiryGraceEndsAt)
-	}
-	if d.PausedAt.IsZero() { // otherwise resume gives these the time back
-		if d.Phase == registry.PhaseRedemption || d.Phase == registry.PhasePendingRestore {
-			postpone(&next.PhaseEndsAt)
-		}
-		next.Graces = slices.Clone(d.Graces)
-		for i := range next.Graces {
-			postpone(&next.Graces[i].EndsAt)
-		}
-	}
-	if isChanged {
+	if r.postponePeriods(&next, freezes) || isChanged {
 		r.putDomain(d, &next)
 	}
 	return &next
 }
 
-// thawedAt returns when what fell due at the given time could be done: at the end of its freeze.
-func (r *applier) thawedAt(tld registry.DomainName, due time.Time) time.Time {
-	if freezes := r.frozenTimes(tld, due); len(freezes) > 0 && freezes[0].From.Equal(due) {
-		return freezes[0].Until
+// postponeRequests extends the time to answer a transfer or to review a request, and reports whether
+// there was any.
+func postponeRequests(d *registry.Domain, stops []store.Freeze) (isChanged bool) {
+	if d.Transfer.IsPending() {
+		transfer := *d.Transfer
+		d.Transfer, isChanged = &transfer, postpone(&transfer.ActAt, stops)
 	}
-	return due
+	if d.Pending != nil {
+		pending := *d.Pending
+		d.Pending, isChanged = &pending, postpone(&pending.EndsAt, stops) || isChanged
+	}
+	return isChanged
+}
+
+// postponePeriods extends the grace periods and the phase of a deletion, and reports whether any ran.
+func (r *applier) postponePeriods(d *registry.Domain, stops []store.Freeze) bool {
+	isChanged := postpone(&d.PhaseEndsAt, stops)
+	if tld, found := r.tx.TLD(d.TLD); found && isChanged && d.Phase == registry.PhasePendingDelete && d.PausedAt.IsZero() {
+		d.PhaseEndsAt = policy.PurgeAt(tld, d.PhaseEndsAt)
+	}
+	if !d.ExpiryWaits {
+		isChanged = postpone(&d.ExpiryGraceEndsAt, stops) || isChanged
+	}
+	d.Graces = slices.Clone(d.Graces)
+	for i := range d.Graces {
+		isChanged = postpone(&d.Graces[i].EndsAt, stops) || isChanged
+	}
+	return isChanged
+}
+
+// postpone moves the end of a period, and reports whether that ran during one of the stops.
+func postpone(end *time.Time, stops []store.Freeze) bool {
+	before := *end
+	*end = postponed(before, stops)
+	return !end.Equal(before)
+}
+
+// isPurgeDecided reports whether the time of a purge came outside any freeze, or staff ordered it. It
+// then goes on in a frozen TLD.
+func (r *applier) isPurgeDecided(d *registry.Domain) bool {
+	end := d.PhaseEndsAt
+	return d.Phase == registry.PhasePendingDelete && !postpone(&end, r.frozenTimes(d.TLD, later(d.PeriodsAsOf, d.CreatedAt)))
+}
+
+// stoppedTimeStep bounds the domains at which one tick looks after a freeze, and stoppedTimeWrites
+// those that it changes.
+const stoppedTimeStep, stoppedTimeWrites = 1000, 100
+
+// carryOnStoppedTime writes the extended periods into further domains after a freeze, so that EPP,
+// RDAP and deposits show them.
+func (r *applier) carryOnStoppedTime() {
+	cursor, found := r.tx.Task(store.TaskStoppedTime, "")
+	if !found {
+		return
+	}
+	var domains []*registry.Domain
+	r.tx.EachDomainAfter(cursor, func(d *registry.Domain) bool {
+		domains = append(domains, d)
+		return len(domains) < stoppedTimeStep
+	})
+	written := 0
+	for _, d := range domains {
+		if written == stoppedTimeWrites || r.hasVersion(d.ROID) { // the next tick goes on with this one
+			r.tx.PutTask(store.TaskStoppedTime, "", cursor)
+			return
+		}
+		if d.PausedAt.IsZero() && !r.tx.IsFrozen(d.TLD) && r.hasVersion(r.withStoppedTime(d).ROID) {
+			written++
+		}
+		cursor = string(d.Name)
+	}
+	if len(domains) < stoppedTimeStep {
+		r.tx.EndTask(store.TaskStoppedTime, "")
+		return
+	}
+	r.tx.PutTask(store.TaskStoppedTime, "", cursor)
 }
 
 // renewableUntil returns when a term that ends during a freeze, or right after it, counts as ended.
@@ -143,9 +194,6 @@ func (r *applier) pauseOrResume(old, next *registry.Domain) {
 	if old != nil && old.Phase != next.Phase {
 		next.PausedAt = time.Time{} // the period is a new one
 	}
-	if next.Phase == registry.PhasePendingDelete && next.IsLockInForce() && old != nil && !old.IsLockInForce() && r.tx.IsFrozen(next.TLD) {
-		next.PausedAt = r.now // even if its purge is overdue: the freeze has kept that from beginning
-	}
 	switch pauses := r.shouldPause(next); {
 	case pauses && next.PausedAt.IsZero():
 		next.PausedAt = r.now
@@ -154,26 +202,17 @@ func (r *applier) pauseOrResume(old, next *registry.Domain) {
 	}
 }
 
+// resume lets the periods go on. A name whose term ended meanwhile can be renewed for some days.
 func (r *applier) resume(d *registry.Domain) {
-	tld, found := r.tx.TLD(d.TLD)
-	if !found {
-		return
-	}
 	pause := []store.Freeze{{From: d.PausedAt, Until: r.now}}
-	atLeast := r.now.Add(min(r.now.Sub(d.PausedAt), timeToRenew))
 	d.PausedAt = time.Time{}
-	if d.Phase != registry.PhaseNone {
-		d.PhaseEndsAt = later(postponed(d.PhaseEndsAt, pause), atLeast)
-	}
-	if d.Phase == registry.PhasePendingDelete {
-		d.PhaseEndsAt = policy.PurgeAt(tld, d.PhaseEndsAt)
+	r.postponePeriods(d, pause)
+	if tld, found := r.tx.TLD(d.TLD); found && d.Phase == registry.PhasePendingDelete {
+		d.PhaseEndsAt = policy.PurgeAt(tld, later(d.PhaseEndsAt, r.now))
 	}
 	if d.ExpiryWaits && !d.Transfer.IsPending() {
-		d.ExpiryGraceEndsAt, d.ExpiryWaits = atLeast, false
-	}
-	d.Graces = slices.Clone(d.Graces)
-	for i, g := range d.Graces { // one that began under the lock has its full length left, and no more
-		d.Graces[i].EndsAt = later(g.EndsAt, earlier(postponed(g.EndsAt, pause), policy.AddDays(r.now, graceDays(tld, g.Kind))))
+		d.ExpiryGraceEndsAt, d.ExpiryWaits = r.now.Add(timeToRenew), false
+		r.notifyDomain(d.Sponsor, d, registry.PollMessage{Kind: registry.PollExpired, ExpiresAt: d.ExpiresAt, ActAt: d.ExpiryGraceEndsAt})
 	}
 }
 
@@ -198,7 +237,7 @@ func (r *applier) carryOnLockedNames() {
 				r.tx.PutTask(store.TaskLockedNames, "", cursor)
 				return
 			}
-			d = r.withFrozenTime(d)
+			d = r.withStoppedTime(d)
 			next := *d
 			r.putDomain(d, &next)
 		}

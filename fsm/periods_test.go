@@ -219,3 +219,90 @@ func TestLockSavesANameThatAFreezeKeptFromItsPurge(t *testing.T) {
 	s.jump(days(1))
 	s.expect(answerDone, `operator! domain_server_restore {"name": "gone.example"}`)
 }
+
+func TestStaffRestoresAndPurgesInAFrozenTLD(t *testing.T) {
+	s := newScenario(t, "")
+	s.register("gone.example", "phish.example")
+	s.wait(days(6))
+	s.do(`reg-a domain_delete {"name": "gone.example"}`)
+	s.jump(days(33))
+	s.do(`operator! freeze {"tld": "example", "on": true}`)
+	s.jump(days(3))
+	s.expect(answerDone, `operator! domain_server_restore {"name": "gone.example"}`)
+	s.do(`operator! domain_server_delete {"name": "phish.example", "now": true}`)
+	s.wait(time.Second)
+	want(s, "the name that staff purged", s.domain("phish.example"), nil)
+}
+
+func TestStoppedPeriodsAreShown(t *testing.T) {
+	s := newScenario(t, "")
+	s.register("locked.example", "frozen.third")
+	s.lockByCase("C-1", "locked.example")
+	s.do(`operator! freeze {"tld": "third", "on": true}`)
+	s.wait(days(20))
+	s.do(`operator! freeze {"tld": "third"}`)
+	s.tickAll()
+	for _, name := range []string{"locked.example", "frozen.third"} {
+		periods := s.domain(name).RGPPeriods(s.now)
+		want(s, name+" has all five days of its add grace", len(periods) == 1 && periods[0].EndsAt.Sub(s.now) == days(5), true)
+	}
+	before := s.balance("reg-a")
+	s.do(`operator! domain_server_delete {"name": "locked.example"}`)
+	want(s, "refund of a deletion under the lock", s.balance("reg-a")-before, 1000)
+}
+
+func TestGraceAfterExpiryStandsStillUnderALock(t *testing.T) {
+	s := newScenario(t, noAutoRenew+`, "expiry_grace_days": 30`)
+	s.register("late.example")
+	s.jump(days(367))
+	s.lockByCase("C-1", "late.example")
+	s.jump(days(40))
+	s.do(`operator! case_close {"id": "C-1"}`)
+	want(s, "grace that is left", s.domain("late.example").ExpiryGraceEndsAt.Sub(s.now), days(29))
+}
+
+func TestRenewalAfterARestoreCanBeUndone(t *testing.T) {
+	s := newScenario(t, "")
+	s.register("old.example")
+	s.jump(days(360))
+	s.do(`reg-a domain_delete {"name": "old.example"}`)
+	s.lockByCase("C-1", "old.example")
+	s.jump(days(800))
+	s.do(`operator! case_close {"id": "C-1"}`)
+	before := s.balance("reg-a")
+	s.do(`operator! domain_server_restore {"name": "old.example"}`)
+	s.wait(days(1))
+	s.do(`reg-a domain_delete {"name": "old.example"}`)
+	want(s, "the balance", s.balance("reg-a"), before)
+}
+
+func TestStatusDoesNotEndAPaidRestore(t *testing.T) {
+	s := newScenario(t, "")
+	s.register("kept.example")
+	s.wait(days(6))
+	s.do(`reg-a domain_delete {"name": "kept.example"}`)
+	s.do(`reg-a domain_restore_request {"name": "kept.example"}`)
+	s.do(`operator! domain_server_update {"name": "kept.example", "add_statuses": ["serverUpdateProhibited"]}`)
+	s.expect(answerDone, "%s", s.report("kept.example"))
+}
+
+// TestDueRowOfLevel5StopsNoTick has level 5 leave a due row behind for a name that is then purged.
+func TestDueRowOfLevel5StopsNoTick(t *testing.T) {
+	s := scenario{newWorldAt(t, registry.Level5)}
+	s.setPolicy(`"approval": {"days": 2}, "min_name_servers": 0`)
+	for _, id := range []string{"a", "b"} {
+		s.do(`operator registrar_create {"id": "reg-%s", "roid": "R%[1]s", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 100000}`, id)
+	}
+	s.do("reg-a contact_create @contact.json")
+	s.do(`reg-a domain_create {"name": "a.example", "registrant": "c-one", "auth_info": $AUTH}`)
+	s.do(`operator registrar_update {"id": "reg-a", "change_limit": 1}`)
+	s.do(`reg-a domain_update {"name": "a.example", "auth_info": $AUTH}`)
+	s.do(`reg-b domain_transfer_request {"name": "a.example", "auth_proof": $AUTH}`)
+	s.do(`reg-a domain_transfer_approve {"name": "a.example"}`)
+	s.do(`operator! domain_server_delete {"name": "a.example", "now": true}`)
+	s.tickAll()
+	s.now = s.now.Add(days(6))
+	want(s, "a tick of level 5", registry.Code(s.tick().GetCode()), registry.CodeInternal)
+	s.do(`operator feature_level_raise {"level": %d}`, registry.LevelRepair)
+	want(s, "a tick of level 6", registry.Code(s.tick().GetCode()), registry.CodeOK)
+}

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -104,9 +103,10 @@ func (r *applier) releaseHosts(tld *registry.TLD, d *registry.Domain) bool {
 // usersBelow returns up to limit domains, other than d, with a name server in or below d.
 func (r *applier) usersBelow(d *registry.Domain, limit int) []registry.DomainName {
 	var users []registry.DomainName
+	seen := map[registry.DomainName]bool{d.Name: true}
 	add := func(user registry.DomainName) bool {
-		if user != d.Name && !slices.Contains(users, user) {
-			users = append(users, user)
+		if !seen[user] {
+			seen[user], users = true, append(users, user)
 		}
 		return len(users) < limit
 	}

@@ -2,6 +2,8 @@ package fsm
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"slices"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/policy"
@@ -35,7 +37,8 @@ func (r *applier) pend(tld *registry.TLD, need registry.StaffNeed, command *fsmp
 	}
 	at := r.tx.At()
 	return &registry.PendingAction{
-		Need: need, Proposal: p.Number, EndsAt: policy.AddDays(r.now, cmp.Or(tld.Policy.Approval.Days, defaultStaffDays)),
+		Links: r.digestOfLinks(command),
+		Need:  need, Proposal: p.Number, EndsAt: policy.AddDays(r.now, cmp.Or(tld.Policy.Approval.Days, defaultStaffDays)),
 		Action: registry.Action{CLTRID: r.clTRID, Term: at.Term, Index: at.Index, InEntry: at.InEntry},
 	}, nil
 }
@@ -96,7 +99,7 @@ func (r *applier) transferNeedsStaff(tld *registry.TLD, d *registry.Domain) bool
 	if !r.has(registry.LevelGate) {
 		return r.has(registry.LevelRoles) && r.exceedsChangeLimit(d.Sponsor)
 	}
-	return !d.Transfer.IsReviewed && r.needsStaff(tld, registry.NeedTransfer, d.Registrant) || r.exceedsLimit(d.Sponsor, r.changeLimit(d.Sponsor), 1)
+	return !d.Transfer.IsReviewed && (r.needsStaff(tld, registry.NeedTransfer, d.Registrant) || r.exceedsLimit(d.Sponsor, r.changeLimit(d.Sponsor), 1))
 }
 
 // holdTransfer has a transfer that could be completed wait for staff, if it was sent there or its
@@ -135,3 +138,28 @@ func (r *applier) holdTransfer(tld *registry.TLD, d *registry.Domain, counts boo
 
 // waitsOnlyForStaff reports whether nothing but the consent of staff is missing for a transfer.
 func waitsOnlyForStaff(d *registry.Domain) bool { return d.Pending != nil && d.Pending.IsDue }
+
+// digestOfLinks sums up who and where the registrant and the name servers are that a request names. No
+// domain uses them yet, so nothing else keeps them from changing after staff has looked.
+func (r *applier) digestOfLinks(command *fsmpb.Command) []byte {
+	if !r.has(registry.LevelRequestLife) || r.party == byImport {
+		return nil
+	}
+	create, update := command.GetDomainCreate(), command.GetDomainUpdate()
+	sum := sha256.New()
+	if c, found := r.tx.Contact(registry.ContactID(cmp.Or(create.GetRegistrant(), update.GetRegistrant()))); found {
+		sum.Write([]byte(c.ROID))
+		for _, postal := range c.Postal {
+			sum.Write([]byte("\x00" + postal.Name + "\x00" + postal.Organization))
+		}
+	}
+	for _, name := range slices.Concat(create.GetNameServers(), update.GetAddNameServers()) {
+		if host, found := r.tx.Host(registry.DomainName(name)); found {
+			sum.Write([]byte("\x00" + host.ROID))
+			for _, address := range host.Addresses {
+				sum.Write(address.AsSlice())
+			}
+		}
+	}
+	return sum.Sum(nil)
+}

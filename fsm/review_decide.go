@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
@@ -27,7 +28,7 @@ func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 	if err != nil {
 		return false, err
 	}
-	d = r.withFrozenTime(d)
+	d = r.withStoppedTime(d)
 	if !approve {
 		r.refuseRequest(tld, d, registry.ProposalRefused, registry.CodeOK)
 		return true, nil
@@ -92,6 +93,10 @@ func (r *applier) requireStillEntitled(d *registry.Domain, asked *fsmpb.Command)
 	switch {
 	case d.Phase != registry.PhaseNone:
 		return refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingDelete), "the name is being deleted")
+	case len(d.Pending.Links) > 0 && !bytes.Equal(d.Pending.Links, r.digestOfLinks(asked)):
+		return refuse(registry.CodeConflict, "name", string(d.Name), "the registrant or a name server that the request names has changed since")
+	case d.IsLockInForce():
+		return refuse(registry.CodeStatusProhibits, "name", string(d.Name), "the registry has locked the name")
 	case d.Pending.Need == registry.NeedCreate:
 		return r.requireReceiver(d.Sponsor, d.TLD)
 	case d.Pending.Need == registry.NeedTransfer:

@@ -1,9 +1,11 @@
 package fsm_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 )
 
@@ -122,4 +124,54 @@ func TestReviewCoversTransfersThatAreUnderWay(t *testing.T) {
 	want(s, "sponsor of the other", s.domain("shop.example").Sponsor, "reg-a")
 	s.approve(2)
 	want(s, "its sponsor once staff agrees", s.domain("shop.example").Sponsor, "reg-b")
+}
+
+func TestWhatStaffHasSeenCannotBeSwapped(t *testing.T) {
+	for name, swap := range map[string]string{
+		"registrant":  `reg-a contact_update {"id": "c-one", "postal": [{"type": "int", "name": "Another"}]}`,
+		"name server": `reg-a host_update {"name": "ns1.net.test", "new_name": "ns1.thief.test"}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScenario(t, `"approval": {"needed_for": [1], "people": 2}`)
+			s.register("wish.example")
+			s.do(`as-ann approval_decide {"number": 1, "approve": true}`)
+			s.do("%s", swap)
+			s.approve(1)
+			want(s, "the proposal", s.proposal(1).State, registry.ProposalFailed)
+			want(s, "the name", s.domain("wish.example"), nil)
+		})
+	}
+}
+
+func TestApprovedTransfersAreNotCounted(t *testing.T) {
+	s := newScenario(t, reviewsTransfers)
+	names := []string{"a.example", "b.example", "c.example"}
+	s.register(names...)
+	s.do(`operator registrar_update {"id": "reg-a", "change_limit": 1}`)
+	for i, name := range names {
+		s.do(`reg-b domain_transfer_request {"name": %q, "auth_proof": $AUTH}`, name)
+		s.approve(uint64(i + 1))
+	}
+	s.expect(answerDone, `reg-a domain_transfer_approve {"name": "a.example"}`)
+	s.wait(days(6))
+	for _, name := range names {
+		want(s, "sponsor of "+name, s.domain(name).Sponsor, "reg-b")
+	}
+}
+
+func TestReviewInOneTLDBlocksNoLargeHostOfAnother(t *testing.T) {
+	s := newScenario(t, `"approval": {"needed_for": [3, 4]}`)
+	s.register("hoster.third")
+	s.do(`reg-a host_create {"name": "ns.hoster.third", "addresses": ["wAACCg=="]}`)
+	var creates []*fsmpb.Command
+	for i := range 2100 { // more than the gate loads
+		creates = append(creates, s.command("reg-a", "domain_create",
+			fmt.Sprintf(`{"name": "n%d.third", "registrant": "c-one", "name_servers": ["ns1.net.test", "ns.hoster.third"]}`, i)))
+	}
+	s.apply(creates...)
+	const renumber = `reg-a host_update {"name": "ns.hoster.third", "add_addresses": [%q]}`
+	s.expect(answerDone, renumber, "wAACCw==")
+	s.do(`operator registrar_update {"id": "reg-a", "change_limit": 3000}`)
+	s.expect(answerDone, renumber, "wAACDA==")
+	s.expect(answerOverLimit, renumber, "wAACDQ==")
 }

@@ -72,6 +72,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 		r.tx.CarryOnAudit()
 	}
 	r.carryOnLockedNames()
+	r.carryOnStoppedTime()
 	r.carryOnRepair()
 	more = r.lapseProposals() || more
 	more = r.forget() || more
@@ -88,6 +89,10 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 // fell due.
 func (r *applier) domainDue(due store.Due) error {
 	d, found := r.tx.Domain(due.Domain)
+	if !found && r.has(registry.LevelRepair) { // level 5 could leave a due row behind
+		r.tx.ForgetDue(due)
+		return nil
+	}
 	if !found {
 		return refuse(registry.CodeInternal, "domain", string(due.Domain), "something is due for a domain that does not exist")
 	}
@@ -96,11 +101,11 @@ func (r *applier) domainDue(due store.Due) error {
 		return err
 	}
 	if r.has(registry.LevelPausedPeriods) {
-		if r.tx.IsFrozen(d.TLD) {
+		if r.tx.IsFrozen(d.TLD) && !r.isPurgeDecided(d) {
 			r.tx.Park(due)
 			return nil
 		}
-		if d = r.withFrozenTime(d); !d.NextDueAt().Equal(due.At) {
+		if d = r.withStoppedTime(d); !d.NextDueAt().Equal(due.At) {
 			r.tx.ForgetDue(due)
 			return nil
 		}
@@ -139,7 +144,7 @@ func (r *applier) autoRenew(tld *registry.TLD, d *registry.Domain, at time.Time)
 	prices := policy.PricesOf(r.tx, tld, d, at)
 	row := r.charge(tld, d.Sponsor, store.LedgerAutoRen, d.Name, autoRenewYears, prices.RenewMinor(autoRenewYears))
 	r.extendTerm(tld, &next, extension{
-		until: policy.AddYears(d.ExpiresAt, autoRenewYears), years: autoRenewYears, row: row, grace: registry.GraceAutoRenew, at: r.thawedAt(d.TLD, at),
+		until: policy.AddYears(d.ExpiresAt, autoRenewYears), years: autoRenewYears, row: row, grace: registry.GraceAutoRenew, at: later(at, d.PeriodsAsOf),
 	})
 	r.touched(&next.Provenance, at)
 	r.putDomain(d, &next)

@@ -36,7 +36,7 @@ func (r *applier) endDomainTransfer(tld *registry.TLD, d *registry.Domain) {
 	case err != nil || mayNot != nil:
 		r.failDomainTransfer(d, registry.TransferServerCancelled, d.Transfer.ActAt)
 	default:
-		if counts {
+		if counts && !d.Transfer.IsReviewed {
 			r.countChanges(d.Sponsor, 1)
 		}
 		r.completeDomainTransfer(tld, d, registry.TransferServerApproved, d.Transfer.ActAt)

@@ -28,7 +28,19 @@ type RGPPeriod struct {
 
 // RGPPeriods returns the grace period statuses at the given instant, each once, in the order in which the periods began. Of
 // several periods with one status the last to end counts.
+// Under a lock that stops them, they end as if that went now.
 func (d *Domain) RGPPeriods(now time.Time) []RGPPeriod {
+	if d.PausedAt.IsZero() || !now.After(d.PausedAt) {
+		return d.rgpPeriods(now)
+	}
+	periods := d.rgpPeriods(d.PausedAt)
+	for i := range periods {
+		periods[i].EndsAt = periods[i].EndsAt.Add(now.Sub(d.PausedAt))
+	}
+	return periods
+}
+
+func (d *Domain) rgpPeriods(now time.Time) []RGPPeriod {
 	switch d.Phase {
 	case PhaseRedemption:
 		return []RGPPeriod{{RGPRedemptionPeriod, d.PhaseEndsAt}}

@@ -143,7 +143,8 @@ type Domain struct {
 	ExpiryWaits bool
 	// PausedAt is since when a lock keeps the domain's periods from running; zero if none does.
 	PausedAt time.Time
-	// PeriodsAsOf is up to when the periods have been extended by the time of freezes.
+	// PeriodsAsOf is up to when the periods have been extended by the time of freezes. No later
+	// period begins before it.
 	PeriodsAsOf time.Time
 	Statuses    Statuses // explicit ones only
 	AuthInfo    AuthInfo
@@ -491,8 +492,15 @@ const (
 // approval of a pending transfer, its expiry or the end of the grace after that. It is zero while
 // a lock keeps all of that from happening.
 func (d *Domain) NextDueAt() time.Time {
-	if !d.PausedAt.IsZero() && (d.Phase != PhaseNone || d.ExpiryWaits && d.Pending == nil && !d.Transfer.IsPending()) {
-		return time.Time{}
+	if !d.PausedAt.IsZero() && (d.Phase != PhaseNone || d.ExpiryWaits || !d.ExpiryGraceEndsAt.IsZero()) {
+		switch {
+		case d.Phase == PhaseNone && d.Pending != nil:
+			return d.Pending.EndsAt
+		case d.Phase == PhaseNone && d.Transfer.IsPending():
+			return d.Transfer.ActAt
+		default:
+			return time.Time{}
+		}
 	}
 	if d.Phase != PhaseNone {
 		return d.PhaseEndsAt

@@ -71,6 +71,8 @@ type PendingAction struct {
 	ReservedRow uint64
 	// Update is, of an update, the command.
 	Update []byte
+	// Links is a digest of the registrant and the name servers that the command names, as they were then.
+	Links []byte
 	// IsDue says of a transfer that the losing registrar has agreed, or not answered in time.
 	IsDue bool
 	// ApprovedBy are those who agreed so far.

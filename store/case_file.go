@@ -6,7 +6,9 @@ import "cadastre/registry"
 const (
 	tableCase     table = 0x99 // id → case
 	tableCaseName table = 0x9A // id, name → what was done once for the name
-	tableNameCase table = 0x9B // name, id: open cases about a name
+	// tableCaseRenewed has the names that were taken out of a case after its further year.
+	tableCaseRenewed table = 0xe5 // id, name
+	tableNameCase    table = 0x9B // name, id: open cases about a name
 )
 
 // metaOpenCases counts the open cases, so that a registry without any looks for none.
@@ -117,8 +119,17 @@ func (tx *Tx) PutCaseName(id string, n CaseName) {
 
 // DeleteCaseName takes a name out of an open case.
 func (tx *Tx) DeleteCaseName(id string, name registry.DomainName) {
-	tx.del(tableCaseName.key().str(id).tail(string(name)))
+	row := tableCaseName.key().str(id).tail(string(name))
+	if isRenewed, _ := tx.get(row); len(isRenewed) > 0 {
+		tx.set(tableCaseRenewed.key().str(id).tail(string(name)), nil)
+	}
+	tx.del(row)
 	tx.LeaveCase(id, name)
+}
+
+// WasRenewedInCase reports whether a name that was taken out of the case had got its further year.
+func (tx *ReadTx) WasRenewedInCase(id string, name registry.DomainName) bool {
+	return tx.has(tableCaseRenewed.key().str(id).tail(string(name)))
 }
 
 // LeaveCase ends that a case counts for a name. The case goes on naming it.

@@ -176,6 +176,7 @@ func pendingFields(f *fields, p *registry.PendingAction) {
 	f.octets(10, &p.Update)
 	f.flag(11, &p.IsDue)
 	texts(f, 12, &p.ApprovedBy)
+	f.octets(13, &p.Links)
 }
 
 func decodeDomain(value []byte) *registry.Domain {

@@ -1,6 +1,10 @@
 package store
 
-import "cadastre/registry"
+import (
+	"slices"
+
+	"cadastre/registry"
+)
 
 // tableLockedUse leads from a host, a contact or a name above a name server to the locked domains that
 // use it, from registry.LevelGate on. A host may serve a million names, of which a few are locked.
@@ -136,7 +140,7 @@ func gateIndexKeys(d *registry.Domain) []key {
 	for _, contact := range d.Contacts {
 		add(registry.KindContact, contact.ID.Key())
 	}
-	for _, server := range d.NameServerNames() {
+	for _, server := range slices.Concat(d.NameServerNames(), d.Shown().NameServerNames()) { // with those of a redirect
 		add(registry.KindHost, string(server))
 		for _, above := range namesAbove(server) {
 			add(registry.KindDomain, string(above))
