@@ -99,6 +99,8 @@ func serverLocks(kind registry.ObjectKind, statuses registry.Statuses) (locks []
 // domainState says the most important thing about a domain.
 func domainState(tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
 	switch d = d.Shown(); {
+	case d.Phase != registry.PhaseNone && !d.PausedAt.IsZero():
+		return cell{Text: "Deleted; kept while it is locked", Class: "st warn"}
 	case d.Phase == registry.PhaseRedemption:
 		return cell{Text: "Deleted; can be restored until " + formatDay(d.PhaseEndsAt), Class: "st warn"}
 	case d.Phase == registry.PhasePendingRestore:

@@ -48,7 +48,8 @@ func (w *world) urgently(actor, verb, body string) *fsmpb.Result {
 func TestProposalIsVoidOnceItsObjectIsAnother(t *testing.T) {
 	for name, tt := range map[string]struct{ before, proposed, meanwhile string }{
 		"the next holder's lock": {`operator! domain_lock {"name": "one.example"}`, `domain_unlock {"name": "one.example"}`,
-			`operator! domain_server_delete {"name": "one.example", "now": true}` + "\ntick\n" +
+			`operator! domain_server_delete {"name": "one.example", "now": true}` + "\n" +
+				`as-bob approval_decide {"number": 2, "approve": true}` + "\ntick\n" +
 				`reg-a domain_create {"name": "one.example", "registrant": "c-one", "auth_info": $AUTH}` + "\n" + `operator! domain_lock {"name": "one.example"}`},
 		"a case with a later hold": {`operator! case_open {"id": "C1", "type": "abuse", "names": ["one.example"]}`, `case_close {"id": "C1"}`, `operator! case_act {"id": "C1", "hold": true}`},
 		"a person with other roles": {`operator person_set {"name": "cy", "roles": [1]}`, `person_set {"name": "cy", "roles": [5]}`,
