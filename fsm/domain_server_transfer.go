@@ -43,7 +43,8 @@ func (r *applier) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Re
 	change := r.changeBy(registry.ChangeTransfer, c.GetCase())
 	var transfer *registry.Transfer
 	for _, d := range append(policy.VariantsOf(r.tx, tld, domain.Name, domain.IDN), domain) {
-		if !r.endsUngranted(tld, d) {
+		isThere := d.Sponsor == to && r.has(registry.LevelGate) // an import can bring a variant of another registrar
+		if !isThere && !r.endsUngranted(tld, d) {
 			transfer = r.decideTransfer(tld, d, to, registrant, change)
 		}
 	}

@@ -165,10 +165,10 @@ func (r *applier) reviewOf(reached *reach) review {
 }
 
 // effectsOnUser returns what a change does to a domain that it reaches, and the registrant whose
-// verification may spare it the review. A registration that waits is judged when it is approved.
+// verification may spare it the review.
 func (r *applier) effectsOnUser(reached *reach, name registry.DomainName) (effect, registry.ContactID) {
 	d, found := r.tx.Domain(name)
-	if !found || isUngranted(d) {
+	if !found {
 		return 0, ""
 	}
 	e := reached.effectsOn(d)

@@ -163,3 +163,12 @@ func (r *applier) digestOfLinks(command *fsmpb.Command) []byte {
 	}
 	return sum.Sum(nil)
 }
+
+// extendReview keeps a registration waiting that staff cannot approve while it is locked. Its term
+// begins only with the approval.
+func (r *applier) extendReview(d *registry.Domain) {
+	next, pending := *d, *d.Pending
+	pending.EndsAt = policy.AddDays(r.now, defaultStaffDays)
+	next.Pending, next.ExpiresAt = &pending, policy.AddYears(r.now, pending.Years)
+	r.putDomain(d, &next)
+}

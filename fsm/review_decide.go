@@ -41,6 +41,9 @@ func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 		if r.tx.IsFrozen(d.TLD) {
 			return false, refuse(registry.CodeStatusProhibits, "tld", string(d.TLD), "the TLD is frozen: approve the request afterwards, its time does not run meanwhile")
 		}
+		if isUngranted(d) && d.IsLockInForce() {
+			return false, refuse(registry.CodeStatusProhibits, "name", string(d.Name), "the registry has locked the name: lift the lock first, or refuse the request")
+		}
 		voices = slices.DeleteFunc(voices, func(name string) bool { return !r.mayStillDecide(name, p) })
 	}
 	voices = append(voices, r.actor.GetId())
@@ -95,8 +98,6 @@ func (r *applier) requireStillEntitled(d *registry.Domain, asked *fsmpb.Command)
 		return refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingDelete), "the name is being deleted")
 	case len(d.Pending.Links) > 0 && !bytes.Equal(d.Pending.Links, r.digestOfLinks(asked)):
 		return refuse(registry.CodeConflict, "name", string(d.Name), "the registrant or a name server that the request names has changed since")
-	case d.IsLockInForce():
-		return refuse(registry.CodeStatusProhibits, "name", string(d.Name), "the registry has locked the name")
 	case d.Pending.Need == registry.NeedCreate:
 		return r.requireReceiver(d.Sponsor, d.TLD)
 	case d.Pending.Need == registry.NeedTransfer:

@@ -175,3 +175,14 @@ func TestReviewInOneTLDBlocksNoLargeHostOfAnother(t *testing.T) {
 	s.expect(answerDone, renumber, "wAACDA==")
 	s.expect(answerOverLimit, renumber, "wAACDQ==")
 }
+
+func TestLockKeepsARegistrationWaiting(t *testing.T) {
+	s := newScenario(t, reviewsCreates)
+	s.register("wish.example")
+	s.lockByCase("C-1", "wish.example")
+	s.jump(days(400))
+	s.expect(answerProhibits, `as-bob approval_decide {"number": 1, "approve": true}`)
+	s.do(`operator! case_close {"id": "C-1"}`)
+	s.approve(1)
+	want(s, "the name is delegated", s.domain("wish.example").IsDelegated(), true)
+}

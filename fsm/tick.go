@@ -111,6 +111,8 @@ func (r *applier) domainDue(due store.Due) error {
 		}
 	}
 	switch {
+	case d.Pending != nil && isUngranted(d) && d.IsLockInForce() && r.has(registry.LevelPausedPeriods):
+		r.extendReview(d)
 	case d.Pending != nil && (!d.Pending.EndsAt.After(due.At) || isUngranted(d) && r.has(registry.LevelRequestLife)):
 		r.refuseRequest(tld, d, registry.ProposalLapsed, registry.CodeOK)
 	case d.Transfer.IsPending() && !d.Transfer.ActAt.After(due.At):

@@ -110,7 +110,9 @@ func (b *books) pending(e *event, t *touch) {
 	}
 	number := t.old.Pending.Proposal
 	if d := t.next; d != nil && d.Pending != nil && d.Pending.Proposal == number {
-		b.require(e, !t.effects.has(sponsor|ends), pending, "what waits for %s has outlived its %v", d.Name, t.effects&(sponsor|ends))
+		// Another registrar's request for the name goes along when a registrar's names are moved.
+		goesAlong := d.Pending.Need == registry.NeedTransfer && d.Transfer.IsPending() && !t.effects.has(ends)
+		b.require(e, !t.effects.has(sponsor|ends) || goesAlong, pending, "what waits for %s has outlived its %v", d.Name, t.effects&(sponsor|ends))
 		return
 	}
 	p, found := e.tx.Proposal(number)

@@ -68,6 +68,9 @@ func keepsNames(p *registry.Person) bool {
 }
 
 func (b *books) rightsOfRegistrar(e *event, from sender) {
+	if e.verb == "approval_decide" && e.does == "domain_transfer_approve" {
+		return // a transfer needs no consent of the losing registrar, so it needs none of its rights
+	}
 	state := e.was.registrar(e.by).State
 	isForSuspended := slices.Contains([]string{"poll_ack", "auth_info_failure", "login_end", "passkey_add", "person_remove"}, e.does)
 	b.require(e, state == registry.RegistrarActive || state == registry.RegistrarSuspended && isForSuspended, rights, "%s is %v", e.by, state)

@@ -45,7 +45,12 @@ func (w *world) checkHistory(tx *store.ReadTx) {
 	var hosts []*registry.Host
 	var contacts []*registry.Contact
 	tx.EachDomain(func(d *registry.Domain) bool { domains = append(domains, d); return true })
-	tx.EachHost(func(h *registry.Host) bool { hosts = append(hosts, h); return true })
+	tx.EachHost(func(h *registry.Host) bool {
+		if _, name, _ := tx.ROID(h.ROID); name == string(h.Name) { // a host that is moving also stands under its former name
+			hosts = append(hosts, h)
+		}
+		return true
+	})
 	tx.EachContactFrom("", "", func(c *registry.Contact) bool { contacts = append(contacts, c); return true })
 	if !sameRows(domains, w.is.domains.rows) || !sameRows(hosts, w.is.hosts.rows) || !sameRows(contacts, w.is.contacts.rows) {
 		w.books.fail(history, "", "a domain, host or contact has changed without a version")
