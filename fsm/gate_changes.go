@@ -134,8 +134,12 @@ func (c *hostChange) reach(r *applier, e effect) reach {
 		}
 	}
 	switch {
-	case c.old == nil || c.next == nil:
-		return reached
+	case c.old == nil || c.next == nil: // domains of other TLDs may have its name as an attribute
+		if host := cmp.Or(c.old, c.next); len(host.Addresses) > 0 {
+			return reached.through(effectDelegation, host.Name)
+		}
+	case c.old.Name != c.next.Name && len(c.next.Addresses) > 0:
+		return reached.through(effectDelegation, c.old.Name, c.next.Name)
 	case e.has(effectDelegation):
 		return reached.through(effectDelegation, c.old.Name)
 	case !slices.Equal(c.old.TTLs, c.next.TTLs):

@@ -110,6 +110,7 @@ func (r *applier) domainDue(due store.Due) error {
 			return nil
 		}
 	}
+	at := later(due.At, d.PeriodsAsOf) // a period that follows does not begin in a freeze
 	switch {
 	case d.Pending != nil && isUngranted(d) && d.IsLockInForce() && r.has(registry.LevelPausedPeriods):
 		r.extendReview(d)
@@ -118,23 +119,23 @@ func (r *applier) domainDue(due store.Due) error {
 	case d.Transfer.IsPending() && !d.Transfer.ActAt.After(due.At):
 		r.endDomainTransfer(tld, d)
 	case d.Phase == registry.PhasePendingRestore:
-		r.endPendingRestore(d, due.At)
+		r.endPendingRestore(d, at)
 	case d.Phase == registry.PhaseRedemption:
 		next := *d
 		next.Phase = registry.PhasePendingDelete
-		next.PhaseEndsAt = policy.PurgeAt(tld, policy.AddDays(due.At, tld.Policy.PendingDeleteDays))
-		r.touched(&next.Provenance, due.At)
+		next.PhaseEndsAt = policy.PurgeAt(tld, policy.AddDays(at, tld.Policy.PendingDeleteDays))
+		r.touched(&next.Provenance, at)
 		r.putDomain(d, &next)
 	case d.Phase == registry.PhasePendingDelete:
 		r.endPendingDelete(tld, d, due.At)
 	case !d.ExpiryGraceEndsAt.IsZero(): // what the registrar was told holds, whatever the policy is by now
-		r.expire(tld, d, due.At)
+		r.expire(tld, d, at)
 	case tld.Policy.AutoRenew:
 		r.autoRenew(tld, d, due.At)
 	case tld.Policy.ExpiryGraceDays > 0 || r.renewableUntil(d.TLD, due.At).After(due.At):
-		r.beginExpiryGrace(tld, d, r.renewableUntil(d.TLD, due.At))
+		r.beginExpiryGrace(tld, d, later(at, r.renewableUntil(d.TLD, due.At)))
 	default:
-		r.expire(tld, d, due.At)
+		r.expire(tld, d, at)
 	}
 	return nil
 }

@@ -28,6 +28,11 @@ func (tx *ReadTx) EachAttributeUser(server registry.DomainName, fn func(registry
 	tx.eachNameIn(tableAttributeOf.key().str(string(server)), "", fn)
 }
 
+// HasAttributeUser reports whether a domain has the name server as an attribute.
+func (tx *ReadTx) HasAttributeUser(server registry.DomainName) bool {
+	return tx.anyRow(tableAttributeOf.key().str(string(server)))
+}
+
 // EachAttributeUserBelow calls fn for every other domain of the TLD that has a host attribute in or below
 // superordinate, by name, until it returns false.
 func (tx *ReadTx) EachAttributeUserBelow(superordinate registry.DomainName, fn func(registry.DomainName) bool) {

@@ -90,7 +90,7 @@ type registration struct {
 	// restoreFee is what the fee of a restore leaves for a renewal, and restoreRenewal its price then.
 	restoreFee, restoreRenewal int64
 	request                    *request
-	isPurgedByStaff            bool
+	isPurgeOrdered             bool
 	servers                    []power
 	periods                    [periodKinds]period
 }
@@ -213,11 +213,14 @@ func (b *books) enter(e *event) {
 		b.applied[e.result.GetApplicationId()] = r
 	}
 	if c := e.deed.GetDomainServerDelete(); c != nil {
-		b.names[e.was.domain(registry.DomainName(c.GetName())).ROID].isPurgedByStaff = true
+		b.names[e.was.domain(registry.DomainName(c.GetName())).ROID].isPurgeOrdered = true
 	}
 	for _, t := range e.touched {
+		if e.does == "domain_delete" && t.next != nil && t.effects.has(ends) && t.next.Phase == registry.PhasePendingDelete {
+			b.names[t.old.ROID].isPurgeOrdered = true // in its add grace period; only its hosts keep it for a tick
+		}
 		if t.effects.has(returns) {
-			b.names[t.old.ROID].isPurgedByStaff = false
+			b.names[t.old.ROID].isPurgeOrdered = false
 		}
 	}
 }

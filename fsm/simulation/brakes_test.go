@@ -31,7 +31,7 @@ func (b *books) freezes(e *event, t *touch) {
 		isRestore := t.old != nil && t.next != nil && t.old.Phase != t.next.Phase
 		b.require(e, t.effects == 0 && !isRestore, freezes, "%s is frozen and was changed: %v", d.Name, t.effects)
 	}
-	if e.verb == "tick" && !b.names[d.ROID].isPurgedByStaff && !d.Statuses.Has(registry.StatusPendingCreate) {
+	if e.verb == "tick" && !b.names[d.ROID].isPurgeOrdered && !d.Statuses.Has(registry.StatusPendingCreate) {
 		b.require(e, !t.effects.has(ends|term) && t.old.Phase == t.next.Phase, freezes, "%s is frozen and something fell due: %v", d.Name, t.effects)
 	}
 }

@@ -114,6 +114,9 @@ func (b *books) ruled(e *event, d *registry.Domain, name registry.DomainName, ho
 	default:
 		b.require(e, false, servers, "%s of %s came into the power of whoever registered the name above %s", d.Name, d.Sponsor, name)
 	}
+	if host != nil && e.deed.GetHostUpdate().GetNewName() == string(name) { // under its new name it begins anew
+		before.wasRuled = false
+	}
 	return power{key, now, before.wasRuled || now != ""}
 }
 

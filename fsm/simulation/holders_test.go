@@ -81,7 +81,7 @@ func (b *books) begun(e *event, d *registry.Domain) {
 	b.names[d.ROID] = r
 	b.require(e, e.was.domain(d.Name) == nil, holders, "%s was registered anew while somebody had it", d.Name)
 	b.require(e, !e.was.isInCase(d.Name, func(*openCase) bool { return true }) || e.isImport(), holders, "%s was registered, which a case reserves", d.Name)
-	b.require(e, !e.is.isKept(d.Name) || isOpened && e.is.isReserved(d.Name) || e.does == "object_import", holders, "%s was registered, which the registry keeps", d.Name)
+	b.require(e, !e.is.isKept(d.Name) || isOpened && d.Name != e.is.policyOf(d.Name).SacrificialDomain || e.does == "object_import", holders, "%s was registered, which the registry keeps", d.Name)
 	b.require(e, e.is.mayHold(d.Sponsor, d.TLD) || e.isImport(), rights, "%s was registered for %s, which may not register there", d.Name, d.Sponsor)
 }
 

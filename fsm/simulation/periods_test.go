@@ -64,7 +64,7 @@ func (b *books) periods(e *event, t *touch) {
 	}
 	d := t.domain()
 	r := b.names[d.ROID]
-	if e.verb == "tick" && t.effects.has(ends) && !r.isPurgedByStaff && !d.Statuses.Has(registry.StatusPendingCreate) {
+	if e.verb == "tick" && t.effects.has(ends) && !r.isPurgeOrdered && !d.Statuses.Has(registry.StatusPendingCreate) {
 		b.require(e, !e.was.isCaseLocked(d.Name), periods, "%s is locked by a case, and time has deleted or purged it", d.Name)
 	}
 	if t.next == nil {
