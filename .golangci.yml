@@ -23,7 +23,7 @@ linters:
       require-explanation: true
       require-specific: true
     staticcheck:
-      # ST1000 (package comments) is a test of internal/archtest; QF are an editor's suggestions.
+      # ST1000 (package comments) is a test of test/archtest; QF are an editor's suggestions.
       # S1005 wants errors from channels dropped without a sign, which errcheck does not have.
       checks: ["all", "-QF*", "-ST1000", "-S1005"]
     sloglint:

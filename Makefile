@@ -3,7 +3,7 @@ SHELL := /bin/bash
 GO ?= go
 BIN := bin/cadastre
 # The program with the benchmarks and fault tests. NAME chooses one for `make bench`; ARGS are further flags for it.
-BENCH = $(GO) run ./bench
+BENCH = $(GO) run ./test/bench
 NAME :=
 ARGS :=
 # How long one package's tests may take on a busy machine.
@@ -103,7 +103,7 @@ lint: linter ## Check format and the size of files, and run the linters on all c
 # Packages that only tests use beside the benchmarks, such as devcluster, may have more than those need. Fewer collections save a fifth of the time.
 .PHONY: deadcode
 deadcode: linter ## List functions that only tests reach, or nobody; forty seconds of a processor.
-	@all=$$(GOGC=400 $(DEADCODE) ./cmd/cadastre ./bench/...) || exit 1; \
+	@all=$$(GOGC=400 $(DEADCODE) ./cmd/cadastre ./test/bench/...) || exit 1; \
 	dead=$$(grep -v '^internal/\(devcluster\|nameserver\)/' <<<"$$all"); \
 	if [ -n "$$dead" ]; then echo "only tests reach these, or nobody: move them to the tests, or remove them"; echo "$$dead"; exit 1; fi
 
@@ -127,14 +127,14 @@ generate: ## Make the protobuf code anew (needs protoc, protoc-gen-go, protoc-ge
 
 .PHONY: reference
 reference: ## Write the generated pages of docs/reference anew.
-	$(GO) test ./node ./policy/document ./internal/settingsdoc ./cmd/cadastre -run 'Reference$$' -count 1 -rewrite
+	$(GO) test ./node ./registry/policy/document ./internal/settingsdoc ./cmd/cadastre -run 'Reference$$' -count 1 -rewrite
 
 .PHONY: console-files
 console-files: ## Copy the console's fonts and axe-core anew (needs npm), and check their sums.
 	@set -e; dir=$$(mktemp -d); trap 'rm -r $$dir' EXIT; \
 	copy() { tar xzf $$dir/$$(npm pack --silent --pack-destination $$dir $$1) -C $$dir; cp $$dir/package/$$2 $$3; }; \
-	copy @fontsource-variable/ibm-plex-sans@5.3.1 files/ibm-plex-sans-latin-wght-normal.woff2 internal/look/plex-sans.woff2; \
-	copy @fontsource/ibm-plex-mono@5.3.2 files/ibm-plex-mono-latin-400-normal.woff2 internal/look/plex-mono.woff2; \
+	copy @fontsource-variable/ibm-plex-sans@5.3.1 files/ibm-plex-sans-latin-wght-normal.woff2 internal/webstyle/plex-sans.woff2; \
+	copy @fontsource/ibm-plex-mono@5.3.2 files/ibm-plex-mono-latin-400-normal.woff2 internal/webstyle/plex-mono.woff2; \
 	copy axe-core@4.14.1 axe.min.js console/testdata/axe-core/
 	sha256sum -c console/testdata/copied.sha256
 
@@ -169,7 +169,7 @@ MIGRATION_DOMAINS ?= 100000
 
 .PHONY: test-migration
 test-migration: ## A registry of MIGRATION_DOMAINS domains rebuilt from its deposit, a month of differentials, a move from another name server.
-	CADASTRE_TEST_MIGRATION=1 CADASTRE_MIGRATION_DOMAINS=$(MIGRATION_DOMAINS) $(GO) test ./migration ./cmd/cadastre -run '^TestMigration' -count 1 -v -timeout 30m
+	CADASTRE_TEST_MIGRATION=1 CADASTRE_MIGRATION_DOMAINS=$(MIGRATION_DOMAINS) $(GO) test ./escrow/migration ./cmd/cadastre -run '^TestMigration' -count 1 -v -timeout 30m
 
 # How many delegations `make bench NAME=import` imports.
 IMPORT_DELEGATIONS ?= 1000000
@@ -228,7 +228,7 @@ soak-faults: build ## All faults of processes, networks and disks at random unde
 
 .PHONY: test-escrow
 test-escrow: ## Deposits from real nodes that are killed at each step, to a server that fails, fills and hangs; six minutes, mostly waiting.
-	CADASTRE_TEST_ESCROW=1 $(GO) test -count 1 -v -run '^TestEscrow' -timeout 20m ./courier
+	CADASTRE_TEST_ESCROW=1 $(GO) test -count 1 -v -run '^TestEscrow' -timeout 20m ./escrow/courier
 
 .PHONY: test-night
 test-night: build ## The manual's cluster in network namespaces, on small disks: what goes wrong at night, with the gaps in writes; three minutes, needs root on Linux.
@@ -249,7 +249,7 @@ YEARS_EACH ?= 50
 
 .PHONY: zone-years
 zone-years: ## Random operators run zones for YEARS_SEEDS times YEARS_EACH years, and every cache is validated; half an hour of a processor.
-	GOGC=400 $(GO) test ./publisher/years -run '^TestYears$$' -seeds $(YEARS_SEEDS) -seed $(YEARS_FIRST_SEED) -years $(YEARS_EACH) -timeout 0 -v
+	GOGC=400 $(GO) test ./zone/publisher/years -run '^TestYears$$' -seeds $(YEARS_SEEDS) -seed $(YEARS_FIRST_SEED) -years $(YEARS_EACH) -timeout 0 -v
 
 .PHONY: work
 work: ## Count what each command reads and writes beside a hundred thousand objects, versions and entries of lists; some minutes.

@@ -7,7 +7,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
-	"cadastre/history"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )

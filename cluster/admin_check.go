@@ -7,8 +7,8 @@ import (
 
 	"google.golang.org/grpc"
 
-	"cadastre/check"
 	"cadastre/cluster/clusterpb"
+	"cadastre/query/check"
 	"cadastre/registry"
 	"cadastre/store"
 )

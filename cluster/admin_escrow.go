@@ -12,13 +12,13 @@ import (
 	"google.golang.org/grpc"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/courier"
 	"cadastre/escrow"
+	"cadastre/escrow/courier"
 	"cadastre/escrow/sealed"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/escrow"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

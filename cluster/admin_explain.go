@@ -3,10 +3,10 @@ package cluster
 import (
 	"context"
 
+	"cadastre/admin/diagnose"
 	"cadastre/cluster/clusterpb"
 	"cadastre/registry"
 	"cadastre/store"
-	"cadastre/why"
 )
 
 // ExplainName tells what decides whether a name resolves.
@@ -17,7 +17,7 @@ func (s *adminService) ExplainName(ctx context.Context, req *clusterpb.ExplainNa
 	}
 	var out *clusterpb.ExplainNameResponse
 	err = s.readNewest(ctx, func(tx *store.ReadTx) (err error) {
-		out, err = why.Facts(tx, name)
+		out, err = diagnose.Facts(tx, name)
 		return err
 	})
 	return out, err

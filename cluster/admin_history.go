@@ -9,7 +9,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/history"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )

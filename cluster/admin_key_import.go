@@ -9,10 +9,10 @@ import (
 	"slices"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/dnssec"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/zone/dnssec"
 )
 
 // KeyImport takes over keys of another signer. Their private halves are sealed on this voter, from which the others fetch them. They never

@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/dnssec"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
+	"cadastre/zone/dnssec"
 )
 
 // keyAttempts bounds the search for a key whose tag no other key of the zone has.

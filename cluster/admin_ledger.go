@@ -7,8 +7,8 @@ import (
 	"google.golang.org/grpc"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/query/report"
 	"cadastre/registry"
-	"cadastre/report"
 	"cadastre/store"
 )
 

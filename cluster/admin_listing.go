@@ -7,7 +7,7 @@ import (
 	"google.golang.org/grpc"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/listing"
+	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
 )

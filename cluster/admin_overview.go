@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/dnssec"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone/dnssec"
 )
 
 // Overview tells how the registry is, from this node's state and what the others said a moment ago. It needs no leader.

@@ -13,9 +13,9 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/meter"
+	"cadastre/query/report"
 	"cadastre/registry"
-	"cadastre/report"
-	"cadastre/report/meter"
 	"cadastre/store"
 )
 

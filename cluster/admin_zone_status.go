@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/dnssec"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
+	"cadastre/zone/dnssec"
 )
 
 // ZoneStatus tells how far zones are published.

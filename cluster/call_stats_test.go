@@ -6,8 +6,8 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
 	"cadastre/cluster/identity"
-	"cadastre/health"
 )
 
 func TestCallsAreCountedByMethodAndCode(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"cadastre/internal/await"
+	"cadastre/test/await"
 )
 
 // TestMain also lets the test binary be a node of its own, which a test can kill.

@@ -11,7 +11,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/history"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/history"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )

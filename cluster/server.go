@@ -18,8 +18,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
 	"cadastre/cluster/identity"
-	"cadastre/health"
 	"cadastre/internal/panics"
 	"cadastre/registry"
 	"cadastre/store"

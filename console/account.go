@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/console/books"
-	"cadastre/idn"
 	"cadastre/internal/pause"
+	"cadastre/query/ledger"
+	"cadastre/query/report"
 	"cadastre/registry"
-	"cadastre/report"
+	"cadastre/registry/idn"
 	"cadastre/store"
 )
 
@@ -41,7 +41,7 @@ func (s *Server) readBooksOn() (isComplete bool, err error) {
 }
 
 // account returns the registrar's account as of now.
-func (v *visit) account(r *registry.Registrar) (*books.Account, error) {
+func (v *visit) account(r *registry.Registrar) (*ledger.Account, error) {
 	for range bookPageSteps {
 		if isComplete, err := v.server.readBooksOn(); isComplete || err != nil {
 			return v.server.books.Account(r), err
@@ -139,7 +139,7 @@ func (page *accountView) readNames(v *visit, tx *store.ReadTx) (sum uint64) {
 }
 
 // accountSentences say how much there is and how long it lasts.
-func (v *visit) accountSentences(r *registry.Registrar, a *books.Account) (title, how string) {
+func (v *visit) accountSentences(r *registry.Registrar, a *ledger.Account) (title, how string) {
 	title, how = formatAmount(a.BalanceMinor)+" "+r.Currency, "Nothing was spent lately."
 	pace, left := a.PaceMinor(v.now), a.BalanceMinor+r.CreditLimit
 	if pace > 0 {
@@ -163,7 +163,7 @@ func (v *visit) accountSentences(r *registry.Registrar, a *books.Account) (title
 	return title, how + " With the agreed credit the balance may go down to " + formatAmount(-r.CreditLimit) + "."
 }
 
-func (v *visit) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *books.Account) *accountMoney {
+func (v *visit) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *ledger.Account) *accountMoney {
 	month := report.MonthOf(v.now)
 	m := &accountMoney{
 		Plot: plotBalance(r, a, v.now), Latest: table{Label: "Latest entries", Columns: entryColumns()},

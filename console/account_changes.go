@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/console/books"
-	"cadastre/idn"
+	"cadastre/query/ledger"
+	"cadastre/query/report"
 	"cadastre/registry"
-	"cadastre/report"
+	"cadastre/registry/idn"
 	"cadastre/store"
 )
 
@@ -129,8 +129,8 @@ func accountLedger(v *visit, r *registry.Registrar) (*list, error) {
 	}, nil
 }
 
-func (v *visit) searchLedger(a *books.Account, after string, yield func(row) bool) error {
-	span := books.Month{Last: a.Last}
+func (v *visit) searchLedger(a *ledger.Account, after string, yield func(row) bool) error {
+	span := ledger.Month{Last: a.Last}
 	if text := v.value("month"); text != "" {
 		month, err := report.ParseMonth(text)
 		if err != nil {
@@ -169,7 +169,7 @@ func (v *visit) searchLedger(a *books.Account, after string, yield func(row) boo
 
 // monthSums is a month by kind of entry.
 type monthSums struct {
-	books.Month
+	ledger.Month
 	Kinds  []kindSum
 	IsOpen bool
 }
@@ -179,7 +179,7 @@ type kindSum struct {
 	Count             int64
 }
 
-func sumsOfMonth(r *registry.Registrar, m books.Month, now time.Time) monthSums {
+func sumsOfMonth(r *registry.Registrar, m ledger.Month, now time.Time) monthSums {
 	sums := monthSums{Month: m, IsOpen: m.End().After(now)}
 	for i, sum := range m.ByKind {
 		if kind := store.LedgerKind(i); sum.Count > 0 {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/console/books"
+	"cadastre/query/ledger"
 	"cadastre/registry"
 )
 
@@ -33,7 +33,7 @@ type balanceMark struct {
 	Text string
 }
 
-func plotBalance(r *registry.Registrar, a *books.Account, now time.Time) *balancePlot {
+func plotBalance(r *registry.Registrar, a *ledger.Account, now time.Time) *balancePlot {
 	first := now.UTC().Truncate(24*time.Hour).AddDate(0, 0, -balancePastDays)
 	balances := make([]int64, balancePastDays+1)
 	for i := range balances {

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"time"
 
-	"cadastre/idn"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

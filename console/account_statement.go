@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/console/books"
+	"cadastre/query/ledger"
+	"cadastre/query/report"
 	"cadastre/registry"
-	"cadastre/report"
 	"cadastre/store"
 )
 
@@ -56,7 +56,7 @@ func accountStatement(v *visit) error {
 	return v.render("account_statement.html", h, page)
 }
 
-func (v *visit) eachEntryOf(a *books.Account, m *books.Month, after string, fn func(*report.Entry) bool) error {
+func (v *visit) eachEntryOf(a *ledger.Account, m *ledger.Month, after string, fn func(*report.Entry) bool) error {
 	number, err := numberCursor(after, 0)
 	if err != nil {
 		return err
@@ -67,7 +67,7 @@ func (v *visit) eachEntryOf(a *books.Account, m *books.Month, after string, fn f
 	})
 }
 
-func (page *statementView) readEntries(v *visit, a *books.Account) error {
+func (page *statementView) readEntries(v *visit, a *ledger.Account) error {
 	balance := func(text string, minor int64) row {
 		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: priceCell(minor), 8: {}}}
 	}

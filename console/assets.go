@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"path"
 
-	"cadastre/internal/look"
+	"cadastre/internal/webstyle"
 )
 
 //go:embed templates
@@ -28,7 +28,7 @@ func loadAssets() (*assets, error) {
 	for _, from := range []struct {
 		files   fs.FS
 		pattern string
-	}{{look.Files, "*"}, {assetFiles, "assets/base.css"}, {assetFiles, "assets/basic_parts.css"}, {assetFiles, "assets/*"}} {
+	}{{webstyle.Files, "*"}, {assetFiles, "assets/base.css"}, {assetFiles, "assets/basic_parts.css"}, {assetFiles, "assets/*"}} {
 		names, err := fs.Glob(from.files, from.pattern)
 		if err != nil {
 			return nil, err

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/disclose"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/history"
+	"cadastre/query/disclose"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/history"
+	"cadastre/query/history"
 	"cadastre/store"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/history"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"cadastre/fsm"
-	"cadastre/history"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )

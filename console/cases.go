@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"cadastre/fsm"
-	"cadastre/listing"
+	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
 )

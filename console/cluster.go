@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/health"
+	"cadastre/cluster/health"
 	"cadastre/registry"
 	"cadastre/store"
 )

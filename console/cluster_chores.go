@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/health"
+	"cadastre/cluster/health"
 	"cadastre/registry"
 	"cadastre/store"
 )

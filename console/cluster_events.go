@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/health"
+	"cadastre/cluster/health"
 )
 
 const (

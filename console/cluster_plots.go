@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/health"
+	"cadastre/cluster/health"
 )
 
 // The frame of a plot of the hour, as the template "hour plots" draws it.

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"cadastre/listing"
+	"cadastre/query/listing"
 	"cadastre/registry"
 )
 

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"cadastre/cluster/identity"
-	"cadastre/internal/await"
 	"cadastre/internal/devcluster"
+	"cadastre/test/await"
 )
 
 // patience is for a very busy machine.

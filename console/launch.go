@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"cadastre/fsm"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"cadastre/idn"
+	"cadastre/registry/idn"
 )
 
 const (

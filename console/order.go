@@ -9,7 +9,7 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/internal/textfile"
-	"cadastre/listing"
+	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
 )

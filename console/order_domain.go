@@ -10,10 +10,10 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn"
-	"cadastre/listing"
-	"cadastre/policy"
+	"cadastre/query/listing"
 	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"cadastre/epp/eppxml"
-	"cadastre/listing"
-	"cadastre/policy"
+	"cadastre/query/listing"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // The parts of a domain that are lists.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"cadastre/epp/eppxml"
-	"cadastre/listing"
+	"cadastre/query/listing"
 	"cadastre/registry"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"cadastre/epp/eppxml"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 func transferOrders() (all []order) {

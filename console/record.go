@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/disclose"
+	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/store"
 )

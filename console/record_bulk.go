@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/listing"
+	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
 )

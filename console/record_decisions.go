@@ -9,9 +9,9 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/disclose"
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/store"
 )

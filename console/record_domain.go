@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/admin/diagnose"
 	"cadastre/registry"
 	"cadastre/store"
-	"cadastre/why"
 )
 
 // maxCountedUsers is up to where the names that a server serves are counted.
@@ -44,11 +44,11 @@ func (p *recordPage) describeDomain() error {
 // explainDomain says how the name stands and, as "cadastre domain why" does, why it does not resolve.
 func (p *recordPage) explainDomain(inDNS *recordSection) error {
 	d := p.r.Domain
-	facts, err := why.Facts(p.tx, d.Name)
+	facts, err := diagnose.Facts(p.tx, d.Name)
 	if err != nil {
 		return err
 	}
-	e, state := why.Explain(p.r.Key, facts), domainState(p.tx, d, p.v.now).Text
+	e, state := diagnose.Explain(p.r.Key, facts), domainState(p.tx, d, p.v.now).Text
 	switch e.Reason {
 	case "":
 		p.How = phrase{{Text: "Registered and in the DNS. " + state + "."}}

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/idn"
 	"cadastre/internal/timetext"
-	"cadastre/listing"
+	"cadastre/query/listing"
 	"cadastre/registry"
+	"cadastre/registry/idn"
 	"cadastre/store"
 )
 

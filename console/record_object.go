@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/history"
+	"cadastre/query/history"
 	"cadastre/registry"
 )
 

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"cadastre/admin/diagnose"
 	"cadastre/registry"
 	"cadastre/store"
-	"cadastre/why"
 )
 
 const (
@@ -128,14 +128,14 @@ func (k recordKind) absent(v *visit, tx *store.ReadTx, key string, at time.Time)
 	case k.Kind != registry.KindDomain || key == "":
 		return notFound("There is no such " + k.OneWord)
 	}
-	facts, err := why.Facts(tx, registry.DomainName(key))
+	facts, err := diagnose.Facts(tx, registry.DomainName(key))
 	if err != nil {
 		return err
 	}
 	if facts.GetRegistered() {
 		return notFound(key + " is not registered itself: it is under " + facts.GetDomain())
 	}
-	e := why.Explain(key, facts)
+	e := diagnose.Explain(key, facts)
 	return notFound(strings.Join(append([]string{e.Sentence}, e.Evidence...), " "))
 }
 

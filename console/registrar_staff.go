@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"cadastre/disclose"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
+	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/store"
 )

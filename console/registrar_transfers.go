@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

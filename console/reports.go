@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"cadastre/health"
+	"cadastre/cluster/health"
 	"cadastre/registry"
 	"cadastre/store"
 )

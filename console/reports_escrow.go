@@ -8,8 +8,8 @@ import (
 
 	"cadastre/escrow"
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

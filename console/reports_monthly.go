@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/query/report"
 	"cadastre/registry"
-	"cadastre/report"
 	"cadastre/store"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/disclose"
-	"cadastre/history"
+	"cadastre/query/disclose"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )

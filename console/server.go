@@ -20,11 +20,11 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/console/books"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/openid"
 	"cadastre/internal/panics"
 	"cadastre/internal/prefixlimit"
+	"cadastre/query/ledger"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -104,7 +104,7 @@ type Port struct {
 
 // Server is the console of one node.
 type Server struct {
-	books                  books.Books
+	books                  ledger.Books
 	connections            connectionMemory
 	base                   *url.URL
 	loginRate, refusalRate *prefixlimit.Limiter

@@ -10,7 +10,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/history"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/disclose"
-	"cadastre/policy"
+	"cadastre/query/disclose"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // forecast gathers what will happen to an object if nobody acts.

@@ -7,7 +7,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/history"
+	"cadastre/query/history"
 	"cadastre/registry"
 )
 

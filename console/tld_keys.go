@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/dnssec"
-	"cadastre/health"
-	"cadastre/policy"
+	"cadastre/cluster/health"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
+	"cadastre/zone/dnssec"
 )
 
 func zoneKeyRoutes() []route {

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/dnssec"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone/dnssec"
 )
 
 func rollZoneKey(v *visit) (*change, error) {

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/policy"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 

@@ -7,11 +7,11 @@ import (
 	"io"
 	"slices"
 
+	"cadastre/admin/labellist"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
-	"cadastre/labellist"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy/document"
 )
 
 // policyPart is settings that are shown and changed together.

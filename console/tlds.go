@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/policy"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/registry/policy/document"
 	"cadastre/store"
 )
 

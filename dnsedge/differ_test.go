@@ -16,8 +16,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/internal/nameserver"
 	"cadastre/internal/pause"
+	"cadastre/test/nameserver"
 )
 
 //nolint:gochecknoglobals // a flag of the test binary

@@ -17,7 +17,7 @@ import (
 	"github.com/miekg/dns"
 	"go.uber.org/goleak"
 
-	"cadastre/internal/await"
+	"cadastre/test/await"
 )
 
 // testDeadline bounds every wait of these tests.

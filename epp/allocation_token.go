@@ -4,8 +4,8 @@ import (
 	"crypto/sha256"
 
 	"cadastre/epp/eppxml"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -13,8 +13,8 @@ import (
 	"cadastre/epp/eppxml"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

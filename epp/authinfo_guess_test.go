@@ -11,8 +11,8 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 const rightPassword = "x7$Lq!9Zr@2Wk#5Tv^8n"

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/cluster/health"
 	"cadastre/epp/eppxml"
-	"cadastre/health"
 )
 
 func TestCommandStatsAreBounded(t *testing.T) {

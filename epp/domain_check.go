@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"cadastre/epp/eppxml"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"cadastre/epp/eppxml"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

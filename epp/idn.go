@@ -3,7 +3,7 @@ package epp
 import (
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn"
+	"cadastre/registry/idn"
 )
 
 // idnElements are what commands carry about internationalised names.

@@ -5,8 +5,8 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

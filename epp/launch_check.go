@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"cadastre/epp/eppxml"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn"
 	"cadastre/registry"
+	"cadastre/registry/idn"
 )
 
 // canonicalName returns the name in the form in which the registry keeps it.

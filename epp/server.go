@@ -17,7 +17,7 @@ import (
 	"cadastre/internal/panics"
 	"cadastre/internal/pause"
 	"cadastre/internal/prefixlimit"
-	"cadastre/report/meter"
+	"cadastre/query/meter"
 	"cadastre/store"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/await"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/await"
 )
 
 func hostFrame(name string) []byte {

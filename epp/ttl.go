@@ -3,8 +3,8 @@ package epp
 import (
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // ttlElements are what commands carry of TTLs (RFC 9803 section 2).

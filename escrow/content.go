@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"cadastre/internal/linesort"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"cadastre/idn"
 	"cadastre/registry"
+	"cadastre/registry/idn"
 	"cadastre/zone"
 )
 

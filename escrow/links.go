@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/disclose"
+	"cadastre/query/disclose"
 	"cadastre/registry"
 )
 

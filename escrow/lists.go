@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/idn"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/policy"
 )
 
 // tablePages is the address at which IANA publishes the IDN tables of TLDs.

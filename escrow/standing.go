@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // ICANN's tests are told the data model, the host model and the IDN tables of the TLD, and want a

@@ -119,7 +119,7 @@ func TestVerifyReadsDepositsOfAnotherRegistry(t *testing.T) {
 		"full-csv.xml": {"MISSING_EPP_PARAMS_OBJECT", "MISSING_FILES", "OBJECT_COUNT_MISMATCH"},
 		"diff-csv.xml": {"MISSING_FILES"},
 	} {
-		data, err := os.ReadFile(filepath.Join("../migration/testdata", file))
+		data, err := os.ReadFile(filepath.Join("migration/testdata", file))
 		if err != nil {
 			t.Fatal(err)
 		}

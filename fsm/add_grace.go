@@ -3,8 +3,8 @@ package fsm
 import (
 	"time"
 
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

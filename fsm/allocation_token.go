@@ -1,8 +1,8 @@
 package fsm
 
 import (
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // presentedToken returns the token that the acting registrar presents for the name, nil if

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // maxTokenPriceMinor bounds the price of a year with a token, so that ten years stay far

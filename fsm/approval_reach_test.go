@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"cadastre/admin/diagnose"
 	"cadastre/store"
-	"cadastre/why"
 )
 
 func (w *world) isInCase() (is bool) {
@@ -45,7 +45,7 @@ func TestRedirectedNameIsExplainedByItsNewServers(t *testing.T) {
 	w.must(`operator! case_open {"id": "C1", "type": "urs", "names": ["one.example"]}`)
 	w.must(`operator! case_act {"id": "C1", "redirect": {"names": ["ns1.urs.test", "ns2.urs.test"]}}`)
 	w.view(func(tx *store.ReadTx) {
-		facts, err := why.Facts(tx, "www.one.example")
+		facts, err := diagnose.Facts(tx, "www.one.example")
 		if servers := facts.GetServers(); err != nil || !facts.GetDelegated() || len(servers) != 2 || servers[0].GetName() != "ns1.urs.test" {
 			t.Errorf("%v, %v", facts, err)
 		}

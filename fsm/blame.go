@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn/unicode15"
+	"cadastre/registry/idn/unicode15"
 	"cadastre/store"
 )
 

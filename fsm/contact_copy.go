@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strconv"
 
-	"cadastre/idn/unicode15"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -2,8 +2,8 @@ package fsm
 
 import (
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // contactTransferRequest asks for a contact of another registrar (RFC 5733 section 3.2.4).

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn/unicode15"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // domainDelete purges a domain within its add grace period and gives the money back, unless

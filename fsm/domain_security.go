@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // addSecurity checks and adds DS records and keys to a domain. What is there already is

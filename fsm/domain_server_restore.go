@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // domainServerRestore takes back the deletion of a domain because an operator decided so, past all

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // domainServerTransfer gives a domain, with its variants, to another registrar because an operator decided so: past all locks,

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -2,8 +2,8 @@ package fsm
 
 import (
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // domainTransferRequest asks for a domain of another registrar (RFC 5731 section 3.2.4).

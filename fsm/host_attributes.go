@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // requireHostModel says whether the TLD has the kind of name servers that a command names

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 func (r *applier) hostCreate(c *fsmpb.HostCreate) (*fsmpb.Result, error) {

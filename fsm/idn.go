@@ -1,8 +1,8 @@
 package fsm
 
 import (
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // requireNoVariants says whether the domain can go to another registrar: together with its

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // A zone says what is delegated, not how registrars write it: from registry.LevelLenientImport on, what a TLD asks of the form of

@@ -14,9 +14,9 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/keptlog"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/keptlog"
 )
 
 // keepLog has the log of the world written when its test ends.

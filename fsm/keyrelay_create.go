@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // keyrelayCreate puts keys into the queue of the sponsor of a domain, for whoever knows the

@@ -2,8 +2,8 @@ package fsm
 
 import (
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // requireRegistrationPhase says whether names are registered in the phase that the command

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // launchApplicationCreate applies for a name (RFC 8334 section 3.3). The price is set

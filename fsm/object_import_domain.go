@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

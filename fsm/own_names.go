@@ -1,8 +1,8 @@
 package fsm
 
 import (
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // checkOwnNames says whether the TLD can depend on the names of its new policy: nobody may have registered the name

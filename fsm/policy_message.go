@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn/unicode15"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 // PolicyFromProto converts a policy from its form in the log.

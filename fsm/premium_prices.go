@@ -1,8 +1,8 @@
 package fsm
 
 import (
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // tickNameLimit bounds the names that one tick looks at after the level was raised.

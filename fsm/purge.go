@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn/unicode15"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 // What becomes of the hosts below a domain that ends follows RFC 9874: no delegation is left

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn/unicode15"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -1,8 +1,8 @@
 package fsm
 
 import (
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // tickRetentionLimit bounds the applications, and the tokens, that one tick looks at; each is

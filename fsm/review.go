@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // Where a TLD's policy asks for it, registrars' changes wait for the staff of the registry: the answer is 1001, the status says what is pending,

@@ -8,8 +8,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

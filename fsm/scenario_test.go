@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/check"
+	"cadastre/query/check"
 	"cadastre/registry"
 	"cadastre/store"
 )

@@ -16,9 +16,9 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/keptlog"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/keptlog"
 )
 
 func rewrite() bool { return flag.Lookup("rewrite").Value.String() == "true" }

@@ -3,8 +3,8 @@ package fsm
 import (
 	"time"
 
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // noteShorterTTLs remembers how long resolvers may keep what was published under longer TTLs, since rollovers of keys wait

@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/fsm"
-	"cadastre/internal/filled"
 	"cadastre/registry"
+	"cadastre/test/filled"
 )
 
 // TestEveryPolicyFieldTravels sets every field of a policy, also those of later versions,

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // checkRevision says whether the policy in force, nil for none, is still the one that the operator has seen, and whether all prices of

@@ -2,8 +2,8 @@ package fsm
 
 import (
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // changeTTLs sets TTLs of an object of the kind, and unsets those that come without a value

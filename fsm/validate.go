@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // Bounds on what one command may carry. The edges refuse more; they are asserted again

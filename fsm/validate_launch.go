@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // Bounds of what comes with a create during a launch, far above what launches have.

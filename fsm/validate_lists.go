@@ -2,7 +2,7 @@ package fsm
 
 import (
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
+	"cadastre/registry/policy"
 )
 
 func (k *checker) premiumLoad(c *fsmpb.PremiumLoad) {

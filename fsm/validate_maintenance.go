@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn/unicode15"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 // Bounds of one maintenance: with all of them reached it fits a frame of EPP.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/idn/unicode15"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 func (k *checker) contactCreate(c *fsmpb.ContactCreate) {

@@ -2,8 +2,8 @@ package fsm
 
 import (
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // Bounds on the TTLs of a command: more types than an object has records of.

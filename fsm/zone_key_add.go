@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // zoneKeyAdd makes the public half of a new key known, or has one that stands by come into use. Repeating it changes

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // zoneKeyRetire gives up a key that stands by or is on its way to replace another.

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // zoneKeyStep takes keys one step further, all or none. That the waits are over is the leader's word; that the zone

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // zoneRelease lets a held zone be published again: what waits is published without limits, which count anew afterwards.

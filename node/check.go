@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"cadastre/cluster"
-	"cadastre/keystore"
 	"cadastre/raftnode"
+	"cadastre/zone/keystore"
 )
 
 // certificateNotice is how long before the end of a certificate it is time to renew it.

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 
 	"cadastre/cluster"
-	"cadastre/courier"
 	"cadastre/epp"
 	"cadastre/escrow"
+	"cadastre/escrow/courier"
 	"cadastre/escrow/sealed"
 	"cadastre/raftnode"
 )

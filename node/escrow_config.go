@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"cadastre/icann"
+	"cadastre/escrow/icann"
 )
 
 // EscrowConfig has the secrets for sending deposits and reports; a node without them sends none.

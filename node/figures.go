@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/health"
+	"cadastre/cluster/health"
 	"cadastre/internal/pause"
 )
 

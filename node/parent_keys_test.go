@@ -9,8 +9,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/dnssec"
 	"cadastre/registry"
+	"cadastre/zone/dnssec"
 )
 
 // TestKeysOfTheParent asks a parent that has a DS record of a key and one of a key that nobody here knows.

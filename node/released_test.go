@@ -11,8 +11,8 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/epp"
-	"cadastre/internal/released"
 	"cadastre/raftnode"
+	"cadastre/test/released"
 )
 
 // TestReleasedMetrics: every metric of a release is there with its labels, also those that a node has only in some

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/internal/filled"
+	"cadastre/test/filled"
 )
 
 // TestKeysOfARunningNode: a node that runs takes over what docs/operators/configure.md says, and tells of every other key.

@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"cadastre/cluster"
-	"cadastre/icann"
+	"cadastre/escrow/icann"
+	"cadastre/query/meter"
+	"cadastre/query/report"
 	"cadastre/registry"
-	"cadastre/report"
-	"cadastre/report/meter"
 )
 
 func (n *node) openMeter() {

@@ -10,7 +10,7 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/internal/sdnotify"
-	"cadastre/publisher"
+	"cadastre/zone/publisher"
 )
 
 const (

@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"cadastre/fsm/fsmpb"
-	"cadastre/keystore"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone/keystore"
 )
 
 // SoleReport is what became of a state that is one node's alone now.

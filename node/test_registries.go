@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 
 	"cadastre/console"
+	"cadastre/epp/sandbox"
 	"cadastre/registry"
-	"cadastre/testregistry"
 )
 
 // TestRegistryFlag makes "cadastre server" the process of a test registry.
@@ -42,7 +42,7 @@ func (n *node) openTestRegistries() (console.TestRegistries, error) {
 		return nil, fmt.Errorf("find the program for test registries: %w", err)
 	}
 	host, _, _ := net.SplitHostPort(c.Listen) // it was checked
-	n.tests = testregistry.NewKeeper(testregistry.Config{
+	n.tests = sandbox.NewKeeper(sandbox.Config{
 		Dir: filepath.Join(n.cfg.DataDir, "test"), Most: c.TestRegistries, Host: host, FirstPort: c.TestPort,
 		TLS: cmp.Or(n.eppTLS, n.creds.RegistrarServerTLS(nil)), Identify: identifyRegistrar, State: n.store, Logger: n.logger.With("part", "test registries"),
 		Command: func(dir string) *exec.Cmd { // it ends when its input does
@@ -54,7 +54,7 @@ func (n *node) openTestRegistries() (console.TestRegistries, error) {
 }
 
 // consoleTests are the test registries as the console sees them.
-type consoleTests struct{ *testregistry.Keeper }
+type consoleTests struct{ *sandbox.Keeper }
 
 func (t consoleTests) Look(ctx context.Context, id registry.RegistrarID) (*console.TestRegistry, error) {
 	overview, err := t.Keeper.Look(ctx, id)

@@ -16,22 +16,22 @@ import (
 	"time"
 
 	"cadastre/cluster"
+	"cadastre/cluster/health"
 	"cadastre/cluster/identity"
 	"cadastre/console"
 	"cadastre/dnsedge"
 	"cadastre/epp"
+	"cadastre/epp/sandbox"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/health"
 	"cadastre/internal/panics"
-	"cadastre/keystore"
-	"cadastre/publisher"
+	"cadastre/query/meter"
 	"cadastre/raftnode"
 	"cadastre/rdap"
-	"cadastre/report/meter"
 	"cadastre/store"
-	"cadastre/testregistry"
 	"cadastre/whois"
+	"cadastre/zone/keystore"
+	"cadastre/zone/publisher"
 )
 
 // openingTimeout is how long a start may take to notice that the node is to stop.
@@ -77,7 +77,7 @@ type node struct {
 	consolePorts []console.Port
 	// desk takes the commands of registrars' people; tests, nil if there are none, use the TLS of EPP.
 	desk   *epp.Server
-	tests  *testregistry.Keeper
+	tests  *sandbox.Keeper
 	eppTLS *tls.Config
 	// published wakes the DNS edge; it lives as long as the node.
 	published *raftnode.Subscription

@@ -12,10 +12,10 @@ import (
 	"github.com/miekg/dns"
 
 	"cadastre/cluster"
-	"cadastre/dnssec"
-	"cadastre/keystore"
-	"cadastre/publisher"
 	"cadastre/registry"
+	"cadastre/zone/dnssec"
+	"cadastre/zone/keystore"
+	"cadastre/zone/publisher"
 )
 
 const (

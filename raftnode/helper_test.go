@@ -24,9 +24,9 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/await"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/await"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

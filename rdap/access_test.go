@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"cadastre/internal/openid/openidtest"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -3,7 +3,7 @@ package rdap
 import (
 	"strings"
 
-	"cadastre/disclose"
+	"cadastre/query/disclose"
 )
 
 // The conformance strings of the answers (RFC 9083 section 4.1; RDAP response profile and technical

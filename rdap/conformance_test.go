@@ -12,8 +12,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/policy"
 	"cadastre/rdap"
+	"cadastre/registry/policy"
 )
 
 // TestICANNsTool has rdap-test, of the package icann-rdap-cli, ask over HTTPS, by IPv4 and IPv6, about every object of a state

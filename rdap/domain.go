@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"cadastre/disclose"
+	"cadastre/query/disclose"
 	"cadastre/registry"
 )
 

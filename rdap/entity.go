@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strconv"
 
-	"cadastre/disclose"
-	"cadastre/policy"
+	"cadastre/query/disclose"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // registrar writes an answer about a registrar.

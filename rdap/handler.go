@@ -16,9 +16,9 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/disclose"
-	"cadastre/idn/unicode15"
+	"cadastre/query/disclose"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 	"cadastre/store"
 )
 

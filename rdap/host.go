@@ -1,7 +1,7 @@
 package rdap
 
 import (
-	"cadastre/disclose"
+	"cadastre/query/disclose"
 )
 
 // host writes an answer about a name server (RFC 9083 section 5.2).

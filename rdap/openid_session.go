@@ -7,8 +7,8 @@ import (
 	"errors"
 	"net/http"
 
-	"cadastre/disclose"
 	"cadastre/internal/openid"
+	"cadastre/query/disclose"
 )
 
 // Cookies of people who log in (RFC 9560 section 5). They hold all there is to a session, so that every node knows it.

@@ -5,9 +5,9 @@ import (
 	"net/url"
 	"strings"
 
-	"cadastre/disclose"
-	"cadastre/idn"
+	"cadastre/query/disclose"
 	"cadastre/registry"
+	"cadastre/registry/idn"
 	"cadastre/store"
 )
 

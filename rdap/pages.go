@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/disclose"
-	"cadastre/internal/look"
-	"cadastre/policy"
+	"cadastre/internal/webstyle"
+	"cadastre/query/disclose"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -44,7 +44,7 @@ func newPages() (*pages, error) {
 	}
 	files := map[string][]byte{}
 	for name, source := range map[string]string{"style.css": "tokens.css", sansFont: sansFont, monoFont: monoFont} {
-		if files[name], err = look.Files.ReadFile(source); err != nil {
+		if files[name], err = webstyle.Files.ReadFile(source); err != nil {
 			return nil, fmt.Errorf("read the style of the web look-up: %w", err)
 		}
 	}

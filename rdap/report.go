@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"time"
 
-	"cadastre/listing"
+	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
 )

@@ -9,7 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"cadastre/disclose"
+	"cadastre/query/disclose"
 	"cadastre/registry"
 	"cadastre/store"
 )

@@ -16,10 +16,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"cadastre/idn"
-	"cadastre/policy"
 	"cadastre/rdap"
 	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/policy"
 	"cadastre/store"
 	"cadastre/whois"
 )

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"cadastre/disclose"
+	"cadastre/query/disclose"
 	"cadastre/registry"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/disclose"
+	"cadastre/query/disclose"
 	"cadastre/registry"
 )
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"cadastre/idn"
-	"cadastre/idn/unicode15"
+	"cadastre/registry/idn"
+	"cadastre/registry/idn/unicode15"
 )
 
 // pattern is a search pattern: a name, or the beginning of a label and the labels after it

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"cadastre/idn"
 	"cadastre/registry"
+	"cadastre/registry/idn"
 )
 
 // sortProperty is one by which results can be sorted, and where it stands in them (RFC 8977 section 2.3.1).

@@ -23,8 +23,8 @@ import (
 	"cadastre/internal/openid"
 	"cadastre/internal/panics"
 	"cadastre/internal/prefixlimit"
+	"cadastre/query/meter"
 	"cadastre/registry"
-	"cadastre/report/meter"
 	"cadastre/store"
 )
 

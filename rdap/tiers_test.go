@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/disclose"
+	"cadastre/query/disclose"
 	"cadastre/store"
 	"cadastre/whois"
 )

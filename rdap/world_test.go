@@ -17,9 +17,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"cadastre/policy"
 	"cadastre/rdap"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"cadastre/idn/unicode15"
+	"cadastre/registry/idn/unicode15"
 )
 
 // Consent is what a contact says about showing a part of it to everybody (RFC 5733 section 2.9).

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"cadastre/idn/unicode15"
+	"cadastre/registry/idn/unicode15"
 )
 
 // Directory leads from what registrars are known by in RDAP and WHOIS to registrars. It is made of all of them, because

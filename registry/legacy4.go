@@ -3,7 +3,7 @@ package registry
 import (
 	"strings"
 
-	"cadastre/idn/unicode15"
+	"cadastre/registry/idn/unicode15"
 )
 
 // This file has the code that only clusters at feature level 4 reach, and those that are still

@@ -3,7 +3,7 @@ package registry
 import (
 	"strings"
 
-	"cadastre/idn/unicode15"
+	"cadastre/registry/idn/unicode15"
 )
 
 // Bounds of names and identifiers.

@@ -3,7 +3,7 @@ package registry
 import (
 	"slices"
 
-	"cadastre/idn/unicode15"
+	"cadastre/registry/idn/unicode15"
 )
 
 // OrgID identifies an organisation (RFC 8543 section 3.1). Its key is case-insensitive, as

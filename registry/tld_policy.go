@@ -1,7 +1,7 @@
 package registry
 
 // TLDPolicy is what an operator sets for a TLD. The order is that of the document that operators write and read, which package
-// policy/document makes of these fields, as it does the reference of settings. A setting has
+// registry/policy/document makes of these fields, as it does the reference of settings. A setting has
 //
 //   - its type and, at the end of the name, its unit; money is in minor units of Currency;
 //   - toml: its key, with the table before it where it stands in one; "-" where documents do not have it;

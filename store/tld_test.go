@@ -8,9 +8,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"cadastre/internal/filled"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/filled"
 )
 
 // TestRecordsOfTLDsAreReadOnce: commands and views that change no TLD share what was decoded, whatever else changes, and

@@ -6,7 +6,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"cadastre/disclose"
+	"cadastre/query/disclose"
 	"cadastre/store"
 )
 

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"cadastre/disclose"
-	"cadastre/policy"
+	"cadastre/query/disclose"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 

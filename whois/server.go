@@ -19,8 +19,8 @@ import (
 	"cadastre/internal/panics"
 	"cadastre/internal/pause"
 	"cadastre/internal/prefixlimit"
+	"cadastre/query/meter"
 	"cadastre/registry"
-	"cadastre/report/meter"
 	"cadastre/store"
 )
 

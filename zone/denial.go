@@ -8,9 +8,9 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/idn/unicode15"
 	"cadastre/internal/dnswire"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 // NSEC3Hash returns the 20 octets of a name's hash without salt and further iterations

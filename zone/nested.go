@@ -5,8 +5,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // tldAt returns the TLD served here that the zone delegates at owner, nil if there is none.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // Objects is the state from which a zone is computed; *store.ReadTx is one.

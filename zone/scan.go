@@ -11,8 +11,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/idn/unicode15"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 // defaultTTL is that of records before which the file names none. Nothing rests on it: an imported zone gets the TTLs of its policy.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/idn/unicode15"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 // Text returns a record as one line of a zone file as ICANN's zone file access wants it: absolute names, everything

@@ -11,8 +11,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/idn/unicode15"
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 // Digest computes the digest of a whole zone as its ZONEMD record has it: scheme SIMPLE, SHA-384 (RFC 8976 section

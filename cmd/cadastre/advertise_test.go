@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // TestStoryWrongAdvertisedAddress has two nodes tell the others addresses at which nobody is: the cluster goes on with those that it

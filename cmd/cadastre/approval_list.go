@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/history"
+	"cadastre/query/history"
 	"cadastre/registry"
 )
 

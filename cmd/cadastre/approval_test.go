@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // operateApprovals has two operators work where some commands take both: one that is a command, one that is more, and one that cannot wait.

@@ -17,11 +17,11 @@ import (
 	"time"
 
 	"cadastre/cluster/seed"
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/epp/eppxml"
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/devtest"
 )
 
 // offlineCluster is what is left of a dev cluster whose processes are gone: its folders and

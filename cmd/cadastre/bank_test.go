@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // operateBank runs a TLD as a bank does: each name waits for two people, and resolves once both have agreed.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"cadastre/cluster/identity"
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // killedUntilDone runs a command again and again, killing it at ever later moments, until it

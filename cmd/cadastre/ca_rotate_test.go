@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"cadastre/cluster/identity"
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/epp/eppclient"
+	"cadastre/test/devtest"
 )
 
 // operatorOf issues an operator's certificate and returns the flags that use it on a node.

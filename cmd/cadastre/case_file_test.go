@@ -7,7 +7,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // operateCases suspends a name as a URS provider asks for it, and takes that back. A complaint under the UDRP comes in between. The registrar and a

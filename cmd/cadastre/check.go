@@ -12,10 +12,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"cadastre/check"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/seed"
 	"cadastre/internal/evenwrite"
+	"cadastre/query/check"
 	"cadastre/store"
 )
 

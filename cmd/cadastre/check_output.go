@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"cadastre/check"
+	"cadastre/query/check"
 )
 
 // How often progress is shown on a terminal, and elsewhere, where every line stays.

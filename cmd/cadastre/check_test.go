@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/check"
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/query/check"
+	"cadastre/test/devtest"
 )
 
 type checkDocument struct {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // TestStoryForeignClientRestoresADomain drives a cluster with a manual clock through Net::EPP: DS

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // clientTimeout bounds one run of a foreign client.

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // TestStoryClonedNode runs a copy of a node, as a copied virtual machine would be, beside the original.

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/epp/eppclient"
+	"cadastre/test/devtest"
 )
 
 // flipIn flips a bit of every place in the files that the pattern names where the text is

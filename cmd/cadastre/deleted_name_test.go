@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // TestDeletedNameOfAReseller: every door says when a deleted name becomes free and who sold it.

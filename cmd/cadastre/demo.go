@@ -14,7 +14,7 @@ import (
 
 	"cadastre/internal/devcluster"
 	"cadastre/internal/pause"
-	"cadastre/policy/document"
+	"cadastre/registry/policy/document"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // TestDeployedMetricsExist proves that every metric that the alerting rules and the dashboard

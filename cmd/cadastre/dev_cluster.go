@@ -17,9 +17,9 @@ import (
 
 	"cadastre/cluster/identity"
 	"cadastre/internal/devcluster"
-	"cadastre/keystore"
 	"cadastre/node"
 	"cadastre/registry"
+	"cadastre/zone/keystore"
 )
 
 // devCluster runs the nodes of a dev cluster as child processes.

@@ -14,8 +14,8 @@ import (
 
 	"cadastre/internal/devcluster"
 	"cadastre/internal/pause"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy/document"
 )
 
 // openDev makes the cluster or resumes it, and returns when it is ready.

@@ -10,8 +10,8 @@ import (
 	"slices"
 
 	"cadastre/internal/devcluster"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy/document"
 )
 
 // devSettings is what a dev cluster was made with, kept for later runs.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // waitReferral waits until the node's DNS delegates the domain.

@@ -13,9 +13,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
 	"cadastre/raftnode"
+	"cadastre/test/devtest"
 )
 
 // TestStoryFullDisk runs a node on a small file system that is filled from outside: commands are

@@ -16,8 +16,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
 	"cadastre/fsm/fsmpb"
-	"cadastre/health"
 	"cadastre/registry"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // operateDecisions carries out what a panel or a court decided, and moves a registrar. Registrars see it over EPP, and its reason in their messages.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/diagnose"
 	"cadastre/cluster/clusterpb"
-	"cadastre/policy/document"
-	"cadastre/why"
+	"cadastre/registry/policy/document"
 )
 
 func newDomainWhyCommand(a *app, flags *connFlags) *cobra.Command {
@@ -34,7 +34,7 @@ Exits with status 0 if the name resolves, 3 if it does not.`,
 				if err != nil {
 					return plainError(err)
 				}
-				out := why.Explain(string(name), facts)
+				out := diagnose.Explain(string(name), facts)
 				if out.Reason == "" {
 					found, err := lookFromOutside(ctx, client, facts)
 					if err != nil {
@@ -68,7 +68,7 @@ type serverAnswer struct {
 }
 
 // judgeOutside goes on where the registry's own knowledge ends.
-func judgeOutside(e *why.Explanation, o *outside) {
+func judgeOutside(e *diagnose.Explanation, o *outside) {
 	if o.registryError != "" {
 		e.Evidence = append(e.Evidence, fmt.Sprintf("node %s: %s", o.node, o.registryError))
 		e.Because("not_served", "The zone has "+e.Domain+", but a node does not serve its delegation.", "cadastre status")

@@ -9,7 +9,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/why"
+	"cadastre/admin/diagnose"
 )
 
 // TestProbes asks real name servers: one that is well, one that refuses, one that is silent, and DS records that fit or do not.
@@ -53,7 +53,7 @@ func TestProbes(t *testing.T) {
 		{"one of two", []serverAnswer{{address: well}, {address: refuses}}, nil, ""},
 		{"none", []serverAnswer{{address: silent.LocalAddr().String()}, {address: refuses}}, nil, "servers_silent"},
 	} {
-		e := &why.Explanation{Domain: "shop.example"}
+		e := &diagnose.Explanation{Domain: "shop.example"}
 		judgeOutside(e, &outside{servers: probeServers(t.Context(), "shop.example", c.servers, c.ds)})
 		if e.Reason != c.want || e.Resolves != (c.want == "") || len(e.Evidence) != len(c.servers) {
 			t.Errorf("%s: %+v, want the reason %q", c.name, e, c.want)

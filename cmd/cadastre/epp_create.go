@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"cadastre/epp/eppxml"
-	"cadastre/idn/unicode15"
+	"cadastre/registry/idn/unicode15"
 )
 
 func newEPPCreateCommand(a *app, flags *eppFlags) *cobra.Command {

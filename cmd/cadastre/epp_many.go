@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"cadastre/epp/eppxml"
-	"cadastre/listing"
+	"cadastre/query/listing"
 )
 
 // previewNames is how many names a preview shows.

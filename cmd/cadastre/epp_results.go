@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"cadastre/internal/durable"
-	"cadastre/listing"
+	"cadastre/query/listing"
 )
 
 // resultColumns head the file of results.

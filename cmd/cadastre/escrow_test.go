@@ -13,8 +13,8 @@ import (
 	"github.com/ProtonMail/go-crypto/openpgp/armor"
 	"github.com/ProtonMail/go-crypto/openpgp/packet"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/escrow/sealed"
+	"cadastre/test/devtest"
 )
 
 // depositsOfTwoNodes has both nodes write the deposit of a midnight, changes the registry in between, and checks what they wrote.

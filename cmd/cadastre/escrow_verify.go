@@ -14,8 +14,8 @@ import (
 
 	"cadastre/escrow"
 	"cadastre/escrow/sealed"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy/document"
 )
 
 // verifiedDeposit is what "cadastre escrow verify --json" prints for each file.

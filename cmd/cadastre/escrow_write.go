@@ -14,8 +14,8 @@ import (
 	"cadastre/escrow"
 	"cadastre/escrow/sealed"
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
 // depositWrite says what to write where.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // TestAfterATransferEveryDoorShowsTheSame: the gaining registrar learns of the contacts that stay with the losing one what EPP tells

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/epp/eppclient"
 	"cadastre/epp/eppxml"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 const faultTimeout = 20 * time.Second

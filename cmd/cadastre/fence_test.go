@@ -15,10 +15,10 @@ import (
 	"github.com/miekg/dns"
 	"golang.org/x/sync/errgroup"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
 	"cadastre/node"
 	"cadastre/store"
+	"cadastre/test/devtest"
 )
 
 // fencedNote is the file in the data folder that keeps a fenced node from starting.

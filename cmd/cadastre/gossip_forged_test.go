@@ -15,8 +15,8 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/identity"
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // The types of memberlist's messages that are forged here.

@@ -12,8 +12,8 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/cluster/identity"
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // requireGossip waits until every member hears of every other.

@@ -11,8 +11,8 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
-	"cadastre/history"
 	"cadastre/internal/timetext"
+	"cadastre/query/history"
 	"cadastre/registry"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/registry"
+	"cadastre/test/devtest"
 )
 
 // operateHistory looks at what was done to a name that is gone, and at the account that paid.

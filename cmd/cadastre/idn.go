@@ -3,7 +3,7 @@ package main
 import (
 	"unicode/utf8"
 
-	"cadastre/listing"
+	"cadastre/query/listing"
 )
 
 // typedName returns the canonical form of a domain or host name that somebody typed: labels

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cadastre/migration"
+	"cadastre/escrow/migration"
 )
 
 const importCSVHelp = `Takes over a registry from tables with a row for each object, divided by commas, semicolons or tabs.

@@ -3,8 +3,8 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"cadastre/escrow/migration"
 	"cadastre/escrow/sealed"
-	"cadastre/migration"
 )
 
 func newImportEscrowCommand(a *app, flags *connFlags) *cobra.Command {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // TestStoryMoveInAndOn: a registry comes as tables, and is rebuilt elsewhere from an encrypted deposit.

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/escrow/migration"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/migration"
 	"cadastre/registry"
 	"cadastre/zone"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // movedZone is a master file as people write it, of names that each have something that the registry cannot take over.

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // zoneFile writes a zone of many delegations: a third to hosts elsewhere, a third with hosts of its own, a third to hosts

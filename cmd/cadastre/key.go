@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
 	"cadastre/fsm/fsmpb"
-	"cadastre/health"
-	"cadastre/keystore"
 	"cadastre/registry"
+	"cadastre/zone/keystore"
 )
 
 func newKeyCommand(a *app) *cobra.Command {

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/dnssec/bindkey"
 	"cadastre/registry"
+	"cadastre/zone/dnssec/bindkey"
 )
 
 const keyImportHelp = `Reads BIND's key files, so that the zone is signed with the keys that it had and the DS record at the

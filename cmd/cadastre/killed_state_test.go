@@ -9,8 +9,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // firstAnswer asks until there is an answer, and returns it whatever it says.

@@ -9,12 +9,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/labellist"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/textfile"
-	"cadastre/labellist"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy/document"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // decodeJSON decodes what a verb printed for machines.

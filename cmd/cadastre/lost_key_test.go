@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // TestStoryLostKeyIsReplaced deletes the only copy of a zone's key while its node is down. The zone stands still, the operator is told

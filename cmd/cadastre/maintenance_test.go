@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 func operateMaintenance(t *testing.T, c *devtest.Cluster) {

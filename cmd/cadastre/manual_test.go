@@ -15,10 +15,10 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/tomlfile"
 	"cadastre/node"
-	"cadastre/policy/document"
+	"cadastre/registry/policy/document"
+	"cadastre/test/devtest"
 )
 
 // The manual's examples are tests. A block marked "sh" is run. A block marked "text output" after it

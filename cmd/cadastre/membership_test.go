@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"cadastre/cluster/identity"
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // requireMembers waits until the nodes named vote, the others do not, and returns the answer.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // TestStoryMetricsOfSecondariesWithOneName: a node whose configuration gives two secondaries one name starts, and exports the

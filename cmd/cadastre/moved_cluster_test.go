@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // TestStoryEveryNodeMoves gives all nodes other addresses at once: none is where raft's configuration and the state have it.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/registry"
+	"cadastre/test/devtest"
 	"cadastre/zone"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/listing"
+	"cadastre/query/listing"
 	"cadastre/registry"
 )
 

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // operateLists lists what registrars have registered over EPP, on the command line and as a registrar over RDAP.

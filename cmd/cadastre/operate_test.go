@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 func get(t *testing.T, url string) (int, string) {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/health"
+	"cadastre/cluster/health"
 	"cadastre/registry"
 )
 

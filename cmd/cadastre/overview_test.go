@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/health"
+	"cadastre/cluster/health"
 	"cadastre/registry"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
-	"cadastre/internal/nameserver"
+	"cadastre/test/devtest"
+	"cadastre/test/nameserver"
 )
 
 // startParent runs NSD with a root zone that holds the DS records.

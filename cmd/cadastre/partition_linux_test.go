@@ -15,9 +15,9 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/epp/eppclient"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // proxyNet stands between the nodes of a cluster, on the addresses that they know of one

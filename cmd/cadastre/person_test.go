@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // operatePeople has operators with certificates of their own work under roles: each may do what these say, by commands and by the calls beside

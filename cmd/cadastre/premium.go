@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/labellist"
 	"cadastre/fsm/fsmpb"
-	"cadastre/labellist"
 	"cadastre/registry"
 )
 

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/openid/openidtest"
+	"cadastre/test/devtest"
 )
 
 // TestRequesterOfAnOpenIDProvider has a node trust a provider, and grants somebody whom it identifies a look.

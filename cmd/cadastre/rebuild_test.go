@@ -13,10 +13,10 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
 	"cadastre/node"
 	"cadastre/registry"
+	"cadastre/test/devtest"
 )
 
 // runningOffline starts a dev cluster and takes its nodes over, so that each can be stopped

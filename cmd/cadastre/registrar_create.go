@@ -9,7 +9,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
-	"cadastre/policy/document"
+	"cadastre/registry/policy/document"
 )
 
 // registrarSpec is what a new registrar is made from.

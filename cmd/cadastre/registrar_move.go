@@ -10,7 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/pause"
-	"cadastre/listing"
+	"cadastre/query/listing"
 	"cadastre/registry"
 )
 

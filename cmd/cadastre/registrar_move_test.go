@@ -12,11 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/epp/eppclient"
 	"cadastre/epp/eppxml"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/devtest"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"cadastre/cluster/identity"
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // operateRegistrarPeople has two people of a registrar see what is theirs, and nothing else, and lift a registry lock together.

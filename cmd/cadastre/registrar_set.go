@@ -8,11 +8,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/disclose"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/argon2id"
-	"cadastre/policy/document"
+	"cadastre/query/disclose"
 	"cadastre/registry"
+	"cadastre/registry/policy/document"
 )
 
 // registrarChange holds the flags of `registrar set`.

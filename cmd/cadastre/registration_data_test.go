@@ -16,8 +16,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // askRDAP returns the status and the body of an answer; cert is a client certificate, the zero value for none.

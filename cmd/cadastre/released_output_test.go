@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
-	"cadastre/internal/released"
+	"cadastre/test/devtest"
+	"cadastre/test/released"
 )
 
 // releasedSession has a command a line, of which the verbs' output for machines is kept. $NAME stands for a value that an

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"cadastre/internal/released"
 	"cadastre/node"
-	"cadastre/policy/document"
+	"cadastre/registry/policy/document"
+	"cadastre/test/released"
 )
 
 // releasedDir has the lists of what a release had.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // transferZone copies the zone example, signed if there is a secret, and says why that failed.

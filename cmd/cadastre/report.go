@@ -12,8 +12,8 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/internal/pause"
+	"cadastre/query/report"
 	"cadastre/registry"
-	"cadastre/report"
 )
 
 // reportPause lies between two reports: ICANN limits logins to about one a second.

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
-	"cadastre/internal/await"
 	"cadastre/internal/devcluster"
+	"cadastre/test/await"
+	"cadastre/test/devtest"
 )
 
 // TestStoryRecoverAndRestoreWithRoles has roles and every approval rule on. Neither way back asks

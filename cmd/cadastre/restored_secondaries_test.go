@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/miekg/dns"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 const bindConfig = `options {

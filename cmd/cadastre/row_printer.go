@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"cadastre/listing"
+	"cadastre/query/listing"
 	"cadastre/registry"
 )
 

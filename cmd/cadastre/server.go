@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/epp/sandbox"
 	"cadastre/node"
-	"cadastre/testregistry"
 )
 
 func newServerCommand(a *app) *cobra.Command {
@@ -32,7 +32,7 @@ cluster, it is being rebuilt, or it stopped because its data differs from the ot
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if testDir != "" {
-				return testregistry.Serve(cmd.Context(), testDir, a.stdin, a.stdout)
+				return sandbox.Serve(cmd.Context(), testDir, a.stdin, a.stdout)
 			}
 			if check {
 				return a.checkNode(config)

@@ -14,8 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy/document"
 )
 
 // Where a node is unless setup is told otherwise. The systemd unit of the package has the same places and the same user.

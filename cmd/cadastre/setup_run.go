@@ -19,9 +19,9 @@ import (
 	"cadastre/cluster/identity"
 	"cadastre/internal/durable"
 	"cadastre/internal/pause"
-	"cadastre/keystore"
 	"cadastre/node"
 	"cadastre/registry"
+	"cadastre/zone/keystore"
 )
 
 // What is in the folder of the configuration.

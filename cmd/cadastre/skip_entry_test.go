@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
 )
 
 // faultyProgram is this program with a defect: applying the create of faultyDomain panics.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // rotateAuthority replaces the authority of the cluster completely and returns the flags of an

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // readingVerbs returns those of the session of TestReleasedOutput whose text for people is kept in testdata/text-output.txt: each line of it

@@ -9,9 +9,9 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
-	"cadastre/policy"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/registry/policy/document"
 )
 
 func newTLDCommand(a *app) *cobra.Command {

@@ -17,9 +17,9 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/policy"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/registry/policy/document"
 )
 
 // tldApplication is how a policy is applied.

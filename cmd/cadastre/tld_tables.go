@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"cadastre/idn"
+	"cadastre/registry/idn"
 )
 
 type idnTableDocument struct {

@@ -14,9 +14,9 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/timetext"
-	"cadastre/policy"
-	"cadastre/policy/document"
 	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/registry/policy/document"
 )
 
 func newTokenCommand(a *app) *cobra.Command {

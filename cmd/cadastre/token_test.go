@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
-	"cadastre/internal/softhsm"
+	"cadastre/test/devtest"
+	"cadastre/test/softhsm"
 )
 
 // TestStoryNodeWithToken gives a node a token, has it roll from its sealed key to one in the token, makes a backup, and looks

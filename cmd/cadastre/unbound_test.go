@@ -11,7 +11,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/cmd/cadastre/internal/devtest"
+	"cadastre/test/devtest"
 )
 
 // unboundConfig is a validating resolver that knows the zone's key and where its server is.

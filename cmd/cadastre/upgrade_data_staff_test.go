@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/devtest"
 )
 
 // What the kept data has from feature level 5 on.

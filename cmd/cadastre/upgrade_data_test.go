@@ -13,11 +13,11 @@ import (
 	"time"
 
 	"cadastre/cluster/identity"
-	"cadastre/cmd/cadastre/internal/devtest"
-	"cadastre/internal/await"
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/await"
+	"cadastre/test/devtest"
 )
 
 const (

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
+	"cadastre/test/devtest"
 )
 
 // upgradeFromVariable names a commit whose build the rolling upgrade starts from instead of the releases.

@@ -21,11 +21,11 @@ import (
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/internal/devcluster"
-	"cadastre/keystore"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/devtest"
+	"cadastre/zone/keystore"
 )
 
 type keyListAnswer struct {

@@ -17,9 +17,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/miekg/dns"
 
-	"cadastre/cmd/cadastre/internal/devtest"
 	"cadastre/epp/eppxml"
-	"cadastre/internal/nameserver"
+	"cadastre/test/devtest"
+	"cadastre/test/nameserver"
 )
 
 const (

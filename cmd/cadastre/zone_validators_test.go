@@ -12,7 +12,7 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/dnssec"
+	"cadastre/zone/dnssec"
 )
 
 // parseZone reads a zone file.

@@ -100,7 +100,7 @@ func TestTheDecoderCannotReachFilesOrTheNetwork(t *testing.T) {
 		t.Fatal("go list names no imports")
 	}
 	for _, path := range imports {
-		if path == "cadastre/registry" || path == "cadastre/idn" || path == "cadastre/idn/unicode15" || path == "net/netip" {
+		if path == "cadastre/registry" || path == "cadastre/registry/idn" || path == "cadastre/registry/idn/unicode15" || path == "net/netip" {
 			continue
 		}
 		switch first, _, _ := strings.Cut(path, "/"); first {

@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"cadastre/policy"
+	"cadastre/registry/policy"
 )
 
 // megabyte is the smaller one, so that a part keeps the recipient's limit whichever it means.

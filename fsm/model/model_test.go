@@ -16,9 +16,9 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/fsm/model"
-	"cadastre/internal/keptlog"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/keptlog"
 )
 
 // usualCommands take some seconds and reach most corners.

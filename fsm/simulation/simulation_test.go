@@ -13,8 +13,8 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/keptlog"
 	"cadastre/registry"
+	"cadastre/test/keptlog"
 )
 
 const (

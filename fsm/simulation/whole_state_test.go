@@ -9,8 +9,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"cadastre/check"
 	"cadastre/escrow"
+	"cadastre/query/check"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/zone"

@@ -8,13 +8,13 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"cadastre/dnssec"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/keptlog"
-	"cadastre/publisher"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/keptlog"
+	"cadastre/zone/dnssec"
+	"cadastre/zone/publisher"
 )
 
 const (
@@ -201,7 +201,7 @@ func (w *world) Propose(_ context.Context, c *fsmpb.Command) (*fsmpb.Result, err
 	return w.send(c), nil
 }
 
-// Keys leaves every zone without signatures; publisher/years simulates those.
+// Keys leaves every zone without signatures; zone/publisher/years simulates those.
 func (*world) Keys(*store.ReadTx, *registry.TLD) (*dnssec.KeySet, error) { return nil, nil }
 
 // survive turns a panic of the state machine, which would end every node, into a breach.

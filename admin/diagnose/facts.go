@@ -1,0 +1,78 @@
+// Package diagnose says why a name does not resolve, as far as the registry itself knows.
+package diagnose
+
+import (
+	"net/netip"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+	"cadastre/zone"
+)
+
+// Facts reads what decides whether a name resolves.
+func Facts(tx *store.ReadTx, name registry.DomainName) (*clusterpb.ExplainNameResponse, error) {
+	out := &clusterpb.ExplainNameResponse{}
+	tld, found := tx.TLDOf(name)
+	if !found {
+		return out, nil
+	}
+	if name == tld.Name {
+		return nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(name), Reason: "this is a TLD: see cadastre zone status"}
+	}
+	out.Tld, out.Domain = string(tld.Name), string(name.AncestorWithLabels(tld.Name.Labels()+1))
+	explainDomain(tx, tld, out)
+	return out, explainZone(tx, tld, out)
+}
+
+func explainDomain(tx *store.ReadTx, tld *registry.TLD, out *clusterpb.ExplainNameResponse) {
+	name := registry.DomainName(out.GetDomain())
+	domain, found := tx.Domain(name)
+	if !found {
+		if _, err := policy.CheckName(tx, &policy.Wish{TLD: tld, Name: name, OnlyAsks: true}); err != nil {
+			out.Obstacle = err.Error()
+		}
+		return
+	}
+	domain = domain.Shown()
+	out.Registered, out.Sponsor, out.Delegated = true, string(domain.Sponsor), domain.IsDelegated()
+	for _, status := range domain.Statuses {
+		out.Statuses = append(out.Statuses, string(status))
+	}
+	for _, p := range domain.RGPPeriods(tx.Now()) {
+		out.Statuses = append(out.Statuses, string(p.Status))
+	}
+	for _, server := range domain.NameServers {
+		var addresses []netip.Addr
+		if host, found := tx.Host(server); found { // the servers of a redirect need no host objects
+			addresses = host.Addresses
+		}
+		out.Servers = append(out.Servers, delegatedServer(server, addresses))
+	}
+	for _, attribute := range domain.HostAttributes {
+		out.Servers = append(out.Servers, delegatedServer(attribute.Name, attribute.Addresses))
+	}
+}
+
+func delegatedServer(name registry.DomainName, addresses []netip.Addr) *clusterpb.DelegatedServer {
+	out := &clusterpb.DelegatedServer{Name: string(name)}
+	for _, address := range addresses {
+		out.Addresses = append(out.Addresses, address.String())
+	}
+	return out
+}
+
+// explainZone compares what the zone is to have at the domain with what it has.
+func explainZone(tx *store.ReadTx, tld *registry.TLD, out *clusterpb.ExplainNameResponse) error {
+	name, state := registry.DomainName(out.GetDomain()), tx.ZoneState(tld.Name)
+	out.Serial = state.Serial
+	if heldAt := tx.ZoneGuard(tld.Name).HeldAt; !heldAt.IsZero() {
+		out.ZoneHeldAtMs = heldAt.UnixMilli()
+	}
+	out.Wanted = zone.Texts(zone.Content(tx, tld, name, state.Serial))
+	packed, _ := tx.Published(tld.Name, name)
+	rrs, err := zone.Unpack(packed)
+	out.Published = zone.Texts(rrs)
+	return err
+}

@@ -1,0 +1,71 @@
+package sandbox
+
+import (
+	"slices"
+	"strconv"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/argon2id"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// playMoneyMinor is the initial balance of both registrars of a test registry.
+const playMoneyMinor = 100_000_00
+
+func operator() *fsmpb.Actor {
+	return &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "test"}
+}
+func system() *fsmpb.Actor { return &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "test"} }
+
+// partnerID names the second registrar, with which one tries transfers.
+func partnerID(id registry.RegistrarID) registry.RegistrarID {
+	if id == "partner" {
+		return "partner2"
+	}
+	return "partner"
+}
+
+// firstCommands make a registry with the time of the real one and the registrar's TLDs. No object
+// and no secret comes along.
+func firstCommands(tx *store.ReadTx, owner *registry.Registrar, password string) ([][]byte, error) {
+	commands := []*fsmpb.Command{{Actor: system(), Body: &fsmpb.Command_ClusterInit{ClusterInit: &fsmpb.ClusterInit{
+		ClusterId: "test-registry", ClockMode: uint32(registry.ClockManual), ClockStartMs: tx.Now().UnixMilli(), FeatureLevel: tx.FeatureLevel(),
+		FirstNode: &fsmpb.Node{Id: "test", Role: uint32(registry.RoleVoter)},
+	}}}}
+	var tlds, thin []string
+	for i, name := range owner.TLDs {
+		tld, found := tx.TLD(name)
+		if !found {
+			continue
+		}
+		rules := tld.Policy
+		rules.Approval = registry.StaffApproval{} // there is no staff to agree
+		rules.Escrow = nil                        // nobody gets deposits of it
+		tlds = append(tlds, string(name))
+		if slices.Contains(owner.ThinTLDs, name) {
+			thin = append(thin, string(name))
+		}
+		commands = append(commands, &fsmpb.Command{Actor: operator(), Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{
+			Name: string(name), Roid: "T" + strconv.Itoa(i), Policy: fsm.PolicyToProto(&rules),
+		}}})
+	}
+	hash := argon2id.New(password)
+	for i, id := range []registry.RegistrarID{owner.ID, partnerID(owner.ID)} {
+		commands = append(commands, &fsmpb.Command{Actor: operator(), Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
+			Id: string(id), Name: string(id), Roid: "R" + strconv.Itoa(i), PasswordHash: hash, Tlds: tlds, ThinTlds: thin,
+			Currency: owner.Currency, OpeningDepositMinor: playMoneyMinor,
+		}}})
+	}
+	encoded := make([][]byte, len(commands))
+	for i, command := range commands {
+		var err error
+		if encoded[i], err = proto.Marshal(command); err != nil {
+			return nil, err
+		}
+	}
+	return encoded, nil
+}

@@ -1,0 +1,277 @@
+package sandbox
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"maps"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"cadastre/internal/pause"
+	"cadastre/internal/prefixlimit"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// idleTime is after how long an unused one stops.
+	idleTime = time.Hour
+	// roomBytes holds some ten thousand domains with their history. It also bounds the database's
+	// caches.
+	roomBytes = 64 << 20
+	// passwordChars is the most that EPP allows.
+	passwordChars = 16
+	// loginFile has the port's place and the password. A test registry exists once it is written.
+	loginFile = "login"
+)
+
+// Config holds the location and the limits of the test registries.
+type Config struct {
+	// Dir gets a directory for each.
+	Dir string
+	// Most limits how many run at once. As many ports are opened at Host, from FirstPort on.
+	Most      int
+	Host      string
+	FirstPort int
+	// TLS and Identify are the real EPP server's, and State is the real registry.
+	TLS      *tls.Config
+	Identify func(tls.ConnectionState) (registrarID string, fingerprintSHA256 []byte, err error)
+	State    *store.Store
+	// Command returns a program that calls Serve for the directory.
+	Command func(dir string) *exec.Cmd
+	Logger  *slog.Logger
+}
+
+// Keeper starts, stops and reaches the test registries of a node.
+type Keeper struct {
+	cfg       Config
+	listeners []net.Listener
+	// running and connections hold a place for each process and client.
+	running, connections chan struct{}
+	shares               *prefixlimit.Connections
+	lastSession          atomic.Uint64
+
+	mu        sync.Mutex
+	instances map[registry.RegistrarID]*instance // guarded by mu; of real registrars only
+}
+
+// instance is the test registry of one registrar, whether it exists or not.
+type instance struct {
+	dir      string
+	sessions atomic.Int32
+	// turn is held by who uses what follows.
+	turn   chan struct{}
+	child  *child // nil while it is stopped
+	usedAt time.Time
+}
+
+// NewKeeper opens and starts nothing.
+func NewKeeper(cfg Config) *Keeper {
+	return &Keeper{
+		cfg: cfg, instances: map[registry.RegistrarID]*instance{}, shares: prefixlimit.NewConnections(maxConnectionsOfClient),
+		running: make(chan struct{}, cfg.Most), connections: make(chan struct{}, maxHandshakes+cfg.Most*maxSessions),
+	}
+}
+
+// Run serves the ports and stops unused registries until ctx ends, and then stops all.
+func (sup *Keeper) Run(ctx context.Context) error {
+	var work sync.WaitGroup
+	for _, listener := range sup.listeners {
+		work.Go(func() { sup.accept(ctx, listener, &work) })
+	}
+	for pause.For(ctx, time.Minute) == nil {
+		sup.stopUnused(idleTime)
+	}
+	sup.Close()
+	work.Wait()
+	sup.stopUnused(0)
+	return nil
+}
+
+func (sup *Keeper) stopUnused(idle time.Duration) {
+	sup.mu.Lock()
+	all := slices.Collect(maps.Values(sup.instances))
+	sup.mu.Unlock()
+	for _, t := range all {
+		select {
+		case t.turn <- struct{}{}:
+			if time.Since(t.usedAt) >= idle {
+				sup.stop(t)
+			}
+			<-t.turn
+		default: // it is in use
+		}
+	}
+}
+
+func (sup *Keeper) stop(t *instance) {
+	if t.child == nil {
+		return
+	}
+	if err := t.child.stop(); err != nil {
+		sup.cfg.Logger.Warn("a test registry ended badly", "dir", t.dir, "error", err)
+	}
+	t.child = nil
+	<-sup.running
+}
+
+func (sup *Keeper) of(id registry.RegistrarID) *instance {
+	sup.mu.Lock()
+	defer sup.mu.Unlock()
+	if sup.instances[id] == nil { // an id may hold what a file name must not
+		sup.instances[id] = &instance{dir: filepath.Join(sup.cfg.Dir, hex.EncodeToString([]byte(id))), turn: make(chan struct{}, 1)}
+	}
+	return sup.instances[id]
+}
+
+// use runs fn when it is the caller's turn.
+func (t *instance) use(ctx context.Context, fn func() error) error {
+	select {
+	case t.turn <- struct{}{}:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	defer func() { <-t.turn }()
+	return fn()
+}
+
+// wake starts the process of one that is stopped, with isFresh in an emptied directory. Without
+// room for it, the directory stays as it is.
+func (sup *Keeper) wake(t *instance, isFresh bool) (err error) {
+	select {
+	case sup.running <- struct{}{}:
+	default:
+		return refuse(registry.CodeOverloaded, "this node runs %d test registries, which is its limit; each stops after an hour without use", sup.cfg.Most)
+	}
+	if isFresh {
+		err = errors.Join(os.RemoveAll(t.dir), os.MkdirAll(t.dir, 0o700))
+	}
+	if err == nil {
+		t.child, err = startChild(sup.cfg.Command(filepath.Join(t.dir, "store")))
+	}
+	if err != nil {
+		<-sup.running
+	}
+	return err
+}
+
+// ask starts the process if it is stopped. The caller has the turn.
+func (sup *Keeper) ask(t *instance, req *request) (answer *reply, err error) {
+	if t.child == nil {
+		if err := sup.wake(t, false); err != nil {
+			return nil, err
+		}
+	}
+	t.usedAt = time.Now()
+	if answer, err = t.child.ask(req); err != nil {
+		sup.stop(t)
+		return nil, refuse(registry.CodeUnavailable, "the test registry has stopped. Try again, or start afresh")
+	}
+	if answer.Problem != "" {
+		return nil, refuse(registry.CodeParameterPolicy, "%s", answer.Problem)
+	}
+	return answer, nil
+}
+
+// call is ask for a registry that must exist and have room.
+func (sup *Keeper) call(ctx context.Context, id registry.RegistrarID, req *request) (answer *reply, err error) {
+	t := sup.of(id)
+	err = t.use(ctx, func() error {
+		login, err := os.ReadFile(filepath.Join(t.dir, loginFile))
+		if errors.Is(err, fs.ErrNotExist) {
+			return refuse(registry.CodeObjectDoesNotExist, "there is no test registry yet; start one in the console")
+		} else if err != nil {
+			return err
+		}
+		if dirBytes(t.dir) > roomBytes {
+			sup.stop(t)
+			return refuse(registry.CodeStatusProhibits, "it has run out of room. Start afresh")
+		}
+		if answer, err = sup.ask(t, req); err != nil || answer.Overview == nil {
+			return err
+		}
+		o, place := answer.Overview, 0
+		_, err = fmt.Sscan(string(login), &place, &o.Password)
+		o.Port, o.Partner = sup.listeners[place%len(sup.listeners)].Addr().(*net.TCPAddr).Port, partnerID(id)
+		return err
+	})
+	return answer, err
+}
+
+func dirBytes(dir string) (sum int64) {
+	entries, _ := os.ReadDir(dir) // what has just gone takes no room
+	for _, entry := range entries {
+		if entry.IsDir() {
+			sum += dirBytes(filepath.Join(dir, entry.Name()))
+		} else if info, err := entry.Info(); err == nil {
+			sum += info.Size()
+		}
+	}
+	return sum
+}
+
+// Start makes a new test registry for the registrar, in the place of the one that it has. Port and
+// password stay.
+func (sup *Keeper) Start(ctx context.Context, id registry.RegistrarID) error {
+	t := sup.of(id)
+	return t.use(ctx, func() error {
+		others, _ := os.ReadDir(sup.cfg.Dir) // there is none at first
+		place, password, path := len(others), rand.Text()[:passwordChars], filepath.Join(t.dir, loginFile)
+		if login, err := os.ReadFile(path); err == nil {
+			_, _ = fmt.Sscan(string(login), &place, &password) // or else new ones
+		}
+		first := &request{}
+		err := sup.cfg.State.View(func(tx *store.ReadTx) (err error) {
+			owner, found := tx.Registrar(id)
+			if !found || owner.State == registry.RegistrarDisabled {
+				return refuse(registry.CodeAuthorization, "the registrar is disabled")
+			}
+			first.Commands, err = firstCommands(tx, owner, password)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		sup.stop(t)
+		if err := sup.wake(t, true); err != nil {
+			return err
+		}
+		if _, err := sup.ask(t, first); err != nil {
+			sup.stop(t)
+			return errors.Join(err, os.RemoveAll(t.dir))
+		}
+		return os.WriteFile(path, fmt.Appendln(nil, place, password), 0o600)
+	})
+}
+
+// Look returns the status of the registrar's test registry, or registry.CodeObjectDoesNotExist if
+// it has none.
+func (sup *Keeper) Look(ctx context.Context, id registry.RegistrarID) (*Overview, error) {
+	answer, err := sup.call(ctx, id, &request{Overview: id})
+	if err != nil {
+		return nil, err
+	}
+	return answer.Overview, nil
+}
+
+// Pass moves its clock to a time, unless it is there already, and does what falls due.
+func (sup *Keeper) Pass(ctx context.Context, id registry.RegistrarID, until time.Time) error {
+	_, err := sup.call(ctx, id, &request{Until: until})
+	return err
+}
+
+func refuse(code registry.Code, reason string, args ...any) error {
+	return &registry.Error{Code: code, Reason: fmt.Sprintf(reason, args...)}
+}

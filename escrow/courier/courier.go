@@ -1,0 +1,122 @@
+// Package courier sends the deposits that the replicated state orders, from any node that has the
+// keys.
+//
+// A deposit arrives once and whole, wherever its node dies. The node takes the cluster's lease,
+// writes, checks and packs the deposit, and uploads it under provisional names that carry the
+// number of its attempt. Then the log decides that this upload is the one, and only then do the
+// files get their names. Before that entry a successor begins again; after it, it renames what is
+// left.
+package courier
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"slices"
+	"time"
+
+	"cadastre/escrow/icann"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/pause"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+const (
+	// pollInterval is how often the state is asked for work. It also keeps reports as far apart as
+	// ICANN wants them.
+	pollInterval = time.Second
+	// othersFirst is the extra wait of a node whose attempt failed, since the fault may be its own.
+	// It is more than between two ticks.
+	othersFirst = 6 * time.Second
+	// stallTimeout is how long an upload may make no progress.
+	stallTimeout = time.Minute
+)
+
+// Cluster is the log, from any node.
+type Cluster interface {
+	Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error)
+	// Linearizable returns when the node's state has all that was committed.
+	Linearizable(ctx context.Context) error
+}
+
+// Courier sends deposits from one node. Keys are read for each, so that they can be replaced while
+// it runs.
+type Courier struct {
+	Packer
+	NodeID  string
+	Cluster Cluster
+	// SSHKeyFile is "" on a node that serves no recipient over SFTP.
+	SSHKeyFile string
+	// ICANN is nil where reports go nowhere.
+	ICANN *icann.Client
+	// Stall is how long an upload may make no progress; 0 means stallTimeout.
+	Stall time.Duration
+	Log   *slog.Logger
+}
+
+// Run sends deposits until ctx ends.
+func (c *Courier) Run(ctx context.Context) {
+	for pause.For(ctx, pollInterval) == nil {
+		c.SendNext(ctx)
+	}
+}
+
+// SendNext makes one attempt at the deposit whose turn it is, if there is one.
+func (c *Courier) SendNext(ctx context.Context) {
+	var next *registry.Deposit
+	err := c.Store.View(func(tx *store.ReadTx) error {
+		next = c.next(tx)
+		return nil
+	})
+	if err != nil || next == nil { // the state is being replaced
+		return
+	}
+	a := &attempt{Courier: c, key: next.DepositKey, log: c.Log.With("tld", string(next.TLD), "date", next.Day.Format(time.DateOnly), "to", next.To)}
+	if err := a.claim(ctx); err != nil {
+		a.log.Debug("deposit left to another node", "error", err)
+		return
+	}
+	a.run(ctx)
+}
+
+// next picks among the deposits that failed least often the oldest of the smallest TLD.
+func (c *Courier) next(tx *store.ReadTx) *registry.Deposit {
+	if lease, isHeld := tx.EscrowLease(); isHeld && lease.Node != c.NodeID && tx.LeaderNow().Before(lease.Until) {
+		return nil
+	}
+	var ready []*registry.Deposit
+	names := map[registry.DomainName]uint64{}
+	for _, tld := range tx.TLDs() {
+		if len(tld.Policy.Escrow) == 0 {
+			continue
+		}
+		open := slices.DeleteFunc(tx.OpenDeposits(tld.Name), func(d *registry.Deposit) bool { return !c.canTake(tx, d) })
+		if len(open) > 0 {
+			ready, names[tld.Name] = append(ready, open...), tx.NamesUnder(tld.Name)
+		}
+	}
+	if len(ready) == 0 {
+		return nil
+	}
+	return slices.MinFunc(ready, func(a, b *registry.Deposit) int {
+		return cmp.Or(cmp.Compare(a.Failures, b.Failures), cmp.Compare(names[a.TLD], names[b.TLD]), a.Day.Compare(b.Day))
+	})
+}
+
+func (c *Courier) canTake(tx *store.ReadTx, d *registry.Deposit) bool {
+	from := d.RetryAt
+	if d.Node == c.NodeID {
+		from = from.Add(othersFirst)
+	}
+	if tx.LeaderNow().Before(from) {
+		return false
+	}
+	if d.Stage == registry.DepositArrived { // a node that reports nothing must not close what another failed to report
+		return c.ICANN != nil || d.Node == c.NodeID || d.Failures == 0 || d.Problem == registry.ProblemNodeLost
+	}
+	address, _ := policy.ParseEscrowAddress(d.To) // the policy was checked
+	isSettled := len(tx.DueUntil(d.Day.Add(-time.Millisecond), 1)) == 0
+	return isSettled && (address.HostPort == "" || c.SSHKeyFile != "")
+}

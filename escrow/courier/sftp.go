@@ -1,0 +1,120 @@
+package courier
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/pkg/sftp"
+	"golang.org/x/crypto/ssh"
+
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// maxReceivedBytes bounds what a server says in one connection, and so the memory for the list of
+// its directory: it is enough for a hundred thousand files, or to acknowledge ten gigabytes.
+const maxReceivedBytes = 64 << 20
+
+// remoteDir is one on an SFTP server.
+type remoteDir struct {
+	client *sftp.Client
+	dir    string
+}
+
+// dialSFTP logs in to a server that has one of the host keys. The connection ends with ctx.
+func dialSFTP(ctx context.Context, address policy.EscrowAddress, hostKeys, keyFile string) (*remoteDir, error) {
+	signer, err := ReadSSHKey(keyFile)
+	if err != nil {
+		return nil, failed(registry.ProblemOwnKey, err)
+	}
+	config := &ssh.ClientConfig{User: address.User, Auth: []ssh.AuthMethod{ssh.PublicKeys(signer)}}
+	if err := pinHostKeys(config, hostKeys); err != nil {
+		return nil, failed(registry.ProblemHostKey, err)
+	}
+	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address.HostPort)
+	if err != nil {
+		return nil, failed(registry.ProblemConnect, err)
+	}
+	context.AfterFunc(ctx, func() { _ = conn.Close() }) // what matters was acknowledged
+	session, channels, requests, err := ssh.NewClientConn(boundedConn{conn, io.LimitReader(conn, maxReceivedBytes)}, address.HostPort, config)
+	if err != nil {
+		return nil, failed(handshakeProblem(err), fmt.Errorf("log in to %s as %s: %w", address.HostPort, address.User, err))
+	}
+	client, err := sftp.NewClient(ssh.NewClient(session, channels, requests))
+	if err != nil {
+		return nil, failed(registry.ProblemConnect, fmt.Errorf("begin SFTP with %s: %w", address.HostPort, err))
+	}
+	return &remoteDir{client: client, dir: address.Folder}, nil
+}
+
+func handshakeProblem(err error) registry.DepositProblem {
+	if mismatch, is := errors.AsType[*ssh.AlgorithmNegotiationError](err); is && mismatch.What == "host key" {
+		return registry.ProblemHostKey
+	}
+	if strings.Contains(err.Error(), "unable to authenticate") { // the library has no type for it
+		return registry.ProblemLogin
+	}
+	return registry.ProblemConnect
+}
+
+// pinHostKeys has the server show one of the keys, of all that it may have.
+func pinHostKeys(config *ssh.ClientConfig, text string) error {
+	keys, err := parseHostKeys(text)
+	for _, key := range keys {
+		if key.Type() == ssh.KeyAlgoRSA {
+			config.HostKeyAlgorithms = append(config.HostKeyAlgorithms, ssh.KeyAlgoRSASHA512, ssh.KeyAlgoRSASHA256)
+		}
+		config.HostKeyAlgorithms = append(config.HostKeyAlgorithms, key.Type())
+	}
+	config.HostKeyCallback = func(_ string, _ net.Addr, presented ssh.PublicKey) error {
+		if slices.ContainsFunc(keys, func(key ssh.PublicKey) bool { return bytes.Equal(key.Marshal(), presented.Marshal()) }) {
+			return nil
+		}
+		return failed(registry.ProblemHostKey, fmt.Errorf("the server has the key %s, which is not the policy's host_key", ssh.FingerprintSHA256(presented)))
+	}
+	return err
+}
+
+// boundedConn reads through a limit.
+type boundedConn struct {
+	net.Conn
+	limited io.Reader
+}
+
+func (c boundedConn) Read(p []byte) (int, error) { return c.limited.Read(p) }
+
+func (r *remoteDir) path(name string) string               { return path.Join(r.dir, name) }
+func (r *remoteDir) stat(name string) (fs.FileInfo, error) { return r.client.Stat(r.path(name)) }
+func (r *remoteDir) remove(name string) error              { return r.client.Remove(r.path(name)) }
+func (r *remoteDir) rename(from, to string) error {
+	return r.client.Rename(r.path(from), r.path(to))
+}
+
+func (r *remoteDir) list(ctx context.Context) (names []string, _ error) {
+	files, err := r.client.ReadDirContext(ctx, r.dir)
+	for _, file := range files {
+		names = append(names, file.Name())
+	}
+	return names, err
+}
+
+func (r *remoteDir) put(name string, content io.Reader) error {
+	f, err := r.client.OpenFile(r.path(name), os.O_WRONLY|os.O_CREATE|os.O_TRUNC)
+	if err != nil {
+		return err
+	}
+	_, err = f.ReadFromWithConcurrency(content, 0) // a distant server is not waited for after each packet
+	if _, canSync := r.client.HasExtension("fsync@openssh.com"); canSync && err == nil {
+		err = f.Sync()
+	}
+	return errors.Join(err, f.Close())
+}

@@ -1,0 +1,151 @@
+package courier_test
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/escrow"
+	"cadastre/escrow/courier"
+	"cadastre/escrow/icann"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// world is a state machine with a clock of its own, the couriers of two nodes and an agent. It
+// begins on a Thursday.
+type world struct {
+	*agent
+	store   *store.Store
+	machine *fsm.Machine
+	n1, n2  *courier.Courier
+
+	applying sync.Mutex
+	now      time.Time
+	index    uint64
+}
+
+func newWorld(t *testing.T) *world {
+	w := &world{agent: newAgent(t), store: must(store.Open(t.TempDir())), now: time.Date(2026, 1, 1, 9, 0, 0, 0, time.UTC)}
+	t.Cleanup(func() { _ = w.store.Close() })
+	w.machine, w.n1, w.n2 = fsm.New(w.store), w.courier("n1"), w.courier("n2")
+	check(w.do(&fsmpb.Command{Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: registry.MaxFeatureLevel}}}))
+	check(w.policy("example", w.recipient))
+	check(w.do(&fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
+		Id: "reg-a", Roid: "R1", Name: "A", Email: "a@example.com", Currency: "EUR", IanaId: 8, Tlds: []string{"example"}, PasswordHash: "$argon2id$secret",
+	}}}))
+	w.create("one.example")
+	return w
+}
+
+func (w *world) courier(node string) *courier.Courier {
+	return &courier.Courier{
+		NodeID: node, Cluster: w, SSHKeyFile: w.key("ssh"), ICANN: &icann.Client{URL: w.icann.URL, PasswordDir: w.keys},
+		Log: slog.New(slog.NewTextHandler(w.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
+		Packer: courier.Packer{
+			Store: w.store, Dir: w.t.TempDir(), PGPKeyFile: w.key("registry.asc"), Services: escrow.Services{Objects: []string{"urn:ietf:params:xml:ns:domain-1.0"}},
+			Room: func() (uint64, error) { return 1 << 30, w.event("disk") },
+		},
+	}
+}
+
+func (w *world) apply(c *fsmpb.Command, later time.Duration) *fsmpb.Result {
+	w.applying.Lock()
+	defer w.applying.Unlock()
+	w.index, w.now = w.index+1, w.now.Add(later)
+	data := must(proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: w.now.UnixMilli(), Commands: []*fsmpb.Command{c}}))
+	results, _ := w.machine.Apply([]fsm.Entry{{Index: w.index, Term: 1, Data: data}})
+	return results[0][0]
+}
+
+func (w *world) Linearizable(ctx context.Context) error { return ctx.Err() }
+
+func (w *world) Propose(ctx context.Context, c *fsmpb.Command) (result *fsmpb.Result, err error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	err = w.around(c.GetEscrowStep().GetKind().String(), func() error { result = w.apply(c, 0); return nil })
+	return result, err
+}
+
+// do sends a command of an operator.
+func (w *world) do(c *fsmpb.Command) error {
+	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "op"}
+	return fsm.ResultError(w.apply(c, 0))
+}
+
+func (w *world) send(c *fsmpb.EscrowSend) error {
+	c.Tld = "example"
+	if c.GetDayMs() == 0 {
+		c.DayMs = w.today().UnixMilli()
+	}
+	return w.do(&fsmpb.Command{Body: &fsmpb.Command_EscrowSend{EscrowSend: c}})
+}
+
+func (w *world) policy(tld string, recipients ...registry.EscrowRecipient) error {
+	return w.do(&fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: tld, Roid: fmt.Sprint("T", w.index), Policy: fsm.PolicyToProto(&registry.TLDPolicy{
+		ROIDSuffix: "EX", Currency: "EUR", MinPeriodYears: 1, MaxPeriodYears: 10, ApexServers: []registry.ApexServer{{Name: "ns.provider.com"}},
+		SOAMName: "ns.provider.com", SOARName: "h.provider.com", SOARefreshSeconds: 1, SOARetrySeconds: 1, SOAExpireSeconds: 1, SOAMinimumSeconds: 1,
+		ApexTTLSeconds: 1, DelegationTTLSeconds: 3600, Escrow: recipients,
+	})}}})
+}
+
+func (w *world) create(name string) {
+	check(fsm.ResultError(w.apply(&fsmpb.Command{
+		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: "reg-a"},
+		Body:  &fsmpb.Command_DomainCreate{DomainCreate: &fsmpb.DomainCreate{Name: name, Roid: fmt.Sprint("X", w.index), PeriodYears: 5}},
+	}, 0)))
+}
+
+// pass lets time pass and the leader tick.
+func (w *world) pass(d time.Duration) {
+	tick := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}}
+	for w.apply(tick, d).GetMoreDue() {
+		d = 0
+	}
+}
+
+func (w *world) clock() time.Time {
+	w.applying.Lock()
+	defer w.applying.Unlock()
+	return w.now
+}
+
+func (w *world) today() time.Time { return policy.Midnight(w.clock()) }
+
+// midnight begins the next day and returns its date.
+func (w *world) midnight() string {
+	w.pass(w.today().AddDate(0, 0, 1).Sub(w.clock()))
+	return w.today().Format(time.DateOnly)
+}
+
+// openDeposits returns the open deposits of all TLDs.
+func (w *world) openDeposits() (open []*registry.Deposit) {
+	check(w.store.View(func(tx *store.ReadTx) error {
+		for _, tld := range tx.TLDs() {
+			open = append(open, tx.OpenDeposits(tld.Name)...)
+		}
+		return nil
+	}))
+	return open
+}
+
+// finish has a node send, minute by minute, until nothing is open.
+func (w *world) finish(c *courier.Courier) {
+	w.t.Helper()
+	for range len(w.openDeposits()) + 3 {
+		w.pass(time.Minute)
+		c.SendNext(w.t.Context())
+	}
+	for _, d := range w.openDeposits() {
+		w.t.Errorf("still open: %+v", d)
+	}
+}

@@ -1,0 +1,267 @@
+package migration
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/idn/unicode15"
+)
+
+// All readers say what they find as facts, with the names and in the forms that `cadastre show
+// --json` has.
+
+// maxQuotedChars bounds what a finding repeats of a value.
+const maxQuotedChars = 80
+
+// set takes a fact, and reports whether objects of the kind have one of that name. An empty value
+// says nothing.
+func (r *record) set(field, value string) bool {
+	if value = printable(value); value == "" {
+		return true
+	}
+	if millis := r.timeField(field); millis != nil {
+		*millis = r.millis(field, value)
+		return true
+	}
+	switch r.kind() {
+	case registry.KindDomain:
+		return r.setCommon(field, value) || r.setDomain(field, value) || r.setTransfer(field, value)
+	case registry.KindHost:
+		return r.setCommon(field, value) || r.setHost(field, value)
+	case registry.KindContact:
+		return r.setContact(field, value) || r.setCommon(field, value) || r.setTransfer(field, value)
+	case registry.KindRegistrar:
+		return r.setRegistrar(field, value)
+	default:
+		return r.setCommon(field, value)
+	}
+}
+
+func (r *record) fail(field, value, want string) {
+	r.problem = cmp.Or(r.problem, fmt.Sprintf("%s is %.*q; want %s", field, maxQuotedChars, value, want))
+}
+
+func (r *record) timeField(field string) *int64 {
+	switch field {
+	case "created_at":
+		return &r.CreatedAtMs
+	case "updated_at":
+		return &r.UpdatedAtMs
+	case "transferred_at":
+		return &r.TransferredAtMs
+	case "expires_at":
+		return &r.ExpiresAtMs
+	case "expiry_grace_ends_at":
+		return &r.ExpiryGraceEndsAtMs
+	case "restore_requested_at":
+		return &r.RestoreRequestedAtMs
+	case "redemption_ends_at":
+		return &r.RedemptionEndsAtMs
+	case "paused_at":
+		return &r.PausedAtMs
+	case "transfer_requested_at":
+		return &ensure(&r.Transfer).RequestedAtMs
+	case "transfer_act_at":
+		return &ensure(&r.Transfer).ActAtMs
+	case "transfer_expires_at":
+		return &ensure(&r.Transfer).ExpiresAtMs
+	default:
+		return nil
+	}
+}
+
+// ensure returns a part of a message, and creates it if it is missing.
+func ensure[T any](part **T) *T {
+	if *part == nil {
+		*part = new(T)
+	}
+	return *part
+}
+
+func (r *record) millis(field, value string) int64 {
+	at, ok := parseTime(value, time.DateOnly, time.UTC)
+	if !ok {
+		r.fail(field, value, "a time such as 2027-03-01T12:00:00Z; for tables the map can give a date_format")
+		return 0
+	}
+	return at.UnixMilli()
+}
+
+// parseTime reads a date of the layout, with or without a time of day, which is one of the place
+// unless it says otherwise.
+func parseTime(value, date string, place *time.Location) (time.Time, bool) {
+	if at, err := time.Parse(time.RFC3339, value); err == nil {
+		return at, true
+	}
+	if rest, isUTC := strings.CutSuffix(value, " UTC"); isUTC {
+		value, place = rest, time.UTC
+	}
+	for _, zone := range [...]string{"", "Z07", "Z07:00", "Z0700", " Z07:00", " Z0700"} {
+		for _, clock := range [...]string{"", " 15:04:05", "T15:04:05", " 15:04", "T15:04", " 3:04:05 PM", " 3:04 PM"} {
+			if at, err := time.ParseInLocation(date+clock+zone, value, place); err == nil {
+				return at, true
+			}
+		}
+	}
+	return time.Time{}, false
+}
+
+func (r *record) number(field, value string) uint32 {
+	n, err := strconv.ParseUint(value, 10, 32)
+	if err != nil {
+		r.fail(field, value, "a whole number")
+	}
+	return uint32(n)
+}
+
+func (r *record) flag(field, value string) bool {
+	is, err := strconv.ParseBool(value)
+	if err != nil {
+		r.fail(field, value, "true or false")
+	}
+	return is
+}
+
+// items divides a list of words.
+func items(value string) []string {
+	return strings.FieldsFunc(value, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`,;|{}[]"`, c) })
+}
+
+// canonicalName leaves what is no name to the check of the object's shape.
+func canonicalName(name string) string {
+	name = strings.TrimSuffix(strings.ToLower(name), ".")
+	if !unicode15.IsASCII(name) {
+		if ascii, err := idn.ASCII(name); err == nil {
+			return ascii
+		}
+	}
+	return name
+}
+
+func (r *record) setCommon(field, value string) bool {
+	switch field {
+	case "name":
+		r.Key = canonicalName(value)
+	case "roid":
+		r.Roid = value
+	case "sponsor":
+		r.Sponsor = value
+	case "creator":
+		r.Creator = value
+	case "updater":
+		r.Updater = value
+	case "statuses":
+		for _, word := range items(value) {
+			r.addStatus(word)
+		}
+	default:
+		return false
+	}
+	return true
+}
+
+// normalizeWord returns a word without the differences of spelling between sources.
+func normalizeWord(word string) string {
+	return strings.Map(func(c rune) rune {
+		if c == ' ' || c == '_' || c == '-' {
+			return -1
+		}
+		return c
+	}, strings.ToLower(word))
+}
+
+// spelled returns the one of the known words that is meant.
+func spelled[S ~string](word string, known ...S) (S, bool) {
+	wanted := normalizeWord(word)
+	if at := slices.IndexFunc(known, func(s S) bool { return strings.EqualFold(string(s), wanted) }); at >= 0 {
+		return known[at], true
+	}
+	return "", false
+}
+
+// addStatus fails at a word that it does not know: that may have kept the name out of the zone.
+func (r *record) addStatus(word string) {
+	if _, isDerived := spelled(word, registry.StatusOK, registry.StatusLinked, registry.StatusInactive, "active"); isDerived {
+		return
+	}
+	status, found := spelled(word,
+		registry.StatusClientTransferProhibited, registry.StatusClientDeleteProhibited, registry.StatusClientHold, registry.StatusClientRenewProhibited,
+		registry.StatusClientUpdateProhibited, registry.StatusServerDeleteProhibited, registry.StatusServerHold, registry.StatusServerRenewProhibited,
+		registry.StatusServerTransferProhibited, registry.StatusServerUpdateProhibited, registry.StatusPendingCreate, registry.StatusPendingDelete,
+		registry.StatusPendingRenew, registry.StatusPendingTransfer, registry.StatusPendingUpdate)
+	if found {
+		r.Statuses = append(r.Statuses, string(status))
+	} else if period, found := periodNamed(word); found && r.kind() == registry.KindDomain {
+		r.period(period)
+	} else {
+		r.fail("a status", word, "one of EPP; for tables the map can translate it, under [status_names]")
+	}
+}
+
+func (r *record) setTransfer(field, value string) bool {
+	switch field {
+	case "transfer":
+		words := items(value)
+		if len(words) != 4 || words[2] != "to" {
+			r.fail(field, value, `"pending, LOSING to GAINING"`)
+			break
+		}
+		r.setTransfer("transfer_status", words[0])
+		r.Transfer.Losing, r.Transfer.Requester = words[1], words[3]
+	case "transfer_status":
+		transfer := ensure(&r.Transfer)
+		for status := registry.TransferPending; status <= registry.TransferServerCancelled; status++ {
+			if _, is := spelled(value, status.String()); is {
+				transfer.Status = uint32(status)
+				return true
+			}
+		}
+		r.fail(field, value, "a status of a transfer in EPP, such as pending")
+	case "transfer_requester":
+		ensure(&r.Transfer).Requester = value
+	case "transfer_losing":
+		ensure(&r.Transfer).Losing = value
+	default:
+		return false
+	}
+	return true
+}
+
+func (r *record) setHost(field, value string) bool {
+	switch field {
+	case "addresses":
+		r.Host.Addresses = append(r.Host.Addresses, r.addresses(items(value))...)
+	case "former_name":
+		r.FormerName = canonicalName(value)
+	case "ttl_a", "ttl_aaaa":
+		r.Host.Ttls = append(r.Host.Ttls, r.ttl(field, value))
+	default:
+		return false
+	}
+	return true
+}
+
+func (r *record) ttl(field, value string) *fsmpb.TTL {
+	return &fsmpb.TTL{Type: strings.ToUpper(strings.TrimPrefix(field, "ttl_")), Seconds: new(r.number(field, value))}
+}
+
+func (r *record) addresses(words []string) (all [][]byte) {
+	for _, word := range words {
+		addr, err := netip.ParseAddr(word)
+		if err != nil || addr.Zone() != "" {
+			r.fail("an address", word, "one of IPv4 or IPv6")
+			continue
+		}
+		all = append(all, addr.Unmap().AsSlice())
+	}
+	return all
+}

@@ -1,0 +1,92 @@
+package migration_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"cadastre/escrow"
+	"cadastre/escrow/migration"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// withName returns a registry in which registrar-a has a.example, delegated to ns1.provider.test.
+func withName(t *testing.T) *world {
+	w := newWorld(t, date(lifeBegins))
+	w.enable(registrars()...)
+	w.do("registrar-a", "host_create", `"name": "ns1.provider.test", "roid": "x"`)
+	w.do("registrar-a", "contact_create", `"id": "holder", "roid": "x", "email": "a@b.test", "auth_info": %s,
+		"postal": [{"type": "int", "name": "N", "city": "C", "country_code": "DE"}]`, secret)
+	w.do("registrar-a", "domain_create", `"name": "a.example", "roid": "x", "registrant": "holder", "auth_info": %s, "name_servers": ["ns1.provider.test"],
+		"ds": [{"key_tag": 7, "algorithm": 13, "digest_type": 2, "digest": %s}]`, secret, digest)
+	return w
+}
+
+func rebuilt(old *world, texts ...string) *world {
+	w := newWorld(old.t, old.now())
+	w.take(deposits(old.deposit(escrow.Full, time.Time{})), migration.Options{}, texts...)
+	return w
+}
+
+func TestTransfersGoOnUntilStaffStopTheImportedRegistrar(t *testing.T) {
+	old := withName(t)
+	old.do("registrar-b", "domain_transfer_request", `"name": "a.example", "auth_proof": %s`, secret)
+	old.do("registrar-b", "contact_transfer_request", `"id": "holder", "auth_proof": %s`, secret)
+	for update, sponsors := range map[string]string{
+		`"name": "B"`: "registrar-b registrar-b", `"disable": true`: "registrar-a registrar-a", `"state": 2`: "registrar-a registrar-a",
+	} {
+		w := rebuilt(old)
+		w.do("operator", "registrar_update", `"id": "registrar-b", %s`, update)
+		w.pass(w.now().AddDate(0, 0, 6))
+		want(t, sponsors, w.domain("a.example").Sponsor, w.contact("holder").Sponsor)
+	}
+}
+
+func TestPendingUpdateEndsAsRefusedEvenIfStaffAgree(t *testing.T) {
+	old := withName(t)
+	old.setPolicy(func(p *registry.TLDPolicy) { p.Approval.NeededFor = []registry.StaffNeed{registry.NeedDelegation} })
+	old.apply(command("registrar-a", "domain_update", `"name": "a.example", "remove_name_servers": ["ns1.provider.test"]`))
+	w := rebuilt(old, "what its pending update would change")
+	want(t, "[pendingUpdate]", w.domain("a.example").Statuses)
+	w.do("operator", "approval_decide", `"number": %d, "approve": true`, w.domain("a.example").Pending.Proposal)
+	want(t, "[] [ns1.provider.test]", w.domain("a.example").Statuses, w.domain("a.example").NameServers)
+	w.view(func(tx *store.ReadTx) {
+		m, _ := tx.PollMessage("registrar-a", tx.PollQueue("registrar-a").Head)
+		want(t, "true true", m.Kind == registry.PollDecision, m.IsRefused)
+	})
+}
+
+func TestRedirectedNameBringsItsOwnDelegation(t *testing.T) {
+	old := withName(t)
+	old.do("registrar-a", "domain_update", `"name": "a.example", "add_statuses": ["clientHold"]`)
+	old.do("operator", "case_open", `"id": "URS-1", "type": "urs", "names": ["a.example"]`)
+	old.do("operator", "case_act", `"id": "URS-1", "redirect": {"names": ["ns1.urs.test"]}`)
+	file := old.deposit(escrow.Full, time.Time{})
+	wantSchema(t, file)
+	report := must(escrow.Verify(strings.NewReader(string(must(os.ReadFile(file)))), escrow.FileName{}, t.TempDir()))
+	want(t, "false", strings.Contains(codesOf(report), "NAMESERVER"))
+	w := rebuilt(old, "its own delegation: NS ns1.provider.test, DS 7 13 2 "+strings.Repeat("0", 63)+"1, clientHold\n")
+	want(t, "[ns1.urs.test]", w.domain("a.example").NameServers)
+}
+
+// In XML Schema \w is no underscore, and roidType has one only before the hyphen.
+func TestNoROIDGetsAnUnderscoreInItsSuffix(t *testing.T) {
+	old := withName(t)
+	text := strings.ReplaceAll(string(must(os.ReadFile(old.deposit(escrow.Full, time.Time{})))), string(old.domain("a.example").ROID), "D_1-CO_UK")
+	report := must(escrow.Verify(strings.NewReader(text), escrow.FileName{}, t.TempDir()))
+	want(t, "true", report.Broken == nil)
+	wantAll(t, codesOf(report), "DOMAIN_HAS_INVALID_ROID")
+
+	w := newWorld(t, old.now())
+	w.take(deposits(writeFile(t, "deposit.xml", text)), migration.Options{}, "D_1-CO_UK is that of another object, or not of the form")
+	wantSchema(t, w.deposit(escrow.Full, time.Time{}))
+}
+
+func codesOf(report *escrow.Report) (codes string) {
+	for _, f := range report.Findings {
+		codes += f.Code + " "
+	}
+	return codes
+}

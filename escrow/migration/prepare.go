@@ -1,0 +1,224 @@
+package migration
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
+	"cadastre/registry/policy"
+)
+
+// maxRecentHosts is the number of recent hosts whose references are not sorted again: most names
+// have the servers of a few providers.
+const maxRecentHosts = 4096
+
+// prepare gives an object the form that it has here, and notes what it names.
+func (m *importer) prepare(r *record) {
+	if r.problem != "" {
+		if m.refuse(r, r.problem); r.kind() == registry.KindHost { // no empty one is to be made in its place
+			m.keep(m.named.add(r.group(), r.sibling(registry.KindHost, r.GetKey(), roleDeletion)))
+		}
+		return
+	}
+	if r.loss != "" {
+		m.lose(r, "%s", r.loss)
+	}
+	m.recordRegistrars(r)
+	m.recordROID(r)
+	switch r.kind() {
+	case registry.KindRegistrar:
+		public := r.GetRegistrar().GetPublic()
+		m.preparePhones(r, public.Phone, public.Fax, public.AbusePhone)
+		return
+	case registry.KindDomain:
+		m.prepareDomain(r)
+		return
+	case registry.KindContact:
+		m.prepareContact(r)
+	}
+	m.keep(m.named.add(r.group(), r))
+}
+
+func (m *importer) prepareContact(r *record) {
+	c := r.GetContact()
+	if len(c.GetPostal()) == 1 { // the international form is ASCII (RFC 5733 section 2.4)
+		p := c.GetPostal()[0]
+		if !unicode15.IsASCII(p.GetName() + p.GetOrganization() + strings.Join(p.GetStreet(), "") + p.GetCity() + p.GetStateProvince() + p.GetPostalCode()) {
+			p.Type = "loc"
+		}
+	}
+	for _, phone := range []*fsmpb.Phone{c.GetVoice(), c.GetFax()} {
+		if phone != nil {
+			m.preparePhones(r, &phone.Number)
+		}
+	}
+}
+
+// preparePhones writes +49 221 1234-5 as EPP has it. A number whose country cannot be told is not
+// worth its object.
+func (m *importer) preparePhones(r *record, numbers ...*string) {
+	const maxCountryDigits, maxDigits = 3, 15 // of E.164
+	for _, number := range numbers {
+		if number == nil || *number == "" {
+			continue
+		}
+		rest, hasCountry := strings.CutPrefix(strings.TrimPrefix(*number, "'"), "+") // spreadsheets keep texts from being formulas so
+		groups := strings.FieldsFunc(strings.Replace(rest, "(0)", " ", 1), func(c rune) bool { return strings.ContainsRune(" .-/()", c) })
+		digits := strings.Join(groups, "")
+		if !hasCountry || len(groups) < 2 || len(groups[0]) > maxCountryDigits || len(digits) > maxDigits || strings.Trim(digits, "0123456789") != "" {
+			m.lose(r, "without the number %.*q, which is not of the form +49.2211234 (RFC 5733 section 2.5)", maxQuotedChars, *number)
+			*number = ""
+			continue
+		}
+		*number = "+" + groups[0] + "." + digits[len(groups[0]):]
+	}
+}
+
+func (m *importer) prepareDomain(r *record) {
+	tld := m.TLDs[registry.DomainName(r.GetKey()).Parent()]
+	if _, err := registry.ParseDomainName(r.GetKey()); err != nil {
+		m.refuse(r, err.Error())
+		return
+	}
+	if tld == nil {
+		m.refuse(r, "it is not directly below a TLD of this registry")
+		return
+	}
+	m.preparePeriods(r, tld)
+	m.prepareServers(r)
+	if d := r.GetDomain(); len(d.GetDs()) > 0 && len(d.GetKeys()) > 0 {
+		m.note(r, "it has DS records and keys; the DS records are kept (RFC 5910 section 4)")
+		d.Keys = nil
+	}
+	if !tld.Policy.HostAttributes {
+		m.mentionHosts(r)
+	}
+	m.recordContacts(r)
+	m.keep(m.domains.add(r.GetKey(), r))
+}
+
+func (m *importer) prepareServers(r *record) {
+	d := r.GetDomain()
+	var servers []string
+	for _, name := range d.GetNameServers() {
+		for _, renamed := range m.renamed[name] {
+			if renamed.from <= m.rank(r) && m.rank(r) < renamed.until {
+				name = renamed.name
+			}
+		}
+		if server, err := registry.ParseDomainName(name); err != nil || server.Labels() == 1 { // such as "none"
+			m.lose(r, "without its name server %.*s, which names no host", maxQuotedChars, name)
+		} else if !slices.Contains(servers, name) {
+			servers = append(servers, name)
+		}
+	}
+	var glue []*fsmpb.HostAttribute // the CSV model has a row for each address
+	for _, input := range d.GetHostAttributes() {
+		if at := slices.IndexFunc(glue, func(a *fsmpb.HostAttribute) bool { return a.GetName() == input.GetName() }); at >= 0 {
+			glue[at].Addresses = append(glue[at].Addresses, input.GetAddresses()...)
+		} else if m.superordinate(input.GetName()) == r.GetKey() && slices.Contains(servers, input.GetName()) {
+			glue = append(glue, input)
+		} else {
+			m.note(r, "without the addresses that it gives %s, which is not below it", input.GetName())
+		}
+	}
+	d.NameServers, d.HostAttributes = servers, glue
+}
+
+// superordinate returns the domain in or below which a host lies, "" outside the TLDs.
+func (m *importer) superordinate(host string) string {
+	for name := registry.DomainName(host); name != ""; name = name.Parent() {
+		if m.TLDs[name.Parent()] != nil {
+			return string(name)
+		}
+	}
+	return ""
+}
+
+// mentionHosts sees to it that there will be a host for each name server, whether the source has
+// one or not.
+func (m *importer) mentionHosts(r *record) {
+	mention := func(name string, as role, addresses [][]byte) {
+		host := r.sibling(registry.KindHost, name, as)
+		host.Sponsor, host.CreatedAtMs, host.Host.Addresses = r.GetSponsor(), r.GetCreatedAtMs(), addresses
+		m.keep(m.named.add(host.group(), host))
+	}
+	for _, glue := range r.GetDomain().GetHostAttributes() {
+		mention(glue.GetName(), roleAttribute, glue.GetAddresses())
+	}
+	r.Domain.HostAttributes = nil
+	for _, name := range r.GetDomain().GetNameServers() {
+		if len(m.recentHosts) == maxRecentHosts {
+			clear(m.recentHosts)
+		}
+		if !m.recentHosts[name] {
+			m.recentHosts[name] = true
+			mention(name, roleMention, nil)
+		}
+	}
+}
+
+func isPhase(p *fsmpb.ImportedPeriod) bool {
+	status := registry.RGPStatus(p.GetStatus())
+	return status == registry.RGPRedemptionPeriod || status == registry.RGPPendingRestore || status == registry.RGPPendingDelete
+}
+
+// preparePeriods gives each period an end. Other registries' deposits say only that one runs.
+func (m *importer) preparePeriods(r *record, tld *registry.TLD) {
+	input, phaseEndsAtMs := r.GetPeriods(), int64(0)
+	r.Periods = nil
+	for _, p := range input { // rows may repeat one
+		if p.GetStatus() == "" {
+			phaseEndsAtMs = p.GetEndsAtMs()
+		} else {
+			r.period(registry.RGPStatus(p.GetStatus())).EndsAtMs = p.GetEndsAtMs()
+		}
+	}
+	if slices.Contains(r.GetStatuses(), string(registry.StatusPendingDelete)) && !slices.ContainsFunc(r.GetPeriods(), isPhase) {
+		r.period(registry.RGPRedemptionPeriod)
+	}
+	for _, p := range r.GetPeriods() {
+		if isPhase(p) {
+			p.EndsAtMs = cmp.Or(p.GetEndsAtMs(), phaseEndsAtMs)
+		}
+		if p.GetEndsAtMs() != 0 {
+			continue
+		}
+		start, days := m.beginningOf(r, registry.RGPStatus(p.GetStatus()), tld)
+		end := policy.AddDays(start, days)
+		if start.After(m.asOf) || !end.After(m.asOf) { // the date was not that of its beginning: nobody is to lose a day
+			end = policy.AddDays(m.asOf, days)
+		}
+		p.EndsAtMs = end.UnixMilli()
+		m.note(r, "the end of its %s is not given; by its dates and the policy here it is %s", p.GetStatus(), end.UTC().Format(time.RFC3339))
+	}
+}
+
+// beginningOf returns when a period most likely began, and how long it is here.
+func (m *importer) beginningOf(r *record, status registry.RGPStatus, tld *registry.TLD) (start time.Time, days uint32) {
+	at := func(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
+	switch p := &tld.Policy; status {
+	case registry.RGPAddPeriod:
+		return at(r.GetCreatedAtMs()), p.AddGraceDays
+	case registry.RGPTransferPeriod:
+		return at(r.GetTransferredAtMs()), p.TransferGraceDays
+	case registry.RGPAutoRenewPeriod:
+		if expiry := at(r.GetExpiresAtMs()); !expiry.After(m.asOf) { // some registries add the year when the period is over
+			return expiry, p.AutoRenewGraceDays
+		}
+		return policy.WithdrawYears(at(r.GetExpiresAtMs()), 1), p.AutoRenewGraceDays
+	case registry.RGPRenewPeriod:
+		days = p.RenewGraceDays
+	case registry.RGPRedemptionPeriod:
+		days = p.RedemptionDays
+	case registry.RGPPendingRestore:
+		days = policy.RestoreReportDays(tld)
+	default:
+		days = p.PendingDeleteDays
+	}
+	return at(r.GetUpdatedAtMs()), days
+}

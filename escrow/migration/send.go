@@ -1,0 +1,147 @@
+package migration
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// reservedAtOnce is the number of labels in one command.
+const reservedAtOnce = 500
+
+// sendNamed hands over hosts, contacts and reserved names.
+func (m *importer) sendNamed() error {
+	out := &outbox{importer: m, after: func(r *record, outcome fsm.ImportOutcome) {
+		if r.kind() == registry.KindContact {
+			m.recordLocalContact(r, outcome)
+			return
+		}
+		m.noteGlue(r.GetKey(), r.GetHost().GetAddresses())
+		if r.role == roleMention && outcome == fsm.ImportCreated {
+			if m.tlds[registry.DomainName(m.superordinate(r.GetKey())).Parent()] {
+				m.lose(r, "domains name it and the files do not have it: made without addresses, so that the zone has no glue for it")
+			} else {
+				m.note(r, "domains name it and the files do not have it: made for %s", r.GetSponsor())
+			}
+		}
+	}}
+	reserved, isThere := map[registry.DomainName][]*record{}, false
+	err := m.eachGroup(&m.named, func(records []*record) error {
+		switch isThere = len(records) > 0; {
+		case !isThere || records[0].role == roleDeletion:
+			return nil
+		case records[0].kind() == kindReserved:
+			return m.reserve(reserved, records[0])
+		case records[0].kind() == registry.KindHost && m.becomesAttribute(records[0]):
+			return nil
+		default:
+			return out.add(records[0])
+		}
+	}, func(host *record) error {
+		if isThere {
+			return nil
+		}
+		isThere = true
+		return out.add(host)
+	})
+	if err == nil {
+		err = out.flush()
+	}
+	for _, tld := range slices.Sorted(maps.Keys(reserved)) {
+		if err == nil && len(reserved[tld]) > 0 {
+			err = m.sendReserved(tld, reserved[tld])
+		}
+	}
+	return err
+}
+
+// becomesAttribute gives the addresses of a host to its domain where the TLD has no host objects,
+// and reports whether no TLD wants it as one.
+func (m *importer) becomesAttribute(host *record) bool {
+	above := m.superordinate(host.GetKey())
+	if tld := m.TLDs[registry.DomainName(above).Parent()]; tld != nil && tld.Policy.HostAttributes {
+		glue := *host
+		glue.role = roleAttribute
+		m.keep(m.domains.add(above, &glue))
+	}
+	for tld := range m.tlds {
+		if !m.TLDs[tld].Policy.HostAttributes {
+			return false
+		}
+	}
+	return len(m.tlds) > 0
+}
+
+// reserve adds a name to those that wait, unless the policy reserves it.
+func (m *importer) reserve(waiting map[registry.DomainName][]*record, r *record) error {
+	name := registry.DomainName(r.GetKey())
+	tld := m.TLDs[name.Parent()]
+	if slices.Contains(r.GetStatuses(), "mirrored") {
+		m.lose(r, "it mirrored another name; here it is only reserved, and not in the zone")
+	}
+	switch flaw := policy.CheckLabel(name.FirstLabel()); {
+	case tld == nil:
+		m.refuse(r, "it is not directly below a TLD of this registry")
+	case flaw != nil:
+		m.refuse(r, flaw.Error())
+	case slices.Contains(tld.Policy.ReservedLabels, name.FirstLabel()) || name == tld.Policy.SacrificialDomain || policy.OwnName(&tld.Policy, name) != "":
+		m.summary.Reserved.Present++
+	default:
+		if waiting[tld.Name] = append(waiting[tld.Name], r); len(waiting[tld.Name]) == reservedAtOnce {
+			defer delete(waiting, tld.Name)
+			return m.sendReserved(tld.Name, waiting[tld.Name])
+		}
+	}
+	return nil
+}
+
+// sendReserved takes the way of every list, with its role and its second person.
+func (m *importer) sendReserved(tld registry.DomainName, records []*record) (err error) {
+	var labels []string
+	for _, r := range records {
+		labels = append(labels, registry.DomainName(r.GetKey()).FirstLabel())
+	}
+	if !m.DryRun {
+		err = m.Registry.Reserve(m.ctx, tld, labels)
+	}
+	if refused, is := errors.AsType[*registry.Error](err); is {
+		for _, r := range records {
+			m.refuse(r, refused.Error())
+		}
+		return nil
+	}
+	m.summary.Reserved.Created += len(records)
+	return err
+}
+
+func (m *importer) sendDomains() error {
+	out := &outbox{importer: m, after: func(r *record, _ fsm.ImportOutcome) { m.noteDelegation(r) }}
+	err := m.eachGroup(&m.domains, func(records []*record) error {
+		domain, ids := records[0], map[string]string{}
+		for _, r := range records {
+			switch {
+			case r.role == roleRelink:
+				ids[r.GetKey()] = r.GetRoid()
+			case r.role != roleAttribute:
+			case slices.Contains(domain.GetDomain().GetNameServers(), r.GetKey()):
+				domain.Domain.HostAttributes = append(domain.Domain.HostAttributes, &fsmpb.HostAttribute{Name: r.GetKey(), Addresses: r.GetHost().GetAddresses()})
+			default:
+				m.refuse(r, "its TLD has no host objects here, and the domain above it does not use it")
+			}
+		}
+		if domain.role != roleObject {
+			return nil
+		}
+		m.relink(domain, ids)
+		return out.add(domain)
+	}, nil)
+	if err != nil {
+		return err
+	}
+	return out.flush()
+}

@@ -1,0 +1,280 @@
+package migration_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/escrow"
+	"cadastre/escrow/migration"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// world is a registry of the TLD example with a manual clock, and no cluster around it.
+type world struct {
+	t       testing.TB
+	store   *store.Store
+	machine *fsm.Machine
+	// calls counts the imports that were written; with failAfter of them the next one fails.
+	calls, failAfter int
+	importing        sync.Mutex
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func date(s string) time.Time { return must(time.Parse(time.DateOnly, s)) }
+
+func openWorld(t testing.TB, dir string) *world {
+	st := must(store.Open(dir))
+	return &world{t: t, store: st, machine: fsm.New(st)}
+}
+
+func newWorld(t testing.TB, now time.Time) *world { return newWorldWith(t, now, false) }
+
+func newWorldWith(t testing.TB, now time.Time, hostAttributes bool) *world {
+	w := openWorld(t, t.TempDir())
+	t.Cleanup(func() { _ = w.store.Close() })
+	w.do("system", "cluster_init", `"cluster_id": "12345678", "clock_mode": 2, "clock_start_ms": %d, "feature_level": %d, "first_node": {"id": "n1", "role": 1}`, now.UnixMilli(), registry.MaxFeatureLevel)
+	w.setPolicy(func(p *registry.TLDPolicy) {
+		if usualPolicy(p); hostAttributes {
+			p.HostAttributes, p.SacrificialDomain = true, ""
+		}
+	})
+	return w
+}
+
+func usualPolicy(p *registry.TLDPolicy) {
+	p.AutoRenew, p.AllowPrivateAddresses, p.RegistrantRequired = true, true, true
+	p.AddGraceDays, p.RenewGraceDays, p.AutoRenewGraceDays, p.TransferGraceDays, p.RedemptionDays, p.PendingDeleteDays = 5, 5, 45, 5, 7, 5
+	p.TransferPendingDays, p.RestoreReportDays, p.MaxNameServers, p.MaxContacts, p.MaxDelegationSigners = 3, 4, 4, 3, 3
+	p.ReservedLabels, p.SacrificialDomain, p.IDNTables = []string{"www"}, "lame-hosts.example", []string{"de"}
+	p.TTLBounds = []registry.TTLBounds{{Type: registry.RecordNS, Min: 60, Max: 86400}, {Type: registry.RecordA, Min: 60, Max: 86400}}
+}
+
+func (w *world) setPolicy(change func(*registry.TLDPolicy)) {
+	w.t.Helper()
+	p := registry.TLDPolicy{
+		ROIDSuffix: "EX", Currency: "EUR", CreatePriceMinor: 10, RenewPriceMinor: 7, TransferPriceMinor: 9, RestorePriceMinor: 40, MinPeriodYears: 1, MaxPeriodYears: 10,
+		ApexServers: []registry.ApexServer{{Name: "a.nic.test"}}, SOAMName: "a.nic.example", SOARName: "h.nic.example", SOARefreshSeconds: 1, SOARetrySeconds: 1,
+		SOAExpireSeconds: 1, SOAMinimumSeconds: 1, ApexTTLSeconds: 1, DelegationTTLSeconds: 3600,
+	}
+	w.view(func(tx *store.ReadTx) {
+		if tld, found := tx.TLD("example"); found {
+			p = tld.Policy
+		}
+	})
+	change(&p)
+	w.do("operator", "tld_put", `"name": "example", "roid": "T1", "policy": %s`, must(protojson.Marshal(fsm.PolicyToProto(&p))))
+}
+
+func (w *world) view(fn func(*store.ReadTx)) {
+	w.t.Helper()
+	if err := w.store.View(func(tx *store.ReadTx) error { fn(tx); return nil }); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func (w *world) now() (now time.Time) {
+	w.view(func(tx *store.ReadTx) { now = tx.Now() })
+	return now
+}
+
+func command[S ~string](actor S, verb, fields string, args ...any) *fsmpb.Command {
+	c := &fsmpb.Command{}
+	if err := protojson.Unmarshal(fmt.Appendf(nil, `{%q: {%s}}`, verb, fmt.Sprintf(fields, args...)), c); err != nil {
+		panic(err)
+	}
+	c.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(actor)}
+	switch actor {
+	case "system":
+		c.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_SYSTEM
+	case "operator":
+		c.Actor.Kind, c.Reason = fsmpb.ActorKind_ACTOR_KIND_OPERATOR, "a test"
+	}
+	return c
+}
+
+// apply makes one entry of the commands.
+func (w *world) apply(commands ...*fsmpb.Command) []*fsmpb.Result {
+	var entry fsm.Entry
+	w.view(func(tx *store.ReadTx) { entry.Index, entry.Term = tx.Applied() })
+	entry.Index, entry.Term = entry.Index+1, max(1, entry.Term)
+	entry.Data = must(proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: time.Now().UnixMilli(), Commands: commands}))
+	results, _ := w.machine.Apply([]fsm.Entry{entry})
+	return results[0]
+}
+
+func (w *world) do(actor, verb, fields string, args ...any) *fsmpb.Result {
+	w.t.Helper()
+	result := w.apply(command(actor, verb, fields, args...))[0]
+	if err := fsm.ResultError(result); err != nil {
+		w.t.Fatalf("%s by %s: %v", verb, actor, err)
+	}
+	return result
+}
+
+// pass lets time pass, with all that falls due.
+func (w *world) pass(until time.Time) {
+	w.do("operator", "clock_set", `"time_ms": %d`, until.UnixMilli())
+	for busy := true; busy; {
+		busy = w.do("system", "tick", "").GetMoreDue() || w.now().Before(until)
+	}
+}
+
+// enable makes sure that the registrars are there, active and rich.
+func (w *world) enable(ids ...string) {
+	for i, id := range ids {
+		var currency string
+		w.view(func(tx *store.ReadTx) { currency = tx.TLDs()[0].Policy.Currency })
+		w.apply(command("operator", "registrar_create", `"id": %q, "roid": "R%d", "name": "Söhne & Töchter", "iana_id": %d, "currency": %q, "tlds": ["example"],
+			"email": "a@b.test", "public": {"street": "Weg 1\nHof", "city": "Köln", "country_code": "DE", "phone": "+49.1234", "whois_server": "whois.b.test"}`, id, i, 100+i, currency))
+		w.do("operator", "registrar_update", `"id": %q, "state": 1, "deposit_minor": 10000000000`, id)
+	}
+}
+
+func (w *world) Import(_ context.Context, imports []*fsmpb.ObjectImport, check bool) (results []*fsmpb.Result, err error) {
+	w.importing.Lock()
+	defer w.importing.Unlock()
+	var commands []*fsmpb.Command
+	for _, c := range imports {
+		if check {
+			w.view(func(tx *store.ReadTx) { results = append(results, fsm.CheckImport(tx, c)) })
+		}
+		sent := command("operator", "object_import", "")
+		sent.GetObjectImport().Objects = c.GetObjects()
+		commands = append(commands, sent)
+	}
+	if check {
+		return results, nil
+	}
+	results = w.apply(commands...)
+	if w.calls++; w.calls == w.failAfter {
+		return nil, os.ErrDeadlineExceeded
+	}
+	return results, nil
+}
+
+func (w *world) Reserve(_ context.Context, tld registry.DomainName, labels []string) error {
+	c := command("operator", "reserved_load", `"tld": %q`, tld)
+	c.GetReservedLoad().Labels = labels
+	return fsm.ResultError(w.apply(c)[0])
+}
+
+// try imports, and returns the report too.
+func (w *world) try(source migration.Source, options migration.Options) (*migration.Summary, string, error) {
+	var report strings.Builder
+	options.Registry, options.Report, options.Now = w, &report, w.now()
+	options.TLDs, options.Registrars = map[registry.DomainName]*registry.TLD{}, map[registry.RegistrarID]*registry.Registrar{}
+	w.view(func(tx *store.ReadTx) {
+		for _, tld := range tx.TLDs() {
+			options.TLDs[tld.Name] = tld
+		}
+		for _, r := range tx.Registrars() {
+			options.Registrars[r.ID] = r
+		}
+	})
+	summary, err := migration.Run(context.Background(), source, &options)
+	return summary, report.String(), err
+}
+
+// take imports. Each misfit must hold one of the texts, and each text must be in the report.
+func (w *world) take(source migration.Source, options migration.Options, texts ...string) *migration.Summary {
+	w.t.Helper()
+	summary, report, err := w.try(source, options)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	for line := range strings.Lines(report) {
+		isExpected := strings.HasPrefix(line, "note\t")
+		for _, text := range texts {
+			isExpected = isExpected || strings.Contains(line, text)
+		}
+		if !isExpected {
+			w.t.Fatalf("the report says: %s", line)
+		}
+	}
+	wantAll(w.t, report, texts...)
+	return summary
+}
+
+func wantAll(t testing.TB, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("%q is missing in:\n%s", part, text)
+		}
+	}
+}
+
+func deposits(files ...string) *migration.Deposits { return &migration.Deposits{Files: files} }
+
+// deposit writes one of a midnight, or of now, and returns the file.
+func (w *world) deposit(kind escrow.Type, at time.Time) string {
+	f := must(os.Create(filepath.Join(w.t.TempDir(), "deposit.xml")))
+	defer func() { _ = f.Close() }()
+	w.view(func(tx *store.ReadTx) {
+		services := escrow.Services{Objects: []string{"urn:ietf:params:xml:ns:domain-1.0"}}
+		must(escrow.Write(context.Background(), tx, &escrow.Request{TLD: "example", Type: kind, At: at, AllRegistrars: true, EPP: services}, f))
+	})
+	return f.Name()
+}
+
+func (w *world) domain(name registry.DomainName) (d *registry.Domain) {
+	w.t.Helper()
+	if w.view(func(tx *store.ReadTx) { d, _ = tx.Domain(name) }); d == nil {
+		w.t.Fatalf("%s is not registered", name)
+	}
+	return d
+}
+
+func (w *world) contact(id registry.ContactID) (c *registry.Contact) {
+	w.t.Helper()
+	if w.view(func(tx *store.ReadTx) { c, _ = tx.Contact(id) }); c == nil {
+		w.t.Fatalf("there is no contact %q", id)
+	}
+	return c
+}
+
+func (w *world) addresses(name registry.DomainName) (text string) {
+	w.view(func(tx *store.ReadTx) {
+		if host, found := tx.Host(name); found {
+			text = fmt.Sprint(host.Addresses)
+		}
+	})
+	return text
+}
+
+func writeFile(t testing.TB, path, content string) string {
+	t.Helper()
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(t.TempDir(), path)
+	}
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// want compares what values print as.
+func want(t testing.TB, text string, values ...any) {
+	t.Helper()
+	if got := strings.TrimSpace(strings.ReplaceAll(fmt.Sprintln(values...), " +0000 UTC", "")); got != text {
+		t.Errorf("got  %s\nwant %s", got, text)
+	}
+}

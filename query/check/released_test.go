@@ -1,0 +1,57 @@
+package check_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"cadastre/fsm"
+	"cadastre/query/check"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/test/keptlog"
+)
+
+// TestStoryStatesOfReleases replays the histories that the released programs wrote. Whatever is wrong at
+// their end is repairable, and nothing is after the feature level was raised. The histories publish
+// made-up records, so zones are left out.
+func TestStoryStatesOfReleases(t *testing.T) {
+	files, err := filepath.Glob(filepath.Join("..", "..", "testdata", "upgrade", "*", keptlog.Pattern))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no logs are kept: %v", err)
+	}
+	for _, file := range files {
+		if err := keptlog.Each(file, func(h *keptlog.History) { raiseHistory(t, h) }); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func raiseHistory(t *testing.T, h *keptlog.History) {
+	dir := t.TempDir()
+	st, err := store.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		if err := errors.Join(st.Close(), os.RemoveAll(dir)); err != nil {
+			t.Error(err)
+		}
+	}()
+	w := &world{t: t, store: st, machine: fsm.New(st)}
+	for _, e := range h.Entries {
+		w.machine.Apply([]fsm.Entry{{Index: e.Index, Term: 1, Data: e.Data}})
+		w.index = e.Index
+	}
+	for _, p := range w.problems(check.PartZones) {
+		if !p.IsRepairable {
+			t.Errorf("%s: %s", h.Name, p)
+		}
+	}
+	w.view(func(tx *store.ReadTx) { w.now = tx.LeaderNow() })
+	w.raise()
+	for _, p := range w.problems(check.PartZones) {
+		t.Errorf("%s, at level %d: %s", h.Name, registry.MaxFeatureLevel, p)
+	}
+}

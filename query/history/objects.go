@@ -1,0 +1,102 @@
+package history
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/query/disclose"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Object is an object that had a name; HostName is that of a host, which may have others.
+type Object struct {
+	ROID     registry.ROID
+	HostName registry.DomainName
+}
+
+// Objects returns all that the name stands for or stood for: domains, hosts, contacts and
+// organisations of the name, the TLD or registrar, applications for it, the case, or the object of that ROID.
+func Objects(tx *store.ReadTx, name string) []Object {
+	var objects []Object
+	add := func(hostName registry.DomainName, roids ...registry.ROID) {
+		for _, roid := range roids {
+			if !slices.ContainsFunc(objects, func(o Object) bool { return o.ROID == roid }) {
+				objects = append(objects, Object{ROID: roid, HostName: hostName})
+			}
+		}
+	}
+	if canonical, err := registry.ParseDomainName(name); err == nil {
+		if tld, found := tx.TLD(canonical); found {
+			add("", tld.ROID)
+		}
+		add("", tx.ROIDsOf(registry.KindDomain, string(canonical))...)
+		add(canonical, tx.ROIDsOf(registry.KindHost, string(canonical))...)
+		tx.EachApplicationFor(canonical, func(a *registry.Application) bool {
+			add("", registry.ROID(a.ID))
+			return len(objects) < maxObjects
+		})
+	}
+	if id, err := registry.ParseRegistrarID(name); err == nil {
+		if registrar, found := tx.Registrar(id); found {
+			add("", registrar.ROID)
+		}
+	}
+	if id, err := registry.ParseContactID(name); err == nil {
+		add("", tx.ROIDsOf(registry.KindContact, id.Key())...)
+	}
+	if id, err := registry.ParseOrgID(name); err == nil {
+		add("", tx.ROIDsOf(registry.KindOrg, id.Key())...)
+	}
+	if _, found := tx.CaseFile(name); found {
+		add("", store.CaseROID(name))
+	}
+	tx.History(registry.ROID(name), func(*store.Version) bool { // what is gone, too
+		add("", registry.ROID(name))
+		return false
+	})
+	return objects
+}
+
+// maxObjects bounds the objects whose history is sent at once because of applications.
+const maxObjects = 1000
+
+// Present returns what a domain, host, contact or organisation is like now, with its name or id as it is written.
+func Present(tx *store.ReadTx, kind registry.ObjectKind, key string) (name string, roid registry.ROID, f Facts, err error) {
+	switch kind {
+	case registry.KindDomain:
+		if domain, ok := tx.Domain(registry.DomainName(key)); ok {
+			name, roid = string(domain.Name), domain.ROID
+			f.domain(domain)
+			var cases []string
+			for _, c := range tx.CasesOf(domain.Name) {
+				cases = append(cases, c.ID)
+			}
+			f.add("cases", strings.Join(cases, " "))
+			if tld, ok := tx.TLD(domain.TLD); ok {
+				f.time("free_at", disclose.FreeAt(tld, domain))
+			}
+		}
+	case registry.KindHost:
+		if host, ok := tx.Host(registry.DomainName(key)); ok {
+			name, roid = string(host.Name), host.ROID
+			f.host(host)
+		}
+	case registry.KindContact:
+		if contact, ok := tx.Contact(registry.ContactID(key)); ok {
+			name, roid = string(contact.ID), contact.ROID
+			f.contact(contact)
+		}
+	case registry.KindOrg:
+		if org, ok := tx.Org(registry.OrgID(key)); ok {
+			name, roid = string(org.ID), org.ROID
+			f.org(org)
+		}
+	default:
+		return "", "", nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "kind", Reason: "want a domain, host, contact or organisation"}
+	}
+	if name == "" {
+		return "", "", nil, &registry.Error{Code: registry.CodeObjectDoesNotExist, Field: "name", Value: key, Reason: "there is no such " + kind.String()}
+	}
+	return name, roid, f, nil
+}

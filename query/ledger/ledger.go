@@ -1,0 +1,173 @@
+// Package ledger adds up the ledger in a node's memory, so that a page about an account reads a bounded number of rows however many there are.
+// The ledger only grows, so each row is read once after a start. Nothing here is state: every node comes to the same sums by itself.
+package ledger
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"cadastre/query/report"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// rowsPerMark is how many rows are read at most to learn the balance at any row; a million rows keep 96 KB of marks.
+	rowsPerMark = 256
+	// KeptDays is how many of an account's latest days with entries are known.
+	KeptDays = 92
+)
+
+// Sum counts entries and what they did to the balance.
+type Sum struct{ Count, Minor int64 }
+
+// Month is a month of an account. Its rows are those after the number After, up to Last.
+type Month struct {
+	report.Month
+	After, Last                uint64
+	OpeningMinor, ClosingMinor int64
+	// ByKind is indexed by store.LedgerKind.
+	ByKind []Sum
+}
+
+// Day is a day with entries. SpentMinor leaves out what was paid in or out.
+type Day struct {
+	Begin                                  time.Time
+	OpeningMinor, ClosingMinor, SpentMinor int64
+}
+
+// mark is the balance after a row.
+type mark struct {
+	number       uint64
+	balanceMinor int64
+	// kinds has a bit for each kind of the rows since the mark before.
+	kinds uint64
+}
+
+type accountKey struct {
+	name     store.Account
+	currency string
+}
+
+// Account is a registrar's account as of its row Last.
+type Account struct {
+	accountKey
+	Last         uint64
+	BalanceMinor int64
+	Months       []Month
+	Days         []Day
+	marks        []mark
+	rows         int
+	kinds        uint64 // since the last mark
+}
+
+// Books are the accounts of all registrars. The zero value has read nothing.
+type Books struct {
+	mu       sync.Mutex // guards what follows
+	last     uint64
+	accounts map[accountKey]*Account
+	// transfers are the pending ones, by the row that set the price aside.
+	transfers map[uint64]transfer
+}
+
+type transfer struct {
+	name   registry.DomainName
+	losing registry.RegistrarID
+}
+
+// ReadOn reads up to so many new rows, and says whether those were all.
+func (b *Books) ReadOn(tx *store.ReadTx, most int) (isComplete bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.accounts == nil {
+		b.accounts, b.transfers = map[accountKey]*Account{}, map[uint64]transfer{}
+	}
+	tx.LedgerAfter(b.last, func(row *store.LedgerRow) bool {
+		if most--; most < 0 {
+			return false
+		}
+		b.last = row.Number
+		b.followTransfer(tx, row)
+		for _, name := range [...]store.Account{row.From, row.To} {
+			if _, isRegistrar := name.Registrar(); !isRegistrar {
+				continue
+			}
+			key := accountKey{name, row.Currency}
+			if b.accounts[key] == nil {
+				b.accounts[key] = &Account{accountKey: key}
+			}
+			b.accounts[key].add(row)
+		}
+		return true
+	})
+	return most >= 0
+}
+
+func (b *Books) followTransfer(tx *store.ReadTx, row *store.LedgerRow) {
+	delete(b.transfers, row.Undoes)
+	if row.Kind != store.LedgerReserve {
+		return
+	}
+	if d, found := tx.Domain(registry.DomainName(row.Object)); found && d.Transfer.IsPending() && d.Transfer.ReservedRow == row.Number {
+		b.transfers[row.Number] = transfer{d.Name, d.Transfer.Losing}
+	}
+}
+
+// AskedOf returns the names that other registrars ask of this one, in no order. It is a hint for pages that cannot scan: the ledger does not
+// show a request that came with an import, or that has followed its domain in the move of a registrar.
+func (b *Books) AskedOf(id registry.RegistrarID) (names []registry.DomainName) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, t := range b.transfers {
+		if t.losing == id {
+			names = append(names, t.name)
+		}
+	}
+	return names
+}
+
+// Account returns a copy of the registrar's account, for views of the state that are opened afterwards.
+func (b *Books) Account(r *registry.Registrar) *Account {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	a := Account{accountKey: accountKey{store.RegistrarAccount(r.ID), r.Currency}}
+	if kept := b.accounts[a.accountKey]; kept != nil {
+		a = *kept // marks and past months never change
+		a.Months, a.Days = slices.Clone(a.Months), slices.Clone(a.Days)
+		open := &a.Months[len(a.Months)-1]
+		open.ByKind = slices.Clone(open.ByKind)
+	}
+	return &a
+}
+
+func (a *Account) changeMinor(row *store.LedgerRow) int64 {
+	if row.From == a.name {
+		return -row.AmountMinor
+	}
+	return row.AmountMinor
+}
+
+func (a *Account) add(row *store.LedgerRow) {
+	if day := row.At.Truncate(24 * time.Hour); len(a.Days) == 0 || day.After(a.Days[len(a.Days)-1].Begin) {
+		a.Days = append(a.Days[max(0, len(a.Days)+1-KeptDays):], Day{Begin: day, OpeningMinor: a.BalanceMinor})
+		if month := report.MonthOf(day); len(a.Months) == 0 || month > a.Months[len(a.Months)-1].Month {
+			a.Months = append(a.Months, Month{Month: month, After: a.Last, OpeningMinor: a.BalanceMinor})
+		}
+	}
+	change, day, month := a.changeMinor(row), &a.Days[len(a.Days)-1], &a.Months[len(a.Months)-1]
+	a.Last, a.BalanceMinor = row.Number, a.BalanceMinor+change
+	day.ClosingMinor, month.ClosingMinor, month.Last = a.BalanceMinor, a.BalanceMinor, a.Last
+	if row.Kind != store.LedgerDeposit {
+		day.SpentMinor -= change
+	}
+	for len(month.ByKind) <= int(row.Kind) {
+		month.ByKind = append(month.ByKind, Sum{})
+	}
+	month.ByKind[row.Kind].Count++
+	month.ByKind[row.Kind].Minor += change
+	a.kinds |= 1 << row.Kind
+	if a.rows++; a.rows%rowsPerMark == 0 {
+		a.marks, a.kinds = append(a.marks, mark{a.Last, a.BalanceMinor, a.kinds}), 0
+	}
+}

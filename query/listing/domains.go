@@ -1,0 +1,79 @@
+package listing
+
+import (
+	"iter"
+	"slices"
+
+	"cadastre/query/disclose"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// eachDomain calls fn for the domains that pass, with their statuses, until it returns false.
+func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domain, statuses []string) bool) {
+	now := tx.Now()
+	visit := func(d *registry.Domain) bool {
+		if !f.passesDomain(d) || !w.isWithin(d.TLD) || w.Keeps != nil && !w.Keeps(d) {
+			return true
+		}
+		statuses := disclose.DomainStatuses(d, now)
+		return f.status != "" && !slices.Contains(statuses, f.status) || fn(d, statuses)
+	}
+	lookUp := func(name registry.DomainName) bool {
+		w.read += lookUpRows
+		d, found := tx.Domain(name)
+		return !found || visit(d)
+	}
+	named := func(name registry.DomainName) bool { return w.comesToName(string(name)) && lookUp(name) }
+	switch {
+	case f.nameServer != "":
+		eachDelegatedTo(tx, f.nameServer, w.Start(), named)
+	case f.contact != "":
+		tx.EachContactUser(f.contact, w.Start(), named)
+	case f.IsAsTheyCame(tx, w.Part):
+		tx.EachNameOf(f.registrar, w.After, func(place string, name registry.DomainName) bool {
+			return w.comesTo(place) && (f.tld != "" && name.Parent() != f.tld || lookUp(name))
+		})
+	default:
+		tx.EachDomainAfter(w.Start(), func(d *registry.Domain) bool { return w.comesToName(string(d.Name)) && visit(d) })
+	}
+}
+
+// IsAsTheyCame reports whether the part has a registrar's domains in the order of their creation,
+// not by name.
+func (f *Filter) IsAsTheyCame(tx *store.ReadTx, part *Part) bool {
+	return part.AsTheyCame && f.kind == registry.KindDomain && f.registrar != "" && f.nameServer == "" && f.contact == "" && part.Prefix == "" && tx.HasNamesByRegistrar()
+}
+
+// eachDelegatedTo calls fn for the domains that are delegated to the name server, by name, until it
+// returns false. The index has those with host objects before those with host attributes.
+func eachDelegatedTo(tx *store.ReadTx, server registry.DomainName, after string, fn func(registry.DomainName) bool) {
+	ofObjects, ofAttributes := tx.Delegations(server, after)
+	objects, stopObjects := iter.Pull(ofObjects)
+	defer stopObjects()
+	attributes, stopAttributes := iter.Pull(ofAttributes)
+	defer stopAttributes()
+	a, hasA := objects()
+	b, hasB := attributes()
+	for hasA || hasB {
+		next := a
+		if hasA && (!hasB || a < b) {
+			a, hasA = objects()
+		} else {
+			next = b
+			b, hasB = attributes()
+		}
+		if !fn(next) {
+			return
+		}
+	}
+}
+
+func domainCells(tx *store.ReadTx, d *registry.Domain, statuses []string) []string {
+	freeAt := ""
+	if tld, found := tx.TLD(d.TLD); found {
+		freeAt = formatTime(disclose.FreeAt(tld, d))
+	}
+	d = d.Shown()
+	return append(commonCells(&d.Provenance, string(d.Name), statuses, 4), formatTime(d.ExpiresAt), freeAt, string(d.Registrant), joined(d.NameServerNames()))
+}

@@ -1,0 +1,139 @@
+package listing
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/internal/timetext"
+	"cadastre/query/disclose"
+	"cadastre/registry"
+)
+
+// Parameter is something by which lists are filtered. A flag has hyphens where its name has
+// underscores.
+type Parameter struct{ Name, Meaning string }
+
+// Parameters returns what the objects of the kind can be filtered by.
+func Parameters(kind registry.ObjectKind) []Parameter {
+	registrar := Parameter{"registrar", "only those of the registrar with this id"}
+	if kind != registry.KindDomain {
+		return []Parameter{registrar}
+	}
+	return []Parameter{
+		{"tld", "only names in this TLD"},
+		registrar,
+		{"status", "only names with this status, such as serverHold or redemptionPeriod"},
+		{"ns", "only names with this name server"},
+		{"contact", "only names with this contact, in any role"},
+		{"expires_before", "only names that expire before this date or time"},
+		{"created_since", "only names registered since this date or time"},
+		{"changed_since", "only names registered, changed or transferred since this date or time"},
+	}
+}
+
+// Filter selects the objects of a kind to list.
+type Filter struct {
+	kind                                      registry.ObjectKind
+	tld, nameServer                           registry.DomainName
+	registrar                                 registry.RegistrarID
+	status                                    string
+	contact                                   registry.ContactID
+	expiresBefore, createdSince, changedSince time.Time
+}
+
+// NewFilter returns the filter of all objects of the kind.
+func NewFilter(kind registry.ObjectKind) (*Filter, error) {
+	if Columns(kind) == nil {
+		return nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "kind", Value: kind.String(), Reason: "want domains, hosts, contacts or organisations"}
+	}
+	return &Filter{kind: kind}, nil
+}
+
+// Set narrows the filter by a parameter. An empty value changes nothing.
+func (f *Filter) Set(name, value string) (err error) {
+	bad := func(code registry.Code, reason string) error {
+		return &registry.Error{Code: code, Field: name, Value: value, Reason: reason}
+	}
+	known := Parameters(f.kind)
+	if !slices.ContainsFunc(known, func(p Parameter) bool { return p.Name == name }) {
+		names := make([]string, 0, len(known))
+		for _, p := range known {
+			names = append(names, p.Name)
+		}
+		return bad(registry.CodeParameterPolicy, "a list is filtered by "+strings.Join(names, ", "))
+	}
+	if value == "" {
+		return nil
+	}
+	switch name {
+	case "tld":
+		f.tld, err = disclose.ParseName(value)
+	case "registrar":
+		f.registrar, err = registry.ParseRegistrarID(value)
+	case "ns":
+		f.nameServer, err = disclose.ParseName(value)
+	case "contact":
+		f.contact, err = registry.ParseContactID(value)
+	case "status":
+		if f.status = value; !slices.Contains(domainStatuses(), value) {
+			return bad(registry.CodeParameterRange, "a domain has no such status; want one of "+strings.Join(domainStatuses(), ", "))
+		}
+	case "expires_before":
+		f.expiresBefore, err = timetext.Parse(value)
+	case "created_since":
+		f.createdSince, err = timetext.Parse(value)
+	case "changed_since":
+		f.changedSince, err = timetext.Parse(value)
+	}
+	if err != nil {
+		return &registry.Error{Code: registry.CodeParameterSyntax, Field: name, Reason: err.Error()}
+	}
+	return nil
+}
+
+// domainStatuses lists the statuses that a domain can have, as disclose.DomainStatuses shows them.
+func domainStatuses() []string {
+	all := []string{
+		string(registry.StatusOK), string(registry.StatusInactive), string(registry.StatusPendingCreate), string(registry.StatusPendingTransfer), string(registry.StatusPendingDelete),
+		string(registry.StatusPendingUpdate),
+		string(registry.RGPAddPeriod), string(registry.RGPRenewPeriod), string(registry.RGPAutoRenewPeriod), string(registry.RGPTransferPeriod),
+		string(registry.RGPRedemptionPeriod), string(registry.RGPPendingRestore),
+	}
+	for _, s := range []registry.Status{
+		registry.StatusClientDeleteProhibited, registry.StatusClientHold, registry.StatusClientRenewProhibited, registry.StatusClientTransferProhibited, registry.StatusClientUpdateProhibited,
+		registry.StatusServerDeleteProhibited, registry.StatusServerHold, registry.StatusServerRenewProhibited, registry.StatusServerTransferProhibited, registry.StatusServerUpdateProhibited,
+	} {
+		all = append(all, string(s))
+	}
+	return all
+}
+
+// passes reports whether an object passes what all kinds are filtered by.
+func (f *Filter) passes(p *registry.Provenance) bool {
+	return f.registrar == "" || p.Sponsor == f.registrar
+}
+
+// passesDomain reports whether a domain passes but for its status.
+func (f *Filter) passesDomain(d *registry.Domain) bool {
+	switch {
+	case !f.passes(&d.Provenance), f.tld != "" && d.TLD != f.tld:
+		return false
+	case !f.expiresBefore.IsZero() && (d.ExpiresAt.IsZero() || !d.ExpiresAt.Before(f.expiresBefore)):
+		return false
+	case !f.createdSince.IsZero() && d.CreatedAt.Before(f.createdSince):
+		return false
+	case !f.changedSince.IsZero() && d.CreatedAt.Before(f.changedSince) && d.UpdatedAt.Before(f.changedSince) && d.TransferredAt.Before(f.changedSince):
+		return false
+	case f.nameServer != "" && !slices.Contains(d.NameServerNames(), f.nameServer):
+		return false
+	case f.contact != "" && !hasContact(d, f.contact):
+		return false
+	default:
+		return true
+	}
+}
+
+func hasContact(d *registry.Domain, id registry.ContactID) bool {
+	return d.Registrant.Key() == id.Key() || slices.ContainsFunc(d.Contacts, func(c registry.DomainContact) bool { return c.ID.Key() == id.Key() })
+}

@@ -1,0 +1,35 @@
+package listing
+
+import (
+	"strings"
+
+	"cadastre/query/disclose"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+func hostCells(tx *store.ReadTx, h *registry.Host) []string {
+	addresses := make([]string, 0, len(h.Addresses))
+	for _, addr := range h.Addresses {
+		addresses = append(addresses, addr.String())
+	}
+	statuses := disclose.ObjectStatuses(h.Statuses, len(tx.HostUsers(h.Name, 1)) > 0)
+	return append(commonCells(&h.Provenance, string(h.Name), statuses, 2), string(h.Superordinate), strings.Join(addresses, " "))
+}
+
+func contactCells(tx *store.ReadTx, c *registry.Contact) []string {
+	return append(commonCells(&c.Provenance, string(c.ID), disclose.ObjectStatuses(c.Statuses, tx.ContactIsLinked(c.ID)), 1), formatTime(c.TransferredAt))
+}
+
+func orgCells(tx *store.ReadTx, o *registry.Org) []string {
+	roles := make([]string, 0, len(o.Roles))
+	for _, role := range o.Roles {
+		roles = append(roles, string(role.Type))
+	}
+	names := map[string]string{}
+	for _, p := range o.Postal {
+		names[p.Type] = p.Name
+	}
+	statuses := disclose.ObjectStatuses(o.Statuses, tx.OrgIsLinked(o.ID))
+	return append(commonCells(&o.Provenance, string(o.ID), statuses, 4), strings.Join(roles, " "), string(o.Parent), names["int"], names["loc"])
+}

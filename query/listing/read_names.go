@@ -1,0 +1,89 @@
+package listing
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"cadastre/internal/rowfile"
+	"cadastre/internal/timetext"
+	"cadastre/registry"
+	"cadastre/registry/idn"
+)
+
+// NamedDomain is a row of a file of names, with what the file says beside the name.
+type NamedDomain struct {
+	Name      registry.DomainName
+	ExpiresAt time.Time
+	AuthInfo  string
+}
+
+// ReadNames reads at most so many names, one a line or in the column "name" of a CSV, which may
+// have their expiry. Errors begin with file.
+func ReadNames(in io.Reader, file string, limit int) ([]NamedDomain, error) {
+	return readNames(in, file, limit, rowfile.Column{Name: "expiresat", IsOptional: true}, func(d *NamedDomain, text string) (err error) {
+		if d.ExpiresAt, err = timetext.Parse(text); err != nil {
+			return fmt.Errorf("expires_at: %w", err)
+		}
+		return nil
+	})
+}
+
+// ReadTransfers is ReadNames for names that may have their authorisation information beside them.
+func ReadTransfers(in io.Reader, file string, limit int) ([]NamedDomain, error) {
+	column := rowfile.Column{Name: "auth", Others: []string{"authinfo", "authcode", "code", "transfercode"}, IsOptional: true}
+	return readNames(in, file, limit, column, func(d *NamedDomain, text string) error {
+		d.AuthInfo = text
+		return nil
+	})
+}
+
+func readNames(in io.Reader, file string, limit int, second rowfile.Column, take func(*NamedDomain, string) error) ([]NamedDomain, error) {
+	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "name", Others: []string{"domain", "domainname"}}, second})
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	var names []NamedDomain
+	lines := map[registry.DomainName]int{}
+	for {
+		row, line, err := rows.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+		if len(lines) == 0 && strings.EqualFold(row[0], "name") { // the heading of a single column
+			continue
+		}
+		var d NamedDomain
+		if d.Name, err = TypedName(row[0]); err == nil && row[1] != "" {
+			err = take(&d, row[1])
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s, line %d: %w", file, line, err)
+		}
+		if first, twice := lines[d.Name]; twice {
+			return nil, fmt.Errorf("%s names %s in line %d and in line %d: leave one of them", file, d.Name, first, line)
+		}
+		if len(names) == limit {
+			return nil, fmt.Errorf("%s: more than %d names; divide the file", file, limit)
+		}
+		lines[d.Name], names = line, append(names, d)
+	}
+	if len(names) == 0 {
+		return nil, fmt.Errorf("%s names no domain", file)
+	}
+	return names, nil
+}
+
+// TypedName reads the name of a domain or host as people type it, in Unicode too.
+func TypedName(text string) (registry.DomainName, error) {
+	ascii, err := idn.ASCII(text)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", text, err)
+	}
+	return registry.ParseDomainName(ascii)
+}

@@ -1,0 +1,118 @@
+package meter
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protodelim"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/durable"
+	"cadastre/query/report"
+	"cadastre/registry"
+)
+
+// fileName is the file with two batches: the one on offer, and the counts after it.
+const fileName = "activity"
+
+// IsEmpty reports whether there is nothing to offer.
+func (m *Meter) IsEmpty() bool {
+	m.drain()
+	m.saving.Lock()
+	defer m.saving.Unlock()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.open)+len(m.batch.GetCounts()) == 0
+}
+
+// Batch returns the counts that are to go into the state next, nil if there are none, and whether
+// others wait behind them. taken is the number of the node's last batch in the newest state.
+func (m *Meter) Batch(taken uint64) (batch *fsmpb.ActivityBatch, hasMore bool, err error) {
+	m.saving.Lock()
+	defer m.saving.Unlock()
+	m.mu.Lock()
+	if m.batch.GetNumber() <= taken || len(m.batch.GetCounts()) == 0 {
+		// Of two callers, the later may have read the state earlier.
+		m.batch, m.isUnsaved = &fsmpb.ActivityBatch{NodeId: m.cfg.NodeID, Number: max(taken, m.batch.GetNumber()) + 1}, true
+		for s, count := range m.open {
+			if len(m.batch.GetCounts()) == registry.MaxActivityCounts {
+				break
+			}
+			m.batch.Counts = append(m.batch.Counts, s.message(count))
+			delete(m.open, s)
+		}
+	}
+	hasMore = len(m.open) > 0
+	m.mu.Unlock()
+	if err := m.save(); err != nil || len(m.batch.GetCounts()) == 0 {
+		return nil, false, err
+	}
+	return m.batch, hasMore, nil
+}
+
+func (s subject) message(count uint64) *fsmpb.ActivityCount {
+	return &fsmpb.ActivityCount{MonthMs: s.month.Begin().UnixMilli(), Tld: string(s.tld), Activity: uint32(s.activity), Registrar: string(s.by), Count: count}
+}
+
+// save writes the file if anything changed. The caller holds m.saving.
+func (m *Meter) save() error {
+	m.mu.Lock()
+	if !m.isUnsaved {
+		m.mu.Unlock()
+		return nil
+	}
+	open := &fsmpb.ActivityBatch{NodeId: m.cfg.NodeID}
+	for s, count := range m.open {
+		open.Counts = append(open.Counts, s.message(count))
+	}
+	m.isUnsaved = false
+	m.mu.Unlock()
+	err := m.write(m.batch, open)
+	if err != nil {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.isUnsaved = true
+		return fmt.Errorf("save the counts of queries and commands: %w", err)
+	}
+	return nil
+}
+
+func (m *Meter) write(batches ...*fsmpb.ActivityBatch) error {
+	var content bytes.Buffer
+	for _, batch := range batches {
+		if _, err := protodelim.MarshalTo(&content, batch); err != nil {
+			return err
+		}
+	}
+	return durable.WriteFiles(m.cfg.Dir, []durable.File{{Name: fileName, Content: content.Bytes(), Mode: 0o600}})
+}
+
+func (m *Meter) load() error {
+	path := filepath.Join(m.cfg.Dir, fileName)
+	content, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	var offered, open fsmpb.ActivityBatch
+	in, options := bytes.NewReader(content), protodelim.UnmarshalOptions{MaxSize: int64(len(content))}
+	if err := errors.Join(options.UnmarshalFrom(in, &offered), options.UnmarshalFrom(in, &open)); err != nil {
+		return fmt.Errorf("read %s: %w", path, err)
+	}
+	if open.GetNodeId() != m.cfg.NodeID { // the directory is a copy
+		return nil
+	}
+	m.batch = &offered
+	for _, c := range open.GetCounts() {
+		month := report.MonthOf(time.UnixMilli(c.GetMonthMs()))
+		m.open[subject{month, registry.DomainName(c.GetTld()), registry.Activity(c.GetActivity()), registry.RegistrarID(c.GetRegistrar())}] += c.GetCount()
+	}
+	return nil
+}

@@ -1,0 +1,188 @@
+// Package meter counts the queries and commands that one node answers, by month and TLD, until the
+// replicated state has them. Counts leave in numbered batches. A batch is on disk before it is
+// offered, and is offered until the state has its number: none counts twice, and a node that is
+// killed loses at most its last second.
+package meter
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/pause"
+	"cadastre/query/disclose"
+	"cadastre/query/report"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// saveInterval is how often counts go to disk.
+	saveInterval = time.Second
+	// manualInterval is how often the month is looked at under a manual clock, which may jump at
+	// any time.
+	manualInterval = 50 * time.Millisecond
+)
+
+type viewer interface {
+	View(fn func(tx *store.ReadTx) error) error
+}
+
+// Config holds the dependencies and settings of a Meter.
+type Config struct {
+	NodeID string
+	// Dir takes the file of counts.
+	Dir    string
+	Viewer viewer
+	// Drain hands over, and forgets, what a service has counted by itself because it has no time
+	// for a call with each query.
+	Drain  func(add func(tld string, activity registry.Activity, count uint64))
+	Logger *slog.Logger
+}
+
+// subject is the key of a count. TLDs and registrars are those of the state, so that no client can
+// make them many.
+type subject struct {
+	month    report.Month
+	tld      registry.DomainName
+	activity registry.Activity
+	by       registry.RegistrarID
+}
+
+// Meter is safe for concurrent use. A nil one counts nothing.
+type Meter struct {
+	cfg Config
+
+	saving sync.Mutex // held before mu, and while the disk is waited for
+	batch  *fsmpb.ActivityBatch
+	// month is the month of the last Drain, to which the next one belongs.
+	month report.Month
+
+	mu        sync.Mutex
+	open      map[subject]uint64 // in no batch yet
+	isUnsaved bool
+}
+
+// Open returns a meter with the counts that the node had when it ended.
+func Open(cfg Config) *Meter {
+	m := &Meter{cfg: cfg, open: map[subject]uint64{}}
+	if err := m.load(); err != nil { // no reason to stay down
+		cfg.Logger.Error("the last counts of queries and commands are lost", "error", err)
+	}
+	return m
+}
+
+// Count counts a request about domains once for each TLD that they are under. One that names none
+// counts for all TLDs. by is who asks, if it is a registrar.
+func (m *Meter) Count(activity registry.Activity, by registry.RegistrarID, domains ...string) {
+	if activity != registry.ActivityDomainCreate {
+		by = ""
+	}
+	m.count(subject{activity: activity, by: by}, domains, len(domains) == 0)
+}
+
+// CountShared is Count for names such as those of hosts, which serve all TLDs if they are under
+// none.
+func (m *Meter) CountShared(activity registry.Activity, names ...string) {
+	m.count(subject{activity: activity}, names, true)
+}
+
+func (m *Meter) count(s subject, names []string, isShared bool) {
+	if m == nil {
+		return
+	}
+	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node ends
+		tlds := make([]registry.DomainName, 0, 4)
+		for _, name := range names {
+			if tld := nearestTLD(tx, name); tld != "" && !slices.Contains(tlds, tld) {
+				tlds = append(tlds, tld)
+			}
+		}
+		if len(tlds) == 0 && isShared {
+			tlds = append(tlds, "")
+		}
+		s.month = presentMonth(tx)
+		for _, s.tld = range tlds {
+			m.add(s, 1)
+		}
+		return nil
+	})
+}
+
+func (m *Meter) add(s subject, count uint64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.open[s] += count
+	m.isUnsaved = true
+}
+
+// nearestTLD returns the nearest TLD above a name as a client wrote it, valid or not; "" for none.
+func nearestTLD(tx *store.ReadTx, name string) (nearest registry.DomainName) {
+	name = strings.ToLower(strings.TrimSuffix(name, "."))
+	if strings.ContainsFunc(name, func(r rune) bool { return r > '~' }) {
+		if ascii, err := disclose.ParseName(name); err == nil {
+			name = string(ascii)
+		}
+	}
+	for _, tld := range tx.TLDs() {
+		if below, is := strings.CutSuffix(name, string(tld.Name)); is && strings.HasSuffix(below, ".") && len(tld.Name) > len(nearest) {
+			nearest = tld.Name
+		}
+	}
+	return nearest
+}
+
+// presentMonth goes by this machine's clock, since registry time stands still on a node that is cut
+// off and answers on.
+func presentMonth(tx *store.ReadTx) report.Month {
+	if tx.ClockMode() == registry.ClockManual {
+		return report.MonthOf(tx.ClockGoal())
+	}
+	return report.MonthOf(time.Now())
+}
+
+// drain takes over the counts of Config.Drain and returns when to do so again.
+func (m *Meter) drain() (after time.Duration) {
+	m.saving.Lock()
+	defer m.saving.Unlock()
+	month, after := m.month, saveInterval
+	_ = m.cfg.Viewer.View(func(tx *store.ReadTx) error { // fails only while the node ends
+		if m.month = presentMonth(tx); tx.ClockMode() != registry.ClockSystem {
+			after = manualInterval
+		}
+		return nil
+	})
+	if month == 0 {
+		month = m.month
+	}
+	m.cfg.Drain(func(tld string, activity registry.Activity, count uint64) {
+		m.add(subject{month: month, tld: registry.DomainName(tld), activity: activity}, count)
+	})
+	return after
+}
+
+// Run keeps the counts on disk until ctx is done, and then once more.
+func (m *Meter) Run(ctx context.Context) error {
+	var savedAt time.Time
+	for hasFailed := false; ; {
+		isLast := ctx.Err() != nil
+		after := m.drain()
+		if isLast || time.Since(savedAt) >= saveInterval {
+			m.saving.Lock()
+			err := m.save()
+			m.saving.Unlock()
+			if err != nil && !hasFailed {
+				m.cfg.Logger.Warn("counts of queries and commands stay in memory", "error", err)
+			}
+			savedAt, hasFailed = time.Now(), err != nil
+		}
+		if isLast {
+			return nil //nolint:nilerr // the end of ctx is how this is meant to end
+		}
+		_ = pause.For(ctx, after) // the loop sees the end of ctx
+	}
+}

@@ -1,0 +1,110 @@
+package report
+
+import (
+	"context"
+	"encoding/csv"
+	"io"
+	"strconv"
+	"time"
+
+	"cadastre/query/listing"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// Entry is a row of the ledger as a registrar sees it.
+type Entry struct {
+	*store.LedgerRow
+	// ChangeMinor is negative for a charge; BalanceMinor is the balance after it.
+	ChangeMinor, BalanceMinor int64
+	Counterparty              store.Account
+}
+
+// Statement has the balances of an account before and after a span of time, and now.
+type Statement struct {
+	Currency                                 string
+	OpeningMinor, ClosingMinor, BalanceMinor int64
+}
+
+// ReadStatement calls fn for the entries of a registrar's account from an instant on and before
+// another, the oldest first. A zero time is no bound.
+func ReadStatement(ctx context.Context, tx *store.ReadTx, id registry.RegistrarID, from, to time.Time, fn func(*Entry) error) (s Statement, err error) {
+	registrar, found := tx.Registrar(id)
+	if !found {
+		return s, refuse(registry.CodeObjectDoesNotExist, "registrar", string(id), "there is no such registrar")
+	}
+	account := store.RegistrarAccount(id)
+	s.Currency, s.BalanceMinor = registrar.Currency, tx.BalanceMinor(account, registrar.Currency)
+	tx.EachLedgerRow(account, func(row *store.LedgerRow) bool {
+		if err = ctx.Err(); err != nil || !to.IsZero() && !row.At.Before(to) {
+			return false
+		}
+		if row.Currency != s.Currency {
+			return true
+		}
+		change, counterparty := row.AmountMinor, row.From
+		if row.From == account {
+			change, counterparty = -change, row.To
+		}
+		s.ClosingMinor += change
+		if row.At.Before(from) {
+			s.OpeningMinor = s.ClosingMinor
+			return true
+		}
+		err = fn(&Entry{LedgerRow: row, ChangeMinor: change, BalanceMinor: s.ClosingMinor, Counterparty: counterparty})
+		return err == nil
+	})
+	return s, err
+}
+
+// timeLayout is RFC 3339 with the precision of registry time.
+const timeLayout = "2006-01-02T15:04:05.000Z07:00"
+
+func writeStatement(ctx context.Context, tx *store.ReadTx, r *Request, w io.Writer) error {
+	out := csv.NewWriter(w)
+	out.UseCRLF = true
+	balance := func(kind string, at time.Time, minor int64, currency string) []string {
+		return []string{"", at.UTC().Format(timeLayout), kind, "", "", "", registry.FormatMinorUnits(minor), currency, ""}
+	}
+	isOpen := false
+	open := func(minor int64, currency string) error {
+		if isOpen {
+			return nil
+		}
+		isOpen = true
+		return out.WriteAll([][]string{
+			{"number", "at", "kind", "object", "years", "amount", "balance", "currency", "undoes"},
+			balance("opening balance", r.Month.Begin(), minor, currency),
+		})
+	}
+	s, err := ReadStatement(ctx, tx, r.Registrar, r.Month.Begin(), r.Month.End(), func(e *Entry) error {
+		if err := open(e.BalanceMinor-e.ChangeMinor, e.Currency); err != nil {
+			return err
+		}
+		return out.Write([]string{
+			unlessZero(e.Number), e.At.UTC().Format(timeLayout), e.Kind.String(), listing.Inert(e.Object), unlessZero(uint64(e.Years)),
+			registry.FormatMinorUnits(e.ChangeMinor), registry.FormatMinorUnits(e.BalanceMinor), e.Currency, unlessZero(e.Undoes),
+		})
+	})
+	if err != nil {
+		return err
+	}
+	if err := open(s.OpeningMinor, s.Currency); err != nil {
+		return err
+	}
+	return out.WriteAll([][]string{balance("closing balance", earlier(r.Month.End(), tx.Now()), s.ClosingMinor, s.Currency)})
+}
+
+func unlessZero(n uint64) string {
+	if n == 0 {
+		return ""
+	}
+	return strconv.FormatUint(n, 10)
+}
+
+func earlier(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return a
+	}
+	return b
+}

@@ -1,0 +1,51 @@
+package idn
+
+import "cadastre/registry/idn/unicode15"
+
+// isRightToLeft says whether the label makes a name one to which the Bidi rule applies
+// (RFC 5893 section 1.4).
+func isRightToLeft(u string) bool {
+	for _, r := range u {
+		switch unicode15.Of(r).Bidi {
+		case unicode15.BidiR, unicode15.BidiAL, unicode15.BidiAN:
+			return true
+		}
+	}
+	return false
+}
+
+// keepsBidiRule says whether the label is one that can be read in one way only (RFC 5893 section 2). Its first
+// character says in which direction it reads; that decides what it may hold and how it may end.
+func keepsBidiRule(label string) bool {
+	rightToLeft, isEnd, seenEN, seenAN := false, false, false, false
+	for i, r := range label {
+		class := unicode15.Of(r).Bidi
+		if i == 0 {
+			rightToLeft = class == unicode15.BidiR || class == unicode15.BidiAL
+			if !rightToLeft && class != unicode15.BidiL {
+				return false // rule 1
+			}
+		}
+		switch class {
+		case unicode15.BidiL:
+			if rightToLeft {
+				return false // rule 2
+			}
+			isEnd = true
+		case unicode15.BidiR, unicode15.BidiAL, unicode15.BidiAN:
+			if !rightToLeft {
+				return false // rule 5
+			}
+			isEnd = true
+		case unicode15.BidiEN:
+			isEnd = true
+		case unicode15.BidiNSM: // an end stays one
+		case unicode15.BidiNeutral:
+			isEnd = false
+		default:
+			return false
+		}
+		seenEN, seenAN = seenEN || class == unicode15.BidiEN, seenAN || class == unicode15.BidiAN
+	}
+	return (isEnd || label == "") && !(rightToLeft && seenEN && seenAN) // rules 3, 4 and 6
+}

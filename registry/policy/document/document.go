@@ -1,0 +1,135 @@
+package document
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"cadastre/internal/textfile"
+	"cadastre/internal/tomlfile"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// MaxBytes bounds a policy document: ten thousand reserved labels fit well.
+const MaxBytes = 1 << 20
+
+// Read reads and checks a policy document; name is for messages.
+func Read(r io.Reader, name string) (*registry.TLD, error) {
+	doc := reflect.New(Type()).Elem()
+	if err := setDefaults(doc); err != nil {
+		return nil, err
+	}
+	given, err := io.ReadAll(textfile.Reader(io.LimitReader(r, MaxBytes)))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	text := dropExtendedLists(string(given))
+	if err := tomlfile.Decode(strings.NewReader(text), name, doc.Addr().Interface()); err != nil {
+		return nil, err
+	}
+	tld, err := parse(doc)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	keys := map[string]any{}
+	if err := tomlfile.Decode(strings.NewReader(text), name, &keys); err != nil {
+		return nil, err
+	}
+	noteEmpty(keys, &tld.Policy)
+	return tld, nil
+}
+
+// dropExtendedLists blanks the line "key = []" of each list to which [[key]] entries were appended.
+// TOML forbids having both, but the documents of every release show an empty list that way, and
+// appending is how people extend a document. Line numbers stay the same.
+func dropExtendedLists(text string) string {
+	for _, f := range reflect.VisibleFields(Type()) {
+		if !isTables(reflect.Zero(f.Type)) {
+			continue
+		}
+		key := regexp.QuoteMeta(f.Tag.Get("json"))
+		if regexp.MustCompile(`(?m)^[ \t]*\[\[[ \t]*` + key + `[ \t]*\]\]`).MatchString(text) {
+			text = regexp.MustCompile(`(?m)^`+key+` = \[\]`).ReplaceAllString(text, "")
+		}
+	}
+	return text
+}
+
+// noteEmpty tells what a document says to be empty from what it leaves out, where the latter keeps what holds.
+func noteEmpty(keys map[string]any, p *registry.TLDPolicy) {
+	if _, given := keys["sacrificial_domain"]; given && p.SacrificialDomain == "" {
+		p.NoSacrificialDomain = true
+	}
+	_, p.Approval.IsGiven = keys["approval"]
+}
+
+// parse converts the document and checks the policy as the cluster will.
+func parse(doc reflect.Value) (*registry.TLD, error) {
+	name, err := ParseDomainName(strings.TrimPrefix(doc.FieldByName(nameField).String(), "."))
+	if err != nil {
+		return nil, fmt.Errorf("key %q: %w", "name", err)
+	}
+	tld := &registry.TLD{Name: name}
+	p := &tld.Policy
+	if err := readSettings(doc, reflect.ValueOf(p).Elem(), "", formsUnder(name)); err != nil {
+		return nil, err
+	}
+	if p.ReservedLabels, err = parseReservedLabels(p.ReservedLabels, name); err != nil {
+		return nil, err
+	}
+	for _, host := range []struct {
+		key  string
+		name registry.DomainName
+	}{{"soa.mname", p.SOAMName}, {"soa.rname", p.SOARName}} {
+		if _, err := registry.ParseDomainName(string(host.name)); err != nil { // there is none
+			return nil, fmt.Errorf("key %q: %w", host.key, err)
+		}
+	}
+	if err := policy.CheckBounds(p); err != nil {
+		return nil, err
+	}
+	return tld, policy.CheckPolicy(tld.Name, p)
+}
+
+// parseReservedLabels reads the labels as ParseLabel does, each once.
+func parseReservedLabels(given []string, tld registry.DomainName) ([]string, error) {
+	var labels []string
+	for _, text := range given {
+		label, err := ParseLabel(text, tld)
+		if err != nil {
+			return nil, fmt.Errorf("key %q: %w", "reserved_labels", err)
+		}
+		if !slices.Contains(labels, label) {
+			labels = append(labels, label)
+		}
+	}
+	return labels, nil
+}
+
+// Of returns the policies of TLDs as documents, which are of the type that Type returns.
+func Of(tlds ...*registry.TLD) []any {
+	docs, kind := []any{}, Type()
+	for _, tld := range tlds {
+		doc := reflect.New(kind)
+		doc.Elem().FieldByName(nameField).SetString(string(tld.Name))
+		showSettings(doc.Elem(), reflect.ValueOf(&tld.Policy).Elem(), formsUnder(tld.Name))
+		docs = append(docs, doc.Interface())
+	}
+	return docs
+}
+
+// TOML writes the policy of a TLD so that it can be edited and applied again: Read gives the policy back.
+func TOML(tld *registry.TLD) (string, error) {
+	var b bytes.Buffer
+	if err := toml.NewEncoder(&b).SetIndentTables(false).Encode(Of(tld)[0]); err != nil {
+		return "", fmt.Errorf("write the policy of %s: %w", tld.Name, err)
+	}
+	return b.String(), nil
+}

@@ -1,0 +1,66 @@
+package document
+
+import (
+	"fmt"
+	"strings"
+
+	"cadastre/registry"
+	"cadastre/registry/idn"
+	"cadastre/registry/policy"
+)
+
+// ParseDomainName reads a name in any case and script.
+func ParseDomainName(text string) (registry.DomainName, error) {
+	ascii, err := idn.ASCII(strings.TrimSpace(text))
+	if err != nil {
+		return "", fmt.Errorf("%q is no domain name: %w", text, err)
+	}
+	return registry.ParseDomainName(ascii)
+}
+
+// ParseLabel returns the label of the TLD that an operator means, who may have written the whole name.
+func ParseLabel(text string, tld registry.DomainName) (string, error) {
+	name, err := ParseDomainName(text)
+	if err != nil {
+		return "", err
+	}
+	label := strings.TrimSuffix(string(name), "."+string(tld))
+	return label, policy.CheckLabel(label)
+}
+
+// ParseAmount reads an amount of money as people and spreadsheets write it: 1500, 1500.00, 1.500,00 or 1 500,00. Where the last mark
+// has three digits behind it, nobody can tell what it is, and the amount is refused.
+func ParseAmount(text string) (int64, error) {
+	plain := strings.TrimSpace(text)
+	if mark := strings.LastIndexAny(plain, ".,"); mark >= 0 && len(plain)-mark-1 <= 2 {
+		whole, isGrouped := withoutGroups(plain[:mark], plain[mark])
+		if isGrouped {
+			plain = whole + "." + plain[mark+1:]
+		}
+	} else if whole, isGrouped := withoutGroups(plain, '.'); mark < 0 && isGrouped {
+		plain = whole
+	}
+	minor, err := registry.ParseMinorUnits(plain)
+	if err != nil {
+		return 0, fmt.Errorf("%q is no amount of money such as 1500.00: it is digits with at most two decimals", text)
+	}
+	return minor, nil
+}
+
+// withoutGroups takes the marks out that divide the digits of a whole number into groups of three, if they do. decimal is none
+// of them.
+func withoutGroups(number string, decimal byte) (string, bool) {
+	for _, mark := range []string{",", ".", " ", "\u00a0", "\u202f", "'", "’"} {
+		groups := strings.Split(strings.TrimPrefix(number, "-"), mark)
+		if len(groups) == 1 || mark == string(decimal) {
+			continue
+		}
+		for i, group := range groups {
+			if len(group) > 3 || i > 0 && len(group) < 3 {
+				return "", false
+			}
+		}
+		return strings.ReplaceAll(number, mark, ""), true
+	}
+	return number, true
+}

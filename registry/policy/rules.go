@@ -1,0 +1,44 @@
+package policy
+
+import (
+	"cadastre/registry"
+	"cadastre/registry/idn"
+)
+
+// rules are the lists and tables of a policy in the form in which names are looked up in them. They are
+// made once for each version of a TLD, so that a command costs the same beside long lists.
+type rules struct {
+	reserved map[string]bool
+	premium  map[string]*registry.PremiumName
+	idns     *idn.Set
+	idnErr   error // of the tables
+	// reservedKeys are what variants of the reserved internationalised labels have in common.
+	reservedKeys map[string]bool
+}
+
+func rulesOf(tld *registry.TLD) *rules {
+	made, _ := tld.Rules.Get(func() any { return newRules(&tld.Policy) }).(*rules) // nobody else keeps anything there
+	return made
+}
+
+func newRules(p *registry.TLDPolicy) *rules {
+	r := &rules{reserved: make(map[string]bool, len(p.ReservedLabels)), premium: make(map[string]*registry.PremiumName, len(p.PremiumNames)), reservedKeys: map[string]bool{}}
+	for _, label := range p.ReservedLabels {
+		r.reserved[label] = true
+	}
+	for i := range p.PremiumNames {
+		r.premium[p.PremiumNames[i].Label] = &p.PremiumNames[i]
+	}
+	if r.idns, r.idnErr = idnSet(p, idn.LoadTable); r.idnErr != nil {
+		return r
+	}
+	for label := range r.reserved {
+		if !idn.HasPrefix(label) {
+			continue
+		}
+		if uLabel, err := idn.ULabel(label); err == nil {
+			r.reservedKeys[r.idns.Key(uLabel)] = true
+		}
+	}
+	return r
+}

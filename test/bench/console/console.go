@@ -1,0 +1,166 @@
+// Package console measures the console on a dev cluster that `make fill` has made: the time of every page, the memory that lists,
+// exports and searches add, and what ten users cost the name server and EPP. It fails if a bound is missed. It leaves a case and
+// the names that it registered in the cluster.
+package console
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/cookiejar"
+	"os"
+	"slices"
+	"sort"
+	"time"
+
+	"cadastre/internal/devcluster"
+	"cadastre/test/bench/bulk"
+	"cadastre/test/bench/load"
+)
+
+// The bounds that the console is to keep at a million domains.
+const (
+	maxPageTime  = 50 * time.Millisecond
+	maxScanTime  = time.Second
+	maxAddedMB   = 64
+	minKeptShare = 0.95
+)
+
+// runs is of how many measurements the median counts.
+const runs = 5
+
+// bench is a running cluster, of which the first node gets all requests.
+type bench struct {
+	info             *devcluster.Info
+	node             devcluster.Node
+	staff, registrar *user
+	// domains is how many of the names of package bulk there are.
+	domains int
+	missed  int
+}
+
+// Run is the subcommand "console"; args are its flags.
+func Run(ctx context.Context, args []string) (err error) {
+	flags := flag.NewFlagSet("console", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	dir := flags.String("dir", "", "folder of a stopped dev cluster that was filled")
+	port := flags.Int("base-port", 7000, "where the blocks of ports begin, as the cluster was made with")
+	span := flags.Duration("span", 24*time.Second, "how long each of the ten runs for throughput takes; 0 leaves them out")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
+	if *dir == "" {
+		return errors.New("want -dir")
+	}
+	c, err := devcluster.Start(ctx, devcluster.Config{Binary: *bin, Dir: *dir, BasePort: *port})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, c.Stop()) }()
+	b, err := prepare(ctx, c)
+	if err != nil {
+		return err
+	}
+	b.measurePages(ctx)
+	if err := b.measureMemory(ctx); err != nil {
+		return err
+	}
+	if *span > 0 {
+		if err := b.measureThroughput(ctx, *span); err != nil {
+			return err
+		}
+	}
+	if b.missed > 0 {
+		return fmt.Errorf("%d measurements missed their bounds", b.missed)
+	}
+	return nil
+}
+
+func prepare(ctx context.Context, c *devcluster.Cluster) (*bench, error) {
+	info, err := c.Info()
+	if err != nil {
+		return nil, err
+	}
+	if len(info.People) == 0 || info.Nodes[0].Console == "" {
+		return nil, errors.New("the cluster was made without a console: fill another folder")
+	}
+	b := &bench{info: info, node: info.Nodes[0]}
+	if b.staff, err = newUser("staff", info, info.Operator); err != nil {
+		return nil, err
+	}
+	if b.registrar, err = newUser("registrar", info, info.People[0].Files); err != nil {
+		return nil, err
+	}
+	for _, args := range [][]string{
+		{"case", "open", fmt.Sprint("B-", time.Now().Unix()), "--type", "udrp", "--name", b.name(0)},
+		{"registrar", "set", info.Registrars[0].ID, "--deposit", "10000000.00"},
+	} {
+		if _, err := c.Run(ctx, append(args, "--reason", "benchmark", "--dev", c.Dir())...); err != nil {
+			return nil, err
+		}
+	}
+	const mostDomains = 100_000_000
+	b.domains = sort.Search(mostDomains, func(i int) bool { return b.staff.get(ctx, "/domains/"+b.name(i), io.Discard) != nil })
+	if b.domains == 0 {
+		return nil, errors.New("the console shows none of the names of `make fill`")
+	}
+	fmt.Printf("%d domains, %d nodes\n", b.domains, len(info.Nodes))
+	return b, load.AwaitQuiet(ctx, c)
+}
+
+func (b *bench) name(i int) string { return bulk.Name(i) + "." + b.info.TLDs[0] }
+
+// verdict counts and marks what misses its bound.
+func (b *bench) verdict(holds bool) string {
+	if holds {
+		return ""
+	}
+	b.missed++
+	return "  MISSED"
+}
+
+// user is somebody with a certificate.
+type user struct {
+	kind, origin string
+	client       *http.Client
+}
+
+func newUser(kind string, info *devcluster.Info, files devcluster.Files) (*user, error) {
+	cert, certErr := tls.LoadX509KeyPair(files.Cert, files.Key)
+	authority, caErr := os.ReadFile(info.CA)
+	jar, jarErr := cookiejar.New(nil)
+	port := 0
+	_, err := fmt.Sscanf(info.Nodes[0].Console, "https://localhost:%d/", &port)
+	if err = errors.Join(certErr, caErr, jarErr, err); err != nil {
+		return nil, err
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(authority)
+	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{cert}}, MaxIdleConnsPerHost: simulatedUsers}
+	return &user{
+		kind: kind, origin: fmt.Sprint("https://localhost:", port-devcluster.PortConsole+devcluster.PortConsoleCert),
+		client: &http.Client{Transport: transport, Jar: jar, Timeout: 5 * time.Minute},
+	}, nil
+}
+
+func (u *user) get(ctx context.Context, address string, to io.Writer) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.origin+address, http.NoBody)
+	if err != nil {
+		return err
+	}
+	response, err := u.client.Do(request)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = response.Body.Close() }() // only read
+	// A form that cannot be used just now is a page all the same.
+	if _, err = io.Copy(to, response.Body); err == nil && !slices.Contains([]int{http.StatusOK, http.StatusConflict, http.StatusUnprocessableEntity}, response.StatusCode) {
+		return fmt.Errorf("%s as %s: %s", address, u.kind, response.Status)
+	}
+	return err
+}

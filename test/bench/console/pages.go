@@ -1,0 +1,90 @@
+package console
+
+import (
+	"context"
+	"fmt"
+	"html"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/test/bench/load"
+)
+
+// maxPages bounds how many kinds of pages are measured for one person.
+const maxPages = 400
+
+// scans are lists whose filters nothing passes, so that they read as much as they may.
+var scans = []string{
+	"/domains?status=serverHold", "/domains?status=serverHold&order=name", "/domains?ns=ns1.bulk-hosting.test&status=serverHold", "/audit?actor=nobody", "/audit?q=nothing",
+}
+
+// measurePages times one page of each kind that links lead to. The time is that from request to
+// last byte on the same machine, and so a little more than the server's.
+func (b *bench) measurePages(ctx context.Context) {
+	links, identifiers := regexp.MustCompile(`<a [^>]*href="(/[^"#]*)"[^>]*>`), regexp.MustCompile(`[^/?&=]*[0-9.][^/?&=]*`)
+	middle := b.name(b.domains / 2)
+	fmt.Println("\nmedian ms  worst ms   KB  page")
+	for _, u := range []*user{b.staff, b.registrar} {
+		queue := append([]string{
+			"/", "/domains/" + middle, "/domains/" + middle + "?at=2999-01-01", "/search?q=" + middle, "/search?q=bulk", "/search?q=Holder", "/domains?q=bulk-00",
+			"/audit?since=2000-01-01&until=2999-01-01",
+		}, scans...)
+		seen := map[string]bool{}
+		for i := 0; i < min(len(queue), maxPages) && ctx.Err() == nil; i++ {
+			body, err := b.measurePage(ctx, u, queue[i])
+			if err != nil {
+				fmt.Println(err, b.verdict(false))
+			}
+			for _, found := range links.FindAllStringSubmatch(body, -1) {
+				address := html.UnescapeString(found[1])
+				isFile := strings.Contains(found[0], " download") || strings.Contains(address, ".csv") || strings.Contains(address, ".json")
+				if kind := identifiers.ReplaceAllString(address, "*"); !seen[kind] && !isFile && !strings.Contains(address, "trail=") && !isPartialScan(body) {
+					seen[kind], queue = true, append(queue, address)
+				}
+			}
+		}
+	}
+}
+
+// isPartialScan reports whether the page shows a scan that stopped before the end.
+func isPartialScan(body string) bool { return strings.Contains(body, ">Continue</a>") }
+
+func (b *bench) measurePage(ctx context.Context, u *user, address string) (string, error) {
+	var body strings.Builder
+	var took load.Samples
+	for range runs {
+		body.Reset()
+		start := time.Now()
+		if err := u.get(ctx, address, &body); err != nil {
+			return "", err
+		}
+		took = append(took, time.Since(start))
+	}
+	bound, remark := maxPageTime, ""
+	if isPartialScan(body.String()) || slices.Contains(scans, address) {
+		bound, remark = maxScanTime, " (scan)"
+	}
+	median := took.Quantile(0.5)
+	fmt.Printf("%9.1f %9.1f %4d  %s %s%s%s\n", median.Seconds()*1000, slices.Max(took).Seconds()*1000, body.Len()>>10, u.kind, address, remark, b.verdict(median <= bound))
+	return body.String(), nil
+}
+
+func (b *bench) measureMemory(ctx context.Context) error {
+	fmt.Println("\n added MB  of MB  seconds  request")
+	for _, r := range []struct {
+		by      *user
+		address string
+	}{{b.staff, "/domains"}, {b.staff, "/search?q=bulk"}, {b.staff, scans[0]}, {b.staff, "/domains.csv"}, {b.registrar, "/domains.json?q=bulk-00"}} {
+		start := time.Now()
+		beforeKB, highestKB, err := load.WatchMemory(b.node.PID, func() error { return r.by.get(ctx, r.address, io.Discard) })
+		if err != nil {
+			return err
+		}
+		addedMB := (highestKB - beforeKB) >> 10
+		fmt.Printf("%9d %6d %8.1f  %s %s%s\n", addedMB, beforeKB>>10, time.Since(start).Seconds(), r.by.kind, r.address, b.verdict(addedMB <= maxAddedMB))
+	}
+	return nil
+}

@@ -1,0 +1,189 @@
+// Package escrow measures how long a deposit takes into one node and out again, and how much memory.
+package escrow
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"runtime/metrics"
+	"syscall"
+	"time"
+
+	"cadastre/epp"
+	"cadastre/escrow"
+	"cadastre/internal/devcluster"
+	"cadastre/store"
+	"cadastre/test/bench/load"
+)
+
+const (
+	// probeBytes is after how much of a deposit the writer's memory is looked at again.
+	probeBytes = 1 << 20
+	// A process is idle that hardly runs for idleSpan. mergeTimeout is for a slow disk.
+	idleSpan, mergeTimeout = 2 * time.Second, 5 * time.Minute
+	// The goals, for goalDomains: memory may be goalGrowth times that for a tenth of them.
+	goalDomains = 1_000_000
+	goalIn      = 10 * time.Minute
+	goalOut     = 5 * time.Minute
+	goalGrowth  = 1.1
+	smallPart   = 10
+)
+
+// roundTrip is the way of a deposit of one size.
+type roundTrip struct {
+	domains          int
+	dir, data        string
+	in, out          time.Duration
+	importMB, heapMB float64
+}
+
+// Run is the subcommand "escrow"; args are its flags.
+func Run(ctx context.Context, args []string) error {
+	flags := flag.NewFlagSet("escrow", flag.ExitOnError)
+	bin := flags.String("bin", "bin/cadastre", "the program")
+	domains := flags.Int("domains", goalDomains, "how many domains the TLD has")
+	all := flags.Bool("all", false, "also write a differential and a thin deposit, and check the full one")
+	if err := load.ParseFlags(flags, args); err != nil {
+		return err
+	}
+	small, large := &roundTrip{domains: *domains / smallPart}, &roundTrip{domains: *domains}
+	for _, t := range []*roundTrip{small, large} {
+		var err error
+		if t.dir, err = os.MkdirTemp("", "bench-escrow-"); err != nil {
+			return err
+		}
+		defer func() { _ = os.RemoveAll(t.dir) }()
+		if err := t.throughNode(ctx, *bin, *all); err != nil {
+			return err
+		}
+	}
+	// Last, because the memory of this process counts as that of those which it starts.
+	if err := cmp.Or(small.measureWriter(ctx), large.measureWriter(ctx)); err != nil {
+		return err
+	}
+	in, out := large.importMB/small.importMB, large.heapMB/small.heapMB
+	fmt.Printf("memory for ten times the domains: %.2f times in, %.2f times out\n", in, out)
+	if *domains == goalDomains && (large.in > goalIn || large.out > goalOut || max(in, out) > goalGrowth) {
+		return fmt.Errorf("the goals are %v in, %v out, and %.1f times the memory", goalIn, goalOut, goalGrowth)
+	}
+	return nil
+}
+
+// throughNode imports a deposit into a cluster of one node, which signs and publishes meanwhile,
+// and has it write that of the next midnight.
+func (t *roundTrip) throughNode(ctx context.Context, bin string, all bool) (err error) {
+	file := filepath.Join(t.dir, "in.xml")
+	port, err := devcluster.FreeBasePort()
+	if err := cmp.Or(err, writeDeposit(file, t.domains)); err != nil {
+		return err
+	}
+	c, err := devcluster.Start(ctx, devcluster.Config{Binary: bin, Dir: filepath.Join(t.dir, "dev"), BasePort: port, Args: []string{"--nodes", "1", "--clock", watermark}})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, c.Stop()) }()
+	node, err := c.Node("")
+	t.data = node.Data
+	step := func(label string, args ...string) (took time.Duration, mb float64) {
+		if err != nil {
+			return 0, 0
+		}
+		cmd, start := exec.CommandContext(ctx, bin, args...), time.Now()
+		if out, failure := cmd.CombinedOutput(); failure != nil {
+			err = fmt.Errorf("%s: %w\n%s", label, failure, out)
+			return 0, 0
+		}
+		took = time.Since(start)
+		if usage, ok := cmd.ProcessState.SysUsage().(*syscall.Rusage); ok {
+			mb = float64(usage.Maxrss) / 1024
+		}
+		nodeCPU, cpuErr := load.CPUTime(node.PID)
+		nodeKB, memoryErr := load.MemoryKB(node.PID)
+		err = cmp.Or(cpuErr, memoryErr)
+		fmt.Printf("%d domains %s: %.1f s; the command took %.1f s of CPU and %.1f MB; the node, with the zone in memory, is at %.1f s and %d MB\n",
+			t.domains, label, took.Seconds(), (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), mb, nodeCPU.Seconds(), nodeKB>>10)
+		return took, mb
+	}
+	write := func(kind string) []string {
+		return []string{"escrow", "write", "example", "--type", kind, "--date", nextDay, "--plain", "--out", t.dir, "--dev", c.Dir()}
+	}
+	t.in, t.importMB = step("in", "import", "escrow", file, "--dev", c.Dir())
+	step("all published", "clock", "set", nextDay, "--dev", c.Dir())
+	if t.out, _ = step("out", write("full")...); all {
+		step("out, differential", write("diff")...)
+		step("out, thin", write("thin")...)
+		step("checked", "escrow", "verify", filepath.Join(t.dir, "example_"+nextDay+"_full_S1_R0.xml"))
+	}
+	return err
+}
+
+// measureWriter writes the deposit from the state of the stopped node: within a node its memory
+// cannot be told from the rest. What the open state holds before is not the writer's; it grows with
+// the results of the import's commands, which a node keeps for a while.
+func (t *roundTrip) measureWriter(ctx context.Context) error {
+	st, err := store.Open(filepath.Join(t.data, "store"))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = st.Close() }() // it is thrown away
+	request := &escrow.Request{TLD: "example", Type: escrow.Full, Dir: t.dir}
+	request.EPP.Objects, request.EPP.Extensions = epp.Services()
+	if err := awaitMerges(ctx); err != nil {
+		return err
+	}
+	stateMB, probe := liveHeapMB(), &heapProbe{}
+	err = st.View(func(tx *store.ReadTx) error {
+		summary, err := escrow.Write(ctx, tx, request, probe)
+		if err == nil && summary.Counts[0].Objects != uint64(t.domains) {
+			return fmt.Errorf("%d domains went in, and out came %v", t.domains, summary.Counts)
+		}
+		return err
+	})
+	stateMB = min(stateMB, liveHeapMB()) // what the state held only at first would be taken off the writer's
+	t.heapMB = probe.maxMB - stateMB
+	fmt.Printf("%d domains out: the writer held at most %.2f MB, beside %.2f MB of the open state\n", t.domains, t.heapMB, stateMB)
+	return err
+}
+
+// awaitMerges returns when this process is idle: a state that was just opened may be merging
+// tables, with buffers of its own.
+func awaitMerges(ctx context.Context) error {
+	before := -time.Hour
+	for tick, deadline := time.Tick(idleSpan), time.Now().Add(mergeTimeout); ctx.Err() == nil && time.Now().Before(deadline); <-tick {
+		used, err := load.CPUTime(os.Getpid())
+		if err != nil || used-before < idleSpan/50 {
+			return err
+		}
+		before = used
+	}
+	return cmp.Or(ctx.Err(), fmt.Errorf("the state still merges tables after %v", mergeTimeout))
+}
+
+// heapProbe throws a deposit away, and weighs the heap while its writer stands still.
+type heapProbe struct {
+	bytes int
+	maxMB float64
+}
+
+func (p *heapProbe) Write(b []byte) (int, error) {
+	if p.bytes += len(b); p.bytes >= probeBytes {
+		p.bytes, p.maxMB = 0, max(p.maxMB, liveHeapMB())
+	}
+	return len(b), nil
+}
+
+// liveHeapMB leaves garbage out, of which there is more or less by when the collector last ran.
+// Pools are emptied by the second collection.
+func liveHeapMB() float64 {
+	runtime.GC()
+	runtime.GC()
+	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(sample)
+	return float64(sample[0].Value.Uint64()) / (1 << 20)
+}

@@ -1,0 +1,68 @@
+// Command bench runs Cadastre's benchmarks and fault tests, one subcommand each. Without
+// arguments it lists them. Each is a package below this directory, and starts at its Run.
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/signal"
+	"slices"
+
+	"cadastre/test/bench/apply"
+	"cadastre/test/bench/console"
+	"cadastre/test/bench/eppload"
+	"cadastre/test/bench/escrow"
+	"cadastre/test/bench/failover"
+	"cadastre/test/bench/fill"
+	"cadastre/test/bench/join"
+	"cadastre/test/bench/list"
+	"cadastre/test/bench/publish"
+	"cadastre/test/bench/sign"
+)
+
+type subcommand struct {
+	name    string
+	run     func(ctx context.Context, args []string) error
+	summary string
+}
+
+var subcommands = []subcommand{
+	{"apply", apply.Run, "CPU time of applying a create on one node, at several sizes"},
+	{"console", console.Run, "time and memory of the console's pages, on a filled cluster"},
+	{"dns", runDNS, "the name server beside NSD, Knot and an echo server"},
+	{"epp", eppload.Run, "throughput and latency of EPP beside etcd"},
+	{"escrow", escrow.Run, "time and memory of a deposit, imported and written"},
+	{"failover", failover.Run, "time from killing the leader to the next create"},
+	{"fill", fill.Run, "make a filled dev cluster for console, join and list"},
+	{"join", join.Run, "backups and the join of a node while registrars write"},
+	{"list", list.Run, "time and memory of listing all names, on a filled cluster"},
+	{"night", runNight, "operational failures on the manual's cluster; needs root"},
+	{"publish", publish.Run, "time from a create until all nodes serve it"},
+	{"sign", sign.Run, "the first signing of a large zone, then single publications"},
+	{"soak", runSoak, "random faults under load; needs root"},
+}
+
+func main() { os.Exit(run(os.Args[1:])) }
+
+func run(args []string) (exitCode int) {
+	if len(args) == 0 || slices.Contains([]string{"help", "-h", "-help", "--help"}, args[0]) {
+		fmt.Println("usage: bench SUBCOMMAND [FLAGS]; bench SUBCOMMAND -h lists the flags")
+		for _, c := range subcommands {
+			fmt.Printf("  %-9s %s\n", c.name, c.summary)
+		}
+		return 0
+	}
+	at := slices.IndexFunc(subcommands, func(c subcommand) bool { return c.name == args[0] })
+	if at < 0 {
+		fmt.Fprintf(os.Stderr, "bench: unknown subcommand %q: bench help lists them\n", args[0])
+		return 2
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	if err := subcommands[at].run(ctx, args[1:]); err != nil {
+		fmt.Fprintf(os.Stderr, "bench %s: %v\n", args[0], err)
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,13 @@
+package main
+
+import (
+	"context"
+
+	"cadastre/test/bench/dns"
+	"cadastre/test/bench/night"
+	"cadastre/test/bench/soak"
+)
+
+func runDNS(ctx context.Context, args []string) error   { return dns.Run(ctx, args) }
+func runNight(ctx context.Context, args []string) error { return night.Run(ctx, args) }
+func runSoak(ctx context.Context, args []string) error  { return soak.Run(ctx, args) }

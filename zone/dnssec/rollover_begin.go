@@ -1,0 +1,122 @@
+package dnssec
+
+import (
+	"fmt"
+	"slices"
+
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// Succession is how an active key is to be replaced.
+type Succession struct {
+	Old       registry.ZoneKey
+	Algorithm uint8
+	// Takes is the successor if it is known already: it stands by, or is on its way and becomes urgent. nil: one is to be made.
+	Takes *registry.ZoneKey
+	// GivesUp is a successor on its way that makes way for another; nil: there is none.
+	GivesUp *registry.ZoneKey
+}
+
+// BeginRollover says how the keys of a role are to be replaced; role 0 stands for those that sign the zone, in an emergency
+// for those whose private halves are gone, and another algorithm for all. It refuses before anything is made.
+func BeginRollover(s *Situation, role registry.KeyRole, algorithm uint8, emergency bool) ([]Succession, error) {
+	p := &planner{Situation: s}
+	old, err := p.toReplace(role, algorithm, emergency)
+	if err != nil {
+		return nil, err
+	}
+	var out []Succession
+	for _, k := range old {
+		next := Succession{Old: k, Algorithm: k.Algorithm}
+		if algorithm != 0 {
+			next.Algorithm = algorithm
+		}
+		coming := p.find(func(o *registry.ZoneKey) bool { return o.IsSuccessor() && o.Role == k.Role })
+		switch {
+		case coming == nil:
+			next.Takes = p.find(func(o *registry.ZoneKey) bool {
+				return o.State == registry.KeyStandby && !o.Rolling && o.Role == k.Role && o.Algorithm == next.Algorithm && !p.isLost(o)
+			})
+		case !emergency || s.Level < registry.LevelEmergencyRollover:
+			return nil, refuse(registry.CodeStatusProhibits, "id", coming.ID,
+				fmt.Sprintf("key %d is on its way to replace key %d; wait for it, or give it up: %s", coming.Tag, k.Tag, WayOut(s.TLD, s.Keys, coming)))
+		case !p.isLost(coming) && (coming.Algorithm == next.Algorithm || isSeen(p.gate(coming)) || algorithm == 0 && p.isLost(&k) && p.isOffered(coming.Algorithm)):
+			next.Takes, next.Algorithm = coming, coming.Algorithm
+		case isSeen(p.gate(coming)) && !p.isLost(&k):
+			return nil, refuse(registry.CodeStatusProhibits, "id", coming.ID,
+				fmt.Sprintf("the parent points to key %d, and the private half of key %d is gone: %s", p.gate(coming).Tag, coming.Tag, WayOut(s.TLD, s.Keys, p.gate(coming))))
+		case !p.isLost(coming) && p.gate(coming) != nil && p.gate(coming).State == registry.KeyReady:
+			tag := p.gate(coming).Tag
+			return nil, refuse(registry.CodeStatusProhibits, "id", coming.ID,
+				fmt.Sprintf("the parent was given the DS record of key %d and may point to it by now: if it does, say so (cadastre key ds-seen %s %d), else give the key up (cadastre key retire %s %d); then roll again",
+					tag, s.TLD.Name, tag, s.TLD.Name, tag))
+		default:
+			next.GivesUp = coming
+		}
+		out = append(out, next)
+	}
+	return out, nil
+}
+
+// gate returns the successor by which resolvers come to the given one: itself, or the KSK of its new algorithm; nil if there is none.
+func (p *planner) gate(k *registry.ZoneKey) *registry.ZoneKey {
+	if k.Role.IsEntryPoint() {
+		return k
+	}
+	return p.find(func(o *registry.ZoneKey) bool {
+		return o.IsSuccessor() && o.Role.IsEntryPoint() && o.Algorithm == k.Algorithm && policy.IsNewAlgorithm(p.Keys, o.Algorithm)
+	})
+}
+
+func isSeen(k *registry.ZoneKey) bool { return k != nil && !k.DSSeenAt.IsZero() }
+
+// isOffered says whether the parent was given a key of the algorithm that is on its way, and may point to it by now. With the old
+// key gone that one is the quickest way, for its signatures are in the zone already.
+func (p *planner) isOffered(algorithm uint8) bool {
+	offered := false
+	for i := range p.Keys {
+		if k := &p.Keys[i]; k.IsSuccessor() && k.Algorithm == algorithm {
+			if p.isLost(k) {
+				return false
+			}
+			offered = offered || k.State == registry.KeyReady && k.Role.IsEntryPoint()
+		}
+	}
+	return offered
+}
+
+// toReplace returns the active keys that a rollover is about.
+func (p *planner) toReplace(role registry.KeyRole, algorithm uint8, emergency bool) ([]registry.ZoneKey, error) {
+	active := slices.DeleteFunc(slices.Clone(p.Keys), func(k registry.ZoneKey) bool { return k.State != registry.KeyActive })
+	if len(active) == 0 {
+		return nil, refuse(registry.CodeStatusProhibits, "tld", string(p.TLD.Name), "the zone has no active keys: say in its policy that it is to be signed")
+	}
+	lost := slices.DeleteFunc(slices.Clone(active), func(k registry.ZoneKey) bool { return !p.isLost(&k) })
+	if algorithm != 0 && policy.IsNewAlgorithm(p.Keys, algorithm) {
+		if role != 0 {
+			return nil, refuse(registry.CodeParameterPolicy, "role", role.String(), "a new algorithm replaces all keys of the zone: leave out the role")
+		}
+		if len(lost) > 0 {
+			return nil, refuse(registry.CodeStatusProhibits, "algorithm", fmt.Sprint(algorithm),
+				fmt.Sprintf("the private half of key %d is gone: first replace it by a key of its own algorithm: %s", lost[0].Tag, WayOut(p.TLD, p.Keys, &lost[0])))
+		}
+		return active, nil
+	}
+	if role == 0 && emergency && len(lost) > 0 {
+		return lost, nil
+	}
+	if role == 0 {
+		roles := p.TLD.Policy.Signing.Layout.Roles()
+		role = roles[len(roles)-1]
+	}
+	old := slices.DeleteFunc(active, func(k registry.ZoneKey) bool { return k.Role != role })
+	if len(old) == 0 {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "role", role.String(), "the zone has no active key of that role")
+	}
+	return old, nil
+}
+
+func refuse(code registry.Code, field, value, reason string) error {
+	return &registry.Error{Code: code, Field: field, Value: value, Reason: reason}
+}

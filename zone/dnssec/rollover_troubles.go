@@ -1,0 +1,75 @@
+package dnssec
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// WayOut says what an operator does who has lost the private half of a key.
+func WayOut(tld *registry.TLD, keys []registry.ZoneKey, k *registry.ZoneKey) string {
+	if k.State == registry.KeyActive {
+		return fmt.Sprintf("cadastre key roll %s --emergency", tld.Name)
+	}
+	if old := slices.IndexFunc(keys, func(o registry.ZoneKey) bool { return o.ID == k.Replaces }); old >= 0 && !k.DSSeenAt.IsZero() {
+		return fmt.Sprintf("have the parent point to key %d again (cadastre key ds %s), and say so (cadastre key ds-seen %s %d)", keys[old].Tag, tld.Name, tld.Name, keys[old].Tag)
+	}
+	return fmt.Sprintf("cadastre key retire %s %d", tld.Name, k.Tag)
+}
+
+// takeOverTime is how long the voters may take to get the private half of a new key from each other.
+const takeOverTime = time.Minute
+
+// Troubles says what an operator has to do about the keys of a zone, nothing if all is well: each line names the command.
+func Troubles(s *Situation) (troubles []string) {
+	for i := range s.Keys {
+		k := &s.Keys[i]
+		switch {
+		case k.State > registry.KeyActive || k.State == registry.KeyStandby && !k.Rolling:
+		case s.isAway(k):
+			if !s.followsAway(k) {
+				troubles = append(troubles, s.awayTrouble(k))
+			}
+		case !k.DSMissingAt.IsZero() && s.Parent != "":
+			if k.State == registry.KeyReady { // an active one gets there by itself
+				troubles = append(troubles, fmt.Sprintf("the zone %s points to the key that %s key %d is to replace, as an operator said: go on with cadastre key ds-seen %s %d, or give the key up: cadastre key retire %s %d",
+					s.Parent, k.State, k.Tag, s.TLD.Name, k.Tag, s.TLD.Name, k.Tag))
+			}
+		case !k.DSMissingAt.IsZero():
+			troubles = append(troubles, fmt.Sprintf("since %s the parent does not point to %s key %d, as it should: give it the DS record (cadastre key ds %s)",
+				k.DSMissingAt.UTC().Format(time.RFC3339), k.State, k.Tag, s.TLD.Name))
+		}
+	}
+	return troubles
+}
+
+// CannotSign says what an operator has to do for the zone to be signed at all, "" if it is.
+func CannotSign(s *Situation) string {
+	for i := range s.Keys {
+		if k := &s.Keys[i]; k.State == registry.KeyActive && k.Role.SignsZone() && s.AtHand != nil && !s.AtHand(k.ID) {
+			return s.awayTrouble(k)
+		}
+	}
+	return ""
+}
+
+func (s *Situation) awayTrouble(k *registry.ZoneKey) string {
+	return fmt.Sprintf("the private half of %s key %d is not on the leader: bring it back (cadastre key list %s), or if it is gone for good: %s",
+		k.State, k.Tag, s.TLD.Name, WayOut(s.TLD, s.Keys, k))
+}
+
+func (s *Situation) isAway(k *registry.ZoneKey) bool {
+	return s.AtHand != nil && !s.AtHand(k.ID) && s.Now.Sub(k.CreatedAt) >= takeOverTime
+}
+
+// followsAway says whether the key is of no use without another of a new algorithm that is out of reach too and that the parent
+// points to: what to do about that one comes first.
+func (s *Situation) followsAway(k *registry.ZoneKey) bool {
+	return slices.ContainsFunc(s.Keys, func(o registry.ZoneKey) bool {
+		return o.ID != k.ID && k.IsSuccessor() && o.IsSuccessor() && o.Algorithm == k.Algorithm && policy.IsNewAlgorithm(s.Keys, k.Algorithm) &&
+			!o.DSSeenAt.IsZero() && s.isAway(&o)
+	})
+}

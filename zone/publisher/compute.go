@@ -1,0 +1,182 @@
+package publisher
+
+import (
+	"context"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/zone/dnssec"
+)
+
+const (
+	// maxOwners and maxRecordOctets bound one publication, so that its entry stays small
+	// beside the commands of registrars.
+	maxOwners       = 1000
+	maxRecordOctets = 192 << 10
+	// maxRenewals bounds the owners whose signatures one publication renews.
+	maxRenewals = 200
+)
+
+// keyring knows what a zone is signed with. It returns nil for a zone that is not to be signed, and an
+// error where it is but a key cannot be reached: then nothing may be published.
+type keyring interface {
+	Keys(tx *store.ReadTx, tld *registry.TLD) (*dnssec.KeySet, error)
+}
+
+// computation makes one publication of one zone.
+type computation struct {
+	tx      *known
+	tld     *registry.TLD
+	keys    *dnssec.KeySet
+	current store.ZoneState
+	command *fsmpb.ZonePublish
+	request dnssec.Request
+}
+
+// compute returns the publication that brings the zone up to date, nil if it is; with keepContent, one that signs what
+// is published and leaves the rest waiting. more says that another may be needed at once.
+func compute(ctx context.Context, tx *store.ReadTx, tld *registry.TLD, keys *dnssec.KeySet, sweeps *sweeps, keepContent bool) (
+	publication *fsmpb.ZonePublish, more bool, err error,
+) {
+	current := tx.ZoneState(tld.Name)
+	readIndex, _ := tx.Applied()
+	state := newKnown(tx, tld.Name)
+	c := &computation{tx: state, tld: tld, keys: keys, current: current}
+	c.command = &fsmpb.ZonePublish{
+		Tld: string(tld.Name), BaseSerial: current.Serial, Serial: current.NextSerial(uint32(tx.Now().Unix())), ReadIndex: readIndex, SignedAs: current.SignedAs,
+	}
+	c.request = dnssec.Request{TLD: tld, Keys: keys, Serial: c.command.GetSerial(), Now: tx.Now(), Announce: isWhole(current.SignedAs), KeepContent: keepContent}
+	if !keepContent {
+		c.dirty()
+		c.repair(sweeps)
+	}
+	c.request.Apex = c.request.Apex || current.Beyond != 0 && current.Publications > 0
+	c.resign(sweeps)
+	more = sweeps.of[tld.Name] != nil
+	if c.idle() {
+		return nil, more, nil
+	}
+	changes, err := dnssec.Build(ctx, state, &c.request)
+	if err != nil {
+		return nil, false, err
+	}
+	if len(changes) == 0 && len(c.command.GetCleaned()) == 0 {
+		return nil, more, nil
+	}
+	if len(changes) > 0 {
+		if err := dnssec.Verify(ctx, state, &c.request, changes); err != nil {
+			return nil, false, err
+		}
+		if err := c.limits(changes); err != nil {
+			return nil, false, err
+		}
+	}
+	for i := range changes {
+		c.command.Changes = append(c.command.Changes, ownerChange(&changes[i]))
+	}
+	return c.command, more, nil
+}
+
+// idle says whether there is nothing to do.
+func (c *computation) idle() bool {
+	return !c.request.KeepContent && len(c.request.Owners) == 0 && len(c.request.ChainKeys) == 0 && !c.request.Apex && c.command.GetSignedAs() == c.current.SignedAs
+}
+
+// dirty asks for the owners whose publication is outdated.
+func (c *computation) dirty() {
+	size := 0
+	owners := c.tx.Dirty(c.tld.Name, maxOwners)
+	c.tx.owners = make(map[registry.DomainName]knownOwner, len(owners))
+	for _, owner := range owners {
+		if size > maxRecordOctets {
+			return
+		}
+		state := c.tx.read(owner)
+		size += len(state.published) + len(owner) + c.expectedOctets(state.domain)
+		c.command.Cleaned = append(c.command.Cleaned, string(owner))
+		c.request.Owners = append(c.request.Owners, owner)
+		c.request.Apex = c.request.Apex || owner == c.tld.Name
+	}
+}
+
+// repair asks for the owners at which an earlier release published a record that stops secondaries.
+// This program publishes none, so a leader looks only until it finds no more.
+func (c *computation) repair(sweeps *sweeps) {
+	if sweeps.repaired[c.tld.Name] {
+		return
+	}
+	owners := dnssec.PublishedUnreadable(c.tx.ReadTx, c.tld.Name, maxRenewals)
+	c.request.Owners = append(c.request.Owners, owners...)
+	sweeps.repaired[c.tld.Name] = len(owners) == 0
+}
+
+// What a delegation takes that is not published yet: its NS records, and where something of it is signed the signatures
+// of its DS records and of two records of the chain.
+const (
+	typicalRecordOctets = 128
+	typicalSignedOctets = 700
+)
+
+// expectedOctets is about what the publication of an owner takes, which is the domain, or none (nil). A chain that leaves
+// insecure delegations out is not touched by them.
+func (c *computation) expectedOctets(domain *registry.Domain) int {
+	if c.keys == nil {
+		return typicalRecordOctets
+	}
+	if signing := &c.tld.Policy.Signing; signing.Denial == registry.DenialNSEC3 && signing.OptOut {
+		if domain != nil && len(domain.DS) == 0 {
+			return typicalRecordOctets
+		}
+	}
+	return typicalSignedOctets
+}
+
+// resign asks for the owners whose signatures are to be made anew: those that near their end, and, while
+// the zone is not signed as it should be, the next ones of the sweep.
+func (c *computation) resign(sweeps *sweeps) {
+	owners, chainKeys := c.tx.ResignDue(c.tld.Name, c.tx.Now(), maxRenewals)
+	for _, owner := range owners {
+		c.request.Apex = c.request.Apex || owner == c.tld.Name
+	}
+	c.request.Due, c.request.DueKeys = owners, chainKeys
+	c.request.Owners = append(c.request.Owners, owners...)
+	c.request.ChainKeys = append(c.request.ChainKeys, chainKeys...)
+
+	want := dnssec.Fingerprint(&c.tld.Policy.Signing, c.keys)
+	if want == c.current.SignedAs || dnssec.IsShort(c.current.SignedAs, want) {
+		c.command.SignedAs = want // said with the first publication that lacks signatures
+		delete(sweeps.of, c.tld.Name)
+		return
+	}
+	p := c.plan(want)
+	c.request.Primary, c.request.Beside, c.request.KeepOptOut = p.primary, p.beside, p.keepOptOut
+	if p.unsign {
+		// First the apex stops saying that the zone is signed; then the signatures go.
+		c.request.Keys, c.request.Announce, c.request.Apex = nil, false, true
+		c.command.SignedAs = inPart
+		delete(sweeps.of, c.tld.Name)
+		return
+	}
+	s := sweeps.of[c.tld.Name]
+	if s == nil || s.goal != p.goal {
+		s = newSweep(&p)
+		sweeps.of[c.tld.Name] = s
+	}
+	c.command.SignedAs = p.meanwhile
+	if s.step(c, &sweeps.bounds) {
+		c.command.SignedAs, c.request.Apex = p.goal, true
+		c.request.Announce = p.goal != ""
+		if p.swap { // both chains are complete with this publication: from now on the other one proves
+			c.request.Primary, c.request.Beside = p.beside, p.primary
+		}
+	}
+}
+
+func ownerChange(c *dnssec.Change) *fsmpb.OwnerChange {
+	out := &fsmpb.OwnerChange{Owner: string(c.Owner), Rrs: c.RRs, ChainKey: c.ChainKey, Nsec3: c.NSEC3, Unchain: c.Unchain}
+	if !c.ResignAt.IsZero() {
+		out.ResignAtMs = c.ResignAt.UnixMilli()
+	}
+	return out
+}

@@ -1,0 +1,148 @@
+package publisher
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/zone"
+	"cadastre/zone/dnssec"
+)
+
+const (
+	// parentInterval spaces questions to the parent about a zone for which its DS set matters now.
+	parentInterval = 10 * time.Minute
+	// parentRoutine spaces them otherwise: parents lose DS records too.
+	parentRoutine = 24 * time.Hour
+	// parentFresh is how long an answer counts for a key to leave on the strength of it.
+	parentFresh = time.Minute
+)
+
+// parentAnswer is what the parent said of a zone last.
+type parentAnswer struct {
+	asked, at time.Time // by this node's clock and by the cluster's, which may be set by hand
+	ids       []string  // of the keys that it points to; "" stands for others
+	known     bool      // it answered
+	pending   bool      // it is served here, and its next publication may say something else
+}
+
+// isOlder says whether the parent was asked longer ago, by either clock.
+func (a *parentAnswer) isOlder(span time.Duration, now time.Time) bool {
+	return time.Since(a.asked) >= span || now.Sub(a.at) >= span
+}
+
+// asksParent says whether the parent can be asked.
+func (k *Keeper) asksParent(zone *dnssec.Situation) bool {
+	return zone.Parent != "" || zone.TLD.Policy.Signing.ParentServer != "" && k.ParentTags != nil
+}
+
+// readParent looks at the DS set in the parent's zone if that is served here too.
+func (k *Keeper) readParent(tx *store.ReadTx, of *dnssec.Situation) error {
+	if of.Parent == "" {
+		return nil
+	}
+	packed, _ := tx.Published(of.Parent, of.TLD.Name)
+	rrs, err := zone.Unpack(packed)
+	if err != nil {
+		return fmt.Errorf("published records at %s in the zone %s: %w", of.TLD.Name, of.Parent, err)
+	}
+	k.parents[of.TLD.Name] = parentAnswer{
+		asked: time.Now(), at: of.Now, ids: dnssec.PointedTo(of.TLD, of.Keys, rrs), known: true, pending: tx.IsDirty(of.Parent, of.TLD.Name),
+	}
+	return nil
+}
+
+// confirmed says whether the parent said just now that it points to the key.
+func (k *Keeper) confirmed(zone *dnssec.Situation, id string) bool {
+	answer := k.parents[zone.TLD.Name]
+	return answer.known && !answer.isOlder(parentFresh, zone.Now) && slices.Contains(answer.ids, id) && !keepsAlgorithm(zone.Keys, id, answer.ids)
+}
+
+// askParent asks the parent for the DS set when it is time to, has the state note what is news, and says whether the plan
+// may be another now.
+func (k *Keeper) askParent(ctx context.Context, zone *dnssec.Situation, plan *dnssec.Plan) (news bool, err error) {
+	if !k.asksParent(zone) {
+		return false, nil
+	}
+	if zone.Parent != "" {
+		answer := k.parents[zone.TLD.Name]
+		if answer.pending || !zone.Guard.DSGoneAt.IsZero() {
+			return false, nil
+		}
+		return k.noteParent(ctx, zone, answer.ids)
+	}
+	interval := parentRoutine
+	if len(plan.AskParent) > 0 || !zone.Guard.DSGoneAt.IsZero() {
+		interval = parentInterval
+	}
+	if plan.Confirm {
+		interval = parentFresh
+	}
+	last := k.parents[zone.TLD.Name]
+	if !last.isOlder(interval, zone.Now) {
+		return false, nil
+	}
+	server := zone.TLD.Policy.Signing.ParentServer
+	ids, err := k.ParentTags(ctx, server, zone.TLD, zone.Keys)
+	k.parents[zone.TLD.Name] = parentAnswer{asked: time.Now(), at: zone.Now, ids: ids, known: err == nil}
+	if err != nil {
+		return false, fmt.Errorf("ask %s for the DS set: %w", server, err)
+	}
+	noted, err := k.noteParent(ctx, zone, ids)
+	return noted || plan.Confirm, err
+}
+
+// noteParent has the state note where the parent points to other keys than it says.
+func (k *Keeper) noteParent(ctx context.Context, zone *dnssec.Situation, seen []string) (noted bool, err error) {
+	isGone := !zone.Guard.DSGoneAt.IsZero()
+	if isGone && len(seen) == 0 && zone.Level >= registry.LevelDSMissing {
+		return false, k.proposeForKeys(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneDsMissing{ZoneDsMissing: &fsmpb.ZoneDSMissing{Tld: string(zone.TLD.Name)}}})
+	}
+	if isGone && slices.Contains(seen, "") {
+		k.Logger.Warn("the parent was said to have no DS record of the zone, but has one of a key that is not known here", "tld", zone.TLD.Name)
+	}
+	for i := range zone.Keys {
+		key := &zone.Keys[i]
+		if !key.Role.IsEntryPoint() || key.State != registry.KeyReady && key.State != registry.KeyActive {
+			continue
+		}
+		isSeen := slices.Contains(seen, key.ID)
+		switch {
+		case isSeen && (key.DSSeenAt.IsZero() || isGone && zone.Level >= registry.LevelDSMissing):
+			if keepsAlgorithm(zone.Keys, key.ID, seen) {
+				continue
+			}
+			err = k.proposeForKeys(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: &fsmpb.ZoneKeyDSSeen{Tld: string(zone.TLD.Name), Id: key.ID}}})
+			k.Logger.Info("the parent points to a key of a zone", "tld", zone.TLD.Name, "key", key.ID, "tag", key.Tag, "error", err)
+		case !isSeen && !isGone && isMissed(zone, key, seen) && zone.Level >= registry.LevelDSMissing:
+			err = k.proposeForKeys(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneDsMissing{ZoneDsMissing: &fsmpb.ZoneDSMissing{Tld: string(zone.TLD.Name), Id: key.ID}}})
+		default:
+			continue
+		}
+		if err != nil {
+			return noted, err
+		}
+		noted = true
+	}
+	return noted, nil
+}
+
+// isMissed says whether the parent pointed to the key and ought to still: it does not point to its successor instead.
+func isMissed(zone *dnssec.Situation, key *registry.ZoneKey, seen []string) bool {
+	return !key.DSSeenAt.IsZero() && !slices.ContainsFunc(zone.Keys, func(k registry.ZoneKey) bool {
+		return k.IsSuccessor() && k.Replaces == key.ID && slices.Contains(seen, k.ID)
+	})
+}
+
+// keepsAlgorithm says whether the parent still points to a key of another algorithm that the one with the id replaces. While
+// it does, the zone must be signed with that algorithm too (RFC 4035 section 2.2).
+func keepsAlgorithm(keys []registry.ZoneKey, id string, seen []string) bool {
+	at := slices.IndexFunc(keys, func(k registry.ZoneKey) bool { return k.ID == id })
+	return slices.ContainsFunc(keys, func(old registry.ZoneKey) bool {
+		return old.ID == keys[at].Replaces && old.Algorithm != keys[at].Algorithm && slices.Contains(seen, old.ID)
+	})
+}
