@@ -142,11 +142,3 @@ func auditText(r *clusterpb.AuditResponse) string {
 	}
 	return text
 }
-
-// withPerson names beside a registrar who of its people acted.
-func withPerson(actor, person string) string {
-	if person == "" {
-		return actor
-	}
-	return actor + " (" + person + ")"
-}

@@ -4,14 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
@@ -134,50 +131,6 @@ func backupText(info *seed.BackupInfo) string {
 		{"program", info.ProgramVersion},
 		{"archive", fmt.Sprintf("%s in %d files", sizeText(float64(info.ArchiveBytes)), len(info.Files))},
 	})
-}
-
-// progressBar shows a person how far something is; it is silent for everyone else.
-type progressBar struct {
-	app   *app
-	on    bool
-	shown int64 // percent
-	dirty bool  // the cursor is at the end of a bar
-}
-
-func (a *app) newProgressBar() *progressBar {
-	f, ok := a.stderr.(*os.File)
-	return &progressBar{app: a, on: ok && term.IsTerminal(int(f.Fd())), shown: -1}
-}
-
-func (b *progressBar) show(what string, done, total int64) {
-	b.showOf(what, done, total, fmt.Sprintf("%d MiB", total>>20))
-}
-
-// showOf shows how much of a whole, as people read it, is done.
-func (b *progressBar) showOf(what string, done, total int64, whole string) {
-	const width = 40
-	percent := done * 100 / max(total, 1)
-	if !b.on || percent == b.shown {
-		return
-	}
-	b.shown, b.dirty = percent, true
-	full := int(percent * width / 100)
-	b.app.say("\r%s [%s%s] %3d %% of %s", what, strings.Repeat("#", full), strings.Repeat(".", width-full), percent, whole)
-}
-
-// say puts a line below the bar.
-func (b *progressBar) say(line string) {
-	b.end()
-	if b.on {
-		b.app.say("%s\n", line)
-	}
-}
-
-func (b *progressBar) end() {
-	if b.dirty {
-		b.app.say("\n")
-		b.dirty = false
-	}
 }
 
 // sizeText writes a number of bytes with about three digits, such as 114 kB or 1.5 GB.

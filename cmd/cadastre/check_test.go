@@ -2,31 +2,13 @@ package main
 
 import (
 	"bytes"
-	"encoding/json"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"cadastre/query/check"
 	"cadastre/test/devtest"
 )
-
-type checkDocument struct {
-	Checked  string          `json:"checked"`
-	Problems []check.Problem `json:"problems"`
-	Complete bool            `json:"complete"`
-	OK       bool            `json:"ok"`
-}
-
-func parseCheck(t *testing.T, text string) (document checkDocument) {
-	t.Helper()
-	if err := json.Unmarshal([]byte(text), &document); err != nil {
-		t.Fatalf("%v in %s", err, text)
-	}
-	return document
-}
 
 func TestCheckOfANodeAndItsBackup(t *testing.T) {
 	t.Parallel()
@@ -67,29 +49,5 @@ func TestCheckOfReleasedBackups(t *testing.T) {
 				t.Errorf("%s: %s", file, p)
 			}
 		}
-	}
-}
-
-func TestCheckOutput(t *testing.T) {
-	problem := check.Problem{Kind: check.OrphanedHost, Object: "host ns.gone.example", Message: "its parent is gone", Fix: "Raise the level", IsRepairable: true}
-	output := func(asJSON bool, ending error) (string, error) {
-		var stdout bytes.Buffer
-		printer := (&app{stdout: &stdout, stderr: &stdout, json: asJSON}).newCheckPrinter()
-		printer.begin("node n1", 7, 5)
-		printer.problem(problem)
-		printer.problem(problem)
-		err := printer.end(ending)
-		return stdout.String(), err
-	}
-	text, err := output(false, nil)
-	want := strings.Repeat("host ns.gone.example: its parent is gone (orphaned-host)\n  Raise the level.\n", 2) +
-		"Checked node n1 at index 7. Problems: 2, of which raising the feature level repairs 2.\n"
-	if status, _ := errors.AsType[*exitStatusError](err); text != want || status == nil || status.status != exitError {
-		t.Errorf("got %q, %v", text, err)
-	}
-	broken := errors.New("the answer broke off")
-	text, err = output(true, broken)
-	if document := parseCheck(t, text); document.OK || document.Complete || len(document.Problems) != 2 || document.Problems[1] != problem || !errors.Is(err, broken) {
-		t.Errorf("got %s, %v", text, err)
 	}
 }

@@ -1,11 +1,8 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"regexp"
-	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -156,19 +153,4 @@ func (a *app) printClock(ctx context.Context, client *admin) error {
 	}
 	at := instant(clock.GetTimeMs())
 	return a.result(map[string]string{"clock": mode, "time": at}, fmt.Sprintf("%s (%s clock)", at, mode))
-}
-
-// parseSpan reads a span such as 45d, 1y or 1d12h and returns what it does to a time.
-func parseSpan(s string) (func(time.Time) time.Time, error) {
-	parts := regexp.MustCompile(`^(?:(\d{1,3})y)?(?:(\d{1,6})d)?((?:\d{1,9}[hms])*)$`).FindStringSubmatch(s)
-	if s == "" || parts == nil {
-		return nil, &usageError{fmt.Sprintf("%q is not a span such as 45d, 1y, 1d12h or 90s", s)}
-	}
-	years, _ := strconv.Atoi(cmp.Or(parts[1], "0")) // digits only
-	days, _ := strconv.Atoi(cmp.Or(parts[2], "0"))  // digits only
-	rest, err := time.ParseDuration(cmp.Or(parts[3], "0s"))
-	if err != nil {
-		return nil, &usageError{fmt.Sprintf("%q is not a span such as 45d, 1y, 1d12h or 90s", s)}
-	}
-	return func(t time.Time) time.Time { return t.AddDate(years, 0, days).Add(rest) }, nil
 }

@@ -2,15 +2,10 @@ package main
 
 import (
 	"fmt"
-	"os"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
-	"cadastre/cluster/seed"
 	"cadastre/internal/textfile"
 	"cadastre/node"
 )
@@ -56,39 +51,4 @@ with the same join token and it continues.
 	cmd.Flags().StringVar(&token, "token", "", "the join token from \"cadastre cluster token\"")
 	cmd.Flags().StringVar(&tokenFile, "token-file", "", "file with the join token, to keep it out of the process list")
 	return cmd
-}
-
-// progressStep is how often a progress bar is drawn anew.
-const progressStep = 200 * time.Millisecond
-
-// progress returns what shows how much of the state has arrived, nil unless a person looks.
-func (a *app) progress() func(seed.Progress) {
-	f, ok := a.stderr.(*os.File)
-	if !ok || !term.IsTerminal(int(f.Fd())) {
-		return nil
-	}
-	var mu sync.Mutex
-	var shownAt time.Time
-	return func(p seed.Progress) {
-		mu.Lock()
-		defer mu.Unlock()
-		if done := p.FetchedBytes == p.TotalBytes; !done && time.Since(shownAt) < progressStep {
-			return
-		}
-		shownAt = time.Now()
-		a.say("\r%s", seedBar(p))
-	}
-}
-
-// seedBar draws how far a pull is, on one line.
-func seedBar(p seed.Progress) string {
-	const width = 30
-	filled := 0
-	percent := int64(0)
-	if p.TotalBytes > 0 {
-		done := min(p.FetchedBytes, p.TotalBytes)
-		filled, percent = int(width*done/p.TotalBytes), 100*done/p.TotalBytes
-	}
-	return fmt.Sprintf("[%s%s] %3d%% %d of %d MiB from %s", strings.Repeat("#", filled), strings.Repeat(".", width-filled),
-		percent, p.FetchedBytes>>20, p.TotalBytes>>20, p.Source)
 }

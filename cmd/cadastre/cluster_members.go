@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/registry"
 )
 
 func newClusterMembersCommand(a *app) *cobra.Command {
@@ -100,11 +99,4 @@ func membersTable(r *clusterpb.MembersResponse, local bool) string {
 	}
 	leader := cmp.Or(r.GetLeaderId(), "none known")
 	return fmt.Sprintf("cluster %s, answered by %s, leader: %s\n%s", r.GetClusterId(), r.GetAnsweredBy(), leader, table(rows))
-}
-
-func roleName(role uint32) string {
-	if role == 0 {
-		return ""
-	}
-	return registry.NodeRole(role).String()
 }

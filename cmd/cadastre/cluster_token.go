@@ -2,13 +2,11 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/registry"
 )
 
 func newClusterTokenCommand(a *app) *cobra.Command {
@@ -47,13 +45,4 @@ cluster keeps only its hash.`,
 	cmd.Flags().DurationVar(&ttl, "ttl", time.Hour, "how long the join token is valid")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
-}
-
-func parseRole(s string) (registry.NodeRole, error) {
-	for _, role := range []registry.NodeRole{registry.RoleVoter, registry.RoleReplica} {
-		if s == role.String() {
-			return role, nil
-		}
-	}
-	return 0, &usageError{fmt.Sprintf("--role %s: want voter or replica", s)}
 }

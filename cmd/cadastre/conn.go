@@ -20,6 +20,8 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/devcluster"
+	"cadastre/internal/pause"
+	"cadastre/registry"
 )
 
 // adminTimeout bounds one call of an operator; it covers an election.
@@ -202,3 +204,18 @@ func plainError(err error) error {
 	}
 	return converted
 }
+
+// whileLeaderless repeats what fails for want of a leader: with the short heartbeats of a dev cluster a busy machine often changes it.
+func whileLeaderless(ctx context.Context, do func() error) error {
+	for {
+		err := do()
+		refused, ok := errors.AsType[*registry.Error](err)
+		isPassing := ok && (refused.Code == registry.CodeUnavailable || refused.Code == registry.CodeOutcomeUnknown)
+		if !isPassing || pause.For(ctx, leaderRetryInterval) != nil {
+			return err
+		}
+	}
+}
+
+// leaderRetryInterval is the pause between two attempts of whileLeaderless.
+const leaderRetryInterval = 25 * time.Millisecond

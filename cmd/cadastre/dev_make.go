@@ -15,7 +15,6 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/internal/devcluster"
-	"cadastre/internal/pause"
 	"cadastre/node"
 	"cadastre/registry"
 )
@@ -163,18 +162,6 @@ func (d *devCluster) join(ctx context.Context, client *admin, m devMember, peer 
 		return err
 	}
 	return d.start(m)
-}
-
-// whileLeaderless repeats what fails for want of a leader: with the short heartbeats of a dev cluster a busy machine often changes it.
-func whileLeaderless(ctx context.Context, do func() error) error {
-	for {
-		err := do()
-		refused, ok := errors.AsType[*registry.Error](err)
-		isPassing := ok && (refused.Code == registry.CodeUnavailable || refused.Code == registry.CodeOutcomeUnknown)
-		if !isPassing || pause.For(ctx, devPollInterval) != nil {
-			return err
-		}
-	}
 }
 
 // withLog runs fn with the node's configuration and its log.

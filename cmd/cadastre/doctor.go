@@ -211,13 +211,6 @@ func serverCheckups(tld string, server *fsmpb.ApexServer, resolver string) (chec
 	}}
 }
 
-// isForDocumentation says so of an address that no host has (RFC 5737, RFC 3849, RFC 9637): nothing is sent to it.
-func isForDocumentation(ip netip.Addr) bool {
-	return slices.ContainsFunc([]string{"192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24", "2001:db8::/32", "3fff::/20"}, func(network string) bool {
-		return netip.MustParsePrefix(network).Contains(ip.Unmap())
-	})
-}
-
 func checkServer(tld, name, address, network string) checkup {
 	return func(ctx context.Context) *health.Finding {
 		answer, _, err := (&dns.Client{Net: network, Timeout: probeTimeout}).ExchangeContext(ctx, new(dns.Msg).SetQuestion(dns.Fqdn(tld), dns.TypeSOA), address)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -17,10 +16,8 @@ import (
 )
 
 const (
-	probeTimeout = 3 * time.Second
 	// maxProbes bounds how many addresses of a domain's name servers are asked, at once.
 	maxProbes = 26
-	dnsPort   = "53"
 )
 
 // lookFromOutside asks a node's name server for the delegation, and the domain's own name servers for the domain.
@@ -165,18 +162,4 @@ func ask(ctx context.Context, address, name string, rrtype uint16) (*dns.Msg, ti
 	question.RecursionDesired = false
 	question.SetEdns0(1232, true)
 	return exchange(ctx, question, address)
-}
-
-// exchange asks over UDP, and over TCP if the answer does not fit.
-func exchange(ctx context.Context, question *dns.Msg, address string) (*dns.Msg, time.Duration, error) {
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
-	defer cancel()
-	answer, took, err := (&dns.Client{Net: "udp", Timeout: probeTimeout}).ExchangeContext(ctx, question, address)
-	if err == nil && answer.Truncated {
-		answer, took, err = (&dns.Client{Net: "tcp", Timeout: probeTimeout}).ExchangeContext(ctx, question, address)
-	}
-	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("nothing within %s", probeTimeout)
-	}
-	return answer, took, err
 }

@@ -60,21 +60,3 @@ func TestProbes(t *testing.T) {
 		}
 	}
 }
-
-// serveDNS answers over UDP on a port of its own.
-func serveDNS(t *testing.T, answer func(question uint16, m *dns.Msg)) (address string) {
-	t.Helper()
-	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := &dns.Server{PacketConn: conn, Handler: dns.HandlerFunc(func(w dns.ResponseWriter, q *dns.Msg) {
-		m := new(dns.Msg)
-		m.SetReply(q)
-		answer(q.Question[0].Qtype, m)
-		_ = w.WriteMsg(m) // the test sees that nothing came
-	})}
-	go func() { _ = server.ActivateAndServe() }() // ends with Shutdown
-	t.Cleanup(func() { _ = conn.Close() })
-	return conn.LocalAddr().String()
-}

@@ -42,22 +42,6 @@ func (x *eppExtras) registerApplication(f *pflag.FlagSet) {
 	f.StringVar(&x.application, "application", "", "with --phase: identifier of the application that is meant")
 }
 
-// dsFormat is how the flags write a DS record: as zone files do.
-const dsFormat = "'KEYTAG ALGORITHM DIGESTTYPE DIGEST'"
-
-// parseDS reads DS records as zone files have them.
-func parseDS(flag string, values []string) ([]eppxml.DSData, error) {
-	var records []eppxml.DSData
-	for _, value := range values {
-		record, ok := eppxml.ParseDS(value)
-		if !ok {
-			return nil, &usageError{fmt.Sprintf("--%s %q: want %s, such as '12345 13 2 49FD46E6…'", flag, value, dsFormat)}
-		}
-		records = append(records, record)
-	}
-	return records, nil
-}
-
 // parsePhase reads TYPE or TYPE/NAME.
 func (x *eppExtras) parsePhase() (eppxml.LaunchPhase, error) {
 	kind, name, _ := strings.Cut(x.phase, "/")

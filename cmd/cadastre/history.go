@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -141,19 +140,6 @@ func versionDocumentOf(v *clusterpb.ObjectVersion) versionDocument {
 		d.Facts = append(d.Facts, factDocument{Name: f.GetName(), Value: f.GetValue()})
 	}
 	return d
-}
-
-// printable writes the characters that could end a line or steer a terminal as escapes, such as \n.
-func printable(text string) string {
-	var b strings.Builder
-	for _, r := range text {
-		if registry.IsDeceptive(r) {
-			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
-		} else {
-			b.WriteRune(r)
-		}
-	}
-	return b.String()
 }
 
 // historyText lists the versions of each object with the facts that became different.

@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,16 +10,8 @@ import (
 	"cadastre/admin/labellist"
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/textfile"
 	"cadastre/registry"
 	"cadastre/registry/policy/document"
-)
-
-const (
-	// maxListNames bounds what one file may hold, which is read into memory.
-	maxListNames = labellist.MaxNames
-	// maxListBytes bounds the file itself: a hundred characters a name.
-	maxListBytes = 100 * maxListNames
 )
 
 // listFlags are those of the verbs on lists of labels.
@@ -48,18 +38,6 @@ func (l *listFlags) require(withFile bool) error {
 	}
 	l.tld = string(name)
 	return nil
-}
-
-// openList opens a list; the function that comes with it closes it.
-func (a *app) openList(file string) (io.Reader, func(), error) {
-	if file == "-" {
-		return textfile.Reader(io.LimitReader(a.stdin, maxListBytes)), func() {}, nil
-	}
-	f, err := os.Open(file)
-	if err != nil {
-		return nil, nil, fmt.Errorf("read the list: %w", err)
-	}
-	return textfile.Reader(io.LimitReader(f, maxListBytes)), func() { _ = f.Close() }, nil // only read
 }
 
 // sendBatches has commands for all the names applied, a batch after another, and says how far it came.

@@ -7,16 +7,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/miekg/dns"
 
-	"cadastre/registry"
 	"cadastre/test/devtest"
-	"cadastre/zone"
 )
 
 // nestedPolicy is the document of a signed TLD.
@@ -151,38 +148,4 @@ func validatesBelow(t *testing.T, c *devtest.Cluster, now time.Time) error {
 		}
 	}
 	return nil
-}
-
-// TestImportLeavesTLDsBelowAlone: a zone file of xx delegates com.xx, which is a TLD here, and uses name servers there.
-func TestImportLeavesTLDsBelowAlone(t *testing.T) {
-	contents, err := zone.ReadDelegations(strings.NewReader(`xx. 900 IN SOA a.nic.xx. h.nic.xx. 1 2 3 4 5
-com.xx. 900 IN NS a.nic.com.xx.
-a.nic.com.xx. 900 IN A 192.0.2.1
-user.xx. 900 IN NS ns.shop.com.xx.
-user.xx. 900 IN NS ns.lost.xx.
-`), "xx")
-	if err != nil {
-		t.Fatal(err)
-	}
-	plan := planImport(contents, &registry.TLD{Name: "xx"}, servedTLDs{"com.xx", "xx"})
-	if len(plan.notes) != 1 || plan.notes[0].Name != "com.xx" {
-		t.Errorf("noted are %v, want com.xx", plan.notes)
-	}
-	for _, job := range plan.jobs {
-		if job.delegation == nil || job.delegation.Name != "user.xx" || !slices.Equal(job.delegation.Servers, []registry.DomainName{"ns.shop.com.xx"}) {
-			t.Errorf("imported is %s with %+v, want user.xx with the one name server that has an address", job.name(), job.delegation)
-		}
-	}
-	if len(plan.jobs) == 0 || len(plan.lacks) != 1 {
-		t.Errorf("%d jobs, and %v is missing", len(plan.jobs), plan.lacks)
-	}
-}
-
-// TestWebAddressOfRegistrar: what would not be shown is not taken.
-func TestWebAddressOfRegistrar(t *testing.T) {
-	for text, isRefused := range map[string]bool{"": false, "www.acme.test": false, "https://acme.test/a": false, "see our site": true, "acme": true, "mailto:a@acme.test": true} {
-		if err := checkWebAddress(text); (err != nil) != isRefused {
-			t.Errorf("%q: %v", text, err)
-		}
-	}
 }

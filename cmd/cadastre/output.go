@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -50,4 +51,41 @@ func instant(ms int64) string {
 		return ""
 	}
 	return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z")
+}
+
+func nonNil(list []string) []string { return append([]string{}, list...) }
+
+func unlessZero(n uint64) string {
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprint(n)
+}
+
+func roleName(role uint32) string {
+	if role == 0 {
+		return ""
+	}
+	return registry.NodeRole(role).String()
+}
+
+// withPerson names beside a registrar who of its people acted.
+func withPerson(actor, person string) string {
+	if person == "" {
+		return actor
+	}
+	return actor + " (" + person + ")"
+}
+
+// printable writes the characters that could end a line or steer a terminal as escapes, such as \n.
+func printable(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if registry.IsDeceptive(r) {
+			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
 }

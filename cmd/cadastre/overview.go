@@ -13,12 +13,6 @@ import (
 	"cadastre/registry"
 )
 
-// Exit statuses of "cadastre status", for scripts.
-const (
-	exitAttention = 3
-	exitUrgent    = 4
-)
-
 func newOverviewCommand(a *app) *cobra.Command {
 	flags := &connFlags{}
 	cmd := &cobra.Command{

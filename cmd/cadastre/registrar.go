@@ -1,28 +1,15 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"encoding/hex"
-	"errors"
-	"fmt"
-	"io"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
-	"cadastre/internal/textfile"
 	"cadastre/registry"
-)
-
-// EPP passwords have 6 to 16 characters (RFC 5730 section 4.1, pwType).
-const (
-	minPasswordChars = 6
-	maxPasswordChars = 16
 )
 
 func newRegistrarCommand(a *app) *cobra.Command {
@@ -106,62 +93,7 @@ func registrarDocumentOf(r *clusterpb.Registrar) registrarDocument {
 	return d
 }
 
-// readPassword reads a password from the first line of a file, or asks for it.
-func (a *app) readPassword(file string) (string, error) {
-	if file != "" {
-		text, err := textfile.ReadFile(file)
-		if err != nil {
-			return "", fmt.Errorf("read the password: %w", err)
-		}
-		line, _, _ := strings.Cut(text, "\n")
-		return checkPassword(line)
-	}
-	a.say("Password: ")
-	if f, ok := a.stdin.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
-		secret, err := term.ReadPassword(int(f.Fd()))
-		a.say("\n")
-		if err != nil {
-			return "", fmt.Errorf("read the password: %w", err)
-		}
-		return checkPassword(string(secret))
-	}
-	line, err := bufio.NewReader(io.LimitReader(a.stdin, maxAnswerBytes)).ReadString('\n')
-	if err != nil && !errors.Is(err, io.EOF) {
-		return "", fmt.Errorf("read the password: %w", err)
-	}
-	return checkPassword(strings.TrimRight(line, "\r\n"))
-}
-
-func checkPassword(password string) (string, error) {
-	if n := len([]rune(password)); n < minPasswordChars || n > maxPasswordChars {
-		return "", fmt.Errorf("a password for EPP has %d to %d characters", minPasswordChars, maxPasswordChars)
-	}
-	// In EPP it is a token of XML Schema, from which both ends take such whitespace: nobody could log in with it.
-	if isSpace := func(r rune) bool { return strings.ContainsRune(" \t\r\n", r) }; strings.Join(strings.FieldsFunc(password, isSpace), " ") != password {
-		return "", errors.New("a password for EPP neither begins nor ends with whitespace, nor has two spaces in a row or a tab")
-	}
-	return password, nil
-}
-
 // readRegistrarFingerprints is readFingerprints for what the registrar is to log in with.
 func readRegistrarFingerprints(files []string, registrarID string) ([][]byte, error) {
 	return readFingerprints(files, identity.AdmitRegistrar(registrarID))
-}
-
-// readFingerprints returns the fingerprints of certificates in PEM files. One of another authority than a cluster's would
-// be refused in every handshake, so it is refused here, and so is one that does not suit.
-func readFingerprints(files []string, suits func(identity.Identity) error) ([][]byte, error) {
-	var fingerprints [][]byte
-	for _, file := range files {
-		content, err := os.ReadFile(file)
-		if err != nil {
-			return nil, fmt.Errorf("read the certificate: %w", err)
-		}
-		cert, err := identity.ReadClientCertificate(file, content, suits)
-		if err != nil {
-			return nil, err
-		}
-		fingerprints = append(fingerprints, identity.Fingerprint(cert))
-	}
-	return fingerprints, nil
 }

@@ -109,10 +109,3 @@ func (d *statementDocument) text() string {
 	}
 	return strings.TrimRight(table(rows), "\n") + fmt.Sprintf("\nThe statement ends at %s %s; the account holds %s now.", d.Closing, d.Currency, d.Balance)
 }
-
-func unlessZero(n uint64) string {
-	if n == 0 {
-		return ""
-	}
-	return fmt.Sprint(n)
-}

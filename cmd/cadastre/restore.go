@@ -50,5 +50,3 @@ cluster on their old data again.`,
 	cmd.Flags().BoolVar(&newCluster, "new-cluster", false, "confirm that no node of the old cluster runs or will run on its old data")
 	return cmd
 }
-
-func nonNil(list []string) []string { return append([]string{}, list...) }

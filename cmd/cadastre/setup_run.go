@@ -17,7 +17,6 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
-	"cadastre/internal/durable"
 	"cadastre/internal/pause"
 	"cadastre/node"
 	"cadastre/registry"
@@ -128,14 +127,6 @@ func (s *setup) begin() error {
 		return fmt.Errorf("create the directories: %w", err)
 	}
 	return writeWhole(s.path(setupUnfinished), config, 0o644)
-}
-
-// writeWhole writes a file that is there as a whole or not at all, after a loss of power too.
-func writeWhole(path, content string, mode os.FileMode) error {
-	if err := durable.WriteFiles(filepath.Dir(path), []durable.File{{Name: filepath.Base(path), Content: []byte(content), Mode: mode}}); err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	return nil
 }
 
 func (s *setup) makeAuthority(context.Context) (err error) {

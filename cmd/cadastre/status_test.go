@@ -3,8 +3,6 @@ package main
 import (
 	"strings"
 	"testing"
-
-	"cadastre/test/devtest"
 )
 
 func TestStatusFlags(t *testing.T) {
@@ -29,36 +27,4 @@ func TestStatusFlags(t *testing.T) {
 			}
 		})
 	}
-}
-
-// operateStatus locks a domain and takes it out of the zone, and its registrar learns of it.
-func operateStatus(t *testing.T, c *devtest.Cluster) {
-	c.MustCLI("epp", "create", "domain", "locked.example")
-	if out := c.MustCLI("domain", "status", "locked.example", "--add", "serverHold,serverDeleteProhibited", "--reason", "URS lock",
-		"--case-id", "urs-17", "--case-type", "urs"); !strings.Contains(out, "Changed domain locked.example.") {
-		t.Errorf("status: %s", out)
-	}
-	if r := c.CLI("epp", "delete", "domain", "locked.example"); r.Code != exitError || !strings.HasPrefix(r.Stdout, "2304 ") {
-		t.Errorf("delete while locked: %d %s%s", r.Code, r.Stdout, r.Stderr)
-	}
-	if out := c.MustCLI("epp", "poll", "--xml"); !strings.Contains(out, "in urs case urs-17") {
-		t.Errorf("poll: %s", out)
-	}
-	if r := c.CLI("domain", "status", "locked.example", "--add", "serverHold", "--reason", "again"); r.Code != exitError || !strings.Contains(r.Stderr, "is set already") {
-		t.Errorf("setting a status twice: %d %s", r.Code, r.Stderr)
-	}
-	c.MustCLI("epp", "create", "org", "locked-org", "--role", "reseller", "--name", "Locked Resale")
-	if out := c.MustCLI("org", "status", "locked-org", "--add", "hold", "--reason", "unpaid"); !strings.Contains(out, "Changed org locked-org.") {
-		t.Errorf("status of an organisation: %s", out)
-	}
-	if r := c.CLI("epp", "delete", "org", "locked-org"); r.Code != exitError || !strings.HasPrefix(r.Stdout, "2304 ") {
-		t.Errorf("delete on hold: %d %s%s", r.Code, r.Stdout, r.Stderr)
-	}
-	if out := c.MustCLI("history", "LOCKED-ORG"); !strings.Contains(out, "+ statuses: hold") || !strings.Contains(out, "because: unpaid") {
-		t.Errorf("history of an organisation: %s", out)
-	}
-	c.MustCLI("org", "status", "locked-org", "--remove", "hold", "--reason", "paid")
-	c.MustCLI("epp", "delete", "org", "locked-org")
-	c.MustCLI("domain", "status", "locked.example", "--remove", "serverHold,serverDeleteProhibited", "--reason", "URS decided")
-	c.MustCLI("epp", "delete", "domain", "locked.example")
 }

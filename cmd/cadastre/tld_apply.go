@@ -1,13 +1,9 @@
 package main
 
 import (
-	"bufio"
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 	"time"
@@ -201,32 +197,6 @@ func (a *app) changedPrices(ctx context.Context, client *admin, p *registry.TLDP
 		}
 	}
 	return changed, nil
-}
-
-// newROIDPart returns the unique part of an object identifier.
-func newROIDPart() string {
-	var b [8]byte
-	_, _ = rand.Read(b[:]) // never fails: crypto/rand ends the process instead
-	return strings.ToUpper(hex.EncodeToString(b[:]))
-}
-
-var errDeclined = errors.New("nothing was changed")
-
-// maxAnswerBytes bounds the line read as an answer.
-const maxAnswerBytes = 1024
-
-// confirm asks and returns an error unless the answer is yes.
-func (a *app) confirm(question string) error {
-	a.say("%s [y/N] ", question)
-	line, err := bufio.NewReader(io.LimitReader(a.stdin, maxAnswerBytes)).ReadString('\n')
-	if err != nil && !errors.Is(err, io.EOF) {
-		return fmt.Errorf("read the answer: %w", err)
-	}
-	switch strings.ToLower(strings.TrimSpace(line)) {
-	case "y", "yes":
-		return nil
-	}
-	return errDeclined
 }
 
 func joinLines(lines []string) string {
