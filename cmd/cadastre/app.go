@@ -10,41 +10,41 @@ import (
 
 // Exit statuses.
 const (
-	exitOK    = 0
-	exitError = 1 // refused or failed
-	exitUsage = 2 // the command line is wrong
-	exitWaits = 3 // it waits for a second person
-	// exitStayDown: the node was removed, fenced or is being rebuilt, and would end again at once. Its systemd unit knows the number.
-	exitStayDown = 3
+	ExitOK      = 0
+	ExitError   = 1 // refused or failed
+	ExitUsage   = 2 // the command line is wrong
+	ExitPending = 3 // it waits for a second person
+	// ExitNoRestart: the node was removed, fenced or is being rebuilt, and would end again at once. Its systemd unit knows the number.
+	ExitNoRestart = 3
 )
 
 // Exit statuses of "cadastre status", for scripts.
 const (
-	exitAttention = 3
-	exitUrgent    = 4
+	ExitAttention = 3
+	ExitUrgent    = 4
 )
 
-// app is what every verb works with.
-type app struct {
-	stdin          io.Reader
-	stdout, stderr io.Writer
-	// json asks for output for machines.
-	json bool
-	// started says that the command line was right and the verb runs.
-	started bool
-	// beforeCommand is nil but in tests, which plant faults with it.
-	beforeCommand func(*fsmpb.Command)
+// App is what every verb works with.
+type App struct {
+	Stdin          io.Reader
+	Stdout, Stderr io.Writer
+	// JSON asks for output for machines.
+	JSON bool
+	// Started says that the command line was right and the verb runs.
+	Started bool
+	// BeforeCommand is nil but in tests, which plant faults with it.
+	BeforeCommand func(*fsmpb.Command)
 }
 
-// usageError is returned by a verb that finds its command line wrong.
-type usageError struct{ reason string }
+// UsageError is returned by a verb that finds its command line wrong.
+type UsageError struct{ Reason string }
 
-func (e *usageError) Error() string { return e.reason }
+func (e *UsageError) Error() string { return e.Reason }
 
-// exitStatusError ends the program with the status, saying nothing more.
-type exitStatusError struct{ status int }
+// ExitStatusError ends the program with the status, saying nothing more.
+type ExitStatusError struct{ Status int }
 
-func (e *exitStatusError) Error() string { return fmt.Sprintf("exit status %d", e.status) }
+func (e *ExitStatusError) Error() string { return fmt.Sprintf("exit status %d", e.Status) }
 
-// oneLine keeps joined errors on one line.
-func oneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", "; ") }
+// OneLine keeps joined errors on one line.
+func OneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", "; ") }

@@ -17,8 +17,8 @@ import (
 	"cadastre/registry"
 )
 
-func newApprovalCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewApprovalCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "approval",
 		Short: "Manage two-person approval",
@@ -27,20 +27,20 @@ command prints the number of its proposal and exits with status 3. Anybody who m
 may approve it, except its author.`,
 		Example: "  cadastre approval list\n  cadastre approval approve 7",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newApprovalRulesCommand(a, flags), newApprovalListCommand(a, flags), newApprovalShowCommand(a, flags), newApprovalDecideCommand(a, flags, true), newApprovalDecideCommand(a, flags, false))
 	return cmd
 }
 
-// approvalRulesDocument is the file that says for what a second person is asked.
-type approvalRulesDocument struct {
+// ApprovalRulesDocument is the file that says for what a second person is asked.
+type ApprovalRulesDocument struct {
 	SecondPerson []string `toml:"second_person" json:"second_person"`
 	ListRows     uint32   `toml:"list_rows" json:"list_rows"`
 	Money        string   `toml:"money" json:"money"`
 	LapseDays    uint32   `toml:"lapse_days" json:"lapse_days"`
 }
 
-func newApprovalRulesCommand(a *app, flags *connFlags) *cobra.Command {
+func newApprovalRulesCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var file, reason string
 	cmd := &cobra.Command{
 		Use:   "rules",
@@ -60,25 +60,25 @@ lists   premium and reserved labels          nodes   nodes, CAs, revocations`,
 		Example: "  cadastre approval rules -f approvals.toml",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				if file == "" {
 					if reason != "" {
-						return &usageError{"--reason goes with -f: without a file nothing is changed"}
+						return &UsageError{Reason: "--reason goes with -f: without a file nothing is changed"}
 					}
 					response, err := client.ListProposals(ctx, &clusterpb.ListProposalsRequest{RulesOnly: true})
 					if err != nil {
-						return plainError(err)
+						return UserError(err)
 					}
-					return a.showRules(response.GetRules())
+					return showRules(a, response.GetRules())
 				}
 				rules, err := readApprovalRules(file)
 				if err != nil {
 					return err
 				}
-				if _, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ApprovalRules{ApprovalRules: rules}}); err != nil {
+				if _, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ApprovalRules{ApprovalRules: rules}}); err != nil {
 					return err
 				}
-				return a.showRules(rules)
+				return showRules(a, rules)
 			})
 		},
 	}
@@ -93,7 +93,7 @@ func readApprovalRules(name string) (*fsmpb.ApprovalRules, error) {
 		return nil, fmt.Errorf("read the rules: %w", err)
 	}
 	defer func() { _ = file.Close() }() // only read
-	var document approvalRulesDocument
+	var document ApprovalRulesDocument
 	if err := tomlfile.Decode(file, name, &document); err != nil {
 		return nil, err
 	}
@@ -116,25 +116,25 @@ func readApprovalRules(name string) (*fsmpb.ApprovalRules, error) {
 	return rules, nil
 }
 
-func (a *app) showRules(rules *fsmpb.ApprovalRules) error {
-	document := approvalRulesDocument{SecondPerson: []string{}, ListRows: rules.GetListRows(), Money: registry.FormatMinorUnits(rules.GetMoneyMinor()), LapseDays: cmp.Or(rules.GetLapseDays(), 7)}
+func showRules(a *App, rules *fsmpb.ApprovalRules) error {
+	document := ApprovalRulesDocument{SecondPerson: []string{}, ListRows: rules.GetListRows(), Money: registry.FormatMinorUnits(rules.GetMoneyMinor()), LapseDays: cmp.Or(rules.GetLapseDays(), 7)}
 	var quoted []string
 	for _, group := range rules.GetGroups() {
 		name := registry.ApprovalGroup(group).String()
 		document.SecondPerson, quoted = append(document.SecondPerson, name), append(quoted, "'"+name+"'")
 	}
-	return a.result(document, fmt.Sprintf("second_person = [%s]\nlist_rows = %d\nmoney = '%s'\nlapse_days = %d", strings.Join(quoted, ", "), document.ListRows, document.Money, document.LapseDays))
+	return a.PrintResult(document, fmt.Sprintf("second_person = [%s]\nlist_rows = %d\nmoney = '%s'\nlapse_days = %d", strings.Join(quoted, ", "), document.ListRows, document.Money, document.LapseDays))
 }
 
 func proposalNumber(text string) (uint64, error) {
 	number, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || number == 0 {
-		return 0, &usageError{fmt.Sprintf("%s is not the number of a proposal", text)}
+		return 0, &UsageError{Reason: fmt.Sprintf("%s is not the number of a proposal", text)}
 	}
 	return number, nil
 }
 
-func newApprovalDecideCommand(a *app, flags *connFlags, approve bool) *cobra.Command {
+func newApprovalDecideCommand(a *App, flags *ConnFlags, approve bool) *cobra.Command {
 	var (
 		reason string
 		undone bool
@@ -162,22 +162,22 @@ It then stays on the list until it is undone: a hold until it is lifted, anythin
 				return err
 			}
 		}
-		return flags.withAdmin(cmd, func(_ context.Context, client *admin) error {
+		return flags.WithAdmin(cmd, func(_ context.Context, client *Client) error {
 			var errs []error
 			var decided []uint64
 			var lines []string
 			for _, number := range numbers {
-				ctx, cancel := context.WithTimeout(cmd.Context(), adminTimeout) // a long list has thousands of parts
+				ctx, cancel := context.WithTimeout(cmd.Context(), AdminTimeout) // a long list has thousands of parts
 				response, err := client.DecideProposal(ctx, &clusterpb.DecideProposalRequest{Number: number, Approve: approve, Reason: reason, Undone: undone})
 				cancel()
 				if err != nil {
-					errs = append(errs, fmt.Errorf("proposal %d: %w", number, plainError(err)))
+					errs = append(errs, fmt.Errorf("proposal %d: %w", number, UserError(err)))
 					continue
 				}
 				decided, lines = append(decided, number), append(lines, decisionText(number, approve, registry.ProposalState(response.GetState())))
 			}
 			if len(decided) > 0 {
-				errs = append(errs, a.result(map[string]any{"decided": decided, "approved": approve}, strings.Join(lines, "\n")))
+				errs = append(errs, a.PrintResult(map[string]any{"decided": decided, "approved": approve}, strings.Join(lines, "\n")))
 			}
 			return errors.Join(errs...)
 		})

@@ -18,8 +18,8 @@ import (
 // maxListedValues is how many values of a list inside a proposal a row of a table shows.
 const maxListedValues = 13
 
-// proposalDocument is a proposal as JSON has it.
-type proposalDocument struct {
+// ProposalDocument is a proposal as JSON has it.
+type ProposalDocument struct {
 	Number    uint64 `json:"number"`
 	State     string `json:"state"`
 	Rule      string `json:"rule"`
@@ -34,11 +34,11 @@ type proposalDocument struct {
 	Cause string `json:"cause,omitempty"`
 }
 
-func proposalDocumentOf(p *clusterpb.Proposal) proposalDocument {
+func proposalDocumentOf(p *clusterpb.Proposal) ProposalDocument {
 	state := registry.ProposalState(p.GetState())
-	d := proposalDocument{
+	d := ProposalDocument{
 		Number: p.GetNumber(), State: state.String(), Rule: registry.ApprovalGroup(p.GetGroup()).String(), Author: p.GetAuthor(),
-		At: instant(p.GetAtMs()), Reason: p.GetReason(), Verb: p.GetVerb(), Details: p.GetDetails(), DecidedBy: p.GetDecidedBy(), DecidedAt: instant(p.GetDecidedAtMs()),
+		At: FormatTime(p.GetAtMs()), Reason: p.GetReason(), Verb: p.GetVerb(), Details: p.GetDetails(), DecidedBy: p.GetDecidedBy(), DecidedAt: FormatTime(p.GetDecidedAtMs()),
 		Cause: history.WhyEnded(state, registry.Code(p.GetCode())),
 	}
 	switch state {
@@ -98,14 +98,14 @@ func valueText(value any) string {
 }
 
 // readProposals returns the open proposals, or all, page by page. Each page has its own time limit.
-func readProposals(ctx context.Context, client *admin, all bool) ([]proposalDocument, error) {
-	documents := []proposalDocument{}
+func readProposals(ctx context.Context, client *Client, all bool) ([]ProposalDocument, error) {
+	documents := []ProposalDocument{}
 	for request := (&clusterpb.ListProposalsRequest{Paged: true, OpenOnly: !all}); ; {
-		pageCtx, cancel := context.WithTimeout(ctx, adminTimeout)
+		pageCtx, cancel := context.WithTimeout(ctx, AdminTimeout)
 		page, err := client.ListProposals(pageCtx, request)
 		cancel()
 		if err != nil {
-			return nil, plainError(err)
+			return nil, UserError(err)
 		}
 		for _, p := range page.GetProposals() {
 			// A node of an earlier release does not filter.
@@ -119,7 +119,7 @@ func readProposals(ctx context.Context, client *admin, all bool) ([]proposalDocu
 	}
 }
 
-func newApprovalListCommand(a *app, flags *connFlags) *cobra.Command {
+func newApprovalListCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:   "list",
@@ -129,20 +129,20 @@ With --all it also lists the last 10000 that have ended.`,
 		Example: "  cadastre approval list --dev /tmp/cadastre",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(_ context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(_ context.Context, client *Client) error {
 				documents, err := readProposals(cmd.Context(), client, all)
 				if err != nil {
 					return err
 				}
 				if len(documents) == 0 {
-					return a.result(documents, "Nothing waits for a second person.")
+					return a.PrintResult(documents, "Nothing waits for a second person.")
 				}
 				rows := [][]string{{"NUMBER", "STATE", "BY", "AT", "COMMAND", "REASON"}}
 				for i := range documents {
 					d := &documents[i]
 					rows = append(rows, []string{fmt.Sprint(d.Number), d.State, d.Author, d.At, proposalText(d.Verb, d.Details), d.Reason})
 				}
-				return a.result(documents, table(rows))
+				return a.PrintResult(documents, FormatTable(rows))
 			})
 		},
 	}
@@ -150,7 +150,7 @@ With --all it also lists the last 10000 that have ended.`,
 	return cmd
 }
 
-func newApprovalShowCommand(a *app, flags *connFlags) *cobra.Command {
+func newApprovalShowCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "show NUMBER",
 		Short:   "Show what somebody proposed",
@@ -162,28 +162,28 @@ func newApprovalShowCommand(a *app, flags *connFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.ListProposals(ctx, &clusterpb.ListProposalsRequest{Number: number})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				at := slices.IndexFunc(response.GetProposals(), func(p *clusterpb.Proposal) bool { return p.GetNumber() == number })
 				if at < 0 {
 					return fmt.Errorf("there is no proposal %d; see: cadastre approval list --all", number)
 				}
 				d := proposalDocumentOf(response.GetProposals()[at])
-				return a.result(d, d.text())
+				return a.PrintResult(d, d.text())
 			})
 		},
 	}
 }
 
-func (d *proposalDocument) text() string {
+func (d *ProposalDocument) text() string {
 	text := fmt.Sprintf("proposal %d: %s", d.Number, d.State)
 	if d.Cause != "" {
 		text += " (" + d.Cause + ")"
 	}
-	text += fmt.Sprintf("\n  %s %s\n  by %s at %s, because: %s", d.Verb, printable(d.Details), d.Author, d.At, printable(d.Reason))
+	text += fmt.Sprintf("\n  %s %s\n  by %s at %s, because: %s", d.Verb, Printable(d.Details), d.Author, d.At, Printable(d.Reason))
 	if d.DecidedBy != "" {
 		text += fmt.Sprintf("\n  decided by %s at %s", d.DecidedBy, d.DecidedAt)
 	} else if d.DecidedAt != "" {

@@ -23,20 +23,20 @@ func operateApprovals(t *testing.T, c *devtest.Cluster) {
 	}
 	first := []string{"--dev", c.Dir}
 	c.MustCLI("epp", "-r", "registrar-a", "create", "domain", "approved.example")
-	rules := tempFile(t, "rules.toml", "second_person = ['hold', 'names', 'nodes']\n")
-	as(first, "approval rules -f "+rules, exitOK, "second_person = ['hold', 'names', 'nodes']")
-	defer as(first, "approval rules -f "+tempFile(t, "none.toml", "second_person = []\n"), exitOK, "second_person = []")
+	rules := TempFile(t, "rules.toml", "second_person = ['hold', 'names', 'nodes']\n")
+	as(first, "approval rules -f "+rules, ExitOK, "second_person = ['hold', 'names', 'nodes']")
+	defer as(first, "approval rules -f "+TempFile(t, "none.toml", "second_person = []\n"), ExitOK, "second_person = []")
 
-	as(first, "domain status approved.example --add serverHold --reason test", exitWaits, "cadastre approval approve 1")
-	as(first, "approval approve 1", exitError, "it takes a second person")
-	as(second, "approval list", exitOK, "domain server update approved.example; add statuses: serverHold")
-	as(second, "approval approve 1", exitOK, "Approved proposal 1.")
-	as(first, "domain status approved.example", exitOK, "serverHold")
+	as(first, "domain status approved.example --add serverHold --reason test", ExitPending, "cadastre approval approve 1")
+	as(first, "approval approve 1", ExitError, "it takes a second person")
+	as(second, "approval list", ExitOK, "domain server update approved.example; add statuses: serverHold")
+	as(second, "approval approve 1", ExitOK, "Approved proposal 1.")
+	as(first, "domain status approved.example", ExitOK, "serverHold")
 
-	as(first, "operator revoke third --reason left", exitWaits, "cadastre approval approve 2")
-	as(third, "cluster members", exitOK, "n1")
-	as(second, "approval approve 2", exitOK, "Approved proposal 2.")
-	as(third, "cluster members", exitError, "the certificate was revoked")
+	as(first, "operator revoke third --reason left", ExitPending, "cadastre approval approve 2")
+	as(third, "cluster members", ExitOK, "n1")
+	as(second, "approval approve 2", ExitOK, "Approved proposal 2.")
+	as(third, "cluster members", ExitError, "the certificate was revoked")
 
 	c.MustCLI("registrar", "set", "registrar-b", "--change-limit", "1")
 	for _, name := range []string{"limit-a.example", "limit-b.example"} {
@@ -46,7 +46,7 @@ func operateApprovals(t *testing.T, c *devtest.Cluster) {
 			t.Errorf("the change of %s: %s", name, out)
 		}
 	}
-	as(second, "approval approve 3", exitOK, "Approved proposal 3.")
+	as(second, "approval approve 3", ExitOK, "Approved proposal 3.")
 	if out := c.MustCLI("epp", "-r", "registrar-b", "info", "domain", "limit-b.example"); strings.Contains(out, "pendingUpdate") {
 		t.Errorf("the approved change still waits: %s", out)
 	}
@@ -54,20 +54,20 @@ func operateApprovals(t *testing.T, c *devtest.Cluster) {
 	c.MustCLI("contact", "verify", "decide1", "--until", "2040-01-01", "--evidence", rules)
 
 	c.MustCLI("epp", "-r", "registrar-a", "create", "domain", "urgent.example")
-	as(first, "domain status urgent.example --add serverHold --reason test --urgent", exitOK, "Changed domain")
-	as(second, "approval list", exitOK, "to be confirmed")
-	as(second, "approval approve 4", exitOK, "Approved proposal 4.")
-	as(first, "domain delete urgent.example --reason test --urgent", exitWaits, "cadastre approval approve 5")
-	as(first, "approval refuse 5", exitOK, "5")
-	as(second, "approval list", exitOK, "Nothing waits")
+	as(first, "domain status urgent.example --add serverHold --reason test --urgent", ExitOK, "Changed domain")
+	as(second, "approval list", ExitOK, "to be confirmed")
+	as(second, "approval approve 4", ExitOK, "Approved proposal 4.")
+	as(first, "domain delete urgent.example --reason test --urgent", ExitPending, "cadastre approval approve 5")
+	as(first, "approval refuse 5", ExitOK, "5")
+	as(second, "approval list", ExitOK, "Nothing waits")
 
-	as(second, "approval approve 2", exitError, "has decided on it already")
-	as(first, "approval rules -f "+tempFile(t, "empty.toml", ""), exitError, "has no second_person")
-	as(first, "domain set urgent.example --ns ns1.a.invalid,ns2.a.invalid --reason test --urgent", exitWaits, "this cannot be urgent")
-	as(second, "approval list", exitOK, "name servers: (names: ns1.a.invalid ns2.a.invalid)")
-	as(first, "domain status urgent.example --remove serverHold --reason test", exitOK, "Changed domain")
-	as(second, "approval approve 6", exitError, "nothing was done, the proposal is void")
-	as(second, "approval show 6", exitOK, "void (what it was about has changed")
+	as(second, "approval approve 2", ExitError, "has decided on it already")
+	as(first, "approval rules -f "+TempFile(t, "empty.toml", ""), ExitError, "has no second_person")
+	as(first, "domain set urgent.example --ns ns1.a.invalid,ns2.a.invalid --reason test --urgent", ExitPending, "this cannot be urgent")
+	as(second, "approval list", ExitOK, "name servers: (names: ns1.a.invalid ns2.a.invalid)")
+	as(first, "domain status urgent.example --remove serverHold --reason test", ExitOK, "Changed domain")
+	as(second, "approval approve 6", ExitError, "nothing was done, the proposal is void")
+	as(second, "approval show 6", ExitOK, "void (what it was about has changed")
 }
 
 // TestStaffVerbs goes through verbs of staff that need a cluster with nothing else in it.
@@ -83,42 +83,42 @@ func TestStaffVerbs(t *testing.T) {
 	}
 
 	const identity = " --openid-issuer https://idp.example --openid-subject 7"
-	do("person set lea --role support --tld example"+identity, exitOK, "The roles are for .example only.")
-	do("person set lea --role support,policy", exitOK, "lea is support and policy now. The roles are for .example only. The OpenID subject 7")
-	do("person set lea --all-tlds", exitOK, "lea is support and policy now. The OpenID subject 7")
-	do("person set nobody --all-tlds", exitError, "a person has a role")
-	do("operator revoke lea --reason left", exitOK, "")
-	do("person set lea"+identity, exitOK, "stays revoked")
-	do("person set lea --role viewer", exitOK, "was revoked with the certificates, and is removed")
+	do("person set lea --role support --tld example"+identity, ExitOK, "The roles are for .example only.")
+	do("person set lea --role support,policy", ExitOK, "lea is support and policy now. The roles are for .example only. The OpenID subject 7")
+	do("person set lea --all-tlds", ExitOK, "lea is support and policy now. The OpenID subject 7")
+	do("person set nobody --all-tlds", ExitError, "a person has a role")
+	do("operator revoke lea --reason left", ExitOK, "")
+	do("person set lea"+identity, ExitOK, "stays revoked")
+	do("person set lea --role viewer", ExitOK, "was revoked with the certificates, and is removed")
 
 	c.MustCLI("epp", "-r", "registrar-a", "create", "domain", "kept.example")
-	do("note add kept.example red\x1b[31m\nline", exitOK, "Noted")
-	do("history kept.example", exitOK, `red\x1b[31m\nline`)
+	do("note add kept.example red\x1b[31m\nline", ExitOK, "Noted")
+	do("history kept.example", ExitOK, `red\x1b[31m\nline`)
 
-	do("clock advance 10d", exitOK, "")
-	do("domain restore kept.example --reason appeal", exitError, "not being deleted")
-	do("domain delete kept.example --reason error", exitOK, "deleted")
-	do("domain restore kept.example --reason appeal", exitOK, "kept.example is restored. Its term ends at 2028-03-16")
-	do("domain renew kept.example --years 2 --reason panel", exitOK, "2030-03-16T00:00:00.000Z. Its registrar was charged 20.00")
-	do("domain renew kept.example --free --reason panel", exitOK, "2031-03-16T00:00:00.000Z. Its registrar was charged 0.00")
+	do("clock advance 10d", ExitOK, "")
+	do("domain restore kept.example --reason appeal", ExitError, "not being deleted")
+	do("domain delete kept.example --reason error", ExitOK, "deleted")
+	do("domain restore kept.example --reason appeal", ExitOK, "kept.example is restored. Its term ends at 2028-03-16")
+	do("domain renew kept.example --years 2 --reason panel", ExitOK, "2030-03-16T00:00:00.000Z. Its registrar was charged 20.00")
+	do("domain renew kept.example --free --reason panel", ExitOK, "2031-03-16T00:00:00.000Z. Its registrar was charged 0.00")
 
-	do("case open C1 --type abuse --name kept.example,free.example --reason report", exitOK, "names added: 2")
-	do("case act C1 lock --reason report", exitOK, "2 names locked")
-	do("case release C1 hold --reason cleaned", exitError, "has not taken this measure")
-	do("case release C1 lock --name kept.example --reason cleaned", exitUsage, "give either names")
-	do("case release C1 --name kept.example,other.example --reason innocent", exitError, "no name was taken out")
-	do("case release C1 --name kept.example --reason innocent", exitOK, "Names taken out of the case C1: 1.")
-	do("case release C1 lock --reason cleaned", exitOK, "Lifted the lock")
+	do("case open C1 --type abuse --name kept.example,free.example --reason report", ExitOK, "names added: 2")
+	do("case act C1 lock --reason report", ExitOK, "2 names locked")
+	do("case release C1 hold --reason cleaned", ExitError, "has not taken this measure")
+	do("case release C1 lock --name kept.example --reason cleaned", ExitUsage, "give either names")
+	do("case release C1 --name kept.example,other.example --reason innocent", ExitError, "no name was taken out")
+	do("case release C1 --name kept.example --reason innocent", ExitOK, "Names taken out of the case C1: 1.")
+	do("case release C1 lock --reason cleaned", ExitOK, "Lifted the lock")
 
 	// 20 000 labels of 57 bytes wait in parts that are more than one message together.
-	do("approval rules -f "+tempFile(t, "rules.toml", "second_person = ['lists']\n"), exitOK, "lists")
+	do("approval rules -f "+TempFile(t, "rules.toml", "second_person = ['lists']\n"), ExitOK, "lists")
 	var labels strings.Builder
 	for i := range 20_000 {
 		fmt.Fprintf(&labels, "%s%05d\n", strings.Repeat("a-long-label-", 4), i)
 	}
-	do("reserved load --tld example -f "+tempFile(t, "labels.txt", labels.String()), exitWaits, "second person")
-	do("approval list --json", exitOK, "label-19999")
-	do("approval list", exitOK, " more")
-	do("approval show 1", exitOK, "label-00000")
-	do("approval rules", exitOK, "lists")
+	do("reserved load --tld example -f "+TempFile(t, "labels.txt", labels.String()), ExitPending, "second person")
+	do("approval list --json", ExitOK, "label-19999")
+	do("approval list", ExitOK, " more")
+	do("approval show 1", ExitOK, "label-00000")
+	do("approval rules", ExitOK, "lists")
 }

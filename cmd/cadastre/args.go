@@ -16,65 +16,65 @@ import (
 	"cadastre/registry"
 )
 
-// typedName returns the canonical form of a domain or host name that somebody typed: labels
+// ParseName returns the canonical form of a domain or host name that somebody typed: labels
 // that are not ASCII become A-labels.
-func typedName(text string) (string, error) {
+func ParseName(text string) (string, error) {
 	name, err := listing.TypedName(text)
 	return string(name), err
 }
 
-// typedKey is typedName for an argument that may also be the id of a contact, which is ASCII.
-func typedKey(text string) (string, error) {
+// ParseKey is ParseName for an argument that may also be the id of a contact, which is ASCII.
+func ParseKey(text string) (string, error) {
 	for i := range len(text) {
 		if text[i] >= utf8.RuneSelf {
-			return typedName(text)
+			return ParseName(text)
 		}
 	}
 	return text, nil
 }
 
-// parseSpan reads a span such as 45d, 1y or 1d12h and returns what it does to a time.
-func parseSpan(s string) (func(time.Time) time.Time, error) {
+// ParseSpan reads a span such as 45d, 1y or 1d12h and returns what it does to a time.
+func ParseSpan(s string) (func(time.Time) time.Time, error) {
 	parts := regexp.MustCompile(`^(?:(\d{1,3})y)?(?:(\d{1,6})d)?((?:\d{1,9}[hms])*)$`).FindStringSubmatch(s)
 	if s == "" || parts == nil {
-		return nil, &usageError{fmt.Sprintf("%q is not a span such as 45d, 1y, 1d12h or 90s", s)}
+		return nil, &UsageError{fmt.Sprintf("%q is not a span such as 45d, 1y, 1d12h or 90s", s)}
 	}
 	years, _ := strconv.Atoi(cmp.Or(parts[1], "0")) // digits only
 	days, _ := strconv.Atoi(cmp.Or(parts[2], "0"))  // digits only
 	rest, err := time.ParseDuration(cmp.Or(parts[3], "0s"))
 	if err != nil {
-		return nil, &usageError{fmt.Sprintf("%q is not a span such as 45d, 1y, 1d12h or 90s", s)}
+		return nil, &UsageError{fmt.Sprintf("%q is not a span such as 45d, 1y, 1d12h or 90s", s)}
 	}
 	return func(t time.Time) time.Time { return t.AddDate(years, 0, days).Add(rest) }, nil
 }
 
-func parseRole(s string) (registry.NodeRole, error) {
+func ParseRole(s string) (registry.NodeRole, error) {
 	for _, role := range []registry.NodeRole{registry.RoleVoter, registry.RoleReplica} {
 		if s == role.String() {
 			return role, nil
 		}
 	}
-	return 0, &usageError{fmt.Sprintf("--role %s: want voter or replica", s)}
+	return 0, &UsageError{fmt.Sprintf("--role %s: want voter or replica", s)}
 }
 
-// dsFormat is how the flags write a DS record: as zone files do.
-const dsFormat = "'KEYTAG ALGORITHM DIGESTTYPE DIGEST'"
+// DSFormat is how the flags write a DS record: as zone files do.
+const DSFormat = "'KEYTAG ALGORITHM DIGESTTYPE DIGEST'"
 
-// parseDS reads DS records as zone files have them.
-func parseDS(flag string, values []string) ([]eppxml.DSData, error) {
+// ParseDS reads DS records as zone files have them.
+func ParseDS(flag string, values []string) ([]eppxml.DSData, error) {
 	var records []eppxml.DSData
 	for _, value := range values {
 		record, ok := eppxml.ParseDS(value)
 		if !ok {
-			return nil, &usageError{fmt.Sprintf("--%s %q: want %s, such as '12345 13 2 49FD46E6…'", flag, value, dsFormat)}
+			return nil, &UsageError{fmt.Sprintf("--%s %q: want %s, such as '12345 13 2 49FD46E6…'", flag, value, DSFormat)}
 		}
 		records = append(records, record)
 	}
 	return records, nil
 }
 
-// newROIDPart returns the unique part of an object identifier.
-func newROIDPart() string {
+// RandomID returns the unique part of an object identifier.
+func RandomID() string {
 	var b [8]byte
 	_, _ = rand.Read(b[:]) // never fails: crypto/rand ends the process instead
 	return strings.ToUpper(hex.EncodeToString(b[:]))

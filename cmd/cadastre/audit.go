@@ -24,8 +24,8 @@ func auditKinds() map[string]registry.ObjectKind {
 	return kinds
 }
 
-func newAuditCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewAuditCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	var since, until, kind string
 	req := &clusterpb.AuditRequest{}
 	cmd := &cobra.Command{
@@ -46,20 +46,20 @@ history".`,
 			if req.Cluster = kind == "cluster"; kind != "" && !req.GetCluster() {
 				found, ok := auditKinds()[kind]
 				if !ok {
-					return &usageError{fmt.Sprintf("--kind %q is none of domain, host, contact, org, registrar, tld, case and cluster", kind)}
+					return &UsageError{Reason: fmt.Sprintf("--kind %q is none of domain, host, contact, org, registrar, tld, case and cluster", kind)}
 				}
 				req.Kind = uint32(found)
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.Audit(ctx, req)
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
-				return a.result(auditDocument(response), auditText(response))
+				return a.PrintResult(auditDocument(response), auditText(response))
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&since, "since", "", "only later changes: a time, a date, or a span such as 24h")
 	f.StringVar(&until, "until", "", "only changes up to this time")
@@ -80,12 +80,12 @@ func auditTime(flag, text string) (int64, error) {
 	}
 	at, err := timetext.Parse(text)
 	if err != nil {
-		return 0, &usageError{fmt.Sprintf("%s %v, or a span such as 24h", flag, err)}
+		return 0, &UsageError{Reason: fmt.Sprintf("%s %v, or a span such as 24h", flag, err)}
 	}
 	return at.UnixMilli(), nil
 }
 
-type auditedDocument struct {
+type AuditedDocument struct {
 	At        string `json:"at"`
 	ActorKind string `json:"actor_kind"`
 	Actor     string `json:"actor"`
@@ -103,10 +103,10 @@ type auditedDocument struct {
 }
 
 func auditDocument(r *clusterpb.AuditResponse) any {
-	changes := []auditedDocument{}
+	changes := []AuditedDocument{}
 	for _, c := range r.GetChanges() {
-		changes = append(changes, auditedDocument{
-			At: instant(c.GetAtMs()), ActorKind: strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(c.GetActorKind()).String(), "ACTOR_KIND_")), Actor: c.GetActor(), Person: c.GetPerson(), Verb: c.GetVerb(),
+		changes = append(changes, AuditedDocument{
+			At: FormatTime(c.GetAtMs()), ActorKind: strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(c.GetActorKind()).String(), "ACTOR_KIND_")), Actor: c.GetActor(), Person: c.GetPerson(), Verb: c.GetVerb(),
 			Node: c.GetNode(), Proposal: c.GetProposal(),
 			Kind: kindOf(c), Name: c.GetName(), ROID: c.GetRoid(), Deleted: c.GetDeleted(), Reason: c.GetReason(), ClTRID: c.GetCltrid(), RaftIndex: c.GetIndex(),
 		})
@@ -131,9 +131,9 @@ func auditText(r *clusterpb.AuditResponse) string {
 		if c.GetDeleted() {
 			name += " (deleted)"
 		}
-		rows = append(rows, []string{instant(c.GetAtMs()), cmp.Or(withPerson(c.GetActor(), c.GetPerson()), "registry"), verb, kindOf(c), cmp.Or(name, "-"), cmp.Or(c.GetReason(), "-")})
+		rows = append(rows, []string{FormatTime(c.GetAtMs()), cmp.Or(FormatActor(c.GetActor(), c.GetPerson()), "registry"), verb, kindOf(c), cmp.Or(name, "-"), cmp.Or(c.GetReason(), "-")})
 	}
-	text := table(rows)
+	text := FormatTable(rows)
 	if r.GetMore() {
 		text += "\nThere are earlier changes: narrow the question, or raise --limit."
 	}

@@ -19,9 +19,9 @@ import (
 // maxBackupDuration bounds a backup: a large state over a slow line.
 const maxBackupDuration = 24 * time.Hour
 
-func newBackupCommand(a *app) *cobra.Command {
+func NewBackupCommand(a *App) *cobra.Command {
 	var (
-		flags connFlags
+		flags ConnFlags
 		out   string
 	)
 	cmd := &cobra.Command{
@@ -37,47 +37,47 @@ would a private key.`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if out == "" {
-				return &usageError{"--out FILE is required"}
+				return &UsageError{Reason: "--out FILE is required"}
 			}
-			info, err := a.saveBackup(cmd.Context(), &flags, out)
+			info, err := saveBackup(cmd.Context(), a, &flags, out)
 			if err != nil {
 				return err
 			}
-			return a.result(info, fmt.Sprintf("Saved %s and read it back: cluster %s at index %d, state hash %.16s.",
+			return a.PrintResult(info, fmt.Sprintf("Saved %s and read it back: cluster %s at index %d, state hash %.16s.",
 				out, info.ClusterID, info.AppliedIndex, info.StateHash))
 		},
 	}
 	// Only this verb talks to a node; those below it work on files.
 	connection := &cobra.Command{}
-	flags.register(connection)
+	flags.AddFlags(connection)
 	cmd.Flags().AddFlagSet(connection.PersistentFlags())
 	cmd.Flags().StringVar(&out, "out", "", "the backup file to create")
 	cmd.AddCommand(newBackupVerifyCommand(a), newBackupInspectCommand(a))
 	return cmd
 }
 
-func (a *app) saveBackup(ctx context.Context, flags *connFlags, out string) (*seed.BackupInfo, error) {
+func saveBackup(ctx context.Context, a *App, flags *ConnFlags, out string) (*seed.BackupInfo, error) {
 	ctx, cancel := context.WithTimeout(ctx, maxBackupDuration)
 	defer cancel()
-	client, err := flags.dial(ctx)
+	client, err := flags.Dial(ctx)
 	if err != nil {
 		return nil, err
 	}
-	defer client.close()
+	defer client.Close()
 	stream, err := client.Backup(ctx, &clusterpb.BackupRequest{})
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
-	bar := a.newProgressBar()
-	defer bar.end()
+	bar := a.NewProgressBar()
+	defer bar.End()
 	return seed.SaveBackup(seed.SaveBackupConfig{
 		Archive: cluster.NewChunkReader(stream.Recv), Path: out, ProgramVersion: node.BuildVersion(), TakenAt: time.Now(),
-		Progress:  func(done, total int64) { bar.show("receiving", done, total) },
-		Verifying: func() { bar.say("received; reading it back") },
+		Progress:  func(done, total int64) { bar.Show("receiving", done, total) },
+		Verifying: func() { bar.Println("received; reading it back") },
 	})
 }
 
-func newBackupVerifyCommand(a *app) *cobra.Command {
+func newBackupVerifyCommand(a *App) *cobra.Command {
 	var temp string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
@@ -95,16 +95,16 @@ not tried. The directory is beside the file unless --temp-dir names another.`,
 			}
 			text := backupText(found.BackupInfo) + "\nThe backup is whole: all checksums are right and its rows give its state hash.\n"
 			if !found.RestoreTried {
-				return a.result(found, text+"The steps of a restore were NOT tried: "+found.NotTriedBecause+".")
+				return a.PrintResult(found, text+"The steps of a restore were NOT tried: "+found.NotTriedBecause+".")
 			}
-			return a.result(found, text+"It can be restored: the steps of a restore succeeded on a copy.")
+			return a.PrintResult(found, text+"It can be restored: the steps of a restore succeeded on a copy.")
 		},
 	}
 	cmd.Flags().StringVar(&temp, "temp-dir", "", "where to unpack (default: beside the file)")
 	return cmd
 }
 
-func newBackupInspectCommand(a *app) *cobra.Command {
+func newBackupInspectCommand(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use:     "inspect FILE",
 		Short:   "Show a backup's manifest",
@@ -116,13 +116,13 @@ func newBackupInspectCommand(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.result(info, backupText(info))
+			return a.PrintResult(info, backupText(info))
 		},
 	}
 }
 
 func backupText(info *seed.BackupInfo) string {
-	return table([][]string{
+	return FormatTable([][]string{
 		{"cluster", info.ClusterID},
 		{"taken at", info.TakenAt.Format(time.RFC3339)},
 		{"applied index", strconv.FormatUint(info.AppliedIndex, 10)},

@@ -107,7 +107,7 @@ func (o *offlineCluster) loseData(ids ...string) {
 func (o *offlineCluster) must(args ...string) string {
 	o.t.Helper()
 	r := devtest.Run(o.t, program(o.t), args...)
-	if r.Code != exitOK {
+	if r.Code != ExitOK {
 		o.t.Fatalf("cadastre %q: %d %s%s\n%s", args, r.Code, r.Stdout, r.Stderr, o.c.Logs())
 	}
 	return r.Stdout
@@ -123,7 +123,7 @@ func (o *offlineCluster) members(id string) (membersAnswer, error) {
 	var answer membersAnswer
 	r := devtest.Run(o.t, program(o.t), "cluster", "members", "--json", "--addr", o.node(id).Admin,
 		"--ca", o.info.CA, "--cert", o.info.Operator.Cert, "--key", o.info.Operator.Key)
-	if r.Code != exitOK {
+	if r.Code != ExitOK {
 		return answer, errors.New(r.Stderr)
 	}
 	return answer, json.Unmarshal([]byte(r.Stdout), &answer)
@@ -245,7 +245,7 @@ func TestStoryBackupUnderLoadAndRestore(t *testing.T) {
 	if !strings.Contains(out, "read it back") {
 		t.Errorf("backup: %s", out)
 	}
-	if r := c.CLI("backup", "--out", file); r.Code != exitError || !strings.Contains(r.Stderr, "file exists") {
+	if r := c.CLI("backup", "--out", file); r.Code != ExitError || !strings.Contains(r.Stderr, "file exists") {
 		t.Errorf("a backup over another: %d %s", r.Code, r.Stderr)
 	}
 	info, err := seed.ReadBackupInfo(file)
@@ -312,7 +312,7 @@ func damagedBackups(t *testing.T, file string) {
 	}
 	check("an octet too many in the middle", append(bytes.Clone(whole[:len(whole)/2]), whole[len(whole)/2-1:]...))
 	path := filepath.Join(dir, "damaged")
-	if r := devtest.Run(t, program(t), "backup", "verify", path); r.Code != exitError || !strings.Contains(r.Stderr, "bad backup file") {
+	if r := devtest.Run(t, program(t), "backup", "verify", path); r.Code != ExitError || !strings.Contains(r.Stderr, "bad backup file") {
 		t.Errorf("verify of a damaged backup: %d %s", r.Code, r.Stderr)
 	}
 }
@@ -320,23 +320,23 @@ func damagedBackups(t *testing.T, file string) {
 // refusedRestores: a data folder in use, another cluster's certificate, no confirmation.
 func refusedRestores(t *testing.T, o *offlineCluster, file string) {
 	config := o.node("n1").Config
-	if r := devtest.Run(t, program(t), "restore", "--from", file, "--config", config); r.Code != exitUsage || !strings.Contains(r.Stderr, "--new-cluster is required") {
+	if r := devtest.Run(t, program(t), "restore", "--from", file, "--config", config); r.Code != ExitUsage || !strings.Contains(r.Stderr, "--new-cluster is required") {
 		t.Errorf("without --new-cluster: %d %s", r.Code, r.Stderr)
 	}
-	if r := devtest.Run(t, program(t), "restore", "--new-cluster", "--from", file, "--config", config); r.Code != exitError || !strings.Contains(r.Stderr, "is in use") {
+	if r := devtest.Run(t, program(t), "restore", "--new-cluster", "--from", file, "--config", config); r.Code != ExitError || !strings.Contains(r.Stderr, "is in use") {
 		t.Errorf("into a data folder in use: %d %s", r.Code, r.Stderr)
 	}
 	dir := t.TempDir()
 	o.must("ca", "init", "--dir", filepath.Join(dir, "ca"))
 	o.must("ca", "node", "n1", "--dir", filepath.Join(dir, "ca"), "--host", "127.0.0.1", "--out", dir)
-	foreign := tempFile(t, "n1.toml", fmt.Sprintf(`node_id = "n1"
+	foreign := TempFile(t, "n1.toml", fmt.Sprintf(`node_id = "n1"
 data_dir = %q
 tls = {ca = "%[2]s/ca.crt", cert = "%[2]s/n1.crt", key = "%[2]s/n1.key"}
 raft = {listen = "127.0.0.1:1"}
 grpc = {listen = "127.0.0.1:2"}
 gossip = {listen = ""}
 `, filepath.Join(dir, "data"), dir))
-	if r := devtest.Run(t, program(t), "restore", "--new-cluster", "--from", file, "--config", foreign); r.Code != exitError || !strings.Contains(r.Stderr, "is a backup of cluster "+o.info.ClusterID) {
+	if r := devtest.Run(t, program(t), "restore", "--new-cluster", "--from", file, "--config", foreign); r.Code != ExitError || !strings.Contains(r.Stderr, "is a backup of cluster "+o.info.ClusterID) {
 		t.Errorf("with another cluster's certificate: %d %s", r.Code, r.Stderr)
 	}
 }
@@ -366,7 +366,7 @@ func restoreElsewhere(t *testing.T, o *offlineCluster, file string) {
 		}
 	}
 	requireLines(t, "restore elsewhere", o.must("restore", "--new-cluster", "--from", file, "--config", config), "No longer members: n1, n3")
-	cfg, err := loadConfig(config)
+	cfg, err := LoadConfig(config)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -407,7 +407,7 @@ func TestStoryRecoverAfterTheLossOfTheMajority(t *testing.T) {
 		}
 		return nil
 	})
-	if r := devtest.Run(t, program(t), "node", "verify", "--config", c.Node("n1").Config); r.Code != exitError || !strings.Contains(r.Stderr, "is another server running on it?") {
+	if r := devtest.Run(t, program(t), "node", "verify", "--config", c.Node("n1").Config); r.Code != ExitError || !strings.Contains(r.Stderr, "is another server running on it?") {
 		t.Errorf("verify of a running node: %d %s", r.Code, r.Stderr)
 	}
 	o := killAll(t, c)

@@ -14,8 +14,8 @@ import (
 func operateBank(t *testing.T, c *devtest.Cluster) {
 	policy := c.MustCLI("tld", "show", "example")
 	strict := strings.NewReplacer("needed_for = []", "needed_for = ['create']", "people = 1", "people = 2").Replace(policy)
-	c.MustCLI("tld", "apply", "-f", tempFile(t, "bank.toml", strict), "--yes")
-	defer c.MustCLI("tld", "apply", "-f", tempFile(t, "usual.toml", policy), "--yes")
+	c.MustCLI("tld", "apply", "-f", TempFile(t, "bank.toml", strict), "--yes")
+	defer c.MustCLI("tld", "apply", "-f", TempFile(t, "usual.toml", policy), "--yes")
 	dir := t.TempDir()
 	ann := operatorOf(t, c, "ann", filepath.Join(dir, "ann"), "n1")
 	bob := operatorOf(t, c, "bob", filepath.Join(dir, "bob"), "n1")

@@ -13,7 +13,7 @@ import (
 	"cadastre/internal/textfile"
 )
 
-func newCACommand(a *app) *cobra.Command {
+func NewCACommand(a *App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ca",
 		Short: "Create the cluster's CA and issue certificates",
@@ -34,7 +34,7 @@ staff user.`,
 	return cmd
 }
 
-func newCAInitCommand(a *app) *cobra.Command {
+func newCAInitCommand(a *App) *cobra.Command {
 	var dir, clusterID string
 	cmd := &cobra.Command{
 		Use:     "init --dir DIR",
@@ -44,13 +44,13 @@ func newCAInitCommand(a *app) *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if dir == "" {
-				return &usageError{"--dir DIR is required"}
+				return &UsageError{Reason: "--dir DIR is required"}
 			}
 			ca, err := identity.InitCA(dir, clusterID)
 			if err != nil {
 				return err
 			}
-			return a.result(map[string]string{"cluster_id": ca.ClusterID(), "dir": dir},
+			return a.PrintResult(map[string]string{"cluster_id": ca.ClusterID(), "dir": dir},
 				fmt.Sprintf("Made the CA of cluster %s in %s.", ca.ClusterID(), dir))
 		},
 	}
@@ -67,7 +67,7 @@ type issueKind struct {
 	example  string
 }
 
-func newCAIssueCommand(a *app, k issueKind) *cobra.Command {
+func newCAIssueCommand(a *App, k issueKind) *cobra.Command {
 	var (
 		dir, out, request string
 		hosts             []string
@@ -90,14 +90,14 @@ certificate beside them. %s`, who, again),
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			if dir == "" || out == "" {
-				return &usageError{"--dir CA and --out DIR are required"}
+				return &UsageError{Reason: "--dir CA and --out DIR are required"}
 			}
 			ca, err := identity.LoadCA(dir)
 			if err != nil {
 				return err
 			}
 			if k.kind == identity.KindNode && len(hosts) == 0 && request == "" {
-				hosts = a.hostsSoFar(identity.PathsIn(out, args[0]).Certificate)
+				hosts = hostsSoFar(a, identity.PathsIn(out, args[0]).Certificate)
 			}
 			bundle, err := issue(ca, k.kind, args[0], request, hosts, lifetime)
 			if err != nil {
@@ -106,7 +106,7 @@ certificate beside them. %s`, who, again),
 			if err := bundle.Write(out); err != nil {
 				return err
 			}
-			return a.issued(bundle, identity.PathsIn(out, args[0]), request == "")
+			return printIssued(a, bundle, identity.PathsIn(out, args[0]), request == "")
 		},
 	}
 	cmd.Flags().StringVar(&dir, "dir", "", "directory of the CA")
@@ -122,7 +122,7 @@ certificate beside them. %s`, who, again),
 }
 
 // hostsSoFar returns the hosts of the certificate that is renewed. Clients of a node's services compare them with its address.
-func (a *app) hostsSoFar(path string) (hosts []string) {
+func hostsSoFar(a *App, path string) (hosts []string) {
 	content, err := os.ReadFile(path)
 	if err == nil {
 		if block, _ := pem.Decode(content); block != nil {
@@ -135,7 +135,7 @@ func (a *app) hostsSoFar(path string) (hosts []string) {
 		}
 	}
 	if len(hosts) == 0 {
-		a.say("Note: the certificate names no host, so that registrars' clients refuse it: give --host for the addresses and names of the node.\n")
+		a.Printf("Note: the certificate names no host, so that registrars' clients refuse it: give --host for the addresses and names of the node.\n")
 	}
 	return hosts
 }
@@ -158,8 +158,8 @@ func issue(ca *identity.CA, kind identity.Kind, name, request string, hosts []st
 	return ca.IssueFor(kind, name, content, lifetime)
 }
 
-// issued says what was written.
-func (a *app) issued(bundle *identity.Bundle, paths identity.Paths, withKey bool) error {
+// printIssued says what was written.
+func printIssued(a *App, bundle *identity.Bundle, paths identity.Paths, withKey bool) error {
 	fingerprint := fmt.Sprintf("%x", identity.Fingerprint(bundle.Certificate))
 	document := map[string]string{
 		"identity": bundle.Identity.String(), "ca": paths.CA, "cert": paths.Certificate,
@@ -169,5 +169,5 @@ func (a *app) issued(bundle *identity.Bundle, paths identity.Paths, withKey bool
 	if withKey {
 		document["key"], files = paths.Key, files+" and "+paths.Key
 	}
-	return a.result(document, fmt.Sprintf("Issued %s for %s.\nSHA-256 fingerprint: %s", files, bundle.Identity, fingerprint))
+	return a.PrintResult(document, fmt.Sprintf("Issued %s for %s.\nSHA-256 fingerprint: %s", files, bundle.Identity, fingerprint))
 }

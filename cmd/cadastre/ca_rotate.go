@@ -27,9 +27,9 @@ const (
 	rotatePoll = 200 * time.Millisecond
 )
 
-func newCARotateCommand(a *app) *cobra.Command {
+func newCARotateCommand(a *App) *cobra.Command {
 	var (
-		flags       connFlags
+		flags       ConnFlags
 		dir, reason string
 		finish      bool
 		lifetime    time.Duration
@@ -54,7 +54,7 @@ own key. From then on, certificates from the old CA are refused.`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if dir == "" {
-				return &usageError{"--dir CA is required"}
+				return &UsageError{Reason: "--dir CA is required"}
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), rotateTimeout)
 			defer cancel()
@@ -62,7 +62,7 @@ own key. From then on, certificates from the old CA are refused.`,
 			if err != nil {
 				return err
 			}
-			defer client.close()
+			defer client.Close()
 			r := &rotation{app: a, client: client, dir: dir, reason: reason, lifetime: lifetime}
 			if finish {
 				return r.finish(ctx)
@@ -70,7 +70,7 @@ own key. From then on, certificates from the old CA are refused.`,
 			return r.begin(ctx)
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&dir, "dir", "", "directory of the CA")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	cmd.Flags().BoolVar(&finish, "finish", false, "drop the old CA; its certificates are refused from then on")
@@ -80,8 +80,8 @@ own key. From then on, certificates from the old CA are refused.`,
 
 // dialTrusting connects to the first node that answers and trusts, besides what the flags
 // say, the authorities in the folder: while a rotation is finished, nodes get certificates of the new one.
-func dialTrusting(ctx context.Context, flags *connFlags, dir string) (*admin, error) {
-	addresses, paths, err := flags.resolve()
+func dialTrusting(ctx context.Context, flags *ConnFlags, dir string) (*Client, error) {
+	addresses, paths, err := flags.Resolve()
 	if err != nil {
 		return nil, err
 	}
@@ -96,13 +96,13 @@ func dialTrusting(ctx context.Context, flags *connFlags, dir string) (*admin, er
 	if err := creds.Trust(authorities); err != nil {
 		return nil, err
 	}
-	return flags.dialFirst(ctx, creds, addresses)
+	return flags.DialFirst(ctx, creds, addresses)
 }
 
 // rotation is one run of `ca rotate`.
 type rotation struct {
-	app         *app
-	client      *admin
+	app         *App
+	client      *Client
 	dir, reason string
 	lifetime    time.Duration
 	steps       []string
@@ -110,11 +110,11 @@ type rotation struct {
 
 func (r *rotation) step(format string, args ...any) {
 	r.steps = append(r.steps, fmt.Sprintf(format, args...))
-	r.app.say("%s\n", r.steps[len(r.steps)-1])
+	r.app.Printf("%s\n", r.steps[len(r.steps)-1])
 }
 
 func (r *rotation) result(text string) error {
-	return r.app.result(map[string]any{"steps": nonNil(r.steps)}, text)
+	return r.app.PrintResult(map[string]any{"steps": NonNil(r.steps)}, text)
 }
 
 // begin does everything up to the new authority's issuing.
@@ -166,7 +166,7 @@ func (r *rotation) finish(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !r.client.creds.IssuedBy(present.Certificate()) {
+	if !r.client.Credentials.IssuedBy(present.Certificate()) {
 		return fmt.Errorf("the certificate that you use is from the old CA and would lock you out: issue a new one with `cadastre ca operator --dir %s`", r.dir)
 	}
 	status, err := r.status(ctx)
@@ -196,7 +196,7 @@ func (r *rotation) finish(ctx context.Context) error {
 func (r *rotation) status(ctx context.Context) (*clusterpb.TrustResponse, error) {
 	status, err := r.client.Trust(ctx, &clusterpb.TrustRequest{})
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
 	return status, nil
 }
@@ -210,7 +210,7 @@ func (r *rotation) trust(ctx context.Context, authorities []*x509.Certificate) e
 	if err := r.putTrust(ctx, list); err != nil {
 		return err
 	}
-	if err := r.client.creds.Trust(list); err != nil {
+	if err := r.client.Credentials.Trust(list); err != nil {
 		return err
 	}
 	for {
@@ -237,7 +237,7 @@ func (r *rotation) trust(ctx context.Context, authorities []*x509.Certificate) e
 func (r *rotation) listOldClients(ctx context.Context) error {
 	members, err := r.client.Members(ctx, &clusterpb.MembersRequest{})
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	for _, m := range members.GetMembers() {
 		for _, c := range m.GetOldClients() {
@@ -262,7 +262,7 @@ func (r *rotation) putTrust(ctx context.Context, list [][]byte) error {
 	if err == nil {
 		return nil
 	}
-	refusal := plainError(err)
+	refusal := UserError(err)
 	if !errors.Is(refusal, registry.CodeConflict) {
 		return refusal
 	}
@@ -292,14 +292,14 @@ func (r *rotation) reissue(ctx context.Context, next *identity.CA) error {
 }
 
 func (r *rotation) reissueNode(ctx context.Context, next *identity.CA, m *clusterpb.MemberTrust) error {
-	node, err := dialNode(ctx, r.client.creds, m.GetNodeId(), m.GetGrpcAddress())
+	node, err := DialNode(ctx, r.client.Credentials, m.GetNodeId(), m.GetGrpcAddress())
 	if err != nil {
 		return err
 	}
-	defer node.close()
+	defer node.Close()
 	requested, err := node.RequestCertificate(ctx, &clusterpb.RequestCertificateRequest{})
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	certificate, err := next.SignRequest(requested.GetRequest(), m.GetNodeId(), r.lifetime)
 	if err != nil {
@@ -315,7 +315,7 @@ func (r *rotation) reissueNode(ctx context.Context, next *identity.CA, m *cluste
 	}
 	_, err = node.InstallCertificate(ctx, &clusterpb.InstallCertificateRequest{Certificate: certificate, Authorities: authorities})
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	return nil
 }

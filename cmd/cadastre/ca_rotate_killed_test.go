@@ -54,7 +54,7 @@ func TestStoryAuthorityRotationIsKilled(t *testing.T) {
 	t.Logf("the first run was killed %d times", kills)
 	second := operatorOf(t, c, "olga", filepath.Join(dir, "new"), "n2")
 	for _, operator := range [][]string{append(first, "--ca", filepath.Join(dir, "new", "ca.crt")), second} {
-		if r := devtest.Run(t, program(t), append([]string{"cluster", "members"}, operator...)...); r.Code != exitOK {
+		if r := devtest.Run(t, program(t), append([]string{"cluster", "members"}, operator...)...); r.Code != ExitOK {
 			t.Errorf("between the runs: %s", r.Stderr)
 		}
 	}
@@ -67,13 +67,13 @@ func TestStoryAuthorityRotationIsKilled(t *testing.T) {
 	if list, err := now.Trusted(); err != nil || len(list) != 1 || list[0].Equal(old.Certificate()) {
 		t.Errorf("the folder trusts %d authorities, %v", len(list), err)
 	}
-	if r := devtest.Run(t, program(t), append([]string{"cluster", "transfer-leader", "n2"}, second...)...); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), append([]string{"cluster", "transfer-leader", "n2"}, second...)...); r.Code != ExitOK {
 		t.Errorf("the nodes do not work together: %s", r.Stderr)
 	}
 	for _, id := range []string{"n1", "n2", "n3"} {
 		c.Eventually(10*time.Second, id+" trusts one authority", func() error {
 			if _, body := get(t, c.Node(id).Metrics); !strings.Contains(body, "\ncadastre_trusted_authorities 1\n") {
-				return &usageError{"it does not say so"}
+				return &UsageError{Reason: "it does not say so"}
 			}
 			return nil
 		})

@@ -19,7 +19,7 @@ import (
 // operatorOf issues an operator's certificate and returns the flags that use it on a node.
 func operatorOf(t *testing.T, c *devtest.Cluster, name, dir, node string) []string {
 	t.Helper()
-	if r := devtest.Run(t, program(t), "ca", "operator", name, "--dir", filepath.Join(c.Dir, "ca"), "--out", dir); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "ca", "operator", name, "--dir", filepath.Join(c.Dir, "ca"), "--out", dir); r.Code != ExitOK {
 		t.Fatal(r.Stderr)
 	}
 	p := identity.PathsIn(dir, name)
@@ -43,35 +43,35 @@ func TestStoryAuthorityRotation(t *testing.T) {
 		r := devtest.Run(t, program(t), append(args, flags...)...)
 		return r.Code, r.Stdout + r.Stderr
 	}
-	if code, out := do(oldOperator, "ca", "rotate", "--dir", ca); code != exitOK {
+	if code, out := do(oldOperator, "ca", "rotate", "--dir", ca); code != ExitOK {
 		t.Fatalf("rotate: %s\n%s", out, c.Logs())
 	} else {
 		requireLines(t, "rotate", out, "every node trusts 2 of 2 CAs", "the new CA issues")
 	}
 	// oldOperator has nothing but the old ca.crt.
-	if code, out := do(oldOperator, "cluster", "members"); code != exitOK {
+	if code, out := do(oldOperator, "cluster", "members"); code != ExitOK {
 		t.Errorf("the first run locked an operator out: %s", out)
 	}
-	if code, out := do(oldOperator, "ca", "rotate", "--dir", ca); code != exitError || !strings.Contains(out, "run this with --finish") || !strings.Contains(out, "operator olga came to node n2 with a certificate of the old") {
+	if code, out := do(oldOperator, "ca", "rotate", "--dir", ca); code != ExitError || !strings.Contains(out, "run this with --finish") || !strings.Contains(out, "operator olga came to node n2 with a certificate of the old") {
 		t.Errorf("rotate again: %d %s", code, out)
 	}
-	if code, out := do(oldOperator, "ca", "rotate", "--dir", ca, "--finish"); code != exitError {
+	if code, out := do(oldOperator, "ca", "rotate", "--dir", ca, "--finish"); code != ExitError {
 		t.Errorf("finish by an operator of the old authority: %d %s", code, out)
 	}
 	newOperator := operatorOf(t, c, "olga", filepath.Join(dir, "new"), "n3")
-	if code, out := do(newOperator, "cluster", "members"); code != exitOK {
+	if code, out := do(newOperator, "cluster", "members"); code != ExitOK {
 		t.Errorf("an operator of the new authority: %s", out)
 	}
 	names := load.settle(t)
 	registrar := info.Registrars[0]
-	if r := devtest.Run(t, program(t), "ca", "registrar", registrar.ID, "--dir", ca, "--out", filepath.Join(dir, "registrar")); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "ca", "registrar", registrar.ID, "--dir", ca, "--out", filepath.Join(dir, "registrar")); r.Code != ExitOK {
 		t.Fatal(r.Stderr)
 	}
 	renewed := identity.PathsIn(filepath.Join(dir, "registrar"), registrar.ID)
-	if code, out := do(newOperator, "registrar", "set", registrar.ID, "--add-epp-cert", renewed.Certificate); code != exitOK {
+	if code, out := do(newOperator, "registrar", "set", registrar.ID, "--add-epp-cert", renewed.Certificate); code != ExitOK {
 		t.Fatalf("registrar set: %s", out)
 	}
-	if code, out := do(newOperator, "ca", "rotate", "--dir", ca, "--finish"); code != exitOK {
+	if code, out := do(newOperator, "ca", "rotate", "--dir", ca, "--finish"); code != ExitOK {
 		t.Fatalf("finish: %d %s", code, out)
 	} else {
 		requireLines(t, "finish", out, "node n1 has a certificate", "node n2 has a certificate", "node n3 has a certificate", "every node trusts 1 of 2")
@@ -79,7 +79,7 @@ func TestStoryAuthorityRotation(t *testing.T) {
 	// The old certificate with the new ca.crt, so that only the server can refuse.
 	oldPaths := identity.PathsIn(filepath.Join(dir, "old"), "olga")
 	mixed := []string{"--addr", c.Node("n1").Admin, "--ca", filepath.Join(dir, "new", "ca.crt"), "--cert", oldPaths.Certificate, "--key", oldPaths.Key}
-	if code, out := do(mixed, "cluster", "members"); code != exitError {
+	if code, out := do(mixed, "cluster", "members"); code != ExitError {
 		t.Errorf("an operator of the old authority after the end: %s", out)
 	}
 	config, err := eppclient.LoadTLS(renewed.CA, renewed.Certificate, renewed.Key)
@@ -106,12 +106,12 @@ func TestStoryAuthorityRotation(t *testing.T) {
 	}
 	// The nodes go on among themselves: leadership moves and commands commit.
 	c.Eventually(30*time.Second, "n2 leads", func() error {
-		if code, out := do(newOperator, "cluster", "transfer-leader", "n2"); code != exitOK {
-			return &usageError{out}
+		if code, out := do(newOperator, "cluster", "transfer-leader", "n2"); code != ExitOK {
+			return &UsageError{Reason: out}
 		}
 		return nil
 	})
-	if code, out := do(newOperator, "registrar", "set", registrar.ID, "--name", "After the rotation"); code != exitOK {
+	if code, out := do(newOperator, "registrar", "set", registrar.ID, "--name", "After the rotation"); code != ExitOK {
 		t.Errorf("a command after the rotation: %s", out)
 	}
 }
@@ -126,16 +126,16 @@ func TestRevokedOperator(t *testing.T) {
 		r := devtest.Run(t, program(t), append(args, flags...)...)
 		return r.Code, r.Stdout + r.Stderr
 	}
-	if code, out := do(bob, "cluster", "members"); code != exitOK {
+	if code, out := do(bob, "cluster", "members"); code != ExitOK {
 		t.Fatal(out)
 	}
-	if code, out := do(bob, "operator", "revoke", "bob"); code != exitError || !strings.Contains(out, "would revoke the certificate you are using") {
+	if code, out := do(bob, "operator", "revoke", "bob"); code != ExitError || !strings.Contains(out, "would revoke the certificate you are using") {
 		t.Errorf("bob locks himself out: %d %s", code, out)
 	}
 	c.MustCLI("operator", "revoke", "bob", "--reason", "left the company")
 	c.Eventually(10*time.Second, "bob is refused by the node that he asks", func() error {
-		if code, out := do(bob, "cluster", "members"); code != exitError || !strings.Contains(out, "the certificate was revoked") {
-			return &usageError{out}
+		if code, out := do(bob, "cluster", "members"); code != ExitError || !strings.Contains(out, "the certificate was revoked") {
+			return &UsageError{Reason: out}
 		}
 		return nil
 	})
@@ -144,16 +144,16 @@ func TestRevokedOperator(t *testing.T) {
 	var again []string
 	c.Eventually(10*time.Second, "a certificate that bob gets afterwards admits", func() error {
 		again = operatorOf(t, c, "bob", filepath.Join(dir, "again"), "n2")
-		if code, out := do(again, "cluster", "members"); code != exitOK {
-			return &usageError{out}
+		if code, out := do(again, "cluster", "members"); code != ExitOK {
+			return &UsageError{Reason: out}
 		}
 		return nil
 	})
 	sum := fingerprintOf(t, filepath.Join(dir, "again", "bob.crt"))
 	c.MustCLI("operator", "revoke", "bob", "--sha256", sum)
 	c.Eventually(10*time.Second, "that one is refused too", func() error {
-		if code, out := do(again, "cluster", "members"); code != exitError || !strings.Contains(out, "the certificate was revoked") {
-			return &usageError{out}
+		if code, out := do(again, "cluster", "members"); code != ExitError || !strings.Contains(out, "the certificate was revoked") {
+			return &UsageError{Reason: out}
 		}
 		return nil
 	})

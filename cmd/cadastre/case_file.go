@@ -20,8 +20,8 @@ import (
 // caseBatch is how many names go with one command.
 const caseBatch = 500
 
-func newCaseCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewCaseCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "case",
 		Short: "Handle abuse reports, disputes and court orders",
@@ -30,7 +30,7 @@ when the case closes. If several cases cover a name, the actions of each last un
 closes.`,
 		Example: "  cadastre case open D2027-0001 --type udrp --name example.example --reason 'complaint received'\n  cadastre case act D2027-0001 lock --reason 'complaint received'",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newCaseOpenCommand(a, flags), newCaseListCommand(a, flags), newCaseShowCommand(a, flags), newCaseActCommand(a, flags), newCaseReleaseCommand(a, flags), newCaseCloseCommand(a, flags))
 	return cmd
 }
@@ -41,7 +41,7 @@ type caseResult struct {
 	Message string `json:"message"`
 }
 
-func newCaseOpenCommand(a *app, flags *connFlags) *cobra.Command {
+func newCaseOpenCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		open                 fsmpb.CaseOpen
 		names                []string
@@ -59,24 +59,24 @@ are added to it and --type is not needed. With --secret, registrars get no messa
 		RunE: func(cmd *cobra.Command, args []string) error {
 			open.Id = args[0]
 			if open.GetType() != "" && reason == "" {
-				return &usageError{"--reason is missing"}
+				return &UsageError{Reason: "--reason is missing"}
 			}
 			if review != "" {
 				at, err := time.Parse(time.DateOnly, review)
 				if err != nil {
-					return &usageError{fmt.Sprintf("--review %s: want a date such as 2027-06-01", review)}
+					return &UsageError{Reason: fmt.Sprintf("--review %s: want a date such as 2027-06-01", review)}
 				}
 				open.ReviewAtMs = at.UnixMilli()
 			}
 			if file != "" {
-				listed, err := a.readCaseNames(file)
+				listed, err := readCaseNames(a, file)
 				if err != nil {
 					return err
 				}
 				names = append(names, listed...)
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				return a.openCase(ctx, client, &open, names, reason, dryRun)
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				return openCase(ctx, a, client, &open, names, reason, dryRun)
 			})
 		},
 	}
@@ -92,8 +92,8 @@ are added to it and --type is not needed. With --secret, registrars get no messa
 }
 
 // readCaseNames reads names, one a line or in the column "name" of a CSV, as they are: each that does not fit is told by itself.
-func (a *app) readCaseNames(file string) (names []string, err error) {
-	in, closeFile, err := a.openList(file)
+func readCaseNames(a *App, file string) (names []string, err error) {
+	in, closeFile, err := a.OpenList(file)
 	if err != nil {
 		return nil, err
 	}
@@ -118,11 +118,11 @@ func (a *app) readCaseNames(file string) (names []string, err error) {
 	}
 }
 
-func (a *app) openCase(ctx context.Context, client *admin, open *fsmpb.CaseOpen, names []string, reason string, dryRun bool) error {
+func openCase(ctx context.Context, a *App, client *Client, open *fsmpb.CaseOpen, names []string, reason string, dryRun bool) error {
 	var results []caseResult
 	var fit []string
 	for _, text := range names {
-		name, err := typedName(text)
+		name, err := ParseName(text)
 		if err != nil {
 			results = append(results, caseResult{text, err.Error()})
 			continue
@@ -133,20 +133,20 @@ func (a *app) openCase(ctx context.Context, client *admin, open *fsmpb.CaseOpen,
 	}
 	added := len(fit)
 	open.Check = dryRun
-	var waiting waitingParts
+	var waiting PendingProposals
 	for first := true; first || len(fit) > 0; first = false {
 		batch := min(len(fit), caseBatch)
 		open.Names = fit[:batch]
 		fit = fit[batch:]
-		result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseOpen{CaseOpen: open}})
-		if err != nil && !waiting.takes(err) {
+		result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseOpen{CaseOpen: open}})
+		if err != nil && !waiting.Collect(err) {
 			return err
 		}
 		for _, e := range result.GetErrors() {
 			results, added = append(results, caseResult{e.GetValue(), e.GetReason()}), added-1
 		}
 	}
-	if err := waiting.refusal(); err != nil {
+	if err := waiting.Err(); err != nil {
 		return err
 	}
 	lines := []string{fmt.Sprintf("The case %s is open; names added: %d.", open.GetId(), added)}
@@ -156,15 +156,15 @@ func (a *app) openCase(ctx context.Context, client *admin, open *fsmpb.CaseOpen,
 	for _, r := range results {
 		lines = append(lines, fmt.Sprintf("Left out %s: %s", r.Name, r.Message))
 	}
-	err := a.result(map[string]any{"case": open.GetId(), "added": added, "left_out": append([]caseResult{}, results...)}, strings.Join(lines, "\n"))
+	err := a.PrintResult(map[string]any{"case": open.GetId(), "added": added, "left_out": append([]caseResult{}, results...)}, strings.Join(lines, "\n"))
 	if err == nil && added == 0 && len(results) > 0 {
 		err = fmt.Errorf("none of the names can go into the case %s", open.GetId())
 	}
 	return err
 }
 
-// caseDocument is a case as JSON has it.
-type caseDocument struct {
+// CaseDocument is a case as JSON has it.
+type CaseDocument struct {
 	ID       string   `json:"id"`
 	Type     string   `json:"type"`
 	Secret   bool     `json:"secret"`
@@ -177,10 +177,10 @@ type caseDocument struct {
 	Names    uint64   `json:"names"`
 }
 
-func caseDocumentOf(c *clusterpb.CaseFile) caseDocument {
-	d := caseDocument{
-		ID: c.GetId(), Type: c.GetType(), Secret: c.GetSecret(), Reason: c.GetReason(), OpenedBy: c.GetOpenedBy(), OpenedAt: instant(c.GetOpenedAtMs()),
-		ReviewAt: instant(c.GetReviewAtMs()), ClosedAt: instant(c.GetClosedAtMs()), Acts: []string{}, Names: c.GetNames(),
+func caseDocumentOf(c *clusterpb.CaseFile) CaseDocument {
+	d := CaseDocument{
+		ID: c.GetId(), Type: c.GetType(), Secret: c.GetSecret(), Reason: c.GetReason(), OpenedBy: c.GetOpenedBy(), OpenedAt: FormatTime(c.GetOpenedAtMs()),
+		ReviewAt: FormatTime(c.GetReviewAtMs()), ClosedAt: FormatTime(c.GetClosedAtMs()), Acts: []string{}, Names: c.GetNames(),
 	}
 	for _, act := range []struct {
 		done bool
@@ -193,7 +193,7 @@ func caseDocumentOf(c *clusterpb.CaseFile) caseDocument {
 	return d
 }
 
-func newCaseListCommand(a *app, flags *connFlags) *cobra.Command {
+func newCaseListCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use:     "list",
@@ -202,26 +202,26 @@ func newCaseListCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre case list",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.ListCases(ctx, &clusterpb.ListCasesRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				cases := slices.DeleteFunc(response.GetCases(), func(c *clusterpb.CaseFile) bool { return !all && c.GetClosedAtMs() != 0 })
 				slices.SortStableFunc(cases, func(x, y *clusterpb.CaseFile) int {
 					never := func(ms int64) int64 { return cmp.Or(ms, int64(1)<<62) }
 					return cmp.Or(cmp.Compare(x.GetClosedAtMs(), y.GetClosedAtMs()), cmp.Compare(never(x.GetReviewAtMs()), never(y.GetReviewAtMs())))
 				})
-				rows, documents := [][]string{{"CASE", "TYPE", "REVIEW", "CLOSED", "NAMES", "DONE", "REASON"}}, []caseDocument{}
+				rows, documents := [][]string{{"CASE", "TYPE", "REVIEW", "CLOSED", "NAMES", "DONE", "REASON"}}, []CaseDocument{}
 				for _, c := range cases {
 					d := caseDocumentOf(c)
 					documents = append(documents, d)
 					rows = append(rows, []string{d.ID, d.Type, strings.TrimSuffix(d.ReviewAt, "T00:00:00Z"), d.ClosedAt, fmt.Sprint(d.Names), strings.Join(d.Acts, ", "), d.Reason})
 				}
 				if len(documents) == 0 {
-					return a.result(documents, "No case is open.")
+					return a.PrintResult(documents, "No case is open.")
 				}
-				return a.result(documents, table(rows))
+				return a.PrintResult(documents, FormatTable(rows))
 			})
 		},
 	}
@@ -230,11 +230,11 @@ func newCaseListCommand(a *app, flags *connFlags) *cobra.Command {
 }
 
 // namesOfCase returns how all names of a case stand.
-func namesOfCase(ctx context.Context, client *admin, id string) (names []*clusterpb.CaseName, err error) {
+func namesOfCase(ctx context.Context, client *Client, id string) (names []*clusterpb.CaseName, err error) {
 	for request := (&clusterpb.CaseNamesRequest{Id: id}); ; {
 		page, err := client.CaseNames(ctx, request)
 		if err != nil {
-			return nil, plainError(err)
+			return nil, UserError(err)
 		}
 		names = append(names, page.GetNames()...)
 		if !page.GetMore() {
@@ -244,7 +244,7 @@ func namesOfCase(ctx context.Context, client *admin, id string) (names []*cluste
 	}
 }
 
-func newCaseShowCommand(a *app, flags *connFlags) *cobra.Command {
+func newCaseShowCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "show ID",
 		Short:   "Show the names in a case and their statuses",
@@ -252,7 +252,7 @@ func newCaseShowCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre case show D2027-0001",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				names, err := namesOfCase(ctx, client, args[0])
 				if err != nil {
 					return err
@@ -263,13 +263,13 @@ func newCaseShowCommand(a *app, flags *connFlags) *cobra.Command {
 					rows = append(rows, []string{n.GetName(), cmp.Or(n.GetSponsor(), "(nobody)"), inZone, strings.Join(n.GetStatuses(), " ")})
 					documents = append(documents, map[string]any{"name": n.GetName(), "sponsor": n.GetSponsor(), "delegated": n.GetDelegated(), "statuses": append([]string{}, n.GetStatuses()...)})
 				}
-				return a.result(documents, table(rows))
+				return a.PrintResult(documents, FormatTable(rows))
 			})
 		},
 	}
 }
 
-func newCaseActCommand(a *app, flags *connFlags) *cobra.Command {
+func newCaseActCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		servers, ds []string
 		reason      string
@@ -291,9 +291,9 @@ renew     the names get a further year, which their registrars pay, once in a ca
 				return err
 			}
 			if reason == "" {
-				return &usageError{"--reason is missing: registrars are told why"}
+				return &UsageError{Reason: "--reason is missing: registrars are told why"}
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				names, err := namesOfCase(ctx, client, act.GetId())
 				if err != nil {
 					return err
@@ -305,22 +305,22 @@ renew     the names get a further year, which their registrars pay, once in a ca
 					}
 				}
 				if leave > 0 && !yes {
-					if err := a.confirm(fmt.Sprintf("%s will leave the zone. Continue?", countedNames(leave))); err != nil {
+					if err := a.Confirm(fmt.Sprintf("%s will leave the zone. Continue?", countedNames(leave))); err != nil {
 						return err
 					}
 				}
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseAct{CaseAct: act}})
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseAct{CaseAct: act}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"case": act.GetId(), "names": len(names), "leave_zone": leave, "raft_index": result.GetIndex()},
+				return a.PrintResult(map[string]any{"case": act.GetId(), "names": len(names), "leave_zone": leave, "raft_index": result.GetIndex()},
 					caseActText(args[1], len(names), act.GetId()))
 			})
 		},
 	}
 	f := cmd.Flags()
 	f.StringSliceVar(&servers, "ns", nil, "redirect: name servers, separated by commas")
-	f.StringArrayVar(&ds, "ds", nil, "redirect: DS record as "+dsFormat+" (repeatable)")
+	f.StringArrayVar(&ds, "ds", nil, "redirect: DS record as "+DSFormat+" (repeatable)")
 	f.StringVar(&reason, "reason", "", "reason, which registrars see unless the case is secret")
 	f.BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return cmd
@@ -329,7 +329,7 @@ renew     the names get a further year, which their registrars pay, once in a ca
 func caseAct(id, what string, servers, ds []string) (*fsmpb.CaseAct, error) {
 	act := &fsmpb.CaseAct{Id: id}
 	if what != "redirect" && len(servers)+len(ds) > 0 {
-		return nil, &usageError{"--ns and --ds go with redirect"}
+		return nil, &UsageError{Reason: "--ns and --ds go with redirect"}
 	}
 	var err error
 	switch what {
@@ -340,24 +340,24 @@ func caseAct(id, what string, servers, ds []string) (*fsmpb.CaseAct, error) {
 	case "renew":
 		act.Renew = true
 	case "redirect":
-		if act.Redirect, err = nameServerSet(servers); err != nil {
+		if act.Redirect, err = ParseNameServers(servers); err != nil {
 			return nil, err
 		}
 		if len(act.GetRedirect().GetNames()) == 0 {
-			return nil, &usageError{"--ns is missing: the servers to which the names point"}
+			return nil, &UsageError{Reason: "--ns is missing: the servers to which the names point"}
 		}
-		signers, err := signerSet(ds)
+		signers, err := ParseDelegationSigners(ds)
 		if err != nil {
 			return nil, err
 		}
 		act.Ds = signers.GetRecords()
 	default:
-		return nil, &usageError{fmt.Sprintf("%s: want lock, hold, redirect or renew", what)}
+		return nil, &UsageError{Reason: fmt.Sprintf("%s: want lock, hold, redirect or renew", what)}
 	}
 	return act, nil
 }
 
-func newCaseCloseCommand(a *app, flags *connFlags) *cobra.Command {
+func newCaseCloseCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:     "close ID",
@@ -367,14 +367,14 @@ func newCaseCloseCommand(a *app, flags *connFlags) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if reason == "" {
-				return &usageError{"--reason is missing: registrars are told why"}
+				return &UsageError{Reason: "--reason is missing: registrars are told why"}
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseClose{CaseClose: &fsmpb.CaseClose{Id: args[0]}}})
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseClose{CaseClose: &fsmpb.CaseClose{Id: args[0]}}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"case": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Closed the case %s.", args[0]))
+				return a.PrintResult(map[string]any{"case": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Closed the case %s.", args[0]))
 			})
 		},
 	}

@@ -23,7 +23,7 @@ func operateCases(t *testing.T, c *devtest.Cluster) {
 	c.MustCLI("epp", "-r", "registrar-a", "create", "host", "ns.cases.invalid")
 	c.MustCLI("epp", "-r", "registrar-a", "create", "domain", "disputed.example", "--ns", "ns.cases.invalid")
 	before := info()
-	names := tempFile(t, "names.txt", "disputed.example\nfree-case.example\nx.other.invalid\n")
+	names := TempFile(t, "names.txt", "disputed.example\nfree-case.example\nx.other.invalid\n")
 	do("case open URS-9 --type urs -f "+names+" --review 2030-01-01", "Left out x.other.invalid")
 	do("case act URS-9 lock", "2 names locked (case URS-9)")
 	do("case act URS-9 redirect --ns ns1.urs.invalid,ns2.urs.invalid", "2 names redirected")
@@ -33,7 +33,7 @@ func operateCases(t *testing.T, c *devtest.Cluster) {
 	do("case act D2027-0001 lock", "1 name locked")
 	requireLines(t, "list", c.MustCLI("case", "list"), "lock, redirect to ns1.urs.invalid,ns2.urs.invalid")
 	requireLines(t, "show", c.MustCLI("case", "show", "URS-9"), "(nobody)")
-	if r := c.CLI("epp", "-r", "registrar-a", "create", "domain", "free-case.example"); r.Code == exitOK || !strings.Contains(r.Stdout+r.Stderr, "reserved") {
+	if r := c.CLI("epp", "-r", "registrar-a", "create", "domain", "free-case.example"); r.Code == ExitOK || !strings.Contains(r.Stdout+r.Stderr, "reserved") {
 		t.Errorf("a name of the case can be had: %s %s", r.Stdout, r.Stderr)
 	}
 	do("case close URS-9", "Closed the case")

@@ -11,7 +11,7 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-func newCaseReleaseCommand(a *app, flags *connFlags) *cobra.Command {
+func newCaseReleaseCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		names        []string
 		file, reason string
@@ -28,18 +28,18 @@ names of the case. A renewal cannot be undone.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch hasMeasure := len(args) == 2; {
 			case hasMeasure == (len(names) > 0 || file != ""):
-				return &usageError{"give either names (--name or -f) or an action (lock, hold or redirect)"}
+				return &UsageError{Reason: "give either names (--name or -f) or an action (lock, hold or redirect)"}
 			case hasMeasure && !slices.Contains([]string{"lock", "hold", "redirect"}, args[1]):
-				return &usageError{fmt.Sprintf("%s: want lock, hold or redirect", args[1])}
+				return &UsageError{Reason: fmt.Sprintf("%s: want lock, hold or redirect", args[1])}
 			case reason == "":
-				return &usageError{"--reason is missing: registrars are told why"}
+				return &UsageError{Reason: "--reason is missing: registrars are told why"}
 			case hasMeasure:
-				return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-					return a.liftMeasure(ctx, client, args[0], args[1], reason)
+				return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+					return liftMeasure(ctx, a, client, args[0], args[1], reason)
 				})
 			}
 			if file != "" {
-				listed, err := a.readCaseNames(file)
+				listed, err := readCaseNames(a, file)
 				if err != nil {
 					return err
 				}
@@ -48,8 +48,8 @@ names of the case. A renewal cannot be undone.`,
 				}
 				names = append(names, listed...)
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				return a.releaseNames(ctx, client, args[0], names, reason)
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				return releaseNames(ctx, a, client, args[0], names, reason)
 			})
 		},
 	}
@@ -60,17 +60,17 @@ names of the case. A renewal cannot be undone.`,
 	return cmd
 }
 
-func (a *app) liftMeasure(ctx context.Context, client *admin, id, measure, reason string) error {
+func liftMeasure(ctx context.Context, a *App, client *Client, id, measure, reason string) error {
 	release := &fsmpb.CaseRelease{Id: id, Lock: measure == "lock", Hold: measure == "hold", Redirect: measure == "redirect"}
-	result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseRelease{CaseRelease: release}})
+	result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseRelease{CaseRelease: release}})
 	if err != nil {
 		return err
 	}
-	return a.result(map[string]any{"case": id, "lifted": measure, "raft_index": result.GetIndex()}, fmt.Sprintf("Lifted the %s of the case %s.", measure, id))
+	return a.PrintResult(map[string]any{"case": id, "lifted": measure, "raft_index": result.GetIndex()}, fmt.Sprintf("Lifted the %s of the case %s.", measure, id))
 }
 
 // releaseNames checks all names first, since a long list is sent in parts.
-func (a *app) releaseNames(ctx context.Context, client *admin, id string, typed []string, reason string) error {
+func releaseNames(ctx context.Context, a *App, client *Client, id string, typed []string, reason string) error {
 	inCase, err := namesOfCase(ctx, client, id)
 	if err != nil {
 		return err
@@ -79,11 +79,11 @@ func (a *app) releaseNames(ctx context.Context, client *admin, id string, typed 
 	if err != nil {
 		return err
 	}
-	var waiting waitingParts
+	var waiting PendingProposals
 	sent := 0
 	for part := range slices.Chunk(names, caseBatch) {
-		_, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseRelease{CaseRelease: &fsmpb.CaseRelease{Id: id, Names: part}}})
-		if err != nil && !waiting.takes(err) {
+		_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseRelease{CaseRelease: &fsmpb.CaseRelease{Id: id, Names: part}}})
+		if err != nil && !waiting.Collect(err) {
 			if sent > 0 {
 				return fmt.Errorf("after %d of %d names: %w", sent, len(names), err)
 			}
@@ -91,10 +91,10 @@ func (a *app) releaseNames(ctx context.Context, client *admin, id string, typed 
 		}
 		sent += len(part)
 	}
-	if err := waiting.refusal(); err != nil {
+	if err := waiting.Err(); err != nil {
 		return err
 	}
-	return a.result(map[string]any{"case": id, "released": len(names)}, fmt.Sprintf("Names taken out of the case %s: %d.", id, len(names)))
+	return a.PrintResult(map[string]any{"case": id, "released": len(names)}, fmt.Sprintf("Names taken out of the case %s: %d.", id, len(names)))
 }
 
 // namesToRelease returns the typed names in their ASCII form, each once. All have to be in the case.
@@ -104,7 +104,7 @@ func namesToRelease(id string, inCase []*clusterpb.CaseName, typed []string) (na
 		isInCase[n.GetName()] = true
 	}
 	for _, text := range typed {
-		name, err := typedName(text)
+		name, err := ParseName(text)
 		if err != nil {
 			return nil, err
 		}

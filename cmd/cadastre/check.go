@@ -19,9 +19,9 @@ import (
 	"cadastre/store"
 )
 
-func newCheckCommand(a *app) *cobra.Command {
+func NewCheckCommand(a *App) *cobra.Command {
 	var (
-		flags        connFlags
+		flags        ConnFlags
 		backup, temp string
 	)
 	cmd := &cobra.Command{
@@ -38,42 +38,42 @@ A backup is unpacked into a temporary folder, which needs room for the state.`,
 		Example: "  cadastre check --dev /tmp/cadastre\n  cadastre check --backup monday.backup --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
-			printer := a.newCheckPrinter()
+			printer := newCheckPrinter(a)
 			switch {
 			case backup == "" && temp != "":
-				return &usageError{"--temp-dir is only for --backup"}
+				return &UsageError{Reason: "--temp-dir is only for --backup"}
 			case backup == "":
 				err = checkNode(cmd.Context(), &flags, printer)
-			case flags != connFlags{}:
-				return &usageError{"--backup reads a file and asks no node: leave out the connection flags"}
+			case flags != ConnFlags{}:
+				return &UsageError{Reason: "--backup reads a file and asks no node: leave out the connection flags"}
 			default:
 				err = checkBackup(cmd.Context(), backup, temp, printer)
 			}
 			return printer.end(err)
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&backup, "backup", "", "check this backup instead of a node")
 	cmd.Flags().StringVar(&temp, "temp-dir", "", "where to unpack the backup (default: beside the file)")
 	return cmd
 }
 
-func checkNode(ctx context.Context, flags *connFlags, printer *checkPrinter) error {
-	client, err := flags.dial(ctx)
+func checkNode(ctx context.Context, flags *ConnFlags, printer *checkPrinter) error {
+	client, err := flags.Dial(ctx)
 	if err != nil {
 		return err
 	}
-	defer client.close()
+	defer client.Close()
 	stream, err := client.Check(ctx, &clusterpb.CheckRequest{})
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	chunk, err := stream.Recv()
 	if status.Code(err) == codes.Unimplemented {
 		return errors.New("this node runs a release without cadastre check: upgrade it, or take a backup and use --backup")
 	}
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	printer.begin("node "+chunk.GetNodeId(), chunk.GetAppliedIndex(), chunk.GetFeatureLevel())
 	for {
@@ -86,7 +86,7 @@ func checkNode(ctx context.Context, flags *connFlags, printer *checkPrinter) err
 		if chunk.GetPart() != "" {
 			printer.progress(check.Part(chunk.GetPart()), chunk.GetRows())
 		}
-		if chunk, err = nextChunk(stream); err != nil {
+		if chunk, err = NextChunk(stream); err != nil {
 			return err
 		}
 	}

@@ -13,7 +13,7 @@ func TestCheckOutput(t *testing.T) {
 	problem := check.Problem{Kind: check.OrphanedHost, Object: "host ns.gone.example", Message: "its parent is gone", Fix: "Raise the level", IsRepairable: true}
 	output := func(asJSON bool, ending error) (string, error) {
 		var stdout bytes.Buffer
-		printer := (&app{stdout: &stdout, stderr: &stdout, json: asJSON}).newCheckPrinter()
+		printer := newCheckPrinter((&App{Stdout: &stdout, Stderr: &stdout, JSON: asJSON}))
 		printer.begin("node n1", 7, 5)
 		printer.problem(problem)
 		printer.problem(problem)
@@ -23,12 +23,12 @@ func TestCheckOutput(t *testing.T) {
 	text, err := output(false, nil)
 	want := strings.Repeat("host ns.gone.example: its parent is gone (orphaned-host)\n  Raise the level.\n", 2) +
 		"Checked node n1 at index 7. Problems: 2, of which raising the feature level repairs 2.\n"
-	if status, _ := errors.AsType[*exitStatusError](err); text != want || status == nil || status.status != exitError {
+	if status, _ := errors.AsType[*ExitStatusError](err); text != want || status == nil || status.Status != ExitError {
 		t.Errorf("got %q, %v", text, err)
 	}
 	broken := errors.New("the answer broke off")
 	text, err = output(true, broken)
-	if document := parseCheck(t, text); document.OK || document.Complete || len(document.Problems) != 2 || document.Problems[1] != problem || !errors.Is(err, broken) {
+	if document := ParseCheck(t, text); document.OK || document.Complete || len(document.Problems) != 2 || document.Problems[1] != problem || !errors.Is(err, broken) {
 		t.Errorf("got %s, %v", text, err)
 	}
 }

@@ -17,7 +17,7 @@ const (
 
 // checkPrinter prints problems as they are found, so that their number takes no memory.
 type checkPrinter struct {
-	app                  *app
+	app                  *App
 	isTerminal           bool
 	shownAt              time.Time
 	checked              string // what is checked; empty before the check has begun
@@ -26,13 +26,13 @@ type checkPrinter struct {
 	err                  error // the first of writing
 }
 
-func (a *app) newCheckPrinter() *checkPrinter {
-	return &checkPrinter{app: a, isTerminal: a.newProgressBar().on, shownAt: time.Now()}
+func newCheckPrinter(a *App) *checkPrinter {
+	return &checkPrinter{app: a, isTerminal: a.NewProgressBar().Enabled, shownAt: time.Now()}
 }
 
 func (p *checkPrinter) print(format string, args ...any) {
 	p.clearProgress()
-	_, err := fmt.Fprintf(p.app.stdout, format, args...)
+	_, err := fmt.Fprintf(p.app.Stdout, format, args...)
 	p.err = cmp.Or(p.err, err)
 }
 
@@ -44,7 +44,7 @@ func (p *checkPrinter) encode(value any) []byte {
 
 func (p *checkPrinter) begin(checked string, index uint64, level uint32) {
 	p.checked, p.index = checked, index
-	if p.app.json {
+	if p.app.JSON {
 		p.print("{\n  \"checked\": %s,\n  \"applied_index\": %d,\n  \"feature_level\": %d,\n  \"problems\": [", p.encode(checked), index, level)
 	}
 }
@@ -53,9 +53,9 @@ func (p *checkPrinter) progress(part check.Part, rows uint64) {
 	switch since := time.Since(p.shownAt); {
 	case p.isTerminal && (since >= checkProgressOnTerminal || rows == 0):
 		p.clearProgress()
-		p.app.say("%s: %d rows read", part, rows)
+		p.app.Printf("%s: %d rows read", part, rows)
 	case since >= checkProgressInLogs:
-		p.app.say("%s: %d rows read\n", part, rows)
+		p.app.Printf("%s: %d rows read\n", part, rows)
 	default:
 		return
 	}
@@ -64,13 +64,13 @@ func (p *checkPrinter) progress(part check.Part, rows uint64) {
 
 func (p *checkPrinter) clearProgress() {
 	if p.isTerminal {
-		p.app.say("\r\x1b[K")
+		p.app.Printf("\r\x1b[K")
 	}
 }
 
 func (p *checkPrinter) problem(problem check.Problem) {
 	switch {
-	case !p.app.json:
+	case !p.app.JSON:
 		p.print("%s\n  %s.\n", problem, problem.Fix)
 	case p.problems == 0:
 		p.print("\n    %s", p.encode(problem))
@@ -85,7 +85,7 @@ func (p *checkPrinter) problem(problem check.Problem) {
 // end prints the summary of a check that ended with err, and returns the command's error.
 func (p *checkPrinter) end(err error) error {
 	switch {
-	case p.app.json && p.checked != "":
+	case p.app.JSON && p.checked != "":
 		p.print("\n  ],\n  \"complete\": %t,\n  \"ok\": %t\n}\n", err == nil, err == nil && p.problems == 0)
 	case err != nil:
 		p.clearProgress()
@@ -95,7 +95,7 @@ func (p *checkPrinter) end(err error) error {
 		p.print("Checked %s at index %d. Problems: %d, of which raising the feature level repairs %d.\n", p.checked, p.index, p.problems, p.repairable)
 	}
 	if err = cmp.Or(err, p.err); err == nil && p.problems > 0 {
-		return &exitStatusError{exitError}
+		return &ExitStatusError{Status: ExitError}
 	}
 	return err
 }

@@ -20,13 +20,13 @@ func TestCheckOfANodeAndItsBackup(t *testing.T) {
 	file := filepath.Join(dir, "registry.backup")
 	c.MustCLI("backup", "--out", file)
 	result := devtest.Run(t, program(t), "check", "--backup", file, "--json")
-	if document := parseCheck(t, result.Stdout); result.Code != exitOK || !document.OK || !document.Complete || document.Checked != "backup "+file {
+	if document := ParseCheck(t, result.Stdout); result.Code != ExitOK || !document.OK || !document.Complete || document.Checked != "backup "+file {
 		t.Errorf("got %+v", result)
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) != 1 {
 		t.Errorf("beside the backup: %v, %v", left, err)
 	}
-	if result := c.CLI("check", "--backup", file); result.Code != exitUsage {
+	if result := c.CLI("check", "--backup", file); result.Code != ExitUsage {
 		t.Errorf("with both a backup and a node: %+v", result)
 	}
 }
@@ -39,9 +39,9 @@ func TestCheckOfReleasedBackups(t *testing.T) {
 	}
 	for _, file := range files {
 		var stdout, stderr bytes.Buffer
-		status := run(t.Context(), []string{"check", "--backup", file, "--temp-dir", t.TempDir(), "--json"}, nil, &stdout, &stderr)
-		document := parseCheck(t, stdout.String())
-		if !document.Complete || (status == exitOK) != (len(document.Problems) == 0) {
+		status := Run(t.Context(), []string{"check", "--backup", file, "--temp-dir", t.TempDir(), "--json"}, nil, &stdout, &stderr)
+		document := ParseCheck(t, stdout.String())
+		if !document.Complete || (status == ExitOK) != (len(document.Problems) == 0) {
 			t.Errorf("%s: status %d, %+v, %s", file, status, document, &stderr)
 		}
 		for _, p := range document.Problems {

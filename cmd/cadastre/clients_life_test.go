@@ -18,7 +18,7 @@ func TestStoryForeignClientRestoresADomain(t *testing.T) {
 	}
 	c := devtest.Start(t, program(t), "--clock", "2026-02-01T00:00:00Z")
 	policy := strings.Replace(c.MustCLI("tld", "show", "example"), "sacrificial_domain = 'sacrificial.example'", "sacrificial_domain = ''", 1)
-	c.MustCLI("tld", "apply", "-f", tempFile(t, "strict.toml", policy), "--yes") // under which hosts below a domain hold up its deletion
+	c.MustCLI("tld", "apply", "-f", TempFile(t, "strict.toml", policy), "--yes") // under which hosts below a domain hold up its deletion
 	info := c.Info()
 	registrar := info.Registrars[0]
 	stage := func(node, name, now string) string {

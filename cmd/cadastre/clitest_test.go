@@ -12,8 +12,8 @@ import (
 	"cadastre/query/check"
 )
 
-// tempFile writes a file and returns its path.
-func tempFile(t *testing.T, name, content string) string {
+// TempFile writes a file and returns its path.
+func TempFile(t *testing.T, name, content string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
@@ -22,8 +22,8 @@ func tempFile(t *testing.T, name, content string) string {
 	return path
 }
 
-// serveDNS answers over UDP on a port of its own.
-func serveDNS(t *testing.T, answer func(question uint16, m *dns.Msg)) (address string) {
+// ServeDNS answers over UDP on a port of its own.
+func ServeDNS(t *testing.T, answer func(question uint16, m *dns.Msg)) (address string) {
 	t.Helper()
 	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
@@ -47,7 +47,7 @@ type checkDocument struct {
 	OK       bool            `json:"ok"`
 }
 
-func parseCheck(t *testing.T, text string) (document checkDocument) {
+func ParseCheck(t *testing.T, text string) (document checkDocument) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(text), &document); err != nil {
 		t.Fatalf("%v in %s", err, text)

@@ -17,8 +17,8 @@ import (
 // settleTimeout bounds a move of the clock: years of renewals may fall due.
 const settleTimeout = 10 * time.Minute
 
-func newClockCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewClockCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "clock",
 		Short: "Show or move registry time",
@@ -26,13 +26,13 @@ func newClockCommand(a *app) *cobra.Command {
 manual clock, it stands still until you move it.`,
 		Example: "  cadastre clock get\n  cadastre clock advance 45d",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newClockGetCommand(a, flags), newClockAdvanceCommand(a, flags), newClockSetCommand(a, flags),
 		newClockConfirmCommand(a, flags))
 	return cmd
 }
 
-func newClockGetCommand(a *app, flags *connFlags) *cobra.Command {
+func newClockGetCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "get",
 		Short:   "Show registry time",
@@ -40,14 +40,14 @@ func newClockGetCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre clock get",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				return a.printClock(ctx, client)
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				return printClock(ctx, a, client)
 			})
 		},
 	}
 }
 
-func newClockAdvanceCommand(a *app, flags *connFlags) *cobra.Command {
+func newClockAdvanceCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "advance SPAN",
 		Short: "Move a manual clock forward by a span",
@@ -57,16 +57,16 @@ seconds: 45d, 1y, 1d12h, 90s.`,
 		Example: "  cadastre clock advance 45d",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			move, err := parseSpan(args[0])
+			move, err := ParseSpan(args[0])
 			if err != nil {
 				return err
 			}
-			return a.moveClock(cmd, flags, move)
+			return moveClock(a, cmd, flags, move)
 		},
 	}
 }
 
-func newClockSetCommand(a *app, flags *connFlags) *cobra.Command {
+func newClockSetCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "set TIME",
 		Short:   "Move a manual clock forward to a time",
@@ -76,29 +76,29 @@ func newClockSetCommand(a *app, flags *connFlags) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			target, err := timetext.Parse(args[0])
 			if err != nil {
-				return &usageError{err.Error()}
+				return &UsageError{Reason: err.Error()}
 			}
-			return a.moveClock(cmd, flags, func(time.Time) time.Time { return target })
+			return moveClock(a, cmd, flags, func(time.Time) time.Time { return target })
 		},
 	}
 }
 
 // moveClock sets the clock to what move makes of its present time, and waits for everything
 // that this makes due.
-func (a *app) moveClock(cmd *cobra.Command, flags *connFlags, move func(time.Time) time.Time) error {
+func moveClock(a *App, cmd *cobra.Command, flags *ConnFlags, move func(time.Time) time.Time) error {
 	ctx, cancel := context.WithTimeout(cmd.Context(), settleTimeout)
 	defer cancel()
-	client, err := flags.dial(ctx)
+	client, err := flags.Dial(ctx)
 	if err != nil {
 		return err
 	}
-	defer client.close()
+	defer client.Close()
 	now, err := client.ClockGet(ctx, &clusterpb.ClockGetRequest{})
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	target := move(time.UnixMilli(now.GetTimeMs()).UTC())
-	_, err = client.execute(ctx, &fsmpb.Command{
+	_, err = client.Commit(ctx, &fsmpb.Command{
 		Body: &fsmpb.Command_ClockSet{ClockSet: &fsmpb.ClockSet{TimeMs: target.UnixMilli()}},
 	})
 	if err != nil {
@@ -107,20 +107,20 @@ func (a *app) moveClock(cmd *cobra.Command, flags *connFlags, move func(time.Tim
 	if err := waitSettled(ctx, client); err != nil {
 		return err
 	}
-	return a.printClock(ctx, client)
+	return printClock(ctx, a, client)
 }
 
 // waitSettled returns when everything due is applied and published on every node that
 // answers. First the node asked settles, which needs the leader's work; the others then
 // only have to reach the same index.
-func waitSettled(ctx context.Context, client *admin) error {
+func waitSettled(ctx context.Context, client *Client) error {
 	settled, err := client.WaitSettled(ctx, &clusterpb.WaitSettledRequest{})
 	if err != nil {
-		return fmt.Errorf("wait until everything due is done: %w", plainError(err))
+		return fmt.Errorf("wait until everything due is done: %w", UserError(err))
 	}
 	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	for _, m := range members.GetMembers() {
@@ -128,13 +128,13 @@ func waitSettled(ctx context.Context, client *admin) error {
 			continue
 		}
 		group.Go(func() error {
-			other, err := dialAdmin(ctx, client.creds, m.GetGrpcAddress())
+			other, err := DialAdmin(ctx, client.Credentials, m.GetGrpcAddress())
 			if err != nil {
 				return err
 			}
-			defer other.close()
+			defer other.Close()
 			if _, err := other.WaitSettled(ctx, &clusterpb.WaitSettledRequest{Index: settled.GetAppliedIndex()}); err != nil {
-				return fmt.Errorf("wait for node %s: %w", m.GetId(), plainError(err))
+				return fmt.Errorf("wait for node %s: %w", m.GetId(), UserError(err))
 			}
 			return nil
 		})
@@ -142,15 +142,15 @@ func waitSettled(ctx context.Context, client *admin) error {
 	return group.Wait()
 }
 
-func (a *app) printClock(ctx context.Context, client *admin) error {
+func printClock(ctx context.Context, a *App, client *Client) error {
 	clock, err := client.ClockGet(ctx, &clusterpb.ClockGetRequest{})
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	mode := "system"
 	if registry.ClockMode(clock.GetMode()) == registry.ClockManual {
 		mode = "manual"
 	}
-	at := instant(clock.GetTimeMs())
-	return a.result(map[string]string{"clock": mode, "time": at}, fmt.Sprintf("%s (%s clock)", at, mode))
+	at := FormatTime(clock.GetTimeMs())
+	return a.PrintResult(map[string]string{"clock": mode, "time": at}, fmt.Sprintf("%s (%s clock)", at, mode))
 }

@@ -14,7 +14,7 @@ func TestParseSpan(t *testing.T) {
 		"90s":    start.Add(90 * time.Second),
 		"1y1d1h": start.AddDate(1, 0, 1).Add(time.Hour),
 	} {
-		move, err := parseSpan(text)
+		move, err := ParseSpan(text)
 		if err != nil {
 			t.Errorf("parseSpan(%q): %v", text, err)
 			continue
@@ -24,7 +24,7 @@ func TestParseSpan(t *testing.T) {
 		}
 	}
 	for _, text := range []string{"", "-1d", "1", "d", "1d1y", "1w", "soon"} {
-		if _, err := parseSpan(text); err == nil {
+		if _, err := ParseSpan(text); err == nil {
 			t.Errorf("parseSpan(%q) is accepted", text)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-func newClockConfirmCommand(a *app, flags *connFlags) *cobra.Command {
+func newClockConfirmCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "confirm",
 		Short: "Confirm the leader's clock, so that registry time follows it",
@@ -23,37 +23,37 @@ Check the leader's clock first: everything that falls due by its time happens at
 		Example: "  cadastre clock confirm",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				return a.confirmClock(ctx, client)
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				return confirmClock(ctx, a, client)
 			})
 		},
 	}
 }
 
-func (a *app) confirmClock(ctx context.Context, client *admin) error {
+func confirmClock(ctx context.Context, a *App, client *Client) error {
 	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	for _, m := range members.GetMembers() {
 		if !m.GetIsLeader() {
 			continue
 		}
-		leader, err := dialAdmin(ctx, client.creds, m.GetGrpcAddress())
+		leader, err := DialAdmin(ctx, client.Credentials, m.GetGrpcAddress())
 		if err != nil {
 			return err
 		}
-		defer leader.close()
+		defer leader.Close()
 		answer, err := leader.ClockConfirm(ctx, &clusterpb.ClockConfirmRequest{})
 		if err != nil {
-			return fmt.Errorf("ask node %s, which leads: %w", m.GetId(), plainError(err))
+			return fmt.Errorf("ask node %s, which leads: %w", m.GetId(), UserError(err))
 		}
 		moved := (time.Duration(answer.GetMovedMs()) * time.Millisecond).Round(time.Second)
 		text := fmt.Sprintf("Registry time follows the clock of %s and has moved by %s.", m.GetId(), moved)
 		if moved < 0 {
 			text = fmt.Sprintf("Registry time is %s ahead of the clock of %s and goes slower until both agree.", -moved, m.GetId())
 		}
-		return a.result(map[string]any{"node": m.GetId(), "moved_seconds": moved.Seconds()}, text)
+		return a.PrintResult(map[string]any{"node": m.GetId(), "moved_seconds": moved.Seconds()}, text)
 	}
 	return errors.New("no node leads; see `cadastre cluster members`")
 }

@@ -11,8 +11,8 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-func newClusterFeaturesCommand(a *app) *cobra.Command {
-	var flags connFlags
+func newClusterFeaturesCommand(a *App) *cobra.Command {
+	var flags ConnFlags
 	cmd := &cobra.Command{
 		Use:   "features",
 		Short: "Show the cluster's feature level and each node's version",
@@ -22,20 +22,20 @@ node runs the new version, raise it with "cadastre cluster raise-level".`,
 		Example: "  cadastre cluster features",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.Features(ctx, &clusterpb.FeaturesRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
-				return a.result(featuresDocument(response), featuresText(response))
+				return a.PrintResult(featuresDocument(response), featuresText(response))
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	return cmd
 }
 
-type featuresMember struct {
+type FeaturesMember struct {
 	ID        string `json:"id"`
 	Version   string `json:"version"`
 	MinLevel  uint32 `json:"min_level"`
@@ -45,13 +45,13 @@ type featuresMember struct {
 }
 
 func featuresDocument(r *clusterpb.FeaturesResponse) any {
-	members := []featuresMember{}
+	members := []FeaturesMember{}
 	for _, m := range r.GetMembers() {
-		members = append(members, featuresMember{ID: m.GetNodeId(), Version: m.GetVersion(), MinLevel: m.GetMinLevel(),
+		members = append(members, FeaturesMember{ID: m.GetNodeId(), Version: m.GetVersion(), MinLevel: m.GetMinLevel(),
 			MaxLevel: m.GetMaxLevel(), Reachable: m.GetReachable(), Problem: m.GetProblem()})
 	}
 	return map[string]any{"level": r.GetLevel(), "can_raise_to": r.GetCanRaiseTo(), "answered_by": r.GetAnsweredBy(),
-		"members": members, "obstacles": nonNil(r.GetObstacles())}
+		"members": members, "obstacles": NonNil(r.GetObstacles())}
 }
 
 func featuresText(r *clusterpb.FeaturesResponse) string {
@@ -63,7 +63,7 @@ func featuresText(r *clusterpb.FeaturesResponse) string {
 		}
 		rows = append(rows, []string{m.GetNodeId(), supports, cmp.Or(m.GetVersion(), "-"), m.GetProblem()})
 	}
-	text := fmt.Sprintf("feature level %d, answered by %s\n%s", r.GetLevel(), r.GetAnsweredBy(), table(rows))
+	text := fmt.Sprintf("feature level %d, answered by %s\n%s", r.GetLevel(), r.GetAnsweredBy(), FormatTable(rows))
 	switch {
 	case len(r.GetObstacles()) > 0:
 		text += "\nNot higher yet: " + strings.Join(r.GetObstacles(), "; ") + "."
@@ -73,9 +73,9 @@ func featuresText(r *clusterpb.FeaturesResponse) string {
 	return text
 }
 
-func newClusterRaiseLevelCommand(a *app) *cobra.Command {
+func newClusterRaiseLevelCommand(a *App) *cobra.Command {
 	var (
-		flags  connFlags
+		flags  ConnFlags
 		reason string
 		to     uint32
 	)
@@ -88,20 +88,20 @@ that does not support the level can neither start on the data nor join.`,
 		Example: "  cadastre cluster raise-level --reason 'all nodes upgraded'",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.RaiseLevel(ctx, &clusterpb.RaiseLevelRequest{Level: to, Reason: reason})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				text := fmt.Sprintf("The feature level is %d, raised from %d.", response.GetLevel(), response.GetFromLevel())
 				if response.GetLevel() == response.GetFromLevel() {
 					text = fmt.Sprintf("The feature level is %d already.", response.GetLevel())
 				}
-				return a.result(map[string]any{"from_level": response.GetFromLevel(), "level": response.GetLevel()}, text)
+				return a.PrintResult(map[string]any{"from_level": response.GetFromLevel(), "level": response.GetLevel()}, text)
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	cmd.Flags().Uint32Var(&to, "to", 0, "the level (default: the highest that the connected node supports)")
 	return cmd

@@ -10,19 +10,19 @@ import (
 )
 
 // findPeers tells a running node where others are.
-func (a *app) findPeers(cmd *cobra.Command, flags *connFlags, peers []string) error {
+func findPeers(a *App, cmd *cobra.Command, flags *ConnFlags, peers []string) error {
 	req := &clusterpb.FindPeersRequest{}
 	for _, peer := range peers {
 		id, address, ok := strings.Cut(peer, "=")
 		if !ok || id == "" || address == "" {
-			return &usageError{"--peer " + peer + ": want NODE=ADDR, such as n2=192.0.2.12:7947"}
+			return &UsageError{Reason: "--peer " + peer + ": want NODE=ADDR, such as n2=192.0.2.12:7947"}
 		}
 		req.Peers = append(req.Peers, &clusterpb.NodeAddress{NodeId: id, GrpcAddress: address})
 	}
-	return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+	return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 		response, err := client.FindPeers(ctx, req)
 		if err != nil {
-			return plainError(err)
+			return UserError(err)
 		}
 		type document struct {
 			Node  string `json:"node"`
@@ -34,7 +34,7 @@ func (a *app) findPeers(cmd *cobra.Command, flags *connFlags, peers []string) er
 			found = append(found, document{n.GetNodeId(), n.GetGrpcAddress(), n.GetRaftAddress()})
 			rows = append(rows, []string{n.GetNodeId(), n.GetGrpcAddress(), n.GetRaftAddress()})
 		}
-		return a.result(map[string]any{"found": found}, table(rows)+
+		return a.PrintResult(map[string]any{"found": found}, FormatTable(rows)+
 			"\nThe nodes know each other's addresses now and elect a leader automatically. Nothing was written. See: cadastre cluster members")
 	})
 }

@@ -2,7 +2,7 @@ package main
 
 import "github.com/spf13/cobra"
 
-func newClusterCommand(a *app) *cobra.Command {
+func NewClusterCommand(a *App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cluster",
 		Short: "Create a cluster, and add, remove and list its nodes",
@@ -11,7 +11,7 @@ as a voter gets its vote once it has been healthy for a while.`,
 		Example: "  cadastre cluster init --config n1.toml\n  cadastre cluster members",
 	}
 	cmd.AddCommand(newClusterInitCommand(a), newClusterTokenCommand(a), newClusterJoinCommand(a),
-		newClusterMembersCommand(a), newClusterRemoveCommand(a), newClusterTransferLeaderCommand(a), newClusterRecoverCommand(a),
+		newClusterMembersCommand(a), newClusterRemoveCommand(a), newClusterTransferLeaderCommand(a), NewClusterRecoverCommand(a),
 		newClusterFeaturesCommand(a), newClusterRaiseLevelCommand(a), newClusterPromoteCommand(a), newClusterDemoteCommand(a))
 	return cmd
 }

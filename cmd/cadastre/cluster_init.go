@@ -11,7 +11,7 @@ import (
 	"cadastre/registry"
 )
 
-func newClusterInitCommand(a *app) *cobra.Command {
+func newClusterInitCommand(a *App) *cobra.Command {
 	var config, clock string
 	cmd := &cobra.Command{
 		Use:   "init --config FILE",
@@ -24,19 +24,19 @@ time for a test environment in which you move the time yourself.`,
 		Example: "  cadastre cluster init --config n1.toml\n  cadastre cluster init --config n1.toml --clock 2000-06-01T00:00:00Z",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			mode, err := parseClockMode(clock)
+			mode, err := ParseClockMode(clock)
 			if err != nil {
 				return err
 			}
-			cfg, err := loadConfig(config)
+			cfg, err := LoadConfig(config)
 			if err != nil {
 				return err
 			}
-			clusterID, err := node.Init(cmd.Context(), cfg, mode, a.stderr)
+			clusterID, err := node.Init(cmd.Context(), cfg, mode, a.Stderr)
 			if err != nil {
 				return err
 			}
-			return a.result(map[string]string{"cluster_id": clusterID, "node": cfg.NodeID},
+			return a.PrintResult(map[string]string{"cluster_id": clusterID, "node": cfg.NodeID},
 				fmt.Sprintf("Made cluster %s with node %s. Start it: cadastre server --config %s", clusterID, cfg.NodeID, config))
 		},
 	}
@@ -45,7 +45,7 @@ time for a test environment in which you move the time yourself.`,
 	return cmd
 }
 
-func parseClockMode(s string) (node.Clock, error) {
+func ParseClockMode(s string) (node.Clock, error) {
 	switch s {
 	case "", "system":
 		return node.Clock{Mode: registry.ClockSystem, Start: time.Now()}, nil
@@ -54,7 +54,7 @@ func parseClockMode(s string) (node.Clock, error) {
 	}
 	start, err := timetext.Parse(s)
 	if err != nil {
-		return node.Clock{}, &usageError{fmt.Sprintf("--clock %s: want system, manual or a time such as 2000-06-01T00:00:00Z", s)}
+		return node.Clock{}, &UsageError{Reason: fmt.Sprintf("--clock %s: want system, manual or a time such as 2000-06-01T00:00:00Z", s)}
 	}
 	return node.Clock{Mode: registry.ClockManual, Start: start}, nil
 }

@@ -10,7 +10,7 @@ import (
 	"cadastre/node"
 )
 
-func newClusterJoinCommand(a *app) *cobra.Command {
+func newClusterJoinCommand(a *App) *cobra.Command {
 	var config, peer, token, tokenFile string
 	cmd := &cobra.Command{
 		Use:   "join --config FILE --peer ADDR --token TOKEN",
@@ -31,17 +31,17 @@ with the same join token and it continues.
 				token = strings.TrimSpace(text)
 			}
 			if peer == "" || token == "" {
-				return &usageError{"--peer ADDR and --token TOKEN (or --token-file FILE) are required"}
+				return &UsageError{Reason: "--peer ADDR and --token TOKEN (or --token-file FILE) are required"}
 			}
-			cfg, err := loadConfig(config)
+			cfg, err := LoadConfig(config)
 			if err != nil {
 				return err
 			}
-			joined, err := node.Join(cmd.Context(), cfg, peer, token, a.stderr, a.progress())
+			joined, err := node.Join(cmd.Context(), cfg, peer, token, a.Stderr, a.SeedProgress())
 			if err != nil {
 				return err
 			}
-			return a.result(map[string]any{
+			return a.PrintResult(map[string]any{
 				"cluster_id": joined.ClusterID, "node": cfg.NodeID, "role": joined.Role.String(), "applied_index": joined.SeedIndex,
 			}, fmt.Sprintf("Node %s joined cluster %s as %s. Start it: cadastre server --config %s", cfg.NodeID, joined.ClusterID, joined.Role, config))
 		},

@@ -11,9 +11,9 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-func newClusterMembersCommand(a *app) *cobra.Command {
+func newClusterMembersCommand(a *App) *cobra.Command {
 	var (
-		flags connFlags
+		flags ConnFlags
 		local bool
 	)
 	cmd := &cobra.Command{
@@ -25,21 +25,21 @@ without asking the others.`,
 		Example: "  cadastre cluster members\n  cadastre cluster members --dev /tmp/cadastre --node n2 --local",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.Members(ctx, &clusterpb.MembersRequest{Local: local})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
-				return a.result(membersDocument(response), membersTable(response, local))
+				return a.PrintResult(membersDocument(response), membersTable(response, local))
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().BoolVar(&local, "local", false, "show only what this node knows, without asking the others")
 	return cmd
 }
 
-type memberDocument struct {
+type MemberDocument struct {
 	ID           string `json:"id"`
 	Role         string `json:"role"`
 	Raft         string `json:"raft"`
@@ -58,14 +58,14 @@ type memberDocument struct {
 }
 
 func membersDocument(r *clusterpb.MembersResponse) any {
-	members := []memberDocument{}
+	members := []MemberDocument{}
 	for _, m := range r.GetMembers() {
-		members = append(members, memberDocument{
-			ID: m.GetId(), Role: roleName(m.GetRole()), Raft: m.GetRaftAddress(), Admin: m.GetGrpcAddress(),
+		members = append(members, MemberDocument{
+			ID: m.GetId(), Role: FormatRole(m.GetRole()), Raft: m.GetRaftAddress(), Admin: m.GetGrpcAddress(),
 			EPP: m.GetEppAddress(), DNS: m.GetDnsAddress(), InRaft: m.GetInRaft(), Votes: m.GetVotes(),
 			IsLeader: m.GetIsLeader(), Reachable: m.GetReachable(), AppliedIndex: m.GetAppliedIndex(),
 			StateHash: fmt.Sprintf("%x", m.GetStateHash()), Gossip: m.GetGossip(),
-			JoinedAt: instant(m.GetJoinedAtMs()), Problem: m.GetProblem(),
+			JoinedAt: FormatTime(m.GetJoinedAtMs()), Problem: m.GetProblem(),
 		})
 	}
 	return map[string]any{
@@ -94,9 +94,9 @@ func membersTable(r *clusterpb.MembersResponse, local bool) string {
 			state, applied = "up", strconv.FormatUint(m.GetAppliedIndex(), 10)
 			hash = fmt.Sprintf("%.8x", m.GetStateHash())
 		}
-		rows = append(rows, []string{m.GetId(), cmp.Or(roleName(m.GetRole()), "-"), raft, state, applied, hash,
+		rows = append(rows, []string{m.GetId(), cmp.Or(FormatRole(m.GetRole()), "-"), raft, state, applied, hash,
 			cmp.Or(m.GetGossip(), "-"), m.GetGrpcAddress(), m.GetProblem()})
 	}
 	leader := cmp.Or(r.GetLeaderId(), "none known")
-	return fmt.Sprintf("cluster %s, answered by %s, leader: %s\n%s", r.GetClusterId(), r.GetAnsweredBy(), leader, table(rows))
+	return fmt.Sprintf("cluster %s, answered by %s, leader: %s\n%s", r.GetClusterId(), r.GetAnsweredBy(), leader, FormatTable(rows))
 }

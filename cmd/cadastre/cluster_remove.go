@@ -9,9 +9,9 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-func newClusterRemoveCommand(a *app) *cobra.Command {
+func newClusterRemoveCommand(a *App) *cobra.Command {
 	var (
-		flags  connFlags
+		flags  ConnFlags
 		reason string
 	)
 	cmd := &cobra.Command{
@@ -22,20 +22,20 @@ join again with an empty data directory. If the command fails half-way, run it a
 		Example: "  cadastre cluster remove n4 --reason 'moved to another site'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.Remove(ctx, &clusterpb.RemoveRequest{NodeId: args[0], Reason: reason})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				text := fmt.Sprintf("Removed node %s.", args[0])
 				if response.GetUnnotified() {
 					text += " It could not be told: stop it if it still runs."
 				}
-				return a.result(map[string]any{"removed": args[0], "unnotified": response.GetUnnotified()}, text)
+				return a.PrintResult(map[string]any{"removed": args[0], "unnotified": response.GetUnnotified()}, text)
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }

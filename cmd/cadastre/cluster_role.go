@@ -10,7 +10,7 @@ import (
 	"cadastre/registry"
 )
 
-func newClusterPromoteCommand(a *app) *cobra.Command {
+func newClusterPromoteCommand(a *App) *cobra.Command {
 	return newRoleCommand(a, registry.RoleVoter, &cobra.Command{
 		Use:   "promote NODE-ID",
 		Short: "Let a replica become a voter",
@@ -21,7 +21,7 @@ its vote until there is a fifth.`,
 	})
 }
 
-func newClusterDemoteCommand(a *app) *cobra.Command {
+func newClusterDemoteCommand(a *App) *cobra.Command {
 	return newRoleCommand(a, registry.RoleReplica, &cobra.Command{
 		Use:   "demote NODE-ID",
 		Short: "Turn a voter into a replica",
@@ -32,17 +32,17 @@ form a majority.`,
 	})
 }
 
-func newRoleCommand(a *app, role registry.NodeRole, cmd *cobra.Command) *cobra.Command {
+func newRoleCommand(a *App, role registry.NodeRole, cmd *cobra.Command) *cobra.Command {
 	var (
-		flags  connFlags
+		flags  ConnFlags
 		reason string
 	)
 	cmd.Args = cobra.ExactArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+		return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 			response, err := client.SetRole(ctx, &clusterpb.SetRoleRequest{NodeId: args[0], Role: uint32(role), Reason: reason})
 			if err != nil {
-				return plainError(err)
+				return UserError(err)
 			}
 			text := fmt.Sprintf("Node %s is a replica now.", args[0])
 			switch {
@@ -54,11 +54,11 @@ func newRoleCommand(a *app, role registry.NodeRole, cmd *cobra.Command) *cobra.C
 			if response.GetWarning() != "" {
 				text += "\nWarning: " + response.GetWarning() + "."
 			}
-			return a.result(map[string]any{"node": args[0], "role": role.String(), "votes": response.GetVotes(),
+			return a.PrintResult(map[string]any{"node": args[0], "role": role.String(), "votes": response.GetVotes(),
 				"wished_voters": response.GetWishedVoters(), "warning": response.GetWarning()}, text)
 		})
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }

@@ -9,9 +9,9 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-func newClusterTokenCommand(a *app) *cobra.Command {
+func newClusterTokenCommand(a *App) *cobra.Command {
 	var (
-		flags  connFlags
+		flags  ConnFlags
 		role   string
 		ttl    time.Duration
 		reason string
@@ -24,23 +24,23 @@ cluster keeps only its hash.`,
 		Example: "  cadastre cluster token --role replica --ttl 10m",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			wanted, err := parseRole(role)
+			wanted, err := ParseRole(role)
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.CreateToken(ctx, &clusterpb.CreateTokenRequest{
 					Role: uint32(wanted), LifetimeSeconds: int64(ttl / time.Second), Reason: reason,
 				})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
-				return a.result(map[string]any{"token": response.GetToken(), "role": role, "lifetime_seconds": int64(ttl / time.Second)},
+				return a.PrintResult(map[string]any{"token": response.GetToken(), "role": role, "lifetime_seconds": int64(ttl / time.Second)},
 					response.GetToken())
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&role, "role", "voter", "what the node becomes: voter or replica")
 	cmd.Flags().DurationVar(&ttl, "ttl", time.Hour, "how long the join token is valid")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")

@@ -10,8 +10,8 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-func newClusterTransferLeaderCommand(a *app) *cobra.Command {
-	var flags connFlags
+func newClusterTransferLeaderCommand(a *App) *cobra.Command {
+	var flags ConnFlags
 	var reason string
 	cmd := &cobra.Command{
 		Use:     "transfer-leader [NODE-ID]",
@@ -24,15 +24,15 @@ func newClusterTransferLeaderCommand(a *app) *cobra.Command {
 			if len(args) == 1 {
 				to = args[0]
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				if _, err := client.TransferLeader(ctx, &clusterpb.TransferLeaderRequest{ToNodeId: to, Reason: reason}); err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
-				return a.result(map[string]string{"requested": to}, fmt.Sprintf("Leadership was handed to %s.", cmp.Or(to, "another voter")))
+				return a.PrintResult(map[string]string{"requested": to}, fmt.Sprintf("Leadership was handed to %s.", cmp.Or(to, "another voter")))
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&reason, "reason", "", "reason; with one, the handover is recorded in the audit log")
 	return cmd
 }

@@ -15,23 +15,23 @@ import (
 )
 
 const (
-	// contextVariable and contextsVariable name the context to use and the file that has it.
+	// contextVariable and ContextsVariable name the context to use and the file that has it.
 	contextVariable  = "CADASTRE_CONTEXT"
-	contextsVariable = "CADASTRE_CONTEXTS"
-	contextHelp      = "name of a connection in " + contextsFileName + " (see \"cadastre --help\") (environment: CADASTRE_CONTEXT)"
-	contextsFileName = "contexts.toml"
+	ContextsVariable = "CADASTRE_CONTEXTS"
+	ContextHelp      = "name of a connection in " + ContextsFileName + " (see \"cadastre --help\") (environment: CADASTRE_CONTEXT)"
+	ContextsFileName = "contexts.toml"
 	// systemContexts is for all users of a machine; a user's own file comes first.
-	systemContexts = "/etc/cadastre/" + contextsFileName
+	systemContexts = "/etc/cadastre/" + ContextsFileName
 )
 
 // connContexts is a file of connections by name.
 type connContexts struct {
 	Default  string                 `toml:"default"`
-	Contexts map[string]connContext `toml:"context"`
+	Contexts map[string]ConnContext `toml:"context"`
 }
 
-// connContext says how one cluster is reached: its admin port, and its EPP port for who has a registrar's certificate.
-type connContext struct {
+// ConnContext says how one cluster is reached: its admin port, and its EPP port for who has a registrar's certificate.
+type ConnContext struct {
 	Addr []string `toml:"addr"`
 	CA   string   `toml:"ca"`
 	Cert string   `toml:"cert"`
@@ -46,19 +46,19 @@ type connContext struct {
 	} `toml:"epp"`
 }
 
-// connSetting is one flag of a connection with the variable that stands for it, and what the context says.
-type connSetting struct {
-	value    *string
-	variable string
-	context  func(*connContext) string
+// ConnSetting is one flag of a connection with the variable that stands for it, and what the context says.
+type ConnSetting struct {
+	Value    *string
+	Variable string
+	Context  func(*ConnContext) string
 }
 
-// completeConnection fills in what no flag says: from variables, then from a context.
-func completeConnection(context string, settings []connSetting) error {
+// CompleteConnection fills in what no flag says: from variables, then from a context.
+func CompleteConnection(context string, settings []ConnSetting) error {
 	missing := false
 	for _, s := range settings {
-		*s.value = cmp.Or(*s.value, os.Getenv(s.variable))
-		missing = missing || *s.value == ""
+		*s.Value = cmp.Or(*s.Value, os.Getenv(s.Variable))
+		missing = missing || *s.Value == ""
 	}
 	if context == "" && !missing {
 		return nil
@@ -68,15 +68,15 @@ func completeConnection(context string, settings []connSetting) error {
 		return err
 	}
 	for _, s := range settings {
-		*s.value = cmp.Or(*s.value, s.context(found))
+		*s.Value = cmp.Or(*s.Value, s.Context(found))
 	}
 	return nil
 }
 
 // readContext returns the context of that name, or the default one if it is empty; nil if there is none.
-func readContext(name string) (*connContext, error) {
+func readContext(name string) (*ConnContext, error) {
 	path, file, err := openContexts()
-	if errors.Is(err, fs.ErrNotExist) && name == "" && os.Getenv(contextsVariable) == "" {
+	if errors.Is(err, fs.ErrNotExist) && name == "" && os.Getenv(ContextsVariable) == "" {
 		return nil, nil
 	}
 	if err != nil {
@@ -106,9 +106,9 @@ func readContext(name string) (*connContext, error) {
 func openContexts() (path string, file *os.File, err error) {
 	candidates := []string{systemContexts}
 	if dir, err := os.UserConfigDir(); err == nil {
-		candidates = []string{filepath.Join(dir, "cadastre", contextsFileName), systemContexts}
+		candidates = []string{filepath.Join(dir, "cadastre", ContextsFileName), systemContexts}
 	}
-	if named := os.Getenv(contextsVariable); named != "" {
+	if named := os.Getenv(ContextsVariable); named != "" {
 		candidates = []string{named}
 	}
 	for _, path = range candidates {

@@ -34,7 +34,7 @@ func TestConnectionSettings(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name      string
-		flags     connFlags
+		flags     ConnFlags
 		variables map[string]string
 		want      []string // the addresses, the CA, the certificate and the key
 		wantError string
@@ -42,20 +42,20 @@ func TestConnectionSettings(t *testing.T) {
 		{name: "the default context", want: []string{"n1.nic.example:7004", "n2.nic.example:7004", dir + "/ca.crt", "/keys/alice.crt", dir + "/alice.key"}},
 		{name: "a variable beats it", variables: map[string]string{"CADASTRE_ADDR": "n3:7004, n4:7004", "CADASTRE_KEY": "b.key"},
 			want: []string{"n3:7004", "n4:7004", dir + "/ca.crt", "/keys/alice.crt", "b.key"}},
-		{name: "a flag beats both", flags: connFlags{addr: "n5:7004"}, variables: map[string]string{"CADASTRE_ADDR": "n3:7004"},
+		{name: "a flag beats both", flags: ConnFlags{Addr: "n5:7004"}, variables: map[string]string{"CADASTRE_ADDR": "n3:7004"},
 			want: []string{"n5:7004", dir + "/ca.crt", "/keys/alice.crt", dir + "/alice.key"}},
-		{name: "a context by its name", flags: connFlags{context: "test", ca: "a", cert: "b", key: "c"}, want: []string{"[::1]:7004", "a", "b", "c"}},
+		{name: "a context by its name", flags: ConnFlags{Context: "test", CA: "a", Cert: "b", Key: "c"}, want: []string{"[::1]:7004", "a", "b", "c"}},
 		{name: "a variable names the context", variables: map[string]string{"CADASTRE_CONTEXT": "test"}, wantError: "or all of --addr, --ca, --cert and --key, or --context NAME"},
-		{name: "an unknown context", flags: connFlags{context: "prd"}, wantError: `has no context "prd": it has prod, test`},
-		{name: "no file is needed", flags: connFlags{addr: "n1:1", ca: "a", cert: "b", key: "c"}, variables: map[string]string{"CADASTRE_CONTEXTS": dir + "/none"}, want: []string{"n1:1", "a", "b", "c"}},
+		{name: "an unknown context", flags: ConnFlags{Context: "prd"}, wantError: `has no context "prd": it has prod, test`},
+		{name: "no file is needed", flags: ConnFlags{Addr: "n1:1", CA: "a", Cert: "b", Key: "c"}, variables: map[string]string{"CADASTRE_CONTEXTS": dir + "/none"}, want: []string{"n1:1", "a", "b", "c"}},
 		{name: "a file that is named must be there", variables: map[string]string{"CADASTRE_CONTEXTS": dir + "/none"}, wantError: "no such file"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			t.Setenv(contextsVariable, file)
+			t.Setenv(ContextsVariable, file)
 			for name, value := range c.variables {
 				t.Setenv(name, value)
 			}
-			addresses, paths, err := c.flags.resolve()
+			addresses, paths, err := c.flags.Resolve()
 			if c.wantError != "" {
 				if err == nil || !strings.Contains(err.Error(), c.wantError) {
 					t.Fatalf("got %v, want %s", err, c.wantError)
@@ -72,7 +72,7 @@ func TestConnectionSettings(t *testing.T) {
 // TestPasswordStaysWithItsContext: it is sent neither as another registrar's nor to a server that another authority vouches for.
 func TestPasswordStaysWithItsContext(t *testing.T) {
 	dir := t.TempDir()
-	t.Setenv(contextsVariable, filepath.Join(dir, "contexts.toml"))
+	t.Setenv(ContextsVariable, filepath.Join(dir, "contexts.toml"))
 	if err := os.WriteFile(filepath.Join(dir, "contexts.toml"), []byte(testContexts), 0o600); err != nil {
 		t.Fatal(err)
 	}

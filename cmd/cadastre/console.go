@@ -17,20 +17,20 @@ import (
 	"cadastre/registry"
 )
 
-func newConsoleCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewConsoleCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:     "console",
 		Short:   "Log in to the web console",
 		Long:    `The console runs on the nodes whose configuration has [console] listen. See docs/operators/console.md.`,
 		Example: "  cadastre console login",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newConsoleLoginCommand(a, flags))
 	return cmd
 }
 
-func newConsoleLoginCommand(a *app, flags *connFlags) *cobra.Command {
+func newConsoleLoginCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var person, baseURL string
 	cmd := &cobra.Command{
 		Use:   "login",
@@ -41,22 +41,22 @@ certificate with that person's roles: give it to nobody else. Then add a passkey
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if baseURL != "" && !strings.HasPrefix(baseURL, "https://") {
-				return &usageError{"--base-url begins with https://"}
+				return &UsageError{Reason: "--base-url begins with https://"}
 			}
-			flags, err := flags.asDevPerson(person)
+			flags, err := asDevPerson(flags, person)
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.ConsoleTicket(ctx, &clusterpb.ConsoleTicketRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				if baseURL = cmp.Or(baseURL, response.GetBaseUrl()); baseURL == "" {
 					return errors.New(`this node has no console: ask one that has, give --base-url, or see docs/operators/console.md`)
 				}
 				address := console.TicketURL(baseURL, response.GetTicket())
-				return a.result(map[string]any{"url": address, "person": response.GetName(), "valid_seconds": registry.TicketLifetime.Seconds()}, address)
+				return a.PrintResult(map[string]any{"url": address, "person": response.GetName(), "valid_seconds": registry.TicketLifetime.Seconds()}, address)
 			})
 		},
 	}
@@ -66,14 +66,14 @@ certificate with that person's roles: give it to nobody else. Then add a passkey
 }
 
 // asDevPerson returns the flags with which a person of a dev cluster connects; "" leaves them as they are.
-func (f *connFlags) asDevPerson(name string) (*connFlags, error) {
+func asDevPerson(f *ConnFlags, name string) (*ConnFlags, error) {
 	if name == "" {
 		return f, nil
 	}
-	if f.dev == "" {
-		return nil, &usageError{"--person goes with --dev; elsewhere --cert says who logs in"}
+	if f.Dev == "" {
+		return nil, &UsageError{Reason: "--person goes with --dev; elsewhere --cert says who logs in"}
 	}
-	addresses, operator, err := f.resolve()
+	addresses, operator, err := f.Resolve()
 	if err != nil {
 		return nil, err
 	}
@@ -81,5 +81,5 @@ func (f *connFlags) asDevPerson(name string) (*connFlags, error) {
 	if _, err := os.Stat(paths.Certificate); err != nil {
 		return nil, fmt.Errorf("the dev cluster has no person %q: see \"people\" in its dev.json", name)
 	}
-	return &connFlags{addr: strings.Join(addresses, ","), ca: operator.CA, cert: paths.Certificate, key: paths.Key}, nil
+	return &ConnFlags{Addr: strings.Join(addresses, ","), CA: operator.CA, Cert: paths.Certificate, Key: paths.Key}, nil
 }

@@ -13,7 +13,7 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-func newContactVerifyCommand(a *app, flags *connFlags) *cobra.Command {
+func newContactVerifyCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var until, evidence, reason string
 	cmd := &cobra.Command{
 		Use:   "verify ID --until DATE --evidence FILE",
@@ -26,22 +26,22 @@ verification. If a TLD's policy sets verified_passes, a verified registrant skip
 		RunE: func(cmd *cobra.Command, args []string) error {
 			at, err := time.Parse(time.DateOnly, until)
 			if err != nil {
-				return &usageError{fmt.Sprintf("--until %q: want a date such as 2029-01-01", until)}
+				return &UsageError{Reason: fmt.Sprintf("--until %q: want a date such as 2029-01-01", until)}
 			}
 			if evidence == "" {
-				return &usageError{"--evidence is missing: the file that proves who it is"}
+				return &UsageError{Reason: "--evidence is missing: the file that proves who it is"}
 			}
 			sum, err := fileSHA256(evidence)
 			if err != nil {
 				return fmt.Errorf("read the evidence: %w", err)
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				verify := &fsmpb.ContactVerify{Id: args[0], UntilMs: at.UnixMilli(), EvidenceSha256: sum}
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ContactVerify{ContactVerify: verify}})
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ContactVerify{ContactVerify: verify}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"contact": args[0], "until": until, "evidence_sha256": fmt.Sprintf("%x", sum), "raft_index": result.GetIndex()},
+				return a.PrintResult(map[string]any{"contact": args[0], "until": until, "evidence_sha256": fmt.Sprintf("%x", sum), "raft_index": result.GetIndex()},
 					fmt.Sprintf("The contact %s counts as checked until %s.", args[0], until))
 			})
 		},

@@ -70,13 +70,13 @@ func (o *offlineCluster) awaitEnd(id string) string {
 	select {
 	case err := <-ended:
 		delete(o.servers, id)
-		if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.ExitCode() != exitError {
+		if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.ExitCode() != ExitError {
 			o.t.Errorf("%s ended with %v", id, err)
 		}
 	case <-time.After(60 * time.Second):
 		o.t.Fatalf("%s goes on\n%s", id, o.c.Logs())
 	}
-	return lastLogLine(o.node(id).Log)
+	return LastLogLine(o.node(id).Log)
 }
 
 // trySession opens a session with the node, nil if it does not serve.
@@ -167,7 +167,7 @@ func TestStoryDamagedDataIsDetected(t *testing.T) {
 			o.start("n3")
 			if test.reads {
 				o.c.Eventually(30*time.Second, "an answer of n3, or its end", func() error {
-					if o.trySession("n3") == nil && !strings.Contains(lastLogLine(o.node("n3").Log), "cadastre: ") {
+					if o.trySession("n3") == nil && !strings.Contains(LastLogLine(o.node("n3").Log), "cadastre: ") {
 						return errors.New("neither")
 					}
 					return nil
@@ -179,11 +179,11 @@ func TestStoryDamagedDataIsDetected(t *testing.T) {
 			if !strings.HasPrefix(word, "cadastre: ") || !slices.ContainsFunc(paths, func(path string) bool { return strings.Contains(word, filepath.Base(path)) }) {
 				t.Errorf("the last word of n3 names none of %q: %s", paths, word)
 			}
-			if r := devtest.Run(t, program(t), "node", "verify", "--config", o.node("n3").Config); r.Code != exitError {
+			if r := devtest.Run(t, program(t), "node", "verify", "--config", o.node("n3").Config); r.Code != ExitError {
 				t.Errorf("node verify finds nothing: %s", r.Stdout)
 			}
 			o.register("n2", "without-"+strings.Map(letters, test.name), 3) // the others go on
-			if r := o.rebuild("n3", "n1"); r.Code != exitOK {
+			if r := o.rebuild("n3", "n1"); r.Code != ExitOK {
 				t.Fatalf("rebuild: %d %s", r.Code, r.Stderr)
 			}
 			o.start("n3")

@@ -26,18 +26,18 @@ func (d *decision) register(f *pflag.FlagSet) {
 func (d *decision) check() error {
 	switch {
 	case d.reason == "":
-		return &usageError{"--reason is missing: the registrar is told why"}
+		return &UsageError{Reason: "--reason is missing: the registrar is told why"}
 	case d.caseID == "" && (d.caseType != "" || d.caseName != ""):
-		return &usageError{"--case-id is missing"}
+		return &UsageError{Reason: "--case-id is missing"}
 	}
 	switch d.caseType {
 	case "", registry.CaseCustom:
 	case registry.CaseURS, registry.CaseUDRP:
 		if d.caseName != "" {
-			return &usageError{"--case-name is for cases of type custom"}
+			return &UsageError{Reason: "--case-name is for cases of type custom"}
 		}
 	default:
-		return &usageError{fmt.Sprintf("--case-type %s: want urs, udrp or custom", d.caseType)}
+		return &UsageError{Reason: fmt.Sprintf("--case-type %s: want urs, udrp or custom", d.caseType)}
 	}
 	return nil
 }

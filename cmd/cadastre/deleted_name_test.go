@@ -16,7 +16,7 @@ func TestDeletedNameOfAReseller(t *testing.T) {
 	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", "2027-03-01T12:00:00Z")
 	c.MustCLI("epp", "create", "org", "resale", "--role", "reseller", "--name", "Resale Ltd")
 	c.MustCLI("epp", "create", "domain", "gone.example")
-	link := tempFile(t, "link.xml", `<?xml version="1.0"?><epp xmlns="urn:ietf:params:xml:ns:epp-1.0"><command>
+	link := TempFile(t, "link.xml", `<?xml version="1.0"?><epp xmlns="urn:ietf:params:xml:ns:epp-1.0"><command>
 <update><domain:update xmlns:domain="urn:ietf:params:xml:ns:domain-1.0"><domain:name>gone.example</domain:name></domain:update></update>
 <extension><orgext:update xmlns:orgext="urn:ietf:params:xml:ns:epp:orgext-1.0"><orgext:add><orgext:id role="reseller">resale</orgext:id></orgext:add></orgext:update></extension>
 </command></epp>`)
@@ -38,7 +38,7 @@ func TestDeletedNameOfAReseller(t *testing.T) {
 	if list := c.MustCLI("domain", "list", "--status", "redemptionPeriod", "--csv"); !strings.Contains(list, ","+free+",") {
 		t.Errorf("the list is %s", list)
 	}
-	whois, err := askWHOIS(t.Context(), c.Node("n1").WHOIS, "gone.example")
+	whois, err := QueryWHOIS(t.Context(), c.Node("n1").WHOIS, "gone.example")
 	if err != nil || !strings.Contains(whois, "Deletion Date: "+free) || !strings.Contains(whois, "Reseller: Resale Ltd") {
 		t.Errorf("WHOIS says %v %s", err, whois)
 	}

@@ -27,7 +27,7 @@ const (
 	demoTLD          = "example"
 )
 
-func newDemoCommand(a *app) *cobra.Command {
+func NewDemoCommand(a *App) *cobra.Command {
 	var keep bool
 	cmd := &cobra.Command{
 		Use:   "demo",
@@ -41,7 +41,7 @@ an unexpected result. Nothing is left behind.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			ctx, cancel := context.WithTimeout(cmd.Context(), demoTimeout)
 			defer cancel()
-			return a.runDemo(ctx, keep)
+			return runDemo(ctx, a, keep)
 		},
 	}
 	cmd.Flags().BoolVar(&keep, "keep", false, "keep the temporary directory, for a look at the logs")
@@ -63,7 +63,7 @@ type demoStep struct {
 	Milliseconds float64 `json:"ms"`
 }
 
-func (a *app) runDemo(ctx context.Context, keep bool) (err error) {
+func runDemo(ctx context.Context, a *App, keep bool) (err error) {
 	dir, err := os.MkdirTemp("", "cadastre-demo-")
 	if err != nil {
 		return fmt.Errorf("make a temporary directory: %w", err)
@@ -77,8 +77,8 @@ func (a *app) runDemo(ctx context.Context, keep bool) (err error) {
 		return err
 	}
 	defer releasePorts()
-	out := a.stdout
-	if a.json {
+	out := a.Stdout
+	if a.JSON {
 		out = io.Discard
 	}
 	s := &demo{out: out}
@@ -99,7 +99,7 @@ func (a *app) runDemo(ctx context.Context, keep bool) (err error) {
 		return err
 	}
 	total := time.Since(begun)
-	return a.result(map[string]any{"steps": s.results, "total_ms": milliseconds(total)}, fmt.Sprintf("\nAll as told, in %.1f s.", total.Seconds()))
+	return a.PrintResult(map[string]any{"steps": s.results, "total_ms": milliseconds(total)}, fmt.Sprintf("\nAll as told, in %.1f s.", total.Seconds()))
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
@@ -137,8 +137,8 @@ func until(ctx context.Context, begun time.Time, try func(ctx context.Context) e
 	}
 }
 
-// askWHOIS returns the answer of a WHOIS server (RFC 3912).
-func askWHOIS(ctx context.Context, address, query string) (string, error) {
+// QueryWHOIS returns the answer of a WHOIS server (RFC 3912).
+func QueryWHOIS(ctx context.Context, address, query string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, dnsTimeout)
 	defer cancel()
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)

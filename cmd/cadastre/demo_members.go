@@ -35,10 +35,10 @@ func (s *demo) addAndRemove(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer client.close()
+	defer client.Close()
 	begun = time.Now()
 	if _, err := client.Remove(ctx, &clusterpb.RemoveRequest{NodeId: m.id(), Reason: "the demo is over"}); err != nil {
-		return fmt.Errorf("remove %s: %w", m.id(), plainError(err))
+		return fmt.Errorf("remove %s: %w", m.id(), UserError(err))
 	}
 	took, err = until(ctx, begun, func(context.Context) error {
 		if s.d.process(m).running() {
@@ -49,7 +49,7 @@ func (s *demo) addAndRemove(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err := queryDNS(ctx, s.d.settings.address(m, devcluster.PortDNS), demoTLD, dns.TypeSOA); err == nil {
+	if _, err := QueryDNS(ctx, s.d.settings.address(m, devcluster.PortDNS), demoTLD, dns.TypeSOA); err == nil {
 		return fmt.Errorf("%s still answers", m.id())
 	}
 	s.tell(took, "%s is removed and stops serving", m.id())
@@ -65,14 +65,14 @@ func (s *demo) compareStates(ctx context.Context) error {
 		first, same := []byte(nil), true
 		var index uint64
 		for _, m := range s.d.members() {
-			client, err := s.d.operatorFlags(s.d.settings.address(m, devcluster.PortAdmin)).dial(ctx)
+			client, err := s.d.operatorFlags(s.d.settings.address(m, devcluster.PortAdmin)).Dial(ctx)
 			if err != nil {
 				return err
 			}
 			response, err := client.StateHash(ctx, &clusterpb.StateHashRequest{Index: index})
-			client.close()
+			client.Close()
 			if err != nil {
-				return plainError(err)
+				return UserError(err)
 			}
 			if index == 0 {
 				index, first = response.GetIndex(), response.GetHash()

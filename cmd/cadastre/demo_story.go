@@ -35,13 +35,13 @@ func (s *demo) login(ctx context.Context, m devMember) (*eppclient.Client, error
 		return nil, err
 	}
 	paths := identity.Paths{CA: s.info.CA, Certificate: registrar.Cert, Key: registrar.Key}
-	return loginEPP(ctx, s.d.settings.address(m, devcluster.PortEPP), paths, registrar.ID, registrar.Password)
+	return LoginEPP(ctx, s.d.settings.address(m, devcluster.PortEPP), paths, registrar.ID, registrar.Password)
 }
 
 // do sends a command and returns how long its acknowledgement took.
 func do(ctx context.Context, client *eppclient.Client, body eppxml.Body) (time.Duration, error) {
 	begun := time.Now()
-	_, err := client.Must(ctx, body, newClTRID())
+	_, err := client.Must(ctx, body, NewClTRID())
 	return time.Since(begun), err
 }
 
@@ -54,7 +54,7 @@ func (s *demo) registerFirst(ctx context.Context) error {
 	}
 	defer func() { _ = client.Close() }() // everything was said
 	const domain, ns1, ns2 = "demo-1." + demoTLD, "ns1.demo-1." + demoTLD, "ns2.demo-1." + demoTLD
-	auth := &eppxml.AuthInfo{Password: newAuthInfo()}
+	auth := &eppxml.AuthInfo{Password: NewAuthInfo()}
 	for _, step := range []struct {
 		text string
 		body eppxml.Body
@@ -90,7 +90,7 @@ func (s *demo) registerFirst(ctx context.Context) error {
 
 // checkReferral asks one node for the domain and compares the delegation.
 func (s *demo) checkReferral(ctx context.Context, m devMember, domain string, hosts ...string) error {
-	answer, err := queryDNS(ctx, s.d.settings.address(m, devcluster.PortDNS), domain, dns.TypeA)
+	answer, err := QueryDNS(ctx, s.d.settings.address(m, devcluster.PortDNS), domain, dns.TypeA)
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func (s *demo) checkReferral(ctx context.Context, m devMember, domain string, ho
 }
 
 func (s *demo) showReferral(ctx context.Context, m devMember, domain string) error {
-	answer, err := queryDNS(ctx, s.d.settings.address(m, devcluster.PortDNS), domain, dns.TypeA)
+	answer, err := QueryDNS(ctx, s.d.settings.address(m, devcluster.PortDNS), domain, dns.TypeA)
 	if err != nil {
 		return err
 	}
@@ -130,7 +130,7 @@ func (s *demo) showReferral(ctx context.Context, m devMember, domain string) err
 func (s *demo) askWhoisEverywhere(ctx context.Context) error {
 	for _, m := range s.d.members() {
 		begun := time.Now()
-		answer, err := askWHOIS(ctx, s.d.settings.address(m, devcluster.PortWHOIS), "demo-1."+demoTLD)
+		answer, err := QueryWHOIS(ctx, s.d.settings.address(m, devcluster.PortWHOIS), "demo-1."+demoTLD)
 		if err != nil {
 			return err
 		}
@@ -148,10 +148,10 @@ func (s *demo) leader(ctx context.Context, ask devMember) (leader, other devMemb
 	if err != nil {
 		return leader, other, err
 	}
-	defer client.close()
+	defer client.Close()
 	response, err := client.Members(ctx, &clusterpb.MembersRequest{})
 	if err != nil {
-		return leader, other, plainError(err)
+		return leader, other, UserError(err)
 	}
 	if leader, err = s.d.member(response.GetLeaderId()); err != nil {
 		return leader, other, errors.New("there is no leader")
@@ -184,7 +184,7 @@ func (s *demo) killLeader(ctx context.Context) error {
 	s.d.process(leader).kill()
 	s.tell(time.Since(killed), "%s, the leader, is killed (kill -9)", leader.id())
 	took, err := do(ctx, client, &eppxml.DomainCreate{
-		Name: domain, NS: &eppxml.NameServers{HostObjs: []string{"ns1.host.invalid"}}, AuthInfo: &eppxml.AuthInfo{Password: newAuthInfo()},
+		Name: domain, NS: &eppxml.NameServers{HostObjs: []string{"ns1.host.invalid"}}, AuthInfo: &eppxml.AuthInfo{Password: NewAuthInfo()},
 	})
 	if err != nil {
 		return fmt.Errorf("register %s through %s: %w", domain, other.id(), err)

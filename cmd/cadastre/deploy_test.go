@@ -21,7 +21,7 @@ import (
 func TestDeployedMetricsExist(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))
-	if _, err := queryDNS(t.Context(), c.Node("n1").DNS, "example", dns.TypeSOA); err != nil {
+	if _, err := QueryDNS(t.Context(), c.Node("n1").DNS, "example", dns.TypeSOA); err != nil {
 		t.Fatal(err)
 	}
 	c.MustCLI("epp", "check", "domain", "any.example")
@@ -142,7 +142,7 @@ func checkWithPromtool(t *testing.T) {
 		expression = strings.NewReplacer("$__rate_interval", "5m", "$job", "cadastre").Replace(expression)
 		rules += fmt.Sprintf("  - {record: \"panel%d\", expr: %q}\n", i, expression)
 	}
-	if out, err := exec.Command(promtool, "check", "rules", tempFile(t, "dashboard.yml", rules)).CombinedOutput(); err != nil {
+	if out, err := exec.Command(promtool, "check", "rules", TempFile(t, "dashboard.yml", rules)).CombinedOutput(); err != nil {
 		t.Errorf("promtool on the dashboard: %v\n%s", err, out)
 	}
 }

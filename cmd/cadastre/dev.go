@@ -24,7 +24,7 @@ const (
 	defaultDevPort = 7000
 )
 
-func newDevCommand(a *app) *cobra.Command {
+func NewDevCommand(a *App) *cobra.Command {
 	var o devOptions
 	cmd := &cobra.Command{
 		Use:   "dev --dir DIR",
@@ -41,7 +41,7 @@ shell brings it back.`,
   cadastre dev --dir /tmp/cadastre --start n2
   cadastre dev --dir /tmp/months --clock 2000-06-01T00:00:00Z --tld example --tld test`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return a.runDev(cmd, &o) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return runDev(a, cmd, &o) },
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.dir, "dir", "", "directory of the cluster")
@@ -58,20 +58,20 @@ shell brings it back.`,
 func (o *devOptions) check() error {
 	switch {
 	case o.dir == "":
-		return &usageError{"--dir DIR is required"}
+		return &UsageError{Reason: "--dir DIR is required"}
 	case o.nodes < 1 || o.nodes > maxDevVoters:
-		return &usageError{fmt.Sprintf("--nodes %d: want 1 to %d", o.nodes, maxDevVoters)}
+		return &UsageError{Reason: fmt.Sprintf("--nodes %d: want 1 to %d", o.nodes, maxDevVoters)}
 	case o.replicas < 0 || o.nodes+o.replicas > devcluster.MaxNodes:
-		return &usageError{fmt.Sprintf("--replicas %d: want at most %d nodes in all", o.replicas, devcluster.MaxNodes)}
+		return &UsageError{Reason: fmt.Sprintf("--replicas %d: want at most %d nodes in all", o.replicas, devcluster.MaxNodes)}
 	case o.basePort < 1 || o.basePort+devcluster.PortsPerNode*(devcluster.MaxNodes+1) > 65535:
-		return &usageError{fmt.Sprintf("--base-port %d: the blocks of ports must lie between 1 and 65535", o.basePort)}
+		return &UsageError{Reason: fmt.Sprintf("--base-port %d: the blocks of ports must lie between 1 and 65535", o.basePort)}
 	case len(o.tlds) == 0:
-		return &usageError{"--tld: want at least one TLD"}
+		return &UsageError{Reason: "--tld: want at least one TLD"}
 	}
 	return nil
 }
 
-func (a *app) runDev(cmd *cobra.Command, o *devOptions) error {
+func runDev(a *App, cmd *cobra.Command, o *devOptions) error {
 	if err := o.check(); err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (a *app) runDev(cmd *cobra.Command, o *devOptions) error {
 		if err := askDev(cmd.Context(), dir, o.start); err != nil {
 			return err
 		}
-		return a.result(map[string]string{"started": o.start}, fmt.Sprintf("%s is back.", o.start))
+		return a.PrintResult(map[string]string{"started": o.start}, fmt.Sprintf("%s is back.", o.start))
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("make the directory: %w", err)
@@ -98,13 +98,13 @@ func (a *app) runDev(cmd *cobra.Command, o *devOptions) error {
 	pipe := make(chan os.Signal, 1)
 	signal.Notify(pipe, syscall.SIGPIPE)
 	defer signal.Stop(pipe)
-	progress := a.stdout
-	if a.json {
-		progress = a.stderr
+	progress := a.Stdout
+	if a.JSON {
+		progress = a.Stderr
 	}
 	d, err := openDev(cmd.Context(), o, cmd.Flags().Changed, progress)
 	if err != nil {
 		return err
 	}
-	return a.superviseDev(cmd.Context(), d)
+	return superviseDev(cmd.Context(), a, d)
 }

@@ -68,9 +68,9 @@ func (d *devCluster) saveSettings() error {
 }
 
 // operatorFlags are those with which the operator of this cluster calls a node.
-func (d *devCluster) operatorFlags(address string) *connFlags {
+func (d *devCluster) operatorFlags(address string) *ConnFlags {
 	paths := identity.PathsIn(d.path(devCertsDir), devOperator)
-	return &connFlags{addr: address, ca: paths.CA, cert: paths.Certificate, key: paths.Key}
+	return &ConnFlags{Addr: address, CA: paths.CA, Cert: paths.Certificate, Key: paths.Key}
 }
 
 // Short timeouts: on one machine a silence of 0.7 s means that a process is gone.
@@ -81,8 +81,8 @@ const (
 	devAutopilotInterval = 200 * time.Millisecond
 )
 
-// devSealFile is the seal key of a node's keys of zones.
-const devSealFile = "seal.key"
+// SealFile is the seal key of a node's keys of zones.
+const SealFile = "seal.key"
 
 // prepareNode issues the node's certificate and writes its configuration.
 func (d *devCluster) prepareNode(ca *identity.CA, m devMember) error {
@@ -93,7 +93,7 @@ func (d *devCluster) prepareNode(ca *identity.CA, m devMember) error {
 	if err := bundle.Write(d.path(m.id(), "tls")); err != nil {
 		return err
 	}
-	if err := keystore.NewSealKey(d.path(m.id(), "tls", devSealFile)); err != nil {
+	if err := keystore.NewSealKey(d.path(m.id(), "tls", SealFile)); err != nil {
 		return err
 	}
 	var seeds []string
@@ -111,7 +111,7 @@ func (d *devCluster) prepareNode(ca *identity.CA, m devMember) error {
 		GRPC: node.GRPCConfig{Listen: d.settings.address(m, devcluster.PortAdmin), Advertise: d.settings.address(m, devcluster.PortAdmin)},
 		Gossip: node.GossipConfig{Listen: d.settings.address(m, devcluster.PortGossip), Advertise: d.settings.address(m, devcluster.PortGossip),
 			KeyFile: filepath.Join("tls", identity.GossipKeyFile), Seeds: seeds},
-		Keys:      node.KeysConfig{SealFile: filepath.Join("tls", devSealFile)},
+		Keys:      node.KeysConfig{SealFile: filepath.Join("tls", SealFile)},
 		Autopilot: node.AutopilotConfig{StableFor: node.Duration(devStableFor), Interval: node.Duration(devAutopilotInterval)},
 		EPP:       node.EPPConfig{Listen: d.settings.address(m, devcluster.PortEPP)},
 		DNS: node.DNSConfig{
@@ -270,7 +270,7 @@ func (d *devCluster) requireAlive(ctx context.Context, m devMember) error {
 		return context.Cause(ctx)
 	}
 	if p := d.process(m); p == nil || !p.running() {
-		return fmt.Errorf("node %s ended early: %s (log: %s)", m.id(), lastLogLine(d.logPath(m)), d.logPath(m))
+		return fmt.Errorf("node %s ended early: %s (log: %s)", m.id(), LastLogLine(d.logPath(m)), d.logPath(m))
 	}
 	return nil
 }

@@ -81,7 +81,7 @@ func (d *devCluster) answerControl(ctx context.Context, conn net.Conn) {
 		reply = "unknown request"
 	default:
 		if err := d.restart(ctx, id); err != nil {
-			reply = oneLine(err)
+			reply = OneLine(err)
 		}
 	}
 	_, _ = fmt.Fprintln(conn, reply) // the other side may be gone

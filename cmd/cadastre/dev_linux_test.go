@@ -25,7 +25,7 @@ func TestStoryDevStorageFailure(t *testing.T) {
 	if err := unix.Prlimit(node.PID, unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: 4096, Max: unix.RLIM_INFINITY}, nil); err != nil {
 		t.Skipf("SKIPPED: cannot limit another process: %v", err)
 	}
-	if r := c.CLI("epp", "create", "domain", "lost.example"); r.Code != exitError {
+	if r := c.CLI("epp", "create", "domain", "lost.example"); r.Code != ExitError {
 		t.Errorf("a write to a full disk: status %d\n%s", r.Code, r.Stdout)
 	}
 	c.Eventually(10*time.Second, "the end of n1", func() error {
@@ -44,7 +44,7 @@ func TestStoryDevStorageFailure(t *testing.T) {
 		}
 		return nil
 	})
-	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != ExitOK {
 		t.Fatalf("--start n1: %s", r.Stderr)
 	}
 	c.MustCLI("epp", "info", "domain", "kept.example")

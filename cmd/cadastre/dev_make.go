@@ -57,7 +57,7 @@ func (d *devCluster) makeCluster(ctx context.Context, tlds []*registry.TLD, cloc
 	if err != nil {
 		return err
 	}
-	defer client.close()
+	defer client.Close()
 	if err := d.fillCluster(ctx, client, tlds); err != nil {
 		return err
 	}
@@ -137,14 +137,14 @@ func (d *devCluster) initFirst(ctx context.Context, m devMember, clock node.Cloc
 }
 
 // join brings a new node in with a token and starts it.
-func (d *devCluster) join(ctx context.Context, client *admin, m devMember, peer string) error {
+func (d *devCluster) join(ctx context.Context, client *Client, m devMember, peer string) error {
 	var token string
-	err := whileLeaderless(ctx, func() error {
+	err := RetryWithoutLeader(ctx, func() error {
 		response, err := client.CreateToken(ctx, &clusterpb.CreateTokenRequest{
 			Role: uint32(m.Role), LifetimeSeconds: int64(devTokenLifetime / time.Second), Reason: "cadastre dev",
 		})
 		if err != nil {
-			return plainError(err)
+			return UserError(err)
 		}
 		token = response.GetToken()
 		return nil
@@ -152,7 +152,7 @@ func (d *devCluster) join(ctx context.Context, client *admin, m devMember, peer 
 	if err != nil {
 		return err
 	}
-	err = whileLeaderless(ctx, func() error { // a join that was cut off goes on where it was
+	err = RetryWithoutLeader(ctx, func() error { // a join that was cut off goes on where it was
 		return d.withLog(m, func(cfg *node.Config, log *os.File) error {
 			_, err := node.Join(ctx, cfg, peer, token, log, nil)
 			return err
@@ -166,7 +166,7 @@ func (d *devCluster) join(ctx context.Context, client *admin, m devMember, peer 
 
 // withLog runs fn with the node's configuration and its log.
 func (d *devCluster) withLog(m devMember, fn func(cfg *node.Config, log *os.File) error) error {
-	cfg, err := loadConfig(d.configPath(m))
+	cfg, err := LoadConfig(d.configPath(m))
 	if err != nil {
 		return err
 	}
@@ -178,10 +178,10 @@ func (d *devCluster) withLog(m devMember, fn func(cfg *node.Config, log *os.File
 }
 
 // fillCluster makes the TLDs and the registrars.
-func (d *devCluster) fillCluster(ctx context.Context, client *admin, tlds []*registry.TLD) error {
+func (d *devCluster) fillCluster(ctx context.Context, client *Client, tlds []*registry.TLD) error {
 	for _, tld := range tlds {
-		err := whileLeaderless(ctx, func() error {
-			_, err := applyTLD(ctx, client, tld, "cadastre dev")
+		err := RetryWithoutLeader(ctx, func() error {
+			_, err := ApplyTLD(ctx, client, tld, "cadastre dev")
 			return err
 		})
 		if err != nil {
@@ -191,10 +191,10 @@ func (d *devCluster) fillCluster(ctx context.Context, client *admin, tlds []*reg
 	var group errgroup.Group
 	for id, password := range d.settings.Registrars {
 		group.Go(func() error {
-			_, err := createRegistrar(ctx, client, &registrarSpec{
-				id: id, name: "Registrar " + id, email: id + "@registrar.invalid", password: password,
-				certificates: []string{identity.PathsIn(d.path(devCertsDir), id).Certificate},
-				tlds:         d.settings.TLDs, currency: tlds[0].Policy.Currency, credit: devCredit, amount: devCredit, reason: "cadastre dev",
+			_, err := CreateRegistrar(ctx, client, &RegistrarSpec{
+				ID: id, Name: "Registrar " + id, Email: id + "@registrar.invalid", Password: password,
+				Certificates: []string{identity.PathsIn(d.path(devCertsDir), id).Certificate},
+				Tlds:         d.settings.TLDs, Currency: tlds[0].Policy.Currency, Credit: devCredit, Amount: devCredit, Reason: "cadastre dev",
 			})
 			if err != nil {
 				return fmt.Errorf("create %s: %w", id, err)
@@ -224,7 +224,7 @@ func (d *devCluster) addNode(ctx context.Context, role registry.NodeRole) (devMe
 	if err != nil {
 		return m, err
 	}
-	defer client.close()
+	defer client.Close()
 	if err := d.join(ctx, client, m, d.settings.address(first, devcluster.PortAdmin)); err != nil {
 		return m, err
 	}
@@ -232,7 +232,7 @@ func (d *devCluster) addNode(ctx context.Context, role registry.NodeRole) (devMe
 }
 
 // newDevPassword returns a random password of 16 characters, the most that EPP allows.
-func newDevPassword() string { return rand.Text()[:maxPasswordChars] }
+func newDevPassword() string { return rand.Text()[:MaxPasswordChars] }
 
 // forget drops a node that was removed from the cluster.
 func (d *devCluster) forget(m devMember) {

@@ -12,7 +12,7 @@ func TestDevOutlastsElections(t *testing.T) {
 	final := errors.New("no such folder")
 	answers := []error{&registry.Error{Code: registry.CodeUnavailable}, &registry.Error{Code: registry.CodeOutcomeUnknown}, final, nil}
 	calls := 0
-	err := whileLeaderless(t.Context(), func() error {
+	err := RetryWithoutLeader(t.Context(), func() error {
 		calls++
 		return answers[calls-1]
 	})

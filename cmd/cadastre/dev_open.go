@@ -65,7 +65,7 @@ func openDev(ctx context.Context, o *devOptions, given func(flag string) bool, p
 
 // makeDev makes a new cluster as the options say.
 func makeDev(ctx context.Context, o *devOptions, progress io.Writer) (*devCluster, error) {
-	clock, err := parseClockMode(o.clock)
+	clock, err := ParseClockMode(o.clock)
 	if err != nil {
 		return nil, err
 	}

@@ -33,7 +33,7 @@ func (d *devCluster) consoleConfig(m devMember) node.ConsoleConfig {
 
 // consoleURL is "" for a node without a console, such as one that an earlier release has made.
 func (d *devCluster) consoleURL(m devMember) string {
-	cfg, err := loadConfig(d.configPath(m))
+	cfg, err := LoadConfig(d.configPath(m))
 	if err != nil || cfg.Console.Listen == "" {
 		return ""
 	}
@@ -41,7 +41,7 @@ func (d *devCluster) consoleURL(m devMember) string {
 }
 
 // makeManagers gives each registrar a manager with a certificate.
-func (d *devCluster) makeManagers(ctx context.Context, client *admin, ca *identity.CA) error {
+func (d *devCluster) makeManagers(ctx context.Context, client *Client, ca *identity.CA) error {
 	for _, id := range slices.Sorted(maps.Keys(d.settings.Registrars)) {
 		name := devManager(id)
 		bundle, err := ca.Issue(identity.KindRequester, name, nil, identity.DefaultClientLifetime)
@@ -51,12 +51,12 @@ func (d *devCluster) makeManagers(ctx context.Context, client *admin, ca *identi
 		if err := bundle.Write(d.path(devCertsDir)); err != nil {
 			return err
 		}
-		fingerprints, err := readFingerprints([]string{identity.PathsIn(d.path(devCertsDir), name).Certificate}, func(identity.Identity) error { return nil })
+		fingerprints, err := ReadFingerprints([]string{identity.PathsIn(d.path(devCertsDir), name).Certificate}, func(identity.Identity) error { return nil })
 		if err != nil {
 			return err
 		}
-		err = whileLeaderless(ctx, func() error {
-			_, err := client.execute(ctx, &fsmpb.Command{Reason: "cadastre dev", Body: &fsmpb.Command_PersonSet{PersonSet: &fsmpb.PersonSet{
+		err = RetryWithoutLeader(ctx, func() error {
+			_, err := client.Commit(ctx, &fsmpb.Command{Reason: "cadastre dev", Body: &fsmpb.Command_PersonSet{PersonSet: &fsmpb.PersonSet{
 				Name: name, Registrar: id, Roles: []uint32{uint32(registry.ManagerRole)}, CertificateSha256: fingerprints[0],
 			}}})
 			return err

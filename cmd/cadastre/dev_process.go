@@ -146,9 +146,9 @@ func readPID(path string) (pid int, ok bool) {
 	return pid, err == nil && pid > 1
 }
 
-// lastLogLine returns why a node has ended, if it has said so since it was last started, else the last line of its log. Other
+// LastLogLine returns why a node has ended, if it has said so since it was last started, else the last line of its log. Other
 // parts of a process that ends may log a line more after its last word.
-func lastLogLine(path string) string {
+func LastLogLine(path string) string {
 	content, _ := devcluster.ReadTail(path, devLogTailBytes) // what there is
 	lines := strings.Split(strings.TrimSpace(string(content)), "\n")
 	for _, line := range slices.Backward(lines) {

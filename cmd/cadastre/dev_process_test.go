@@ -19,7 +19,7 @@ func TestLastLogLine(t *testing.T) {
 		if err := os.WriteFile(path, []byte(test.log), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got := lastLogLine(path); got != test.want {
+		if got := LastLogLine(path); got != test.want {
 			t.Errorf("of %q: %q, want %q", test.log, got, test.want)
 		}
 	}

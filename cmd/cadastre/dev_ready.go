@@ -39,15 +39,15 @@ func (d *devCluster) poll(ctx context.Context, m devMember, what string, try fun
 
 // waitAdmin returns a connection to the node's admin service once a leader answers through
 // it.
-func (d *devCluster) waitAdmin(ctx context.Context, m devMember) (client *admin, err error) {
+func (d *devCluster) waitAdmin(ctx context.Context, m devMember) (client *Client, err error) {
 	err = d.poll(ctx, m, "the admin service", func(ctx context.Context) error {
-		candidate, err := d.operatorFlags(d.settings.address(m, devcluster.PortAdmin)).dial(ctx)
+		candidate, err := d.operatorFlags(d.settings.address(m, devcluster.PortAdmin)).Dial(ctx)
 		if err != nil {
 			return err
 		}
 		if _, err := candidate.ClockGet(ctx, &clusterpb.ClockGetRequest{}); err != nil {
-			candidate.close()
-			return fmt.Errorf("ask node %s: %w", m.id(), plainError(err))
+			candidate.Close()
+			return fmt.Errorf("ask node %s: %w", m.id(), UserError(err))
 		}
 		client = candidate
 		return nil
@@ -58,9 +58,9 @@ func (d *devCluster) waitAdmin(ctx context.Context, m devMember) (client *admin,
 // waitAlone returns once the node answers of its own knowledge, without a leader.
 func (d *devCluster) waitAlone(ctx context.Context, m devMember) error {
 	return d.poll(ctx, m, "the admin service", func(ctx context.Context) error {
-		client, err := d.operatorFlags(d.settings.address(m, devcluster.PortAdmin)).dial(ctx)
+		client, err := d.operatorFlags(d.settings.address(m, devcluster.PortAdmin)).Dial(ctx)
 		if err == nil {
-			client.close()
+			client.Close()
 		}
 		return err
 	})
@@ -80,15 +80,15 @@ func (d *devCluster) waitReady(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer client.close()
+	defer client.Close()
 	return d.poll(ctx, first, "a complete membership", func(ctx context.Context) error { return d.checkMembers(ctx, client) })
 }
 
 // checkMembers says whether every node has the place in Raft that it is to have.
-func (d *devCluster) checkMembers(ctx context.Context, client *admin) error {
+func (d *devCluster) checkMembers(ctx context.Context, client *Client) error {
 	response, err := client.Members(ctx, &clusterpb.MembersRequest{})
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	for _, m := range d.members() {
 		found := false
@@ -112,7 +112,7 @@ func (d *devCluster) waitNode(ctx context.Context, m devMember) error {
 	if err != nil {
 		return err
 	}
-	client.close()
+	client.Close()
 	cfg, err := node.LoadConfig(d.configPath(m)) // its user may have switched a service off
 	if err != nil {
 		return err
@@ -132,7 +132,7 @@ func (d *devCluster) waitNode(ctx context.Context, m devMember) error {
 	}
 	for _, tld := range d.settings.TLDs {
 		err := d.poll(ctx, m, "DNS", func(ctx context.Context) error {
-			answer, err := queryDNS(ctx, d.settings.address(m, devcluster.PortDNS), tld, dns.TypeSOA)
+			answer, err := QueryDNS(ctx, d.settings.address(m, devcluster.PortDNS), tld, dns.TypeSOA)
 			if err == nil && (!answer.Authoritative || len(answer.Answer) == 0) {
 				err = fmt.Errorf("the zone %s is not served", tld)
 			}
@@ -149,14 +149,14 @@ func (d *devCluster) waitNode(ctx context.Context, m devMember) error {
 func (d *devCluster) eppConn(ctx context.Context, m devMember) (*eppclient.Client, error) {
 	info := d.info()
 	registrar := info.Registrars[0]
-	return dialEPP(ctx, d.settings.address(m, devcluster.PortEPP), identity.Paths{CA: info.CA, Certificate: registrar.Cert, Key: registrar.Key})
+	return DialEPP(ctx, d.settings.address(m, devcluster.PortEPP), identity.Paths{CA: info.CA, Certificate: registrar.Cert, Key: registrar.Key})
 }
 
 // dnsTimeout bounds one query on one machine.
 const dnsTimeout = 2 * time.Second
 
-// queryDNS asks a name server over UDP.
-func queryDNS(ctx context.Context, address, name string, rrtype uint16) (*dns.Msg, error) {
+// QueryDNS asks a name server over UDP.
+func QueryDNS(ctx context.Context, address, name string, rrtype uint16) (*dns.Msg, error) {
 	query := new(dns.Msg)
 	query.SetQuestion(dns.Fqdn(name), rrtype)
 	query.RecursionDesired = false

@@ -47,11 +47,11 @@ func (d *devCluster) dropRemoved(ctx context.Context) error {
 // askMembers returns the ids of the cluster's nodes if the node asked knows a leader. One
 // that was removed knows none.
 func (d *devCluster) askMembers(ctx context.Context, m devMember) (ids []string, ok bool) {
-	client, err := d.operatorFlags(d.settings.address(m, devcluster.PortAdmin)).dial(ctx)
+	client, err := d.operatorFlags(d.settings.address(m, devcluster.PortAdmin)).Dial(ctx)
 	if err != nil {
 		return nil, false
 	}
-	defer client.close()
+	defer client.Close()
 	response, err := client.Members(ctx, &clusterpb.MembersRequest{Local: true})
 	if err != nil || response.GetLeaderId() == "" {
 		return nil, false

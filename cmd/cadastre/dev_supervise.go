@@ -13,9 +13,9 @@ import (
 )
 
 // superviseDev keeps the cluster until ctx ends.
-func (a *app) superviseDev(ctx context.Context, d *devCluster) error {
+func superviseDev(ctx context.Context, a *App, d *devCluster) error {
 	info := d.info()
-	_ = a.result(info, d.guide(info)) // a reader that went away is no reason to stop
+	_ = a.PrintResult(info, d.guide(info)) // a reader that went away is no reason to stop
 	controlCtx, stopControl := context.WithCancel(ctx)
 	control := make(chan error, 1)
 	go func() { control <- d.serveControl(controlCtx) }()
@@ -56,7 +56,7 @@ func (d *devCluster) guide(info *devcluster.Info) string {
 	_, whoisPort, _ := net.SplitHostPort(first.WHOIS)
 	tld := info.TLDs[0]
 	var b strings.Builder
-	fmt.Fprintf(&b, "Cluster %s is ready at %s, serving .%s.\n\n%s\n", info.ClusterID, time.Now().Format(time.TimeOnly), strings.Join(info.TLDs, ", ."), table(rows))
+	fmt.Fprintf(&b, "Cluster %s is ready at %s, serving .%s.\n\n%s\n", info.ClusterID, time.Now().Format(time.TimeOnly), strings.Join(info.TLDs, ", ."), FormatTable(rows))
 	fmt.Fprintf(&b, "Try, in another shell:\n")
 	for _, line := range []string{
 		fmt.Sprintf("cadastre epp --dev %s -r registrar-a create host ns1.host.invalid", d.dir),

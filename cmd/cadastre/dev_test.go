@@ -23,7 +23,7 @@ func waitReferral(t *testing.T, c *devtest.Cluster, node, domain string) {
 	t.Helper()
 	address := c.Node(node).DNS
 	c.Eventually(10*time.Second, "a referral for "+domain+" by "+node, func() error {
-		answer, err := queryDNS(context.Background(), address, domain, dns.TypeNS)
+		answer, err := QueryDNS(context.Background(), address, domain, dns.TypeNS)
 		if err != nil {
 			return err
 		}
@@ -36,7 +36,7 @@ func waitReferral(t *testing.T, c *devtest.Cluster, node, domain string) {
 
 type membersAnswer struct {
 	Leader  string           `json:"leader"`
-	Members []memberDocument `json:"members"`
+	Members []MemberDocument `json:"members"`
 }
 
 func members(t *testing.T, c *devtest.Cluster) membersAnswer {
@@ -141,7 +141,7 @@ func TestDevKillStartAndResume(t *testing.T) {
 	waitReferral(t, c, "n1", "demo-1.example")
 
 	after := c.Info()
-	if code := c.Stop(); code != exitOK {
+	if code := c.Stop(); code != ExitOK {
 		t.Errorf("cadastre dev ended with status %d:\n%s", code, c.Output())
 	}
 	requireGone(t, c, after)
@@ -163,7 +163,7 @@ func TestDevStartsANodeWithoutEPPAndDNS(t *testing.T) {
 	if err := os.WriteFile(config, []byte(off), 0o600); err != nil || strings.Contains(off, n.DNS) {
 		t.Fatal(err, off)
 	}
-	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != ExitOK {
 		t.Fatalf("--start n1: %s", r.Stderr)
 	}
 	c.MustCLI("registrar", "list")
@@ -194,7 +194,7 @@ func TestDevManualClock(t *testing.T) {
 			t.Errorf("not renewed at expiry: %s", info)
 		}
 	}
-	if r := c.CLI("clock", "set", "2001-01-01"); r.Code != exitError || !strings.Contains(r.Stderr, "registry time never goes back") {
+	if r := c.CLI("clock", "set", "2001-01-01"); r.Code != ExitError || !strings.Contains(r.Stderr, "registry time never goes back") {
 		t.Errorf("clock set into the past: %d %s", r.Code, r.Stderr)
 	}
 	c.MustCLI("clock", "set", "2001-07-07")
@@ -226,17 +226,17 @@ func TestDevJoinAndRemove(t *testing.T) {
 		return devtest.Run(t, program(t), "cluster", "join", "--config", config, "--peer", first.Admin, "--token", token)
 	}
 	n7, n8 := newNode("n7", 0), newNode("n8", 10)
-	if r := join(n7, "wrong"); r.Code != exitError || !strings.Contains(r.Stderr, "there is no such join token") {
+	if r := join(n7, "wrong"); r.Code != ExitError || !strings.Contains(r.Stderr, "there is no such join token") {
 		t.Errorf("a wrong token: %d %s", r.Code, r.Stderr)
 	}
 	token := strings.TrimSpace(c.MustCLI("cluster", "token", "--role", "replica"))
-	if r := join(n7, token); r.Code != exitOK || !strings.Contains(r.Stdout, "joined cluster") {
+	if r := join(n7, token); r.Code != ExitOK || !strings.Contains(r.Stdout, "joined cluster") {
 		t.Fatalf("join: %d %s", r.Code, r.Stderr)
 	}
-	if r := join(n8, token); r.Code != exitError || !strings.Contains(r.Stderr, "the join token was used already, by node n7") {
+	if r := join(n8, token); r.Code != ExitError || !strings.Contains(r.Stderr, "the join token was used already, by node n7") {
 		t.Errorf("a used token: %d %s", r.Code, r.Stderr)
 	}
-	if r := join(n7, token); r.Code != exitError || !strings.Contains(r.Stderr, "already holds a state of this cluster") {
+	if r := join(n7, token); r.Code != ExitError || !strings.Contains(r.Stderr, "already holds a state of this cluster") {
 		t.Errorf("joining again: %d %s", r.Code, r.Stderr)
 	}
 
@@ -245,9 +245,9 @@ func TestDevJoinAndRemove(t *testing.T) {
 	defer cancel()
 	ended := make(chan int, 1)
 	var stderr strings.Builder
-	go func() { ended <- run(ctx, []string{"server", "-config", n7}, strings.NewReader(""), &stderr, &stderr) }()
+	go func() { ended <- Run(ctx, []string{"server", "-config", n7}, strings.NewReader(""), &stderr, &stderr) }()
 	c.Eventually(10*time.Second, "DNS of n7", func() error {
-		answer, err := queryDNS(t.Context(), fmt.Sprintf("127.0.0.1:%d", base+2), "example", dns.TypeSOA)
+		answer, err := QueryDNS(t.Context(), fmt.Sprintf("127.0.0.1:%d", base+2), "example", dns.TypeSOA)
 		if err == nil && len(answer.Answer) == 0 {
 			err = fmt.Errorf("answer: %v", answer)
 		}
@@ -256,14 +256,14 @@ func TestDevJoinAndRemove(t *testing.T) {
 	c.MustCLI("cluster", "remove", "n7", "--reason", "test")
 	select {
 	case code := <-ended:
-		if code != exitOK {
+		if code != ExitOK {
 			t.Errorf("the removed node ended with status %d:\n%s", code, stderr.String())
 		}
 	case <-time.After(20 * time.Second):
 		t.Fatal("the removed node still runs")
 	}
 	r := devtest.Run(t, program(t), "server", "--config", n7)
-	if r.Code != exitStayDown || !strings.Contains(r.Stderr, "was removed from its cluster") {
+	if r.Code != ExitNoRestart || !strings.Contains(r.Stderr, "was removed from its cluster") {
 		t.Errorf("start of a removed node: %d %s", r.Code, r.Stderr)
 	}
 	if got := members(t, c); len(got.Members) != 1 {
@@ -289,7 +289,7 @@ func TestStoryDevRemovedNodes(t *testing.T) {
 		}
 		return nil
 	})
-	if code := c.Stop(); code != exitOK {
+	if code := c.Stop(); code != ExitOK {
 		t.Errorf("cadastre dev ended with status %d", code)
 	}
 	c.Run()

@@ -17,8 +17,8 @@ import (
 	"cadastre/registry"
 )
 
-func newDisclosureCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewDisclosureCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "disclosure",
 		Short: "Grant access to personal data, and list who has seen it",
@@ -28,12 +28,12 @@ authorised RDAP user then sees the data over RDAP, with the certificate or OpenI
 grant specifies. Each answer is recorded before it is sent.`,
 		Example: "  cadastre disclosure list",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newDisclosureGrantCommand(a, flags), newDisclosureListCommand(a, flags), newDisclosureRevokeCommand(a, flags), newDisclosureLogCommand(a, flags))
 	return cmd
 }
 
-func newDisclosureGrantCommand(a *app, flags *connFlags) *cobra.Command {
+func newDisclosureGrantCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		cert, purpose, reason string
 		days                  uint32
@@ -52,24 +52,24 @@ e-mail address that the provider has verified.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if days < 1 || days > fsm.MaxGrantDays {
-				return &usageError{fmt.Sprintf("--days %d: a grant is for 1 to %d days", days, fsm.MaxGrantDays)}
+				return &UsageError{Reason: fmt.Sprintf("--days %d: a grant is for 1 to %d days", days, fsm.MaxGrantDays)}
 			}
-			grant := &fsmpb.DisclosureGrant{Id: newROIDPart(), Requester: args[0], Purpose: purpose, Tlds: tlds}
+			grant := &fsmpb.DisclosureGrant{Id: RandomID(), Requester: args[0], Purpose: purpose, Tlds: tlds}
 			if err := setRequester(grant, cert, &openID); err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				clock, err := client.ClockGet(ctx, &clusterpb.ClockGetRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				grant.ExpiresAtMs = time.UnixMilli(clock.GetTimeMs()).Add(time.Duration(days) * 24 * time.Hour).UnixMilli()
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_DisclosureGrant{DisclosureGrant: grant}})
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_DisclosureGrant{DisclosureGrant: grant}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"id": grant.GetId(), "expires_at": instant(grant.GetExpiresAtMs()), "raft_index": result.GetIndex()},
-					fmt.Sprintf("Granted %s until %s.", grant.GetId(), instant(grant.GetExpiresAtMs())))
+				return a.PrintResult(map[string]any{"id": grant.GetId(), "expires_at": FormatTime(grant.GetExpiresAtMs()), "raft_index": result.GetIndex()},
+					fmt.Sprintf("Granted %s until %s.", grant.GetId(), FormatTime(grant.GetExpiresAtMs())))
 			})
 		},
 	}
@@ -89,14 +89,14 @@ func setRequester(grant *fsmpb.DisclosureGrant, cert string, openID *fsmpb.OpenI
 	isOpenID := openID.GetIssuer() != "" && (openID.GetSubject() == "") != (openID.GetEmail() == "")
 	switch {
 	case grant.GetPurpose() == "":
-		return &usageError{"--purpose is required"}
+		return &UsageError{Reason: "--purpose is required"}
 	case cert == "" && isOpenID:
 		grant.Openid = openID
 		return nil
 	case cert == "" || openID.GetIssuer()+openID.GetSubject()+openID.GetEmail() != "":
-		return &usageError{"give either --requester-cert, or --openid-issuer with --openid-subject or --openid-email"}
+		return &UsageError{Reason: "give either --requester-cert, or --openid-issuer with --openid-subject or --openid-email"}
 	}
-	fingerprints, err := readFingerprints([]string{cert}, func(id identity.Identity) error {
+	fingerprints, err := ReadFingerprints([]string{cert}, func(id identity.Identity) error {
 		if id.Kind != identity.KindRequester || id.Name != grant.GetRequester() {
 			return fmt.Errorf("it is of the %s %s, not of the requester %s (\"cadastre ca requester %[3]s\" issues one)", id.Kind, id.Name, grant.GetRequester())
 		}
@@ -109,7 +109,7 @@ func setRequester(grant *fsmpb.DisclosureGrant, cert string, openID *fsmpb.OpenI
 	return nil
 }
 
-func newDisclosureRevokeCommand(a *app, flags *connFlags) *cobra.Command {
+func newDisclosureRevokeCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:     "revoke ID",
@@ -118,12 +118,12 @@ func newDisclosureRevokeCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre disclosure revoke ABCDEFGHIJKLMNOPQ",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_DisclosureRevoke{DisclosureRevoke: &fsmpb.DisclosureRevoke{Id: args[0]}}})
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_DisclosureRevoke{DisclosureRevoke: &fsmpb.DisclosureRevoke{Id: args[0]}}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Revoked %s.", args[0]))
+				return a.PrintResult(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Revoked %s.", args[0]))
 			})
 		},
 	}
@@ -131,8 +131,8 @@ func newDisclosureRevokeCommand(a *app, flags *connFlags) *cobra.Command {
 	return cmd
 }
 
-// grantDocument is a grant for machines.
-type grantDocument struct {
+// GrantDocument is a grant for machines.
+type GrantDocument struct {
 	ID          string   `json:"id"`
 	Requester   string   `json:"requester"`
 	Purpose     string   `json:"purpose"`
@@ -152,14 +152,14 @@ type grantDocument struct {
 }
 
 // knownBy says how the requester proves who he is.
-func (d *grantDocument) knownBy() string {
+func (d *GrantDocument) knownBy() string {
 	if d.Issuer == "" {
 		return "certificate " + d.Certificate[:min(len(d.Certificate), 12)]
 	}
 	return d.Subject + d.Email + " at " + d.Issuer
 }
 
-func newDisclosureListCommand(a *app, flags *connFlags) *cobra.Command {
+func newDisclosureListCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "list",
 		Short: "List the grants",
@@ -168,33 +168,33 @@ each grant, and why.`,
 		Example: "  cadastre disclosure list --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.DisclosureGrants(ctx, &clusterpb.DisclosureGrantsRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				rows := [][]string{{"ID", "REQUESTER", "KNOWN BY", "PURPOSE", "TLDS", "EXPIRES", "REVOKED", "DISCLOSURES"}}
-				documents := []grantDocument{}
+				documents := []GrantDocument{}
 				for _, record := range response.GetGrants() {
 					g := record.GetGrant()
-					d := grantDocument{
+					d := GrantDocument{
 						ID: g.GetId(), Requester: g.GetRequester(), Purpose: g.GetPurpose(), TLDs: append([]string{}, g.GetTlds()...),
-						Certificate: hex.EncodeToString(g.GetCertificateSha256()), CreatedAt: instant(record.GetCreatedAtMs()), CreatedBy: record.GetCreatedBy(),
-						ExpiresAt: instant(g.GetExpiresAtMs()), RevokedAt: instant(record.GetRevokedAtMs()),
+						Certificate: hex.EncodeToString(g.GetCertificateSha256()), CreatedAt: FormatTime(record.GetCreatedAtMs()), CreatedBy: record.GetCreatedBy(),
+						ExpiresAt: FormatTime(g.GetExpiresAtMs()), RevokedAt: FormatTime(record.GetRevokedAtMs()),
 						Reason: record.GetReason(), RevokedBy: record.GetRevokedBy(), RevokedFor: record.GetRevokedFor(), Disclosures: record.GetDisclosures(),
 						Issuer: g.GetOpenid().GetIssuer(), Subject: g.GetOpenid().GetSubject(), Email: g.GetOpenid().GetEmail(),
 					}
 					documents = append(documents, d)
 					rows = append(rows, []string{d.ID, d.Requester, d.knownBy(), d.Purpose, cmp.Or(strings.Join(d.TLDs, ","), "all"), d.ExpiresAt, d.RevokedAt, fmt.Sprint(d.Disclosures)})
 				}
-				return a.result(documents, table(rows))
+				return a.PrintResult(documents, FormatTable(rows))
 			})
 		},
 	}
 }
 
-// disclosureDocument is an answer on record for machines.
-type disclosureDocument struct {
+// DisclosureDocument is an answer on record for machines.
+type DisclosureDocument struct {
 	Number    uint64 `json:"number"`
 	At        string `json:"at"`
 	Grant     string `json:"grant"`
@@ -208,7 +208,7 @@ type disclosureDocument struct {
 	QueryPurpose string `json:"query_purpose"`
 }
 
-func newDisclosureLogCommand(a *app, flags *connFlags) *cobra.Command {
+func newDisclosureLogCommand(a *App, flags *ConnFlags) *cobra.Command {
 	request := &clusterpb.DisclosuresRequest{}
 	cmd := &cobra.Command{
 		Use:   "log",
@@ -219,16 +219,16 @@ never arrived.`,
 		Example: "  cadastre disclosure log --grant ABCDEFGHIJKLMNOPQ",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.Disclosures(ctx, request)
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				rows := [][]string{{"NUMBER", "AT", "REQUESTER", "PURPOSE", "OBJECT", "NODE", "FROM", "GRANT"}}
-				documents := []disclosureDocument{}
+				documents := []DisclosureDocument{}
 				for _, e := range response.GetEntries() {
-					d := disclosureDocument{
-						Number: e.GetNumber(), At: instant(e.GetAtMs()), Grant: e.GetGrantId(), Requester: e.GetRequester(), Purpose: e.GetPurpose(),
+					d := DisclosureDocument{
+						Number: e.GetNumber(), At: FormatTime(e.GetAtMs()), Grant: e.GetGrantId(), Requester: e.GetRequester(), Purpose: e.GetPurpose(),
 						Kind: registry.ObjectKind(e.GetKind()).String(), Object: e.GetKey(), Node: e.GetNode(), Address: e.GetAddress(), QueryPurpose: e.GetQueryPurpose(),
 					}
 					documents = append(documents, d)
@@ -238,7 +238,7 @@ never arrived.`,
 					}
 					rows = append(rows, []string{fmt.Sprint(d.Number), d.At, d.Requester, purpose, d.Kind + " " + d.Object, d.Node, d.Address, d.Grant})
 				}
-				return a.result(documents, table(rows))
+				return a.PrintResult(documents, FormatTable(rows))
 			})
 		},
 	}

@@ -27,7 +27,7 @@ func TestStoryFullDisk(t *testing.T) {
 	}
 	c := devtest.Start(t, program(t), "--nodes", "1", "--replicas", "0")
 	c.MustCLI("epp", "create", "host", "ns1.host.invalid")
-	if code := c.Stop(); code != exitOK {
+	if code := c.Stop(); code != ExitOK {
 		t.Fatalf("stopping ended with %d", code)
 	}
 	data := filepath.Join(c.Dir, "n1", "data")
@@ -53,7 +53,7 @@ func TestStoryFullDisk(t *testing.T) {
 		return readyzSays(c.Node("n1").Metrics, "low-water mark is 64 MiB")
 	})
 	asked := time.Now()
-	if r := c.CLI("epp", "create", "domain", "low.example", "--ns", "ns1.host.invalid"); r.Code == exitOK || !strings.Contains(r.Stdout+r.Stderr, "send the command again later") {
+	if r := c.CLI("epp", "create", "domain", "low.example", "--ns", "ns1.host.invalid"); r.Code == ExitOK || !strings.Contains(r.Stdout+r.Stderr, "send the command again later") {
 		t.Errorf("a command with a low disk: %s%s", r.Stdout, r.Stderr)
 	}
 	if took := time.Since(asked); took > 5*time.Second {
@@ -67,7 +67,7 @@ func TestStoryFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Eventually(10*time.Second, "a command taken again", func() error {
-		if r := c.CLI("epp", "create", "domain", "again.example", "--ns", "ns1.host.invalid"); r.Code != exitOK {
+		if r := c.CLI("epp", "create", "domain", "again.example", "--ns", "ns1.host.invalid"); r.Code != ExitOK {
 			return errors.New(r.Stderr)
 		}
 		return nil
@@ -87,13 +87,13 @@ func TestStoryFullDisk(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.Code == exitOK || !strings.Contains(string(log), "no space left on device") {
+	if r.Code == ExitOK || !strings.Contains(string(log), "no space left on device") {
 		t.Errorf("start on a full disk: status %d %s; the log:\n%s", r.Code, r.Stderr, log)
 	}
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != ExitOK {
 		t.Fatalf("start after space was freed: %d %s", r.Code, r.Stderr)
 	}
 	for _, name := range []string{"before.example", "again.example"} {
@@ -111,7 +111,7 @@ func TestStoryFullDisksOfSome(t *testing.T) {
 		t.Skip("SKIPPED: only root can mount a small file system")
 	}
 	c := devtest.Start(t, program(t))
-	if code := c.Stop(); code != exitOK {
+	if code := c.Stop(); code != ExitOK {
 		t.Fatalf("stopping ended with %d", code)
 	}
 	data := func(id string) string { return filepath.Join(c.Dir, id, "data") }
@@ -140,11 +140,11 @@ func TestStoryFullDisksOfSome(t *testing.T) {
 		}
 		return nil
 	})
-	if r := c.CLI("cluster", "transfer-leader", "n2"); r.Code == exitOK || !strings.Contains(r.Stderr, "MiB are free on its disk") {
+	if r := c.CLI("cluster", "transfer-leader", "n2"); r.Code == ExitOK || !strings.Contains(r.Stderr, "MiB are free on its disk") {
 		t.Errorf("leadership goes to the full disk, and back, without a word: %s%s", r.Stdout, r.Stderr)
 	}
 	c.MustCLI("cluster", "transfer-leader", "n1")
-	if r := create("ns1.one-low.invalid"); r.Code != exitOK {
+	if r := create("ns1.one-low.invalid"); r.Code != ExitOK {
 		t.Errorf("with one low disk of three: %s%s", r.Stdout, r.Stderr)
 	}
 	fill("n3")
@@ -152,7 +152,7 @@ func TestStoryFullDisksOfSome(t *testing.T) {
 	c.Eventually(15*time.Second, "commands are turned away", func() error {
 		tries++
 		r := create(fmt.Sprintf("ns%d.two-low.invalid", tries))
-		if r.Code == exitOK || !strings.Contains(r.Stdout+r.Stderr, "send the command again later") {
+		if r.Code == ExitOK || !strings.Contains(r.Stdout+r.Stderr, "send the command again later") {
 			return fmt.Errorf("%d %s%s", r.Code, r.Stdout, r.Stderr)
 		}
 		return nil
@@ -161,7 +161,7 @@ func TestStoryFullDisksOfSome(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Eventually(15*time.Second, "commands are taken again", func() error {
-		if r := create("ns1.room-again.invalid"); r.Code != exitOK {
+		if r := create("ns1.room-again.invalid"); r.Code != ExitOK {
 			return errors.New(r.Stderr)
 		}
 		return nil

@@ -11,26 +11,26 @@ import (
 	"github.com/miekg/dns"
 )
 
-const dnsPort = "53"
+const DNSPort = "53"
 
-const probeTimeout = 3 * time.Second
+const ProbeTimeout = 3 * time.Second
 
-// exchange asks over UDP, and over TCP if the answer does not fit.
-func exchange(ctx context.Context, question *dns.Msg, address string) (*dns.Msg, time.Duration, error) {
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+// ExchangeDNS asks over UDP, and over TCP if the answer does not fit.
+func ExchangeDNS(ctx context.Context, question *dns.Msg, address string) (*dns.Msg, time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, ProbeTimeout)
 	defer cancel()
-	answer, took, err := (&dns.Client{Net: "udp", Timeout: probeTimeout}).ExchangeContext(ctx, question, address)
+	answer, took, err := (&dns.Client{Net: "udp", Timeout: ProbeTimeout}).ExchangeContext(ctx, question, address)
 	if err == nil && answer.Truncated {
-		answer, took, err = (&dns.Client{Net: "tcp", Timeout: probeTimeout}).ExchangeContext(ctx, question, address)
+		answer, took, err = (&dns.Client{Net: "tcp", Timeout: ProbeTimeout}).ExchangeContext(ctx, question, address)
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("nothing within %s", probeTimeout)
+		err = fmt.Errorf("nothing within %s", ProbeTimeout)
 	}
 	return answer, took, err
 }
 
-// isForDocumentation says so of an address that no host has (RFC 5737, RFC 3849, RFC 9637): nothing is sent to it.
-func isForDocumentation(ip netip.Addr) bool {
+// IsDocumentationAddress says so of an address that no host has (RFC 5737, RFC 3849, RFC 9637): nothing is sent to it.
+func IsDocumentationAddress(ip netip.Addr) bool {
 	return slices.ContainsFunc([]string{"192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24", "2001:db8::/32", "3fff::/20"}, func(network string) bool {
 		return netip.MustParsePrefix(network).Contains(ip.Unmap())
 	})

@@ -30,8 +30,8 @@ const (
 	maxCheckups = 32
 )
 
-func newDoctorCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewDoctorCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	var resolver string
 	cmd := &cobra.Command{
 		Use:   "doctor",
@@ -44,28 +44,28 @@ The exit status is the same as for "cadastre status".`,
 		Example: "  cadastre doctor --context prod\n  cadastre doctor --dev /tmp/cadastre --resolver none",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				found, err := gather(ctx, client)
 				if err != nil {
 					return err
 				}
 				tlds, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				if resolver == "" {
 					resolver = ownResolver()
 				}
 				checks := checkups(found, tlds.GetTlds(), resolver)
 				out := examine(ctx, overviewOf(found, time.Now()).ToDo, checks)
-				if err := a.result(out, out.text()); err != nil {
+				if err := a.PrintResult(out, out.text()); err != nil {
 					return err
 				}
 				return (&overview{Status: out.Status}).exitStatus()
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&resolver, "resolver", "", "host:port of a resolver that knows the parent (default: this machine's; none: do not ask)")
 	return cmd
 }
@@ -154,7 +154,7 @@ func besides(known, listen string) string {
 
 func checkPort(node, what, address, key string) checkup {
 	return func(ctx context.Context) *health.Finding {
-		conn, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", address)
+		conn, err := (&net.Dialer{Timeout: ProbeTimeout}).DialContext(ctx, "tcp", address)
 		if err != nil {
 			return finding(health.Soon, node, fmt.Sprintf("its %s port does not answer at %s from here: %v", what, address, err), "look at "+key+" in its configuration, and at firewalls")
 		}
@@ -188,13 +188,13 @@ func serverCheckups(tld string, server *fsmpb.ApexServer, resolver string) (chec
 		ip, ok := netip.AddrFromSlice(octets)
 		switch {
 		case !ok:
-		case isForDocumentation(ip):
+		case IsDocumentationAddress(ip):
 			checks = append(checks, func(context.Context) *health.Finding {
 				return finding(health.Soon, tld, fmt.Sprintf("its name server %s has the address %s, which is for documentation only", server.GetName(), ip), "give it its own address (cadastre tld apply)")
 			})
 		default:
 			for _, network := range []string{"udp", "tcp"} {
-				checks = append(checks, checkServer(tld, server.GetName(), net.JoinHostPort(ip.String(), dnsPort), network))
+				checks = append(checks, checkServer(tld, server.GetName(), net.JoinHostPort(ip.String(), DNSPort), network))
 			}
 		}
 	}
@@ -213,7 +213,7 @@ func serverCheckups(tld string, server *fsmpb.ApexServer, resolver string) (chec
 
 func checkServer(tld, name, address, network string) checkup {
 	return func(ctx context.Context) *health.Finding {
-		answer, _, err := (&dns.Client{Net: network, Timeout: probeTimeout}).ExchangeContext(ctx, new(dns.Msg).SetQuestion(dns.Fqdn(tld), dns.TypeSOA), address)
+		answer, _, err := (&dns.Client{Net: network, Timeout: ProbeTimeout}).ExchangeContext(ctx, new(dns.Msg).SetQuestion(dns.Fqdn(tld), dns.TypeSOA), address)
 		problem := ""
 		switch {
 		case err != nil:
@@ -230,7 +230,7 @@ func checkServer(tld, name, address, network string) checkup {
 func askResolver(ctx context.Context, resolver, name string, rrtype uint16) (*dns.Msg, error) {
 	question := new(dns.Msg).SetQuestion(dns.Fqdn(name), rrtype)
 	question.CheckingDisabled = true // a broken chain is to be seen, not hidden
-	answer, _, err := exchange(ctx, question, resolver)
+	answer, _, err := ExchangeDNS(ctx, question, resolver)
 	if err == nil && answer.Rcode != dns.RcodeSuccess && answer.Rcode != dns.RcodeNameError {
 		err = errors.New("it answers " + dns.RcodeToString[answer.Rcode])
 	}

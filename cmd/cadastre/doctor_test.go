@@ -38,7 +38,7 @@ func TestParentIsAsked(t *testing.T) {
 		{"an unsigned zone", good[:2], nil, nil},
 		{"a DS record for an unsigned zone", good, nil, []string{"now example"}},
 	} {
-		resolver := serveDNS(t, func(question uint16, m *dns.Msg) {
+		resolver := ServeDNS(t, func(question uint16, m *dns.Msg) {
 			for _, rr := range c.records {
 				if rr.Header().Rrtype == question {
 					m.Answer = append(m.Answer, rr)
@@ -58,10 +58,10 @@ func TestParentIsAsked(t *testing.T) {
 
 // TestCheckupsOfNodesAndServers: a port that is closed, a server that does not serve the zone, a slow disk.
 func TestCheckupsOfNodesAndServers(t *testing.T) {
-	serves := serveDNS(t, func(_ uint16, m *dns.Msg) {
+	serves := ServeDNS(t, func(_ uint16, m *dns.Msg) {
 		m.Authoritative, m.Answer = true, []dns.RR{&dns.SOA{Hdr: dns.RR_Header{Name: "example.", Rrtype: dns.TypeSOA, Class: dns.ClassINET}, Ns: ".", Mbox: "."}}
 	})
-	refuses := serveDNS(t, func(_ uint16, m *dns.Msg) { m.Rcode = dns.RcodeRefused })
+	refuses := ServeDNS(t, func(_ uint16, m *dns.Msg) { m.Rcode = dns.RcodeRefused })
 	for name, c := range map[string]struct {
 		check checkup
 		want  string // part of the text, "" for no finding

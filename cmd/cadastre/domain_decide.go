@@ -10,7 +10,7 @@ import (
 	"cadastre/registry"
 )
 
-func newDomainTransferCommand(a *app, flags *connFlags) *cobra.Command {
+func newDomainTransferCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		why            decision
 		to, registrant string
@@ -29,9 +29,9 @@ of the new registrar replaces all of them.`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if to == "" {
-				return &usageError{"--to is missing: the registrar that gets the domain"}
+				return &UsageError{Reason: "--to is missing: the registrar that gets the domain"}
 			}
-			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
 				c := &fsmpb.DomainServerTransfer{Name: name, To: to, Registrant: registrant, Case: why.about()}
 				return &fsmpb.Command{Body: &fsmpb.Command_DomainServerTransfer{DomainServerTransfer: c}}, fmt.Sprintf("%s is with %s now.", name, to), nil
 			})
@@ -43,7 +43,7 @@ of the new registrar replaces all of them.`,
 	return cmd
 }
 
-func newDomainDeleteCommand(a *app, flags *connFlags) *cobra.Command {
+func newDomainDeleteCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		why decision
 		now bool
@@ -61,7 +61,7 @@ TLD has none, those domains lose these name servers.`,
 		Example: "  cadastre domain delete example.example --reason 'court order'\n  cadastre domain delete example.example --now --reason 'registered in error'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
 				text := fmt.Sprintf("%s is deleted.", name)
 				if now {
 					text = fmt.Sprintf("%s is deleted and will be free within seconds.", name)
@@ -76,7 +76,7 @@ TLD has none, those domains lose these name servers.`,
 	return cmd
 }
 
-func newDomainSetCommand(a *app, flags *connFlags) *cobra.Command {
+func newDomainSetCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		why         decision
 		registrant  string
@@ -93,21 +93,21 @@ servers outside the TLDs of this registry need no host object; it is created for
 		RunE: func(cmd *cobra.Command, args []string) error {
 			changed := cmd.Flags().Changed
 			if !changed("registrant") && !changed("ns") && !changed("ds") {
-				return &usageError{"give --registrant, --ns or --ds"}
+				return &UsageError{Reason: "give --registrant, --ns or --ds"}
 			}
-			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
 				c := &fsmpb.DomainServerSet{Name: name, Case: why.about()}
 				if changed("registrant") {
 					c.Registrant = &registrant
 				}
 				var err error
 				if changed("ns") {
-					if c.NameServers, err = nameServerSet(servers); err != nil {
+					if c.NameServers, err = ParseNameServers(servers); err != nil {
 						return nil, "", err
 					}
 				}
 				if changed("ds") {
-					if c.Ds, err = signerSet(ds); err != nil {
+					if c.Ds, err = ParseDelegationSigners(ds); err != nil {
 						return nil, "", err
 					}
 				}
@@ -117,12 +117,12 @@ servers outside the TLDs of this registry need no host object; it is created for
 	}
 	cmd.Flags().StringVar(&registrant, "registrant", "", "contact of the domain's registrar")
 	cmd.Flags().StringSliceVar(&servers, "ns", nil, "name servers, separated by commas")
-	cmd.Flags().StringArrayVar(&ds, "ds", nil, "DS record as "+dsFormat+" (repeatable)")
+	cmd.Flags().StringArrayVar(&ds, "ds", nil, "DS record as "+DSFormat+" (repeatable)")
 	why.register(cmd.Flags())
 	return cmd
 }
 
-func newDomainRestoreCommand(a *app, flags *connFlags) *cobra.Command {
+func newDomainRestoreCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var why decision
 	cmd := &cobra.Command{
 		Use:   "restore NAME",
@@ -132,7 +132,7 @@ The term stays as it was, so a name that has expired is restored as expired.`,
 		Example: "  cadastre domain restore example.example --reason 'deleted in error'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
 				c := &fsmpb.DomainServerRestore{Name: name, Case: why.about()}
 				return &fsmpb.Command{Body: &fsmpb.Command_DomainServerRestore{DomainServerRestore: c}}, name + " is restored.", nil
 			})
@@ -142,7 +142,7 @@ The term stays as it was, so a name that has expired is restored as expired.`,
 	return cmd
 }
 
-func newDomainRenewCommand(a *app, flags *connFlags) *cobra.Command {
+func newDomainRenewCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		why   decision
 		years uint32
@@ -156,9 +156,9 @@ func newDomainRenewCommand(a *app, flags *connFlags) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("years") && years == 0 {
-				return &usageError{"--years 0: want at least 1"}
+				return &UsageError{Reason: "--years 0: want at least 1"}
 			}
-			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
 				c := &fsmpb.DomainServerRenew{Name: name, PeriodYears: years, Free: free, Case: why.about()}
 				return &fsmpb.Command{Body: &fsmpb.Command_DomainServerRenew{DomainServerRenew: c}}, name + " is renewed.", nil
 			})
@@ -170,14 +170,14 @@ func newDomainRenewCommand(a *app, flags *connFlags) *cobra.Command {
 	return cmd
 }
 
-// nameServerSet reads the names; what is empty is none.
-func nameServerSet(servers []string) (*fsmpb.NameServerSet, error) {
+// ParseNameServers reads the names; what is empty is none.
+func ParseNameServers(servers []string) (*fsmpb.NameServerSet, error) {
 	set := &fsmpb.NameServerSet{}
 	for _, server := range servers {
 		if server == "" {
 			continue
 		}
-		name, err := typedName(server)
+		name, err := ParseName(server)
 		if err != nil {
 			return nil, err
 		}
@@ -186,12 +186,12 @@ func nameServerSet(servers []string) (*fsmpb.NameServerSet, error) {
 	return set, nil
 }
 
-func signerSet(values []string) (*fsmpb.DelegationSignerSet, error) {
+func ParseDelegationSigners(values []string) (*fsmpb.DelegationSignerSet, error) {
 	set := &fsmpb.DelegationSignerSet{}
 	if len(values) == 1 && values[0] == "" {
 		return set, nil
 	}
-	records, err := parseDS("ds", values)
+	records, err := ParseDS("ds", values)
 	if err != nil {
 		return nil, err
 	}
@@ -204,11 +204,11 @@ func signerSet(values []string) (*fsmpb.DelegationSignerSet, error) {
 }
 
 // decide sends what an operator decided about a domain. The command is made for the name in its ASCII form.
-func (a *app) decide(cmd *cobra.Command, flags *connFlags, why *decision, name string, command func(name string) (*fsmpb.Command, string, error)) error {
+func decide(a *App, cmd *cobra.Command, flags *ConnFlags, why *decision, name string, command func(name string) (*fsmpb.Command, string, error)) error {
 	if err := why.check(); err != nil {
 		return err
 	}
-	name, err := typedName(name)
+	name, err := ParseName(name)
 	if err != nil {
 		return err
 	}
@@ -217,8 +217,8 @@ func (a *app) decide(cmd *cobra.Command, flags *connFlags, why *decision, name s
 		return err
 	}
 	wanted.Reason = why.reason
-	return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-		result, err := client.execute(ctx, wanted)
+	return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+		result, err := client.Commit(ctx, wanted)
 		if err != nil {
 			return err
 		}
@@ -227,13 +227,13 @@ func (a *app) decide(cmd *cobra.Command, flags *connFlags, why *decision, name s
 		}
 		document := map[string]any{"domain": name, "raft_index": result.GetIndex()}
 		if result.GetExpiresAtMs() != 0 && (wanted.GetDomainServerRestore() != nil || wanted.GetDomainServerRenew() != nil) {
-			document["expires_at"] = instant(result.GetExpiresAtMs())
+			document["expires_at"] = FormatTime(result.GetExpiresAtMs())
 			text += fmt.Sprintf(" Its term ends at %s.", document["expires_at"])
 		}
 		if wanted.GetDomainServerRenew() != nil {
 			document["charged"], document["currency"] = registry.FormatMinorUnits(result.GetChargedMinor()), result.GetCurrency()
 			text += fmt.Sprintf(" Its registrar was charged %s %s.", document["charged"], result.GetCurrency())
 		}
-		return a.result(document, text)
+		return a.PrintResult(document, text)
 	})
 }

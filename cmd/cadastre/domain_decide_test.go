@@ -40,7 +40,7 @@ func operateDecisions(t *testing.T, c *devtest.Cluster) {
 	do("domain delete decided.example --now", "will be free within seconds")
 	do("registrar move registrar-a --to registrar-b --dry-run", "nothing was changed")
 	for _, wrong := range []string{"domain transfer decided.example", "domain set decided.example --reason x", "domain delete decided.example", "registrar move registrar-a"} {
-		if r := c.CLI(strings.Fields(wrong)...); r.Code != exitUsage {
+		if r := c.CLI(strings.Fields(wrong)...); r.Code != ExitUsage {
 			t.Errorf("%s: %d %s", wrong, r.Code, r.Stderr)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-func newDomainLockCommand(a *app, flags *connFlags) *cobra.Command {
+func newDomainLockCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var why decision
 	cmd := &cobra.Command{
 		Use:   "lock NAME",
@@ -20,7 +20,7 @@ and RDAP show the usual server statuses.`,
 		Example: "  cadastre domain lock bank.example --reason 'contract 12'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
 				return &fsmpb.Command{Body: &fsmpb.Command_DomainLock{DomainLock: &fsmpb.DomainLock{Name: name}}}, fmt.Sprintf("%s is under registry lock.", name), nil
 			})
 		},
@@ -29,7 +29,7 @@ and RDAP show the usual server statuses.`,
 	return cmd
 }
 
-func newDomainUnlockCommand(a *app, flags *connFlags) *cobra.Command {
+func newDomainUnlockCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		why  decision
 		span string
@@ -45,13 +45,13 @@ also lift the lock, if both send the same command with --for within 24 hours.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			hours := time.Duration(0)
 			if span != "" {
-				after, err := parseSpan(span)
+				after, err := ParseSpan(span)
 				if err != nil {
 					return err
 				}
 				hours = after(time.Time{}).Sub(time.Time{})
 			}
-			return a.decide(cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
 				text := fmt.Sprintf("%s is not under registry lock any more.", name)
 				if hours > 0 {
 					text = fmt.Sprintf("The registry lock of %s comes back in %s.", name, hours)

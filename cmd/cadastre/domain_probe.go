@@ -21,10 +21,10 @@ const (
 )
 
 // lookFromOutside asks a node's name server for the delegation, and the domain's own name servers for the domain.
-func lookFromOutside(ctx context.Context, client *admin, f *clusterpb.ExplainNameResponse) (*outside, error) {
+func lookFromOutside(ctx context.Context, client *Client, f *clusterpb.ExplainNameResponse) (*outside, error) {
 	members, err := client.Members(ctx, &clusterpb.MembersRequest{Local: true})
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
 	out := &outside{}
 	for _, m := range members.GetMembers() {
@@ -73,8 +73,8 @@ func addressesOf(ctx context.Context, servers []*clusterpb.DelegatedServer) (out
 			addresses = found
 		}
 		for _, address := range addresses {
-			answer := serverAnswer{name: s.GetName(), address: net.JoinHostPort(address, dnsPort)}
-			if ip, err := netip.ParseAddr(address); err == nil && isForDocumentation(ip) {
+			answer := serverAnswer{name: s.GetName(), address: net.JoinHostPort(address, DNSPort)}
+			if ip, err := netip.ParseAddr(address); err == nil && IsDocumentationAddress(ip) {
 				answer.problem = "the address is for documentation only"
 			}
 			out = append(out, answer)
@@ -161,5 +161,5 @@ func ask(ctx context.Context, address, name string, rrtype uint16) (*dns.Msg, ti
 	question.SetQuestion(dns.Fqdn(name), rrtype)
 	question.RecursionDesired = false
 	question.SetEdns0(1232, true)
-	return exchange(ctx, question, address)
+	return ExchangeDNS(ctx, question, address)
 }

@@ -12,7 +12,7 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-func newDomainWhyCommand(a *app, flags *connFlags) *cobra.Command {
+func newDomainWhyCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "why NAME",
 		Short: "Explain why a name does not resolve",
@@ -29,10 +29,10 @@ Exits with status 0 if the name resolves, 3 if it does not.`,
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				facts, err := client.ExplainName(ctx, &clusterpb.ExplainNameRequest{Name: string(name)})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				out := diagnose.Explain(string(name), facts)
 				if out.Reason == "" {
@@ -42,10 +42,10 @@ Exits with status 0 if the name resolves, 3 if it does not.`,
 					}
 					judgeOutside(out, found)
 				}
-				if err := a.result(out, out.Text()); err != nil || out.Resolves {
+				if err := a.PrintResult(out, out.Text()); err != nil || out.Resolves {
 					return err
 				}
-				return &exitStatusError{exitAttention}
+				return &ExitStatusError{Status: ExitAttention}
 			})
 		},
 	}

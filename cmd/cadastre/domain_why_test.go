@@ -28,13 +28,13 @@ func TestProbes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	well := serveDNS(t, func(question uint16, m *dns.Msg) {
+	well := ServeDNS(t, func(question uint16, m *dns.Msg) {
 		m.Authoritative, m.Answer = true, []dns.RR{soa}
 		if question == dns.TypeDNSKEY {
 			m.Answer = []dns.RR{key, sig}
 		}
 	})
-	refuses := serveDNS(t, func(_ uint16, m *dns.Msg) { m.Rcode = dns.RcodeRefused })
+	refuses := ServeDNS(t, func(_ uint16, m *dns.Msg) { m.Rcode = dns.RcodeRefused })
 	silent, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -29,7 +29,7 @@ type eppFlags struct {
 	paths                identity.Paths
 }
 
-func newEPPCommand(a *app) *cobra.Command {
+func NewEPPCommand(a *App) *cobra.Command {
 	flags := &eppFlags{}
 	cmd := &cobra.Command{
 		Use:   "epp",
@@ -42,16 +42,16 @@ result code is 1xxx and 1 otherwise. With --raw it sends frames as they are.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if len(flags.raw) == 0 {
-				return &usageError{"give a command, or --raw FILE"}
+				return &UsageError{Reason: "give a command, or --raw FILE"}
 			}
-			return a.eppRaw(cmd.Context(), flags)
+			return eppRaw(cmd.Context(), a, flags)
 		},
 	}
 	f := cmd.PersistentFlags()
 	f.StringVar(&flags.dev, "dev", "", "directory of a running \"cadastre dev\" cluster")
 	f.StringVar(&flags.node, "node", "", "with --dev: the node to connect to (default: the first)")
 	f.StringVarP(&flags.registrar, "registrar", "r", "", "with --dev: the registrar to log in as (default: the first)")
-	f.StringVar(&flags.context, "context", "", contextHelp)
+	f.StringVar(&flags.context, "context", "", ContextHelp)
 	f.StringVar(&flags.addr, "addr", "", "host:port of the EPP server (environment: CADASTRE_EPP_ADDR)")
 	f.StringVar(&flags.ca, "ca", "", "CA certificate of the server, PEM (environment: CADASTRE_EPP_CA)")
 	f.StringVar(&flags.cert, "cert", "", "your client certificate, PEM (environment: CADASTRE_EPP_CERT)")
@@ -69,22 +69,22 @@ result code is 1xxx and 1 otherwise. With --raw it sends frames as they are.`,
 
 // complete fills in what no flag says of a server that is no "cadastre dev".
 func (f *eppFlags) complete() error {
-	passwordFile := func(c *connContext) string { return c.EPP.PasswordFile }
+	passwordFile := func(c *ConnContext) string { return c.EPP.PasswordFile }
 	if cmp.Or(f.id, os.Getenv("CADASTRE_EPP_ID"), f.ca, os.Getenv("CADASTRE_EPP_CA")) != "" {
-		passwordFile = func(*connContext) string { return "" } // it is for the context's registrar and for servers that its CA vouches for
+		passwordFile = func(*ConnContext) string { return "" } // it is for the context's registrar and for servers that its CA vouches for
 	}
-	return completeConnection(f.context, []connSetting{
-		{&f.addr, "CADASTRE_EPP_ADDR", func(c *connContext) string { return c.EPP.Addr }},
-		{&f.ca, "CADASTRE_EPP_CA", func(c *connContext) string { return cmp.Or(c.EPP.CA, c.CA) }},
-		{&f.cert, "CADASTRE_EPP_CERT", func(c *connContext) string { return c.EPP.Cert }},
-		{&f.key, "CADASTRE_EPP_KEY", func(c *connContext) string { return c.EPP.Key }},
-		{&f.id, "CADASTRE_EPP_ID", func(c *connContext) string { return c.EPP.ID }},
-		{&f.passwordFile, "CADASTRE_EPP_PASSWORD_FILE", passwordFile},
+	return CompleteConnection(f.context, []ConnSetting{
+		{Value: &f.addr, Variable: "CADASTRE_EPP_ADDR", Context: func(c *ConnContext) string { return c.EPP.Addr }},
+		{Value: &f.ca, Variable: "CADASTRE_EPP_CA", Context: func(c *ConnContext) string { return cmp.Or(c.EPP.CA, c.CA) }},
+		{Value: &f.cert, Variable: "CADASTRE_EPP_CERT", Context: func(c *ConnContext) string { return c.EPP.Cert }},
+		{Value: &f.key, Variable: "CADASTRE_EPP_KEY", Context: func(c *ConnContext) string { return c.EPP.Key }},
+		{Value: &f.id, Variable: "CADASTRE_EPP_ID", Context: func(c *ConnContext) string { return c.EPP.ID }},
+		{Value: &f.passwordFile, Variable: "CADASTRE_EPP_PASSWORD_FILE", Context: passwordFile},
 	})
 }
 
 // resolve fills in where to connect and what to log in with.
-func (f *eppFlags) resolve(a *app, needsPassword bool) error {
+func (f *eppFlags) resolve(a *App, needsPassword bool) error {
 	if f.dev == "" {
 		if err := f.complete(); err != nil {
 			return err
@@ -96,14 +96,14 @@ func (f *eppFlags) resolve(a *app, needsPassword bool) error {
 			}
 		}
 		if len(missing) > 0 {
-			return &usageError{"missing: " + strings.Join(missing, ", ") + "; or give --dev DIR or --context NAME"}
+			return &UsageError{Reason: "missing: " + strings.Join(missing, ", ") + "; or give --dev DIR or --context NAME"}
 		}
 		f.address, f.paths = f.addr, identity.Paths{CA: f.ca, Certificate: f.cert, Key: f.key}
 		if !needsPassword {
 			return nil
 		}
 		var err error
-		f.password, err = a.readPassword(f.passwordFile)
+		f.password, err = a.ReadPassword(f.passwordFile)
 		return err
 	}
 	info, err := devcluster.ReadInfo(f.dev)
@@ -121,33 +121,33 @@ func (f *eppFlags) resolve(a *app, needsPassword bool) error {
 	f.address, f.id, f.password = cmp.Or(f.addr, node.EPP), cmp.Or(f.id, registrar.ID), registrar.Password
 	f.paths = identity.Paths{CA: info.CA, Certificate: cmp.Or(f.cert, registrar.Cert), Key: cmp.Or(f.key, registrar.Key)}
 	if f.passwordFile != "" {
-		f.password, err = a.readPassword(f.passwordFile)
+		f.password, err = a.ReadPassword(f.passwordFile)
 	}
 	return err
 }
 
 // open connects and, unless it is not wanted, logs in.
-func (f *eppFlags) open(ctx context.Context, a *app, login bool) (*eppclient.Client, error) {
+func (f *eppFlags) open(ctx context.Context, a *App, login bool) (*eppclient.Client, error) {
 	if err := f.resolve(a, login); err != nil {
 		return nil, err
 	}
 	if !login {
-		return dialEPP(ctx, f.address, f.paths)
+		return DialEPP(ctx, f.address, f.paths)
 	}
-	return loginEPP(ctx, f.address, f.paths, f.id, f.password)
+	return LoginEPP(ctx, f.address, f.paths, f.id, f.password)
 }
 
 // eppSend logs in, sends the command with the encoded elements of extensions and prints the
 // answer.
-func (a *app) eppSend(ctx context.Context, flags *eppFlags, body eppxml.Body, extensions ...[]byte) error {
+func eppSend(ctx context.Context, a *App, flags *eppFlags, body eppxml.Body, extensions ...[]byte) error {
 	if err := withASCIINames(body); err != nil { // before anybody logs in
 		return err
 	}
-	return a.eppSendMade(ctx, flags, func(context.Context, *eppclient.Client) (eppxml.Body, error) { return body, nil }, extensions...)
+	return eppSendMade(ctx, a, flags, func(context.Context, *eppclient.Client) (eppxml.Body, error) { return body, nil }, extensions...)
 }
 
 // eppSendMade is eppSend for a command that is made in the session.
-func (a *app) eppSendMade(ctx context.Context, flags *eppFlags, prepare func(context.Context, *eppclient.Client) (eppxml.Body, error), extensions ...[]byte) error {
+func eppSendMade(ctx context.Context, a *App, flags *eppFlags, prepare func(context.Context, *eppclient.Client) (eppxml.Body, error), extensions ...[]byte) error {
 	elements, err := extensionElements(extensions)
 	if err != nil {
 		return err
@@ -164,7 +164,7 @@ func (a *app) eppSendMade(ctx context.Context, flags *eppFlags, prepare func(con
 	if err != nil {
 		return err
 	}
-	frame, err := client.Exchange(ctx, eppxml.AppendCommand(nil, &eppxml.Command{Body: body, Extensions: elements, ClTRID: newClTRID()}))
+	frame, err := client.Exchange(ctx, eppxml.AppendCommand(nil, &eppxml.Command{Body: body, Extensions: elements, ClTRID: NewClTRID()}))
 	if err != nil {
 		return &unansweredError{err}
 	}
@@ -172,24 +172,24 @@ func (a *app) eppSendMade(ctx context.Context, flags *eppFlags, prepare func(con
 	if err != nil {
 		return fmt.Errorf("understand the answer: %w", err)
 	}
-	if err := a.printResponse(flags, response, frame); err != nil {
+	if err := printResponse(a, flags, response, frame); err != nil {
 		return err
 	}
 	if renewal, ok := body.(*eppxml.DomainRenew); ok && !response.OK() {
-		a.tellExpiry(ctx, client, renewal)
+		printExpiry(ctx, a, client, renewal)
 	}
-	_, _ = client.Do(ctx, &eppxml.Logout{}, newClTRID()) // a courtesy
+	_, _ = client.Do(ctx, &eppxml.Logout{}, NewClTRID()) // a courtesy
 	if !response.OK() {
-		return &exitStatusError{exitError}
+		return &ExitStatusError{Status: ExitError}
 	}
 	return nil
 }
 
 // eppRaw sends frames as they are and prints what comes back.
-func (a *app) eppRaw(ctx context.Context, flags *eppFlags) error {
+func eppRaw(ctx context.Context, a *App, flags *eppFlags) error {
 	var frames [][]byte
 	for _, name := range flags.raw {
-		frame, err := a.readFrameFile(name)
+		frame, err := readFrameFile(a, name)
 		if err != nil {
 			return err
 		}
@@ -208,18 +208,18 @@ func (a *app) eppRaw(ctx context.Context, flags *eppFlags) error {
 		}
 		response, err := eppxml.ParseResponse(answer)
 		if err != nil { // such as a greeting
-			if _, err := fmt.Fprintf(a.stdout, "%s\n", answer); err != nil {
+			if _, err := fmt.Fprintf(a.Stdout, "%s\n", answer); err != nil {
 				return err
 			}
 			continue
 		}
 		failed = failed || !response.OK()
-		if err := a.printResponse(flags, response, answer); err != nil {
+		if err := printResponse(a, flags, response, answer); err != nil {
 			return err
 		}
 	}
 	if failed {
-		return &exitStatusError{exitError}
+		return &ExitStatusError{Status: ExitError}
 	}
 	return nil
 }
@@ -228,8 +228,8 @@ func (a *app) eppRaw(ctx context.Context, flags *eppFlags) error {
 // their refusal can be tried.
 const maxRawFrameBytes = 16 << 20
 
-func (a *app) readFrameFile(name string) ([]byte, error) {
-	in := a.stdin
+func readFrameFile(a *App, name string) ([]byte, error) {
+	in := a.Stdin
 	if name != "-" {
 		f, err := os.Open(name)
 		if err != nil {

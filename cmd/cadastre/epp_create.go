@@ -8,7 +8,7 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-func newEPPCreateCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPCreateCommand(a *App, flags *eppFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "create",
 		Short:   "Create a domain, host, contact or organisation",
@@ -19,7 +19,7 @@ func newEPPCreateCommand(a *app, flags *eppFlags) *cobra.Command {
 	return cmd
 }
 
-func newEPPCreateDomainCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPCreateDomainCommand(a *App, flags *eppFlags) *cobra.Command {
 	var (
 		period, registrant, auth string
 		ns, contacts             []string
@@ -46,8 +46,8 @@ func newEPPCreateDomainCommand(a *app, flags *eppFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.withAuthInfo(auth, func(auth *eppxml.AuthInfo) error {
-				return a.eppSend(cmd.Context(), flags, &eppxml.DomainCreate{
+			return withAuthInfo(a, auth, func(auth *eppxml.AuthInfo) error {
+				return eppSend(cmd.Context(), a, flags, &eppxml.DomainCreate{
 					Name: args[0], Period: p, NS: nameServers(ns), Registrant: registrant, Contacts: links, AuthInfo: auth,
 				}, elements...)
 			})
@@ -59,7 +59,7 @@ func newEPPCreateDomainCommand(a *app, flags *eppFlags) *cobra.Command {
 	f.StringVar(&registrant, "registrant", "", "contact id of the registrant")
 	f.StringSliceVar(&contacts, "contact", nil, "other contact as ROLE:ID (repeatable)")
 	f.StringVar(&auth, "auth", "", "transfer code, called authInfo in EPP (default: random)")
-	f.StringArrayVar(&extras.ds, "ds", nil, "DS record as "+dsFormat+" (repeatable)")
+	f.StringArrayVar(&extras.ds, "ds", nil, "DS record as "+DSFormat+" (repeatable)")
 	extras.registerFee(f)
 	extras.registerToken(f)
 	extras.registerPhase(f)
@@ -69,7 +69,7 @@ func newEPPCreateDomainCommand(a *app, flags *eppFlags) *cobra.Command {
 	return cmd
 }
 
-func newEPPCreateHostCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPCreateHostCommand(a *App, flags *eppFlags) *cobra.Command {
 	var addresses []string
 	cmd := &cobra.Command{
 		Use:     "host NAME",
@@ -82,14 +82,14 @@ func newEPPCreateHostCommand(a *app, flags *eppFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.eppSend(cmd.Context(), flags, &eppxml.HostCreate{Name: args[0], Addrs: addrs})
+			return eppSend(cmd.Context(), a, flags, &eppxml.HostCreate{Name: args[0], Addrs: addrs})
 		},
 	}
 	cmd.Flags().StringSliceVar(&addresses, "ip", nil, "IP addresses of the host")
 	return cmd
 }
 
-func newEPPCreateContactCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPCreateContactCommand(a *App, flags *eppFlags) *cobra.Command {
 	var (
 		info               eppxml.PostalInfo
 		voice, email, auth string
@@ -105,8 +105,8 @@ func newEPPCreateContactCommand(a *app, flags *eppFlags) *cobra.Command {
 				return err
 			}
 			info.Type = postalType(info.Type, append([]string{info.Name, info.Org, info.Addr.City, info.Addr.SP, info.Addr.PC}, info.Addr.Street...)...)
-			return a.withAuthInfo(auth, func(auth *eppxml.AuthInfo) error {
-				return a.eppSend(cmd.Context(), flags, &eppxml.ContactCreate{
+			return withAuthInfo(a, auth, func(auth *eppxml.AuthInfo) error {
+				return eppSend(cmd.Context(), a, flags, &eppxml.ContactCreate{
 					ID: args[0], PostalInfos: []eppxml.PostalInfo{info}, Voice: optionalPhone(voice), Email: email, AuthInfo: auth,
 				})
 			})

@@ -14,8 +14,8 @@ const (
 	eppAnswerTimeout = 60 * time.Second
 )
 
-// dialEPP connects to an EPP server and reads the greeting.
-func dialEPP(ctx context.Context, address string, paths identity.Paths) (*eppclient.Client, error) {
+// DialEPP connects to an EPP server and reads the greeting.
+func DialEPP(ctx context.Context, address string, paths identity.Paths) (*eppclient.Client, error) {
 	config, err := eppclient.LoadTLS(paths.CA, paths.Certificate, paths.Key)
 	if err != nil {
 		return nil, err
@@ -25,9 +25,9 @@ func dialEPP(ctx context.Context, address string, paths identity.Paths) (*eppcli
 	return eppclient.Dial(ctx, eppclient.Config{Address: address, TLS: config, Timeout: eppAnswerTimeout})
 }
 
-// loginEPP opens a session.
-func loginEPP(ctx context.Context, address string, paths identity.Paths, id, password string) (*eppclient.Client, error) {
-	client, err := dialEPP(ctx, address, paths)
+// LoginEPP opens a session.
+func LoginEPP(ctx context.Context, address string, paths identity.Paths, id, password string) (*eppclient.Client, error) {
+	client, err := DialEPP(ctx, address, paths)
 	if err != nil {
 		return nil, err
 	}
@@ -38,5 +38,5 @@ func loginEPP(ctx context.Context, address string, paths identity.Paths, id, pas
 	return client, nil
 }
 
-// newClTRID returns a client transaction identifier.
-func newClTRID() string { return "CLI-" + newROIDPart() }
+// NewClTRID returns a client transaction identifier.
+func NewClTRID() string { return "CLI-" + RandomID() }

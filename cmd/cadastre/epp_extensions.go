@@ -49,7 +49,7 @@ func (x *eppExtras) parsePhase() (eppxml.LaunchPhase, error) {
 	case "sunrise", "landrush", "claims", "open", "custom":
 		return eppxml.LaunchPhase{Type: kind, Name: name}, nil
 	}
-	return eppxml.LaunchPhase{}, &usageError{fmt.Sprintf("--phase %s: want sunrise, landrush, claims, open or custom, and the name of a custom one after a slash", x.phase)}
+	return eppxml.LaunchPhase{}, &UsageError{Reason: fmt.Sprintf("--phase %s: want sunrise, landrush, claims, open or custom, and the name of a custom one after a slash", x.phase)}
 }
 
 // parseNotices reads claims notices given as ID,NOTAFTER,ACCEPTED.
@@ -57,7 +57,7 @@ func parseNotices(values []string) ([]eppxml.LaunchNotice, error) {
 	var notices []eppxml.LaunchNotice
 	for _, value := range values {
 		parts := strings.Split(value, ",")
-		wrong := &usageError{fmt.Sprintf("--notice %s: want ID,NOTAFTER,ACCEPTED with two times, such as 2027-03-01T12:00:00Z", value)}
+		wrong := &UsageError{Reason: fmt.Sprintf("--notice %s: want ID,NOTAFTER,ACCEPTED with two times, such as 2027-03-01T12:00:00Z", value)}
 		if len(parts) != 3 || parts[0] == "" {
 			return nil, wrong
 		}
@@ -90,7 +90,7 @@ func (x *eppExtras) common(verb string) [][]byte {
 // ofCreate returns the elements for the create of a domain.
 func (x *eppExtras) ofCreate() ([][]byte, error) {
 	elements := x.common("create")
-	records, err := parseDS("ds", x.ds)
+	records, err := ParseDS("ds", x.ds)
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +99,7 @@ func (x *eppExtras) ofCreate() ([][]byte, error) {
 	}
 	if x.phase == "" {
 		if x.apply || len(x.codes)+len(x.notices) > 0 {
-			return nil, &usageError{"--apply, --code and --notice go with --phase"}
+			return nil, &UsageError{Reason: "--apply, --code and --notice go with --phase"}
 		}
 		return elements, nil
 	}
@@ -126,7 +126,7 @@ func (x *eppExtras) ofApplication(encode func([]byte, *eppxml.LaunchID) []byte) 
 		return nil, nil
 	}
 	if x.phase == "" || x.application == "" {
-		return nil, &usageError{"--phase and --application go together"}
+		return nil, &UsageError{Reason: "--phase and --application go together"}
 	}
 	phase, err := x.parsePhase()
 	if err != nil {
@@ -139,7 +139,7 @@ func (x *eppExtras) ofApplication(encode func([]byte, *eppxml.LaunchID) []byte) 
 func (x *eppExtras) ofInfo() ([][]byte, error) {
 	if x.phase == "" {
 		if x.application != "" || x.mark {
-			return nil, &usageError{"--application and --include-mark go with --phase"}
+			return nil, &UsageError{Reason: "--application and --include-mark go with --phase"}
 		}
 		return nil, nil
 	}
@@ -166,7 +166,7 @@ func (x *eppExtras) ofCheck() ([][]byte, error) {
 	}
 	if x.phase == "" {
 		if x.claims {
-			return nil, &usageError{"--claims goes with --phase"}
+			return nil, &UsageError{Reason: "--claims goes with --phase"}
 		}
 		return elements, nil
 	}
@@ -198,7 +198,7 @@ func extensionElements(encoded [][]byte) ([]eppxml.Element, error) {
 func parseInstant(flag, text string) (time.Time, error) {
 	at, err := timetext.Parse(text)
 	if err != nil {
-		return time.Time{}, &usageError{fmt.Sprintf("--%s: %v", flag, err)}
+		return time.Time{}, &UsageError{Reason: fmt.Sprintf("--%s: %v", flag, err)}
 	}
 	return at, nil
 }

@@ -32,7 +32,7 @@ func TestExtensionFlags(t *testing.T) {
 	} {
 		elements, err := test.make()
 		if test.want == "" {
-			if _, isUsage := errors.AsType[*usageError](err); !isUsage {
+			if _, isUsage := errors.AsType[*UsageError](err); !isUsage {
 				t.Errorf("%s: got %v, want wrong usage", name, err)
 			}
 			continue

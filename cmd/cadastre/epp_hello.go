@@ -10,7 +10,7 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-func newEPPHelloCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPHelloCommand(a *App, flags *eppFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "hello",
 		Short:   "Show the server's greeting",
@@ -28,14 +28,14 @@ func newEPPHelloCommand(a *app, flags *eppFlags) *cobra.Command {
 				return err
 			}
 			if flags.xml {
-				_, err := fmt.Fprintf(a.stdout, "%s\n", frame)
+				_, err := fmt.Fprintf(a.Stdout, "%s\n", frame)
 				return err
 			}
 			g, err := eppxml.ParseGreeting(frame)
 			if err != nil {
 				return fmt.Errorf("understand the greeting: %w", err)
 			}
-			return a.result(map[string]any{
+			return a.PrintResult(map[string]any{
 				"server": g.ServerID, "date": g.Date.Format(time.RFC3339Nano), "versions": g.Versions, "languages": g.Langs,
 				"objects": g.ObjURIs, "extensions": append([]string{}, g.ExtURIs...),
 			}, fmt.Sprintf("server: %s\ndate: %s\nversions: %s\nlanguages: %s\nobjects:\n  %s\nextensions:\n  %s",

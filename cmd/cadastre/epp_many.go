@@ -40,17 +40,17 @@ func (m *eppMany) register(f *pflag.FlagSet) {
 func (m *eppMany) args(cmd *cobra.Command, args []string) error {
 	switch {
 	case m.file == "" && m.results != "":
-		return &usageError{"--results goes with -f"}
+		return &UsageError{Reason: "--results goes with -f"}
 	case m.file == "" && len(args) == 0:
-		return &usageError{"give the name of a domain, or -f FILE with many"}
+		return &UsageError{Reason: "give the name of a domain, or -f FILE with many"}
 	case m.file == "":
 		return cobra.ExactArgs(1)(cmd, args)
 	case len(args) > 0:
-		return &usageError{"give a name or -f, not both"}
+		return &UsageError{Reason: "give a name or -f, not both"}
 	case m.results == "" && !m.dryRun:
-		return &usageError{"--results is missing: name a file to record the result for each domain"}
+		return &UsageError{Reason: "--results is missing: name a file to record the result for each domain"}
 	case m.file == "-" && !m.yes && !m.dryRun:
-		return &usageError{"--yes is missing: the names come from standard input, so that nobody can be asked"}
+		return &UsageError{Reason: "--yes is missing: the names come from standard input, so that nobody can be asked"}
 	default:
 		return nil
 	}
@@ -73,8 +73,8 @@ type manyItem struct {
 }
 
 // eppSendMany sends the command for every domain of the file.
-func (a *app) eppSendMany(cmd *cobra.Command, flags *eppFlags, many *eppMany, command manyCommand) error {
-	items, err := a.readManyFile(many.file)
+func eppSendMany(a *App, cmd *cobra.Command, flags *eppFlags, many *eppMany, command manyCommand) error {
+	items, err := readManyFile(a, many.file)
 	if err != nil {
 		return err
 	}
@@ -83,12 +83,12 @@ func (a *app) eppSendMany(cmd *cobra.Command, flags *eppFlags, many *eppMany, co
 		return err
 	}
 	open := slices.DeleteFunc(slices.Clone(items), func(i manyItem) bool { return results.isDone(i.name) })
-	a.say("%s", manyPreview(cmd, command.verb, open, len(items)-len(open)))
+	a.Printf("%s", manyPreview(cmd, command.verb, open, len(items)-len(open)))
 	if many.dryRun || len(open) == 0 {
 		return nil
 	}
 	if !many.yes {
-		if err := a.confirm("Go on?"); err != nil {
+		if err := a.Confirm("Go on?"); err != nil {
 			return err
 		}
 	}
@@ -105,11 +105,11 @@ func (a *app) eppSendMany(cmd *cobra.Command, flags *eppFlags, many *eppMany, co
 	}
 	done := results.count(items)
 	document := map[string]any{"domains": len(items), "done": done, "refused": len(items) - done, "results": many.results}
-	if err := a.result(document, fmt.Sprintf("%d of %d domains are %s. See %s.", done, len(items), command.done, many.results)); err != nil {
+	if err := a.PrintResult(document, fmt.Sprintf("%d of %d domains are %s. See %s.", done, len(items), command.done, many.results)); err != nil {
 		return err
 	}
 	if done < len(items) {
-		return &exitStatusError{exitError}
+		return &ExitStatusError{Status: ExitError}
 	}
 	return nil
 }
@@ -141,13 +141,13 @@ func manyPreview(cmd *cobra.Command, verb string, open []manyItem, done int) str
 }
 
 // readManyFile reads names, one a line or in the column "name" of a CSV, which may have their expiry.
-func (a *app) readManyFile(file string) ([]manyItem, error) {
-	in, closeFile, err := a.openList(file)
+func readManyFile(a *App, file string) ([]manyItem, error) {
+	in, closeFile, err := a.OpenList(file)
 	if err != nil {
 		return nil, err
 	}
 	defer closeFile()
-	names, err := listing.ReadNames(in, file, maxListNames)
+	names, err := listing.ReadNames(in, file, MaxListNames)
 	items := make([]manyItem, len(names))
 	for i, n := range names {
 		items[i] = manyItem{name: string(n.Name), expires: n.ExpiresAt}

@@ -30,7 +30,7 @@ type eppSession interface {
 
 // manySender sends one command after the other, over a new session where it must.
 type manySender struct {
-	app        *app
+	app        *App
 	flags      *eppFlags
 	command    manyCommand
 	extensions []eppxml.Element
@@ -61,7 +61,7 @@ func (s *manySender) sendAll(ctx context.Context, items []manyItem) error {
 			return fmt.Errorf("%s: %w", item.name, err)
 		}
 		if (i+1)%manyProgress == 0 {
-			s.app.say("%d of %d\n", i+1, len(items))
+			s.app.Printf("%d of %d\n", i+1, len(items))
 		}
 	}
 	if s.session != nil {
@@ -83,7 +83,7 @@ func (s *manySender) insist(ctx context.Context, item manyItem) error {
 			return err
 		}
 		if waited == 0 {
-			s.app.say("%s: %v; trying again\n", item.name, err)
+			s.app.Printf("%s: %v; trying again\n", item.name, err)
 		}
 		if err := s.wait(ctx, next); err != nil {
 			return err
@@ -179,7 +179,7 @@ func (s *manySender) isDone(now domainNow, expires time.Time) bool {
 
 // ask sends a command over the session. An answer that sends the client away for a while is an error.
 func (s *manySender) ask(ctx context.Context, body eppxml.Body, extensions []eppxml.Element) (*eppxml.ParsedResponse, error) {
-	frame, err := s.session.Exchange(ctx, eppxml.AppendCommand(nil, &eppxml.Command{Body: body, Extensions: extensions, ClTRID: newClTRID()}))
+	frame, err := s.session.Exchange(ctx, eppxml.AppendCommand(nil, &eppxml.Command{Body: body, Extensions: extensions, ClTRID: NewClTRID()}))
 	if err != nil {
 		return nil, &errTryLater{err}
 	}

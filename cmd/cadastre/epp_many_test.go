@@ -79,7 +79,7 @@ func (r *register) renewMany(t *testing.T, path string, items []manyItem) (strin
 	if err := results.open(items); err != nil {
 		t.Fatal(err)
 	}
-	s := &manySender{app: &app{stderr: io.Discard}, results: results, command: manyCommand{verb: "renew", done: "renewed", body: func(name string, expires time.Time) eppxml.Body {
+	s := &manySender{app: &App{Stderr: io.Discard}, results: results, command: manyCommand{verb: "renew", done: "renewed", body: func(name string, expires time.Time) eppxml.Body {
 		return &eppxml.DomainRenew{Name: name, CurExpDate: expires}
 	}}}
 	s.login = func(context.Context) (eppSession, error) { r.logins++; return registerSession{r}, nil }
@@ -124,7 +124,7 @@ func TestManyRenewalsOnce(t *testing.T) {
 // TestManyRenewalsAfterAKill: the file is as a killed program leaves it, once before and once after the server had the command.
 func TestManyRenewalsAfterAKill(t *testing.T) {
 	r, items := newRegister("a.example", "b.example")
-	path := tempFile(t, "results.csv", "name,code,message\na.example,,sent expires_at 2027-06-01\nb.example,,sent expires_at 2027-06-02\nb.exam")
+	path := TempFile(t, "results.csv", "name,code,message\na.example,,sent expires_at 2027-06-01\nb.example,,sent expires_at 2027-06-02\nb.exam")
 	r.expires["b.example"] = r.expires["b.example"].AddDate(1, 0, 0)
 	got, err := r.renewMany(t, path, items)
 	if want := "name,code,message\na.example,1000,renewed: Message 1000\nb.example,1000,renewed: an earlier start did it\n"; err != nil || got != want || r.renewals != 1 {
@@ -135,14 +135,14 @@ func TestManyRenewalsAfterAKill(t *testing.T) {
 // TestFilesOfResults: what is no file of results, or of another command, is not written over.
 func TestFilesOfResults(t *testing.T) {
 	for content, want := range map[string]string{"my notes\n": "no file of results", "name,code,message\na.example,1000,deleted: done\n": "another command"} {
-		if _, err := readManyResults(tempFile(t, "x.csv", content), "renewed"); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := readManyResults(TempFile(t, "x.csv", content), "renewed"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", content, err)
 		}
 	}
 }
 
 func TestFilesOfManyDomains(t *testing.T) {
-	a := &app{}
+	a := &App{}
 	for content, want := range map[string]string{
 		"a.example\nb.example\n":   "a.example b.example",
 		"name\na.example\n":        "a.example",
@@ -150,7 +150,7 @@ func TestFilesOfManyDomains(t *testing.T) {
 		"\ufeffname;sponsor;expires_at\r\na.example;x;2027-06-01\r\n": "a.example/2027-06-01",
 		"name,sponsor,statuses,created_at,updated_at,expires_at,free_at,registrant,name_servers\na.example,acme,ok,2026-06-01T12:00:00Z,,2027-06-01T12:00:00Z,,,\n": "a.example/2027-06-01",
 	} {
-		items, err := a.readManyFile(tempFile(t, "names", content))
+		items, err := readManyFile(a, TempFile(t, "names", content))
 		var got []string
 		for _, i := range items {
 			if !i.expires.IsZero() {
@@ -163,7 +163,7 @@ func TestFilesOfManyDomains(t *testing.T) {
 		}
 	}
 	for content, want := range map[string]string{"": "names no domain", "a.example\na.example\n": "line 2", "a..b\n": "line 1"} {
-		if _, err := a.readManyFile(tempFile(t, "names", content)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := readManyFile(a, TempFile(t, "names", content)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", content, err)
 		}
 	}

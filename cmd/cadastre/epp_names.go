@@ -18,9 +18,9 @@ func withASCIINames(body eppxml.Body) error {
 		if isASCII {
 			continue
 		}
-		ascii, err := typedName(*name)
+		ascii, err := ParseName(*name)
 		if err != nil {
-			return &usageError{fmt.Sprintf("%v", err)}
+			return &UsageError{Reason: fmt.Sprintf("%v", err)}
 		}
 		*name = ascii
 	}

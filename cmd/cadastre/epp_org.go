@@ -6,7 +6,7 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-func newEPPCreateOrgCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPCreateOrgCommand(a *App, flags *eppFlags) *cobra.Command {
 	var (
 		roles, contacts          []string
 		parent, name, email, url string
@@ -20,7 +20,7 @@ func newEPPCreateOrgCommand(a *app, flags *eppFlags) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(roles) == 0 {
-				return &usageError{"missing: --role, one of registrar, reseller, privacyproxy and dns-operator"}
+				return &UsageError{Reason: "missing: --role, one of registrar, reseller, privacyproxy and dns-operator"}
 			}
 			create := &eppxml.OrgCreate{ID: args[0], Parent: parent, Email: email}
 			for _, role := range roles {
@@ -39,7 +39,7 @@ func newEPPCreateOrgCommand(a *app, flags *eppFlags) *cobra.Command {
 			for _, link := range links {
 				create.Contacts = append(create.Contacts, eppxml.OrgContact{Type: link.Type, ID: link.ID})
 			}
-			return a.eppSend(cmd.Context(), flags, create)
+			return eppSend(cmd.Context(), a, flags, create)
 		},
 	}
 	f := cmd.Flags()

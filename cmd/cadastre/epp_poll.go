@@ -6,7 +6,7 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-func newEPPPollCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPPollCommand(a *App, flags *eppFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "poll", Short: "Read the first message of the queue",
 		Long: `Shows the first message that waits for you: a change to your objects by others or by the registry. It stays first
@@ -15,7 +15,7 @@ until you acknowledge it with its number.`,
   cadastre epp poll ack 1`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.eppSend(cmd.Context(), flags, &eppxml.Poll{Op: eppxml.PollRequest})
+			return eppSend(cmd.Context(), a, flags, &eppxml.Poll{Op: eppxml.PollRequest})
 		},
 	}
 	cmd.AddCommand(&cobra.Command{
@@ -24,7 +24,7 @@ until you acknowledge it with its number.`,
 		Example: "  cadastre epp poll ack 1",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.eppSend(cmd.Context(), flags, &eppxml.Poll{Op: eppxml.PollAck, MsgID: args[0]})
+			return eppSend(cmd.Context(), a, flags, &eppxml.Poll{Op: eppxml.PollAck, MsgID: args[0]})
 		},
 	})
 	return cmd

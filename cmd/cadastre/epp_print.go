@@ -39,9 +39,9 @@ func elementDocuments(elements []eppxml.Element, scope string) []elementDocument
 }
 
 // printResponse shows an answer: as it came, as JSON, or for people.
-func (a *app) printResponse(flags *eppFlags, r *eppxml.ParsedResponse, frame []byte) error {
+func printResponse(a *App, flags *eppFlags, r *eppxml.ParsedResponse, frame []byte) error {
 	if flags.xml {
-		_, err := fmt.Fprintf(a.stdout, "%s\n", frame)
+		_, err := fmt.Fprintf(a.Stdout, "%s\n", frame)
 		return err
 	}
 	result := r.Results[0]
@@ -82,7 +82,7 @@ func (a *app) printResponse(flags *eppFlags, r *eppxml.ParsedResponse, frame []b
 		}
 	}
 	fmt.Fprintf(&b, "svTRID: %s\n", r.SvTRID)
-	return a.result(document, b.String())
+	return a.PrintResult(document, b.String())
 }
 
 // writeElements lists elements as "name: text", with attributes in brackets and children

@@ -11,7 +11,7 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-func newEPPRenewCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPRenewCommand(a *App, flags *eppFlags) *cobra.Command {
 	group := &cobra.Command{
 		Use: "renew", Short: "Renew domains", Long: "Extends the registration of a domain, or of many.",
 		Example: "  cadastre epp renew domain demo.example --period 1y\n" +
@@ -31,19 +31,19 @@ the present one is looked up, and shown.` + manyHelp,
 			day := time.Time{}
 			if expires != "" {
 				if day, err = time.Parse(time.DateOnly, expires); err != nil {
-					return &usageError{fmt.Sprintf("--expires %q: want the present expiry date, such as 2027-06-01", expires)}
+					return &UsageError{Reason: fmt.Sprintf("--expires %q: want the present expiry date, such as 2027-06-01", expires)}
 				}
 			}
 			body := func(name string, expires time.Time) eppxml.Body {
 				return &eppxml.DomainRenew{Name: name, CurExpDate: expires, Period: p}
 			}
 			if many.file != "" {
-				return a.eppSendMany(cmd, flags, many, manyCommand{verb: "renew", done: "renewed", body: body, expires: day, extensions: extras.common("renew")})
+				return eppSendMany(a, cmd, flags, many, manyCommand{verb: "renew", done: "renewed", body: body, expires: day, extensions: extras.common("renew")})
 			}
-			return a.eppSendMade(cmd.Context(), flags, func(ctx context.Context, client *eppclient.Client) (eppxml.Body, error) {
+			return eppSendMade(cmd.Context(), a, flags, func(ctx context.Context, client *eppclient.Client) (eppxml.Body, error) {
 				if day.IsZero() {
 					var err error
-					if day, err = a.lookUpExpiry(ctx, client, args[0]); err != nil {
+					if day, err = lookUpExpiry(ctx, a, client, args[0]); err != nil {
 						return nil, err
 					}
 				}
@@ -60,12 +60,12 @@ the present one is looked up, and shown.` + manyHelp,
 }
 
 // lookUpExpiry asks when a domain expires and says so, for who wants to repeat the renewal.
-func (a *app) lookUpExpiry(ctx context.Context, client *eppclient.Client, name string) (time.Time, error) {
+func lookUpExpiry(ctx context.Context, a *App, client *eppclient.Client, name string) (time.Time, error) {
 	info := &eppxml.DomainInfo{Name: name}
 	if err := withASCIINames(info); err != nil {
 		return time.Time{}, err
 	}
-	response, err := client.Must(ctx, info, newClTRID())
+	response, err := client.Must(ctx, info, NewClTRID())
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -73,18 +73,18 @@ func (a *app) lookUpExpiry(ctx context.Context, client *eppclient.Client, name s
 	if at.IsZero() {
 		return time.Time{}, fmt.Errorf("the server does not say when %s expires: give --expires", name)
 	}
-	a.say("%s expires on %s. If no answer comes, repeat the command with --expires %[2]s: it renews once.\n", name, at.UTC().Format(time.DateOnly))
+	a.Printf("%s expires on %s. If no answer comes, repeat the command with --expires %[2]s: it renews once.\n", name, at.UTC().Format(time.DateOnly))
 	return at, nil
 }
 
-// tellExpiry names the date that a refused renewal should have had, if that was wrong.
-func (a *app) tellExpiry(ctx context.Context, client *eppclient.Client, renewal *eppxml.DomainRenew) {
-	response, err := client.Do(ctx, &eppxml.DomainInfo{Name: renewal.Name}, newClTRID())
+// printExpiry names the date that a refused renewal should have had, if that was wrong.
+func printExpiry(ctx context.Context, a *App, client *eppclient.Client, renewal *eppxml.DomainRenew) {
+	response, err := client.Do(ctx, &eppxml.DomainInfo{Name: renewal.Name}, NewClTRID())
 	if err != nil || !response.OK() {
 		return // the refusal was printed
 	}
 	day := expiryOf(response).UTC().Format(time.DateOnly)
 	if !expiryOf(response).IsZero() && day != renewal.CurExpDate.Format(time.DateOnly) {
-		_, _ = fmt.Fprintf(a.stderr, "%s expires on %s: renew it with --expires %s\n", renewal.Name, day, day) // the refusal was printed
+		_, _ = fmt.Fprintf(a.Stderr, "%s expires on %s: renew it with --expires %s\n", renewal.Name, day, day) // the refusal was printed
 	}
 }

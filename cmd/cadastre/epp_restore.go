@@ -6,7 +6,7 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-func newEPPRestoreCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPRestoreCommand(a *App, flags *eppFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restore",
 		Short: "Restore a deleted domain",
@@ -18,7 +18,7 @@ of a restore, and then the report that explains it.`,
 	return cmd
 }
 
-func newEPPRestoreRequestCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPRestoreRequestCommand(a *App, flags *eppFlags) *cobra.Command {
 	extras := &eppExtras{}
 	group := &cobra.Command{
 		Use: "request", Short: "Ask for a restore", Long: "Asks for the restore of a domain in its redemption period.",
@@ -28,7 +28,7 @@ func newEPPRestoreRequestCommand(a *app, flags *eppFlags) *cobra.Command {
 		Use: "domain NAME", Short: "Ask for the restore of a domain", Long: group.Long, Example: group.Example, Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			elements := append([][]byte{eppxml.AppendRGPUpdate(nil, &eppxml.RGPRestore{Op: eppxml.RestoreRequest})}, extras.common("update")...)
-			return a.eppSend(cmd.Context(), flags, &eppxml.DomainUpdate{Name: args[0], Chg: &eppxml.DomainChg{}}, elements...)
+			return eppSend(cmd.Context(), a, flags, &eppxml.DomainUpdate{Name: args[0], Chg: &eppxml.DomainChg{}}, elements...)
 		},
 	}
 	extras.registerFee(domain.Flags())
@@ -36,7 +36,7 @@ func newEPPRestoreRequestCommand(a *app, flags *eppFlags) *cobra.Command {
 	return group
 }
 
-func newEPPRestoreReportCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPRestoreReportCommand(a *App, flags *eppFlags) *cobra.Command {
 	var deleted, restored string
 	report := &eppxml.RGPReport{}
 	group := &cobra.Command{
@@ -57,7 +57,7 @@ func newEPPRestoreReportCommand(a *app, flags *eppFlags) *cobra.Command {
 				return err
 			}
 			element := eppxml.AppendRGPUpdate(nil, &eppxml.RGPRestore{Op: eppxml.RestoreReport, Report: report})
-			return a.eppSend(cmd.Context(), flags, &eppxml.DomainUpdate{Name: args[0], Chg: &eppxml.DomainChg{}}, element)
+			return eppSend(cmd.Context(), a, flags, &eppxml.DomainUpdate{Name: args[0], Chg: &eppxml.DomainChg{}}, element)
 		},
 	}
 	f := domain.Flags()

@@ -23,7 +23,7 @@ type eppObjects struct {
 }
 
 // newEPPObjectsCommand makes VERB domain|host|contact|org NAME.
-func newEPPObjectsCommand(a *app, flags *eppFlags, o eppObjects) *cobra.Command {
+func newEPPObjectsCommand(a *App, flags *eppFlags, o eppObjects) *cobra.Command {
 	group := &cobra.Command{Use: o.verb, Short: o.short, Long: o.long, Example: o.example}
 	for _, kind := range []string{"domain", "host", "contact", "org"} {
 		body := o.bodies[kind]
@@ -35,17 +35,17 @@ func newEPPObjectsCommand(a *app, flags *eppFlags, o eppObjects) *cobra.Command 
 			Use: use, Short: fmt.Sprintf("%s (%s)", o.short, kind), Long: o.long, Example: o.example, Args: args,
 			RunE: func(cmd *cobra.Command, names []string) error {
 				if kind != "domain" {
-					return a.eppSend(cmd.Context(), flags, body(names))
+					return eppSend(cmd.Context(), a, flags, body(names))
 				}
 				elements, err := o.elements()
 				if err != nil {
 					return err
 				}
 				if o.forMany != nil && o.forMany.file != "" {
-					return a.eppSendMany(cmd, flags, o.forMany, manyCommand{verb: o.verb, done: o.done, extensions: elements,
+					return eppSendMany(a, cmd, flags, o.forMany, manyCommand{verb: o.verb, done: o.done, extensions: elements,
 						body: func(name string, _ time.Time) eppxml.Body { return body([]string{name}) }})
 				}
-				return a.eppSend(cmd.Context(), flags, body(names), elements...)
+				return eppSend(cmd.Context(), a, flags, body(names), elements...)
 			},
 		}
 		if kind == "domain" {
@@ -60,7 +60,7 @@ func newEPPObjectsCommand(a *app, flags *eppFlags, o eppObjects) *cobra.Command 
 	return group
 }
 
-func newEPPCheckCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPCheckCommand(a *App, flags *eppFlags) *cobra.Command {
 	extras := &eppExtras{}
 	return newEPPObjectsCommand(a, flags, eppObjects{
 		elements: extras.ofCheck,
@@ -84,7 +84,7 @@ func newEPPCheckCommand(a *app, flags *eppFlags) *cobra.Command {
 	})
 }
 
-func newEPPDeleteCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPDeleteCommand(a *App, flags *eppFlags) *cobra.Command {
 	extras := &eppExtras{}
 	return newEPPObjectsCommand(a, flags, eppObjects{
 		elements: func() ([][]byte, error) { return extras.ofApplication(eppxml.AppendLaunchDelete) },
@@ -102,7 +102,7 @@ func newEPPDeleteCommand(a *app, flags *eppFlags) *cobra.Command {
 	})
 }
 
-func newEPPInfoCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPInfoCommand(a *App, flags *eppFlags) *cobra.Command {
 	var auth string
 	extras := &eppExtras{}
 	cmd := newEPPObjectsCommand(a, flags, eppObjects{

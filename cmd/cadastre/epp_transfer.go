@@ -24,7 +24,7 @@ func transferVerbs() []transferVerb {
 	}
 }
 
-func newEPPTransferCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPTransferCommand(a *App, flags *eppFlags) *cobra.Command {
 	group := &cobra.Command{
 		Use: "transfer", Short: "Move objects between registrars",
 		Long: `Asks for the transfer of a domain or contact, answers such a request, or shows its state.
@@ -38,7 +38,7 @@ Without an answer the registry approves after the time that the TLD's policy set
 	return group
 }
 
-func newEPPTransferVerb(a *app, flags *eppFlags, verb transferVerb) *cobra.Command {
+func newEPPTransferVerb(a *App, flags *eppFlags, verb transferVerb) *cobra.Command {
 	var auth, roid, period string
 	extras := &eppExtras{}
 	example := fmt.Sprintf("  cadastre epp transfer %s domain demo.example", verb.op)
@@ -60,7 +60,7 @@ func newEPPTransferVerb(a *app, flags *eppFlags, verb transferVerb) *cobra.Comma
 			if err != nil {
 				return err
 			}
-			return a.eppSend(cmd.Context(), flags, &eppxml.DomainTransfer{Op: verb.op, Name: args[0], Period: p, AuthInfo: authInfo()}, extras.common("transfer")...)
+			return eppSend(cmd.Context(), a, flags, &eppxml.DomainTransfer{Op: verb.op, Name: args[0], Period: p, AuthInfo: authInfo()}, extras.common("transfer")...)
 		},
 	}
 	contact := &cobra.Command{
@@ -72,7 +72,7 @@ func newEPPTransferVerb(a *app, flags *eppFlags, verb transferVerb) *cobra.Comma
 					return err
 				}
 			}
-			return a.eppSend(cmd.Context(), flags, &eppxml.ContactTransfer{Op: verb.op, ID: args[0], AuthInfo: authInfo()})
+			return eppSend(cmd.Context(), a, flags, &eppxml.ContactTransfer{Op: verb.op, ID: args[0], AuthInfo: authInfo()})
 		},
 	}
 	group.PersistentFlags().StringVar(&auth, "auth", "", "transfer code (authInfo) of the object, or of a contact of the domain")

@@ -9,7 +9,7 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-func newEPPUpdateCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPUpdateCommand(a *App, flags *eppFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "update",
 		Short:   "Change a domain, host or contact",
@@ -20,7 +20,7 @@ func newEPPUpdateCommand(a *app, flags *eppFlags) *cobra.Command {
 	return cmd
 }
 
-func newEPPUpdateDomainCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPUpdateDomainCommand(a *App, flags *eppFlags) *cobra.Command {
 	var (
 		addNS, remNS, addStatus, remStatus, addContact, remContact []string
 		registrant, auth                                           string
@@ -67,12 +67,12 @@ or of an application that is named by --phase and --application.` + manyHelp,
 			if err != nil {
 				return err
 			}
-			return a.updateDomains(cmd, flags, many, update, append(elements, security...))
+			return updateDomains(a, cmd, flags, many, update, append(elements, security...))
 		},
 	}
 	f := cmd.Flags()
 	many.register(f)
-	f.StringArrayVar(&addDS, "add-ds", nil, "DS record to add, as "+dsFormat+" (repeatable)")
+	f.StringArrayVar(&addDS, "add-ds", nil, "DS record to add, as "+DSFormat+" (repeatable)")
 	f.StringArrayVar(&remDS, "rem-ds", nil, "DS record to remove (repeatable)")
 	f.BoolVar(&remAllDS, "rem-all-ds", false, "remove all DS records and keys")
 	extras.registerApplication(f)
@@ -88,11 +88,11 @@ or of an application that is named by --phase and --application.` + manyHelp,
 }
 
 // updateDomains sends the update of one domain, or the same for many.
-func (a *app) updateDomains(cmd *cobra.Command, flags *eppFlags, many *eppMany, update *eppxml.DomainUpdate, extensions [][]byte) error {
+func updateDomains(a *App, cmd *cobra.Command, flags *eppFlags, many *eppMany, update *eppxml.DomainUpdate, extensions [][]byte) error {
 	if many.file == "" {
-		return a.eppSend(cmd.Context(), flags, update, extensions...)
+		return eppSend(cmd.Context(), a, flags, update, extensions...)
 	}
-	return a.eppSendMany(cmd, flags, many, manyCommand{verb: "update", done: "updated", extensions: extensions, body: func(name string, _ time.Time) eppxml.Body {
+	return eppSendMany(a, cmd, flags, many, manyCommand{verb: "update", done: "updated", extensions: extensions, body: func(name string, _ time.Time) eppxml.Body {
 		one := *update
 		one.Name = name
 		return &one
@@ -102,14 +102,14 @@ func (a *app) updateDomains(cmd *cobra.Command, flags *eppFlags, many *eppMany, 
 // updateOfDS returns the element that changes DS records, none if nothing changes.
 func updateOfDS(add, remove []string, removeAll bool) ([][]byte, error) {
 	if removeAll && len(remove) > 0 {
-		return nil, &usageError{"give --rem-ds or --rem-all-ds, not both"}
+		return nil, &UsageError{Reason: "give --rem-ds or --rem-all-ds, not both"}
 	}
 	update := &eppxml.SecDNSUpdate{}
-	added, err := parseDS("add-ds", add)
+	added, err := ParseDS("add-ds", add)
 	if err != nil {
 		return nil, err
 	}
-	removed, err := parseDS("rem-ds", remove)
+	removed, err := ParseDS("rem-ds", remove)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +128,7 @@ func updateOfDS(add, remove []string, removeAll bool) ([][]byte, error) {
 	return [][]byte{eppxml.AppendSecDNSUpdate(nil, update)}, nil
 }
 
-func newEPPUpdateHostCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPUpdateHostCommand(a *App, flags *eppFlags) *cobra.Command {
 	var (
 		addAddr, remAddr, addStatus, remStatus []string
 		newName                                string
@@ -154,7 +154,7 @@ func newEPPUpdateHostCommand(a *app, flags *eppFlags) *cobra.Command {
 					*part.into = &eppxml.HostAddRem{Addrs: addrs, Statuses: eppxml.StatusesOf(part.status)}
 				}
 			}
-			return a.eppSend(cmd.Context(), flags, update)
+			return eppSend(cmd.Context(), a, flags, update)
 		},
 	}
 	f := cmd.Flags()
@@ -166,7 +166,7 @@ func newEPPUpdateHostCommand(a *app, flags *eppFlags) *cobra.Command {
 	return cmd
 }
 
-func newEPPUpdateContactCommand(a *app, flags *eppFlags) *cobra.Command {
+func newEPPUpdateContactCommand(a *App, flags *eppFlags) *cobra.Command {
 	var (
 		addStatus, remStatus []string
 		voice, email, auth   string
@@ -182,7 +182,7 @@ func newEPPUpdateContactCommand(a *app, flags *eppFlags) *cobra.Command {
 			if voice+email+auth != "" {
 				update.Chg = &eppxml.ContactChg{Voice: optionalPhone(voice), Email: email, AuthInfo: optionalAuthInfo(auth)}
 			}
-			return a.eppSend(cmd.Context(), flags, update)
+			return eppSend(cmd.Context(), a, flags, update)
 		},
 	}
 	f := cmd.Flags()

@@ -22,7 +22,7 @@ func parsePeriod(s string) (eppxml.Period, error) {
 	}
 	parts := regexp.MustCompile(`^(\d{1,2})([ym]?)$`).FindStringSubmatch(s)
 	if parts == nil {
-		return eppxml.Period{}, &usageError{fmt.Sprintf("--period %s: want a period such as 1y or 18m", s)}
+		return eppxml.Period{}, &UsageError{Reason: fmt.Sprintf("--period %s: want a period such as 1y or 18m", s)}
 	}
 	count, _ := strconv.Atoi(parts[1]) // two digits
 	return eppxml.Period{Count: count, Unit: cmp.Or(parts[2], eppxml.UnitYear)}, nil
@@ -34,7 +34,7 @@ func parseContacts(flag string, values []string) ([]eppxml.DomainContact, error)
 	for _, value := range values {
 		role, id, ok := strings.Cut(value, ":")
 		if !ok || id == "" {
-			return nil, &usageError{fmt.Sprintf("--%s %s: want ROLE:ID, such as admin:jd1", flag, value)}
+			return nil, &UsageError{Reason: fmt.Sprintf("--%s %s: want ROLE:ID, such as admin:jd1", flag, value)}
 		}
 		contacts = append(contacts, eppxml.DomainContact{Type: role, ID: id})
 	}
@@ -47,7 +47,7 @@ func parseAddrs(flag string, values []string) ([]eppxml.HostAddr, error) {
 	for _, value := range values {
 		ip, err := netip.ParseAddr(value)
 		if err != nil {
-			return nil, &usageError{fmt.Sprintf("--%s %s: want an IP address", flag, value)}
+			return nil, &UsageError{Reason: fmt.Sprintf("--%s %s: want an IP address", flag, value)}
 		}
 		addrs = append(addrs, eppxml.HostAddrOf(ip))
 	}
@@ -63,16 +63,16 @@ func nameServers(hosts []string) *eppxml.NameServers {
 }
 
 // withAuthInfo runs create with the password given or a random one, and shows that one unless the object was refused.
-func (a *app) withAuthInfo(password string, create func(*eppxml.AuthInfo) error) error {
+func withAuthInfo(a *App, password string, create func(*eppxml.AuthInfo) error) error {
 	if password != "" {
 		return create(&eppxml.AuthInfo{Password: password})
 	}
-	password = newAuthInfo()
+	password = NewAuthInfo()
 	err := create(&eppxml.AuthInfo{Password: password})
 	if _, isUnanswered := errors.AsType[*unansweredError](err); isUnanswered {
-		a.say("If it was created all the same, its authInfo is %s\n", password)
+		a.Printf("If it was created all the same, its authInfo is %s\n", password)
 	} else if err == nil {
-		a.say("authInfo: %s\n", password)
+		a.Printf("authInfo: %s\n", password)
 	}
 	return err
 }
@@ -94,12 +94,12 @@ func requireFlags(cmd *cobra.Command, names ...string) error {
 	if len(missing) == 0 {
 		return nil
 	}
-	return &usageError{"missing: " + strings.Join(missing, ", ")}
+	return &UsageError{Reason: "missing: " + strings.Join(missing, ", ")}
 }
 
-// newAuthInfo returns random authorisation information of 130 bits, which TLDs that keep to
+// NewAuthInfo returns random authorisation information of 130 bits, which TLDs that keep to
 // RFC 9154 accept.
-func newAuthInfo() string { return rand.Text() }
+func NewAuthInfo() string { return rand.Text() }
 
 // optionalAuthInfo returns nil for no password.
 func optionalAuthInfo(password string) *eppxml.AuthInfo {

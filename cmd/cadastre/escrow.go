@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func newEscrowCommand(a *app) *cobra.Command {
+func NewEscrowCommand(a *App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "escrow",
 		Short: "Write, check and send a TLD's escrow deposits",

@@ -17,8 +17,8 @@ import (
 // depositPoll is how often "escrow send" asks how far the deposits are.
 const depositPoll = 500 * time.Millisecond
 
-func newEscrowSendCommand(a *app) *cobra.Command {
-	flags, send := &connFlags{}, &fsmpb.EscrowSend{}
+func newEscrowSendCommand(a *App) *cobra.Command {
+	flags, send := &ConnFlags{}, &fsmpb.EscrowSend{}
 	var date, reason string
 	var wait time.Duration
 	cmd := &cobra.Command{
@@ -32,24 +32,24 @@ is 1 if an attempt fails or --wait runs out; the cluster keeps trying.`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if date == "" {
-				return &usageError{"--date is required: the day of the deposit, such as 2027-03-01"}
+				return &UsageError{Reason: "--date is required: the day of the deposit, such as 2027-03-01"}
 			}
 			if send.DayMs, err = depositDay(date); err != nil {
 				return err
 			}
-			if send.Tld, err = typedName(args[0]); err != nil {
+			if send.Tld, err = ParseName(args[0]); err != nil {
 				return err
 			}
-			if err := flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				_, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_EscrowSend{EscrowSend: send}})
+			if err := flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_EscrowSend{EscrowSend: send}})
 				return err
 			}); err != nil {
 				return err
 			}
-			return a.awaitDeposits(cmd, flags, send, wait)
+			return awaitDeposits(a, cmd, flags, send, wait)
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&date, "date", "", "the day of the deposit, such as 2027-03-01")
 	cmd.Flags().StringVar(&send.To, "to", "", "only for the recipient with this address, even if it is not scheduled for that day")
 	cmd.Flags().BoolVar(&send.Full, "full", false, "a full deposit in the place of a differential one")
@@ -60,11 +60,11 @@ is 1 if an attempt fails or --wait runs out; the cluster keeps trying.`,
 }
 
 // awaitDeposits shows the deposits once each is closed or has failed. It connects anew each time: the node that it asked may die.
-func (a *app) awaitDeposits(cmd *cobra.Command, flags *connFlags, send *fsmpb.EscrowSend, wait time.Duration) error {
+func awaitDeposits(a *App, cmd *cobra.Command, flags *ConnFlags, send *fsmpb.EscrowSend, wait time.Duration) error {
 	for end := time.Now().Add(wait); ; {
 		var recipients []escrowRecipient
 		var members *clusterpb.MembersResponse
-		if err := flags.withAdmin(cmd, func(ctx context.Context, client *admin) (err error) {
+		if err := flags.WithAdmin(cmd, func(ctx context.Context, client *Client) (err error) {
 			members, _ = client.Members(ctx, &clusterpb.MembersRequest{}) // not for staff of some TLDs
 			recipients, err = readEscrowStatus(ctx, client, &clusterpb.EscrowStatusRequest{Tld: send.GetTld(), DayMs: send.GetDayMs()})
 			return err
@@ -89,6 +89,6 @@ func (a *app) awaitDeposits(cmd *cobra.Command, flags *connFlags, send *fsmpb.Es
 		default:
 			outcome = fmt.Errorf("the deposit is not through yet, and the cluster goes on trying; see: cadastre escrow status %s", send.GetTld())
 		}
-		return errors.Join(a.result(recipients, escrowText(recipients)), outcome)
+		return errors.Join(a.PrintResult(recipients, escrowText(recipients)), outcome)
 	}
 }

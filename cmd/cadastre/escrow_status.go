@@ -40,8 +40,8 @@ type escrowDeposit struct {
 	Omitted      uint64 `json:"omitted_names"`
 }
 
-func newEscrowStatusCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func newEscrowStatusCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	var date string
 	cmd := &cobra.Command{
 		Use:   "status [TLD]",
@@ -53,27 +53,27 @@ again), reporting (it has arrived, ICANN is yet to be told), reported, delivered
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			request := &clusterpb.EscrowStatusRequest{}
 			if request.DayMs, err = depositDay(date); err == nil && len(args) > 0 {
-				request.Tld, err = typedName(args[0])
+				request.Tld, err = ParseName(args[0])
 			}
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				recipients, err := readEscrowStatus(ctx, client, request)
 				if err != nil {
 					return err
 				}
-				return a.result(recipients, escrowText(recipients)+senderNote(ctx, client, recipients))
+				return a.PrintResult(recipients, escrowText(recipients)+senderNote(ctx, client, recipients))
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&date, "date", "", "only the deposits of this day, such as 2027-03-01")
 	return cmd
 }
 
 // senderNote says why deposits wait for ever, to those who may see the nodes.
-func senderNote(ctx context.Context, client *admin, recipients []escrowRecipient) string {
+func senderNote(ctx context.Context, client *Client, recipients []escrowRecipient) string {
 	if len(recipients) == 0 {
 		return ""
 	}
@@ -91,15 +91,15 @@ func depositDay(date string) (ms int64, _ error) {
 	}
 	day, err := time.Parse(time.DateOnly, date)
 	if err != nil {
-		return 0, &usageError{fmt.Sprintf("--date %q is not a day such as 2027-03-01", date)}
+		return 0, &UsageError{Reason: fmt.Sprintf("--date %q is not a day such as 2027-03-01", date)}
 	}
 	return day.UnixMilli(), nil
 }
 
-func readEscrowStatus(ctx context.Context, client *admin, request *clusterpb.EscrowStatusRequest) ([]escrowRecipient, error) {
+func readEscrowStatus(ctx context.Context, client *Client, request *clusterpb.EscrowStatusRequest) ([]escrowRecipient, error) {
 	status, err := client.EscrowStatus(ctx, request)
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
 	day := func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.DateOnly) }
 	recipients := []escrowRecipient{}
@@ -108,7 +108,7 @@ func readEscrowStatus(ctx context.Context, client *admin, request *clusterpb.Esc
 		for _, d := range r.GetDeposits() {
 			recipient.Deposits = append(recipient.Deposits, escrowDeposit{
 				Date: day(d.GetDayMs()), Type: d.GetType(), Resend: d.GetResend(), State: d.GetState(), Open: d.GetOpen(),
-				DueAt: instant(d.GetDueAtMs()), ArrivedAt: instant(d.GetArrivedAtMs()), ReportedAt: instant(d.GetReportedAtMs()),
+				DueAt: FormatTime(d.GetDueAtMs()), ArrivedAt: FormatTime(d.GetArrivedAtMs()), ReportedAt: FormatTime(d.GetReportedAtMs()),
 				Node: d.GetNode(), Failures: d.GetFailures(), Problem: d.GetProblem(), RetrySeconds: d.GetRetrySeconds(),
 				Parts: d.GetParts(), Bytes: d.GetOctets(), Domains: d.GetDomains(), Omitted: d.GetOmitted(),
 			})
@@ -143,5 +143,5 @@ func escrowText(recipients []escrowRecipient) string {
 			}
 		}
 	}
-	return table(rows) + notes
+	return FormatTable(rows) + notes
 }

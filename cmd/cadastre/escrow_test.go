@@ -26,7 +26,7 @@ func depositsOfTwoNodes(t *testing.T, c *devtest.Cluster) {
 	dir := t.TempDir()
 	write := func(node string, more ...string) string {
 		t.Helper()
-		var done writtenDeposit
+		var done WrittenDeposit
 		out := c.MustCLI(append([]string{"escrow", "write", "test", "--node", node, "--date", "2001-07-08", "--out", dir, "--json"}, more...)...)
 		if err := json.Unmarshal([]byte(out), &done); err != nil || done.Objects["urn:ietf:params:xml:ns:rdeDomain-1.0"] != 5 {
 			t.Fatalf("%s: %v", out, err)
@@ -51,12 +51,12 @@ func depositsOfTwoNodes(t *testing.T, c *devtest.Cluster) {
 	if filepath.Base(file) != "test_2001-07-08_full_S1_R0.xml" {
 		t.Errorf("the file is %s", file)
 	}
-	if r := devtest.Run(t, program(t), "escrow", "verify", file); r.Code != exitOK || !strings.Contains(r.Stdout, "Nothing is wrong") {
+	if r := devtest.Run(t, program(t), "escrow", "verify", file); r.Code != ExitOK || !strings.Contains(r.Stdout, "Nothing is wrong") {
 		t.Errorf("verify: %+v", r)
 	}
 	key := newPGPKey(t)
 	packed := write("n2", "--pgp-key", key, "--sign-key", key)
-	if r := devtest.Run(t, program(t), "escrow", "verify", packed, "--pgp-key", key, "--signer", key); r.Code != exitOK || !strings.Contains(r.Stdout, "5 urn:ietf:params:xml:ns:rdeDomain-1.0") {
+	if r := devtest.Run(t, program(t), "escrow", "verify", packed, "--pgp-key", key, "--signer", key); r.Code != ExitOK || !strings.Contains(r.Stdout, "5 urn:ietf:params:xml:ns:rdeDomain-1.0") {
 		t.Errorf("verify of the packed file: %+v", r)
 	}
 	requireLines(t, "verify of a folder", devtest.Run(t, program(t), "escrow", "verify", dir, "--pgp-key", key).Stdout, file, packed, "No signature was checked")
@@ -66,7 +66,7 @@ func depositsOfTwoNodes(t *testing.T, c *devtest.Cluster) {
 	if err := os.WriteFile(file, bytes.Replace(first, []byte("demo-1.test"), []byte("demo-2.test"), 1), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if r := devtest.Run(t, program(t), "escrow", "verify", file); r.Code != exitError || !strings.Contains(r.Stdout, "DOMAIN_HAS_NON_UNIQUE_NAME") {
+	if r := devtest.Run(t, program(t), "escrow", "verify", file); r.Code != ExitError || !strings.Contains(r.Stdout, "DOMAIN_HAS_NON_UNIQUE_NAME") {
 		t.Errorf("verify of a changed file: %+v", r)
 	}
 	if left, err := filepath.Glob(filepath.Join(dir, ".deposit*")); err != nil || len(left) > 0 {

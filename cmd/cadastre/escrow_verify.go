@@ -24,7 +24,7 @@ type verifiedDeposit struct {
 	*escrow.Report
 }
 
-func newEscrowVerifyCommand(a *app) *cobra.Command {
+func newEscrowVerifyCommand(a *App) *cobra.Command {
 	var keyFile, signerFile, policyFile string
 	cmd := &cobra.Command{
 		Use:   "verify FILE...",
@@ -50,7 +50,7 @@ too.`,
 				return err
 			}
 			if len(deposits) == 0 {
-				return &usageError{"these are signatures, tables or reports: name the deposits (.ryde, .tar, .xml) beside them"}
+				return &UsageError{Reason: "these are signatures, tables or reports: name the deposits (.ryde, .tar, .xml) beside them"}
 			}
 			findings := 0
 			documents, text := []verifiedDeposit{}, ""
@@ -70,7 +70,7 @@ too.`,
 					text += " No signature was checked: that takes --signer."
 				}
 			}
-			if err := a.result(documents, text); err != nil || findings == 0 {
+			if err := a.PrintResult(documents, text); err != nil || findings == 0 {
 				return err
 			}
 			return fmt.Errorf("findings: %d", findings)
@@ -138,7 +138,7 @@ func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error
 	note("INVALID_FILENAME", err)
 	isPacked := filepath.Ext(parts[0]) == ".ryde"
 	if isPacked && len(c.key) == 0 {
-		return nil, &usageError{parts[0] + " is encrypted: --pgp-key FILE is required"}
+		return nil, &UsageError{Reason: parts[0] + " is encrypted: --pgp-key FILE is required"}
 	}
 	var pieces []io.Reader
 	for _, file := range parts {

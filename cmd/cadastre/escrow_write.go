@@ -29,8 +29,8 @@ type depositWrite struct {
 	keys   depositKeys
 }
 
-func newEscrowWriteCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func newEscrowWriteCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	w := &depositWrite{request: &clusterpb.EscrowWriteRequest{}}
 	cmd := &cobra.Command{
 		Use:   "write TLD",
@@ -49,11 +49,11 @@ escrow.pgp_key_file.`,
 			if err := w.check(args[0]); err != nil {
 				return err
 			}
-			client, err := flags.dial(cmd.Context())
+			client, err := flags.Dial(cmd.Context())
 			if err != nil {
 				return err
 			}
-			defer client.close()
+			defer client.Close()
 			if err := w.followPolicy(cmd, client); err != nil {
 				return err
 			}
@@ -61,10 +61,10 @@ escrow.pgp_key_file.`,
 			if err != nil {
 				return err
 			}
-			return a.result(done, done.text())
+			return a.PrintResult(done, done.text())
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&w.date, "date", "", "deposit the data as of 00:00 UTC on this day, such as 2027-03-01 (default: now)")
 	cmd.Flags().StringVar(&w.request.Type, "type", string(escrow.Full), "full, diff or thin")
 	cmd.Flags().StringVar(&w.dir, "out", ".", "the directory for the file")
@@ -81,16 +81,16 @@ escrow.pgp_key_file.`,
 // check refuses what makes no sense before anybody is asked.
 func (w *depositWrite) check(tld string) (err error) {
 	if _, err := escrow.ParseType(w.request.GetType()); err != nil {
-		return &usageError{"--type: " + err.Error()}
+		return &UsageError{Reason: "--type: " + err.Error()}
 	}
-	if w.request.Tld, err = typedName(tld); err != nil {
+	if w.request.Tld, err = ParseName(tld); err != nil {
 		return err
 	}
 	if w.plain && (w.to != "" || w.by != "" || w.request.GetPartMb() != 0) {
-		return &usageError{"--plain cannot be combined with --pgp-key, --sign-key or --part-mb"}
+		return &UsageError{Reason: "--plain cannot be combined with --pgp-key, --sign-key or --part-mb"}
 	}
 	if w.request.GetResend() > policy.MaxResend {
-		return &usageError{fmt.Sprintf("--resend is at most %d (RFC 8909)", policy.MaxResend)}
+		return &UsageError{Reason: fmt.Sprintf("--resend is at most %d (RFC 8909)", policy.MaxResend)}
 	}
 	if w.request.AtMs, err = depositDay(w.date); err == nil && w.to != "" {
 		w.keys.to, err = sealed.ReadKeys(w.to)
@@ -102,10 +102,10 @@ func (w *depositWrite) check(tld string) (err error) {
 }
 
 // followPolicy takes what the flags leave open from the first recipient of such deposits, or else from the first of all.
-func (w *depositWrite) followPolicy(cmd *cobra.Command, client *admin) error {
+func (w *depositWrite) followPolicy(cmd *cobra.Command, client *Client) error {
 	tld, err := client.GetTLD(cmd.Context(), &clusterpb.GetTLDRequest{Name: w.request.GetTld()})
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	var recipient *fsmpb.EscrowRecipient
 	if all := tld.GetPolicy().GetEscrow(); len(all) > 0 {
@@ -123,7 +123,7 @@ func (w *depositWrite) followPolicy(cmd *cobra.Command, client *admin) error {
 	case w.plain:
 		return nil
 	case w.to == "" && recipient == nil:
-		return &usageError{"the policy has no [[escrow]] with a key to encrypt for: want --pgp-key FILE or --plain"}
+		return &UsageError{Reason: "the policy has no [[escrow]] with a key to encrypt for: want --pgp-key FILE or --plain"}
 	case w.to == "":
 		w.keys.to, err = sealed.ParseRecipient([]byte(recipient.GetPgpKey()), "the policy's pgp_key")
 	}
@@ -133,8 +133,8 @@ func (w *depositWrite) followPolicy(cmd *cobra.Command, client *admin) error {
 	return err
 }
 
-// writtenDeposit is what "cadastre escrow write --json" prints.
-type writtenDeposit struct {
+// WrittenDeposit is what "cadastre escrow write --json" prints.
+type WrittenDeposit struct {
 	File      string            `json:"file"`
 	Signature string            `json:"signature,omitempty"`
 	Parts     int               `json:"parts"`
@@ -145,7 +145,7 @@ type writtenDeposit struct {
 	counts    []string
 }
 
-func (d *writtenDeposit) text() string {
+func (d *WrittenDeposit) text() string {
 	text := fmt.Sprintf("Wrote %s: %s at %s.\n", d.File, strings.Join(d.counts, ", "), d.Watermark)
 	if d.Parts > 1 {
 		text += fmt.Sprintf("It is the first of %d parts.\n", d.Parts)
@@ -157,7 +157,7 @@ func (d *writtenDeposit) text() string {
 }
 
 // run writes the deposit into files that get their names when they are whole.
-func (w *depositWrite) run(ctx context.Context, client *admin) (*writtenDeposit, error) {
+func (w *depositWrite) run(ctx context.Context, client *Client) (*WrittenDeposit, error) {
 	files := &newFiles{dir: w.dir}
 	defer files.remove()
 	summary, err := w.receive(ctx, client, files)
@@ -189,8 +189,8 @@ func (w *depositWrite) run(ctx context.Context, client *admin) (*writtenDeposit,
 	return done, nil
 }
 
-func documentOfDeposit(summary *clusterpb.EscrowSummary, watermark time.Time) *writtenDeposit {
-	done := &writtenDeposit{ID: summary.GetId(), Watermark: watermark.Format(time.RFC3339), Omitted: summary.GetOmitted(), Objects: map[string]uint64{}}
+func documentOfDeposit(summary *clusterpb.EscrowSummary, watermark time.Time) *WrittenDeposit {
+	done := &WrittenDeposit{ID: summary.GetId(), Watermark: watermark.Format(time.RFC3339), Omitted: summary.GetOmitted(), Objects: map[string]uint64{}}
 	for _, count := range summary.GetCounts() {
 		done.Objects[count.GetUri()] = count.GetObjects()
 		name := strings.TrimSuffix(count.GetUri()[strings.LastIndexByte(count.GetUri(), ':')+1:], "-1.0")
@@ -200,16 +200,16 @@ func documentOfDeposit(summary *clusterpb.EscrowSummary, watermark time.Time) *w
 }
 
 // receive writes what the node sends.
-func (w *depositWrite) receive(ctx context.Context, client *admin, files *newFiles) (*clusterpb.EscrowSummary, error) {
+func (w *depositWrite) receive(ctx context.Context, client *Client, files *newFiles) (*clusterpb.EscrowSummary, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, err := client.EscrowWrite(ctx, w.request)
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
 	var out *os.File
 	for {
-		chunk, err := nextChunk(stream)
+		chunk, err := NextChunk(stream)
 		if err != nil {
 			return nil, err
 		}

@@ -16,7 +16,7 @@ func TestAfterATransferEveryDoorShowsTheSame(t *testing.T) {
 	c := devtest.Start(t, program(t), "--nodes", "1")
 	info, node := c.Info(), c.Node("n1")
 	policy := c.MustCLI("tld", "show", "example")
-	c.MustCLI("tld", "apply", "-f", tempFile(t, "stay.toml", strings.Replace(policy, "contacts_at_transfer = 'copy'", "contacts_at_transfer = 'stay'", 1)), "--yes")
+	c.MustCLI("tld", "apply", "-f", TempFile(t, "stay.toml", strings.Replace(policy, "contacts_at_transfer = 'copy'", "contacts_at_transfer = 'stay'", 1)), "--yes")
 	const secret = "Aa1!Aa1!Bb2?Bb2?Cc3:"
 	c.MustCLI("epp", "-r", "registrar-a", "create", "contact", "jane-roe", "--name", "Jane Roe", "--street", "Secret Lane 7", "--city", "Bern", "--cc", "CH", "--email", "jane@host.invalid")
 	c.MustCLI("epp", "-r", "registrar-a", "create", "domain", "moved.example", "--registrant", "jane-roe", "--auth", secret)
@@ -58,7 +58,7 @@ func TestAfterATransferEveryDoorShowsTheSame(t *testing.T) {
 		}
 	}
 	for _, line := range []string{"moved.example", "contact jane-roe", "contact " + handle} {
-		answer, err := askWHOIS(t.Context(), node.WHOIS, line)
+		answer, err := QueryWHOIS(t.Context(), node.WHOIS, line)
 		if err != nil || strings.Contains(answer, "Jane Roe") || strings.Contains(answer, "Registry Contact ID") {
 			t.Errorf("port 43 answers %q with %v %s", line, err, answer)
 		}

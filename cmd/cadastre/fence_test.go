@@ -41,7 +41,7 @@ func TestStoryANodeWithAnotherStateFencesItself(t *testing.T) {
 	}
 	n3 := c.Node("n3")
 	refused := devtest.Run(t, program(t), "server", "--config", n3.Config)
-	if refused.Code != exitStayDown || !strings.Contains(refused.Stderr, "cadastre node rebuild") || !strings.Contains(refused.Stderr, n3.Data) {
+	if refused.Code != ExitNoRestart || !strings.Contains(refused.Stderr, "cadastre node rebuild") || !strings.Contains(refused.Stderr, n3.Data) {
 		t.Errorf("a fenced node starts again: %+v", refused)
 	}
 	// One command makes the other one whole again.
@@ -49,10 +49,10 @@ func TestStoryANodeWithAnotherStateFencesItself(t *testing.T) {
 	info := c.Info()
 	r := devtest.Run(t, program(t), "node", "rebuild", "--config", n4.Config, "--addr", c.Node("n2").Admin,
 		"--ca", info.CA, "--cert", info.Operator.Cert, "--key", info.Operator.Key)
-	if r.Code != exitOK {
+	if r.Code != ExitOK {
 		t.Fatalf("rebuild: %s", r.Stderr)
 	}
-	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n4"); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n4"); r.Code != ExitOK {
 		t.Fatalf("start after the rebuild: %s", r.Stderr)
 	}
 	waitReferral(t, c, "n4", "demo-n4.example")
@@ -81,7 +81,7 @@ func fenceNode(t *testing.T, c *devtest.Cluster, id string) {
 		t.Errorf("the note (%v): %s; the start ended with %+v", err, note, first)
 	}
 	second := start()
-	if second.code == exitOK || !strings.Contains(second.stderr, "is fenced") {
+	if second.code == ExitOK || !strings.Contains(second.stderr, "is fenced") {
 		t.Errorf("a fenced node was started again: %+v", second)
 	}
 }
@@ -125,7 +125,7 @@ func requirePorts(t *testing.T, c *devtest.Cluster, id string, open bool) {
 			t.Errorf("%s of %s at %s: open should be %v: %v", service, id, address, open, err)
 		}
 	}
-	if _, err := queryDNS(t.Context(), n.DNS, "example", dns.TypeSOA); (err == nil) != open {
+	if _, err := QueryDNS(t.Context(), n.DNS, "example", dns.TypeSOA); (err == nil) != open {
 		t.Errorf("DNS of %s over UDP: answers should be %v: %v", id, open, err)
 	}
 }
@@ -198,7 +198,7 @@ func startTogether(t *testing.T, c *devtest.Cluster, ids ...string) {
 	for _, id := range ids {
 		group.Go(func() error {
 			r, err := devcluster.Run(t.Context(), program(t), "dev", "--dir", c.Dir, "--start", id)
-			if err == nil && r.Code != exitOK {
+			if err == nil && r.Code != ExitOK {
 				err = fmt.Errorf("start %s: %s", id, r.Stderr)
 			}
 			return err

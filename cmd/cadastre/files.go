@@ -13,16 +13,16 @@ import (
 )
 
 const (
-	// maxListNames bounds what one file may hold, which is read into memory.
-	maxListNames = labellist.MaxNames
+	// MaxListNames bounds what one file may hold, which is read into memory.
+	MaxListNames = labellist.MaxNames
 	// maxListBytes bounds the file itself: a hundred characters a name.
-	maxListBytes = 100 * maxListNames
+	maxListBytes = 100 * MaxListNames
 )
 
-// openList opens a list; the function that comes with it closes it.
-func (a *app) openList(file string) (io.Reader, func(), error) {
+// OpenList opens a list; the function that comes with it closes it.
+func (a *App) OpenList(file string) (io.Reader, func(), error) {
 	if file == "-" {
-		return textfile.Reader(io.LimitReader(a.stdin, maxListBytes)), func() {}, nil
+		return textfile.Reader(io.LimitReader(a.Stdin, maxListBytes)), func() {}, nil
 	}
 	f, err := os.Open(file)
 	if err != nil {
@@ -31,9 +31,9 @@ func (a *app) openList(file string) (io.Reader, func(), error) {
 	return textfile.Reader(io.LimitReader(f, maxListBytes)), func() { _ = f.Close() }, nil // only read
 }
 
-// readFingerprints returns the fingerprints of certificates in PEM files. One of another authority than a cluster's would
+// ReadFingerprints returns the fingerprints of certificates in PEM files. One of another authority than a cluster's would
 // be refused in every handshake, so it is refused here, and so is one that does not suit.
-func readFingerprints(files []string, suits func(identity.Identity) error) ([][]byte, error) {
+func ReadFingerprints(files []string, suits func(identity.Identity) error) ([][]byte, error) {
 	var fingerprints [][]byte
 	for _, file := range files {
 		content, err := os.ReadFile(file)
@@ -49,8 +49,8 @@ func readFingerprints(files []string, suits func(identity.Identity) error) ([][]
 	return fingerprints, nil
 }
 
-// writeWhole writes a file that is there as a whole or not at all, after a loss of power too.
-func writeWhole(path, content string, mode os.FileMode) error {
+// WriteAtomic writes a file that is there as a whole or not at all, after a loss of power too.
+func WriteAtomic(path, content string, mode os.FileMode) error {
 	if err := durable.WriteFiles(filepath.Dir(path), []durable.File{{Name: filepath.Base(path), Content: []byte(content), Mode: mode}}); err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}

@@ -10,8 +10,8 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-func newFreezeCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewFreezeCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	var (
 		tld, reason string
 		all         bool
@@ -28,47 +28,47 @@ commands still work.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case args[0] != "on" && args[0] != "off":
-				return &usageError{fmt.Sprintf("%s: want on or off", args[0])}
+				return &UsageError{Reason: fmt.Sprintf("%s: want on or off", args[0])}
 			case all == (tld != ""):
-				return &usageError{"give --tld, or --all"}
+				return &UsageError{Reason: "give --tld, or --all"}
 			case reason == "":
-				return &usageError{"--reason is missing; the history keeps it"}
+				return &UsageError{Reason: "--reason is missing; the history keeps it"}
 			}
 			freeze := &fsmpb.Freeze{On: args[0] == "on"}
 			what := "Everything"
 			if tld != "" {
-				name, err := typedName(tld)
+				name, err := ParseName(tld)
 				if err != nil {
 					return err
 				}
 				freeze.Tld, what = name, "."+name
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_Freeze{Freeze: freeze}})
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_Freeze{Freeze: freeze}})
 				if err != nil {
 					return err
 				}
 				text := map[bool]string{true: " is frozen.", false: " goes on."}[freeze.GetOn()]
-				return a.result(map[string]any{"tld": freeze.GetTld(), "frozen": freeze.GetOn(), "raft_index": result.GetIndex()}, what+text)
+				return a.PrintResult(map[string]any{"tld": freeze.GetTld(), "frozen": freeze.GetOn(), "raft_index": result.GetIndex()}, what+text)
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&tld, "tld", "", "the TLD")
 	cmd.Flags().BoolVar(&all, "all", false, "everything")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 
-func newNoteCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewNoteCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:     "note",
 		Short:   "Add internal notes that only staff can see",
 		Long:    "Notes about a domain, host, contact or registrar, for staff. \"cadastre history\" shows them.",
 		Example: "  cadastre note add example.example 'called the holder'",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(&cobra.Command{
 		Use:     "add NAME TEXT",
 		Short:   "Add a note",
@@ -76,19 +76,19 @@ func newNoteCommand(a *app) *cobra.Command {
 		Example: "  cadastre note add example.example 'called the holder'",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := typedKey(args[0])
+			name, err := ParseKey(args[0])
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				if _, err := readHistory(ctx, client, &clusterpb.HistoryRequest{Name: name}); err != nil { // a note about a typing error would be lost
 					return err
 				}
-				result, err := client.execute(ctx, &fsmpb.Command{Body: &fsmpb.Command_NoteAdd{NoteAdd: &fsmpb.NoteAdd{Name: name, Text: args[1]}}})
+				result, err := client.Commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_NoteAdd{NoteAdd: &fsmpb.NoteAdd{Name: name, Text: args[1]}}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"name": name, "raft_index": result.GetIndex()}, fmt.Sprintf("Noted about %s.", name))
+				return a.PrintResult(map[string]any{"name": name, "raft_index": result.GetIndex()}, fmt.Sprintf("Noted about %s.", name))
 			})
 		},
 	})

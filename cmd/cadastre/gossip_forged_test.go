@@ -115,7 +115,7 @@ func TestStoryForgedGossipChangesNoMembership(t *testing.T) {
 			forge.tell(node, gossipAlive, pair{"Incarnation", uint32(math.MaxUint32)}, pair{"Node", "n2"}, pair{"Addr", string([]byte{127, 0, 0, 1})},
 				pair{"Port", port}, pair{"Meta", string(lies)}, pair{"Vsn", string([]byte{1, 5, 2, 0, 0, 0})})
 		}
-		return hasHeard(t, c, "n2", func(m memberDocument) bool { return m.EPP == "127.0.0.1:3" })
+		return hasHeard(t, c, "n2", func(m MemberDocument) bool { return m.EPP == "127.0.0.1:3" })
 	})
 	requireMembership(t, c, before)
 	c.Eventually(20*time.Second, "the others take n2 for one that left, and n3 for dead", func() error {
@@ -123,7 +123,7 @@ func TestStoryForgedGossipChangesNoMembership(t *testing.T) {
 			forge.tell(node, gossipDead, pair{"Incarnation", uint32(math.MaxUint32)}, pair{"Node", "n2"}, pair{"From", "n2"})
 		}
 		forge.tell(1, gossipDead, pair{"Incarnation", uint32(math.MaxUint32)}, pair{"Node", "n3"}, pair{"From", "n1"})
-		return hasHeard(t, c, "n2", func(m memberDocument) bool { return m.Gossip != "alive" })
+		return hasHeard(t, c, "n2", func(m MemberDocument) bool { return m.Gossip != "alive" })
 	})
 	requireMembership(t, c, before)
 	for range 10 { // the cluster works, while what looks after members on the leader looks several times
@@ -150,7 +150,7 @@ func gossipPort(t *testing.T, c *devtest.Cluster, node int) int {
 }
 
 // hasHeard returns an error until n1 and n3 have heard of the node what holds wants.
-func hasHeard(t *testing.T, c *devtest.Cluster, id string, holds func(memberDocument) bool) error {
+func hasHeard(t *testing.T, c *devtest.Cluster, id string, holds func(MemberDocument) bool) error {
 	t.Helper()
 	for _, asked := range []string{"n1", "n3"} {
 		var answer membersAnswer
@@ -167,7 +167,7 @@ func hasHeard(t *testing.T, c *devtest.Cluster, id string, holds func(memberDocu
 }
 
 // requireMembership fails if the Raft configuration or the roles are not what they were.
-func requireMembership(t *testing.T, c *devtest.Cluster, before []memberDocument) {
+func requireMembership(t *testing.T, c *devtest.Cluster, before []MemberDocument) {
 	t.Helper()
 	now := members(t, c).Members
 	if len(now) != len(before) {

@@ -10,7 +10,7 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-func newGossipCommand(a *app) *cobra.Command {
+func NewGossipCommand(a *App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "gossip",
 		Short:   "Replace the gossip key",
@@ -21,9 +21,9 @@ func newGossipCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-func newGossipRotateCommand(a *app) *cobra.Command {
+func newGossipRotateCommand(a *App) *cobra.Command {
 	var (
-		flags  connFlags
+		flags  ConnFlags
 		reason string
 	)
 	cmd := &cobra.Command{
@@ -38,18 +38,18 @@ as one that joins, gets the current key from the others.`,
 		Example: "  cadastre gossip rotate --reason 'yearly'",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.RotateGossip(ctx, &clusterpb.RotateGossipRequest{Reason: reason})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				sum := hex.EncodeToString(response.GetKeySha256())
-				return a.result(map[string]any{"steps": nonNil(response.GetSteps()), "key_sha256": sum},
+				return a.PrintResult(map[string]any{"steps": NonNil(response.GetSteps()), "key_sha256": sum},
 					strings.Join(response.GetSteps(), "\n")+"\nThe SHA-256 of the key in use: "+sum)
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the node's log")
 	return cmd
 }

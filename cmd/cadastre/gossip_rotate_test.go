@@ -66,7 +66,7 @@ func TestStoryGossipRotation(t *testing.T) {
 	// A member that is down stops a rotation before anything is changed.
 	c.KillNode("n3")
 	waitGone(t, c, "n3")
-	if r := c.CLI("gossip", "rotate", "--node", "n1"); r.Code != exitError || !strings.Contains(r.Stderr, "every member must be up") {
+	if r := c.CLI("gossip", "rotate", "--node", "n1"); r.Code != ExitError || !strings.Contains(r.Stderr, "every member must be up") {
 		t.Errorf("with a node down: %d %s", r.Code, r.Stderr)
 	}
 	if gossipKeyOf(t, c, "n1") != now || gossipKeyOf(t, c, "n2") != now {
@@ -77,7 +77,7 @@ func TestStoryGossipRotation(t *testing.T) {
 	if err := os.WriteFile(matches[0], []byte(old), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n3"); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n3"); r.Code != ExitOK {
 		t.Fatalf("start n3: %s", r.Stderr)
 	}
 	c.Eventually(40*time.Second, "n3 has the key of the others", func() error {
@@ -134,11 +134,11 @@ func TestStoryRogueWithTheGossipKey(t *testing.T) {
 	token := strings.TrimSpace(c.MustCLI("cluster", "token", "--role", "voter"))
 	own := filepath.Join(dir, "own")
 	for _, args := range [][]string{{"ca", "init", "--dir", own, "--cluster-id", info.ClusterID}, {"ca", "node", "n9", "--dir", own, "--host", "127.0.0.1", "--out", dir}} {
-		if r := devtest.Run(t, program(t), args...); r.Code != exitOK {
+		if r := devtest.Run(t, program(t), args...); r.Code != ExitOK {
 			t.Fatal(r.Stderr)
 		}
 	}
-	config := tempFile(t, "n9.toml", fmt.Sprintf(`node_id = "n9"
+	config := TempFile(t, "n9.toml", fmt.Sprintf(`node_id = "n9"
 data_dir = %q
 tls = {ca = "%[2]s/ca.crt", cert = "%[2]s/n9.crt", key = "%[2]s/n9.key"}
 raft = {listen = "127.0.0.1:1"}
@@ -146,7 +146,7 @@ grpc = {listen = "127.0.0.1:2"}
 gossip = {listen = ""}
 `, filepath.Join(dir, "data"), dir))
 	r := devtest.Run(t, program(t), "cluster", "join", "--config", config, "--peer", c.Node("n1").Admin, "--token", token)
-	if r.Code != exitError {
+	if r.Code != ExitError {
 		t.Errorf("the rogue joined: %s", r.Stdout)
 	}
 	if err := knock(t, c.Node("n1").Raft, identity.PathsIn(dir, "n9")); err == nil {

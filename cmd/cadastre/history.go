@@ -15,8 +15,8 @@ import (
 	"cadastre/registry"
 )
 
-// versionDocument is an object after one change.
-type versionDocument struct {
+// VersionDocument is an object after one change.
+type VersionDocument struct {
 	Kind      string         `json:"kind"`
 	Name      string         `json:"name"`
 	ROID      string         `json:"roid"`
@@ -41,11 +41,11 @@ type factDocument struct {
 // text shows amounts of money as people write them.
 func (f factDocument) text() string {
 	shown := history.Fact(f).Readable()
-	return shown.Name + ": " + printable(shown.Value)
+	return shown.Name + ": " + Printable(shown.Value)
 }
 
-func newHistoryCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewHistoryCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "history NAME",
 		Short: "Show every change of a domain, host, contact, registrar, TLD or other object",
@@ -57,21 +57,21 @@ ROID of any object, such as an application or a maintenance.`,
 		Example: "  cadastre history example.example\n  cadastre history registrar-a",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				versions, err := readHistory(ctx, client, &clusterpb.HistoryRequest{Name: args[0]})
 				if err != nil {
 					return err
 				}
-				return a.result(versions, historyText(versions))
+				return a.PrintResult(versions, historyText(versions))
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	return cmd
 }
 
-func newShowCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewShowCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	var at string
 	cmd := &cobra.Command{
 		Use:   "show NAME --at TIME",
@@ -82,13 +82,13 @@ func newShowCommand(a *app) *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if at == "" {
-				return &usageError{"--at is required: a time or a date, such as 2027-03-01; all versions are in: cadastre history " + args[0]}
+				return &UsageError{Reason: "--at is required: a time or a date, such as 2027-03-01; all versions are in: cadastre history " + args[0]}
 			}
 			instant, err := timetext.Parse(at)
 			if err != nil {
-				return &usageError{fmt.Sprintf("--at: %v", err)}
+				return &UsageError{Reason: fmt.Sprintf("--at: %v", err)}
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				versions, err := readHistory(ctx, client, &clusterpb.HistoryRequest{Name: args[0], AtMs: instant.UnixMilli()})
 				if err != nil {
 					return err
@@ -96,27 +96,27 @@ func newShowCommand(a *app) *cobra.Command {
 				if len(versions) == 0 {
 					return fmt.Errorf("there was no domain, contact, registrar or other object %s at %s; see: cadastre history %s", args[0], at, args[0])
 				}
-				return a.result(versions, shownText(versions))
+				return a.PrintResult(versions, shownText(versions))
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&at, "at", "", "the time, such as 2027-03-01T12:00:00Z or a date")
 	return cmd
 }
 
-func readHistory(ctx context.Context, client *admin, request *clusterpb.HistoryRequest) ([]versionDocument, error) {
+func readHistory(ctx context.Context, client *Client, request *clusterpb.HistoryRequest) ([]VersionDocument, error) {
 	var err error
-	if request.Name, err = typedKey(request.GetName()); err != nil {
+	if request.Name, err = ParseKey(request.GetName()); err != nil {
 		return nil, err
 	}
 	stream, err := client.History(ctx, request)
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
-	versions := []versionDocument{}
+	versions := []VersionDocument{}
 	for {
-		chunk, err := nextChunk(stream)
+		chunk, err := NextChunk(stream)
 		if err != nil {
 			return nil, err
 		}
@@ -129,9 +129,9 @@ func readHistory(ctx context.Context, client *admin, request *clusterpb.HistoryR
 	}
 }
 
-func versionDocumentOf(v *clusterpb.ObjectVersion) versionDocument {
-	d := versionDocument{
-		Kind: registry.ObjectKind(v.GetKind()).String(), Name: v.GetName(), ROID: v.GetRoid(), At: instant(v.GetAtMs()), Verb: v.GetVerb(),
+func versionDocumentOf(v *clusterpb.ObjectVersion) VersionDocument {
+	d := VersionDocument{
+		Kind: registry.ObjectKind(v.GetKind()).String(), Name: v.GetName(), ROID: v.GetRoid(), At: FormatTime(v.GetAtMs()), Verb: v.GetVerb(),
 		Actor: v.GetActor(), Person: v.GetPerson(), SvTRID: fmt.Sprintf("%d-%d-%d", v.GetTerm(), v.GetIndex(), v.GetInEntry()), ClTRID: v.GetCltrid(),
 		Reason: v.GetReason(), Approver: v.GetApprover(), Deleted: v.GetDeleted(), Facts: []factDocument{},
 	}
@@ -143,14 +143,14 @@ func versionDocumentOf(v *clusterpb.ObjectVersion) versionDocument {
 }
 
 // historyText lists the versions of each object with the facts that became different.
-func historyText(versions []versionDocument) string {
+func historyText(versions []VersionDocument) string {
 	var b strings.Builder
 	var before []factDocument
 	roid := ""
 	for i := range versions {
 		v := &versions[i]
 		if v.ROID == "" {
-			fmt.Fprintf(&b, "\nnote of %s by %s: %s\n", v.At, printable(v.Actor), printable(v.Reason))
+			fmt.Fprintf(&b, "\nnote of %s by %s: %s\n", v.At, Printable(v.Actor), Printable(v.Reason))
 			continue
 		}
 		if v.ROID != roid {
@@ -160,15 +160,15 @@ func historyText(versions []versionDocument) string {
 			fmt.Fprintf(&b, "%s %s (%s)\n", v.Kind, v.Name, v.ROID)
 			before, roid = nil, v.ROID
 		}
-		fmt.Fprintf(&b, "  %s  %s by %s %s  svTRID %s", v.At, v.Verb, v.ActorKind, printable(withPerson(v.Actor, v.Person)), v.SvTRID)
+		fmt.Fprintf(&b, "  %s  %s by %s %s  svTRID %s", v.At, v.Verb, v.ActorKind, Printable(FormatActor(v.Actor, v.Person)), v.SvTRID)
 		if v.ClTRID != "" {
-			fmt.Fprintf(&b, "  clTRID %s", printable(v.ClTRID))
+			fmt.Fprintf(&b, "  clTRID %s", Printable(v.ClTRID))
 		}
 		if v.Reason != "" {
-			fmt.Fprintf(&b, "  because: %s", printable(v.Reason))
+			fmt.Fprintf(&b, "  because: %s", Printable(v.Reason))
 		}
 		if v.Approver != "" {
-			fmt.Fprintf(&b, "  approved by %s", printable(v.Approver))
+			fmt.Fprintf(&b, "  approved by %s", Printable(v.Approver))
 		}
 		b.WriteString("\n")
 		if v.Deleted {
@@ -204,7 +204,7 @@ func writeChanges(b *strings.Builder, before, after []factDocument) {
 	}
 }
 
-func shownText(versions []versionDocument) string {
+func shownText(versions []VersionDocument) string {
 	var b strings.Builder
 	for i := range versions {
 		v := &versions[i]

@@ -11,8 +11,8 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// hostUsersDocument says which domains are delegated to a host.
-type hostUsersDocument struct {
+// HostUsersDocument says which domains are delegated to a host.
+type HostUsersDocument struct {
 	Host       string             `json:"host"`
 	Sponsor    string             `json:"sponsor"`
 	FormerName string             `json:"former_name"`
@@ -24,7 +24,7 @@ type hostUserDocument struct {
 	Sponsor string `json:"sponsor"`
 }
 
-func newHostUsersCommand(a *app, flags *connFlags) *cobra.Command {
+func newHostUsersCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "users NAME",
 		Short: "List the domains that are delegated to a host",
@@ -33,24 +33,24 @@ the host or its parent domain is deleted. The host's registrar sees the same in 
 		Example: "  cadastre host users ns1.example.example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				document, err := readHostUsers(ctx, client, args[0])
 				if err != nil {
 					return err
 				}
-				return a.result(document, hostUsersTable(document))
+				return a.PrintResult(document, hostUsersTable(document))
 			})
 		},
 	}
 }
 
-func readHostUsers(ctx context.Context, client *admin, name string) (*hostUsersDocument, error) {
-	document := &hostUsersDocument{Host: name, Users: []hostUserDocument{}}
+func readHostUsers(ctx context.Context, client *Client, name string) (*HostUsersDocument, error) {
+	document := &HostUsersDocument{Host: name, Users: []hostUserDocument{}}
 	request := &clusterpb.HostUsersRequest{Name: name}
 	for {
 		page, err := client.HostUsers(ctx, request)
 		if err != nil {
-			return nil, plainError(err)
+			return nil, UserError(err)
 		}
 		document.Sponsor, document.FormerName = page.GetSponsor(), page.GetFormerName()
 		for _, user := range page.GetUsers() {
@@ -63,7 +63,7 @@ func readHostUsers(ctx context.Context, client *admin, name string) (*hostUsersD
 	}
 }
 
-func hostUsersTable(d *hostUsersDocument) string {
+func hostUsersTable(d *HostUsersDocument) string {
 	rows := [][]string{{"DOMAIN", "SPONSOR"}}
 	for _, user := range d.Users {
 		rows = append(rows, []string{user.Domain, user.Sponsor})
@@ -79,10 +79,10 @@ func hostUsersTable(d *hostUsersDocument) string {
 	if len(d.Users) == 0 {
 		return head
 	}
-	return head + "\n" + strings.TrimRight(table(rows), "\n")
+	return head + "\n" + strings.TrimRight(FormatTable(rows), "\n")
 }
 
-func newHostReturnCommand(a *app, flags *connFlags) *cobra.Command {
+func newHostReturnCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "return NAME",
@@ -97,12 +97,12 @@ it is the former registrant, and ask those affected ("cadastre host users NAME")
 		Example: "  cadastre host return ns1.op.h1a2b-ex.sacrificial.example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_HostReturn{HostReturn: &fsmpb.HostReturn{Name: args[0]}}})
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_HostReturn{HostReturn: &fsmpb.HostReturn{Name: args[0]}}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"name": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("%s is on its way back to its former name.", args[0]))
+				return a.PrintResult(map[string]any{"name": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("%s is on its way back to its former name.", args[0]))
 			})
 		},
 	}

@@ -44,20 +44,20 @@ type importOptions struct {
 	charged, premium                                  bool
 }
 
-func newImportCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewImportCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:     "import",
 		Short:   "Import registrations from another system",
 		Long:    "Imports registrations from a zone file, from escrow deposits or from CSV files.",
 		Example: "  cadastre import zone example.zone --registrar registrar-a",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newImportZoneCommand(a, flags), newImportEscrowCommand(a, flags), newImportCSVCommand(a, flags))
 	return cmd
 }
 
-func newImportZoneCommand(a *app, flags *connFlags) *cobra.Command {
+func newImportZoneCommand(a *App, flags *ConnFlags) *cobra.Command {
 	o := &importOptions{}
 	cmd := &cobra.Command{
 		Use:   "zone FILE",
@@ -76,13 +76,13 @@ on where it was when you start it again.`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.registrar == "" {
-				return &usageError{"--registrar ID is required"}
+				return &UsageError{Reason: "--registrar ID is required"}
 			}
-			client, err := flags.dial(cmd.Context())
+			client, err := flags.Dial(cmd.Context())
 			if err != nil {
 				return err
 			}
-			defer client.close()
+			defer client.Close()
 			return importZone(cmd.Context(), a, client, args[0], o)
 		},
 	}
@@ -115,7 +115,7 @@ type importState struct {
 }
 
 // importZone imports a file.
-func importZone(ctx context.Context, a *app, client *admin, path string, o *importOptions) error {
+func importZone(ctx context.Context, a *App, client *Client, path string, o *importOptions) error {
 	o.state, o.report = cmp.Or(o.state, path+".import"), cmp.Or(o.report, path+".skipped")
 	contents, sum, err := readZoneFile(path, registry.DomainName(o.tld))
 	if err != nil {
@@ -137,7 +137,7 @@ func importZone(ctx context.Context, a *app, client *admin, path string, o *impo
 	if err != nil {
 		return err
 	}
-	r := &importRun{client: client, options: o, state: state, report: report, jobs: plan.jobs, bar: a.newProgressBar()}
+	r := &importRun{client: client, options: o, state: state, report: report, jobs: plan.jobs, bar: a.NewProgressBar()}
 	if state.Done == 0 {
 		r.begin(contents, plan)
 	}
@@ -146,15 +146,15 @@ func importZone(ctx context.Context, a *app, client *admin, path string, o *impo
 		err = r.run(ctx)
 	}
 	err = errors.Join(err, r.save(), report.close())
-	r.bar.end()
+	r.bar.End()
 	if err != nil {
 		return err
 	}
 	summary := r.summary(contents)
-	if err := a.result(summary, r.text(contents)); err != nil || summary.isWhole() {
+	if err := a.PrintResult(summary, r.text(contents)); err != nil || summary.isWhole() {
 		return err
 	}
-	return &exitStatusError{exitError}
+	return &ExitStatusError{Status: ExitError}
 }
 
 // begin reports what the file has and the registry will not.
@@ -184,12 +184,12 @@ func readZoneFile(path string, tld registry.DomainName) (*zone.Contents, string,
 }
 
 // importedTLD returns the TLD, which must be one of the registry, and all of them.
-func importedTLD(ctx context.Context, client *admin, tld registry.DomainName) (*registry.TLD, servedTLDs, error) {
-	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
+func importedTLD(ctx context.Context, client *Client, tld registry.DomainName) (*registry.TLD, servedTLDs, error) {
+	ctx, cancel := context.WithTimeout(ctx, AdminTimeout)
 	defer cancel()
 	response, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
 	if err != nil {
-		return nil, nil, plainError(err)
+		return nil, nil, UserError(err)
 	}
 	var tlds servedTLDs
 	for _, t := range response.GetTlds() {
@@ -200,7 +200,7 @@ func importedTLD(ctx context.Context, client *admin, tld registry.DomainName) (*
 	}
 	current, err := client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: string(tld)})
 	if err != nil {
-		return nil, nil, plainError(err)
+		return nil, nil, UserError(err)
 	}
 	return &registry.TLD{Name: tld, Policy: fsm.PolicyFromProto(current.GetPolicy())}, tlds, nil
 }
@@ -235,14 +235,14 @@ func (r *importRun) save() error {
 	if err != nil {
 		return err
 	}
-	return writeWhole(r.options.state, string(text)+"\n", 0o644)
+	return WriteAtomic(r.options.state, string(text)+"\n", 0o644)
 }
 
 // callImport makes one call, again while the cluster cannot answer.
-func callImport(ctx context.Context, client *admin, request *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
+func callImport(ctx context.Context, client *Client, request *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
 	began := time.Now()
 	for {
-		attempt, cancel := context.WithTimeout(ctx, 2*adminTimeout)
+		attempt, cancel := context.WithTimeout(ctx, 2*AdminTimeout)
 		response, err := client.ZoneImport(attempt, request)
 		cancel()
 		if err == nil && len(response.GetResults()) == len(request.GetCommands()) {
@@ -251,7 +251,7 @@ func callImport(ctx context.Context, client *admin, request *clusterpb.ZoneImpor
 		if err == nil {
 			return nil, errors.New("the node returned the wrong number of results")
 		}
-		err = plainError(err)
+		err = UserError(err)
 		refused, isRefusal := errors.AsType[*registry.Error](err)
 		passing := !isRefusal || refused.Code == registry.CodeUnavailable || refused.Code == registry.CodeOutcomeUnknown || refused.Code == registry.CodeOverloaded
 		if !passing || ctx.Err() != nil || time.Since(began) > importPatience {

@@ -40,7 +40,7 @@ the other registry's words:
 
 `
 
-func newImportCSVCommand(a *app, flags *connFlags) *cobra.Command {
+func newImportCSVCommand(a *App, flags *ConnFlags) *cobra.Command {
 	o, source := &objectImport{}, &migration.Tables{}
 	cmd := &cobra.Command{
 		Use:     "csv",
@@ -51,7 +51,7 @@ func newImportCSVCommand(a *app, flags *connFlags) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			first := cmp.Or(source.Domains, source.Contacts, source.Hosts, source.Registrars)
 			if first == "" {
-				return &usageError{"--domains FILE is required, or one of --contacts, --hosts and --registrars"}
+				return &UsageError{Reason: "--domains FILE is required, or one of --contacts, --hosts and --registrars"}
 			}
 			return o.run(cmd.Context(), a, flags, source, first)
 		},

@@ -7,7 +7,7 @@ import (
 	"cadastre/escrow/sealed"
 )
 
-func newImportEscrowCommand(a *app, flags *connFlags) *cobra.Command {
+func newImportEscrowCommand(a *App, flags *ConnFlags) *cobra.Command {
 	o, source := &objectImport{}, &migration.Deposits{}
 	var keyFile, signerFile string
 	cmd := &cobra.Command{

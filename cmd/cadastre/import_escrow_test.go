@@ -22,26 +22,26 @@ func TestStoryMoveInAndOn(t *testing.T) {
 		}
 	}
 	const table = "name,roid,sponsor,Reg. Date,expires_at,name_servers\nmoved.example,D7-OLD,acme,1999-04-03,2028-04-03,ns.provider.test\n"
-	first, words := start(), tempFile(t, "map.toml", "created_at = 'Reg. Date'\n")
-	tried := first.CLI("import", "csv", "--domains", tempFile(t, "d.csv", table+"bad.example,,acme,,soon\n"), "--map", words, "--dry-run")
+	first, words := start(), TempFile(t, "map.toml", "created_at = 'Reg. Date'\n")
+	tried := first.CLI("import", "csv", "--domains", TempFile(t, "d.csv", table+"bad.example,,acme,,soon\n"), "--map", words, "--dry-run")
 	says(tried.Stdout, "nothing was changed", `domain bad.example: expires_at is "soon"`)
 	says(tried.Stderr, "Not everything fits")
-	if tried.Code != exitError || strings.Contains(first.MustCLI("registrar", "list"), "acme") {
+	if tried.Code != ExitError || strings.Contains(first.MustCLI("registrar", "list"), "acme") {
 		t.Errorf("the dry run: %+v", tried)
 	}
-	says(first.MustCLI("import", "csv", "--domains", tempFile(t, "d.csv", table), "--map", words), "registrar acme: made, disabled")
+	says(first.MustCLI("import", "csv", "--domains", TempFile(t, "d.csv", table), "--map", words), "registrar acme: made, disabled")
 	dir, key := t.TempDir(), newPGPKey(t)
 	first.MustCLI("escrow", "write", "example", "--all-registrars", "--pgp-key", key, "--sign-key", key, "--out", dir)
 	withRecipient := first.MustCLI("tld", "show", "example") + "\n[[escrow]]\ntype = 'full'\nto = 'file://" + dir + "/'\npgp_key = '''" + publicHalf(t, key) + "'''\n"
-	first.MustCLI("tld", "apply", "--yes", "-f", tempFile(t, "example.toml", withRecipient))
+	first.MustCLI("tld", "apply", "--yes", "-f", TempFile(t, "example.toml", withRecipient))
 	says(first.MustCLI("escrow", "status"), "No node that answers sends deposits")
 	first.Stop()
 
 	second := start()
 	says(second.MustCLI("import", "escrow", dir, "--pgp-key", key, "--dry-run"), "of .example, FULL")
 	says(second.MustCLI("import", "escrow", filepath.Join(dir, "example_2027-03-01_full_S1_R0.ryde"), "--pgp-key", key, "--signer", key,
-		"--registrars", tempFile(t, "ids.csv", "acme,registrar-a\n"),
-		"--compare-zone", tempFile(t, "zone", "example. 60 SOA a.test. h.test. 2027030100 1 1 1 1\nmoved.example. 60 NS ns.provider.test.\n")),
+		"--registrars", TempFile(t, "ids.csv", "acme,registrar-a\n"),
+		"--compare-zone", TempFile(t, "zone", "example. 60 SOA a.test. h.test. 2027030100 1 1 1 1\nmoved.example. 60 NS ns.provider.test.\n")),
 		"serial 2027030100: 0", "certificates", "authInfo", "balances", "prices", "keys", "the DS at the parent")
 	says(second.MustCLI("epp", "info", "domain", "moved.example"), "D7-OLD", "1999-04-03", "2028-04-03", "registrar-a")
 	says(second.MustCLI("history", "moved.example"), "object_import")

@@ -32,7 +32,7 @@ exit status is 1 if something does not fit; the report names it with file and li
 
 // objectImport is an import of deposits or tables, and the cluster as its migration.Registry.
 type objectImport struct {
-	client               *admin
+	client               *Client
 	dryRun               bool
 	zone, reason, report string
 }
@@ -57,13 +57,13 @@ func (o *objectImport) Import(ctx context.Context, commands []*fsmpb.ObjectImpor
 
 // Reserve implements migration.Registry.
 func (o *objectImport) Reserve(ctx context.Context, tld registry.DomainName, labels []string) error {
-	_, err := o.client.execute(ctx, &fsmpb.Command{Reason: o.reason, Body: &fsmpb.Command_ReservedLoad{ReservedLoad: &fsmpb.ReservedLoad{Tld: string(tld), Labels: labels}}})
+	_, err := o.client.Commit(ctx, &fsmpb.Command{Reason: o.reason, Body: &fsmpb.Command_ReservedLoad{ReservedLoad: &fsmpb.ReservedLoad{Tld: string(tld), Labels: labels}}})
 	return err
 }
 
 // options asks the cluster what it has.
 func (o *objectImport) options(ctx context.Context) (*migration.Options, error) {
-	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
+	ctx, cancel := context.WithTimeout(ctx, AdminTimeout)
 	defer cancel()
 	if _, err := o.Import(ctx, nil, true); err != nil { // who may not import learns it before hours of reading
 		return nil, err
@@ -72,7 +72,7 @@ func (o *objectImport) options(ctx context.Context) (*migration.Options, error) 
 	tlds, tldsErr := o.client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
 	registrars, err := o.client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
 	if err := cmp.Or(clockErr, tldsErr, err); err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
 	options := &migration.Options{
 		Registry: o, Now: time.UnixMilli(clock.GetTimeMs()).UTC(), DryRun: o.dryRun, Zone: o.zone, Dir: filepath.Dir(o.report),
@@ -81,7 +81,7 @@ func (o *objectImport) options(ctx context.Context) (*migration.Options, error) 
 	for _, listed := range tlds.GetTlds() {
 		tld, err := o.client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: listed.GetName()})
 		if err != nil {
-			return nil, plainError(err)
+			return nil, UserError(err)
 		}
 		name := registry.DomainName(tld.GetName())
 		options.TLDs[name] = &registry.TLD{Name: name, Policy: fsm.PolicyFromProto(tld.GetPolicy())}
@@ -97,15 +97,15 @@ func (o *objectImport) options(ctx context.Context) (*migration.Options, error) 
 }
 
 // run imports a source whose first file is named.
-func (o *objectImport) run(ctx context.Context, a *app, flags *connFlags, source migration.Source, first string) (err error) {
+func (o *objectImport) run(ctx context.Context, a *App, flags *ConnFlags, source migration.Source, first string) (err error) {
 	if _, err := os.Stat(first); err != nil {
 		return err
 	}
 	o.report = cmp.Or(o.report, first+".skipped")
-	if o.client, err = flags.dial(ctx); err != nil {
+	if o.client, err = flags.Dial(ctx); err != nil {
 		return err
 	}
-	defer o.client.close()
+	defer o.client.Close()
 	options, err := o.options(ctx)
 	if err != nil {
 		return err
@@ -114,11 +114,11 @@ func (o *objectImport) run(ctx context.Context, a *app, flags *connFlags, source
 	if err != nil {
 		return fmt.Errorf("open the report of the import (--report names another place): %w", err)
 	}
-	report, bar := bufio.NewWriter(f), a.newProgressBar()
+	report, bar := bufio.NewWriter(f), a.NewProgressBar()
 	options.Report = report
-	options.Progress = func(done, all int) { bar.showOf("importing", int64(done), int64(all), fmt.Sprintf("%d objects", all)) }
+	options.Progress = func(done, all int) { bar.Update("importing", int64(done), int64(all), fmt.Sprintf("%d objects", all)) }
 	summary, err := migration.Run(ctx, source, options)
-	bar.end()
+	bar.End()
 	if err := errors.Join(err, report.Flush(), f.Close()); err != nil {
 		return err
 	}
@@ -129,9 +129,9 @@ func (o *objectImport) run(ctx context.Context, a *app, flags *connFlags, source
 		*migration.Summary
 		Report string `json:"report"`
 	}{summary, o.report}
-	if err := errors.Join(err, a.result(document, summary.Text(o.report))); err != nil || summary.Misfits == 0 {
+	if err := errors.Join(err, a.PrintResult(document, summary.Text(o.report))); err != nil || summary.Misfits == 0 {
 		return err
 	}
-	a.say("Not everything fits: see %s.\n", o.report) // the summary ends as it does when all is well
-	return &exitStatusError{exitError}
+	a.Printf("Not everything fits: see %s.\n", o.report) // the summary ends as it does when all is well
+	return &ExitStatusError{Status: ExitError}
 }

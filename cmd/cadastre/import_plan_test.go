@@ -43,7 +43,7 @@ func TestImportLosesNoName(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	load := func(wantCode int) (s importSummary, report string) {
+	load := func(wantCode int) (s ImportSummary, report string) {
 		r := c.CLI("import", "zone", file, "--registrar", "registrar-a", "--json")
 		text, err := os.ReadFile(file + ".skipped")
 		if r.Code != wantCode || err != nil || json.Unmarshal([]byte(r.Stdout), &s) != nil {
@@ -61,7 +61,7 @@ func TestImportLosesNoName(t *testing.T) {
 		return strings.Join(hosts, " ")
 	}
 	write(movedZone)
-	s, report := load(exitError)
+	s, report := load(ExitError)
 	if s.Delegations != 6 || s.Refused != 0 || s.NotImported != 0 {
 		t.Errorf("%+v", s)
 	}

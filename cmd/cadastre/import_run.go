@@ -20,12 +20,12 @@ import (
 
 // importRun is an import under way.
 type importRun struct {
-	client  *admin
+	client  *Client
 	options *importOptions
 	state   *importState
 	report  *skipReport
 	jobs    []importJob
-	bar     *progressBar
+	bar     *ProgressBar
 	saved   time.Time
 	advice  string // what is left to the operator, if anything
 }
@@ -77,7 +77,7 @@ func (r *importRun) round(ctx context.Context, jobs []importJob) error {
 		r.count(&jobs[i], result)
 	}
 	r.state.Done += len(jobs)
-	r.bar.showOf("importing", int64(r.state.Done), int64(len(r.jobs)), fmt.Sprintf("%d objects", len(r.jobs)))
+	r.bar.Update("importing", int64(r.state.Done), int64(len(r.jobs)), fmt.Sprintf("%d objects", len(r.jobs)))
 	if time.Since(r.saved) < importSaveEvery {
 		return nil
 	}
@@ -131,8 +131,8 @@ func (r *importRun) count(job *importJob, result *fsmpb.Result) {
 
 func (r *importRun) skip(line int, name, reason string) { r.report.add(line, name, reason) }
 
-// importSummary is the result as --json prints it.
-type importSummary struct {
+// ImportSummary is the result as --json prints it.
+type ImportSummary struct {
 	TLD         string `json:"tld"`
 	Records     int    `json:"records"`
 	Delegations int    `json:"delegations"`
@@ -144,8 +144,8 @@ type importSummary struct {
 	Report      string `json:"report,omitempty"`
 }
 
-func (r *importRun) summary(c *zone.Contents) *importSummary {
-	s := &importSummary{
+func (r *importRun) summary(c *zone.Contents) *ImportSummary {
+	s := &ImportSummary{
 		TLD: string(c.TLD), Records: c.Records, Delegations: len(c.Delegations), Created: r.state.Created, Present: r.state.Present,
 		Refused: r.state.Refused, Incomplete: r.state.Incomplete, NotImported: len(c.Skipped),
 	}
@@ -156,7 +156,7 @@ func (r *importRun) summary(c *zone.Contents) *importSummary {
 }
 
 // isWhole says whether all that the file delegates is here as the file has it.
-func (s *importSummary) isWhole() bool { return s.Refused+s.Incomplete+s.NotImported == 0 }
+func (s *ImportSummary) isWhole() bool { return s.Refused+s.Incomplete+s.NotImported == 0 }
 
 func (r *importRun) text(c *zone.Contents) string {
 	var b strings.Builder

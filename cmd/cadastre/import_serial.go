@@ -12,11 +12,11 @@ import (
 
 // raiseSerial has the serials of the zone go on beyond that of the file, which its secondaries may hold: they would not copy an older
 // one. A cluster below registry.LevelSerialRaise cannot; then it returns what to do later.
-func raiseSerial(ctx context.Context, client *admin, c *zone.Contents, reason string) (advice string, err error) {
+func raiseSerial(ctx context.Context, client *Client, c *zone.Contents, reason string) (advice string, err error) {
 	if c.Serial == 0 {
 		return "", nil
 	}
-	_, err = client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneSerialRaise{
+	_, err = client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneSerialRaise{
 		ZoneSerialRaise: &fsmpb.ZoneSerialRaise{Tld: string(c.TLD), Beyond: c.Serial},
 	}})
 	if errors.Is(err, registry.CodeFeatureLevel) {

@@ -99,7 +99,7 @@ func TestStoryImportZone(t *testing.T) {
 	_ = <-ended // it was killed
 
 	began := time.Now()
-	var s importSummary
+	var s ImportSummary
 	if err := json.Unmarshal([]byte(c.MustCLIWithin(patience, "import", "zone", file, "--registrar", "registrar-a", "--registrant", "imp-1", "--json")), &s); err != nil {
 		t.Fatal(err)
 	}

@@ -16,8 +16,8 @@ import (
 	"cadastre/zone/keystore"
 )
 
-func newKeyCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewKeyCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "key",
 		Short: "Manage the DNSSEC keys of zones",
@@ -26,14 +26,14 @@ each node's seal key. A zone gets its first keys when its policy turns DNSSEC on
 apply").`,
 		Example: "  cadastre key list example\n  cadastre key roll example --dry-run",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newKeyListCommand(a, flags), newKeyDSCommand(a, flags), newKeyGenerateCommand(a, flags), newKeyRollCommand(a, flags),
 		newKeyDSSeenCommand(a, flags), newKeyDSGoneCommand(a, flags), newKeyRetireCommand(a, flags), newKeyImportCommand(a, flags), newKeyNewSealCommand(a))
 	return cmd
 }
 
-// keyDocument is a key as --json shows it.
-type keyDocument struct {
+// KeyDocument is a key as --json shows it.
+type KeyDocument struct {
 	ID         string   `json:"id"`
 	Tag        uint32   `json:"tag"`
 	Role       string   `json:"role"`
@@ -51,17 +51,17 @@ type keyDocument struct {
 	DNSKEY     string   `json:"dnskey"`
 }
 
-func keyDocumentOf(k *clusterpb.ZoneKey) keyDocument {
-	return keyDocument{
+func keyDocumentOf(k *clusterpb.ZoneKey) KeyDocument {
+	return KeyDocument{
 		ID: k.GetId(), Tag: k.GetTag(), Role: registry.KeyRole(k.GetRole()).String(), Algorithm: k.GetAlgorithm(), State: registry.KeyState(k.GetState()).String(),
-		StateAt: instant(k.GetStateAtMs()), ObservedAt: instant(k.GetObservedAtMs()), DSSeenAt: instant(k.GetDsSeenAtMs()), Replaces: k.GetReplaces(),
-		Emergency: k.GetEmergency(), HeldBy: nonNil(k.GetHeldBy()), WaitsFor: k.GetWaitsFor(), WaitsUntil: instant(k.GetWaitsUntilMs()), DS: k.GetDs(), DNSKEY: k.GetDnskey(),
+		StateAt: FormatTime(k.GetStateAtMs()), ObservedAt: FormatTime(k.GetObservedAtMs()), DSSeenAt: FormatTime(k.GetDsSeenAtMs()), Replaces: k.GetReplaces(),
+		Emergency: k.GetEmergency(), HeldBy: NonNil(k.GetHeldBy()), WaitsFor: k.GetWaitsFor(), WaitsUntil: FormatTime(k.GetWaitsUntilMs()), DS: k.GetDs(), DNSKEY: k.GetDnskey(),
 	}
 }
 
-func keyTable(keys []*clusterpb.ZoneKey) (documents []keyDocument, text string) {
+func keyTable(keys []*clusterpb.ZoneKey) (documents []KeyDocument, text string) {
 	rows := [][]string{{"TAG", "ROLE", "ALGORITHM", "STATE", "SINCE", "HELD BY", "WAITS FOR", "ID"}}
-	documents = []keyDocument{}
+	documents = []KeyDocument{}
 	for _, k := range keys {
 		d := keyDocumentOf(k)
 		waits := d.WaitsFor
@@ -71,10 +71,10 @@ func keyTable(keys []*clusterpb.ZoneKey) (documents []keyDocument, text string) 
 		rows = append(rows, []string{fmt.Sprint(d.Tag), d.Role, fmt.Sprint(d.Algorithm), d.State, d.StateAt, strings.Join(d.HeldBy, ","), waits, d.ID})
 		documents = append(documents, d)
 	}
-	return documents, table(rows)
+	return documents, FormatTable(rows)
 }
 
-func newKeyListCommand(a *app, flags *connFlags) *cobra.Command {
+func newKeyListCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list TLD",
 		Short:   "Show the keys of a zone, who has them and what they wait for",
@@ -82,19 +82,19 @@ func newKeyListCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre key list example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.KeyList(ctx, &clusterpb.KeyListRequest{Tld: args[0]})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				documents, text := keyTable(response.GetKeys())
-				return a.result(map[string]any{"keys": documents, "signed_as": response.GetSignedAs()}, text+"\nSigned as: "+cmp.Or(response.GetSignedAs(), "not signed"))
+				return a.PrintResult(map[string]any{"keys": documents, "signed_as": response.GetSignedAs()}, text+"\nSigned as: "+cmp.Or(response.GetSignedAs(), "not signed"))
 			})
 		},
 	}
 }
 
-func newKeyDSCommand(a *app, flags *connFlags) *cobra.Command {
+func newKeyDSCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ds TLD",
 		Short: "Print the DS records that the parent should have",
@@ -104,23 +104,23 @@ publish yet.`,
 		Example: "  cadastre key ds example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.KeyList(ctx, &clusterpb.KeyListRequest{Tld: args[0]})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				var wanted []string
 				early := "" // why the parent is not to have the record yet
 				for _, k := range health.KeysForParent(response.GetKeys()) {
 					wanted = append(wanted, k.GetDs())
 					if registry.KeyState(k.GetState()) == registry.KeyActive && k.GetWaitsFor() != "" {
-						early = "\n; not yet: the key waits for " + strings.TrimSuffix(k.GetWaitsFor()+", until "+instant(k.GetWaitsUntilMs()), ", until ")
+						early = "\n; not yet: the key waits for " + strings.TrimSuffix(k.GetWaitsFor()+", until "+FormatTime(k.GetWaitsUntilMs()), ", until ")
 					}
 				}
 				if len(wanted) == 0 {
 					return fmt.Errorf("the zone %s has no key that a parent could point to; one that was just made or imported counts once it signs, see: cadastre key list %[1]s", args[0])
 				}
-				return a.result(wanted, strings.Join(wanted, "\n")+early)
+				return a.PrintResult(wanted, strings.Join(wanted, "\n")+early)
 			})
 		},
 	}
@@ -138,10 +138,10 @@ func parseKeyRole(text string) (registry.KeyRole, error) {
 	case "csk":
 		return registry.KeyCSK, nil
 	}
-	return 0, &usageError{fmt.Sprintf("--role %q is none of ksk, zsk and csk", text)}
+	return 0, &UsageError{Reason: fmt.Sprintf("--role %q is none of ksk, zsk and csk", text)}
 }
 
-func newKeyGenerateCommand(a *app, flags *connFlags) *cobra.Command {
+func newKeyGenerateCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		role, reason string
 		algorithm    uint8
@@ -159,17 +159,17 @@ automatically.`,
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.KeyGenerate(ctx, &clusterpb.KeyGenerateRequest{Tld: args[0], Role: uint32(wanted), Algorithm: uint32(algorithm), Reason: reason})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				d := keyDocumentOf(response.GetKey())
 				text := fmt.Sprintf("Made %s %d (algorithm %d), %s.", d.Role, d.Tag, d.Algorithm, d.ID)
 				if d.DS != "" {
 					text += "\nIts DS record, for when it is ready:\n" + d.DS
 				}
-				return a.result(d, text)
+				return a.PrintResult(d, text)
 			})
 		},
 	}
@@ -179,7 +179,7 @@ automatically.`,
 	return cmd
 }
 
-func newKeyRollCommand(a *app, flags *connFlags) *cobra.Command {
+func newKeyRollCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		role, reason      string
 		algorithm         uint8
@@ -203,14 +203,14 @@ sign the whole zone alone, and validating resolvers fail until the parent has th
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.KeyRoll(ctx, &clusterpb.KeyRollRequest{
 					Tld: args[0], Role: uint32(wanted), Algorithm: uint32(algorithm), Emergency: emergency, DryRun: dryRun, Reason: reason,
 				})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
-				return a.result(rollDocument(response), rollText(response, dryRun))
+				return a.PrintResult(rollDocument(response), rollText(response, dryRun))
 			})
 		},
 	}
@@ -226,7 +226,7 @@ func rollDocument(r *clusterpb.KeyRollResponse) any {
 	documents, _ := keyTable(r.GetKeys())
 	timeline := []map[string]string{}
 	for _, event := range r.GetTimeline() {
-		timeline = append(timeline, map[string]string{"at": instant(event.GetAtMs()), "what": event.GetText()})
+		timeline = append(timeline, map[string]string{"at": FormatTime(event.GetAtMs()), "what": event.GetText()})
 	}
 	return map[string]any{"keys": documents, "timeline": timeline}
 }
@@ -242,16 +242,16 @@ func rollText(r *clusterpb.KeyRollResponse, dryRun bool) string {
 	}
 	b.WriteString("What follows, as early as it can be:\n")
 	for _, event := range r.GetTimeline() {
-		fmt.Fprintf(&b, "  %s  %s\n", instant(event.GetAtMs()), event.GetText())
+		fmt.Fprintf(&b, "  %s  %s\n", FormatTime(event.GetAtMs()), event.GetText())
 	}
 	return b.String()
 }
 
 // keyOf finds the key that an operator names by its tag or id.
-func keyOf(ctx context.Context, client *admin, tld, name string) (*clusterpb.ZoneKey, error) {
+func keyOf(ctx context.Context, client *Client, tld, name string) (*clusterpb.ZoneKey, error) {
 	response, err := client.KeyList(ctx, &clusterpb.KeyListRequest{Tld: tld})
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
 	for _, k := range slices.Backward(response.GetKeys()) { // a removed key may have been imported again
 		if k.GetId() == name || fmt.Sprint(k.GetTag()) == name {
@@ -261,7 +261,7 @@ func keyOf(ctx context.Context, client *admin, tld, name string) (*clusterpb.Zon
 	return nil, fmt.Errorf("the zone %s has no key %q: cadastre key list %s", tld, name, tld)
 }
 
-func newKeyDSSeenCommand(a *app, flags *connFlags) *cobra.Command {
+func newKeyDSSeenCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "ds-seen TLD TAG",
 		Short: "Confirm that the parent has published a key's DS record",
@@ -272,22 +272,22 @@ parent again.`,
 		Example: "  cadastre key ds-seen example 12345",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				k, err := keyOf(ctx, client, args[0], args[1])
 				if err != nil {
 					return err
 				}
-				_, err = client.execute(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: &fsmpb.ZoneKeyDSSeen{Tld: args[0], Id: k.GetId()}}})
+				_, err = client.Commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: &fsmpb.ZoneKeyDSSeen{Tld: args[0], Id: k.GetId()}}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"id": k.GetId()}, fmt.Sprintf("Noted that the parent points to key %d.", k.GetTag()))
+				return a.PrintResult(map[string]any{"id": k.GetId()}, fmt.Sprintf("Noted that the parent points to key %d.", k.GetTag()))
 			})
 		},
 	}
 }
 
-func newKeyDSGoneCommand(a *app, flags *connFlags) *cobra.Command {
+func newKeyDSGoneCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "ds-gone TLD",
@@ -299,12 +299,12 @@ confirmation.`,
 		Example: "  cadastre key ds-gone example --reason 'the TLD leaves DNSSEC'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				_, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneDsGone{ZoneDsGone: &fsmpb.ZoneDSGone{Tld: args[0]}}})
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneDsGone{ZoneDsGone: &fsmpb.ZoneDSGone{Tld: args[0]}}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"tld": args[0]}, fmt.Sprintf("Noted that the parent points to no key of %s.", args[0]))
+				return a.PrintResult(map[string]any{"tld": args[0]}, fmt.Sprintf("Noted that the parent points to no key of %s.", args[0]))
 			})
 		},
 	}
@@ -312,7 +312,7 @@ confirmation.`,
 	return cmd
 }
 
-func newKeyRetireCommand(a *app, flags *connFlags) *cobra.Command {
+func newKeyRetireCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "retire TLD TAG",
@@ -326,16 +326,16 @@ parent points to the old key again.`,
 		Example: "  cadastre key retire example 12345",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				k, err := keyOf(ctx, client, args[0], args[1])
 				if err != nil {
 					return err
 				}
-				_, err = client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneKeyRetire{ZoneKeyRetire: &fsmpb.ZoneKeyRetire{Tld: args[0], Id: k.GetId()}}})
+				_, err = client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneKeyRetire{ZoneKeyRetire: &fsmpb.ZoneKeyRetire{Tld: args[0], Id: k.GetId()}}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"id": k.GetId()}, fmt.Sprintf("Key %d is given up.", k.GetTag()))
+				return a.PrintResult(map[string]any{"id": k.GetId()}, fmt.Sprintf("Key %d is given up.", k.GetTag()))
 			})
 		},
 	}
@@ -343,7 +343,7 @@ parent points to the old key again.`,
 	return cmd
 }
 
-func newKeyNewSealCommand(a *app) *cobra.Command {
+func newKeyNewSealCommand(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "new-seal FILE",
 		Short: "Create a node's seal key (key-encryption key)",
@@ -357,7 +357,7 @@ outside the data directory and its backups.`,
 			if err := keystore.NewSealKey(args[0]); err != nil {
 				return err
 			}
-			return a.result(map[string]any{"file": args[0]}, "Wrote "+args[0]+".")
+			return a.PrintResult(map[string]any{"file": args[0]}, "Wrote "+args[0]+".")
 		},
 	}
 }

@@ -25,7 +25,7 @@ them beside its own keys (RFC 6781 section 4.3.5.1) until "cadastre key retire".
 
 See docs/migration/keys.md.`
 
-func newKeyImportCommand(a *app, flags *connFlags) *cobra.Command {
+func newKeyImportCommand(a *App, flags *ConnFlags) *cobra.Command {
 	request, isPublic := &clusterpb.KeyImportRequest{}, false
 	cmd := &cobra.Command{
 		Use:     "import TLD FILE...",
@@ -42,13 +42,13 @@ func newKeyImportCommand(a *app, flags *connFlags) *cobra.Command {
 			if request.Keys, err = readKeyFiles(a, tld, args[1:], isPublic); err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.KeyImport(ctx, request)
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				documents, _ := keyTable(response.GetKeys())
-				return a.result(map[string]any{"keys": documents}, importedKeysText(tld, documents, response.GetIsSigned()))
+				return a.PrintResult(map[string]any{"keys": documents}, importedKeysText(tld, documents, response.GetIsSigned()))
 			})
 		},
 	}
@@ -59,7 +59,7 @@ func newKeyImportCommand(a *app, flags *connFlags) *cobra.Command {
 	return cmd
 }
 
-func readKeyFiles(a *app, tld registry.DomainName, paths []string, isPublic bool) (pairs []*clusterpb.KeyPair, err error) {
+func readKeyFiles(a *App, tld registry.DomainName, paths []string, isPublic bool) (pairs []*clusterpb.KeyPair, err error) {
 	var keys []bindkey.Key
 	var unused []string
 	if isPublic {
@@ -68,7 +68,7 @@ func readKeyFiles(a *app, tld registry.DomainName, paths []string, isPublic bool
 		keys, unused, err = bindkey.ReadPairs(tld, paths, time.Now())
 	}
 	for _, name := range unused {
-		a.say("%s is left out: its timing fields say that it is not in the zone.\n", name)
+		a.Printf("%s is left out: its timing fields say that it is not in the zone.\n", name)
 	}
 	for _, k := range keys {
 		pairs = append(pairs, &clusterpb.KeyPair{IsEntryPoint: k.IsEntryPoint, Algorithm: uint32(k.Algorithm), PublicKey: k.Public, PrivateKey: k.Private})
@@ -76,7 +76,7 @@ func readKeyFiles(a *app, tld registry.DomainName, paths []string, isPublic bool
 	return pairs, err
 }
 
-func importedKeysText(tld registry.DomainName, keys []keyDocument, isSigned bool) string {
+func importedKeysText(tld registry.DomainName, keys []KeyDocument, isSigned bool) string {
 	var b strings.Builder
 	for _, k := range keys {
 		fmt.Fprintf(&b, "%s %d (algorithm %d) ", k.Role, k.Tag, k.Algorithm)

@@ -35,7 +35,7 @@ func TestStoryKilledNodeShowsNothingOlder(t *testing.T) {
 		c.MustCLI("epp", "create", "domain", last, "--ns", "ns1.host.invalid")
 	}
 	waitReferral(t, c, "n1", last)
-	if answer, err := askWHOIS(t.Context(), n.WHOIS, last); err != nil || !strings.Contains(answer, "Domain Name: "+last) {
+	if answer, err := QueryWHOIS(t.Context(), n.WHOIS, last); err != nil || !strings.Contains(answer, "Domain Name: "+last) {
 		t.Fatalf("WHOIS before the end: %v %s", err, answer)
 	}
 	served := serialAt(n.DNS)
@@ -43,7 +43,7 @@ func TestStoryKilledNodeShowsNothingOlder(t *testing.T) {
 	o := killAll(t, c)
 	o.start("n1")
 	firstAnswer(c, "an answer over DNS without a leader", func() (string, error) {
-		answer, err := queryDNS(t.Context(), n.DNS, "example", dns.TypeSOA)
+		answer, err := QueryDNS(t.Context(), n.DNS, "example", dns.TypeSOA)
 		if err != nil {
 			return "", err
 		}
@@ -56,7 +56,7 @@ func TestStoryKilledNodeShowsNothingOlder(t *testing.T) {
 	})
 	o.start("n2")
 	o.start("n3")
-	whois := firstAnswer(c, "an answer over WHOIS", func() (string, error) { return askWHOIS(t.Context(), n.WHOIS, last) })
+	whois := firstAnswer(c, "an answer over WHOIS", func() (string, error) { return QueryWHOIS(t.Context(), n.WHOIS, last) })
 	rdap := firstAnswer(c, "an answer over RDAP", func() (string, error) {
 		status, body, err := askRDAP(t.Context(), o.info, n, "domain/"+last, devcluster.Files{})
 		return fmt.Sprintf("%d %s", status, body), err
@@ -68,7 +68,7 @@ func TestStoryKilledNodeShowsNothingOlder(t *testing.T) {
 		t.Errorf("the first answer over RDAP does not know %s: %s", last, rdap)
 	}
 	for _, id := range []string{"n2", "n3"} {
-		whois := firstAnswer(c, "an answer of "+id, func() (string, error) { return askWHOIS(t.Context(), o.node(id).WHOIS, last) })
+		whois := firstAnswer(c, "an answer of "+id, func() (string, error) { return QueryWHOIS(t.Context(), o.node(id).WHOIS, last) })
 		if !strings.Contains(whois, "Domain Name: "+last) {
 			t.Errorf("the first answer of %s does not know %s: %s", id, last, whois)
 		}

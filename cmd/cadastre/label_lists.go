@@ -28,9 +28,9 @@ func (l *listFlags) register(cmd *cobra.Command, withFile bool) {
 func (l *listFlags) require(withFile bool) error {
 	switch {
 	case l.tld == "":
-		return &usageError{"--tld TLD is required"}
+		return &UsageError{Reason: "--tld TLD is required"}
 	case withFile && l.file == "":
-		return &usageError{"-f FILE is required"}
+		return &UsageError{Reason: "-f FILE is required"}
 	}
 	name, err := document.ParseDomainName(strings.TrimPrefix(l.tld, "."))
 	if err != nil {
@@ -41,25 +41,25 @@ func (l *listFlags) require(withFile bool) error {
 }
 
 // sendBatches has commands for all the names applied, a batch after another, and says how far it came.
-func (a *app) sendBatches(ctx context.Context, client *admin, list *listFlags, count int, done string, command func(from, to int) *fsmpb.Command) error {
-	var waiting waitingParts
+func sendBatches(ctx context.Context, a *App, client *Client, list *listFlags, count int, done string, command func(from, to int) *fsmpb.Command) error {
+	var waiting PendingProposals
 	for from, to := range labellist.Batches(count) {
 		c := command(from, to)
 		c.Reason = list.reason
-		if _, err := client.execute(ctx, c); err != nil && !waiting.takes(err) {
+		if _, err := client.Commit(ctx, c); err != nil && !waiting.Collect(err) {
 			if len(waiting) > 0 {
 				return fmt.Errorf("%d of %d labels wait for a second person: %w", from, count, err)
 			}
 			return fmt.Errorf("%d of %d labels are done: %w", from, count, err)
 		}
 	}
-	if err := waiting.refusal(); err != nil {
+	if err := waiting.Err(); err != nil {
 		return err
 	}
-	return a.result(map[string]any{"tld": list.tld, "labels": count}, fmt.Sprintf("%d labels %s under .%s.", count, done, list.tld))
+	return a.PrintResult(map[string]any{"tld": list.tld, "labels": count}, fmt.Sprintf("%d labels %s under .%s.", count, done, list.tld))
 }
 
-func newListLabelsCommand(a *app, flags *connFlags, reserved bool) *cobra.Command {
+func newListLabelsCommand(a *App, flags *ConnFlags, reserved bool) *cobra.Command {
 	var tld string
 	name, short := "premium", "List the premium names"
 	if reserved {
@@ -73,9 +73,9 @@ func newListLabelsCommand(a *app, flags *connFlags, reserved bool) *cobra.Comman
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if tld == "" {
-				return &usageError{"--tld TLD is required"}
+				return &UsageError{Reason: "--tld TLD is required"}
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				names, err := readLabels(ctx, client, tld, reserved)
 				if err != nil {
 					return err
@@ -85,9 +85,9 @@ func newListLabelsCommand(a *app, flags *connFlags, reserved bool) *cobra.Comman
 					for _, n := range names {
 						labels = append(labels, n.Label)
 					}
-					return a.result(labels, labelsTable(names, true))
+					return a.PrintResult(labels, labelsTable(names, true))
 				}
-				return a.result(names, labelsTable(names, false))
+				return a.PrintResult(names, labelsTable(names, false))
 			})
 		},
 	}
@@ -95,13 +95,13 @@ func newListLabelsCommand(a *app, flags *connFlags, reserved bool) *cobra.Comman
 	return cmd
 }
 
-func readLabels(ctx context.Context, client *admin, tld string, reserved bool) ([]document.PremiumName, error) {
+func readLabels(ctx context.Context, client *Client, tld string, reserved bool) ([]document.PremiumName, error) {
 	names := []document.PremiumName{}
 	request := &clusterpb.ListLabelsRequest{Tld: tld, Reserved: reserved}
 	for {
 		page, err := client.ListLabels(ctx, request)
 		if err != nil {
-			return nil, plainError(err)
+			return nil, UserError(err)
 		}
 		for _, p := range page.GetNames() {
 			request.After = p.GetLabel()
@@ -127,10 +127,10 @@ func labelsTable(names []document.PremiumName, reserved bool) string {
 		row := []string{n.Label, n.Class, n.CreatePrice, n.RenewPrice, n.RestorePrice}
 		rows = append(rows, row[:len(rows[0])])
 	}
-	return table(rows)
+	return FormatTable(rows)
 }
 
-func newRemoveLabelsCommand(a *app, flags *connFlags, reserved bool) *cobra.Command {
+func newRemoveLabelsCommand(a *App, flags *ConnFlags, reserved bool) *cobra.Command {
 	var list listFlags
 	name := "premium"
 	if reserved {
@@ -153,8 +153,8 @@ func newRemoveLabelsCommand(a *app, flags *connFlags, reserved bool) *cobra.Comm
 				}
 				args[i] = label
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				return a.sendBatches(ctx, client, &list, len(args), "removed", func(from, to int) *fsmpb.Command {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				return sendBatches(ctx, a, client, &list, len(args), "removed", func(from, to int) *fsmpb.Command {
 					if reserved {
 						return &fsmpb.Command{Body: &fsmpb.Command_ReservedRemove{ReservedRemove: &fsmpb.ReservedRemove{Tld: list.tld, Labels: args[from:to]}}}
 					}

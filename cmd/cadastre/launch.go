@@ -12,8 +12,8 @@ import (
 	"cadastre/registry"
 )
 
-func newLaunchCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewLaunchCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "launch",
 		Short: "Decide the applications of a TLD's launch",
@@ -22,7 +22,7 @@ registrations: those with "applications = true" in the policy. Decide here which
 the names. Registrars get a message for each decision.`,
 		Example: "  cadastre launch applications --tld example --status pendingValidation\n  cadastre launch allocate APPLICATION",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newLaunchApplicationsCommand(a, flags))
 	for _, verb := range launchVerbs() {
 		cmd.AddCommand(newLaunchDecideCommand(a, flags, verb))
@@ -30,8 +30,8 @@ the names. Registrars get a message for each decision.`,
 	return cmd
 }
 
-// applicationDocument is an application as operators see it.
-type applicationDocument struct {
+// ApplicationDocument is an application as operators see it.
+type ApplicationDocument struct {
 	ID         string   `json:"id"`
 	Name       string   `json:"name"`
 	Registrar  string   `json:"registrar"`
@@ -47,7 +47,7 @@ type applicationDocument struct {
 	Marks      uint32   `json:"marks"`
 }
 
-func newLaunchApplicationsCommand(a *app, flags *connFlags) *cobra.Command {
+func newLaunchApplicationsCommand(a *App, flags *ConnFlags) *cobra.Command {
 	request := &clusterpb.ApplicationsRequest{}
 	var status string
 	cmd := &cobra.Command{
@@ -64,7 +64,7 @@ func newLaunchApplicationsCommand(a *app, flags *connFlags) *cobra.Command {
 				}
 				request.Status = uint32(wanted)
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				documents, err := readApplications(ctx, client, request)
 				if err != nil {
 					return err
@@ -72,9 +72,9 @@ func newLaunchApplicationsCommand(a *app, flags *connFlags) *cobra.Command {
 				rows := [][]string{{"APPLICATION", "NAME", "REGISTRAR", "PHASE", "STATUS", "APPLIED", "YEARS", "RESERVED", "CODES", "MARKS"}}
 				for _, d := range documents {
 					rows = append(rows, []string{d.ID, d.Name, d.Registrar, d.Phase, strings.TrimSpace(d.Status + " " + d.StatusName), d.AppliedAt,
-						fmt.Sprint(d.Years), d.Reserved, strings.Join(d.Codes, ","), unlessZero(uint64(d.Marks))})
+						fmt.Sprint(d.Years), d.Reserved, strings.Join(d.Codes, ","), FormatNonZero(uint64(d.Marks))})
 				}
-				return a.result(documents, table(rows))
+				return a.PrintResult(documents, FormatTable(rows))
 			})
 		},
 	}
@@ -90,25 +90,25 @@ func parseApplicationStatus(s string) (registry.ApplicationStatus, error) {
 			return status, nil
 		}
 	}
-	return 0, &usageError{fmt.Sprintf("--status %s: want pendingValidation, validated, invalid, pendingAllocation, allocated, rejected or custom", s)}
+	return 0, &UsageError{Reason: fmt.Sprintf("--status %s: want pendingValidation, validated, invalid, pendingAllocation, allocated, rejected or custom", s)}
 }
 
-func readApplications(ctx context.Context, client *admin, request *clusterpb.ApplicationsRequest) ([]applicationDocument, error) {
+func readApplications(ctx context.Context, client *Client, request *clusterpb.ApplicationsRequest) ([]ApplicationDocument, error) {
 	stream, err := client.Applications(ctx, request)
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
-	documents := []applicationDocument{}
+	documents := []ApplicationDocument{}
 	for {
-		chunk, err := nextChunk(stream)
+		chunk, err := NextChunk(stream)
 		if err != nil {
 			return nil, err
 		}
 		for _, p := range chunk.GetApplications() {
-			documents = append(documents, applicationDocument{
+			documents = append(documents, ApplicationDocument{
 				ID: p.GetId(), Name: p.GetName(), Registrar: p.GetRegistrar(), Phase: p.GetPhase(),
 				Status: registry.ApplicationStatus(p.GetStatus()).String(), StatusName: p.GetStatusName(),
-				AppliedAt: instant(p.GetCreatedAtMs()), StatusAt: instant(p.GetStatusAtMs()), Registrant: p.GetRegistrant(), Years: p.GetPeriodYears(),
+				AppliedAt: FormatTime(p.GetCreatedAtMs()), StatusAt: FormatTime(p.GetStatusAtMs()), Registrant: p.GetRegistrant(), Years: p.GetPeriodYears(),
 				Reserved: registry.FormatMinorUnits(p.GetPriceMinor()), Codes: append([]string{}, p.GetCodes()...), Marks: p.GetMarks(),
 			})
 		}
@@ -135,7 +135,7 @@ func launchVerbs() []launchVerb {
 	}
 }
 
-func newLaunchDecideCommand(a *app, flags *connFlags, verb launchVerb) *cobra.Command {
+func newLaunchDecideCommand(a *App, flags *ConnFlags, verb launchVerb) *cobra.Command {
 	var reason, name string
 	var reserved bool
 	cmd := &cobra.Command{
@@ -143,18 +143,18 @@ func newLaunchDecideCommand(a *app, flags *connFlags, verb launchVerb) *cobra.Co
 		Example: fmt.Sprintf("  cadastre launch %s AIFZ3WDKX5QQH2V4E-EXAMPLE --reason 'checked by hand'", verb.use),
 		RunE: func(cmd *cobra.Command, ids []string) error {
 			if verb.status == registry.ApplicationCustom && name == "" {
-				return &usageError{"--as NAME is required"}
+				return &UsageError{Reason: "--as NAME is required"}
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				for _, id := range ids {
-					result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_LaunchApplicationDecide{
+					result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_LaunchApplicationDecide{
 						LaunchApplicationDecide: &fsmpb.LaunchApplicationDecide{ApplicationId: id, Status: uint32(verb.status), StatusName: name, OpensReserved: reserved},
 					}})
 					if err != nil {
 						return fmt.Errorf("%s: %w", id, err)
 					}
 					document := map[string]any{"id": id, "status": verb.status.String(), "roid": result.GetRoid(), "raft_index": result.GetIndex()}
-					if err := a.result(document, fmt.Sprintf("Application %s is %s.", id, verb.status)); err != nil {
+					if err := a.PrintResult(document, fmt.Sprintf("Application %s is %s.", id, verb.status)); err != nil {
 						return err
 					}
 				}

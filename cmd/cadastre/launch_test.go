@@ -39,10 +39,10 @@ func launchTokens(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("epp", "check", "domain", "closed.example", "--token", made.Token, "--fees", "create"); !strings.Contains(out, "avail=1") || !strings.Contains(out, "1.00") {
 		t.Errorf("check with a token: %s", out)
 	}
-	if r := c.CLI("epp", "create", "domain", "closed.example"); r.Code != exitError || !strings.Contains(r.Stdout, "2306") {
+	if r := c.CLI("epp", "create", "domain", "closed.example"); r.Code != ExitError || !strings.Contains(r.Stdout, "2306") {
 		t.Errorf("create without a token: %d %s", r.Code, r.Stdout)
 	}
-	if r := c.CLI("epp", "create", "domain", "closed.example", "--token", "guessed"); r.Code != exitError || !strings.Contains(r.Stdout, "2201") {
+	if r := c.CLI("epp", "create", "domain", "closed.example", "--token", "guessed"); r.Code != ExitError || !strings.Contains(r.Stdout, "2201") {
 		t.Errorf("create with a wrong token: %d %s", r.Code, r.Stdout)
 	}
 	if out := c.MustCLI("epp", "-r", "registrar-a", "create", "domain", "closed.example", "--token", made.Token, "--fee", "1.00", "--currency", "EUR",
@@ -56,7 +56,7 @@ func launchTokens(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("epp", "info", "domain", "closed.example"); strings.Contains(out, "keyTag") {
 		t.Errorf("info after the DS record was removed: %s", out)
 	}
-	var tokens []tokenDocument
+	var tokens []TokenDocument
 	decodeJSON(t, c.MustCLI("token", "list", "--json"), &tokens)
 	if len(tokens) != 1 || tokens[0].ID != made.ID || tokens[0].State != "used" || tokens[0].LastUsedFor != "closed.example" || tokens[0].Price != "1.00" {
 		t.Errorf("token list: %+v", tokens)
@@ -66,7 +66,7 @@ func launchTokens(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("token", "list"); !strings.Contains(out, "revoked") || strings.Contains(out, made.Token) {
 		t.Errorf("token list: %s", out)
 	}
-	if r := c.CLI("token", "revoke", "0123456789abcdef"); r.Code != exitError || !strings.Contains(r.Stderr, "no such token") {
+	if r := c.CLI("token", "revoke", "0123456789abcdef"); r.Code != ExitError || !strings.Contains(r.Stderr, "no such token") {
 		t.Errorf("revoke of nothing: %d %s", r.Code, r.Stderr)
 	}
 }
@@ -94,7 +94,7 @@ func launchPhases(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("tld", "show", "example"); !strings.Contains(out, "2027-02-01T00:00:00Z") {
 		t.Errorf("the phases are lost: %s", out)
 	}
-	if r := c.CLI("epp", "create", "domain", "wish.example"); r.Code != exitError || !strings.Contains(r.Stdout, "running now: landrush") {
+	if r := c.CLI("epp", "create", "domain", "wish.example"); r.Code != ExitError || !strings.Contains(r.Stdout, "running now: landrush") {
 		t.Errorf("create in the landrush: %d %s", r.Code, r.Stdout)
 	}
 	if out := c.MustCLI("epp", "check", "domain", "wish.example", "--phase", "landrush"); !strings.Contains(out, "avail=1") {
@@ -103,7 +103,7 @@ func launchPhases(t *testing.T, c *devtest.Cluster) {
 	for _, registrar := range []string{"registrar-a", "registrar-b"} {
 		c.MustCLI("epp", "-r", registrar, "create", "domain", "wish.example", "--phase", "landrush", "--apply")
 	}
-	var applications []applicationDocument
+	var applications []ApplicationDocument
 	decodeJSON(t, c.MustCLI("launch", "applications", "--name", "wish.example", "--status", "validated", "--json"), &applications)
 	if len(applications) != 2 || applications[0].Phase != "landrush" || applications[0].Reserved == "0.00" {
 		t.Fatalf("applications: %+v", applications)
@@ -114,7 +114,7 @@ func launchPhases(t *testing.T, c *devtest.Cluster) {
 	c.MustCLI("launch", "pend", applications[0].ID)
 	c.MustCLI("launch", "allocate", applications[0].ID, "--reason", "first by lot")
 	c.MustCLI("launch", "reject", applications[1].ID)
-	if r := c.CLI("launch", "allocate", applications[1].ID); r.Code != exitError || !strings.Contains(r.Stderr, "which is final") {
+	if r := c.CLI("launch", "allocate", applications[1].ID); r.Code != ExitError || !strings.Contains(r.Stderr, "which is final") {
 		t.Errorf("allocate what was rejected: %d %s", r.Code, r.Stderr)
 	}
 	if out := c.MustCLI("epp", "-r", applications[0].Registrar, "info", "domain", "wish.example"); !strings.Contains(out, "clID: "+applications[0].Registrar) {
@@ -125,7 +125,7 @@ func launchPhases(t *testing.T, c *devtest.Cluster) {
 	}
 	c.MustCLI("clock", "set", "2027-02-01T00:00:00Z")
 	c.MustCLI("epp", "create", "domain", "after.example")
-	if r := c.CLI("launch", "applications", "--status", "none"); r.Code != exitUsage {
+	if r := c.CLI("launch", "applications", "--status", "none"); r.Code != ExitUsage {
 		t.Errorf("a status that there is none of: %d %s", r.Code, r.Stderr)
 	}
 }

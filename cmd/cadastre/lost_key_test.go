@@ -47,7 +47,7 @@ func TestStoryLostKeyIsReplaced(t *testing.T) {
 		}
 		return nil
 	})
-	var zones []zoneStatusDocument
+	var zones []ZoneStatusDocument
 	if err := json.Unmarshal([]byte(c.MustCLI("zone", "status", "--json")), &zones); err != nil {
 		t.Fatal(err)
 	}

@@ -14,8 +14,8 @@ import (
 	"cadastre/registry"
 )
 
-func newMaintenanceCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewMaintenanceCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "maintenance",
 		Short: "Announce maintenance windows to registrars",
@@ -24,7 +24,7 @@ messages in its queue when it is announced, changed or cancelled, before it begi
 ask for it (RFC 9167).`,
 		Example: "  cadastre maintenance list",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newMaintenanceCreateCommand(a, flags), newMaintenanceUpdateCommand(a, flags), newMaintenanceCancelCommand(a, flags),
 		newMaintenanceListCommand(a, flags), newMaintenanceShowCommand(a, flags))
 	return cmd
@@ -84,7 +84,7 @@ func (m *maintenanceFlags) apply(item *fsmpb.MaintenanceItem, given func(flag st
 		}
 		at, err := timetext.Parse(instant.value)
 		if err != nil {
-			return &usageError{fmt.Sprintf("--%s: %v", instant.flag, err)}
+			return &UsageError{Reason: fmt.Sprintf("--%s: %v", instant.flag, err)}
 		}
 		*instant.field = at.UnixMilli()
 	}
@@ -106,7 +106,7 @@ func (m *maintenanceFlags) apply(item *fsmpb.MaintenanceItem, given func(flag st
 	if given("courtesy") {
 		hours := m.courtesy.Hours()
 		if hours < 0 || hours != math.Trunc(hours) || hours > math.MaxUint16 {
-			return &usageError{"--courtesy: want whole hours, such as 24h"}
+			return &UsageError{Reason: "--courtesy: want whole hours, such as 24h"}
 		}
 		item.CourtesyHours = uint32(hours)
 	}
@@ -123,7 +123,7 @@ func (m *maintenanceFlags) applySystems(item *fsmpb.MaintenanceItem) error {
 		what, impact, found := strings.Cut(text, "=")
 		name, host, _ := strings.Cut(what, "@")
 		if !found || name == "" || !slices.Contains(registry.MaintenanceImpacts(), impact) {
-			return &usageError{fmt.Sprintf("--system %s: want NAME=IMPACT or NAME@HOST=IMPACT, the impact being %s", text, strings.Join(registry.MaintenanceImpacts(), ", "))}
+			return &UsageError{Reason: fmt.Sprintf("--system %s: want NAME=IMPACT or NAME@HOST=IMPACT, the impact being %s", text, strings.Join(registry.MaintenanceImpacts(), ", "))}
 		}
 		item.Systems = append(item.Systems, &fsmpb.MaintenanceSystem{Name: name, Host: host, Impact: impact})
 	}

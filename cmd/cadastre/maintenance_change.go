@@ -10,7 +10,7 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-func newMaintenanceCreateCommand(a *app, flags *connFlags) *cobra.Command {
+func newMaintenanceCreateCommand(a *App, flags *ConnFlags) *cobra.Command {
 	spec := &maintenanceFlags{}
 	cmd := &cobra.Command{
 		Use:   "create",
@@ -22,7 +22,7 @@ func newMaintenanceCreateCommand(a *app, flags *connFlags) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			for _, flag := range []string{"start", "end", "system"} {
 				if !cmd.Flags().Changed(flag) {
-					return &usageError{"--" + flag + " is missing"}
+					return &UsageError{Reason: "--" + flag + " is missing"}
 				}
 			}
 			item := &fsmpb.MaintenanceItem{}
@@ -32,14 +32,14 @@ func newMaintenanceCreateCommand(a *app, flags *connFlags) *cobra.Command {
 			if err := spec.apply(item, given); err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: spec.reason, Body: &fsmpb.Command_MaintenanceCreate{
-					MaintenanceCreate: &fsmpb.MaintenanceCreate{Roid: newROIDPart(), Item: item},
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: spec.reason, Body: &fsmpb.Command_MaintenanceCreate{
+					MaintenanceCreate: &fsmpb.MaintenanceCreate{Roid: RandomID(), Item: item},
 				}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"id": result.GetRoid(), "raft_index": result.GetIndex()}, fmt.Sprintf("Announced maintenance %s.", result.GetRoid()))
+				return a.PrintResult(map[string]any{"id": result.GetRoid(), "raft_index": result.GetIndex()}, fmt.Sprintf("Announced maintenance %s.", result.GetRoid()))
 			})
 		},
 	}
@@ -47,7 +47,7 @@ func newMaintenanceCreateCommand(a *app, flags *connFlags) *cobra.Command {
 	return cmd
 }
 
-func newMaintenanceUpdateCommand(a *app, flags *connFlags) *cobra.Command {
+func newMaintenanceUpdateCommand(a *App, flags *ConnFlags) *cobra.Command {
 	spec := &maintenanceFlags{}
 	cmd := &cobra.Command{
 		Use:     "update ID",
@@ -60,22 +60,22 @@ func newMaintenanceUpdateCommand(a *app, flags *connFlags) *cobra.Command {
 			if err := spec.apply(&fsmpb.MaintenanceItem{}, cmd.Flags().Changed); err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				shown, err := client.MaintenanceShow(ctx, &clusterpb.MaintenanceShowRequest{Id: args[0]})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				item := shown.GetMaintenance().GetItem()
 				if err := spec.apply(item, cmd.Flags().Changed); err != nil {
 					return err
 				}
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: spec.reason, Body: &fsmpb.Command_MaintenanceUpdate{
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: spec.reason, Body: &fsmpb.Command_MaintenanceUpdate{
 					MaintenanceUpdate: &fsmpb.MaintenanceUpdate{Id: args[0], Item: item, Revision: shown.GetMaintenance().GetRevision()},
 				}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Changed maintenance %s.", args[0]))
+				return a.PrintResult(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Changed maintenance %s.", args[0]))
 			})
 		},
 	}
@@ -83,7 +83,7 @@ func newMaintenanceUpdateCommand(a *app, flags *connFlags) *cobra.Command {
 	return cmd
 }
 
-func newMaintenanceCancelCommand(a *app, flags *connFlags) *cobra.Command {
+func newMaintenanceCancelCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:     "cancel ID",
@@ -92,14 +92,14 @@ func newMaintenanceCancelCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre maintenance cancel ABCDEFGHIJKLMNOPQ-REG --reason 'not needed'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_MaintenanceCancel{
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_MaintenanceCancel{
 					MaintenanceCancel: &fsmpb.MaintenanceCancel{Id: args[0]},
 				}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Cancelled maintenance %s.", args[0]))
+				return a.PrintResult(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Cancelled maintenance %s.", args[0]))
 			})
 		},
 	}

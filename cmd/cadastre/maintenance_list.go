@@ -12,8 +12,8 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// maintenanceDocument is a maintenance for machines.
-type maintenanceDocument struct {
+// MaintenanceDocument is a maintenance for machines.
+type MaintenanceDocument struct {
 	ID            string   `json:"id"`
 	Name          string   `json:"name"`
 	State         string   `json:"state"`
@@ -44,13 +44,13 @@ type maintenanceChange struct {
 	End    string `json:"end"`
 }
 
-func maintenanceDocumentOf(m *clusterpb.MaintenanceRecord) maintenanceDocument {
+func maintenanceDocumentOf(m *clusterpb.MaintenanceRecord) MaintenanceDocument {
 	item := m.GetItem()
-	d := maintenanceDocument{
-		ID: m.GetId(), Name: item.GetName(), State: maintenanceState(m), Revision: m.GetRevision(), Start: instant(item.GetStartMs()), End: instant(item.GetEndMs()),
+	d := MaintenanceDocument{
+		ID: m.GetId(), Name: item.GetName(), State: maintenanceState(m), Revision: m.GetRevision(), Start: FormatTime(item.GetStartMs()), End: FormatTime(item.GetEndMs()),
 		Emergency: item.GetEmergency(), Environment: cmp.Or(item.GetEnvironmentName(), item.GetEnvironment()), TLDs: append([]string{}, item.GetTlds()...),
 		Systems: []string{}, Types: []string{}, Descriptions: []string{}, Detail: item.GetDetail(), Intervention: []string{}, CourtesyHours: item.GetCourtesyHours(),
-		CreatedAt: instant(m.GetCreatedAtMs()), UpdatedAt: instant(m.GetUpdatedAtMs()),
+		CreatedAt: FormatTime(m.GetCreatedAtMs()), UpdatedAt: FormatTime(m.GetUpdatedAtMs()),
 	}
 	for _, s := range item.GetSystems() {
 		name := s.GetName()
@@ -86,7 +86,7 @@ func maintenanceState(m *clusterpb.MaintenanceRecord) string {
 	}
 }
 
-func newMaintenanceListCommand(a *app, flags *connFlags) *cobra.Command {
+func newMaintenanceListCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the maintenances",
@@ -94,25 +94,25 @@ func newMaintenanceListCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre maintenance list --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.MaintenanceList(ctx, &clusterpb.MaintenanceListRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				rows := [][]string{{"ID", "NAME", "STATE", "START", "END", "SYSTEMS", "TLDS"}}
-				documents := []maintenanceDocument{}
+				documents := []MaintenanceDocument{}
 				for _, m := range response.GetMaintenances() {
 					d := maintenanceDocumentOf(m)
 					documents = append(documents, d)
 					rows = append(rows, []string{d.ID, d.Name, d.State, d.Start, d.End, strings.Join(d.Systems, ","), cmp.Or(strings.Join(d.TLDs, ","), "all")})
 				}
-				return a.result(documents, table(rows))
+				return a.PrintResult(documents, FormatTable(rows))
 			})
 		},
 	}
 }
 
-func newMaintenanceShowCommand(a *app, flags *connFlags) *cobra.Command {
+func newMaintenanceShowCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "show ID",
 		Short:   "Show a maintenance and its history",
@@ -120,24 +120,24 @@ func newMaintenanceShowCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre maintenance show ABCDEFGHIJKLMNOPQ-REG",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.MaintenanceShow(ctx, &clusterpb.MaintenanceShowRequest{Id: args[0]})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				d := maintenanceDocumentOf(response.GetMaintenance())
 				for _, v := range response.GetVersions() {
 					item := v.GetMaintenance().GetItem()
-					d.History = append(d.History, maintenanceChange{At: instant(v.GetAtMs()), Verb: v.GetVerb(), Actor: v.GetActor(), Reason: v.GetReason(),
-						Start: instant(item.GetStartMs()), End: instant(item.GetEndMs())})
+					d.History = append(d.History, maintenanceChange{At: FormatTime(v.GetAtMs()), Verb: v.GetVerb(), Actor: v.GetActor(), Reason: v.GetReason(),
+						Start: FormatTime(item.GetStartMs()), End: FormatTime(item.GetEndMs())})
 				}
-				return a.result(d, maintenanceShown(&d))
+				return a.PrintResult(d, maintenanceShown(&d))
 			})
 		},
 	}
 }
 
-func maintenanceShown(d *maintenanceDocument) string {
+func maintenanceShown(d *MaintenanceDocument) string {
 	kind := "planned"
 	if d.Emergency {
 		kind = "emergency"

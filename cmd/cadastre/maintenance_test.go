@@ -51,7 +51,7 @@ func operateIDN(t *testing.T, c *devtest.Cluster) {
 	}
 	policy := c.MustCLI("tld", "show", "example")
 	changed := strings.Replace(policy, "idn_tables = []", "idn_tables = ['el']", 1)
-	if out := c.MustCLI("tld", "apply", "-f", tempFile(t, "idn.toml", changed), "--yes"); !strings.Contains(out, "el") {
+	if out := c.MustCLI("tld", "apply", "-f", TempFile(t, "idn.toml", changed), "--yes"); !strings.Contains(out, "el") {
 		t.Errorf("apply: %s", out)
 	}
 	if r := c.CLI("domain", "status", "λόγος.example", "--add", "serverHold", "--reason", "court order"); r.Code == 0 || !strings.Contains(r.Stderr, "xn--oxapnm1c.example") {

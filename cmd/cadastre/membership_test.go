@@ -61,7 +61,7 @@ func TestStoryRoles(t *testing.T) {
 	if load.count() < 20 {
 		t.Errorf("only %d domains were registered meanwhile", load.count())
 	}
-	if r := c.CLI("cluster", "demote", "n9"); r.Code != exitError || !strings.Contains(r.Stderr, "there is no such member") {
+	if r := c.CLI("cluster", "demote", "n9"); r.Code != ExitError || !strings.Contains(r.Stderr, "there is no such member") {
 		t.Errorf("demote of a stranger: %d %s", r.Code, r.Stderr)
 	}
 	c.KillNode("n4")
@@ -69,7 +69,7 @@ func TestStoryRoles(t *testing.T) {
 	for _, id := range []string{"n2", "n3"} {
 		for _, verb := range []string{"demote", "remove"} {
 			r := c.CLI("cluster", verb, id, "--node", "n1")
-			if r.Code != exitError || !strings.Contains(r.Stderr, "of the 2 voters that would stay only 1 answer, and 2 are needed") {
+			if r.Code != ExitError || !strings.Contains(r.Stderr, "of the 2 voters that would stay only 1 answer, and 2 are needed") {
 				t.Errorf("%s %s with a voter down: %d %s", verb, id, r.Code, r.Stderr)
 			}
 		}
@@ -90,7 +90,7 @@ func TestStoryNodeWithOtherAddresses(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))
 	info := c.Info()
-	if code := c.Stop(); code != exitOK {
+	if code := c.Stop(); code != ExitOK {
 		t.Fatalf("stopping ended with %d", code)
 	}
 	o := newOffline(t, c, info)
@@ -161,7 +161,7 @@ func TestStoryGracefulLeave(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))
 	info := c.Info()
-	if code := c.Stop(); code != exitOK {
+	if code := c.Stop(); code != ExitOK {
 		t.Fatalf("stopping ended with %d", code)
 	}
 	o := newOffline(t, c, info)
@@ -218,13 +218,13 @@ func TestStoryStrangersOnTheRaftPort(t *testing.T) {
 	issue := func(ca, kind, name string) identity.Paths {
 		t.Helper()
 		out := filepath.Join(dir, filepath.Base(ca)+"-"+name)
-		if r := devtest.Run(t, program(t), "ca", kind, name, "--dir", ca, "--out", out); r.Code != exitOK {
+		if r := devtest.Run(t, program(t), "ca", kind, name, "--dir", ca, "--out", out); r.Code != ExitOK {
 			t.Fatal(r.Stderr)
 		}
 		return identity.PathsIn(out, name)
 	}
 	own, foreign := filepath.Join(c.Dir, "ca"), filepath.Join(dir, "foreign")
-	if r := devtest.Run(t, program(t), "ca", "init", "--dir", foreign); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "ca", "init", "--dir", foreign); r.Code != ExitOK {
 		t.Fatal(r.Stderr)
 	}
 	member, removed := issue(own, "node", "n2"), issue(own, "node", "n3")

@@ -29,7 +29,7 @@ func TestStoryMetricsOfSecondariesWithOneName(t *testing.T) {
 	if err := os.WriteFile(node.Config, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != ExitOK {
 		t.Fatalf("start n1: %s%s", r.Stdout, r.Stderr)
 	}
 	c.Eventually(30*time.Second, "the metrics of both secondaries", func() error {

@@ -44,7 +44,7 @@ func TestStoryMovedNodesAreTold(t *testing.T) {
 		})
 	}
 	// The certificate says who answers, so a mix-up is found out.
-	if r := devtest.Run(t, program(t), recoverArgs("n2="+o.node("n3").Admin)...); r.Code == exitOK || !strings.Contains(r.Stderr, "n2="+o.node("n3").Admin) {
+	if r := devtest.Run(t, program(t), recoverArgs("n2="+o.node("n3").Admin)...); r.Code == ExitOK || !strings.Contains(r.Stderr, "n2="+o.node("n3").Admin) {
 		t.Errorf("another node's address is taken: %d %s%s", r.Code, r.Stdout, r.Stderr)
 	}
 	o.must(recoverArgs("n2="+o.node("n2").Admin, "n3="+o.node("n3").Admin)...)
@@ -87,7 +87,7 @@ func requireNewAddresses(c *devtest.Cluster, o *offlineCluster) {
 		answer, err := o.members("n2")
 		for _, m := range answer.Members {
 			if n := o.node(m.ID); err == nil && (m.Admin != n.Admin || m.Raft != n.Raft) {
-				err = &usageError{m.ID + " is known at " + m.Admin + " and " + m.Raft}
+				err = &UsageError{Reason: m.ID + " is known at " + m.Admin + " and " + m.Raft}
 			}
 		}
 		return err

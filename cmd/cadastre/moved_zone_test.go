@@ -46,7 +46,7 @@ func TestStorySecondariesFollowAMovedZone(t *testing.T) {
 				lines[i] = "opt_out = false"
 			}
 		}
-		c.MustCLI("tld", "apply", "-f", tempFile(t, "policy.toml", strings.Join(lines, "\n")), "--yes")
+		c.MustCLI("tld", "apply", "-f", TempFile(t, "policy.toml", strings.Join(lines, "\n")), "--yes")
 		c.Eventually(catchUpTime, "the zone is signed by "+denial, func() error {
 			if as := keyList(t, c).SignedAs; !strings.HasPrefix(as, denial+" ") {
 				return fmt.Errorf("it is signed as %q", as)
@@ -86,10 +86,10 @@ func TestStorySecondariesFollowAMovedZone(t *testing.T) {
 			return nil
 		})
 	}
-	c.MustCLI("import", "zone", tempFile(t, "elsewhere.zone", datedZone), "--registrar", "registrar-a")
+	c.MustCLI("import", "zone", TempFile(t, "elsewhere.zone", datedZone), "--registrar", "registrar-a")
 	same("the imported zone")
 	policy = strings.Replace(policy, "first_serial = 0", "first_serial = 2026123101", 1) // it went on elsewhere meanwhile
-	c.MustCLI("tld", "apply", "-f", tempFile(t, "serial.toml", policy), "--yes")
+	c.MustCLI("tld", "apply", "-f", TempFile(t, "serial.toml", policy), "--yes")
 	c.Eventually(catchUpTime, "a serial beyond that from elsewhere", func() error {
 		if got := serialAt(n.DNS); int32(got-2026123101) <= 0 { // RFC 1982 section 3.2
 			return fmt.Errorf("it is %d", got)
@@ -106,7 +106,7 @@ func TestStorySecondariesFollowAMovedZone(t *testing.T) {
 		for range 6 {
 			name := fmt.Sprintf("random-%d.example", random.IntN(8))
 			answer := c.CLI("epp", "create", "domain", name, "--ns", "ns1.moved.example", "--ns", "ns2.hoster.invalid")
-			if answer.Code != exitOK || random.IntN(3) == 0 {
+			if answer.Code != ExitOK || random.IntN(3) == 0 {
 				c.MustCLI("epp", "delete", "domain", name)
 			}
 		}
@@ -117,7 +117,7 @@ func TestStorySecondariesFollowAMovedZone(t *testing.T) {
 	c.MustCLI("epp", "create", "domain", "last.example", "--ns", "ns1.moved.example")
 	c.Eventually(catchUpTime, "the last registration everywhere", func() error {
 		for _, s := range secondaries {
-			answer, err := queryDNS(context.Background(), s.address, "last.example", dns.TypeNS)
+			answer, err := QueryDNS(context.Background(), s.address, "last.example", dns.TypeNS)
 			if err != nil {
 				return fmt.Errorf("ask %s: %w", s.name, err)
 			}
@@ -135,7 +135,7 @@ func TestStorySecondariesFollowAMovedZone(t *testing.T) {
 		}
 		requireValidZone(t, s.name, transferFrom(t, s.address, false))
 	}
-	if answer, err := queryDNS(context.Background(), secondaries[0].address, "ns1.moved.example", dns.TypeA); err != nil || len(answer.Answer) == 0 {
+	if answer, err := QueryDNS(context.Background(), secondaries[0].address, "ns1.moved.example", dns.TypeA); err != nil || len(answer.Answer) == 0 {
 		t.Errorf("the address that others need while moved.example is on hold: %v, %v", err, answer)
 	}
 }

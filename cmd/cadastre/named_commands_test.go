@@ -11,7 +11,7 @@ import (
 
 // TestNamedCommands: every command that the manual, an alert or a help text names is there, with its flags.
 func TestNamedCommands(t *testing.T) {
-	root := newRoot(&app{})
+	root := NewRoot(&App{})
 	root.InitDefaultCompletionCmd()
 	texts := readManual(t)
 	for _, path := range []string{"../../README.md", "../../CHANGELOG.md", "../../deploy/prometheus/cadastre.rules.yml"} {

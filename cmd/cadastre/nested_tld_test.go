@@ -75,7 +75,7 @@ func TestStoryTLDBelowAnotherValidates(t *testing.T) {
 	c := devtest.Start(t, program(t), "--clock", now.Format(time.RFC3339))
 	for tld, denial := range map[string]string{"xx": "nsec3", "com.xx": "nsec"} {
 		policy := strings.NewReplacer("{tld}", tld, "{denial}", denial).Replace(nestedPolicy)
-		c.MustCLI("tld", "apply", "-f", tempFile(t, tld+".toml", policy), "--yes")
+		c.MustCLI("tld", "apply", "-f", TempFile(t, tld+".toml", policy), "--yes")
 		c.MustCLI("registrar", "set", "registrar-a", "--add-tld", tld)
 	}
 	create := []string{"epp", "--dev", c.Dir, "-r", "registrar-a", "create"}

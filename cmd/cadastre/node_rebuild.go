@@ -11,15 +11,15 @@ import (
 	"cadastre/node"
 )
 
-// rebuildOptions are the flags of `node rebuild`.
-type rebuildOptions struct {
-	conn                 connFlags
+// RebuildOptions are the flags of `node rebuild`.
+type RebuildOptions struct {
+	Conn                 ConnFlags
 	config, role, reason string
 	dryRun, keep         bool
 }
 
-func newNodeRebuildCommand(a *app) *cobra.Command {
-	var o rebuildOptions
+func newNodeRebuildCommand(a *App) *cobra.Command {
+	var o RebuildOptions
 	cmd := &cobra.Command{
 		Use:   "rebuild --config FILE --addr PEER",
 		Short: "Rebuild a stopped node from the other nodes",
@@ -37,14 +37,14 @@ complete.`,
 		Example: "  cadastre node rebuild --config n3.toml --addr 192.0.2.10:7947 --ca alice/ca.crt --cert alice/alice.crt --key alice/alice.key --dry-run",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := loadConfig(o.config)
+			cfg, err := LoadConfig(o.config)
 			if err != nil {
 				return err
 			}
-			return a.rebuildNode(cmd.Context(), cfg, &o)
+			return rebuildNode(cmd.Context(), a, cfg, &o)
 		},
 	}
-	o.conn.register(cmd)
+	o.Conn.AddFlags(cmd)
 	cmd.Flags().StringVar(&o.config, "config", "", "the node's configuration file")
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only show the plan, and whether it would be refused")
 	cmd.Flags().BoolVar(&o.keep, "keep-damaged", false, "keep the old data in the data directory for inspection")
@@ -53,63 +53,63 @@ complete.`,
 	return cmd
 }
 
-func (a *app) rebuildNode(ctx context.Context, cfg *node.Config, o *rebuildOptions) error {
-	r, done, err := a.prepareRebuild(ctx, cfg, o)
+func rebuildNode(ctx context.Context, a *App, cfg *node.Config, o *RebuildOptions) error {
+	r, done, err := PrepareRebuild(ctx, a, cfg, o)
 	if err != nil {
 		return err
 	}
 	defer done()
 	document := map[string]any{
-		"node": cfg.NodeID, "role": r.journal.Role, "aside": r.journal.Aside, "from": r.peer, "step": string(r.journal.Step), "rebuilt": false,
+		"node": cfg.NodeID, "role": r.Journal.Role, "aside": r.Journal.Aside, "from": r.peer, "step": string(r.Journal.Step), "rebuilt": false,
 	}
 	if o.dryRun {
 		found, err := r.look(ctx)
 		if err != nil {
 			return err
 		}
-		return a.result(document, r.explain(found))
+		return a.PrintResult(document, r.explain(found))
 	}
-	if r.journal.Step == node.RebuildPlanned {
-		if err := r.journal.Write(cfg); err != nil {
+	if r.Journal.Step == node.RebuildPlanned {
+		if err := r.Journal.Write(cfg); err != nil {
 			return err
 		}
 	}
-	if err := r.run(ctx); err != nil {
+	if err := r.Run(ctx); err != nil {
 		return err
 	}
-	if err := r.journal.Finish(cfg, o.keep); err != nil {
+	if err := r.Journal.Finish(cfg, o.keep); err != nil {
 		return err
 	}
 	document["step"], document["rebuilt"] = string(node.RebuildVerified), true
 	kept := ""
 	if o.keep {
-		kept = fmt.Sprintf(" What was damaged is in %s.", r.journal.Aside)
+		kept = fmt.Sprintf(" What was damaged is in %s.", r.Journal.Aside)
 	}
-	return a.result(document, fmt.Sprintf("Node %s has a new, verified state and is a %s again; a voter gets its vote once it is well.%s Start it: cadastre server --config %s",
-		cfg.NodeID, r.journal.Role, kept, o.config))
+	return a.PrintResult(document, fmt.Sprintf("Node %s has a new, verified state and is a %s again; a voter gets its vote once it is well.%s Start it: cadastre server --config %s",
+		cfg.NodeID, r.Journal.Role, kept, o.config))
 }
 
-// prepareRebuild connects, locks the folder, and finds what an earlier attempt left or
+// PrepareRebuild connects, locks the folder, and finds what an earlier attempt left or
 // whether a new one may begin.
-func (a *app) prepareRebuild(ctx context.Context, cfg *node.Config, o *rebuildOptions) (_ *rebuild, done func(), err error) {
-	stopped, err := node.HoldStopped(ctx, cfg, a.stderr)
+func PrepareRebuild(ctx context.Context, a *App, cfg *node.Config, o *RebuildOptions) (_ *rebuild, done func(), err error) {
+	stopped, err := node.HoldStopped(ctx, cfg, a.Stderr)
 	if err != nil {
 		return nil, nil, err
 	}
-	client, err := o.conn.dial(ctx)
+	client, err := o.Conn.Dial(ctx)
 	if err != nil {
 		stopped.Release()
 		return nil, nil, err
 	}
 	done = func() {
-		client.close()
+		client.Close()
 		stopped.Release()
 	}
-	r := &rebuild{cfg: cfg, node: stopped, client: client, peer: client.address, reason: o.reason, progress: a.progress()}
+	r := &rebuild{cfg: cfg, node: stopped, client: client, peer: client.Address, reason: o.reason, progress: a.SeedProgress()}
 	if r.reason == "" {
 		r.reason = "rebuilt from its peers"
 	}
-	if r.journal, err = node.ReadRebuild(cfg); err == nil && (r.journal == nil || r.journal.Step == node.RebuildPlanned) {
+	if r.Journal, err = node.ReadRebuild(cfg); err == nil && (r.Journal == nil || r.Journal.Step == node.RebuildPlanned) {
 		err = r.begin(ctx, o.role)
 	}
 	if err != nil {
@@ -129,19 +129,19 @@ func (r *rebuild) begin(ctx context.Context, role string) error {
 	if err := found.refuse(r.cfg.NodeID); err != nil {
 		return err
 	}
-	if r.journal != nil {
+	if r.Journal != nil {
 		return nil
 	}
 	if role == "" {
 		role = found.role
 	}
 	if role == "" {
-		return &usageError{fmt.Sprintf("the cluster does not know node %s any more: give --role voter or --role replica", r.cfg.NodeID)}
+		return &UsageError{Reason: fmt.Sprintf("the cluster does not know node %s any more: give --role voter or --role replica", r.cfg.NodeID)}
 	}
-	if _, err := parseRole(role); err != nil {
+	if _, err := ParseRole(role); err != nil {
 		return err
 	}
-	r.journal = &node.RebuildJournal{
+	r.Journal = &node.RebuildJournal{
 		Node: r.cfg.NodeID, Role: role, Step: node.RebuildPlanned, Aside: "damaged-" + time.Now().UTC().Format("20060102T150405Z"),
 	}
 	return nil
@@ -150,20 +150,20 @@ func (r *rebuild) begin(ctx context.Context, role string) error {
 // explain tells what would be done.
 func (r *rebuild) explain(found *rebuildFindings) string {
 	marks := func(step node.RebuildStep) string {
-		if rebuildIsDone(r.journal.Step, step) {
+		if rebuildIsDone(r.Journal.Step, step) {
 			return "[done]"
 		}
 		return "[    ]"
 	}
 	lines := []string{
 		fmt.Sprintf("Node %s is to be rebuilt as a %s, from the nearest of %s. %s leads; %d of the %d other voters answer.",
-			r.cfg.NodeID, r.journal.Role, strings.Join(found.sources, ", "), found.leader, found.answer, found.voters),
+			r.cfg.NodeID, r.Journal.Role, strings.Join(found.sources, ", "), found.leader, found.answer, found.voters),
 		fmt.Sprintf("  1. %s the cluster removes it, so that its old votes and log no longer count", marks(node.RebuildRemoved)),
 		fmt.Sprintf("  2. %s the cluster makes a token for it", marks(node.RebuildInvited)),
-		fmt.Sprintf("  3. %s its state and log in %s are moved to the subdirectory %s", marks(node.RebuildAside), r.cfg.DataDir, r.journal.Aside),
+		fmt.Sprintf("  3. %s its state and log in %s are moved to the subdirectory %s", marks(node.RebuildAside), r.cfg.DataDir, r.Journal.Aside),
 		fmt.Sprintf("  4. %s it joins under its id and fetches the state; what arrives is checked against its hash", marks(node.RebuildFetched)),
 		fmt.Sprintf("  5. %s the new state is read back from the disk and verified row by row", marks(node.RebuildVerified)),
-		fmt.Sprintf("  6. %s %s is removed", marks("end"), r.journal.Aside),
+		fmt.Sprintf("  6. %s %s is removed", marks("end"), r.Journal.Aside),
 		"Nothing was changed.",
 	}
 	return strings.Join(lines, "\n")

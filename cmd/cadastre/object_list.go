@@ -40,14 +40,14 @@ func (p *listParameters) request() ([]*clusterpb.ListParameter, error) {
 			continue
 		}
 		if err := filter.Set(parameter.Name, p.values[i]); err != nil {
-			return nil, &usageError{fmt.Sprintf("--%s: %v", strings.ReplaceAll(parameter.Name, "_", "-"), err)}
+			return nil, &UsageError{Reason: fmt.Sprintf("--%s: %v", strings.ReplaceAll(parameter.Name, "_", "-"), err)}
 		}
 		given = append(given, &clusterpb.ListParameter{Name: parameter.Name, Value: p.values[i]})
 	}
 	return given, nil
 }
 
-func newObjectListCommand(a *app, flags *connFlags, kind registry.ObjectKind) *cobra.Command {
+func newObjectListCommand(a *App, flags *ConnFlags, kind registry.ObjectKind) *cobra.Command {
 	var (
 		asCSV      bool
 		parameters *listParameters
@@ -69,12 +69,12 @@ spreadsheet would take for a formula.`, plural, strings.Join(listing.Columns(kin
 			if err != nil {
 				return err
 			}
-			client, err := flags.dial(cmd.Context())
+			client, err := flags.Dial(cmd.Context())
 			if err != nil {
 				return err
 			}
-			defer client.close()
-			return printObjects(cmd.Context(), client, &clusterpb.ListObjectsRequest{Kind: uint32(kind), Parameters: given}, a.rowPrinter(asCSV))
+			defer client.Close()
+			return printObjects(cmd.Context(), client, &clusterpb.ListObjectsRequest{Kind: uint32(kind), Parameters: given}, a.NewRowPrinter(asCSV))
 		},
 	}
 	if kind == registry.KindDomain {
@@ -86,32 +86,32 @@ spreadsheet would take for a formula.`, plural, strings.Join(listing.Columns(kin
 }
 
 // printObjects prints what a node sends, as it comes.
-func printObjects(ctx context.Context, client *admin, request *clusterpb.ListObjectsRequest, printer rowPrinter) error {
+func printObjects(ctx context.Context, client *Client, request *clusterpb.ListObjectsRequest, printer RowPrinter) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, err := client.ListObjects(ctx, request)
 	if err != nil {
-		return plainError(err)
+		return UserError(err)
 	}
 	for begun, done := false, false; !done; {
-		chunk, err := nextChunk(stream)
+		chunk, err := NextChunk(stream)
 		if err != nil {
 			return err
 		}
 		if !begun {
-			if err := printer.begin(chunk.GetColumns()); err != nil {
+			if err := printer.Begin(chunk.GetColumns()); err != nil {
 				return err
 			}
 			begun = true
 		}
 		for _, object := range chunk.GetObjects() {
-			if err := printer.row(object.GetCells()); err != nil {
+			if err := printer.Row(object.GetCells()); err != nil {
 				return err
 			}
 		}
 		done = chunk.GetDone()
 	}
-	return printer.end()
+	return printer.End()
 }
 
 // domainCountDocument is what "cadastre domain count --json" prints for each TLD, registrar and status.
@@ -122,7 +122,7 @@ type domainCountDocument struct {
 	Domains uint64 `json:"domains"`
 }
 
-func newDomainCountCommand(a *app, flags *connFlags) *cobra.Command {
+func newDomainCountCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		asCSV      bool
 		parameters *listParameters
@@ -139,14 +139,14 @@ func newDomainCountCommand(a *app, flags *connFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			client, err := flags.dial(cmd.Context())
+			client, err := flags.Dial(cmd.Context())
 			if err != nil {
 				return err
 			}
-			defer client.close()
+			defer client.Close()
 			counted, err := client.CountDomains(cmd.Context(), &clusterpb.CountDomainsRequest{Parameters: given})
 			if err != nil {
-				return plainError(err)
+				return UserError(err)
 			}
 			documents, total := []domainCountDocument{}, uint64(0)
 			rows := [][]string{{"tld", "sponsor", "status", "domains"}}
@@ -157,14 +157,14 @@ func newDomainCountCommand(a *app, flags *connFlags) *cobra.Command {
 					total += c.GetDomains()
 				}
 			}
-			if a.json {
-				return a.result(documents, "")
+			if a.JSON {
+				return a.PrintResult(documents, "")
 			}
-			printer := a.rowPrinter(asCSV)
-			if err := errors.Join(printer.begin(rows[0]), printRows(printer, rows[1:]), printer.end()); err != nil || asCSV {
+			printer := a.NewRowPrinter(asCSV)
+			if err := errors.Join(printer.Begin(rows[0]), printRows(printer, rows[1:]), printer.End()); err != nil || asCSV {
 				return err
 			}
-			_, err = fmt.Fprintf(a.stdout, "In all: %d\n", total)
+			_, err = fmt.Fprintf(a.Stdout, "In all: %d\n", total)
 			return err
 		},
 	}
@@ -173,9 +173,9 @@ func newDomainCountCommand(a *app, flags *connFlags) *cobra.Command {
 	return cmd
 }
 
-func printRows(printer rowPrinter, rows [][]string) error {
+func printRows(printer RowPrinter, rows [][]string) error {
 	for _, row := range rows {
-		if err := printer.row(row); err != nil {
+		if err := printer.Row(row); err != nil {
 			return err
 		}
 	}

@@ -70,7 +70,7 @@ func operateLists(t *testing.T, c *devtest.Cluster) {
 		t.Errorf("org list: %s", list)
 	}
 	for _, wrong := range []struct{ flag, value, want string }{{"--status", "held", "serverHold"}, {"--expires-before", "soon", "2027-01-01"}, {"--tld", "nowhere", "no such TLD"}} {
-		if r := c.CLI("domain", "list", wrong.flag, wrong.value); r.Code == exitOK || !strings.Contains(r.Stderr, wrong.want) {
+		if r := c.CLI("domain", "list", wrong.flag, wrong.value); r.Code == ExitOK || !strings.Contains(r.Stderr, wrong.want) {
 			t.Errorf("domain list %s %s: %d %s", wrong.flag, wrong.value, r.Code, r.Stderr)
 		}
 	}
@@ -91,10 +91,10 @@ func reportOfRegistrar(t *testing.T, c *devtest.Cluster) {
 
 // operateMany has a registrar send commands for its list of names.
 func operateMany(t *testing.T, c *devtest.Cluster) {
-	list := tempFile(t, "list.csv", c.MustCLI("domain", "list", "--csv", "--ns", "ns.lists.invalid"))
+	list := TempFile(t, "list.csv", c.MustCLI("domain", "list", "--csv", "--ns", "ns.lists.invalid"))
 	results := filepath.Join(t.TempDir(), "results.csv")
 	renew := []string{"epp", "-r", "registrar-a", "renew", "domain", "-f", list, "--results", results, "--period", "2y"}
-	if r := c.CLI(append(renew, "--dry-run")...); r.Code != exitOK || !strings.Contains(r.Stderr, "renew 3 domains --period 2y\n  list-a.example\n") {
+	if r := c.CLI(append(renew, "--dry-run")...); r.Code != ExitOK || !strings.Contains(r.Stderr, "renew 3 domains --period 2y\n  list-a.example\n") {
 		t.Errorf("the preview is %d %s", r.Code, r.Stderr)
 	}
 	expiry := func() string {
@@ -103,7 +103,7 @@ func operateMany(t *testing.T, c *devtest.Cluster) {
 	for range 2 { // the second start passes over what is done
 		r := c.CLI(append(renew, "--yes")...)
 		content, err := os.ReadFile(results)
-		if err != nil || r.Code != exitError || !strings.Contains(r.Stdout, "2 of 3 domains are renewed") {
+		if err != nil || r.Code != ExitError || !strings.Contains(r.Stdout, "2 of 3 domains are renewed") {
 			t.Fatalf("the renewals end with %d, %v: %s%s", r.Code, err, r.Stdout, r.Stderr)
 		}
 		if want := `^name,code,message\nlist-a.example,1000,renewed: .*\nlist-b.example,1000,renewed: .*\nlist-c.example,2201,.*\n$`; !regexp.MustCompile(want).Match(content) {
@@ -116,7 +116,7 @@ func operateMany(t *testing.T, c *devtest.Cluster) {
 	if late := c.MustCLI("domain", "list", "--csv", "--ns", "ns.lists.invalid", "--expires-before", time.Now().AddDate(4, 0, 0).Format(time.DateOnly)); !strings.Contains(late, "list-a") {
 		t.Errorf("a domain was renewed twice: %s", late)
 	}
-	names := tempFile(t, "names.txt", "list-a.example\nlist-b.example\n")
+	names := TempFile(t, "names.txt", "list-a.example\nlist-b.example\n")
 	c.MustCLI("epp", "-r", "registrar-a", "update", "domain", "-f", names, "--results", filepath.Join(t.TempDir(), "held.csv"), "--add-status", "clientHold", "--yes")
 	if held := c.MustCLI("domain", "list", "--csv", "--status", "clientHold"); !strings.Contains(held, "list-a.example") || !strings.Contains(held, "list-b.example") {
 		t.Errorf("on hold are\n%s", held)
@@ -133,17 +133,17 @@ func commandsAskForLess(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("epp", "check", "domain", "bücher.example"); !strings.Contains(out, "xn--bcher-kva.example") {
 		t.Errorf("a check in Unicode: %s", out)
 	}
-	if r := c.CLI("epp", "-r", "registrar-b", "renew", "domain", "list-c.example", "--period", "1y"); r.Code != exitOK || !strings.Contains(r.Stderr, "--expires 20") {
+	if r := c.CLI("epp", "-r", "registrar-b", "renew", "domain", "list-c.example", "--period", "1y"); r.Code != ExitOK || !strings.Contains(r.Stderr, "--expires 20") {
 		t.Errorf("a renewal without --expires: %d %s%s", r.Code, r.Stdout, r.Stderr)
 	}
-	if r := c.CLI("epp", "create", "domain", "list-c.example"); r.Code != exitError || strings.Contains(r.Stderr, "authInfo") {
+	if r := c.CLI("epp", "create", "domain", "list-c.example"); r.Code != ExitError || strings.Contains(r.Stderr, "authInfo") {
 		t.Errorf("a refused create: %d %s", r.Code, r.Stderr)
 	}
 	for _, test := range []struct{ command, want string }{
 		{"create contact c-1 --name x --cc CH", "missing: --city, --email"}, {"transfer request domain list-c.example", "missing: --auth"},
 		{"renew domain", "-f FILE"}, {"renew domain -f names.txt", "--results"},
 	} {
-		if r := c.CLI(append([]string{"epp"}, strings.Fields(test.command)...)...); r.Code != exitUsage || !strings.Contains(r.Stderr, test.want) {
+		if r := c.CLI(append([]string{"epp"}, strings.Fields(test.command)...)...); r.Code != ExitUsage || !strings.Contains(r.Stderr, test.want) {
 			t.Errorf("epp %s: %d %s", test.command, r.Code, r.Stderr)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"cadastre/node"
 )
 
-func newNodeCommand(a *app) *cobra.Command {
+func NewNodeCommand(a *App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "node",
 		Short:   "Verify or repair the data of a stopped node",
@@ -21,7 +21,7 @@ func newNodeCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-func newNodeVerifyCommand(a *app) *cobra.Command {
+func newNodeVerifyCommand(a *App) *cobra.Command {
 	var config string
 	cmd := &cobra.Command{
 		Use:   "verify --config FILE",
@@ -32,15 +32,15 @@ have the same data.`,
 		Example: "  cadastre node verify --config n1.toml --json",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			cfg, err := loadConfig(config)
+			cfg, err := LoadConfig(config)
 			if err != nil {
 				return err
 			}
-			held, err := node.Inspect(cfg, a.stderr)
+			held, err := node.Inspect(cfg, a.Stderr)
 			if err != nil {
 				return err
 			}
-			return a.result(heldDocument(cfg, held), heldText(cfg, held)+"\nThe data is sound: its rows give its state hash, and the log is complete.")
+			return a.PrintResult(heldDocument(cfg, held), heldText(cfg, held)+"\nThe data is sound: its rows give its state hash, and the log is complete.")
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
@@ -53,14 +53,14 @@ func heldDocument(cfg *node.Config, h *node.Held) map[string]any {
 	return map[string]any{
 		"node": cfg.NodeID, "cluster_id": h.State.ClusterID, "applied_index": h.State.AppliedIndex, "applied_term": h.State.AppliedTerm,
 		"state_hash": fmt.Sprintf("%x", h.State.StateHash), "log_first_index": h.Log.FirstLogIndex, "log_last_index": h.Log.LastLogIndex,
-		"last_term": term, "last_index": index, "current_term": h.Log.CurrentTerm, "voters": nonNil(h.Log.Voters()),
+		"last_term": term, "last_index": index, "current_term": h.Log.CurrentTerm, "voters": NonNil(h.Log.Voters()),
 	}
 }
 
 // heldText is what a stopped node holds, for people.
 func heldText(cfg *node.Config, h *node.Held) string {
 	term, index := h.Log.LastPosition()
-	return table([][]string{
+	return FormatTable([][]string{
 		{"node", cfg.NodeID},
 		{"cluster", h.State.ClusterID},
 		{"applied index", fmt.Sprintf("%d of term %d", h.State.AppliedIndex, h.State.AppliedTerm)},
@@ -72,12 +72,12 @@ func heldText(cfg *node.Config, h *node.Held) string {
 	})
 }
 
-func newClusterRecoverCommand(a *app) *cobra.Command {
+func NewClusterRecoverCommand(a *App) *cobra.Command {
 	var (
 		config string
 		yes    bool
 		peers  []string
-		flags  connFlags
+		flags  ConnFlags
 	)
 	cmd := &cobra.Command{
 		Use:   "recover --config FILE | --peer NODE=ADDR",
@@ -100,45 +100,45 @@ passes them on. It writes nothing and removes no node.`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if len(peers) > 0 {
-				return a.findPeers(cmd, &flags, peers)
+				return findPeers(a, cmd, &flags, peers)
 			}
-			cfg, err := loadConfig(config)
+			cfg, err := LoadConfig(config)
 			if err != nil {
 				return err
 			}
-			return a.recoverCluster(cmd.Context(), cfg, config, yes)
+			return recoverCluster(cmd.Context(), a, cfg, config, yes)
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do it")
 	cmd.Flags().StringArrayVar(&peers, "peer", nil, "NODE=ADDR: the new grpc address of another node, for a running node; once for each")
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.MarkFlagsMutuallyExclusive("peer", "yes")
 	cmd.MarkFlagsMutuallyExclusive("peer", "config")
 	return cmd
 }
 
-func (a *app) recoverCluster(ctx context.Context, cfg *node.Config, configPath string, yes bool) error {
+func recoverCluster(ctx context.Context, a *App, cfg *node.Config, configPath string, yes bool) error {
 	if !yes {
-		held, err := node.Inspect(cfg, a.stderr)
+		held, err := node.Inspect(cfg, a.Stderr)
 		if err != nil {
 			return err
 		}
 		document := heldDocument(cfg, held)
 		document["recovered"] = false
-		return a.result(document, heldText(cfg, held)+fmt.Sprintf(`
+		return a.PrintResult(document, heldText(cfg, held)+fmt.Sprintf(`
 Nothing was changed. Run this on every survivor; the highest last term, then the highest last
 index, marks the best one. With --yes, this node becomes the only one, and the %d entries of its
 log after the applied index become committed, whether the cluster had committed them or not.`, held.BeyondState()))
 	}
-	held, report, err := node.Recover(ctx, cfg, a.stderr)
+	held, report, err := node.Recover(ctx, cfg, a.Stderr)
 	if err != nil {
 		return err
 	}
 	document := heldDocument(cfg, held)
 	document["recovered"] = true
 	addSole(document, report)
-	return a.result(document, heldText(cfg, held)+fmt.Sprintf("\nNode %s is the only member now; %d entries of its log beyond its state became committed.\n%sStart it: cadastre server --config %s",
+	return a.PrintResult(document, heldText(cfg, held)+fmt.Sprintf("\nNode %s is the only member now; %d entries of its log beyond its state became committed.\n%sStart it: cadastre server --config %s",
 		cfg.NodeID, report.Committed, soleText(cfg, report), configPath))
 }
 
@@ -163,5 +163,5 @@ func soleText(cfg *node.Config, r *node.SoleReport) string {
 
 // addSole adds to the answer for programs what became of the state.
 func addSole(document map[string]any, r *node.SoleReport) {
-	document["removed"], document["trusted_authorities"], document["missing_keys"] = nonNil(r.Removed), r.Trusted, nonNil(r.MissingKeys)
+	document["removed"], document["trusted_authorities"], document["missing_keys"] = NonNil(r.Removed), r.Trusted, NonNil(r.MissingKeys)
 }

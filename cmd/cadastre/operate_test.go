@@ -46,20 +46,20 @@ func TestOperate(t *testing.T) {
 
 func operateTLD(t *testing.T, c *devtest.Cluster) {
 	policy := c.MustCLI("tld", "show", "example")
-	same := tempFile(t, "same.toml", policy)
+	same := TempFile(t, "same.toml", policy)
 	if out := c.MustCLI("tld", "apply", "-f", same, "--yes"); !strings.Contains(out, "0 lines differ; nothing was changed") {
 		t.Errorf("apply of the same policy: %s", out)
 	}
-	dearer := tempFile(t, "dearer.toml", strings.Replace(policy, "create_price = '10.00'", "create_price = '12.50'", 1))
+	dearer := TempFile(t, "dearer.toml", strings.Replace(policy, "create_price = '10.00'", "create_price = '12.50'", 1))
 	difference := "- create_price = '10.00'\n+ create_price = '12.50'\n"
 	if out := c.MustCLI("tld", "apply", "-f", dearer, "--dry-run"); !strings.Contains(out, difference) {
 		t.Errorf("dry run: %s", out)
 	}
-	changed := tempFile(t, "changed.toml", policy+"\n[[price_changes]]\nfrom = \"2000-07-01T00:00:00Z\"\ncreate_price = \"11.00\"\nrenew_price = \"12.00\"\ntransfer_price = \"12.00\"\nrestore_price = \"40.00\"\n")
+	changed := TempFile(t, "changed.toml", policy+"\n[[price_changes]]\nfrom = \"2000-07-01T00:00:00Z\"\ncreate_price = \"11.00\"\nrenew_price = \"12.00\"\ntransfer_price = \"12.00\"\nrestore_price = \"40.00\"\n")
 	if r := c.CLI("tld", "apply", "-f", changed, "--dry-run"); !strings.Contains(r.Stderr, "overridden by the price_changes from 2000-07-01T00:00:00Z: 11.00, 12.00, 12.00 and 40.00") {
 		t.Errorf("prices without effect: %s", r.Stderr)
 	}
-	if r := c.CLI("tld", "apply", "-f", dearer); r.Code != exitError || !strings.Contains(r.Stderr, "nothing was changed") {
+	if r := c.CLI("tld", "apply", "-f", dearer); r.Code != ExitError || !strings.Contains(r.Stderr, "nothing was changed") {
 		t.Errorf("apply without an answer: %d %s", r.Code, r.Stderr)
 	}
 	if again := c.MustCLI("tld", "show", "example"); again != policy {
@@ -71,27 +71,27 @@ func operateTLD(t *testing.T, c *devtest.Cluster) {
 	if list := c.MustCLI("tld", "list"); !regexp.MustCompile(`(?m)^example +12\.50 +10\.00 +40\.00`).MatchString(list) {
 		t.Errorf("list: %s", list)
 	}
-	broken := tempFile(t, "broken.toml", strings.Replace(policy, "auto_renew =", "auto_renewal =", 1))
-	if r := c.CLI("tld", "apply", "-f", broken, "--yes"); r.Code != exitError || !strings.Contains(r.Stderr, `unknown key "auto_renewal"`) {
+	broken := TempFile(t, "broken.toml", strings.Replace(policy, "auto_renew =", "auto_renewal =", 1))
+	if r := c.CLI("tld", "apply", "-f", broken, "--yes"); r.Code != ExitError || !strings.Contains(r.Stderr, `unknown key "auto_renewal"`) {
 		t.Errorf("apply of an unknown key: %d %s", r.Code, r.Stderr)
 	}
 }
 
 func operateRegistrar(t *testing.T, c *devtest.Cluster) {
 	certs := t.TempDir()
-	if r := devtest.Run(t, program(t), "ca", "registrar", "acme", "--dir", filepath.Join(c.Dir, "ca"), "--out", certs); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "ca", "registrar", "acme", "--dir", filepath.Join(c.Dir, "ca"), "--out", certs); r.Code != ExitOK {
 		t.Fatal(r.Stderr)
 	}
-	password, cert, key := tempFile(t, "pw", "s3cret-pw\n"), filepath.Join(certs, "acme.crt"), filepath.Join(certs, "acme.key")
+	password, cert, key := TempFile(t, "pw", "s3cret-pw\n"), filepath.Join(certs, "acme.crt"), filepath.Join(certs, "acme.key")
 	c.MustCLI("registrar", "create", "acme", "--password-file", password, "--epp-cert", cert, "--tld", "example", "--deposit", "12.50")
 	epp := func(args ...string) devcluster.Result {
 		return devtest.Run(t, program(t), append([]string{"epp", "--addr", c.Node("n1").EPP, "--ca", c.Info().CA,
 			"--cert", cert, "--key", key, "--id", "acme", "--password-file", password}, args...)...)
 	}
-	if r := epp("create", "domain", "acme.example"); r.Code != exitOK {
+	if r := epp("create", "domain", "acme.example"); r.Code != ExitOK {
 		t.Errorf("create: %s%s", r.Stdout, r.Stderr)
 	}
-	if r := epp("create", "domain", "acme-2.example"); r.Code != exitError || !strings.HasPrefix(r.Stdout, "2104 ") {
+	if r := epp("create", "domain", "acme-2.example"); r.Code != ExitError || !strings.HasPrefix(r.Stdout, "2104 ") {
 		t.Errorf("create without credit: %s%s", r.Stdout, r.Stderr)
 	}
 	c.MustCLI("registrar", "set", "acme", "--deposit", "100.00")
@@ -99,18 +99,18 @@ func operateRegistrar(t *testing.T, c *devtest.Cluster) {
 		t.Errorf("list: %s", list)
 	}
 	c.MustCLI("registrar", "set", "acme", "--state", "suspended", "--reason", "test")
-	if r := epp("create", "domain", "acme-2.example"); r.Code != exitError {
+	if r := epp("create", "domain", "acme-2.example"); r.Code != ExitError {
 		t.Errorf("create while suspended: %s%s", r.Stdout, r.Stderr)
 	}
-	if r := epp("info", "domain", "acme.example", "--xml"); r.Code != exitOK || !strings.Contains(r.Stdout, "<domain:name>acme.example</domain:name>") {
+	if r := epp("info", "domain", "acme.example", "--xml"); r.Code != ExitOK || !strings.Contains(r.Stdout, "<domain:name>acme.example</domain:name>") {
 		t.Errorf("info while suspended: %s%s", r.Stdout, r.Stderr)
 	}
-	wrong := tempFile(t, "wrong", "another-pw\n")
-	if r := epp("info", "domain", "acme.example", "--password-file", wrong); r.Code != exitError || !strings.Contains(r.Stderr, "login as acme: 2200") {
+	wrong := TempFile(t, "wrong", "another-pw\n")
+	if r := epp("info", "domain", "acme.example", "--password-file", wrong); r.Code != ExitError || !strings.Contains(r.Stderr, "login as acme: 2200") {
 		t.Errorf("a wrong password: %d %s%s", r.Code, r.Stdout, r.Stderr)
 	}
-	raw := tempFile(t, "raw.xml", `<?xml version="1.0"?><epp xmlns="urn:ietf:params:xml:ns:epp-1.0"><hello/></epp>`)
-	if r := epp("--raw", raw, "--no-login"); r.Code != exitOK || !strings.Contains(r.Stdout, "<greeting>") {
+	raw := TempFile(t, "raw.xml", `<?xml version="1.0"?><epp xmlns="urn:ietf:params:xml:ns:epp-1.0"><hello/></epp>`)
+	if r := epp("--raw", raw, "--no-login"); r.Code != ExitOK || !strings.Contains(r.Stdout, "<greeting>") {
 		t.Errorf("raw hello: %d %s%s", r.Code, r.Stdout, r.Stderr)
 	}
 }
@@ -145,13 +145,13 @@ func operateProfiles(t *testing.T, c *devtest.Cluster) {
 }
 
 func operateClock(t *testing.T, c *devtest.Cluster) {
-	if r := c.CLI("clock", "advance", "1d"); r.Code != exitError || !strings.Contains(r.Stderr, "only a cluster made with a manual clock can be moved") {
+	if r := c.CLI("clock", "advance", "1d"); r.Code != ExitError || !strings.Contains(r.Stderr, "only a cluster made with a manual clock can be moved") {
 		t.Errorf("moving a system clock: %d %s", r.Code, r.Stderr)
 	}
 }
 
 func operateMembers(t *testing.T, c *devtest.Cluster) {
-	if r := c.CLI("cluster", "remove", "n1"); r.Code != exitError || !strings.Contains(r.Stderr, "the only voter cannot be removed") {
+	if r := c.CLI("cluster", "remove", "n1"); r.Code != ExitError || !strings.Contains(r.Stderr, "the only voter cannot be removed") {
 		t.Errorf("removing the only voter: %d %s", r.Code, r.Stderr)
 	}
 	if out := c.MustCLI("cluster", "members", "--local"); !regexp.MustCompile(`(?m)^n1 +voter +leader +up`).MatchString(out) {
@@ -188,7 +188,7 @@ func TestStoryReadyzWithoutLeader(t *testing.T) {
 // operateHistory looks at what was done to a name that is gone, and at the account that paid.
 func operateHistory(t *testing.T, c *devtest.Cluster) {
 	c.MustCLI("epp", "create", "domain", "past.example")
-	var made []versionDocument
+	var made []VersionDocument
 	decode := func(out string, into any) {
 		t.Helper()
 		if err := json.Unmarshal([]byte(out), into); err != nil {
@@ -201,7 +201,7 @@ func operateHistory(t *testing.T, c *devtest.Cluster) {
 	}
 	c.MustCLI("epp", "delete", "domain", "past.example")
 	c.MustCLI("epp", "create", "domain", "past.example")
-	var versions []versionDocument
+	var versions []VersionDocument
 	decode(c.MustCLI("history", "past.example", "--json"), &versions)
 	if len(versions) != 3 || !versions[1].Deleted || versions[0].ROID != versions[1].ROID || versions[2].ROID == versions[0].ROID {
 		t.Errorf("history of a name that was registered twice: %+v", versions)
@@ -212,10 +212,10 @@ func operateHistory(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("show", "past.example", "--at", made[0].At); !strings.Contains(out, made[0].ROID) || !strings.Contains(out, "  expires_at: ") {
 		t.Errorf("show: %s", out)
 	}
-	if r := c.CLI("show", "past.example", "--at", "2000-01-01"); r.Code != exitError || !strings.Contains(r.Stderr, "there was no domain") {
+	if r := c.CLI("show", "past.example", "--at", "2000-01-01"); r.Code != ExitError || !strings.Contains(r.Stderr, "there was no domain") {
 		t.Errorf("show before it was made: %d %s", r.Code, r.Stderr)
 	}
-	if r := c.CLI("show", "past.example"); r.Code != exitUsage {
+	if r := c.CLI("show", "past.example"); r.Code != ExitUsage {
 		t.Errorf("show without a time: %d %s", r.Code, r.Stderr)
 	}
 	audited := c.MustCLI("audit", "--object", "past.example", "--since", "2000-01-01")
@@ -225,11 +225,11 @@ func operateHistory(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("audit", "--kind", "tld", "--actor", "operator"); !strings.Contains(out, "tld_put") || strings.Contains(out, "domain_create") {
 		t.Errorf("audit of TLDs says:\n%s", out)
 	}
-	if r := c.CLI("history", "never.example"); r.Code != exitError || !strings.Contains(r.Stderr, "ever had this name") {
+	if r := c.CLI("history", "never.example"); r.Code != ExitError || !strings.Contains(r.Stderr, "ever had this name") {
 		t.Errorf("history of nothing: %d %s", r.Code, r.Stderr)
 	}
 	expires := strings.TrimSpace(strings.SplitN(strings.SplitN(c.MustCLI("epp", "info", "domain", "past.example"), "exDate: ", 2)[1], "T", 2)[0])
-	if r := c.CLI("epp", "renew", "domain", "past.example", "--expires", "2001-01-01"); r.Code != exitError || !strings.Contains(r.Stderr, "renew it with --expires "+expires+"\n") {
+	if r := c.CLI("epp", "renew", "domain", "past.example", "--expires", "2001-01-01"); r.Code != ExitError || !strings.Contains(r.Stderr, "renew it with --expires "+expires+"\n") {
 		t.Errorf("a renewal with a wrong date does not name %s: %s%s", expires, r.Stdout, r.Stderr)
 	}
 	for _, amount := range []string{"12.34", "-2.34"} {
@@ -239,10 +239,10 @@ func operateHistory(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("history", "registrar-a"); strings.Count(out, "+ deposit: 12.34\n") != 1 || strings.Count(out, "+ deposit: -2.34\n") != 1 || strings.Contains(out, "- deposit") {
 		t.Errorf("history of an account's deposits:\n%s", out)
 	}
-	var registrars []registrarDocument
+	var registrars []RegistrarDocument
 	decode(c.MustCLI("registrar", "list", "--json"), &registrars)
 	for _, r := range registrars {
-		var statement statementDocument
+		var statement StatementDocument
 		decode(c.MustCLI("registrar", "ledger", r.ID, "--json"), &statement)
 		var sum int64
 		for _, e := range statement.Entries {
@@ -268,20 +268,20 @@ func operateStatus(t *testing.T, c *devtest.Cluster) {
 		"--case-id", "urs-17", "--case-type", "urs"); !strings.Contains(out, "Changed domain locked.example.") {
 		t.Errorf("status: %s", out)
 	}
-	if r := c.CLI("epp", "delete", "domain", "locked.example"); r.Code != exitError || !strings.HasPrefix(r.Stdout, "2304 ") {
+	if r := c.CLI("epp", "delete", "domain", "locked.example"); r.Code != ExitError || !strings.HasPrefix(r.Stdout, "2304 ") {
 		t.Errorf("delete while locked: %d %s%s", r.Code, r.Stdout, r.Stderr)
 	}
 	if out := c.MustCLI("epp", "poll", "--xml"); !strings.Contains(out, "in urs case urs-17") {
 		t.Errorf("poll: %s", out)
 	}
-	if r := c.CLI("domain", "status", "locked.example", "--add", "serverHold", "--reason", "again"); r.Code != exitError || !strings.Contains(r.Stderr, "is set already") {
+	if r := c.CLI("domain", "status", "locked.example", "--add", "serverHold", "--reason", "again"); r.Code != ExitError || !strings.Contains(r.Stderr, "is set already") {
 		t.Errorf("setting a status twice: %d %s", r.Code, r.Stderr)
 	}
 	c.MustCLI("epp", "create", "org", "locked-org", "--role", "reseller", "--name", "Locked Resale")
 	if out := c.MustCLI("org", "status", "locked-org", "--add", "hold", "--reason", "unpaid"); !strings.Contains(out, "Changed org locked-org.") {
 		t.Errorf("status of an organisation: %s", out)
 	}
-	if r := c.CLI("epp", "delete", "org", "locked-org"); r.Code != exitError || !strings.HasPrefix(r.Stdout, "2304 ") {
+	if r := c.CLI("epp", "delete", "org", "locked-org"); r.Code != ExitError || !strings.HasPrefix(r.Stdout, "2304 ") {
 		t.Errorf("delete on hold: %d %s%s", r.Code, r.Stdout, r.Stderr)
 	}
 	if out := c.MustCLI("history", "LOCKED-ORG"); !strings.Contains(out, "+ statuses: hold") || !strings.Contains(out, "because: unpaid") {

@@ -12,7 +12,7 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-func newOperatorCommand(a *app) *cobra.Command {
+func NewOperatorCommand(a *App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "operator",
 		Short: "Revoke the certificates of staff users",
@@ -24,9 +24,9 @@ such certificates and list the revoked ones.`,
 	return cmd
 }
 
-func newOperatorRevokeCommand(a *app) *cobra.Command {
+func newOperatorRevokeCommand(a *App) *cobra.Command {
 	var (
-		flags       connFlags
+		flags       ConnFlags
 		sum, reason string
 	)
 	cmd := &cobra.Command{
@@ -40,26 +40,26 @@ certificate issued afterwards is accepted.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			fingerprint, err := hex.DecodeString(strings.ReplaceAll(sum, ":", ""))
 			if err != nil || len(fingerprint) != 0 && len(fingerprint) != 32 {
-				return &usageError{fmt.Sprintf("--sha256 %q: want the 64 hexadecimal digits of a fingerprint", sum)}
+				return &UsageError{Reason: fmt.Sprintf("--sha256 %q: want the 64 hexadecimal digits of a fingerprint", sum)}
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				_, err := client.RevokeOperator(ctx, &clusterpb.RevokeOperatorRequest{Name: args[0], Sha256: fingerprint, Reason: reason})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
-				return a.result(map[string]string{"revoked": args[0], "sha256": hex.EncodeToString(fingerprint)},
+				return a.PrintResult(map[string]string{"revoked": args[0], "sha256": hex.EncodeToString(fingerprint)},
 					fmt.Sprintf("Revoked %s of operator %s.", map[bool]string{true: "all certificates so far", false: "the certificate"}[sum == ""], args[0]))
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.Flags().StringVar(&sum, "sha256", "", "fingerprint of the one certificate (default: all so far)")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
 	return cmd
 }
 
-func newOperatorRevokedCommand(a *app) *cobra.Command {
-	var flags connFlags
+func newOperatorRevokedCommand(a *App) *cobra.Command {
+	var flags ConnFlags
 	cmd := &cobra.Command{
 		Use:     "revoked",
 		Short:   "List the revoked certificates of staff users",
@@ -67,21 +67,21 @@ func newOperatorRevokedCommand(a *app) *cobra.Command {
 		Example: "  cadastre operator revoked",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.ListRevoked(ctx, &clusterpb.ListRevokedRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				rows, document := [][]string{{"OPERATOR", "REVOKED", "CERTIFICATE"}}, []map[string]string{}
 				for _, r := range response.GetRevoked() {
 					what := cmp.Or(hex.EncodeToString(r.GetSha256()), "all up to then")
-					rows = append(rows, []string{r.GetName(), instant(r.GetRevokedAtMs()), what})
-					document = append(document, map[string]string{"operator": r.GetName(), "revoked_at": instant(r.GetRevokedAtMs()), "sha256": hex.EncodeToString(r.GetSha256())})
+					rows = append(rows, []string{r.GetName(), FormatTime(r.GetRevokedAtMs()), what})
+					document = append(document, map[string]string{"operator": r.GetName(), "revoked_at": FormatTime(r.GetRevokedAtMs()), "sha256": hex.EncodeToString(r.GetSha256())})
 				}
-				return a.result(map[string]any{"revoked": document}, table(rows))
+				return a.PrintResult(map[string]any{"revoked": document}, FormatTable(rows))
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	return cmd
 }

@@ -11,23 +11,23 @@ import (
 	"cadastre/registry"
 )
 
-// result prints what a verb found: the value as JSON if that was asked for, else the text.
-func (a *app) result(value any, text string) error {
-	if !a.json {
-		_, err := fmt.Fprintln(a.stdout, strings.TrimRight(text, "\n"))
+// PrintResult prints what a verb found: the value as JSON if that was asked for, else the text.
+func (a *App) PrintResult(value any, text string) error {
+	if !a.JSON {
+		_, err := fmt.Fprintln(a.Stdout, strings.TrimRight(text, "\n"))
 		return err
 	}
-	encoder := json.NewEncoder(a.stdout)
+	encoder := json.NewEncoder(a.Stdout)
 	encoder.SetIndent("", "  ")
 	encoder.SetEscapeHTML(false)
 	return encoder.Encode(value)
 }
 
-// say tells the person at standard error something. If nobody reads it, nothing is lost.
-func (a *app) say(format string, args ...any) { _, _ = fmt.Fprintf(a.stderr, format, args...) }
+// Printf tells the person at standard error something. If nobody reads it, nothing is lost.
+func (a *App) Printf(format string, args ...any) { _, _ = fmt.Fprintf(a.Stderr, format, args...) }
 
-// table returns rows in aligned columns, the first row being the head. What others wrote cannot end a cell or a row.
-func table(rows [][]string) string {
+// FormatTable returns rows in aligned columns, the first row being the head. What others wrote cannot end a cell or a row.
+func FormatTable(rows [][]string) string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 4, 2, ' ', 0)
 	for _, row := range rows {
@@ -45,40 +45,40 @@ func table(rows [][]string) string {
 	return b.String()
 }
 
-// instant writes a time of the API, Unix milliseconds with 0 for never.
-func instant(ms int64) string {
+// FormatTime writes a time of the API, Unix milliseconds with 0 for never.
+func FormatTime(ms int64) string {
 	if ms == 0 {
 		return ""
 	}
 	return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z")
 }
 
-func nonNil(list []string) []string { return append([]string{}, list...) }
+func NonNil(list []string) []string { return append([]string{}, list...) }
 
-func unlessZero(n uint64) string {
+func FormatNonZero(n uint64) string {
 	if n == 0 {
 		return ""
 	}
 	return fmt.Sprint(n)
 }
 
-func roleName(role uint32) string {
+func FormatRole(role uint32) string {
 	if role == 0 {
 		return ""
 	}
 	return registry.NodeRole(role).String()
 }
 
-// withPerson names beside a registrar who of its people acted.
-func withPerson(actor, person string) string {
+// FormatActor names beside a registrar who of its people acted.
+func FormatActor(actor, person string) string {
 	if person == "" {
 		return actor
 	}
 	return actor + " (" + person + ")"
 }
 
-// printable writes the characters that could end a line or steer a terminal as escapes, such as \n.
-func printable(text string) string {
+// Printable writes the characters that could end a line or steer a terminal as escapes, such as \n.
+func Printable(text string) string {
 	var b strings.Builder
 	for _, r := range text {
 		if registry.IsDeceptive(r) {

@@ -13,8 +13,8 @@ import (
 	"cadastre/registry"
 )
 
-func newOverviewCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewOverviewCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show the health of the registry and what needs attention",
@@ -27,27 +27,27 @@ node answers.`,
 		Example: "  cadastre status\n  cadastre status --context prod --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				found, err := gather(ctx, client)
 				if err != nil {
 					return err
 				}
 				out := overviewOf(found, time.Now())
-				if err := a.result(out, out.text()); err != nil {
+				if err := a.PrintResult(out, out.text()); err != nil {
 					return err
 				}
 				return out.exitStatus()
 			})
 		},
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	return cmd
 }
 
-func gather(ctx context.Context, client *admin) (*health.Reading, error) {
+func gather(ctx context.Context, client *Client) (*health.Reading, error) {
 	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
 	found := &health.Reading{Members: members, Keys: make(map[string][]*clusterpb.ZoneKey)}
 	if secondaries, err := client.ZoneSecondaries(ctx, &clusterpb.ZoneSecondariesRequest{}); err == nil { // a node without a name server has none
@@ -55,7 +55,7 @@ func gather(ctx context.Context, client *admin) (*health.Reading, error) {
 	}
 	zones, err := client.ZoneStatus(ctx, &clusterpb.ZoneStatusRequest{})
 	if err != nil {
-		found.Unread = plainError(err)
+		found.Unread = UserError(err)
 		return found, nil
 	}
 	found.Zones = zones.GetZones()
@@ -66,7 +66,7 @@ func gather(ctx context.Context, client *admin) (*health.Reading, error) {
 		}
 		keys, err := client.KeyList(ctx, &clusterpb.KeyListRequest{Tld: z.GetTld()})
 		if err != nil {
-			found.Unread = plainError(err)
+			found.Unread = UserError(err)
 			return found, nil
 		}
 		found.Keys[z.GetTld()] = keys.GetKeys()
@@ -125,8 +125,8 @@ func overviewOf(g *health.Reading, now time.Time) *overview {
 	out.votersUp, out.Voters = g.Voters()
 	newest := g.NewestIndex()
 	for _, m := range g.Members.GetMembers() {
-		n := nodeOverview{ID: m.GetId(), Role: cmp.Or(roleName(m.GetRole()), "not a member"), Up: m.GetReachable(), DiskFreeBytes: m.GetDiskFreeBytes(),
-			LastBackupAt: instant(m.GetBackup().GetLastAtMs()), Version: m.GetVersion()}
+		n := nodeOverview{ID: m.GetId(), Role: cmp.Or(FormatRole(m.GetRole()), "not a member"), Up: m.GetReachable(), DiskFreeBytes: m.GetDiskFreeBytes(),
+			LastBackupAt: FormatTime(m.GetBackup().GetLastAtMs()), Version: m.GetVersion()}
 		if m.GetReachable() {
 			n.BehindEntries = newest - m.GetAppliedIndex()
 		}
@@ -145,8 +145,8 @@ func overviewOf(g *health.Reading, now time.Time) *overview {
 }
 
 func zoneOverviewOf(g *health.Reading, z *clusterpb.ZoneStatus, now time.Time) zoneOverview {
-	document := documentOfZone(z)
-	out := zoneOverview{TLD: z.GetTld(), Serial: z.GetSerial(), State: document.state(), SignedAs: z.GetSignedAs(), SignaturesUntil: instant(z.GetFirstExpiryMs())}
+	document := NewZoneStatusDocument(z)
+	out := zoneOverview{TLD: z.GetTld(), Serial: z.GetSerial(), State: document.State(), SignedAs: z.GetSignedAs(), SignaturesUntil: FormatTime(z.GetFirstExpiryMs())}
 	for _, s := range g.Secondaries {
 		if s.GetZone() == z.GetTld() {
 			out.Secondaries++
@@ -160,7 +160,7 @@ func zoneOverviewOf(g *health.Reading, z *clusterpb.ZoneStatus, now time.Time) z
 			continue
 		}
 		out.Keys = append(out.Keys, keyOverview{Tag: k.GetTag(), Role: registry.KeyRole(k.GetRole()).String(), State: registry.KeyState(k.GetState()).String(),
-			WaitsFor: k.GetWaitsFor(), Until: instant(k.GetWaitsUntilMs())})
+			WaitsFor: k.GetWaitsFor(), Until: FormatTime(k.GetWaitsUntilMs())})
 	}
 	return out
 }
@@ -168,9 +168,9 @@ func zoneOverviewOf(g *health.Reading, z *clusterpb.ZoneStatus, now time.Time) z
 func (o *overview) exitStatus() error {
 	switch o.Status {
 	case "urgent":
-		return &exitStatusError{exitUrgent}
+		return &ExitStatusError{Status: ExitUrgent}
 	case "attention":
-		return &exitStatusError{exitAttention}
+		return &ExitStatusError{Status: ExitAttention}
 	default:
 		return nil
 	}
@@ -210,12 +210,12 @@ func (o *overview) text() string {
 			keys = append(keys, []string{z.TLD, fmt.Sprint(k.Tag), k.Role, k.State, cmp.Or(k.WaitsFor, "-"), cmp.Or(k.Until, "-")})
 		}
 	}
-	text := head + "\n" + table(nodes)
+	text := head + "\n" + FormatTable(nodes)
 	if len(zones) > 1 {
-		text += "\n" + table(zones)
+		text += "\n" + FormatTable(zones)
 	}
 	if len(keys) > 1 {
-		text += "\n" + table(keys)
+		text += "\n" + FormatTable(keys)
 	}
 	if o.Escrow != "" {
 		text += "\nEscrow: " + o.Escrow + ".\n"

@@ -16,7 +16,7 @@ import (
 )
 
 // newPackageFilesCommand is for `make package` and `make install`: only the program knows its verbs.
-func newPackageFilesCommand(a *app) *cobra.Command {
+func newPackageFilesCommand(a *App) *cobra.Command {
 	var date string
 	cmd := &cobra.Command{
 		Use:     "package-files DIR",
@@ -28,7 +28,7 @@ func newPackageFilesCommand(a *app) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			made, err := time.Parse(time.DateOnly, date)
 			if err != nil {
-				return &usageError{fmt.Sprintf("--date %s: want a date such as 2026-12-31", date)}
+				return &UsageError{Reason: fmt.Sprintf("--date %s: want a date such as 2026-12-31", date)}
 			}
 			return writePackageFiles(cmd.Root(), args[0], made)
 		},
@@ -48,9 +48,9 @@ func writePackageFiles(root *cobra.Command, dir string, made time.Time) error {
 	if err := doc.GenManTree(root, header, pages); err != nil {
 		return fmt.Errorf("write the manual pages: %w", err)
 	}
-	example := configText(&configValues{
-		node: "n1", address: netip.AddrFrom4([4]byte{192, 0, 2, 1}), state: setupDataDir + "/state", tls: identity.PathsIn(setupDataDir+"/tls", "n1"),
-		gossipKey: filepath.Join(setupDataDir, "tls", identity.GossipKeyFile), seal: filepath.Join(setupConfigDir, setupSealFile),
+	example := ConfigText(&ConfigValues{
+		Node: "n1", Address: netip.AddrFrom4([4]byte{192, 0, 2, 1}), State: SetupDataDir + "/state", TLS: identity.PathsIn(SetupDataDir+"/tls", "n1"),
+		GossipKey: filepath.Join(SetupDataDir, "tls", identity.GossipKeyFile), Seal: filepath.Join(SetupConfigDir, SetupSealFile),
 	})
 	return errors.Join(
 		root.GenBashCompletionFileV2(filepath.Join(dir, "completion", "cadastre.bash"), true),

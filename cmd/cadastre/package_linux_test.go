@@ -132,7 +132,7 @@ func (d *debian) playFirstCommands(t *testing.T, wanted func(command string) boo
 // unit returns the text of the unit and its settings, the last of each.
 func (d *debian) unit(t *testing.T) (text string, settings map[string]string) {
 	t.Helper()
-	for _, dir := range unitFolders() {
+	for _, dir := range UnitDirs() {
 		content, err := os.ReadFile(filepath.Join(d.root, dir, "cadastre.service"))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue

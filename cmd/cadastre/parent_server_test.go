@@ -59,8 +59,8 @@ func TestParentServer(t *testing.T) {
 	wrong := strings.Replace(ds[0], digest, strings.Repeat("ab", len(digest)/2), 1)
 	parent := startParent(t, ds[0], strings.Replace(wrong, "example.", "other.", 1))
 
-	keys := func() (list []keyDocument) {
-		var answer struct{ Keys []keyDocument }
+	keys := func() (list []KeyDocument) {
+		var answer struct{ Keys []KeyDocument }
 		if err := json.Unmarshal([]byte(c.MustCLI("key", "list", "example", "--json")), &answer); err != nil {
 			t.Fatal(err)
 		}

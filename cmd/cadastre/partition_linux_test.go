@@ -48,7 +48,7 @@ func proxied(t *testing.T, o *offlineCluster) *proxyNet {
 		workers.Wait()
 	})
 	for place, n := range o.info.Nodes {
-		cfg, err := loadConfig(n.Config)
+		cfg, err := LoadConfig(n.Config)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -250,7 +250,7 @@ func (o *offlineCluster) leaderSeenBy(id, not string) (leader string) {
 func TestStoryPartitionsWithoutPrivileges(t *testing.T) {
 	c := devtest.Start(t, program(t), "--replicas", "1")
 	info := c.Info()
-	if code := c.Stop(); code != exitOK {
+	if code := c.Stop(); code != ExitOK {
 		t.Fatalf("stopping ended with %d", code)
 	}
 	o := newOffline(t, c, info)
@@ -323,7 +323,7 @@ func requireNoPromises(t *testing.T, o *offlineCluster, old string, reader, writ
 	})
 	asking.Wait()
 	_, _ = reader.Close(), writer.Close() // nothing depends on them
-	if r := o.try(old, "domain", "status", "before-000.example", "--consistency", "stale"); r.Code != exitOK {
+	if r := o.try(old, "domain", "status", "before-000.example", "--consistency", "stale"); r.Code != ExitOK {
 		t.Errorf("a stale read through %s: %s", old, r.Stderr)
 	}
 }

@@ -16,8 +16,8 @@ import (
 // othersName is how tables call the operators of whom nothing else is said.
 const othersName = "(others)"
 
-func newPersonCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewPersonCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "person",
 		Short: "Manage users and their roles",
@@ -30,13 +30,13 @@ keeper      the administrator: manages users, keys, nodes, the clock, and everyt
 A person can have several. People of a registrar are technical (names and messages), billing (money) or manager (both, and its people).`,
 		Example: "  cadastre person set ann --role keeper\n  cadastre person set --others --role viewer",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newPersonSetCommand(a, flags), newPersonListCommand(a, flags), newPersonRemoveCommand(a, flags))
 	return cmd
 }
 
-// personDocument is somebody with roles. An empty name stands for all others.
-type personDocument struct {
+// PersonDocument is somebody with roles. An empty name stands for all others.
+type PersonDocument struct {
 	Name          string   `json:"name"`
 	Registrar     string   `json:"registrar"`
 	Roles         []string `json:"roles"`
@@ -47,7 +47,7 @@ type personDocument struct {
 	OpenIDRevoked bool     `json:"openid_revoked,omitempty"`
 }
 
-func newPersonListCommand(a *app, flags *connFlags) *cobra.Command {
+func newPersonListCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List who has which roles",
@@ -55,14 +55,14 @@ func newPersonListCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre person list",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.ListPeople(ctx, &clusterpb.ListPeopleRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
-				rows, documents := [][]string{{"PERSON", "REGISTRAR", "ROLES", "TLDS", "LOGIN"}}, []personDocument{}
+				rows, documents := [][]string{{"PERSON", "REGISTRAR", "ROLES", "TLDS", "LOGIN"}}, []PersonDocument{}
 				for _, p := range response.GetPeople() {
-					d := personDocument{
+					d := PersonDocument{
 						Name: p.GetName(), Registrar: p.GetRegistrar(), Roles: []string{}, TLDs: append([]string{}, p.GetTlds()...),
 						Certificate: hex.EncodeToString(p.GetCertificateSha256()), OpenIDIssuer: p.GetOpenidIssuer(), OpenIDSubject: p.GetOpenidSubject(),
 						OpenIDRevoked: p.GetOpenidRevoked(),
@@ -78,15 +78,15 @@ func newPersonListCommand(a *app, flags *connFlags) *cobra.Command {
 					rows = append(rows, []string{cmp.Or(d.Name, othersName), d.Registrar, strings.Join(d.Roles, ","), cmp.Or(strings.Join(d.TLDs, ","), "all"), login})
 				}
 				if len(documents) == 0 {
-					return a.result(documents, "Nobody has roles: every operator may do everything.")
+					return a.PrintResult(documents, "Nobody has roles: every operator may do everything.")
 				}
-				return a.result(documents, table(rows))
+				return a.PrintResult(documents, FormatTable(rows))
 			})
 		},
 	}
 }
 
-func newPersonRemoveCommand(a *app, flags *connFlags) *cobra.Command {
+func newPersonRemoveCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		registrar, reason string
 		others            bool
@@ -99,11 +99,11 @@ func newPersonRemoveCommand(a *app, flags *connFlags) *cobra.Command {
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if others == (len(args) == 1) {
-				return &usageError{"name the person, or give --others"}
+				return &UsageError{Reason: "name the person, or give --others"}
 			}
 			name := strings.Join(args, "")
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: name, Registrar: registrar}}})
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: name, Registrar: registrar}}})
 				if err != nil {
 					return err
 				}
@@ -111,7 +111,7 @@ func newPersonRemoveCommand(a *app, flags *connFlags) *cobra.Command {
 				if others {
 					text = "Every operator who has no roles may do everything again."
 				}
-				return a.result(map[string]any{"name": name, "raft_index": result.GetIndex()}, text)
+				return a.PrintResult(map[string]any{"name": name, "raft_index": result.GetIndex()}, text)
 			})
 		},
 	}

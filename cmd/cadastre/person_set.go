@@ -24,7 +24,7 @@ type personFlags struct {
 	allTLDs, noCert, noOpenID bool
 }
 
-func newPersonSetCommand(a *app, flags *connFlags) *cobra.Command {
+func newPersonSetCommand(a *App, flags *ConnFlags) *cobra.Command {
 	given := &personFlags{}
 	cmd := &cobra.Command{
 		Use:   "set NAME --role ROLE",
@@ -38,22 +38,22 @@ by OpenID.`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if given.others == (len(args) == 1 && args[0] != "") {
-				return &usageError{"name the person, or give --others"}
+				return &UsageError{Reason: "name the person, or give --others"}
 			}
 			given.person.Name = strings.Join(args, "")
 			request, err := given.request(cmd.Flags())
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.Execute(ctx, request)
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				if err := fsm.ResultError(response.GetResult()); err != nil {
 					return err
 				}
-				return a.showPersonSet(&given.person, response)
+				return showPersonSet(a, &given.person, response)
 			})
 		},
 	}
@@ -80,15 +80,15 @@ func (p *personFlags) request(flags *pflag.FlagSet) (*clusterpb.ExecuteRequest, 
 	}
 	switch {
 	case hasTLDs && p.allTLDs:
-		return nil, &usageError{"give --tld or --all-tlds, not both"}
+		return nil, &UsageError{Reason: "give --tld or --all-tlds, not both"}
 	case flags.Changed("tld") && !hasTLDs:
-		return nil, &usageError{"--tld is empty: to remove the limit, give --all-tlds"}
+		return nil, &UsageError{Reason: "--tld is empty: to remove the limit, give --all-tlds"}
 	case p.cert != "" && p.noCert:
-		return nil, &usageError{"give --requester-cert or --no-requester-cert, not both"}
+		return nil, &UsageError{Reason: "give --requester-cert or --no-requester-cert, not both"}
 	case hasOpenID && p.noOpenID:
-		return nil, &usageError{"give an OpenID identity or --no-openid, not both"}
+		return nil, &UsageError{Reason: "give an OpenID identity or --no-openid, not both"}
 	case keep.GetRoles() && keep.GetTlds() && keep.GetCertificate() && keep.GetOpenid():
-		return nil, &usageError{"nothing to set: give --role, or another flag"}
+		return nil, &UsageError{Reason: "nothing to set: give --role, or another flag"}
 	}
 	for _, text := range p.roles {
 		role, err := registry.ParsePersonRole(text)
@@ -98,7 +98,7 @@ func (p *personFlags) request(flags *pflag.FlagSet) (*clusterpb.ExecuteRequest, 
 		p.person.Roles = append(p.person.Roles, uint32(role))
 	}
 	if p.cert != "" {
-		fingerprints, err := readFingerprints([]string{p.cert}, func(id identity.Identity) error {
+		fingerprints, err := ReadFingerprints([]string{p.cert}, func(id identity.Identity) error {
 			if id.Kind != identity.KindRequester {
 				return fmt.Errorf("it is a certificate of kind %s, not of a requester", id.Kind)
 			}
@@ -112,10 +112,10 @@ func (p *personFlags) request(flags *pflag.FlagSet) (*clusterpb.ExecuteRequest, 
 	return &clusterpb.ExecuteRequest{Command: &fsmpb.Command{Reason: p.reason, Body: &fsmpb.Command_PersonSet{PersonSet: &p.person}}, Keep: keep}, nil
 }
 
-func (a *app) showPersonSet(sent *fsmpb.PersonSet, response *clusterpb.ExecuteResponse) error {
+func showPersonSet(a *App, sent *fsmpb.PersonSet, response *clusterpb.ExecuteResponse) error {
 	person := response.GetPerson()
 	if person == nil {
-		a.say("The node runs an earlier release, which keeps nothing that is left out. Check: cadastre person list\n")
+		a.Printf("The node runs an earlier release, which keeps nothing that is left out. Check: cadastre person list\n")
 		person = &clusterpb.Person{Roles: sent.GetRoles(), Tlds: sent.GetTlds()}
 	}
 	var roles []string
@@ -137,5 +137,5 @@ func (a *app) showPersonSet(sent *fsmpb.PersonSet, response *clusterpb.ExecuteRe
 	case person.GetOpenidSubject() != "":
 		text += fmt.Sprintf(" The OpenID subject %s at %s logs in as this person.", person.GetOpenidSubject(), person.GetOpenidIssuer())
 	}
-	return a.result(map[string]any{"name": sent.GetName(), "roles": roles, "tlds": append([]string{}, person.GetTlds()...), "raft_index": response.GetResult().GetIndex()}, text)
+	return a.PrintResult(map[string]any{"name": sent.GetName(), "roles": roles, "tlds": append([]string{}, person.GetTlds()...), "raft_index": response.GetResult().GetIndex()}, text)
 }

@@ -27,7 +27,7 @@ func operatePeople(t *testing.T, c *devtest.Cluster) {
 		c.MustCLI(strings.Fields(command)...)
 	}
 	defer func() { // for what others do with this cluster
-		if code, out := kim("person", "remove", "--others"); code != exitOK {
+		if code, out := kim("person", "remove", "--others"); code != ExitOK {
 			t.Errorf("take it back: %s", out)
 		}
 	}()
@@ -53,7 +53,7 @@ func operatePeople(t *testing.T, c *devtest.Cluster) {
 		{kim, "person remove kim", "nobody would be an administrator"},
 	} {
 		code, out := test.who(strings.Fields(test.command)...)
-		if test.refusal == "" && code != exitOK || test.refusal != "" && (code == exitOK || !strings.Contains(out, test.refusal)) {
+		if test.refusal == "" && code != ExitOK || test.refusal != "" && (code == ExitOK || !strings.Contains(out, test.refusal)) {
 			t.Errorf("%s: %d %s, want %q", test.command, code, out, test.refusal)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"cadastre/registry"
 )
 
-func newPremiumCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewPremiumCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "premium",
 		Short: "Load, list and remove premium names of a TLD",
@@ -19,12 +19,12 @@ func newPremiumCommand(a *app) *cobra.Command {
 the premium names in the policy file.`,
 		Example: "  cadastre premium load -f premium.csv --tld example\n  cadastre premium list --tld example",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newPremiumLoadCommand(a, flags), newListLabelsCommand(a, flags, false), newRemoveLabelsCommand(a, flags, false))
 	return cmd
 }
 
-func newPremiumLoadCommand(a *app, flags *connFlags) *cobra.Command {
+func newPremiumLoadCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var list listFlags
 	cmd := &cobra.Command{
 		Use:   "load -f FILE --tld TLD",
@@ -40,12 +40,12 @@ be repeated. Labels that the file does not name stay as they are.`,
 			if err := list.require(true); err != nil {
 				return err
 			}
-			names, err := a.readPremiumFile(list.file, registry.DomainName(list.tld))
+			names, err := readPremiumFile(a, list.file, registry.DomainName(list.tld))
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				return a.sendBatches(ctx, client, &list, len(names), "loaded", func(from, to int) *fsmpb.Command {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				return sendBatches(ctx, a, client, &list, len(names), "loaded", func(from, to int) *fsmpb.Command {
 					return &fsmpb.Command{Body: &fsmpb.Command_PremiumLoad{PremiumLoad: &fsmpb.PremiumLoad{Tld: list.tld, Names: names[from:to]}}}
 				})
 			})
@@ -55,8 +55,8 @@ be repeated. Labels that the file does not name stay as they are.`,
 	return cmd
 }
 
-func (a *app) readPremiumFile(file string, tld registry.DomainName) ([]*fsmpb.PremiumName, error) {
-	in, closeFile, err := a.openList(file)
+func readPremiumFile(a *App, file string, tld registry.DomainName) ([]*fsmpb.PremiumName, error) {
+	in, closeFile, err := a.OpenList(file)
 	if err != nil {
 		return nil, err
 	}

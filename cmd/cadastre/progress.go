@@ -12,56 +12,56 @@ import (
 	"cadastre/cluster/seed"
 )
 
-// progressBar shows a person how far something is; it is silent for everyone else.
-type progressBar struct {
-	app   *app
-	on    bool
-	shown int64 // percent
-	dirty bool  // the cursor is at the end of a bar
+// ProgressBar shows a person how far something is; it is silent for everyone else.
+type ProgressBar struct {
+	app     *App
+	Enabled bool
+	shown   int64 // percent
+	dirty   bool  // the cursor is at the end of a bar
 }
 
-func (b *progressBar) show(what string, done, total int64) {
-	b.showOf(what, done, total, fmt.Sprintf("%d MiB", total>>20))
+func (b *ProgressBar) Show(what string, done, total int64) {
+	b.Update(what, done, total, fmt.Sprintf("%d MiB", total>>20))
 }
 
-// showOf shows how much of a whole, as people read it, is done.
-func (b *progressBar) showOf(what string, done, total int64, whole string) {
+// Update shows how much of a whole, as people read it, is done.
+func (b *ProgressBar) Update(what string, done, total int64, whole string) {
 	const width = 40
 	percent := done * 100 / max(total, 1)
-	if !b.on || percent == b.shown {
+	if !b.Enabled || percent == b.shown {
 		return
 	}
 	b.shown, b.dirty = percent, true
 	full := int(percent * width / 100)
-	b.app.say("\r%s [%s%s] %3d %% of %s", what, strings.Repeat("#", full), strings.Repeat(".", width-full), percent, whole)
+	b.app.Printf("\r%s [%s%s] %3d %% of %s", what, strings.Repeat("#", full), strings.Repeat(".", width-full), percent, whole)
 }
 
-// say puts a line below the bar.
-func (b *progressBar) say(line string) {
-	b.end()
-	if b.on {
-		b.app.say("%s\n", line)
+// Println puts a line below the bar.
+func (b *ProgressBar) Println(line string) {
+	b.End()
+	if b.Enabled {
+		b.app.Printf("%s\n", line)
 	}
 }
 
-func (b *progressBar) end() {
+func (b *ProgressBar) End() {
 	if b.dirty {
-		b.app.say("\n")
+		b.app.Printf("\n")
 		b.dirty = false
 	}
 }
 
-func (a *app) newProgressBar() *progressBar {
-	f, ok := a.stderr.(*os.File)
-	return &progressBar{app: a, on: ok && term.IsTerminal(int(f.Fd())), shown: -1}
+func (a *App) NewProgressBar() *ProgressBar {
+	f, ok := a.Stderr.(*os.File)
+	return &ProgressBar{app: a, Enabled: ok && term.IsTerminal(int(f.Fd())), shown: -1}
 }
 
 // progressStep is how often a progress bar is drawn anew.
 const progressStep = 200 * time.Millisecond
 
-// progress returns what shows how much of the state has arrived, nil unless a person looks.
-func (a *app) progress() func(seed.Progress) {
-	f, ok := a.stderr.(*os.File)
+// SeedProgress returns what shows how much of the state has arrived, nil unless a person looks.
+func (a *App) SeedProgress() func(seed.Progress) {
+	f, ok := a.Stderr.(*os.File)
 	if !ok || !term.IsTerminal(int(f.Fd())) {
 		return nil
 	}
@@ -74,7 +74,7 @@ func (a *app) progress() func(seed.Progress) {
 			return
 		}
 		shownAt = time.Now()
-		a.say("\r%s", seedBar(p))
+		a.Printf("\r%s", seedBar(p))
 	}
 }
 

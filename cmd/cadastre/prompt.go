@@ -18,10 +18,10 @@ const maxAnswerBytes = 1024
 
 var errDeclined = errors.New("nothing was changed")
 
-// confirm asks and returns an error unless the answer is yes.
-func (a *app) confirm(question string) error {
-	a.say("%s [y/N] ", question)
-	line, err := bufio.NewReader(io.LimitReader(a.stdin, maxAnswerBytes)).ReadString('\n')
+// Confirm asks and returns an error unless the answer is yes.
+func (a *App) Confirm(question string) error {
+	a.Printf("%s [y/N] ", question)
+	line, err := bufio.NewReader(io.LimitReader(a.Stdin, maxAnswerBytes)).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return fmt.Errorf("read the answer: %w", err)
 	}
@@ -35,11 +35,11 @@ func (a *app) confirm(question string) error {
 // EPP passwords have 6 to 16 characters (RFC 5730 section 4.1, pwType).
 const (
 	minPasswordChars = 6
-	maxPasswordChars = 16
+	MaxPasswordChars = 16
 )
 
-// readPassword reads a password from the first line of a file, or asks for it.
-func (a *app) readPassword(file string) (string, error) {
+// ReadPassword reads a password from the first line of a file, or asks for it.
+func (a *App) ReadPassword(file string) (string, error) {
 	if file != "" {
 		text, err := textfile.ReadFile(file)
 		if err != nil {
@@ -48,16 +48,16 @@ func (a *app) readPassword(file string) (string, error) {
 		line, _, _ := strings.Cut(text, "\n")
 		return checkPassword(line)
 	}
-	a.say("Password: ")
-	if f, ok := a.stdin.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+	a.Printf("Password: ")
+	if f, ok := a.Stdin.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		secret, err := term.ReadPassword(int(f.Fd()))
-		a.say("\n")
+		a.Printf("\n")
 		if err != nil {
 			return "", fmt.Errorf("read the password: %w", err)
 		}
 		return checkPassword(string(secret))
 	}
-	line, err := bufio.NewReader(io.LimitReader(a.stdin, maxAnswerBytes)).ReadString('\n')
+	line, err := bufio.NewReader(io.LimitReader(a.Stdin, maxAnswerBytes)).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return "", fmt.Errorf("read the password: %w", err)
 	}
@@ -65,8 +65,8 @@ func (a *app) readPassword(file string) (string, error) {
 }
 
 func checkPassword(password string) (string, error) {
-	if n := len([]rune(password)); n < minPasswordChars || n > maxPasswordChars {
-		return "", fmt.Errorf("a password for EPP has %d to %d characters", minPasswordChars, maxPasswordChars)
+	if n := len([]rune(password)); n < minPasswordChars || n > MaxPasswordChars {
+		return "", fmt.Errorf("a password for EPP has %d to %d characters", minPasswordChars, MaxPasswordChars)
 	}
 	// In EPP it is a token of XML Schema, from which both ends take such whitespace: nobody could log in with it.
 	if isSpace := func(r rune) bool { return strings.ContainsRune(" \t\r\n", r) }; strings.Join(strings.FieldsFunc(password, isSpace), " ") != password {

@@ -39,7 +39,7 @@ func TestRequesterOfAnOpenIDProvider(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.KillNode("n1")
-	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != ExitOK {
 		t.Fatal(r.Stderr)
 	}
 	authority, err := os.ReadFile(c.Info().CA)
@@ -92,7 +92,7 @@ func TestRequesterOfAnOpenIDProvider(t *testing.T) {
 		{"--requester-cert", ca, "--openid-issuer", provider.Issuer, "--openid-subject", "a"}, nil,
 		{"--openid-issuer", provider.Issuer, "--openid-subject", "a", "--days", "213520"}, {"--openid-issuer", provider.Issuer, "--openid-subject", "a", "--days", "0"},
 	} {
-		if r := c.CLI(append([]string{"disclosure", "grant", "x", "--purpose", "y"}, wrong...)...); r.Code != exitUsage {
+		if r := c.CLI(append([]string{"disclosure", "grant", "x", "--purpose", "y"}, wrong...)...); r.Code != ExitUsage {
 			t.Errorf("%q ends with %d: %s", wrong, r.Code, r.Stderr)
 		}
 	}

@@ -27,14 +27,14 @@ const (
 type rebuild struct {
 	cfg    *node.Config
 	node   *node.Stopped
-	client *admin
+	client *Client
 	peer   string // where client is connected to
 	reason string
 	// progress shows how much has arrived; nil shows nothing.
 	progress func(seed.Progress)
-	journal  *node.RebuildJournal
-	// after is called behind each step, with the journal written; an error ends the run there.
-	after func(node.RebuildStep) error
+	Journal  *node.RebuildJournal
+	// After is called behind each step, with the journal written; an error ends the run there.
+	After func(node.RebuildStep) error
 }
 
 // rebuildFindings is what the cluster says of a node that is to be rebuilt.
@@ -54,7 +54,7 @@ func (r *rebuild) look(ctx context.Context) (*rebuildFindings, error) {
 	for {
 		resp, err := r.client.Members(ctx, &clusterpb.MembersRequest{})
 		if err != nil {
-			return nil, plainError(err)
+			return nil, UserError(err)
 		}
 		found := &rebuildFindings{leader: resp.GetLeaderId()}
 		for _, m := range resp.GetMembers() {
@@ -72,7 +72,7 @@ func (r *rebuild) look(ctx context.Context) (*rebuildFindings, error) {
 
 func (f *rebuildFindings) add(self string, m *clusterpb.Member) {
 	if m.GetId() == self {
-		f.member, f.votes, f.role = m.GetRole() != 0 || m.GetInRaft(), m.GetVotes(), roleName(m.GetRole())
+		f.member, f.votes, f.role = m.GetRole() != 0 || m.GetInRaft(), m.GetVotes(), FormatRole(m.GetRole())
 		return
 	}
 	if m.GetVotes() {
@@ -103,35 +103,35 @@ func (f *rebuildFindings) refuse(id string) error {
 	return nil
 }
 
-// run does what is not done yet.
-func (r *rebuild) run(ctx context.Context) error {
+// Run does what is not done yet.
+func (r *rebuild) Run(ctx context.Context) error {
 	for _, step := range []struct {
 		name node.RebuildStep
 		do   func(context.Context) error
 	}{
 		{node.RebuildRemoved, r.removeMember},
 		{node.RebuildInvited, r.invite},
-		{node.RebuildAside, func(context.Context) error { return r.journal.SetAside(r.cfg) }},
+		{node.RebuildAside, func(context.Context) error { return r.Journal.SetAside(r.cfg) }},
 		{node.RebuildFetched, r.fetch},
 		{node.RebuildVerified, func(context.Context) error { return r.node.Verify() }},
 	} {
-		if rebuildIsDone(r.journal.Step, step.name) {
+		if rebuildIsDone(r.Journal.Step, step.name) {
 			continue
 		}
 		if err := step.do(ctx); err != nil {
 			if step.name == node.RebuildVerified { // what was fetched is worth nothing: fetch it once more
-				r.journal.Step = node.RebuildAside
-				err = errors.Join(err, r.journal.Write(r.cfg))
+				r.Journal.Step = node.RebuildAside
+				err = errors.Join(err, r.Journal.Write(r.cfg))
 			}
 			return err
 		}
-		r.journal.Step = step.name
-		if err := r.journal.Write(r.cfg); err != nil {
+		r.Journal.Step = step.name
+		if err := r.Journal.Write(r.cfg); err != nil {
 			return err
 		}
 		r.node.Log.Info("rebuild", "step", string(step.name))
-		if r.after != nil {
-			if err := r.after(step.name); err != nil {
+		if r.After != nil {
+			if err := r.After(step.name); err != nil {
 				return err
 			}
 		}
@@ -155,7 +155,7 @@ func rebuildIsDone(at, step node.RebuildStep) bool {
 // removeMember ends the membership under which the damaged data may have promised things:
 // a vote in a term, entries on its disk. The leader refuses if a majority would be lost.
 func (r *rebuild) removeMember(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
+	ctx, cancel := context.WithTimeout(ctx, AdminTimeout)
 	defer cancel()
 	found, err := r.look(ctx)
 	if err != nil {
@@ -168,12 +168,12 @@ func (r *rebuild) removeMember(ctx context.Context) error {
 	if err == nil {
 		return nil
 	}
-	switch err := plainError(err); {
+	switch err := UserError(err); {
 	case errors.Is(err, registry.CodeObjectDoesNotExist):
 		return nil // by an earlier attempt, perhaps
 	case errors.Is(err, registry.CodeStatusProhibits), errors.Is(err, registry.CodeAssociationForbids), errors.Is(err, registry.CodeAuthorization):
 		// Nothing was done, so nothing is under way.
-		return errors.Join(fmt.Errorf("remove node %s, which is to join again: %w", r.cfg.NodeID, err), r.journal.Drop(r.cfg))
+		return errors.Join(fmt.Errorf("remove node %s, which is to join again: %w", r.cfg.NodeID, err), r.Journal.Drop(r.cfg))
 	case errors.Is(err, registry.CodeSecondPerson):
 		return fmt.Errorf("remove node %s, which is to join again: %w; after the approval, run this again", r.cfg.NodeID, err)
 	default:
@@ -183,19 +183,19 @@ func (r *rebuild) removeMember(ctx context.Context) error {
 
 // invite makes the token with which the node joins again.
 func (r *rebuild) invite(ctx context.Context) error {
-	role, err := parseRole(r.journal.Role)
+	role, err := ParseRole(r.Journal.Role)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
+	ctx, cancel := context.WithTimeout(ctx, AdminTimeout)
 	defer cancel()
 	response, err := r.client.CreateToken(ctx, &clusterpb.CreateTokenRequest{
 		Role: uint32(role), LifetimeSeconds: int64(rebuildTokenLifetime / time.Second), Reason: r.reason,
 	})
 	if err != nil {
-		return fmt.Errorf("make a token for node %s: %w; run this again", r.cfg.NodeID, plainError(err))
+		return fmt.Errorf("make a token for node %s: %w; run this again", r.cfg.NodeID, UserError(err))
 	}
-	r.journal.Token = response.GetToken()
+	r.Journal.Token = response.GetToken()
 	return nil
 }
 
@@ -205,19 +205,19 @@ func (r *rebuild) fetch(ctx context.Context) error {
 	if r.node.Verify() == nil {
 		return nil
 	}
-	if err := r.node.Rejoin(ctx, r.peer, r.journal.Token, r.progress); err != nil {
+	if err := r.node.Rejoin(ctx, r.peer, r.Journal.Token, r.progress); err != nil {
 		if !errors.Is(err, registry.CodeAuthorization) {
-			return fmt.Errorf("%w; what was there is kept in %s; run this again", err, r.journal.Aside)
+			return fmt.Errorf("%w; what was there is kept in %s; run this again", err, r.Journal.Aside)
 		}
 		// The token has expired, or the node was removed once more: a new one is needed.
 		if err := r.invite(ctx); err != nil {
 			return err
 		}
-		if err := r.journal.Write(r.cfg); err != nil {
+		if err := r.Journal.Write(r.cfg); err != nil {
 			return err
 		}
-		if err := r.node.Rejoin(ctx, r.peer, r.journal.Token, r.progress); err != nil {
-			return fmt.Errorf("%w; what was there is kept in %s; run this again", err, r.journal.Aside)
+		if err := r.node.Rejoin(ctx, r.peer, r.Journal.Token, r.progress); err != nil {
+			return fmt.Errorf("%w; what was there is kept in %s; run this again", err, r.Journal.Aside)
 		}
 	}
 	return nil

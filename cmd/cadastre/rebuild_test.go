@@ -23,7 +23,7 @@ func runningOffline(t *testing.T, args ...string) *offlineCluster {
 	t.Helper()
 	c := devtest.Start(t, program(t), args...)
 	info := c.Info()
-	if code := c.Stop(); code != exitOK {
+	if code := c.Stop(); code != ExitOK {
 		t.Fatalf("stopping ended with %d", code)
 	}
 	o := newOffline(t, c, info)
@@ -104,7 +104,7 @@ func TestStoryNodeRebuild(t *testing.T) {
 	o.waitVoters("n1", 3)
 	data := o.node("n3").Data
 
-	if r := o.rebuild("n3", "n1"); r.Code != exitError || !strings.Contains(r.Stderr, "stop the node first") {
+	if r := o.rebuild("n3", "n1"); r.Code != ExitError || !strings.Contains(r.Stderr, "stop the node first") {
 		t.Errorf("while it runs: %d %s", r.Code, r.Stderr)
 	}
 	o.stop("n3")
@@ -112,7 +112,7 @@ func TestStoryNodeRebuild(t *testing.T) {
 	dry := o.rebuild("n3", "n1", "--dry-run")
 	requireLines(t, "dry run", dry.Stdout, "Node n3 is to be rebuilt as a voter, from the nearest of n1, n2", "Nothing was changed.")
 	o.stop("n2")
-	if r := o.rebuild("n3", "n1"); r.Code != exitError || !strings.Contains(r.Stderr, "of the 2 other voters only 1 answer, and 2 are needed") {
+	if r := o.rebuild("n3", "n1"); r.Code != ExitError || !strings.Contains(r.Stderr, "of the 2 other voters only 1 answer, and 2 are needed") {
 		t.Errorf("without a quorum: %d %s", r.Code, r.Stderr)
 	}
 	if after := folderListing(t, data); after != before {
@@ -125,7 +125,7 @@ func TestStoryNodeRebuild(t *testing.T) {
 		t.Run("cut off behind "+string(step), func(t *testing.T) { o.cutOffRebuild(t, step) })
 	}
 	t.Run("killed", o.killedRebuild)
-	if r := o.rebuild("n3", "n2", "--keep-damaged", "--json"); r.Code != exitOK {
+	if r := o.rebuild("n3", "n2", "--keep-damaged", "--json"); r.Code != ExitOK {
 		t.Fatalf("the last rebuild: %d %s", r.Code, r.Stderr)
 	} else {
 		var answer struct{ Role, Aside string }
@@ -143,47 +143,47 @@ func TestStoryNodeRebuild(t *testing.T) {
 
 // cutOffRebuild ends a rebuild behind a step, as a crash there would, and starts it again.
 func (o *offlineCluster) cutOffRebuild(t *testing.T, step node.RebuildStep) {
-	cfg, err := loadConfig(o.node("n3").Config)
+	cfg, err := LoadConfig(o.node("n3").Config)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	a := &app{stdout: &out, stderr: &out}
-	options := &rebuildOptions{conn: connFlags{addr: o.node("n1").Admin, ca: o.info.CA, cert: o.info.Operator.Cert, key: o.info.Operator.Key}}
-	r, done, err := a.prepareRebuild(t.Context(), cfg, options)
+	a := &App{Stdout: &out, Stderr: &out}
+	options := &RebuildOptions{Conn: ConnFlags{Addr: o.node("n1").Admin, CA: o.info.CA, Cert: o.info.Operator.Cert, Key: o.info.Operator.Key}}
+	r, done, err := PrepareRebuild(t.Context(), a, cfg, options)
 	if err != nil {
 		t.Fatal(err)
 	}
 	cut := errors.New("cut off")
-	r.after = func(at node.RebuildStep) error {
+	r.After = func(at node.RebuildStep) error {
 		if at == step {
 			return cut
 		}
 		return nil
 	}
-	if err := r.journal.Write(cfg); err != nil {
+	if err := r.Journal.Write(cfg); err != nil {
 		t.Fatal(err)
 	}
-	err = r.run(t.Context())
+	err = r.Run(t.Context())
 	done()
 	if !errors.Is(err, cut) {
 		t.Fatalf("it was not cut off: %v", err)
 	}
-	for verb, code := range map[string]int{"server": exitStayDown, "node verify": exitError} {
+	for verb, code := range map[string]int{"server": ExitNoRestart, "node verify": ExitError} {
 		args := append(strings.Fields(verb), "--config", o.node("n3").Config)
 		if r := devtest.Run(t, program(t), args...); r.Code != code || !strings.Contains(r.Stderr, "is being rebuilt") {
 			t.Errorf("%s meanwhile: %d %s", verb, r.Code, r.Stderr)
 		}
 	}
 	dry := o.rebuild("n3", "n2", "--dry-run")
-	if dry.Code != exitOK || strings.Count(dry.Stdout, "[done]") == 0 {
+	if dry.Code != ExitOK || strings.Count(dry.Stdout, "[done]") == 0 {
 		t.Errorf("dry run in the midst: %d %s%s", dry.Code, dry.Stdout, dry.Stderr)
 	}
-	if r := o.rebuild("n3", "n2"); r.Code != exitOK { // from another peer than before
+	if r := o.rebuild("n3", "n2"); r.Code != ExitOK { // from another peer than before
 		t.Fatalf("going on: %d %s", r.Code, r.Stderr)
 	}
 	requireNoRemains(t, cfg.DataDir)
-	if r := devtest.Run(t, program(t), "node", "verify", "--config", o.node("n3").Config); r.Code != exitOK || !strings.Contains(r.Stdout, "The data is sound") {
+	if r := devtest.Run(t, program(t), "node", "verify", "--config", o.node("n3").Config); r.Code != ExitOK || !strings.Contains(r.Stdout, "The data is sound") {
 		t.Errorf("verify: %d %s", r.Code, r.Stderr)
 	}
 }
@@ -204,7 +204,7 @@ func TestStoryRebuildOfTheOnlyVoterIsRefused(t *testing.T) {
 	o.stop("n1")
 	before := folderListing(t, o.node("n1").Data)
 	r := o.rebuild("n1", "n2")
-	if r.Code != exitError || !strings.Contains(r.Stderr, "node n1 is the only voter") {
+	if r.Code != ExitError || !strings.Contains(r.Stderr, "node n1 is the only voter") {
 		t.Errorf("%d %s", r.Code, r.Stderr)
 	}
 	if after := folderListing(t, o.node("n1").Data); after != before {
@@ -213,7 +213,7 @@ func TestStoryRebuildOfTheOnlyVoterIsRefused(t *testing.T) {
 	o.start("n1")
 	o.waitServing("n1")
 	o.stop("n2")
-	if r := o.rebuild("n2", "n1"); r.Code != exitOK || !strings.Contains(r.Stdout, "is a replica again") {
+	if r := o.rebuild("n2", "n1"); r.Code != ExitOK || !strings.Contains(r.Stdout, "is a replica again") {
 		t.Errorf("the replica: %d %s%s", r.Code, r.Stdout, r.Stderr)
 	}
 	o.start("n2")
@@ -224,7 +224,7 @@ func TestStoryRebuildOfTheOnlyVoterIsRefused(t *testing.T) {
 func TestStoryRebuildWithASecondPerson(t *testing.T) {
 	o := runningOffline(t)
 	dir := t.TempDir()
-	if r := devtest.Run(t, program(t), "ca", "operator", "second", "--dir", filepath.Join(o.c.Dir, "ca"), "--out", dir); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "ca", "operator", "second", "--dir", filepath.Join(o.c.Dir, "ca"), "--out", dir); r.Code != ExitOK {
 		t.Fatal(r.Stderr)
 	}
 	files := identity.PathsIn(dir, "second")
@@ -232,20 +232,20 @@ func TestStoryRebuildWithASecondPerson(t *testing.T) {
 	asSecond := func(args ...string) string {
 		t.Helper()
 		r := devtest.Run(t, program(t), append(args, second...)...)
-		if r.Code != exitOK {
+		if r.Code != ExitOK {
 			t.Fatalf("%v: %d %s", args, r.Code, r.Stderr)
 		}
 		return r.Stdout
 	}
 	o.waitVoters("n1", 3)
-	asSecond("approval", "rules", "-f", tempFile(t, "rules.toml", "second_person = ['nodes']\n"))
+	asSecond("approval", "rules", "-f", TempFile(t, "rules.toml", "second_person = ['nodes']\n"))
 	o.stop("n3")
-	if r := o.rebuild("n3", "n1"); r.Code != exitWaits || !strings.Contains(r.Stderr, "approval approve 1") {
+	if r := o.rebuild("n3", "n1"); r.Code != ExitPending || !strings.Contains(r.Stderr, "approval approve 1") {
 		t.Fatalf("before the approval: %d %s", r.Code, r.Stderr)
 	}
 	asSecond("approval", "approve", "1")
 	for _, flags := range [][]string{nil, {"--urgent"}} {
-		if r := o.rebuild("n3", "n1", flags...); r.Code != exitOK {
+		if r := o.rebuild("n3", "n1", flags...); r.Code != ExitOK {
 			t.Fatalf("with %v: %d %s", flags, r.Code, r.Stderr)
 		}
 		o.start("n3")

@@ -12,8 +12,8 @@ import (
 	"cadastre/registry"
 )
 
-func newRegistrarCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewRegistrarCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "registrar",
 		Short: "Create, list and change registrars",
@@ -21,12 +21,12 @@ func newRegistrarCommand(a *app) *cobra.Command {
 domains, and its account.`,
 		Example: "  cadastre registrar list",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newRegistrarCreateCommand(a, flags), newRegistrarListCommand(a, flags), newRegistrarSetCommand(a, flags), newRegistrarLedgerCommand(a, flags), newRegistrarMoveCommand(a, flags))
 	return cmd
 }
 
-type registrarDocument struct {
+type RegistrarDocument struct {
 	ID           string   `json:"id"`
 	ROID         string   `json:"roid"`
 	Name         string   `json:"name"`
@@ -53,7 +53,7 @@ type registrarDocument struct {
 	UpdatedAt string                  `json:"updated_at"`
 }
 
-func newRegistrarListCommand(a *app, flags *connFlags) *cobra.Command {
+func newRegistrarListCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the registrars with their balances",
@@ -61,31 +61,31 @@ func newRegistrarListCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre registrar list --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				rows := [][]string{{"REGISTRAR", "NAME", "STATE", "TLDS", "BALANCE", "CREDIT", "CURRENCY"}}
-				documents := []registrarDocument{}
+				documents := []RegistrarDocument{}
 				for _, r := range response.GetRegistrars() {
 					d := registrarDocumentOf(r)
 					documents = append(documents, d)
 					rows = append(rows, []string{d.ID, d.Name, d.State, strings.Join(d.TLDs, ","), d.Balance, d.CreditLimit, d.Currency})
 				}
-				return a.result(documents, table(rows))
+				return a.PrintResult(documents, FormatTable(rows))
 			})
 		},
 	}
 }
 
-func registrarDocumentOf(r *clusterpb.Registrar) registrarDocument {
-	d := registrarDocument{
+func registrarDocumentOf(r *clusterpb.Registrar) RegistrarDocument {
+	d := RegistrarDocument{
 		ID: r.GetId(), ROID: r.GetRoid(), Name: r.GetName(), Email: r.GetEmail(), URL: r.GetUrl(), IANAID: r.GetIanaId(),
 		State: registry.RegistrarState(r.GetState()).String(), TLDs: append([]string{}, r.GetTlds()...), Currency: r.GetCurrency(),
 		Balance: registry.FormatMinorUnits(r.GetBalanceMinor()), CreditLimit: registry.FormatMinorUnits(r.GetCreditLimitMinor()), LowBalance: registry.FormatMinorUnits(r.GetLowBalanceMinor()),
 		Sources: append([]string{}, r.GetSources()...), ThinTLDs: append([]string{}, r.GetThinTlds()...), QueryRate: r.GetQueryRate(), TransformRate: r.GetTransformRate(), ChangeLimit: r.GetChangeLimit(),
-		Public: registrarPublicDocumentOf(r.GetPublic()), Certificates: []string{}, PinsCertificates: r.GetPinsCertificates() || len(r.GetCertificateSha256()) > 0, CreatedAt: instant(r.GetCreatedAtMs()), UpdatedAt: instant(r.GetUpdatedAtMs()),
+		Public: registrarPublicDocumentOf(r.GetPublic()), Certificates: []string{}, PinsCertificates: r.GetPinsCertificates() || len(r.GetCertificateSha256()) > 0, CreatedAt: FormatTime(r.GetCreatedAtMs()), UpdatedAt: FormatTime(r.GetUpdatedAtMs()),
 	}
 	for _, fingerprint := range r.GetCertificateSha256() {
 		d.Certificates = append(d.Certificates, hex.EncodeToString(fingerprint))
@@ -93,7 +93,7 @@ func registrarDocumentOf(r *clusterpb.Registrar) registrarDocument {
 	return d
 }
 
-// readRegistrarFingerprints is readFingerprints for what the registrar is to log in with.
+// readRegistrarFingerprints is ReadFingerprints for what the registrar is to log in with.
 func readRegistrarFingerprints(files []string, registrarID string) ([][]byte, error) {
-	return readFingerprints(files, identity.AdmitRegistrar(registrarID))
+	return ReadFingerprints(files, identity.AdmitRegistrar(registrarID))
 }

@@ -13,8 +13,8 @@ import (
 	"cadastre/store"
 )
 
-// statementDocument is a statement of a registrar's account. Amounts are decimal.
-type statementDocument struct {
+// StatementDocument is a statement of a registrar's account. Amounts are decimal.
+type StatementDocument struct {
 	Registrar string          `json:"registrar"`
 	Currency  string          `json:"currency"`
 	Opening   string          `json:"opening_balance"`
@@ -36,7 +36,7 @@ type entryDocument struct {
 	RaftIndex    uint64 `json:"raft_index"`
 }
 
-func newRegistrarLedgerCommand(a *app, flags *connFlags) *cobra.Command {
+func newRegistrarLedgerCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var from, to string
 	cmd := &cobra.Command{
 		Use:   "ledger ID",
@@ -56,16 +56,16 @@ transfer is reserved first; its end releases and, if it was approved, charges it
 				}
 				at, err := timetext.Parse(bound.text)
 				if err != nil {
-					return &usageError{fmt.Sprintf("--%s: %v", bound.flag, err)}
+					return &UsageError{Reason: fmt.Sprintf("--%s: %v", bound.flag, err)}
 				}
 				*bound.into = at.UnixMilli()
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				document, err := readStatement(ctx, client, request)
 				if err != nil {
 					return err
 				}
-				return a.result(document, document.text())
+				return a.PrintResult(document, document.text())
 			})
 		},
 	}
@@ -74,20 +74,20 @@ transfer is reserved first; its end releases and, if it was approved, charges it
 	return cmd
 }
 
-func readStatement(ctx context.Context, client *admin, request *clusterpb.LedgerRequest) (*statementDocument, error) {
+func readStatement(ctx context.Context, client *Client, request *clusterpb.LedgerRequest) (*StatementDocument, error) {
 	stream, err := client.Ledger(ctx, request)
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
-	d := &statementDocument{Registrar: request.GetRegistrarId(), Entries: []entryDocument{}}
+	d := &StatementDocument{Registrar: request.GetRegistrarId(), Entries: []entryDocument{}}
 	for {
-		chunk, err := nextChunk(stream)
+		chunk, err := NextChunk(stream)
 		if err != nil {
 			return nil, err
 		}
 		for _, e := range chunk.GetEntries() {
 			d.Entries = append(d.Entries, entryDocument{
-				Number: e.GetNumber(), At: instant(e.GetAtMs()), Kind: store.LedgerKind(e.GetKind()).String(), Object: e.GetObject(), Years: e.GetYears(),
+				Number: e.GetNumber(), At: FormatTime(e.GetAtMs()), Kind: store.LedgerKind(e.GetKind()).String(), Object: e.GetObject(), Years: e.GetYears(),
 				Amount: registry.FormatMinorUnits(e.GetAmountMinor()), Balance: registry.FormatMinorUnits(e.GetBalanceMinor()),
 				Counterparty: e.GetCounterparty(), Undoes: e.GetUndoes(), RaftIndex: e.GetIndex(),
 			})
@@ -101,11 +101,11 @@ func readStatement(ctx context.Context, client *admin, request *clusterpb.Ledger
 	}
 }
 
-func (d *statementDocument) text() string {
+func (d *StatementDocument) text() string {
 	rows := [][]string{{"ROW", "TIME", "KIND", "OBJECT", "YEARS", "AMOUNT", "BALANCE", "UNDOES"}}
 	rows = append(rows, []string{"", "", "opening balance", "", "", "", d.Opening, ""})
 	for _, e := range d.Entries {
-		rows = append(rows, []string{fmt.Sprint(e.Number), e.At, e.Kind, e.Object, unlessZero(uint64(e.Years)), e.Amount, e.Balance, unlessZero(e.Undoes)})
+		rows = append(rows, []string{fmt.Sprint(e.Number), e.At, e.Kind, e.Object, FormatNonZero(uint64(e.Years)), e.Amount, e.Balance, FormatNonZero(e.Undoes)})
 	}
-	return strings.TrimRight(table(rows), "\n") + fmt.Sprintf("\nThe statement ends at %s %s; the account holds %s now.", d.Closing, d.Currency, d.Balance)
+	return strings.TrimRight(FormatTable(rows), "\n") + fmt.Sprintf("\nThe statement ends at %s %s; the account holds %s now.", d.Closing, d.Currency, d.Balance)
 }

@@ -17,7 +17,7 @@ import (
 // moveLookEvery is how often the command asks whether a move is done.
 const moveLookEvery = 2 * time.Second
 
-func newRegistrarMoveCommand(a *app, flags *connFlags) *cobra.Command {
+func newRegistrarMoveCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		to, tld, reason string
 		dryRun, yes     bool
@@ -41,23 +41,23 @@ command waits again.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case to == "":
-				return &usageError{"--to is missing: the registrar that gets everything"}
+				return &UsageError{Reason: "--to is missing: the registrar that gets everything"}
 			case reason == "" && !dryRun:
-				return &usageError{"--reason is missing; the history keeps it"}
+				return &UsageError{Reason: "--reason is missing; the history keeps it"}
 			}
 			move := &fsmpb.RegistrarMove{Id: args[0], To: to, Tld: tld}
 			if tld != "" {
 				var err error
-				if move.Tld, err = typedName(tld); err != nil {
+				if move.Tld, err = ParseName(tld); err != nil {
 					return err
 				}
 			}
-			client, err := flags.dial(cmd.Context()) // without a time limit: it waits for the move
+			client, err := flags.Dial(cmd.Context()) // without a time limit: it waits for the move
 			if err != nil {
 				return err
 			}
-			defer client.close()
-			return a.moveRegistrar(cmd.Context(), client, move, reason, dryRun, yes)
+			defer client.Close()
+			return moveRegistrar(cmd.Context(), a, client, move, reason, dryRun, yes)
 		},
 	}
 	f := cmd.Flags()
@@ -69,7 +69,7 @@ command waits again.`,
 	return cmd
 }
 
-func (a *app) moveRegistrar(ctx context.Context, client *admin, move *fsmpb.RegistrarMove, reason string, dryRun, yes bool) error {
+func moveRegistrar(ctx context.Context, a *App, client *Client, move *fsmpb.RegistrarMove, reason string, dryRun, yes bool) error {
 	underway, err := checkMove(ctx, client, move)
 	if err != nil {
 		return err
@@ -79,15 +79,15 @@ func (a *app) moveRegistrar(ctx context.Context, client *admin, move *fsmpb.Regi
 		return err
 	}
 	if dryRun {
-		return a.result(map[string]any{"registrar": move.GetId(), "to": move.GetTo(), "underway": underway, "domains": names},
+		return a.PrintResult(map[string]any{"registrar": move.GetId(), "to": move.GetTo(), "underway": underway, "domains": names},
 			fmt.Sprintf("%d domains of %s, and what belongs to them, can go to %s; nothing was changed.", names, move.GetId(), move.GetTo()))
 	}
 	if !underway && !yes {
-		if err := a.confirm(fmt.Sprintf("Give %d domains of %s, and what belongs to them, to %s?", names, move.GetId(), move.GetTo())); err != nil {
+		if err := a.Confirm(fmt.Sprintf("Give %d domains of %s, and what belongs to them, to %s?", names, move.GetId(), move.GetTo())); err != nil {
 			return err
 		}
 	}
-	if _, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_RegistrarMove{RegistrarMove: move}}); err != nil {
+	if _, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_RegistrarMove{RegistrarMove: move}}); err != nil {
 		return err
 	}
 	for underway = true; underway; {
@@ -98,22 +98,22 @@ func (a *app) moveRegistrar(ctx context.Context, client *admin, move *fsmpb.Regi
 			return err
 		}
 	}
-	return a.result(map[string]any{"registrar": move.GetId(), "to": move.GetTo(), "underway": false}, fmt.Sprintf("Everything of %s is with %s now.", move.GetId(), move.GetTo()))
+	return a.PrintResult(map[string]any{"registrar": move.GetId(), "to": move.GetTo(), "underway": false}, fmt.Sprintf("Everything of %s is with %s now.", move.GetId(), move.GetTo()))
 }
 
 // checkMove asks whether the move is possible, and whether it is under way already.
-func checkMove(ctx context.Context, client *admin, move *fsmpb.RegistrarMove) (underway bool, err error) {
+func checkMove(ctx context.Context, client *Client, move *fsmpb.RegistrarMove) (underway bool, err error) {
 	check := &fsmpb.RegistrarMove{Id: move.GetId(), To: move.GetTo(), Tld: move.GetTld(), Check: true}
-	result, err := client.execute(ctx, &fsmpb.Command{Reason: "to see whether it is possible", Body: &fsmpb.Command_RegistrarMove{RegistrarMove: check}})
+	result, err := client.Commit(ctx, &fsmpb.Command{Reason: "to see whether it is possible", Body: &fsmpb.Command_RegistrarMove{RegistrarMove: check}})
 	return result.GetCode() == uint32(registry.CodeOKPending), err
 }
 
 // countNames returns how many domains a registrar has, under one TLD or under all.
-func countNames(ctx context.Context, client *admin, registrar, tld string) (names uint64, err error) {
+func countNames(ctx context.Context, client *Client, registrar, tld string) (names uint64, err error) {
 	request := &clusterpb.CountDomainsRequest{Parameters: []*clusterpb.ListParameter{{Name: "registrar", Value: registrar}, {Name: "tld", Value: tld}}}
 	counted, err := client.CountDomains(ctx, request)
 	if err != nil {
-		return 0, plainError(err)
+		return 0, UserError(err)
 	}
 	for _, c := range counted.GetCounts() {
 		if c.GetStatus() == listing.AnyStatus {

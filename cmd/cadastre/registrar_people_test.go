@@ -13,7 +13,7 @@ import (
 func operateRegistrarPeople(t *testing.T, c *devtest.Cluster) {
 	dir := t.TempDir()
 	login := func(name string) []string {
-		if r := devtest.Run(t, program(t), "ca", "requester", name, "--dir", filepath.Join(c.Dir, "ca"), "--out", filepath.Join(dir, name)); r.Code != exitOK {
+		if r := devtest.Run(t, program(t), "ca", "requester", name, "--dir", filepath.Join(c.Dir, "ca"), "--out", filepath.Join(dir, name)); r.Code != ExitOK {
 			t.Fatal(r.Stderr)
 		}
 		p := identity.PathsIn(filepath.Join(dir, name), name)
@@ -35,19 +35,19 @@ func operateRegistrarPeople(t *testing.T, c *devtest.Cluster) {
 	c.MustCLI("epp", "-r", "registrar-b", "create", "domain", "others.example")
 	c.MustCLI("domain", "lock", "vault.example", "--reason", "contract")
 
-	as(police, "domain list", exitError, "no registrar has a person with this certificate")
-	as(tom, "domain list --csv", exitOK, "vault.example,registrar-a")
+	as(police, "domain list", ExitError, "no registrar has a person with this certificate")
+	as(tom, "domain list --csv", ExitOK, "vault.example,registrar-a")
 	if r := devtest.Run(t, program(t), append([]string{"domain", "list"}, tom...)...); strings.Contains(r.Stdout, "others.example") {
 		t.Errorf("tom sees another registrar's names: %s", r.Stdout)
 	}
-	as(tom, "domain list --registrar registrar-b", exitError, "you may see only the data of registrar-a")
-	as(tom, "registrar ledger registrar-a", exitError, "the roles of tom do not allow this")
-	as(bill, "registrar ledger registrar-a", exitOK, "vault.example")
-	as(bill, "registrar ledger registrar-b", exitError, "you may see only the data of registrar-a")
-	as(tom, "cluster members", exitError, "this certificate may not call it")
-	as(tom, "domain set vault.example --ns ns.x.test --reason theft", exitError, "may not send this command")
+	as(tom, "domain list --registrar registrar-b", ExitError, "you may see only the data of registrar-a")
+	as(tom, "registrar ledger registrar-a", ExitError, "the roles of tom do not allow this")
+	as(bill, "registrar ledger registrar-a", ExitOK, "vault.example")
+	as(bill, "registrar ledger registrar-b", ExitError, "you may see only the data of registrar-a")
+	as(tom, "cluster members", ExitError, "this certificate may not call it")
+	as(tom, "domain set vault.example --ns ns.x.test --reason theft", ExitError, "may not send this command")
 
-	as(tom, "domain unlock vault.example --for 1h --reason move", exitOK, "A second person of the registrar")
-	as(mia, "domain unlock vault.example --for 1h --reason move", exitOK, "comes back in 1h")
+	as(tom, "domain unlock vault.example --for 1h --reason move", ExitOK, "A second person of the registrar")
+	as(mia, "domain unlock vault.example --for 1h --reason move", ExitOK, "comes back in 1h")
 	requireLines(t, "history", c.MustCLI("history", "vault.example"), "tom, mia")
 }

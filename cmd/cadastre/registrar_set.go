@@ -31,7 +31,7 @@ type registrarChange struct {
 	public                                registrarPublicFlags
 }
 
-func newRegistrarSetCommand(a *app, flags *connFlags) *cobra.Command {
+func newRegistrarSetCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var change registrarChange
 	cmd := &cobra.Command{
 		Use:     "set ID",
@@ -40,18 +40,18 @@ func newRegistrarSetCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre registrar set acme --deposit 1000.00\n  cadastre registrar set acme --state suspended --reason 'unpaid'\n  cadastre registrar set acme --source 192.0.2.0/24 --add-epp-cert acme/next.crt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			update, err := a.registrarUpdate(cmd, args[0], &change)
+			update, err := registrarUpdate(a, cmd, args[0], &change)
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				result, err := client.execute(ctx, &fsmpb.Command{
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{
 					Reason: change.changeReason, Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: update},
 				})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, registrarChangedText(ctx, client, update))
+				return a.PrintResult(map[string]any{"id": args[0], "raft_index": result.GetIndex()}, registrarChangedText(ctx, client, update))
 			})
 		},
 	}
@@ -93,7 +93,7 @@ func parseRegistrarState(text string) (*uint32, error) {
 			return &number, nil
 		}
 	}
-	return nil, &usageError{fmt.Sprintf("--state %s: want active, suspended or disabled", text)}
+	return nil, &UsageError{Reason: fmt.Sprintf("--state %s: want active, suspended or disabled", text)}
 }
 
 // checkWebAddress refuses what would not be shown to the public.
@@ -101,11 +101,11 @@ func checkWebAddress(text string) error {
 	if text == "" || disclose.WebAddress(text) != "" {
 		return nil
 	}
-	return &usageError{fmt.Sprintf("--url %q: want a web address, such as https://www.example.com", text)}
+	return &UsageError{Reason: fmt.Sprintf("--url %q: want a web address, such as https://www.example.com", text)}
 }
 
 // registrarUpdate turns the flags that were given into a command.
-func (a *app) registrarUpdate(cmd *cobra.Command, id string, c *registrarChange) (*fsmpb.RegistrarUpdate, error) {
+func registrarUpdate(a *App, cmd *cobra.Command, id string, c *registrarChange) (*fsmpb.RegistrarUpdate, error) {
 	if err := checkWebAddress(c.url); err != nil {
 		return nil, err
 	}
@@ -151,7 +151,7 @@ func (a *app) registrarUpdate(cmd *cobra.Command, id string, c *registrarChange)
 		update.State, update.Disable = nil, true
 	}
 	if c.password || c.passwordFile != "" {
-		password, err := a.readPassword(c.passwordFile)
+		password, err := a.ReadPassword(c.passwordFile)
 		if err != nil {
 			return nil, err
 		}
@@ -164,7 +164,7 @@ func (a *app) registrarUpdate(cmd *cobra.Command, id string, c *registrarChange)
 	for _, text := range c.removeFingerprints {
 		fingerprint, err := hex.DecodeString(text)
 		if err != nil {
-			return nil, &usageError{fmt.Sprintf("--remove-epp-cert %s: want the SHA-256 in hexadecimal", text)}
+			return nil, &UsageError{Reason: fmt.Sprintf("--remove-epp-cert %s: want the SHA-256 in hexadecimal", text)}
 		}
 		update.RemoveCertificateSha256 = append(update.RemoveCertificateSha256, fingerprint)
 	}
@@ -172,7 +172,7 @@ func (a *app) registrarUpdate(cmd *cobra.Command, id string, c *registrarChange)
 }
 
 // registrarChangedText confirms a change, with the new balance if it booked a payment.
-func registrarChangedText(ctx context.Context, client *admin, update *fsmpb.RegistrarUpdate) string {
+func registrarChangedText(ctx context.Context, client *Client, update *fsmpb.RegistrarUpdate) string {
 	changed := fmt.Sprintf("Changed registrar %s.", update.GetId())
 	if update.GetDepositMinor() == 0 {
 		return changed

@@ -45,7 +45,7 @@ func TestCertificatesThatNoRegistrarCouldUse(t *testing.T) {
 		"its own":              {issued(identity.KindRegistrar, "acme"), ""},
 		"another registrar's":  {issued(identity.KindRegistrar, "other"), "of the registrar other, not of the registrar acme"},
 		"an operator's":        {issued(identity.KindOperator, "acme"), "of the operator acme"},
-		"one of another world": {tempFile(t, "own.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))), "was not issued by the cluster's authority"},
+		"one of another world": {TempFile(t, "own.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))), "was not issued by the cluster's authority"},
 	} {
 		fingerprints, err := readRegistrarFingerprints([]string{test.file}, "acme")
 		switch {

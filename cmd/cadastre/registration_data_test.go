@@ -111,10 +111,10 @@ func TestStoryRegistrationDataWithoutVoters(t *testing.T) {
 	if err != nil || strings.Contains(body, "Hidden Holder") || !strings.Contains(body, "could not be put on record") {
 		t.Errorf("without a leader the requester is answered %v %s", err, body)
 	}
-	if answer, err := askWHOIS(t.Context(), replica.WHOIS, "kept.example"); err != nil || !strings.Contains(answer, "Domain Name: kept.example") {
+	if answer, err := QueryWHOIS(t.Context(), replica.WHOIS, "kept.example"); err != nil || !strings.Contains(answer, "Domain Name: kept.example") {
 		t.Errorf("without voters WHOIS says %v %q", err, answer)
 	}
-	if reply, err := queryDNS(t.Context(), replica.DNS, "example", dns.TypeSOA); err != nil || len(reply.Answer) == 0 {
+	if reply, err := QueryDNS(t.Context(), replica.DNS, "example", dns.TypeSOA); err != nil || len(reply.Answer) == 0 {
 		t.Errorf("without voters DNS says %v %v", err, reply)
 	}
 }

@@ -151,7 +151,7 @@ func TestReleasedOutput(t *testing.T) {
 		command, keep, _ := strings.Cut(strings.TrimSpace(line), " => ")
 		args := strings.Fields(os.Expand(command, func(name string) string { return values[name] }))
 		if keep == "waits" {
-			if r := c.CLI(args...); r.Code != exitWaits {
+			if r := c.CLI(args...); r.Code != ExitPending {
 				t.Errorf("%q does not wait: %d %s", args, r.Code, r.Stderr)
 			}
 			continue
@@ -220,7 +220,7 @@ func machineOutput(t *testing.T, binary, cluster string, args []string) (documen
 
 // withCluster says to verbs that talk to a cluster to which.
 func withCluster(args []string, cluster string) []string {
-	if verb, _, err := newRoot(&app{}).Find(args); err == nil && verb.InheritedFlags().Lookup("dev") != nil || verb.Flags().Lookup("dev") != nil {
+	if verb, _, err := NewRoot(&App{}).Find(args); err == nil && verb.InheritedFlags().Lookup("dev") != nil || verb.Flags().Lookup("dev") != nil {
 		return append(slices.Clone(args), "--dev", cluster)
 	}
 	return slices.Clone(args)
@@ -228,7 +228,7 @@ func withCluster(args []string, cluster string) []string {
 
 // verbOf returns the words of a command line before its arguments.
 func verbOf(args []string) []string {
-	found, _, err := newRoot(&app{}).Find(args)
+	found, _, err := NewRoot(&App{}).Find(args)
 	if err != nil {
 		return args
 	}

@@ -21,7 +21,7 @@ const releasedDir = "../../testdata/released/"
 
 // TestReleasedCommandLine: every verb and flag of a release is there, a flag with its shorthand and type.
 func TestReleasedCommandLine(t *testing.T) {
-	released.Require(t, releasedDir+"command-line.txt", verbsAndFlags(newRoot(&app{stdin: strings.NewReader(""), stdout: io.Discard, stderr: io.Discard})))
+	released.Require(t, releasedDir+"command-line.txt", verbsAndFlags(NewRoot(&App{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard})))
 }
 
 func verbsAndFlags(cmd *cobra.Command) (lines []string) {
@@ -58,25 +58,25 @@ func TestReleasedKeys(t *testing.T) {
 	released.Require(t, releasedDir+"tld-policy.txt", documentKeys(document.Type(), "toml", ""))
 	var printed []string
 	for verb, document := range map[string]reflect.Type{
-		"approval list [].":          reflect.TypeFor[proposalDocument](),
-		"approval rules ":            reflect.TypeFor[approvalRulesDocument](),
-		"audit changes[].":           reflect.TypeFor[auditedDocument](),
-		"case show ":                 reflect.TypeFor[caseDocument](),
-		"person list [].":            reflect.TypeFor[personDocument](),
-		"cluster members members[].": reflect.TypeFor[memberDocument](),
-		"disclosure list [].":        reflect.TypeFor[grantDocument](),
-		"disclosure log [].":         reflect.TypeFor[disclosureDocument](),
-		"history [].":                reflect.TypeFor[versionDocument](),
-		"host users ":                reflect.TypeFor[hostUsersDocument](),
-		"key list keys[].":           reflect.TypeFor[keyDocument](),
-		"launch applications [].":    reflect.TypeFor[applicationDocument](),
-		"maintenance show ":          reflect.TypeFor[maintenanceDocument](),
-		"registrar ledger ":          reflect.TypeFor[statementDocument](),
-		"registrar list [].":         reflect.TypeFor[registrarDocument](),
+		"approval list [].":          reflect.TypeFor[ProposalDocument](),
+		"approval rules ":            reflect.TypeFor[ApprovalRulesDocument](),
+		"audit changes[].":           reflect.TypeFor[AuditedDocument](),
+		"case show ":                 reflect.TypeFor[CaseDocument](),
+		"person list [].":            reflect.TypeFor[PersonDocument](),
+		"cluster members members[].": reflect.TypeFor[MemberDocument](),
+		"disclosure list [].":        reflect.TypeFor[GrantDocument](),
+		"disclosure log [].":         reflect.TypeFor[DisclosureDocument](),
+		"history [].":                reflect.TypeFor[VersionDocument](),
+		"host users ":                reflect.TypeFor[HostUsersDocument](),
+		"key list keys[].":           reflect.TypeFor[KeyDocument](),
+		"launch applications [].":    reflect.TypeFor[ApplicationDocument](),
+		"maintenance show ":          reflect.TypeFor[MaintenanceDocument](),
+		"registrar ledger ":          reflect.TypeFor[StatementDocument](),
+		"registrar list [].":         reflect.TypeFor[RegistrarDocument](),
 		"tld show ":                  document.Type(),
-		"token list [].":             reflect.TypeFor[tokenDocument](),
-		"zone secondaries [].":       reflect.TypeFor[secondaryDocument](),
-		"zone status [].":            reflect.TypeFor[zoneStatusDocument](),
+		"token list [].":             reflect.TypeFor[TokenDocument](),
+		"zone secondaries [].":       reflect.TypeFor[SecondaryDocument](),
+		"zone status [].":            reflect.TypeFor[ZoneStatusDocument](),
 	} {
 		printed = append(printed, documentKeys(document, "json", verb)...)
 	}

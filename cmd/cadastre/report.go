@@ -19,15 +19,15 @@ import (
 // reportPause lies between two reports: ICANN limits logins to about one a second.
 const reportPause = time.Second
 
-func newReportCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewReportCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:     "report",
 		Short:   "Show and send monthly reports",
 		Long:    "The transactions and the activity of a TLD as ICANN asks for them, and the statement of a registrar's account, as CSV. Months are in UTC.",
 		Example: "  cadastre report show transactions --tld example --month 2027-03\n  cadastre report send --tld example",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newReportShowCommand(a, flags), newReportSendCommand(a, flags))
 	return cmd
 }
@@ -50,7 +50,7 @@ activity (--tld) counts what all nodes answered, whatever the result:
 
 statement (--registrar) is the month of "registrar ledger" with opening and closing balance.`
 
-func newReportShowCommand(a *app, flags *connFlags) *cobra.Command {
+func newReportShowCommand(a *App, flags *ConnFlags) *cobra.Command {
 	request := &clusterpb.ReportRequest{}
 	cmd := &cobra.Command{
 		Use:     "show transactions|activity|statement",
@@ -63,26 +63,26 @@ func newReportShowCommand(a *app, flags *connFlags) *cobra.Command {
 			if err := checkReportRequest(request); err != nil {
 				return err
 			}
-			client, err := flags.dial(cmd.Context())
+			client, err := flags.Dial(cmd.Context())
 			if err != nil {
 				return err
 			}
-			defer client.close()
+			defer client.Close()
 			var content strings.Builder
-			out := a.stdout
-			if a.json {
+			out := a.Stdout
+			if a.JSON {
 				out = &content
 			}
 			summary, err := copyReport(cmd.Context(), client, request, out)
 			if err != nil {
 				return err
 			}
-			a.sayGaps(summary)
-			if !a.json {
+			printGaps(a, summary)
+			if !a.JSON {
 				return nil
 			}
-			return a.result(map[string]any{
-				"file": summary.GetFileName(), "csv": content.String(), "partial": summary.GetIsPartial(), "silent_nodes": nonNil(summary.GetSilentNodes()),
+			return a.PrintResult(map[string]any{
+				"file": summary.GetFileName(), "csv": content.String(), "partial": summary.GetIsPartial(), "silent_nodes": NonNil(summary.GetSilentNodes()),
 			}, "")
 		},
 	}
@@ -105,18 +105,18 @@ func checkReportRequest(request *clusterpb.ReportRequest) (err error) {
 		_, err = report.ParseMonth(request.GetMonth())
 	}
 	if err != nil {
-		return &usageError{err.Error()}
+		return &UsageError{Reason: err.Error()}
 	}
 	return nil
 }
 
-func copyReport(ctx context.Context, client *admin, request *clusterpb.ReportRequest, w io.Writer) (*clusterpb.ReportSummary, error) {
+func copyReport(ctx context.Context, client *Client, request *clusterpb.ReportRequest, w io.Writer) (*clusterpb.ReportSummary, error) {
 	stream, err := client.ReportShow(ctx, request)
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
 	for {
-		chunk, err := nextChunk(stream)
+		chunk, err := NextChunk(stream)
 		if err != nil {
 			return nil, err
 		}
@@ -126,17 +126,17 @@ func copyReport(ctx context.Context, client *admin, request *clusterpb.ReportReq
 	}
 }
 
-// sayGaps tells what a report may lack.
-func (a *app) sayGaps(summary *clusterpb.ReportSummary) {
+// printGaps tells what a report may lack.
+func printGaps(a *App, summary *clusterpb.ReportSummary) {
 	if summary.GetIsPartial() {
-		a.say("The month is not over: %s reaches up to now.\n", summary.GetFileName())
+		a.Printf("The month is not over: %s reaches up to now.\n", summary.GetFileName())
 	}
 	if silent := summary.GetSilentNodes(); len(silent) > 0 {
-		a.say("No answer from %s: %s may lack the latest counts from there.\n", strings.Join(silent, ", "), summary.GetFileName())
+		a.Printf("No answer from %s: %s may lack the latest counts from there.\n", strings.Join(silent, ", "), summary.GetFileName())
 	}
 }
 
-func newReportSendCommand(a *app, flags *connFlags) *cobra.Command {
+func newReportSendCommand(a *App, flags *ConnFlags) *cobra.Command {
 	request := &clusterpb.ReportRequest{}
 	cmd := &cobra.Command{
 		Use:   "send [transactions|activity]",
@@ -154,11 +154,11 @@ its configuration. They are due 20 days after the month. Sending one again repla
 			if err := checkReportRequest(request); err != nil {
 				return err
 			}
-			client, err := flags.dial(cmd.Context())
+			client, err := flags.Dial(cmd.Context())
 			if err != nil {
 				return err
 			}
-			defer client.close()
+			defer client.Close()
 			return sendReports(cmd.Context(), a, client, request, kinds)
 		},
 	}
@@ -166,7 +166,7 @@ its configuration. They are due 20 days after the month. Sending one again repla
 	return cmd
 }
 
-func sendReports(ctx context.Context, a *app, client *admin, request *clusterpb.ReportRequest, kinds []string) error {
+func sendReports(ctx context.Context, a *App, client *Client, request *clusterpb.ReportRequest, kinds []string) error {
 	var documents []map[string]any
 	text := ""
 	for i, kind := range kinds {
@@ -176,15 +176,15 @@ func sendReports(ctx context.Context, a *app, client *admin, request *clusterpb.
 		request.Kind = kind
 		sent, err := client.ReportSend(ctx, request)
 		if err != nil {
-			a.say("%s", text)
-			return plainError(err)
+			a.Printf("%s", text)
+			return UserError(err)
 		}
 		summary := sent.GetSummary()
-		a.sayGaps(summary)
+		printGaps(a, summary)
 		documents = append(documents, map[string]any{
-			"file": summary.GetFileName(), "sha256": hex.EncodeToString(sent.GetSha256()), "silent_nodes": nonNil(summary.GetSilentNodes()),
+			"file": summary.GetFileName(), "sha256": hex.EncodeToString(sent.GetSha256()), "silent_nodes": NonNil(summary.GetSilentNodes()),
 		})
 		text += fmt.Sprintf("ICANN has accepted %s.\n", summary.GetFileName())
 	}
-	return a.result(documents, text)
+	return a.PrintResult(documents, text)
 }

@@ -113,7 +113,7 @@ func (k *countingClients) compare(month, node string) {
 		show := func(kind string) [][]string {
 			var r devcluster.Result
 			k.c.Eventually(catchUpTime, "all nodes give their counts", func() error {
-				if r = k.c.CLI("report", "show", kind, "--tld", tld, "--month", month, "--node", node); r.Code != exitOK || strings.Contains(r.Stderr, "No answer") {
+				if r = k.c.CLI("report", "show", kind, "--tld", tld, "--month", month, "--node", node); r.Code != ExitOK || strings.Contains(r.Stderr, "No answer") {
 					return fmt.Errorf("%+v", r)
 				}
 				return nil
@@ -196,7 +196,7 @@ func takeReportsOf(t *testing.T, node devcluster.Node) *sync.Map {
 	if err != nil {
 		t.Fatal(err)
 	}
-	config := fmt.Sprintf("%s\n[escrow]\nicann_url = %q\nicann_password_dir = %q\n", content, icann.URL, filepath.Dir(tempFile(t, "example", "secret\n")))
+	config := fmt.Sprintf("%s\n[escrow]\nicann_url = %q\nicann_password_dir = %q\n", content, icann.URL, filepath.Dir(TempFile(t, "example", "secret\n")))
 	if err := os.WriteFile(node.Config, []byte(config), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -226,7 +226,7 @@ func refusedReports(t *testing.T, c *devtest.Cluster) {
 		{"olga", "send --tld other", "needs the role"},
 	} {
 		r := devtest.Run(t, program(t), append(strings.Fields("report "+test[1]), people[test[0]]...)...)
-		if isRefused := test[2] != ""; isRefused != (r.Code != exitOK) || isRefused != (r.Stdout == "") || !strings.Contains(r.Stderr, test[2]) {
+		if isRefused := test[2] != ""; isRefused != (r.Code != ExitOK) || isRefused != (r.Stdout == "") || !strings.Contains(r.Stderr, test[2]) {
 			t.Errorf("%q: %+v", test, r)
 		}
 	}

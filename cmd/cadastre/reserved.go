@@ -10,20 +10,20 @@ import (
 	"cadastre/registry"
 )
 
-func newReservedCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewReservedCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:     "reserved",
 		Short:   "Load, list and remove reserved labels of a TLD",
 		Long:    "Reserved labels can be registered only with an allocation token. The list may have any length; the policy file can reserve more.",
 		Example: "  cadastre reserved load -f reserved.txt --tld example\n  cadastre reserved list --tld example",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newReservedLoadCommand(a, flags), newListLabelsCommand(a, flags, true), newRemoveLabelsCommand(a, flags, true))
 	return cmd
 }
 
-func newReservedLoadCommand(a *app, flags *connFlags) *cobra.Command {
+func newReservedLoadCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var list listFlags
 	cmd := &cobra.Command{
 		Use:   "load -f FILE --tld TLD",
@@ -38,12 +38,12 @@ Names that are registered stay so.`,
 			if err := list.require(true); err != nil {
 				return err
 			}
-			labels, err := a.readLabelFile(list.file, registry.DomainName(list.tld))
+			labels, err := readLabelFile(a, list.file, registry.DomainName(list.tld))
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				return a.sendBatches(ctx, client, &list, len(labels), "reserved", func(from, to int) *fsmpb.Command {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				return sendBatches(ctx, a, client, &list, len(labels), "reserved", func(from, to int) *fsmpb.Command {
 					return &fsmpb.Command{Body: &fsmpb.Command_ReservedLoad{ReservedLoad: &fsmpb.ReservedLoad{Tld: list.tld, Labels: labels[from:to]}}}
 				})
 			})
@@ -53,8 +53,8 @@ Names that are registered stay so.`,
 	return cmd
 }
 
-func (a *app) readLabelFile(file string, tld registry.DomainName) ([]string, error) {
-	in, closeFile, err := a.openList(file)
+func readLabelFile(a *App, file string, tld registry.DomainName) ([]string, error) {
+	in, closeFile, err := a.OpenList(file)
 	if err != nil {
 		return nil, err
 	}

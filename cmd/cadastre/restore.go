@@ -8,7 +8,7 @@ import (
 	"cadastre/node"
 )
 
-func newRestoreCommand(a *app) *cobra.Command {
+func NewRestoreCommand(a *App) *cobra.Command {
 	var (
 		config, from string
 		newCluster   bool
@@ -26,22 +26,22 @@ cluster on their old data again.`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if !newCluster {
-				return &usageError{"--new-cluster is required: it confirms that the old cluster is gone. To rebuild one node of a cluster that works, use: cadastre node rebuild"}
+				return &UsageError{Reason: "--new-cluster is required: it confirms that the old cluster is gone. To rebuild one node of a cluster that works, use: cadastre node rebuild"}
 			}
 			if from == "" {
-				return &usageError{"--from FILE is required"}
+				return &UsageError{Reason: "--from FILE is required"}
 			}
-			cfg, err := loadConfig(config)
+			cfg, err := LoadConfig(config)
 			if err != nil {
 				return err
 			}
-			info, report, err := node.Restore(cmd.Context(), cfg, from, a.stderr)
+			info, report, err := node.Restore(cmd.Context(), cfg, from, a.Stderr)
 			if err != nil {
 				return err
 			}
 			document := map[string]any{"cluster_id": info.ClusterID, "node": cfg.NodeID, "backup_index": info.AppliedIndex}
 			addSole(document, report)
-			return a.result(document, fmt.Sprintf("Restored cluster %s with node %s alone, from index %d of %s.\n%sStart it: cadastre server --config %s",
+			return a.PrintResult(document, fmt.Sprintf("Restored cluster %s with node %s alone, from index %d of %s.\n%sStart it: cadastre server --config %s",
 				info.ClusterID, cfg.NodeID, info.AppliedIndex, info.TakenAt.Format("2006-01-02 15:04:05 UTC"), soleText(cfg, report), config))
 		},
 	}

@@ -47,7 +47,7 @@ func TestStoryRecoverAndRestoreWithRoles(t *testing.T) {
 	}
 	r := devtest.Run(t, program(t), "cluster", "recover", "--config", config, "--yes")
 	taken.Close()
-	if after := verifyNode(t, program(t), config); r.Code != exitError || !strings.Contains(r.Stderr, "nothing was changed") || after != before {
+	if after := verifyNode(t, program(t), config); r.Code != ExitError || !strings.Contains(r.Stderr, "nothing was changed") || after != before {
 		t.Errorf("recover without its port: %d %s\nbefore %+v\nafter %+v", r.Code, r.Stderr, before, after)
 	}
 	requireLines(t, "recover", o.must("cluster", "recover", "--config", config, "--yes"), "No longer members: n2, n3")
@@ -64,7 +64,7 @@ func TestStoryRecoverAndRestoreWithRoles(t *testing.T) {
 
 func zoneSerial(t *testing.T, operate operateFunc) uint32 {
 	t.Helper()
-	var zones []zoneStatusDocument
+	var zones []ZoneStatusDocument
 	decodeJSON(t, operate("zone", "status", "example", "--json").Stdout, &zones)
 	return zones[0].Serial
 }

@@ -67,7 +67,7 @@ func TestStorySecondariesFollowARestoredZone(t *testing.T) {
 		t.Helper()
 		c.Eventually(catchUpTime, what, func() error {
 			for _, s := range secondaries {
-				answer, err := queryDNS(context.Background(), s.address, name, dns.TypeNS)
+				answer, err := QueryDNS(context.Background(), s.address, name, dns.TypeNS)
 				if err != nil {
 					return err
 				}

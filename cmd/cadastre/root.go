@@ -13,32 +13,32 @@ import (
 	"cadastre/registry"
 )
 
-// run executes one command line and returns the exit status.
-func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	a := &app{stdin: stdin, stdout: stdout, stderr: stderr}
-	return a.run(ctx, args)
+// Run executes one command line and returns the exit status.
+func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	a := &App{Stdin: stdin, Stdout: stdout, Stderr: stderr}
+	return Execute(ctx, a, args)
 }
 
-func (a *app) run(ctx context.Context, args []string) int {
-	root := newRoot(a)
+func Execute(ctx context.Context, a *App, args []string) int {
+	root := NewRoot(a)
 	root.SetArgs(normalizeArgs(args))
 	cmd, err := root.ExecuteContextC(ctx)
 	if err == nil {
-		return exitOK
+		return ExitOK
 	}
-	if silent, ok := errors.AsType[*exitStatusError](err); ok {
-		return silent.status
+	if silent, ok := errors.AsType[*ExitStatusError](err); ok {
+		return silent.Status
 	}
-	_, wrongUsage := errors.AsType[*usageError](err)
-	a.say("cadastre: %s\n", oneLine(err))
+	_, wrongUsage := errors.AsType[*UsageError](err)
+	a.Printf("cadastre: %s\n", OneLine(err))
 	if errors.Is(err, registry.CodeSecondPerson) {
-		return exitWaits
+		return ExitPending
 	}
-	if wrongUsage || !a.started {
-		a.say("See: %s --help\n", cmd.CommandPath())
-		return exitUsage
+	if wrongUsage || !a.Started {
+		a.Printf("See: %s --help\n", cmd.CommandPath())
+		return ExitUsage
 	}
-	return exitError
+	return ExitError
 }
 
 // normalizeArgs admits the long options -config and -help with one dash.
@@ -56,7 +56,7 @@ func normalizeArgs(args []string) []string {
 	return out
 }
 
-func newRoot(a *app) *cobra.Command {
+func NewRoot(a *App) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "cadastre",
 		Short: "A domain registry replicated by Raft",
@@ -86,19 +86,19 @@ CADASTRE_CONTEXTS names. The examples in this help assume a default context:
 		Version:       node.BuildVersion(),
 	}
 	root.SetVersionTemplate(versionText() + "\n")
-	root.SetIn(a.stdin)
-	root.SetOut(a.stdout)
-	root.SetErr(a.stderr)
-	root.PersistentFlags().BoolVar(&a.json, "json", false, "print the result as JSON")
+	root.SetIn(a.Stdin)
+	root.SetOut(a.Stdout)
+	root.SetErr(a.Stderr)
+	root.PersistentFlags().BoolVar(&a.JSON, "json", false, "print the result as JSON")
 	root.AddCommand(
-		newSetupCommand(a), newServerCommand(a), newDevCommand(a), newDemoCommand(a), newEPPCommand(a),
-		newCACommand(a), newClusterCommand(a), newTLDCommand(a), newPremiumCommand(a), newReservedCommand(a), newRegistrarCommand(a), newTokenCommand(a), newLaunchCommand(a), newClockCommand(a),
-		newBackupCommand(a), newRestoreCommand(a), newNodeCommand(a), newOverviewCommand(a), newDoctorCommand(a), newCheckCommand(a), newAuditCommand(a),
+		NewSetupCommand(a), NewServerCommand(a), NewDevCommand(a), NewDemoCommand(a), NewEPPCommand(a),
+		NewCACommand(a), NewClusterCommand(a), NewTLDCommand(a), NewPremiumCommand(a), NewReservedCommand(a), NewRegistrarCommand(a), NewTokenCommand(a), NewLaunchCommand(a), NewClockCommand(a),
+		NewBackupCommand(a), NewRestoreCommand(a), NewNodeCommand(a), NewOverviewCommand(a), NewDoctorCommand(a), NewCheckCommand(a), NewAuditCommand(a),
 	)
-	root.AddCommand(newConsoleCommand(a))
-	root.AddCommand(newObjectCommands(a)...)
-	root.AddCommand(newHistoryCommand(a), newShowCommand(a), newMaintenanceCommand(a), newDisclosureCommand(a), newOperatorCommand(a), newPersonCommand(a), newApprovalCommand(a), newCaseCommand(a), newFreezeCommand(a), newNoteCommand(a), newGossipCommand(a), newKeyCommand(a), newReportCommand(a))
-	root.AddCommand(newZoneCommand(a), newEscrowCommand(a), newImportCommand(a), newPackageFilesCommand(a))
+	root.AddCommand(NewConsoleCommand(a))
+	root.AddCommand(NewObjectCommands(a)...)
+	root.AddCommand(NewHistoryCommand(a), NewShowCommand(a), NewMaintenanceCommand(a), NewDisclosureCommand(a), NewOperatorCommand(a), NewPersonCommand(a), NewApprovalCommand(a), NewCaseCommand(a), NewFreezeCommand(a), NewNoteCommand(a), NewGossipCommand(a), NewKeyCommand(a), NewReportCommand(a))
+	root.AddCommand(NewZoneCommand(a), NewEscrowCommand(a), NewImportCommand(a), newPackageFilesCommand(a))
 	root.AddCommand(newVersionCommand(a))
 	prepare(a, root)
 	groupCommands(root)
@@ -108,7 +108,7 @@ CADASTRE_CONTEXTS names. The examples in this help assume a default context:
 
 // prepare makes every verb note that it was reached, and every group refuse what is not one
 // of its verbs.
-func prepare(a *app, cmd *cobra.Command) {
+func prepare(a *App, cmd *cobra.Command) {
 	for _, child := range cmd.Commands() {
 		prepare(a, child)
 	}
@@ -116,16 +116,16 @@ func prepare(a *app, cmd *cobra.Command) {
 		cmd.Args = cobra.ArbitraryArgs
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return &usageError{fmt.Sprintf("unknown command %q for %q", args[0], cmd.CommandPath())}
+				return &UsageError{Reason: fmt.Sprintf("unknown command %q for %q", args[0], cmd.CommandPath())}
 			}
-			a.say("%s", cmd.UsageString())
-			return &usageError{fmt.Sprintf("%q needs a command", cmd.CommandPath())}
+			a.Printf("%s", cmd.UsageString())
+			return &UsageError{Reason: fmt.Sprintf("%q needs a command", cmd.CommandPath())}
 		}
 		return
 	}
 	inner := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		a.started = true
+		a.Started = true
 		return inner(cmd, args)
 	}
 }

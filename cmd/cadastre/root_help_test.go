@@ -17,7 +17,7 @@ import (
 func runQuietly(t *testing.T, args ...string) (int, string) {
 	t.Helper()
 	var out bytes.Buffer
-	return run(t.Context(), args, strings.NewReader(""), &out, &out), out.String()
+	return Run(t.Context(), args, strings.NewReader(""), &out, &out), out.String()
 }
 
 // commandsUnder returns the command and all commands under it that help shows.
@@ -32,7 +32,7 @@ func commandsUnder(cmd *cobra.Command) []*cobra.Command {
 }
 
 func TestEveryCommandHasAGroup(t *testing.T) {
-	for _, cmd := range newRoot(&app{}).Commands() {
+	for _, cmd := range NewRoot(&App{}).Commands() {
 		if cmd.GroupID == "" && !cmd.Hidden {
 			t.Errorf("add %q to commandGroups", cmd.Name())
 		}
@@ -41,9 +41,9 @@ func TestEveryCommandHasAGroup(t *testing.T) {
 
 func TestHelpShowsOnlyFlagsThatAreUsed(t *testing.T) {
 	var shown []string
-	for _, cmd := range commandsUnder(newRoot(&app{})) {
+	for _, cmd := range commandsUnder(NewRoot(&App{})) {
 		path := strings.Fields(cmd.CommandPath())[1:]
-		if _, help := runQuietly(t, append(path, "--help")...); strings.Contains(help, urgentHelp) {
+		if _, help := runQuietly(t, append(path, "--help")...); strings.Contains(help, UrgentHelp) {
 			shown = append(shown, strings.Join(path, " "))
 		}
 	}
@@ -59,7 +59,7 @@ func TestHelpShowsOnlyFlagsThatAreUsed(t *testing.T) {
 		}
 	}
 	for _, args := range [][]string{{"tld", "tables", "--urgent", "--addr", "unused"}, {"tld", "--urgent", "--addr", "unused", "tables"}} {
-		if status, out := runQuietly(t, args...); status != exitOK {
+		if status, out := runQuietly(t, args...); status != ExitOK {
 			t.Errorf("%q is refused: %s", args, out)
 		}
 	}

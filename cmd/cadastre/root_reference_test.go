@@ -18,7 +18,7 @@ var rewriteReference = flag.Bool("rewrite", false, "write the command reference 
 // TestCommandReference checks that the reference has the help of every command, which is also the
 // source of the man pages.
 func TestCommandReference(t *testing.T) {
-	root := newRoot(&app{})
+	root := NewRoot(&App{})
 	var contents, sections strings.Builder
 	for _, group := range commandGroups() {
 		var links []string

@@ -9,7 +9,7 @@ import (
 	"cadastre/registry"
 )
 
-func newVersionCommand(a *app) *cobra.Command {
+func newVersionCommand(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "Print the release number and the supported feature levels",
@@ -18,7 +18,7 @@ of feature levels that it supports. "cadastre cluster features" shows the same f
 		Example: "  cadastre version",
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return a.result(map[string]any{
+			return a.PrintResult(map[string]any{
 				"version": node.Version, "commit": node.BuildCommit(),
 				"min_feature_level": registry.MinFeatureLevel, "max_feature_level": registry.MaxFeatureLevel,
 			}, versionText())

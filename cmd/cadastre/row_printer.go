@@ -15,30 +15,30 @@ import (
 // printerBytes is how much of a list waits to be written.
 const printerBytes = 64 << 10
 
-// rowPrinter prints a list of any length while it comes.
-type rowPrinter interface {
-	begin(columns []string) error
-	row(cells []string) error
-	end() error
+// RowPrinter prints a list of any length while it comes.
+type RowPrinter interface {
+	Begin(columns []string) error
+	Row(cells []string) error
+	End() error
 }
 
-// rowPrinter returns what prints a list as it was asked for: --json, --csv or a table.
-func (a *app) rowPrinter(asCSV bool) rowPrinter {
+// NewRowPrinter returns what prints a list as it was asked for: --json, --csv or a table.
+func (a *App) NewRowPrinter(asCSV bool) RowPrinter {
 	switch {
-	case a.json:
-		return newJSONRows(a.stdout)
+	case a.JSON:
+		return newJSONRows(a.Stdout)
 	case asCSV:
-		return &csvRows{listing.NewCSV(a.stdout)}
+		return &csvRows{listing.NewCSV(a.Stdout)}
 	default:
-		return &tableRows{out: bufio.NewWriterSize(a.stdout, printerBytes)}
+		return &tableRows{out: bufio.NewWriterSize(a.Stdout, printerBytes)}
 	}
 }
 
 type csvRows struct{ *listing.CSV }
 
-func (p *csvRows) begin(columns []string) error { return p.Write(columns) }
-func (p *csvRows) row(cells []string) error     { return p.Write(cells) }
-func (p *csvRows) end() error                   { return p.Flush() }
+func (p *csvRows) Begin(columns []string) error { return p.Write(columns) }
+func (p *csvRows) Row(cells []string) error     { return p.Write(cells) }
+func (p *csvRows) End() error                   { return p.Flush() }
 
 // jsonRows prints a list of objects whose members are the columns.
 type jsonRows struct {
@@ -56,13 +56,13 @@ func newJSONRows(w io.Writer) *jsonRows {
 	return p
 }
 
-func (p *jsonRows) begin(columns []string) error {
+func (p *jsonRows) Begin(columns []string) error {
 	p.columns = columns
 	_, err := p.out.WriteString("[")
 	return err
 }
 
-func (p *jsonRows) row(cells []string) error {
+func (p *jsonRows) Row(cells []string) error {
 	p.text.Reset()
 	if p.rows++; p.rows > 1 {
 		p.text.WriteByte(',')
@@ -83,7 +83,7 @@ func (p *jsonRows) row(cells []string) error {
 	return err
 }
 
-func (p *jsonRows) end() error {
+func (p *jsonRows) End() error {
 	end := "]\n"
 	if p.rows > 0 {
 		end = "\n]\n"
@@ -104,12 +104,12 @@ type tableRows struct {
 	block  [][]string
 }
 
-func (p *tableRows) begin(columns []string) error {
+func (p *tableRows) Begin(columns []string) error {
 	p.widths = make([]int, len(columns))
-	return p.row(strings.Split(strings.ToUpper(strings.ReplaceAll(strings.Join(columns, "\n"), "_", " ")), "\n"))
+	return p.Row(strings.Split(strings.ToUpper(strings.ReplaceAll(strings.Join(columns, "\n"), "_", " ")), "\n"))
 }
 
-func (p *tableRows) row(cells []string) error {
+func (p *tableRows) Row(cells []string) error {
 	for i, cell := range cells {
 		cells[i] = strings.Map(func(r rune) rune {
 			if registry.IsDeceptive(r) {
@@ -140,7 +140,7 @@ func (p *tableRows) flush() error {
 	return nil
 }
 
-func (p *tableRows) end() error {
+func (p *tableRows) End() error {
 	if err := p.flush(); err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 	"cadastre/node"
 )
 
-func newServerCommand(a *app) *cobra.Command {
+func NewServerCommand(a *App) *cobra.Command {
 	var (
 		config, testDir string
 		check           bool
@@ -32,19 +32,19 @@ cluster, it is being rebuilt, or it stopped because its data differs from the ot
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if testDir != "" {
-				return sandbox.Serve(cmd.Context(), testDir, a.stdin, a.stdout)
+				return sandbox.Serve(cmd.Context(), testDir, a.Stdin, a.Stdout)
 			}
 			if check {
-				return a.checkNode(config)
+				return runNodeCheck(a, config)
 			}
-			cfg, err := loadConfig(config)
+			cfg, err := LoadConfig(config)
 			if err != nil {
 				return err
 			}
-			err = node.Run(cmd.Context(), cfg, a.stderr, a.beforeCommand)
+			err = node.Run(cmd.Context(), cfg, a.Stderr, a.BeforeCommand)
 			if _, staysDown := errors.AsType[*node.StayDownError](err); staysDown {
-				a.say("cadastre: %s\n", oneLine(err))
-				return &exitStatusError{exitStayDown}
+				a.Printf("cadastre: %s\n", OneLine(err))
+				return &ExitStatusError{Status: ExitNoRestart}
 			}
 			return err
 		},
@@ -56,10 +56,10 @@ cluster, it is being rebuilt, or it stopped because its data differs from the ot
 	return cmd
 }
 
-// loadConfig reads the configuration that --config names.
-func loadConfig(path string) (*node.Config, error) {
+// LoadConfig reads the configuration that --config names.
+func LoadConfig(path string) (*node.Config, error) {
 	if path == "" {
-		return nil, &usageError{"--config FILE is required"}
+		return nil, &UsageError{Reason: "--config FILE is required"}
 	}
 	return node.LoadConfig(path)
 }

@@ -7,9 +7,9 @@ import (
 	"cadastre/node"
 )
 
-// checkNode says whether a node would start with the configuration.
-func (a *app) checkNode(config string) error {
-	cfg, err := loadConfig(config)
+// runNodeCheck says whether a node would start with the configuration.
+func runNodeCheck(a *App, config string) error {
+	cfg, err := LoadConfig(config)
 	if err != nil {
 		return err
 	}
@@ -29,11 +29,11 @@ func (a *app) checkNode(config string) error {
 	default:
 		fmt.Fprintf(&text, "Node %s would start with %s.", cfg.NodeID, config)
 	}
-	if err := a.result(checked, text.String()); err != nil {
+	if err := a.PrintResult(checked, text.String()); err != nil {
 		return err
 	}
 	if len(checked.Errors) > 0 {
-		return &exitStatusError{exitError}
+		return &ExitStatusError{Status: ExitError}
 	}
 	return nil
 }

@@ -20,8 +20,8 @@ import (
 
 // Where a node is unless setup is told otherwise. The systemd unit of the package has the same places and the same user.
 const (
-	setupConfigDir = "/etc/cadastre"
-	setupDataDir   = "/var/lib/cadastre"
+	SetupConfigDir = "/etc/cadastre"
+	SetupDataDir   = "/var/lib/cadastre"
 	setupUser      = "cadastre"
 )
 
@@ -31,7 +31,7 @@ type setupOptions struct {
 	join, from, consoleURL, backupDir            string
 }
 
-func newSetupCommand(a *app) *cobra.Command {
+func NewSetupCommand(a *App) *cobra.Command {
 	var o setupOptions
 	cmd := &cobra.Command{
 		Use:   "setup {--tld TLD | --join ADDR --from DIR}",
@@ -66,8 +66,8 @@ interrupted, run it again with the same options and it continues.`,
 	f.StringVar(&o.from, "from", "", "with --join: directory with this node's certificate files and the join token")
 	f.StringVar(&o.consoleURL, "console-url", "", "serve the web console at this URL, such as https://console.nic.example:8443/")
 	f.StringVar(&o.backupDir, "backup-dir", "", "save a backup in this directory every day")
-	f.StringVar(&o.dir, "dir", setupConfigDir, "directory for the configuration, the CA and the staff user's certificate")
-	f.StringVar(&o.data, "data", setupDataDir, "directory for the node's data; with another --dir, its subdirectory data")
+	f.StringVar(&o.dir, "dir", SetupConfigDir, "directory for the configuration, the CA and the staff user's certificate")
+	f.StringVar(&o.data, "data", SetupDataDir, "directory for the node's data; with another --dir, its subdirectory data")
 	f.StringVar(&o.node, "node", "n1", "name of the node, which cannot be changed later; with --join, the name in the certificate")
 	f.StringVar(&o.address, "address", "", "IP address at which other nodes and resolvers reach this machine (default: its only one; with --join, the one in the certificate)")
 	f.StringVar(&o.user, "user", "", "user that runs the node (default: cadastre if that user exists and you are root, otherwise you)")
@@ -77,10 +77,10 @@ interrupted, run it again with the same options and it continues.`,
 // plan looks at the options and at the machine; it changes nothing.
 func (o *setupOptions) plan(given func(flag string) bool) (*setup, error) {
 	if len(slices.DeleteFunc([]string{o.tld, o.tldFile, o.join}, func(value string) bool { return value == "" })) != 1 {
-		return nil, &usageError{"give either --tld TLD or --tld-file FILE for the first node, or --join ADDR for a further node"}
+		return nil, &UsageError{Reason: "give either --tld TLD or --tld-file FILE for the first node, or --join ADDR for a further node"}
 	}
 	if (o.join == "") != (o.from == "") {
-		return nil, &usageError{"--join ADDR and --from DIR must be used together"}
+		return nil, &UsageError{Reason: "--join ADDR and --from DIR must be used together"}
 	}
 	dir, err := filepath.Abs(o.dir)
 	if err != nil {
@@ -128,7 +128,7 @@ func parseConsoleURL(text string) (*url.URL, error) {
 			return u, nil
 		}
 	}
-	return nil, &usageError{fmt.Sprintf("--console-url %s: use an https URL without a path, with a port that no other service of the node uses, "+
+	return nil, &UsageError{Reason: fmt.Sprintf("--console-url %s: use an https URL without a path, with a port that no other service of the node uses, "+
 		"such as https://console.nic.example:8443/", text)}
 }
 
@@ -138,7 +138,7 @@ func (o *setupOptions) ownAddress() (netip.Addr, error) {
 	if o.address != "" {
 		address, err := netip.ParseAddr(o.address)
 		if err != nil || address.IsUnspecified() || address.Zone() != "" {
-			return address, &usageError{fmt.Sprintf("--address %s: want the IP address at which others reach this machine", o.address)}
+			return address, &UsageError{Reason: fmt.Sprintf("--address %s: want the IP address at which others reach this machine", o.address)}
 		}
 		return address, nil
 	}
@@ -166,7 +166,7 @@ func (o *setupOptions) ownAddress() (netip.Addr, error) {
 	case 1:
 		return v4[0], nil
 	default:
-		return netip.Addr{}, &usageError{fmt.Sprintf("this machine has several addresses, %v: use --address to give the one at which others reach it", v4)}
+		return netip.Addr{}, &UsageError{Reason: fmt.Sprintf("this machine has several addresses, %v: use --address to give the one at which others reach it", v4)}
 	}
 }
 
@@ -174,7 +174,7 @@ func (o *setupOptions) ownAddress() (netip.Addr, error) {
 func (o *setupOptions) serviceUser() (*user.User, error) {
 	if os.Geteuid() != 0 {
 		if o.user != "" {
-			return nil, &usageError{"only root can make files for another user: leave out --user"}
+			return nil, &UsageError{Reason: "only root can make files for another user: leave out --user"}
 		}
 		return nil, nil
 	}
@@ -194,7 +194,7 @@ func (o *setupOptions) serviceUser() (*user.User, error) {
 // policy returns the TLD as the document says, or with usual rules and this node as its name server.
 func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
 	if o.tldFile != "" {
-		return (&app{}).readTLDFile(o.tldFile)
+		return ReadTLDFile((&App{}), o.tldFile)
 	}
 	name, err := document.ParseDomainName(strings.TrimPrefix(o.tld, "."))
 	if err != nil {
@@ -205,9 +205,9 @@ func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
 
 // leftovers names what is in the way of a new node.
 func (s *setup) leftovers() (list []string) {
-	paths := []string{s.path(setupSealFile), s.stateDir(), s.tlsDir()}
+	paths := []string{s.path(SetupSealFile), s.stateDir(), s.tlsDir()}
 	if s.join == nil {
-		paths = append(paths, s.path(setupCADir), s.path(setupOperatorDir), s.path(contextsFileName), s.tldFile())
+		paths = append(paths, s.path(setupCADir), s.path(setupOperatorDir), s.path(ContextsFileName), s.tldFile())
 	}
 	for _, path := range paths {
 		if _, err := os.Lstat(path); err == nil {

@@ -79,7 +79,7 @@ func onlyNodeIn(dir string) (string, error) {
 	case 1:
 		return names[0], nil
 	default:
-		return "", &usageError{fmt.Sprintf("--from %s holds the certificates of %s: choose one with --node", dir, strings.Join(names, ", "))}
+		return "", &UsageError{Reason: fmt.Sprintf("--from %s holds the certificates of %s: choose one with --node", dir, strings.Join(names, ", "))}
 	}
 }
 
@@ -110,17 +110,17 @@ func (s *setup) installCertificate(context.Context) error {
 	if err := errors.Join(durable.WriteFiles(s.tlsDir(), s.join.files), s.makeSealKey()); err != nil {
 		return err
 	}
-	s.app.say("Installed the certificate of node %s and created its seal key.\n", s.node)
+	s.app.Printf("Installed the certificate of node %s and created its seal key.\n", s.node)
 	return nil
 }
 
 func (s *setup) joinCluster(ctx context.Context) error {
 	return s.withLog(func(cfg *node.Config, log io.Writer) error {
-		_, err := node.Join(ctx, cfg, s.join.peer, s.join.token, log, s.app.progress())
+		_, err := node.Join(ctx, cfg, s.join.peer, s.join.token, log, s.app.SeedProgress())
 		if err != nil && !errors.Is(err, cluster.ErrAlreadyJoined) {
 			return err
 		}
-		s.app.say("Copied the database of cluster %s.\n", s.join.clusterID)
+		s.app.Printf("Copied the database of cluster %s.\n", s.join.clusterID)
 		return nil
 	})
 }
@@ -129,13 +129,13 @@ func (s *setup) joinCluster(ctx context.Context) error {
 // configuration only here, so that a mistyped --join can be corrected when setup is run again.
 func (s *setup) finishJoin() error {
 	host, _, _ := net.SplitHostPort(s.join.peer) // planJoin has added a missing port
-	if err := writeWhole(s.path(setupConfigFile), s.config([]string{net.JoinHostPort(host, "7948")}), 0o644); err != nil {
+	if err := WriteAtomic(s.path(setupConfigFile), s.config([]string{net.JoinHostPort(host, "7948")}), 0o644); err != nil {
 		return err
 	}
 	if err := os.Remove(s.path(setupUnfinished)); err != nil {
 		return fmt.Errorf("finish the configuration: %w", err)
 	}
-	return s.app.result(map[string]string{"cluster_id": s.join.clusterID, "node": s.node, "config": s.path(setupConfigFile)},
+	return s.app.PrintResult(map[string]string{"cluster_id": s.join.clusterID, "node": s.node, "config": s.path(setupConfigFile)},
 		fmt.Sprintf("Node %s has joined cluster %s. Start it:\n\n  %s\n%s\nDelete the directory %s here and where you prepared it: it holds the node's private key.",
 			s.node, s.join.clusterID, s.startCommand(), s.backupNote(), s.join.from))
 }

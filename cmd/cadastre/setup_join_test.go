@@ -12,7 +12,7 @@ func TestSetupJoinRefusals(t *testing.T) {
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
 	for _, line := range []string{"init", "node n2 --host 192.0.2.2 --out " + in("n2"), "registrar acme --out " + in("acme")} {
-		if status, out := runQuietly(t, strings.Fields("ca "+line+" --dir "+in("ca"))...); status != exitOK {
+		if status, out := runQuietly(t, strings.Fields("ca "+line+" --dir "+in("ca"))...); status != ExitOK {
 			t.Fatal(out)
 		}
 	}
@@ -26,7 +26,7 @@ func TestSetupJoinRefusals(t *testing.T) {
 		"--tld example --console-url http://nic.example:8443": "use an https URL",
 	} {
 		status, out := runQuietly(t, strings.Fields("setup "+options+" --dir "+in("machine"))...)
-		if _, err := os.Stat(in("machine")); status == exitOK || !strings.Contains(out, want) || err == nil {
+		if _, err := os.Stat(in("machine")); status == ExitOK || !strings.Contains(out, want) || err == nil {
 			t.Errorf("setup %s: status %d, %s; want %q and no files", options, status, out, want)
 		}
 	}

@@ -27,7 +27,7 @@ import (
 const (
 	setupConfigFile   = "node.toml"
 	setupUnfinished   = "node.toml.unfinished" // the configuration until all else is done
-	setupSealFile     = "seal.key"
+	SetupSealFile     = "seal.key"
 	setupCADir        = "ca"
 	setupOperatorDir  = "operator"
 	setupOperatorName = "admin"
@@ -49,7 +49,7 @@ const setupTimeout = 2 * time.Minute
 
 // setup creates a node: the first of a new cluster, or one that joins a cluster.
 type setup struct {
-	app       *app
+	app       *App
 	dir, data string // absolute
 	node      string
 	address   netip.Addr
@@ -112,7 +112,7 @@ func (s *setup) begin() error {
 	unfinished, err := os.ReadFile(s.path(setupUnfinished))
 	switch {
 	case err == nil && string(unfinished) == config:
-		s.app.say("Continuing the interrupted setup.\n")
+		s.app.Printf("Continuing the interrupted setup.\n")
 		return nil
 	case err == nil:
 		return fmt.Errorf("an interrupted setup with other options left %s: run it again with the same ones, or delete the files that it created: %s",
@@ -126,7 +126,7 @@ func (s *setup) begin() error {
 	if err := errors.Join(os.MkdirAll(s.dir, 0o755), os.MkdirAll(s.data, 0o750)); err != nil {
 		return fmt.Errorf("create the directories: %w", err)
 	}
-	return writeWhole(s.path(setupUnfinished), config, 0o644)
+	return WriteAtomic(s.path(setupUnfinished), config, 0o644)
 }
 
 func (s *setup) makeAuthority(context.Context) (err error) {
@@ -138,7 +138,7 @@ func (s *setup) makeAuthority(context.Context) (err error) {
 		if s.ca, err = identity.InitCA(dir, ""); err != nil {
 			return err
 		}
-		s.app.say("Created the CA in %s.\n", dir)
+		s.app.Printf("Created the CA in %s.\n", dir)
 		return nil
 	}
 	s.ca, err = identity.LoadCA(dir)
@@ -167,16 +167,16 @@ func (s *setup) makeKeys(context.Context) error {
 	if err := s.makeSealKey(); err != nil {
 		return err
 	}
-	s.app.say("Created the certificates of node %s and staff user %s, and the node's seal key.\n", s.node, setupOperatorName)
-	return writeWhole(s.path(contextsFileName), setupContexts, 0o644)
+	s.app.Printf("Created the certificates of node %s and staff user %s, and the node's seal key.\n", s.node, setupOperatorName)
+	return WriteAtomic(s.path(ContextsFileName), setupContexts, 0o644)
 }
 
 // makeSealKey keeps the key of an interrupted run, which may have sealed something already.
 func (s *setup) makeSealKey() error {
-	if _, err := os.Stat(s.path(setupSealFile)); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(s.path(SetupSealFile)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return keystore.NewSealKey(s.path(setupSealFile))
+	return keystore.NewSealKey(s.path(SetupSealFile))
 }
 
 // makeCluster makes the state with this node as its only voter.
@@ -187,7 +187,7 @@ func (s *setup) makeCluster(ctx context.Context) error {
 			return nil
 		}
 		if err == nil {
-			s.app.say("Created cluster %s.\n", s.ca.ClusterID())
+			s.app.Printf("Created cluster %s.\n", s.ca.ClusterID())
 		}
 		return err
 	})
@@ -222,7 +222,7 @@ func (s *setup) makeTLD(ctx context.Context) error {
 		return errors.Join(err, <-ended)
 	})
 	if err == nil {
-		s.app.say("Created the TLD %s. Its policy is in %s.\n", s.tld.Name, s.tldFile())
+		s.app.Printf("Created the TLD %s. Its policy is in %s.\n", s.tld.Name, s.tldFile())
 	}
 	return err
 }
@@ -231,27 +231,27 @@ func (s *setup) makeTLD(ctx context.Context) error {
 // zone is published, and signed if the policy says so.
 func (s *setup) applyAndSign(ctx context.Context) error {
 	flags := s.operatorFlags()
-	var client *admin
+	var client *Client
 	err := retry(ctx, func() (err error) {
-		client, err = flags.dial(ctx)
+		client, err = flags.Dial(ctx)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	defer client.close()
-	var inForce policyInForce
-	err = whileLeaderless(ctx, func() error { // it answers before it leads
-		if _, err := applyTLD(ctx, client, s.tld, "cadastre setup"); err != nil {
+	defer client.Close()
+	var inForce CurrentPolicy
+	err = RetryWithoutLeader(ctx, func() error { // it answers before it leads
+		if _, err := ApplyTLD(ctx, client, s.tld, "cadastre setup"); err != nil {
 			return err
 		}
-		inForce, err = readPolicyInForce(ctx, client, s.tld.Name)
+		inForce, err = ReadCurrentPolicy(ctx, client, s.tld.Name)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	if err := writeWhole(s.tldFile(), inForce.document, 0o644); err != nil {
+	if err := WriteAtomic(s.tldFile(), inForce.Document, 0o644); err != nil {
 		return err
 	}
 	denial := s.tld.Policy.Signing.Denial
@@ -259,7 +259,7 @@ func (s *setup) applyAndSign(ctx context.Context) error {
 		response, err := client.ZoneStatus(ctx, &clusterpb.ZoneStatusRequest{Tld: string(s.tld.Name)})
 		switch {
 		case err != nil:
-			return plainError(err)
+			return UserError(err)
 		case len(response.GetZones()) != 1 || response.GetZones()[0].GetPublications() == 0:
 			return errors.New("the zone is not published yet")
 		case denial != registry.DenialNone && !strings.HasPrefix(response.GetZones()[0].GetSignedAs(), denial.String()): // or only in part
@@ -286,9 +286,9 @@ func retry(ctx context.Context, try func() error) error {
 }
 
 // operatorFlags are those with which the operator calls the node from this machine.
-func (s *setup) operatorFlags() *connFlags {
+func (s *setup) operatorFlags() *ConnFlags {
 	paths := identity.PathsIn(s.path(setupOperatorDir), setupOperatorName)
-	return &connFlags{addr: "127.0.0.1:7947", ca: paths.CA, cert: paths.Certificate, key: paths.Key}
+	return &ConnFlags{Addr: "127.0.0.1:7947", CA: paths.CA, Cert: paths.Certificate, Key: paths.Key}
 }
 
 // handOver makes the node's user the owner of its data. The seal key stays root's: the service manager hands it over.

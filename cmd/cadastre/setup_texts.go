@@ -21,9 +21,9 @@ func (s *setup) config(seeds []string) string {
 	} else {
 		text = fmt.Sprintf("# Written by \"cadastre setup\" for the TLD %s.\n", s.tld.Name)
 	}
-	text += configText(&configValues{
-		node: s.node, address: s.address, state: s.stateDir(), tls: identity.PathsIn(s.tlsDir(), s.node),
-		gossipKey: filepath.Join(s.tlsDir(), identity.GossipKeyFile), seal: s.path(setupSealFile), seeds: seeds,
+	text += ConfigText(&ConfigValues{
+		Node: s.node, Address: s.address, State: s.stateDir(), TLS: identity.PathsIn(s.tlsDir(), s.node),
+		GossipKey: filepath.Join(s.tlsDir(), identity.GossipKeyFile), Seal: s.path(SetupSealFile), seeds: seeds,
 	})
 	if s.console != nil {
 		text += fmt.Sprintf("\n# Browsers warn about the node's own certificate. Set tls_cert and tls_key to use a public one.\n"+
@@ -35,19 +35,19 @@ func (s *setup) config(seeds []string) string {
 	return text
 }
 
-// configValues are what differs between the configurations of nodes.
-type configValues struct {
-	node             string
-	address          netip.Addr
-	state, gossipKey string
-	seal             string
-	tls              identity.Paths
+// ConfigValues are what differs between the configurations of nodes.
+type ConfigValues struct {
+	Node             string
+	Address          netip.Addr
+	State, GossipKey string
+	Seal             string
+	TLS              identity.Paths
 	seeds            []string
 }
 
-// configText writes a configuration with the usual ports, for people to read and to change.
-func configText(v *configValues) string {
-	at := func(port string) string { return net.JoinHostPort(v.address.String(), port) }
+// ConfigText writes a configuration with the usual ports, for people to read and to change.
+func ConfigText(v *ConfigValues) string {
+	at := func(port string) string { return net.JoinHostPort(v.Address.String(), port) }
 	var seeds []string
 	for _, seed := range v.seeds {
 		seeds = append(seeds, strconv.Quote(seed))
@@ -92,17 +92,17 @@ listen = ":443"
 
 [metrics]
 listen = "127.0.0.1:9153"
-`, v.node, v.state, v.tls.CA, v.tls.Certificate, v.tls.Key, at("7946"), at("7947"), at("7948"), v.gossipKey, strings.Join(seeds, ", "), v.seal, at("53"))
+`, v.Node, v.State, v.TLS.CA, v.TLS.Certificate, v.TLS.Key, at("7946"), at("7947"), at("7948"), v.GossipKey, strings.Join(seeds, ", "), v.Seal, at("53"))
 }
 
-// unitFolders are where systemd looks for the units of packages and of `make install`.
-func unitFolders() []string {
+// UnitDirs are where systemd looks for the units of packages and of `make install`.
+func UnitDirs() []string {
 	return []string{"/etc/systemd/system", "/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"}
 }
 
 // sharedOptions are the options of this setup that further nodes should repeat.
 func (s *setup) sharedOptions() (text string) {
-	if s.dir != setupConfigDir {
+	if s.dir != SetupConfigDir {
 		text += " --dir " + s.dir
 	}
 	if s.console != nil {
@@ -113,20 +113,20 @@ func (s *setup) sharedOptions() (text string) {
 
 // backupNote warns that the service cannot write to a backup directory outside its own.
 func (s *setup) backupNote() string {
-	if s.backupDir == "" || s.dir != setupConfigDir || strings.HasPrefix(s.backupDir+"/", setupDataDir+"/") {
+	if s.backupDir == "" || s.dir != SetupConfigDir || strings.HasPrefix(s.backupDir+"/", SetupDataDir+"/") {
 		return ""
 	}
 	return fmt.Sprintf("\nThe service may write only under %s. Before you start it, run \"systemctl edit cadastre\", add\n"+
-		"ReadWritePaths=%s under [Service], and make sure that the node's user may write there.\n", setupDataDir, s.backupDir)
+		"ReadWritePaths=%s under [Service], and make sure that the node's user may write there.\n", SetupDataDir, s.backupDir)
 }
 
 // startCommand starts the node: with its unit, if that is installed and for this folder.
 func (s *setup) startCommand() string {
-	isInstalled := slices.ContainsFunc(unitFolders(), func(dir string) bool {
+	isInstalled := slices.ContainsFunc(UnitDirs(), func(dir string) bool {
 		_, err := os.Stat(filepath.Join(dir, "cadastre.service"))
 		return err == nil
 	})
-	if s.dir == setupConfigDir && isInstalled {
+	if s.dir == SetupConfigDir && isInstalled {
 		return "systemctl enable --now cadastre"
 	}
 	return "cadastre server --config " + s.path(setupConfigFile)
@@ -136,8 +136,8 @@ func (s *setup) startCommand() string {
 func (s *setup) tellNext() error {
 	flags, ca := s.operatorFlags(), s.path(setupCADir)
 	find := ""
-	if s.dir != setupConfigDir {
-		find = fmt.Sprintf("  export CADASTRE_CONTEXTS=%s\n", s.path(contextsFileName))
+	if s.dir != SetupConfigDir {
+		find = fmt.Sprintf("  export CADASTRE_CONTEXTS=%s\n", s.path(ContextsFileName))
 	}
 	text := fmt.Sprintf(`
 Node %[1]s of cluster %[2]s is ready to serve %[3]s. Start it and check it:
@@ -166,8 +166,8 @@ To make that node a name server of %[3]s, add it to [[apex_servers]] in %[6]s an
 	}
 	text += s.backupNote() + fmt.Sprintf(`
 Anybody who has the CA directory %s can log in as any user. When all nodes have joined, move it to a machine that is not a node.`, ca)
-	return s.app.result(map[string]string{
+	return s.app.PrintResult(map[string]string{
 		"cluster_id": s.ca.ClusterID(), "node": s.node, "tld": string(s.tld.Name), "config": s.path(setupConfigFile), "ca_dir": ca,
-		"addr": flags.addr, "ca": flags.ca, "cert": flags.cert, "key": flags.key,
+		"addr": flags.Addr, "ca": flags.CA, "cert": flags.Cert, "key": flags.Key,
 	}, strings.TrimPrefix(text, "\n"))
 }

@@ -14,17 +14,17 @@ import (
 )
 
 // showObject shows an object as one node has it, once that is as fresh as asked.
-func (a *app) showObject(cmd *cobra.Command, flags *connFlags, kind registry.ObjectKind, key, consistency string) error {
+func showObject(a *App, cmd *cobra.Command, flags *ConnFlags, kind registry.ObjectKind, key, consistency string) error {
 	want, err := store.ParseFreshness(consistency)
 	if err != nil {
-		return &usageError{"--consistency " + err.Error()}
+		return &UsageError{Reason: "--consistency " + err.Error()}
 	}
-	return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+	return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 		object, err := client.ReadObject(ctx, &clusterpb.ReadObjectRequest{Kind: uint32(kind), Name: key, Consistency: cluster.ReadConsistencyOf(want)})
 		if err != nil {
-			return plainError(err)
+			return UserError(err)
 		}
-		return a.result(objectDocument(object), objectText(object))
+		return a.PrintResult(objectDocument(object), objectText(object))
 	})
 }
 

@@ -13,7 +13,7 @@ import (
 // shownCommands is how many commands of an entry are listed for people; JSON has them all.
 const shownCommands = 20
 
-func newNodeSkipEntryCommand(a *app) *cobra.Command {
+func newNodeSkipEntryCommand(a *App) *cobra.Command {
 	var (
 		config string
 		skip   raftnode.Skip
@@ -32,13 +32,13 @@ the others once they run. If most nodes have applied it, do not skip it: run the
 		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if skip.Index == 0 {
-				return &usageError{"--index is required: the number of the entry to skip"}
+				return &UsageError{Reason: "--index is required: the number of the entry to skip"}
 			}
-			cfg, err := loadConfig(config)
+			cfg, err := LoadConfig(config)
 			if err != nil {
 				return err
 			}
-			return a.skipEntry(cfg, skip)
+			return skipEntry(a, cfg, skip)
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
@@ -54,14 +54,14 @@ type skippedCommand struct {
 	CLTRID string `json:"cltrid"`
 }
 
-func (a *app) skipEntry(cfg *node.Config, skip raftnode.Skip) error {
+func skipEntry(a *App, cfg *node.Config, skip raftnode.Skip) error {
 	entry, err := node.SkipEntry(cfg, skip)
 	if err != nil {
 		return err
 	}
 	document := map[string]any{"node": cfg.NodeID, "index": skip.Index, "digest": entry.Digest, "skipped": entry.IsSkipped}
 	if entry.WasSkipped {
-		return a.result(document, fmt.Sprintf("Node %s has skipped entry %d already.", cfg.NodeID, skip.Index))
+		return a.PrintResult(document, fmt.Sprintf("Node %s has skipped entry %d already.", cfg.NodeID, skip.Index))
 	}
 	commands := []skippedCommand{}
 	for _, c := range entry.Commands {
@@ -69,9 +69,9 @@ func (a *app) skipEntry(cfg *node.Config, skip raftnode.Skip) error {
 	}
 	document["commands"] = commands
 	if !entry.IsSkipped {
-		return a.result(document, fmt.Sprintf("Entry %d holds:\n%s\nNothing was changed. To skip it, add --digest %s", skip.Index, commandsText(commands), entry.Digest))
+		return a.PrintResult(document, fmt.Sprintf("Entry %d holds:\n%s\nNothing was changed. To skip it, add --digest %s", skip.Index, commandsText(commands), entry.Digest))
 	}
-	return a.result(document, fmt.Sprintf("Node %s skips entry %d. Do the same on every other node before you start them.", cfg.NodeID, skip.Index))
+	return a.PrintResult(document, fmt.Sprintf("Node %s skips entry %d. Do the same on every other node before you start them.", cfg.NodeID, skip.Index))
 }
 
 func commandsText(commands []skippedCommand) string {
@@ -79,7 +79,7 @@ func commandsText(commands []skippedCommand) string {
 	for _, c := range commands[:min(len(commands), shownCommands)] {
 		rows = append(rows, []string{c.Verb, c.Actor, c.CLTRID})
 	}
-	text := table(rows)
+	text := FormatTable(rows)
 	if more := len(commands) - shownCommands; more > 0 {
 		text += fmt.Sprintf("\nand %d more", more)
 	}

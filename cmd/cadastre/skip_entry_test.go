@@ -24,13 +24,13 @@ const (
 )
 
 func runFaulty() {
-	a := &app{stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr, beforeCommand: func(c *fsmpb.Command) {
+	a := &App{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, BeforeCommand: func(c *fsmpb.Command) {
 		if c.GetDomainCreate().GetName() == faultyDomain {
 			panic("a planted fault")
 		}
 	}}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
-	code := a.run(ctx, os.Args[1:])
+	code := Execute(ctx, a, os.Args[1:])
 	stop()
 	os.Exit(code)
 }
@@ -47,7 +47,7 @@ func TestStorySkippedEntryEndsAnOutage(t *testing.T) {
 	c.MustCLI("epp", "create", "host", "ns1.host.invalid")
 	o := killAll(t, c)
 	create := func(name string) error {
-		if r := c.CLI("epp", "create", "domain", name, "--ns", "ns1.host.invalid"); r.Code != exitOK {
+		if r := c.CLI("epp", "create", "domain", name, "--ns", "ns1.host.invalid"); r.Code != ExitOK {
 			return errors.New(r.Stdout + r.Stderr)
 		}
 		return nil
@@ -61,7 +61,7 @@ func TestStorySkippedEntryEndsAnOutage(t *testing.T) {
 	binary := program(t)
 	go func() {
 		r, err := devcluster.Run(ctx, binary, "epp", "create", "domain", faultyDomain, "--ns", "ns1.host.invalid", "--dev", c.Dir)
-		isDone <- err == nil && r.Code == exitOK
+		isDone <- err == nil && r.Code == ExitOK
 	}()
 	o.awaitHalts(2)
 	giveUp()
@@ -88,7 +88,7 @@ func TestStorySkippedEntryEndsAnOutage(t *testing.T) {
 	o.startWith(faulty, "n3")
 	c.Eventually(30*time.Second, "a registration after the outage", func() error { return create("after.example") })
 	requireSameState(t, c, 3)
-	if r := c.CLI("epp", "info", "domain", faultyDomain); r.Code == exitOK {
+	if r := c.CLI("epp", "info", "domain", faultyDomain); r.Code == ExitOK {
 		t.Errorf("the skipped command took effect: %s", r.Stdout)
 	}
 }

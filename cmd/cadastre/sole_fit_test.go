@@ -20,7 +20,7 @@ func rotateAuthority(t *testing.T, c *devtest.Cluster, dir string) []string {
 	ca := filepath.Join(c.Dir, "ca")
 	run := func(operator []string, args ...string) {
 		t.Helper()
-		if r := devtest.Run(t, program(t), append(append([]string{"ca", "rotate", "--dir", ca}, args...), operator...)...); r.Code != exitOK {
+		if r := devtest.Run(t, program(t), append(append([]string{"ca", "rotate", "--dir", ca}, args...), operator...)...); r.Code != ExitOK {
 			t.Fatalf("rotate %q: %s\n%s", args, r.Stderr, c.Logs())
 		}
 	}
@@ -42,9 +42,9 @@ func TestStoryWhatComesBackFitsTheFiles(t *testing.T) {
 		return nil
 	})
 	key := fmt.Sprintf("example %d", keyList(t, c).Keys[0].Tag)
-	backup, seal := filepath.Join(t.TempDir(), "monday.backup"), filepath.Join("tls", devSealFile)
+	backup, seal := filepath.Join(t.TempDir(), "monday.backup"), filepath.Join("tls", SealFile)
 	operator := rotateAuthority(t, c, t.TempDir())
-	if r := devtest.Run(t, program(t), append([]string{"backup", "--out", backup}, operator...)...); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), append([]string{"backup", "--out", backup}, operator...)...); r.Code != ExitOK {
 		t.Fatal(r.Stderr)
 	}
 	operator = rotateAuthority(t, c, t.TempDir())
@@ -63,7 +63,7 @@ func TestStoryWhatComesBackFitsTheFiles(t *testing.T) {
 	}
 	as := func(address string, args ...string) (string, error) {
 		r := devtest.Run(t, program(t), append(append(args, operator...), "--addr", address)...)
-		if r.Code != exitOK {
+		if r.Code != ExitOK {
 			return "", errors.New(r.Stderr)
 		}
 		return r.Stdout, nil

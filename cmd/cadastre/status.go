@@ -53,18 +53,18 @@ func statusObjects() []statusObject {
 	}
 }
 
-// newObjectCommands returns the groups of verbs by which operators act on registrars' objects.
-func newObjectCommands(a *app) []*cobra.Command {
+// NewObjectCommands returns the groups of verbs by which operators act on registrars' objects.
+func NewObjectCommands(a *App) []*cobra.Command {
 	var groups []*cobra.Command
 	for _, object := range statusObjects() {
-		flags := &connFlags{}
+		flags := &ConnFlags{}
 		group := &cobra.Command{
 			Use:     object.kind.String(),
 			Short:   "Set and remove server statuses of " + object.phrase(),
 			Long:    fmt.Sprintf("Shows %s, and sets and removes the statuses that only the registry can set. The registrar gets a message.", object.phrase()),
 			Example: statusExample(object),
 		}
-		flags.register(group)
+		flags.AddFlags(group)
 		group.AddCommand(newStatusCommand(a, flags, object), newObjectListCommand(a, flags, object.kind))
 		if object.kind == registry.KindDomain {
 			group.Short = "List, diagnose, lock, transfer, change and delete domains"
@@ -96,7 +96,7 @@ func statusExample(object statusObject) string {
 	return fmt.Sprintf("  cadastre %[1]s status %[2]s\n  cadastre %[1]s status %[2]s --add serverUpdateProhibited --reason 'court order'", object.kind, object.example)
 }
 
-func newStatusCommand(a *app, flags *connFlags, object statusObject) *cobra.Command {
+func newStatusCommand(a *App, flags *ConnFlags, object statusObject) *cobra.Command {
 	var change statusChange
 	cmd := &cobra.Command{
 		Use:   "status " + object.argument,
@@ -115,19 +115,19 @@ func newStatusCommand(a *app, flags *connFlags, object statusObject) *cobra.Comm
 			key := args[0]
 			if object.kind == registry.KindDomain || object.kind == registry.KindHost {
 				var err error
-				if key, err = typedName(key); err != nil {
+				if key, err = ParseName(key); err != nil {
 					return err
 				}
 			}
 			if show {
-				return a.showObject(cmd, flags, object.kind, key, change.consistency)
+				return showObject(a, cmd, flags, object.kind, key, change.consistency)
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				result, err := client.execute(ctx, object.command(key, &change))
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				result, err := client.Commit(ctx, object.command(key, &change))
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{object.kind.String(): key, "raft_index": result.GetIndex()}, fmt.Sprintf("Changed %s %s.", object.kind, key))
+				return a.PrintResult(map[string]any{object.kind.String(): key, "raft_index": result.GetIndex()}, fmt.Sprintf("Changed %s %s.", object.kind, key))
 			})
 		},
 	}
@@ -162,15 +162,15 @@ func (c *statusChange) isNone() bool {
 // check finds what is wrong with the flags before a node is asked.
 func (c *statusChange) check(kind registry.ObjectKind) error {
 	if len(c.add)+len(c.remove) == 0 {
-		return &usageError{"give --add or --remove"}
+		return &UsageError{Reason: "give --add or --remove"}
 	}
 	for _, s := range append(append([]string{}, c.add...), c.remove...) {
 		if !registry.IsServerStatus(kind, registry.Status(s)) {
-			return &usageError{fmt.Sprintf("%s: want one of %s", s, strings.Join(serverStatuses(kind), ", "))}
+			return &UsageError{Reason: fmt.Sprintf("%s: want one of %s", s, strings.Join(serverStatuses(kind), ", "))}
 		}
 	}
 	if c.caseID != "" && c.caseType == "" {
-		return &usageError{"--case-id and --case-type go together"}
+		return &UsageError{Reason: "--case-id and --case-type go together"}
 	}
 	return c.decision.check()
 }

@@ -22,7 +22,7 @@ func TestStatusFlags(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var out, errs strings.Builder
-			if code := run(t.Context(), test.args, strings.NewReader(""), &out, &errs); code != exitUsage || !strings.Contains(errs.String(), test.want) {
+			if code := Run(t.Context(), test.args, strings.NewReader(""), &out, &errs); code != ExitUsage || !strings.Contains(errs.String(), test.want) {
 				t.Errorf("%d %s, want %q", code, errs.String(), test.want)
 			}
 		})

@@ -110,7 +110,7 @@ func (s *registrySwitch) awaitKeys(count int) {
 	s.t.Helper()
 	s.await("the zone is signed", func() bool {
 		list := keyList(s.t, s.c)
-		signs := func(k keyDocument) bool {
+		signs := func(k KeyDocument) bool {
 			return k.State == "active" && strings.HasSuffix(list.SignedAs, fmt.Sprint("/", k.Tag))
 		}
 		return slices.ContainsFunc(list.Keys, signs) && len(parseZone(s.t, s.keysAt(s.c.Node("n1").DNS))) == count
@@ -134,9 +134,9 @@ func (s *registrySwitch) newDS() (record string) {
 func (s *registrySwitch) move() {
 	dates := "2020-01-01," + time.Now().AddDate(1, 0, 0).Format(time.DateOnly)
 	s.c.MustCLI("import", "csv", "--compare-zone", s.oldZone,
-		"--domains", tempFile(s.t, "d.csv", "name,sponsor,created_at,expires_at,name_servers,ds\n"+
+		"--domains", TempFile(s.t, "d.csv", "name,sponsor,created_at,expires_at,name_servers,ds\n"+
 			"secure.example,acme,"+dates+",ns.provider.invalid,"+switchDS+"\nplain.example,acme,"+dates+",ns.plain.example,\n"),
-		"--hosts", tempFile(s.t, "h.csv", "name,sponsor,addresses\nns.plain.example,acme,192.0.2.53\n"))
+		"--hosts", TempFile(s.t, "h.csv", "name,sponsor,addresses\nns.plain.example,acme,192.0.2.53\n"))
 	primary := s.c.Node("n1").DNS
 	waitReferral(s.t, s.c, "n1", "secure.example")
 	waitReferral(s.t, s.c, "n1", "plain.example")
@@ -145,7 +145,7 @@ func (s *registrySwitch) move() {
 		b.follow(primary)
 		s.awaitCopies(primary, b)
 		s.await("zone secondaries shows "+b.name, func() bool {
-			return slices.ContainsFunc(secondariesOf(s.t, s.c), func(d secondaryDocument) bool { return d.Name == b.name && d.Zone == "example" && d.Current })
+			return slices.ContainsFunc(secondariesOf(s.t, s.c), func(d SecondaryDocument) bool { return d.Name == b.name && d.Zone == "example" && d.Current })
 		})
 		s.outlastCaches()
 	}
@@ -188,7 +188,7 @@ func (s *registrySwitch) end(hadUnsignedPhase bool) {
 func (s *registrySwitch) requireRollover(role string) {
 	s.c.MustCLI("key", "roll", "example", "--role", role)
 	s.await("the next key is ready for the parent", func() bool {
-		return slices.ContainsFunc(keyList(s.t, s.c).Keys, func(k keyDocument) bool { return k.State == "ready" })
+		return slices.ContainsFunc(keyList(s.t, s.c).Keys, func(k KeyDocument) bool { return k.State == "ready" })
 	})
 }
 
@@ -230,12 +230,12 @@ func TestMigrationKeysReplaceThoseMadeHere(t *testing.T) {
 	s.sign(1)
 	requireLines(t, "key import", s.c.CLI(s.importArgs()...).Stderr, "--replace")
 	bob := operatorOf(t, s.c, "bob", t.TempDir(), "n1")
-	s.c.MustCLI("approval", "rules", "-f", tempFile(t, "rules.toml", "second_person = ['keys']"))
+	s.c.MustCLI("approval", "rules", "-f", TempFile(t, "rules.toml", "second_person = ['keys']"))
 	requireLines(t, "key import", s.c.CLI(s.importArgs("--replace")...).Stderr, "cadastre approval approve 1")
-	if r := devtest.Run(t, program(t), append([]string{"approval", "approve", "1"}, bob...)...); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), append([]string{"approval", "approve", "1"}, bob...)...); r.Code != ExitOK {
 		t.Fatal(r.Stderr)
 	}
-	s.c.MustCLI("approval", "rules", "-f", tempFile(t, "rules.toml", "second_person = []"))
+	s.c.MustCLI("approval", "rules", "-f", TempFile(t, "rules.toml", "second_person = []"))
 	s.awaitKeys(2)
 	s.requireEitherValid()
 	s.move()
@@ -247,7 +247,7 @@ func TestMigrationKeysStay(t *testing.T) {
 	s.sign(1)
 	s.oldZone = s.old.publish("example.", switchZone+s.keysAt(s.c.Node("n1").DNS))
 	s.await("the old primary has both keys", func() bool { return serialAt(s.old.address) == s.old.serial })
-	s.c.MustCLI("key", "import", "example", "--public", tempFile(t, "old.dnskey", s.keysAt(s.old.address)))
+	s.c.MustCLI("key", "import", "example", "--public", TempFile(t, "old.dnskey", s.keysAt(s.old.address)))
 	s.awaitKeys(3)
 	s.awaitCopies(s.old.address, s.secondaries...)
 	ds := s.c.MustCLI("key", "ds", "example")

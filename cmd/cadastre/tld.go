@@ -14,8 +14,8 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-func newTLDCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewTLDCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "tld",
 		Short: "Create TLDs, and show and change their policies",
@@ -23,12 +23,12 @@ func newTLDCommand(a *app) *cobra.Command {
 applying a policy file. docs/reference/tld-policy.md describes every setting.`,
 		Example: "  cadastre tld show example > example.toml\n  cadastre tld apply -f example.toml",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newTLDApplyCommand(a, flags), newTLDListCommand(a, flags), newTLDShowCommand(a, flags), newTLDTablesCommand(a), newTLDRemoveCommand(a, flags))
 	return cmd
 }
 
-func newTLDListCommand(a *app, flags *connFlags) *cobra.Command {
+func newTLDListCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the TLDs",
@@ -36,14 +36,14 @@ func newTLDListCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre tld list",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				clock, err := client.ClockGet(ctx, &clusterpb.ClockGetRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				now := time.UnixMilli(clock.GetTimeMs()).UTC()
 				rows := [][]string{{"TLD", "CREATE", "RENEW", "RESTORE", "CURRENCY", "SERVERS", "CREATED"}}
@@ -59,15 +59,15 @@ func newTLDListCommand(a *app, flags *connFlags) *cobra.Command {
 					prices := policy.UsualPrices(tld, now)
 					rows = append(rows, []string{t.GetName(), registry.FormatMinorUnits(prices.CreateMinor(1)),
 						registry.FormatMinorUnits(prices.RenewMinor(1)), registry.FormatMinorUnits(prices.RestoreMinor()),
-						p.GetCurrency(), strings.Join(servers, ","), instant(t.GetCreatedAtMs())})
+						p.GetCurrency(), strings.Join(servers, ","), FormatTime(t.GetCreatedAtMs())})
 				}
-				return a.result(document.Of(tlds...), table(rows))
+				return a.PrintResult(document.Of(tlds...), FormatTable(rows))
 			})
 		},
 	}
 }
 
-func newTLDShowCommand(a *app, flags *connFlags) *cobra.Command {
+func newTLDShowCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "show TLD",
 		Short:   "Print a TLD's policy as a file that you can edit and apply",
@@ -75,17 +75,17 @@ func newTLDShowCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre tld show example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				t, err := client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: args[0]})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				tld := tldOfProto(t)
 				text, err := document.TOML(tld)
 				if err != nil {
 					return err
 				}
-				return a.result(document.Of(tld)[0], text)
+				return a.PrintResult(document.Of(tld)[0], text)
 			})
 		},
 	}

@@ -24,7 +24,7 @@ type tldApplication struct {
 	yes, dryRun, isStrict bool
 }
 
-func newTLDApplyCommand(a *app, flags *connFlags) *cobra.Command {
+func newTLDApplyCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var how tldApplication
 	cmd := &cobra.Command{
 		Use:   "apply -f FILE",
@@ -41,15 +41,17 @@ sacrificial_domain, contacts_at_transfer and [approval] keep their current value
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case how.file == "":
-				return &usageError{"-f FILE is required"}
+				return &UsageError{Reason: "-f FILE is required"}
 			case how.file == "-" && !how.yes && !how.dryRun:
-				return &usageError{"-f - needs --yes, as the answer cannot come from standard input too"}
+				return &UsageError{Reason: "-f - needs --yes, as the answer cannot come from standard input too"}
 			}
-			tld, err := a.readTLDFile(how.file)
+			tld, err := ReadTLDFile(a, how.file)
 			if err != nil {
 				return err
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error { return a.applyPolicy(ctx, client, tld, &how) })
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				return reviewAndApplyPolicy(ctx, a, client, tld, &how)
+			})
 		},
 	}
 	f := cmd.Flags()
@@ -61,15 +63,15 @@ sacrificial_domain, contacts_at_transfer and [approval] keep their current value
 	return cmd
 }
 
-func (a *app) applyPolicy(ctx context.Context, client *admin, tld *registry.TLD, how *tldApplication) error {
-	current, err := readPolicyInForce(ctx, client, tld.Name)
+func reviewAndApplyPolicy(ctx context.Context, a *App, client *Client, tld *registry.TLD, how *tldApplication) error {
+	current, err := ReadCurrentPolicy(ctx, client, tld.Name)
 	if err != nil {
 		return err
 	}
 	policy.FillLeftOut(current.tld, tld)
 	warnings := policy.Warnings(tld)
 	for _, warning := range warnings {
-		a.say("Warning: %s.\n", warning)
+		a.Printf("Warning: %s.\n", warning)
 	}
 	if how.isStrict && len(warnings) > 0 {
 		return fmt.Errorf("the policy has %d warnings and --strict is given; nothing was changed", len(warnings))
@@ -78,12 +80,12 @@ func (a *app) applyPolicy(ctx context.Context, client *admin, tld *registry.TLD,
 	if err != nil {
 		return err
 	}
-	if !a.json {
-		if _, err := fmt.Fprint(a.stdout, joinLines(diff)); err != nil {
+	if !a.JSON {
+		if _, err := fmt.Fprint(a.Stdout, joinLines(diff)); err != nil {
 			return err
 		}
 	}
-	changed, err := a.changedPrices(ctx, client, &tld.Policy)
+	changed, err := changedPrices(ctx, a, client, &tld.Policy)
 	if err != nil {
 		return err
 	}
@@ -91,10 +93,10 @@ func (a *app) applyPolicy(ctx context.Context, client *admin, tld *registry.TLD,
 		"tld": tld.Name, "difference": append([]string{}, diff...), "applied": false, "price_changes_in_force": changed, "warnings": append([]string{}, warnings...),
 	}
 	if len(diff) == 0 || how.dryRun {
-		return a.result(document, fmt.Sprintf("%d lines differ; nothing was changed.", len(diff)))
+		return a.PrintResult(document, fmt.Sprintf("%d lines differ; nothing was changed.", len(diff)))
 	}
 	if !how.yes {
-		if err := a.confirm(fmt.Sprintf("Apply this to .%s?", tld.Name)); err != nil {
+		if err := a.Confirm(fmt.Sprintf("Apply this to .%s?", tld.Name)); err != nil {
 			return err
 		}
 	}
@@ -103,12 +105,12 @@ func (a *app) applyPolicy(ctx context.Context, client *admin, tld *registry.TLD,
 		return err
 	}
 	document["applied"], document["raft_index"] = true, result.GetIndex()
-	return a.result(document, fmt.Sprintf("Applied to .%s.", tld.Name))
+	return a.PrintResult(document, fmt.Sprintf("Applied to .%s.", tld.Name))
 }
 
-func (a *app) readTLDFile(file string) (*registry.TLD, error) {
+func ReadTLDFile(a *App, file string) (*registry.TLD, error) {
 	if file == "-" {
-		return document.Read(a.stdin, "standard input")
+		return document.Read(a.Stdin, "standard input")
 	}
 	f, err := os.Open(file)
 	if err != nil {
@@ -118,81 +120,81 @@ func (a *app) readTLDFile(file string) (*registry.TLD, error) {
 	return document.Read(f, file)
 }
 
-// policyInForce is the policy of a TLD as operators see it, with what tells whether it is still the same.
-type policyInForce struct {
-	document string // "" for a TLD that is to be made
+// CurrentPolicy is the policy of a TLD as operators see it, with what tells whether it is still the same.
+type CurrentPolicy struct {
+	Document string // "" for a TLD that is to be made
 	tld      *registry.TLD
 	revision *uint64
 }
 
-func readPolicyInForce(ctx context.Context, client *admin, name registry.DomainName) (policyInForce, error) {
+func ReadCurrentPolicy(ctx context.Context, client *Client, name registry.DomainName) (CurrentPolicy, error) {
 	current, err := client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: string(name)})
 	if err != nil {
-		if err = plainError(err); errors.Is(err, registry.CodeObjectDoesNotExist) {
+		if err = UserError(err); errors.Is(err, registry.CodeObjectDoesNotExist) {
 			err = nil
 		}
-		return policyInForce{}, err
+		return CurrentPolicy{}, err
 	}
 	tld := tldOfProto(current)
 	text, err := document.TOML(tld)
-	return policyInForce{document: text, tld: tld, revision: current.Revision}, err
+	return CurrentPolicy{Document: text, tld: tld, revision: current.Revision}, err
 }
 
 // difference returns the lines by which the policy in force and the new one differ.
-func (p *policyInForce) difference(tld *registry.TLD) ([]string, error) {
+func (p *CurrentPolicy) difference(tld *registry.TLD) ([]string, error) {
 	wanted, err := document.TOML(tld)
 	if err != nil {
 		return nil, err
 	}
-	return document.DiffLines(p.document, wanted), nil
+	return document.DiffLines(p.Document, wanted), nil
 }
 
 // replace puts the policy into force, unless another one has come in the place of p. Below the feature level at which
 // the cluster itself compares them, a change in the same moment may go unnoticed.
-func (p *policyInForce) replace(ctx context.Context, client *admin, tld *registry.TLD, reason string) (*fsmpb.Result, error) {
+func (p *CurrentPolicy) replace(ctx context.Context, client *Client, tld *registry.TLD, reason string) (*fsmpb.Result, error) {
 	if p.revision == nil {
-		now, err := readPolicyInForce(ctx, client, tld.Name)
+		now, err := ReadCurrentPolicy(ctx, client, tld.Name)
 		if err != nil {
 			return nil, err
 		}
-		if now.document != p.document {
+		if now.Document != p.Document {
 			return nil, fmt.Errorf("the policy of .%s was changed meanwhile; run the command again to see the difference", tld.Name)
 		}
 	}
 	return putTLD(ctx, client, tld, p.revision, reason)
 }
 
-// applyTLD puts the policy into force, whatever holds now.
-func applyTLD(ctx context.Context, client *admin, tld *registry.TLD, reason string) (*fsmpb.Result, error) {
+// ApplyTLD puts the policy into force, whatever holds now.
+func ApplyTLD(ctx context.Context, client *Client, tld *registry.TLD, reason string) (*fsmpb.Result, error) {
 	return putTLD(ctx, client, tld, nil, reason)
 }
 
-func putTLD(ctx context.Context, client *admin, tld *registry.TLD, revision *uint64, reason string) (*fsmpb.Result, error) {
-	return client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{
-		Name: string(tld.Name), Roid: newROIDPart(), Policy: fsm.PolicyToProto(&tld.Policy), ExpectedRevision: revision,
+func putTLD(ctx context.Context, client *Client, tld *registry.TLD, revision *uint64, reason string) (*fsmpb.Result, error) {
+	return client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{
+		Name: string(tld.Name), Roid: RandomID(), Policy: fsm.PolicyToProto(&tld.Policy), ExpectedRevision: revision,
 	}}})
 }
 
 // changedPrices returns the changes that hold by now in place of other prices of the policy, and tells of them.
-func (a *app) changedPrices(ctx context.Context, client *admin, p *registry.TLDPolicy) ([]document.PriceChange, error) {
+func changedPrices(ctx context.Context, a *App, client *Client, p *registry.TLDPolicy) ([]document.PriceChange, error) {
 	if len(p.PriceChanges) == 0 {
 		return []document.PriceChange{}, nil
 	}
 	now, err := client.ClockGet(ctx, &clusterpb.ClockGetRequest{})
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
 	changed := document.PriceChanges(policy.ChangesInForce(p, time.UnixMilli(now.GetTimeMs())))
-	if a.json {
+	if a.JSON {
 		return changed, nil
 	}
 	for i := range changed {
 		c := &changed[i]
 		if c.Class == "" {
-			a.say("create_price, renew_price, transfer_price and restore_price are overridden by the price_changes from %s: %s, %s, %s and %s.\n",
+			a.Printf("create_price, renew_price, transfer_price and restore_price are overridden by the price_changes from %s: %s, %s, %s and %s.\n",
 				c.From, c.CreatePrice, c.RenewPrice, c.TransferPrice, c.RestorePrice)
 		} else {
-			a.say("For all premium names of the class %s the price_changes from %s hold: %s a year, %s to renew and %s to restore.\n",
+			a.Printf("For all premium names of the class %s the price_changes from %s hold: %s a year, %s to renew and %s to restore.\n",
 				c.Class, c.From, c.CreatePrice, c.RenewPrice, c.RestorePrice)
 		}
 	}

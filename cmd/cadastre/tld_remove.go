@@ -9,7 +9,7 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-func newTLDRemoveCommand(a *app, flags *connFlags) *cobra.Command {
+func newTLDRemoveCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var (
 		reason string
 		yes    bool
@@ -23,21 +23,21 @@ does the serial: a TLD of the same name goes on where this one ended.`,
 		Example: "  cadastre tld remove test --reason 'the rehearsal is over'",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := typedName(args[0])
+			name, err := ParseName(args[0])
 			if err != nil {
 				return err
 			}
 			if !yes {
-				if err := a.confirm(fmt.Sprintf("Remove .%s with its policy, lists and keys?", name)); err != nil {
+				if err := a.Confirm(fmt.Sprintf("Remove .%s with its policy, lists and keys?", name)); err != nil {
 					return err
 				}
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_TldRemove{TldRemove: &fsmpb.TLDRemove{Tld: name}}})
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_TldRemove{TldRemove: &fsmpb.TLDRemove{Tld: name}}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"tld": name, "raft_index": result.GetIndex()}, fmt.Sprintf("Removed .%s.", name))
+				return a.PrintResult(map[string]any{"tld": name, "raft_index": result.GetIndex()}, fmt.Sprintf("Removed .%s.", name))
 			})
 		},
 	}

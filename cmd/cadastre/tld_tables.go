@@ -12,7 +12,7 @@ type idnTableDocument struct {
 	Version string `json:"version"`
 }
 
-func newTLDTablesCommand(a *app) *cobra.Command {
+func newTLDTablesCommand(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "tables",
 		Short: "List the built-in IDN tables",
@@ -29,7 +29,7 @@ in its policy. Others are given there as text, by idn_custom_tables.`,
 					rows = append(rows, []string{t.Tag, t.Name, t.Version})
 				}
 			}
-			return a.result(documents, table(rows))
+			return a.PrintResult(documents, FormatTable(rows))
 		},
 	}
 }

@@ -19,8 +19,8 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-func newTokenCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewTokenCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:   "token",
 		Short: "Create, list and revoke allocation tokens",
@@ -28,12 +28,12 @@ func newTokenCommand(a *app) *cobra.Command {
 price. It is shown once; the cluster keeps only its hash, and names it by the start of that.`,
 		Example: "  cadastre token create --name nic.example --unlocks-reserved --registrar acme\n  cadastre token list",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newTokenCreateCommand(a, flags), newTokenListCommand(a, flags), newTokenRevokeCommand(a, flags))
 	return cmd
 }
 
-func newTokenCreateCommand(a *app, flags *connFlags) *cobra.Command {
+func newTokenCreateCommand(a *App, flags *ConnFlags) *cobra.Command {
 	command := &fsmpb.AllocationTokenCreate{}
 	var from, until, price, reason string
 	cmd := &cobra.Command{
@@ -45,7 +45,7 @@ Without --price or --discount the name costs its usual price.`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if (command.Name == "") == (command.Tld == "") {
-				return &usageError{"give --name NAME or --tld TLD"}
+				return &UsageError{Reason: "give --name NAME or --tld TLD"}
 			}
 			for _, bound := range []struct {
 				flag, text string
@@ -56,26 +56,26 @@ Without --price or --discount the name costs its usual price.`,
 				}
 				at, err := timetext.Parse(bound.text)
 				if err != nil {
-					return &usageError{fmt.Sprintf("--%s: %v", bound.flag, err)}
+					return &UsageError{Reason: fmt.Sprintf("--%s: %v", bound.flag, err)}
 				}
 				*bound.into = at.UnixMilli()
 			}
 			if price != "" {
 				minor, err := document.ParseAmount(price)
 				if err != nil {
-					return &usageError{fmt.Sprintf("--price: %v", err)}
+					return &UsageError{Reason: fmt.Sprintf("--price: %v", err)}
 				}
 				command.PriceMinor = &minor
 			}
 			token := rand.Text() // 130 bits, beyond guessing
 			sum := sha256.Sum256([]byte(token))
 			command.TokenSha256 = sum[:]
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				_, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: command}})
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: command}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"token": token, "id": policy.TokenID(sum[:])}, token)
+				return a.PrintResult(map[string]any{"token": token, "id": policy.TokenID(sum[:])}, token)
 			})
 		},
 	}
@@ -93,8 +93,8 @@ Without --price or --discount the name costs its usual price.`,
 	return cmd
 }
 
-// tokenDocument is an allocation token without the token.
-type tokenDocument struct {
+// TokenDocument is an allocation token without the token.
+type TokenDocument struct {
 	ID              string `json:"id"`
 	SHA256          string `json:"sha256"`
 	Name            string `json:"name"`
@@ -116,11 +116,11 @@ type tokenDocument struct {
 	LastUsedFor     string `json:"last_used_for"`
 }
 
-func tokenDocumentOf(t *clusterpb.AllocationToken) tokenDocument {
-	d := tokenDocument{
+func tokenDocumentOf(t *clusterpb.AllocationToken) TokenDocument {
+	d := TokenDocument{
 		ID: policy.TokenID(t.GetTokenSha256()), SHA256: hex.EncodeToString(t.GetTokenSha256()), Name: t.GetName(), TLD: t.GetTld(), Registrar: t.GetRegistrar(),
 		State: "usable", Unlimited: t.GetUnlimited(), ValidFrom: optionalInstant(t.GetValidFromMs()), ValidUntil: optionalInstant(t.GetValidUntilMs()),
-		DiscountPercent: t.GetDiscountPercent(), UnlocksReserved: t.GetUnlocksReserved(), CreatedAt: instant(t.GetCreatedAtMs()), CreatedBy: t.GetCreatedBy(),
+		DiscountPercent: t.GetDiscountPercent(), UnlocksReserved: t.GetUnlocksReserved(), CreatedAt: FormatTime(t.GetCreatedAtMs()), CreatedBy: t.GetCreatedBy(),
 		RevokedAt: optionalInstant(t.GetRevokedAtMs()), Uses: t.GetUses(),
 		LastUsedAt: optionalInstant(t.GetLastUsedAtMs()), LastUsedBy: t.GetLastUsedBy(), LastUsedFor: t.GetLastUsedFor(),
 	}
@@ -141,10 +141,10 @@ func optionalInstant(ms int64) string {
 	if ms == 0 {
 		return ""
 	}
-	return instant(ms)
+	return FormatTime(ms)
 }
 
-func newTokenListCommand(a *app, flags *connFlags) *cobra.Command {
+func newTokenListCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the allocation tokens",
@@ -152,7 +152,7 @@ func newTokenListCommand(a *app, flags *connFlags) *cobra.Command {
 		Example: "  cadastre token list --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				documents, err := readTokens(ctx, client)
 				if err != nil {
 					return err
@@ -160,22 +160,22 @@ func newTokenListCommand(a *app, flags *connFlags) *cobra.Command {
 				rows := [][]string{{"TOKEN", "FOR", "REGISTRAR", "STATE", "USES", "PRICE", "DISCOUNT", "RESERVED", "UNTIL"}}
 				for _, d := range documents {
 					rows = append(rows, []string{d.ID, d.Name + d.TLD, d.Registrar, d.State, fmt.Sprint(d.Uses), d.Price,
-						unlessZero(uint64(d.DiscountPercent)), fmt.Sprint(d.UnlocksReserved), d.ValidUntil})
+						FormatNonZero(uint64(d.DiscountPercent)), fmt.Sprint(d.UnlocksReserved), d.ValidUntil})
 				}
-				return a.result(documents, table(rows))
+				return a.PrintResult(documents, FormatTable(rows))
 			})
 		},
 	}
 }
 
-func readTokens(ctx context.Context, client *admin) ([]tokenDocument, error) {
+func readTokens(ctx context.Context, client *Client) ([]TokenDocument, error) {
 	stream, err := client.AllocationTokens(ctx, &clusterpb.AllocationTokensRequest{})
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
-	documents := []tokenDocument{}
+	documents := []TokenDocument{}
 	for {
-		chunk, err := nextChunk(stream)
+		chunk, err := NextChunk(stream)
 		if err != nil {
 			return nil, err
 		}
@@ -188,7 +188,7 @@ func readTokens(ctx context.Context, client *admin) ([]tokenDocument, error) {
 	}
 }
 
-func newTokenRevokeCommand(a *app, flags *connFlags) *cobra.Command {
+func newTokenRevokeCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "revoke ID",
@@ -198,18 +198,18 @@ itself. Registrations that already used it are not affected.`,
 		Example: "  cadastre token revoke 5f16f4c7f149ac4f",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				hash, err := findToken(ctx, client, args[0])
 				if err != nil {
 					return err
 				}
-				result, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_AllocationTokenRevoke{
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_AllocationTokenRevoke{
 					AllocationTokenRevoke: &fsmpb.AllocationTokenRevoke{TokenSha256: hash},
 				}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"id": policy.TokenID(hash), "raft_index": result.GetIndex()}, fmt.Sprintf("Revoked token %s.", policy.TokenID(hash)))
+				return a.PrintResult(map[string]any{"id": policy.TokenID(hash), "raft_index": result.GetIndex()}, fmt.Sprintf("Revoked token %s.", policy.TokenID(hash)))
 			})
 		},
 	}
@@ -218,7 +218,7 @@ itself. Registrations that already used it are not affected.`,
 }
 
 // findToken returns the hash of the token that id is, or is the start of the hash of.
-func findToken(ctx context.Context, client *admin, id string) ([]byte, error) {
+func findToken(ctx context.Context, client *Client, id string) ([]byte, error) {
 	documents, err := readTokens(ctx, client)
 	if err != nil {
 		return nil, err

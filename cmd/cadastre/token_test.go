@@ -55,7 +55,7 @@ func TestStoryNodeWithToken(t *testing.T) {
 		}
 		return nil
 	})
-	var next keyDocument
+	var next KeyDocument
 	c.Eventually(time.Minute, "the key of the token at the apex", func() error {
 		for _, k := range keyList(t, c).Keys {
 			if next = k; k.State == "ready" {

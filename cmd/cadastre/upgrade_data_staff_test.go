@@ -41,7 +41,7 @@ func guardWithRoles(t *testing.T, c *devtest.Cluster, people ...string) {
 	}
 	c.MustCLI("person", "set", "offline", "--role", "viewer")
 	c.MustCLI("person", "set", "--others", "--role", "viewer")
-	c.MustCLI("approval", "rules", "-f", tempFile(t, "rules.toml", everyApprovalRule))
+	c.MustCLI("approval", "rules", "-f", TempFile(t, "rules.toml", everyApprovalRule))
 }
 
 // fillKeptStaff adds a case, a registry lock, changes that wait for review, a freeze, roles,
@@ -49,11 +49,11 @@ func guardWithRoles(t *testing.T, c *devtest.Cluster, people ...string) {
 func fillKeptStaff(t *testing.T, c *devtest.Cluster, m *upgradeManifest) {
 	t.Helper()
 	policy := strings.NewReplacer("name = 'example'", "name = 'review'", "sacrificial.example", "sacrificial.review", "'EXAMPLE'", "'REVIEW'").Replace(c.MustCLI("tld", "show", "example"))
-	c.MustCLI("tld", "apply", "--yes", "-f", tempFile(t, "review.toml", policy))
+	c.MustCLI("tld", "apply", "--yes", "-f", TempFile(t, "review.toml", policy))
 	c.MustCLI("registrar", "set", "registrar-b", "--add-tld", "review")
 	c.MustCLI("epp", "-r", "registrar-b", "create", "domain", keptPendingUpdate)
 	policy = strings.Replace(c.MustCLI("tld", "show", "review"), "needed_for = []", "needed_for = ['create', 'delegation']", 1)
-	c.MustCLI("tld", "apply", "--yes", "-f", tempFile(t, "review.toml", policy))
+	c.MustCLI("tld", "apply", "--yes", "-f", TempFile(t, "review.toml", policy))
 	c.MustCLI("epp", "-r", "registrar-b", "create", "domain", keptPendingCreate)
 	m.ReservedMinor += keptCreateMinor
 	c.MustCLI("epp", "-r", "registrar-b", "update", "domain", keptPendingUpdate, "--add-ns", "ns1.host.invalid,ns2.host.invalid")
@@ -76,7 +76,7 @@ func fillKeptStaff(t *testing.T, c *devtest.Cluster, m *upgradeManifest) {
 
 	guardWithRoles(t, c, "op", "op2")
 	for _, args := range [][]string{{"domain", "delete", m.Domains[keptWaiting], "--reason", "kept"}, {"key", "roll", "example"}} {
-		if r := c.CLI(args...); r.Code != exitWaits {
+		if r := c.CLI(args...); r.Code != ExitPending {
 			t.Fatalf("%q does not wait: %d %s", args, r.Code, r.Stderr)
 		}
 	}
@@ -109,7 +109,7 @@ type operateFunc func(args ...string) devcluster.Result
 func withSecondPerson(t *testing.T, first, second operateFunc, args ...string) devcluster.Result {
 	t.Helper()
 	r := first(args...)
-	if r.Code != exitWaits {
+	if r.Code != ExitPending {
 		return r
 	}
 	return second("approval", "approve", fmt.Sprint(slices.Max(waitingProposals(t, second))))
@@ -118,7 +118,7 @@ func withSecondPerson(t *testing.T, first, second operateFunc, args ...string) d
 // waitingProposals returns the numbers of those that wait.
 func waitingProposals(t *testing.T, operate operateFunc) (numbers []uint64) {
 	t.Helper()
-	var proposals []proposalDocument
+	var proposals []ProposalDocument
 	r := operate("approval", "list", "--json")
 	if err := json.Unmarshal([]byte(r.Stdout), &proposals); err != nil {
 		t.Fatalf("approval list: %v: %s%s", err, r.Stdout, r.Stderr)

@@ -99,10 +99,10 @@ func TestMakeUpgradeData(t *testing.T) {
 	config := c.Node("n1").Config
 	c.KillNode("n1")
 	m.Held[keptKilled] = packFolder(t, binary, config, filepath.Join(out, keptKilled+".tar.xz"))
-	if r := devtest.Run(t, binary, "dev", "--dir", c.Dir, "--start", "n1"); r.Code != exitOK {
+	if r := devtest.Run(t, binary, "dev", "--dir", c.Dir, "--start", "n1"); r.Code != ExitOK {
 		t.Fatalf("start again: %s", r.Stderr)
 	}
-	if code := c.Stop(); code != exitOK {
+	if code := c.Stop(); code != ExitOK {
 		t.Fatalf("stopping ended with %d", code)
 	}
 	m.Held[keptStopped] = packFolder(t, binary, config, filepath.Join(out, keptStopped+".tar.xz"))
@@ -171,7 +171,7 @@ type heldAnswer struct {
 func verifyNode(t *testing.T, binary, config string) (held heldAnswer) {
 	t.Helper()
 	r := devtest.Run(t, binary, "node", "verify", "--json", "--config", config)
-	if r.Code != exitOK {
+	if r.Code != ExitOK {
 		t.Fatalf("node verify: %s", r.Stderr)
 	}
 	if err := json.Unmarshal([]byte(r.Stdout), &held); err != nil {
@@ -265,7 +265,7 @@ func TestUpgradeData(t *testing.T) {
 		}
 		t.Run(filepath.Base(release)+"/backup", func(t *testing.T) {
 			config, connection := keptNode(t, t.TempDir(), m.ClusterID, "n2") // n1 would have to keep its addresses
-			if r := devtest.Run(t, program(t), "restore", "--new-cluster", "--from", keptFile(t, release, keptBackup), "--config", config); r.Code != exitOK {
+			if r := devtest.Run(t, program(t), "restore", "--new-cluster", "--from", keptFile(t, release, keptBackup), "--config", config); r.Code != ExitOK {
 				t.Fatalf("restore: %s", r.Stderr)
 			}
 			restored := m
@@ -309,10 +309,10 @@ func workOn(t *testing.T, config string, connection []string, m *upgradeManifest
 		}
 	}
 	first, second := as("op"), as("op2")
-	await.True(t, 30*time.Second, "the node leads", func() bool { return first("zone", "status").Code == exitOK })
+	await.True(t, 30*time.Second, "the node leads", func() bool { return first("zone", "status").Code == ExitOK })
 	commands := [][]string{{"cluster", "raise-level"}, {"history", m.Domains[0]}, {"registrar", "set", "registrar-a", "--name", "Kept and renamed"}, {"registrar", "list"}}
 	for _, args := range commands {
-		if r := withSecondPerson(t, first, second, args...); r.Code != exitOK {
+		if r := withSecondPerson(t, first, second, args...); r.Code != ExitOK {
 			t.Errorf("%q: %s", args, r.Stderr)
 		}
 	}

@@ -61,7 +61,7 @@ type featuresAnswer struct {
 	Level      uint32           `json:"level"`
 	CanRaiseTo uint32           `json:"can_raise_to"`
 	Obstacles  []string         `json:"obstacles"`
-	Members    []featuresMember `json:"members"`
+	Members    []FeaturesMember `json:"members"`
 }
 
 func (o *offlineCluster) features(id string) featuresAnswer {
@@ -77,7 +77,7 @@ func (o *offlineCluster) features(id string) featuresAnswer {
 func (o *offlineCluster) leadOn(id string) {
 	o.t.Helper()
 	o.c.Eventually(30*time.Second, id+" leads", func() error {
-		if r := o.try(id, "cluster", "transfer-leader", id); r.Code != exitOK {
+		if r := o.try(id, "cluster", "transfer-leader", id); r.Code != ExitOK {
 			return fmt.Errorf("transfer: %s", r.Stderr)
 		}
 		answer, err := o.members(id)
@@ -136,7 +136,7 @@ func TestStoryRollingUpgrade(t *testing.T) {
 func rollingUpgrade(t *testing.T, before string) {
 	c := devtest.Start(t, before)
 	info := c.Info()
-	if code := c.Stop(); code != exitOK {
+	if code := c.Stop(); code != ExitOK {
 		t.Fatalf("stopping ended with %d", code)
 	}
 	o := newOffline(t, c, info)
@@ -199,7 +199,7 @@ func (o *offlineCluster) refuseRaise() {
 		o.t.Errorf("in the mix: %+v", found)
 	}
 	r := o.try("n1", "cluster", "raise-level")
-	if r.Code != exitError || !strings.Contains(r.Stderr, "not every member supports it") || !strings.Contains(r.Stderr, "node n2 runs") {
+	if r.Code != ExitError || !strings.Contains(r.Stderr, "not every member supports it") || !strings.Contains(r.Stderr, "node n2 runs") {
 		o.t.Errorf("raise-level in the mix: %d %s", r.Code, r.Stderr)
 	}
 }

@@ -7,11 +7,11 @@ import (
 	"cadastre/registry"
 )
 
-// waitingParts are the numbers of the proposals that the parts of a long list have become.
-type waitingParts []string
+// PendingProposals are the numbers of the proposals that the parts of a long list have become.
+type PendingProposals []string
 
-// takes says whether the error only tells that a part waits for a second person, so that the next one is to be sent.
-func (w *waitingParts) takes(err error) bool {
+// Collect says whether the error only tells that a part waits for a second person, so that the next one is to be sent.
+func (w *PendingProposals) Collect(err error) bool {
 	refused, is := errors.AsType[*registry.Error](err)
 	if !is || refused.Code != registry.CodeSecondPerson {
 		return false
@@ -20,8 +20,8 @@ func (w *waitingParts) takes(err error) bool {
 	return true
 }
 
-// refusal names all that waits, nil if nothing does.
-func (w *waitingParts) refusal() error {
+// Err names all that waits, nil if nothing does.
+func (w *PendingProposals) Err() error {
 	if len(*w) == 0 {
 		return nil
 	}

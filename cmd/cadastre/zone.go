@@ -9,21 +9,21 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-func newZoneCommand(a *app) *cobra.Command {
-	flags := &connFlags{}
+func NewZoneCommand(a *App) *cobra.Command {
+	flags := &ConnFlags{}
 	cmd := &cobra.Command{
 		Use:     "zone",
 		Short:   "Export zones, show their status, and resume paused publication",
 		Long:    "Exports a TLD's published zone, shows its serial and whether its publication is paused, and lists the secondaries that copy zones from a node.",
 		Example: "  cadastre zone export example -o example.zone\n  cadastre zone secondaries",
 	}
-	flags.register(cmd)
+	flags.AddFlags(cmd)
 	cmd.AddCommand(newZoneExportCommand(a, flags), newZoneSecondariesCommand(a, flags), newZoneStatusCommand(a, flags), newZoneReleaseCommand(a, flags))
 	return cmd
 }
 
-// secondaryDocument is a secondary's state as --json prints it.
-type secondaryDocument struct {
+// SecondaryDocument is a secondary's state as --json prints it.
+type SecondaryDocument struct {
 	Node           string `json:"node"`
 	Name           string `json:"name"`
 	Address        string `json:"address"`
@@ -38,7 +38,7 @@ type secondaryDocument struct {
 	Error          string `json:"error,omitempty"`
 }
 
-func newZoneSecondariesCommand(a *app, flags *connFlags) *cobra.Command {
+func newZoneSecondariesCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "secondaries",
 		Short: "Show a node's secondaries and the serials that they serve",
@@ -48,32 +48,32 @@ configuration of a node ("dns.secondary"); ask each node about its own.`,
 		Example: "  cadastre zone secondaries --dev /tmp/cadastre --node n1",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				response, err := client.ZoneSecondaries(ctx, &clusterpb.ZoneSecondariesRequest{})
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
 				rows := [][]string{{"NODE", "SECONDARY", "ADDRESS", "ZONE", "SERIAL", "ACKNOWLEDGED", "SERVES", "STATE"}}
-				documents := []secondaryDocument{}
+				documents := []SecondaryDocument{}
 				for _, s := range response.GetSecondaries() {
 					d := documentOfSecondary(response.GetNodeId(), s)
 					documents = append(documents, d)
 					rows = append(rows, []string{d.Node, d.Name, d.Address, d.Zone, fmt.Sprint(d.Serial), known(d.Acknowledged, d.AcknowledgedAt),
 						known(d.Held, d.HeldAt), d.state()})
 				}
-				return a.result(documents, table(rows))
+				return a.PrintResult(documents, FormatTable(rows))
 			})
 		},
 	}
 }
 
-func documentOfSecondary(node string, s *clusterpb.ZoneSecondary) secondaryDocument {
-	d := secondaryDocument{Node: node, Name: s.GetName(), Address: s.GetAddress(), Zone: s.GetZone(), Serial: s.GetSerial(), Attempts: s.GetAttempts(), Error: s.GetError()}
+func documentOfSecondary(node string, s *clusterpb.ZoneSecondary) SecondaryDocument {
+	d := SecondaryDocument{Node: node, Name: s.GetName(), Address: s.GetAddress(), Zone: s.GetZone(), Serial: s.GetSerial(), Attempts: s.GetAttempts(), Error: s.GetError()}
 	if s.GetAcknowledgedAtMs() != 0 {
-		d.Acknowledged, d.AcknowledgedAt = s.GetAcknowledged(), instant(s.GetAcknowledgedAtMs())
+		d.Acknowledged, d.AcknowledgedAt = s.GetAcknowledged(), FormatTime(s.GetAcknowledgedAtMs())
 	}
 	if s.GetHeldAtMs() != 0 {
-		d.Held, d.HeldAt = s.GetHeld(), instant(s.GetHeldAtMs())
+		d.Held, d.HeldAt = s.GetHeld(), FormatTime(s.GetHeldAtMs())
 		d.Current = d.Held == d.Serial
 	}
 	return d
@@ -86,7 +86,7 @@ func known(serial uint32, at string) string {
 	return fmt.Sprint(serial)
 }
 
-func (d *secondaryDocument) state() string {
+func (d *SecondaryDocument) state() string {
 	switch {
 	case d.Error != "":
 		return d.Error

@@ -20,7 +20,7 @@ import (
 	"cadastre/zone"
 )
 
-func newZoneExportCommand(a *app, flags *connFlags) *cobra.Command {
+func newZoneExportCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:   "export TLD",
@@ -34,13 +34,13 @@ complete.`,
 		Example: "  cadastre zone export example -o example.zone\n  cadastre zone export example --dev /tmp/cadastre --node n2 | dnssec-verify -o example /dev/stdin",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			client, err := flags.dial(cmd.Context())
+			client, err := flags.Dial(cmd.Context())
 			if err != nil {
 				return err
 			}
-			defer client.close()
+			defer client.Close()
 			if output == "" || output == "-" {
-				_, err := exportZone(cmd.Context(), client, args[0], a.stdout, "")
+				_, err := exportZone(cmd.Context(), client, args[0], a.Stdout, "")
 				return err
 			}
 			return exportFile(cmd.Context(), a, client, args[0], output)
@@ -61,7 +61,7 @@ type exported struct {
 }
 
 // exportFile writes the zone beside the file and puts it in its place when it is whole.
-func exportFile(ctx context.Context, a *app, client *admin, tld, path string) error {
+func exportFile(ctx context.Context, a *App, client *Client, tld, path string) error {
 	dir := filepath.Dir(path)
 	f, err := os.CreateTemp(dir, ".zone-*")
 	if err != nil {
@@ -82,23 +82,23 @@ func exportFile(ctx context.Context, a *app, client *admin, tld, path string) er
 		return errors.Join(err, os.Remove(f.Name()))
 	}
 	done.File = path
-	return a.result(done, fmt.Sprintf("Wrote the zone %s, serial %d, %d records, to %s.\n", done.TLD, done.Serial, done.Records, path))
+	return a.PrintResult(done, fmt.Sprintf("Wrote the zone %s, serial %d, %d records, to %s.\n", done.TLD, done.Serial, done.Records, path))
 }
 
 // exportZone writes a zone; runs that do not fit into memory go to tempDir.
-func exportZone(ctx context.Context, client *admin, tld string, w io.Writer, tempDir string) (*exported, error) {
+func exportZone(ctx context.Context, client *Client, tld string, w io.Writer, tempDir string) (*exported, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, err := client.ZoneExport(ctx, &clusterpb.ZoneExportRequest{Tld: tld})
 	if err != nil {
-		return nil, plainError(err)
+		return nil, UserError(err)
 	}
 	out := &exported{TLD: tld}
 	sorter := &linesort.Sorter{Dir: tempDir}
 	defer sorter.Remove()
 	soa, ttlSeconds := "", uint32(0)
 	for done := false; !done; {
-		chunk, err := nextChunk(stream)
+		chunk, err := NextChunk(stream)
 		if err != nil {
 			return nil, err
 		}

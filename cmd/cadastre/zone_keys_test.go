@@ -29,7 +29,7 @@ import (
 )
 
 type keyListAnswer struct {
-	Keys     []keyDocument `json:"keys"`
+	Keys     []KeyDocument `json:"keys"`
 	SignedAs string        `json:"signed_as"`
 }
 
@@ -53,7 +53,7 @@ func privateKeys(t *testing.T, info *devcluster.Info, node string) (secrets [][]
 		t.Fatal(err)
 	}
 	defer func() { _ = st.Close() }()
-	keys, err := keystore.Open(filepath.Join(n.Data, "keys"), filepath.Join(filepath.Dir(n.Config), "tls", devSealFile))
+	keys, err := keystore.Open(filepath.Join(n.Data, "keys"), filepath.Join(filepath.Dir(n.Config), "tls", SealFile))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -152,7 +152,7 @@ func (s *secondary) kill() {
 
 // serialAt asks a name server for the serial of the zone; 0 without an answer.
 func serialAt(address string) uint32 {
-	r, err := queryDNS(context.Background(), address, "example", dns.TypeSOA)
+	r, err := QueryDNS(context.Background(), address, "example", dns.TypeSOA)
 	if err != nil || len(r.Answer) == 0 {
 		return 0
 	}
@@ -216,7 +216,7 @@ func configureSecondaries(t *testing.T, c *devtest.Cluster, node string, seconda
 		t.Fatal(err)
 	}
 	c.KillNode(node)
-	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", node); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", node); r.Code != ExitOK {
 		t.Fatal(r.Stderr)
 	}
 }
@@ -290,7 +290,7 @@ func TestStorySecondariesFollow(t *testing.T) {
 			c.MustCLI("epp", "delete", "domain", "late-1.example")
 		}
 		c.Eventually(catchUpTime, "the late registration is published", func() error {
-			r, err := queryDNS(context.Background(), primary, fmt.Sprintf("late-%d.example", i), dns.TypeNS)
+			r, err := QueryDNS(context.Background(), primary, fmt.Sprintf("late-%d.example", i), dns.TypeNS)
 			if err == nil && len(r.Ns) == 0 {
 				err = errors.New("no delegation yet")
 			}
@@ -324,9 +324,9 @@ func TestStorySecondariesFollow(t *testing.T) {
 	requireTransfers(t, c, want)
 }
 
-func secondariesOf(t *testing.T, c *devtest.Cluster) []secondaryDocument {
+func secondariesOf(t *testing.T, c *devtest.Cluster) []SecondaryDocument {
 	t.Helper()
-	var list []secondaryDocument
+	var list []SecondaryDocument
 	if err := json.Unmarshal([]byte(c.MustCLI("zone", "secondaries", "--node", "n1", "--json")), &list); err != nil {
 		t.Fatal(err)
 	}

@@ -12,8 +12,8 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// zoneStatusDocument is how far a zone is published, as --json prints it.
-type zoneStatusDocument struct {
+// ZoneStatusDocument is how far a zone is published, as --json prints it.
+type ZoneStatusDocument struct {
 	TLD           string  `json:"tld"`
 	Serial        uint32  `json:"serial"`
 	Publications  uint64  `json:"publications"`
@@ -31,7 +31,7 @@ type zoneStatusDocument struct {
 	LeftOut []string `json:"left_out,omitempty"`
 }
 
-func newZoneStatusCommand(a *app, flags *connFlags) *cobra.Command {
+func newZoneStatusCommand(a *App, flags *ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status [TLD]",
 		Short: "Show each zone's serial and whether its publication is paused",
@@ -42,42 +42,42 @@ follow the table, each with the command that fixes it.`,
 		Example: "  cadastre zone status",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
 				req := &clusterpb.ZoneStatusRequest{}
 				if len(args) > 0 {
 					req.Tld = args[0]
 				}
 				response, err := client.ZoneStatus(ctx, req)
 				if err != nil {
-					return plainError(err)
+					return UserError(err)
 				}
-				documents := []zoneStatusDocument{}
+				documents := []ZoneStatusDocument{}
 				rows := [][]string{{"ZONE", "SERIAL", "DELEGATIONS", "REMOVED", "STATE", "SIGNED AS"}}
 				for _, z := range response.GetZones() {
-					d := documentOfZone(z)
+					d := NewZoneStatusDocument(z)
 					count := "not counted yet"
 					if d.Delegations != nil {
 						count = fmt.Sprint(*d.Delegations)
 					}
 					documents = append(documents, d)
-					rows = append(rows, []string{d.TLD, fmt.Sprint(d.Serial), count, fmt.Sprintf("%d of %d", d.Removed, d.MaxRemoved), d.state(), cmp.Or(d.SignedAs, "not signed")})
+					rows = append(rows, []string{d.TLD, fmt.Sprint(d.Serial), count, fmt.Sprintf("%d of %d", d.Removed, d.MaxRemoved), d.State(), cmp.Or(d.SignedAs, "not signed")})
 				}
-				text := table(rows)
+				text := FormatTable(rows)
 				for i := range documents {
 					for _, trouble := range slices.Concat(documents[i].KeyTroubles, documents[i].LeftOut) {
 						text += fmt.Sprintf("\n%s: %s", documents[i].TLD, trouble)
 					}
 				}
-				return a.result(documents, text)
+				return a.PrintResult(documents, text)
 			})
 		},
 	}
 }
 
-func documentOfZone(z *clusterpb.ZoneStatus) zoneStatusDocument {
-	d := zoneStatusDocument{
+func NewZoneStatusDocument(z *clusterpb.ZoneStatus) ZoneStatusDocument {
+	d := ZoneStatusDocument{
 		TLD: z.GetTld(), Serial: z.GetSerial(), Publications: z.GetPublications(), SignedAs: z.GetSignedAs(), Removed: z.GetRemoved(), MaxRemoved: z.GetMaxRemoved(),
-		HeldSince: instant(z.GetHeldAtMs()), Limit: z.GetLimit(), ReleasedUntil: instant(z.GetReleasedUntilMs()), DSGoneSince: instant(z.GetDsGoneAtMs()),
+		HeldSince: FormatTime(z.GetHeldAtMs()), Limit: z.GetLimit(), ReleasedUntil: FormatTime(z.GetReleasedUntilMs()), DSGoneSince: FormatTime(z.GetDsGoneAtMs()),
 		KeyTroubles: z.GetKeyTroubles(), LeftOut: z.GetLeftOut(),
 	}
 	if z.GetCounted() {
@@ -87,7 +87,7 @@ func documentOfZone(z *clusterpb.ZoneStatus) zoneStatusDocument {
 	return d
 }
 
-func (d *zoneStatusDocument) state() string {
+func (d *ZoneStatusDocument) State() string {
 	switch {
 	case d.HeldSince != "":
 		return "held since " + d.HeldSince + ": " + d.Limit
@@ -100,7 +100,7 @@ func (d *zoneStatusDocument) state() string {
 	}
 }
 
-func newZoneReleaseCommand(a *app, flags *connFlags) *cobra.Command {
+func newZoneReleaseCommand(a *App, flags *ConnFlags) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "release TLD",
@@ -114,14 +114,14 @@ NAME". This command then publishes all waiting changes and lifts the limit for a
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if reason == "" {
-				return &usageError{"--reason is required: the history keeps it"}
+				return &UsageError{Reason: "--reason is required: the history keeps it"}
 			}
-			return flags.withAdmin(cmd, func(ctx context.Context, client *admin) error {
-				_, err := client.execute(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: args[0]}}})
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *Client) error {
+				_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: args[0]}}})
 				if err != nil {
 					return err
 				}
-				return a.result(map[string]any{"tld": args[0]}, fmt.Sprintf("The zone %s is published again.", args[0]))
+				return a.PrintResult(map[string]any{"tld": args[0]}, fmt.Sprintf("The zone %s is published again.", args[0]))
 			})
 		},
 	}

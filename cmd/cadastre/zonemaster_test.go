@@ -74,11 +74,11 @@ func TestZonemaster(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.KillNode("n1")
-	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != exitOK {
+	if r := devtest.Run(t, program(t), "dev", "--dir", c.Dir, "--start", "n1"); r.Code != ExitOK {
 		t.Fatal(r.Stderr)
 	}
 	c.Eventually(catchUpTime, "both servers of the zone", func() error {
-		reply, err := queryDNS(context.Background(), "127.0.0.12:53", "example", dns.TypeNS)
+		reply, err := QueryDNS(context.Background(), "127.0.0.12:53", "example", dns.TypeNS)
 		if err == nil && len(reply.Answer) != 2 {
 			err = errors.New("not yet two servers")
 		}
