@@ -55,7 +55,7 @@ test: ## Run the tests, and say which were skipped and why; up to five minutes o
 	@set -o pipefail; $(GO) test -vet=off -v -skip '^TestStory' -p $(TEST_PACKAGES) -timeout $(TEST_TIMEOUT) ./... 2>&1 | awk -f .ci/report.awk
 	@echo "Left out: the stories of whole clusters. make test-stories runs them."
 
-# Folders whose tests have stories, those of bench last: they would hold up cmd/cadastre, which takes longest. Stories wait half of the time, so three
+# Folders whose tests have stories, those of bench last: they would hold up test/e2e, which takes longest. Stories wait half of the time, so three
 # of a folder run at once on two cores.
 STORIES = $(shell grep -rl --include='*_test.go' '^func TestStory' . | xargs -n 1 dirname | sort -ru)
 
@@ -127,7 +127,7 @@ generate: ## Make the protobuf code anew (needs protoc, protoc-gen-go, protoc-ge
 
 .PHONY: reference
 reference: ## Write the generated pages of docs/reference anew.
-	$(GO) test ./node ./registry/policy/document ./internal/settingsdoc ./cmd/cadastre -run 'Reference$$' -count 1 -rewrite
+	$(GO) test ./node ./registry/policy/document ./internal/settingsdoc ./test/e2e -run 'Reference$$' -count 1 -rewrite
 
 .PHONY: console-files
 console-files: ## Copy the console's fonts and axe-core anew (needs npm), and check their sums.
@@ -147,7 +147,7 @@ freeze-level: ## Keep the log's language as that of feature level LEVEL, before 
 .PHONY: upgrade-data
 upgrade-data: ## Keep data of release RELEASE, made by the present sources or PROGRAM: folders, a backup, and with the sources the log of the tests.
 	@test -n "$(RELEASE)" || { echo "say which: make upgrade-data RELEASE=v1.2.3 [PROGRAM=/path/to/its/cadastre]"; exit 2; }
-	CADASTRE_UPGRADE_DATA=$(CURDIR)/testdata/upgrade/$(RELEASE) CADASTRE_UPGRADE_PROGRAM=$(PROGRAM) $(GO) test ./cmd/cadastre -run '^TestMakeUpgradeData$$' -count 1 -v
+	CADASTRE_UPGRADE_DATA=$(CURDIR)/testdata/upgrade/$(RELEASE) CADASTRE_UPGRADE_PROGRAM=$(PROGRAM) $(GO) test ./test/e2e -run '^TestMakeUpgradeData$$' -count 1 -v
 	@if [ -z "$(PROGRAM)" ]; then set -e; rm -f testdata/upgrade/$(RELEASE)/*.jsonl.gz; \
 	  export CADASTRE_KEEP_LOG=$$(mktemp -d); trap 'rm -r $$CADASTRE_KEEP_LOG' EXIT; \
 	  $(GO) test ./fsm/... -skip '^TestKeptLogs$$' -count 1; \
@@ -155,7 +155,7 @@ upgrade-data: ## Keep data of release RELEASE, made by the present sources or PR
 
 .PHONY: keep-released
 keep-released: build ## At a release: add what the program offers (verbs, keys, metrics, output) to the lists of what stays.
-	CADASTRE_KEEP_RELEASED=$(CURDIR)/$(BIN) $(GO) test ./cmd/cadastre ./node -run '^TestReleased' -count 1
+	CADASTRE_KEEP_RELEASED=$(CURDIR)/$(BIN) $(GO) test ./test/e2e ./node -run '^TestReleased' -count 1
 
 # How many delegations `make bench NAME=sign` signs.
 SIGN_DELEGATIONS ?= 1000000
@@ -169,14 +169,14 @@ MIGRATION_DOMAINS ?= 100000
 
 .PHONY: test-migration
 test-migration: ## A registry of MIGRATION_DOMAINS domains rebuilt from its deposit, a month of differentials, a move from another name server.
-	CADASTRE_TEST_MIGRATION=1 CADASTRE_MIGRATION_DOMAINS=$(MIGRATION_DOMAINS) $(GO) test ./escrow/migration ./cmd/cadastre -run '^TestMigration' -count 1 -v -timeout 30m
+	CADASTRE_TEST_MIGRATION=1 CADASTRE_MIGRATION_DOMAINS=$(MIGRATION_DOMAINS) $(GO) test ./escrow/migration ./test/e2e -run '^TestMigration' -count 1 -v -timeout 30m
 
 # How many delegations `make bench NAME=import` imports.
 IMPORT_DELEGATIONS ?= 1000000
 
 .PHONY: bench-import
 bench-import: ## Import a zone of IMPORT_DELEGATIONS delegations into a fresh cluster and report the rate.
-	CADASTRE_BENCH_IMPORT=$(IMPORT_DELEGATIONS) $(GO) test ./cmd/cadastre -run '^TestStoryImportZone$$' -count 1 -v -timeout 120m
+	CADASTRE_BENCH_IMPORT=$(IMPORT_DELEGATIONS) $(GO) test ./test/e2e -run '^TestStoryImportZone$$' -count 1 -v -timeout 120m
 
 .PHONY: fuzz-short
 fuzz-short: ## Run every fuzz target for FUZZ_TIME each.
@@ -261,7 +261,7 @@ dns-diff: ## A million questions to the responder, NSD and Knot (Debian: nsd, kn
 
 .PHONY: zonemaster
 zonemaster: ## Zonemaster (Debian: zonemaster-cli) looks at a dev cluster's zone, as root for port 53; a minute.
-	$(GO) test ./cmd/cadastre -run '^TestZonemaster$$' -zonemaster -v
+	$(GO) test ./test/e2e -run '^TestZonemaster$$' -zonemaster -v
 
 .PHONY: fuzz-responder
 fuzz-responder: ## Two hundred million mutated queries to the responder, every reply checked; some ten minutes of two processors.

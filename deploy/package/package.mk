@@ -103,8 +103,8 @@ $(DEBIAN_ROOT):
 package-test: $(DEBIAN_ROOT) ## Type the manual's first commands into a clean Debian, with the package and after `make install`, and make it twice; as root, some minutes.
 	$(MAKE) package PACKAGE_ARCHES=$$($(GO) env GOARCH)
 	rm -rf bin/installed && $(MAKE) install DESTDIR=$(CURDIR)/bin/installed
-	$(GO) test -c -o bin/package.test ./cmd/cadastre
-	cd cmd/cadastre && CADASTRE_PACKAGE_ROOT=$(CURDIR)/$(DEBIAN_ROOT) CADASTRE_PACKAGE_FILE=$$(ls $(CURDIR)/$(DIST)/*.deb) CADASTRE_PACKAGE_INSTALLED=$(CURDIR)/bin/installed/. \
+	$(GO) test -c -o bin/package.test ./test/e2e
+	cd test/e2e && CADASTRE_PACKAGE_ROOT=$(CURDIR)/$(DEBIAN_ROOT) CADASTRE_PACKAGE_FILE=$$(ls $(CURDIR)/$(DIST)/*.deb) CADASTRE_PACKAGE_INSTALLED=$(CURDIR)/bin/installed/. \
 	  unshare --net --pid --fork --mount-proc sh -c 'ip link set lo up && $(CURDIR)/bin/package.test -test.run "^Test(Package|Installed)$$" -test.v -test.timeout 10m'
 	rm -rf bin/clone && git clone -q . bin/clone && cd bin/clone && GOFLAGS= GOBIN=$(CURDIR)/bin/clone $(GO) install ./cmd/cadastre && ./cadastre demo
 	@if [ ! -d .git ]; then echo "SKIPPED: packages are compared with those of a clone; this is none"; else \

@@ -1,0 +1,81 @@
+package cli
+
+import (
+	"cmp"
+	"crypto/rand"
+	"encoding/hex"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"cadastre/epp/eppxml"
+	"cadastre/query/listing"
+	"cadastre/registry"
+)
+
+// ParseName returns the canonical form of a domain or host name that somebody typed: labels
+// that are not ASCII become A-labels.
+func ParseName(text string) (string, error) {
+	name, err := listing.TypedName(text)
+	return string(name), err
+}
+
+// ParseKey is ParseName for an argument that may also be the id of a contact, which is ASCII.
+func ParseKey(text string) (string, error) {
+	for i := range len(text) {
+		if text[i] >= utf8.RuneSelf {
+			return ParseName(text)
+		}
+	}
+	return text, nil
+}
+
+// ParseSpan reads a span such as 45d, 1y or 1d12h and returns what it does to a time.
+func ParseSpan(s string) (func(time.Time) time.Time, error) {
+	parts := regexp.MustCompile(`^(?:(\d{1,3})y)?(?:(\d{1,6})d)?((?:\d{1,9}[hms])*)$`).FindStringSubmatch(s)
+	if s == "" || parts == nil {
+		return nil, &UsageError{fmt.Sprintf("%q is not a span such as 45d, 1y, 1d12h or 90s", s)}
+	}
+	years, _ := strconv.Atoi(cmp.Or(parts[1], "0")) // digits only
+	days, _ := strconv.Atoi(cmp.Or(parts[2], "0"))  // digits only
+	rest, err := time.ParseDuration(cmp.Or(parts[3], "0s"))
+	if err != nil {
+		return nil, &UsageError{fmt.Sprintf("%q is not a span such as 45d, 1y, 1d12h or 90s", s)}
+	}
+	return func(t time.Time) time.Time { return t.AddDate(years, 0, days).Add(rest) }, nil
+}
+
+func ParseRole(s string) (registry.NodeRole, error) {
+	for _, role := range []registry.NodeRole{registry.RoleVoter, registry.RoleReplica} {
+		if s == role.String() {
+			return role, nil
+		}
+	}
+	return 0, &UsageError{fmt.Sprintf("--role %s: want voter or replica", s)}
+}
+
+// DSFormat is how the flags write a DS record: as zone files do.
+const DSFormat = "'KEYTAG ALGORITHM DIGESTTYPE DIGEST'"
+
+// ParseDS reads DS records as zone files have them.
+func ParseDS(flag string, values []string) ([]eppxml.DSData, error) {
+	var records []eppxml.DSData
+	for _, value := range values {
+		record, ok := eppxml.ParseDS(value)
+		if !ok {
+			return nil, &UsageError{fmt.Sprintf("--%s %q: want %s, such as '12345 13 2 49FD46E6…'", flag, value, DSFormat)}
+		}
+		records = append(records, record)
+	}
+	return records, nil
+}
+
+// RandomID returns the unique part of an object identifier.
+func RandomID() string {
+	var b [8]byte
+	_, _ = rand.Read(b[:]) // never fails: crypto/rand ends the process instead
+	return strings.ToUpper(hex.EncodeToString(b[:]))
+}

@@ -1,0 +1,58 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"cadastre/admin/labellist"
+	"cadastre/cluster/identity"
+	"cadastre/internal/durable"
+	"cadastre/internal/textfile"
+)
+
+const (
+	// MaxListNames bounds what one file may hold, which is read into memory.
+	MaxListNames = labellist.MaxNames
+	// maxListBytes bounds the file itself: a hundred characters a name.
+	maxListBytes = 100 * MaxListNames
+)
+
+// OpenList opens a list; the function that comes with it closes it.
+func (a *App) OpenList(file string) (io.Reader, func(), error) {
+	if file == "-" {
+		return textfile.Reader(io.LimitReader(a.Stdin, maxListBytes)), func() {}, nil
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, nil, fmt.Errorf("read the list: %w", err)
+	}
+	return textfile.Reader(io.LimitReader(f, maxListBytes)), func() { _ = f.Close() }, nil // only read
+}
+
+// ReadFingerprints returns the fingerprints of certificates in PEM files. One of another authority than a cluster's would
+// be refused in every handshake, so it is refused here, and so is one that does not suit.
+func ReadFingerprints(files []string, suits func(identity.Identity) error) ([][]byte, error) {
+	var fingerprints [][]byte
+	for _, file := range files {
+		content, err := os.ReadFile(file)
+		if err != nil {
+			return nil, fmt.Errorf("read the certificate: %w", err)
+		}
+		cert, err := identity.ReadClientCertificate(file, content, suits)
+		if err != nil {
+			return nil, err
+		}
+		fingerprints = append(fingerprints, identity.Fingerprint(cert))
+	}
+	return fingerprints, nil
+}
+
+// WriteAtomic writes a file that is there as a whole or not at all, after a loss of power too.
+func WriteAtomic(path, content string, mode os.FileMode) error {
+	if err := durable.WriteFiles(filepath.Dir(path), []durable.File{{Name: filepath.Base(path), Content: []byte(content), Mode: mode}}); err != nil {
+		return fmt.Errorf("write %s: %w", path, err)
+	}
+	return nil
+}

@@ -1,0 +1,91 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"cadastre/registry"
+)
+
+// PrintResult prints what a verb found: the value as JSON if that was asked for, else the text.
+func (a *App) PrintResult(value any, text string) error {
+	if !a.JSON {
+		_, err := fmt.Fprintln(a.Stdout, strings.TrimRight(text, "\n"))
+		return err
+	}
+	encoder := json.NewEncoder(a.Stdout)
+	encoder.SetIndent("", "  ")
+	encoder.SetEscapeHTML(false)
+	return encoder.Encode(value)
+}
+
+// Printf tells the person at standard error something. If nobody reads it, nothing is lost.
+func (a *App) Printf(format string, args ...any) { _, _ = fmt.Fprintf(a.Stderr, format, args...) }
+
+// FormatTable returns rows in aligned columns, the first row being the head. What others wrote cannot end a cell or a row.
+func FormatTable(rows [][]string) string {
+	var b strings.Builder
+	w := tabwriter.NewWriter(&b, 0, 4, 2, ' ', 0)
+	for _, row := range rows {
+		for i, cell := range row {
+			row[i] = strings.Map(func(r rune) rune {
+				if registry.IsDeceptive(r) {
+					return ' '
+				}
+				return r
+			}, cell)
+		}
+		_, _ = fmt.Fprintln(w, strings.Join(row, "\t")) // a strings.Builder does not fail
+	}
+	_ = w.Flush() // nor here
+	return b.String()
+}
+
+// FormatTime writes a time of the API, Unix milliseconds with 0 for never.
+func FormatTime(ms int64) string {
+	if ms == 0 {
+		return ""
+	}
+	return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z")
+}
+
+func NonNil(list []string) []string { return append([]string{}, list...) }
+
+func FormatNonZero(n uint64) string {
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprint(n)
+}
+
+func FormatRole(role uint32) string {
+	if role == 0 {
+		return ""
+	}
+	return registry.NodeRole(role).String()
+}
+
+// FormatActor names beside a registrar who of its people acted.
+func FormatActor(actor, person string) string {
+	if person == "" {
+		return actor
+	}
+	return actor + " (" + person + ")"
+}
+
+// Printable writes the characters that could end a line or steer a terminal as escapes, such as \n.
+func Printable(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if registry.IsDeceptive(r) {
+			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
+}

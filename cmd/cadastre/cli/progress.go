@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/term"
+
+	"cadastre/cluster/seed"
+)
+
+// ProgressBar shows a person how far something is; it is silent for everyone else.
+type ProgressBar struct {
+	app     *App
+	Enabled bool
+	shown   int64 // percent
+	dirty   bool  // the cursor is at the end of a bar
+}
+
+func (b *ProgressBar) Show(what string, done, total int64) {
+	b.Update(what, done, total, fmt.Sprintf("%d MiB", total>>20))
+}
+
+// Update shows how much of a whole, as people read it, is done.
+func (b *ProgressBar) Update(what string, done, total int64, whole string) {
+	const width = 40
+	percent := done * 100 / max(total, 1)
+	if !b.Enabled || percent == b.shown {
+		return
+	}
+	b.shown, b.dirty = percent, true
+	full := int(percent * width / 100)
+	b.app.Printf("\r%s [%s%s] %3d %% of %s", what, strings.Repeat("#", full), strings.Repeat(".", width-full), percent, whole)
+}
+
+// Println puts a line below the bar.
+func (b *ProgressBar) Println(line string) {
+	b.End()
+	if b.Enabled {
+		b.app.Printf("%s\n", line)
+	}
+}
+
+func (b *ProgressBar) End() {
+	if b.dirty {
+		b.app.Printf("\n")
+		b.dirty = false
+	}
+}
+
+func (a *App) NewProgressBar() *ProgressBar {
+	f, ok := a.Stderr.(*os.File)
+	return &ProgressBar{app: a, Enabled: ok && term.IsTerminal(int(f.Fd())), shown: -1}
+}
+
+// progressStep is how often a progress bar is drawn anew.
+const progressStep = 200 * time.Millisecond
+
+// SeedProgress returns what shows how much of the state has arrived, nil unless a person looks.
+func (a *App) SeedProgress() func(seed.Progress) {
+	f, ok := a.Stderr.(*os.File)
+	if !ok || !term.IsTerminal(int(f.Fd())) {
+		return nil
+	}
+	var mu sync.Mutex
+	var shownAt time.Time
+	return func(p seed.Progress) {
+		mu.Lock()
+		defer mu.Unlock()
+		if done := p.FetchedBytes == p.TotalBytes; !done && time.Since(shownAt) < progressStep {
+			return
+		}
+		shownAt = time.Now()
+		a.Printf("\r%s", seedBar(p))
+	}
+}
+
+// seedBar draws how far a pull is, on one line.
+func seedBar(p seed.Progress) string {
+	const width = 30
+	filled := 0
+	percent := int64(0)
+	if p.TotalBytes > 0 {
+		done := min(p.FetchedBytes, p.TotalBytes)
+		filled, percent = int(width*done/p.TotalBytes), 100*done/p.TotalBytes
+	}
+	return fmt.Sprintf("[%s%s] %3d%% %d of %d MiB from %s", strings.Repeat("#", filled), strings.Repeat(".", width-filled),
+		percent, p.FetchedBytes>>20, p.TotalBytes>>20, p.Source)
+}

@@ -1,0 +1,76 @@
+package cli
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"golang.org/x/term"
+
+	"cadastre/internal/textfile"
+)
+
+// maxAnswerBytes bounds the line read as an answer.
+const maxAnswerBytes = 1024
+
+var errDeclined = errors.New("nothing was changed")
+
+// Confirm asks and returns an error unless the answer is yes.
+func (a *App) Confirm(question string) error {
+	a.Printf("%s [y/N] ", question)
+	line, err := bufio.NewReader(io.LimitReader(a.Stdin, maxAnswerBytes)).ReadString('\n')
+	if err != nil && !errors.Is(err, io.EOF) {
+		return fmt.Errorf("read the answer: %w", err)
+	}
+	switch strings.ToLower(strings.TrimSpace(line)) {
+	case "y", "yes":
+		return nil
+	}
+	return errDeclined
+}
+
+// EPP passwords have 6 to 16 characters (RFC 5730 section 4.1, pwType).
+const (
+	minPasswordChars = 6
+	MaxPasswordChars = 16
+)
+
+// ReadPassword reads a password from the first line of a file, or asks for it.
+func (a *App) ReadPassword(file string) (string, error) {
+	if file != "" {
+		text, err := textfile.ReadFile(file)
+		if err != nil {
+			return "", fmt.Errorf("read the password: %w", err)
+		}
+		line, _, _ := strings.Cut(text, "\n")
+		return checkPassword(line)
+	}
+	a.Printf("Password: ")
+	if f, ok := a.Stdin.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+		secret, err := term.ReadPassword(int(f.Fd()))
+		a.Printf("\n")
+		if err != nil {
+			return "", fmt.Errorf("read the password: %w", err)
+		}
+		return checkPassword(string(secret))
+	}
+	line, err := bufio.NewReader(io.LimitReader(a.Stdin, maxAnswerBytes)).ReadString('\n')
+	if err != nil && !errors.Is(err, io.EOF) {
+		return "", fmt.Errorf("read the password: %w", err)
+	}
+	return checkPassword(strings.TrimRight(line, "\r\n"))
+}
+
+func checkPassword(password string) (string, error) {
+	if n := len([]rune(password)); n < minPasswordChars || n > MaxPasswordChars {
+		return "", fmt.Errorf("a password for EPP has %d to %d characters", minPasswordChars, MaxPasswordChars)
+	}
+	// In EPP it is a token of XML Schema, from which both ends take such whitespace: nobody could log in with it.
+	if isSpace := func(r rune) bool { return strings.ContainsRune(" \t\r\n", r) }; strings.Join(strings.FieldsFunc(password, isSpace), " ") != password {
+		return "", errors.New("a password for EPP neither begins nor ends with whitespace, nor has two spaces in a row or a tab")
+	}
+	return password, nil
+}

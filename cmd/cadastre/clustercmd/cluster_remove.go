@@ -1,0 +1,42 @@
+package clustercmd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+)
+
+func newClusterRemoveCommand(a *cli.App) *cobra.Command {
+	var (
+		flags  cli.ConnFlags
+		reason string
+	)
+	cmd := &cobra.Command{
+		Use:   "remove NODE-ID",
+		Short: "Remove a node permanently",
+		Long: `Removes a node: it stops serving, and the others refuse its certificate. To bring it back, let it
+join again with an empty data directory. If the command fails half-way, run it again.`,
+		Example: "  cadastre cluster remove n4 --reason 'moved to another site'",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				response, err := client.Remove(ctx, &clusterpb.RemoveRequest{NodeId: args[0], Reason: reason})
+				if err != nil {
+					return cli.UserError(err)
+				}
+				text := fmt.Sprintf("Removed node %s.", args[0])
+				if response.GetUnnotified() {
+					text += " It could not be told: stop it if it still runs."
+				}
+				return a.PrintResult(map[string]any{"removed": args[0], "unnotified": response.GetUnnotified()}, text)
+			})
+		},
+	}
+	flags.AddFlags(cmd)
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
+	return cmd
+}

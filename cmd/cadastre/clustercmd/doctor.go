@@ -1,0 +1,300 @@
+package clustercmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/miekg/dns"
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+const (
+	// noResolver as --resolver leaves out what only the rest of the world knows.
+	noResolver = "none"
+	// slowDisk is a mean time of writing to the log at which registrars notice.
+	slowDisk = 50 * time.Millisecond
+	// maxCheckups bounds how many probes are under way at once.
+	maxCheckups = 32
+)
+
+func NewDoctorCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	var resolver string
+	cmd := &cobra.Command{
+		Use:   "doctor",
+		Short: "Check ports, name servers and the parent zone from outside",
+		Long: `Reports what "cadastre status" finds, and then runs checks from this machine. It connects to the
+ports of all nodes, queries each name server of each TLD over UDP and TCP, and asks a resolver for
+the delegation and DS records at the parent. Each finding says how to fix it.
+
+The exit status is the same as for "cadastre status".`,
+		Example: "  cadastre doctor --context prod\n  cadastre doctor --dev /tmp/cadastre --resolver none",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				found, err := gather(ctx, client)
+				if err != nil {
+					return err
+				}
+				tlds, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
+				if err != nil {
+					return cli.UserError(err)
+				}
+				if resolver == "" {
+					resolver = ownResolver()
+				}
+				checks := checkups(found, tlds.GetTlds(), resolver)
+				out := examine(ctx, overviewOf(found, time.Now()).ToDo, checks)
+				if err := a.PrintResult(out, out.text()); err != nil {
+					return err
+				}
+				return (&overview{Status: out.Status}).exitStatus()
+			})
+		},
+	}
+	flags.AddFlags(cmd)
+	cmd.Flags().StringVar(&resolver, "resolver", "", "host:port of a resolver that knows the parent (default: this machine's; none: do not ask)")
+	return cmd
+}
+
+// ownResolver returns the first resolver of this machine, noResolver if it names none.
+func ownResolver() string {
+	config, err := dns.ClientConfigFromFile("/etc/resolv.conf")
+	if err != nil || len(config.Servers) == 0 {
+		return noResolver
+	}
+	return net.JoinHostPort(config.Servers[0], config.Port)
+}
+
+// diagnosis is what "cadastre doctor --json" prints.
+type diagnosis struct {
+	Status string           `json:"status"`
+	Checks int              `json:"checks"`
+	ToDo   []health.Finding `json:"to_do"`
+}
+
+func (d *diagnosis) text() string {
+	text := fmt.Sprintf("Ran %d checks from this machine.\n", d.Checks)
+	if len(d.ToDo) == 0 {
+		text += "All is well."
+	}
+	return text + findingsText(d.ToDo)
+}
+
+// checkup tries one thing; nil means that it is well.
+type checkup func(ctx context.Context) *health.Finding
+
+// examine does all checkups beside each other and puts their findings behind those that are known, by urgency.
+func examine(ctx context.Context, known []health.Finding, checks []checkup) *diagnosis {
+	results := make([]*health.Finding, len(checks))
+	places := make(chan struct{}, maxCheckups)
+	var trying sync.WaitGroup
+	for i, check := range checks {
+		trying.Go(func() {
+			places <- struct{}{}
+			defer func() { <-places }()
+			results[i] = check(ctx)
+		})
+	}
+	trying.Wait()
+	out := &diagnosis{Checks: len(checks), ToDo: slices.Clone(known)}
+	for _, f := range results {
+		if f != nil {
+			out.ToDo = append(out.ToDo, *f)
+		}
+	}
+	health.Sort(out.ToDo)
+	out.Status = health.StatusOf(out.ToDo)
+	return out
+}
+
+func checkups(g *health.Reading, tlds []*clusterpb.TLD, resolver string) (checks []checkup) {
+	for _, m := range g.Members.GetMembers() {
+		checks = append(checks, checkPort(m.GetId(), "Raft", m.GetRaftAddress(), "raft.advertise"), checkPort(m.GetId(), "admin", m.GetGrpcAddress(), "grpc.advertise"))
+		if epp := besides(m.GetGrpcAddress(), m.GetEppAddress()); epp != "" {
+			checks = append(checks, checkPort(m.GetId(), "EPP", epp, "epp.listen"))
+		}
+		checks = append(checks, checkDisk(m), checkGossip(m))
+	}
+	for _, tld := range tlds {
+		for _, server := range tld.GetPolicy().GetApexServers() {
+			checks = append(checks, serverCheckups(tld.GetName(), server, resolver)...)
+		}
+		if resolver != noResolver {
+			checks = append(checks, checkDelegation(tld, resolver), checkParentDS(tld, g.Keys[tld.GetName()], resolver))
+		}
+	}
+	return checks
+}
+
+// besides returns an address that a node listens at, with the host at which it is known if it names none.
+func besides(known, listen string) string {
+	host, port, err := net.SplitHostPort(listen)
+	if err != nil {
+		return ""
+	}
+	if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() {
+		host, _, _ = net.SplitHostPort(known) // it has been called at it
+	}
+	return net.JoinHostPort(host, port)
+}
+
+func checkPort(node, what, address, key string) checkup {
+	return func(ctx context.Context) *health.Finding {
+		conn, err := (&net.Dialer{Timeout: cli.ProbeTimeout}).DialContext(ctx, "tcp", address)
+		if err != nil {
+			return finding(health.Soon, node, fmt.Sprintf("its %s port does not answer at %s from here: %v", what, address, err), "look at "+key+" in its configuration, and at firewalls")
+		}
+		_ = conn.Close() // nothing was sent
+		return nil
+	}
+}
+
+func checkDisk(m *clusterpb.Member) checkup {
+	return func(context.Context) *health.Finding {
+		took := time.Duration(m.GetAppendMicroseconds()) * time.Microsecond
+		if took < slowDisk {
+			return nil
+		}
+		return finding(health.Soon, m.GetId(), fmt.Sprintf("writing to its log takes %s on average, and registrars wait for that", took.Round(time.Millisecond)), "put its data directory on a faster disk")
+	}
+}
+
+func checkGossip(m *clusterpb.Member) checkup {
+	return func(context.Context) *health.Finding {
+		if m.GetGossip() != "" || !m.GetReachable() {
+			return nil
+		}
+		return finding(health.Soon, m.GetId(), "the connected node receives no gossip from it", "look at gossip.listen and gossip.advertise, and let UDP and TCP through on that port")
+	}
+}
+
+// serverCheckups asks each address of a TLD's name server over both transports.
+func serverCheckups(tld string, server *fsmpb.ApexServer, resolver string) (checks []checkup) {
+	for _, octets := range server.GetAddresses() {
+		ip, ok := netip.AddrFromSlice(octets)
+		switch {
+		case !ok:
+		case cli.IsDocumentationAddress(ip):
+			checks = append(checks, func(context.Context) *health.Finding {
+				return finding(health.Soon, tld, fmt.Sprintf("its name server %s has the address %s, which is for documentation only", server.GetName(), ip), "give it its own address (cadastre tld apply)")
+			})
+		default:
+			for _, network := range []string{"udp", "tcp"} {
+				checks = append(checks, checkServer(tld, server.GetName(), net.JoinHostPort(ip.String(), cli.DNSPort), network))
+			}
+		}
+	}
+	if len(checks) > 0 || resolver == noResolver {
+		return checks
+	}
+	return []checkup{func(ctx context.Context) *health.Finding {
+		for _, rrtype := range []uint16{dns.TypeA, dns.TypeAAAA} {
+			if answer, err := askResolver(ctx, resolver, server.GetName(), rrtype); err == nil && len(answer.Answer) > 0 {
+				return nil
+			}
+		}
+		return finding(health.Now, tld, "its name server "+server.GetName()+" has no address", "add an A or AAAA record in its own zone, or give the TLD another name server (cadastre tld apply)")
+	}}
+}
+
+func checkServer(tld, name, address, network string) checkup {
+	return func(ctx context.Context) *health.Finding {
+		answer, _, err := (&dns.Client{Net: network, Timeout: cli.ProbeTimeout}).ExchangeContext(ctx, new(dns.Msg).SetQuestion(dns.Fqdn(tld), dns.TypeSOA), address)
+		problem := ""
+		switch {
+		case err != nil:
+			problem = err.Error()
+		case answer.Rcode != dns.RcodeSuccess || !answer.Authoritative || len(answer.Answer) == 0:
+			problem = "it does not serve the zone (" + dns.RcodeToString[answer.Rcode] + ")"
+		default:
+			return nil
+		}
+		return finding(health.Soon, tld, fmt.Sprintf("its name server %s does not answer over %s at %s: %s", name, strings.ToUpper(network), address, problem), "look at dns.listen of the node there, and let UDP and TCP through on port 53")
+	}
+}
+
+func askResolver(ctx context.Context, resolver, name string, rrtype uint16) (*dns.Msg, error) {
+	question := new(dns.Msg).SetQuestion(dns.Fqdn(name), rrtype)
+	question.CheckingDisabled = true // a broken chain is to be seen, not hidden
+	answer, _, err := cli.ExchangeDNS(ctx, question, resolver)
+	if err == nil && answer.Rcode != dns.RcodeSuccess && answer.Rcode != dns.RcodeNameError {
+		err = errors.New("it answers " + dns.RcodeToString[answer.Rcode])
+	}
+	return answer, err
+}
+
+// checkDelegation compares the name servers at the parent with those of the policy.
+func checkDelegation(tld *clusterpb.TLD, resolver string) checkup {
+	return func(ctx context.Context) *health.Finding {
+		answer, err := askResolver(ctx, resolver, tld.GetName(), dns.TypeNS)
+		if err != nil {
+			return finding(health.Note, tld.GetName(), fmt.Sprintf("the resolver %s does not return its name servers: %v", resolver, err), "choose another resolver with --resolver")
+		}
+		var have, want []string
+		for _, rr := range answer.Answer {
+			if ns, ok := rr.(*dns.NS); ok {
+				have = append(have, strings.ToLower(strings.TrimSuffix(ns.Ns, ".")))
+			}
+		}
+		for _, server := range tld.GetPolicy().GetApexServers() {
+			want = append(want, server.GetName())
+		}
+		slices.Sort(have)
+		slices.Sort(want)
+		if slices.Equal(have, want) {
+			return nil
+		}
+		return finding(health.Soon, tld.GetName(), fmt.Sprintf("the resolver returns the name servers %s, but the policy lists %s", cmp.Or(strings.Join(have, ", "), "none"), strings.Join(want, ", ")), "ask the parent to delegate to the servers in the policy, or correct apex_servers (cadastre tld apply)")
+	}
+}
+
+// checkParentDS sees that the parent points to a key that signs the DNSKEY set.
+func checkParentDS(tld *clusterpb.TLD, keys []*clusterpb.ZoneKey, resolver string) checkup {
+	return func(ctx context.Context) *health.Finding {
+		answer, err := askResolver(ctx, resolver, tld.GetName(), dns.TypeDS)
+		if err != nil {
+			return nil // checkDelegation says it
+		}
+		var tags []string
+		for _, rr := range answer.Answer {
+			ds, ok := rr.(*dns.DS)
+			if !ok {
+				continue
+			}
+			tags = append(tags, fmt.Sprint(ds.KeyTag))
+			for _, k := range keys {
+				isSigning := registry.KeyState(k.GetState()) == registry.KeyActive || registry.KeyState(k.GetState()) == registry.KeyReady
+				if isSigning && strings.Contains(strings.ToUpper(strings.ReplaceAll(k.GetDs(), " ", "")), strings.ToUpper(ds.Digest)) {
+					return nil
+				}
+			}
+		}
+		switch {
+		case len(tags) == 0 && len(keys) == 0:
+			return nil
+		case len(tags) == 0:
+			return finding(health.Soon, tld.GetName(), "the zone is signed, but the parent has no DS record: nobody validates it", "cadastre key ds "+tld.GetName())
+		default:
+			return finding(health.Now, tld.GetName(), "the parent's DS records ("+strings.Join(tags, ", ")+") point to no key in use: validating resolvers answer SERVFAIL", "cadastre key ds "+tld.GetName())
+		}
+	}
+}
+
+func finding(urgency, about, text, command string) *health.Finding {
+	return &health.Finding{Urgency: urgency, About: about, Text: text, Command: command}
+}

@@ -1,0 +1,236 @@
+package clustercmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/zonecmd"
+	"cadastre/registry"
+)
+
+func NewOverviewCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	cmd := &cobra.Command{
+		Use:   "status",
+		Short: "Show the health of the registry and what needs attention",
+		Long: `Shows the nodes with their disks, certificates and backups, the zones with their keys and
+secondaries, and how many voters the cluster can lose. Problems come first, the most urgent on top,
+each with the command that fixes it.
+
+Exits with status 0 if all is well, 3 if something needs attention, 4 if it is urgent, and 1 if no
+node answers.`,
+		Example: "  cadastre status\n  cadastre status --context prod --json",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				found, err := gather(ctx, client)
+				if err != nil {
+					return err
+				}
+				out := overviewOf(found, time.Now())
+				if err := a.PrintResult(out, out.text()); err != nil {
+					return err
+				}
+				return out.exitStatus()
+			})
+		},
+	}
+	flags.AddFlags(cmd)
+	return cmd
+}
+
+func gather(ctx context.Context, client *cli.Client) (*health.Reading, error) {
+	members, err := client.Members(ctx, &clusterpb.MembersRequest{})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	found := &health.Reading{Members: members, Keys: make(map[string][]*clusterpb.ZoneKey)}
+	if secondaries, err := client.ZoneSecondaries(ctx, &clusterpb.ZoneSecondariesRequest{}); err == nil { // a node without a name server has none
+		found.Secondaries = secondaries.GetSecondaries()
+	}
+	zones, err := client.ZoneStatus(ctx, &clusterpb.ZoneStatusRequest{})
+	if err != nil {
+		found.Unread = cli.UserError(err)
+		return found, nil
+	}
+	found.Zones = zones.GetZones()
+	found.Escrow, _ = client.EscrowStatus(ctx, &clusterpb.EscrowStatusRequest{}) // a node of the first release does not know the call
+	for _, z := range found.Zones {
+		if z.GetSignedAs() == "" {
+			continue
+		}
+		keys, err := client.KeyList(ctx, &clusterpb.KeyListRequest{Tld: z.GetTld()})
+		if err != nil {
+			found.Unread = cli.UserError(err)
+			return found, nil
+		}
+		found.Keys[z.GetTld()] = keys.GetKeys()
+	}
+	return found, nil
+}
+
+// overview is what "cadastre status --json" prints.
+type overview struct {
+	ClusterID string `json:"cluster_id"`
+	Leader    string `json:"leader"`
+	Voters    int    `json:"voters"`
+	// CanLose is how many voters more may fail before registrations stop.
+	CanLose int              `json:"can_lose"`
+	Status  string           `json:"status"`
+	ToDo    []health.Finding `json:"to_do"`
+	Nodes   []nodeOverview   `json:"nodes"`
+	Zones   []zoneOverview   `json:"zones"`
+	Escrow  string           `json:"escrow,omitempty"`
+
+	votersUp int
+}
+
+type nodeOverview struct {
+	ID              string `json:"id"`
+	Role            string `json:"role"`
+	Up              bool   `json:"up"`
+	BehindEntries   uint64 `json:"behind_entries"`
+	DiskFreeBytes   uint64 `json:"disk_free_bytes"`
+	CertificateDays int    `json:"certificate_days"`
+	LastBackupAt    string `json:"last_backup_at,omitempty"`
+	Version         string `json:"version"`
+}
+
+type zoneOverview struct {
+	TLD             string        `json:"tld"`
+	Serial          uint32        `json:"serial"`
+	State           string        `json:"state"`
+	SignedAs        string        `json:"signed_as,omitempty"`
+	SignaturesUntil string        `json:"signatures_until,omitempty"`
+	Secondaries     int           `json:"secondaries"`
+	SecondariesLate int           `json:"secondaries_late"`
+	Keys            []keyOverview `json:"keys,omitempty"`
+}
+
+type keyOverview struct {
+	Tag      uint32 `json:"tag"`
+	Role     string `json:"role"`
+	State    string `json:"state"`
+	WaitsFor string `json:"waits_for,omitempty"`
+	Until    string `json:"until,omitempty"`
+}
+
+func overviewOf(g *health.Reading, now time.Time) *overview {
+	out := &overview{ClusterID: g.Members.GetClusterId(), Leader: g.Members.GetLeaderId(), Nodes: []nodeOverview{}, Zones: []zoneOverview{}}
+	out.votersUp, out.Voters = g.Voters()
+	newest := g.NewestIndex()
+	for _, m := range g.Members.GetMembers() {
+		n := nodeOverview{ID: m.GetId(), Role: cmp.Or(cli.FormatRole(m.GetRole()), "not a member"), Up: m.GetReachable(), DiskFreeBytes: m.GetDiskFreeBytes(),
+			LastBackupAt: cli.FormatTime(m.GetBackup().GetLastAtMs()), Version: m.GetVersion()}
+		if m.GetReachable() {
+			n.BehindEntries = newest - m.GetAppliedIndex()
+		}
+		if first := health.FirstExpiry(m); !first.IsZero() {
+			n.CertificateDays = health.WholeDays(first.Sub(now))
+		}
+		out.Nodes = append(out.Nodes, n)
+	}
+	out.CanLose, out.Escrow = g.CanLose(), g.EscrowLine()
+	for _, z := range g.Zones {
+		out.Zones = append(out.Zones, zoneOverviewOf(g, z, now))
+	}
+	out.ToDo = g.Findings(now)
+	out.Status = health.StatusOf(out.ToDo)
+	return out
+}
+
+func zoneOverviewOf(g *health.Reading, z *clusterpb.ZoneStatus, now time.Time) zoneOverview {
+	document := zonecmd.NewZoneStatusDocument(z)
+	out := zoneOverview{TLD: z.GetTld(), Serial: z.GetSerial(), State: document.State(), SignedAs: z.GetSignedAs(), SignaturesUntil: cli.FormatTime(z.GetFirstExpiryMs())}
+	for _, s := range g.Secondaries {
+		if s.GetZone() == z.GetTld() {
+			out.Secondaries++
+			if health.IsLate(s, now) {
+				out.SecondariesLate++
+			}
+		}
+	}
+	for _, k := range g.Keys[z.GetTld()] {
+		if registry.KeyState(k.GetState()) == registry.KeyRemoved {
+			continue
+		}
+		out.Keys = append(out.Keys, keyOverview{Tag: k.GetTag(), Role: registry.KeyRole(k.GetRole()).String(), State: registry.KeyState(k.GetState()).String(),
+			WaitsFor: k.GetWaitsFor(), Until: cli.FormatTime(k.GetWaitsUntilMs())})
+	}
+	return out
+}
+
+func (o *overview) exitStatus() error {
+	switch o.Status {
+	case "urgent":
+		return &cli.ExitStatusError{Status: cli.ExitUrgent}
+	case "attention":
+		return &cli.ExitStatusError{Status: cli.ExitAttention}
+	default:
+		return nil
+	}
+}
+
+func (o *overview) tolerance() string {
+	switch {
+	case 2*o.votersUp <= o.Voters:
+		return "that is not a majority"
+	case o.CanLose <= 0:
+		return "the cluster survives no further loss"
+	default:
+		return fmt.Sprintf("the cluster survives the loss of %d", o.CanLose)
+	}
+}
+
+// text is for people: what to do first, then nodes, zones and keys.
+func (o *overview) text() string {
+	head := fmt.Sprintf("Cluster %s, leader %s: %d of %d voters are up; %s.\n", o.ClusterID, cmp.Or(o.Leader, "none"), o.votersUp, o.Voters, o.tolerance())
+	if o.Status == "ok" {
+		head += "All is well.\n"
+	}
+	head += findingsText(o.ToDo)
+	nodes := [][]string{{"NODE", "ROLE", "STATE", "BEHIND", "DISK FREE", "CERTIFICATE", "LAST BACKUP", "VERSION"}}
+	for _, n := range o.Nodes {
+		row := []string{n.ID, n.Role, "unreachable", "-", "-", "-", "-", "-"}
+		if n.Up {
+			row = []string{n.ID, n.Role, "up", fmt.Sprint(n.BehindEntries), fmt.Sprintf("%d MiB", n.DiskFreeBytes>>20), fmt.Sprintf("%d days", n.CertificateDays), cmp.Or(n.LastBackupAt, "-"), n.Version}
+		}
+		nodes = append(nodes, row)
+	}
+	zones := [][]string{{"ZONE", "SERIAL", "STATE", "SIGNATURES UNTIL", "SECONDARIES"}}
+	keys := [][]string{{"KEY OF", "TAG", "ROLE", "STATE", "WAITS FOR", "UNTIL"}}
+	for _, z := range o.Zones {
+		zones = append(zones, []string{z.TLD, fmt.Sprint(z.Serial), z.State, cmp.Or(z.SignaturesUntil, "not signed"), fmt.Sprintf("%d, %d late", z.Secondaries, z.SecondariesLate)})
+		for _, k := range z.Keys {
+			keys = append(keys, []string{z.TLD, fmt.Sprint(k.Tag), k.Role, k.State, cmp.Or(k.WaitsFor, "-"), cmp.Or(k.Until, "-")})
+		}
+	}
+	text := head + "\n" + cli.FormatTable(nodes)
+	if len(zones) > 1 {
+		text += "\n" + cli.FormatTable(zones)
+	}
+	if len(keys) > 1 {
+		text += "\n" + cli.FormatTable(keys)
+	}
+	if o.Escrow != "" {
+		text += "\nEscrow: " + o.Escrow + ".\n"
+	}
+	return text
+}
+
+func findingsText(list []health.Finding) (text string) {
+	for _, f := range list {
+		text += fmt.Sprintf("%-8s %s: %s\n", f.Severity(), f.About, f.Text)
+		if f.Command != "" {
+			text += "         " + f.Command + "\n"
+		}
+	}
+	return text
+}

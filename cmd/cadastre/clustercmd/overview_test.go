@@ -1,0 +1,90 @@
+package clustercmd
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/registry"
+)
+
+// TestFindings: each trouble is told with its urgency, and a well cluster has none.
+func TestFindings(t *testing.T) {
+	now := time.Date(2026, 12, 18, 20, 0, 0, 0, time.UTC)
+	in := func(d time.Duration) int64 { return now.Add(d).UnixMilli() }
+	const day = 24 * time.Hour
+	well := &clusterpb.MembersResponse{LeaderId: "n1"}
+	for _, id := range []string{"n1", "n2", "n3"} {
+		well.Members = append(well.Members, &clusterpb.Member{
+			Id: id, Role: uint32(registry.RoleVoter), InRaft: true, Votes: true, Reachable: true, AppliedIndex: 20000, ClockMs: in(0),
+			Certificates: []*clusterpb.ServiceCertificate{{Service: "node", ExpiresAtMs: in(200 * day)}},
+			Backup:       &clusterpb.BackupState{LastAtMs: in(-10 * time.Hour)},
+		})
+	}
+	zone := &clusterpb.ZoneStatus{Tld: "example", Serial: 7, SignedAs: "nsec3 13/1", FirstExpiryMs: in(9 * day)}
+	for _, c := range []struct {
+		name       string
+		change     func(m []*clusterpb.Member, g *health.Reading)
+		want       []string // urgency and about
+		wantStatus string
+		wantLose   int
+	}{
+		{name: "all is well", change: func([]*clusterpb.Member, *health.Reading) {}, wantStatus: "ok", wantLose: 1},
+		{name: "a voter is down", change: func(m []*clusterpb.Member, _ *health.Reading) { m[1].Reachable = false },
+			want: []string{"now cluster", "soon n2"}, wantStatus: "urgent"},
+		{name: "a voter's Raft port is closed", change: func(m []*clusterpb.Member, _ *health.Reading) {
+			m[1].RaftSilent, m[1].Problem = true, "n1 hears nothing of it"
+		},
+			want: []string{"now cluster", "soon n2"}, wantStatus: "urgent"},
+		{name: "no leader", change: func(m []*clusterpb.Member, g *health.Reading) {
+			g.Members.LeaderId, m[1].Reachable, m[2].Reachable = "", false, false
+		},
+			want: []string{"now cluster", "soon n2", "soon n3"}, wantStatus: "urgent"},
+		{name: "a disk fills", change: func(m []*clusterpb.Member, _ *health.Reading) { m[0].DiskLow, m[0].Problem = true, "12 MiB are free" },
+			want: []string{"now n1"}, wantStatus: "urgent", wantLose: 1},
+		{name: "a disk fills while a voter is down", change: func(m []*clusterpb.Member, _ *health.Reading) {
+			m[0].DiskLow, m[0].Problem, m[1].Reachable = true, "12 MiB are free", false
+		},
+			want: []string{"now cluster", "now cluster", "now n1", "soon n2"}, wantStatus: "urgent"},
+		{name: "far behind", change: func(m []*clusterpb.Member, _ *health.Reading) { m[2].AppliedIndex = 9999 }, want: []string{"soon n3"}, wantStatus: "attention", wantLose: 1},
+		{name: "certificates", change: func(m []*clusterpb.Member, _ *health.Reading) {
+			m[0].Certificates[0].ExpiresAtMs, m[1].Certificates[0].ExpiresAtMs, m[2].Certificates[0].ExpiresAtMs = in(29*day), in(2*day), in(-1)
+		}, want: []string{"now n2", "now n3", "soon n1"}, wantStatus: "urgent", wantLose: 1},
+		{name: "a clock is wrong", change: func(m []*clusterpb.Member, _ *health.Reading) { m[1].ClockMs = in(-7 * time.Second) }, want: []string{"soon clocks"}, wantStatus: "attention", wantLose: 1},
+		{name: "backups", change: func(m []*clusterpb.Member, _ *health.Reading) {
+			m[0].Backup.LastAtMs, m[1].Backup.Problem, m[2].Backup = in(-27*time.Hour), "no space", nil
+		}, want: []string{"soon n1", "soon n2"}, wantStatus: "attention", wantLose: 1},
+		{name: "no backups at all", change: func(m []*clusterpb.Member, _ *health.Reading) { m[0].Backup, m[1].Backup, m[2].Backup = nil, nil, nil },
+			want: []string{"note backups"}, wantStatus: "ok", wantLose: 1},
+		{name: "a zone is held, and its signatures end", change: func(_ []*clusterpb.Member, g *health.Reading) {
+			g.Zones[0].HeldAtMs, g.Zones[0].Limit, g.Zones[0].FirstExpiryMs = in(-time.Hour), "too many leave", in(day)
+		}, want: []string{"now example", "now example"}, wantStatus: "urgent", wantLose: 1},
+		{name: "secondaries", change: func(_ []*clusterpb.Member, g *health.Reading) {
+			g.Secondaries = []*clusterpb.ZoneSecondary{
+				{Name: "moment", Zone: "example", Serial: 7, Held: 6, HeldAtMs: in(-time.Second), AcknowledgedAtMs: in(-time.Second)},
+				{Name: "stuck", Zone: "example", Serial: 7, Held: 6, HeldAtMs: in(-time.Second), AcknowledgedAtMs: in(-time.Hour)},
+			}
+		}, want: []string{"soon example"}, wantStatus: "attention", wantLose: 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			g := &health.Reading{Members: proto.CloneOf(well), Zones: []*clusterpb.ZoneStatus{proto.CloneOf(zone)}}
+			c.change(g.Members.GetMembers(), g)
+			out := overviewOf(g, now)
+			var got []string
+			for _, f := range out.ToDo {
+				got = append(got, f.Urgency+" "+f.About)
+			}
+			if diff := cmp.Diff(c.want, got); diff != "" || out.Status != c.wantStatus || out.CanLose != c.wantLose {
+				t.Errorf("status %s, %d may fail; want %s, %d (-want +got):\n%s", out.Status, out.CanLose, c.wantStatus, c.wantLose, diff)
+			}
+			if text := out.text(); c.wantStatus == "ok" != strings.Contains(text, "All is well.") {
+				t.Errorf("the text says\n%s", text)
+			}
+		})
+	}
+}

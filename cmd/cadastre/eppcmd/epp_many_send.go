@@ -1,0 +1,232 @@
+package eppcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/epp/eppclient"
+	"cadastre/epp/eppxml"
+	"cadastre/internal/pause"
+)
+
+const (
+	// manyPatience is for how long a domain is tried while the server takes no commands: long enough for a restart of all nodes.
+	manyPatience = 10 * time.Minute
+	// firstManyPause doubles from one try to the next, up to longestManyPause.
+	firstManyPause, longestManyPause = time.Second, 30 * time.Second
+	// manyProgress is after how many domains it is said how far it is.
+	manyProgress = 1000
+)
+
+// eppSession is a session with an EPP server.
+type eppSession interface {
+	Exchange(ctx context.Context, frame []byte) ([]byte, error)
+	Close() error
+}
+
+// manySender sends one command after the other, over a new session where it must.
+type manySender struct {
+	app        *cli.App
+	flags      *eppFlags
+	command    manyCommand
+	extensions []eppxml.Element
+	results    *manyResults
+	session    eppSession // nil if there is none
+	hasBegun   bool       // there was a session
+	// login and wait are nil but in tests.
+	login func(ctx context.Context) (eppSession, error)
+	wait  func(ctx context.Context, d time.Duration) error
+}
+
+// errTryLater says that the server takes no commands now, or that an answer was lost.
+type errTryLater struct{ err error }
+
+func (e *errTryLater) Error() string { return e.err.Error() }
+func (e *errTryLater) Unwrap() error { return e.err }
+
+func (s *manySender) sendAll(ctx context.Context, items []manyItem) error {
+	if s.login == nil {
+		s.login = func(ctx context.Context) (eppSession, error) { return s.flags.open(ctx, s.app, true) }
+	}
+	if s.wait == nil {
+		s.wait = pause.For
+	}
+	defer s.disconnect()
+	for i, item := range items {
+		if err := s.insist(ctx, item); err != nil {
+			return fmt.Errorf("%s: %w", item.name, err)
+		}
+		if (i+1)%manyProgress == 0 {
+			s.app.Printf("%d of %d\n", i+1, len(items))
+		}
+	}
+	if s.session != nil {
+		_, _ = s.ask(ctx, &eppxml.Logout{}, nil) // a courtesy
+	}
+	return nil
+}
+
+// insist sends the command for a domain until there is an answer that counts.
+func (s *manySender) insist(ctx context.Context, item manyItem) error {
+	waited, next := time.Duration(0), firstManyPause
+	for {
+		result, err := s.try(ctx, item)
+		if err == nil {
+			return s.results.add(item.name, result)
+		}
+		later := (*errTryLater)(nil)
+		if s.disconnect(); !errors.As(err, &later) || ctx.Err() != nil || waited >= manyPatience {
+			return err
+		}
+		if waited == 0 {
+			s.app.Printf("%s: %v; trying again\n", item.name, err)
+		}
+		if err := s.wait(ctx, next); err != nil {
+			return err
+		}
+		waited, next = waited+next, min(2*next, longestManyPause)
+	}
+}
+
+func (s *manySender) disconnect() {
+	if s.session != nil {
+		_ = s.session.Close() // everything was said
+		s.session = nil
+	}
+}
+
+// try sends the command once, unless an earlier one whose answer was lost turns out to be done.
+func (s *manySender) try(ctx context.Context, item manyItem) (manyResult, error) {
+	if s.session == nil {
+		session, err := s.login(ctx)
+		if err != nil {
+			return manyResult{}, s.loginError(err)
+		}
+		s.session, s.hasBegun = session, true
+	}
+	expires, isSent := s.results.sentFrom(item.name)
+	if expires.IsZero() {
+		expires = item.expires
+	}
+	if expires.IsZero() {
+		expires = s.command.expires
+	}
+	isRenewal := s.command.verb == "renew"
+	if isSent && s.command.verb != "update" || isRenewal && expires.IsZero() {
+		now, err := s.look(ctx, item.name)
+		switch {
+		case err != nil:
+			return manyResult{}, err
+		case isSent && s.isDone(now, expires):
+			return manyResult{code: 1000, message: s.command.done + ": an earlier start did it"}, nil
+		case isRenewal && now.refusal.code != 0:
+			return now.refusal, nil
+		case expires.IsZero():
+			expires = now.expires
+		}
+	}
+	sent := manyResult{message: underWay}
+	if isRenewal {
+		sent.message += " expires_at " + expires.UTC().Format(time.DateOnly)
+	}
+	if err := s.results.add(item.name, sent); err != nil {
+		return manyResult{}, err
+	}
+	response, err := s.ask(ctx, s.command.body(item.name, expires), s.extensions)
+	if err != nil {
+		return manyResult{}, err
+	}
+	return s.resultOf(response), nil
+}
+
+// domainNow is what an info says of a domain.
+type domainNow struct {
+	expires   time.Time
+	isDeleted bool
+	refusal   manyResult // code 0 if there is none
+}
+
+func (s *manySender) look(ctx context.Context, name string) (domainNow, error) {
+	response, err := s.ask(ctx, &eppxml.DomainInfo{Name: name}, nil)
+	if err != nil {
+		return domainNow{}, err
+	}
+	now := domainNow{isDeleted: response.Code() == 2303}
+	if !response.OK() {
+		now.refusal = s.resultOf(response)
+		return now, nil
+	}
+	now.expires = expiryOf(response)
+	if data := response.Data(eppxml.NSDomain, "infData"); data != nil {
+		now.isDeleted = slices.ContainsFunc(data.Children, func(e eppxml.Element) bool {
+			return e.Name == "status" && slices.ContainsFunc(e.Attrs, func(a eppxml.Attr) bool { return a.Name == "s" && a.Value == "pendingDelete" })
+		})
+	}
+	return now, nil
+}
+
+// isDone says whether the domain is as the command would leave it. expires is what a renewal went out from.
+func (s *manySender) isDone(now domainNow, expires time.Time) bool {
+	if s.command.verb == "delete" {
+		return now.isDeleted
+	}
+	return !now.expires.IsZero() && now.expires.UTC().Format(time.DateOnly) != expires.UTC().Format(time.DateOnly)
+}
+
+// ask sends a command over the session. An answer that sends the client away for a while is an error.
+func (s *manySender) ask(ctx context.Context, body eppxml.Body, extensions []eppxml.Element) (*eppxml.ParsedResponse, error) {
+	frame, err := s.session.Exchange(ctx, eppxml.AppendCommand(nil, &eppxml.Command{Body: body, Extensions: extensions, ClTRID: NewClTRID()}))
+	if err != nil {
+		return nil, &errTryLater{err}
+	}
+	response, err := eppxml.ParseResponse(frame)
+	if err != nil {
+		return nil, fmt.Errorf("understand the answer: %w", err)
+	}
+	if isForLater(response.Code()) {
+		return nil, &errTryLater{&eppclient.RefusedError{Command: string(body.Verb()), Response: response}}
+	}
+	return response, nil
+}
+
+// isForLater says whether the code means that the command, or the session, may be taken later (RFC 5730 section 3).
+func isForLater(code int) bool { return code == 2400 || code == 2500 || code == 2502 }
+
+// loginError tells a server that is away or busy for a while from one that cannot be reached as it was said, or refuses the
+// registrar, who is not to be shut out for trying again.
+func (s *manySender) loginError(err error) error {
+	refused, isRefused := errors.AsType[*eppclient.RefusedError](err)
+	if isRefused && isForLater(refused.Response.Code()) || !isRefused && s.hasBegun {
+		return &errTryLater{err}
+	}
+	return err
+}
+
+func (s *manySender) resultOf(response *eppxml.ParsedResponse) manyResult {
+	result := response.Results[0]
+	message := strings.Join(append([]string{result.Msg}, result.Reasons...), ": ")
+	if response.OK() {
+		message = s.command.done + ": " + message
+	}
+	return manyResult{code: result.Code, message: message}
+}
+
+// expiryOf returns when a domain expires by the answer to an info, zero if that does not say.
+func expiryOf(response *eppxml.ParsedResponse) time.Time {
+	data := response.Data(eppxml.NSDomain, "infData")
+	if data == nil {
+		return time.Time{}
+	}
+	for _, e := range data.Children {
+		if e.Name == "exDate" {
+			at, _ := time.Parse(time.RFC3339, e.Text) // zero for what is no time
+			return at
+		}
+	}
+	return time.Time{}
+}

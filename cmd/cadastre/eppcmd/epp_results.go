@@ -1,0 +1,165 @@
+package eppcmd
+
+import (
+	"bytes"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"cadastre/internal/durable"
+	"cadastre/query/listing"
+)
+
+// resultColumns head the file of results.
+const resultColumns = "name,code,message\n"
+
+// underWay begins the message of a command that was sent, or is about to be: its line has no code. For a renewal the expiry
+// follows that it goes out from, by which a repetition can tell whether it was done.
+const underWay = "sent"
+
+// manyResult is what became of the command for a domain: its result code, 0 while that is not known.
+type manyResult struct {
+	code    int
+	message string
+}
+
+// manyResults is the file that tells what is done. While commands are sent, lines are added to it, of which the last for a name
+// counts; afterwards it has one for each.
+type manyResults struct {
+	path   string
+	byName map[string]manyResult
+	order  []string
+	file   *os.File
+}
+
+// readManyResults reads the file of an earlier start; there may be none. done is how messages of successes begin.
+func readManyResults(path, done string) (*manyResults, error) {
+	r := &manyResults{path: path, byName: map[string]manyResult{}}
+	if path == "" {
+		return r, nil
+	}
+	content, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && len(content) == 0 {
+		return r, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read what is done: %w", err)
+	}
+	if !bytes.HasPrefix(content, []byte(resultColumns)) {
+		return nil, fmt.Errorf("%s is no file of results: its first line is not %q; name another one", path, strings.TrimSpace(resultColumns))
+	}
+	whole := content[len(resultColumns) : bytes.LastIndexByte(content, '\n')+1] // the last line may be cut off by a crash
+	rows, err := csv.NewReader(bytes.NewReader(whole)).ReadAll()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	for _, row := range rows {
+		code, err := strconv.Atoi(row[1])
+		if err != nil && row[1] != "" || len(row) != 3 {
+			return nil, fmt.Errorf("%s: %q is no result", path, strings.Join(row, ","))
+		}
+		result := manyResult{code: code, message: row[2]}
+		if result.isDone() && !strings.HasPrefix(result.message, done) {
+			return nil, fmt.Errorf("%s has the results of another command (%s: %s); name another file", path, row[0], result.message)
+		}
+		r.set(row[0], result)
+	}
+	return r, nil
+}
+
+func (r *manyResults) set(name string, result manyResult) {
+	if _, known := r.byName[name]; !known {
+		r.order = append(r.order, name)
+	}
+	r.byName[name] = result
+}
+
+func (r manyResult) isDone() bool { return r.code >= 1000 && r.code < 2000 }
+
+func (r *manyResults) isDone(name string) bool { return r.byName[name].isDone() }
+
+// sentFrom says whether the command may have been sent before without an answer, and for a renewal from which expiry.
+func (r *manyResults) sentFrom(name string) (expires time.Time, isSent bool) {
+	result, known := r.byName[name]
+	rest, isSent := strings.CutPrefix(result.message, underWay)
+	if !known || result.code != 0 || !isSent {
+		return time.Time{}, false
+	}
+	expires, _ = time.Parse(time.DateOnly, strings.TrimPrefix(rest, " expires_at ")) // none if it is no renewal
+	return expires, true
+}
+
+// count returns how many of the domains are done.
+func (r *manyResults) count(items []manyItem) (done int) {
+	for _, i := range items {
+		if r.isDone(i.name) {
+			done++
+		}
+	}
+	return done
+}
+
+// open makes the file ready to be added to.
+func (r *manyResults) open(items []manyItem) (err error) {
+	if err := r.write(items); err != nil {
+		return err
+	}
+	r.file, err = os.OpenFile(r.path, os.O_WRONLY|os.O_APPEND, 0o600)
+	return err
+}
+
+// add notes a result. What is noted of a command that is about to be sent must be on disk before.
+func (r *manyResults) add(name string, result manyResult) error {
+	r.set(name, result)
+	if _, err := r.file.Write(resultLine(name, result)); err != nil {
+		return fmt.Errorf("note a result: %w", err)
+	}
+	if result.code != 0 {
+		return nil
+	}
+	return r.file.Sync()
+}
+
+func resultLine(name string, result manyResult) []byte {
+	var line bytes.Buffer
+	code := ""
+	if result.code != 0 {
+		code = strconv.Itoa(result.code)
+	}
+	out := listing.NewCSV(&line)
+	_ = out.Write([]string{name, code, strings.Join(strings.Fields(result.message), " ")}) // to memory, which does not fail
+	_ = out.Flush()
+	return line.Bytes()
+}
+
+// close leaves one line for each name, in the order of the domains.
+func (r *manyResults) close(items []manyItem) error {
+	return errors.Join(r.file.Close(), r.write(items))
+}
+
+func (r *manyResults) write(items []manyItem) error {
+	content := []byte(resultColumns)
+	written := make(map[string]bool, len(items))
+	add := func(name string) {
+		if result, known := r.byName[name]; known && !written[name] {
+			content, written[name] = append(content, resultLine(name, result)...), true
+		}
+	}
+	for _, i := range items {
+		add(i.name)
+	}
+	for _, name := range r.order {
+		add(name)
+	}
+	dir, name := filepath.Split(r.path)
+	if err := durable.WriteFiles(filepath.Clean(dir), []durable.File{{Name: name, Content: content, Mode: 0o600}}); err != nil {
+		return fmt.Errorf("write %s: %w", r.path, err)
+	}
+	return nil
+}

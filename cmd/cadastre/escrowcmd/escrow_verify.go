@@ -1,0 +1,189 @@
+package escrowcmd
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/escrow"
+	"cadastre/escrow/sealed"
+	"cadastre/registry"
+	"cadastre/registry/policy/document"
+)
+
+// verifiedDeposit is what "cadastre escrow verify --json" prints for each file.
+type verifiedDeposit struct {
+	File string `json:"file"`
+	*escrow.Report
+}
+
+func newEscrowVerifyCommand(a *cli.App) *cobra.Command {
+	var keyFile, signerFile, policyFile string
+	cmd := &cobra.Command{
+		Use:   "verify FILE...",
+		Short: "Check deposits, without a cluster",
+		Long: `Checks the format of deposits, their counts, and that every object they refer to is present, as
+ICANN's registry tests do. Findings have the codes of those tests, and the exit status is 1 if there
+are any.
+
+A FILE is an encrypted deposit (.ryde), a .tar file, an XML document with the files of the CSV model
+beside it, or a directory of deposits. List all parts of a deposit that was split. An encrypted
+deposit needs the recipient's private key. With --signer, the signature beside it (.sig) is checked
+too. With --policy, the tests that depend on the data model, the host model and the IDN tables run
+too.`,
+		Example: "  cadastre escrow verify example_2027-03-01_full_S1_R0.xml\n  cadastre escrow verify example_2027-03-01_full_S1_R0.ryde --pgp-key agent-private.asc --signer registry-public.asc",
+		Args:    cobra.MinimumNArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			check := &depositCheck{}
+			if err := errors.Join(check.readKeys(keyFile, signerFile), check.readPolicy(policyFile)); err != nil {
+				return err
+			}
+			deposits, err := escrow.GroupFiles(filesOfFolders(args))
+			if err != nil {
+				return err
+			}
+			if len(deposits) == 0 {
+				return &cli.UsageError{Reason: "these are signatures, tables or reports: name the deposits (.ryde, .tar, .xml) beside them"}
+			}
+			findings := 0
+			documents, text := []verifiedDeposit{}, ""
+			for _, parts := range deposits {
+				file := parts[0]
+				report, err := check.deposit(parts)
+				if err != nil {
+					return err
+				}
+				findings += len(report.Findings) + report.More
+				documents = append(documents, verifiedDeposit{file, report})
+				text += file + ": " + report.Text()
+			}
+			if findings == 0 {
+				text += "Nothing is wrong."
+				if keyFile != "" && signerFile == "" {
+					text += " No signature was checked: that takes --signer."
+				}
+			}
+			if err := a.PrintResult(documents, text); err != nil || findings == 0 {
+				return err
+			}
+			return fmt.Errorf("findings: %d", findings)
+		},
+	}
+	cmd.Flags().StringVar(&keyFile, "pgp-key", "", "file with the private OpenPGP key for which the deposits are encrypted")
+	cmd.Flags().StringVar(&signerFile, "signer", "", "file with the OpenPGP key that signed them")
+	cmd.Flags().StringVar(&policyFile, "policy", "", "file with the TLD's policy, as \"tld show\" prints it")
+	return cmd
+}
+
+// filesOfFolders puts the deposits in a folder in its place. What has none stays, for its reader to say what is wrong.
+func filesOfFolders(paths []string) (files []string) {
+	for _, path := range paths {
+		before := len(files)
+		entries, _ := os.ReadDir(path)
+		for _, entry := range entries {
+			if _, err := escrow.ParseFileName(entry.Name()); err == nil {
+				files = append(files, filepath.Join(path, entry.Name()))
+			}
+		}
+		if len(files) == before {
+			files = append(files, path)
+		}
+	}
+	return files
+}
+
+// depositCheck checks files with the keys for them.
+type depositCheck struct {
+	key, signer sealed.Keys
+	tld         *registry.TLD
+}
+
+func (c *depositCheck) readPolicy(file string) error {
+	if file == "" {
+		return nil
+	}
+	text, err := os.ReadFile(file)
+	if err == nil {
+		c.tld, err = document.Read(bytes.NewReader(text), file)
+	}
+	return err
+}
+
+func (c *depositCheck) readKeys(keyFile, signerFile string) (err error) {
+	if keyFile != "" {
+		c.key, err = sealed.ReadPrivateKeys(keyFile)
+	}
+	if err == nil && signerFile != "" {
+		c.signer, err = sealed.ReadKeys(signerFile)
+	}
+	return err
+}
+
+// deposit checks one, of one file or of several parts.
+func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error) {
+	found := []escrow.Finding{}
+	note := func(code string, err error) {
+		if err != nil {
+			found = append(found, escrow.Finding{Code: code, Text: strings.Replace(err.Error(), code+": ", "", 1)})
+		}
+	}
+	name, err := escrow.ParseFileName(filepath.Base(parts[0]))
+	note("INVALID_FILENAME", err)
+	isPacked := filepath.Ext(parts[0]) == ".ryde"
+	if isPacked && len(c.key) == 0 {
+		return nil, &cli.UsageError{Reason: parts[0] + " is encrypted: --pgp-key FILE is required"}
+	}
+	var pieces []io.Reader
+	for _, file := range parts {
+		f, err := os.Open(file)
+		if err != nil {
+			return nil, fmt.Errorf("check the deposit: %w", err)
+		}
+		defer func() { _ = f.Close() }() // only read
+		if pieces = append(pieces, f); isPacked {
+			note("INVALID_SIGNATURE", c.signature(file, f))
+		}
+	}
+	check, in := escrow.Check{Name: name, TLD: c.tld}, io.MultiReader(pieces...)
+	switch {
+	case isPacked:
+		report, err = check.VerifyArchive(func(member func(string, io.Reader) error) error { return sealed.Unpack(in, c.key, member) })
+	case filepath.Ext(parts[0]) == ".tar":
+		report, err = check.VerifyArchive(func(member func(string, io.Reader) error) error { return sealed.EachFile(in, member) })
+	default:
+		check.Folder = filepath.Dir(parts[0])
+		report, err = check.Verify(in)
+	}
+	if errors.Is(err, sealed.ErrDecryption) {
+		note(sealed.ErrDecryption.Error(), fmt.Errorf("%w; it takes the recipient's private key, and all parts unchanged", err))
+		report, err = &escrow.Report{}, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", parts[0], err)
+	}
+	report.Findings = append(found, report.Findings...)
+	return report, nil
+}
+
+// signature checks the signature beside a file, if it is known whose it should be.
+func (c *depositCheck) signature(file string, f *os.File) error {
+	if len(c.signer) == 0 {
+		return nil
+	}
+	signature, err := os.Open(strings.TrimSuffix(file, ".ryde") + ".sig")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = signature.Close() }() // only read
+	err = sealed.CheckSignature(bufio.NewReaderSize(f, 1<<16), signature, c.signer)
+	_, seekErr := f.Seek(0, io.SeekStart)
+	return errors.Join(err, seekErr)
+}

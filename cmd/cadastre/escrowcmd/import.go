@@ -1,0 +1,265 @@
+package escrowcmd
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm"
+	"cadastre/internal/pause"
+	"cadastre/internal/textfile"
+	"cadastre/registry"
+	"cadastre/zone"
+)
+
+const (
+	// importBatch is how many objects one call brings.
+	importBatch = 500
+	// importCalls is how many calls are under way.
+	importCalls = 4
+	// importPatience bounds the time in which calls fail one after another: an election and a restart take less.
+	importPatience = 2 * time.Minute
+	importRetry    = 500 * time.Millisecond
+	// importSaveEvery is how often the state file follows.
+	importSaveEvery = time.Second
+	// maxSkippedShown bounds the skipped names on the screen; the report has all.
+	maxSkippedShown = 10
+)
+
+// importOptions are the settings of an import.
+type importOptions struct {
+	registrar, registrant, tld, reason, state, report string
+	period                                            uint32
+	charged, premium                                  bool
+}
+
+func NewImportCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	cmd := &cobra.Command{
+		Use:     "import",
+		Short:   "Import registrations from another system",
+		Long:    "Imports registrations from a zone file, from escrow deposits or from CSV files.",
+		Example: "  cadastre import zone example.zone --registrar registrar-a",
+	}
+	flags.AddFlags(cmd)
+	cmd.AddCommand(newImportZoneCommand(a, flags), newImportEscrowCommand(a, flags), newImportCSVCommand(a, flags))
+	return cmd
+}
+
+func newImportZoneCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	o := &importOptions{}
+	cmd := &cobra.Command{
+		Use:   "zone FILE",
+		Short: "Import the delegations of a zone file as registrations",
+		Long: `Registers every delegation of a zone file for one registrar: its name servers become
+hosts, those inside the TLD with their addresses, and DS records are kept. The rules of
+the TLD hold as for a create; what they refuse is skipped and reported with the reason.
+Nothing is charged unless --charged is given, and nothing is charged twice. All names are
+renewed at the usual prices, unless --premium is given.
+
+The file may be any master file without $INCLUDE. If one record of a name cannot be taken, the name
+is registered without it. Names that are missing or incomplete are reported, and the exit status is 1.
+Correct the file and import it again: that adds what was missing. An import that was interrupted goes
+on where it was when you start it again.`,
+		Example: "  cadastre import zone example.zone --registrar registrar-a --registrant c-100",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if o.registrar == "" {
+				return &cli.UsageError{Reason: "--registrar ID is required"}
+			}
+			client, err := flags.Dial(cmd.Context())
+			if err != nil {
+				return err
+			}
+			defer client.Close()
+			return importZone(cmd.Context(), a, client, args[0], o)
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&o.registrar, "registrar", "", "the registrar that gets the registrations")
+	f.StringVar(&o.registrant, "registrant", "", "a contact of that registrar; needed where the TLD requires a registrant")
+	f.StringVar(&o.tld, "tld", "", "the TLD (default: the owner of the file's SOA)")
+	f.Uint32Var(&o.period, "period", 1, "years from now until the registrations expire")
+	f.BoolVar(&o.charged, "charged", false, "charge the registrar as for creates")
+	f.BoolVar(&o.premium, "premium", false, "names on the list of premium names keep its prices, to which the registrar has agreed")
+	f.StringVar(&o.reason, "reason", "import", "what the history gives as the reason")
+	f.StringVar(&o.state, "state", "", "where progress is kept (default: FILE.import)")
+	f.StringVar(&o.report, "report", "", "where skipped names are listed (default: FILE.skipped)")
+	return cmd
+}
+
+// importState is the content of the state file: how far the import of a file is.
+type importState struct {
+	SHA256    string `json:"sha256"`
+	Registrar string `json:"registrar"`
+	Done      int    `json:"done"` // jobs, in their order
+	Created   int    `json:"created"`
+	Present   int    `json:"present"`
+	Refused   int    `json:"refused"`
+	// Incomplete and Noted are parts of names: those that are missed, and those that nobody misses.
+	Incomplete int `json:"incomplete"`
+	Noted      int `json:"noted"`
+	// Corrected says that another version of the file was imported before.
+	Corrected bool `json:"corrected"`
+}
+
+// importZone imports a file.
+func importZone(ctx context.Context, a *cli.App, client *cli.Client, path string, o *importOptions) error {
+	o.state, o.report = cmp.Or(o.state, path+".import"), cmp.Or(o.report, path+".skipped")
+	contents, sum, err := readZoneFile(path, registry.DomainName(o.tld))
+	if err != nil {
+		return err
+	}
+	tld, tlds, err := importedTLD(ctx, client, contents.TLD)
+	if err != nil {
+		return err
+	}
+	state, err := loadImportState(o.state, sum, o.registrar)
+	if err != nil {
+		return err
+	}
+	plan := planImport(contents, tld, tlds)
+	if state.Done >= len(plan.jobs) && state.Refused+state.Incomplete > 0 { // what was in the way may have been outside the file
+		state = &importState{SHA256: sum, Registrar: o.registrar, Corrected: true}
+	}
+	report, err := openReport(o.report, state.Done > 0)
+	if err != nil {
+		return err
+	}
+	r := &importRun{client: client, options: o, state: state, report: report, jobs: plan.jobs, bar: a.NewProgressBar()}
+	if state.Done == 0 {
+		r.begin(contents, plan)
+	}
+	r.advice, err = raiseSerial(ctx, client, contents, o.reason)
+	if err == nil {
+		err = r.run(ctx)
+	}
+	err = errors.Join(err, r.save(), report.close())
+	r.bar.End()
+	if err != nil {
+		return err
+	}
+	summary := r.summary(contents)
+	if err := a.PrintResult(summary, r.text(contents)); err != nil || summary.isWhole() {
+		return err
+	}
+	return &cli.ExitStatusError{Status: cli.ExitError}
+}
+
+// begin reports what the file has and the registry will not.
+func (r *importRun) begin(c *zone.Contents, plan *importPlan) {
+	r.state.Incomplete, r.state.Noted = 0, len(plan.notes)
+	for _, s := range slices.Concat(c.Skipped, plan.notes) {
+		r.skip(s.Line, string(s.Name), s.Reason)
+	}
+	for _, s := range plan.lacks {
+		r.lack(s.Line, string(s.Name), s.Reason)
+	}
+}
+
+// readZoneFile reads the delegations of a file and its digest.
+func readZoneFile(path string, tld registry.DomainName) (*zone.Contents, string, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, "", fmt.Errorf("read the zone file: %w", err)
+	}
+	defer func() { _ = f.Close() }() // only read
+	hash := sha256.New()
+	contents, err := zone.ReadDelegations(textfile.Reader(io.TeeReader(f, hash)), tld)
+	if err != nil {
+		return nil, "", fmt.Errorf("%s: %w", path, err)
+	}
+	return contents, hex.EncodeToString(hash.Sum(nil)), nil
+}
+
+// importedTLD returns the TLD, which must be one of the registry, and all of them.
+func importedTLD(ctx context.Context, client *cli.Client, tld registry.DomainName) (*registry.TLD, servedTLDs, error) {
+	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+	defer cancel()
+	response, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
+	if err != nil {
+		return nil, nil, cli.UserError(err)
+	}
+	var tlds servedTLDs
+	for _, t := range response.GetTlds() {
+		tlds = append(tlds, registry.DomainName(t.GetName()))
+	}
+	if !slices.Contains(tlds, tld) {
+		return nil, nil, fmt.Errorf("the file is of .%s, which is no TLD of this registry", tld)
+	}
+	current, err := client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: string(tld)})
+	if err != nil {
+		return nil, nil, cli.UserError(err)
+	}
+	return &registry.TLD{Name: tld, Policy: fsm.PolicyFromProto(current.GetPolicy())}, tlds, nil
+}
+
+// loadImportState goes on with an earlier import of the same file, or begins with a corrected one, for the same registrar.
+func loadImportState(path, sum, registrar string) (*importState, error) {
+	fresh := &importState{SHA256: sum, Registrar: registrar}
+	text, err := os.ReadFile(path)
+	if errors.Is(err, os.ErrNotExist) {
+		return fresh, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the state of the import: %w", err)
+	}
+	var state importState
+	if err := json.Unmarshal(text, &state); err != nil {
+		return nil, fmt.Errorf("read the state of the import: %s is not one: %w", path, err)
+	}
+	if state.Registrar != registrar {
+		return nil, fmt.Errorf("%s is the state of an import for another registrar; remove it, or name another with --state", path)
+	}
+	if state.SHA256 != sum {
+		fresh.Corrected = true
+		return fresh, nil
+	}
+	return &state, nil
+}
+
+// save writes the state file whole or not at all.
+func (r *importRun) save() error {
+	text, err := json.Marshal(r.state)
+	if err != nil {
+		return err
+	}
+	return cli.WriteAtomic(r.options.state, string(text)+"\n", 0o644)
+}
+
+// callImport makes one call, again while the cluster cannot answer.
+func callImport(ctx context.Context, client *cli.Client, request *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
+	began := time.Now()
+	for {
+		attempt, cancel := context.WithTimeout(ctx, 2*cli.AdminTimeout)
+		response, err := client.ZoneImport(attempt, request)
+		cancel()
+		if err == nil && len(response.GetResults()) == len(request.GetCommands()) {
+			return response, nil
+		}
+		if err == nil {
+			return nil, errors.New("the node returned the wrong number of results")
+		}
+		err = cli.UserError(err)
+		refused, isRefusal := errors.AsType[*registry.Error](err)
+		passing := !isRefusal || refused.Code == registry.CodeUnavailable || refused.Code == registry.CodeOutcomeUnknown || refused.Code == registry.CodeOverloaded
+		if !passing || ctx.Err() != nil || time.Since(began) > importPatience {
+			return nil, fmt.Errorf("import: %w (start it again to go on)", err)
+		}
+		if err := pause.For(ctx, importRetry); err != nil {
+			return nil, err
+		}
+	}
+}

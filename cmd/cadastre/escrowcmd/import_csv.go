@@ -1,0 +1,68 @@
+package escrowcmd
+
+import (
+	"cmp"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/escrow/migration"
+)
+
+const importCSVHelp = `Takes over a registry from tables with a row for each object, divided by commas, semicolons or tabs.
+The headings are the names of facts in "cadastre show --json"; * marks those that are needed:
+
+  domains     name* expires_at* registrant contact_admin contact_tech contact_billing name_servers
+              host_attributes ("ns1.a.example 192.0.2.1") ds ("7 13 2 AB12...") key idn ttl_ns ttl_ds
+              max_sig_life_seconds grace ("auto-renew until 2027-03-01") deletion_phase phase_ends_at
+              transfer ("pending, LOSING to GAINING") transfer_requested_at transfer_act_at
+              transfer_expires_at expiry_grace_ends_at has_registry_lock
+  hosts       name* addresses ttl_a ttl_aaaa; hosts that appear only in domains are created automatically
+  contacts    id* email* voice voice_extension fax fax_extension disclosed not_disclosed transfer...,
+              and with _int or _loc: name* organization street city* state_province postal_code
+              country_code*, or address for the last five
+  all three   sponsor* roid statuses creator created_at updater updated_at transferred_at
+  registrars  id* name iana_id email url currency street city state_province postal_code country_code
+              phone fax abuse_email abuse_phone whois_server rdap_base_url created_at updated_at
+
+Several values stand in one cell with ";" between them, or in several columns. The map (TOML) gives
+the other registry's words:
+
+  created_at = 'Reg. Date'       # in every file that has this column
+  date_format = 'DD.MM.YYYY'     # needed where day and month could be confused
+  time_zone = 'Europe/Berlin'    # of times that name none; default UTC
+  encoding = 'windows-1252'      # default UTF-8 or UTF-16
+  [domains]                      # also [hosts], [contacts], [registrars]
+  name_servers = ['NS1', 'NS2']
+  [status_names]
+  blocked = 'serverHold'
+  [registrar_ids]
+  17 = 'acme'
+
+`
+
+func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	o, source := &objectImport{}, &migration.Tables{}
+	cmd := &cobra.Command{
+		Use:     "csv",
+		Short:   "Import a registry from CSV files",
+		Long:    importCSVHelp + objectImportHelp,
+		Example: "  cadastre import csv --domains domains.csv --contacts contacts.csv --hosts hosts.csv --registrars registrars.csv --map map.toml --dry-run",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			first := cmp.Or(source.Domains, source.Contacts, source.Hosts, source.Registrars)
+			if first == "" {
+				return &cli.UsageError{Reason: "--domains FILE is required, or one of --contacts, --hosts and --registrars"}
+			}
+			return o.run(cmd.Context(), a, flags, source, first)
+		},
+	}
+	o.register(cmd)
+	f := cmd.Flags()
+	f.StringVar(&source.Domains, "domains", "", "the table of domains")
+	f.StringVar(&source.Contacts, "contacts", "", "the table of contacts, with all that the domains name")
+	f.StringVar(&source.Hosts, "hosts", "", "the table of hosts")
+	f.StringVar(&source.Registrars, "registrars", "", "the table of registrars, or their ids under the headings old,new")
+	f.StringVar(&source.Map, "map", "", "TOML file that maps the tables' headings and values to Cadastre's")
+	return cmd
+}

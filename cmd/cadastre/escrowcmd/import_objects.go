@@ -1,0 +1,138 @@
+package escrowcmd
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/escrow/migration"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/zone"
+)
+
+// objectImportHelp is what holds for deposits and tables alike.
+const objectImportHelp = `The TLD must be here, with its policy. ROIDs, dates, statuses, grace periods, transfers, contacts
+and DS records are kept. What the rules would refuse of a new object, such as a reserved name, is
+taken over and listed. Nothing is charged and no message is sent. Registrars that are not here are
+made, disabled. What is here is never replaced or deleted: rehearse on an empty cluster.
+
+All files are read before anything changes; sorting takes about their size in the directory of the
+report. Started again, an import continues where it stopped, and adds what a corrected file brings. The
+exit status is 1 if something does not fit; the report names it with file and line.`
+
+// objectImport is an import of deposits or tables, and the cluster as its migration.Registry.
+type objectImport struct {
+	client               *cli.Client
+	dryRun               bool
+	zone, reason, report string
+}
+
+func (o *objectImport) register(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.BoolVar(&o.dryRun, "dry-run", false, "show what was found and what will not fit, and change nothing")
+	f.StringVar(&o.zone, "compare-zone", "", "the old registry's last zone file: list the records that differ (ignoring TTLs and signatures) and continue above its serial")
+	f.StringVar(&o.reason, "reason", "import", "what the history gives as the reason")
+	f.StringVar(&o.report, "report", "", "where all findings are listed (default: FILE.skipped)")
+}
+
+// Import implements migration.Registry.
+func (o *objectImport) Import(ctx context.Context, commands []*fsmpb.ObjectImport, check bool) ([]*fsmpb.Result, error) {
+	request := &clusterpb.ZoneImportRequest{Reason: o.reason, Check: check}
+	for _, c := range commands {
+		request.Commands = append(request.Commands, &fsmpb.Command{Body: &fsmpb.Command_ObjectImport{ObjectImport: c}})
+	}
+	response, err := callImport(ctx, o.client, request)
+	return response.GetResults(), err
+}
+
+// Reserve implements migration.Registry.
+func (o *objectImport) Reserve(ctx context.Context, tld registry.DomainName, labels []string) error {
+	_, err := o.client.Commit(ctx, &fsmpb.Command{Reason: o.reason, Body: &fsmpb.Command_ReservedLoad{ReservedLoad: &fsmpb.ReservedLoad{Tld: string(tld), Labels: labels}}})
+	return err
+}
+
+// options asks the cluster what it has.
+func (o *objectImport) options(ctx context.Context) (*migration.Options, error) {
+	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+	defer cancel()
+	if _, err := o.Import(ctx, nil, true); err != nil { // who may not import learns it before hours of reading
+		return nil, err
+	}
+	clock, clockErr := o.client.ClockGet(ctx, &clusterpb.ClockGetRequest{})
+	tlds, tldsErr := o.client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
+	registrars, err := o.client.ListRegistrars(ctx, &clusterpb.ListRegistrarsRequest{})
+	if err := cmp.Or(clockErr, tldsErr, err); err != nil {
+		return nil, cli.UserError(err)
+	}
+	options := &migration.Options{
+		Registry: o, Now: time.UnixMilli(clock.GetTimeMs()).UTC(), DryRun: o.dryRun, Zone: o.zone, Dir: filepath.Dir(o.report),
+		TLDs: map[registry.DomainName]*registry.TLD{}, Registrars: map[registry.RegistrarID]*registry.Registrar{},
+	}
+	for _, listed := range tlds.GetTlds() {
+		tld, err := o.client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: listed.GetName()})
+		if err != nil {
+			return nil, cli.UserError(err)
+		}
+		name := registry.DomainName(tld.GetName())
+		options.TLDs[name] = &registry.TLD{Name: name, Policy: fsm.PolicyFromProto(tld.GetPolicy())}
+	}
+	for _, r := range registrars.GetRegistrars() {
+		registrar := &registry.Registrar{IANAID: r.GetIanaId()}
+		for _, tld := range r.GetTlds() {
+			registrar.TLDs = append(registrar.TLDs, registry.DomainName(tld))
+		}
+		options.Registrars[registry.RegistrarID(r.GetId())] = registrar
+	}
+	return options, nil
+}
+
+// run imports a source whose first file is named.
+func (o *objectImport) run(ctx context.Context, a *cli.App, flags *cli.ConnFlags, source migration.Source, first string) (err error) {
+	if _, err := os.Stat(first); err != nil {
+		return err
+	}
+	o.report = cmp.Or(o.report, first+".skipped")
+	if o.client, err = flags.Dial(ctx); err != nil {
+		return err
+	}
+	defer o.client.Close()
+	options, err := o.options(ctx)
+	if err != nil {
+		return err
+	}
+	f, err := os.OpenFile(o.report, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600) // it may quote personal data
+	if err != nil {
+		return fmt.Errorf("open the report of the import (--report names another place): %w", err)
+	}
+	report, bar := bufio.NewWriter(f), a.NewProgressBar()
+	options.Report = report
+	options.Progress = func(done, all int) { bar.Update("importing", int64(done), int64(all), fmt.Sprintf("%d objects", all)) }
+	summary, err := migration.Run(ctx, source, options)
+	bar.End()
+	if err := errors.Join(err, report.Flush(), f.Close()); err != nil {
+		return err
+	}
+	if summary.Zone != nil && !o.dryRun {
+		_, err = raiseSerial(ctx, o.client, &zone.Contents{TLD: summary.Zone.TLD, Serial: summary.Zone.Serial}, o.reason)
+	}
+	document := struct {
+		*migration.Summary
+		Report string `json:"report"`
+	}{summary, o.report}
+	if err := errors.Join(err, a.PrintResult(document, summary.Text(o.report))); err != nil || summary.Misfits == 0 {
+		return err
+	}
+	a.Printf("Not everything fits: see %s.\n", o.report) // the summary ends as it does when all is well
+	return &cli.ExitStatusError{Status: cli.ExitError}
+}

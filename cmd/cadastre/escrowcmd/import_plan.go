@@ -1,0 +1,166 @@
+package escrowcmd
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/zone"
+)
+
+// importJob is one command of an import.
+type importJob struct {
+	line       int // in the file; 0 for hosts, which stand on many
+	wave       int // the jobs of one wave need those of the waves before
+	delegation *zone.Delegation
+	host       registry.DomainName
+	complete   bool
+	bare       bool // without name servers, which come with a later job
+}
+
+// importPlan orders what is to be done, and says what of the file cannot be had.
+type importPlan struct {
+	jobs []importJob
+	// lacks are parts of names that the registry cannot take over, notes what nobody misses.
+	lacks, notes []zone.Skipped
+}
+
+// servedTLDs are the TLDs of the registry.
+type servedTLDs []registry.DomainName
+
+// of returns the one that a name is in, which is the longest, or "".
+func (s servedTLDs) of(name registry.DomainName) registry.DomainName {
+	for ; name != ""; name = name.Parent() {
+		if slices.Contains(s, name) {
+			return name
+		}
+	}
+	return ""
+}
+
+// planner knows what a file and the registry have.
+type planner struct {
+	tld   *registry.TLD
+	tlds  servedTLDs
+	hosts map[registry.DomainName]bool // with addresses, in the file
+	importPlan
+}
+
+// planImport orders what is to be done: hosts outside, then the domains with the hosts below them, then, for those that
+// use hosts below other domains, their name servers.
+func planImport(c *zone.Contents, tld *registry.TLD, tlds servedTLDs) *importPlan {
+	anyForm := *tld // whether registrars give keys or DS records is nothing to an import
+	anyForm.Policy.KeyDataInterface = false
+	p := &planner{tld: &anyForm, tlds: tlds, hosts: map[registry.DomainName]bool{}}
+	for _, d := range slices.Concat(c.Delegations, c.Undelegated) {
+		for _, h := range d.Hosts {
+			p.hosts[h.Name] = true
+		}
+	}
+	external := map[registry.DomainName]bool{}
+	var domains, completions []importJob
+	for _, d := range c.Undelegated {
+		p.notes = append(p.notes, zone.Skipped{Line: d.Line, Name: d.Name, Reason: "registered without name servers, as in the file, since others use its hosts"})
+		domains = append(domains, importJob{line: d.Line, wave: 1, delegation: d, bare: true})
+	}
+	for _, d := range c.Delegations {
+		if slices.Contains(tlds, d.Name) {
+			p.notes = append(p.notes, zone.Skipped{Line: d.Line, Name: d.Name, Reason: "it is a TLD of its own here, which the zone delegates automatically"})
+			continue
+		}
+		d = p.fitting(d)
+		needsOthers := false
+		for _, ns := range d.Servers {
+			if tlds.of(ns) == "" {
+				external[ns] = true
+			} else if ns != d.Name && !ns.IsBelow(d.Name) {
+				needsOthers = true
+			}
+		}
+		domains = append(domains, importJob{line: d.Line, wave: 1, delegation: d, bare: needsOthers})
+		if needsOthers {
+			completions = append(completions, importJob{line: d.Line, wave: 2, delegation: d, complete: true})
+		}
+	}
+	for _, h := range slices.Sorted(maps.Keys(external)) {
+		p.jobs = append(p.jobs, importJob{host: h})
+	}
+	p.jobs = slices.Concat(p.jobs, domains, completions)
+	return &p.importPlan
+}
+
+// fitting returns the delegation without what the registry cannot publish.
+func (p *planner) fitting(d *zone.Delegation) *zone.Delegation {
+	fit := *d
+	fit.Servers = slices.DeleteFunc(slices.Clone(d.Servers), func(ns registry.DomainName) bool {
+		if p.tlds.of(ns) != p.tld.Name || p.hosts[ns] {
+			return false
+		}
+		reason := "the file has no address for it"
+		if slices.ContainsFunc(p.tld.Policy.ApexServers, func(s registry.ApexServer) bool { return s.Name == ns }) {
+			reason = "it is a server of the TLD itself, to which no domain can be delegated"
+		}
+		p.lacks = append(p.lacks, zone.Skipped{Line: d.Line, Name: d.Name, Reason: fmt.Sprintf("without its name server %s: %s", ns, reason)})
+		return true
+	})
+	fit.DS = slices.DeleteFunc(slices.Clone(d.DS), func(ds registry.DelegationSigner) bool {
+		err := policy.CheckDelegationSigner(p.tld, &ds)
+		if err != nil {
+			p.notes = append(p.notes, zone.Skipped{Line: d.Line, Name: d.Name, Reason: fmt.Sprintf("without a DS record that cannot be published: %v", err)})
+		}
+		return err != nil
+	})
+	if len(fit.DS) == 0 && len(d.DS) > 0 {
+		p.lacks = append(p.lacks, zone.Skipped{Line: d.Line, Name: d.Name, Reason: "none of its DS records can be published: the name is no longer signed for resolvers"})
+	}
+	return &fit
+}
+
+func (j *importJob) name() string {
+	if j.delegation == nil {
+		return string(j.host)
+	}
+	return string(j.delegation.Name)
+}
+
+// leaveOut takes a name server off the job; it says whether the job had it.
+func (j *importJob) leaveOut(ns registry.DomainName) bool {
+	at := slices.Index(j.delegation.Servers, ns)
+	if at < 0 || j.bare {
+		return false
+	}
+	without := *j.delegation
+	without.Servers = slices.Delete(slices.Clone(without.Servers), at, at+1)
+	j.delegation = &without
+	return true
+}
+
+// command makes the job's command.
+func (j *importJob) command(o *importOptions) *fsmpb.Command {
+	if j.delegation == nil {
+		return &fsmpb.Command{Body: &fsmpb.Command_HostImport{HostImport: &fsmpb.HostImport{Registrar: o.registrar, Name: string(j.host)}}}
+	}
+	d := j.delegation
+	c := &fsmpb.DomainImport{Registrar: o.registrar, Name: string(d.Name), PeriodYears: o.period, Registrant: o.registrant, Charged: o.charged, Premium: o.premium, Complete: j.complete}
+	if !j.bare {
+		for _, ns := range d.Servers {
+			c.NameServers = append(c.NameServers, string(ns))
+		}
+	}
+	for _, h := range d.Hosts {
+		host := &fsmpb.ImportedHost{Name: string(h.Name)}
+		for _, addr := range h.Addresses {
+			host.Addresses = append(host.Addresses, addr.AsSlice())
+		}
+		c.Hosts = append(c.Hosts, host)
+	}
+	for _, ds := range d.DS {
+		c.Ds = append(c.Ds, &fsmpb.DelegationSigner{
+			KeyTag: uint32(ds.KeyTag), Algorithm: uint32(ds.Algorithm), DigestType: uint32(ds.DigestType), Digest: ds.Digest,
+		})
+	}
+	return &fsmpb.Command{Body: &fsmpb.Command_DomainImport{DomainImport: c}}
+}

@@ -1,0 +1,35 @@
+package escrowcmd
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"cadastre/registry"
+	"cadastre/zone"
+)
+
+// TestImportLeavesTLDsBelowAlone: a zone file of xx delegates com.xx, which is a TLD here, and uses name servers there.
+func TestImportLeavesTLDsBelowAlone(t *testing.T) {
+	contents, err := zone.ReadDelegations(strings.NewReader(`xx. 900 IN SOA a.nic.xx. h.nic.xx. 1 2 3 4 5
+com.xx. 900 IN NS a.nic.com.xx.
+a.nic.com.xx. 900 IN A 192.0.2.1
+user.xx. 900 IN NS ns.shop.com.xx.
+user.xx. 900 IN NS ns.lost.xx.
+`), "xx")
+	if err != nil {
+		t.Fatal(err)
+	}
+	plan := planImport(contents, &registry.TLD{Name: "xx"}, servedTLDs{"com.xx", "xx"})
+	if len(plan.notes) != 1 || plan.notes[0].Name != "com.xx" {
+		t.Errorf("noted are %v, want com.xx", plan.notes)
+	}
+	for _, job := range plan.jobs {
+		if job.delegation == nil || job.delegation.Name != "user.xx" || !slices.Equal(job.delegation.Servers, []registry.DomainName{"ns.shop.com.xx"}) {
+			t.Errorf("imported is %s with %+v, want user.xx with the one name server that has an address", job.name(), job.delegation)
+		}
+	}
+	if len(plan.jobs) == 0 || len(plan.lacks) != 1 {
+		t.Errorf("%d jobs, and %v is missing", len(plan.jobs), plan.lacks)
+	}
+}

@@ -1,0 +1,144 @@
+package nodecmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/seed"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/node"
+)
+
+// maxBackupDuration bounds a backup: a large state over a slow line.
+const maxBackupDuration = 24 * time.Hour
+
+func NewBackupCommand(a *cli.App) *cobra.Command {
+	var (
+		flags cli.ConnFlags
+		out   string
+	)
+	cmd := &cobra.Command{
+		Use:   "backup --out FILE",
+		Short: "Save a backup of the registry from a running node",
+		Long: `Saves the database of the node that you connect to. The node keeps running. The file is read back
+and verified before it gets its final name, so the directory needs free space for twice the
+database. An existing file is never overwritten.
+
+A backup holds all data, including the hashes of passwords and transfer codes. Protect it as you
+would a private key.`,
+		Example: "  cadastre backup --dev /tmp/cadastre --node n3 --out monday.backup\n  cadastre backup verify monday.backup",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if out == "" {
+				return &cli.UsageError{Reason: "--out FILE is required"}
+			}
+			info, err := saveBackup(cmd.Context(), a, &flags, out)
+			if err != nil {
+				return err
+			}
+			return a.PrintResult(info, fmt.Sprintf("Saved %s and read it back: cluster %s at index %d, state hash %.16s.",
+				out, info.ClusterID, info.AppliedIndex, info.StateHash))
+		},
+	}
+	// Only this verb talks to a node; those below it work on files.
+	connection := &cobra.Command{}
+	flags.AddFlags(connection)
+	cmd.Flags().AddFlagSet(connection.PersistentFlags())
+	cmd.Flags().StringVar(&out, "out", "", "the backup file to create")
+	cmd.AddCommand(newBackupVerifyCommand(a), newBackupInspectCommand(a))
+	return cmd
+}
+
+func saveBackup(ctx context.Context, a *cli.App, flags *cli.ConnFlags, out string) (*seed.BackupInfo, error) {
+	ctx, cancel := context.WithTimeout(ctx, maxBackupDuration)
+	defer cancel()
+	client, err := flags.Dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer client.Close()
+	stream, err := client.Backup(ctx, &clusterpb.BackupRequest{})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	bar := a.NewProgressBar()
+	defer bar.End()
+	return seed.SaveBackup(seed.SaveBackupConfig{
+		Archive: cluster.NewChunkReader(stream.Recv), Path: out, ProgramVersion: node.BuildVersion(), TakenAt: time.Now(),
+		Progress:  func(done, total int64) { bar.Show("receiving", done, total) },
+		Verifying: func() { bar.Println("received; reading it back") },
+	})
+}
+
+func newBackupVerifyCommand(a *cli.App) *cobra.Command {
+	var temp string
+	cmd := &cobra.Command{
+		Use:   "verify FILE",
+		Short: "Check a backup completely, without a cluster",
+		Long: `Checks every checksum, unpacks the state into a temporary directory, computes its hash from all
+rows and compares it with the stored one. Then it tries the steps that "cadastre restore" would
+take on that copy. If there is room for the state but not for these steps, it says that they were
+not tried. The directory is beside the file unless --temp-dir names another.`,
+		Example: "  cadastre backup verify monday.backup\n  cadastre backup verify /mnt/archive/monday.backup --temp-dir /var/tmp",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			found, err := node.VerifyBackup(cmd.Context(), args[0], cmp.Or(temp, filepath.Dir(args[0])))
+			if err != nil {
+				return err
+			}
+			text := backupText(found.BackupInfo) + "\nThe backup is whole: all checksums are right and its rows give its state hash.\n"
+			if !found.RestoreTried {
+				return a.PrintResult(found, text+"The steps of a restore were NOT tried: "+found.NotTriedBecause+".")
+			}
+			return a.PrintResult(found, text+"It can be restored: the steps of a restore succeeded on a copy.")
+		},
+	}
+	cmd.Flags().StringVar(&temp, "temp-dir", "", "where to unpack (default: beside the file)")
+	return cmd
+}
+
+func newBackupInspectCommand(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:     "inspect FILE",
+		Short:   "Show a backup's manifest",
+		Long:    "Shows the manifest. It checks only that, which takes a moment; `cadastre backup verify` checks everything.",
+		Example: "  cadastre backup inspect monday.backup --json",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			info, err := seed.ReadBackupInfo(args[0])
+			if err != nil {
+				return err
+			}
+			return a.PrintResult(info, backupText(info))
+		},
+	}
+}
+
+func backupText(info *seed.BackupInfo) string {
+	return cli.FormatTable([][]string{
+		{"cluster", info.ClusterID},
+		{"taken at", info.TakenAt.Format(time.RFC3339)},
+		{"applied index", strconv.FormatUint(info.AppliedIndex, 10)},
+		{"term", strconv.FormatUint(info.AppliedTerm, 10)},
+		{"state hash", info.StateHash},
+		{"program", info.ProgramVersion},
+		{"archive", fmt.Sprintf("%s in %d files", sizeText(float64(info.ArchiveBytes)), len(info.Files))},
+	})
+}
+
+// sizeText writes a number of bytes with about three digits, such as 114 kB or 1.5 GB.
+func sizeText(bytes float64) string {
+	units := []string{"bytes", "kB", "MB", "GB", "TB"}
+	for bytes >= 999.5 && len(units) > 1 {
+		bytes, units = bytes/1000, units[1:]
+	}
+	return fmt.Sprintf("%.3g %s", bytes, units[0])
+}

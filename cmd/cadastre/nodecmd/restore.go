@@ -1,0 +1,53 @@
+package nodecmd
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/node"
+)
+
+func NewRestoreCommand(a *cli.App) *cobra.Command {
+	var (
+		config, from string
+		newCluster   bool
+	)
+	cmd := &cobra.Command{
+		Use:   "restore --new-cluster --from FILE --config FILE",
+		Short: "Restore a cluster from a backup, with this node as its only member",
+		Long: `Checks a backup completely and fills this node's empty data directory from it. The node is then the
+only voter and the only member; the others empty their data directories and join it with new tokens.
+The cluster keeps its id, so that certificates stay good: they must be of the cluster that the
+backup was taken from. Accounts and prices go on from where the backup was, zone serials beyond all
+that were published since; what was acknowledged after it is lost. Never start nodes of the old
+cluster on their old data again.`,
+		Example: "  cadastre restore --new-cluster --from monday.backup --config n1.toml",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if !newCluster {
+				return &cli.UsageError{Reason: "--new-cluster is required: it confirms that the old cluster is gone. To rebuild one node of a cluster that works, use: cadastre node rebuild"}
+			}
+			if from == "" {
+				return &cli.UsageError{Reason: "--from FILE is required"}
+			}
+			cfg, err := LoadConfig(config)
+			if err != nil {
+				return err
+			}
+			info, report, err := node.Restore(cmd.Context(), cfg, from, a.Stderr)
+			if err != nil {
+				return err
+			}
+			document := map[string]any{"cluster_id": info.ClusterID, "node": cfg.NodeID, "backup_index": info.AppliedIndex}
+			addSole(document, report)
+			return a.PrintResult(document, fmt.Sprintf("Restored cluster %s with node %s alone, from index %d of %s.\n%sStart it: cadastre server --config %s",
+				info.ClusterID, cfg.NodeID, info.AppliedIndex, info.TakenAt.Format("2006-01-02 15:04:05 UTC"), soleText(cfg, report), config))
+		},
+	}
+	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
+	cmd.Flags().StringVar(&from, "from", "", "the backup")
+	cmd.Flags().BoolVar(&newCluster, "new-cluster", false, "confirm that no node of the old cluster runs or will run on its old data")
+	return cmd
+}

@@ -1,0 +1,221 @@
+package nodecmd
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"net/url"
+	"os"
+	"os/user"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/tldcmd"
+	"cadastre/registry"
+	"cadastre/registry/policy/document"
+)
+
+// Where a node is unless setup is told otherwise. The systemd unit of the package has the same places and the same user.
+const (
+	SetupConfigDir = "/etc/cadastre"
+	SetupDataDir   = "/var/lib/cadastre"
+	setupUser      = "cadastre"
+)
+
+// setupOptions are the flags of `cadastre setup`.
+type setupOptions struct {
+	tld, tldFile, dir, data, node, address, user string
+	join, from, consoleURL, backupDir            string
+}
+
+func NewSetupCommand(a *cli.App) *cobra.Command {
+	var o setupOptions
+	cmd := &cobra.Command{
+		Use:   "setup {--tld TLD | --join ADDR --from DIR}",
+		Short: "Set up a node on this machine",
+		Long: `With --tld, sets up the first node of a new registry. It creates a CA, certificates for the node and
+for one staff user, the node's keys and configuration, the cluster and the signed TLD. The prices and
+periods of the TLD are examples: change them in the policy file that setup writes.
+
+With --join, sets up a further node and copies the database from the cluster. --from is a directory
+that you prepare on a machine with the CA and copy here. It holds the files from "cadastre ca node"
+and, in a file named token, a join token from "cadastre cluster token".
+
+Setup overwrites nothing and leaves nothing running. It prints how to start the node. If it is
+interrupted, run it again with the same options and it continues.`,
+		Example: `  cadastre setup --tld example
+  cadastre setup --tld-file example.toml --address 192.0.2.1 --console-url https://console.nic.example:8443/
+  cadastre setup --join 192.0.2.1 --from n2 --backup-dir /var/lib/cadastre/backups`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			s, err := o.plan(cmd.Flags().Changed)
+			if err != nil {
+				return err
+			}
+			s.app = a
+			return s.run(cmd.Context())
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&o.tld, "tld", "", "the TLD of the new registry")
+	f.StringVar(&o.tldFile, "tld-file", "", "policy file of the TLD, instead of --tld")
+	f.StringVar(&o.join, "join", "", "join the cluster of the node at this host or host:port")
+	f.StringVar(&o.from, "from", "", "with --join: directory with this node's certificate files and the join token")
+	f.StringVar(&o.consoleURL, "console-url", "", "serve the web console at this URL, such as https://console.nic.example:8443/")
+	f.StringVar(&o.backupDir, "backup-dir", "", "save a backup in this directory every day")
+	f.StringVar(&o.dir, "dir", SetupConfigDir, "directory for the configuration, the CA and the staff user's certificate")
+	f.StringVar(&o.data, "data", SetupDataDir, "directory for the node's data; with another --dir, its subdirectory data")
+	f.StringVar(&o.node, "node", "n1", "name of the node, which cannot be changed later; with --join, the name in the certificate")
+	f.StringVar(&o.address, "address", "", "IP address at which other nodes and resolvers reach this machine (default: its only one; with --join, the one in the certificate)")
+	f.StringVar(&o.user, "user", "", "user that runs the node (default: cadastre if that user exists and you are root, otherwise you)")
+	return cmd
+}
+
+// plan looks at the options and at the machine; it changes nothing.
+func (o *setupOptions) plan(given func(flag string) bool) (*setup, error) {
+	if len(slices.DeleteFunc([]string{o.tld, o.tldFile, o.join}, func(value string) bool { return value == "" })) != 1 {
+		return nil, &cli.UsageError{Reason: "give either --tld TLD or --tld-file FILE for the first node, or --join ADDR for a further node"}
+	}
+	if (o.join == "") != (o.from == "") {
+		return nil, &cli.UsageError{Reason: "--join ADDR and --from DIR must be used together"}
+	}
+	dir, err := filepath.Abs(o.dir)
+	if err != nil {
+		return nil, err
+	}
+	if given("dir") && !given("data") {
+		o.data = filepath.Join(dir, "data")
+	}
+	data, err := filepath.Abs(o.data)
+	if err != nil {
+		return nil, err
+	}
+	s := &setup{dir: dir, data: data, node: o.node}
+	if s.owner, err = o.serviceUser(); err != nil {
+		return nil, err
+	}
+	if s.console, err = parseConsoleURL(o.consoleURL); err != nil {
+		return nil, err
+	}
+	if o.backupDir != "" {
+		if s.backupDir, err = filepath.Abs(o.backupDir); err != nil {
+			return nil, err
+		}
+	}
+	if o.join != "" {
+		return s, o.planJoin(s, given("node"))
+	}
+	if s.address, err = o.ownAddress(); err != nil {
+		return nil, err
+	}
+	s.tld, err = o.policy(s.address)
+	return s, err
+}
+
+// parseConsoleURL returns nil for an empty text. The URL needs a port, because RDAP has 443.
+func parseConsoleURL(text string) (*url.URL, error) {
+	if text == "" {
+		return nil, nil
+	}
+	u, err := url.Parse(text)
+	if err == nil && u.Hostname() != "" && strings.TrimSuffix(text, "/") == "https://"+u.Host {
+		port, err := strconv.ParseUint(u.Port(), 10, 16)
+		if err == nil && !slices.Contains([]uint64{0, 43, 53, 443, 700, 7946, 7947, 7948, 9153}, port) {
+			u.Path = "/"
+			return u, nil
+		}
+	}
+	return nil, &cli.UsageError{Reason: fmt.Sprintf("--console-url %s: use an https URL without a path, with a port that no other service of the node uses, "+
+		"such as https://console.nic.example:8443/", text)}
+}
+
+// ownAddress returns the given address, or that of this machine if there is but one that others could use; without any, that
+// of the loopback interface.
+func (o *setupOptions) ownAddress() (netip.Addr, error) {
+	if o.address != "" {
+		address, err := netip.ParseAddr(o.address)
+		if err != nil || address.IsUnspecified() || address.Zone() != "" {
+			return address, &cli.UsageError{Reason: fmt.Sprintf("--address %s: want the IP address at which others reach this machine", o.address)}
+		}
+		return address, nil
+	}
+	interfaces, err := net.InterfaceAddrs()
+	if err != nil {
+		return netip.Addr{}, fmt.Errorf("look for this machine's address: %w; give it with --address", err)
+	}
+	var v4, v6 []netip.Addr
+	for _, a := range interfaces {
+		prefix, err := netip.ParsePrefix(a.String())
+		switch {
+		case err != nil || !prefix.Addr().IsGlobalUnicast():
+		case prefix.Addr().Is4():
+			v4 = append(v4, prefix.Addr())
+		default:
+			v6 = append(v6, prefix.Addr())
+		}
+	}
+	if len(v4) == 0 {
+		v4 = v6
+	}
+	switch len(v4) {
+	case 0:
+		return netip.AddrFrom4([4]byte{127, 0, 0, 1}), nil
+	case 1:
+		return v4[0], nil
+	default:
+		return netip.Addr{}, &cli.UsageError{Reason: fmt.Sprintf("this machine has several addresses, %v: use --address to give the one at which others reach it", v4)}
+	}
+}
+
+// serviceUser returns the user as whom the node will run, nil for the one who asks.
+func (o *setupOptions) serviceUser() (*user.User, error) {
+	if os.Geteuid() != 0 {
+		if o.user != "" {
+			return nil, &cli.UsageError{Reason: "only root can make files for another user: leave out --user"}
+		}
+		return nil, nil
+	}
+	if o.user != "" {
+		owner, err := user.Lookup(o.user)
+		if err != nil {
+			return nil, fmt.Errorf("--user: %w", err)
+		}
+		return owner, nil
+	}
+	if owner, err := user.Lookup(setupUser); err == nil {
+		return owner, nil
+	}
+	return nil, nil
+}
+
+// policy returns the TLD as the document says, or with usual rules and this node as its name server.
+func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
+	if o.tldFile != "" {
+		return tldcmd.ReadTLDFile((&cli.App{}), o.tldFile)
+	}
+	name, err := document.ParseDomainName(strings.TrimPrefix(o.tld, "."))
+	if err != nil {
+		return nil, fmt.Errorf("--tld: %w", err)
+	}
+	return document.Usual(name, []registry.ApexServer{{Name: "a.nic." + name, Addresses: []netip.Addr{address}}}), nil
+}
+
+// leftovers names what is in the way of a new node.
+func (s *setup) leftovers() (list []string) {
+	paths := []string{s.path(SetupSealFile), s.stateDir(), s.tlsDir()}
+	if s.join == nil {
+		paths = append(paths, s.path(setupCADir), s.path(setupOperatorDir), s.path(cli.ContextsFileName), s.tldFile())
+	}
+	for _, path := range paths {
+		if _, err := os.Lstat(path); err == nil {
+			list = append(list, path)
+		}
+	}
+	slices.Sort(list)
+	return list
+}

@@ -1,0 +1,52 @@
+package objectcmd
+
+import (
+	"fmt"
+
+	"github.com/spf13/pflag"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// decision holds the flags of every command by which an operator changes what is a registrar's.
+type decision struct {
+	reason                     string
+	caseID, caseType, caseName string
+}
+
+func (d *decision) register(f *pflag.FlagSet) {
+	f.StringVar(&d.reason, "reason", "", "reason, which the registrar sees")
+	f.StringVar(&d.caseID, "case-id", "", "identifier of the dispute or request; without --case-type, the id of a case opened with cadastre case")
+	f.StringVar(&d.caseType, "case-type", "", "urs, udrp or custom")
+	f.StringVar(&d.caseName, "case-name", "", "what kind of custom case it is")
+}
+
+// check finds what is wrong with the flags before a node is asked.
+func (d *decision) check() error {
+	switch {
+	case d.reason == "":
+		return &cli.UsageError{Reason: "--reason is missing: the registrar is told why"}
+	case d.caseID == "" && (d.caseType != "" || d.caseName != ""):
+		return &cli.UsageError{Reason: "--case-id is missing"}
+	}
+	switch d.caseType {
+	case "", registry.CaseCustom:
+	case registry.CaseURS, registry.CaseUDRP:
+		if d.caseName != "" {
+			return &cli.UsageError{Reason: "--case-name is for cases of type custom"}
+		}
+	default:
+		return &cli.UsageError{Reason: fmt.Sprintf("--case-type %s: want urs, udrp or custom", d.caseType)}
+	}
+	return nil
+}
+
+// about returns the case that the change belongs to, nil if there is none.
+func (d *decision) about() *fsmpb.Case {
+	if d.caseID == "" {
+		return nil
+	}
+	return &fsmpb.Case{Type: d.caseType, Name: d.caseName, Id: d.caseID}
+}

@@ -1,0 +1,240 @@
+package objectcmd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+func newDomainTransferCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var (
+		why            decision
+		to, registrant string
+	)
+	cmd := &cobra.Command{
+		Use:   "transfer NAME --to REGISTRAR",
+		Short: "Transfer a domain to another registrar immediately",
+		Long: `Transfers a domain to another registrar, regardless of its statuses and locks. The locks stay. The
+transfer is free and does not extend the registration. Grace periods continue, and any refund goes
+to the registrar that paid.
+
+Variants of the name and the hosts under it move too. A pending transfer ends, and the transfer code
+is cleared. Contacts stay or are copied, as the TLD's policy specifies. With --registrant, a contact
+of the new registrar replaces all of them.`,
+		Example: "  cadastre domain transfer example.example --to reg-b --reason 'decision of the panel' --case-type udrp --case-id D2027-0001",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if to == "" {
+				return &cli.UsageError{Reason: "--to is missing: the registrar that gets the domain"}
+			}
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+				c := &fsmpb.DomainServerTransfer{Name: name, To: to, Registrant: registrant, Case: why.about()}
+				return &fsmpb.Command{Body: &fsmpb.Command_DomainServerTransfer{DomainServerTransfer: c}}, fmt.Sprintf("%s is with %s now.", name, to), nil
+			})
+		},
+	}
+	cmd.Flags().StringVar(&to, "to", "", "the registrar that gets the domain")
+	cmd.Flags().StringVar(&registrant, "registrant", "", "contact of the new registrar that takes the place of all others")
+	why.register(cmd.Flags())
+	return cmd
+}
+
+func newDomainDeleteCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var (
+		why decision
+		now bool
+	)
+	cmd := &cobra.Command{
+		Use:   "delete NAME",
+		Short: "Delete a domain as its registrar would, overriding all locks",
+		Long: `Deletes a domain as its registrar would, with the refunds of its grace periods, and overrides all
+locks. The registrar can restore it during the redemption period. To prevent that, run "cadastre
+domain status NAME --add serverUpdateProhibited". With --now, the name is available within seconds
+and cannot be restored.
+
+Hosts under the domain that other domains use are renamed into the TLD's sacrificial domain. If the
+TLD has none, those domains lose these name servers.`,
+		Example: "  cadastre domain delete example.example --reason 'court order'\n  cadastre domain delete example.example --now --reason 'registered in error'",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+				text := fmt.Sprintf("%s is deleted.", name)
+				if now {
+					text = fmt.Sprintf("%s is deleted and will be free within seconds.", name)
+				}
+				c := &fsmpb.DomainServerDelete{Name: name, Now: now, Case: why.about()}
+				return &fsmpb.Command{Body: &fsmpb.Command_DomainServerDelete{DomainServerDelete: c}}, text, nil
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&now, "now", false, "free the name at once: nobody can restore it")
+	why.register(cmd.Flags())
+	return cmd
+}
+
+func newDomainSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var (
+		why         decision
+		registrant  string
+		servers, ds []string
+	)
+	cmd := &cobra.Command{
+		Use:   "set NAME",
+		Short: "Replace the registrant, name servers or DS records of a domain",
+		Long: `Changes a domain, overriding all locks. Each flag replaces all current values of its kind; an empty
+one, such as --ds '', removes them. The registrant is a contact of the domain's registrar. Name
+servers outside the TLDs of this registry need no host object; it is created for you.`,
+		Example: "  cadastre domain set example.example --ns ns1.provider.net,ns2.provider.net --ds '' --reason 'court order'",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			changed := cmd.Flags().Changed
+			if !changed("registrant") && !changed("ns") && !changed("ds") {
+				return &cli.UsageError{Reason: "give --registrant, --ns or --ds"}
+			}
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+				c := &fsmpb.DomainServerSet{Name: name, Case: why.about()}
+				if changed("registrant") {
+					c.Registrant = &registrant
+				}
+				var err error
+				if changed("ns") {
+					if c.NameServers, err = ParseNameServers(servers); err != nil {
+						return nil, "", err
+					}
+				}
+				if changed("ds") {
+					if c.Ds, err = ParseDelegationSigners(ds); err != nil {
+						return nil, "", err
+					}
+				}
+				return &fsmpb.Command{Body: &fsmpb.Command_DomainServerSet{DomainServerSet: c}}, fmt.Sprintf("Changed domain %s.", name), nil
+			})
+		},
+	}
+	cmd.Flags().StringVar(&registrant, "registrant", "", "contact of the domain's registrar")
+	cmd.Flags().StringSliceVar(&servers, "ns", nil, "name servers, separated by commas")
+	cmd.Flags().StringArrayVar(&ds, "ds", nil, "DS record as "+cli.DSFormat+" (repeatable)")
+	why.register(cmd.Flags())
+	return cmd
+}
+
+func newDomainRestoreCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var why decision
+	cmd := &cobra.Command{
+		Use:   "restore NAME",
+		Short: "Restore a deleted domain, overriding all locks",
+		Long: `Ends the deletion of a domain in any phase before its purge begins. It costs nothing and needs no report.
+The term stays as it was, so a name that has expired is restored as expired.`,
+		Example: "  cadastre domain restore example.example --reason 'deleted in error'",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+				c := &fsmpb.DomainServerRestore{Name: name, Case: why.about()}
+				return &fsmpb.Command{Body: &fsmpb.Command_DomainServerRestore{DomainServerRestore: c}}, name + " is restored.", nil
+			})
+		},
+	}
+	why.register(cmd.Flags())
+	return cmd
+}
+
+func newDomainRenewCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var (
+		why   decision
+		years uint32
+		free  bool
+	)
+	cmd := &cobra.Command{
+		Use:     "renew NAME",
+		Short:   "Renew a domain for its registrar, overriding all locks",
+		Long:    "Extends the term of a domain. Its registrar pays the usual price, unless --free is given. Restore a deleted name first.",
+		Example: "  cadastre domain renew example.example --years 2 --reason 'decision of the panel'",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("years") && years == 0 {
+				return &cli.UsageError{Reason: "--years 0: want at least 1"}
+			}
+			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
+				c := &fsmpb.DomainServerRenew{Name: name, PeriodYears: years, Free: free, Case: why.about()}
+				return &fsmpb.Command{Body: &fsmpb.Command_DomainServerRenew{DomainServerRenew: c}}, name + " is renewed.", nil
+			})
+		},
+	}
+	cmd.Flags().Uint32Var(&years, "years", 0, "years to add (default: the TLD's usual period)")
+	cmd.Flags().BoolVar(&free, "free", false, "do not charge the registrar")
+	why.register(cmd.Flags())
+	return cmd
+}
+
+// ParseNameServers reads the names; what is empty is none.
+func ParseNameServers(servers []string) (*fsmpb.NameServerSet, error) {
+	set := &fsmpb.NameServerSet{}
+	for _, server := range servers {
+		if server == "" {
+			continue
+		}
+		name, err := cli.ParseName(server)
+		if err != nil {
+			return nil, err
+		}
+		set.Names = append(set.Names, name)
+	}
+	return set, nil
+}
+
+func ParseDelegationSigners(values []string) (*fsmpb.DelegationSignerSet, error) {
+	set := &fsmpb.DelegationSignerSet{}
+	if len(values) == 1 && values[0] == "" {
+		return set, nil
+	}
+	records, err := cli.ParseDS("ds", values)
+	if err != nil {
+		return nil, err
+	}
+	for _, record := range records {
+		set.Records = append(set.Records, &fsmpb.DelegationSigner{
+			KeyTag: uint32(record.KeyTag), Algorithm: uint32(record.Alg), DigestType: uint32(record.DigestType), Digest: record.Digest,
+		})
+	}
+	return set, nil
+}
+
+// decide sends what an operator decided about a domain. The command is made for the name in its ASCII form.
+func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision, name string, command func(name string) (*fsmpb.Command, string, error)) error {
+	if err := why.check(); err != nil {
+		return err
+	}
+	name, err := cli.ParseName(name)
+	if err != nil {
+		return err
+	}
+	wanted, text, err := command(name)
+	if err != nil {
+		return err
+	}
+	wanted.Reason = why.reason
+	return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+		result, err := client.Commit(ctx, wanted)
+		if err != nil {
+			return err
+		}
+		if wanted.GetDomainUnlock() != nil && registry.Code(result.GetCode()) == registry.CodeOKPending {
+			text = "A second person of the registrar has to send the same command within 24 hours."
+		}
+		document := map[string]any{"domain": name, "raft_index": result.GetIndex()}
+		if result.GetExpiresAtMs() != 0 && (wanted.GetDomainServerRestore() != nil || wanted.GetDomainServerRenew() != nil) {
+			document["expires_at"] = cli.FormatTime(result.GetExpiresAtMs())
+			text += fmt.Sprintf(" Its term ends at %s.", document["expires_at"])
+		}
+		if wanted.GetDomainServerRenew() != nil {
+			document["charged"], document["currency"] = registry.FormatMinorUnits(result.GetChargedMinor()), result.GetCurrency()
+			text += fmt.Sprintf(" Its registrar was charged %s %s.", document["charged"], result.GetCurrency())
+		}
+		return a.PrintResult(document, text)
+	})
+}

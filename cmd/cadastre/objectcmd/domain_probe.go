@@ -1,0 +1,166 @@
+package objectcmd
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/miekg/dns"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+)
+
+const (
+	// maxProbes bounds how many addresses of a domain's name servers are asked, at once.
+	maxProbes = 26
+)
+
+// lookFromOutside asks a node's name server for the delegation, and the domain's own name servers for the domain.
+func lookFromOutside(ctx context.Context, client *cli.Client, f *clusterpb.ExplainNameResponse) (*outside, error) {
+	members, err := client.Members(ctx, &clusterpb.MembersRequest{Local: true})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	out := &outside{}
+	for _, m := range members.GetMembers() {
+		if m.GetReachable() && m.GetDnsAddress() != "" {
+			out.node = m.GetId()
+			out.registryError = probeNode(ctx, m.GetDnsAddress(), f.GetDomain())
+		}
+	}
+	if out.registryError != "" {
+		return out, nil
+	}
+	var ds []string
+	for _, rr := range f.GetPublished() {
+		if rest, isDS := strings.CutPrefix(rr, "DS "); isDS {
+			ds = append(ds, strings.Join(strings.Fields(rest), " "))
+		}
+	}
+	out.servers = probeServers(ctx, f.GetDomain(), addressesOf(ctx, f.GetServers()), ds)
+	return out, nil
+}
+
+// probeNode says what is wrong with a node's answer for a delegated name, "" if nothing.
+func probeNode(ctx context.Context, address, domain string) string {
+	answer, _, err := ask(ctx, address, domain, dns.TypeNS)
+	switch {
+	case err != nil:
+		return err.Error()
+	case answer.Rcode != dns.RcodeSuccess:
+		return dns.RcodeToString[answer.Rcode]
+	case len(answer.Ns)+len(answer.Answer) == 0:
+		return "an answer without a delegation"
+	default:
+		return ""
+	}
+}
+
+// addressesOf completes what the registry knows by what this machine's resolver does.
+func addressesOf(ctx context.Context, servers []*clusterpb.DelegatedServer) (out []serverAnswer) {
+	for _, s := range servers {
+		addresses := s.GetAddresses()
+		if len(addresses) == 0 {
+			found, err := net.DefaultResolver.LookupHost(ctx, s.GetName()+".")
+			if err != nil {
+				out = append(out, serverAnswer{name: s.GetName(), problem: "its name has no address: " + err.Error()})
+			}
+			addresses = found
+		}
+		for _, address := range addresses {
+			answer := serverAnswer{name: s.GetName(), address: net.JoinHostPort(address, cli.DNSPort)}
+			if ip, err := netip.ParseAddr(address); err == nil && cli.IsDocumentationAddress(ip) {
+				answer.problem = "the address is for documentation only"
+			}
+			out = append(out, answer)
+		}
+	}
+	return out[:min(len(out), maxProbes)]
+}
+
+// probeServers asks all addresses at once.
+func probeServers(ctx context.Context, domain string, servers []serverAnswer, ds []string) []serverAnswer {
+	var asking sync.WaitGroup
+	for i := range servers {
+		if s := &servers[i]; s.problem == "" {
+			asking.Go(func() { s.probe(ctx, domain, ds) })
+		}
+	}
+	asking.Wait()
+	return servers
+}
+
+func (s *serverAnswer) probe(ctx context.Context, domain string, ds []string) {
+	answer, took, err := ask(ctx, s.address, domain, dns.TypeSOA)
+	s.took = took
+	switch {
+	case err != nil:
+		s.problem = "does not answer: " + err.Error()
+		return
+	case answer.Rcode != dns.RcodeSuccess:
+		s.problem = "answers " + dns.RcodeToString[answer.Rcode]
+		return
+	case !answer.Authoritative || len(answer.Answer) == 0:
+		s.problem = "is not authoritative for the domain"
+		return
+	case len(ds) == 0:
+		return
+	}
+	keys, _, err := ask(ctx, s.address, domain, dns.TypeDNSKEY)
+	if err != nil {
+		s.problem = "does not answer for DNSKEY: " + err.Error()
+		return
+	}
+	s.chain = fitsDS(keys, ds)
+}
+
+// fitsDS says why no DS record leads to a signed DNSKEY set, "" if one does.
+func fitsDS(answer *dns.Msg, ds []string) string {
+	var (
+		keys []dns.RR
+		sigs []*dns.RRSIG
+	)
+	for _, rr := range answer.Answer {
+		switch rr := rr.(type) {
+		case *dns.DNSKEY:
+			keys = append(keys, rr)
+		case *dns.RRSIG:
+			sigs = append(sigs, rr)
+		}
+	}
+	if len(keys) == 0 {
+		return "has no DNSKEY records, and the registry has DS records"
+	}
+	var tags []string
+	for _, rr := range keys {
+		key := rr.(*dns.DNSKEY) // as sorted above
+		tags = append(tags, fmt.Sprint(key.KeyTag()))
+		isMeant := slices.ContainsFunc([]uint8{dns.SHA1, dns.SHA256, dns.SHA384}, func(digest uint8) bool {
+			record := key.ToDS(digest)
+			return record != nil && slices.ContainsFunc(ds, func(have string) bool {
+				return strings.EqualFold(have, fmt.Sprintf("%d %d %d %s", record.KeyTag, record.Algorithm, record.DigestType, record.Digest))
+			})
+		})
+		if isMeant && slices.ContainsFunc(sigs, func(sig *dns.RRSIG) bool {
+			return sig.KeyTag == key.KeyTag() && sig.Verify(key, keys) == nil && sig.ValidityPeriod(time.Now())
+		}) {
+			return ""
+		}
+	}
+	return fmt.Sprintf("has the keys %s, but none both matches a DS record (%s) and signs the DNSKEY set", strings.Join(tags, ", "), strings.Join(ds, "; "))
+}
+
+// ask asks a server for what it has itself.
+func ask(ctx context.Context, address, name string, rrtype uint16) (*dns.Msg, time.Duration, error) {
+	question := new(dns.Msg)
+	question.SetQuestion(dns.Fqdn(name), rrtype)
+	question.RecursionDesired = false
+	question.SetEdns0(1232, true)
+	return cli.ExchangeDNS(ctx, question, address)
+}

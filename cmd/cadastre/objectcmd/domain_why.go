@@ -1,0 +1,101 @@
+package objectcmd
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/admin/diagnose"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/registry/policy/document"
+)
+
+func newDomainWhyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return &cobra.Command{
+		Use:   "why NAME",
+		Short: "Explain why a name does not resolve",
+		Long: `Looks at a name from the registry to its own name servers: whether it is registered, delegated and
+published, whether a node answers for it, whether its name servers answer, and whether its DS
+records fit their keys. It prints the cause in one sentence, followed by its observations. This
+machine asks the name servers over UDP and TCP.
+
+Exits with status 0 if the name resolves, 3 if it does not.`,
+		Example: "  cadastre domain why shop.example",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			name, err := document.ParseDomainName(args[0])
+			if err != nil {
+				return err
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				facts, err := client.ExplainName(ctx, &clusterpb.ExplainNameRequest{Name: string(name)})
+				if err != nil {
+					return cli.UserError(err)
+				}
+				out := diagnose.Explain(string(name), facts)
+				if out.Reason == "" {
+					found, err := lookFromOutside(ctx, client, facts)
+					if err != nil {
+						return err
+					}
+					judgeOutside(out, found)
+				}
+				if err := a.PrintResult(out, out.Text()); err != nil || out.Resolves {
+					return err
+				}
+				return &cli.ExitStatusError{Status: cli.ExitAttention}
+			})
+		},
+	}
+}
+
+// outside is what the servers say.
+type outside struct {
+	// node is a node's name server that was asked, and registryError what was wrong with its answer, "" if nothing.
+	node, registryError string
+	servers             []serverAnswer
+}
+
+// serverAnswer is how one address of a name server answers for the domain.
+type serverAnswer struct {
+	name, address string
+	took          time.Duration
+	problem       string // "" if it is authoritative for the domain
+	// chain is what is wrong between the DS records and the keys, "" if nothing, or if there are no DS records.
+	chain string
+}
+
+// judgeOutside goes on where the registry's own knowledge ends.
+func judgeOutside(e *diagnose.Explanation, o *outside) {
+	if o.registryError != "" {
+		e.Evidence = append(e.Evidence, fmt.Sprintf("node %s: %s", o.node, o.registryError))
+		e.Because("not_served", "The zone has "+e.Domain+", but a node does not serve its delegation.", "cadastre status")
+		return
+	}
+	good, broken := 0, 0
+	for _, s := range o.servers {
+		what := "answers in " + s.took.Round(time.Millisecond).String()
+		switch {
+		case s.problem != "":
+			what = s.problem
+		case s.chain != "":
+			what, broken = s.chain, broken+1
+		default:
+			good++
+		}
+		e.Evidence = append(e.Evidence, fmt.Sprintf("%s %s: %s", s.name, s.address, what))
+	}
+	switch {
+	case good == len(o.servers) && good > 0:
+		e.Resolves, e.Sentence = true, e.Domain+" resolves: all its name servers answer."
+	case broken > 0:
+		e.Because("ds_mismatch", "The DS records of "+e.Domain+" do not fit the keys of its name servers: validating resolvers answer SERVFAIL.", "tell its registrar")
+	case good == 0:
+		e.Because("servers_silent", "The name servers of "+e.Domain+" do not answer for it.", "tell its registrar")
+	default:
+		e.Resolves, e.Sentence = true, fmt.Sprintf("%s resolves, but only %d of %d addresses of its name servers answer.", e.Domain, good, len(o.servers))
+	}
+}

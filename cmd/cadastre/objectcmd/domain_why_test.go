@@ -1,0 +1,63 @@
+package objectcmd
+
+import (
+	"crypto"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/miekg/dns"
+
+	"cadastre/admin/diagnose"
+	"cadastre/test/clitest"
+)
+
+// TestProbes asks real name servers: one that is well, one that refuses, one that is silent, and DS records that fit or do not.
+func TestProbes(t *testing.T) {
+	key := &dns.DNSKEY{Hdr: dns.RR_Header{Name: "shop.example.", Rrtype: dns.TypeDNSKEY, Class: dns.ClassINET, Ttl: 60}, Flags: 257, Protocol: 3, Algorithm: dns.ECDSAP256SHA256}
+	private, err := key.Generate(256)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sig := &dns.RRSIG{Hdr: dns.RR_Header{Name: "shop.example.", Rrtype: dns.TypeRRSIG, Class: dns.ClassINET, Ttl: 60}, KeyTag: key.KeyTag(), SignerName: "shop.example.", Algorithm: key.Algorithm,
+		Inception: uint32(time.Now().Add(-time.Hour).Unix()), Expiration: uint32(time.Now().Add(time.Hour).Unix())}
+	if err := sig.Sign(private.(crypto.Signer), []dns.RR{key}); err != nil {
+		t.Fatal(err)
+	}
+	soa, err := dns.NewRR("shop.example. 60 IN SOA ns.shop.example. a.shop.example. 1 2 3 4 5")
+	if err != nil {
+		t.Fatal(err)
+	}
+	well := clitest.ServeDNS(t, func(question uint16, m *dns.Msg) {
+		m.Authoritative, m.Answer = true, []dns.RR{soa}
+		if question == dns.TypeDNSKEY {
+			m.Answer = []dns.RR{key, sig}
+		}
+	})
+	refuses := clitest.ServeDNS(t, func(_ uint16, m *dns.Msg) { m.Rcode = dns.RcodeRefused })
+	silent, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = silent.Close() }()
+	good := strings.Join(strings.Fields(key.ToDS(dns.SHA256).String())[4:], " ")
+	for _, c := range []struct {
+		name    string
+		servers []serverAnswer
+		ds      []string
+		want    string // the reason
+	}{
+		{"all answer", []serverAnswer{{address: well}}, nil, ""},
+		{"the DS record fits", []serverAnswer{{address: well}}, []string{"1 13 2 00", good}, ""},
+		{"no DS record fits", []serverAnswer{{address: well}}, []string{strings.Replace(good, " 13 2 ", " 13 2 0", 1)}, "ds_mismatch"},
+		{"one of two", []serverAnswer{{address: well}, {address: refuses}}, nil, ""},
+		{"none", []serverAnswer{{address: silent.LocalAddr().String()}, {address: refuses}}, nil, "servers_silent"},
+	} {
+		e := &diagnose.Explanation{Domain: "shop.example"}
+		judgeOutside(e, &outside{servers: probeServers(t.Context(), "shop.example", c.servers, c.ds)})
+		if e.Reason != c.want || e.Resolves != (c.want == "") || len(e.Evidence) != len(c.servers) {
+			t.Errorf("%s: %+v, want the reason %q", c.name, e, c.want)
+		}
+	}
+}

@@ -1,0 +1,97 @@
+package objectcmd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+)
+
+func NewFreezeCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	var (
+		tld, reason string
+		all         bool
+	)
+	cmd := &cobra.Command{
+		Use:   "freeze on|off --tld TLD",
+		Short: "Freeze or unfreeze changes by registrars",
+		Long: `While a TLD is frozen (or all TLDs, with --all), registrars' changes are answered with 2400 (try
+again later). Expiry, purges and automatic transfers wait too. Queries, poll messages, DNS and staff
+commands still work.`,
+		Example:   "  cadastre freeze on --tld example --reason 'stolen credentials'\n  cadastre freeze off --tld example --reason 'over'",
+		Args:      cobra.ExactArgs(1),
+		ValidArgs: []string{"on", "off"},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			switch {
+			case args[0] != "on" && args[0] != "off":
+				return &cli.UsageError{Reason: fmt.Sprintf("%s: want on or off", args[0])}
+			case all == (tld != ""):
+				return &cli.UsageError{Reason: "give --tld, or --all"}
+			case reason == "":
+				return &cli.UsageError{Reason: "--reason is missing; the history keeps it"}
+			}
+			freeze := &fsmpb.Freeze{On: args[0] == "on"}
+			what := "Everything"
+			if tld != "" {
+				name, err := cli.ParseName(tld)
+				if err != nil {
+					return err
+				}
+				freeze.Tld, what = name, "."+name
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_Freeze{Freeze: freeze}})
+				if err != nil {
+					return err
+				}
+				text := map[bool]string{true: " is frozen.", false: " goes on."}[freeze.GetOn()]
+				return a.PrintResult(map[string]any{"tld": freeze.GetTld(), "frozen": freeze.GetOn(), "raft_index": result.GetIndex()}, what+text)
+			})
+		},
+	}
+	flags.AddFlags(cmd)
+	cmd.Flags().StringVar(&tld, "tld", "", "the TLD")
+	cmd.Flags().BoolVar(&all, "all", false, "everything")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
+	return cmd
+}
+
+func NewNoteCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	cmd := &cobra.Command{
+		Use:     "note",
+		Short:   "Add internal notes that only staff can see",
+		Long:    "Notes about a domain, host, contact or registrar, for staff. \"cadastre history\" shows them.",
+		Example: "  cadastre note add example.example 'called the holder'",
+	}
+	flags.AddFlags(cmd)
+	cmd.AddCommand(&cobra.Command{
+		Use:     "add NAME TEXT",
+		Short:   "Add a note",
+		Long:    "Adds a note about a name, an id or a ROID. It cannot be changed or removed.",
+		Example: "  cadastre note add example.example 'called the holder'",
+		Args:    cobra.ExactArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			name, err := cli.ParseKey(args[0])
+			if err != nil {
+				return err
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				if _, err := readHistory(ctx, client, &clusterpb.HistoryRequest{Name: name}); err != nil { // a note about a typing error would be lost
+					return err
+				}
+				result, err := client.Commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_NoteAdd{NoteAdd: &fsmpb.NoteAdd{Name: name, Text: args[1]}}})
+				if err != nil {
+					return err
+				}
+				return a.PrintResult(map[string]any{"name": name, "raft_index": result.GetIndex()}, fmt.Sprintf("Noted about %s.", name))
+			})
+		},
+	})
+	return cmd
+}

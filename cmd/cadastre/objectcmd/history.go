@@ -1,0 +1,218 @@
+package objectcmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/timetext"
+	"cadastre/query/history"
+	"cadastre/registry"
+)
+
+// VersionDocument is an object after one change.
+type VersionDocument struct {
+	Kind      string         `json:"kind"`
+	Name      string         `json:"name"`
+	ROID      string         `json:"roid"`
+	At        string         `json:"at"`
+	Verb      string         `json:"verb"`
+	ActorKind string         `json:"actor_kind"`
+	Actor     string         `json:"actor"`
+	Person    string         `json:"person,omitempty"`
+	SvTRID    string         `json:"svtrid"`
+	ClTRID    string         `json:"cltrid"`
+	Reason    string         `json:"reason"`
+	Approver  string         `json:"approver"`
+	Deleted   bool           `json:"deleted"`
+	Facts     []factDocument `json:"facts"`
+}
+
+type factDocument struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+}
+
+// text shows amounts of money as people write them.
+func (f factDocument) text() string {
+	shown := history.Fact(f).Readable()
+	return shown.Name + ": " + cli.Printable(shown.Value)
+}
+
+func NewHistoryCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	cmd := &cobra.Command{
+		Use:   "history NAME",
+		Short: "Show every change of a domain, host, contact, registrar, TLD or other object",
+		Long: `Shows each change of an object: who made it, when, with which command and why, and what changed.
+This includes deleted objects whose name may have been registered again.
+
+NAME is the name of a domain, host or TLD, the id of a contact, organisation or registrar, or the
+ROID of any object, such as an application or a maintenance.`,
+		Example: "  cadastre history example.example\n  cadastre history registrar-a",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				versions, err := readHistory(ctx, client, &clusterpb.HistoryRequest{Name: args[0]})
+				if err != nil {
+					return err
+				}
+				return a.PrintResult(versions, historyText(versions))
+			})
+		},
+	}
+	flags.AddFlags(cmd)
+	return cmd
+}
+
+func NewShowCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	var at string
+	cmd := &cobra.Command{
+		Use:   "show NAME --at TIME",
+		Short: "Show a domain, host, contact, registrar, TLD or other object as it was at a time",
+		Long:  "Shows what the objects of a name were like at an instant, from the history. NAME is as for \"cadastre history\".",
+		Example: "  cadastre show example.example --at 2027-03-01T12:00:00Z\n" +
+			"  cadastre show example.example --at 2027-03-01 --json",
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if at == "" {
+				return &cli.UsageError{Reason: "--at is required: a time or a date, such as 2027-03-01; all versions are in: cadastre history " + args[0]}
+			}
+			instant, err := timetext.Parse(at)
+			if err != nil {
+				return &cli.UsageError{Reason: fmt.Sprintf("--at: %v", err)}
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				versions, err := readHistory(ctx, client, &clusterpb.HistoryRequest{Name: args[0], AtMs: instant.UnixMilli()})
+				if err != nil {
+					return err
+				}
+				if len(versions) == 0 {
+					return fmt.Errorf("there was no domain, contact, registrar or other object %s at %s; see: cadastre history %s", args[0], at, args[0])
+				}
+				return a.PrintResult(versions, shownText(versions))
+			})
+		},
+	}
+	flags.AddFlags(cmd)
+	cmd.Flags().StringVar(&at, "at", "", "the time, such as 2027-03-01T12:00:00Z or a date")
+	return cmd
+}
+
+func readHistory(ctx context.Context, client *cli.Client, request *clusterpb.HistoryRequest) ([]VersionDocument, error) {
+	var err error
+	if request.Name, err = cli.ParseKey(request.GetName()); err != nil {
+		return nil, err
+	}
+	stream, err := client.History(ctx, request)
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	versions := []VersionDocument{}
+	for {
+		chunk, err := cli.NextChunk(stream)
+		if err != nil {
+			return nil, err
+		}
+		for _, v := range chunk.GetVersions() {
+			versions = append(versions, versionDocumentOf(v))
+		}
+		if chunk.GetDone() {
+			return versions, nil
+		}
+	}
+}
+
+func versionDocumentOf(v *clusterpb.ObjectVersion) VersionDocument {
+	d := VersionDocument{
+		Kind: registry.ObjectKind(v.GetKind()).String(), Name: v.GetName(), ROID: v.GetRoid(), At: cli.FormatTime(v.GetAtMs()), Verb: v.GetVerb(),
+		Actor: v.GetActor(), Person: v.GetPerson(), SvTRID: fmt.Sprintf("%d-%d-%d", v.GetTerm(), v.GetIndex(), v.GetInEntry()), ClTRID: v.GetCltrid(),
+		Reason: v.GetReason(), Approver: v.GetApprover(), Deleted: v.GetDeleted(), Facts: []factDocument{},
+	}
+	d.ActorKind = strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(v.GetActorKind()).String(), "ACTOR_KIND_"))
+	for _, f := range v.GetFacts() {
+		d.Facts = append(d.Facts, factDocument{Name: f.GetName(), Value: f.GetValue()})
+	}
+	return d
+}
+
+// historyText lists the versions of each object with the facts that became different.
+func historyText(versions []VersionDocument) string {
+	var b strings.Builder
+	var before []factDocument
+	roid := ""
+	for i := range versions {
+		v := &versions[i]
+		if v.ROID == "" {
+			fmt.Fprintf(&b, "\nnote of %s by %s: %s\n", v.At, cli.Printable(v.Actor), cli.Printable(v.Reason))
+			continue
+		}
+		if v.ROID != roid {
+			if roid != "" {
+				b.WriteString("\n")
+			}
+			fmt.Fprintf(&b, "%s %s (%s)\n", v.Kind, v.Name, v.ROID)
+			before, roid = nil, v.ROID
+		}
+		fmt.Fprintf(&b, "  %s  %s by %s %s  svTRID %s", v.At, v.Verb, v.ActorKind, cli.Printable(cli.FormatActor(v.Actor, v.Person)), v.SvTRID)
+		if v.ClTRID != "" {
+			fmt.Fprintf(&b, "  clTRID %s", cli.Printable(v.ClTRID))
+		}
+		if v.Reason != "" {
+			fmt.Fprintf(&b, "  because: %s", cli.Printable(v.Reason))
+		}
+		if v.Approver != "" {
+			fmt.Fprintf(&b, "  approved by %s", cli.Printable(v.Approver))
+		}
+		b.WriteString("\n")
+		if v.Deleted {
+			b.WriteString("    deleted\n")
+		} else {
+			writeChanges(&b, before, v.Facts)
+		}
+		// What was paid in belongs to its change, and does not last.
+		before = slices.DeleteFunc(slices.Clone(v.Facts), func(f factDocument) bool { return f.Name == "deposit_minor" })
+	}
+	return b.String()
+}
+
+// writeChanges writes the facts that left and those that came.
+func writeChanges(b *strings.Builder, before, after []factDocument) {
+	has := func(list []factDocument, f factDocument) bool {
+		for _, other := range list {
+			if other == f {
+				return true
+			}
+		}
+		return false
+	}
+	for _, f := range before {
+		if !has(after, f) {
+			fmt.Fprintf(b, "    - %s\n", f.text())
+		}
+	}
+	for _, f := range after {
+		if !has(before, f) {
+			fmt.Fprintf(b, "    + %s\n", f.text())
+		}
+	}
+}
+
+func shownText(versions []VersionDocument) string {
+	var b strings.Builder
+	for i := range versions {
+		v := &versions[i]
+		fmt.Fprintf(&b, "%s %s (%s), since %s by %s of %s %s\n", v.Kind, v.Name, v.ROID, v.At, v.Verb, v.ActorKind, v.Actor)
+		for _, f := range v.Facts {
+			fmt.Fprintf(&b, "  %s\n", f.text())
+		}
+	}
+	return b.String()
+}

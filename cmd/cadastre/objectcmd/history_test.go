@@ -1,0 +1,15 @@
+package objectcmd
+
+import "testing"
+
+func TestHistoryShowsAmounts(t *testing.T) {
+	for _, test := range []struct{ name, value, want string }{
+		{"low_balance_minor", "12345", "low_balance: 123.45"},
+		{"premium_names", "label=gold renew_price_minor=50000", "premium_names: label=gold renew_price=500.00"},
+		{"key", "257 3 13 AbC==", "key: 257 3 13 AbC=="},
+	} {
+		if got := (factDocument{test.name, test.value}).text(); got != test.want {
+			t.Errorf("%q, want %q", got, test.want)
+		}
+	}
+}

@@ -1,0 +1,142 @@
+package rootcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/clustercmd"
+	"cadastre/cmd/cadastre/devcmd"
+	"cadastre/cmd/cadastre/eppcmd"
+	"cadastre/cmd/cadastre/escrowcmd"
+	"cadastre/cmd/cadastre/nodecmd"
+	"cadastre/cmd/cadastre/objectcmd"
+	"cadastre/cmd/cadastre/registrarcmd"
+	"cadastre/cmd/cadastre/staffcmd"
+	"cadastre/cmd/cadastre/tldcmd"
+	"cadastre/cmd/cadastre/zonecmd"
+	"cadastre/node"
+	"cadastre/registry"
+)
+
+// Run executes one command line and returns the exit status.
+func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	a := &cli.App{Stdin: stdin, Stdout: stdout, Stderr: stderr}
+	return Execute(ctx, a, args)
+}
+
+func Execute(ctx context.Context, a *cli.App, args []string) int {
+	root := New(a)
+	root.SetArgs(normalizeArgs(args))
+	cmd, err := root.ExecuteContextC(ctx)
+	if err == nil {
+		return cli.ExitOK
+	}
+	if silent, ok := errors.AsType[*cli.ExitStatusError](err); ok {
+		return silent.Status
+	}
+	_, wrongUsage := errors.AsType[*cli.UsageError](err)
+	a.Printf("cadastre: %s\n", cli.OneLine(err))
+	if errors.Is(err, registry.CodeSecondPerson) {
+		return cli.ExitPending
+	}
+	if wrongUsage || !a.Started {
+		a.Printf("See: %s --help\n", cmd.CommandPath())
+		return cli.ExitUsage
+	}
+	return cli.ExitError
+}
+
+// normalizeArgs admits the long options -config and -help with one dash.
+func normalizeArgs(args []string) []string {
+	out := make([]string, 0, len(args))
+	for i, arg := range args {
+		if arg == "--" {
+			return append(out, args[i:]...)
+		}
+		if arg == "-config" || strings.HasPrefix(arg, "-config=") || arg == "-help" {
+			arg = "-" + arg
+		}
+		out = append(out, arg)
+	}
+	return out
+}
+
+func New(a *cli.App) *cobra.Command {
+	root := &cobra.Command{
+		Use:   "cadastre",
+		Short: "A domain registry replicated by Raft",
+		Long: `Cadastre runs the registry of a top-level domain: EPP for registrars, authoritative DNS, WHOIS,
+RDAP and a web console. Every node of a cluster holds the whole database.
+
+Commands that talk to a cluster need its address and your certificate. They look for them in this order:
+
+  1. The flags --addr, --ca, --cert and --key, or --dev DIR for a cluster of "cadastre dev".
+  2. The variables CADASTRE_ADDR, CADASTRE_CA, CADASTRE_CERT and CADASTRE_KEY
+     (for "cadastre epp": CADASTRE_EPP_ADDR and so on).
+  3. The context that --context or CADASTRE_CONTEXT names, or the default context.
+
+Contexts are in ~/.config/cadastre/contexts.toml, in /etc/cadastre/contexts.toml, or in the file that
+CADASTRE_CONTEXTS names. The examples in this help assume a default context:
+
+  default = "prod"
+  [context.prod]
+  addr = ["n1.nic.example:7947", "n2.nic.example:7947"]
+  ca = "ca.crt"        # relative to this file
+  cert = "alice.crt"
+  key = "alice.key"`,
+		Example: `  cadastre dev --dir /tmp/cadastre   # try a whole cluster on this machine
+  cadastre setup --tld example       # start a real registry`,
+		SilenceErrors: true,
+		SilenceUsage:  true,
+		Version:       node.BuildVersion(),
+	}
+	root.SetVersionTemplate(versionText() + "\n")
+	root.SetIn(a.Stdin)
+	root.SetOut(a.Stdout)
+	root.SetErr(a.Stderr)
+	root.PersistentFlags().BoolVar(&a.JSON, "json", false, "print the result as JSON")
+	root.AddCommand(
+		nodecmd.NewSetupCommand(a), nodecmd.NewServerCommand(a), devcmd.NewDevCommand(a), devcmd.NewDemoCommand(a), eppcmd.NewEPPCommand(a),
+		clustercmd.NewCACommand(a), clustercmd.NewClusterCommand(a), tldcmd.NewTLDCommand(a), tldcmd.NewPremiumCommand(a), tldcmd.NewReservedCommand(a), registrarcmd.NewRegistrarCommand(a), tldcmd.NewTokenCommand(a), tldcmd.NewLaunchCommand(a), clustercmd.NewClockCommand(a),
+		nodecmd.NewBackupCommand(a), nodecmd.NewRestoreCommand(a), nodecmd.NewNodeCommand(a), clustercmd.NewOverviewCommand(a), clustercmd.NewDoctorCommand(a), clustercmd.NewCheckCommand(a), staffcmd.NewAuditCommand(a),
+	)
+	root.AddCommand(staffcmd.NewConsoleCommand(a))
+	root.AddCommand(objectcmd.NewObjectCommands(a)...)
+	root.AddCommand(objectcmd.NewHistoryCommand(a), objectcmd.NewShowCommand(a), registrarcmd.NewMaintenanceCommand(a), objectcmd.NewDisclosureCommand(a), clustercmd.NewOperatorCommand(a), staffcmd.NewPersonCommand(a), staffcmd.NewApprovalCommand(a), staffcmd.NewCaseCommand(a), objectcmd.NewFreezeCommand(a), objectcmd.NewNoteCommand(a), clustercmd.NewGossipCommand(a), zonecmd.NewKeyCommand(a), escrowcmd.NewReportCommand(a))
+	root.AddCommand(zonecmd.NewZoneCommand(a), escrowcmd.NewEscrowCommand(a), escrowcmd.NewImportCommand(a), newPackageFilesCommand(a))
+	root.AddCommand(newVersionCommand(a))
+	prepare(a, root)
+	groupCommands(root)
+	hideUnusedFlags(root)
+	return root
+}
+
+// prepare makes every verb note that it was reached, and every group refuse what is not one
+// of its verbs.
+func prepare(a *cli.App, cmd *cobra.Command) {
+	for _, child := range cmd.Commands() {
+		prepare(a, child)
+	}
+	if cmd.RunE == nil {
+		cmd.Args = cobra.ArbitraryArgs
+		cmd.RunE = func(cmd *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				return &cli.UsageError{Reason: fmt.Sprintf("unknown command %q for %q", args[0], cmd.CommandPath())}
+			}
+			a.Printf("%s", cmd.UsageString())
+			return &cli.UsageError{Reason: fmt.Sprintf("%q needs a command", cmd.CommandPath())}
+		}
+		return
+	}
+	inner := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		a.Started = true
+		return inner(cmd, args)
+	}
+}

@@ -1,0 +1,92 @@
+package rootcmd
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// commandGroup is a heading of "cadastre --help" and of the command reference.
+type commandGroup struct{ title, commands string }
+
+func commandGroups() []commandGroup {
+	return []commandGroup{
+		{"Try Cadastre", "dev demo"},
+		{"Set up and run a node", "setup server backup restore node"},
+		{"Operate the cluster", "status doctor check cluster ca operator gossip clock"},
+		{"TLDs, prices and launches", "tld premium reserved launch token"},
+		{"Registrars", "registrar maintenance"},
+		{"Domains, hosts and contacts", "domain host contact org history show note freeze disclosure"},
+		{"Staff, approvals and cases", "person approval audit case console"},
+		{"Zones and DNSSEC", "zone key"},
+		{"Escrow, reports and imports", "escrow report import"},
+		{"Act as a registrar", "epp"},
+		{"Help and version", "version help completion"},
+	}
+}
+
+// groupCommands sorts the top-level commands under the headings of commandGroups.
+func groupCommands(root *cobra.Command) {
+	groups := commandGroups()
+	for _, group := range groups {
+		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title + ":"})
+		for _, cmd := range root.Commands() {
+			if slices.Contains(strings.Fields(group.commands), cmd.Name()) {
+				cmd.GroupID = group.title
+			}
+		}
+	}
+	root.SetHelpCommandGroupID(groups[len(groups)-1].title)
+	root.SetCompletionCommandGroupID(groups[len(groups)-1].title)
+}
+
+// urgentCommands are those for which --urgent has an effect: holds, and changes of keys and nodes.
+func urgentCommands() []string {
+	return []string{
+		"domain status", "case open", "case act", "operator revoke", "gossip rotate", "ca rotate", "node rebuild",
+		"cluster remove", "cluster promote", "cluster demote", "cluster raise-level",
+		"key roll", "key retire", "key ds-seen", "key ds-gone", "key import",
+	}
+}
+
+// unusedFlags lists, by command, the other flags that the command inherits but ignores.
+func unusedFlags() map[string]string {
+	const connection = "dev node context addr ca cert key"
+	return map[string]string{
+		"tld tables":   connection,
+		"key new-seal": connection,
+		"epp hello":    "password-file",
+	}
+}
+
+// hideUnusedFlags hides flags in the help of commands that ignore them. These commands still accept
+// the flags, so that scripts can pass the same options to every command.
+func hideUnusedFlags(cmd *cobra.Command) {
+	for _, child := range cmd.Commands() { // first, because children copy their parents' flags
+		hideUnusedFlags(child)
+	}
+	path := strings.TrimPrefix(cmd.CommandPath(), "cadastre ")
+	unused := strings.Fields(unusedFlags()[path])
+	if !slices.Contains(urgentCommands(), path) {
+		unused = append(unused, "urgent")
+	}
+	for _, name := range unused {
+		hideFlag(cmd, name)
+	}
+}
+
+func hideFlag(cmd *cobra.Command, name string) {
+	flag := cmd.Flag(name)
+	if flag == nil {
+		return
+	}
+	if cmd.Flags().Lookup(name) == flag { // no other command has it
+		flag.Hidden = true
+		return
+	}
+	// Other commands share the flag. A copy sets the same value and takes its place here.
+	hidden := *flag
+	hidden.Hidden = true
+	cmd.Flags().AddFlag(&hidden)
+}

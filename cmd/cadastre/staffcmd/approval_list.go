@@ -1,0 +1,194 @@
+package staffcmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/query/history"
+	"cadastre/registry"
+)
+
+// maxListedValues is how many values of a list inside a proposal a row of a table shows.
+const maxListedValues = 13
+
+// ProposalDocument is a proposal as JSON has it.
+type ProposalDocument struct {
+	Number    uint64 `json:"number"`
+	State     string `json:"state"`
+	Rule      string `json:"rule"`
+	Author    string `json:"author"`
+	At        string `json:"at"`
+	Reason    string `json:"reason"`
+	Verb      string `json:"verb"`
+	Details   string `json:"details"`
+	DecidedBy string `json:"decided_by"`
+	DecidedAt string `json:"decided_at"`
+	// Cause says why it failed or is void.
+	Cause string `json:"cause,omitempty"`
+}
+
+func proposalDocumentOf(p *clusterpb.Proposal) ProposalDocument {
+	state := registry.ProposalState(p.GetState())
+	d := ProposalDocument{
+		Number: p.GetNumber(), State: state.String(), Rule: registry.ApprovalGroup(p.GetGroup()).String(), Author: p.GetAuthor(),
+		At: cli.FormatTime(p.GetAtMs()), Reason: p.GetReason(), Verb: p.GetVerb(), Details: p.GetDetails(), DecidedBy: p.GetDecidedBy(), DecidedAt: cli.FormatTime(p.GetDecidedAtMs()),
+		Cause: history.WhyEnded(state, registry.Code(p.GetCode())),
+	}
+	switch state {
+	case registry.ProposalUrgent:
+		d.State = "done, to be confirmed"
+	case registry.ProposalDisputed:
+		d.State = "done, refused, to be undone"
+	}
+	return d
+}
+
+// proposalText says in words what a proposal is to do: its verb, what it is about, then the rest.
+func proposalText(verb, details string) string {
+	text := strings.ReplaceAll(verb, "_", " ")
+	var fields map[string]any
+	decoder := json.NewDecoder(strings.NewReader(details))
+	decoder.UseNumber() // or large numbers get an exponent
+	if decoder.Decode(&fields) != nil {
+		return text + " " + details
+	}
+	for _, key := range []string{"name", "id"} {
+		if about, isText := fields[key].(string); isText {
+			text += " " + about
+			delete(fields, key)
+		}
+	}
+	return strings.Join(append([]string{text}, fieldTexts(fields)...), "; ")
+}
+
+func fieldTexts(fields map[string]any) (texts []string) {
+	for _, key := range slices.Sorted(maps.Keys(fields)) {
+		texts = append(texts, strings.ReplaceAll(key, "_", " ")+": "+valueText(fields[key]))
+	}
+	return texts
+}
+
+// valueText writes a value of JSON for people.
+func valueText(value any) string {
+	switch v := value.(type) {
+	case []any:
+		var texts []string
+		for _, element := range v[:min(len(v), maxListedValues)] {
+			texts = append(texts, valueText(element))
+		}
+		if len(v) > maxListedValues {
+			texts = append(texts, fmt.Sprintf("and %d more", len(v)-maxListedValues))
+		}
+		return strings.Join(texts, " ")
+	case map[string]any:
+		if len(v) == 0 {
+			return "none"
+		}
+		return "(" + strings.Join(fieldTexts(v), ", ") + ")"
+	default:
+		return fmt.Sprint(v)
+	}
+}
+
+// readProposals returns the open proposals, or all, page by page. Each page has its own time limit.
+func readProposals(ctx context.Context, client *cli.Client, all bool) ([]ProposalDocument, error) {
+	documents := []ProposalDocument{}
+	for request := (&clusterpb.ListProposalsRequest{Paged: true, OpenOnly: !all}); ; {
+		pageCtx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+		page, err := client.ListProposals(pageCtx, request)
+		cancel()
+		if err != nil {
+			return nil, cli.UserError(err)
+		}
+		for _, p := range page.GetProposals() {
+			// A node of an earlier release does not filter.
+			if state := registry.ProposalState(p.GetState()); all || state != registry.ProposalApproved && state != registry.ProposalRefused {
+				documents = append(documents, proposalDocumentOf(p))
+			}
+		}
+		if request.After = page.GetNextAfter(); request.GetAfter() == 0 {
+			return documents, nil
+		}
+	}
+}
+
+func newApprovalListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var all bool
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "List what waits for a second person",
+		Long: `Lists the open proposals, the oldest first: those that wait, urgent commands that are not settled, and approved calls that failed.
+With --all it also lists the last 10000 that have ended.`,
+		Example: "  cadastre approval list --dev /tmp/cadastre",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return flags.WithAdmin(cmd, func(_ context.Context, client *cli.Client) error {
+				documents, err := readProposals(cmd.Context(), client, all)
+				if err != nil {
+					return err
+				}
+				if len(documents) == 0 {
+					return a.PrintResult(documents, "Nothing waits for a second person.")
+				}
+				rows := [][]string{{"NUMBER", "STATE", "BY", "AT", "COMMAND", "REASON"}}
+				for i := range documents {
+					d := &documents[i]
+					rows = append(rows, []string{fmt.Sprint(d.Number), d.State, d.Author, d.At, proposalText(d.Verb, d.Details), d.Reason})
+				}
+				return a.PrintResult(documents, cli.FormatTable(rows))
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&all, "all", false, "also list those that have ended")
+	return cmd
+}
+
+func newApprovalShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return &cobra.Command{
+		Use:     "show NUMBER",
+		Short:   "Show what somebody proposed",
+		Long:    "Shows a proposal with all that its command says, except the values of secrets.",
+		Example: "  cadastre approval show 7 --dev /tmp/cadastre",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			number, err := proposalNumber(args[0])
+			if err != nil {
+				return err
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				response, err := client.ListProposals(ctx, &clusterpb.ListProposalsRequest{Number: number})
+				if err != nil {
+					return cli.UserError(err)
+				}
+				at := slices.IndexFunc(response.GetProposals(), func(p *clusterpb.Proposal) bool { return p.GetNumber() == number })
+				if at < 0 {
+					return fmt.Errorf("there is no proposal %d; see: cadastre approval list --all", number)
+				}
+				d := proposalDocumentOf(response.GetProposals()[at])
+				return a.PrintResult(d, d.text())
+			})
+		},
+	}
+}
+
+func (d *ProposalDocument) text() string {
+	text := fmt.Sprintf("proposal %d: %s", d.Number, d.State)
+	if d.Cause != "" {
+		text += " (" + d.Cause + ")"
+	}
+	text += fmt.Sprintf("\n  %s %s\n  by %s at %s, because: %s", d.Verb, cli.Printable(d.Details), d.Author, d.At, cli.Printable(d.Reason))
+	if d.DecidedBy != "" {
+		text += fmt.Sprintf("\n  decided by %s at %s", d.DecidedBy, d.DecidedAt)
+	} else if d.DecidedAt != "" {
+		text += "\n  ended at " + d.DecidedAt
+	}
+	return text
+}

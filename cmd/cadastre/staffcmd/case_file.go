@@ -1,0 +1,398 @@
+package staffcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/objectcmd"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/rowfile"
+)
+
+// caseBatch is how many names go with one command.
+const caseBatch = 500
+
+func NewCaseCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	cmd := &cobra.Command{
+		Use:   "case",
+		Short: "Handle abuse reports, disputes and court orders",
+		Long: `A case locks, holds or redirects its names. The registrars' own settings are kept and apply again
+when the case closes. If several cases cover a name, the actions of each last until that case
+closes.`,
+		Example: "  cadastre case open D2027-0001 --type udrp --name example.example --reason 'complaint received'\n  cadastre case act D2027-0001 lock --reason 'complaint received'",
+	}
+	flags.AddFlags(cmd)
+	cmd.AddCommand(newCaseOpenCommand(a, flags), newCaseListCommand(a, flags), newCaseShowCommand(a, flags), newCaseActCommand(a, flags), newCaseReleaseCommand(a, flags), newCaseCloseCommand(a, flags))
+	return cmd
+}
+
+// caseResult is what became of one name of a file.
+type caseResult struct {
+	Name    string `json:"name"`
+	Message string `json:"message"`
+}
+
+func newCaseOpenCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var (
+		open                 fsmpb.CaseOpen
+		names                []string
+		file, review, reason string
+		dryRun               bool
+	)
+	cmd := &cobra.Command{
+		Use:   "open ID --type TYPE --name NAME --reason TEXT",
+		Short: "Open a case, or add names to an open one",
+		Long: `Opens a case about domains. Give a few with --name, or a file with one on each line with -f. Names
+that are not registered are reserved until the case closes. If the case is already open, the names
+are added to it and --type is not needed. With --secret, registrars get no messages.`,
+		Example: "  cadastre case open 4-O-17 --type court -f botnet.txt --review 2027-06-01 --secret --reason 'order of 3 March'",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			open.Id = args[0]
+			if open.GetType() != "" && reason == "" {
+				return &cli.UsageError{Reason: "--reason is missing"}
+			}
+			if review != "" {
+				at, err := time.Parse(time.DateOnly, review)
+				if err != nil {
+					return &cli.UsageError{Reason: fmt.Sprintf("--review %s: want a date such as 2027-06-01", review)}
+				}
+				open.ReviewAtMs = at.UnixMilli()
+			}
+			if file != "" {
+				listed, err := readCaseNames(a, file)
+				if err != nil {
+					return err
+				}
+				names = append(names, listed...)
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				return openCase(ctx, a, client, &open, names, reason, dryRun)
+			})
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&open.Type, "type", "", "udrp, urs, court or abuse")
+	f.StringSliceVar(&names, "name", nil, "domain that it is about (repeatable)")
+	f.StringVarP(&file, "file", "f", "", "file with a domain on each line, or the CSV of \"cadastre domain list\"")
+	f.StringVar(&review, "review", "", "date by which the case should be reviewed")
+	f.BoolVar(&open.Secret, "secret", false, "send registrars no messages")
+	f.StringVar(&reason, "reason", "", "reason, which registrars see unless the case is secret")
+	f.BoolVar(&dryRun, "dry-run", false, "only show what would happen to each name")
+	return cmd
+}
+
+// readCaseNames reads names, one a line or in the column "name" of a CSV, as they are: each that does not fit is told by itself.
+func readCaseNames(a *cli.App, file string) (names []string, err error) {
+	in, closeFile, err := a.OpenList(file)
+	if err != nil {
+		return nil, err
+	}
+	defer closeFile()
+	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "name", Others: []string{"domain", "domainname"}}})
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	for {
+		row, _, err := rows.Next()
+		if errors.Is(err, io.EOF) {
+			return names, nil
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+		name := strings.TrimSpace(row[0])
+		if name == "" || strings.HasPrefix(name, "#") || len(names) == 0 && strings.EqualFold(name, "name") {
+			continue
+		}
+		names = append(names, name)
+	}
+}
+
+func openCase(ctx context.Context, a *cli.App, client *cli.Client, open *fsmpb.CaseOpen, names []string, reason string, dryRun bool) error {
+	var results []caseResult
+	var fit []string
+	for _, text := range names {
+		name, err := cli.ParseName(text)
+		if err != nil {
+			results = append(results, caseResult{text, err.Error()})
+			continue
+		}
+		if !slices.Contains(fit, name) {
+			fit = append(fit, name)
+		}
+	}
+	added := len(fit)
+	open.Check = dryRun
+	var waiting cli.PendingProposals
+	for first := true; first || len(fit) > 0; first = false {
+		batch := min(len(fit), caseBatch)
+		open.Names = fit[:batch]
+		fit = fit[batch:]
+		result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseOpen{CaseOpen: open}})
+		if err != nil && !waiting.Collect(err) {
+			return err
+		}
+		for _, e := range result.GetErrors() {
+			results, added = append(results, caseResult{e.GetValue(), e.GetReason()}), added-1
+		}
+	}
+	if err := waiting.Err(); err != nil {
+		return err
+	}
+	lines := []string{fmt.Sprintf("The case %s is open; names added: %d.", open.GetId(), added)}
+	if dryRun {
+		lines[0] = fmt.Sprintf("%d names can go into the case %s; nothing was done.", added, open.GetId())
+	}
+	for _, r := range results {
+		lines = append(lines, fmt.Sprintf("Left out %s: %s", r.Name, r.Message))
+	}
+	err := a.PrintResult(map[string]any{"case": open.GetId(), "added": added, "left_out": append([]caseResult{}, results...)}, strings.Join(lines, "\n"))
+	if err == nil && added == 0 && len(results) > 0 {
+		err = fmt.Errorf("none of the names can go into the case %s", open.GetId())
+	}
+	return err
+}
+
+// CaseDocument is a case as JSON has it.
+type CaseDocument struct {
+	ID       string   `json:"id"`
+	Type     string   `json:"type"`
+	Secret   bool     `json:"secret"`
+	Reason   string   `json:"reason"`
+	OpenedBy string   `json:"opened_by"`
+	OpenedAt string   `json:"opened_at"`
+	ReviewAt string   `json:"review_at"`
+	ClosedAt string   `json:"closed_at"`
+	Acts     []string `json:"acts"`
+	Names    uint64   `json:"names"`
+}
+
+func caseDocumentOf(c *clusterpb.CaseFile) CaseDocument {
+	d := CaseDocument{
+		ID: c.GetId(), Type: c.GetType(), Secret: c.GetSecret(), Reason: c.GetReason(), OpenedBy: c.GetOpenedBy(), OpenedAt: cli.FormatTime(c.GetOpenedAtMs()),
+		ReviewAt: cli.FormatTime(c.GetReviewAtMs()), ClosedAt: cli.FormatTime(c.GetClosedAtMs()), Acts: []string{}, Names: c.GetNames(),
+	}
+	for _, act := range []struct {
+		done bool
+		name string
+	}{{c.GetLocks(), "lock"}, {c.GetHolds(), "hold"}, {len(c.GetRedirect()) > 0, "redirect to " + strings.Join(c.GetRedirect(), ",")}, {c.GetRenews(), "renew"}} {
+		if act.done {
+			d.Acts = append(d.Acts, act.name)
+		}
+	}
+	return d
+}
+
+func newCaseListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var all bool
+	cmd := &cobra.Command{
+		Use:     "list",
+		Short:   "List the open cases, those due for review first",
+		Long:    "Lists the open cases: first those whose day of review has come, then the others by that day. With --all also the closed ones.",
+		Example: "  cadastre case list",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				response, err := client.ListCases(ctx, &clusterpb.ListCasesRequest{})
+				if err != nil {
+					return cli.UserError(err)
+				}
+				cases := slices.DeleteFunc(response.GetCases(), func(c *clusterpb.CaseFile) bool { return !all && c.GetClosedAtMs() != 0 })
+				slices.SortStableFunc(cases, func(x, y *clusterpb.CaseFile) int {
+					never := func(ms int64) int64 { return cmp.Or(ms, int64(1)<<62) }
+					return cmp.Or(cmp.Compare(x.GetClosedAtMs(), y.GetClosedAtMs()), cmp.Compare(never(x.GetReviewAtMs()), never(y.GetReviewAtMs())))
+				})
+				rows, documents := [][]string{{"CASE", "TYPE", "REVIEW", "CLOSED", "NAMES", "DONE", "REASON"}}, []CaseDocument{}
+				for _, c := range cases {
+					d := caseDocumentOf(c)
+					documents = append(documents, d)
+					rows = append(rows, []string{d.ID, d.Type, strings.TrimSuffix(d.ReviewAt, "T00:00:00Z"), d.ClosedAt, fmt.Sprint(d.Names), strings.Join(d.Acts, ", "), d.Reason})
+				}
+				if len(documents) == 0 {
+					return a.PrintResult(documents, "No case is open.")
+				}
+				return a.PrintResult(documents, cli.FormatTable(rows))
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&all, "all", false, "also the closed ones")
+	return cmd
+}
+
+// namesOfCase returns how all names of a case stand.
+func namesOfCase(ctx context.Context, client *cli.Client, id string) (names []*clusterpb.CaseName, err error) {
+	for request := (&clusterpb.CaseNamesRequest{Id: id}); ; {
+		page, err := client.CaseNames(ctx, request)
+		if err != nil {
+			return nil, cli.UserError(err)
+		}
+		names = append(names, page.GetNames()...)
+		if !page.GetMore() {
+			return names, nil
+		}
+		request.After = names[len(names)-1].GetName()
+	}
+}
+
+func newCaseShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return &cobra.Command{
+		Use:     "show ID",
+		Short:   "Show the names in a case and their statuses",
+		Long:    "Shows the names of a case with their registrars and statuses. A name without a registrar is reserved while the case is open.",
+		Example: "  cadastre case show D2027-0001",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				names, err := namesOfCase(ctx, client, args[0])
+				if err != nil {
+					return err
+				}
+				rows, documents := [][]string{{"NAME", "SPONSOR", "IN THE ZONE", "STATUSES"}}, []map[string]any{}
+				for _, n := range names {
+					inZone := map[bool]string{true: "yes", false: "no"}[n.GetDelegated()]
+					rows = append(rows, []string{n.GetName(), cmp.Or(n.GetSponsor(), "(nobody)"), inZone, strings.Join(n.GetStatuses(), " ")})
+					documents = append(documents, map[string]any{"name": n.GetName(), "sponsor": n.GetSponsor(), "delegated": n.GetDelegated(), "statuses": append([]string{}, n.GetStatuses()...)})
+				}
+				return a.PrintResult(documents, cli.FormatTable(rows))
+			})
+		},
+	}
+}
+
+func newCaseActCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var (
+		servers, ds []string
+		reason      string
+		yes         bool
+	)
+	cmd := &cobra.Command{
+		Use:   "act ID lock|hold|redirect|renew",
+		Short: "Lock, hold, redirect or renew all names in a case",
+		Long: `lock      nobody but the registry changes, deletes or transfers the names
+hold      the names leave the zone
+redirect  the names point to --ns, with --ds or without DS records; this overrides any hold
+renew     the names get a further year, which their registrars pay, once in a case`,
+		Example:   "  cadastre case act 4-O-17 redirect --ns ns1.sinkhole.org,ns2.sinkhole.org --reason 'order of 3 March'",
+		Args:      cobra.ExactArgs(2),
+		ValidArgs: []string{"lock", "hold", "redirect", "renew"},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			act, err := caseAct(args[0], args[1], servers, ds)
+			if err != nil {
+				return err
+			}
+			if reason == "" {
+				return &cli.UsageError{Reason: "--reason is missing: registrars are told why"}
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				names, err := namesOfCase(ctx, client, act.GetId())
+				if err != nil {
+					return err
+				}
+				leave := 0
+				for _, n := range names {
+					if act.GetHold() && n.GetDelegated() {
+						leave++
+					}
+				}
+				if leave > 0 && !yes {
+					if err := a.Confirm(fmt.Sprintf("%s will leave the zone. Continue?", countedNames(leave))); err != nil {
+						return err
+					}
+				}
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseAct{CaseAct: act}})
+				if err != nil {
+					return err
+				}
+				return a.PrintResult(map[string]any{"case": act.GetId(), "names": len(names), "leave_zone": leave, "raft_index": result.GetIndex()},
+					caseActText(args[1], len(names), act.GetId()))
+			})
+		},
+	}
+	f := cmd.Flags()
+	f.StringSliceVar(&servers, "ns", nil, "redirect: name servers, separated by commas")
+	f.StringArrayVar(&ds, "ds", nil, "redirect: DS record as "+cli.DSFormat+" (repeatable)")
+	f.StringVar(&reason, "reason", "", "reason, which registrars see unless the case is secret")
+	f.BoolVar(&yes, "yes", false, "do not ask for confirmation")
+	return cmd
+}
+
+func caseAct(id, what string, servers, ds []string) (*fsmpb.CaseAct, error) {
+	act := &fsmpb.CaseAct{Id: id}
+	if what != "redirect" && len(servers)+len(ds) > 0 {
+		return nil, &cli.UsageError{Reason: "--ns and --ds go with redirect"}
+	}
+	var err error
+	switch what {
+	case "lock":
+		act.Lock = true
+	case "hold":
+		act.Hold = true
+	case "renew":
+		act.Renew = true
+	case "redirect":
+		if act.Redirect, err = objectcmd.ParseNameServers(servers); err != nil {
+			return nil, err
+		}
+		if len(act.GetRedirect().GetNames()) == 0 {
+			return nil, &cli.UsageError{Reason: "--ns is missing: the servers to which the names point"}
+		}
+		signers, err := objectcmd.ParseDelegationSigners(ds)
+		if err != nil {
+			return nil, err
+		}
+		act.Ds = signers.GetRecords()
+	default:
+		return nil, &cli.UsageError{Reason: fmt.Sprintf("%s: want lock, hold, redirect or renew", what)}
+	}
+	return act, nil
+}
+
+func newCaseCloseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var reason string
+	cmd := &cobra.Command{
+		Use:     "close ID",
+		Short:   "Close a case and lift its locks, hold and redirect",
+		Long:    "Closes a case. Its names return to their registrars' settings. Other cases and changes made with \"cadastre domain\" stay in effect.",
+		Example: "  cadastre case close D2027-0001 --reason 'complaint denied'",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if reason == "" {
+				return &cli.UsageError{Reason: "--reason is missing: registrars are told why"}
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_CaseClose{CaseClose: &fsmpb.CaseClose{Id: args[0]}}})
+				if err != nil {
+					return err
+				}
+				return a.PrintResult(map[string]any{"case": args[0], "raft_index": result.GetIndex()}, fmt.Sprintf("Closed the case %s.", args[0]))
+			})
+		},
+	}
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, which registrars see unless the case is secret")
+	return cmd
+}
+
+// caseActText confirms an action of "cadastre case act".
+func caseActText(action string, names int, id string) string {
+	done := map[string]string{"lock": "locked", "hold": "put on hold", "redirect": "redirected", "renew": "renewed"}[action]
+	return fmt.Sprintf("%s %s (case %s).", countedNames(names), done, id)
+}
+
+func countedNames(n int) string {
+	if n == 1 {
+		return "1 name"
+	}
+	return fmt.Sprintf("%d names", n)
+}

@@ -1,0 +1,123 @@
+package staffcmd
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// othersName is how tables call the operators of whom nothing else is said.
+const othersName = "(others)"
+
+func NewPersonCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	cmd := &cobra.Command{
+		Use:   "person",
+		Short: "Manage users and their roles",
+		Long: `Until you assign roles, every staff user may do everything. Every staff role may read.
+viewer      only reads
+support     sets statuses, and transfers, deletes and changes domains
+policy      makes the rules: TLDs, lists, tokens, launches, registrars
+finance     manages deposits and credit
+keeper      the administrator: manages users, keys, nodes, the clock, and everything else
+A person can have several. People of a registrar are technical (names and messages), billing (money) or manager (both, and its people).`,
+		Example: "  cadastre person set ann --role keeper\n  cadastre person set --others --role viewer",
+	}
+	flags.AddFlags(cmd)
+	cmd.AddCommand(newPersonSetCommand(a, flags), newPersonListCommand(a, flags), newPersonRemoveCommand(a, flags))
+	return cmd
+}
+
+// PersonDocument is somebody with roles. An empty name stands for all others.
+type PersonDocument struct {
+	Name          string   `json:"name"`
+	Registrar     string   `json:"registrar"`
+	Roles         []string `json:"roles"`
+	TLDs          []string `json:"tlds"`
+	Certificate   string   `json:"certificate_sha256"`
+	OpenIDIssuer  string   `json:"openid_issuer"`
+	OpenIDSubject string   `json:"openid_subject"`
+	OpenIDRevoked bool     `json:"openid_revoked,omitempty"`
+}
+
+func newPersonListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return &cobra.Command{
+		Use:     "list",
+		Short:   "List who has which roles",
+		Long:    "Lists staff, then the people of registrars. Whoever is not on it has the roles of " + othersName + " or, without that line, all.",
+		Example: "  cadastre person list",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				response, err := client.ListPeople(ctx, &clusterpb.ListPeopleRequest{})
+				if err != nil {
+					return cli.UserError(err)
+				}
+				rows, documents := [][]string{{"PERSON", "REGISTRAR", "ROLES", "TLDS", "LOGIN"}}, []PersonDocument{}
+				for _, p := range response.GetPeople() {
+					d := PersonDocument{
+						Name: p.GetName(), Registrar: p.GetRegistrar(), Roles: []string{}, TLDs: append([]string{}, p.GetTlds()...),
+						Certificate: hex.EncodeToString(p.GetCertificateSha256()), OpenIDIssuer: p.GetOpenidIssuer(), OpenIDSubject: p.GetOpenidSubject(),
+						OpenIDRevoked: p.GetOpenidRevoked(),
+					}
+					for _, role := range p.GetRoles() {
+						d.Roles = append(d.Roles, registry.PersonRole(role).String())
+					}
+					login := cmp.Or(d.OpenIDSubject, d.Certificate)
+					if d.OpenIDRevoked {
+						login += " (revoked)"
+					}
+					documents = append(documents, d)
+					rows = append(rows, []string{cmp.Or(d.Name, othersName), d.Registrar, strings.Join(d.Roles, ","), cmp.Or(strings.Join(d.TLDs, ","), "all"), login})
+				}
+				if len(documents) == 0 {
+					return a.PrintResult(documents, "Nobody has roles: every operator may do everything.")
+				}
+				return a.PrintResult(documents, cli.FormatTable(rows))
+			})
+		},
+	}
+}
+
+func newPersonRemoveCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var (
+		registrar, reason string
+		others            bool
+	)
+	cmd := &cobra.Command{
+		Use:     "remove NAME",
+		Short:   "Remove a person's roles",
+		Long:    "Takes the roles of a person away: a member of staff then has those of all others. With --others, everybody without roles may do everything again.",
+		Example: "  cadastre person remove bob",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if others == (len(args) == 1) {
+				return &cli.UsageError{Reason: "name the person, or give --others"}
+			}
+			name := strings.Join(args, "")
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: name, Registrar: registrar}}})
+				if err != nil {
+					return err
+				}
+				text := name + " has no roles any more."
+				if others {
+					text = "Every operator who has no roles may do everything again."
+				}
+				return a.PrintResult(map[string]any{"name": name, "raft_index": result.GetIndex()}, text)
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&others, "others", false, "all staff users without roles of their own")
+	cmd.Flags().StringVar(&registrar, "registrar", "", "registrar for which the person works")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
+	return cmd
+}

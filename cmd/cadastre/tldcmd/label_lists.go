@@ -1,0 +1,169 @@
+package tldcmd
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/admin/labellist"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy/document"
+)
+
+// listFlags are those of the verbs on lists of labels.
+type listFlags struct{ tld, file, reason string }
+
+func (l *listFlags) register(cmd *cobra.Command, withFile bool) {
+	cmd.Flags().StringVar(&l.tld, "tld", "", "the TLD")
+	if withFile {
+		cmd.Flags().StringVarP(&l.file, "file", "f", "", "the list; - reads standard input")
+	}
+	cmd.Flags().StringVar(&l.reason, "reason", "", "reason, recorded in the log")
+}
+
+func (l *listFlags) require(withFile bool) error {
+	switch {
+	case l.tld == "":
+		return &cli.UsageError{Reason: "--tld TLD is required"}
+	case withFile && l.file == "":
+		return &cli.UsageError{Reason: "-f FILE is required"}
+	}
+	name, err := document.ParseDomainName(strings.TrimPrefix(l.tld, "."))
+	if err != nil {
+		return fmt.Errorf("--tld: %w", err)
+	}
+	l.tld = string(name)
+	return nil
+}
+
+// sendBatches has commands for all the names applied, a batch after another, and says how far it came.
+func sendBatches(ctx context.Context, a *cli.App, client *cli.Client, list *listFlags, count int, done string, command func(from, to int) *fsmpb.Command) error {
+	var waiting cli.PendingProposals
+	for from, to := range labellist.Batches(count) {
+		c := command(from, to)
+		c.Reason = list.reason
+		if _, err := client.Commit(ctx, c); err != nil && !waiting.Collect(err) {
+			if len(waiting) > 0 {
+				return fmt.Errorf("%d of %d labels wait for a second person: %w", from, count, err)
+			}
+			return fmt.Errorf("%d of %d labels are done: %w", from, count, err)
+		}
+	}
+	if err := waiting.Err(); err != nil {
+		return err
+	}
+	return a.PrintResult(map[string]any{"tld": list.tld, "labels": count}, fmt.Sprintf("%d labels %s under .%s.", count, done, list.tld))
+}
+
+func newListLabelsCommand(a *cli.App, flags *cli.ConnFlags, reserved bool) *cobra.Command {
+	var tld string
+	name, short := "premium", "List the premium names"
+	if reserved {
+		name, short = "reserved", "List the reserved labels"
+	}
+	cmd := &cobra.Command{
+		Use:     "list --tld TLD",
+		Short:   short,
+		Long:    "Lists what is on the list of the TLD, by label. What the policy file names is shown by: cadastre tld show.",
+		Example: fmt.Sprintf("  cadastre %s list --tld example", name),
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if tld == "" {
+				return &cli.UsageError{Reason: "--tld TLD is required"}
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				names, err := readLabels(ctx, client, tld, reserved)
+				if err != nil {
+					return err
+				}
+				if reserved {
+					labels := make([]string, 0, len(names))
+					for _, n := range names {
+						labels = append(labels, n.Label)
+					}
+					return a.PrintResult(labels, labelsTable(names, true))
+				}
+				return a.PrintResult(names, labelsTable(names, false))
+			})
+		},
+	}
+	cmd.Flags().StringVar(&tld, "tld", "", "the TLD")
+	return cmd
+}
+
+func readLabels(ctx context.Context, client *cli.Client, tld string, reserved bool) ([]document.PremiumName, error) {
+	names := []document.PremiumName{}
+	request := &clusterpb.ListLabelsRequest{Tld: tld, Reserved: reserved}
+	for {
+		page, err := client.ListLabels(ctx, request)
+		if err != nil {
+			return nil, cli.UserError(err)
+		}
+		for _, p := range page.GetNames() {
+			request.After = p.GetLabel()
+			if reserved {
+				names = append(names, document.PremiumName{Label: p.GetLabel()})
+				continue
+			}
+			names = append(names, document.PremiumName{Label: p.GetLabel(), Class: p.GetClass(), CreatePrice: registry.FormatMinorUnits(p.GetCreatePriceMinor()),
+				RenewPrice: registry.FormatMinorUnits(p.GetRenewPriceMinor()), RestorePrice: registry.FormatMinorUnits(p.GetRestorePriceMinor())})
+		}
+		if !page.GetMore() {
+			return names, nil
+		}
+	}
+}
+
+func labelsTable(names []document.PremiumName, reserved bool) string {
+	rows := [][]string{{"LABEL", "CLASS", "CREATE", "RENEW", "RESTORE"}}
+	if reserved {
+		rows = [][]string{{"LABEL"}}
+	}
+	for _, n := range names {
+		row := []string{n.Label, n.Class, n.CreatePrice, n.RenewPrice, n.RestorePrice}
+		rows = append(rows, row[:len(rows[0])])
+	}
+	return cli.FormatTable(rows)
+}
+
+func newRemoveLabelsCommand(a *cli.App, flags *cli.ConnFlags, reserved bool) *cobra.Command {
+	var list listFlags
+	name := "premium"
+	if reserved {
+		name = "reserved"
+	}
+	cmd := &cobra.Command{
+		Use:     "remove LABEL... --tld TLD",
+		Short:   "Remove labels from the list",
+		Long:    "Takes labels off the list of the TLD. One that is not on it is an error, and nothing of its batch of up to 500 is done then.",
+		Example: fmt.Sprintf("  cadastre %s remove gold silver --tld example", name),
+		Args:    cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := list.require(false); err != nil {
+				return err
+			}
+			for i := range args {
+				label, err := document.ParseLabel(args[i], registry.DomainName(list.tld))
+				if err != nil {
+					return err
+				}
+				args[i] = label
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				return sendBatches(ctx, a, client, &list, len(args), "removed", func(from, to int) *fsmpb.Command {
+					if reserved {
+						return &fsmpb.Command{Body: &fsmpb.Command_ReservedRemove{ReservedRemove: &fsmpb.ReservedRemove{Tld: list.tld, Labels: args[from:to]}}}
+					}
+					return &fsmpb.Command{Body: &fsmpb.Command_PremiumRemove{PremiumRemove: &fsmpb.PremiumRemove{Tld: list.tld, Labels: args[from:to]}}}
+				})
+			})
+		},
+	}
+	list.register(cmd, false)
+	return cmd
+}

@@ -1,0 +1,210 @@
+package tldcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/registry/policy/document"
+)
+
+// tldApplication is how a policy is applied.
+type tldApplication struct {
+	file, reason          string
+	yes, dryRun, isStrict bool
+}
+
+func newTLDApplyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var how tldApplication
+	cmd := &cobra.Command{
+		Use:   "apply -f FILE",
+		Short: "Create a TLD or change its policy",
+		Long: `Compares the file with the current policy, shows the difference and asks before it changes anything.
+With "-f -" it reads standard input, which needs --yes. It lists prices that have no effect because
+price_changes already override them. It warns about settings that are allowed but risky; with
+--strict it refuses them.
+
+The file replaces the whole policy: a key that it leaves out gets its default. Only
+sacrificial_domain, contacts_at_transfer and [approval] keep their current values.`,
+		Example: "  cadastre tld apply -f example.toml\n  cadastre tld apply -f example.toml --dry-run",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch {
+			case how.file == "":
+				return &cli.UsageError{Reason: "-f FILE is required"}
+			case how.file == "-" && !how.yes && !how.dryRun:
+				return &cli.UsageError{Reason: "-f - needs --yes, as the answer cannot come from standard input too"}
+			}
+			tld, err := ReadTLDFile(a, how.file)
+			if err != nil {
+				return err
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				return reviewAndApplyPolicy(ctx, a, client, tld, &how)
+			})
+		},
+	}
+	f := cmd.Flags()
+	f.StringVarP(&how.file, "file", "f", "", "the policy file, TOML")
+	f.BoolVar(&how.yes, "yes", false, "do not ask for confirmation")
+	f.BoolVar(&how.dryRun, "dry-run", false, "only show the difference")
+	f.BoolVar(&how.isStrict, "strict", false, "refuse a policy that has warnings")
+	f.StringVar(&how.reason, "reason", "", "reason, recorded in the history")
+	return cmd
+}
+
+func reviewAndApplyPolicy(ctx context.Context, a *cli.App, client *cli.Client, tld *registry.TLD, how *tldApplication) error {
+	current, err := ReadCurrentPolicy(ctx, client, tld.Name)
+	if err != nil {
+		return err
+	}
+	policy.FillLeftOut(current.tld, tld)
+	warnings := policy.Warnings(tld)
+	for _, warning := range warnings {
+		a.Printf("Warning: %s.\n", warning)
+	}
+	if how.isStrict && len(warnings) > 0 {
+		return fmt.Errorf("the policy has %d warnings and --strict is given; nothing was changed", len(warnings))
+	}
+	diff, err := current.difference(tld)
+	if err != nil {
+		return err
+	}
+	if !a.JSON {
+		if _, err := fmt.Fprint(a.Stdout, joinLines(diff)); err != nil {
+			return err
+		}
+	}
+	changed, err := changedPrices(ctx, a, client, &tld.Policy)
+	if err != nil {
+		return err
+	}
+	document := map[string]any{
+		"tld": tld.Name, "difference": append([]string{}, diff...), "applied": false, "price_changes_in_force": changed, "warnings": append([]string{}, warnings...),
+	}
+	if len(diff) == 0 || how.dryRun {
+		return a.PrintResult(document, fmt.Sprintf("%d lines differ; nothing was changed.", len(diff)))
+	}
+	if !how.yes {
+		if err := a.Confirm(fmt.Sprintf("Apply this to .%s?", tld.Name)); err != nil {
+			return err
+		}
+	}
+	result, err := current.replace(ctx, client, tld, how.reason)
+	if err != nil {
+		return err
+	}
+	document["applied"], document["raft_index"] = true, result.GetIndex()
+	return a.PrintResult(document, fmt.Sprintf("Applied to .%s.", tld.Name))
+}
+
+func ReadTLDFile(a *cli.App, file string) (*registry.TLD, error) {
+	if file == "-" {
+		return document.Read(a.Stdin, "standard input")
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, fmt.Errorf("read the policy file: %w", err)
+	}
+	defer func() { _ = f.Close() }() // only read
+	return document.Read(f, file)
+}
+
+// CurrentPolicy is the policy of a TLD as operators see it, with what tells whether it is still the same.
+type CurrentPolicy struct {
+	Document string // "" for a TLD that is to be made
+	tld      *registry.TLD
+	revision *uint64
+}
+
+func ReadCurrentPolicy(ctx context.Context, client *cli.Client, name registry.DomainName) (CurrentPolicy, error) {
+	current, err := client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: string(name)})
+	if err != nil {
+		if err = cli.UserError(err); errors.Is(err, registry.CodeObjectDoesNotExist) {
+			err = nil
+		}
+		return CurrentPolicy{}, err
+	}
+	tld := tldOfProto(current)
+	text, err := document.TOML(tld)
+	return CurrentPolicy{Document: text, tld: tld, revision: current.Revision}, err
+}
+
+// difference returns the lines by which the policy in force and the new one differ.
+func (p *CurrentPolicy) difference(tld *registry.TLD) ([]string, error) {
+	wanted, err := document.TOML(tld)
+	if err != nil {
+		return nil, err
+	}
+	return document.DiffLines(p.Document, wanted), nil
+}
+
+// replace puts the policy into force, unless another one has come in the place of p. Below the feature level at which
+// the cluster itself compares them, a change in the same moment may go unnoticed.
+func (p *CurrentPolicy) replace(ctx context.Context, client *cli.Client, tld *registry.TLD, reason string) (*fsmpb.Result, error) {
+	if p.revision == nil {
+		now, err := ReadCurrentPolicy(ctx, client, tld.Name)
+		if err != nil {
+			return nil, err
+		}
+		if now.Document != p.Document {
+			return nil, fmt.Errorf("the policy of .%s was changed meanwhile; run the command again to see the difference", tld.Name)
+		}
+	}
+	return putTLD(ctx, client, tld, p.revision, reason)
+}
+
+// ApplyTLD puts the policy into force, whatever holds now.
+func ApplyTLD(ctx context.Context, client *cli.Client, tld *registry.TLD, reason string) (*fsmpb.Result, error) {
+	return putTLD(ctx, client, tld, nil, reason)
+}
+
+func putTLD(ctx context.Context, client *cli.Client, tld *registry.TLD, revision *uint64, reason string) (*fsmpb.Result, error) {
+	return client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{
+		Name: string(tld.Name), Roid: cli.RandomID(), Policy: fsm.PolicyToProto(&tld.Policy), ExpectedRevision: revision,
+	}}})
+}
+
+// changedPrices returns the changes that hold by now in place of other prices of the policy, and tells of them.
+func changedPrices(ctx context.Context, a *cli.App, client *cli.Client, p *registry.TLDPolicy) ([]document.PriceChange, error) {
+	if len(p.PriceChanges) == 0 {
+		return []document.PriceChange{}, nil
+	}
+	now, err := client.ClockGet(ctx, &clusterpb.ClockGetRequest{})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	changed := document.PriceChanges(policy.ChangesInForce(p, time.UnixMilli(now.GetTimeMs())))
+	if a.JSON {
+		return changed, nil
+	}
+	for i := range changed {
+		c := &changed[i]
+		if c.Class == "" {
+			a.Printf("create_price, renew_price, transfer_price and restore_price are overridden by the price_changes from %s: %s, %s, %s and %s.\n",
+				c.From, c.CreatePrice, c.RenewPrice, c.TransferPrice, c.RestorePrice)
+		} else {
+			a.Printf("For all premium names of the class %s the price_changes from %s hold: %s a year, %s to renew and %s to restore.\n",
+				c.Class, c.From, c.CreatePrice, c.RenewPrice, c.RestorePrice)
+		}
+	}
+	return changed, nil
+}
+
+func joinLines(lines []string) string {
+	if len(lines) == 0 {
+		return ""
+	}
+	return strings.Join(lines, "\n") + "\n"
+}

@@ -1,0 +1,242 @@
+package tldcmd
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/timetext"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/registry/policy/document"
+)
+
+func NewTokenCommand(a *cli.App) *cobra.Command {
+	flags := &cli.ConnFlags{}
+	cmd := &cobra.Command{
+		Use:   "token",
+		Short: "Create, list and revoke allocation tokens",
+		Long: `An allocation token (RFC 8495) lets a registrar have a reserved name, or a name at another
+price. It is shown once; the cluster keeps only its hash, and names it by the start of that.`,
+		Example: "  cadastre token create --name nic.example --unlocks-reserved --registrar acme\n  cadastre token list",
+	}
+	flags.AddFlags(cmd)
+	cmd.AddCommand(newTokenCreateCommand(a, flags), newTokenListCommand(a, flags), newTokenRevokeCommand(a, flags))
+	return cmd
+}
+
+func newTokenCreateCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	command := &fsmpb.AllocationTokenCreate{}
+	var from, until, price, reason string
+	cmd := &cobra.Command{
+		Use:   "create",
+		Short: "Create an allocation token",
+		Long: `Creates an allocation token for one name or for a TLD, to be used once unless --unlimited is given.
+Without --price or --discount the name costs its usual price.`,
+		Example: "  cadastre token create --tld example --discount 50 --unlimited --until 2027-12-31",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if (command.Name == "") == (command.Tld == "") {
+				return &cli.UsageError{Reason: "give --name NAME or --tld TLD"}
+			}
+			for _, bound := range []struct {
+				flag, text string
+				into       *int64
+			}{{"from", from, &command.ValidFromMs}, {"until", until, &command.ValidUntilMs}} {
+				if bound.text == "" {
+					continue
+				}
+				at, err := timetext.Parse(bound.text)
+				if err != nil {
+					return &cli.UsageError{Reason: fmt.Sprintf("--%s: %v", bound.flag, err)}
+				}
+				*bound.into = at.UnixMilli()
+			}
+			if price != "" {
+				minor, err := document.ParseAmount(price)
+				if err != nil {
+					return &cli.UsageError{Reason: fmt.Sprintf("--price: %v", err)}
+				}
+				command.PriceMinor = &minor
+			}
+			token := rand.Text() // 130 bits, beyond guessing
+			sum := sha256.Sum256([]byte(token))
+			command.TokenSha256 = sum[:]
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				_, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: command}})
+				if err != nil {
+					return err
+				}
+				return a.PrintResult(map[string]any{"token": token, "id": policy.TokenID(sum[:])}, token)
+			})
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&command.Name, "name", "", "the one name that it is for")
+	f.StringVar(&command.Tld, "tld", "", "the TLD that it is for")
+	f.StringVar(&command.Registrar, "registrar", "", "the one registrar that may use it (default: any)")
+	f.BoolVar(&command.Unlimited, "unlimited", false, "allow any number of uses")
+	f.StringVar(&from, "from", "", "when it starts to be valid, such as 2027-03-01T12:00:00Z or a date")
+	f.StringVar(&until, "until", "", "when it stops being valid")
+	f.StringVar(&price, "price", "", "what a year costs with it")
+	f.Uint32Var(&command.DiscountPercent, "discount", 0, "per cent off the price")
+	f.BoolVar(&command.UnlocksReserved, "unlocks-reserved", false, "allow the registration of reserved labels")
+	f.StringVar(&reason, "reason", "", "why")
+	return cmd
+}
+
+// TokenDocument is an allocation token without the token.
+type TokenDocument struct {
+	ID              string `json:"id"`
+	SHA256          string `json:"sha256"`
+	Name            string `json:"name"`
+	TLD             string `json:"tld"`
+	Registrar       string `json:"registrar"`
+	State           string `json:"state"`
+	Unlimited       bool   `json:"unlimited"`
+	ValidFrom       string `json:"valid_from"`
+	ValidUntil      string `json:"valid_until"`
+	Price           string `json:"price"`
+	DiscountPercent uint32 `json:"discount_percent"`
+	UnlocksReserved bool   `json:"unlocks_reserved"`
+	CreatedAt       string `json:"created_at"`
+	CreatedBy       string `json:"created_by"`
+	RevokedAt       string `json:"revoked_at"`
+	Uses            uint64 `json:"uses"`
+	LastUsedAt      string `json:"last_used_at"`
+	LastUsedBy      string `json:"last_used_by"`
+	LastUsedFor     string `json:"last_used_for"`
+}
+
+func tokenDocumentOf(t *clusterpb.AllocationToken) TokenDocument {
+	d := TokenDocument{
+		ID: policy.TokenID(t.GetTokenSha256()), SHA256: hex.EncodeToString(t.GetTokenSha256()), Name: t.GetName(), TLD: t.GetTld(), Registrar: t.GetRegistrar(),
+		State: "usable", Unlimited: t.GetUnlimited(), ValidFrom: optionalInstant(t.GetValidFromMs()), ValidUntil: optionalInstant(t.GetValidUntilMs()),
+		DiscountPercent: t.GetDiscountPercent(), UnlocksReserved: t.GetUnlocksReserved(), CreatedAt: cli.FormatTime(t.GetCreatedAtMs()), CreatedBy: t.GetCreatedBy(),
+		RevokedAt: optionalInstant(t.GetRevokedAtMs()), Uses: t.GetUses(),
+		LastUsedAt: optionalInstant(t.GetLastUsedAtMs()), LastUsedBy: t.GetLastUsedBy(), LastUsedFor: t.GetLastUsedFor(),
+	}
+	if t.PriceMinor != nil {
+		d.Price = registry.FormatMinorUnits(t.GetPriceMinor())
+	}
+	switch {
+	case t.GetRevokedAtMs() != 0:
+		d.State = "revoked"
+	case !t.GetUnlimited() && t.GetUses() > 0:
+		d.State = "used"
+	}
+	return d
+}
+
+// optionalInstant is instant, with "" for none.
+func optionalInstant(ms int64) string {
+	if ms == 0 {
+		return ""
+	}
+	return cli.FormatTime(ms)
+}
+
+func newTokenListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	return &cobra.Command{
+		Use:     "list",
+		Short:   "List the allocation tokens",
+		Long:    "Lists what the allocation tokens are for and how often each was used; the tokens themselves are not kept.",
+		Example: "  cadastre token list --json",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				documents, err := readTokens(ctx, client)
+				if err != nil {
+					return err
+				}
+				rows := [][]string{{"TOKEN", "FOR", "REGISTRAR", "STATE", "USES", "PRICE", "DISCOUNT", "RESERVED", "UNTIL"}}
+				for _, d := range documents {
+					rows = append(rows, []string{d.ID, d.Name + d.TLD, d.Registrar, d.State, fmt.Sprint(d.Uses), d.Price,
+						cli.FormatNonZero(uint64(d.DiscountPercent)), fmt.Sprint(d.UnlocksReserved), d.ValidUntil})
+				}
+				return a.PrintResult(documents, cli.FormatTable(rows))
+			})
+		},
+	}
+}
+
+func readTokens(ctx context.Context, client *cli.Client) ([]TokenDocument, error) {
+	stream, err := client.AllocationTokens(ctx, &clusterpb.AllocationTokensRequest{})
+	if err != nil {
+		return nil, cli.UserError(err)
+	}
+	documents := []TokenDocument{}
+	for {
+		chunk, err := cli.NextChunk(stream)
+		if err != nil {
+			return nil, err
+		}
+		for _, t := range chunk.GetTokens() {
+			documents = append(documents, tokenDocumentOf(t))
+		}
+		if chunk.GetDone() {
+			return documents, nil
+		}
+	}
+}
+
+func newTokenRevokeCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var reason string
+	cmd := &cobra.Command{
+		Use:   "revoke ID",
+		Short: "Revoke an allocation token",
+		Long: `Revokes an allocation token. ID is the id from "cadastre token list", or the allocation token
+itself. Registrations that already used it are not affected.`,
+		Example: "  cadastre token revoke 5f16f4c7f149ac4f",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				hash, err := findToken(ctx, client, args[0])
+				if err != nil {
+					return err
+				}
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_AllocationTokenRevoke{
+					AllocationTokenRevoke: &fsmpb.AllocationTokenRevoke{TokenSha256: hash},
+				}})
+				if err != nil {
+					return err
+				}
+				return a.PrintResult(map[string]any{"id": policy.TokenID(hash), "raft_index": result.GetIndex()}, fmt.Sprintf("Revoked token %s.", policy.TokenID(hash)))
+			})
+		},
+	}
+	cmd.Flags().StringVar(&reason, "reason", "", "why")
+	return cmd
+}
+
+// findToken returns the hash of the token that id is, or is the start of the hash of.
+func findToken(ctx context.Context, client *cli.Client, id string) ([]byte, error) {
+	documents, err := readTokens(ctx, client)
+	if err != nil {
+		return nil, err
+	}
+	sum := sha256.Sum256([]byte(id))
+	found := ""
+	for _, d := range documents {
+		if d.SHA256 != hex.EncodeToString(sum[:]) && (len(id) < policy.TokenIDChars || !strings.HasPrefix(d.SHA256, strings.ToLower(id))) {
+			continue
+		}
+		if found != "" {
+			return nil, fmt.Errorf("%s is the start of several tokens; give more of the hash", id)
+		}
+		found = d.SHA256
+	}
+	if found == "" {
+		return nil, errors.New("there is no such token; see: cadastre token list")
+	}
+	return hex.DecodeString(found)
+}

@@ -1,0 +1,56 @@
+package clitest
+
+import (
+	"encoding/json"
+	"net"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/miekg/dns"
+
+	"cadastre/query/check"
+)
+
+// TempFile writes a file and returns its path.
+func TempFile(t *testing.T, name, content string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// ServeDNS answers over UDP on a port of its own.
+func ServeDNS(t *testing.T, answer func(question uint16, m *dns.Msg)) (address string) {
+	t.Helper()
+	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := &dns.Server{PacketConn: conn, Handler: dns.HandlerFunc(func(w dns.ResponseWriter, q *dns.Msg) {
+		m := new(dns.Msg)
+		m.SetReply(q)
+		answer(q.Question[0].Qtype, m)
+		_ = w.WriteMsg(m) // the test sees that nothing came
+	})}
+	go func() { _ = server.ActivateAndServe() }() // ends with Shutdown
+	t.Cleanup(func() { _ = conn.Close() })
+	return conn.LocalAddr().String()
+}
+
+type checkDocument struct {
+	Checked  string          `json:"checked"`
+	Problems []check.Problem `json:"problems"`
+	Complete bool            `json:"complete"`
+	OK       bool            `json:"ok"`
+}
+
+func ParseCheck(t *testing.T, text string) (document checkDocument) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(text), &document); err != nil {
+		t.Fatalf("%v in %s", err, text)
+	}
+	return document
+}

@@ -1,0 +1,132 @@
+package e2e
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"os/signal"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/cmd/cadastre/rootcmd"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/devcluster"
+	"cadastre/test/devtest"
+)
+
+// faultyProgram is this program with a defect: applying the create of faultyDomain panics.
+const (
+	faultyProgram = "cadastre-faulty"
+	faultyDomain  = "panics.example"
+)
+
+func runFaulty() {
+	a := &cli.App{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, BeforeCommand: func(c *fsmpb.Command) {
+		if c.GetDomainCreate().GetName() == faultyDomain {
+			panic("a planted fault")
+		}
+	}}
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	code := rootcmd.Execute(ctx, a, os.Args[1:])
+	stop()
+	os.Exit(code)
+}
+
+// TestStorySkippedEntryEndsAnOutage has a majority end at a command, and again at the next start. The verb that the last line
+// names brings the nodes back, equal, also one whose program would apply the entry.
+func TestStorySkippedEntryEndsAnOutage(t *testing.T) {
+	t.Parallel()
+	faulty, err := exec.LookPath(faultyProgram)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := devtest.Start(t, program(t))
+	c.MustCLI("epp", "create", "host", "ns1.host.invalid")
+	o := killAll(t, c)
+	create := func(name string) error {
+		if r := c.CLI("epp", "create", "domain", name, "--ns", "ns1.host.invalid"); r.Code != cli.ExitOK {
+			return errors.New(r.Stdout + r.Stderr)
+		}
+		return nil
+	}
+	for _, id := range []string{"n1", "n2", "n3"} {
+		o.startWith(faulty, id)
+	}
+	c.Eventually(30*time.Second, "a registration", func() error { return create("before.example") })
+	ctx, giveUp := context.WithCancel(t.Context())
+	isDone := make(chan bool, 1)
+	binary := program(t)
+	go func() {
+		r, err := devcluster.Run(ctx, binary, "epp", "create", "domain", faultyDomain, "--ns", "ns1.host.invalid", "--dev", c.Dir)
+		isDone <- err == nil && r.Code == cli.ExitOK
+	}()
+	o.awaitHalts(2)
+	giveUp()
+	if <-isDone {
+		t.Error("the command was answered as done")
+	}
+	o.startWith(faulty, "n1") // without the verb it goes on like that
+	o.startWith(faulty, "n2")
+	last := o.awaitHalts(1)
+
+	found := regexp.MustCompile("`cadastre (node skip-entry) --config FILE (--index [0-9]+) --digest ([0-9a-f]+)`").FindStringSubmatch(last)
+	if found == nil {
+		t.Fatalf("the last line names no way out: %s", last)
+	}
+	for _, id := range []string{"n3", "n1", "n2"} {
+		args := append(strings.Fields(found[1]+" "+found[2]), "--config", o.node(id).Config)
+		if shown := o.must(args...); !strings.Contains(shown, "domain_create") || !strings.Contains(shown, found[3]) {
+			t.Errorf("%s shows of the entry: %s", id, shown)
+		}
+		o.must(append(args, "--digest", found[3])...)
+	}
+	o.startWith(faulty, "n1")
+	o.start("n2") // a program without the defect
+	o.startWith(faulty, "n3")
+	c.Eventually(30*time.Second, "a registration after the outage", func() error { return create("after.example") })
+	requireSameState(t, c, 3)
+	if r := c.CLI("epp", "info", "domain", faultyDomain); r.Code == cli.ExitOK {
+		t.Errorf("the skipped command took effect: %s", r.Stdout)
+	}
+}
+
+// awaitHalts waits until as many nodes have ended by themselves at an entry, stops the others, and returns the last line
+// of one that ended.
+func (o *offlineCluster) awaitHalts(count int) (last string) {
+	o.t.Helper()
+	ended := make(chan string, len(o.servers))
+	for id, command := range o.servers {
+		go func() {
+			_ = command.Wait() // its log says why
+			ended <- id
+		}()
+	}
+	deadline := time.After(30 * time.Second)
+	for range count {
+		select {
+		case id := <-ended:
+			delete(o.servers, id)
+			log, err := os.ReadFile(o.node(id).Log)
+			if err != nil {
+				o.t.Fatal(err)
+			}
+			lines := strings.Split(strings.TrimSpace(string(log)), "\n")
+			if last = lines[len(lines)-1]; !strings.Contains(last, "panicked") {
+				o.t.Errorf("%s ended with: %s", id, last)
+			}
+		case <-deadline:
+			o.t.Fatalf("nodes go on at the entry\n%s", o.c.Logs())
+		}
+	}
+	for id, command := range o.servers {
+		_ = command.Process.Signal(syscall.SIGTERM) // it may have ended, too
+		delete(o.servers, id)
+		<-ended
+	}
+	return last
+}
