@@ -155,8 +155,8 @@ func operatorMethods() []string {
 // callerKey is the context key of the caller's identity.
 type callerKey struct{}
 
-// caller returns who calls; gatekeeper has put it there.
-func caller(ctx context.Context) identity.Identity {
+// Caller returns who calls; gatekeeper has put it there.
+func Caller(ctx context.Context) identity.Identity {
 	id, _ := ctx.Value(callerKey{}).(identity.Identity)
 	return id
 }
@@ -199,7 +199,7 @@ func (g *gatekeeper) admitHolder(ctx context.Context, cert *x509.Certificate, me
 			return nil, err
 		}
 		if revoked {
-			return nil, refuse(registry.CodeAuthentication, "operator", id.Name, "the certificate was revoked")
+			return nil, Refuse(registry.CodeAuthentication, "operator", id.Name, "the certificate was revoked")
 		}
 	}
 	return g.admitAs(ctx, id, method, func() (*registry.Person, error) { return g.personWith(cert) })
@@ -209,7 +209,7 @@ func (g *gatekeeper) admitHolder(ctx context.Context, cert *x509.Certificate, me
 func (g *gatekeeper) admitAs(ctx context.Context, id identity.Identity, method string, find func() (*registry.Person, error)) (_ context.Context, err error) {
 	rule, ok := g.methods[method]
 	if !ok || id.ClusterID != g.clusterID || !slices.Contains(rule.kinds, id.Kind) {
-		return nil, refuse(registry.CodeAuthorization, "method", method, "this certificate may not call it")
+		return nil, Refuse(registry.CodeAuthorization, "method", method, "this certificate may not call it")
 	}
 	if rule.wrapsCall {
 		return ctx, nil
@@ -235,7 +235,7 @@ func (g *gatekeeper) admitAs(ctx context.Context, id identity.Identity, method s
 			return nil, err
 		}
 		if !known {
-			return nil, refuse(registry.CodeAuthorization, "node", id.Name, "the node is not a member of the cluster")
+			return nil, Refuse(registry.CodeAuthorization, "node", id.Name, "the node is not a member of the cluster")
 		}
 	}
 	return context.WithValue(ctx, callerKey{}, id), nil
@@ -254,7 +254,7 @@ func callerCertificate(ctx context.Context) (*x509.Certificate, error) {
 }
 
 func errNoCertificate() error {
-	return refuse(registry.CodeAuthentication, "", "", "the connection carries no certificate")
+	return Refuse(registry.CodeAuthentication, "", "", "the connection carries no certificate")
 }
 
 // admittedStream is a stream whose context carries the caller.
@@ -279,14 +279,14 @@ func mayPropose(command *fsmpb.Command) error {
 			return nil
 		}
 	}
-	return refuse(registry.CodeAuthorization, "command", "", "this command is not accepted from another node")
+	return Refuse(registry.CodeAuthorization, "command", "", "this command is not accepted from another node")
 }
 
-// mayExecute says whether an operator may have the command done by Execute. The others
+// CheckExecutable says whether an operator may have the command done by Execute. The others
 // have calls of their own, or are not an operator's.
-func mayExecute(command *fsmpb.Command) error {
+func CheckExecutable(command *fsmpb.Command) error {
 	if !fsm.MayExecute(command) {
-		return refuse(registry.CodeAuthorization, "command", "", "this is not an operator's command")
+		return Refuse(registry.CodeAuthorization, "command", "", "this is not an operator's command")
 	}
 	return nil
 }

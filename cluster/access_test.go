@@ -48,9 +48,9 @@ func TestTableNamesEveryMethodAndNoOther(t *testing.T) {
 func call(t *testing.T, conn *grpc.ClientConn, method string, streams bool) error {
 	t.Helper()
 	if !streams {
-		return conn.Invoke(testContext(t), method, &emptypb.Empty{}, &emptypb.Empty{})
+		return conn.Invoke(Context(t), method, &emptypb.Empty{}, &emptypb.Empty{})
 	}
-	stream, err := conn.NewStream(testContext(t), &grpc.StreamDesc{ServerStreams: true}, method)
+	stream, err := conn.NewStream(Context(t), &grpc.StreamDesc{ServerStreams: true}, method)
 	if err != nil {
 		return err
 	}
@@ -69,18 +69,18 @@ func call(t *testing.T, conn *grpc.ClientConn, method string, streams bool) erro
 // TestEveryMethodForEveryRole proves, over real TLS, who may call what.
 func TestEveryMethodForEveryRole(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2")
-	defer background(t, "surveys", func(ctx context.Context) error { return c.nodes["n1"].server.KeepSurveying(ctx, false) })()
+	defer Background(t, "surveys", c.nodes["n1"].survey)()
 	impostor, err := identity.InitCA(t.TempDir(), c.ca.ClusterID())
 	if err != nil {
 		t.Fatal(err)
 	}
 	roles := map[string]*identity.Credentials{
 		"node":                 c.nodes["n2"].creds,
-		"removed node":         credentialsOf(t, c.ca, identity.KindNode, "n9"),
-		"operator":             credentialsOf(t, c.ca, identity.KindOperator, "alice"),
-		"registrar":            credentialsOf(t, c.ca, identity.KindRegistrar, "reg-a"),
-		"other cluster's node": credentialsOf(t, newCA(t), identity.KindNode, "n2"),
-		"impostor operator":    credentialsOf(t, impostor, identity.KindOperator, "alice"),
+		"removed node":         Credentials(t, c.ca, identity.KindNode, "n9"),
+		"operator":             Credentials(t, c.ca, identity.KindOperator, "alice"),
+		"registrar":            Credentials(t, c.ca, identity.KindRegistrar, "reg-a"),
+		"other cluster's node": Credentials(t, NewCA(t), identity.KindNode, "n2"),
+		"impostor operator":    Credentials(t, impostor, identity.KindOperator, "alice"),
 	}
 	for role, creds := range roles {
 		conn, err := Dial(creds, "", c.nodes["n1"].address)
@@ -128,7 +128,7 @@ func TestGateDeniesByDefault(t *testing.T) {
 
 func TestExecuteTakesTheActorFromTheCertificate(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1")
-	conn, err := Dial(credentialsOf(t, c.ca, identity.KindOperator, "alice"), "", c.nodes["n1"].address)
+	conn, err := Dial(Credentials(t, c.ca, identity.KindOperator, "alice"), "", c.nodes["n1"].address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -141,7 +141,7 @@ func TestExecuteTakesTheActorFromTheCertificate(t *testing.T) {
 	}
 	spy := &spyRaft{fakeRaft: c.rafts["n1"]}
 	c.nodes["n1"].forwarder.raft = spy
-	if _, err := admin.Execute(testContext(t), &clusterpb.ExecuteRequest{Command: forged}); err != nil {
+	if _, err := admin.Execute(Context(t), &clusterpb.ExecuteRequest{Command: forged}); err != nil {
 		t.Fatal(err)
 	}
 	if a := spy.last.GetActor(); a.GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || a.GetId() != "alice" {
@@ -156,7 +156,7 @@ func TestExecuteTakesTheActorFromTheCertificate(t *testing.T) {
 		"a publication": {Body: &fsmpb.Command_ZonePublish{ZonePublish: &fsmpb.ZonePublish{}}},
 		"nothing":       {},
 	} {
-		_, err := admin.Execute(testContext(t), &clusterpb.ExecuteRequest{Command: command})
+		_, err := admin.Execute(Context(t), &clusterpb.ExecuteRequest{Command: command})
 		if !errors.Is(clusterpb.ErrorFromStatus(err), registry.CodeAuthorization) {
 			t.Errorf("%s: %v", label, err)
 		}

@@ -32,14 +32,14 @@ func (s *Server) CarryActivity(ctx context.Context) {
 	}
 }
 
-// gatherActivity has the leader gather counts now, and returns the nodes that did not give theirs.
-func (s *Server) gatherActivity(ctx context.Context) (silent []string, err error) {
+// GatherActivity has the leader gather counts now, and returns the nodes that did not give theirs.
+func (s *Server) GatherActivity(ctx context.Context) (silent []string, err error) {
 	err = s.forwarder.onLeader(ctx, 2*gatherTimeout, func(ctx context.Context, leaderID string) (err error) {
 		if leaderID == s.nodeID {
 			silent, err = s.gatherActivityHere(ctx)
 			return err
 		}
-		client, err := s.peers.client(ctx, leaderID)
+		client, err := s.peers.Client(ctx, leaderID)
 		if err != nil {
 			return err
 		}
@@ -102,7 +102,7 @@ func (s *Server) carryActivityOf(ctx context.Context, nodeID string) (err error)
 			return err
 		}
 	}
-	return refuse(registry.CodeOverloaded, "node", nodeID, "it has more counts than are taken at a time")
+	return Refuse(registry.CodeOverloaded, "node", nodeID, "it has more counts than are taken at a time")
 }
 
 // activityTick copies what is known of a batch: a node speaks for itself alone, and brings no unknown fields into the log.
@@ -123,7 +123,7 @@ func (s *Server) askCounts(ctx context.Context, nodeID string) (*clusterpb.Activ
 	if nodeID == s.nodeID {
 		return s.countsHere(ctx)
 	}
-	client, err := s.peers.client(ctx, nodeID)
+	client, err := s.peers.Client(ctx, nodeID)
 	if err != nil {
 		return nil, err
 	}
@@ -137,17 +137,17 @@ func (s *peerService) Activity(ctx context.Context, _ *clusterpb.ActivityRequest
 
 func (s *Server) countsHere(ctx context.Context) (*clusterpb.ActivityResponse, error) {
 	out := &clusterpb.ActivityResponse{}
-	if s.reports.Meter == nil || s.reports.Meter.IsEmpty() {
+	if s.meter == nil || s.meter.IsEmpty() {
 		return out, nil
 	}
 	var taken uint64
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		taken = tx.LastActivityBatch(s.nodeID)
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	out.Batch, out.HasMore, err = s.reports.Meter.Batch(taken)
+	out.Batch, out.HasMore, err = s.meter.Batch(taken)
 	return out, err
 }

@@ -18,16 +18,16 @@ const (
 )
 
 // Audit tells who changed what, the latest changes that fit the request.
-func (s *adminService) Audit(ctx context.Context, req *clusterpb.AuditRequest) (*clusterpb.AuditResponse, error) {
+func (s *RegistryService) Audit(ctx context.Context, req *clusterpb.AuditRequest) (*clusterpb.AuditResponse, error) {
 	limit := int(req.GetLimit())
 	if limit == 0 {
 		limit = defaultAuditLimit
 	}
 	if limit > maxAuditLimit {
-		return nil, refuse(registry.CodeParameterRange, "limit", "", "at most 10000 changes can be listed at once")
+		return nil, Refuse(registry.CodeParameterRange, "limit", "", "at most 10000 changes can be listed at once")
 	}
 	out := &clusterpb.AuditResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out.Incomplete = !tx.IsAuditComplete()
 		_, err := auditQuery(req).Each(ctx, tx, func(c *store.Change, _ history.Place) bool {
 			if out.More = len(out.GetChanges()) == limit; !out.GetMore() {
@@ -54,7 +54,7 @@ func auditQuery(req *clusterpb.AuditRequest) *history.Query {
 
 func auditedChange(c *store.Change) *clusterpb.AuditedChange {
 	return &clusterpb.AuditedChange{
-		Index: c.Index, InEntry: c.InEntry, AtMs: unixMilli(c.At), ActorKind: c.ActorKind, Actor: c.Actor, Person: c.Person, Verb: fsm.VerbOf(&c.Cause),
+		Index: c.Index, InEntry: c.InEntry, AtMs: UnixMilli(c.At), ActorKind: c.ActorKind, Actor: c.Actor, Person: c.Person, Verb: fsm.VerbOf(&c.Cause),
 		Reason: c.Reason, Cltrid: c.CLTRID, Kind: uint32(c.Kind), Name: c.Key, Roid: string(c.ROID), Deleted: c.Deleted, Proposal: c.Proposal, Node: c.Node,
 	}
 }

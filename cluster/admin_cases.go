@@ -13,16 +13,16 @@ import (
 const caseNamesPage = 1000
 
 // ListCases lists all cases, by id.
-func (s *adminService) ListCases(ctx context.Context, _ *clusterpb.ListCasesRequest) (*clusterpb.ListCasesResponse, error) {
+func (s *RegistryService) ListCases(ctx context.Context, _ *clusterpb.ListCasesRequest) (*clusterpb.ListCasesResponse, error) {
 	out := &clusterpb.ListCasesResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		tx.EachCaseFile(func(c *store.CaseFile) bool {
-			if !fsm.SeesCase(tx, caller(ctx).Name, limitedTo(ctx), c) {
+			if !fsm.SeesCase(tx, Caller(ctx).Name, CallerTLDs(ctx), c) {
 				return true
 			}
 			shown := &clusterpb.CaseFile{
-				Id: c.ID, Type: c.Type, Secret: c.IsSecret, Reason: c.Reason, OpenedBy: c.OpenedBy, OpenedAtMs: unixMilli(c.OpenedAt), ReviewAtMs: unixMilli(c.ReviewAt),
-				ClosedAtMs: unixMilli(c.ClosedAt), Locks: c.Locks, Holds: c.Holds, Renews: c.Renews, Names: c.Names,
+				Id: c.ID, Type: c.Type, Secret: c.IsSecret, Reason: c.Reason, OpenedBy: c.OpenedBy, OpenedAtMs: UnixMilli(c.OpenedAt), ReviewAtMs: UnixMilli(c.ReviewAt),
+				ClosedAtMs: UnixMilli(c.ClosedAt), Locks: c.Locks, Holds: c.Holds, Renews: c.Renews, Names: c.Names,
 			}
 			if c.Redirect != nil {
 				for _, name := range c.Redirect.NameServers {
@@ -38,11 +38,11 @@ func (s *adminService) ListCases(ctx context.Context, _ *clusterpb.ListCasesRequ
 }
 
 // CaseNames returns a page of the names of a case, with how they stand.
-func (s *adminService) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest) (*clusterpb.CaseNamesResponse, error) {
+func (s *RegistryService) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest) (*clusterpb.CaseNamesResponse, error) {
 	out := &clusterpb.CaseNamesResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
-		if file, found := tx.CaseFile(req.GetId()); !found || !fsm.SeesCase(tx, caller(ctx).Name, limitedTo(ctx), file) {
-			return refuse(registry.CodeObjectDoesNotExist, "id", req.GetId(), "there is no such case; see: cadastre case list")
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		if file, found := tx.CaseFile(req.GetId()); !found || !fsm.SeesCase(tx, Caller(ctx).Name, CallerTLDs(ctx), file) {
+			return Refuse(registry.CodeObjectDoesNotExist, "id", req.GetId(), "there is no such case; see: cadastre case list")
 		}
 		names := tx.CaseNamesAfter(req.GetId(), registry.DomainName(req.GetAfter()), caseNamesPage)
 		for _, n := range names {

@@ -24,12 +24,12 @@ const (
 
 // Check checks this node's state as it is now. It needs no leader, so that it also helps when the
 // cluster has none.
-func (s *adminService) Check(_ *clusterpb.CheckRequest, stream grpc.ServerStreamingServer[clusterpb.CheckChunk]) error {
+func (s *RegistryService) Check(_ *clusterpb.CheckRequest, stream grpc.ServerStreamingServer[clusterpb.CheckChunk]) error {
 	select {
 	case s.checks <- struct{}{}:
 		defer func() { <-s.checks }()
 	default:
-		return refuse(registry.CodeUnavailable, "node", s.nodeID, "this node is being checked already; check another node, or try again later")
+		return Refuse(registry.CodeUnavailable, "node", s.nodeID, "this node is being checked already; check another node, or try again later")
 	}
 	ctx, cancel := context.WithTimeout(stream.Context(), maxCheckTime)
 	defer cancel()

@@ -16,24 +16,24 @@ import (
 // Identify says which person has a certificate that TLS has verified, as the command that opens a session for that one.
 func (s *Server) Identify(ctx context.Context, cert *x509.Certificate) (*fsmpb.SessionOpen, error) {
 	if !s.creds.TrustsClient(cert) {
-		return nil, refuse(registry.CodeAuthentication, "certificate", "", "the certificate has expired, or its CA is no longer trusted")
+		return nil, Refuse(registry.CodeAuthentication, "certificate", "", "the certificate has expired, or its CA is no longer trusted")
 	}
 	ctx, err := s.gate.admitHolder(ctx, cert, clusterpb.Admin_ConsoleTicket_FullMethodName)
 	if err != nil {
 		return nil, err
 	}
 	open := &fsmpb.SessionOpen{
-		Name: caller(ctx).Name, Way: uint32(registry.LoginByCertificate),
+		Name: Caller(ctx).Name, Way: uint32(registry.LoginByCertificate),
 		Proof: identity.Fingerprint(cert), ProofAtMs: cert.NotBefore.Add(identity.ClockSkewAllowance).UnixMilli(),
 	}
-	if person := registrarPerson(ctx); person != nil {
+	if person := CallerPerson(ctx); person != nil {
 		open.Registrar, open.Name = string(person.Registrar), person.Name
 	}
 	return open, nil
 }
 
 // ConsoleTicket makes what lets the holder of the calling certificate into the console, once; the state keeps only its hash.
-func (s *adminService) ConsoleTicket(ctx context.Context, _ *clusterpb.ConsoleTicketRequest) (*clusterpb.ConsoleTicketResponse, error) {
+func (s *AdminService) ConsoleTicket(ctx context.Context, _ *clusterpb.ConsoleTicketRequest) (*clusterpb.ConsoleTicketResponse, error) {
 	cert, err := callerCertificate(ctx)
 	if err != nil {
 		return nil, err

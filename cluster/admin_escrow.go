@@ -40,7 +40,7 @@ type EscrowConfig struct {
 }
 
 // EscrowWrite sends a deposit of a TLD.
-func (s *adminService) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grpc.ServerStreamingServer[clusterpb.EscrowWriteChunk]) error {
+func (s *RegistryService) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grpc.ServerStreamingServer[clusterpb.EscrowWriteChunk]) error {
 	tld, err := registry.ParseDomainName(req.GetTld())
 	if err != nil {
 		return err
@@ -59,7 +59,7 @@ func (s *adminService) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grp
 	case s.deposits <- struct{}{}:
 		defer func() { <-s.deposits }()
 	default:
-		return refuse(registry.CodeUnavailable, "tld", string(tld), fmt.Sprintf("this node is writing %d deposits already; ask another node, or try again later", maxDeposits))
+		return Refuse(registry.CodeUnavailable, "tld", string(tld), fmt.Sprintf("this node is writing %d deposits already; ask another node, or try again later", maxDeposits))
 	}
 	ctx, cancel := context.WithTimeout(stream.Context(), maxDepositTime)
 	defer cancel()
@@ -79,20 +79,20 @@ func (s *adminService) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grp
 }
 
 // sendPacked sends the files that a recipient would get.
-func (s *adminService) sendPacked(ctx context.Context, request *escrow.Request, req *clusterpb.EscrowWriteRequest, out depositStream) error {
+func (s *RegistryService) sendPacked(ctx context.Context, request *escrow.Request, req *clusterpb.EscrowWriteRequest, out depositStream) error {
 	if s.escrow.Packer == nil {
-		return refuse(registry.CodeParameterMissing, "node", s.nodeID, "this node has no escrow.pgp_key_file to sign with: ask one that has, or give --sign-key or --plain")
+		return Refuse(registry.CodeParameterMissing, "node", s.nodeID, "this node has no escrow.pgp_key_file to sign with: ask one that has, or give --sign-key or --plain")
 	}
 	to, err := sealed.ParseRecipient(req.GetPgpKey(), "pgp_key")
 	if err != nil {
-		return refuse(registry.CodeParameterSyntax, "pgp_key", "", err.Error())
+		return Refuse(registry.CodeParameterSyntax, "pgp_key", "", err.Error())
 	}
 	parcel, err := s.escrow.Packer.Pack(ctx, request, to, req.GetPartMb())
 	if refused, is := errors.AsType[*registry.Error](err); is {
 		return refused
 	}
 	if err != nil {
-		return refuse(registry.CodeStatusProhibits, "node", s.nodeID, err.Error())
+		return Refuse(registry.CodeStatusProhibits, "node", s.nodeID, err.Error())
 	}
 	defer parcel.Close()
 	for _, file := range parcel.Files {
@@ -107,7 +107,7 @@ func (s *adminService) sendPacked(ctx context.Context, request *escrow.Request, 
 }
 
 // checkRecipients refuses a policy with keys that could not be used at midnight.
-func (s *Server) checkRecipients(put *fsmpb.TLDPut) error {
+func (s *RegistryService) checkRecipients(put *fsmpb.TLDPut) error {
 	if len(put.GetPolicy().GetEscrow()) == 0 {
 		return nil
 	}
@@ -119,16 +119,6 @@ func (s *Server) checkRecipients(put *fsmpb.TLDPut) error {
 		return nil
 	})
 	return cmp.Or(err, courier.CheckRecipients(old, fsm.PolicyFromProto(put.GetPolicy()).Escrow))
-}
-
-// requireOwnSteps refuses what a node says of deposits in the name of another.
-func requireOwnSteps(nodeID string, commands []*fsmpb.Command) error {
-	for _, command := range commands {
-		if step := command.GetEscrowStep(); step != nil && step.GetNode() != nodeID {
-			return refuse(registry.CodeAuthorization, "node", step.GetNode(), "a node can speak for itself only")
-		}
-	}
-	return nil
 }
 
 // depositStream sends what is written to it.

@@ -16,21 +16,21 @@ import (
 const recentDeposits = 7
 
 // EscrowStatus says how the deposits go.
-func (s *adminService) EscrowStatus(ctx context.Context, req *clusterpb.EscrowStatusRequest) (*clusterpb.EscrowStatusResponse, error) {
+func (s *RegistryService) EscrowStatus(ctx context.Context, req *clusterpb.EscrowStatusRequest) (*clusterpb.EscrowStatusResponse, error) {
 	out := &clusterpb.EscrowStatusResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
-		out.NowMs = unixMilli(tx.Now())
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		out.NowMs = UnixMilli(tx.Now())
 		tlds := tx.TLDs()
 		if req.GetTld() != "" {
 			tld, found := tx.TLD(registry.DomainName(req.GetTld()))
 			if !found {
-				return refuse(registry.CodeObjectDoesNotExist, "tld", req.GetTld(), "there is no such TLD here")
+				return Refuse(registry.CodeObjectDoesNotExist, "tld", req.GetTld(), "there is no such TLD here")
 			}
 			tlds = []*registry.TLD{tld}
 		}
 		for _, tld := range tlds {
 			for _, standing := range escrow.Standings(tx, tld) {
-				recipient := &clusterpb.EscrowStanding{Tld: string(tld.Name), To: standing.Recipient.To, Type: string(standing.Recipient.Type), NextMs: unixMilli(standing.Next)}
+				recipient := &clusterpb.EscrowStanding{Tld: string(tld.Name), To: standing.Recipient.To, Type: string(standing.Recipient.Type), NextMs: UnixMilli(standing.Next)}
 				for _, d := range shownDeposits(tx, tld.Name, &standing, req) {
 					recipient.Deposits = append(recipient.Deposits, depositMessage(tx, d))
 				}
@@ -64,8 +64,8 @@ func shownDeposits(tx *store.ReadTx, tld registry.DomainName, standing *escrow.S
 
 func depositMessage(tx *store.ReadTx, d *registry.Deposit) *clusterpb.EscrowDeposit {
 	out := &clusterpb.EscrowDeposit{
-		DayMs: unixMilli(d.Day), Type: string(d.Type), Resend: d.Resend, State: escrow.Progress(tx, d), Open: d.IsOpen(),
-		DueAtMs: unixMilli(d.DueAt), ArrivedAtMs: unixMilli(d.ArrivedAt), ReportedAtMs: unixMilli(d.ReportedAt),
+		DayMs: UnixMilli(d.Day), Type: string(d.Type), Resend: d.Resend, State: escrow.Progress(tx, d), Open: d.IsOpen(),
+		DueAtMs: UnixMilli(d.DueAt), ArrivedAtMs: UnixMilli(d.ArrivedAt), ReportedAtMs: UnixMilli(d.ReportedAt),
 		Node: d.Node, Failures: d.Failures, Problem: escrow.Problem(d), Parts: d.Upload.Parts, Octets: d.Upload.Octets, Omitted: d.Upload.Omitted,
 		Domains: d.Upload.Domains(),
 	}

@@ -10,13 +10,13 @@ import (
 )
 
 // ExplainName tells what decides whether a name resolves.
-func (s *adminService) ExplainName(ctx context.Context, req *clusterpb.ExplainNameRequest) (*clusterpb.ExplainNameResponse, error) {
+func (s *RegistryService) ExplainName(ctx context.Context, req *clusterpb.ExplainNameRequest) (*clusterpb.ExplainNameResponse, error) {
 	name, err := registry.ParseDomainName(req.GetName())
 	if err != nil {
 		return nil, err
 	}
 	var out *clusterpb.ExplainNameResponse
-	err = s.readNewest(ctx, func(tx *store.ReadTx) (err error) {
+	err = s.ReadNewest(ctx, func(tx *store.ReadTx) (err error) {
 		out, err = diagnose.Facts(tx, name)
 		return err
 	})

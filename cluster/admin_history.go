@@ -16,17 +16,17 @@ import (
 
 // History sends every version of the objects that ever had the name, one object after the
 // other, or only those versions that were in force at an instant.
-func (s *adminService) History(req *clusterpb.HistoryRequest, stream grpc.ServerStreamingServer[clusterpb.HistoryChunk]) error {
+func (s *RegistryService) History(req *clusterpb.HistoryRequest, stream grpc.ServerStreamingServer[clusterpb.HistoryChunk]) error {
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
-	return s.readNewest(ctx, func(tx *store.ReadTx) error {
+	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		h := &sentHistory{rowSender: newRowSender(ctx, stream), at: req.GetAtMs()}
 		objects := history.Objects(tx, req.GetName())
 		switch {
 		case len(objects) == 0 && !isHistoryName(req.GetName()):
-			return refuse(registry.CodeParameterSyntax, "name", req.GetName(), "the value is neither a domain name nor an id")
+			return Refuse(registry.CodeParameterSyntax, "name", req.GetName(), "the value is neither a domain name nor an id")
 		case len(objects) == 0:
-			return refuse(registry.CodeObjectDoesNotExist, "name", req.GetName(), "no object ever had this name, id or ROID")
+			return Refuse(registry.CodeObjectDoesNotExist, "name", req.GetName(), "no object ever had this name, id or ROID")
 		}
 		for _, o := range objects {
 			if err := h.send(tx, o); err != nil {
@@ -60,7 +60,7 @@ const maxShownNotes = 1000
 func (h *sentHistory) addNotes(tx *store.ReadTx, name string) {
 	for _, note := range tx.NotesOf(name, maxShownNotes) {
 		h.addMessage(&clusterpb.ObjectVersion{
-			Name: name, AtMs: unixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By, Reason: note.Text,
+			Name: name, AtMs: UnixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By, Reason: note.Text,
 		})
 	}
 }
@@ -103,7 +103,7 @@ func (h *sentHistory) addMessage(version *clusterpb.ObjectVersion) {
 
 func versionMessage(v *store.Version, roid registry.ROID) *clusterpb.ObjectVersion {
 	out := &clusterpb.ObjectVersion{
-		Kind: uint32(v.Kind), Name: v.Key, Roid: string(roid), Term: v.Term, Index: v.Index, InEntry: v.InEntry, AtMs: unixMilli(v.At),
+		Kind: uint32(v.Kind), Name: v.Key, Roid: string(roid), Term: v.Term, Index: v.Index, InEntry: v.InEntry, AtMs: UnixMilli(v.At),
 		Verb: fsm.VerbOf(&v.Cause), ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, Cltrid: v.CLTRID, Reason: v.Reason, Deleted: v.Deleted, Approver: v.Approver,
 	}
 	if v.Report != nil && out.GetReason() == "" {

@@ -39,7 +39,7 @@ func chunks[M any](t *testing.T, stream grpc.ServerStreamingClient[M], err error
 
 func statementOf(t *testing.T, admin clusterpb.AdminClient, req *clusterpb.LedgerRequest) (entries []*clusterpb.LedgerEntry, last *clusterpb.LedgerChunk, err error) {
 	t.Helper()
-	stream, err := admin.Ledger(testContext(t), req)
+	stream, err := admin.Ledger(Context(t), req)
 	all, err := chunks(t, stream, err, func(c *clusterpb.LedgerChunk) bool { return c.GetDone() })
 	if err != nil {
 		return nil, nil, clusterpb.ErrorFromStatus(err)
@@ -51,11 +51,11 @@ func statementOf(t *testing.T, admin clusterpb.AdminClient, req *clusterpb.Ledge
 }
 
 func TestLedgerSumsToTheBalance(t *testing.T) {
-	c := startFakeCluster(t, "n1", "n1")
+	c := startServing(t, "n1", "n1")
 	start := time.UnixMilli(1_000_000_000).UTC()
 	account := store.RegistrarAccount("reg-a")
-	const rows = partBytes / 30 // several chunks
-	change(t, c.nodes["n1"], func(tx *store.Tx) {
+	const rows = PartBytes / 30 // several chunks
+	Update(t, c.nodes["n1"].store, func(tx *store.Tx) {
 		tx.PutRegistrar(&registry.Registrar{ID: "reg-a", ROID: "R1-REG", Currency: "EUR"})
 		tx.PostLedger(store.LedgerRow{Kind: store.LedgerDeposit, From: store.AccountBank, To: account, AmountMinor: 100_000, Currency: "EUR", At: start})
 		for i := range rows {
@@ -63,7 +63,7 @@ func TestLedgerSumsToTheBalance(t *testing.T) {
 				Object: fmt.Sprintf("n%d.example", i), Years: 1, At: start.Add(time.Duration(i+1) * time.Second)})
 		}
 	})
-	admin := operatorOf(t, c, "n1")
+	admin := c.dial(t, "n1")
 	entries, last, err := statementOf(t, admin, &clusterpb.LedgerRequest{RegistrarId: "reg-a"})
 	if err != nil {
 		t.Fatal(err)
@@ -91,10 +91,10 @@ func TestLedgerSumsToTheBalance(t *testing.T) {
 }
 
 func TestHistoryOutlivesTheObject(t *testing.T) {
-	c := startFakeCluster(t, "n1", "n1")
+	c := startServing(t, "n1", "n1")
 	at := func(second int) time.Time { return time.UnixMilli(int64(second) * 1000).UTC() }
 	step := func(second int, verb string, fn func(tx *store.Tx)) {
-		change(t, c.nodes["n1"], func(tx *store.Tx) {
+		Update(t, c.nodes["n1"].store, func(tx *store.Tx) {
 			tx.BeginEntry(uint64(second), 7)
 			tx.BeginCommand(1)
 			tx.SetCause(store.Cause{Verb: verb, ActorKind: 1, Actor: "reg-a", CLTRID: "c", Reason: "why", At: at(second)})
@@ -131,10 +131,10 @@ func TestHistoryOutlivesTheObject(t *testing.T) {
 	application.Domain.Name = "new.test"
 	step(92, "launch_application_create", func(tx *store.Tx) { tx.PutApplication(application) })
 	step(93, "tick", func(tx *store.Tx) { tx.DeleteApplication(application) })
-	admin := operatorOf(t, c, "n1")
+	admin := c.dial(t, "n1")
 	read := func(name string, second int) []string {
 		t.Helper()
-		stream, err := admin.History(testContext(t), &clusterpb.HistoryRequest{Name: name, AtMs: at(second).UnixMilli()})
+		stream, err := admin.History(Context(t), &clusterpb.HistoryRequest{Name: name, AtMs: at(second).UnixMilli()})
 		all, err := chunks(t, stream, err, func(c *clusterpb.HistoryChunk) bool { return c.GetDone() })
 		if err != nil {
 			refused, known := errors.AsType[*registry.Error](clusterpb.ErrorFromStatus(err))

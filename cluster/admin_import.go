@@ -11,22 +11,22 @@ import (
 )
 
 // checkImports says what would become of objects. Nothing of them gets into the log.
-func (s *adminService) checkImports(ctx context.Context, req *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
+func (s *RegistryService) checkImports(ctx context.Context, req *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
 	for _, c := range req.GetCommands() {
 		if c.GetObjectImport() == nil {
-			return nil, refuse(registry.CodeParameterPolicy, "check", "", "a zone file import has no dry run")
+			return nil, Refuse(registry.CodeParameterPolicy, "check", "", "a zone file import has no dry run")
 		}
 		if err := fsm.Validate(&fsmpb.Command{Reason: req.GetReason(), Body: c.GetBody()}); err != nil {
 			return nil, err
 		}
 	}
 	out := &clusterpb.ZoneImportResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		if tx.FeatureLevel() < registry.LevelObjectImport {
-			return refuse(registry.CodeFeatureLevel, "command", "object_import", "this needs feature level 5: see cadastre cluster raise-level")
+			return Refuse(registry.CodeFeatureLevel, "command", "object_import", "this needs feature level 5: see cadastre cluster raise-level")
 		}
-		if person, found := tx.StaffPerson(operator(ctx).GetId()); found && len(person.TLDs) > 0 {
-			return refuse(registry.CodeAuthorization, "tld", "", "your roles are for some TLDs only, and contacts, hosts and registrars belong to all")
+		if person, found := tx.StaffPerson(CallerActor(ctx).GetId()); found && len(person.TLDs) > 0 {
+			return Refuse(registry.CodeAuthorization, "tld", "", "your roles are for some TLDs only, and contacts, hosts and registrars belong to all")
 		}
 		for _, c := range req.GetCommands() {
 			out.Results = append(out.Results, fsm.CheckImport(tx, c.GetObjectImport()))

@@ -17,19 +17,19 @@ import (
 
 // KeyImport takes over keys of another signer. Their private halves are sealed on this voter, from which the others fetch them. They never
 // come near the log: what a second person approves is the command, not this call.
-func (s *adminService) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest) (*clusterpb.KeyImportResponse, error) {
-	if err := checkReason(req.GetReason()); err != nil {
+func (s *RegistryService) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest) (*clusterpb.KeyImportResponse, error) {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	if n := len(req.GetKeys()); n == 0 || n > registry.MaxImportedKeys {
-		return nil, refuse(registry.CodeParameterRange, "keys", fmt.Sprint(n), fmt.Sprintf("1 to %d keys are imported at a time", registry.MaxImportedKeys))
+		return nil, Refuse(registry.CodeParameterRange, "keys", fmt.Sprint(n), fmt.Sprintf("1 to %d keys are imported at a time", registry.MaxImportedKeys))
 	}
 	zone, err := s.zoneOf(ctx, req.GetTld())
 	if err != nil {
 		return nil, err
 	}
 	keys, body := importedKeys(&zone, req)
-	command := &fsmpb.Command{Actor: operator(ctx), Reason: req.GetReason(), Urgent: isUrgent(ctx), Body: &fsmpb.Command_ZoneKeyImport{ZoneKeyImport: body}}
+	command := &fsmpb.Command{Actor: CallerActor(ctx), Reason: req.GetReason(), Urgent: IsUrgent(ctx), Body: &fsmpb.Command_ZoneKeyImport{ZoneKeyImport: body}}
 	if err := fsm.Validate(command); err != nil {
 		return nil, err
 	}
@@ -42,7 +42,7 @@ func (s *adminService) KeyImport(ctx context.Context, req *clusterpb.KeyImportRe
 	}
 	if err != nil {
 		for _, k := range sealed {
-			err = errors.Join(err, s.custodian.cfg.Keys.Discard(k))
+			err = errors.Join(err, s.custodian.Keys().Discard(k))
 		}
 		return nil, err
 	}
@@ -89,20 +89,20 @@ func importedKeys(zone *dnssec.Situation, req *clusterpb.KeyImportRequest) ([]re
 }
 
 // sealImported keeps the private halves on this node, and returns the keys of those that the state does not know yet.
-func (s *adminService) sealImported(keys []registry.ZoneKey, pairs []*clusterpb.KeyPair) (sealed []*registry.ZoneKey, err error) {
+func (s *RegistryService) sealImported(keys []registry.ZoneKey, pairs []*clusterpb.KeyPair) (sealed []*registry.ZoneKey, err error) {
 	for i, pair := range pairs {
 		private := pair.GetPrivateKey()
 		if len(private) == 0 {
 			continue
 		}
-		if len(private) > maxPrivateKeyOctets {
-			return sealed, refuse(registry.CodeParameterRange, "private_key", "", "it is longer than any key")
+		if len(private) > MaxPrivateKeyBytes {
+			return sealed, Refuse(registry.CodeParameterRange, "private_key", "", "it is longer than any key")
 		}
 		if err := s.requireCustody(); err != nil {
 			return sealed, err
 		}
-		if err := s.custodian.cfg.Keys.Put(&keys[i], private); err != nil {
-			return sealed, refuse(registry.CodeStatusProhibits, "node", s.nodeID, err.Error())
+		if err := s.custodian.Keys().Put(&keys[i], private); err != nil {
+			return sealed, Refuse(registry.CodeStatusProhibits, "node", s.nodeID, err.Error())
 		}
 		if keys[i].State == 0 {
 			sealed = append(sealed, &keys[i])
@@ -111,12 +111,12 @@ func (s *adminService) sealImported(keys []registry.ZoneKey, pairs []*clusterpb.
 	return sealed, nil
 }
 
-func (s *adminService) proposeImport(ctx context.Context, command *fsmpb.Command) error {
+func (s *RegistryService) proposeImport(ctx context.Context, command *fsmpb.Command) error {
 	result, err := s.forwarder.Propose(ctx, command)
 	if err != nil {
 		return err
 	}
-	if err := heldError(ctx, result); err != nil {
+	if err := PendingError(ctx, result); err != nil {
 		return err
 	}
 	return fsm.ResultError(result)

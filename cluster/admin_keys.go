@@ -20,15 +20,15 @@ import (
 const keyAttempts = 20
 
 // zoneOf returns a TLD with its keys, by the newest state.
-func (s *adminService) zoneOf(ctx context.Context, name string) (situation dnssec.Situation, err error) {
+func (s *RegistryService) zoneOf(ctx context.Context, name string) (situation dnssec.Situation, err error) {
 	parsed, err := registry.ParseDomainName(name)
 	if err != nil {
 		return situation, err
 	}
-	err = s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		tld, ok := tx.TLD(parsed)
 		if !ok {
-			return refuse(registry.CodeObjectDoesNotExist, "tld", name, "there is no such TLD here")
+			return Refuse(registry.CodeObjectDoesNotExist, "tld", name, "there is no such TLD here")
 		}
 		var err error
 		situation, err = dnssec.ReadSituation(tx, tld)
@@ -38,7 +38,7 @@ func (s *adminService) zoneOf(ctx context.Context, name string) (situation dnsse
 }
 
 // KeyGenerate makes a key that stands by.
-func (s *adminService) KeyGenerate(ctx context.Context, req *clusterpb.KeyGenerateRequest) (*clusterpb.KeyGenerateResponse, error) {
+func (s *RegistryService) KeyGenerate(ctx context.Context, req *clusterpb.KeyGenerateRequest) (*clusterpb.KeyGenerateResponse, error) {
 	zone, err := s.zoneOf(ctx, req.GetTld())
 	if err != nil {
 		return nil, err
@@ -56,8 +56,8 @@ func (s *adminService) KeyGenerate(ctx context.Context, req *clusterpb.KeyGenera
 }
 
 // makeKey makes a key on this node and has its public half added as the command says.
-func (s *adminService) makeKey(ctx context.Context, tld *registry.TLD, role registry.KeyRole, algorithm uint8, add *fsmpb.ZoneKeyAdd, reason string) (*registry.ZoneKey, error) {
-	if err := checkReason(reason); err != nil {
+func (s *RegistryService) makeKey(ctx context.Context, tld *registry.TLD, role registry.KeyRole, algorithm uint8, add *fsmpb.ZoneKeyAdd, reason string) (*registry.ZoneKey, error) {
+	if err := CheckReason(reason); err != nil {
 		return nil, err
 	}
 	err := s.requireCustody()
@@ -68,11 +68,11 @@ func (s *adminService) makeKey(ctx context.Context, tld *registry.TLD, role regi
 		algorithm = policy.ZoneAlgorithm(tld)
 	}
 	if !policy.IsZoneAlgorithm(algorithm) {
-		return nil, refuse(registry.CodeParameterRange, "algorithm", fmt.Sprint(algorithm), "zones are signed with algorithm 13 (ECDSA P-256), 15 (Ed25519) or 8 (RSA-2048)")
+		return nil, Refuse(registry.CodeParameterRange, "algorithm", fmt.Sprint(algorithm), "zones are signed with algorithm 13 (ECDSA P-256), 15 (Ed25519) or 8 (RSA-2048)")
 	}
 	for range keyAttempts {
 		var k *registry.ZoneKey
-		if k, err = s.custodian.cfg.Keys.Generate(tld.Name, role, algorithm); err != nil {
+		if k, err = s.custodian.Keys().Generate(tld.Name, role, algorithm); err != nil {
 			return nil, err
 		}
 		add.Tld, add.Id, add.Role, add.Algorithm, add.PublicKey = string(tld.Name), k.ID, uint32(role), uint32(algorithm), k.PublicKey
@@ -81,7 +81,7 @@ func (s *adminService) makeKey(ctx context.Context, tld *registry.TLD, role regi
 			return k, nil
 		}
 		if !errors.Is(err, registry.CodeUnavailable) && !errors.Is(err, registry.CodeOutcomeUnknown) { // it is certain that it is not used
-			err = errors.Join(err, s.custodian.cfg.Keys.Delete(k))
+			err = errors.Join(err, s.custodian.Keys().Delete(k))
 		}
 		if !errors.Is(err, registry.CodeKeyTagTaken) {
 			return nil, err
@@ -91,22 +91,22 @@ func (s *adminService) makeKey(ctx context.Context, tld *registry.TLD, role regi
 }
 
 // requireCustody says whether this node may keep private halves.
-func (s *adminService) requireCustody() error {
-	now, err := s.custodian.read()
+func (s *RegistryService) requireCustody() error {
+	now, err := s.custodian.ReadCustody()
 	switch {
 	case err != nil:
 		return err
-	case !now.isVoter:
-		return refuse(registry.CodeStatusProhibits, "node", s.nodeID, "keys of zones are made and kept on voters: ask one of "+strings.Join(now.voters, ", "))
-	case !s.custodian.enabled():
-		return refuse(registry.CodeStatusProhibits, "node", s.nodeID, `this node keeps no keys: set "keys.seal_file" in its configuration`)
+	case !now.IsVoter:
+		return Refuse(registry.CodeStatusProhibits, "node", s.nodeID, "keys of zones are made and kept on voters: ask one of "+strings.Join(now.Voters, ", "))
+	case !s.custodian.Enabled():
+		return Refuse(registry.CodeStatusProhibits, "node", s.nodeID, `this node keeps no keys: set "keys.seal_file" in its configuration`)
 	}
 	return nil
 }
 
-func (s *adminService) proposeKey(ctx context.Context, add *fsmpb.ZoneKeyAdd, reason string) error {
+func (s *RegistryService) proposeKey(ctx context.Context, add *fsmpb.ZoneKeyAdd, reason string) error {
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
-		Actor: operator(ctx), Reason: reason, Body: &fsmpb.Command_ZoneKeyAdd{ZoneKeyAdd: add},
+		Actor: CallerActor(ctx), Reason: reason, Body: &fsmpb.Command_ZoneKeyAdd{ZoneKeyAdd: add},
 	})
 	if err != nil {
 		return err
@@ -116,7 +116,7 @@ func (s *adminService) proposeKey(ctx context.Context, add *fsmpb.ZoneKeyAdd, re
 }
 
 // KeyList shows the keys of a zone.
-func (s *adminService) KeyList(ctx context.Context, req *clusterpb.KeyListRequest) (*clusterpb.KeyListResponse, error) {
+func (s *RegistryService) KeyList(ctx context.Context, req *clusterpb.KeyListRequest) (*clusterpb.KeyListResponse, error) {
 	zone, err := s.zoneOf(ctx, req.GetTld())
 	if err != nil {
 		return nil, err
@@ -137,7 +137,7 @@ func keyList(zone *dnssec.Situation, where *whereabouts) *clusterpb.KeyListRespo
 		k.HeldBy = where.holders[k.GetId()]
 		for _, w := range plan.Waits {
 			if w.ID == k.GetId() {
-				k.WaitsFor, k.WaitsUntilMs = w.For, unixMilli(w.Until)
+				k.WaitsFor, k.WaitsUntilMs = w.For, UnixMilli(w.Until)
 			}
 		}
 		out.Keys = append(out.Keys, k)
@@ -149,7 +149,7 @@ func keyList(zone *dnssec.Situation, where *whereabouts) *clusterpb.KeyListRespo
 }
 
 // KeyRoll makes successors of keys; what follows is the leader's.
-func (s *adminService) KeyRoll(ctx context.Context, req *clusterpb.KeyRollRequest) (*clusterpb.KeyRollResponse, error) {
+func (s *RegistryService) KeyRoll(ctx context.Context, req *clusterpb.KeyRollRequest) (*clusterpb.KeyRollResponse, error) {
 	zone, err := s.zoneOf(ctx, req.GetTld())
 	if err != nil {
 		return nil, err
@@ -204,16 +204,16 @@ type whereabouts struct {
 }
 
 // lookForKeys asks the voters.
-func (s *adminService) lookForKeys(ctx context.Context) (w whereabouts, err error) {
-	now, err := s.custodian.read()
+func (s *RegistryService) lookForKeys(ctx context.Context) (w whereabouts, err error) {
+	now, err := s.custodian.ReadCustody()
 	if err != nil {
 		return w, err
 	}
 	if status, err := s.raft.Status(); err == nil {
 		w.leader = status.LeaderID
 	}
-	w.voters = len(now.voters)
-	w.holders, w.answered = s.custodian.ask(ctx, &now, now.voters)
+	w.voters = len(now.Voters)
+	w.holders, w.answered = s.custodian.AskHolders(ctx, &now, now.Voters)
 	return w, nil
 }
 
@@ -224,7 +224,7 @@ func (w *whereabouts) tell(zone *dnssec.Situation) {
 }
 
 // successor has a key that is known replace another, or makes one.
-func (s *adminService) successor(ctx context.Context, zone *dnssec.Situation, next *dnssec.Succession, req *clusterpb.KeyRollRequest) (*registry.ZoneKey, error) {
+func (s *RegistryService) successor(ctx context.Context, zone *dnssec.Situation, next *dnssec.Succession, req *clusterpb.KeyRollRequest) (*registry.ZoneKey, error) {
 	add := &fsmpb.ZoneKeyAdd{Rolling: true, Replaces: next.Old.ID, Emergency: req.GetEmergency()}
 	if next.Takes == nil {
 		return s.makeKey(ctx, zone.TLD, next.Old.Role, next.Algorithm, add, req.GetReason())
@@ -237,7 +237,7 @@ func (s *adminService) successor(ctx context.Context, zone *dnssec.Situation, ne
 func keyMessage(tld *registry.TLD, k *registry.ZoneKey) *clusterpb.ZoneKey {
 	out := &clusterpb.ZoneKey{
 		Id: k.ID, Role: uint32(k.Role), Algorithm: uint32(k.Algorithm), Tag: uint32(k.Tag), State: uint32(k.State), Rolling: k.Rolling, Replaces: k.Replaces,
-		Emergency: k.Emergency, CreatedAtMs: unixMilli(k.CreatedAt), StateAtMs: unixMilli(k.StateAt), ObservedAtMs: unixMilli(k.ObservedAt), DsSeenAtMs: unixMilli(k.DSSeenAt),
+		Emergency: k.Emergency, CreatedAtMs: UnixMilli(k.CreatedAt), StateAtMs: UnixMilli(k.StateAt), ObservedAtMs: UnixMilli(k.ObservedAt), DsSeenAtMs: UnixMilli(k.DSSeenAt),
 		Dnskey: dnssec.Record(tld, k).String(),
 	}
 	if k.Role.IsEntryPoint() {
@@ -261,7 +261,7 @@ func zonesSettled(tx *store.ReadTx, where *whereabouts) (settled bool, err error
 		if where != nil {
 			where.tell(&situation)
 			if trouble := dnssec.CannotSign(&situation); trouble != "" {
-				return false, refuse(registry.CodeStatusProhibits, "tld", string(tld.Name), "the zone cannot be signed: "+trouble)
+				return false, Refuse(registry.CodeStatusProhibits, "tld", string(tld.Name), "the zone cannot be signed: "+trouble)
 			}
 		}
 		owners, chainKeys := tx.ResignDue(tld.Name, tx.Now(), 1)

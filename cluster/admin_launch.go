@@ -12,10 +12,10 @@ import (
 
 // AllocationTokens sends all allocation tokens: what they are for, and their hashes, from
 // which nobody can make a token.
-func (s *adminService) AllocationTokens(_ *clusterpb.AllocationTokensRequest, stream grpc.ServerStreamingServer[clusterpb.AllocationTokensChunk]) error {
+func (s *RegistryService) AllocationTokens(_ *clusterpb.AllocationTokensRequest, stream grpc.ServerStreamingServer[clusterpb.AllocationTokensChunk]) error {
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
-	return s.readNewest(ctx, func(tx *store.ReadTx) error {
+	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out := newRowSender(ctx, stream)
 		tx.EachAllocationToken(func(t *registry.AllocationToken) bool {
 			token := tokenMessage(t)
@@ -31,9 +31,9 @@ func (s *adminService) AllocationTokens(_ *clusterpb.AllocationTokensRequest, st
 func tokenMessage(t *registry.AllocationToken) *clusterpb.AllocationToken {
 	out := &clusterpb.AllocationToken{
 		TokenSha256: t.SHA256, Name: string(t.Name), Tld: string(t.TLD), Registrar: string(t.Registrar), Unlimited: t.Unlimited,
-		ValidFromMs: unixMilli(t.ValidFrom), ValidUntilMs: unixMilli(t.ValidUntil), DiscountPercent: t.DiscountPercent,
-		UnlocksReserved: t.UnlocksReserved, CreatedAtMs: unixMilli(t.CreatedAt), CreatedBy: t.CreatedBy, RevokedAtMs: unixMilli(t.RevokedAt),
-		Uses: t.Uses, LastUsedAtMs: unixMilli(t.LastUsedAt), LastUsedBy: string(t.LastUsedBy), LastUsedFor: string(t.LastUsedFor),
+		ValidFromMs: UnixMilli(t.ValidFrom), ValidUntilMs: UnixMilli(t.ValidUntil), DiscountPercent: t.DiscountPercent,
+		UnlocksReserved: t.UnlocksReserved, CreatedAtMs: UnixMilli(t.CreatedAt), CreatedBy: t.CreatedBy, RevokedAtMs: UnixMilli(t.RevokedAt),
+		Uses: t.Uses, LastUsedAtMs: UnixMilli(t.LastUsedAt), LastUsedBy: string(t.LastUsedBy), LastUsedFor: string(t.LastUsedFor),
 	}
 	if t.HasPrice {
 		out.PriceMinor = &t.PriceMinor
@@ -42,10 +42,10 @@ func tokenMessage(t *registry.AllocationToken) *clusterpb.AllocationToken {
 }
 
 // Applications sends the applications that the request asks for.
-func (s *adminService) Applications(req *clusterpb.ApplicationsRequest, stream grpc.ServerStreamingServer[clusterpb.ApplicationsChunk]) error {
+func (s *RegistryService) Applications(req *clusterpb.ApplicationsRequest, stream grpc.ServerStreamingServer[clusterpb.ApplicationsChunk]) error {
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
-	return s.readNewest(ctx, func(tx *store.ReadTx) error {
+	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out := newRowSender(ctx, stream)
 		add := func(a *registry.Application) bool {
 			if !isAskedFor(req, a) {
@@ -73,7 +73,7 @@ func isAskedFor(req *clusterpb.ApplicationsRequest, a *registry.Application) boo
 func applicationMessage(tx *store.ReadTx, a *registry.Application) *clusterpb.Application {
 	out := &clusterpb.Application{
 		Id: a.ID, Name: string(a.Domain.Name), Registrar: string(a.Domain.Sponsor), Phase: a.Phase.String(), Status: uint32(a.Status), StatusName: a.StatusName,
-		CreatedAtMs: unixMilli(a.Domain.CreatedAt), StatusAtMs: unixMilli(a.StatusAt), Registrant: string(a.Domain.Registrant), PeriodYears: a.PeriodYears,
+		CreatedAtMs: UnixMilli(a.Domain.CreatedAt), StatusAtMs: UnixMilli(a.StatusAt), Registrant: string(a.Domain.Registrant), PeriodYears: a.PeriodYears,
 	}
 	if row, found := tx.LedgerRow(a.ReservedRow); found {
 		out.PriceMinor = row.AmountMinor

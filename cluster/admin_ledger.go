@@ -17,13 +17,13 @@ const maxStatementTime = 2 * time.Minute
 
 // Ledger sends the statement of a registrar's account. The running balance starts with the
 // account, so that the last one is that of the account unless the statement ends earlier.
-func (s *adminService) Ledger(req *clusterpb.LedgerRequest, stream grpc.ServerStreamingServer[clusterpb.LedgerChunk]) error {
+func (s *RegistryService) Ledger(req *clusterpb.LedgerRequest, stream grpc.ServerStreamingServer[clusterpb.LedgerChunk]) error {
 	id, err := registry.ParseRegistrarID(req.GetRegistrarId())
 	if err != nil {
 		return err
 	}
 	if from, to := req.GetFromMs(), req.GetToMs(); to != 0 && to < from {
-		return refuse(registry.CodeParameterRange, "to", "", "the end of a statement must not be before its start")
+		return Refuse(registry.CodeParameterRange, "to", "", "the end of a statement must not be before its start")
 	}
 	var to time.Time
 	if req.GetToMs() != 0 {
@@ -31,7 +31,7 @@ func (s *adminService) Ledger(req *clusterpb.LedgerRequest, stream grpc.ServerSt
 	}
 	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
 	defer cancel()
-	return s.readNewest(ctx, func(tx *store.ReadTx) error {
+	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out := newRowSender(ctx, stream)
 		st, err := report.ReadStatement(ctx, tx, id, time.UnixMilli(req.GetFromMs()), to, func(e *report.Entry) error {
 			entry := &clusterpb.LedgerEntry{

@@ -20,7 +20,7 @@ const (
 )
 
 // ListObjects sends the objects that pass a filter.
-func (s *adminService) ListObjects(req *clusterpb.ListObjectsRequest, stream grpc.ServerStreamingServer[clusterpb.ListObjectsChunk]) error {
+func (s *RegistryService) ListObjects(req *clusterpb.ListObjectsRequest, stream grpc.ServerStreamingServer[clusterpb.ListObjectsChunk]) error {
 	kind := registry.ObjectKind(req.GetKind())
 	filter, err := filterOf(kind, req.GetParameters())
 	if err != nil {
@@ -44,7 +44,7 @@ func (s *adminService) ListObjects(req *clusterpb.ListObjectsRequest, stream grp
 }
 
 // CountDomains counts the domains that pass a filter.
-func (s *adminService) CountDomains(ctx context.Context, req *clusterpb.CountDomainsRequest) (*clusterpb.CountDomainsResponse, error) {
+func (s *RegistryService) CountDomains(ctx context.Context, req *clusterpb.CountDomainsRequest) (*clusterpb.CountDomainsResponse, error) {
 	filter, err := filterOf(registry.KindDomain, req.GetParameters())
 	if err != nil {
 		return nil, err
@@ -61,12 +61,12 @@ func (s *adminService) CountDomains(ctx context.Context, req *clusterpb.CountDom
 }
 
 // overRegister runs fn, which may take minutes, over one state that holds everything acknowledged before the call.
-func (s *adminService) overRegister(ctx context.Context, fn func(ctx context.Context, tx *store.ReadTx) error) error {
+func (s *RegistryService) overRegister(ctx context.Context, fn func(ctx context.Context, tx *store.ReadTx) error) error {
 	select {
 	case s.lists <- struct{}{}:
 		defer func() { <-s.lists }()
 	default:
-		return refuse(registry.CodeUnavailable, "", "", fmt.Sprintf("this node is making %d lists already; ask another node, or try again later", maxLists))
+		return Refuse(registry.CodeUnavailable, "", "", fmt.Sprintf("this node is making %d lists already; ask another node, or try again later", maxLists))
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxListTime)
 	defer cancel()

@@ -14,7 +14,7 @@ const rowsPerPage = 1000
 
 // ListLabels returns a page of the premium or the reserved labels on the list of a TLD; those
 // of its policy come with the policy.
-func (s *adminService) ListLabels(ctx context.Context, req *clusterpb.ListLabelsRequest) (*clusterpb.ListLabelsResponse, error) {
+func (s *RegistryService) ListLabels(ctx context.Context, req *clusterpb.ListLabelsRequest) (*clusterpb.ListLabelsResponse, error) {
 	name, err := registry.ParseDomainName(req.GetTld())
 	if err != nil {
 		return nil, err
@@ -26,9 +26,9 @@ func (s *adminService) ListLabels(ctx context.Context, req *clusterpb.ListLabels
 		}
 		return !out.GetMore()
 	}
-	err = s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		if _, ok := tx.TLD(name); !ok {
-			return refuse(registry.CodeObjectDoesNotExist, "tld", string(name), "there is no such TLD here")
+			return Refuse(registry.CodeObjectDoesNotExist, "tld", string(name), "there is no such TLD here")
 		}
 		if req.GetReserved() {
 			tx.EachReserved(name, req.GetAfter(), func(label string) bool { return add(&fsmpb.PremiumName{Label: label}) })
@@ -43,16 +43,16 @@ func (s *adminService) ListLabels(ctx context.Context, req *clusterpb.ListLabels
 }
 
 // HostUsers returns a page of the domains that are delegated to a host, with their sponsors.
-func (s *adminService) HostUsers(ctx context.Context, req *clusterpb.HostUsersRequest) (*clusterpb.HostUsersResponse, error) {
+func (s *RegistryService) HostUsers(ctx context.Context, req *clusterpb.HostUsersRequest) (*clusterpb.HostUsersResponse, error) {
 	name, err := registry.ParseDomainName(req.GetName())
 	if err != nil {
 		return nil, err
 	}
 	var out *clusterpb.HostUsersResponse
-	err = s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		host, found := tx.Host(name)
 		if !found {
-			return refuse(registry.CodeObjectDoesNotExist, "name", string(name), "there is no such host")
+			return Refuse(registry.CodeObjectDoesNotExist, "name", string(name), "there is no such host")
 		}
 		out = &clusterpb.HostUsersResponse{Sponsor: string(host.Sponsor), FormerName: string(host.FormerName)}
 		users := tx.HostUsersAfter(name, registry.DomainName(req.GetAfter()), rowsPerPage+1)

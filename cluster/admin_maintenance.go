@@ -12,9 +12,9 @@ import (
 )
 
 // MaintenanceList returns the maintenances that are kept, by start.
-func (s *adminService) MaintenanceList(ctx context.Context, _ *clusterpb.MaintenanceListRequest) (*clusterpb.MaintenanceListResponse, error) {
+func (s *RegistryService) MaintenanceList(ctx context.Context, _ *clusterpb.MaintenanceListRequest) (*clusterpb.MaintenanceListResponse, error) {
 	out := &clusterpb.MaintenanceListResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		all := tx.Maintenances()
 		slices.SortFunc(all, func(a, b *registry.Maintenance) int {
 			return cmp.Or(a.StartsAt.Compare(b.StartsAt), cmp.Compare(a.ID, b.ID))
@@ -29,21 +29,21 @@ func (s *adminService) MaintenanceList(ctx context.Context, _ *clusterpb.Mainten
 
 // MaintenanceShow returns one maintenance as it is, or was last, with its history. The bound on
 // revisions bounds the answer.
-func (s *adminService) MaintenanceShow(ctx context.Context, req *clusterpb.MaintenanceShowRequest) (*clusterpb.MaintenanceShowResponse, error) {
+func (s *RegistryService) MaintenanceShow(ctx context.Context, req *clusterpb.MaintenanceShowRequest) (*clusterpb.MaintenanceShowResponse, error) {
 	out := &clusterpb.MaintenanceShowResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		tx.History(registry.ROID(req.GetId()), func(v *store.Version) bool {
 			if v.Kind != registry.KindMaintenance {
 				return false
 			}
 			out.Maintenance = maintenanceMessage(v.Maintenance())
 			out.Versions = append(out.Versions, &clusterpb.MaintenanceVersion{
-				AtMs: unixMilli(v.At), Verb: fsm.VerbOf(&v.Cause), Actor: v.Actor, Reason: v.Reason, Maintenance: out.GetMaintenance(),
+				AtMs: UnixMilli(v.At), Verb: fsm.VerbOf(&v.Cause), Actor: v.Actor, Reason: v.Reason, Maintenance: out.GetMaintenance(),
 			})
 			return true
 		})
 		if out.GetMaintenance() == nil {
-			return refuse(registry.CodeObjectDoesNotExist, "id", req.GetId(), "there never was such a maintenance")
+			return Refuse(registry.CodeObjectDoesNotExist, "id", req.GetId(), "there never was such a maintenance")
 		}
 		return nil
 	})
@@ -53,6 +53,6 @@ func (s *adminService) MaintenanceShow(ctx context.Context, req *clusterpb.Maint
 func maintenanceMessage(m *registry.Maintenance) *clusterpb.MaintenanceRecord {
 	return &clusterpb.MaintenanceRecord{
 		Id: m.ID, Item: fsm.MaintenanceToProto(m), Revision: m.Revision, Cancelled: m.Cancelled, Ended: m.Ended,
-		CreatedAtMs: unixMilli(m.CreatedAt), UpdatedAtMs: unixMilli(m.UpdatedAt),
+		CreatedAtMs: UnixMilli(m.CreatedAt), UpdatedAtMs: UnixMilli(m.UpdatedAt),
 	}
 }

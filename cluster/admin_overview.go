@@ -12,7 +12,7 @@ import (
 )
 
 // Overview tells how the registry is, from this node's state and what the others said a moment ago. It needs no leader.
-func (s *adminService) Overview(ctx context.Context, req *clusterpb.OverviewRequest) (*clusterpb.OverviewResponse, error) {
+func (s *RegistryService) Overview(ctx context.Context, req *clusterpb.OverviewRequest) (*clusterpb.OverviewResponse, error) {
 	leaderID, _ := s.raft.Leader()
 	asked, err := s.surveys.current(ctx, leaderID)
 	if err != nil {

@@ -21,9 +21,9 @@ import (
 // client's side.
 
 const (
-	// partBytes is the size of a part of an answer, and of the rows in a chunk of a stream. It leaves
-	// room below maxMessageBytes for the row that exceeds it.
-	partBytes = maxMessageBytes / 4
+	// PartBytes is the size of a part of an answer, and of the rows in a chunk of a stream. It leaves
+	// room below MaxMessageBytes for the row that exceeds it.
+	PartBytes = MaxMessageBytes / 4
 	// maxAnswerBytes bounds the memory that a client gives one answer: some million rows.
 	maxAnswerBytes = 1 << 30
 )
@@ -59,19 +59,19 @@ func listMethods() []string {
 
 // InParts makes one of listMethods and streams its answers. The caller is admitted to that call
 // exactly as if it were made directly.
-func (s *adminService) InParts(req *clusterpb.InPartsRequest, stream grpc.ServerStreamingServer[clusterpb.AnswerPart]) error {
+func (s *AdminService) InParts(req *clusterpb.InPartsRequest, stream grpc.ServerStreamingServer[clusterpb.AnswerPart]) error {
 	if !slices.Contains(listMethods(), req.GetMethod()) {
 		return status.Error(codes.Unimplemented, "this call is not answered in parts")
 	}
 	name, parts := path.Base(req.GetMethod()), &partSender{ServerStream: stream, request: req.GetRequest()}
 	for _, m := range clusterpb.Admin_ServiceDesc.Streams {
 		if m.StreamName == name {
-			return s.stream(s, parts, &grpc.StreamServerInfo{FullMethod: req.GetMethod(), IsServerStream: true}, m.Handler)
+			return s.stream(s.admin, parts, &grpc.StreamServerInfo{FullMethod: req.GetMethod(), IsServerStream: true}, m.Handler)
 		}
 	}
 	methods := clusterpb.Admin_ServiceDesc.Methods
 	at := slices.IndexFunc(methods, func(m grpc.MethodDesc) bool { return m.MethodName == name })
-	answer, err := methods[at].Handler(s, stream.Context(), parts.RecvMsg, s.unary)
+	answer, err := methods[at].Handler(s.admin, stream.Context(), parts.RecvMsg, s.unary)
 	if err != nil {
 		return err
 	}
@@ -86,15 +86,15 @@ type partSender struct {
 
 func (p *partSender) RecvMsg(request any) error {
 	if err := proto.Unmarshal(p.request, request.(proto.Message)); err != nil {
-		return refuse(registry.CodeParameterSyntax, "request", "", "this is not a request of the call")
+		return Refuse(registry.CodeParameterSyntax, "request", "", "this is not a request of the call")
 	}
 	return nil
 }
 
 func (p *partSender) SendMsg(answer any) error {
 	data, err := proto.Marshal(answer.(proto.Message))
-	for ; err == nil && len(data) > partBytes; data = data[partBytes:] {
-		err = p.ServerStream.SendMsg(&clusterpb.AnswerPart{Data: data[:partBytes]})
+	for ; err == nil && len(data) > PartBytes; data = data[PartBytes:] {
+		err = p.ServerStream.SendMsg(&clusterpb.AnswerPart{Data: data[:PartBytes]})
 	}
 	if err != nil {
 		return err

@@ -13,7 +13,6 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -161,9 +160,9 @@ func answersOf(t *testing.T, conn *grpc.ClientConn, m protoreflect.MethodDescrip
 	method := fmt.Sprintf("/%s/%s", m.Parent().FullName(), m.Name())
 	if !m.IsStreamingServer() {
 		answer := dynamicpb.NewMessage(m.Output())
-		return append(answers, answer), conn.Invoke(testContext(t), method, request, answer)
+		return append(answers, answer), conn.Invoke(Context(t), method, request, answer)
 	}
-	stream, err := conn.NewStream(testContext(t), &grpc.StreamDesc{ServerStreams: true}, method)
+	stream, err := conn.NewStream(Context(t), &grpc.StreamDesc{ServerStreams: true}, method)
 	if err != nil {
 		return nil, err
 	}
@@ -181,9 +180,9 @@ func answersOf(t *testing.T, conn *grpc.ClientConn, m protoreflect.MethodDescrip
 	}
 }
 
-func dialAs(t *testing.T, c *fakeCluster, kind identity.Kind, name string) *grpc.ClientConn {
+func dialAs(t *testing.T, c *servingCluster, kind identity.Kind, name string) *grpc.ClientConn {
 	t.Helper()
-	conn, err := Dial(credentialsOf(t, c.ca, kind, name), "n1", c.nodes["n1"].address)
+	conn, err := Dial(Credentials(t, c.ca, kind, name), "n1", c.nodes["n1"].address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -192,9 +191,9 @@ func dialAs(t *testing.T, c *fakeCluster, kind identity.Kind, name string) *grpc
 }
 
 func TestNoListHasToFitOneMessage(t *testing.T) {
-	c := startFakeCluster(t, "n1", "n1")
-	defer background(t, "surveys", func(ctx context.Context) error { return c.nodes["n1"].server.KeepSurveying(ctx, false) })()
-	change(t, c.nodes["n1"], func(tx *store.Tx) {
+	c := startServing(t, "n1", "n1")
+	defer Background(t, "surveys", func(ctx context.Context) error { return c.nodes["n1"].service.KeepSurveying(ctx, false) })()
+	Update(t, c.nodes["n1"].store, func(tx *store.Tx) {
 		tx.SetFeatureLevel(registry.MaxFeatureLevel)
 		fillTables(tx)
 	})
@@ -215,15 +214,15 @@ func TestNoListHasToFitOneMessage(t *testing.T) {
 				rows += answer.Get(m.Output().Fields().ByName(want.field)).List().Len()
 			}
 		}
-		if rows != want.rows || bytes <= maxMessageBytes && !want.isPaged {
+		if rows != want.rows || bytes <= MaxMessageBytes && !want.isPaged {
 			t.Errorf("%s: %d rows in %d bytes, want %d rows in more than one message", m.Name(), rows, bytes, want.rows)
 		}
 	}
 }
 
 func TestAnswersInPartsKeepToRoles(t *testing.T) {
-	c := startFakeCluster(t, "n1", "n1")
-	change(t, c.nodes["n1"], func(tx *store.Tx) {
+	c := startServing(t, "n1", "n1")
+	Update(t, c.nodes["n1"].store, func(tx *store.Tx) {
 		tx.SetFeatureLevel(registry.MaxFeatureLevel)
 		tx.PutTLD(&registry.TLD{Name: "brand", ROID: "T1-REG"})
 		tx.PutTLD(&registry.TLD{Name: "example", ROID: "T2-REG"})
@@ -231,18 +230,18 @@ func TestAnswersInPartsKeepToRoles(t *testing.T) {
 		tx.PutPerson(&registry.Person{Name: "customer", Roles: []registry.PersonRole{registry.SupportRole}, TLDs: []registry.DomainName{"brand"}})
 	})
 	customer := clusterpb.NewAdminClient(dialAs(t, c, identity.KindOperator, "customer"))
-	if tlds, err := customer.ListTLDs(testContext(t), &clusterpb.ListTLDsRequest{}); err != nil || len(tlds.GetTlds()) != 1 {
+	if tlds, err := customer.ListTLDs(Context(t), &clusterpb.ListTLDsRequest{}); err != nil || len(tlds.GetTlds()) != 1 {
 		t.Errorf("staff of one TLD sees %v, %v", tlds, err)
 	}
-	if _, err := customer.GetTLD(testContext(t), &clusterpb.GetTLDRequest{Name: "example"}); !errors.Is(clusterpb.ErrorFromStatus(err), registry.CodeAuthorization) {
+	if _, err := customer.GetTLD(Context(t), &clusterpb.GetTLDRequest{Name: "example"}); !errors.Is(clusterpb.ErrorFromStatus(err), registry.CodeAuthorization) {
 		t.Errorf("staff of one TLD asks for another: %v", err)
 	}
 	stranger := clusterpb.NewAdminClient(dialAs(t, c, identity.KindRequester, "nobody"))
-	if _, err := stranger.CountDomains(testContext(t), &clusterpb.CountDomainsRequest{}); !errors.Is(clusterpb.ErrorFromStatus(err), registry.CodeAuthorization) {
+	if _, err := stranger.CountDomains(Context(t), &clusterpb.CountDomainsRequest{}); !errors.Is(clusterpb.ErrorFromStatus(err), registry.CodeAuthorization) {
 		t.Errorf("a certificate of nobody counts domains: %v", err)
 	}
 	keeper := clusterpb.NewAdminClient(dialAs(t, c, identity.KindOperator, "root"))
-	stream, err := keeper.InParts(testContext(t), &clusterpb.InPartsRequest{Method: clusterpb.Admin_CreateToken_FullMethodName})
+	stream, err := keeper.InParts(Context(t), &clusterpb.InPartsRequest{Method: clusterpb.Admin_CreateToken_FullMethodName})
 	if err == nil {
 		_, err = stream.Recv()
 	}
@@ -251,63 +250,15 @@ func TestAnswersInPartsKeepToRoles(t *testing.T) {
 	}
 }
 
-// earlierRelease is a node that does not know InParts.
-type earlierRelease struct {
-	clusterpb.UnimplementedAdminServer
-}
-
-func (earlierRelease) ListTLDs(context.Context, *clusterpb.ListTLDsRequest) (*clusterpb.ListTLDsResponse, error) {
-	return &clusterpb.ListTLDsResponse{Tlds: []*clusterpb.TLD{{Name: "example"}}}, nil
-}
-
-func TestListsOfAnEarlierRelease(t *testing.T) {
-	listener, server := listen(t), grpc.NewServer()
-	clusterpb.RegisterAdminServer(server, earlierRelease{})
-	go func() { _ = server.Serve(listener) }() // ends with Stop
-	defer server.Stop()
-	conn, err := grpc.NewClient("passthrough:///"+listener.Addr().String(),
-		grpc.WithNoProxy(), grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithUnaryInterceptor(callInParts), grpc.WithStreamInterceptor(streamInParts))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	if tlds, err := clusterpb.NewAdminClient(conn).ListTLDs(testContext(t), &clusterpb.ListTLDsRequest{}); err != nil || len(tlds.GetTlds()) != 1 {
-		t.Errorf("got %v, %v", tlds, err)
-	}
-}
-
-func TestCheckNeedsAKeeperAndAFreeNode(t *testing.T) {
-	c := startFakeCluster(t, "n1", "n1")
-	change(t, c.nodes["n1"], func(tx *store.Tx) {
-		tx.SetFeatureLevel(registry.MaxFeatureLevel)
-		tx.PutPerson(&registry.Person{Name: "root", Roles: []registry.PersonRole{registry.KeeperRole}})
-		tx.PutPerson(&registry.Person{Name: "clerk", Roles: []registry.PersonRole{registry.SupportRole}})
-	})
-	checkAs := func(name string) error {
-		return clusterpb.ErrorFromStatus(call(t, dialAs(t, c, identity.KindOperator, name), clusterpb.Admin_Check_FullMethodName, true))
-	}
-	if err := checkAs("clerk"); !errors.Is(err, registry.CodeAuthorization) {
-		t.Errorf("without the keeper role: %v", err)
-	}
-	c.nodes["n1"].server.checks <- struct{}{}
-	if err := checkAs("root"); !errors.Is(err, registry.CodeUnavailable) {
-		t.Errorf("during another check: %v", err)
-	}
-	<-c.nodes["n1"].server.checks
-	if err := checkAs("root"); err != nil {
-		t.Errorf("as a keeper: %v", err)
-	}
-}
-
 func TestCheckSendsAnyNumberOfProblems(t *testing.T) {
-	c := startFakeCluster(t, "n1", "n1")
-	change(t, c.nodes["n1"], func(tx *store.Tx) {
+	c := startServing(t, "n1", "n1")
+	Update(t, c.nodes["n1"].store, func(tx *store.Tx) {
 		for i := range listedRows { // hosts of a registrar that does not exist
 			tx.PutHost(nil, &registry.Host{Provenance: registry.Provenance{ROID: registry.ROID(fmt.Sprint("H", i)), Sponsor: "gone"}, Name: longName(i)})
 			tx.Keep()
 		}
 	})
-	stream, err := operatorOf(t, c, "n1").Check(testContext(t), &clusterpb.CheckRequest{})
+	stream, err := c.dial(t, "n1").Check(Context(t), &clusterpb.CheckRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -319,7 +270,7 @@ func TestCheckSendsAnyNumberOfProblems(t *testing.T) {
 		}
 		problems, bytes, done = problems+len(chunk.GetProblems()), bytes+proto.Size(chunk), chunk.GetDone()
 	}
-	if problems != listedRows || bytes <= maxMessageBytes {
+	if problems != listedRows || bytes <= MaxMessageBytes {
 		t.Errorf("%d problems in %d bytes, want %d in more than one message", problems, bytes, listedRows)
 	}
 }

@@ -7,31 +7,24 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
 
 // Reads for operators are linearizable, except those that ask about one node.
 
-// readNewest runs fn over a state that holds everything acknowledged before the call.
-func (s *Server) readNewest(ctx context.Context, fn func(tx *store.ReadTx) error) error {
-	if err := s.forwarder.Linearizable(ctx); err != nil {
-		return err
-	}
-	return s.store.View(fn)
-}
-
 // GetTLD returns one TLD with its policy.
-func (s *adminService) GetTLD(ctx context.Context, req *clusterpb.GetTLDRequest) (*clusterpb.TLD, error) {
+func (s *RegistryService) GetTLD(ctx context.Context, req *clusterpb.GetTLDRequest) (*clusterpb.TLD, error) {
 	name, err := registry.ParseDomainName(req.GetName())
 	if err != nil {
 		return nil, err
 	}
 	var out *clusterpb.TLD
-	err = s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		tld, ok := tx.TLD(name)
 		if !ok {
-			return refuse(registry.CodeObjectDoesNotExist, "tld", string(name), "there is no such TLD here")
+			return Refuse(registry.CodeObjectDoesNotExist, "tld", string(name), "there is no such TLD here")
 		}
 		out = tldMessage(tld)
 		if tx.FeatureLevel() >= registry.LevelTLDRevision {
@@ -43,11 +36,11 @@ func (s *adminService) GetTLD(ctx context.Context, req *clusterpb.GetTLDRequest)
 }
 
 // ListTLDs returns all TLDs.
-func (s *adminService) ListTLDs(ctx context.Context, _ *clusterpb.ListTLDsRequest) (*clusterpb.ListTLDsResponse, error) {
+func (s *RegistryService) ListTLDs(ctx context.Context, _ *clusterpb.ListTLDsRequest) (*clusterpb.ListTLDsResponse, error) {
 	out := &clusterpb.ListTLDsResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
-			if own := limitedTo(ctx); len(own) > 0 && !slices.Contains(own, tld.Name) {
+			if own := CallerTLDs(ctx); len(own) > 0 && !slices.Contains(own, tld.Name) {
 				continue
 			}
 			out.Tlds = append(out.Tlds, tldMessage(tld))
@@ -58,16 +51,16 @@ func (s *adminService) ListTLDs(ctx context.Context, _ *clusterpb.ListTLDsReques
 }
 
 // GetRegistrar returns one registrar with its balance.
-func (s *adminService) GetRegistrar(ctx context.Context, req *clusterpb.GetRegistrarRequest) (*clusterpb.Registrar, error) {
+func (s *RegistryService) GetRegistrar(ctx context.Context, req *clusterpb.GetRegistrarRequest) (*clusterpb.Registrar, error) {
 	id, err := registry.ParseRegistrarID(req.GetId())
 	if err != nil {
 		return nil, err
 	}
 	var out *clusterpb.Registrar
-	err = s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		r, ok := tx.Registrar(id)
 		if !ok {
-			return refuse(registry.CodeObjectDoesNotExist, "registrar", string(id), "there is no such registrar")
+			return Refuse(registry.CodeObjectDoesNotExist, "registrar", string(id), "there is no such registrar")
 		}
 		out = registrarMessage(tx, r)
 		return nil
@@ -76,9 +69,9 @@ func (s *adminService) GetRegistrar(ctx context.Context, req *clusterpb.GetRegis
 }
 
 // ListRegistrars returns all registrars with their balances.
-func (s *adminService) ListRegistrars(ctx context.Context, _ *clusterpb.ListRegistrarsRequest) (*clusterpb.ListRegistrarsResponse, error) {
+func (s *RegistryService) ListRegistrars(ctx context.Context, _ *clusterpb.ListRegistrarsRequest) (*clusterpb.ListRegistrarsResponse, error) {
 	out := &clusterpb.ListRegistrarsResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		for _, r := range tx.Registrars() {
 			out.Registrars = append(out.Registrars, registrarMessage(tx, r))
 		}
@@ -88,9 +81,9 @@ func (s *adminService) ListRegistrars(ctx context.Context, _ *clusterpb.ListRegi
 }
 
 // ClockGet returns registry time.
-func (s *adminService) ClockGet(ctx context.Context, _ *clusterpb.ClockGetRequest) (*clusterpb.ClockGetResponse, error) {
+func (s *RegistryService) ClockGet(ctx context.Context, _ *clusterpb.ClockGetRequest) (*clusterpb.ClockGetResponse, error) {
 	out := &clusterpb.ClockGetResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		out.Mode, out.TimeMs = uint32(tx.ClockMode()), tx.Now().UnixMilli()
 		return nil
 	})
@@ -99,10 +92,10 @@ func (s *adminService) ClockGet(ctx context.Context, _ *clusterpb.ClockGetReques
 
 // WaitSettled waits until this node's state has nothing due and nothing unpublished. It ends with an error if a zone cannot be
 // published without an operator.
-func (s *adminService) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledRequest) (*clusterpb.WaitSettledResponse, error) {
+func (s *RegistryService) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledRequest) (*clusterpb.WaitSettledResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, maxSettleWait)
 	defer cancel()
-	if err := s.catchUp(ctx, req.GetIndex()); err != nil {
+	if err := s.CatchUp(ctx, req.GetIndex()); err != nil {
 		return nil, err
 	}
 	ticker := time.NewTicker(settlePollInterval)
@@ -142,43 +135,12 @@ func (s *adminService) WaitSettled(ctx context.Context, req *clusterpb.WaitSettl
 	}
 }
 
-// catchUp waits for the index, or for everything acknowledged so far if it is 0.
-func (s *Server) catchUp(ctx context.Context, index uint64) error {
-	if index == 0 {
-		return s.forwarder.Linearizable(ctx)
-	}
-	return s.raft.WaitApplied(ctx, index)
-}
-
-// StateHash returns this node's state hash at the index asked for, if it still has that
-// one, or else at the applied index, which is later.
-func (s *adminService) StateHash(ctx context.Context, req *clusterpb.StateHashRequest) (*clusterpb.StateHashResponse, error) {
-	ctx, cancel := context.WithTimeout(ctx, hashWait)
-	defer cancel()
-	if req.GetIndex() > 0 {
-		if err := s.raft.WaitApplied(ctx, req.GetIndex()); err != nil {
-			return nil, err
-		}
-	}
-	out := &clusterpb.StateHashResponse{}
-	err := s.store.View(func(tx *store.ReadTx) error {
-		if hash, ok := tx.StateHashAt(req.GetIndex()); ok {
-			out.Index, out.Hash = req.GetIndex(), hash
-			return nil
-		}
-		out.Index, _ = tx.Applied()
-		out.Hash = tx.StateHash()
-		return nil
-	})
-	return out, err
-}
-
 func registrarMessage(tx *store.ReadTx, r *registry.Registrar) *clusterpb.Registrar {
 	out := &clusterpb.Registrar{
 		Id: string(r.ID), Roid: string(r.ROID), Name: r.Name, Email: r.Email, Url: r.URL, IanaId: r.IANAID,
 		State: uint32(r.State), CertificateSha256: r.CertificateSHA256, Tlds: names(r.TLDs),
 		Currency: r.Currency, CreditLimitMinor: r.CreditLimit, BalanceMinor: tx.BalanceMinor(store.RegistrarAccount(r.ID), r.Currency),
-		CreatedAtMs: unixMilli(r.CreatedAt), UpdatedAtMs: unixMilli(r.UpdatedAt), LowBalanceMinor: r.LowBalanceMinor,
+		CreatedAtMs: UnixMilli(r.CreatedAt), UpdatedAtMs: UnixMilli(r.UpdatedAt), LowBalanceMinor: r.LowBalanceMinor,
 		PinsCertificates: r.PinsCertificates,
 		ThinTlds:         names(r.ThinTLDs), QueryRate: r.QueryRate, TransformRate: r.TransformRate, ChangeLimit: r.ChangeLimit,
 	}
@@ -192,7 +154,7 @@ func registrarMessage(tx *store.ReadTx, r *registry.Registrar) *clusterpb.Regist
 func tldMessage(t *registry.TLD) *clusterpb.TLD {
 	return &clusterpb.TLD{
 		Name: string(t.Name), Roid: string(t.ROID), Policy: fsm.PolicyToProto(&t.Policy),
-		CreatedAtMs: unixMilli(t.CreatedAt), UpdatedAtMs: unixMilli(t.UpdatedAt),
+		CreatedAtMs: UnixMilli(t.CreatedAt), UpdatedAtMs: UnixMilli(t.UpdatedAt),
 	}
 }
 
@@ -204,10 +166,37 @@ func names(list []registry.DomainName) []string {
 	return out
 }
 
-// unixMilli keeps "never" as 0.
-func unixMilli(t time.Time) int64 {
-	if t.IsZero() {
-		return 0
+// maxSettleWait bounds WaitSettled; moving a large registry by a year takes a while.
+const maxSettleWait = 10 * time.Minute
+
+// settlePatience is after how long WaitSettled looks whether keys are missing.
+const settlePatience = 2 * time.Second
+
+// settlePollInterval is how often WaitSettled looks at the state.
+const settlePollInterval = 10 * time.Millisecond
+
+// ReadObject reads one object, as fresh as asked.
+func (s *RegistryService) ReadObject(ctx context.Context, req *clusterpb.ReadObjectRequest) (*clusterpb.ReadObjectResponse, error) {
+	want, err := ToFreshness(req.GetConsistency())
+	if err != nil {
+		return nil, err
 	}
-	return t.UnixMilli()
+	if err := s.forwarder.Fresh(ctx, want); err != nil {
+		return nil, err
+	}
+	out := &clusterpb.ReadObjectResponse{Kind: req.GetKind(), NodeId: s.nodeID}
+	err = s.store.View(func(tx *store.ReadTx) error {
+		out.AppliedIndex, _ = tx.Applied()
+		return readObject(tx, req, out)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func readObject(tx *store.ReadTx, req *clusterpb.ReadObjectRequest, out *clusterpb.ReadObjectResponse) error {
+	name, roid, facts, err := history.Present(tx, registry.ObjectKind(req.GetKind()), req.GetName())
+	out.Name, out.Roid, out.Facts = name, string(roid), factMessages(facts)
+	return err
 }

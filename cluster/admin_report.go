@@ -13,7 +13,6 @@ import (
 	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/query/meter"
 	"cadastre/query/report"
 	"cadastre/registry"
 	"cadastre/store"
@@ -26,16 +25,14 @@ const (
 	maxReportTime = time.Hour
 )
 
-// ReportConfig says how a node counts for reports and delivers them.
+// ReportConfig says how a node delivers reports.
 type ReportConfig struct {
-	// Meter has its counts; nil: it has none.
-	Meter *meter.Meter
 	// Deliver hands a report to ICANN; nil: the node sends none.
 	Deliver func(ctx context.Context, r *report.Request, content []byte) error
 }
 
 // ReportShow sends a monthly report.
-func (s *adminService) ReportShow(req *clusterpb.ReportRequest, stream grpc.ServerStreamingServer[clusterpb.ReportChunk]) error {
+func (s *RegistryService) ReportShow(req *clusterpb.ReportRequest, stream grpc.ServerStreamingServer[clusterpb.ReportChunk]) error {
 	r, summary, err := s.reportRequest(stream.Context(), req)
 	if err != nil {
 		return err
@@ -47,39 +44,39 @@ func (s *adminService) ReportShow(req *clusterpb.ReportRequest, stream grpc.Serv
 }
 
 // ReportSend delivers to ICANN what ReportShow sends.
-func (s *adminService) ReportSend(ctx context.Context, req *clusterpb.ReportRequest) (*clusterpb.ReportSendResponse, error) {
+func (s *RegistryService) ReportSend(ctx context.Context, req *clusterpb.ReportRequest) (*clusterpb.ReportSendResponse, error) {
 	r, summary, err := s.reportRequest(ctx, req)
 	switch {
 	case err != nil:
 		return nil, err
 	case r.Kind == report.AccountStatement:
-		return nil, refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "ICANN takes the reports transactions and activity")
+		return nil, Refuse(registry.CodeParameterPolicy, "report", r.Kind.String(), "ICANN takes the reports transactions and activity")
 	case summary.GetIsPartial():
-		return nil, refuse(registry.CodeParameterRange, "month", r.Month.String(), "a report can be sent only when its month is over")
+		return nil, Refuse(registry.CodeParameterRange, "month", r.Month.String(), "a report can be sent only when its month is over")
 	case s.reports.Deliver == nil:
-		return nil, refuse(registry.CodeStatusProhibits, "node", s.nodeID, `this node sends no reports: ask one that has "escrow.icann_url" in its configuration`)
+		return nil, Refuse(registry.CodeStatusProhibits, "node", s.nodeID, `this node sends no reports: ask one that has "escrow.icann_url" in its configuration`)
 	}
 	var content bytes.Buffer // a line for each registrar
 	if summary.SilentNodes, err = s.writeReport(ctx, r, &content); err != nil {
 		return nil, err
 	}
 	if err := s.reports.Deliver(ctx, r, content.Bytes()); err != nil {
-		return nil, refuse(registry.CodeStatusProhibits, "report", r.FileName(), "it was not delivered: "+err.Error())
+		return nil, Refuse(registry.CodeStatusProhibits, "report", r.FileName(), "it was not delivered: "+err.Error())
 	}
 	sum := sha256.Sum256(content.Bytes())
-	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{Actor: operator(ctx), Body: &fsmpb.Command_ReportSent{ReportSent: &fsmpb.ReportSent{
+	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{Actor: CallerActor(ctx), Body: &fsmpb.Command_ReportSent{ReportSent: &fsmpb.ReportSent{
 		Tld: string(r.TLD), MonthMs: r.Month.Begin().UnixMilli(), Kind: uint32(r.Kind), Sha256: sum[:],
 	}}})
 	if err == nil {
 		err = fsm.ResultError(result)
 	}
 	if err != nil {
-		return nil, refuse(registry.CodeOutcomeUnknown, "report", r.FileName(), fmt.Sprintf("ICANN has accepted it, but that is not on record here (%v); sending it again does no harm", err))
+		return nil, Refuse(registry.CodeOutcomeUnknown, "report", r.FileName(), fmt.Sprintf("ICANN has accepted it, but that is not on record here (%v); sending it again does no harm", err))
 	}
 	return &clusterpb.ReportSendResponse{Summary: summary, Sha256: sum[:]}, nil
 }
 
-func (s *adminService) reportRequest(ctx context.Context, req *clusterpb.ReportRequest) (r *report.Request, summary *clusterpb.ReportSummary, err error) {
+func (s *RegistryService) reportRequest(ctx context.Context, req *clusterpb.ReportRequest) (r *report.Request, summary *clusterpb.ReportSummary, err error) {
 	r = &report.Request{Dir: s.escrow.Dir}
 	r.Kind, err = report.ParseKind(req.GetKind())
 	if err == nil && req.GetTld() != "" {
@@ -94,9 +91,9 @@ func (s *adminService) reportRequest(ctx context.Context, req *clusterpb.ReportR
 	if err != nil {
 		return nil, nil, err
 	}
-	err = s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		if r.Kind != report.AccountStatement && tx.FeatureLevel() < registry.LevelReports {
-			return refuse(registry.CodeFeatureLevel, "report", r.Kind.String(), "the nodes keep their counts until feature level 5: run cadastre cluster raise-level")
+			return Refuse(registry.CodeFeatureLevel, "report", r.Kind.String(), "the nodes keep their counts until feature level 5: run cadastre cluster raise-level")
 		}
 		if req.GetMonth() == "" {
 			r.Month = report.MonthOf(tx.Now()).Add(-1)
@@ -108,7 +105,7 @@ func (s *adminService) reportRequest(ctx context.Context, req *clusterpb.ReportR
 }
 
 // writeReport writes a report with the latest counts, and returns the nodes that did not give theirs.
-func (s *adminService) writeReport(ctx context.Context, r *report.Request, w io.Writer) (silent []string, err error) {
+func (s *RegistryService) writeReport(ctx context.Context, r *report.Request, w io.Writer) (silent []string, err error) {
 	limit := maxReportTime
 	if r.Kind == report.AccountStatement {
 		limit = maxStatementTime
@@ -122,7 +119,7 @@ func (s *adminService) writeReport(ctx context.Context, r *report.Request, w io.
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
-		if silent, err = s.gatherActivity(ctx); err != nil {
+		if silent, err = s.GatherActivity(ctx); err != nil {
 			return nil, err
 		}
 		if err := s.forwarder.Linearizable(ctx); err != nil {

@@ -25,7 +25,7 @@ func newRowSender[Chunk any](ctx context.Context, stream grpc.ServerStreamingSer
 func (c *rowSender[Chunk]) chunkFor(row proto.Message) *Chunk {
 	const framingBytes = 8 // tag and length
 	size := proto.Size(row) + framingBytes
-	if c.bytes > 0 && c.bytes+size > partBytes {
+	if c.bytes > 0 && c.bytes+size > PartBytes {
 		_ = c.flush() // c.err has it
 	}
 	c.bytes += size

@@ -24,85 +24,44 @@ const (
 	maxTokenLifetime = 7 * 24 * time.Hour
 	// maxReasonBytes bounds what an operator may write into the history.
 	maxReasonBytes = 1024
-	// maxSettleWait bounds WaitSettled; moving a large registry by a year takes a while.
-	maxSettleWait = 10 * time.Minute
-	// settlePatience is after how long WaitSettled looks whether keys are missing.
-	settlePatience = 2 * time.Second
-	// settlePollInterval is how often WaitSettled looks at the state.
-	settlePollInterval = 10 * time.Millisecond
-	// hashWait bounds StateHash's wait for its index.
-	hashWait = time.Minute
 )
 
-// adminService is the Admin service; each method runs for an operator.
-type adminService struct {
+// AdminService is the cluster's part of the Admin service: members, certificates, feature levels and
+// approvals. Package admin adds the calls about registry data.
+type AdminService struct {
 	clusterpb.UnimplementedAdminServer
 	*Server
 }
 
-// operator returns the actor of an operator's call. It comes from the certificate, never
+// CallerActor returns the actor of an operator's call. It comes from the certificate, never
 // from the request.
-func operator(ctx context.Context) *fsmpb.Actor {
-	if person := registrarPerson(ctx); person != nil {
+func CallerActor(ctx context.Context) *fsmpb.Actor {
+	if person := CallerPerson(ctx); person != nil {
 		return &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(person.Registrar), Person: person.Name}
 	}
-	return &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: caller(ctx).Name}
-}
-
-// Execute commits an operator's command.
-func (s *adminService) Execute(ctx context.Context, req *clusterpb.ExecuteRequest) (*clusterpb.ExecuteResponse, error) {
-	command := req.GetCommand()
-	if err := mayExecute(command); err != nil {
-		return nil, err
-	}
-	if err := checkReason(command.GetReason()); err != nil {
-		return nil, err
-	}
-	if err := s.checkRecipients(command.GetTldPut()); err != nil {
-		return nil, err
-	}
-	if err := s.requireKeepers(ctx, command.GetTldPut()); err != nil {
-		return nil, err
-	}
-	person, err := s.completePerson(ctx, command.GetPersonSet(), req.GetKeep())
-	if err != nil {
-		return nil, err
-	}
-	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
-		Actor: operator(ctx), Reason: command.GetReason(), Cltrid: command.GetCltrid(), Body: command.GetBody(), Urgent: isUrgent(ctx),
-	})
-	if err != nil {
-		return nil, err
-	}
-	if err := heldError(ctx, result); err != nil {
-		return nil, err
-	}
-	if fsm.ResultError(result) != nil {
-		person = nil // the caller may have no right to see it
-	}
-	return &clusterpb.ExecuteResponse{Result: result, Person: person}, nil
+	return &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: Caller(ctx).Name}
 }
 
 // CreateToken makes a join token; the state keeps only its hash.
-func (s *adminService) CreateToken(ctx context.Context, req *clusterpb.CreateTokenRequest) (*clusterpb.CreateTokenResponse, error) {
+func (s *AdminService) CreateToken(ctx context.Context, req *clusterpb.CreateTokenRequest) (*clusterpb.CreateTokenResponse, error) {
 	role := registry.NodeRole(req.GetRole())
 	if role != registry.RoleVoter && role != registry.RoleReplica {
-		return nil, refuse(registry.CodeParameterRange, "role", "", "want voter or replica")
+		return nil, Refuse(registry.CodeParameterRange, "role", "", "want voter or replica")
 	}
 	lifetime := time.Duration(req.GetLifetimeSeconds()) * time.Second
 	if lifetime == 0 {
 		lifetime = defaultTokenLifetime
 	}
 	if req.GetLifetimeSeconds() < 0 || req.GetLifetimeSeconds() > int64(maxTokenLifetime/time.Second) {
-		return nil, refuse(registry.CodeParameterRange, "lifetime", "", "a token lives at most 7 days")
+		return nil, Refuse(registry.CodeParameterRange, "lifetime", "", "a token lives at most 7 days")
 	}
-	if err := checkReason(req.GetReason()); err != nil {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	token := newToken()
 	sum := sha256.Sum256([]byte(token))
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
-		Actor: operator(ctx), Reason: req.GetReason(),
+		Actor: CallerActor(ctx), Reason: req.GetReason(),
 		Body: &fsmpb.Command_JoinTokenCreate{JoinTokenCreate: &fsmpb.JoinTokenCreate{
 			TokenSha256: sum[:], Role: uint32(role), LifetimeSeconds: int64(lifetime / time.Second),
 		}},
@@ -124,8 +83,8 @@ func newToken() string {
 }
 
 // TransferLeader hands leadership over.
-func (s *adminService) TransferLeader(ctx context.Context, req *clusterpb.TransferLeaderRequest) (*clusterpb.TransferLeaderResponse, error) {
-	if err := checkReason(req.GetReason()); err != nil {
+func (s *AdminService) TransferLeader(ctx context.Context, req *clusterpb.TransferLeaderRequest) (*clusterpb.TransferLeaderResponse, error) {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	if err := s.transferLeader(ctx, req.GetToNodeId()); err != nil {
@@ -140,12 +99,12 @@ func (s *adminService) TransferLeader(ctx context.Context, req *clusterpb.Transf
 }
 
 // Remove removes a node for good.
-func (s *adminService) Remove(ctx context.Context, req *clusterpb.RemoveRequest) (*clusterpb.RemoveResponse, error) {
-	if err := checkReason(req.GetReason()); err != nil {
+func (s *AdminService) Remove(ctx context.Context, req *clusterpb.RemoveRequest) (*clusterpb.RemoveResponse, error) {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	resp, err := s.removeMember(ctx, &clusterpb.RemoveMemberRequest{
-		NodeId: req.GetNodeId(), Actor: operator(ctx), Reason: req.GetReason(),
+		NodeId: req.GetNodeId(), Actor: CallerActor(ctx), Reason: req.GetReason(),
 	})
 	if err != nil {
 		return nil, err
@@ -154,13 +113,13 @@ func (s *adminService) Remove(ctx context.Context, req *clusterpb.RemoveRequest)
 }
 
 // Backup sends a checkpoint of this node's state.
-func (s *adminService) Backup(_ *clusterpb.BackupRequest, stream grpc.ServerStreamingServer[clusterpb.CheckpointChunk]) error {
+func (s *AdminService) Backup(_ *clusterpb.BackupRequest, stream grpc.ServerStreamingServer[clusterpb.CheckpointChunk]) error {
 	return s.sendCheckpoint(stream.Context(), stream)
 }
 
-func checkReason(reason string) error {
+func CheckReason(reason string) error {
 	if len(reason) > maxReasonBytes {
-		return refuse(registry.CodeParameterRange, "reason", "", "a reason has at most 1024 bytes")
+		return Refuse(registry.CodeParameterRange, "reason", "", "a reason has at most 1024 bytes")
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ const (
 )
 
 // ZoneSecondaries tells what this node knows of its secondaries.
-func (s *adminService) ZoneSecondaries(context.Context, *clusterpb.ZoneSecondariesRequest) (*clusterpb.ZoneSecondariesResponse, error) {
+func (s *RegistryService) ZoneSecondaries(context.Context, *clusterpb.ZoneSecondariesRequest) (*clusterpb.ZoneSecondariesResponse, error) {
 	out := &clusterpb.ZoneSecondariesResponse{NodeId: s.nodeID}
 	if s.secondaries != nil {
 		out.Secondaries = s.secondaries()
@@ -43,7 +43,7 @@ func (s *adminService) ZoneSecondaries(context.Context, *clusterpb.ZoneSecondari
 }
 
 // ZoneExport sends a published zone in one state.
-func (s *adminService) ZoneExport(req *clusterpb.ZoneExportRequest, stream grpc.ServerStreamingServer[clusterpb.ZoneExportChunk]) error {
+func (s *RegistryService) ZoneExport(req *clusterpb.ZoneExportRequest, stream grpc.ServerStreamingServer[clusterpb.ZoneExportChunk]) error {
 	tld, err := registry.ParseDomainName(req.GetTld())
 	if err != nil {
 		return err
@@ -52,14 +52,14 @@ func (s *adminService) ZoneExport(req *clusterpb.ZoneExportRequest, stream grpc.
 	case s.zoneExports <- struct{}{}:
 		defer func() { <-s.zoneExports }()
 	default:
-		return refuse(registry.CodeUnavailable, "tld", string(tld), fmt.Sprintf("this node sends %d zones already", maxZoneExports))
+		return Refuse(registry.CodeUnavailable, "tld", string(tld), fmt.Sprintf("this node sends %d zones already", maxZoneExports))
 	}
 	ctx, cancel := context.WithTimeout(stream.Context(), maxZoneExportTime)
 	defer cancel()
 	return s.store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error {
 		state := tx.ZoneState(tld)
 		if state.Publications == 0 {
-			return refuse(registry.CodeObjectDoesNotExist, "tld", string(tld), "no such zone is published here")
+			return Refuse(registry.CodeObjectDoesNotExist, "tld", string(tld), "no such zone is published here")
 		}
 		e := &zoneExport{ctx: ctx, stream: stream, serial: state.Serial}
 		tx.EachPublished(tld, func(o store.OwnerRecords) bool { return e.add(o.RRs) })
@@ -103,11 +103,11 @@ func (e *zoneExport) flush(done bool) {
 
 // ZoneImport commits imports, each for itself: some may be refused and others not. When it returns an error, some may be
 // done; they can all be sent again.
-func (s *adminService) ZoneImport(ctx context.Context, req *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
+func (s *RegistryService) ZoneImport(ctx context.Context, req *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
 	if n := len(req.GetCommands()); n > maxImportCommands {
-		return nil, refuse(registry.CodeParameterRange, "commands", fmt.Sprint(n), fmt.Sprintf("one call imports at most %d objects", maxImportCommands))
+		return nil, Refuse(registry.CodeParameterRange, "commands", fmt.Sprint(n), fmt.Sprintf("one call imports at most %d objects", maxImportCommands))
 	}
-	if err := checkReason(req.GetReason()); err != nil {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	for _, c := range req.GetCommands() {
@@ -120,7 +120,7 @@ func (s *adminService) ZoneImport(ctx context.Context, req *clusterpb.ZoneImport
 	if req.GetCheck() {
 		return s.checkImports(ctx, req)
 	}
-	actor := operator(ctx)
+	actor := CallerActor(ctx)
 	results := make([]*fsmpb.Result, len(req.GetCommands()))
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(importConcurrency)
@@ -166,7 +166,7 @@ func nameImported(command *fsmpb.Command) error {
 			h.Roid = newROIDPart()
 		}
 	default:
-		return refuse(registry.CodeAuthorization, "command", "", "this is not an import")
+		return Refuse(registry.CodeAuthorization, "command", "", "this is not an import")
 	}
 	return nil
 }

@@ -12,10 +12,10 @@ import (
 )
 
 // ZoneStatus tells how far zones are published.
-func (s *adminService) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusRequest) (*clusterpb.ZoneStatusResponse, error) {
+func (s *RegistryService) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusRequest) (*clusterpb.ZoneStatusResponse, error) {
 	out := &clusterpb.ZoneStatusResponse{}
 	signed := make(map[int]dnssec.Situation) // by place in the answer
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		leftOut := dnssec.LeftOut(tx)
 		for _, tld := range tx.TLDs() {
 			if req.GetTld() != "" && req.GetTld() != string(tld.Name) {
@@ -31,7 +31,7 @@ func (s *adminService) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatus
 			out.Zones = append(out.Zones, zoneStatus(tx, tld, leftOut[tld.Name]))
 		}
 		if req.GetTld() != "" && len(out.GetZones()) == 0 {
-			return refuse(registry.CodeObjectDoesNotExist, "tld", req.GetTld(), "there is no such TLD here")
+			return Refuse(registry.CodeObjectDoesNotExist, "tld", req.GetTld(), "there is no such TLD here")
 		}
 		return nil
 	})

@@ -32,7 +32,7 @@ func (s *peerService) Announce(ctx context.Context, req *clusterpb.AnnounceReque
 	if err := checkHostPort("grpc_address", req.GetGrpcAddress()); err != nil {
 		return nil, err
 	}
-	if err := s.updateAddressesHere(ctx, caller(ctx).Name, req); err != nil {
+	if err := s.updateAddressesHere(ctx, Caller(ctx).Name, req); err != nil {
 		return nil, err
 	}
 	return &clusterpb.AnnounceResponse{}, nil
@@ -49,7 +49,7 @@ func (s *Server) updateAddressesHere(ctx context.Context, nodeID string, req *cl
 		return err
 	}
 	if node == nil {
-		return refuse(registry.CodeObjectDoesNotExist, "node", nodeID, "the state knows no such node")
+		return Refuse(registry.CodeObjectDoesNotExist, "node", nodeID, "the state knows no such node")
 	}
 	if err := s.refuseClone(ctx, node, req.GetGrpcAddress()); err != nil {
 		return err
@@ -108,7 +108,7 @@ func (s *Server) reachedByOthers(ctx context.Context, req *clusterpb.AnnounceReq
 	if problem == "" {
 		return nil
 	}
-	return refuse(registry.CodeStatusProhibits, "address", req.GetRaftAddress()+" and "+req.GetGrpcAddress(),
+	return Refuse(registry.CodeStatusProhibits, "address", req.GetRaftAddress()+" and "+req.GetGrpcAddress(),
 		"the other nodes do not find this one there, so its previous addresses are kept: check raft.advertise, grpc.advertise and firewalls ("+problem+")")
 }
 
@@ -120,9 +120,9 @@ func (s *peerService) Reach(ctx context.Context, req *clusterpb.ReachRequest) (*
 	if err := checkHostPort("grpc_address", req.GetGrpcAddress()); err != nil {
 		return nil, err
 	}
-	err := s.raft.Reach(caller(ctx).Name, req.GetRaftAddress())
+	err := s.raft.Reach(Caller(ctx).Name, req.GetRaftAddress())
 	if err == nil {
-		_, err = s.statusAt(ctx, caller(ctx).Name, req.GetGrpcAddress())
+		_, err = s.statusAt(ctx, Caller(ctx).Name, req.GetGrpcAddress())
 	}
 	out := &clusterpb.ReachResponse{}
 	if err != nil {
@@ -198,7 +198,7 @@ func (s *Server) announce(ctx context.Context, req *clusterpb.AnnounceRequest) e
 	others, _ := s.ownMembership()
 	var errs []error
 	for _, id := range others {
-		asked, stop := context.WithTimeout(ctx, statusTimeout)
+		asked, stop := context.WithTimeout(ctx, StatusTimeout)
 		status, err := s.peers.Status(asked, id)
 		stop()
 		if err != nil {

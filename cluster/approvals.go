@@ -47,7 +47,7 @@ func groupsOfCalls() map[string]registry.ApprovalGroup {
 	}
 }
 
-func isUrgent(ctx context.Context) bool {
+func IsUrgent(ctx context.Context) bool {
 	return len(metadata.ValueFromIncomingContext(ctx, UrgentKey)) > 0
 }
 
@@ -76,8 +76,8 @@ func (s *Server) requireSecond(ctx context.Context, method string, request any) 
 	if err != nil {
 		return err
 	}
-	call.Group, call.Urgent = uint32(group), isUrgent(ctx)
-	command := &fsmpb.Command{Actor: operator(ctx), Body: &fsmpb.Command_CallPropose{CallPropose: call}}
+	call.Group, call.Urgent = uint32(group), IsUrgent(ctx)
+	command := &fsmpb.Command{Actor: CallerActor(ctx), Body: &fsmpb.Command_CallPropose{CallPropose: call}}
 	if reasoned, hasReason := request.(interface{ GetReason() string }); hasReason {
 		command.Reason = reasoned.GetReason()
 	}
@@ -85,7 +85,7 @@ func (s *Server) requireSecond(ctx context.Context, method string, request any) 
 	if err == nil {
 		err = fsm.ResultError(result)
 	}
-	if err != nil || isUrgent(ctx) {
+	if err != nil || IsUrgent(ctx) {
 		return err
 	}
 	return waitsForSecond(result.GetProposal())
@@ -108,7 +108,7 @@ func (s *Server) requireNoLockout(ctx context.Context, request any) error {
 func proposedCall(method string, request any, level uint32) (*fsmpb.CallPropose, error) {
 	message, isMessage := request.(proto.Message)
 	if !isMessage {
-		return nil, refuse(registry.CodeInternal, "method", method, "its request cannot be kept")
+		return nil, Refuse(registry.CodeInternal, "method", method, "its request cannot be kept")
 	}
 	data, err := proto.Marshal(message)
 	call := &fsmpb.CallPropose{Method: method, Request: data}
@@ -124,18 +124,18 @@ func proposedCall(method string, request any, level uint32) (*fsmpb.CallPropose,
 }
 
 func waitsForSecond(number uint64) error {
-	return refuse(registry.CodeSecondPerson, "proposal", fmt.Sprint(number), fmt.Sprintf("this takes a second person: cadastre approval approve %d", number))
+	return Refuse(registry.CodeSecondPerson, "proposal", fmt.Sprint(number), fmt.Sprintf("this takes a second person: cadastre approval approve %d", number))
 }
 
-// heldError says that an operator's command waits for a second person, and is nil if it does not.
-func heldError(ctx context.Context, result *fsmpb.Result) error {
+// PendingError says that an operator's command waits for a second person, and is nil if it does not.
+func PendingError(ctx context.Context, result *fsmpb.Result) error {
 	switch number := result.GetProposal(); {
 	case number == 0:
 		return nil
-	case !isUrgent(ctx):
+	case !IsUrgent(ctx):
 		return waitsForSecond(number)
 	case registry.Code(result.GetCode()) == registry.CodeOKPending:
-		return refuse(registry.CodeSecondPerson, "proposal", fmt.Sprint(number),
+		return Refuse(registry.CodeSecondPerson, "proposal", fmt.Sprint(number),
 			fmt.Sprintf("this cannot be urgent, and takes a second person: cadastre approval approve %d", number))
 	default:
 		return nil
@@ -144,12 +144,12 @@ func heldError(ctx context.Context, result *fsmpb.Result) error {
 
 // DecideProposal approves or refuses what somebody else proposed. An approved call is made here; if it
 // fails, it can be approved again.
-func (s *adminService) DecideProposal(ctx context.Context, req *clusterpb.DecideProposalRequest) (*clusterpb.DecideProposalResponse, error) {
-	if err := checkReason(req.GetReason()); err != nil {
+func (s *AdminService) DecideProposal(ctx context.Context, req *clusterpb.DecideProposalRequest) (*clusterpb.DecideProposalResponse, error) {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
-		Actor: operator(ctx), Reason: req.GetReason(),
+		Actor: CallerActor(ctx), Reason: req.GetReason(),
 		Body: &fsmpb.Command_ApprovalDecide{ApprovalDecide: &fsmpb.ApprovalDecide{Number: req.GetNumber(), Approve: req.GetApprove(), Undone: req.GetUndone()}},
 	})
 	if err == nil {
@@ -158,7 +158,7 @@ func (s *adminService) DecideProposal(ctx context.Context, req *clusterpb.Decide
 	if err != nil {
 		return nil, err
 	}
-	if err := s.catchUp(ctx, result.GetIndex()); err != nil {
+	if err := s.CatchUp(ctx, result.GetIndex()); err != nil {
 		return nil, err
 	}
 	var p *registry.Proposal
@@ -181,7 +181,7 @@ func (s *adminService) DecideProposal(ctx context.Context, req *clusterpb.Decide
 }
 
 // runApproved makes an approved call and records how it ended, also if the approver has hung up.
-func (s *adminService) runApproved(ctx context.Context, p *registry.Proposal) error {
+func (s *AdminService) runApproved(ctx context.Context, p *registry.Proposal) error {
 	callCtx, cancel := context.WithTimeout(ctx, fsm.CallTimeout/2)
 	defer cancel()
 	failure := s.makeCall(callCtx, p)
@@ -196,7 +196,7 @@ func (s *adminService) runApproved(ctx context.Context, p *registry.Proposal) er
 	}
 	endCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callEndTimeout)
 	defer cancel()
-	if _, err := s.forwarder.Propose(endCtx, &fsmpb.Command{Actor: operator(ctx), Body: &fsmpb.Command_CallEnd{CallEnd: end}}); err != nil && failure == nil {
+	if _, err := s.forwarder.Propose(endCtx, &fsmpb.Command{Actor: CallerActor(ctx), Body: &fsmpb.Command_CallEnd{CallEnd: end}}); err != nil && failure == nil {
 		return &registry.Error{
 			Code: registry.CodeOutcomeUnknown, Field: "proposal", Value: fmt.Sprint(p.Number), Err: err,
 			Reason: "it was done, but that could not be recorded: do not approve it again",
@@ -206,8 +206,8 @@ func (s *adminService) runApproved(ctx context.Context, p *registry.Proposal) er
 }
 
 // makeCall makes an approved call in the name of its author.
-func (s *adminService) makeCall(ctx context.Context, p *registry.Proposal) error {
-	author := caller(ctx)
+func (s *AdminService) makeCall(ctx context.Context, p *registry.Proposal) error {
+	author := Caller(ctx)
 	author.Kind, author.Name = identity.KindOperator, p.Author
 	ctx = context.WithValue(context.WithValue(ctx, callerKey{}, author), approvedKey{}, true)
 	for i := range clusterpb.Admin_ServiceDesc.Methods {
@@ -216,8 +216,8 @@ func (s *adminService) makeCall(ctx context.Context, p *registry.Proposal) error
 			continue
 		}
 		read := func(request any) error { return proto.Unmarshal(p.Command, request.(proto.Message)) }
-		_, err := method.Handler(s, ctx, read, grpc.UnaryServerInterceptor(nil))
+		_, err := method.Handler(s.admin, ctx, read, grpc.UnaryServerInterceptor(nil))
 		return err
 	}
-	return refuse(registry.CodeUnimplementedOption, "method", p.Method, "this program does not know the call: approve it at a node that runs a newer one")
+	return Refuse(registry.CodeUnimplementedOption, "method", p.Method, "this program does not know the call: approve it at a node that runs a newer one")
 }

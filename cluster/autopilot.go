@@ -133,13 +133,13 @@ func (a *Autopilot) observe(ctx context.Context, candidates []voterCandidate, le
 		mu    sync.Mutex
 		fit   = map[string]bool{}
 	)
-	group.SetLimit(maxStatusCalls)
+	group.SetLimit(MaxStatusCalls)
 	for _, c := range candidates {
 		if raftProblem(leader, raftnode.Server{ID: c.id, Address: c.address}) != nil {
 			continue
 		}
 		group.Go(func() error {
-			ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+			ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 			defer cancel()
 			status, err := a.cfg.Peers.Status(ctx, c.id)
 			mu.Lock()

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"cadastre/internal/buckets"
+	"cadastre/internal/panics"
 )
 
 // maxGRPCCode is the highest code that gRPC defines; what is above counts as Unknown.
@@ -75,6 +76,9 @@ func (s *callStats) note(method string, code codes.Code, began time.Time) {
 
 // Panics returns how many calls a fault of the program ended.
 func (s *Server) Panics() uint64 { return s.panics.Count() }
+
+// PanicGuard returns the guard whose catches Panics counts.
+func (s *Server) PanicGuard() *panics.Guard { return s.panics }
 
 // Calls returns what was called so far, by service and method.
 func (s *Server) Calls() (list []CallStats) {

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// checkpointChunkBytes is a compromise of overhead and memory; far below maxMessageBytes.
+	// checkpointChunkBytes is a compromise of overhead and memory; far below MaxMessageBytes.
 	checkpointChunkBytes = 256 << 10
 	// maxCheckpoints bounds how many are sent at once: each reads the whole state.
 	maxCheckpoints = 2
@@ -31,7 +31,7 @@ func (s *Server) sendCheckpoint(ctx context.Context, stream chunkSender) error {
 	case s.checkpoints <- struct{}{}:
 		defer func() { <-s.checkpoints }()
 	default:
-		return refuse(registry.CodeUnavailable, "", "", "this node is sending other checkpoints; try again or ask another node")
+		return Refuse(registry.CodeUnavailable, "", "", "this node is sending other checkpoints; try again or ask another node")
 	}
 	w := &chunkWriter{stream: stream, sum: sha256.New(), buffer: make([]byte, 0, checkpointChunkBytes)}
 	index, err := s.raft.WriteCheckpoint(ctx, w)

@@ -110,7 +110,7 @@ func runNode(ctx context.Context, cfg childSettings) error {
 		}
 	}
 	forwarder := NewForwarder(ForwarderConfig{NodeID: cfg.ID, BootEpoch: uint64(time.Now().UnixNano()), Raft: node, Peers: peers, Panics: panics.New(slog.Default())})
-	server := NewServer(ServerConfig{
+	server, _ := newTestServer(ServerConfig{
 		NodeID: cfg.ID, Credentials: creds, Raft: node, Store: st, Forwarder: forwarder, Peers: peers, Log: log,
 		Removed: func(string) { cancel(errRemoved) }, Seed: SeedConfig{Holder: node},
 	})
@@ -206,14 +206,14 @@ type child struct {
 func prepareChild(t *testing.T, ca *identity.CA, id string) *child {
 	t.Helper()
 	certificates := t.TempDir()
-	if err := issue(t, ca, identity.KindNode, id).Write(certificates); err != nil {
+	if err := Issue(t, ca, identity.KindNode, id).Write(certificates); err != nil {
 		t.Fatal(err)
 	}
-	creds, err := identity.LoadCredentials(identity.PathsIn(certificates, id), testLog(t))
+	creds, err := identity.LoadCredentials(identity.PathsIn(certificates, id), Logger(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	raftL, grpcL := listen(t), listen(t)
+	raftL, grpcL := Listen(t), Listen(t)
 	c := &child{creds: creds, childSettings: childSettings{
 		ID: id, Dir: t.TempDir(), Certificates: certificates, Raft: raftL.Addr().String(), GRPC: grpcL.Addr().String(),
 	}}
@@ -277,7 +277,7 @@ func (c *child) awaitRemovedExit(t *testing.T) {
 		if !errors.As(err, &exit) || exit.ExitCode() != exitRemoved {
 			t.Errorf("%s ended with %v, want exit code %d", c.ID, err, exitRemoved)
 		}
-	case <-time.After(testWait):
+	case <-time.After(Timeout):
 		t.Errorf("%s still runs after its removal", c.ID)
 	}
 }

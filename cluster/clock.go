@@ -24,11 +24,11 @@ func (p *Peers) Clock(ctx context.Context, nodeID string) (time.Time, error) {
 }
 
 // ClockConfirm has registry time follow this node's clock; only the leader can.
-func (s *adminService) ClockConfirm(ctx context.Context, _ *clusterpb.ClockConfirmRequest) (*clusterpb.ClockConfirmResponse, error) {
+func (s *AdminService) ClockConfirm(ctx context.Context, _ *clusterpb.ClockConfirmRequest) (*clusterpb.ClockConfirmResponse, error) {
 	moved, err := s.raft.ConfirmClock()
 	if err != nil {
 		return nil, err
 	}
-	s.log.Warn("registry time follows this node's clock", "operator", caller(ctx).Name, "moved_seconds", moved.Seconds())
+	s.log.Warn("registry time follows this node's clock", "operator", Caller(ctx).Name, "moved_seconds", moved.Seconds())
 	return &clusterpb.ClockConfirmResponse{MovedMs: moved.Milliseconds()}, nil
 }

@@ -69,7 +69,7 @@ func (s *Server) refuseClone(ctx context.Context, node *registry.Node, address s
 			s.log.Warn("the node could not be told of its copy", "node", node.ID, "error", err)
 		}
 	}
-	return refuse(registry.CodeStatusProhibits, "grpc_address", address,
+	return Refuse(registry.CodeStatusProhibits, "grpc_address", address,
 		fmt.Sprintf("node %s runs at %s, and this is a copy of it: stop one of them, and have a new node join with a certificate of its own", node.ID, node.GRPCAddress))
 }
 
@@ -84,6 +84,6 @@ func (s *Server) runAt(ctx context.Context, nodeID, address string) uint64 {
 
 // HasCopy logs what the operators of this machine have to know.
 func (s *peerService) HasCopy(ctx context.Context, req *clusterpb.HasCopyRequest) (*clusterpb.HasCopyResponse, error) {
-	s.log.Error("there is a copy of this node, with the same certificate: stop the copy", "copy", req.GetGrpcAddress(), "told_by", caller(ctx).Name)
+	s.log.Error("there is a copy of this node, with the same certificate: stop the copy", "copy", req.GetGrpcAddress(), "told_by", Caller(ctx).Name)
 	return &clusterpb.HasCopyResponse{}, nil
 }

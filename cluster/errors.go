@@ -114,6 +114,6 @@ func grpcCode(code registry.Code) codes.Code {
 	}
 }
 
-func refuse(code registry.Code, field, value, reason string) error {
+func Refuse(code registry.Code, field, value, reason string) error {
 	return &registry.Error{Code: code, Field: field, Value: value, Reason: reason}
 }

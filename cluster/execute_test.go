@@ -21,7 +21,7 @@ func TestMayExecute(t *testing.T) {
 		"publication":    {&fsmpb.Command{Body: &fsmpb.Command_ZonePublish{}}, false},
 		"nothing":        {&fsmpb.Command{}, false},
 	} {
-		if err := mayExecute(test.command); (err == nil) != test.ok {
+		if err := CheckExecutable(test.command); (err == nil) != test.ok {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

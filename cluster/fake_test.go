@@ -218,6 +218,7 @@ type testNode struct {
 	peers     *Peers
 	forwarder *Forwarder
 	server    *Server
+	survey    func(context.Context) error
 	address   string
 	removed   chan string
 	keys      *fakeKeys
@@ -225,44 +226,21 @@ type testNode struct {
 	stop      func() // stops serving; the Raft node is apart
 }
 
-func listen(t *testing.T) net.Listener {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return l
-}
-
-func openStore(t *testing.T, dir string) *store.Store {
-	t.Helper()
-	st, err := store.Open(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := st.Close(); err != nil {
-			t.Errorf("close store: %v", err)
-		}
-	})
-	return st
-}
-
 // startNode serves a node on the listener.
 func startNode(t *testing.T, creds *identity.Credentials, st *store.Store, raft Raft, peers *Peers, l net.Listener) *testNode {
 	t.Helper()
 	n := &testNode{id: creds.Identity().Name, creds: creds, store: st, peers: peers, address: l.Addr().String(), removed: make(chan string, 8)}
-	n.forwarder = NewForwarder(ForwarderConfig{NodeID: n.id, BootEpoch: uint64(time.Now().UnixNano()), Raft: raft, Peers: peers, Store: st, Hold: 10 * time.Second, Panics: panics.New(testLog(t))})
+	n.forwarder = NewForwarder(ForwarderConfig{NodeID: n.id, BootEpoch: uint64(time.Now().UnixNano()), Raft: raft, Peers: peers, Store: st, Hold: 10 * time.Second, Panics: panics.New(Logger(t))})
 	n.keys = &fakeKeys{has: map[string]bool{}}
 	n.custodian = NewKeyCustodian(KeyCustodianConfig{
-		NodeID: n.id, Store: st, Keys: n.keys, Peers: peers, Newest: n.forwarder.Linearizable, Log: testLog(t),
+		NodeID: n.id, Store: st, Keys: n.keys, Peers: peers, Newest: n.forwarder.Linearizable, Log: Logger(t),
 	})
-	n.server = NewServer(ServerConfig{
+	n.server, n.survey = newTestServer(ServerConfig{
 		NodeID: n.id, Credentials: creds, Raft: raft, Store: st, Forwarder: n.forwarder, Peers: peers, Custodian: n.custodian,
-		Removed: func(reason string) { n.removed <- reason }, Log: testLog(t),
+		Removed: func(reason string) { n.removed <- reason }, Log: Logger(t),
 	})
-	stopForwarder := background(t, "forwarder of "+n.id, n.forwarder.Run)
-	stopServer := background(t, "server of "+n.id, func(ctx context.Context) error { return n.server.Serve(ctx, l) })
+	stopForwarder := Background(t, "forwarder of "+n.id, n.forwarder.Run)
+	stopServer := Background(t, "server of "+n.id, func(ctx context.Context) error { return n.server.Serve(ctx, l) })
 	n.stop = func() {
 		if err := peers.Close(); err != nil {
 			t.Errorf("close peers: %v", err)
@@ -276,6 +254,7 @@ func startNode(t *testing.T, creds *identity.Credentials, st *store.Store, raft 
 
 // fakeCluster is nodes of one CA around a fakeGroup; every state knows every node.
 type fakeCluster struct {
+	dir   string
 	ca    *identity.CA
 	group *fakeGroup
 	nodes map[string]*testNode
@@ -285,17 +264,17 @@ type fakeCluster struct {
 func startFakeCluster(t *testing.T, leader string, ids ...string) *fakeCluster {
 	t.Helper()
 	c := &fakeCluster{
-		ca: newCA(t), nodes: map[string]*testNode{}, rafts: map[string]*fakeRaft{},
+		dir: t.TempDir(), ca: NewCA(t), nodes: map[string]*testNode{}, rafts: map[string]*fakeRaft{},
 		group: &fakeGroup{leader: leader, applied: map[string]int{}},
 	}
 	listeners := map[string]net.Listener{}
 	var servers []raftnode.Server
 	for _, id := range ids {
-		listeners[id] = listen(t)
+		listeners[id] = Listen(t)
 		servers = append(servers, raftnode.Server{ID: id, Address: "127.0.0.1:1", Suffrage: raftnode.Voter})
 	}
 	for _, id := range ids {
-		st := openStore(t, filepath.Join(t.TempDir(), id))
+		st := OpenStore(t, filepath.Join(t.TempDir(), id))
 		err := st.Update(func(tx *store.Tx) error {
 			tx.SetClusterID(c.ca.ClusterID())
 			for _, other := range ids {
@@ -308,7 +287,7 @@ func startFakeCluster(t *testing.T, leader string, ids ...string) *fakeCluster {
 		if err != nil {
 			t.Fatal(err)
 		}
-		creds := credentialsOf(t, c.ca, identity.KindNode, id)
+		creds := Credentials(t, c.ca, identity.KindNode, id)
 		c.rafts[id] = &fakeRaft{group: c.group, id: id, servers: servers}
 		c.nodes[id] = startNode(t, creds, st, c.rafts[id], NewPeers(creds, StateAddresses(st, nil)), listeners[id])
 	}

@@ -23,7 +23,7 @@ func (s *Server) featureLevel() (level uint32, err error) {
 }
 
 // Features asks every member what its program supports. It needs no leader.
-func (s *adminService) Features(ctx context.Context, _ *clusterpb.FeaturesRequest) (*clusterpb.FeaturesResponse, error) {
+func (s *AdminService) Features(ctx context.Context, _ *clusterpb.FeaturesRequest) (*clusterpb.FeaturesResponse, error) {
 	return s.features(ctx)
 }
 
@@ -33,7 +33,7 @@ func (s *Server) features(ctx context.Context) (*clusterpb.FeaturesResponse, err
 	if err != nil {
 		return nil, err
 	}
-	known, err := s.knownMembers("")
+	known, err := s.KnownMembers("")
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func (s *Server) obstacle(out *clusterpb.FeaturesResponse, m *clusterpb.MemberFe
 }
 
 func (s *Server) askFeatures(ctx context.Context, m *clusterpb.MemberFeatures) {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
 	var (
 		status *clusterpb.StatusResponse
@@ -92,8 +92,8 @@ func (s *Server) askFeatures(ctx context.Context, m *clusterpb.MemberFeatures) {
 }
 
 // RaiseLevel raises the level of the cluster, for good.
-func (s *adminService) RaiseLevel(ctx context.Context, req *clusterpb.RaiseLevelRequest) (*clusterpb.RaiseLevelResponse, error) {
-	if err := checkReason(req.GetReason()); err != nil {
+func (s *AdminService) RaiseLevel(ctx context.Context, req *clusterpb.RaiseLevelRequest) (*clusterpb.RaiseLevelResponse, error) {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	if err := s.forwarder.Linearizable(ctx); err != nil { // who is a member must be the newest word
@@ -112,22 +112,22 @@ func (s *adminService) RaiseLevel(ctx context.Context, req *clusterpb.RaiseLevel
 	case to == found.GetLevel():
 		return resp, nil
 	case to < found.GetLevel():
-		return nil, refuse(registry.CodeParameterRange, "level", fmt.Sprint(to), fmt.Sprintf("the cluster is at level %d, and a level never goes down", found.GetLevel()))
+		return nil, Refuse(registry.CodeParameterRange, "level", fmt.Sprint(to), fmt.Sprintf("the cluster is at level %d, and a level never goes down", found.GetLevel()))
 	case to > found.GetCanRaiseTo():
-		return nil, refuse(registry.CodeFeatureLevel, "level", fmt.Sprint(to), "not every member supports it: "+whyNot(found, s.maxLevel))
+		return nil, Refuse(registry.CodeFeatureLevel, "level", fmt.Sprint(to), "not every member supports it: "+whyNot(found, s.maxLevel))
 	}
 	var ids []string
 	for _, m := range found.GetMembers() {
 		ids = append(ids, m.GetNodeId())
 	}
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
-		Actor: operator(ctx), Reason: req.GetReason(),
+		Actor: CallerActor(ctx), Reason: req.GetReason(),
 		Body: &fsmpb.Command_FeatureLevelRaise{FeatureLevelRaise: &fsmpb.FeatureLevelRaise{Level: to, NodeIds: ids}},
 	})
 	if err = errors.Join(err, fsm.ResultError(result)); err != nil {
 		return nil, err
 	}
-	s.log.Info("feature level raised", "from", found.GetLevel(), "to", to, "operator", caller(ctx).Name)
+	s.log.Info("feature level raised", "from", found.GetLevel(), "to", to, "operator", Caller(ctx).Name)
 	return resp, nil
 }
 

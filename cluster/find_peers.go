@@ -49,17 +49,17 @@ func (t *ToldAddresses) note(nodes []*clusterpb.NodeAddress) {
 
 // FindPeers connects to the nodes where the operator says that they are, and has all of them know each other's addresses. One that
 // does not answer there, or is another, leaves everything as it was.
-func (s *adminService) FindPeers(ctx context.Context, req *clusterpb.FindPeersRequest) (*clusterpb.FindPeersResponse, error) {
+func (s *AdminService) FindPeers(ctx context.Context, req *clusterpb.FindPeersRequest) (*clusterpb.FindPeersResponse, error) {
 	found := make([]*clusterpb.NodeAddress, len(req.GetPeers()))
 	if len(found) == 0 || len(found) > maxToldNodes {
-		return nil, refuse(registry.CodeParameterRange, "peers", fmt.Sprint(len(found)), fmt.Sprintf("want 1 to %d", maxToldNodes))
+		return nil, Refuse(registry.CodeParameterRange, "peers", fmt.Sprint(len(found)), fmt.Sprintf("want 1 to %d", maxToldNodes))
 	}
 	own, err := s.statusHere()
 	if err != nil {
 		return nil, err
 	}
 	var asking errgroup.Group
-	asking.SetLimit(maxStatusCalls)
+	asking.SetLimit(MaxStatusCalls)
 	for i, peer := range req.GetPeers() {
 		asking.Go(func() (err error) {
 			found[i], err = s.findPeer(ctx, peer)
@@ -77,7 +77,7 @@ func (s *adminService) FindPeers(ctx context.Context, req *clusterpb.FindPeersRe
 	if err := asking.Wait(); err != nil {
 		return nil, err
 	}
-	s.log.Info("an operator told where other nodes are", "operator", caller(ctx).Name, "nodes", len(found))
+	s.log.Info("an operator told where other nodes are", "operator", Caller(ctx).Name, "nodes", len(found))
 	return &clusterpb.FindPeersResponse{Found: found}, nil
 }
 
@@ -92,7 +92,7 @@ func (s *Server) findPeer(ctx context.Context, peer *clusterpb.NodeAddress) (*cl
 		return nil, err
 	}
 	if !known || id == s.nodeID {
-		return nil, refuse(registry.CodeObjectDoesNotExist, "peer", id, "want another member; see: cadastre cluster members --local")
+		return nil, Refuse(registry.CodeObjectDoesNotExist, "peer", id, "want another member; see: cadastre cluster members --local")
 	}
 	var told *clusterpb.StatusResponse
 	err = patiently(ctx, func(ctx context.Context) (err error) {
@@ -104,7 +104,7 @@ func (s *Server) findPeer(ctx context.Context, peer *clusterpb.NodeAddress) (*cl
 			Reason: "the node does not answer there: give its grpc address, and start it first"}
 	}
 	if told.GetRaftAddress() == "" {
-		return nil, refuse(registry.CodeUnimplementedOption, "peer", id, "its program is too old to tell its raft address: name the gossip address of another node as gossip.seeds there")
+		return nil, Refuse(registry.CodeUnimplementedOption, "peer", id, "its program is too old to tell its raft address: name the gossip address of another node as gossip.seeds there")
 	}
 	return &clusterpb.NodeAddress{NodeId: id, GrpcAddress: address, RaftAddress: told.GetRaftAddress()}, nil
 }
@@ -139,7 +139,7 @@ func (s *Server) introduce(ctx context.Context, peer *clusterpb.NodeAddress, all
 // Meet takes another member's word for addresses: at each of them a certificate has to prove who is there.
 func (s *peerService) Meet(_ context.Context, req *clusterpb.MeetRequest) (*clusterpb.MeetResponse, error) {
 	if len(req.GetNodes()) > maxToldNodes+1 {
-		return nil, refuse(registry.CodeParameterRange, "nodes", fmt.Sprint(len(req.GetNodes())), "too many nodes in one call")
+		return nil, Refuse(registry.CodeParameterRange, "nodes", fmt.Sprint(len(req.GetNodes())), "too many nodes in one call")
 	}
 	for _, n := range req.GetNodes() {
 		if err := errors.Join(checkHostPort("raft_address", n.GetRaftAddress()), checkHostPort("grpc_address", n.GetGrpcAddress())); err != nil {
@@ -152,7 +152,7 @@ func (s *peerService) Meet(_ context.Context, req *clusterpb.MeetRequest) (*clus
 
 // callAt calls a node at an address, over a connection for this call only.
 func (s *Server) callAt(ctx context.Context, nodeID, address string, call func(ctx context.Context, client clusterpb.PeerClient) error) error {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
 	trouble := &dialFailure{}
 	conn, err := dialNoting(s.creds, nodeID, address, trouble)

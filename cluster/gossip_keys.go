@@ -5,17 +5,13 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
-	"encoding/base64"
 	"errors"
-	"fmt"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cluster/identity"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/durable"
 	"cadastre/internal/pause"
 	"cadastre/registry"
 	"cadastre/store"
@@ -23,63 +19,6 @@ import (
 
 // gossipKeyInterval is how often a node that hears of nobody asks the others for the keys.
 const gossipKeyInterval = 5 * time.Second
-
-// Keys returns the gossip keys, the one in use first.
-func (g *Gossip) Keys() [][]byte { return g.options.Keyring.GetKeys() }
-
-// ChangeKey changes the keys, in the file first: a node that restarts half-way knows a key
-// too many rather than one too few.
-func (g *Gossip) ChangeKey(change clusterpb.GossipKeyChange, key []byte) error {
-	g.keysMu.Lock()
-	defer g.keysMu.Unlock()
-	ring := g.options.Keyring
-	keys := slices.Clone(ring.GetKeys())
-	at := slices.IndexFunc(keys, func(k []byte) bool { return bytes.Equal(k, key) })
-	switch change {
-	case clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_NONE:
-		return nil
-	case clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_INSTALL:
-		if at >= 0 {
-			return nil
-		}
-		if len(keys) >= maxGossipKeys {
-			return refuse(registry.CodeStatusProhibits, "key", "", "this node has as many gossip keys as it may have; finish the rotation that is under way")
-		}
-		return errors.Join(g.keepKeys(append(keys, key)), ring.AddKey(key))
-	case clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_USE:
-		if at < 0 {
-			return refuse(registry.CodeConflict, "key", "", "the key is not installed on this node")
-		}
-		keys = slices.Insert(slices.Delete(keys, at, at+1), 0, key)
-		return errors.Join(g.keepKeys(keys), ring.UseKey(key))
-	case clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_RETAIN:
-		if at != 0 {
-			return refuse(registry.CodeConflict, "key", "", "the key is not the one that this node uses")
-		}
-		var errs []error
-		for _, other := range keys[1:] {
-			errs = append(errs, ring.RemoveKey(other))
-		}
-		return errors.Join(append(errs, g.keepKeys(keys[:1]))...)
-	default:
-		return refuse(registry.CodeParameterRange, "change", "", "unknown change of a gossip key")
-	}
-}
-
-func (g *Gossip) keepKeys(keys [][]byte) error {
-	if g.cfg.KeyFile == "" {
-		return nil
-	}
-	var text []byte
-	for _, key := range keys {
-		text = append(base64.StdEncoding.AppendEncode(text, key), '\n')
-	}
-	err := durable.WriteFiles(filepath.Dir(g.cfg.KeyFile), []durable.File{{Name: filepath.Base(g.cfg.KeyFile), Content: text, Mode: 0o600}})
-	if err != nil {
-		return fmt.Errorf("keep the gossip keys: %w", err)
-	}
-	return nil
-}
 
 func keySums(keys [][]byte) (sums [][]byte) {
 	for _, key := range keys {
@@ -93,7 +32,7 @@ func keySums(keys [][]byte) (sums [][]byte) {
 // never in the log.
 func (s *peerService) ChangeGossipKey(_ context.Context, req *clusterpb.ChangeGossipKeyRequest) (*clusterpb.ChangeGossipKeyResponse, error) {
 	if req.GetActor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
-		return nil, refuse(registry.CodeAuthorization, "actor", req.GetActor().GetId(), "only an operator changes gossip keys")
+		return nil, Refuse(registry.CodeAuthorization, "actor", req.GetActor().GetId(), "only an operator changes gossip keys")
 	}
 	return s.changeGossipKeyHere(req)
 }
@@ -104,7 +43,7 @@ func (s *Server) changeGossipKeyHere(req *clusterpb.ChangeGossipKeyRequest) (*cl
 	}
 	changes := req.GetChange() != clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_NONE
 	if changes && len(req.GetKey()) != identity.GossipKeyBytes {
-		return nil, refuse(registry.CodeParameterSyntax, "key", "", "a gossip key has 32 bytes")
+		return nil, Refuse(registry.CodeParameterSyntax, "key", "", "a gossip key has 32 bytes")
 	}
 	if err := s.gossip.ChangeKey(req.GetChange(), req.GetKey()); err != nil {
 		return nil, err
@@ -134,7 +73,7 @@ func (s *Server) FollowGossipKeys(ctx context.Context) error {
 
 func (s *Server) lookForGossipKeys(ctx context.Context) {
 	leaderID, _ := s.raft.Leader()
-	if s.gossip == nil || leaderID == "" || leaderID == s.nodeID || s.gossip.hears(leaderID) {
+	if s.gossip == nil || leaderID == "" || leaderID == s.nodeID || s.gossip.IsAlive(leaderID) {
 		return
 	}
 	s.adoptGossipKeys(ctx, leaderID)
@@ -142,7 +81,7 @@ func (s *Server) lookForGossipKeys(ctx context.Context) {
 
 // adoptGossipKeys takes over the key that the node uses.
 func (s *Server) adoptGossipKeys(ctx context.Context, id string) {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
 	keys, err := s.peers.gossipKeys(ctx, id)
 	if err != nil || len(keys) == 0 || len(keys[0]) != identity.GossipKeyBytes {
@@ -171,14 +110,14 @@ type gossipRotation struct {
 // RotateGossip gives every member a new key, has each use it, and has each forget the
 // others. A step begins when the one before is done everywhere, so that every member
 // understands every other at any time; what an interrupted run left is put right first.
-func (s *adminService) RotateGossip(ctx context.Context, req *clusterpb.RotateGossipRequest) (*clusterpb.RotateGossipResponse, error) {
-	if err := checkReason(req.GetReason()); err != nil {
+func (s *AdminService) RotateGossip(ctx context.Context, req *clusterpb.RotateGossipRequest) (*clusterpb.RotateGossipResponse, error) {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	if s.gossip == nil {
-		return nil, refuse(registry.CodeStatusProhibits, "gossip", "", "gossip is switched off on this node; ask another")
+		return nil, Refuse(registry.CodeStatusProhibits, "gossip", "", "gossip is switched off on this node; ask another")
 	}
-	r := &gossipRotation{Server: s.Server, actor: operator(ctx)}
+	r := &gossipRotation{Server: s.Server, actor: CallerActor(ctx)}
 	err := s.store.View(func(tx *store.ReadTx) error {
 		for _, n := range tx.Nodes() {
 			r.nodes = append(r.nodes, n.ID)
@@ -201,7 +140,7 @@ func (s *adminService) RotateGossip(ctx context.Context, req *clusterpb.RotateGo
 		key = make([]byte, identity.GossipKeyBytes)
 		_, _ = rand.Read(key) // never fails: crypto/rand ends the process instead
 	}
-	s.log.Warn("gossip key is rotated", "operator", caller(ctx).Name, "reason", req.GetReason())
+	s.log.Warn("gossip key is rotated", "operator", Caller(ctx).Name, "reason", req.GetReason())
 	if err := r.run(ctx, key, fresh); err != nil {
 		return nil, err
 	}
@@ -281,7 +220,7 @@ func (r *gossipRotation) all(ctx context.Context, change clusterpb.GossipKeyChan
 }
 
 func (r *gossipRotation) askGossipKey(ctx context.Context, id string, req *clusterpb.ChangeGossipKeyRequest) (resp *clusterpb.ChangeGossipKeyResponse, err error) {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
 	for {
 		if resp, err = r.peers.changeGossipKey(ctx, id, req); err == nil {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+	"golang.org/x/sync/errgroup"
 
 	"cadastre/internal/durable"
 )
@@ -107,17 +108,29 @@ func (h *heardAddresses) keep(path string, members []string) error {
 	return nil
 }
 
-// hears says whether gossip hears of the node.
-func (g *Gossip) hears(id string) bool {
+// IsAlive says whether gossip hears of the node.
+func (g *Gossip) IsAlive(id string) bool {
 	return slices.ContainsFunc(g.Peers(), func(h Hint) bool { return h.NodeID == id })
 }
+
+// maxAddressQueries bounds how many nodes askAddresses asks at once.
+const maxAddressQueries = 16
 
 // askAddresses asks nodes over their other port where they gossip.
 func (g *Gossip) askAddresses(nodes []string) []string {
 	if g.cfg.AskAddress == nil {
 		return nil
 	}
-	found := askEach(nodes, g.cfg.AskAddress)
+	found := make([]string, len(nodes))
+	var asking errgroup.Group
+	asking.SetLimit(maxAddressQueries)
+	for i, id := range nodes {
+		asking.Go(func() error {
+			found[i] = g.cfg.AskAddress(id)
+			return nil
+		})
+	}
+	_ = asking.Wait() // none fails
 	return slices.DeleteFunc(found, func(address string) bool { return address == "" })
 }
 

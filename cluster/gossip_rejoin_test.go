@@ -11,9 +11,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
-
-	"cadastre/cluster/clusterpb"
-	"cadastre/cluster/identity"
 )
 
 // cutTransport loses what goes to the other side while the cut lasts.
@@ -55,7 +52,7 @@ func TestGossipHealsAfterPartition(t *testing.T) {
 	for _, id := range ids {
 		g, err := NewGossip(GossipConfig{
 			NodeID: id, ClusterID: "cluster-one", Keys: [][]byte{bytes.Repeat([]byte{7}, 32)}, Bind: addresses[id],
-			AppliedIndex: func() uint64 { return 1 }, Members: func() []string { return ids }, Log: testLog(t),
+			AppliedIndex: func() uint64 { return 1 }, Members: func() []string { return ids }, Log: Logger(t),
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -73,11 +70,11 @@ func TestGossipHealsAfterPartition(t *testing.T) {
 			cut.otherSide[address] = sideOf[other] != sideOf[id]
 		}
 		o.Transport, nodes[id] = cut, g
-		background(t, "gossip of "+id, g.Run)
+		Background(t, "gossip of "+id, g.Run)
 	}
-	eventually(t, "n1 runs", func() bool { return nodes["n1"].list.Load() != nil })
+	Eventually(t, "n1 runs", func() bool { return nodes["n1"].list.Load() != nil })
 	for _, id := range ids[1:] {
-		eventually(t, id+" joins n1", func() bool {
+		Eventually(t, id+" joins n1", func() bool {
 			list := nodes[id].list.Load()
 			if list == nil {
 				return false
@@ -96,13 +93,13 @@ func TestGossipHealsAfterPartition(t *testing.T) {
 			return true
 		}
 	}
-	eventually(t, "all hear of all", allHear(4))
+	Eventually(t, "all hear of all", allHear(4))
 	isCut.Store(true)
-	eventually(t, "each half hears of itself only", allHear(2))
+	Eventually(t, "each half hears of itself only", allHear(2))
 	halved := time.Now()
-	eventually(t, "the dead are forgotten", func() bool { return time.Since(halved) > 5*forgetDeadAfter })
+	Eventually(t, "the dead are forgotten", func() bool { return time.Since(halved) > 5*forgetDeadAfter })
 	isCut.Store(false)
-	eventually(t, "all hear of all again", allHear(4))
+	Eventually(t, "all hear of all again", allHear(4))
 }
 
 // TestGossipFindsOthersAfterRestart: a node without seeds remembers where it heard the others,
@@ -119,9 +116,9 @@ func TestGossipFindsOthersAfterRestart(t *testing.T) {
 	first := cfg
 	first.NodeID, first.Bind, first.PeersFile = "n1", a, ""
 	g1, _ := startGossip(t, first)
-	eventually(t, "n1 runs", func() bool { return len(g1.Peers()) == 1 })
+	Eventually(t, "n1 runs", func() bool { return len(g1.Peers()) == 1 })
 	g2, stop := startGossip(t, cfg)
-	eventually(t, "n2 hears n1", func() bool { _, ok := hintOf(g2, "n1"); return ok })
+	Eventually(t, "n2 hears n1", func() bool { _, ok := hintOf(g2, "n1"); return ok })
 	stop()
 	if err := g2.addresses.keep(peersFile, cfg.Members()); err != nil {
 		t.Fatal(err)
@@ -140,7 +137,7 @@ func TestGossipAsksMembersWhereTheyAre(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	first := GossipConfig{NodeID: "n1", ClusterID: "cluster-one", Keys: [][]byte{bytes.Repeat([]byte{7}, 32)}, Bind: freeUDPAndTCP(t)}
 	g1, _ := startGossip(t, first)
-	eventually(t, "n1 runs", func() bool { return g1.Address() != "" })
+	Eventually(t, "n1 runs", func() bool { return g1.Address() != "" })
 	second := first
 	second.NodeID, second.Bind = "n2", freeUDPAndTCP(t)
 	second.Members = func() []string { return []string{"n1", "n2", "n3"} }
@@ -151,25 +148,5 @@ func TestGossipAsksMembersWhereTheyAre(t *testing.T) {
 		return "" // it is down
 	}
 	g2, _ := startGossip(t, second)
-	eventually(t, "n2 hears n1", func() bool { return g2.hears("n1") })
-}
-
-// TestGossipKeyOfTheLeaderCounts: whoever has another key takes the leader's, and the leader keeps its own.
-func TestGossipKeyOfTheLeaderCounts(t *testing.T) {
-	c, all := gossipCluster(t, "n1", "n2", "n3")
-	wrong := bytes.Repeat([]byte{9}, identity.GossipKeyBytes)
-	want := all["n1"].Keys()[0]
-	for _, change := range []clusterpb.GossipKeyChange{clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_INSTALL, clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_USE, clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_RETAIN} {
-		if err := all["n2"].ChangeKey(change, wrong); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for _, id := range []string{"n1", "n2", "n3"} {
-		c.nodes[id].server.lookForGossipKeys(t.Context())
-	}
-	for id, g := range all {
-		if !bytes.Equal(g.Keys()[0], want) {
-			t.Errorf("%s does not use the leader's key", id)
-		}
-	}
+	Eventually(t, "n2 hears n1", func() bool { return g2.IsAlive("n1") })
 }

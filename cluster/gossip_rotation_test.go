@@ -22,7 +22,7 @@ func gossipCluster(t *testing.T, ids ...string) (*fakeCluster, map[string]*Gossi
 	_, _ = rand.Read(key)
 	for _, id := range ids {
 		g, err := NewGossip(GossipConfig{
-			NodeID: id, ClusterID: c.ca.ClusterID(), Keys: [][]byte{key}, KeyFile: filepath.Join(t.TempDir(), identity.GossipKeyFile),
+			NodeID: id, ClusterID: c.ca.ClusterID(), Keys: [][]byte{key}, KeyFile: keyFile(c, id),
 			Bind: "127.0.0.1:1", AppliedIndex: func() uint64 { return 1 }, Log: slog.New(slog.DiscardHandler),
 		})
 		if err != nil {
@@ -31,6 +31,11 @@ func gossipCluster(t *testing.T, ids ...string) (*fakeCluster, map[string]*Gossi
 		all[id], c.nodes[id].server.gossip = g, g
 	}
 	return c, all
+}
+
+// keyFile is where a node of gossipCluster keeps its keys.
+func keyFile(c *fakeCluster, id string) string {
+	return filepath.Join(c.dir, id+"-"+identity.GossipKeyFile)
 }
 
 // understand fails the test unless what each node encrypts can be read by each other.
@@ -73,11 +78,11 @@ func TestGossipRotationIsCutOffAnywhere(t *testing.T) {
 			}
 		}
 		asked := ids[cut%len(ids)] // not always the one that was asked first
-		conn, err := Dial(credentialsOf(t, c.ca, identity.KindOperator, "alice"), "", c.nodes[asked].address)
+		conn, err := Dial(Credentials(t, c.ca, identity.KindOperator, "alice"), "", c.nodes[asked].address)
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, err = clusterpb.NewAdminClient(conn).RotateGossip(testContext(t), &clusterpb.RotateGossipRequest{Reason: "again"})
+		_, err = clusterpb.NewAdminClient(conn).RotateGossip(Context(t), &clusterpb.RotateGossipRequest{Reason: "again"})
 		_ = conn.Close() // nothing depends on it
 		if err != nil {
 			t.Fatalf("cut off behind change %d, asked %s: %v", cut, asked, err)
@@ -87,10 +92,30 @@ func TestGossipRotationIsCutOffAnywhere(t *testing.T) {
 			if keys := g.Keys(); len(keys) != 1 || !bytes.Equal(keys[0], now) || bytes.Equal(keys[0], old) {
 				t.Errorf("cut off behind change %d: %s has %d keys", cut, id, len(keys))
 			}
-			kept, err := LoadGossipKeys(g.cfg.KeyFile)
+			kept, err := LoadGossipKeys(keyFile(c, id))
 			if err != nil || len(kept) != 1 || !bytes.Equal(kept[0], now) {
 				t.Errorf("cut off behind change %d: the file of %s has %d keys (%v)", cut, id, len(kept), err)
 			}
+		}
+	}
+}
+
+// TestGossipKeyOfTheLeaderCounts: whoever has another key takes the leader's, and the leader keeps its own.
+func TestGossipKeyOfTheLeaderCounts(t *testing.T) {
+	c, all := gossipCluster(t, "n1", "n2", "n3")
+	wrong := bytes.Repeat([]byte{9}, identity.GossipKeyBytes)
+	want := all["n1"].Keys()[0]
+	for _, change := range []clusterpb.GossipKeyChange{clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_INSTALL, clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_USE, clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_RETAIN} {
+		if err := all["n2"].ChangeKey(change, wrong); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, id := range []string{"n1", "n2", "n3"} {
+		c.nodes[id].server.lookForGossipKeys(t.Context())
+	}
+	for id, g := range all {
+		if !bytes.Equal(g.Keys()[0], want) {
+			t.Errorf("%s does not use the leader's key", id)
 		}
 	}
 }

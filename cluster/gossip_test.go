@@ -20,7 +20,7 @@ import (
 func freeUDPAndTCP(t *testing.T) string {
 	t.Helper()
 	for range 20 {
-		l := listen(t)
+		l := Listen(t)
 		address := l.Addr().String()
 		p, err := net.ListenPacket("udp", address)
 		_ = l.Close() // only probed
@@ -35,7 +35,7 @@ func freeUDPAndTCP(t *testing.T) string {
 
 func startGossip(t *testing.T, cfg GossipConfig) (g *Gossip, stop func()) {
 	t.Helper()
-	cfg.Log = testLog(t)
+	cfg.Log = Logger(t)
 	if cfg.AppliedIndex == nil {
 		cfg.AppliedIndex = func() uint64 { return 41 }
 	}
@@ -43,7 +43,7 @@ func startGossip(t *testing.T, cfg GossipConfig) (g *Gossip, stop func()) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return g, background(t, "gossip of "+cfg.NodeID, g.Run)
+	return g, Background(t, "gossip of "+cfg.NodeID, g.Run)
 }
 
 func hintOf(g *Gossip, id string) (Hint, bool) {
@@ -64,7 +64,7 @@ func TestGossipSpreadsHints(t *testing.T) {
 	g1, _ := startGossip(t, GossipConfig{NodeID: "n1", ClusterID: "cluster-one", Keys: [][]byte{key}, Bind: a, AppliedIndex: applied.Load,
 		Self: Hint{Role: "voter", RaftAddress: "10.0.0.1:1", GRPCAddress: "10.0.0.1:2", EPPAddress: "10.0.0.1:3", DNSAddress: "10.0.0.1:4"}})
 	g2, stop2 := startGossip(t, GossipConfig{NodeID: "n2", ClusterID: "cluster-one", Keys: [][]byte{key}, Bind: b, Seeds: []string{a}})
-	eventually(t, "n2 knows n1", func() bool { _, ok := hintOf(g2, "n1"); return ok })
+	Eventually(t, "n2 knows n1", func() bool { _, ok := hintOf(g2, "n1"); return ok })
 	got, _ := hintOf(g2, "n1")
 	want := Hint{NodeID: "n1", State: "alive", Role: "voter", RaftAddress: "10.0.0.1:1", GRPCAddress: "10.0.0.1:2",
 		EPPAddress: "10.0.0.1:3", DNSAddress: "10.0.0.1:4", AppliedIndex: 41}
@@ -72,10 +72,10 @@ func TestGossipSpreadsHints(t *testing.T) {
 		t.Errorf("hint %+v, want %+v", got, want)
 	}
 	applied.Store(99)
-	eventually(t, "the applied index follows", func() bool { h, _ := hintOf(g2, "n1"); return h.AppliedIndex == 99 })
-	eventually(t, "n1 knows n2", func() bool { _, ok := hintOf(g1, "n2"); return ok })
+	Eventually(t, "the applied index follows", func() bool { h, _ := hintOf(g2, "n1"); return h.AppliedIndex == 99 })
+	Eventually(t, "n1 knows n2", func() bool { _, ok := hintOf(g1, "n2"); return ok })
 	stop2()
-	eventually(t, "n1 knows that n2 left", func() bool { h, ok := hintOf(g1, "n2"); return !ok || h.State != "alive" })
+	Eventually(t, "n1 knows that n2 left", func() bool { h, ok := hintOf(g1, "n2"); return !ok || h.State != "alive" })
 	if g2.Peers() != nil {
 		t.Error("a stopped node still has hints")
 	}
@@ -85,14 +85,14 @@ func TestGossipAdmitsOnlyItsClusterAndKey(t *testing.T) {
 	key, other := bytes.Repeat([]byte{7}, 32), bytes.Repeat([]byte{8}, 32)
 	a := freeUDPAndTCP(t)
 	g1, _ := startGossip(t, GossipConfig{NodeID: "n1", ClusterID: "cluster-one", Keys: [][]byte{key}, Bind: a})
-	eventually(t, "n1 runs", func() bool { return len(g1.Peers()) == 1 })
+	Eventually(t, "n1 runs", func() bool { return len(g1.Peers()) == 1 })
 	intruders := []GossipConfig{
 		{NodeID: "n2", ClusterID: "cluster-one", Keys: [][]byte{other}, Bind: freeUDPAndTCP(t)},
 		{NodeID: "n3", ClusterID: "cluster-two", Keys: [][]byte{key}, Bind: freeUDPAndTCP(t)},
 	}
 	for _, cfg := range intruders {
 		g, _ := startGossip(t, cfg)
-		eventually(t, cfg.NodeID+" runs", func() bool { return g.list.Load() != nil })
+		Eventually(t, cfg.NodeID+" runs", func() bool { return g.list.Load() != nil })
 		if n, err := g.list.Load().Join([]string{a}); n != 0 {
 			t.Errorf("%s joined: %v", cfg.NodeID, err)
 		}
@@ -133,7 +133,7 @@ func TestGossipKeyFile(t *testing.T) {
 
 func TestGossipRefusesBadConfiguration(t *testing.T) {
 	good := GossipConfig{NodeID: "n1", ClusterID: "cluster-one", Keys: [][]byte{bytes.Repeat([]byte{1}, 32)}, Bind: "127.0.0.1:0",
-		AppliedIndex: func() uint64 { return 0 }, Log: testLog(t)}
+		AppliedIndex: func() uint64 { return 0 }, Log: Logger(t)}
 	tests := map[string]func(*GossipConfig){
 		"no key":             func(c *GossipConfig) { c.Keys = nil },
 		"bad key":            func(c *GossipConfig) { c.Keys = [][]byte{{1}} },

@@ -79,7 +79,7 @@ func (c *HashCensus) Confirm(ctx context.Context, index uint64, hash []byte) (bo
 
 // ask returns the state hash of a voter at the index, nil if it does not tell in time.
 func (c *HashCensus) ask(ctx context.Context, id string, index uint64) []byte {
-	client, err := c.Peers.client(ctx, id)
+	client, err := c.Peers.Client(ctx, id)
 	if err != nil {
 		return nil
 	}

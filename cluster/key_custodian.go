@@ -17,8 +17,8 @@ const (
 	custodyInterval = time.Second
 	// keyCallTimeout bounds one question to one voter.
 	keyCallTimeout = 2 * time.Second
-	// maxPrivateKeyOctets bounds what is taken from another voter; RSA-4096 has some 2400.
-	maxPrivateKeyOctets = 8 << 10
+	// MaxPrivateKeyBytes bounds what is taken from another voter; RSA-4096 has some 2400.
+	MaxPrivateKeyBytes = 8 << 10
 )
 
 // KeyStore keeps the private halves of zone keys on this node.
@@ -65,7 +65,7 @@ func (c *KeyCustodian) Run(ctx context.Context) error {
 	defer ticker.Stop()
 	said := make(map[string]bool) // what was warned of, so that it is said once
 	for {
-		if c.enabled() {
+		if c.Enabled() {
 			c.round(ctx, said)
 		}
 		select {
@@ -76,27 +76,31 @@ func (c *KeyCustodian) Run(ctx context.Context) error {
 	}
 }
 
-func (c *KeyCustodian) enabled() bool { return c.cfg.Keys != nil && c.cfg.Keys.Enabled() }
+// Enabled reports whether this node can keep private keys.
+func (c *KeyCustodian) Enabled() bool { return c.cfg.Keys != nil && c.cfg.Keys.Enabled() }
 
-// custody is what the state says of keys and voters.
-type custody struct {
+// Keys returns the store of private keys, which may be used only if Enabled.
+func (c *KeyCustodian) Keys() KeyStore { return c.cfg.Keys }
+
+// Custody is what the state says of keys and voters.
+type Custody struct {
 	keys    []registry.ZoneKey
-	voters  []string // all
-	isVoter bool     // this node
+	Voters  []string // all
+	IsVoter bool     // this node
 	// replicas are the others: one that voted before keeps its keys until the voters have them.
 	replicas []string
 }
 
-func (c *KeyCustodian) read() (custody, error) {
-	var out custody
+func (c *KeyCustodian) ReadCustody() (Custody, error) {
+	var out Custody
 	err := c.cfg.Store.View(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
 			out.keys = append(out.keys, tx.ZoneKeys(tld.Name)...)
 		}
 		for _, node := range tx.Nodes() {
 			if node.Role == registry.RoleVoter {
-				out.voters = append(out.voters, node.ID)
-				out.isVoter = out.isVoter || node.ID == c.cfg.NodeID
+				out.Voters = append(out.Voters, node.ID)
+				out.IsVoter = out.IsVoter || node.ID == c.cfg.NodeID
 			} else {
 				out.replicas = append(out.replicas, node.ID)
 			}
@@ -107,20 +111,20 @@ func (c *KeyCustodian) read() (custody, error) {
 }
 
 func (c *KeyCustodian) round(ctx context.Context, said map[string]bool) {
-	now, err := c.read()
+	now, err := c.ReadCustody()
 	if err != nil {
 		c.cfg.Log.Warn("could not look for keys of zones", "error", err)
 		return
 	}
 	for i := range now.keys {
 		k := &now.keys[i]
-		if k.State == registry.KeyRemoved && (now.isVoter || !c.cfg.Keys.IsShared(k)) {
+		if k.State == registry.KeyRemoved && (now.IsVoter || !c.cfg.Keys.IsShared(k)) {
 			if err := c.cfg.Keys.Delete(k); err != nil && !said[k.ID] {
 				c.cfg.Log.Error("could not delete a private key, trying on", "tld", k.TLD, "key", k.ID, "error", err)
 				said[k.ID] = true
 			}
 		}
-		if k.State == registry.KeyRemoved || !now.isVoter {
+		if k.State == registry.KeyRemoved || !now.IsVoter {
 			continue
 		}
 		if c.cfg.Keys.Has(k) {
@@ -136,7 +140,7 @@ func (c *KeyCustodian) round(ctx context.Context, said map[string]bool) {
 		delete(said, k.ID)
 		c.cfg.Log.Info("took over a key of a zone", "tld", k.TLD, "key", k.ID, "tag", k.Tag)
 	}
-	if !now.isVoter && time.Since(c.askedAt) >= surrenderInterval {
+	if !now.IsVoter && time.Since(c.askedAt) >= surrenderInterval {
 		c.askedAt = time.Now()
 		if err := c.surrender(ctx); err != nil && !said[err.Error()] {
 			c.cfg.Log.Warn("keeping private keys of zones, though this node does not vote", "error", err)
@@ -147,9 +151,9 @@ func (c *KeyCustodian) round(ctx context.Context, said map[string]bool) {
 }
 
 // fetch asks the other voters in turn, and then the nodes that may have been voters.
-func (c *KeyCustodian) fetch(ctx context.Context, now *custody, k *registry.ZoneKey) error {
-	err := refuse(registry.CodeObjectDoesNotExist, "key", k.ID, "there is no other node to ask")
-	for _, id := range slices.Concat(now.voters, now.replicas) {
+func (c *KeyCustodian) fetch(ctx context.Context, now *Custody, k *registry.ZoneKey) error {
+	err := Refuse(registry.CodeObjectDoesNotExist, "key", k.ID, "there is no other node to ask")
+	for _, id := range slices.Concat(now.Voters, now.replicas) {
 		if id == c.cfg.NodeID {
 			continue
 		}
@@ -166,17 +170,17 @@ func (c *KeyCustodian) fetch(ctx context.Context, now *custody, k *registry.Zone
 
 // holders returns which voters have which keys, as far as they answer.
 func (c *KeyCustodian) holders(ctx context.Context) (map[string][]string, int, error) {
-	now, err := c.read()
+	now, err := c.ReadCustody()
 	if err != nil {
 		return nil, 0, err
 	}
-	holders, _ := c.ask(ctx, &now, now.voters)
-	return holders, len(now.voters), nil
+	holders, _ := c.AskHolders(ctx, &now, now.Voters)
+	return holders, len(now.Voters), nil
 }
 
-// ask returns which of the nodes have which keys, by the key's id, and how many answered. One that does not answer
+// AskHolders returns which of the nodes have which keys, by the key's id, and how many answered. One that does not answer
 // counts as having none.
-func (c *KeyCustodian) ask(ctx context.Context, now *custody, nodes []string) (holders map[string][]string, answered int) {
+func (c *KeyCustodian) AskHolders(ctx context.Context, now *Custody, nodes []string) (holders map[string][]string, answered int) {
 	answers, errs := make([][]string, len(nodes)), make([]error, len(nodes))
 	var asking sync.WaitGroup
 	for i, id := range nodes {
@@ -201,7 +205,7 @@ func (c *KeyCustodian) ask(ctx context.Context, now *custody, nodes []string) (h
 
 // held lists the keys that are here.
 func (c *KeyCustodian) held(keys []registry.ZoneKey) (ids []string) {
-	if !c.enabled() {
+	if !c.Enabled() {
 		return nil
 	}
 	for i := range keys {
@@ -220,12 +224,12 @@ func (c *KeyCustodian) HeldByMajority(ctx context.Context, id string) bool {
 
 // IsLost says of a key whether no voter has it, as a majority of them says.
 func (c *KeyCustodian) IsLost(ctx context.Context, id string) bool {
-	now, err := c.read()
+	now, err := c.ReadCustody()
 	if err != nil {
 		return false
 	}
-	holders, answered := c.ask(ctx, &now, now.voters)
-	return answered > len(now.voters)/2 && len(holders[id]) == 0
+	holders, answered := c.AskHolders(ctx, &now, now.Voters)
+	return answered > len(now.Voters)/2 && len(holders[id]) == 0
 }
 
 // fetchKey and keysHeld are the calls KeyFetch and KeyHeld of the Peer service.
@@ -233,7 +237,7 @@ func (c *KeyCustodian) IsLost(ctx context.Context, id string) bool {
 func (p *Peers) fetchKey(ctx context.Context, nodeID string, k *registry.ZoneKey) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, keyCallTimeout)
 	defer cancel()
-	client, err := p.client(ctx, nodeID)
+	client, err := p.Client(ctx, nodeID)
 	if err != nil {
 		return nil, err
 	}
@@ -241,8 +245,8 @@ func (p *Peers) fetchKey(ctx context.Context, nodeID string, k *registry.ZoneKey
 	if err != nil {
 		return nil, clusterpb.ErrorFromStatus(err)
 	}
-	if len(resp.GetPrivateKey()) > maxPrivateKeyOctets {
-		return nil, refuse(registry.CodeParameterRange, "key", k.ID, "the answer is longer than any key")
+	if len(resp.GetPrivateKey()) > MaxPrivateKeyBytes {
+		return nil, Refuse(registry.CodeParameterRange, "key", k.ID, "the answer is longer than any key")
 	}
 	return resp.GetPrivateKey(), nil
 }
@@ -250,7 +254,7 @@ func (p *Peers) fetchKey(ctx context.Context, nodeID string, k *registry.ZoneKey
 func (p *Peers) keysHeld(ctx context.Context, nodeID string) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, keyCallTimeout)
 	defer cancel()
-	client, err := p.client(ctx, nodeID)
+	client, err := p.Client(ctx, nodeID)
 	if err != nil {
 		return nil, err
 	}
@@ -261,10 +265,10 @@ func (p *Peers) keysHeld(ctx context.Context, nodeID string) ([]string, error) {
 // requireVoter refuses unless the caller is a voter by the newest state: nobody else is to get
 // private keys.
 func (s *Server) requireVoter(ctx context.Context) error {
-	return s.readNewest(ctx, func(tx *store.ReadTx) error {
-		id := caller(ctx).Name
+	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		id := Caller(ctx).Name
 		if node, known := tx.Node(id); !known || node.Role != registry.RoleVoter {
-			return refuse(registry.CodeAuthorization, "node", id, "keys of zones are for voters only")
+			return Refuse(registry.CodeAuthorization, "node", id, "keys of zones are for voters only")
 		}
 		return nil
 	})
@@ -275,10 +279,10 @@ func (s *peerService) KeyFetch(ctx context.Context, req *clusterpb.KeyFetchReque
 	if err := s.requireVoter(ctx); err != nil {
 		return nil, err
 	}
-	if !s.custodian.enabled() {
-		return nil, refuse(registry.CodeObjectDoesNotExist, "key", req.GetId(), "this node keeps no keys")
+	if !s.custodian.Enabled() {
+		return nil, Refuse(registry.CodeObjectDoesNotExist, "key", req.GetId(), "this node keeps no keys")
 	}
-	now, err := s.custodian.read()
+	now, err := s.custodian.ReadCustody()
 	if err != nil {
 		return nil, err
 	}
@@ -286,22 +290,25 @@ func (s *peerService) KeyFetch(ctx context.Context, req *clusterpb.KeyFetchReque
 		return k.ID == req.GetId() && string(k.TLD) == req.GetTld() && k.State != registry.KeyRemoved
 	})
 	if at < 0 || !s.custodian.cfg.Keys.Has(&now.keys[at]) {
-		return nil, refuse(registry.CodeObjectDoesNotExist, "key", req.GetId(), "the key is not on this node")
+		return nil, Refuse(registry.CodeObjectDoesNotExist, "key", req.GetId(), "the key is not on this node")
 	}
 	private, err := s.custodian.cfg.Keys.Private(&now.keys[at])
 	if err != nil {
 		return nil, err
 	}
-	s.log.Info("gave a key of a zone to another voter", "tld", req.GetTld(), "key", req.GetId(), "to", caller(ctx).Name)
+	s.log.Info("gave a key of a zone to another voter", "tld", req.GetTld(), "key", req.GetId(), "to", Caller(ctx).Name)
 	return &clusterpb.KeyFetchResponse{PrivateKey: private}, nil
 }
 
 // KeyHeld lists the keys that are here, for any member: their ids are in the state, and a node that
 // votes no more deletes its own only when the voters have them.
 func (s *peerService) KeyHeld(context.Context, *clusterpb.KeyHeldRequest) (*clusterpb.KeyHeldResponse, error) {
-	now, err := s.custodian.read()
+	now, err := s.custodian.ReadCustody()
 	if err != nil {
 		return nil, err
 	}
 	return &clusterpb.KeyHeldResponse{Ids: s.custodian.held(now.keys)}, nil
 }
+
+// keepsKeys says whether this node can keep private keys of zones.
+func (c *KeyCustodian) keepsKeys() bool { return c.cfg.Keys != nil && c.cfg.Keys.Enabled() }

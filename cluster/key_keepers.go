@@ -9,12 +9,9 @@ import (
 	"cadastre/store"
 )
 
-// keepsKeys says whether this node can keep private keys of zones.
-func (c *KeyCustodian) keepsKeys() bool { return c.cfg.Keys != nil && c.cfg.Keys.Enabled() }
-
 // requireKeepers refuses to begin signing a zone while a voter says that it cannot keep keys: with that one as leader the zone
 // would stand still, and names would be charged that nobody can look up. The state machine cannot know what nodes have.
-func (s *Server) requireKeepers(ctx context.Context, put *fsmpb.TLDPut) error {
+func (s *RegistryService) requireKeepers(ctx context.Context, put *fsmpb.TLDPut) error {
 	if registry.Denial(put.GetPolicy().GetSigning().GetDenial()) == registry.DenialNone {
 		return nil
 	}
@@ -27,18 +24,18 @@ func (s *Server) requireKeepers(ctx context.Context, put *fsmpb.TLDPut) error {
 	if err != nil || isSigned {
 		return err
 	}
-	members, err := s.knownMembers("")
+	members, err := s.KnownMembers("")
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*statusTimeout) // who does not answer is no reason
+	ctx, cancel := context.WithTimeout(ctx, 2*StatusTimeout) // who does not answer is no reason
 	defer cancel()
 	for _, m := range members {
 		if !m.GetVotes() {
 			continue
 		}
-		if status := s.askMember(ctx, m); status != nil && status.KeepsKeys != nil && !status.GetKeepsKeys() {
-			return refuse(registry.CodeStatusProhibits, "signing.denial", "", fmt.Sprintf(
+		if status := s.QueryMember(ctx, m); status != nil && status.KeepsKeys != nil && !status.GetKeepsKeys() {
+			return Refuse(registry.CodeStatusProhibits, "signing.denial", "", fmt.Sprintf(
 				"the voter %s cannot keep the zone's keys: make a seal key there (cadastre key new-seal), name it in keys.seal_file of its configuration and start it again; or leave the zone unsigned for now (denial = 'none')", m.GetId()))
 		}
 	}

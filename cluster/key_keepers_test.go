@@ -12,19 +12,19 @@ import (
 // TestSigningNeedsVotersThatKeepKeys: a zone does not begin to be signed while a voter has no seal key; one that is signed
 // already can still be changed.
 func TestSigningNeedsVotersThatKeepKeys(t *testing.T) {
-	c := startFakeCluster(t, "n1", "n1", "n2", "n3")
-	server := c.nodes["n1"].server
+	c := startServing(t, "n1", "n1", "n2", "n3")
+	service := c.nodes["n1"].service
 	signed := func(name string) *fsmpb.TLDPut {
 		return &fsmpb.TLDPut{Name: name, Policy: &fsmpb.TLDPolicy{Signing: &fsmpb.SigningPolicy{Denial: uint32(registry.DenialNSEC3)}}}
 	}
-	if err := server.requireKeepers(t.Context(), signed("example")); err != nil {
+	if err := service.requireKeepers(t.Context(), signed("example")); err != nil {
 		t.Errorf("all voters keep keys: %v", err)
 	}
 	c.nodes["n3"].keys.off = true
-	if err := server.requireKeepers(t.Context(), signed("example")); err == nil || !strings.Contains(err.Error(), "voter n3") || !strings.Contains(err.Error(), "cadastre key new-seal") {
+	if err := service.requireKeepers(t.Context(), signed("example")); err == nil || !strings.Contains(err.Error(), "voter n3") || !strings.Contains(err.Error(), "cadastre key new-seal") {
 		t.Errorf("n3 has no seal key: %v, want a refusal that names the node and the step", err)
 	}
-	if err := server.requireKeepers(t.Context(), &fsmpb.TLDPut{Name: "example", Policy: &fsmpb.TLDPolicy{}}); err != nil {
+	if err := service.requireKeepers(t.Context(), &fsmpb.TLDPut{Name: "example", Policy: &fsmpb.TLDPolicy{}}); err != nil {
 		t.Errorf("an unsigned zone: %v", err)
 	}
 	err := c.nodes["n1"].store.Update(func(tx *store.Tx) error {
@@ -35,7 +35,7 @@ func TestSigningNeedsVotersThatKeepKeys(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := server.requireKeepers(t.Context(), signed("example")); err != nil {
+	if err := service.requireKeepers(t.Context(), signed("example")); err != nil {
 		t.Errorf("a zone that is signed already: %v", err)
 	}
 }

@@ -35,21 +35,21 @@ func (c *KeyCustodian) ownCopies(keys []registry.ZoneKey) (own []registry.ZoneKe
 // copy that is gone cannot be brought back, so that neither the role of this node nor what its
 // state says of the others is enough.
 func (c *KeyCustodian) surrender(ctx context.Context) error {
-	now, err := c.read()
+	now, err := c.ReadCustody()
 	if err != nil || len(c.ownCopies(now.keys)) == 0 {
 		return err
 	}
 	if err := c.cfg.Newest(ctx); err != nil {
 		return err
 	}
-	if now, err = c.read(); err != nil || now.isVoter {
+	if now, err = c.ReadCustody(); err != nil || now.IsVoter {
 		return err
 	}
-	holders, _ := c.ask(ctx, &now, now.voters)
+	holders, _ := c.AskHolders(ctx, &now, now.Voters)
 	var errs []error
 	for _, k := range c.ownCopies(now.keys) {
-		if len(holders[k.ID]) <= len(now.voters)/2 {
-			errs = append(errs, fmt.Errorf("key %d of %s is on %d of %d voters: set \"keys.seal_file\" on the others", k.Tag, k.TLD, len(holders[k.ID]), len(now.voters)))
+		if len(holders[k.ID]) <= len(now.Voters)/2 {
+			errs = append(errs, fmt.Errorf("key %d of %s is on %d of %d voters: set \"keys.seal_file\" on the others", k.Tag, k.TLD, len(holders[k.ID]), len(now.Voters)))
 			continue
 		}
 		if err := c.cfg.Keys.Discard(&k); err != nil {
@@ -72,7 +72,7 @@ func (s *Server) keysWithout(ctx context.Context, node *registry.Node) error {
 			return err
 		}
 		if time.Now().After(until) {
-			return refuse(registry.CodeStatusProhibits, "node", node.ID, "it may have the last copies of private keys: "+strings.Join(lacking, "; ")+
+			return Refuse(registry.CodeStatusProhibits, "node", node.ID, "it may have the last copies of private keys: "+strings.Join(lacking, "; ")+
 				`. Set "keys.seal_file" on the voters that lack them, or replace the keys with: cadastre key roll`)
 		}
 		if err := pause.For(ctx, answerRetry); err != nil {
@@ -84,17 +84,17 @@ func (s *Server) keysWithout(ctx context.Context, node *registry.Node) error {
 // lackingWithout names the keys that too few voters would have without the node. A voter that
 // does not answer may have them all. A retiring key signs nothing more.
 func (c *KeyCustodian) lackingWithout(ctx context.Context, node *registry.Node) (lacking []string, err error) {
-	now, err := c.read()
+	now, err := c.ReadCustody()
 	if err != nil || len(now.keys) == 0 {
 		return nil, err
 	}
-	staying := slices.DeleteFunc(slices.Clone(now.voters), func(id string) bool { return id == node.ID })
+	staying := slices.DeleteFunc(slices.Clone(now.Voters), func(id string) bool { return id == node.ID })
 	own, askErr := c.held(now.keys), error(nil)
 	if node.ID != c.cfg.NodeID {
 		own, askErr = c.cfg.Peers.keysHeld(ctx, node.ID)
 	}
 	mayHaveAll := askErr != nil && node.Role == registry.RoleVoter
-	holders, _ := c.ask(ctx, &now, staying)
+	holders, _ := c.AskHolders(ctx, &now, staying)
 	for _, k := range now.keys {
 		if k.State == registry.KeyRemoved || k.State == registry.KeyRetiring || !mayHaveAll && !slices.Contains(own, k.ID) || len(holders[k.ID]) > len(staying)/2 {
 			continue

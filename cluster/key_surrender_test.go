@@ -76,7 +76,7 @@ func TestReplicaKeepsTheLastKey(t *testing.T) {
 	n3.keys.set(key.ID, true)
 	round := func() bool {
 		n3.custodian.askedAt = time.Time{}
-		n3.custodian.round(testContext(t), map[string]bool{})
+		n3.custodian.round(Context(t), map[string]bool{})
 		return n3.keys.Has(key)
 	}
 	if !round() {
@@ -87,7 +87,7 @@ func TestReplicaKeepsTheLastKey(t *testing.T) {
 		t.Fatal("the replica deleted its private half while one voter of two had another")
 	}
 	c.nodes["n2"].keys.set(key.ID, true)
-	eventually(t, "the replica gives up what all voters have", func() bool { return !round() })
+	Eventually(t, "the replica gives up what all voters have", func() bool { return !round() })
 }
 
 // TestNodeWithTheLastKeyStaysVoter: of three voters only n3 has the private half.
@@ -95,7 +95,7 @@ func TestNodeWithTheLastKeyStaysVoter(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	c, key := signedFakeCluster(t, func(*store.Tx) {})
 	c.nodes["n3"].keys.set(key.ID, true)
-	conn, err := Dial(credentialsOf(t, c.ca, identity.KindOperator, "alice"), "n1", c.nodes["n1"].address)
+	conn, err := Dial(Credentials(t, c.ca, identity.KindOperator, "alice"), "n1", c.nodes["n1"].address)
 	if err != nil {
 		t.Fatal(err)
 	}

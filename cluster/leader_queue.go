@@ -19,7 +19,7 @@ const (
 	// maxForwardedCommands and maxForwardedBytes bound one call well below what a message
 	// may hold.
 	maxForwardedCommands = 512
-	maxForwardedBytes    = maxMessageBytes / 2
+	maxForwardedBytes    = MaxMessageBytes / 2
 	// maxWaitingCommands bounds what waits for a call; at thousands of commands a second it
 	// is a second or two, past which a refusal serves the client better.
 	maxWaitingCommands = 8192

@@ -32,7 +32,7 @@ func TestProposalsShareCalls(t *testing.T) {
 		return outcomes
 	}
 	var workers sync.WaitGroup
-	ctx, cancel := context.WithCancel(testContext(t))
+	ctx, cancel := context.WithCancel(Context(t))
 	for range leaderCalls {
 		workers.Go(func() { ps.work(ctx, send) })
 	}
@@ -55,10 +55,10 @@ func TestProposalsShareCalls(t *testing.T) {
 	}
 	for i := range leaderCalls { // one at a time, so that each worker has one
 		propose(i, i+1)
-		eventually(t, "the call is under way", func() bool { return calls() == i+1 })
+		Eventually(t, "the call is under way", func() bool { return calls() == i+1 })
 	}
 	propose(leaderCalls, count)
-	eventually(t, "the others wait", func() bool {
+	Eventually(t, "the others wait", func() bool {
 		ps.mu.Lock()
 		defer ps.mu.Unlock()
 		return len(ps.waiting) == count-leaderCalls
@@ -98,25 +98,25 @@ func TestProposalsTakeWhatFitsAndHasOneLeader(t *testing.T) {
 
 func TestProposalsTellUnsentFromSent(t *testing.T) {
 	ps := &leaderQueue{wake: make(chan struct{}, leaderCalls)}
-	ended, cancel := context.WithCancel(testContext(t))
+	ended, cancel := context.WithCancel(Context(t))
 	cancel()
 	if _, err := ps.carry(ended, "n1", &fsmpb.Command{}); !errors.Is(err, registry.CodeUnavailable) {
 		t.Errorf("not sent: %v", err)
 	}
-	ctx, cancel := context.WithCancel(testContext(t))
+	ctx, cancel := context.WithCancel(Context(t))
 	done := make(chan error, 1)
 	go func() {
 		_, err := ps.carry(ctx, "n1", &fsmpb.Command{})
 		done <- err
 	}()
 	var batch []*forwarded
-	eventually(t, "it waits", func() bool { batch = ps.take(); return len(batch) == 1 })
+	Eventually(t, "it waits", func() bool { batch = ps.take(); return len(batch) == 1 })
 	cancel()
 	if err := <-done; classify(err) != outcomeMaybe {
 		t.Errorf("sent: %v", err)
 	}
 	ps.close()
-	if _, err := ps.carry(testContext(t), "n1", &fsmpb.Command{}); !errors.Is(err, registry.CodeUnavailable) {
+	if _, err := ps.carry(Context(t), "n1", &fsmpb.Command{}); !errors.Is(err, registry.CodeUnavailable) {
 		t.Errorf("closed: %v", err)
 	}
 }

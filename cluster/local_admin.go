@@ -96,22 +96,22 @@ func (c *localConn) Invoke(ctx context.Context, method string, request, reply an
 		if known.MethodName != path.Base(method) {
 			continue
 		}
-		response, err := known.Handler(&adminService{Server: c.server}, c.context(ctx), func(m any) error { return copyMessage(m, request) }, c.server.unary)
+		response, err := known.Handler(c.server.admin, c.context(ctx), func(m any) error { return copyMessage(m, request) }, c.server.unary)
 		if err != nil {
 			return clusterpb.ErrorFromStatus(err)
 		}
 		return copyMessage(reply, response)
 	}
-	return refuse(registry.CodeUnimplementedOption, "method", method, "there is no such call")
+	return Refuse(registry.CodeUnimplementedOption, "method", method, "there is no such call")
 }
 
 // NewStream makes a call that has one request and many answers. It runs until they are read or ctx ends.
 func (c *localConn) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, _ ...grpc.CallOption) (grpc.ClientStream, error) {
 	if desc.ClientStreams {
-		return nil, refuse(registry.CodeUnimplementedOption, "method", method, "this call needs a connection")
+		return nil, Refuse(registry.CodeUnimplementedOption, "method", method, "this call needs a connection")
 	}
 	return &localStream{ctx: c.context(ctx), answers: make(chan proto.Message), serve: func(stream grpc.ServerStream) error {
-		return c.server.stream(&adminService{Server: c.server}, stream, &grpc.StreamServerInfo{FullMethod: method, IsServerStream: true}, desc.Handler)
+		return c.server.stream(c.server.admin, stream, &grpc.StreamServerInfo{FullMethod: method, IsServerStream: true}, desc.Handler)
 	}}, nil
 }
 

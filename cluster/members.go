@@ -13,24 +13,24 @@ import (
 )
 
 const (
-	// statusTimeout bounds asking one node; `cluster members` should not hang on a dead one.
-	statusTimeout = 2 * time.Second
+	// StatusTimeout bounds asking one node; `cluster members` should not hang on a dead one.
+	StatusTimeout = 2 * time.Second
 )
 
 // Members lists the nodes of the state and of the Raft configuration, with what gossip and
 // the nodes themselves say. It needs no leader.
-func (s *adminService) Members(ctx context.Context, req *clusterpb.MembersRequest) (*clusterpb.MembersResponse, error) {
+func (s *AdminService) Members(ctx context.Context, req *clusterpb.MembersRequest) (*clusterpb.MembersResponse, error) {
 	leaderID, _ := s.raft.Leader()
 	out := &clusterpb.MembersResponse{ClusterId: s.creds.ClusterID(), AnsweredBy: s.nodeID, LeaderId: leaderID}
 	var err error
-	if out.Members, err = s.knownMembers(leaderID); err != nil {
+	if out.Members, err = s.KnownMembers(leaderID); err != nil {
 		return nil, err
 	}
 	told := askEach(out.Members, func(m *clusterpb.Member) *clusterpb.StatusResponse { // nil: no answer
 		if m.Id != s.nodeID && req.GetLocal() {
 			return nil
 		}
-		return s.askMember(ctx, m)
+		return s.QueryMember(ctx, m)
 	})
 	var leader *clusterpb.StatusResponse
 	for i, m := range out.Members {
@@ -93,8 +93,8 @@ func noteClones(out *clusterpb.MembersResponse, clones []*clusterpb.RefusedClone
 	}
 }
 
-// knownMembers joins the three sources by node id, in the order of the ids.
-func (s *Server) knownMembers(leaderID string) ([]*clusterpb.Member, error) {
+// KnownMembers joins the three sources by node id, in the order of the ids.
+func (s *Server) KnownMembers(leaderID string) ([]*clusterpb.Member, error) {
 	byID := map[string]*clusterpb.Member{}
 	member := func(id string) *clusterpb.Member {
 		if byID[id] == nil {
@@ -112,7 +112,7 @@ func (s *Server) knownMembers(leaderID string) ([]*clusterpb.Member, error) {
 	}
 	for _, n := range nodes {
 		m := member(n.ID)
-		m.Role, m.RaftAddress, m.GrpcAddress, m.JoinedAtMs = uint32(n.Role), n.RaftAddress, n.GRPCAddress, unixMilli(n.JoinedAt)
+		m.Role, m.RaftAddress, m.GrpcAddress, m.JoinedAtMs = uint32(n.Role), n.RaftAddress, n.GRPCAddress, UnixMilli(n.JoinedAt)
 	}
 	servers, err := s.raft.Servers()
 	if err != nil {
@@ -135,9 +135,9 @@ func (s *Server) knownMembers(leaderID string) ([]*clusterpb.Member, error) {
 	return list, nil
 }
 
-// askMember fills in what the node itself says, and returns all of it; nil if it does not answer.
-func (s *Server) askMember(ctx context.Context, m *clusterpb.Member) *clusterpb.StatusResponse {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+// QueryMember fills in what the node itself says, and returns all of it; nil if it does not answer.
+func (s *Server) QueryMember(ctx context.Context, m *clusterpb.Member) *clusterpb.StatusResponse {
+	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
 	var (
 		status *clusterpb.StatusResponse

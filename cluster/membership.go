@@ -45,7 +45,7 @@ func (s *Server) addMemberHere(ctx context.Context, nodeID string) error {
 		return err
 	}
 	if node == nil {
-		return refuse(registry.CodeObjectDoesNotExist, "node", nodeID, "the state knows no such node")
+		return Refuse(registry.CodeObjectDoesNotExist, "node", nodeID, "the state knows no such node")
 	}
 	at := slices.IndexFunc(servers, func(sv raftnode.Server) bool { return sv.ID == nodeID })
 	if at >= 0 && servers[at].Address == node.RaftAddress {
@@ -92,10 +92,10 @@ func (s *Server) removeMemberHere(ctx context.Context, req *clusterpb.RemoveMemb
 	}
 	at := slices.IndexFunc(servers, func(sv raftnode.Server) bool { return sv.ID == nodeID })
 	if node == nil && at < 0 {
-		return nil, refuse(registry.CodeObjectDoesNotExist, "node", nodeID, "the cluster has no such node")
+		return nil, Refuse(registry.CodeObjectDoesNotExist, "node", nodeID, "the cluster has no such node")
 	}
 	if at >= 0 && votes(servers[at]) && countVoters(servers) == 1 {
-		return nil, refuse(registry.CodeStatusProhibits, "node", nodeID, "the only voter cannot be removed")
+		return nil, Refuse(registry.CodeStatusProhibits, "node", nodeID, "the only voter cannot be removed")
 	}
 	if at >= 0 && votes(servers[at]) {
 		if err := s.quorumWithout(ctx, servers, nodeID); err != nil {
@@ -111,7 +111,7 @@ func (s *Server) removeMemberHere(ctx context.Context, req *clusterpb.RemoveMemb
 		return nil, s.stepAside(ctx)
 	}
 	// The address is needed after the state has forgotten it.
-	client, dialErr := s.peers.client(ctx, nodeID)
+	client, dialErr := s.peers.Client(ctx, nodeID)
 	if node != nil {
 		if err := s.forgetNode(ctx, req); err != nil {
 			return nil, err
@@ -190,7 +190,7 @@ func (s *Server) transferLeaderHere(ctx context.Context, toID string) error {
 	}
 	isVoter := func(sv raftnode.Server) bool { return votes(sv) && (sv.ID == toID || toID == "" && sv.ID != s.nodeID) }
 	if toID != s.nodeID && !slices.ContainsFunc(servers, isVoter) {
-		return refuse(registry.CodeStatusProhibits, "node", toID, "there is no such other voter to lead")
+		return Refuse(registry.CodeStatusProhibits, "node", toID, "there is no such other voter to lead")
 	}
 	if toID == s.nodeID {
 		return nil
@@ -211,13 +211,13 @@ func (s *Server) refuseShortOfDisk(ctx context.Context, toID string) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
 	to, err := s.peers.Status(ctx, toID)
 	if err != nil || diskOfStatus(to) <= diskOfStatus(own) {
 		return nil
 	}
-	return refuse(registry.CodeStatusProhibits, "node", toID, fmt.Sprintf(
+	return Refuse(registry.CodeStatusProhibits, "node", toID, fmt.Sprintf(
 		"only %d MiB are free on its disk, so that it would hand leadership back at once: make room there first", to.GetDiskFreeBytes()>>20))
 }
 

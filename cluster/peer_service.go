@@ -31,9 +31,9 @@ type peerService struct {
 func (s *peerService) Propose(ctx context.Context, req *clusterpb.ProposeRequest) (*clusterpb.ProposeResponse, error) {
 	commands := req.GetCommands()
 	if len(commands) > maxForwardedCommands {
-		return nil, refuse(registry.CodeParameterRange, "commands", fmt.Sprint(len(commands)), "too many commands in one call")
+		return nil, Refuse(registry.CodeParameterRange, "commands", fmt.Sprint(len(commands)), "too many commands in one call")
 	}
-	if err := requireOwnSteps(caller(ctx).Name, commands); err != nil {
+	if err := requireOwnSteps(Caller(ctx).Name, commands); err != nil {
 		return nil, err
 	}
 	waits := make([]func(context.Context) (*fsmpb.Result, error), len(commands))
@@ -54,7 +54,7 @@ func (s *peerService) Propose(ctx context.Context, req *clusterpb.ProposeRequest
 func (s *peerService) submitForwarded(command *fsmpb.Command) (wait func(ctx context.Context) (*fsmpb.Result, error)) {
 	var err error
 	if command.GetRequestId() == nil {
-		err = refuse(registry.CodeParameterMissing, "request_id", "", "a forwarded command needs its request id")
+		err = Refuse(registry.CodeParameterMissing, "request_id", "", "a forwarded command needs its request id")
 	} else {
 		err = mayPropose(command)
 	}
@@ -75,8 +75,8 @@ func (s *peerService) ReadIndex(ctx context.Context, _ *clusterpb.ReadIndexReque
 
 // ConfirmTerm answers a leader, which can only ask for itself.
 func (s *peerService) ConfirmTerm(ctx context.Context, req *clusterpb.ConfirmTermRequest) (*clusterpb.ConfirmTermResponse, error) {
-	if id := caller(ctx); id.Name != req.GetLeaderId() {
-		return nil, refuse(registry.CodeAuthorization, "leader_id", req.GetLeaderId(), "a node can ask for itself only")
+	if id := Caller(ctx); id.Name != req.GetLeaderId() {
+		return nil, Refuse(registry.CodeAuthorization, "leader_id", req.GetLeaderId(), "a node can ask for itself only")
 	}
 	if err := s.raft.AnswerConfirmTerm(req.GetLeaderId(), req.GetTerm()); err != nil {
 		return nil, err
@@ -88,8 +88,8 @@ func (s *peerService) ConfirmTerm(ctx context.Context, req *clusterpb.ConfirmTer
 // use the same token again, because the first answer may have been lost.
 func (s *peerService) Join(ctx context.Context, req *clusterpb.JoinRequest) (*clusterpb.JoinResponse, error) {
 	node := req.GetNode()
-	if id := caller(ctx); id.Name != node.GetId() {
-		return nil, refuse(registry.CodeAuthorization, "node", node.GetId(), "the node id is not that of the certificate")
+	if id := Caller(ctx); id.Name != node.GetId() {
+		return nil, Refuse(registry.CodeAuthorization, "node", node.GetId(), "the node id is not that of the certificate")
 	}
 	if err := checkHostPort("raft_address", node.GetRaftAddress()); err != nil {
 		return nil, err
@@ -98,7 +98,7 @@ func (s *peerService) Join(ctx context.Context, req *clusterpb.JoinRequest) (*cl
 		return nil, err
 	}
 	if len(req.GetToken()) == 0 || len(req.GetToken()) > maxTokenChars {
-		return nil, refuse(registry.CodeParameterSyntax, "token", "", "want a join token")
+		return nil, Refuse(registry.CodeParameterSyntax, "token", "", "want a join token")
 	}
 	sum := sha256.Sum256([]byte(req.GetToken()))
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
@@ -136,7 +136,7 @@ func (s *peerService) AddMember(ctx context.Context, req *clusterpb.AddMemberReq
 // RemoveMember works on the leader only.
 func (s *peerService) RemoveMember(ctx context.Context, req *clusterpb.RemoveMemberRequest) (*clusterpb.RemoveMemberResponse, error) {
 	if req.GetActor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
-		return nil, refuse(registry.CodeAuthorization, "actor", req.GetActor().GetId(), "only an operator removes nodes")
+		return nil, Refuse(registry.CodeAuthorization, "actor", req.GetActor().GetId(), "only an operator removes nodes")
 	}
 	return s.removeMemberHere(ctx, req)
 }
@@ -152,9 +152,9 @@ func (s *peerService) TransferLeader(ctx context.Context, req *clusterpb.Transfe
 // Removed is the notice that this node was removed.
 func (s *peerService) Removed(ctx context.Context, req *clusterpb.RemovedRequest) (*clusterpb.RemovedResponse, error) {
 	if req.GetNodeId() != s.nodeID {
-		return nil, refuse(registry.CodeParameterPolicy, "node_id", req.GetNodeId(), "the notice is for another node")
+		return nil, Refuse(registry.CodeParameterPolicy, "node_id", req.GetNodeId(), "the notice is for another node")
 	}
-	s.log.Warn("this node was removed from the cluster", "told_by", caller(ctx).Name, "reason", req.GetReason())
+	s.log.Warn("this node was removed from the cluster", "told_by", Caller(ctx).Name, "reason", req.GetReason())
 	s.onRemoved(req.GetReason())
 	return &clusterpb.RemovedResponse{}, nil
 }
@@ -196,4 +196,19 @@ func (s *Server) statusAbout(nodeID string) (*clusterpb.StatusResponse, error) {
 		return nil
 	})
 	return resp, err
+}
+
+// requireOwnSteps refuses what a node says of deposits in the name of another.
+func requireOwnSteps(nodeID string, commands []*fsmpb.Command) error {
+	for _, command := range commands {
+		if step := command.GetEscrowStep(); step != nil && step.GetNode() != nodeID {
+			return Refuse(registry.CodeAuthorization, "node", step.GetNode(), "a node can speak for itself only")
+		}
+	}
+	return nil
+}
+
+// LastHour tells this node's figures and events.
+func (s *peerService) LastHour(context.Context, *clusterpb.LastHourRequest) (*clusterpb.NodeHour, error) {
+	return s.recorder.Hour(time.Now()), nil
 }

@@ -30,9 +30,9 @@ const (
 	dialTimeout = time.Second
 	// reachTimeout bounds a node's attempt to connect to another by Raft and then here.
 	reachTimeout = 8 * time.Second
-	// maxMessageBytes is above the largest legal command and result; what streams stays far
+	// MaxMessageBytes is above the largest legal command and result; what streams stays far
 	// below it.
-	maxMessageBytes = 1 << 20
+	MaxMessageBytes = 1 << 20
 	// maxHeaderListBytes bounds the metadata of a call; there is next to none.
 	maxHeaderListBytes = 16 << 10
 	// A silent connection is probed after keepaliveTime and given up keepaliveTimeout later;
@@ -121,7 +121,7 @@ func dialNoting(creds *identity.Credentials, nodeID, address string, trouble *di
 			Backoff:           backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second},
 			MinConnectTimeout: dialTimeout,
 		}),
-		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessageBytes), grpc.MaxCallSendMsgSize(maxMessageBytes)),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(MaxMessageBytes), grpc.MaxCallSendMsgSize(MaxMessageBytes)),
 		grpc.WithUnaryInterceptor(callInParts),
 		grpc.WithStreamInterceptor(streamInParts),
 		grpc.WithMaxHeaderListSize(maxHeaderListBytes),
@@ -133,9 +133,9 @@ func dialNoting(creds *identity.Credentials, nodeID, address string, trouble *di
 	return conn, nil
 }
 
-// client returns a client over a connection that is up, or a *notConnectedError. A caller that
+// Client returns a client over a connection that is up, or a *notConnectedError. A caller that
 // gives up leaves a connection that is still being made to the others, who wait for it too.
-func (p *Peers) client(ctx context.Context, nodeID string) (clusterpb.PeerClient, error) {
+func (p *Peers) Client(ctx context.Context, nodeID string) (clusterpb.PeerClient, error) {
 	c, err := p.cached(nodeID)
 	if err != nil {
 		return nil, err
@@ -259,7 +259,7 @@ func awaitReady(ctx context.Context, conn *grpc.ClientConn) error {
 
 // Propose asks node nodeID, the leader, to commit commands, and returns an outcome for each.
 func (p *Peers) Propose(ctx context.Context, nodeID string, commands []*fsmpb.Command) ([]outcomeOf, error) {
-	client, err := p.client(ctx, nodeID)
+	client, err := p.Client(ctx, nodeID)
 	if err != nil {
 		return nil, err
 	}
@@ -280,7 +280,7 @@ func (p *Peers) Propose(ctx context.Context, nodeID string, commands []*fsmpb.Co
 
 // ReadIndex asks node nodeID, the leader, for a read index.
 func (p *Peers) ReadIndex(ctx context.Context, nodeID string) (uint64, error) {
-	client, err := p.client(ctx, nodeID)
+	client, err := p.Client(ctx, nodeID)
 	if err != nil {
 		return 0, err
 	}
@@ -294,7 +294,7 @@ func (p *Peers) ReadIndex(ctx context.Context, nodeID string) (uint64, error) {
 // ConfirmTerm asks node nodeID, a voter, whether it follows leaderID in the term; nil means
 // that it does.
 func (p *Peers) ConfirmTerm(ctx context.Context, nodeID, leaderID string, term uint64) error {
-	client, err := p.client(ctx, nodeID)
+	client, err := p.Client(ctx, nodeID)
 	if err != nil {
 		return err
 	}
@@ -309,7 +309,7 @@ func (p *Peers) Status(ctx context.Context, nodeID string) (*clusterpb.StatusRes
 
 // statusAbout asks besides whether its state has another node.
 func (p *Peers) statusAbout(ctx context.Context, nodeID, aboutNode string) (*clusterpb.StatusResponse, error) {
-	client, err := p.client(ctx, nodeID)
+	client, err := p.Client(ctx, nodeID)
 	if err != nil {
 		return nil, err
 	}
@@ -321,7 +321,7 @@ func (p *Peers) statusAbout(ctx context.Context, nodeID, aboutNode string) (*clu
 // service.
 
 func (p *Peers) addMember(ctx context.Context, leaderID, nodeID string) error {
-	client, err := p.client(ctx, leaderID)
+	client, err := p.Client(ctx, leaderID)
 	if err != nil {
 		return err
 	}
@@ -330,7 +330,7 @@ func (p *Peers) addMember(ctx context.Context, leaderID, nodeID string) error {
 }
 
 func (p *Peers) removeMember(ctx context.Context, leaderID string, req *clusterpb.RemoveMemberRequest) (*clusterpb.RemoveMemberResponse, error) {
-	client, err := p.client(ctx, leaderID)
+	client, err := p.Client(ctx, leaderID)
 	if err != nil {
 		return nil, err
 	}
@@ -339,7 +339,7 @@ func (p *Peers) removeMember(ctx context.Context, leaderID string, req *clusterp
 }
 
 func (p *Peers) transferLeader(ctx context.Context, leaderID, toID string) error {
-	client, err := p.client(ctx, leaderID)
+	client, err := p.Client(ctx, leaderID)
 	if err != nil {
 		return err
 	}
@@ -348,7 +348,7 @@ func (p *Peers) transferLeader(ctx context.Context, leaderID, toID string) error
 }
 
 func (p *Peers) changeRole(ctx context.Context, leaderID string, req *clusterpb.ChangeRoleRequest) (*clusterpb.ChangeRoleResponse, error) {
-	client, err := p.client(ctx, leaderID)
+	client, err := p.Client(ctx, leaderID)
 	if err != nil {
 		return nil, err
 	}
@@ -357,7 +357,7 @@ func (p *Peers) changeRole(ctx context.Context, leaderID string, req *clusterpb.
 }
 
 func (p *Peers) announce(ctx context.Context, leaderID string, req *clusterpb.AnnounceRequest) error {
-	client, err := p.client(ctx, leaderID)
+	client, err := p.Client(ctx, leaderID)
 	if err != nil {
 		return err
 	}
@@ -369,7 +369,7 @@ func (p *Peers) announce(ctx context.Context, leaderID string, req *clusterpb.An
 func (p *Peers) reach(ctx context.Context, nodeID string, at *clusterpb.AnnounceRequest) (problem string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
-	client, err := p.client(ctx, nodeID)
+	client, err := p.Client(ctx, nodeID)
 	if err != nil {
 		return "", err
 	}
@@ -378,7 +378,7 @@ func (p *Peers) reach(ctx context.Context, nodeID string, at *clusterpb.Announce
 }
 
 func (p *Peers) changeGossipKey(ctx context.Context, nodeID string, req *clusterpb.ChangeGossipKeyRequest) (*clusterpb.ChangeGossipKeyResponse, error) {
-	client, err := p.client(ctx, nodeID)
+	client, err := p.Client(ctx, nodeID)
 	if err != nil {
 		return nil, err
 	}
@@ -387,7 +387,7 @@ func (p *Peers) changeGossipKey(ctx context.Context, nodeID string, req *cluster
 }
 
 func (p *Peers) gossipKeys(ctx context.Context, nodeID string) ([][]byte, error) {
-	client, err := p.client(ctx, nodeID)
+	client, err := p.Client(ctx, nodeID)
 	if err != nil {
 		return nil, err
 	}

@@ -56,13 +56,13 @@ func (c *heldConn) Read(b []byte) (int, error) {
 // node is being made, as those of a leader are once a majority has answered. The connection is
 // for all of them, so that the next call must find it and not begin anew.
 func TestCallersThatGiveUpLeaveTheConnection(t *testing.T) {
-	ca := newCA(t)
-	server := credentialsOf(t, ca, identity.KindNode, "n2")
-	listener := &heldListener{Listener: listen(t), open: make(chan struct{}), closed: make(chan struct{})}
+	ca := NewCA(t)
+	server := Credentials(t, ca, identity.KindNode, "n2")
+	listener := &heldListener{Listener: Listen(t), open: make(chan struct{}), closed: make(chan struct{})}
 	address := func(string) (string, bool) { return listener.Addr().String(), true }
 	group := &fakeGroup{leader: "n2", applied: map[string]int{}}
-	startNode(t, server, openStore(t, filepath.Join(t.TempDir(), "n2")), &fakeRaft{group: group, id: "n2"}, NewPeers(server, address), listener)
-	peers := NewPeers(credentialsOf(t, ca, identity.KindNode, "n1"), address)
+	startNode(t, server, OpenStore(t, filepath.Join(t.TempDir(), "n2")), &fakeRaft{group: group, id: "n2"}, NewPeers(server, address), listener)
+	peers := NewPeers(Credentials(t, ca, identity.KindNode, "n1"), address)
 	defer func() {
 		if err := peers.Close(); err != nil {
 			t.Error(err)
@@ -70,21 +70,21 @@ func TestCallersThatGiveUpLeaveTheConnection(t *testing.T) {
 	}()
 	const callers = 40
 	for range callers {
-		ctx, cancel := context.WithCancel(testContext(t))
+		ctx, cancel := context.WithCancel(Context(t))
 		gaveUp := make(chan error, 1)
 		go func() {
-			_, err := peers.client(ctx, "n2")
+			_, err := peers.Client(ctx, "n2")
 			gaveUp <- err
 		}()
-		eventually(t, "a connection is being made", func() bool { return listener.accepted.Load() > 0 })
+		Eventually(t, "a connection is being made", func() bool { return listener.accepted.Load() > 0 })
 		cancel()
 		if err := <-gaveUp; !errors.As(err, new(*notConnectedError)) {
 			t.Fatalf("a call that was cancelled returned %v", err)
 		}
 	}
 	close(listener.open)
-	eventually(t, "a patient caller gets through", func() bool {
-		_, err := peers.client(testContext(t), "n2")
+	Eventually(t, "a patient caller gets through", func() bool {
+		_, err := peers.Client(Context(t), "n2")
 		return err == nil
 	})
 	// An attempt that lasts longer than dialTimeout fails by itself, on a busy machine too.
@@ -95,18 +95,18 @@ func TestCallersThatGiveUpLeaveTheConnection(t *testing.T) {
 
 // TestFailedConnectionIsNotTriedByEveryCall: nobody listens, and callers ask without a pause.
 func TestFailedConnectionIsNotTriedByEveryCall(t *testing.T) {
-	l := listen(t)
+	l := Listen(t)
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
 	var looked atomic.Int64 // for an address, which every new connection needs
-	peers := NewPeers(credentialsOf(t, newCA(t), identity.KindNode, "n1"), func(string) (string, bool) {
+	peers := NewPeers(Credentials(t, NewCA(t), identity.KindNode, "n1"), func(string) (string, bool) {
 		looked.Add(1)
 		return l.Addr().String(), true
 	})
 	begun, calls := time.Now(), 0
 	for ; calls < 200; calls++ {
-		if _, err := peers.client(testContext(t), "n2"); !errors.As(err, new(*notConnectedError)) {
+		if _, err := peers.Client(Context(t), "n2"); !errors.As(err, new(*notConnectedError)) {
 			t.Fatalf("a call to a closed port returned %v", err)
 		}
 	}
@@ -121,23 +121,23 @@ func TestFailedConnectionIsNotTriedByEveryCall(t *testing.T) {
 // TestExpiredCertificateIsNamed: neither end says only that the connection fails.
 func TestExpiredCertificateIsNamed(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1")
-	listener := listen(t)
+	listener := Listen(t)
 	bundle, err := c.ca.Issue(identity.KindNode, "n2", []string{"127.0.0.1"}, time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}
-	short := loadBundle(t, bundle, "n2")
-	startNode(t, short, openStore(t, t.TempDir()), &fakeRaft{group: c.group, id: "n2"}, NewPeers(short, nil), listener)
+	short := LoadBundle(t, bundle, "n2")
+	startNode(t, short, OpenStore(t, t.TempDir()), &fakeRaft{group: c.group, id: "n2"}, NewPeers(short, nil), listener)
 	addresses := func(id string) (string, bool) { return listener.Addr().String(), id == "n2" }
 	says := func(creds *identity.Credentials, address func(string) (string, bool), nodeID, what string) func() bool {
 		return func() bool { // a connection from before goes on
 			peers := NewPeers(creds, address)
 			defer func() { _ = peers.Close() }()
-			_, err := peers.Status(testContext(t), nodeID)
+			_, err := peers.Status(Context(t), nodeID)
 			return err != nil && strings.Contains(err.Error(), what)
 		}
 	}
-	eventually(t, "n1 names the certificate of n2", says(credentialsOf(t, c.ca, identity.KindNode, "n1"), addresses, "n2", "its certificate is valid from"))
+	Eventually(t, "n1 names the certificate of n2", says(Credentials(t, c.ca, identity.KindNode, "n1"), addresses, "n2", "its certificate is valid from"))
 	toFirst := func(string) (string, bool) { return c.nodes["n1"].address, true }
-	eventually(t, "n2 names its own", says(short, toFirst, "n1", "the certificate of this node expired at"))
+	Eventually(t, "n2 names its own", says(short, toFirst, "n1", "the certificate of this node expired at"))
 }

@@ -53,7 +53,7 @@ func (a *RaftAdmission) Admit(id identity.Identity) error {
 		}
 	}
 	if leaderID, _ := a.Leader(); leaderID != "" {
-		return refuse(registry.CodeAuthorization, "node", id.Name, "the node is not a member of the cluster")
+		return Refuse(registry.CodeAuthorization, "node", id.Name, "the node is not a member of the cluster")
 	}
 	return nil
 }
@@ -67,7 +67,7 @@ func (a *RaftAdmission) admitRemoved(nodeID string) error {
 			return err
 		}
 	}
-	return refuse(registry.CodeAuthorization, "node", nodeID, "the node was removed from the cluster")
+	return Refuse(registry.CodeAuthorization, "node", nodeID, "the node was removed from the cluster")
 }
 
 // Check is Admit for a connection that stands.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -73,15 +72,15 @@ func (f *Forwarder) View(ctx context.Context, fn func(*store.ReadTx) error) erro
 	return f.store.View(fn)
 }
 
-// freshnessOf converts a request's wish. None is linearizable.
-func freshnessOf(c *clusterpb.ReadConsistency) (store.Freshness, error) {
+// ToFreshness converts a request's wish. None is linearizable.
+func ToFreshness(c *clusterpb.ReadConsistency) (store.Freshness, error) {
 	switch {
 	case c.GetSessionIndex() > 0 && c.GetStale():
-		return store.Freshness{}, refuse(registry.CodeParameterPolicy, "consistency", "", "give session or stale consistency, not both")
+		return store.Freshness{}, Refuse(registry.CodeParameterPolicy, "consistency", "", "give session or stale consistency, not both")
 	case c.GetSessionIndex() > 0:
 		return store.Freshness{Level: store.Session, Index: c.GetSessionIndex()}, nil
 	case c.GetMaxStaleMs() < 0 || c.GetMaxStaleMs() > int64(maxStaleMilliseconds):
-		return store.Freshness{}, refuse(registry.CodeParameterRange, "max_stale_ms", fmt.Sprint(c.GetMaxStaleMs()), "want 0 to 86400000 milliseconds (one day)")
+		return store.Freshness{}, Refuse(registry.CodeParameterRange, "max_stale_ms", fmt.Sprint(c.GetMaxStaleMs()), "want 0 to 86400000 milliseconds (one day)")
 	case c.GetStale():
 		return store.Freshness{Level: store.Stale, MaxStale: time.Duration(c.GetMaxStaleMs()) * time.Millisecond}, nil
 	default:
@@ -104,28 +103,52 @@ func ReadConsistencyOf(f store.Freshness) *clusterpb.ReadConsistency {
 	}
 }
 
-// ReadObject reads one object, as fresh as asked.
-func (s *adminService) ReadObject(ctx context.Context, req *clusterpb.ReadObjectRequest) (*clusterpb.ReadObjectResponse, error) {
-	want, err := freshnessOf(req.GetConsistency())
-	if err != nil {
-		return nil, err
+// ReadNewest runs fn over a state that holds everything acknowledged before the call.
+func (s *Server) ReadNewest(ctx context.Context, fn func(tx *store.ReadTx) error) error {
+	if err := s.forwarder.Linearizable(ctx); err != nil {
+		return err
 	}
-	if err := s.forwarder.Fresh(ctx, want); err != nil {
-		return nil, err
-	}
-	out := &clusterpb.ReadObjectResponse{Kind: req.GetKind(), NodeId: s.nodeID}
-	err = s.store.View(func(tx *store.ReadTx) error {
-		out.AppliedIndex, _ = tx.Applied()
-		return readObject(tx, req, out)
-	})
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
+	return s.store.View(fn)
 }
 
-func readObject(tx *store.ReadTx, req *clusterpb.ReadObjectRequest, out *clusterpb.ReadObjectResponse) error {
-	name, roid, facts, err := history.Present(tx, registry.ObjectKind(req.GetKind()), req.GetName())
-	out.Name, out.Roid, out.Facts = name, string(roid), factMessages(facts)
-	return err
+// CatchUp waits for the index, or for everything acknowledged so far if it is 0.
+func (s *Server) CatchUp(ctx context.Context, index uint64) error {
+	if index == 0 {
+		return s.forwarder.Linearizable(ctx)
+	}
+	return s.raft.WaitApplied(ctx, index)
+}
+
+// StateHash returns this node's state hash at the index asked for, if it still has that
+// one, or else at the applied index, which is later.
+func (s *AdminService) StateHash(ctx context.Context, req *clusterpb.StateHashRequest) (*clusterpb.StateHashResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, hashWait)
+	defer cancel()
+	if req.GetIndex() > 0 {
+		if err := s.raft.WaitApplied(ctx, req.GetIndex()); err != nil {
+			return nil, err
+		}
+	}
+	out := &clusterpb.StateHashResponse{}
+	err := s.store.View(func(tx *store.ReadTx) error {
+		if hash, ok := tx.StateHashAt(req.GetIndex()); ok {
+			out.Index, out.Hash = req.GetIndex(), hash
+			return nil
+		}
+		out.Index, _ = tx.Applied()
+		out.Hash = tx.StateHash()
+		return nil
+	})
+	return out, err
+}
+
+// hashWait bounds StateHash's wait for its index.
+const hashWait = time.Minute
+
+// UnixMilli keeps "never" as 0.
+func UnixMilli(t time.Time) int64 {
+	if t.IsZero() {
+		return 0
+	}
+	return t.UnixMilli()
 }

@@ -61,7 +61,7 @@ func (s *Server) askActivity(ctx context.Context, nodeID string, id registry.Reg
 	}
 	ctx, cancel := context.WithTimeout(ctx, activityTimeout)
 	defer cancel()
-	client, err := s.peers.client(ctx, nodeID)
+	client, err := s.peers.Client(ctx, nodeID)
 	if err != nil {
 		return nil, err
 	}

@@ -27,8 +27,8 @@ func peopleMethods() map[string][]registry.PersonRole {
 	}
 }
 
-// registrarPerson returns who calls, if it is one of a registrar's people.
-func registrarPerson(ctx context.Context) *registry.Person {
+// CallerPerson returns who calls, if it is one of a registrar's people.
+func CallerPerson(ctx context.Context) *registry.Person {
 	person, _ := ctx.Value(staffKey{}).(*registry.Person)
 	if person == nil || person.Registrar == "" {
 		return nil
@@ -57,11 +57,11 @@ func admitPerson(ctx context.Context, find func() (*registry.Person, error), met
 		return nil, err
 	}
 	if person == nil {
-		return nil, refuse(registry.CodeAuthorization, "method", method, "no registrar has a person with this certificate; the registry names them: cadastre person set --requester-cert")
+		return nil, Refuse(registry.CodeAuthorization, "method", method, "no registrar has a person with this certificate; the registry names them: cadastre person set --requester-cert")
 	}
 	roles := peopleMethods()[method]
 	if len(roles) > 0 && !slices.ContainsFunc(roles, person.Has) {
-		return nil, refuse(registry.CodeAuthorization, "role", person.Name, "the roles of "+person.Name+" do not allow this")
+		return nil, Refuse(registry.CodeAuthorization, "role", person.Name, "the roles of "+person.Name+" do not allow this")
 	}
 	return context.WithValue(ctx, staffKey{}, person), nil
 }
@@ -73,7 +73,7 @@ func (s *Server) requireEnabled(id registry.RegistrarID, request any) error {
 	}
 	return s.store.View(func(tx *store.ReadTx) error {
 		if registrar, found := tx.Registrar(id); !found || registrar.State == registry.RegistrarDisabled {
-			return refuse(registry.CodeAuthorization, "registrar", string(id), "the registrar is disabled")
+			return Refuse(registry.CodeAuthorization, "registrar", string(id), "the registrar is disabled")
 		}
 		return nil
 	})
@@ -93,7 +93,7 @@ func confine(registrar registry.RegistrarID, request any) error {
 		asked = r.GetRegistrarId()
 	}
 	if asked != string(registrar) {
-		return refuse(registry.CodeAuthorization, "registrar", asked, "you may see only the data of "+string(registrar))
+		return Refuse(registry.CodeAuthorization, "registrar", asked, "you may see only the data of "+string(registrar))
 	}
 	return nil
 }

@@ -15,8 +15,8 @@ import (
 const maxRenewalBytes = 32 << 10
 
 // RenewCertificate returns the request of any member, or gives it the certificate that the authority made of that.
-func (s *adminService) RenewCertificate(ctx context.Context, req *clusterpb.RenewCertificateRequest) (*clusterpb.RenewCertificateResponse, error) {
-	if err := checkReason(req.GetReason()); err != nil {
+func (s *AdminService) RenewCertificate(ctx context.Context, req *clusterpb.RenewCertificateRequest) (*clusterpb.RenewCertificateResponse, error) {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	resp, err := s.renewAt(ctx, req)
@@ -34,11 +34,11 @@ func (s *Server) renewAt(ctx context.Context, req *clusterpb.RenewCertificateReq
 	if known, err := s.knowsNode(req.GetNodeId()); err != nil {
 		return nil, err
 	} else if !known {
-		return nil, refuse(registry.CodeObjectDoesNotExist, "node", req.GetNodeId(), "there is no such node")
+		return nil, Refuse(registry.CodeObjectDoesNotExist, "node", req.GetNodeId(), "there is no such node")
 	}
 	ctx, cancel := context.WithTimeout(ctx, memberChangeTimeout)
 	defer cancel()
-	client, err := s.peers.client(ctx, req.GetNodeId())
+	client, err := s.peers.Client(ctx, req.GetNodeId())
 	if err != nil {
 		return nil, &registry.Error{Code: registry.CodeStatusProhibits, Field: "node", Value: req.GetNodeId(), Reason: err.Error(), Err: err}
 	}
@@ -53,20 +53,20 @@ func (s *peerService) RenewCertificate(ctx context.Context, req *clusterpb.Renew
 		request, err := s.creds.RenewalRequest()
 		return &clusterpb.RenewCertificateResponse{Request: request}, err
 	case size > maxRenewalBytes:
-		return nil, refuse(registry.CodeParameterRange, "certificate", "", "a certificate has at most 32 KiB")
+		return nil, Refuse(registry.CodeParameterRange, "certificate", "", "a certificate has at most 32 KiB")
 	}
 	if err := s.creds.Renew(req.GetCertificate()); err != nil {
 		return nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "certificate", Reason: err.Error(), Err: err}
 	}
-	s.log.Warn("certificate renewed", "by", caller(ctx).Name, "not_after", s.creds.Certificate().NotAfter)
+	s.log.Warn("certificate renewed", "by", Caller(ctx).Name, "not_after", s.creds.Certificate().NotAfter)
 	return &clusterpb.RenewCertificateResponse{}, nil
 }
 
 // putOnRecord has the audit log keep what an operator did beside the log. The deed is done and may be what brings a leader back, so
 // a failure here is only logged.
 func (s *Server) putOnRecord(ctx context.Context, command *fsmpb.Command) {
-	s.surveys.outdate()
-	command.Actor = operator(ctx)
+	s.onAdminAction()
+	command.Actor = CallerActor(ctx)
 	result, err := s.forwarder.Propose(ctx, command)
 	if err == nil {
 		err = fsm.ResultError(result)

@@ -28,8 +28,8 @@ func (s *Server) isRevoked(name string, cert *x509.Certificate) (revoked bool, e
 
 // RevokeOperator makes certificates of an operator worthless. An operator cannot lock
 // himself out.
-func (s *adminService) RevokeOperator(ctx context.Context, req *clusterpb.RevokeOperatorRequest) (*clusterpb.RevokeOperatorResponse, error) {
-	if err := checkReason(req.GetReason()); err != nil {
+func (s *AdminService) RevokeOperator(ctx context.Context, req *clusterpb.RevokeOperatorRequest) (*clusterpb.RevokeOperatorResponse, error) {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	if err := identity.CheckName(string(identity.KindOperator), req.GetName()); err != nil {
@@ -39,7 +39,7 @@ func (s *adminService) RevokeOperator(ctx context.Context, req *clusterpb.Revoke
 		return nil, err
 	}
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
-		Actor: operator(ctx), Reason: req.GetReason(),
+		Actor: CallerActor(ctx), Reason: req.GetReason(),
 		Body: &fsmpb.Command_OperatorRevoke{OperatorRevoke: &fsmpb.OperatorRevoke{Name: req.GetName(), Sha256: req.GetSha256()}},
 	})
 	if err != nil {
@@ -48,29 +48,29 @@ func (s *adminService) RevokeOperator(ctx context.Context, req *clusterpb.Revoke
 	if err := fsm.ResultError(result); err != nil {
 		return nil, err
 	}
-	s.log.Warn("operator revoked", "name", req.GetName(), "operator", caller(ctx).Name, "reason", req.GetReason())
+	s.log.Warn("operator revoked", "name", req.GetName(), "operator", Caller(ctx).Name, "reason", req.GetReason())
 	return &clusterpb.RevokeOperatorResponse{}, nil
 }
 
 // requireOthersCertificate refuses a revocation of the certificate with which the caller has come. In
 // the console there may be none.
 func requireOthersCertificate(ctx context.Context, req *clusterpb.RevokeOperatorRequest) error {
-	if caller(ctx).Name != req.GetName() {
+	if Caller(ctx).Name != req.GetName() {
 		return nil
 	}
 	own, err := callerCertificate(ctx)
 	if len(req.GetSha256()) == 0 || err == nil && bytes.Equal(req.GetSha256(), identity.Fingerprint(own)) {
-		return refuse(registry.CodeStatusProhibits, "name", req.GetName(), "this would revoke the certificate you are using; use another operator's, or name another of yours by its fingerprint")
+		return Refuse(registry.CodeStatusProhibits, "name", req.GetName(), "this would revoke the certificate you are using; use another operator's, or name another of yours by its fingerprint")
 	}
 	return nil
 }
 
 // ListRevoked lists what was revoked.
-func (s *adminService) ListRevoked(context.Context, *clusterpb.ListRevokedRequest) (*clusterpb.ListRevokedResponse, error) {
+func (s *AdminService) ListRevoked(context.Context, *clusterpb.ListRevokedRequest) (*clusterpb.ListRevokedResponse, error) {
 	resp := &clusterpb.ListRevokedResponse{}
 	err := s.store.View(func(tx *store.ReadTx) error {
 		for _, r := range tx.Revocations() {
-			resp.Revoked = append(resp.Revoked, &clusterpb.RevokedCertificate{Name: r.Operator, Sha256: r.SHA256, RevokedAtMs: unixMilli(r.At)})
+			resp.Revoked = append(resp.Revoked, &clusterpb.RevokedCertificate{Name: r.Operator, Sha256: r.SHA256, RevokedAtMs: UnixMilli(r.At)})
 		}
 		return nil
 	})

@@ -16,23 +16,23 @@ import (
 const answerRetry = 100 * time.Millisecond
 
 // SetRole changes whether a node is to vote.
-func (s *adminService) SetRole(ctx context.Context, req *clusterpb.SetRoleRequest) (*clusterpb.ChangeRoleResponse, error) {
+func (s *AdminService) SetRole(ctx context.Context, req *clusterpb.SetRoleRequest) (*clusterpb.ChangeRoleResponse, error) {
 	role := registry.NodeRole(req.GetRole())
 	if role != registry.RoleVoter && role != registry.RoleReplica {
-		return nil, refuse(registry.CodeParameterRange, "role", "", "want voter or replica")
+		return nil, Refuse(registry.CodeParameterRange, "role", "", "want voter or replica")
 	}
-	if err := checkReason(req.GetReason()); err != nil {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	return s.changeRole(ctx, &clusterpb.ChangeRoleRequest{
-		NodeId: req.GetNodeId(), Role: req.GetRole(), Actor: operator(ctx), Reason: req.GetReason(),
+		NodeId: req.GetNodeId(), Role: req.GetRole(), Actor: CallerActor(ctx), Reason: req.GetReason(),
 	})
 }
 
 // ChangeRole works on the leader only.
 func (s *peerService) ChangeRole(ctx context.Context, req *clusterpb.ChangeRoleRequest) (*clusterpb.ChangeRoleResponse, error) {
 	if req.GetActor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
-		return nil, refuse(registry.CodeAuthorization, "actor", req.GetActor().GetId(), "only an operator changes roles")
+		return nil, Refuse(registry.CodeAuthorization, "actor", req.GetActor().GetId(), "only an operator changes roles")
 	}
 	return s.changeRoleHere(ctx, req)
 }
@@ -62,7 +62,7 @@ func (s *Server) changeRoleHere(ctx context.Context, req *clusterpb.ChangeRoleRe
 		return nil, err
 	}
 	if node == nil {
-		return nil, refuse(registry.CodeObjectDoesNotExist, "node", req.GetNodeId(), "there is no such member; see: cadastre cluster members")
+		return nil, Refuse(registry.CodeObjectDoesNotExist, "node", req.GetNodeId(), "there is no such member; see: cadastre cluster members")
 	}
 	role, hasVote := registry.NodeRole(req.GetRole()), false
 	for _, sv := range servers {

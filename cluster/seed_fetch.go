@@ -87,7 +87,7 @@ func (f *Fetcher) sources(ctx context.Context, leaderID string) ([]*seed.Source,
 	}
 	var list []*seed.Source
 	for _, id := range ids {
-		client, err := f.cfg.Peers.client(ctx, id)
+		client, err := f.cfg.Peers.Client(ctx, id)
 		if err != nil {
 			continue // it is down; the others are asked
 		}

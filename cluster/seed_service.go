@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// seedFilesPerPart keeps the pieces of a description far below maxMessageBytes.
+	// seedFilesPerPart keeps the pieces of a description far below MaxMessageBytes.
 	seedFilesPerPart = 1000
 	// maxSeedReads bounds the files being sent at once, to all nodes together: each takes a
 	// buffer and bandwidth from replication.
@@ -73,7 +73,7 @@ func (s *Server) SetSeedRate(bytesPerSecond int64) { s.seeds.pace.SetRate(bytesP
 // mayGive says whether this node's state may be given to others.
 func (d *seeder) mayGive() error {
 	if d.cfg.Holder == nil {
-		return refuse(registry.CodeStatusProhibits, "", "", "this node holds no checkpoints")
+		return Refuse(registry.CodeStatusProhibits, "", "", "this node holds no checkpoints")
 	}
 	if d.cfg.Refuse == nil {
 		return nil
@@ -105,7 +105,7 @@ func (s *peerService) SeedManifest(req *clusterpb.SeedManifestRequest, stream gr
 	if err != nil {
 		return err
 	}
-	s.log.Info("a checkpoint is held for a node", "node", caller(stream.Context()).Name, "applied_index", held.Index, "bytes", held.Bytes())
+	s.log.Info("a checkpoint is held for a node", "node", Caller(stream.Context()).Name, "applied_index", held.Index, "bytes", held.Bytes())
 	part := &clusterpb.SeedManifestPart{}
 	for _, f := range held.Files {
 		part.Files = append(part.Files, &clusterpb.SeedFile{Name: f.Name, Bytes: f.Bytes, Sha256: f.SHA256})
@@ -129,11 +129,11 @@ func (s *peerService) SeedRead(req *clusterpb.SeedReadRequest, stream grpc.Serve
 	case s.seeds.places <- struct{}{}:
 		defer func() { <-s.seeds.places }()
 	default:
-		return refuse(registry.CodeUnavailable, "", "", "this node is sending as many files as it may; try again")
+		return Refuse(registry.CodeUnavailable, "", "", "this node is sending as many files as it may; try again")
 	}
 	file, err := s.seeds.cfg.Holder.ReadHeld(req.GetCheckpointId(), req.GetFile(), req.GetOffset())
 	if errors.Is(err, raftnode.ErrNotHeld) {
-		return refuse(registry.CodeObjectDoesNotExist, "checkpoint_id", req.GetCheckpointId(), "the checkpoint is not held here any more")
+		return Refuse(registry.CodeObjectDoesNotExist, "checkpoint_id", req.GetCheckpointId(), "the checkpoint is not held here any more")
 	}
 	if err != nil {
 		return fmt.Errorf("read file %q of a held checkpoint: %w", req.GetFile(), err)
@@ -186,10 +186,10 @@ func (s *peerService) SeedRelease(_ context.Context, req *clusterpb.SeedReleaseR
 // SeedHold keeps this node's log for the calling node.
 func (s *peerService) SeedHold(ctx context.Context, req *clusterpb.SeedHoldRequest) (*clusterpb.SeedHoldResponse, error) {
 	if s.seeds.cfg.Holder == nil {
-		return nil, refuse(registry.CodeStatusProhibits, "", "", "this node holds no log for others")
+		return nil, Refuse(registry.CodeStatusProhibits, "", "", "this node holds no log for others")
 	}
-	if id := caller(ctx); id.Name != req.GetNodeId() {
-		return nil, refuse(registry.CodeAuthorization, "node_id", req.GetNodeId(), "a node can ask for itself only")
+	if id := Caller(ctx); id.Name != req.GetNodeId() {
+		return nil, Refuse(registry.CodeAuthorization, "node_id", req.GetNodeId(), "a node can ask for itself only")
 	}
 	first, err := s.seeds.cfg.Holder.HoldLog("seed "+req.GetNodeId(), req.GetIndex(), seed.LogHold)
 	if err != nil {

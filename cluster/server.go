@@ -21,6 +21,7 @@ import (
 	"cadastre/cluster/health"
 	"cadastre/cluster/identity"
 	"cadastre/internal/panics"
+	"cadastre/query/meter"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -66,20 +67,16 @@ type ServerConfig struct {
 	Tell func(*clusterpb.StatusResponse)
 	// Recorder has the figures of the last hour; nil: there are none.
 	Recorder *health.Recorder
-	// Secondaries returns what the node's name server knows of its secondaries; nil without one.
-	Secondaries func() []*clusterpb.ZoneSecondary
 	// Activity returns what the node's EPP server remembers of a registrar; nil: nothing.
 	Activity func(registry.RegistrarID) *clusterpb.RegistrarActivityResponse
 	// MaxFeatureLevel is the highest that the program supports; 0 means that of registry.
 	MaxFeatureLevel uint32
 	// Seed says how this node gives its state to others; without a Holder it does not.
 	Seed SeedConfig
-	// Reports says how monthly reports are counted for and delivered.
-	Reports ReportConfig
+	// Meter has the node's counts for the monthly reports; nil: it has none.
+	Meter *meter.Meter
 	// Custodian keeps private keys of zones; nil: none are kept.
 	Custodian *KeyCustodian
-	// Escrow says how deposits are made.
-	Escrow EscrowConfig
 	// Told learns where nodes are by an operator's word; nil: nobody asks it.
 	Told *ToldAddresses
 }
@@ -105,23 +102,19 @@ type Server struct {
 	requested *requestedKey
 	custodian *KeyCustodian
 	recorder  *health.Recorder
-	surveys   *surveys
 	seeds     *seeder
 	refused   *refusedClones
 	told      *ToldAddresses
-	// checkpoints holds a place for each checkpoint being sent, zoneExports for each zone, lists for each list of objects.
-	checkpoints, zoneExports, lists chan struct{}
-	checks                          chan struct{} // a place for each check that is running
+	// checkpoints holds a place for each checkpoint being sent.
+	checkpoints chan struct{}
 
-	escrow   EscrowConfig
-	deposits chan struct{} // a place for each deposit being written
+	activity func(registry.RegistrarID) *clusterpb.RegistrarActivityResponse
+	meter    *meter.Meter
 
-	activity  func(registry.RegistrarID) *clusterpb.RegistrarActivityResponse
-	reports   ReportConfig
-	reporting chan struct{} // a place for each report being made
-
-	consoleURL  string
-	secondaries func() []*clusterpb.ZoneSecondary
+	consoleURL string
+	// admin answers the calls of the Admin service; onAdminAction is told when one has changed a node.
+	admin         clusterpb.AdminServer
+	onAdminAction func()
 	// removalCheck and leaderless are the times of watchRemoval.
 	removalCheck, leaderless time.Duration
 }
@@ -129,13 +122,28 @@ type Server struct {
 // NewServer returns a server that does not serve yet.
 func NewServer(cfg ServerConfig) *Server {
 	s := &Server{
-		nodeID: cfg.NodeID, creds: cfg.Credentials, raft: cfg.Raft, store: cfg.Store,
-		forwarder: cfg.Forwarder, peers: cfg.Peers, hints: cfg.Hints, onRemoved: cfg.Removed,
-		log: cfg.Log, gossip: cfg.Gossip, version: cfg.Version, tell: cfg.Tell, maxLevel: cfg.MaxFeatureLevel, requested: &requestedKey{}, refused: &refusedClones{}, checkpoints: make(chan struct{}, maxCheckpoints), seeds: newSeeder(cfg.Seed),
-		zoneExports: make(chan struct{}, maxZoneExports), lists: make(chan struct{}, maxLists), secondaries: cfg.Secondaries, activity: cfg.Activity,
-		escrow: cfg.Escrow, deposits: make(chan struct{}, maxDeposits),
-		reports: cfg.Reports, reporting: make(chan struct{}, maxReports), checks: make(chan struct{}, maxChecks),
-		removalCheck: removalCheckInterval, leaderless: leaderlessBeforeAsking, consoleURL: cfg.ConsoleURL,
+		nodeID:       cfg.NodeID,
+		creds:        cfg.Credentials,
+		raft:         cfg.Raft,
+		store:        cfg.Store,
+		forwarder:    cfg.Forwarder,
+		peers:        cfg.Peers,
+		hints:        cfg.Hints,
+		onRemoved:    cfg.Removed,
+		log:          cfg.Log,
+		gossip:       cfg.Gossip,
+		version:      cfg.Version,
+		tell:         cfg.Tell,
+		maxLevel:     cfg.MaxFeatureLevel,
+		requested:    &requestedKey{},
+		refused:      &refusedClones{},
+		checkpoints:  make(chan struct{}, maxCheckpoints),
+		seeds:        newSeeder(cfg.Seed),
+		activity:     cfg.Activity,
+		meter:        cfg.Meter,
+		removalCheck: removalCheckInterval,
+		leaderless:   leaderlessBeforeAsking,
+		consoleURL:   cfg.ConsoleURL,
 	}
 	if s.custodian = cfg.Custodian; s.custodian == nil {
 		s.custodian = NewKeyCustodian(KeyCustodianConfig{NodeID: cfg.NodeID, Store: cfg.Store, Peers: cfg.Peers, Log: cfg.Log})
@@ -143,7 +151,8 @@ func NewServer(cfg ServerConfig) *Server {
 	if s.told = cfg.Told; s.told == nil {
 		s.told = &ToldAddresses{}
 	}
-	s.recorder, s.surveys = cmp.Or(cfg.Recorder, &health.Recorder{}), newSurveys()
+	s.recorder = cmp.Or(cfg.Recorder, &health.Recorder{})
+	s.admin, s.onAdminAction = &AdminService{Server: s}, func() {}
 	if s.maxLevel == 0 {
 		s.maxLevel = registry.MaxFeatureLevel
 	}
@@ -157,6 +166,12 @@ func NewServer(cfg ServerConfig) *Server {
 	s.calls = newCallStats(s.gate.methods)
 	s.panics = panics.New(cfg.Log)
 	return s
+}
+
+// SetAdmin replaces the Admin service, which at first has only the calls about the cluster itself.
+// onAction is called whenever an operator has changed a node. Call it before Serve and LocalAdmin.
+func (s *Server) SetAdmin(service clusterpb.AdminServer, onAction func()) {
+	s.admin, s.onAdminAction = service, onAction
 }
 
 // Serve answers calls on the listener until ctx ends, then drains for a few seconds. It
@@ -191,8 +206,8 @@ func (s *Server) newGRPC() *grpc.Server {
 		grpc.Creds(credentials.NewTLS(s.creds.PeerServerTLS(identity.AdmitKinds(identity.KindNode, identity.KindOperator, identity.KindRequester)))),
 		grpc.ConnectionTimeout(handshakeTimeout),
 		grpc.MaxConcurrentStreams(maxConcurrentStreams),
-		grpc.MaxRecvMsgSize(maxMessageBytes),
-		grpc.MaxSendMsgSize(maxMessageBytes),
+		grpc.MaxRecvMsgSize(MaxMessageBytes),
+		grpc.MaxSendMsgSize(MaxMessageBytes),
 		grpc.MaxHeaderListSize(maxHeaderListBytes),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveTime, Timeout: keepaliveTimeout}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: minClientPing, PermitWithoutStream: true}),
@@ -201,7 +216,7 @@ func (s *Server) newGRPC() *grpc.Server {
 		grpc.StreamInterceptor(s.stream),
 	)
 	clusterpb.RegisterPeerServer(server, &peerService{Server: s})
-	clusterpb.RegisterAdminServer(server, &adminService{Server: s})
+	clusterpb.RegisterAdminServer(server, s.admin)
 	return server
 }
 

@@ -17,8 +17,8 @@ import (
 // staffKey is the context key of the person who calls, where the state knows one.
 type staffKey struct{}
 
-// limitedTo returns the TLDs to which the roles of the caller are limited; none: all.
-func limitedTo(ctx context.Context) []registry.DomainName {
+// CallerTLDs returns the TLDs to which the roles of the caller are limited; none: all.
+func CallerTLDs(ctx context.Context) []registry.DomainName {
 	person, _ := ctx.Value(staffKey{}).(*registry.Person)
 	if person == nil {
 		return nil
@@ -41,11 +41,11 @@ func admitStaff(person *registry.Person, name, method string, needs registry.Per
 	case person == nil:
 		return nil
 	case needs != 0 && !person.Has(needs):
-		return refuse(registry.CodeAuthorization, "role", needs.String(), fmt.Sprintf("this needs the role %s, which %s does not have; see: cadastre person list", needs, name))
+		return Refuse(registry.CodeAuthorization, "role", needs.String(), fmt.Sprintf("this needs the role %s, which %s does not have; see: cadastre person list", needs, name))
 	case needs != 0 && len(person.TLDs) > 0:
-		return refuse(registry.CodeAuthorization, "role", needs.String(), "the roles of "+name+" are for some TLDs only, and this command affects all TLDs")
+		return Refuse(registry.CodeAuthorization, "role", needs.String(), "the roles of "+name+" are for some TLDs only, and this command affects all TLDs")
 	case len(person.TLDs) > 0 && !slices.Contains(methodsOfOneTLD(), method):
-		return refuse(registry.CodeAuthorization, "method", method, name+" sees some TLDs only, and this command is not limited to them")
+		return Refuse(registry.CodeAuthorization, "method", method, name+" sees some TLDs only, and this command is not limited to them")
 	default:
 		return nil
 	}
@@ -82,13 +82,13 @@ func methodsOfOneTLD() []string {
 
 // requireWithin refuses a request that reaches beyond the TLDs to which the caller is limited.
 func (s *Server) requireWithin(ctx context.Context, request any) error {
-	if person := registrarPerson(ctx); person != nil {
+	if person := CallerPerson(ctx); person != nil {
 		if err := s.requireEnabled(person.Registrar, request); err != nil {
 			return err
 		}
 		return confine(person.Registrar, request)
 	}
-	tlds := limitedTo(ctx)
+	tlds := CallerTLDs(ctx)
 	if len(tlds) == 0 {
 		return nil
 	}
@@ -114,7 +114,7 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 	if err != nil || slices.Contains(tlds, home) {
 		return err
 	}
-	return refuse(registry.CodeAuthorization, "tld", about, caller(ctx).Name+" sees some TLDs only: name one of them, or something below it")
+	return Refuse(registry.CodeAuthorization, "tld", about, Caller(ctx).Name+" sees some TLDs only: name one of them, or something below it")
 }
 
 // tldOf returns the TLD that the name is or is registered under, "" for none.
@@ -139,9 +139,9 @@ func (s *admittedStream) RecvMsg(m any) error {
 }
 
 // ListPeople lists who has which roles.
-func (s *adminService) ListPeople(ctx context.Context, _ *clusterpb.ListPeopleRequest) (*clusterpb.ListPeopleResponse, error) {
+func (s *AdminService) ListPeople(ctx context.Context, _ *clusterpb.ListPeopleRequest) (*clusterpb.ListPeopleResponse, error) {
 	out := &clusterpb.ListPeopleResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		for _, p := range tx.People() {
 			person := &clusterpb.Person{
 				Name: p.Name, Registrar: string(p.Registrar), CertificateSha256: p.CertificateSHA256, OpenidIssuer: p.OpenID.Issuer, OpenidSubject: p.OpenID.Subject,

@@ -59,7 +59,7 @@ func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error)
 	v.mu.Lock()
 	last, next, outdatedAt := v.latest.Load(), v.next, v.outdatedAt
 	v.mu.Unlock()
-	patience := 3 * statusTimeout // one may be under way
+	patience := 3 * StatusTimeout // one may be under way
 	if last != nil && last.at.After(outdatedAt) && last.members.GetLeaderId() == leaderID && time.Since(last.at) < surveyStale {
 		if patience = surveyPatience; time.Since(last.at) < surveyFresh {
 			return last, nil
@@ -75,13 +75,13 @@ func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error)
 	case <-time.After(patience):
 	}
 	if last = v.latest.Load(); last == nil {
-		return nil, refuse(registry.CodeUnavailable, "", "", "the nodes have not been asked yet; try again")
+		return nil, Refuse(registry.CodeUnavailable, "", "", "the nodes have not been asked yet; try again")
 	}
 	return last, nil
 }
 
 // KeepSurveying asks all nodes whenever Overview wants it, and with regularly also unasked, until ctx ends.
-func (s *Server) KeepSurveying(ctx context.Context, regularly bool) error {
+func (s *RegistryService) KeepSurveying(ctx context.Context, regularly bool) error {
 	var due <-chan time.Time
 	if regularly {
 		due = time.Tick(surveyInterval)
@@ -106,24 +106,24 @@ func (s *Server) KeepSurveying(ctx context.Context, regularly bool) error {
 	}
 }
 
-func (s *Server) survey(ctx context.Context, before *survey) (made *survey, err error) {
-	defer s.panics.Catch(&err, "work", "survey")
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+func (s *RegistryService) survey(ctx context.Context, before *survey) (made *survey, err error) {
+	defer s.PanicGuard().Catch(&err, "work", "survey")
+	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
-	known, err := s.knownMembers("")
+	known, err := s.KnownMembers("")
 	if err != nil {
 		return nil, err
 	}
 	made = &survey{at: time.Now()}
-	admin, told := &adminService{Server: s}, make([]*clusterpb.NodeHour, len(known))
+	told := make([]*clusterpb.NodeHour, len(known))
 	var group errgroup.Group
-	group.SetLimit(maxStatusCalls)
+	group.SetLimit(MaxStatusCalls)
 	group.Go(func() (err error) {
-		made.members, err = admin.Members(ctx, &clusterpb.MembersRequest{})
+		made.members, err = s.Members(ctx, &clusterpb.MembersRequest{})
 		return err
 	})
 	group.Go(func() (err error) {
-		made.keys, err = admin.lookForKeys(ctx)
+		made.keys, err = s.lookForKeys(ctx)
 		return err
 	})
 	for i, m := range known {
@@ -142,11 +142,11 @@ func (s *Server) survey(ctx context.Context, before *survey) (made *survey, err 
 }
 
 // askHour returns nil for a node that does not answer, or runs a program that keeps no figures.
-func (s *Server) askHour(ctx context.Context, nodeID string) *clusterpb.NodeHour {
+func (s *RegistryService) askHour(ctx context.Context, nodeID string) *clusterpb.NodeHour {
 	var hour *clusterpb.NodeHour
 	if nodeID == s.nodeID {
 		hour = s.recorder.Hour(time.Now())
-	} else if client, err := s.peers.client(ctx, nodeID); err != nil {
+	} else if client, err := s.peers.Client(ctx, nodeID); err != nil {
 		return nil
 	} else if hour, err = client.LastHour(ctx, &clusterpb.LastHourRequest{}); err != nil {
 		return nil
@@ -166,7 +166,7 @@ func hourOf(hours []*clusterpb.NodeHour, nodeID string) *clusterpb.NodeHour {
 }
 
 // hourAfter is what is known of a member now: what it told, or else what it told last. That it fell silent, or is back, is an event.
-func (s *Server) hourAfter(before *survey, m *clusterpb.Member, told *clusterpb.NodeHour, now time.Time) *clusterpb.NodeHour {
+func (s *RegistryService) hourAfter(before *survey, m *clusterpb.Member, told *clusterpb.NodeHour, now time.Time) *clusterpb.NodeHour {
 	var last *clusterpb.NodeHour
 	if before != nil {
 		last = hourOf(before.hours, m.GetId())
@@ -184,9 +184,4 @@ func (s *Server) hourAfter(before *survey, m *clusterpb.Member, told *clusterpb.
 		hour.Heard, hour.HeardAtMs = m, now.UnixMilli()
 	}
 	return hour
-}
-
-// LastHour tells this node's figures and events.
-func (s *peerService) LastHour(context.Context, *clusterpb.LastHourRequest) (*clusterpb.NodeHour, error) {
-	return s.recorder.Hour(time.Now()), nil
 }

@@ -2,22 +2,19 @@ package cluster
 
 import (
 	"context"
-	"encoding/pem"
 	"testing"
-	"time"
 
 	"cadastre/cluster/clusterpb"
-	"cadastre/cluster/identity"
 )
 
 // TestOverviewKeepsWhatALostNodeSaid, also without a leader.
 func TestOverviewKeepsWhatALostNodeSaid(t *testing.T) {
-	c := startFakeCluster(t, "", "n1", "n2")
-	server, admin := c.nodes["n1"].server, operatorOf(t, c, "n1")
-	defer background(t, "surveys", func(ctx context.Context) error { return server.KeepSurveying(ctx, false) })()
-	c.nodes["n2"].server.recorder.Note(&clusterpb.Event{Kind: clusterpb.Event_STARTED, About: "n2"})
+	c := startServing(t, "", "n1", "n2")
+	service, admin := c.nodes["n1"].service, c.dial(t, "n1")
+	defer Background(t, "surveys", func(ctx context.Context) error { return service.KeepSurveying(ctx, false) })()
+	c.nodes["n2"].service.recorder.Note(&clusterpb.Event{Kind: clusterpb.Event_STARTED, About: "n2"})
 	for _, isUp := range []bool{true, false} {
-		server.surveys.outdate()
+		service.surveys.outdate()
 		got, err := admin.Overview(t.Context(), &clusterpb.OverviewRequest{})
 		if err != nil {
 			t.Fatal(err)
@@ -29,42 +26,6 @@ func TestOverviewKeepsWhatALostNodeSaid(t *testing.T) {
 			c.nodes["n2"].stop()
 		} else if own := got.GetHours()[0].GetEvents(); len(own) != 1 || own[0].GetKind() != clusterpb.Event_SILENT {
 			t.Errorf("n1 noticed %v", own)
-		}
-	}
-}
-
-func TestRenewalThroughAnotherNode(t *testing.T) {
-	c := startFakeCluster(t, "n1", "n1", "n2")
-	admin := operatorOf(t, c, "n1")
-	asked, err := admin.RenewCertificate(t.Context(), &clusterpb.RenewCertificateRequest{NodeId: "n2"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	ofN1, err := c.nodes["n1"].creds.RenewalRequest()
-	if err != nil {
-		t.Fatal(err)
-	}
-	otherKey, _ := pem.Decode(ofN1)
-	_, certificate := pem.Decode(asked.GetRequest())
-	for what, request := range map[string][]byte{"empty": nil, "of another node": ofN1, "for another key": append(pem.EncodeToMemory(otherKey), certificate...)} {
-		if _, err := c.ca.RenewNode("n2", request, nil, time.Hour); err == nil {
-			t.Errorf("a request that is %s was signed", what)
-		}
-	}
-	const long = 2 * identity.DefaultNodeLifetime
-	for _, step := range []struct {
-		node     string
-		lifetime time.Duration
-		isTaken  bool
-	}{{"n1", long, false}, {"n2", time.Minute, false}, {"n2", long, true}} {
-		bundle, err := c.ca.RenewNode("n2", asked.GetRequest(), nil, step.lifetime)
-		if err != nil {
-			t.Fatal(err)
-		}
-		signed := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: bundle.Certificate.Raw})
-		_, err = admin.RenewCertificate(t.Context(), &clusterpb.RenewCertificateRequest{NodeId: step.node, Certificate: signed})
-		if (err == nil) != step.isTaken || c.nodes[step.node].creds.Certificate().Equal(bundle.Certificate) != step.isTaken {
-			t.Errorf("%+v: %v", step, err)
 		}
 	}
 }

@@ -50,10 +50,10 @@ func ApplyTrust(st *store.Store, creds *identity.Credentials, followed uint64) (
 }
 
 // Trust tells how far a rotation of the authority is, by the word of each member.
-func (s *adminService) Trust(ctx context.Context, _ *clusterpb.TrustRequest) (*clusterpb.TrustResponse, error) {
+func (s *AdminService) Trust(ctx context.Context, _ *clusterpb.TrustRequest) (*clusterpb.TrustResponse, error) {
 	resp := &clusterpb.TrustResponse{}
 	var nodes []registry.Node
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		resp.Version, resp.Authorities = tx.Trust()
 		nodes = tx.Nodes()
 		return nil
@@ -70,7 +70,7 @@ func (s *adminService) Trust(ctx context.Context, _ *clusterpb.TrustRequest) (*c
 }
 
 func (s *Server) askTrust(ctx context.Context, m *clusterpb.MemberTrust) {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
 	var (
 		status *clusterpb.StatusResponse
@@ -91,15 +91,15 @@ func (s *Server) askTrust(ctx context.Context, m *clusterpb.MemberTrust) {
 }
 
 // PutTrust sets the authorities that every member trusts.
-func (s *adminService) PutTrust(ctx context.Context, req *clusterpb.PutTrustRequest) (*clusterpb.PutTrustResponse, error) {
-	if err := checkReason(req.GetReason()); err != nil {
+func (s *AdminService) PutTrust(ctx context.Context, req *clusterpb.PutTrustRequest) (*clusterpb.PutTrustResponse, error) {
+	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
 	}
 	if err := s.checkAuthorities(ctx, req); err != nil {
 		return nil, err
 	}
 	result, err := s.forwarder.Propose(ctx, &fsmpb.Command{
-		Actor: operator(ctx), Reason: req.GetReason(),
+		Actor: CallerActor(ctx), Reason: req.GetReason(),
 		Body: &fsmpb.Command_TrustPut{TrustPut: &fsmpb.TrustPut{ExpectedVersion: req.GetExpectedVersion(), Authorities: req.GetAuthorities()}},
 	})
 	if err != nil {
@@ -108,7 +108,7 @@ func (s *adminService) PutTrust(ctx context.Context, req *clusterpb.PutTrustRequ
 	if err := fsm.ResultError(result); err != nil {
 		return nil, err
 	}
-	s.log.Warn("trusted authorities changed", "count", len(req.GetAuthorities()), "operator", caller(ctx).Name)
+	s.log.Warn("trusted authorities changed", "count", len(req.GetAuthorities()), "operator", Caller(ctx).Name)
 	return &clusterpb.PutTrustResponse{}, nil
 }
 
@@ -119,7 +119,7 @@ type requestedKey struct {
 }
 
 // RequestCertificate makes a new key, which stays in memory until its certificate comes.
-func (s *adminService) RequestCertificate(context.Context, *clusterpb.RequestCertificateRequest) (*clusterpb.RequestCertificateResponse, error) {
+func (s *AdminService) RequestCertificate(context.Context, *clusterpb.RequestCertificateRequest) (*clusterpb.RequestCertificateResponse, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("make a key: %w", err)
@@ -140,17 +140,17 @@ func (s *adminService) RequestCertificate(context.Context, *clusterpb.RequestCer
 
 // InstallCertificate puts the certificate and its key in the place of the node's files,
 // which are in use within a second.
-func (s *adminService) InstallCertificate(ctx context.Context, req *clusterpb.InstallCertificateRequest) (*clusterpb.InstallCertificateResponse, error) {
+func (s *AdminService) InstallCertificate(ctx context.Context, req *clusterpb.InstallCertificateRequest) (*clusterpb.InstallCertificateResponse, error) {
 	s.requested.mu.Lock()
 	defer s.requested.mu.Unlock()
 	if s.requested.key == nil {
-		return nil, refuse(registry.CodeConflict, "certificate", "", "this node has made no certificate request since it started")
+		return nil, Refuse(registry.CodeConflict, "certificate", "", "this node has made no certificate request since it started")
 	}
 	if err := s.creds.Replace(req.GetAuthorities(), req.GetCertificate(), s.requested.key); err != nil {
 		return nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "certificate", Reason: err.Error(), Err: err}
 	}
 	s.requested.key = nil
-	s.log.Warn("certificate replaced", "operator", caller(ctx).Name, "not_after", s.creds.Certificate().NotAfter)
+	s.log.Warn("certificate replaced", "operator", Caller(ctx).Name, "not_after", s.creds.Certificate().NotAfter)
 	return &clusterpb.InstallCertificateResponse{}, nil
 }
 
@@ -168,12 +168,12 @@ func (s *Server) checkAuthorities(ctx context.Context, req *clusterpb.PutTrustRe
 			return &registry.Error{Code: registry.CodeParameterSyntax, Field: "authorities", Reason: "not a certificate", Err: err}
 		}
 		if id, err := identity.AuthorityClusterID(cert); err != nil || id != s.creds.ClusterID() {
-			return refuse(registry.CodeParameterPolicy, "authorities", cert.Subject.CommonName, "it is not an authority of this cluster")
+			return Refuse(registry.CodeParameterPolicy, "authorities", cert.Subject.CommonName, "it is not an authority of this cluster")
 		}
 		trustsCaller = trustsCaller || own.CheckSignatureFrom(cert) == nil
 	}
 	if !trustsCaller {
-		return refuse(registry.CodeStatusProhibits, "authorities", "", "the certificate that you are using is from none of these authorities: get a new one from the new authority first")
+		return Refuse(registry.CodeStatusProhibits, "authorities", "", "the certificate that you are using is from none of these authorities: get a new one from the new authority first")
 	}
 	return nil
 }

@@ -56,13 +56,13 @@ func (s *Server) voterProblem(ctx context.Context, server raftnode.Server) error
 	return err
 }
 
-// awaitVoter is voterProblem after up to statusTimeout in which it may pass: the first answer
+// awaitVoter is voterProblem after up to StatusTimeout in which it may pass: the first answer
 // may be that of a connection that has been broken for long.
 func (s *Server) awaitVoter(ctx context.Context, server raftnode.Server) error {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
 	for {
-		asked, stop := context.WithTimeout(ctx, statusTimeout/2)
+		asked, stop := context.WithTimeout(ctx, StatusTimeout/2)
 		err := s.voterProblem(asked, server)
 		stop()
 		if err == nil || pause.For(ctx, answerRetry) != nil {
@@ -80,7 +80,7 @@ func (s *Server) quorumWithout(ctx context.Context, servers []raftnode.Server, n
 		problems []string
 		stay     int
 	)
-	group.SetLimit(maxStatusCalls)
+	group.SetLimit(MaxStatusCalls)
 	for _, sv := range servers {
 		if !votes(sv) || sv.ID == nodeID {
 			continue
@@ -100,10 +100,10 @@ func (s *Server) quorumWithout(ctx context.Context, servers []raftnode.Server, n
 	}
 	_ = group.Wait() // a node that does not answer is a finding, not an error
 	if stay == 0 {
-		return refuse(registry.CodeStatusProhibits, "node", nodeID, "it is the only voter")
+		return Refuse(registry.CodeStatusProhibits, "node", nodeID, "it is the only voter")
 	}
 	if needed, answer := stay/2+1, stay-len(problems); answer < needed {
-		return refuse(registry.CodeStatusProhibits, "node", nodeID,
+		return Refuse(registry.CodeStatusProhibits, "node", nodeID,
 			fmt.Sprintf("of the %d voters that would stay only %d answer, and %d are needed: bring the others back first (%s)", stay, answer, needed, strings.Join(problems, "; ")))
 	}
 	return nil

@@ -22,7 +22,7 @@ func (n *node) openMeter() {
 }
 
 func (n *node) reportConfig() cluster.ReportConfig {
-	cfg := cluster.ReportConfig{Meter: n.meter}
+	var cfg cluster.ReportConfig
 	if client := n.cfg.Escrow.icann(); client != nil {
 		cfg.Deliver = func(ctx context.Context, r *report.Request, content []byte) error {
 			kind := icann.Transactions

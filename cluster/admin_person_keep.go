@@ -12,14 +12,14 @@ import (
 // completePerson fills a PersonSet with the parts that the person is to keep, and returns the person
 // as the command then has it. The command always says everything, so that a second person sees all of
 // it. Without keep it returns nil.
-func (s *adminService) completePerson(ctx context.Context, set *fsmpb.PersonSet, keep *clusterpb.KeptOfPerson) (*clusterpb.Person, error) {
+func (s *RegistryService) completePerson(ctx context.Context, set *fsmpb.PersonSet, keep *clusterpb.KeptOfPerson) (*clusterpb.Person, error) {
 	if set == nil || keep == nil {
 		return nil, nil
 	}
 	whole := &clusterpb.Person{Name: set.GetName(), Registrar: set.GetRegistrar()}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		old, found := tx.Person(registry.RegistrarID(set.GetRegistrar()), set.GetName())
-		if own := registrarPerson(ctx); !found || own != nil && own.Registrar != old.Registrar {
+		if own := CallerPerson(ctx); !found || own != nil && own.Registrar != old.Registrar {
 			return nil
 		}
 		isRevoked := tx.LoginsOf(old.Registrar, old.Name).IsRevoked

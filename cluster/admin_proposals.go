@@ -16,18 +16,10 @@ import (
 	"cadastre/store"
 )
 
-const (
-	// proposalsPerPage bounds the proposals that are read for one answer.
-	proposalsPerPage = 1000
-	// proposalPageBytes is the size from which an answer takes no further proposal, and
-	// maxDetailsBytes bounds what one proposal says. Together they stay below maxMessageBytes.
-	proposalPageBytes, maxDetailsBytes = 200 << 10, 750 << 10
-)
-
 // ListProposals lists what waits for a second person, or did, the oldest first.
-func (s *adminService) ListProposals(ctx context.Context, req *clusterpb.ListProposalsRequest) (*clusterpb.ListProposalsResponse, error) {
+func (s *RegistryService) ListProposals(ctx context.Context, req *clusterpb.ListProposalsRequest) (*clusterpb.ListProposalsResponse, error) {
 	out := &clusterpb.ListProposalsResponse{}
-	err := s.readNewest(ctx, func(tx *store.ReadTx) error {
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		rules := tx.ApprovalRules()
 		out.Rules = &fsmpb.ApprovalRules{ListRows: rules.ListRows, MoneyMinor: rules.MoneyMinor, LapseDays: rules.LapseDays}
 		for _, group := range rules.Groups {
@@ -35,7 +27,7 @@ func (s *adminService) ListProposals(ctx context.Context, req *clusterpb.ListPro
 		}
 		read, size := 0, 0
 		eachAskedProposal(tx, req, func(p *registry.Proposal) bool {
-			if fsm.SeesProposal(tx, caller(ctx).Name, limitedTo(ctx), p) {
+			if fsm.SeesProposal(tx, Caller(ctx).Name, CallerTLDs(ctx), p) {
 				shown := proposalMessage(tx, p)
 				out.Proposals, size = append(out.Proposals, shown), size+proto.Size(shown)
 			}
@@ -49,6 +41,26 @@ func (s *adminService) ListProposals(ctx context.Context, req *clusterpb.ListPro
 	return out, err
 }
 
+func proposalMessage(tx *store.ReadTx, p *registry.Proposal) *clusterpb.Proposal {
+	verb, says := history.Proposed(p)
+	shown := &clusterpb.Proposal{
+		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: p.Reason, AtMs: UnixMilli(p.At),
+		Verb: verb, Details: proposalDetails(says, history.ProposedSecrets(p)), DecidedBy: p.DecidedBy, DecidedAtMs: UnixMilli(p.DecidedAt), Code: uint32(p.Code),
+	}
+	if fsm.HasLapsed(tx, p) { // the next tick records it
+		shown.State = uint32(registry.ProposalLapsed)
+	}
+	return shown
+}
+
+const (
+	// proposalsPerPage bounds the proposals that are read for one answer.
+	proposalsPerPage = 1000
+	// proposalPageBytes is the size from which an answer takes no further proposal, and
+	// maxDetailsBytes bounds what one proposal says. Together they stay below MaxMessageBytes.
+	proposalPageBytes, maxDetailsBytes = 200 << 10, 750 << 10
+)
+
 func eachAskedProposal(tx *store.ReadTx, req *clusterpb.ListProposalsRequest, fn func(*registry.Proposal) bool) {
 	switch {
 	case req.GetRulesOnly():
@@ -61,18 +73,6 @@ func eachAskedProposal(tx *store.ReadTx, req *clusterpb.ListProposalsRequest, fn
 	default:
 		tx.ProposalsAfter(req.GetAfter(), fn)
 	}
-}
-
-func proposalMessage(tx *store.ReadTx, p *registry.Proposal) *clusterpb.Proposal {
-	verb, says := history.Proposed(p)
-	shown := &clusterpb.Proposal{
-		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: p.Reason, AtMs: unixMilli(p.At),
-		Verb: verb, Details: proposalDetails(says, history.ProposedSecrets(p)), DecidedBy: p.DecidedBy, DecidedAtMs: unixMilli(p.DecidedAt), Code: uint32(p.Code),
-	}
-	if fsm.HasLapsed(tx, p) { // the next tick records it
-		shown.State = uint32(registry.ProposalLapsed)
-	}
-	return shown
 }
 
 // proposalDetails returns what a proposal says as JSON, with a mark in the place of each secret.

@@ -1,0 +1,21 @@
+package cluster_test
+
+import (
+	"context"
+	"testing"
+
+	"cadastre/cluster"
+)
+
+// TestMain gives the servers of the tests the whole Admin service, as a node does. It is in the
+// external test package because package admin imports this one.
+func TestMain(m *testing.M) {
+	cluster.RunTests(m, func(server *cluster.Server, cfg cluster.ServerConfig) func(context.Context) error {
+		service := cluster.NewRegistryService(server, cluster.RegistryConfig{
+			NodeID: cfg.NodeID, Raft: cfg.Raft, Store: cfg.Store, Forwarder: cfg.Forwarder, Peers: cfg.Peers,
+			Custodian: cfg.Custodian, Recorder: cfg.Recorder, Log: cfg.Log,
+		})
+		server.SetAdmin(service, service.InvalidateSurvey)
+		return func(ctx context.Context) error { return service.KeepSurveying(ctx, false) }
+	})
+}
