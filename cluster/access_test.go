@@ -16,6 +16,7 @@ import (
 	"cadastre/cluster/identity"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/test/clustertest"
 )
 
 // everyMethod lists what the server really registers, from the generated descriptions.
@@ -48,9 +49,9 @@ func TestTableNamesEveryMethodAndNoOther(t *testing.T) {
 func call(t *testing.T, conn *grpc.ClientConn, method string, streams bool) error {
 	t.Helper()
 	if !streams {
-		return conn.Invoke(Context(t), method, &emptypb.Empty{}, &emptypb.Empty{})
+		return conn.Invoke(clustertest.Context(t), method, &emptypb.Empty{}, &emptypb.Empty{})
 	}
-	stream, err := conn.NewStream(Context(t), &grpc.StreamDesc{ServerStreams: true}, method)
+	stream, err := conn.NewStream(clustertest.Context(t), &grpc.StreamDesc{ServerStreams: true}, method)
 	if err != nil {
 		return err
 	}
@@ -69,18 +70,18 @@ func call(t *testing.T, conn *grpc.ClientConn, method string, streams bool) erro
 // TestEveryMethodForEveryRole proves, over real TLS, who may call what.
 func TestEveryMethodForEveryRole(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2")
-	defer Background(t, "surveys", c.nodes["n1"].survey)()
+	defer clustertest.Background(t, "surveys", c.nodes["n1"].survey)()
 	impostor, err := identity.InitCA(t.TempDir(), c.ca.ClusterID())
 	if err != nil {
 		t.Fatal(err)
 	}
 	roles := map[string]*identity.Credentials{
 		"node":                 c.nodes["n2"].creds,
-		"removed node":         Credentials(t, c.ca, identity.KindNode, "n9"),
-		"operator":             Credentials(t, c.ca, identity.KindOperator, "alice"),
-		"registrar":            Credentials(t, c.ca, identity.KindRegistrar, "reg-a"),
-		"other cluster's node": Credentials(t, NewCA(t), identity.KindNode, "n2"),
-		"impostor operator":    Credentials(t, impostor, identity.KindOperator, "alice"),
+		"removed node":         clustertest.Credentials(t, c.ca, identity.KindNode, "n9"),
+		"operator":             clustertest.Credentials(t, c.ca, identity.KindOperator, "alice"),
+		"registrar":            clustertest.Credentials(t, c.ca, identity.KindRegistrar, "reg-a"),
+		"other cluster's node": clustertest.Credentials(t, clustertest.NewCA(t), identity.KindNode, "n2"),
+		"impostor operator":    clustertest.Credentials(t, impostor, identity.KindOperator, "alice"),
 	}
 	for role, creds := range roles {
 		conn, err := Dial(creds, "", c.nodes["n1"].address)
@@ -128,7 +129,7 @@ func TestGateDeniesByDefault(t *testing.T) {
 
 func TestExecuteTakesTheActorFromTheCertificate(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1")
-	conn, err := Dial(Credentials(t, c.ca, identity.KindOperator, "alice"), "", c.nodes["n1"].address)
+	conn, err := Dial(clustertest.Credentials(t, c.ca, identity.KindOperator, "alice"), "", c.nodes["n1"].address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -141,7 +142,7 @@ func TestExecuteTakesTheActorFromTheCertificate(t *testing.T) {
 	}
 	spy := &spyRaft{fakeRaft: c.rafts["n1"]}
 	c.nodes["n1"].forwarder.raft = spy
-	if _, err := admin.Execute(Context(t), &clusterpb.ExecuteRequest{Command: forged}); err != nil {
+	if _, err := admin.Execute(clustertest.Context(t), &clusterpb.ExecuteRequest{Command: forged}); err != nil {
 		t.Fatal(err)
 	}
 	if a := spy.last.GetActor(); a.GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || a.GetId() != "alice" {
@@ -156,7 +157,7 @@ func TestExecuteTakesTheActorFromTheCertificate(t *testing.T) {
 		"a publication": {Body: &fsmpb.Command_ZonePublish{ZonePublish: &fsmpb.ZonePublish{}}},
 		"nothing":       {},
 	} {
-		_, err := admin.Execute(Context(t), &clusterpb.ExecuteRequest{Command: command})
+		_, err := admin.Execute(clustertest.Context(t), &clusterpb.ExecuteRequest{Command: command})
 		if !errors.Is(clusterpb.ErrorFromStatus(err), registry.CodeAuthorization) {
 			t.Errorf("%s: %v", label, err)
 		}

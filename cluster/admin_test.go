@@ -8,14 +8,16 @@ import (
 	"time"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/gossip"
 	"cadastre/cluster/identity"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/clustertest"
 )
 
 func operatorOf(t *testing.T, c *fakeCluster, id string) clusterpb.AdminClient {
 	t.Helper()
-	conn, err := Dial(Credentials(t, c.ca, identity.KindOperator, "alice"), id, c.nodes[id].address)
+	conn, err := Dial(clustertest.Credentials(t, c.ca, identity.KindOperator, "alice"), id, c.nodes[id].address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,11 +28,11 @@ func operatorOf(t *testing.T, c *fakeCluster, id string) clusterpb.AdminClient {
 func TestMembersShowsAllSources(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2")
 	c.nodes["n2"].stop()
-	c.nodes["n1"].server.hints = func() []Hint {
-		return []Hint{{NodeID: "n2", State: "dead", EPPAddress: "192.0.2.1:700"}, {NodeID: "stranger", State: "alive"}}
+	c.nodes["n1"].server.hints = func() []gossip.Hint {
+		return []gossip.Hint{{NodeID: "n2", State: "dead", EPPAddress: "192.0.2.1:700"}, {NodeID: "stranger", State: "alive"}}
 	}
 	for _, local := range []bool{false, true} {
-		got, err := operatorOf(t, c, "n1").Members(Context(t), &clusterpb.MembersRequest{Local: local})
+		got, err := operatorOf(t, c, "n1").Members(clustertest.Context(t), &clusterpb.MembersRequest{Local: local})
 		if err != nil || len(got.Members) != 2 || got.LeaderId != "n1" || got.ClusterId != c.ca.ClusterID() {
 			t.Fatalf("members %v, %v", got, err)
 		}
@@ -48,7 +50,7 @@ func TestBackupArrivesWhole(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1")
 	data := make([]byte, 5*checkpointChunkBytes/2)
 	c.rafts["n1"].checkpoint = data
-	stream, err := operatorOf(t, c, "n1").Backup(Context(t), &clusterpb.BackupRequest{})
+	stream, err := operatorOf(t, c, "n1").Backup(clustertest.Context(t), &clusterpb.BackupRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,15 +70,15 @@ func TestCreateTokenRefuses(t *testing.T) {
 		"for ever":    {Role: 1, LifetimeSeconds: 1 << 40},
 		"long reason": {Role: 1, Reason: string(make([]byte, maxReasonBytes+1))},
 	} {
-		if _, err := admin.CreateToken(Context(t), req); !errors.Is(clusterpb.ErrorFromStatus(err), registry.CodeParameterRange) {
+		if _, err := admin.CreateToken(clustertest.Context(t), req); !errors.Is(clusterpb.ErrorFromStatus(err), registry.CodeParameterRange) {
 			t.Errorf("%s: %v", label, err)
 		}
 	}
-	one, err := admin.CreateToken(Context(t), &clusterpb.CreateTokenRequest{Role: uint32(registry.RoleVoter)})
+	one, err := admin.CreateToken(clustertest.Context(t), &clusterpb.CreateTokenRequest{Role: uint32(registry.RoleVoter)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	two, err := admin.CreateToken(Context(t), &clusterpb.CreateTokenRequest{Role: uint32(registry.RoleVoter)})
+	two, err := admin.CreateToken(clustertest.Context(t), &clusterpb.CreateTokenRequest{Role: uint32(registry.RoleVoter)})
 	if err != nil || one.Token == two.Token || len(one.Token) != 52 {
 		t.Errorf("tokens %q and %q, %v", one.GetToken(), two.GetToken(), err)
 	}
@@ -94,16 +96,16 @@ func TestRemovalIsNoticedWithoutANotice(t *testing.T) {
 				changed = c.nodes["n1"]
 				c.rafts["n2"].setBlind()
 			}
-			watching := Background(t, "watch", func(ctx context.Context) error { watcher.watchRemoval(ctx); return nil })
+			watching := clustertest.Background(t, "watch", func(ctx context.Context) error { watcher.watchRemoval(ctx); return nil })
 			select {
 			case reason := <-n2.removed:
 				t.Fatalf("a member believes that it was removed: %s", reason)
 			case <-time.After(150 * time.Millisecond): // longer than both times
 			}
-			Update(t, changed.store, func(tx *store.Tx) { tx.DeleteNode("n2") })
+			clustertest.Update(t, changed.store, func(tx *store.Tx) { tx.DeleteNode("n2") })
 			select {
 			case <-n2.removed:
-			case <-time.After(Timeout):
+			case <-time.After(clustertest.Timeout):
 				t.Error("the removal was not noticed")
 			}
 			watching()

@@ -25,6 +25,7 @@ import (
 	"cadastre/raftnode"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/clustertest"
 )
 
 // childEnv makes the test binary run one node; its value is a childSettings in JSON.
@@ -206,14 +207,14 @@ type child struct {
 func prepareChild(t *testing.T, ca *identity.CA, id string) *child {
 	t.Helper()
 	certificates := t.TempDir()
-	if err := Issue(t, ca, identity.KindNode, id).Write(certificates); err != nil {
+	if err := clustertest.Issue(t, ca, identity.KindNode, id).Write(certificates); err != nil {
 		t.Fatal(err)
 	}
-	creds, err := identity.LoadCredentials(identity.PathsIn(certificates, id), Logger(t))
+	creds, err := identity.LoadCredentials(identity.PathsIn(certificates, id), clustertest.Logger(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	raftL, grpcL := Listen(t), Listen(t)
+	raftL, grpcL := clustertest.Listen(t), clustertest.Listen(t)
 	c := &child{creds: creds, childSettings: childSettings{
 		ID: id, Dir: t.TempDir(), Certificates: certificates, Raft: raftL.Addr().String(), GRPC: grpcL.Addr().String(),
 	}}
@@ -277,7 +278,7 @@ func (c *child) awaitRemovedExit(t *testing.T) {
 		if !errors.As(err, &exit) || exit.ExitCode() != exitRemoved {
 			t.Errorf("%s ended with %v, want exit code %d", c.ID, err, exitRemoved)
 		}
-	case <-time.After(Timeout):
+	case <-time.After(clustertest.Timeout):
 		t.Errorf("%s still runs after its removal", c.ID)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"cadastre/raftnode"
+	"cadastre/test/clustertest"
 )
 
 func TestTooManyLowDisks(t *testing.T) {
@@ -68,7 +69,7 @@ func TestLeaderShortOfDiskHandsOver(t *testing.T) {
 		{low, [2]voterDisk{diskUnknown, diskUnknown}, false, nil},
 	} {
 		raft := &diskRaft{own: tt.own, transferred: make(chan string, 1)}
-		w := &DiskWatch{NodeID: "n1", Raft: raft, Log: Logger(t)}
+		w := &DiskWatch{NodeID: "n1", Raft: raft, Log: clustertest.Logger(t)}
 		w.noteShort(map[string]voterDisk{"n1": diskAmple, "n2": tt.others[0], "n3": tt.others[1]})
 		if !slices.Equal(raft.short, tt.wantShort) || w.isToHandOver() != tt.want {
 			t.Errorf("%+v beside %v: not to lead are %v, hands over: %t; want %v, %t", tt.own, tt.others, raft.short, w.isToHandOver(), tt.wantShort, tt.want)

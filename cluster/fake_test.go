@@ -17,6 +17,7 @@ import (
 	"cadastre/raftnode"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/clustertest"
 )
 
 // fakeGroup stands for consensus: one leader, and commands counted by request id.
@@ -230,17 +231,17 @@ type testNode struct {
 func startNode(t *testing.T, creds *identity.Credentials, st *store.Store, raft Raft, peers *Peers, l net.Listener) *testNode {
 	t.Helper()
 	n := &testNode{id: creds.Identity().Name, creds: creds, store: st, peers: peers, address: l.Addr().String(), removed: make(chan string, 8)}
-	n.forwarder = NewForwarder(ForwarderConfig{NodeID: n.id, BootEpoch: uint64(time.Now().UnixNano()), Raft: raft, Peers: peers, Store: st, Hold: 10 * time.Second, Panics: panics.New(Logger(t))})
+	n.forwarder = NewForwarder(ForwarderConfig{NodeID: n.id, BootEpoch: uint64(time.Now().UnixNano()), Raft: raft, Peers: peers, Store: st, Hold: 10 * time.Second, Panics: panics.New(clustertest.Logger(t))})
 	n.keys = &fakeKeys{has: map[string]bool{}}
 	n.custodian = NewKeyCustodian(KeyCustodianConfig{
-		NodeID: n.id, Store: st, Keys: n.keys, Peers: peers, Newest: n.forwarder.Linearizable, Log: Logger(t),
+		NodeID: n.id, Store: st, Keys: n.keys, Peers: peers, Newest: n.forwarder.Linearizable, Log: clustertest.Logger(t),
 	})
 	n.server, n.survey = newTestServer(ServerConfig{
 		NodeID: n.id, Credentials: creds, Raft: raft, Store: st, Forwarder: n.forwarder, Peers: peers, Custodian: n.custodian,
-		Removed: func(reason string) { n.removed <- reason }, Log: Logger(t),
+		Removed: func(reason string) { n.removed <- reason }, Log: clustertest.Logger(t),
 	})
-	stopForwarder := Background(t, "forwarder of "+n.id, n.forwarder.Run)
-	stopServer := Background(t, "server of "+n.id, func(ctx context.Context) error { return n.server.Serve(ctx, l) })
+	stopForwarder := clustertest.Background(t, "forwarder of "+n.id, n.forwarder.Run)
+	stopServer := clustertest.Background(t, "server of "+n.id, func(ctx context.Context) error { return n.server.Serve(ctx, l) })
 	n.stop = func() {
 		if err := peers.Close(); err != nil {
 			t.Errorf("close peers: %v", err)
@@ -264,17 +265,17 @@ type fakeCluster struct {
 func startFakeCluster(t *testing.T, leader string, ids ...string) *fakeCluster {
 	t.Helper()
 	c := &fakeCluster{
-		dir: t.TempDir(), ca: NewCA(t), nodes: map[string]*testNode{}, rafts: map[string]*fakeRaft{},
+		dir: t.TempDir(), ca: clustertest.NewCA(t), nodes: map[string]*testNode{}, rafts: map[string]*fakeRaft{},
 		group: &fakeGroup{leader: leader, applied: map[string]int{}},
 	}
 	listeners := map[string]net.Listener{}
 	var servers []raftnode.Server
 	for _, id := range ids {
-		listeners[id] = Listen(t)
+		listeners[id] = clustertest.Listen(t)
 		servers = append(servers, raftnode.Server{ID: id, Address: "127.0.0.1:1", Suffrage: raftnode.Voter})
 	}
 	for _, id := range ids {
-		st := OpenStore(t, filepath.Join(t.TempDir(), id))
+		st := clustertest.OpenStore(t, filepath.Join(t.TempDir(), id))
 		err := st.Update(func(tx *store.Tx) error {
 			tx.SetClusterID(c.ca.ClusterID())
 			for _, other := range ids {
@@ -287,7 +288,7 @@ func startFakeCluster(t *testing.T, leader string, ids ...string) *fakeCluster {
 		if err != nil {
 			t.Fatal(err)
 		}
-		creds := Credentials(t, c.ca, identity.KindNode, id)
+		creds := clustertest.Credentials(t, c.ca, identity.KindNode, id)
 		c.rafts[id] = &fakeRaft{group: c.group, id: id, servers: servers}
 		c.nodes[id] = startNode(t, creds, st, c.rafts[id], NewPeers(creds, StateAddresses(st, nil)), listeners[id])
 	}

@@ -10,11 +10,12 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/raftnode"
 	"cadastre/registry"
+	"cadastre/test/clustertest"
 )
 
 func operatorClient(t *testing.T, c *fakeCluster, id string) clusterpb.AdminClient {
 	t.Helper()
-	conn, err := Dial(Credentials(t, c.ca, identity.KindOperator, "alice"), "", c.nodes[id].address)
+	conn, err := Dial(clustertest.Credentials(t, c.ca, identity.KindOperator, "alice"), "", c.nodes[id].address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,12 +28,12 @@ func TestRaiseLevelAsksEveryMember(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2", "n3")
 	client := operatorClient(t, c, "n1")
 	raise := func() error {
-		_, err := client.RaiseLevel(Context(t), &clusterpb.RaiseLevelRequest{})
+		_, err := client.RaiseLevel(clustertest.Context(t), &clusterpb.RaiseLevelRequest{})
 		return clusterpb.ErrorFromStatus(err)
 	}
 	refused := func(what, because string) {
 		t.Helper()
-		found, err := client.Features(Context(t), &clusterpb.FeaturesRequest{})
+		found, err := client.Features(clustertest.Context(t), &clusterpb.FeaturesRequest{})
 		if err != nil || found.GetCanRaiseTo() != registry.MinFeatureLevel || !strings.Contains(strings.Join(found.GetObstacles(), " "), because) {
 			t.Errorf("%s: features %v, %v", what, found, err)
 		}
@@ -55,7 +56,7 @@ func TestRaiseLevelAsksEveryMember(t *testing.T) {
 	clear(c.group.applied)
 	c.nodes["n3"].stop()
 	refused("a node that is down", "node n3 does not answer")
-	if _, err := client.RaiseLevel(Context(t), &clusterpb.RaiseLevelRequest{Level: registry.MinFeatureLevel}); err != nil {
+	if _, err := client.RaiseLevel(clustertest.Context(t), &clusterpb.RaiseLevelRequest{Level: registry.MinFeatureLevel}); err != nil {
 		t.Errorf("to the level that it has: %v", err)
 	}
 }
@@ -63,7 +64,7 @@ func TestRaiseLevelAsksEveryMember(t *testing.T) {
 func TestCommandsAboveTheLevelAreNotForwarded(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2")
 	c.rafts["n2"].level = &registry.Error{Code: registry.CodeFeatureLevel, Reason: "too new"}
-	if _, err := c.nodes["n2"].forwarder.Propose(Context(t), registrarCommand()); !errors.Is(err, registry.CodeFeatureLevel) {
+	if _, err := c.nodes["n2"].forwarder.Propose(clustertest.Context(t), registrarCommand()); !errors.Is(err, registry.CodeFeatureLevel) {
 		t.Errorf("forwarded: %v", err)
 	}
 	if len(c.group.applied) > 0 {
@@ -73,13 +74,13 @@ func TestCommandsAboveTheLevelAreNotForwarded(t *testing.T) {
 
 func TestJoinTellsTheLevelOfTheProgram(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1")
-	joining := Credentials(t, c.ca, identity.KindNode, "n9")
+	joining := clustertest.Credentials(t, c.ca, identity.KindNode, "n9")
 	conn, err := Dial(joining, "", c.nodes["n1"].address)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.Close() })
-	_, _ = clusterpb.NewPeerClient(conn).Join(Context(t), &clusterpb.JoinRequest{Token: "t", MaxFeatureLevel: 7,
+	_, _ = clusterpb.NewPeerClient(conn).Join(clustertest.Context(t), &clusterpb.JoinRequest{Token: "t", MaxFeatureLevel: 7,
 		Node: &fsmpb.Node{Id: "n9", RaftAddress: "127.0.0.1:2", GrpcAddress: "127.0.0.1:3"}}) // the fake state knows no tokens
 	c.group.mu.Lock()
 	defer c.group.mu.Unlock()

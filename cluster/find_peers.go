@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/gossip"
 	"cadastre/internal/pause"
 	"cadastre/registry"
 )
@@ -26,11 +27,11 @@ const (
 // the process: once the nodes have found each other, the state learns their addresses from themselves.
 type ToldAddresses struct {
 	mu     sync.Mutex
-	byNode map[string]Hint
+	byNode map[string]gossip.Hint
 }
 
 // Of returns what was told of a node.
-func (t *ToldAddresses) Of(nodeID string) Hint {
+func (t *ToldAddresses) Of(nodeID string) gossip.Hint {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.byNode[nodeID]
@@ -40,10 +41,10 @@ func (t *ToldAddresses) note(nodes []*clusterpb.NodeAddress) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.byNode == nil {
-		t.byNode = map[string]Hint{}
+		t.byNode = map[string]gossip.Hint{}
 	}
 	for _, n := range nodes {
-		t.byNode[n.GetNodeId()] = Hint{NodeID: n.GetNodeId(), RaftAddress: n.GetRaftAddress(), GRPCAddress: n.GetGrpcAddress()}
+		t.byNode[n.GetNodeId()] = gossip.Hint{NodeID: n.GetNodeId(), RaftAddress: n.GetRaftAddress(), GRPCAddress: n.GetGrpcAddress()}
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
 	"cadastre/registry"
+	"cadastre/test/clustertest"
 )
 
 func registrarCommand() *fsmpb.Command {
@@ -24,7 +25,7 @@ func registrarCommand() *fsmpb.Command {
 // proposeOne asks a node to commit one command.
 func proposeOne(t *testing.T, peers *Peers, nodeID string, command *fsmpb.Command) (*fsmpb.Result, error) {
 	t.Helper()
-	outcomes, err := peers.Propose(Context(t), nodeID, []*fsmpb.Command{command})
+	outcomes, err := peers.Propose(clustertest.Context(t), nodeID, []*fsmpb.Command{command})
 	if err != nil {
 		return nil, err
 	}
@@ -34,7 +35,7 @@ func proposeOne(t *testing.T, peers *Peers, nodeID string, command *fsmpb.Comman
 func TestProposeFromFollowerReachesLeader(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2")
 	for _, id := range []string{"n1", "n2"} {
-		result, err := c.nodes[id].forwarder.Propose(Context(t), registrarCommand())
+		result, err := c.nodes[id].forwarder.Propose(clustertest.Context(t), registrarCommand())
 		if err != nil || result.Index == 0 {
 			t.Errorf("from %s: %v, %v", id, result, err)
 		}
@@ -48,7 +49,7 @@ func TestProposeRetriesWithTheSameRequestID(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2")
 	c.group.loseNext, c.group.busyNext = 3, 2
 	command := registrarCommand()
-	if _, err := c.nodes["n2"].forwarder.Propose(Context(t), command); err != nil {
+	if _, err := c.nodes["n2"].forwarder.Propose(clustertest.Context(t), command); err != nil {
 		t.Fatal(err)
 	}
 	if len(c.group.applied) != 1 {
@@ -69,7 +70,7 @@ func TestOverloadIsFinalUnlessAnAttemptMayHaveBeenApplied(t *testing.T) {
 	for _, id := range []string{"n1", "n2"} {
 		c.group.overloaded = 1
 		start := time.Now()
-		_, err := c.nodes[id].forwarder.Propose(Context(t), registrarCommand())
+		_, err := c.nodes[id].forwarder.Propose(clustertest.Context(t), registrarCommand())
 		if !errors.Is(err, registry.CodeOverloaded) || !strings.Contains(err.Error(), "full") {
 			t.Errorf("from %s: %v", id, err)
 		}
@@ -78,7 +79,7 @@ func TestOverloadIsFinalUnlessAnAttemptMayHaveBeenApplied(t *testing.T) {
 		}
 		// The first answer is lost, the next ones refuse: what became of it is still found out.
 		c.group.loseNext, c.group.overloaded = 1, 3
-		if _, err := c.nodes[id].forwarder.Propose(Context(t), registrarCommand()); err != nil {
+		if _, err := c.nodes[id].forwarder.Propose(clustertest.Context(t), registrarCommand()); err != nil {
 			t.Errorf("from %s after a lost answer: %v", id, err)
 		}
 		for key, times := range c.group.applied {
@@ -94,7 +95,7 @@ func TestProposeKeepsAGivenRequestID(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1")
 	command := registrarCommand()
 	command.RequestId = &fsmpb.RequestID{OriginNode: "n9", BootEpoch: 5, Counter: 6}
-	if _, err := c.nodes["n1"].forwarder.Propose(Context(t), command); err != nil {
+	if _, err := c.nodes["n1"].forwarder.Propose(clustertest.Context(t), command); err != nil {
 		t.Fatal(err)
 	}
 	if c.group.applied["n9/5/6"] != 1 {
@@ -106,7 +107,7 @@ func TestProposeHoldsWhileThereIsNoLeader(t *testing.T) {
 	c := startFakeCluster(t, "", "n1", "n2")
 	done := make(chan error, 1)
 	go func() {
-		_, err := c.nodes["n2"].forwarder.Propose(Context(t), registrarCommand())
+		_, err := c.nodes["n2"].forwarder.Propose(clustertest.Context(t), registrarCommand())
 		done <- err
 	}()
 	select {
@@ -155,10 +156,10 @@ func TestCallToAHungLeaderEndsWhenAnotherIsElected(t *testing.T) {
 	done := make(chan error, 1)
 	start := time.Now()
 	go func() {
-		_, err := c.nodes["n2"].forwarder.Propose(Context(t), registrarCommand())
+		_, err := c.nodes["n2"].forwarder.Propose(clustertest.Context(t), registrarCommand())
 		done <- err
 	}()
-	Eventually(t, "the call is under way", func() bool {
+	clustertest.Eventually(t, "the call is under way", func() bool {
 		c.nodes["n2"].peers.mu.Lock()
 		defer c.nodes["n2"].peers.mu.Unlock()
 		return len(c.nodes["n2"].peers.conns) == 1
@@ -206,10 +207,10 @@ func TestNodesMayNotProposeWhatIsTheLeadersOwn(t *testing.T) {
 
 func TestConfirmTermOnlyForOneself(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2")
-	if err := c.nodes["n1"].peers.ConfirmTerm(Context(t), "n2", "n1", 3); err != nil {
+	if err := c.nodes["n1"].peers.ConfirmTerm(clustertest.Context(t), "n2", "n1", 3); err != nil {
 		t.Error(err)
 	}
-	if err := c.nodes["n1"].peers.ConfirmTerm(Context(t), "n2", "n3", 3); !errors.Is(err, registry.CodeAuthorization) {
+	if err := c.nodes["n1"].peers.ConfirmTerm(clustertest.Context(t), "n2", "n3", 3); !errors.Is(err, registry.CodeAuthorization) {
 		t.Errorf("asked for another node: %v", err)
 	}
 }
@@ -221,7 +222,7 @@ func TestConcurrentReadersShareRounds(t *testing.T) {
 	var wg sync.WaitGroup
 	for range readers {
 		wg.Go(func() {
-			if err := c.nodes["n2"].forwarder.Linearizable(Context(t)); err != nil {
+			if err := c.nodes["n2"].forwarder.Linearizable(clustertest.Context(t)); err != nil {
 				t.Error(err)
 			}
 		})
@@ -239,14 +240,14 @@ func TestConcurrentReadersShareRounds(t *testing.T) {
 // the next call is made.
 func TestPanicInASharedCall(t *testing.T) {
 	group := &fakeGroup{leader: "n1"}
-	guard := panics.New(Logger(t))
+	guard := panics.New(clustertest.Logger(t))
 	f := NewForwarder(ForwarderConfig{NodeID: "n2", Raft: &fakeRaft{id: "n2", group: group}, Hold: 50 * time.Millisecond, Panics: guard})
-	Background(t, "forwarder", f.Run)
+	clustertest.Background(t, "forwarder", f.Run)
 	for range 2 * max(leaderCalls, readRoundWorkers) {
-		if _, err := f.Propose(Context(t), &fsmpb.Command{}); !errors.Is(err, registry.CodeOutcomeUnknown) {
+		if _, err := f.Propose(clustertest.Context(t), &fsmpb.Command{}); !errors.Is(err, registry.CodeOutcomeUnknown) {
 			t.Errorf("a command: %v", err)
 		}
-		if err := f.Linearizable(Context(t)); err == nil {
+		if err := f.Linearizable(clustertest.Context(t)); err == nil {
 			t.Error("a read is told that it may go on")
 		}
 	}
@@ -312,7 +313,7 @@ func TestErrorsSurviveTheWire(t *testing.T) {
 
 func TestStatusCall(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2")
-	got, err := c.nodes["n2"].peers.Status(Context(t), "n1")
+	got, err := c.nodes["n2"].peers.Status(clustertest.Context(t), "n1")
 	if err != nil || got.NodeId != "n1" || !got.IsLeader || len(got.StateHash) == 0 {
 		t.Errorf("status %v, %v", got, err)
 	}

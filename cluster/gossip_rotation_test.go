@@ -10,18 +10,20 @@ import (
 	"testing"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/gossip"
 	"cadastre/cluster/identity"
+	"cadastre/test/clustertest"
 )
 
 // gossipCluster is a fake cluster whose nodes have gossip keys in files of their own; nobody
 // gossips.
-func gossipCluster(t *testing.T, ids ...string) (*fakeCluster, map[string]*Gossip) {
+func gossipCluster(t *testing.T, ids ...string) (*fakeCluster, map[string]*gossip.Gossip) {
 	t.Helper()
-	c, all := startFakeCluster(t, ids[0], ids...), map[string]*Gossip{}
+	c, all := startFakeCluster(t, ids[0], ids...), map[string]*gossip.Gossip{}
 	key := make([]byte, identity.GossipKeyBytes)
 	_, _ = rand.Read(key)
 	for _, id := range ids {
-		g, err := NewGossip(GossipConfig{
+		g, err := gossip.New(gossip.Config{
 			NodeID: id, ClusterID: c.ca.ClusterID(), Keys: [][]byte{key}, KeyFile: keyFile(c, id),
 			Bind: "127.0.0.1:1", AppliedIndex: func() uint64 { return 1 }, Log: slog.New(slog.DiscardHandler),
 		})
@@ -39,7 +41,7 @@ func keyFile(c *fakeCluster, id string) string {
 }
 
 // understand fails the test unless what each node encrypts can be read by each other.
-func understand(t *testing.T, when string, all map[string]*Gossip) {
+func understand(t *testing.T, when string, all map[string]*gossip.Gossip) {
 	t.Helper()
 	for from, g := range all {
 		for to, h := range all {
@@ -78,11 +80,11 @@ func TestGossipRotationIsCutOffAnywhere(t *testing.T) {
 			}
 		}
 		asked := ids[cut%len(ids)] // not always the one that was asked first
-		conn, err := Dial(Credentials(t, c.ca, identity.KindOperator, "alice"), "", c.nodes[asked].address)
+		conn, err := Dial(clustertest.Credentials(t, c.ca, identity.KindOperator, "alice"), "", c.nodes[asked].address)
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, err = clusterpb.NewAdminClient(conn).RotateGossip(Context(t), &clusterpb.RotateGossipRequest{Reason: "again"})
+		_, err = clusterpb.NewAdminClient(conn).RotateGossip(clustertest.Context(t), &clusterpb.RotateGossipRequest{Reason: "again"})
 		_ = conn.Close() // nothing depends on it
 		if err != nil {
 			t.Fatalf("cut off behind change %d, asked %s: %v", cut, asked, err)
@@ -92,7 +94,7 @@ func TestGossipRotationIsCutOffAnywhere(t *testing.T) {
 			if keys := g.Keys(); len(keys) != 1 || !bytes.Equal(keys[0], now) || bytes.Equal(keys[0], old) {
 				t.Errorf("cut off behind change %d: %s has %d keys", cut, id, len(keys))
 			}
-			kept, err := LoadGossipKeys(keyFile(c, id))
+			kept, err := gossip.LoadKeys(keyFile(c, id))
 			if err != nil || len(kept) != 1 || !bytes.Equal(kept[0], now) {
 				t.Errorf("cut off behind change %d: the file of %s has %d keys (%v)", cut, id, len(kept), err)
 			}

@@ -20,6 +20,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/test/clustertest"
 )
 
 // realCluster is nodes in processes of their own, and an operator.
@@ -48,7 +49,7 @@ func (c *realCluster) members(t *testing.T, id string) *clusterpb.MembersRespons
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
-	resp, err := clusterpb.NewAdminClient(conn).Members(Context(t), &clusterpb.MembersRequest{})
+	resp, err := clusterpb.NewAdminClient(conn).Members(clustertest.Context(t), &clusterpb.MembersRequest{})
 	if err != nil {
 		return nil
 	}
@@ -68,7 +69,7 @@ func (c *realCluster) voters(t *testing.T, id string) (voters []string) {
 func (c *realCluster) leader(t *testing.T, askID string) string {
 	t.Helper()
 	var leader string
-	Eventually(t, "there is a leader", func() bool {
+	clustertest.Eventually(t, "there is a leader", func() bool {
 		leader = c.members(t, askID).GetLeaderId()
 		return leader != ""
 	})
@@ -77,7 +78,7 @@ func (c *realCluster) leader(t *testing.T, askID string) string {
 
 func (c *realCluster) token(t *testing.T, askID string, role registry.NodeRole, lifetimeSeconds int64) string {
 	t.Helper()
-	resp, err := c.admin(t, askID).CreateToken(Context(t), &clusterpb.CreateTokenRequest{Role: uint32(role), LifetimeSeconds: lifetimeSeconds})
+	resp, err := c.admin(t, askID).CreateToken(clustertest.Context(t), &clusterpb.CreateTokenRequest{Role: uint32(role), LifetimeSeconds: lifetimeSeconds})
 	if err != nil {
 		t.Fatalf("create token: %v", err)
 	}
@@ -87,7 +88,7 @@ func (c *realCluster) token(t *testing.T, askID string, role registry.NodeRole, 
 func (c *realCluster) joinConfig(t *testing.T, ch *child, peerID, token string) JoinConfig {
 	return JoinConfig{
 		Credentials: ch.creds, PeerAddress: c.children[peerID].GRPC, Token: token,
-		RaftAddress: ch.Raft, GRPCAddress: ch.GRPC, StoreDir: ch.storeDir(), RaftDir: ch.raftDir(), Log: Logger(t),
+		RaftAddress: ch.Raft, GRPCAddress: ch.GRPC, StoreDir: ch.storeDir(), RaftDir: ch.raftDir(), Log: clustertest.Logger(t),
 	}
 }
 
@@ -95,7 +96,7 @@ func (c *realCluster) joinConfig(t *testing.T, ch *child, peerID, token string) 
 func (c *realCluster) join(t *testing.T, id, peerID string, role registry.NodeRole) {
 	t.Helper()
 	ch := prepareChild(t, c.ca, id)
-	joined, err := JoinCluster(Context(t), c.joinConfig(t, ch, peerID, c.token(t, peerID, role, 0)))
+	joined, err := JoinCluster(clustertest.Context(t), c.joinConfig(t, ch, peerID, c.token(t, peerID, role, 0)))
 	if err != nil {
 		t.Fatalf("join %s: %v", id, err)
 	}
@@ -109,18 +110,18 @@ func (c *realCluster) join(t *testing.T, id, peerID string, role registry.NodeRo
 
 func (c *realCluster) awaitServing(t *testing.T, id string) {
 	t.Helper()
-	Eventually(t, id+" serves and follows", func() bool { return c.members(t, id).GetLeaderId() != "" })
+	clustertest.Eventually(t, id+" serves and follows", func() bool { return c.members(t, id).GetLeaderId() != "" })
 }
 
 // startSingle starts n1, alone in its cluster.
 func startSingle(t *testing.T) *realCluster {
 	t.Helper()
-	ca := NewCA(t)
-	c := &realCluster{root: t, ca: ca, operator: Credentials(t, ca, identity.KindOperator, "alice"), children: map[string]*child{}}
+	ca := clustertest.NewCA(t)
+	c := &realCluster{root: t, ca: ca, operator: clustertest.Credentials(t, ca, identity.KindOperator, "alice"), children: map[string]*child{}}
 	c.children["n1"] = prepareChild(t, ca, "n1")
 	c.children["n1"].Bootstrap = true
 	c.children["n1"].start(c.root)
-	Eventually(t, "n1 leads and knows itself", func() bool {
+	clustertest.Eventually(t, "n1 leads and knows itself", func() bool {
 		m := c.members(t, "n1")
 		return m.GetLeaderId() == "n1" && len(m.GetMembers()) == 1 && m.Members[0].Role == uint32(registry.RoleVoter)
 	})
@@ -132,13 +133,13 @@ func startRealCluster(t *testing.T) *realCluster {
 	c := startSingle(t)
 	c.join(t, "n2", "n1", registry.RoleVoter)
 	c.join(t, "n3", "n2", registry.RoleVoter) // through a follower
-	Eventually(t, "all three vote", func() bool { return len(c.voters(t, "n1")) == 3 })
+	clustertest.Eventually(t, "all three vote", func() bool { return len(c.voters(t, "n1")) == 3 })
 	return c
 }
 
 func (c *realCluster) execute(t *testing.T, id string, command *fsmpb.Command) error {
 	t.Helper()
-	resp, err := c.admin(t, id).Execute(Context(t), &clusterpb.ExecuteRequest{Command: command})
+	resp, err := c.admin(t, id).Execute(clustertest.Context(t), &clusterpb.ExecuteRequest{Command: command})
 	if err != nil {
 		return err
 	}
@@ -177,10 +178,10 @@ func testJoinRefusals(t *testing.T, c *realCluster) {
 	expired := c.token(t, "n1", registry.RoleReplica, 1)
 	born := time.Now()
 	first := prepareChild(t, c.ca, "n5")
-	if _, err := JoinCluster(Context(t), c.joinConfig(t, first, "n1", used)); err != nil {
+	if _, err := JoinCluster(clustertest.Context(t), c.joinConfig(t, first, "n1", used)); err != nil {
 		t.Fatal(err)
 	}
-	Eventually(t, "the short token is old", func() bool { return time.Since(born) > 1200*time.Millisecond })
+	clustertest.Eventually(t, "the short token is old", func() bool { return time.Since(born) > 1200*time.Millisecond })
 	second := prepareChild(t, c.ca, "n6")
 	for label, tt := range map[string]struct {
 		token, want string
@@ -192,7 +193,7 @@ func testJoinRefusals(t *testing.T, c *realCluster) {
 		"expired token":      {expired, "expired", second},
 		"data folder in use": {used, "already holds a state", first},
 	} {
-		_, err := JoinCluster(Context(t), c.joinConfig(t, tt.ch, "n2", tt.token))
+		_, err := JoinCluster(clustertest.Context(t), c.joinConfig(t, tt.ch, "n2", tt.token))
 		if err == nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%s: %v", label, err)
 		}
@@ -200,7 +201,7 @@ func testJoinRefusals(t *testing.T, c *realCluster) {
 	// The same node may repeat a join whose answer was lost.
 	again := *first
 	again.Dir = t.TempDir()
-	if _, err := JoinCluster(Context(t), c.joinConfig(t, &again, "n3", used)); err != nil {
+	if _, err := JoinCluster(clustertest.Context(t), c.joinConfig(t, &again, "n3", used)); err != nil {
 		t.Errorf("repeated join: %v", err)
 	}
 	// A certificate of one name does not join another, and a registrar's does not join at all.
@@ -209,35 +210,35 @@ func testJoinRefusals(t *testing.T, c *realCluster) {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
-	_, err = clusterpb.NewPeerClient(conn).Join(Context(t), &clusterpb.JoinRequest{Token: used,
+	_, err = clusterpb.NewPeerClient(conn).Join(clustertest.Context(t), &clusterpb.JoinRequest{Token: used,
 		Node: &fsmpb.Node{Id: "n6", RaftAddress: second.Raft, GrpcAddress: second.GRPC}})
 	if !errors.Is(clusterpb.ErrorFromStatus(err), registry.CodeAuthorization) {
 		t.Errorf("join under another name: %v", err)
 	}
-	if _, err := c.admin(t, "n1").Remove(Context(t), &clusterpb.RemoveRequest{NodeId: "n5"}); err != nil {
+	if _, err := c.admin(t, "n1").Remove(clustertest.Context(t), &clusterpb.RemoveRequest{NodeId: "n5"}); err != nil {
 		t.Errorf("remove n5, which never started: %v", err)
 	}
 }
 
 func testOtherCluster(t *testing.T, c *realCluster) {
-	foreign := NewCA(t)
+	foreign := clustertest.NewCA(t)
 	ch := prepareChild(t, foreign, "n2")
-	_, err := JoinCluster(Context(t), c.joinConfig(t, ch, "n1", c.token(t, "n1", registry.RoleVoter, 0)))
+	_, err := JoinCluster(clustertest.Context(t), c.joinConfig(t, ch, "n1", c.token(t, "n1", registry.RoleVoter, 0)))
 	if err == nil {
 		t.Fatal("a node of another cluster joined")
 	}
 	// The other way round: our certificate, a folder that another cluster filled.
 	mine := prepareChild(t, c.ca, "n6")
 	cfg := c.joinConfig(t, mine, "n1", c.token(t, "n1", registry.RoleReplica, 0))
-	if _, err := JoinCluster(Context(t), cfg); err != nil {
+	if _, err := JoinCluster(clustertest.Context(t), cfg); err != nil {
 		t.Fatal(err)
 	}
 	other := prepareChild(t, foreign, "n6")
 	cfg.Credentials = other.creds
-	if _, err := JoinCluster(Context(t), cfg); err == nil || !strings.Contains(err.Error(), "data directory of another cluster") {
+	if _, err := JoinCluster(clustertest.Context(t), cfg); err == nil || !strings.Contains(err.Error(), "data directory of another cluster") {
 		t.Errorf("a foreign data folder: %v", err)
 	}
-	if _, err := c.admin(t, "n1").Remove(Context(t), &clusterpb.RemoveRequest{NodeId: "n6"}); err != nil {
+	if _, err := c.admin(t, "n1").Remove(clustertest.Context(t), &clusterpb.RemoveRequest{NodeId: "n6"}); err != nil {
 		t.Errorf("remove n6: %v", err)
 	}
 }
@@ -249,10 +250,10 @@ func testLeaderLost(t *testing.T, c *realCluster, lose, revive func(*child)) {
 	followers := slices.DeleteFunc([]string{"n1", "n2", "n3"}, func(id string) bool { return id == leader })
 	start := c.balance(t, followers[0])
 	acked, stopLoad := c.deposit(t, followers)
-	Eventually(t, "deposits flow", func() bool { return acked.Load() > 300 })
+	clustertest.Eventually(t, "deposits flow", func() bool { return acked.Load() > 300 })
 	lose(c.children[leader])
 	lostAt, before := time.Now(), acked.Load()
-	Eventually(t, "deposits flow again", func() bool { return acked.Load() > before+300 })
+	clustertest.Eventually(t, "deposits flow again", func() bool { return acked.Load() > before+300 })
 	t.Logf("%d deposits, then the leader was lost; 300 more by %s later", before, time.Since(lostAt).Round(time.Millisecond))
 	stopLoad()
 	want := start + acked.Load()
@@ -263,7 +264,7 @@ func testLeaderLost(t *testing.T, c *realCluster, lose, revive func(*child)) {
 	}
 	revive(c.children[leader])
 	c.awaitServing(t, leader)
-	Eventually(t, "the lost node is level with the others", func() bool { return c.sameHash(t, "n1", "n2", "n3") })
+	clustertest.Eventually(t, "the lost node is level with the others", func() bool { return c.sameHash(t, "n1", "n2", "n3") })
 	if got := c.balance(t, leader); got != want {
 		t.Errorf("%s after its return: balance %d, want %d", leader, got, want)
 	}
@@ -272,7 +273,7 @@ func testLeaderLost(t *testing.T, c *realCluster, lose, revive func(*child)) {
 // balance is a linearizable read at the node.
 func (c *realCluster) balance(t *testing.T, id string) int64 {
 	t.Helper()
-	got, err := c.admin(t, id).GetRegistrar(Context(t), &clusterpb.GetRegistrarRequest{Id: "reg-a"})
+	got, err := c.admin(t, id).GetRegistrar(clustertest.Context(t), &clusterpb.GetRegistrarRequest{Id: "reg-a"})
 	if err != nil {
 		t.Fatalf("read the balance at %s: %v", id, err)
 	}
@@ -297,7 +298,7 @@ func (c *realCluster) deposit(t *testing.T, ids []string) (acked *atomic.Int64, 
 					return
 				default:
 				}
-				resp, err := admin.Execute(Context(t), &clusterpb.ExecuteRequest{Command: command})
+				resp, err := admin.Execute(clustertest.Context(t), &clusterpb.ExecuteRequest{Command: command})
 				if err == nil {
 					err = fsm.ResultError(resp.Result)
 				}
@@ -320,7 +321,7 @@ func (c *realCluster) sameHash(t *testing.T, ids ...string) bool {
 	t.Helper()
 	var first *clusterpb.StateHashResponse
 	for _, id := range ids {
-		got, err := c.admin(t, id).StateHash(Context(t), &clusterpb.StateHashRequest{})
+		got, err := c.admin(t, id).StateHash(clustertest.Context(t), &clusterpb.StateHashRequest{})
 		if err != nil {
 			return false
 		}
@@ -340,12 +341,12 @@ func (c *realCluster) sameHash(t *testing.T, ids ...string) bool {
 func testTransfer(t *testing.T, c *realCluster) {
 	for _, to := range []string{"n2", "n3", "n1"} {
 		ask := map[string]string{"n1": "n3", "n2": "n1", "n3": "n2"}[to]
-		if _, err := c.admin(t, ask).TransferLeader(Context(t), &clusterpb.TransferLeaderRequest{ToNodeId: to}); err != nil {
+		if _, err := c.admin(t, ask).TransferLeader(clustertest.Context(t), &clusterpb.TransferLeaderRequest{ToNodeId: to}); err != nil {
 			t.Fatalf("transfer to %s: %v", to, err)
 		}
-		Eventually(t, to+" leads", func() bool { return c.members(t, ask).GetLeaderId() == to })
+		clustertest.Eventually(t, to+" leads", func() bool { return c.members(t, ask).GetLeaderId() == to })
 	}
-	_, err := c.admin(t, "n2").TransferLeader(Context(t), &clusterpb.TransferLeaderRequest{ToNodeId: "n9"})
+	_, err := c.admin(t, "n2").TransferLeader(clustertest.Context(t), &clusterpb.TransferLeaderRequest{ToNodeId: "n9"})
 	if !errors.Is(clusterpb.ErrorFromStatus(err), registry.CodeStatusProhibits) {
 		t.Errorf("transfer to nobody: %v", err)
 	}
@@ -354,20 +355,20 @@ func testTransfer(t *testing.T, c *realCluster) {
 func testReplicaRemoved(t *testing.T, c *realCluster) {
 	c.join(t, "n4", "n3", registry.RoleReplica)
 	n4 := c.children["n4"]
-	Eventually(t, "n4 has caught up", func() bool {
+	clustertest.Eventually(t, "n4 has caught up", func() bool {
 		return slices.ContainsFunc(c.members(t, "n1").GetMembers(), func(m *clusterpb.Member) bool {
 			return m.Id == "n4" && m.Reachable && m.InRaft && !m.Votes && m.AppliedIndex > 0
 		})
 	})
-	if got, err := c.admin(t, "n4").GetRegistrar(Context(t), &clusterpb.GetRegistrarRequest{Id: "reg-a"}); err != nil || got.BalanceMinor == 0 {
+	if got, err := c.admin(t, "n4").GetRegistrar(clustertest.Context(t), &clusterpb.GetRegistrarRequest{Id: "reg-a"}); err != nil || got.BalanceMinor == 0 {
 		t.Errorf("a linearizable read at the replica: %v, %v", got, err)
 	}
 	peers := NewPeers(n4.creds, func(id string) (string, bool) { return c.children[id].GRPC, true })
 	defer func() { _ = peers.Close() }()
-	if _, err := peers.Status(Context(t), "n1"); err != nil {
+	if _, err := peers.Status(clustertest.Context(t), "n1"); err != nil {
 		t.Fatalf("n4 before its removal: %v", err)
 	}
-	resp, err := c.admin(t, "n2").Remove(Context(t), &clusterpb.RemoveRequest{NodeId: "n4", Reason: "test"})
+	resp, err := c.admin(t, "n2").Remove(clustertest.Context(t), &clusterpb.RemoveRequest{NodeId: "n4", Reason: "test"})
 	if err != nil || resp.Unnotified {
 		t.Fatalf("remove n4: %v, %v", resp, err)
 	}
@@ -376,14 +377,14 @@ func testReplicaRemoved(t *testing.T, c *realCluster) {
 		command := registrarCommand()
 		command.RequestId = &fsmpb.RequestID{OriginNode: "n4", BootEpoch: 1, Counter: 1}
 		_, proposeErr := proposeOne(t, peers, id, command)
-		_, readErr := peers.ReadIndex(Context(t), id)
-		for call, err := range map[string]error{"propose": proposeErr, "read index": readErr, "seed": trySeed(Context(t), n4.creds, c.children[id].GRPC)} {
+		_, readErr := peers.ReadIndex(clustertest.Context(t), id)
+		for call, err := range map[string]error{"propose": proposeErr, "read index": readErr, "seed": trySeed(clustertest.Context(t), n4.creds, c.children[id].GRPC)} {
 			if !errors.Is(err, registry.CodeAuthorization) {
 				t.Errorf("%s at %s by a removed node: %v", call, id, err)
 			}
 		}
 	}
-	_, err = c.admin(t, "n2").Remove(Context(t), &clusterpb.RemoveRequest{NodeId: "n4"})
+	_, err = c.admin(t, "n2").Remove(clustertest.Context(t), &clusterpb.RemoveRequest{NodeId: "n4"})
 	if !errors.Is(clusterpb.ErrorFromStatus(err), registry.CodeObjectDoesNotExist) {
 		t.Errorf("remove n4 again: %v", err)
 	}
@@ -406,7 +407,7 @@ func trySeed(ctx context.Context, creds *identity.Credentials, address string) e
 func testLeaderRemoved(t *testing.T, c *realCluster) {
 	leader := c.leader(t, "n1")
 	ask := map[string]string{"n1": "n2", "n2": "n3", "n3": "n1"}[leader]
-	if _, err := c.admin(t, ask).Remove(Context(t), &clusterpb.RemoveRequest{NodeId: leader}); err != nil {
+	if _, err := c.admin(t, ask).Remove(clustertest.Context(t), &clusterpb.RemoveRequest{NodeId: leader}); err != nil {
 		t.Fatalf("remove the leader %s: %v", leader, err)
 	}
 	c.children[leader].awaitRemovedExit(t)
@@ -419,13 +420,13 @@ func testLeaderRemoved(t *testing.T, c *realCluster) {
 		t.Errorf("the two that are left do not work: %v", err)
 	}
 	// Registrars find no door here at all.
-	registrar := Credentials(t, c.ca, identity.KindRegistrar, "reg-a")
+	registrar := clustertest.Credentials(t, c.ca, identity.KindRegistrar, "reg-a")
 	conn, err := Dial(registrar, "", c.children[ask].GRPC)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
-	_, err = clusterpb.NewAdminClient(conn).Members(Context(t), &clusterpb.MembersRequest{})
+	_, err = clusterpb.NewAdminClient(conn).Members(clustertest.Context(t), &clusterpb.MembersRequest{})
 	if status.Code(err) != codes.Unavailable {
 		t.Errorf("a registrar's call: %v", err)
 	}

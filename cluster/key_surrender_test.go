@@ -11,6 +11,7 @@ import (
 	"cadastre/cluster/identity"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/clustertest"
 )
 
 // fakeKeys keeps no keys but remembers which it was given.
@@ -76,7 +77,7 @@ func TestReplicaKeepsTheLastKey(t *testing.T) {
 	n3.keys.set(key.ID, true)
 	round := func() bool {
 		n3.custodian.askedAt = time.Time{}
-		n3.custodian.round(Context(t), map[string]bool{})
+		n3.custodian.round(clustertest.Context(t), map[string]bool{})
 		return n3.keys.Has(key)
 	}
 	if !round() {
@@ -87,7 +88,7 @@ func TestReplicaKeepsTheLastKey(t *testing.T) {
 		t.Fatal("the replica deleted its private half while one voter of two had another")
 	}
 	c.nodes["n2"].keys.set(key.ID, true)
-	Eventually(t, "the replica gives up what all voters have", func() bool { return !round() })
+	clustertest.Eventually(t, "the replica gives up what all voters have", func() bool { return !round() })
 }
 
 // TestNodeWithTheLastKeyStaysVoter: of three voters only n3 has the private half.
@@ -95,7 +96,7 @@ func TestNodeWithTheLastKeyStaysVoter(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	c, key := signedFakeCluster(t, func(*store.Tx) {})
 	c.nodes["n3"].keys.set(key.ID, true)
-	conn, err := Dial(Credentials(t, c.ca, identity.KindOperator, "alice"), "n1", c.nodes["n1"].address)
+	conn, err := Dial(clustertest.Credentials(t, c.ca, identity.KindOperator, "alice"), "n1", c.nodes["n1"].address)
 	if err != nil {
 		t.Fatal(err)
 	}

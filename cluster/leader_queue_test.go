@@ -10,6 +10,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/test/clustertest"
 )
 
 func TestProposalsShareCalls(t *testing.T) {
@@ -32,7 +33,7 @@ func TestProposalsShareCalls(t *testing.T) {
 		return outcomes
 	}
 	var workers sync.WaitGroup
-	ctx, cancel := context.WithCancel(Context(t))
+	ctx, cancel := context.WithCancel(clustertest.Context(t))
 	for range leaderCalls {
 		workers.Go(func() { ps.work(ctx, send) })
 	}
@@ -55,10 +56,10 @@ func TestProposalsShareCalls(t *testing.T) {
 	}
 	for i := range leaderCalls { // one at a time, so that each worker has one
 		propose(i, i+1)
-		Eventually(t, "the call is under way", func() bool { return calls() == i+1 })
+		clustertest.Eventually(t, "the call is under way", func() bool { return calls() == i+1 })
 	}
 	propose(leaderCalls, count)
-	Eventually(t, "the others wait", func() bool {
+	clustertest.Eventually(t, "the others wait", func() bool {
 		ps.mu.Lock()
 		defer ps.mu.Unlock()
 		return len(ps.waiting) == count-leaderCalls
@@ -98,25 +99,25 @@ func TestProposalsTakeWhatFitsAndHasOneLeader(t *testing.T) {
 
 func TestProposalsTellUnsentFromSent(t *testing.T) {
 	ps := &leaderQueue{wake: make(chan struct{}, leaderCalls)}
-	ended, cancel := context.WithCancel(Context(t))
+	ended, cancel := context.WithCancel(clustertest.Context(t))
 	cancel()
 	if _, err := ps.carry(ended, "n1", &fsmpb.Command{}); !errors.Is(err, registry.CodeUnavailable) {
 		t.Errorf("not sent: %v", err)
 	}
-	ctx, cancel := context.WithCancel(Context(t))
+	ctx, cancel := context.WithCancel(clustertest.Context(t))
 	done := make(chan error, 1)
 	go func() {
 		_, err := ps.carry(ctx, "n1", &fsmpb.Command{})
 		done <- err
 	}()
 	var batch []*forwarded
-	Eventually(t, "it waits", func() bool { batch = ps.take(); return len(batch) == 1 })
+	clustertest.Eventually(t, "it waits", func() bool { batch = ps.take(); return len(batch) == 1 })
 	cancel()
 	if err := <-done; classify(err) != outcomeMaybe {
 		t.Errorf("sent: %v", err)
 	}
 	ps.close()
-	if _, err := ps.carry(Context(t), "n1", &fsmpb.Command{}); !errors.Is(err, registry.CodeUnavailable) {
+	if _, err := ps.carry(clustertest.Context(t), "n1", &fsmpb.Command{}); !errors.Is(err, registry.CodeUnavailable) {
 		t.Errorf("closed: %v", err)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"os"
 	"testing"
+
+	"cadastre/test/clustertest"
 )
 
 // attachAdmin gives a server the whole Admin service, and returns the loop that Overview needs.
@@ -23,5 +25,5 @@ func RunTests(m *testing.M, attach func(*Server, ServerConfig) func(context.Cont
 	if settings := os.Getenv(childEnv); settings != "" {
 		os.Exit(runChild(settings))
 	}
-	Main(m)
+	clustertest.Main(m)
 }

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/test/clustertest"
 )
 
 // earlierRelease is a node that does not know InParts.
@@ -20,7 +21,7 @@ func (earlierRelease) ListTLDs(context.Context, *clusterpb.ListTLDsRequest) (*cl
 }
 
 func TestListsOfAnEarlierRelease(t *testing.T) {
-	listener, server := Listen(t), grpc.NewServer()
+	listener, server := clustertest.Listen(t), grpc.NewServer()
 	clusterpb.RegisterAdminServer(server, earlierRelease{})
 	go func() { _ = server.Serve(listener) }() // ends with Stop
 	defer server.Stop()
@@ -30,7 +31,7 @@ func TestListsOfAnEarlierRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if tlds, err := clusterpb.NewAdminClient(conn).ListTLDs(Context(t), &clusterpb.ListTLDsRequest{}); err != nil || len(tlds.GetTlds()) != 1 {
+	if tlds, err := clusterpb.NewAdminClient(conn).ListTLDs(clustertest.Context(t), &clusterpb.ListTLDsRequest{}); err != nil || len(tlds.GetTlds()) != 1 {
 		t.Errorf("got %v, %v", tlds, err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"cadastre/cluster/identity"
+	"cadastre/test/clustertest"
 )
 
 // heldListener accepts connections at once and hands them to the server only when it is open: a
@@ -56,13 +57,13 @@ func (c *heldConn) Read(b []byte) (int, error) {
 // node is being made, as those of a leader are once a majority has answered. The connection is
 // for all of them, so that the next call must find it and not begin anew.
 func TestCallersThatGiveUpLeaveTheConnection(t *testing.T) {
-	ca := NewCA(t)
-	server := Credentials(t, ca, identity.KindNode, "n2")
-	listener := &heldListener{Listener: Listen(t), open: make(chan struct{}), closed: make(chan struct{})}
+	ca := clustertest.NewCA(t)
+	server := clustertest.Credentials(t, ca, identity.KindNode, "n2")
+	listener := &heldListener{Listener: clustertest.Listen(t), open: make(chan struct{}), closed: make(chan struct{})}
 	address := func(string) (string, bool) { return listener.Addr().String(), true }
 	group := &fakeGroup{leader: "n2", applied: map[string]int{}}
-	startNode(t, server, OpenStore(t, filepath.Join(t.TempDir(), "n2")), &fakeRaft{group: group, id: "n2"}, NewPeers(server, address), listener)
-	peers := NewPeers(Credentials(t, ca, identity.KindNode, "n1"), address)
+	startNode(t, server, clustertest.OpenStore(t, filepath.Join(t.TempDir(), "n2")), &fakeRaft{group: group, id: "n2"}, NewPeers(server, address), listener)
+	peers := NewPeers(clustertest.Credentials(t, ca, identity.KindNode, "n1"), address)
 	defer func() {
 		if err := peers.Close(); err != nil {
 			t.Error(err)
@@ -70,21 +71,21 @@ func TestCallersThatGiveUpLeaveTheConnection(t *testing.T) {
 	}()
 	const callers = 40
 	for range callers {
-		ctx, cancel := context.WithCancel(Context(t))
+		ctx, cancel := context.WithCancel(clustertest.Context(t))
 		gaveUp := make(chan error, 1)
 		go func() {
 			_, err := peers.Client(ctx, "n2")
 			gaveUp <- err
 		}()
-		Eventually(t, "a connection is being made", func() bool { return listener.accepted.Load() > 0 })
+		clustertest.Eventually(t, "a connection is being made", func() bool { return listener.accepted.Load() > 0 })
 		cancel()
 		if err := <-gaveUp; !errors.As(err, new(*notConnectedError)) {
 			t.Fatalf("a call that was cancelled returned %v", err)
 		}
 	}
 	close(listener.open)
-	Eventually(t, "a patient caller gets through", func() bool {
-		_, err := peers.Client(Context(t), "n2")
+	clustertest.Eventually(t, "a patient caller gets through", func() bool {
+		_, err := peers.Client(clustertest.Context(t), "n2")
 		return err == nil
 	})
 	// An attempt that lasts longer than dialTimeout fails by itself, on a busy machine too.
@@ -95,18 +96,18 @@ func TestCallersThatGiveUpLeaveTheConnection(t *testing.T) {
 
 // TestFailedConnectionIsNotTriedByEveryCall: nobody listens, and callers ask without a pause.
 func TestFailedConnectionIsNotTriedByEveryCall(t *testing.T) {
-	l := Listen(t)
+	l := clustertest.Listen(t)
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
 	var looked atomic.Int64 // for an address, which every new connection needs
-	peers := NewPeers(Credentials(t, NewCA(t), identity.KindNode, "n1"), func(string) (string, bool) {
+	peers := NewPeers(clustertest.Credentials(t, clustertest.NewCA(t), identity.KindNode, "n1"), func(string) (string, bool) {
 		looked.Add(1)
 		return l.Addr().String(), true
 	})
 	begun, calls := time.Now(), 0
 	for ; calls < 200; calls++ {
-		if _, err := peers.Client(Context(t), "n2"); !errors.As(err, new(*notConnectedError)) {
+		if _, err := peers.Client(clustertest.Context(t), "n2"); !errors.As(err, new(*notConnectedError)) {
 			t.Fatalf("a call to a closed port returned %v", err)
 		}
 	}
@@ -121,23 +122,23 @@ func TestFailedConnectionIsNotTriedByEveryCall(t *testing.T) {
 // TestExpiredCertificateIsNamed: neither end says only that the connection fails.
 func TestExpiredCertificateIsNamed(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1")
-	listener := Listen(t)
+	listener := clustertest.Listen(t)
 	bundle, err := c.ca.Issue(identity.KindNode, "n2", []string{"127.0.0.1"}, time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}
-	short := LoadBundle(t, bundle, "n2")
-	startNode(t, short, OpenStore(t, t.TempDir()), &fakeRaft{group: c.group, id: "n2"}, NewPeers(short, nil), listener)
+	short := clustertest.LoadBundle(t, bundle, "n2")
+	startNode(t, short, clustertest.OpenStore(t, t.TempDir()), &fakeRaft{group: c.group, id: "n2"}, NewPeers(short, nil), listener)
 	addresses := func(id string) (string, bool) { return listener.Addr().String(), id == "n2" }
 	says := func(creds *identity.Credentials, address func(string) (string, bool), nodeID, what string) func() bool {
 		return func() bool { // a connection from before goes on
 			peers := NewPeers(creds, address)
 			defer func() { _ = peers.Close() }()
-			_, err := peers.Status(Context(t), nodeID)
+			_, err := peers.Status(clustertest.Context(t), nodeID)
 			return err != nil && strings.Contains(err.Error(), what)
 		}
 	}
-	Eventually(t, "n1 names the certificate of n2", says(Credentials(t, c.ca, identity.KindNode, "n1"), addresses, "n2", "its certificate is valid from"))
+	clustertest.Eventually(t, "n1 names the certificate of n2", says(clustertest.Credentials(t, c.ca, identity.KindNode, "n1"), addresses, "n2", "its certificate is valid from"))
 	toFirst := func(string) (string, bool) { return c.nodes["n1"].address, true }
-	Eventually(t, "n2 names its own", says(short, toFirst, "n1", "the certificate of this node expired at"))
+	clustertest.Eventually(t, "n2 names its own", says(short, toFirst, "n1", "the certificate of this node expired at"))
 }

@@ -12,6 +12,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/clustertest"
 )
 
 func TestParseFreshness(t *testing.T) {
@@ -66,7 +67,7 @@ func TestReadsOfARealReplicaWithoutVoters(t *testing.T) {
 		ApexServers: []*fsmpb.ApexServer{{Name: "ns.host.test"}}, SoaMname: "ns.host.test", SoaRname: "h.host.test",
 		SoaRefreshSeconds: 1, SoaRetrySeconds: 1, SoaExpireSeconds: 1, SoaMinimumSeconds: 1, ApexTtlSeconds: 1, DelegationTtlSeconds: 1,
 	}}}}
-	resp, err := c.admin(t, "n1").Execute(Context(t), &clusterpb.ExecuteRequest{Command: tld})
+	resp, err := c.admin(t, "n1").Execute(clustertest.Context(t), &clusterpb.ExecuteRequest{Command: tld})
 	if err == nil {
 		err = fsm.ResultError(resp.GetResult())
 	}
@@ -75,7 +76,7 @@ func TestReadsOfARealReplicaWithoutVoters(t *testing.T) {
 	}
 	token := resp.GetResult().GetIndex()
 	read := func(id string, want *clusterpb.ReadConsistency, timeout time.Duration) error {
-		ctx, cancel := context.WithTimeout(Context(t), timeout)
+		ctx, cancel := context.WithTimeout(clustertest.Context(t), timeout)
 		defer cancel()
 		got, err := c.admin(t, id).ReadObject(ctx, &clusterpb.ReadObjectRequest{Kind: uint32(registry.KindDomain), Name: "none.example", Consistency: want})
 		if err = clusterpb.ErrorFromStatus(err); errors.Is(err, registry.CodeObjectDoesNotExist) {
@@ -90,7 +91,7 @@ func TestReadsOfARealReplicaWithoutVoters(t *testing.T) {
 		"linearizable": nil, "session": {SessionIndex: token}, "stale": {Stale: true}, "bounded": {Stale: true, MaxStaleMs: 60_000},
 	}
 	for label, want := range kinds {
-		if err := read("n4", want, Timeout); err != nil {
+		if err := read("n4", want, clustertest.Timeout); err != nil {
 			t.Errorf("%s while all is well: %v", label, err)
 		}
 	}
@@ -136,15 +137,15 @@ func TestViewNeedsTheLeader(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2")
 	views := 0
 	view := func(*store.ReadTx) error { views++; return nil }
-	if err := c.nodes["n2"].forwarder.View(Context(t), view); err != nil || views != 1 {
+	if err := c.nodes["n2"].forwarder.View(clustertest.Context(t), view); err != nil || views != 1 {
 		t.Fatalf("with a leader: %d views, %v", views, err)
 	}
 	wrong := errors.New("what the view found")
-	if err := c.nodes["n2"].forwarder.View(Context(t), func(*store.ReadTx) error { return wrong }); !errors.Is(err, wrong) {
+	if err := c.nodes["n2"].forwarder.View(clustertest.Context(t), func(*store.ReadTx) error { return wrong }); !errors.Is(err, wrong) {
 		t.Errorf("the error of a view comes back as %v", err)
 	}
 	c.group.setLeader("")
-	ctx, cancel := context.WithTimeout(Context(t), 50*time.Millisecond)
+	ctx, cancel := context.WithTimeout(clustertest.Context(t), 50*time.Millisecond)
 	defer cancel()
 	if err := c.nodes["n2"].forwarder.View(ctx, view); err == nil || views != 1 {
 		t.Errorf("without a leader: %d views, %v", views, err)

@@ -21,6 +21,7 @@ import (
 	"cadastre/raftnode"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/clustertest"
 )
 
 // faultyLine is a line to a node that spoils what passes over it. Only what a test sets
@@ -142,7 +143,7 @@ func newSeedBed(t *testing.T) *seedBed {
 			t.Fatal(err)
 		}
 	}
-	at, err := b.admin(t, "n1").StateHash(Context(t), &clusterpb.StateHashRequest{})
+	at, err := b.admin(t, "n1").StateHash(clustertest.Context(t), &clusterpb.StateHashRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +155,7 @@ func newSeedBed(t *testing.T) *seedBed {
 func (b *seedBed) puller(t *testing.T, dir string) *seed.Puller {
 	t.Helper()
 	b.lines, b.dir = map[string]*faultyLine{}, dir
-	creds := Credentials(t, b.ca, identity.KindNode, "n1") // a member, which n1 is
+	creds := clustertest.Credentials(t, b.ca, identity.KindNode, "n1") // a member, which n1 is
 	for _, id := range []string{"n1", "n2", "n3"} {
 		conn, err := Dial(creds, id, b.children[id].GRPC)
 		if err != nil {
@@ -163,7 +164,7 @@ func (b *seedBed) puller(t *testing.T, dir string) *seed.Puller {
 		t.Cleanup(func() { _ = conn.Close() })
 		b.lines[id] = &faultyLine{PeerClient: clusterpb.NewPeerClient(conn)}
 	}
-	cfg := seed.Config{NodeID: "n1", ClusterID: b.ca.ClusterID(), Dir: dir, MinIndex: b.index, Log: Logger(t)}
+	cfg := seed.Config{NodeID: "n1", ClusterID: b.ca.ClusterID(), Dir: dir, MinIndex: b.index, Log: clustertest.Logger(t)}
 	return seed.New(cfg, func(context.Context) ([]*seed.Source, error) {
 		var list []*seed.Source
 		for id, line := range b.lines {
@@ -176,7 +177,7 @@ func (b *seedBed) puller(t *testing.T, dir string) *seed.Puller {
 // checkPulled pulls and compares the result with what the cluster knows.
 func (b *seedBed) checkPulled(t *testing.T, p *seed.Puller) {
 	t.Helper()
-	held, err := p.Pull(Context(t))
+	held, err := p.Pull(clustertest.Context(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -252,7 +253,7 @@ func TestPull(t *testing.T) {
 		for _, line := range b.lines {
 			line.wrongHash = true
 		}
-		ctx, cancel := context.WithTimeout(Context(t), 3*time.Second)
+		ctx, cancel := context.WithTimeout(clustertest.Context(t), 3*time.Second)
 		defer cancel()
 		if _, err := p.Pull(ctx); !errors.Is(err, seed.ErrBadSource) {
 			t.Errorf("a state that nobody vouches for: %v", err)
@@ -267,7 +268,7 @@ func TestPull(t *testing.T) {
 		for _, line := range b.lines {
 			line.breakAfter, line.dieAfter = 700, 2000
 		}
-		ctx, cancel := context.WithTimeout(Context(t), 2*time.Second)
+		ctx, cancel := context.WithTimeout(clustertest.Context(t), 2*time.Second)
 		defer cancel()
 		if _, err := first.Pull(ctx); err == nil {
 			t.Fatal("it arrived over dead lines")
@@ -296,7 +297,7 @@ func TestPull(t *testing.T) {
 // holdAndSpoil has a node hold a checkpoint and changes a file of it, one that is no link.
 func (b *seedBed) holdAndSpoil(t *testing.T, id string) string {
 	t.Helper()
-	stream, err := b.lines[id].SeedManifest(Context(t), &clusterpb.SeedManifestRequest{MinIndex: b.index})
+	stream, err := b.lines[id].SeedManifest(clustertest.Context(t), &clusterpb.SeedManifestRequest{MinIndex: b.index})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -347,14 +348,14 @@ func TestRealNodeBehindTheLogFetchesTheState(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	Eventually(t, "both have cut their logs", func() bool {
+	clustertest.Eventually(t, "both have cut their logs", func() bool {
 		// The leader needs n3's last entry to go on from it. Once that is gone it holds the rest for n3, and cuts no further.
 		return b.children["n1"].firstIndex(t) > b.index && b.children["n2"].firstIndex(t) > b.index
 	})
 	b.children["n3"].start(b.root)
 	b.awaitServing(t, "n3")
 	// raft tries a node that was away every ten seconds.
-	for deadline := time.Now().Add(3 * Timeout); !b.sameHash(t, "n1", "n2", "n3"); {
+	for deadline := time.Now().Add(3 * clustertest.Timeout); !b.sameHash(t, "n1", "n2", "n3"); {
 		if time.Now().After(deadline) {
 			t.Fatal("n3 does not come level with the others")
 		}

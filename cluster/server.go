@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/gossip"
 	"cadastre/cluster/health"
 	"cadastre/cluster/identity"
 	"cadastre/internal/panics"
@@ -52,13 +53,13 @@ type ServerConfig struct {
 	Forwarder   *Forwarder
 	Peers       *Peers
 	// Hints returns what gossip knows; nil without gossip.
-	Hints func() []Hint
+	Hints func() []gossip.Hint
 	// Removed is called, at most a few times, when this node was removed from the cluster.
 	// It must return soon; the node then stops serving.
 	Removed func(reason string)
 	Log     *slog.Logger
 	// Gossip holds this node's gossip keys; nil without gossip.
-	Gossip *Gossip
+	Gossip *gossip.Gossip
 	// Version is the program's, for people.
 	Version string
 	// ConsoleURL is where people reach the console, "" if this node does not know.
@@ -89,10 +90,10 @@ type Server struct {
 	store     *store.Store
 	forwarder *Forwarder
 	peers     *Peers
-	hints     func() []Hint
+	hints     func() []gossip.Hint
 	onRemoved func(reason string)
 	log       *slog.Logger
-	gossip    *Gossip
+	gossip    *gossip.Gossip
 	version   string
 	tell      func(*clusterpb.StatusResponse)
 	maxLevel  uint32
@@ -160,7 +161,7 @@ func NewServer(cfg ServerConfig) *Server {
 		s.tell = func(*clusterpb.StatusResponse) {}
 	}
 	if s.hints == nil {
-		s.hints = func() []Hint { return nil }
+		s.hints = func() []gossip.Hint { return nil }
 	}
 	s.gate = &gatekeeper{clusterID: cfg.Credentials.ClusterID(), methods: methodAccess(), isMember: s.isMember, isRevoked: s.isRevoked, staff: s.staff, personWith: s.personWith}
 	s.calls = newCallStats(s.gate.methods)
@@ -291,7 +292,7 @@ func (s *Server) knowsNode(nodeID string) (known bool, err error) {
 
 // StateAddresses returns an address lookup for NewPeers: the state's word, else gossip's.
 // hints may be nil.
-func StateAddresses(st *store.Store, hints func() []Hint) func(nodeID string) (string, bool) {
+func StateAddresses(st *store.Store, hints func() []gossip.Hint) func(nodeID string) (string, bool) {
 	return func(nodeID string) (string, bool) {
 		var address string
 		err := st.View(func(tx *store.ReadTx) error {

@@ -13,6 +13,7 @@ import (
 	"cadastre/fsm/fsmpb"
 	"cadastre/raftnode"
 	"cadastre/registry"
+	"cadastre/test/clustertest"
 )
 
 // TestNoVoteWithoutRaft: two nodes that are to vote answer on their admin ports, but Raft does
@@ -24,10 +25,10 @@ func TestNoVoteWithoutRaft(t *testing.T) {
 		raft.servers[1+i].Suffrage = raftnode.Nonvoter
 	}
 	autopilot := NewAutopilot(AutopilotConfig{NodeID: "n1", Raft: raft, Store: c.nodes["n1"].store, Peers: c.nodes["n1"].peers,
-		StableFor: time.Nanosecond, Log: Logger(t)})
+		StableFor: time.Nanosecond, Log: clustertest.Logger(t)})
 	step := func() string {
 		t.Helper()
-		if err := autopilot.step(Context(t)); err != nil {
+		if err := autopilot.step(clustertest.Context(t)); err != nil {
 			t.Fatal(err)
 		}
 		return strings.Join(raft.promoted, " ")
@@ -39,7 +40,7 @@ func TestNoVoteWithoutRaft(t *testing.T) {
 		}
 	}
 	raft.setSilent()
-	Eventually(t, "both vote once Raft reaches them", func() bool { return strings.HasPrefix(step(), "n2 n3") })
+	clustertest.Eventually(t, "both vote once Raft reaches them", func() bool { return strings.HasPrefix(step(), "n2 n3") })
 }
 
 // TestNoVoteIsTakenFromTheLastMajority: n3 answers on its admin port only, so that n1 and n2 are
@@ -48,7 +49,7 @@ func TestNoVoteIsTakenFromTheLastMajority(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	c := startFakeCluster(t, "n1", "n1", "n2", "n3")
 	c.rafts["n1"].setSilent("n3")
-	conn, err := Dial(Credentials(t, c.ca, identity.KindOperator, "alice"), "n2", c.nodes["n2"].address)
+	conn, err := Dial(clustertest.Credentials(t, c.ca, identity.KindOperator, "alice"), "n2", c.nodes["n2"].address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +70,7 @@ func TestNoVoteIsTakenFromTheLastMajority(t *testing.T) {
 			t.Errorf("%s n2: %v, want a refusal that names n3", verb, err)
 		}
 	}
-	members, err := admin.Members(Context(t), &clusterpb.MembersRequest{})
+	members, err := admin.Members(clustertest.Context(t), &clusterpb.MembersRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +79,7 @@ func TestNoVoteIsTakenFromTheLastMajority(t *testing.T) {
 			t.Errorf("a follower says of %s: reachable %v, problem %q", m.GetId(), m.GetReachable(), m.GetProblem())
 		}
 	}
-	if _, err := admin.Remove(Context(t), &clusterpb.RemoveRequest{NodeId: "n3"}); err != nil {
+	if _, err := admin.Remove(clustertest.Context(t), &clusterpb.RemoveRequest{NodeId: "n3"}); err != nil {
 		t.Errorf("n3 itself may go: %v", clusterpb.ErrorFromStatus(err))
 	}
 }
@@ -106,18 +107,18 @@ func TestClosedRaftPort(t *testing.T) {
 	for _, id := range []string{"n2", "n3"} {
 		ch := prepareChild(t, c.ca, id)
 		cfg := c.joinConfig(t, ch, "n1", c.token(t, "n1", registry.RoleVoter, 0))
-		closed := Listen(t)
+		closed := clustertest.Listen(t)
 		cfg.RaftAddress = closed.Addr().String()
 		if err := closed.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := JoinCluster(Context(t), cfg); err != nil {
+		if _, err := JoinCluster(clustertest.Context(t), cfg); err != nil {
 			t.Fatal(err)
 		}
 		c.children[id] = ch
 		ch.start(c.root)
 	}
-	Eventually(t, "n1 says that it does not hear n2 and n3 by Raft", func() bool {
+	clustertest.Eventually(t, "n1 says that it does not hear n2 and n3 by Raft", func() bool {
 		unheard := 0
 		for _, m := range c.members(t, "n1").GetMembers() {
 			if m.GetReachable() && strings.Contains(m.GetProblem(), "by Raft") {
@@ -127,7 +128,7 @@ func TestClosedRaftPort(t *testing.T) {
 		return unheard == 2
 	})
 	wellSince := time.Now()
-	Eventually(t, "the time has passed after which they would get votes", func() bool { return time.Since(wellSince) > 3*childStableFor })
+	clustertest.Eventually(t, "the time has passed after which they would get votes", func() bool { return time.Since(wellSince) > 3*childStableFor })
 	if voters := c.voters(t, "n1"); !slices.Equal(voters, []string{"n1"}) {
 		t.Errorf("voters %v, want n1 alone", voters)
 	}
@@ -143,7 +144,7 @@ func TestVoterStaysWhereItIsReached(t *testing.T) {
 	c := startFakeCluster(t, "n1", "n1", "n2", "n3")
 	c.rafts["n1"].setSilent("n2")
 	announce := func() error {
-		return c.nodes["n2"].peers.announce(Context(t), "n1", &clusterpb.AnnounceRequest{RaftAddress: "127.0.0.1:2", GrpcAddress: c.nodes["n2"].address})
+		return c.nodes["n2"].peers.announce(clustertest.Context(t), "n1", &clusterpb.AnnounceRequest{RaftAddress: "127.0.0.1:2", GrpcAddress: c.nodes["n2"].address})
 	}
 	if err := announce(); !errors.Is(err, registry.CodeStatusProhibits) || !strings.Contains(err.Error(), "the leader cannot connect to the node there") {
 		t.Errorf("an address at which nobody listens: %v, want a refusal", err)

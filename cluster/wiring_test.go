@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"cadastre/admin"
 	"cadastre/cluster"
 )
 
@@ -11,7 +12,7 @@ import (
 // external test package because package admin imports this one.
 func TestMain(m *testing.M) {
 	cluster.RunTests(m, func(server *cluster.Server, cfg cluster.ServerConfig) func(context.Context) error {
-		service := cluster.NewRegistryService(server, cluster.RegistryConfig{
+		service := admin.New(server, admin.Config{
 			NodeID: cfg.NodeID, Raft: cfg.Raft, Store: cfg.Store, Forwarder: cfg.Forwarder, Peers: cfg.Peers,
 			Custodian: cfg.Custodian, Recorder: cfg.Recorder, Log: cfg.Log,
 		})

@@ -1,10 +1,10 @@
 package node
 
-import "cadastre/cluster"
+import "cadastre/admin"
 
 // newAdminService returns the operators' API, from the same parts as n.server.
-func (n *node) newAdminService() *cluster.RegistryService {
-	return cluster.NewRegistryService(n.server, cluster.RegistryConfig{
+func (n *node) newAdminService() *admin.Service {
+	return admin.New(n.server, admin.Config{
 		NodeID:      n.cfg.NodeID,
 		Raft:        n.raft,
 		Store:       n.store,

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"cadastre/cluster"
+	"cadastre/cluster/gossip"
 	"cadastre/raftnode"
 	"cadastre/zone/keystore"
 )
@@ -44,7 +44,7 @@ func Check(cfg *Config) *Checked {
 		c.note("table %q: no deposit can be sent: %v", "escrow", err)
 	}
 	if cfg.Gossip.Listen != "" {
-		_, err := cluster.LoadGossipKeys(cfg.Gossip.KeyFile)
+		_, err := gossip.LoadKeys(cfg.Gossip.KeyFile)
 		c.fail(err)
 	}
 	c.checkServices(n)

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"cadastre/cluster"
+	"cadastre/admin"
 	"cadastre/epp"
 	"cadastre/escrow"
 	"cadastre/escrow/courier"
@@ -21,8 +21,8 @@ func escrowServices() escrow.Services {
 }
 
 // escrowConfig says how this node makes the deposits that operators ask for.
-func (n *node) escrowConfig() cluster.EscrowConfig {
-	return cluster.EscrowConfig{Services: escrowServices(), Dir: n.cfg.DataDir, Packer: n.packer()}
+func (n *node) escrowConfig() admin.EscrowConfig {
+	return admin.EscrowConfig{Services: escrowServices(), Dir: n.cfg.DataDir, Packer: n.packer()}
 }
 
 // packer is nil on a node without the key that signs deposits.

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"cadastre/cluster"
+	"cadastre/cluster/gossip"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -31,7 +31,7 @@ func (n *node) openGossip() error {
 	if err := probe.Close(); err != nil {
 		return err
 	}
-	keys, err := cluster.LoadGossipKeys(n.cfg.Gossip.KeyFile)
+	keys, err := gossip.LoadKeys(n.cfg.Gossip.KeyFile)
 	if err != nil {
 		return err
 	}
@@ -39,11 +39,11 @@ func (n *node) openGossip() error {
 	if len(n.cfg.DNS.Listen) > 0 {
 		dns = n.cfg.DNS.Listen[0]
 	}
-	n.gossip, err = cluster.NewGossip(cluster.GossipConfig{
+	n.gossip, err = gossip.New(gossip.Config{
 		NodeID: n.cfg.NodeID, ClusterID: n.creds.ClusterID(), Keys: keys, KeyFile: n.cfg.Gossip.KeyFile,
 		Bind: n.cfg.Gossip.Listen, Advertise: n.cfg.Gossip.Advertise, Seeds: n.cfg.Gossip.Seeds,
 		Members: n.memberIDs, AskAddress: n.askGossipAddress, PeersFile: filepath.Join(n.cfg.DataDir, gossipPeersFile),
-		Self: cluster.Hint{
+		Self: gossip.Hint{
 			Role: n.wishedRole(), RaftAddress: n.cfg.advertisedRaft(), GRPCAddress: n.cfg.advertisedGRPC(),
 			EPPAddress: n.cfg.EPP.Listen, DNSAddress: dns,
 		},
@@ -64,7 +64,7 @@ func (n *node) askGossipAddress(id string) string {
 }
 
 // hints returns what the services ask gossip with; nil without gossip.
-func (n *node) hints() func() []cluster.Hint {
+func (n *node) hints() func() []gossip.Hint {
 	if n.gossip == nil {
 		return nil
 	}
@@ -72,7 +72,7 @@ func (n *node) hints() func() []cluster.Hint {
 }
 
 // heard returns what gossip has heard of a node, else what an operator has told of it.
-func (n *node) heard(id string) cluster.Hint {
+func (n *node) heard(id string) gossip.Hint {
 	if n.gossip != nil {
 		for _, hint := range n.gossip.Peers() {
 			if hint.NodeID == id {

@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"cadastre/cluster"
+	"cadastre/admin"
 	"cadastre/escrow/icann"
 	"cadastre/query/meter"
 	"cadastre/query/report"
@@ -21,8 +21,8 @@ func (n *node) openMeter() {
 	})
 }
 
-func (n *node) reportConfig() cluster.ReportConfig {
-	var cfg cluster.ReportConfig
+func (n *node) reportConfig() admin.ReportConfig {
+	var cfg admin.ReportConfig
 	if client := n.cfg.Escrow.icann(); client != nil {
 		cfg.Deliver = func(ctx context.Context, r *report.Request, content []byte) error {
 			kind := icann.Transactions

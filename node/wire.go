@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"cadastre/cluster"
+	"cadastre/cluster/gossip"
 	"cadastre/cluster/health"
 	"cadastre/cluster/identity"
 	"cadastre/console"
@@ -52,7 +53,7 @@ type node struct {
 	told      cluster.ToldAddresses
 	fetcher   *cluster.Fetcher
 	server    *cluster.Server
-	gossip    *cluster.Gossip // nil if switched off
+	gossip    *gossip.Gossip // nil if switched off
 	forwarder *cluster.Forwarder
 	grpc      net.Listener
 	// keys are the private halves of the zones' keys on this node; alarms say which zones it cannot publish, keyAlarms what is
@@ -173,7 +174,7 @@ func (n *node) open(ctx context.Context) (isOpen bool, err error) {
 // openAll builds every part and binds every port, so that a port in use shows before
 // anything is served. It starts nothing.
 func (n *node) openAll(ctx context.Context) error {
-	hints := func() []cluster.Hint {
+	hints := func() []gossip.Hint {
 		if n.gossip == nil {
 			return nil
 		}

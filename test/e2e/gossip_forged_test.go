@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cluster"
+	"cadastre/cluster/gossip"
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/clustercmd"
 	"cadastre/internal/devcluster"
@@ -42,7 +42,7 @@ type pair struct {
 
 func newForger(t *testing.T, c *devtest.Cluster) *forger {
 	t.Helper()
-	keys, err := cluster.LoadGossipKeys(filepath.Join(c.Dir, "ca", identity.GossipKeyFile))
+	keys, err := gossip.LoadKeys(filepath.Join(c.Dir, "ca", identity.GossipKeyFile))
 	if err != nil {
 		t.Fatal(err)
 	}

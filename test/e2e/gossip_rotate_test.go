@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/cluster"
+	"cadastre/cluster/gossip"
 	"cadastre/cluster/identity"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/devcluster"
@@ -102,14 +102,14 @@ func TestStoryRogueWithTheGossipKey(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))
 	info, dir := c.Info(), t.TempDir()
-	keys, err := cluster.LoadGossipKeys(filepath.Join(c.Dir, "ca", identity.GossipKeyFile))
+	keys, err := gossip.LoadKeys(filepath.Join(c.Dir, "ca", identity.GossipKeyFile))
 	if err != nil {
 		t.Fatal(err)
 	}
-	rogue, err := cluster.NewGossip(cluster.GossipConfig{
+	rogue, err := gossip.New(gossip.Config{
 		NodeID: "n9", ClusterID: info.ClusterID, Keys: keys, Bind: devcluster.Address(c.BasePort, 9, devcluster.PortGossip),
 		Seeds:        []string{devcluster.Address(c.BasePort, 1, devcluster.PortGossip)},
-		Self:         cluster.Hint{Role: "voter", RaftAddress: "127.0.0.1:1", GRPCAddress: "127.0.0.1:2"},
+		Self:         gossip.Hint{Role: "voter", RaftAddress: "127.0.0.1:1", GRPCAddress: "127.0.0.1:2"},
 		AppliedIndex: func() uint64 { return 1 << 40 }, Log: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

@@ -1,0 +1,63 @@
+package admin
+
+import (
+	"context"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// caseNamesPage is how many names of a case one answer has.
+const caseNamesPage = 1000
+
+// ListCases lists all cases, by id.
+func (s *Service) ListCases(ctx context.Context, _ *clusterpb.ListCasesRequest) (*clusterpb.ListCasesResponse, error) {
+	out := &clusterpb.ListCasesResponse{}
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		tx.EachCaseFile(func(c *store.CaseFile) bool {
+			if !fsm.SeesCase(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), c) {
+				return true
+			}
+			shown := &clusterpb.CaseFile{
+				Id: c.ID, Type: c.Type, Secret: c.IsSecret, Reason: c.Reason, OpenedBy: c.OpenedBy, OpenedAtMs: cluster.UnixMilli(c.OpenedAt), ReviewAtMs: cluster.UnixMilli(c.ReviewAt),
+				ClosedAtMs: cluster.UnixMilli(c.ClosedAt), Locks: c.Locks, Holds: c.Holds, Renews: c.Renews, Names: c.Names,
+			}
+			if c.Redirect != nil {
+				for _, name := range c.Redirect.NameServers {
+					shown.Redirect = append(shown.Redirect, string(name))
+				}
+			}
+			out.Cases = append(out.Cases, shown)
+			return true
+		})
+		return nil
+	})
+	return out, err
+}
+
+// CaseNames returns a page of the names of a case, with how they stand.
+func (s *Service) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest) (*clusterpb.CaseNamesResponse, error) {
+	out := &clusterpb.CaseNamesResponse{}
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		if file, found := tx.CaseFile(req.GetId()); !found || !fsm.SeesCase(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), file) {
+			return cluster.Refuse(registry.CodeObjectDoesNotExist, "id", req.GetId(), "there is no such case; see: cadastre case list")
+		}
+		names := tx.CaseNamesAfter(req.GetId(), registry.DomainName(req.GetAfter()), caseNamesPage)
+		for _, n := range names {
+			shown := &clusterpb.CaseName{Name: string(n.Name)}
+			if d, found := tx.Domain(n.Name); found {
+				shown.Sponsor, shown.Delegated = string(d.Sponsor), d.IsDelegated()
+				for _, status := range d.Shown().Statuses {
+					shown.Statuses = append(shown.Statuses, string(status))
+				}
+			}
+			out.Names = append(out.Names, shown)
+		}
+		out.More = len(names) == caseNamesPage
+		return nil
+	})
+	return out, err
+}

@@ -1,0 +1,144 @@
+package admin
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/escrow"
+	"cadastre/escrow/courier"
+	"cadastre/escrow/sealed"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+const (
+	// maxDeposits bounds the deposits written at a time: each keeps a core busy, and old versions of rows on disk.
+	maxDeposits = 2
+	// maxDepositTime bounds one: ten million names take some ten minutes, and their way to the reader more.
+	maxDepositTime = 2 * time.Hour
+)
+
+// EscrowConfig says how a node makes deposits.
+type EscrowConfig struct {
+	// Services is what its EPP server offers.
+	Services escrow.Services
+	// Dir takes what does not fit into memory meanwhile.
+	Dir string
+	// Packer is nil on a node without the key that signs deposits.
+	Packer *courier.Packer
+}
+
+// EscrowWrite sends a deposit of a TLD.
+func (s *Service) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grpc.ServerStreamingServer[clusterpb.EscrowWriteChunk]) error {
+	tld, err := registry.ParseDomainName(req.GetTld())
+	if err != nil {
+		return err
+	}
+	request := &escrow.Request{
+		TLD: tld, Registrar: registry.RegistrarID(req.GetRegistrar()), AllRegistrars: req.GetAllRegistrars(), EPP: s.escrow.Services, Dir: s.escrow.Dir,
+		Resend: min(req.GetResend(), policy.MaxResend),
+	}
+	if request.Type, err = escrow.ParseType(req.GetType()); err != nil {
+		return err
+	}
+	if req.GetAtMs() != 0 {
+		request.At = time.UnixMilli(req.GetAtMs()).UTC()
+	}
+	select {
+	case s.deposits <- struct{}{}:
+		defer func() { <-s.deposits }()
+	default:
+		return cluster.Refuse(registry.CodeUnavailable, "tld", string(tld), fmt.Sprintf("this node is writing %d deposits already; ask another node, or try again later", maxDeposits))
+	}
+	ctx, cancel := context.WithTimeout(stream.Context(), maxDepositTime)
+	defer cancel()
+	if err := s.forwarder.Linearizable(ctx); err != nil {
+		return err
+	}
+	if len(req.GetPgpKey()) > 0 {
+		return s.sendPacked(ctx, request, req, depositStream{stream})
+	}
+	return s.store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error {
+		summary, err := escrow.Write(ctx, tx, request, depositStream{stream})
+		if err != nil {
+			return err
+		}
+		return depositStream{stream}.end(summary)
+	})
+}
+
+// sendPacked sends the files that a recipient would get.
+func (s *Service) sendPacked(ctx context.Context, request *escrow.Request, req *clusterpb.EscrowWriteRequest, out depositStream) error {
+	if s.escrow.Packer == nil {
+		return cluster.Refuse(registry.CodeParameterMissing, "node", s.nodeID, "this node has no escrow.pgp_key_file to sign with: ask one that has, or give --sign-key or --plain")
+	}
+	to, err := sealed.ParseRecipient(req.GetPgpKey(), "pgp_key")
+	if err != nil {
+		return cluster.Refuse(registry.CodeParameterSyntax, "pgp_key", "", err.Error())
+	}
+	parcel, err := s.escrow.Packer.Pack(ctx, request, to, req.GetPartMb())
+	if refused, is := errors.AsType[*registry.Error](err); is {
+		return refused
+	}
+	if err != nil {
+		return cluster.Refuse(registry.CodeStatusProhibits, "node", s.nodeID, err.Error())
+	}
+	defer parcel.Close()
+	for _, file := range parcel.Files {
+		if err := out.stream.Send(&clusterpb.EscrowWriteChunk{NextFile: true}); err != nil {
+			return err
+		}
+		if _, err := io.Copy(out, file); err != nil {
+			return err
+		}
+	}
+	return out.end(parcel.Summary)
+}
+
+// checkRecipients refuses a policy with keys that could not be used at midnight.
+func (s *Service) checkRecipients(put *fsmpb.TLDPut) error {
+	if len(put.GetPolicy().GetEscrow()) == 0 {
+		return nil
+	}
+	var old []registry.EscrowRecipient
+	err := s.store.View(func(tx *store.ReadTx) error {
+		if tld, found := tx.TLD(registry.DomainName(put.GetName())); found {
+			old = tld.Policy.Escrow
+		}
+		return nil
+	})
+	return cmp.Or(err, courier.CheckRecipients(old, fsm.PolicyFromProto(put.GetPolicy()).Escrow))
+}
+
+// depositStream sends what is written to it.
+type depositStream struct {
+	stream grpc.ServerStreamingServer[clusterpb.EscrowWriteChunk]
+}
+
+func (s depositStream) end(summary *escrow.Summary) error {
+	out := &clusterpb.EscrowSummary{Id: summary.ID, WatermarkMs: summary.Watermark.UnixMilli(), Omitted: summary.Omitted}
+	for _, count := range summary.Counts {
+		out.Counts = append(out.Counts, &clusterpb.EscrowCount{Uri: count.URI, Objects: count.Objects})
+	}
+	return s.stream.Send(&clusterpb.EscrowWriteChunk{Summary: out})
+}
+
+// Write implements io.Writer.
+func (s depositStream) Write(p []byte) (int, error) {
+	if err := s.stream.Send(&clusterpb.EscrowWriteChunk{Data: bytes.Clone(p)}); err != nil { // the message may still be on its way
+		return 0, err
+	}
+	return len(p), nil
+}

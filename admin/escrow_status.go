@@ -1,0 +1,77 @@
+package admin
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/escrow"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// recentDeposits are shown for each recipient where one TLD is asked for: a week, with its full deposit.
+const recentDeposits = 7
+
+// EscrowStatus says how the deposits go.
+func (s *Service) EscrowStatus(ctx context.Context, req *clusterpb.EscrowStatusRequest) (*clusterpb.EscrowStatusResponse, error) {
+	out := &clusterpb.EscrowStatusResponse{}
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		out.NowMs = cluster.UnixMilli(tx.Now())
+		tlds := tx.TLDs()
+		if req.GetTld() != "" {
+			tld, found := tx.TLD(registry.DomainName(req.GetTld()))
+			if !found {
+				return cluster.Refuse(registry.CodeObjectDoesNotExist, "tld", req.GetTld(), "there is no such TLD here")
+			}
+			tlds = []*registry.TLD{tld}
+		}
+		for _, tld := range tlds {
+			for _, standing := range escrow.Standings(tx, tld) {
+				recipient := &clusterpb.EscrowStanding{Tld: string(tld.Name), To: standing.Recipient.To, Type: string(standing.Recipient.Type), NextMs: cluster.UnixMilli(standing.Next)}
+				for _, d := range shownDeposits(tx, tld.Name, &standing, req) {
+					recipient.Deposits = append(recipient.Deposits, depositMessage(tx, d))
+				}
+				out.Recipients = append(out.Recipients, recipient)
+			}
+		}
+		return nil
+	})
+	return out, err
+}
+
+// shownDeposits returns those of a recipient that the request is about, by day.
+func shownDeposits(tx *store.ReadTx, tld registry.DomainName, standing *escrow.Standing, req *clusterpb.EscrowStatusRequest) (shown []*registry.Deposit) {
+	if req.GetDayMs() != 0 {
+		if d, found := tx.Deposit(standing.Recipient.Key(tld, time.UnixMilli(req.GetDayMs()))); found {
+			shown = append(shown, d)
+		}
+		return shown
+	}
+	tx.DepositsBack(standing.Recipient.Key(tld, policy.Midnight(tx.Now())), func(d *registry.Deposit) bool {
+		shown = append(shown, d)
+		return req.GetTld() != "" && len(shown) < recentDeposits
+	})
+	if standing.Last != nil {
+		shown = append(shown, standing.Last)
+	}
+	shown = append(shown, standing.Open...)
+	slices.SortFunc(shown, func(a, b *registry.Deposit) int { return a.Day.Compare(b.Day) })
+	return slices.CompactFunc(shown, func(a, b *registry.Deposit) bool { return a.Day.Equal(b.Day) })
+}
+
+func depositMessage(tx *store.ReadTx, d *registry.Deposit) *clusterpb.EscrowDeposit {
+	out := &clusterpb.EscrowDeposit{
+		DayMs: cluster.UnixMilli(d.Day), Type: string(d.Type), Resend: d.Resend, State: escrow.Progress(tx, d), Open: d.IsOpen(),
+		DueAtMs: cluster.UnixMilli(d.DueAt), ArrivedAtMs: cluster.UnixMilli(d.ArrivedAt), ReportedAtMs: cluster.UnixMilli(d.ReportedAt),
+		Node: d.Node, Failures: d.Failures, Problem: escrow.Problem(d), Parts: d.Upload.Parts, Octets: d.Upload.Octets, Omitted: d.Upload.Omitted,
+		Domains: d.Upload.Domains(),
+	}
+	if d.IsOpen() {
+		out.RetrySeconds = uint32(max(0, d.RetryAt.Sub(tx.LeaderNow())) / time.Second)
+	}
+	return out
+}

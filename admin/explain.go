@@ -1,0 +1,24 @@
+package admin
+
+import (
+	"context"
+
+	"cadastre/admin/diagnose"
+	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// ExplainName tells what decides whether a name resolves.
+func (s *Service) ExplainName(ctx context.Context, req *clusterpb.ExplainNameRequest) (*clusterpb.ExplainNameResponse, error) {
+	name, err := registry.ParseDomainName(req.GetName())
+	if err != nil {
+		return nil, err
+	}
+	var out *clusterpb.ExplainNameResponse
+	err = s.ReadNewest(ctx, func(tx *store.ReadTx) (err error) {
+		out, err = diagnose.Facts(tx, name)
+		return err
+	})
+	return out, err
+}

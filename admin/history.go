@@ -1,0 +1,143 @@
+package admin
+
+import (
+	"context"
+	"strconv"
+
+	"google.golang.org/grpc"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// History sends every version of the objects that ever had the name, one object after the
+// other, or only those versions that were in force at an instant.
+func (s *Service) History(req *clusterpb.HistoryRequest, stream grpc.ServerStreamingServer[clusterpb.HistoryChunk]) error {
+	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
+	defer cancel()
+	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		h := &sentHistory{rowSender: newRowSender(ctx, stream), at: req.GetAtMs()}
+		objects := history.Objects(tx, req.GetName())
+		switch {
+		case len(objects) == 0 && !isHistoryName(req.GetName()):
+			return cluster.Refuse(registry.CodeParameterSyntax, "name", req.GetName(), "the value is neither a domain name nor an id")
+		case len(objects) == 0:
+			return cluster.Refuse(registry.CodeObjectDoesNotExist, "name", req.GetName(), "no object ever had this name, id or ROID")
+		}
+		for _, o := range objects {
+			if err := h.send(tx, o); err != nil {
+				return err
+			}
+		}
+		if h.at == 0 {
+			h.addNotes(tx, req.GetName())
+		}
+		h.chunk.Done = true
+		return h.flush()
+	})
+}
+
+func isHistoryName(name string) bool {
+	_, notDomain := registry.ParseDomainName(name)
+	_, notID := registry.ParseContactID(name)
+	return notDomain == nil || notID == nil
+}
+
+// sentHistory is a history being sent.
+type sentHistory struct {
+	*rowSender[clusterpb.HistoryChunk]
+	at int64 // Unix milliseconds; 0: all versions
+}
+
+// maxShownNotes bounds the notes that come with a history.
+const maxShownNotes = 1000
+
+// addNotes adds what staff wrote about the name, as versions without facts.
+func (h *sentHistory) addNotes(tx *store.ReadTx, name string) {
+	for _, note := range tx.NotesOf(name, maxShownNotes) {
+		h.addMessage(&clusterpb.ObjectVersion{
+			Name: name, AtMs: cluster.UnixMilli(note.At), Verb: "note_add", ActorKind: uint32(fsmpb.ActorKind_ACTOR_KIND_OPERATOR), Actor: note.By, Reason: note.Text,
+		})
+	}
+}
+
+// send adds the versions of one object and sends what makes a whole chunk.
+func (h *sentHistory) send(tx *store.ReadTx, o history.Object) error {
+	var err error
+	var inForce *store.Version
+	tx.History(o.ROID, func(v *store.Version) bool {
+		if h.at == 0 {
+			err = h.add(v, o.ROID, depositFacts(tx, v)...)
+			return err == nil
+		}
+		if v.At.UnixMilli() > h.at {
+			return false
+		}
+		inForce = v
+		return true
+	})
+	if err != nil || inForce == nil || inForce.Deleted {
+		return err
+	}
+	if o.HostName != "" && inForce.Key != string(o.HostName) {
+		return nil // the host had another name then
+	}
+	return h.add(inForce, o.ROID)
+}
+
+func (h *sentHistory) add(v *store.Version, roid registry.ROID, of ...*clusterpb.ObjectFact) error {
+	version := versionMessage(v, roid)
+	version.Facts = append(version.Facts, of...)
+	h.addMessage(version)
+	return h.err
+}
+
+func (h *sentHistory) addMessage(version *clusterpb.ObjectVersion) {
+	chunk := h.chunkFor(version)
+	chunk.Versions = append(chunk.Versions, version)
+}
+
+func versionMessage(v *store.Version, roid registry.ROID) *clusterpb.ObjectVersion {
+	out := &clusterpb.ObjectVersion{
+		Kind: uint32(v.Kind), Name: v.Key, Roid: string(roid), Term: v.Term, Index: v.Index, InEntry: v.InEntry, AtMs: cluster.UnixMilli(v.At),
+		Verb: fsm.VerbOf(&v.Cause), ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, Cltrid: v.CLTRID, Reason: v.Reason, Deleted: v.Deleted, Approver: v.Approver,
+	}
+	if v.Report != nil && out.GetReason() == "" {
+		out.Reason = v.Report.Reason
+	}
+	if !v.Deleted {
+		out.Facts = factMessages(history.FactsOf(v, roid))
+	}
+	return out
+}
+
+// depositFacts tells what a registrar paid in with the change that made the version: the money is in the ledger, not in the
+// registrar's row.
+func depositFacts(tx *store.ReadTx, v *store.Version) (f []*clusterpb.ObjectFact) {
+	if v.Kind != registry.KindRegistrar || v.Deleted {
+		return nil
+	}
+	account := store.RegistrarAccount(v.Registrar().ID)
+	for _, row := range tx.PostingsOf(v.Index) {
+		amount := row.AmountMinor
+		if row.From == account {
+			amount = -amount
+		}
+		if row.Kind == store.LedgerDeposit && (row.From == account || row.To == account) {
+			f = append(f, &clusterpb.ObjectFact{Name: "deposit_minor", Value: strconv.FormatInt(amount, 10)})
+		}
+	}
+	return f
+}
+
+func factMessages(facts history.Facts) (out []*clusterpb.ObjectFact) {
+	for _, f := range facts {
+		out = append(out, &clusterpb.ObjectFact{Name: f.Name, Value: f.Value})
+	}
+	return out
+}

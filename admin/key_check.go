@@ -1,0 +1,44 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+
+	"cadastre/cluster"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// requireKeepers refuses to begin signing a zone while a voter says that it cannot keep keys: with that one as leader the zone
+// would stand still, and names would be charged that nobody can look up. The state machine cannot know what nodes have.
+func (s *Service) requireKeepers(ctx context.Context, put *fsmpb.TLDPut) error {
+	if registry.Denial(put.GetPolicy().GetSigning().GetDenial()) == registry.DenialNone {
+		return nil
+	}
+	isSigned := false
+	err := s.store.View(func(tx *store.ReadTx) error {
+		tld, found := tx.TLD(registry.DomainName(put.GetName()))
+		isSigned = found && tld.Policy.Signing.Denial != registry.DenialNone
+		return nil
+	})
+	if err != nil || isSigned {
+		return err
+	}
+	members, err := s.KnownMembers("")
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*cluster.StatusTimeout) // who does not answer is no reason
+	defer cancel()
+	for _, m := range members {
+		if !m.GetVotes() {
+			continue
+		}
+		if status := s.QueryMember(ctx, m); status != nil && status.KeepsKeys != nil && !status.GetKeepsKeys() {
+			return cluster.Refuse(registry.CodeStatusProhibits, "signing.denial", "", fmt.Sprintf(
+				"the voter %s cannot keep the zone's keys: make a seal key there (cadastre key new-seal), name it in keys.seal_file of its configuration and start it again; or leave the zone unsigned for now (denial = 'none')", m.GetId()))
+		}
+	}
+	return nil
+}

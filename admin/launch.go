@@ -1,0 +1,92 @@
+package admin
+
+import (
+	"context"
+
+	"google.golang.org/grpc"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// AllocationTokens sends all allocation tokens: what they are for, and their hashes, from
+// which nobody can make a token.
+func (s *Service) AllocationTokens(_ *clusterpb.AllocationTokensRequest, stream grpc.ServerStreamingServer[clusterpb.AllocationTokensChunk]) error {
+	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
+	defer cancel()
+	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		out := newRowSender(ctx, stream)
+		tx.EachAllocationToken(func(t *registry.AllocationToken) bool {
+			token := tokenMessage(t)
+			chunk := out.chunkFor(token)
+			chunk.Tokens = append(chunk.Tokens, token)
+			return out.err == nil
+		})
+		out.chunk.Done = true
+		return out.flush()
+	})
+}
+
+func tokenMessage(t *registry.AllocationToken) *clusterpb.AllocationToken {
+	out := &clusterpb.AllocationToken{
+		TokenSha256: t.SHA256, Name: string(t.Name), Tld: string(t.TLD), Registrar: string(t.Registrar), Unlimited: t.Unlimited,
+		ValidFromMs: cluster.UnixMilli(t.ValidFrom), ValidUntilMs: cluster.UnixMilli(t.ValidUntil), DiscountPercent: t.DiscountPercent,
+		UnlocksReserved: t.UnlocksReserved, CreatedAtMs: cluster.UnixMilli(t.CreatedAt), CreatedBy: t.CreatedBy, RevokedAtMs: cluster.UnixMilli(t.RevokedAt),
+		Uses: t.Uses, LastUsedAtMs: cluster.UnixMilli(t.LastUsedAt), LastUsedBy: string(t.LastUsedBy), LastUsedFor: string(t.LastUsedFor),
+	}
+	if t.HasPrice {
+		out.PriceMinor = &t.PriceMinor
+	}
+	return out
+}
+
+// Applications sends the applications that the request asks for.
+func (s *Service) Applications(req *clusterpb.ApplicationsRequest, stream grpc.ServerStreamingServer[clusterpb.ApplicationsChunk]) error {
+	ctx, cancel := context.WithTimeout(stream.Context(), maxStatementTime)
+	defer cancel()
+	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		out := newRowSender(ctx, stream)
+		add := func(a *registry.Application) bool {
+			if !isAskedFor(req, a) {
+				return ctx.Err() == nil
+			}
+			application := applicationMessage(tx, a)
+			chunk := out.chunkFor(application)
+			chunk.Applications = append(chunk.Applications, application)
+			return out.err == nil
+		}
+		if req.GetName() != "" {
+			tx.EachApplicationFor(registry.DomainName(req.GetName()), add)
+		} else {
+			tx.EachApplication(add)
+		}
+		out.chunk.Done = true
+		return out.flush()
+	})
+}
+
+func isAskedFor(req *clusterpb.ApplicationsRequest, a *registry.Application) bool {
+	return (req.GetTld() == "" || req.GetTld() == string(a.Domain.TLD)) && (req.GetStatus() == 0 || req.GetStatus() == uint32(a.Status))
+}
+
+func applicationMessage(tx *store.ReadTx, a *registry.Application) *clusterpb.Application {
+	out := &clusterpb.Application{
+		Id: a.ID, Name: string(a.Domain.Name), Registrar: string(a.Domain.Sponsor), Phase: a.Phase.String(), Status: uint32(a.Status), StatusName: a.StatusName,
+		CreatedAtMs: cluster.UnixMilli(a.Domain.CreatedAt), StatusAtMs: cluster.UnixMilli(a.StatusAt), Registrant: string(a.Domain.Registrant), PeriodYears: a.PeriodYears,
+	}
+	if row, found := tx.LedgerRow(a.ReservedRow); found {
+		out.PriceMinor = row.AmountMinor
+	}
+	for i := range a.Codes {
+		code := &a.Codes[i]
+		if code.Code != "" {
+			out.Codes = append(out.Codes, code.Code)
+		}
+		if len(code.Mark) > 0 {
+			out.Marks++
+		}
+	}
+	return out
+}

@@ -1,0 +1,91 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+
+	"google.golang.org/grpc"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/query/listing"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// maxLists bounds the lists at a time: each keeps old versions of rows on disk and a processor busy.
+	maxLists = 4
+	// maxListTime bounds one list, as that of an export of a zone.
+	maxListTime = maxZoneExportTime
+)
+
+// ListObjects sends the objects that pass a filter.
+func (s *Service) ListObjects(req *clusterpb.ListObjectsRequest, stream grpc.ServerStreamingServer[clusterpb.ListObjectsChunk]) error {
+	kind := registry.ObjectKind(req.GetKind())
+	filter, err := filterOf(kind, req.GetParameters())
+	if err != nil {
+		return err
+	}
+	return s.overRegister(stream.Context(), func(ctx context.Context, tx *store.ReadTx) error {
+		out := newRowSender(ctx, stream)
+		out.chunk.Columns = listing.Columns(kind)
+		err := filter.Each(ctx, tx, func(cells []string) bool {
+			object := &clusterpb.ListedObject{Cells: cells}
+			chunk := out.chunkFor(object)
+			chunk.Objects = append(chunk.Objects, object)
+			return out.err == nil
+		})
+		if err != nil {
+			return err
+		}
+		out.chunk.Done = true
+		return out.flush()
+	})
+}
+
+// CountDomains counts the domains that pass a filter.
+func (s *Service) CountDomains(ctx context.Context, req *clusterpb.CountDomainsRequest) (*clusterpb.CountDomainsResponse, error) {
+	filter, err := filterOf(registry.KindDomain, req.GetParameters())
+	if err != nil {
+		return nil, err
+	}
+	out := &clusterpb.CountDomainsResponse{}
+	err = s.overRegister(ctx, func(ctx context.Context, tx *store.ReadTx) error {
+		counts, err := filter.Count(ctx, tx)
+		for _, c := range counts {
+			out.Counts = append(out.Counts, &clusterpb.DomainCount{Tld: string(c.TLD), Sponsor: string(c.Sponsor), Status: c.Status, Domains: c.Domains})
+		}
+		return err
+	})
+	return out, err
+}
+
+// overRegister runs fn, which may take minutes, over one state that holds everything acknowledged before the call.
+func (s *Service) overRegister(ctx context.Context, fn func(ctx context.Context, tx *store.ReadTx) error) error {
+	select {
+	case s.lists <- struct{}{}:
+		defer func() { <-s.lists }()
+	default:
+		return cluster.Refuse(registry.CodeUnavailable, "", "", fmt.Sprintf("this node is making %d lists already; ask another node, or try again later", maxLists))
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxListTime)
+	defer cancel()
+	if err := s.forwarder.Linearizable(ctx); err != nil {
+		return err
+	}
+	return s.store.LongView(ctx, fn)
+}
+
+func filterOf(kind registry.ObjectKind, parameters []*clusterpb.ListParameter) (*listing.Filter, error) {
+	filter, err := listing.NewFilter(kind)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range parameters {
+		if err := filter.Set(p.GetName(), p.GetValue()); err != nil {
+			return nil, err
+		}
+	}
+	return filter, nil
+}

@@ -1,0 +1,102 @@
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// ListProposals lists what waits for a second person, or did, the oldest first.
+func (s *Service) ListProposals(ctx context.Context, req *clusterpb.ListProposalsRequest) (*clusterpb.ListProposalsResponse, error) {
+	out := &clusterpb.ListProposalsResponse{}
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		rules := tx.ApprovalRules()
+		out.Rules = &fsmpb.ApprovalRules{ListRows: rules.ListRows, MoneyMinor: rules.MoneyMinor, LapseDays: rules.LapseDays}
+		for _, group := range rules.Groups {
+			out.Rules.Groups = append(out.Rules.Groups, uint32(group))
+		}
+		read, size := 0, 0
+		eachAskedProposal(tx, req, func(p *registry.Proposal) bool {
+			if fsm.SeesProposal(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), p) {
+				shown := proposalMessage(tx, p)
+				out.Proposals, size = append(out.Proposals, shown), size+proto.Size(shown)
+			}
+			if read++; req.GetPaged() && (read == proposalsPerPage || size >= proposalPageBytes) {
+				out.NextAfter = p.Number
+			}
+			return out.GetNextAfter() == 0
+		})
+		return nil
+	})
+	return out, err
+}
+
+func proposalMessage(tx *store.ReadTx, p *registry.Proposal) *clusterpb.Proposal {
+	verb, says := history.Proposed(p)
+	shown := &clusterpb.Proposal{
+		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: p.Reason, AtMs: cluster.UnixMilli(p.At),
+		Verb: verb, Details: proposalDetails(says, history.ProposedSecrets(p)), DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code),
+	}
+	if fsm.HasLapsed(tx, p) { // the next tick records it
+		shown.State = uint32(registry.ProposalLapsed)
+	}
+	return shown
+}
+
+const (
+	// proposalsPerPage bounds the proposals that are read for one answer.
+	proposalsPerPage = 1000
+	// proposalPageBytes is the size from which an answer takes no further proposal, and
+	// maxDetailsBytes bounds what one proposal says. Together they stay below MaxMessageBytes.
+	proposalPageBytes, maxDetailsBytes = 200 << 10, 750 << 10
+)
+
+func eachAskedProposal(tx *store.ReadTx, req *clusterpb.ListProposalsRequest, fn func(*registry.Proposal) bool) {
+	switch {
+	case req.GetRulesOnly():
+	case req.GetNumber() != 0:
+		if p, found := tx.Proposal(req.GetNumber()); found {
+			fn(p)
+		}
+	case req.GetOpenOnly():
+		tx.OpenProposalsAfter(req.GetAfter(), func(p *registry.Proposal) bool { return fsm.HasLapsed(tx, p) || fn(p) })
+	default:
+		tx.ProposalsAfter(req.GetAfter(), fn)
+	}
+}
+
+// proposalDetails returns what a proposal says as JSON, with a mark in the place of each secret.
+func proposalDetails(says proto.Message, secrets []string) string {
+	if says == nil {
+		return ""
+	}
+	details, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(says)
+	if err != nil {
+		return ""
+	}
+	if len(details) > maxDetailsBytes {
+		return fmt.Sprintf(`{"omitted":"%d bytes are too many to send; the console shows them"}`, len(details))
+	}
+	fields := map[string]json.RawMessage{}
+	if len(secrets) == 0 || json.Unmarshal(details, &fields) != nil {
+		return string(details)
+	}
+	for _, name := range secrets {
+		fields[name] = json.RawMessage(`"(set, not shown)"`)
+	}
+	if details, err = json.Marshal(fields); err != nil {
+		return ""
+	}
+	return string(details)
+}

@@ -1,0 +1,79 @@
+package admin
+
+import (
+	"log/slog"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/store"
+)
+
+// Config holds the parts of a node that the service uses. Those that the cluster's server
+// also has must be the same ones.
+type Config struct {
+	NodeID    string
+	Raft      cluster.Raft
+	Store     *store.Store
+	Forwarder *cluster.Forwarder
+	Peers     *cluster.Peers
+	// Custodian keeps the private keys of zones.
+	Custodian *cluster.KeyCustodian
+	// Recorder has this node's statistics and events of the last hour.
+	Recorder *health.Recorder
+	// Secondaries returns what the name server knows of its secondaries; nil without a name server.
+	Secondaries func() []*clusterpb.ZoneSecondary
+	Escrow      EscrowConfig
+	Reports     ReportConfig
+	Log         *slog.Logger
+}
+
+// Service implements the whole Admin service: the calls about registry data itself, and
+// those about the cluster through the embedded part.
+type Service struct {
+	*cluster.AdminService
+
+	nodeID      string
+	raft        cluster.Raft
+	store       *store.Store
+	forwarder   *cluster.Forwarder
+	peers       *cluster.Peers
+	custodian   *cluster.KeyCustodian
+	recorder    *health.Recorder
+	secondaries func() []*clusterpb.ZoneSecondary
+	escrow      EscrowConfig
+	reports     ReportConfig
+	log         *slog.Logger
+	surveys     *surveys
+
+	// Semaphores that bound how many of the long calls run at once.
+	zoneExports, lists, deposits, reporting, checks chan struct{}
+}
+
+// New returns the Admin service for a server. The server answers with it once it
+// was passed to SetAdmin.
+func New(server *cluster.Server, cfg Config) *Service {
+	return &Service{
+		AdminService: &cluster.AdminService{Server: server},
+		nodeID:       cfg.NodeID,
+		raft:         cfg.Raft,
+		store:        cfg.Store,
+		forwarder:    cfg.Forwarder,
+		peers:        cfg.Peers,
+		custodian:    cfg.Custodian,
+		recorder:     cfg.Recorder,
+		secondaries:  cfg.Secondaries,
+		escrow:       cfg.Escrow,
+		reports:      cfg.Reports,
+		log:          cfg.Log,
+		surveys:      newSurveys(),
+		zoneExports:  make(chan struct{}, maxZoneExports),
+		lists:        make(chan struct{}, maxLists),
+		deposits:     make(chan struct{}, maxDeposits),
+		reporting:    make(chan struct{}, maxReports),
+		checks:       make(chan struct{}, maxChecks),
+	}
+}
+
+// InvalidateSurvey makes the next Overview ask the nodes again.
+func (s *Service) InvalidateSurvey() { s.surveys.outdate() }

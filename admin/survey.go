@@ -1,0 +1,188 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/registry"
+)
+
+const (
+	// surveyInterval is how often a node with a console asks the others unasked, so that it has the last figures of one that fails.
+	surveyInterval = 10 * time.Second
+	// surveyFresh is how long answers serve again: many viewers cost the other nodes no more than one.
+	surveyFresh = time.Second
+	// surveyPatience is how long a page waits for new answers while it has older ones. Far and dead nodes take longer.
+	surveyPatience = 20 * time.Millisecond
+	// surveyStale is the age from which on it waits for them however long they take.
+	surveyStale = 2 * surveyInterval
+)
+
+// survey is what all nodes said at one time. It is not changed once it is made.
+type survey struct {
+	at      time.Time
+	members *clusterpb.MembersResponse
+	hours   []*clusterpb.NodeHour
+	keys    whereabouts
+}
+
+// surveys holds the latest survey and lets one at a time be made.
+type surveys struct {
+	latest atomic.Pointer[survey]
+	wanted chan struct{} // of capacity one: wakes KeepSurveying
+
+	mu   sync.Mutex
+	next chan struct{} // closed when a survey that has not begun yet is done
+	// outdatedAt is when this node last changed something that surveys tell.
+	outdatedAt time.Time
+}
+
+func newSurveys() *surveys {
+	return &surveys{wanted: make(chan struct{}, 1), next: make(chan struct{})}
+}
+
+func (v *surveys) outdate() {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.outdatedAt = time.Now()
+}
+
+// current returns a survey that is as new as it can be without keeping the caller waiting.
+func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error) {
+	v.mu.Lock()
+	last, next, outdatedAt := v.latest.Load(), v.next, v.outdatedAt
+	v.mu.Unlock()
+	patience := 3 * cluster.StatusTimeout // one may be under way
+	if last != nil && last.at.After(outdatedAt) && last.members.GetLeaderId() == leaderID && time.Since(last.at) < surveyStale {
+		if patience = surveyPatience; time.Since(last.at) < surveyFresh {
+			return last, nil
+		}
+	}
+	select {
+	case v.wanted <- struct{}{}:
+	default:
+	}
+	select {
+	case <-next:
+	case <-ctx.Done():
+	case <-time.After(patience):
+	}
+	if last = v.latest.Load(); last == nil {
+		return nil, cluster.Refuse(registry.CodeUnavailable, "", "", "the nodes have not been asked yet; try again")
+	}
+	return last, nil
+}
+
+// KeepSurveying asks all nodes whenever Overview wants it, and with regularly also unasked, until ctx ends.
+func (s *Service) KeepSurveying(ctx context.Context, regularly bool) error {
+	var due <-chan time.Time
+	if regularly {
+		due = time.Tick(surveyInterval)
+	}
+	for v := s.surveys; ; {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-due:
+		case <-v.wanted:
+		}
+		v.mu.Lock()
+		done := v.next
+		v.next = make(chan struct{})
+		v.mu.Unlock()
+		if made, err := s.survey(ctx, v.latest.Load()); err == nil {
+			v.latest.Store(made)
+		} else if ctx.Err() == nil {
+			s.log.Warn("the nodes could not be asked how they are", "error", err)
+		}
+		close(done)
+	}
+}
+
+func (s *Service) survey(ctx context.Context, before *survey) (made *survey, err error) {
+	defer s.PanicGuard().Catch(&err, "work", "survey")
+	ctx, cancel := context.WithTimeout(ctx, cluster.StatusTimeout)
+	defer cancel()
+	known, err := s.KnownMembers("")
+	if err != nil {
+		return nil, err
+	}
+	made = &survey{at: time.Now()}
+	told := make([]*clusterpb.NodeHour, len(known))
+	var group errgroup.Group
+	group.SetLimit(cluster.MaxStatusCalls)
+	group.Go(func() (err error) {
+		made.members, err = s.Members(ctx, &clusterpb.MembersRequest{})
+		return err
+	})
+	group.Go(func() (err error) {
+		made.keys, err = s.lookForKeys(ctx)
+		return err
+	})
+	for i, m := range known {
+		group.Go(func() error {
+			told[i] = s.askHour(ctx, m.GetId())
+			return nil
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	for _, m := range made.members.GetMembers() {
+		made.hours = append(made.hours, s.hourAfter(before, m, hourOf(told, m.GetId()), made.at))
+	}
+	return made, nil
+}
+
+// askHour returns nil for a node that does not answer, or runs a program that keeps no figures.
+func (s *Service) askHour(ctx context.Context, nodeID string) *clusterpb.NodeHour {
+	var hour *clusterpb.NodeHour
+	if nodeID == s.nodeID {
+		hour = s.recorder.Hour(time.Now())
+	} else if client, err := s.peers.Client(ctx, nodeID); err != nil {
+		return nil
+	} else if hour, err = client.LastHour(ctx, &clusterpb.LastHourRequest{}); err != nil {
+		return nil
+	}
+	hour = health.Bounded(hour)
+	hour.NodeId = nodeID
+	return hour
+}
+
+func hourOf(hours []*clusterpb.NodeHour, nodeID string) *clusterpb.NodeHour {
+	for _, hour := range hours {
+		if hour.GetNodeId() == nodeID {
+			return hour
+		}
+	}
+	return nil
+}
+
+// hourAfter is what is known of a member now: what it told, or else what it told last. That it fell silent, or is back, is an event.
+func (s *Service) hourAfter(before *survey, m *clusterpb.Member, told *clusterpb.NodeHour, now time.Time) *clusterpb.NodeHour {
+	var last *clusterpb.NodeHour
+	if before != nil {
+		last = hourOf(before.hours, m.GetId())
+	}
+	if heard := last.GetHeardAtMs(); heard != 0 && (heard == before.at.UnixMilli()) != m.GetReachable() {
+		kind := clusterpb.Event_SILENT
+		if m.GetReachable() {
+			kind = clusterpb.Event_BACK
+		}
+		s.recorder.Note(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: kind, About: m.GetId()})
+	}
+	told = cmp.Or(told, last)
+	hour := &clusterpb.NodeHour{NodeId: m.GetId(), Figures: told.GetFigures(), Events: told.GetEvents(), Heard: last.GetHeard(), HeardAtMs: last.GetHeardAtMs()}
+	if m.GetReachable() {
+		hour.Heard, hour.HeardAtMs = m, now.UnixMilli()
+	}
+	return hour
+}

@@ -1,0 +1,75 @@
+package admin
+
+import (
+	"context"
+	"time"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+	"cadastre/zone/dnssec"
+)
+
+// ZoneStatus tells how far zones are published.
+func (s *Service) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusRequest) (*clusterpb.ZoneStatusResponse, error) {
+	out := &clusterpb.ZoneStatusResponse{}
+	signed := make(map[int]dnssec.Situation) // by place in the answer
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		leftOut := dnssec.LeftOut(tx)
+		for _, tld := range tx.TLDs() {
+			if req.GetTld() != "" && req.GetTld() != string(tld.Name) {
+				continue
+			}
+			if tld.Policy.Signing.Denial != registry.DenialNone {
+				situation, err := dnssec.ReadSituation(tx, tld)
+				if err != nil {
+					return err
+				}
+				signed[len(out.GetZones())] = situation
+			}
+			out.Zones = append(out.Zones, zoneStatus(tx, tld, leftOut[tld.Name]))
+		}
+		if req.GetTld() != "" && len(out.GetZones()) == 0 {
+			return cluster.Refuse(registry.CodeObjectDoesNotExist, "tld", req.GetTld(), "there is no such TLD here")
+		}
+		return nil
+	})
+	if err != nil || len(signed) == 0 {
+		return out, err
+	}
+	where, err := s.lookForKeys(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for i, situation := range signed {
+		where.tell(&situation)
+		out.Zones[i].KeyTroubles = dnssec.Troubles(&situation)
+	}
+	return out, nil
+}
+
+func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterpb.ZoneStatus {
+	state, guard := tx.ZoneState(tld.Name), tx.ZoneGuard(tld.Name)
+	out := &clusterpb.ZoneStatus{
+		Tld: string(tld.Name), Serial: state.Serial, Publications: state.Publications, SignedAs: state.SignedAs,
+		Delegations: guard.Delegations, Counted: guard.IsCounted, Limit: guard.Limit, MaxRemoved: policy.MaxRemoved(tld, guard.Delegations),
+		HeldAtMs: milliseconds(guard.HeldAt), DsGoneAtMs: milliseconds(guard.DSGoneAt),
+		FirstExpiryMs: milliseconds(tx.FirstExpiry(tld.Name)), HasWaiting: len(tx.Dirty(tld.Name, 1)) > 0, LeftOut: leftOut,
+	}
+	if tx.Now().Sub(guard.WindowAt) < policy.PublicationWindow {
+		out.Removed, out.MaxRemoved = guard.Removed, policy.MaxRemoved(tld, guard.WindowBase)
+	}
+	if tx.Now().Before(guard.ReleasedUntil) {
+		out.ReleasedUntilMs = milliseconds(guard.ReleasedUntil)
+	}
+	return out
+}
+
+func milliseconds(t time.Time) int64 {
+	if t.IsZero() {
+		return 0
+	}
+	return t.UnixMilli()
+}

@@ -1,0 +1,71 @@
+package gossip
+
+import (
+	"bytes"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/internal/durable"
+	"cadastre/registry"
+)
+
+// Keys returns the gossip keys, the one in use first.
+func (g *Gossip) Keys() [][]byte { return g.options.Keyring.GetKeys() }
+
+// ChangeKey changes the keys, in the file first: a node that restarts half-way knows a key
+// too many rather than one too few.
+func (g *Gossip) ChangeKey(change clusterpb.GossipKeyChange, key []byte) error {
+	g.keysMu.Lock()
+	defer g.keysMu.Unlock()
+	ring := g.options.Keyring
+	keys := slices.Clone(ring.GetKeys())
+	at := slices.IndexFunc(keys, func(k []byte) bool { return bytes.Equal(k, key) })
+	switch change {
+	case clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_NONE:
+		return nil
+	case clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_INSTALL:
+		if at >= 0 {
+			return nil
+		}
+		if len(keys) >= maxGossipKeys {
+			return &registry.Error{Code: registry.CodeStatusProhibits, Field: "key", Reason: "this node has as many gossip keys as it may have; finish the rotation that is under way"}
+		}
+		return errors.Join(g.keepKeys(append(keys, key)), ring.AddKey(key))
+	case clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_USE:
+		if at < 0 {
+			return &registry.Error{Code: registry.CodeConflict, Field: "key", Reason: "the key is not installed on this node"}
+		}
+		keys = slices.Insert(slices.Delete(keys, at, at+1), 0, key)
+		return errors.Join(g.keepKeys(keys), ring.UseKey(key))
+	case clusterpb.GossipKeyChange_GOSSIP_KEY_CHANGE_RETAIN:
+		if at != 0 {
+			return &registry.Error{Code: registry.CodeConflict, Field: "key", Reason: "the key is not the one that this node uses"}
+		}
+		var errs []error
+		for _, other := range keys[1:] {
+			errs = append(errs, ring.RemoveKey(other))
+		}
+		return errors.Join(append(errs, g.keepKeys(keys[:1]))...)
+	default:
+		return &registry.Error{Code: registry.CodeParameterRange, Field: "change", Reason: "unknown change of a gossip key"}
+	}
+}
+
+func (g *Gossip) keepKeys(keys [][]byte) error {
+	if g.cfg.KeyFile == "" {
+		return nil
+	}
+	var text []byte
+	for _, key := range keys {
+		text = append(base64.StdEncoding.AppendEncode(text, key), '\n')
+	}
+	err := durable.WriteFiles(filepath.Dir(g.cfg.KeyFile), []durable.File{{Name: filepath.Base(g.cfg.KeyFile), Content: text, Mode: 0o600}})
+	if err != nil {
+		return fmt.Errorf("keep the gossip keys: %w", err)
+	}
+	return nil
+}

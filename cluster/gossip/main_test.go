@@ -1,0 +1,9 @@
+package gossip
+
+import (
+	"testing"
+
+	"cadastre/test/clustertest"
+)
+
+func TestMain(m *testing.M) { clustertest.Main(m) }

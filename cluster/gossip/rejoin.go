@@ -1,0 +1,211 @@
+package gossip
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/memberlist"
+	"golang.org/x/sync/errgroup"
+
+	"cadastre/internal/durable"
+)
+
+const (
+	// seedInterval is how often others are looked for while we hear of nobody.
+	seedInterval = 5 * time.Second
+	// rejoinInterval is how often members are looked for that we do not hear of: as often as
+	// memberlist compares its whole list with that of another node.
+	rejoinInterval = 30 * time.Second
+	// gossipDialTimeout bounds connecting to another node. The host of a missing member may
+	// swallow packets, and must not hold up the search for the others.
+	gossipDialTimeout = 2 * time.Second
+	// maxGossipPeersFileBytes bounds reading the addresses: a hundred octets for each of
+	// some hundred nodes.
+	maxGossipPeersFileBytes = 64 << 10
+)
+
+// heardAddresses are the gossip addresses at which nodes were heard, also of those that are
+// silent now: memberlist forgets a dead node after a minute, and then nobody would contact the
+// other side of a partition again.
+type heardAddresses struct {
+	mu     sync.Mutex
+	byNode map[string]string
+	kept   map[string]string // as in the file
+}
+
+func (h *heardAddresses) note(node *memberlist.Node) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.byNode == nil {
+		h.byNode = map[string]string{}
+	}
+	h.byNode[node.Name] = node.Address()
+}
+
+// of returns the addresses of those nodes that were heard at one.
+func (h *heardAddresses) of(nodes []string) (addresses []string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, id := range nodes {
+		if address := h.byNode[id]; address != "" {
+			addresses = append(addresses, address)
+		}
+	}
+	return addresses
+}
+
+// load takes over what an earlier run has heard; without a file that is nothing.
+func (h *heardAddresses) load(path string) error {
+	if path == "" {
+		return nil
+	}
+	f, err := os.Open(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }() // only read
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if err := json.NewDecoder(io.LimitReader(f, maxGossipPeersFileBytes)).Decode(&h.byNode); err != nil {
+		return fmt.Errorf("read %s: %w", path, err)
+	}
+	h.kept = maps.Clone(h.byNode)
+	return nil
+}
+
+// keep writes the addresses of members to the file if they have changed, and forgets others.
+func (h *heardAddresses) keep(path string, members []string) error {
+	h.mu.Lock()
+	maps.DeleteFunc(h.byNode, func(id, _ string) bool { return !slices.Contains(members, id) })
+	now := maps.Clone(h.byNode)
+	changed := !maps.Equal(now, h.kept)
+	h.kept = now // a write that fails is not repeated before the next change: it is a help only
+	h.mu.Unlock()
+	if !changed || path == "" {
+		return nil
+	}
+	content, err := json.Marshal(now)
+	if err != nil {
+		return err
+	}
+	if err := durable.WriteFiles(filepath.Dir(path), []durable.File{{Name: filepath.Base(path), Content: content, Mode: 0o600}}); err != nil {
+		return fmt.Errorf("keep the gossip addresses of the others: %w", err)
+	}
+	return nil
+}
+
+// IsAlive says whether gossip hears of the node.
+func (g *Gossip) IsAlive(id string) bool {
+	return slices.ContainsFunc(g.Peers(), func(h Hint) bool { return h.NodeID == id })
+}
+
+// maxAddressQueries bounds how many nodes askAddresses asks at once.
+const maxAddressQueries = 16
+
+// askAddresses asks nodes over their other port where they gossip.
+func (g *Gossip) askAddresses(nodes []string) []string {
+	if g.cfg.AskAddress == nil {
+		return nil
+	}
+	found := make([]string, len(nodes))
+	var asking errgroup.Group
+	asking.SetLimit(maxAddressQueries)
+	for i, id := range nodes {
+		asking.Go(func() error {
+			found[i] = g.cfg.AskAddress(id)
+			return nil
+		})
+	}
+	_ = asking.Wait() // none fails
+	return slices.DeleteFunc(found, func(address string) bool { return address == "" })
+}
+
+// Address returns where the others reach this node's gossip, "" while Run is not running.
+func (g *Gossip) Address() string {
+	if g == nil {
+		return ""
+	}
+	list := g.list.Load()
+	if list == nil {
+		return ""
+	}
+	return list.LocalNode().Address()
+}
+
+// missing returns the members that gossip does not hear of.
+func (g *Gossip) missing() (ids []string) {
+	alive := g.heard.list()
+	for _, id := range g.members() {
+		if id != g.cfg.NodeID && !slices.ContainsFunc(alive, func(h Hint) bool { return h.NodeID == id }) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+func (g *Gossip) members() []string {
+	if g.cfg.Members == nil {
+		return nil
+	}
+	return g.cfg.Members()
+}
+
+// seed contacts the static peers, and the missing members where they were heard last, while we
+// see nobody, and at longer intervals while a member is missing: each side of a partition has
+// lost the other for good, unless somebody asks.
+func (g *Gossip) seed(list *memberlist.Memberlist) {
+	missing, alone := g.missing(), list.NumMembers() <= 1
+	if !alone && (len(missing) == 0 || time.Since(g.soughtAt) < g.rejoinEvery) {
+		return
+	}
+	g.soughtAt = time.Now()
+	addresses := slices.Concat(g.addresses.of(missing), g.askAddresses(missing), g.cfg.Seeds)
+	slices.Sort(addresses)
+	addresses = slices.Compact(addresses)
+	if len(addresses) == 0 {
+		return
+	}
+	if n, err := list.Join(addresses); n == 0 {
+		g.cfg.Log.Debug("gossip: no other node answers yet", "missing", missing, "error", err)
+	}
+}
+
+// gossipTransport is memberlist's own but for connecting, which is short and ends with the node.
+type gossipTransport struct {
+	*memberlist.NetTransport
+	stopping context.Context
+}
+
+func newGossipTransport(ctx context.Context, c *memberlist.Config) (*gossipTransport, error) {
+	own, err := memberlist.NewNetTransport(&memberlist.NetTransportConfig{
+		BindAddrs: []string{c.BindAddr}, BindPort: c.BindPort, Logger: c.Logger, MetricLabels: c.MetricLabels,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &gossipTransport{NetTransport: own, stopping: ctx}, nil
+}
+
+// DialTimeout implements memberlist.Transport.
+func (t *gossipTransport) DialTimeout(address string, timeout time.Duration) (net.Conn, error) {
+	return (&net.Dialer{Timeout: min(timeout, gossipDialTimeout)}).DialContext(t.stopping, "tcp", address)
+}
+
+// DialAddressTimeout implements memberlist.NodeAwareTransport.
+func (t *gossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.Duration) (net.Conn, error) {
+	return t.DialTimeout(a.Addr, timeout)
+}

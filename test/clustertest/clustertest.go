@@ -1,0 +1,176 @@
+package clustertest
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"go.uber.org/goleak"
+
+	"cadastre/cluster/identity"
+	"cadastre/store"
+	"cadastre/test/await"
+)
+
+// Main runs the tests of a package, and fails if they leave goroutines behind.
+func Main(m *testing.M) {
+	code := m.Run()
+	if code == 0 {
+		if err := awaitGoroutines(); err != nil {
+			fmt.Fprintf(os.Stderr, "goroutines are left behind: %v\n", err)
+			code = 1
+		}
+	}
+	os.Exit(code)
+}
+
+// awaitGoroutines returns nil when no goroutine of a test is left. memberlist does not join the
+// probe that is under way when it is shut down, nor shorten it; that ends by itself after the
+// probe interval of two seconds, or up to eight times that on a machine so busy that earlier
+// probes failed.
+func awaitGoroutines() error {
+	for deadline := time.Now().Add(probeEnd); ; {
+		err := goleak.Find()
+		if err == nil || time.Now().After(deadline) {
+			return err
+		}
+	}
+}
+
+// probeEnd is the longest that memberlist's last probe goes on, and as much again.
+const probeEnd = 2 * 16 * time.Second
+
+// Timeout bounds every wait of the tests; a healthy run needs a small part of it.
+const Timeout = 20 * time.Second
+
+func Context(t *testing.T) context.Context {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
+	t.Cleanup(cancel)
+	return ctx
+}
+
+func Logger(t *testing.T) *slog.Logger {
+	t.Helper()
+	return slog.New(slog.DiscardHandler)
+}
+
+// Eventually waits for the condition with this package's timeout.
+func Eventually(t testing.TB, what string, condition func() bool) {
+	t.Helper()
+	await.True(t, Timeout, what, condition)
+}
+
+// Background runs fn until the test ends and checks that it ends without an error.
+func Background(t *testing.T, what string, fn func(ctx context.Context) error) (stop func()) {
+	t.Helper()
+	ctx, cancel := context.WithCancel(context.Background())
+	done := make(chan error, 1)
+	go func() { done <- fn(ctx) }()
+	stopped := false
+	stop = func() {
+		if stopped {
+			return
+		}
+		stopped = true
+		cancel()
+		select {
+		case err := <-done:
+			if err != nil {
+				t.Errorf("%s ended with: %v", what, err)
+			}
+		case <-time.After(Timeout):
+			t.Errorf("%s did not end", what)
+		}
+	}
+	t.Cleanup(stop)
+	return stop
+}
+
+func Listen(t *testing.T) net.Listener {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return l
+}
+
+func OpenStore(t *testing.T, dir string) *store.Store {
+	t.Helper()
+	st, err := store.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := st.Close(); err != nil {
+			t.Errorf("close store: %v", err)
+		}
+	})
+	return st
+}
+
+// NewCA makes an authority of a cluster of its own.
+func NewCA(t *testing.T) *identity.CA {
+	t.Helper()
+	ca, err := identity.InitCA(filepath.Join(t.TempDir(), "ca"), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ca
+}
+
+// Issue issues a certificate, that of a node for this machine.
+func Issue(t *testing.T, ca *identity.CA, kind identity.Kind, name string) *identity.Bundle {
+	t.Helper()
+	var hosts []string
+	if kind == identity.KindNode {
+		hosts = []string{"127.0.0.1", "localhost"}
+	}
+	b, err := ca.Issue(kind, name, hosts, time.Hour)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b
+}
+
+// Credentials issues a certificate and loads it.
+func Credentials(t *testing.T, ca *identity.CA, kind identity.Kind, name string) *identity.Credentials {
+	t.Helper()
+	return LoadBundle(t, Issue(t, ca, kind, name), name)
+}
+
+// LoadBundle loads the credentials that a certificate of the name makes.
+func LoadBundle(t *testing.T, b *identity.Bundle, name string) *identity.Credentials {
+	t.Helper()
+	dir := t.TempDir()
+	if err := b.Write(dir); err != nil {
+		t.Fatal(err)
+	}
+	c, err := identity.LoadCredentials(identity.PathsIn(dir, name), slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// Update writes to a store as if one entry of the log had been applied.
+func Update(t *testing.T, st *store.Store, fn func(tx *store.Tx)) {
+	t.Helper()
+	err := st.Update(func(tx *store.Tx) error {
+		applied, _ := tx.Applied()
+		tx.BeginEntry(applied+1, 1)
+		defer tx.EndEntry()
+		fn(tx)
+		tx.Keep()
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
