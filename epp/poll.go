@@ -2,9 +2,12 @@ package epp
 
 import (
 	"context"
+	"fmt"
 	"strconv"
+	"time"
 
 	"cadastre/epp/eppxml"
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -79,3 +82,202 @@ func messageURI(m *registry.PollMessage) string {
 
 // messageID is how clients name a message of their queue.
 func messageID(sequence uint64) string { return strconv.FormatUint(sequence, 10) }
+
+// pollAck takes the message that was read out of the queue. The answer says what remains.
+func (c *call) pollAck(ctx context.Context, q *eppxml.Poll) (*commandResult, error) {
+	if q.MsgID == "" {
+		return nil, refuse(registry.CodeParameterMissing, "msgID", "", "an acknowledgement names the message by msgID (RFC 5730 section 2.9.2.3)")
+	}
+	sequence, err := strconv.ParseUint(q.MsgID, 10, 64)
+	if err != nil || messageID(sequence) != q.MsgID {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "msgID", q.MsgID, "there is no message of that id in the queue")
+	}
+	a, err := c.transform(ctx, &fsmpb.Command{Body: &fsmpb.Command_PollAck{PollAck: &fsmpb.PollAck{Sequence: sequence}}})
+	if err == nil && c.queue.Count == 0 { // the schema wants an id also where nothing is left
+		a.msgQ = &eppxml.MsgQ{ID: q.MsgID}
+	}
+	return a, err
+}
+
+// messageData returns the facts of a message in the form that the object's mapping has for
+// them: how a transfer stands, the new expiry of a renewal, the end of a pending deletion
+// (RFC 5731 section 3.3), and otherwise what the object is like.
+func messageData(m *registry.PollMessage) []byte {
+	switch {
+	case m.Kind == registry.PollTransfer && m.Object == registry.KindContact:
+		return contactTrnData(m.Key, m.Transfer)
+	case m.Kind == registry.PollTransfer:
+		return domainTrnData(m.Key, m.Transfer)
+	case m.Kind == registry.PollLowBalance:
+		return nil // see shownBalance
+	case m.Kind == registry.PollKeyRelay:
+		return keyRelayData(m)
+	case m.Kind == registry.PollAutoRenew:
+		return eppxml.AppendDomainRenData(nil, &eppxml.DomainRenData{Name: m.Key, ExDate: m.ExpiresAt})
+	case m.Kind == registry.PollPurge && m.Action.Index != 0:
+		return eppxml.AppendDomainPanData(nil, &eppxml.PanData{
+			Name: m.Key, Result: true, ClTRID: m.Action.CLTRID, SvTRID: placeTRID(m.Action.Term, m.Action.Index, m.Action.InEntry), Date: m.ActAt,
+		})
+	case m.Kind == registry.PollDecision:
+		return eppxml.AppendDomainPanData(nil, &eppxml.PanData{
+			Name: m.Key, Result: !m.IsRefused, ClTRID: m.Action.CLTRID, SvTRID: placeTRID(m.Action.Term, m.Action.Index, m.Action.InEntry), Date: m.ActAt,
+		})
+	case m.Kind == registry.PollExpired, m.Kind == registry.PollExpiryNotice:
+		return eppxml.AppendDomainInfData(nil, &eppxml.DomainInfData{Name: m.Key, ROID: string(m.ROID), ClID: string(m.Registrar), ExDate: m.ExpiresAt})
+	case m.Kind == registry.PollApplication && m.Application.Status.IsFinal():
+		return eppxml.AppendDomainPanData(nil, &eppxml.PanData{
+			Name: m.Key, Result: m.Application.Status == registry.ApplicationAllocated, ClTRID: m.Action.CLTRID,
+			SvTRID: placeTRID(m.Action.Term, m.Action.Index, m.Action.InEntry), Date: m.ActAt,
+		})
+	case m.Kind == registry.PollApplication:
+		return eppxml.AppendDomainInfData(nil, &eppxml.DomainInfData{
+			Name: m.Key, ROID: string(m.ROID), Statuses: []eppxml.Status{{Value: string(registry.StatusPendingCreate)}}, ClID: string(m.Registrar),
+		})
+	case m.Kind == registry.PollRedemption, m.Kind == registry.PollRestoreLapsed, m.Kind == registry.PollPurge:
+		return eppxml.AppendDomainInfData(nil, &eppxml.DomainInfData{
+			Name: m.Key, ROID: string(m.ROID), Statuses: []eppxml.Status{{Value: string(registry.StatusPendingDelete)}},
+			ClID: string(m.Registrar), ExDate: m.ExpiresAt,
+		})
+	default:
+		return nil
+	}
+}
+
+// messageValues returns what a program should know of the message and finds in neither the mapping of the object nor an
+// extension.
+func messageValues(m *registry.PollMessage) []eppxml.MessageValue {
+	switch m.Kind {
+	case registry.PollLowBalance:
+		return []eppxml.MessageValue{{Name: "threshold", Value: registry.FormatMinorUnits(m.LowBalance.ThresholdMinor)}}
+	case registry.PollExpired:
+		return []eppxml.MessageValue{{Name: "deletedAt", Value: eppxml.FormatTime(m.ActAt)}}
+	default:
+		return nil
+	}
+}
+
+// messageText says in a sentence for people what the data of the message says.
+func messageText(m *registry.PollMessage) string {
+	if m.Kind == registry.PollLowBalance {
+		return lowBalanceText(m.LowBalance)
+	}
+	object := m.Object.String() + " " + m.Key
+	switch m.Kind {
+	case registry.PollTransfer:
+		return transferText(object, m.Transfer)
+	case registry.PollAutoRenew:
+		return fmt.Sprintf("The %s expired and was renewed automatically; it now expires at %s", object, instantText(m.ExpiresAt))
+	case registry.PollExpired:
+		return fmt.Sprintf("The %s expired; without a renewal it is deleted at %s", object, instantText(m.ActAt))
+	case registry.PollDecision:
+		if m.IsRefused {
+			return "The registry refused what you asked for with the " + object
+		}
+		return "The registry agreed to what you asked for with the " + object
+	case registry.PollExpiryNotice:
+		return fmt.Sprintf("The %s expires at %s", object, instantText(m.ExpiresAt))
+	case registry.PollRedemption:
+		return fmt.Sprintf("The %s expired and was deleted; it can be restored until %s", object, instantText(m.ActAt))
+	case registry.PollRestoreLapsed:
+		return fmt.Sprintf("The report on the restore of the %s did not come in time; it can be restored again until %s", object, instantText(m.ActAt))
+	case registry.PollPurge:
+		return fmt.Sprintf("The deletion of the %s is complete; the name is free", object)
+	case registry.PollKeyRelay:
+		return fmt.Sprintf("%s relays keys for the %s, to be added to its zone", m.KeyRelay.From, object)
+	case registry.PollChange:
+		return changeText(object, m.Change)
+	case registry.PollApplication:
+		return applicationText(m.Key, m.Application)
+	default:
+		return "Something happened to the " + object
+	}
+}
+
+func applicationText(name string, s *registry.ApplicationStep) string {
+	status := s.Status.String()
+	if s.StatusName != "" {
+		status = s.StatusName
+	}
+	text := fmt.Sprintf("The application %s for %s in the phase %s is now %s", s.ID, name, s.Phase, status)
+	if s.Reason != "" {
+		text += ". Reason: " + s.Reason
+	}
+	return text
+}
+
+func transferText(object string, t *registry.Transfer) string {
+	switch t.Status {
+	case registry.TransferPending:
+		return fmt.Sprintf("%s asks for the transfer of the %s; without an answer it is approved at %s", t.Requester, object, instantText(t.ActAt))
+	case registry.TransferClientApproved:
+		return fmt.Sprintf("%s approved the transfer of the %s to %s", t.Losing, object, t.Requester)
+	case registry.TransferClientRejected:
+		return fmt.Sprintf("%s rejected the transfer of the %s", t.Losing, object)
+	case registry.TransferClientCancelled:
+		return fmt.Sprintf("%s cancelled its request for the transfer of the %s", t.Requester, object)
+	case registry.TransferServerApproved:
+		return fmt.Sprintf("The registry approved the transfer of the %s from %s to %s", object, t.Losing, t.Requester)
+	default:
+		return fmt.Sprintf("The registry cancelled the transfer of the %s to %s", object, t.Requester)
+	}
+}
+
+// shownBalance has the balance and the credit limit as the answers to transforms have them (RFC 8748 section 5.2).
+func shownBalance(b *registry.LowBalance) extensionData {
+	return extensionData{uri: eppxml.NSFee, xml: eppxml.AppendFeeResult(nil, "updData", &eppxml.FeeResult{
+		Currency: b.Currency, Balance: registry.FormatMinorUnits(b.BalanceMinor), CreditLimit: registry.FormatMinorUnits(b.CreditLimitMinor),
+	})}
+}
+
+func lowBalanceText(b *registry.LowBalance) string {
+	return fmt.Sprintf("The balance of the account fell to %s %s, below the threshold of %s; its credit limit is %s",
+		registry.FormatMinorUnits(b.BalanceMinor), b.Currency, registry.FormatMinorUnits(b.ThresholdMinor), registry.FormatMinorUnits(b.CreditLimitMinor))
+}
+
+func instantText(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+
+// registryWho stands for the registry in change data about what time did.
+const registryWho = "registry"
+
+// shownStepOfTime tells programs what became of a domain by itself: the data of these messages is alike. The operations are
+// those of RFC 8590 section 3.1, with names of their own where it has none.
+func shownStepOfTime(tx *store.ReadTx, m *registry.PollMessage) []extensionData {
+	change := &eppxml.ChangeData{State: "after", Operation: "custom", Date: m.At, Who: registryWho}
+	var extensions []extensionData
+	switch m.Kind {
+	case registry.PollExpired:
+		change.Op = "expire"
+	case registry.PollRedemption:
+		change.Operation = "autoDelete"
+	case registry.PollRestoreLapsed:
+		change.Op = "restoreLapsed"
+	case registry.PollPurge:
+		if m.Action.Index != 0 { // <panData> says it
+			return nil
+		}
+		change.State, change.Operation = "before", "autoPurge"
+	default:
+		return nil
+	}
+	if m.Kind == registry.PollRedemption || m.Kind == registry.PollRestoreLapsed {
+		extensions = append(extensions, extensionData{uri: eppxml.NSRGP, xml: eppxml.AppendRGPInfData(nil, []eppxml.RGPStatus{{Value: string(registry.RGPRedemptionPeriod), EndsAt: m.ActAt}})})
+	}
+	if change.SvTRID = placeOfMessage(tx, m); change.SvTRID != "" {
+		extensions = append(extensions, extensionData{uri: eppxml.NSChangePoll, xml: eppxml.AppendChangeData(nil, change)})
+	}
+	return extensions
+}
+
+// placeOfMessage names the entry of the log that the message tells of: that of the first version of the object which is
+// not older. It returns "" if the history has none.
+func placeOfMessage(tx *store.ReadTx, m *registry.PollMessage) string {
+	place := ""
+	tx.History(m.ROID, func(v *store.Version) bool {
+		if v.At.Before(m.At) {
+			return true
+		}
+		place = placeTRID(v.Term, v.Index, v.InEntry)
+		return false
+	})
+	return place
+}

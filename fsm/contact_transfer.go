@@ -3,7 +3,9 @@ package fsm
 import (
 	"time"
 
+	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 )
 
@@ -66,4 +68,79 @@ func (r *applier) contactDue(due store.Due) error {
 		r.failContactTransfer(contact, registry.TransferServerCancelled, due.At)
 	}
 	return nil
+}
+
+// contactTransferRequest asks for a contact of another registrar (RFC 5733 section 3.2.4).
+func (r *applier) contactTransferRequest(c *fsmpb.ContactTransferRequest) (*fsmpb.Result, error) {
+	contact, err := r.pendingContact(c.GetId())
+	if err != nil {
+		return nil, err
+	}
+	if err := r.requireNotOwn(&contact.Provenance, "id", c.GetId()); err != nil {
+		return nil, err
+	}
+	if roid := registry.ROID(c.GetAuthProof().GetRoid()); roid != "" && roid != contact.ROID {
+		return nil, errAuthInfo()
+	}
+	if err := r.requireProof(contact.ROID, contact.AuthInfo, c.GetAuthProof()); err != nil {
+		return nil, err
+	}
+	if err := requireTransferable(contact.Statuses); err != nil {
+		return nil, err
+	}
+	next := *contact
+	next.Transfer = &registry.Transfer{
+		Status: registry.TransferPending, Requester: r.registrarID(), RequestedAt: r.now, Losing: contact.Sponsor,
+		ActAt: policy.AddDays(r.now, policy.DefaultTransferPendingDays),
+	}
+	next.Statuses = contact.Statuses.With(registry.StatusPendingTransfer)
+	r.touched(&next.Provenance, r.now)
+	r.putContact(contact, &next)
+	r.notifyContactTransfer(contact.Sponsor, &next)
+	return transferResult(next.Transfer), nil
+}
+
+// contactTransferApprove lets a contact go to the registrar that asked for it (RFC 5733
+// section 3.2.4).
+func (r *applier) contactTransferApprove(c *fsmpb.ContactTransferApprove) (*fsmpb.Result, error) {
+	contact, err := r.pendingContact(c.GetId())
+	if err != nil {
+		return nil, err
+	}
+	if err := r.requireAnswerable(&contact.Provenance, contact.Transfer, "id", c.GetId()); err != nil {
+		return nil, err
+	}
+	contact = r.withContactSuccessor(contact)
+	if err := requirePending(contact.Transfer, "id", c.GetId()); err != nil {
+		return nil, err
+	}
+	if err := r.requireReceiver(contact.Transfer.Requester, ""); err != nil {
+		return nil, err
+	}
+	return transferResult(r.completeContactTransfer(contact, registry.TransferClientApproved, r.now).Transfer), nil
+}
+
+// contactTransferReject keeps a contact that another registrar asked for (RFC 5733 section
+// 3.2.4).
+func (r *applier) contactTransferReject(c *fsmpb.ContactTransferReject) (*fsmpb.Result, error) {
+	contact, err := r.pendingContact(c.GetId())
+	if err != nil {
+		return nil, err
+	}
+	if err := r.requireAnswerable(&contact.Provenance, contact.Transfer, "id", c.GetId()); err != nil {
+		return nil, err
+	}
+	return transferResult(r.failContactTransfer(contact, registry.TransferClientRejected, r.now).Transfer), nil
+}
+
+// contactTransferCancel takes the request for a contact back (RFC 5733 section 3.2.4).
+func (r *applier) contactTransferCancel(c *fsmpb.ContactTransferCancel) (*fsmpb.Result, error) {
+	contact, err := r.pendingContact(c.GetId())
+	if err != nil {
+		return nil, err
+	}
+	if err := r.requireCancellable(contact.Transfer, "id", c.GetId()); err != nil {
+		return nil, err
+	}
+	return transferResult(r.failContactTransfer(contact, registry.TransferClientCancelled, r.now).Transfer), nil
 }

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"fmt"
 	"time"
 
 	"cadastre/fsm/fsmpb"
@@ -151,4 +152,61 @@ func (r *applier) maintenanceDue(due store.Due) error {
 	r.tx.PutMaintenance(old, &next)
 	r.tellOfMaintenance(r.maintenanceRecipients(&next), &next, kind)
 	return nil
+}
+
+// maintenanceCreate announces a maintenance to the registrars that it concerns.
+func (r *applier) maintenanceCreate(c *fsmpb.MaintenanceCreate) (*fsmpb.Result, error) {
+	m, err := r.maintenanceFromProto(c.GetItem())
+	if err != nil {
+		return nil, err
+	}
+	if len(r.tx.Maintenances()) >= maxMaintenances && !r.dropCancelledMaintenance() {
+		return nil, refuse(registry.CodeParameterPolicy, "id", "", "at most %d maintenances are kept; they go 90 days after their end", maxMaintenances)
+	}
+	if m.ROID, err = r.newROID(c.GetRoid(), operatorROIDSuffix); err != nil {
+		return nil, err
+	}
+	m.ID, m.CreatedAt, m.Revision = string(m.ROID), r.now, 1
+	if err := r.putMaintenance(nil, m, registry.PollMaintenanceCreate); err != nil {
+		return nil, err
+	}
+	result := ok()
+	result.Roid, result.CreatedAtMs = m.ID, r.now.UnixMilli()
+	return result, nil
+}
+
+// maintenanceCancel tells registrars that a maintenance will not take place, or takes place
+// no longer.
+func (r *applier) maintenanceCancel(c *fsmpb.MaintenanceCancel) (*fsmpb.Result, error) {
+	old, err := r.liveMaintenance(c.GetId())
+	if err != nil {
+		return nil, err
+	}
+	next := *old
+	next.Cancelled, next.UpdatedAt, next.Revision = true, r.now, old.Revision+1
+	if err := r.putMaintenance(old, &next, registry.PollMaintenanceDelete); err != nil {
+		return nil, err
+	}
+	return ok(), nil
+}
+
+// maintenanceUpdate replaces what is said of a maintenance.
+func (r *applier) maintenanceUpdate(c *fsmpb.MaintenanceUpdate) (*fsmpb.Result, error) {
+	old, err := r.liveMaintenance(c.GetId())
+	if err != nil {
+		return nil, err
+	}
+	if old.Revision != c.GetRevision() {
+		return nil, refuse(registry.CodeConflict, "revision", fmt.Sprint(c.GetRevision()), "the maintenance was changed meanwhile; look at it again")
+	}
+	next, err := r.maintenanceFromProto(c.GetItem())
+	if err != nil {
+		return nil, err
+	}
+	next.ID, next.ROID, next.CreatedAt = old.ID, old.ROID, old.CreatedAt
+	next.UpdatedAt, next.Revision = r.now, old.Revision+1
+	if err := r.putMaintenance(old, next, registry.PollMaintenanceUpdate); err != nil {
+		return nil, err
+	}
+	return ok(), nil
 }

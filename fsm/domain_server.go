@@ -1,0 +1,301 @@
+package fsm
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// domainServerUpdate sets and removes server statuses of a domain on behalf of an operator.
+func (r *applier) domainServerUpdate(c *fsmpb.DomainServerUpdate) (*fsmpb.Result, error) {
+	old, _, err := r.pendingDomain(c.GetName())
+	if err != nil {
+		return nil, err
+	}
+	for _, s := range c.GetRemoveStatuses() {
+		if status := registry.Status(s); old.CaseStatuses.Has(status) && !old.OwnStatuses().Has(status) {
+			return nil, refuse(registry.CodeStatusProhibits, "status", s, "a case or the registry lock has set it, and takes it away: see \"cadastre domain status\"")
+		}
+	}
+	own, err := changeServerStatuses(registry.KindDomain, old.OwnStatuses(), c.GetAddStatuses(), c.GetRemoveStatuses())
+	if err != nil {
+		return nil, err
+	}
+	if old.Transfer.IsPending() && locksTransfer(old.Statuses, own) {
+		old = r.failDomainTransfer(old, registry.TransferServerCancelled, r.now)
+		own = own.Without(registry.StatusPendingTransfer)
+	}
+	next := *old
+	next.SetStatuses(own, old.CaseStatuses)
+	r.serverUpdated(&next.Provenance)
+	if old.IsDelegated() == next.IsDelegated() {
+		r.putDomain(old, &next)
+	} else {
+		r.setDelegation(old, &next)
+	}
+	r.notifyChange(registry.KindDomain, &next.Provenance, string(next.Name), c.GetCase())
+	return ok(), nil
+}
+
+// domainServerDelete deletes a domain because an operator decided so, past all locks: as its registrar would, with the refunds of
+// its grace periods. What the hosts below it serve goes on as after an expiry. A deleted domain can only be purged sooner.
+func (r *applier) domainServerDelete(c *fsmpb.DomainServerDelete) (*fsmpb.Result, error) {
+	domain, tld, err := r.pendingDomain(c.GetName())
+	if err != nil {
+		return nil, err
+	}
+	if err := r.requireCase(c.GetCase()); err != nil {
+		return nil, err
+	}
+	if domain.Phase != registry.PhaseNone && !c.GetNow() {
+		return nil, refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingDelete), "the domain is being deleted already; it can be purged now (--now)")
+	}
+	if _, isGone := r.endName(tld, domain, ending{at: r.now, refunds: true, purges: c.GetNow()}); isGone {
+		return ok(), nil // it was never granted, which its registrar is told
+	}
+	r.notifyChangeBy(registry.KindDomain, &domain.Provenance, string(domain.Name), r.changeBy(registry.ChangeDelete, c.GetCase()))
+	result := ok()
+	result.Code = uint32(registry.CodeOKPending)
+	return result, nil
+}
+
+// domainServerRestore takes back the deletion of a domain because an operator decided so, past all
+// locks and free of charge.
+func (r *applier) domainServerRestore(c *fsmpb.DomainServerRestore) (*fsmpb.Result, error) {
+	old, tld, err := r.pendingDomain(c.GetName())
+	if err != nil {
+		return nil, err
+	}
+	if err := r.requireCase(c.GetCase()); err != nil {
+		return nil, err
+	}
+	switch due := old.NextDueAt(); {
+	case old.Phase == registry.PhaseNone:
+		return nil, refuse(registry.CodeStatusProhibits, "name", c.GetName(), "the name is not being deleted")
+	case old.Phase == registry.PhasePendingDelete && !due.IsZero() && !due.After(r.now):
+		return nil, refuse(registry.CodeStatusProhibits, "name", c.GetName(), "its purge has begun; a registrar can register the name anew afterwards")
+	}
+	next := r.restored(tld, old, nil)
+	r.serverUpdated(&next.Provenance)
+	r.setDelegation(old, next)
+	r.notifyChangeBy(registry.KindDomain, &next.Provenance, string(next.Name), r.changeBy(registry.ChangeRestore, c.GetCase()))
+	result := ok()
+	result.ExpiresAtMs = next.ExpiresAt.UnixMilli()
+	return result, nil
+}
+
+// domainServerRenew extends a registration because an operator decided so, past all locks. Unless it
+// is free, the registrar pays its usual price.
+func (r *applier) domainServerRenew(c *fsmpb.DomainServerRenew) (*fsmpb.Result, error) {
+	old, tld, err := r.pendingDomain(c.GetName())
+	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(r.requireCase(c.GetCase()), r.requireDecided(old)); err != nil {
+		return nil, err
+	}
+	if forbidding := firstOf(old.Statuses, registry.StatusPendingDelete, registry.StatusPendingTransfer); forbidding != "" {
+		return nil, refuse(registry.CodeStatusProhibits, "status", string(forbidding), "the status forbids renewal: restore a deleted name first, and let a transfer end")
+	}
+	years, err := policy.PeriodYears(tld, c.GetPeriodYears())
+	if err != nil {
+		return nil, err
+	}
+	until := policy.AddYears(old.ExpiresAt, years)
+	if err := policy.CheckTerm(r.now, until); err != nil {
+		return nil, err
+	}
+	var price int64
+	if sponsor, found := r.tx.Registrar(old.Sponsor); found && !c.GetFree() {
+		prices := policy.PricesOf(r.tx, tld, old, r.now)
+		price = prices.RenewMinor(years)
+		if err := r.requireCredit(tld, sponsor, price); err != nil {
+			return nil, err
+		}
+	}
+	next := r.renew(tld, old, until, years, price)
+	r.serverUpdated(&next.Provenance)
+	r.putDomain(old, next)
+	r.notifyChangeBy(registry.KindDomain, &next.Provenance, string(next.Name), r.changeBy(registry.ChangeRenew, c.GetCase()))
+	result := ok()
+	result.ExpiresAtMs, result.ChargedMinor, result.Currency, result.PeriodYears = until.UnixMilli(), price, tld.Policy.Currency, years
+	return result, nil
+}
+
+func (k *checker) domainServerRestore(c *fsmpb.DomainServerRestore) {
+	k.name("name", c.GetName())
+	k.decisionInCase(c.GetCase())
+}
+
+func (k *checker) domainServerRenew(c *fsmpb.DomainServerRenew) {
+	k.name("name", c.GetName())
+	k.decisionInCase(c.GetCase())
+}
+
+// domainServerSet replaces the registrant, name servers or DS records of a domain because an operator decided so, past all locks.
+func (r *applier) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, error) {
+	old, tld, err := r.pendingDomain(c.GetName())
+	if err != nil {
+		return nil, err
+	}
+	if err := r.requireCase(c.GetCase()); err != nil {
+		return nil, err
+	}
+	old = r.voidUpdate(old)
+	next := *old
+	r.behalf = old.Sponsor // whose contacts and hosts the domain names
+	if c.Registrant != nil {
+		if err := r.setRegistrant(tld, &next, c.GetRegistrant()); err != nil {
+			return nil, err
+		}
+	}
+	if servers := c.GetNameServers(); servers != nil {
+		if err := r.replaceNameServers(tld, &next, servers.GetNames()); err != nil {
+			return nil, err
+		}
+	}
+	if signers := c.GetDs(); signers != nil {
+		next.DS, next.Keys = nil, nil
+		if err := r.addSecurity(tld, &next, signers.GetRecords(), nil); err != nil {
+			return nil, err
+		}
+	}
+	r.behalf = ""
+	r.serverUpdated(&next.Provenance)
+	if sameNameServers(old, &next) && sameSecurity(old, &next) {
+		r.putDomain(old, &next)
+	} else {
+		r.setDelegation(old, &next)
+	}
+	r.notifyChange(registry.KindDomain, &next.Provenance, string(next.Name), c.GetCase())
+	return ok(), nil
+}
+
+// replaceNameServers gives a domain other name servers. Hosts outside the TLDs that nobody has made yet, such as those of a court's
+// provider, are made for its sponsor.
+func (r *applier) replaceNameServers(tld *registry.TLD, domain *registry.Domain, names []string) error {
+	had := domain.HostAttributes
+	domain.NameServers, domain.HostAttributes = nil, nil
+	if tld.Policy.HostAttributes {
+		var attributes []*fsmpb.HostAttribute
+		for _, name := range names {
+			attributes = append(attributes, &fsmpb.HostAttribute{Name: name, Addresses: AddressesToProto(addressesOf(had, registry.DomainName(name)))})
+		}
+		return r.addHostAttributes(tld, domain, attributes)
+	}
+	for _, s := range names {
+		name := registry.DomainName(s)
+		if _, inside := r.tx.TLDOf(name); inside || r.tx.HasHost(name) {
+			continue
+		}
+		roid, _ := r.furtherID("H", r.repositorySuffix())
+		if roid == "" {
+			return refuse(registry.CodeConflict, "ns", s, "no identifier is free for the new host; send the command again")
+		}
+		r.putHost(nil, &registry.Host{Provenance: r.created(roid), Name: name})
+	}
+	return r.addNameServers(tld, domain, names)
+}
+
+// addressesOf returns the glue that a name server had.
+func addressesOf(attributes []registry.HostAttribute, name registry.DomainName) []netip.Addr {
+	at := slices.IndexFunc(attributes, func(a registry.HostAttribute) bool { return a.Name == name })
+	if at < 0 {
+		return nil
+	}
+	return attributes[at].Addresses
+}
+
+// domainServerTransfer gives a domain, with its variants, to another registrar because an operator decided so: past all locks,
+// which stay, and in any state.
+func (r *applier) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Result, error) {
+	domain, tld, err := r.pendingDomain(c.GetName())
+	if err != nil {
+		return nil, err
+	}
+	if err := r.requireCase(c.GetCase()); err != nil {
+		return nil, err
+	}
+	to := registry.RegistrarID(c.GetTo())
+	if domain.Sponsor == to {
+		return nil, refuse(registry.CodeNotTransferable, "to", c.GetTo(), "the registrar sponsors the domain already")
+	}
+	if err := r.requireDecided(domain); err != nil {
+		return nil, err
+	}
+	if err := r.requireNewSponsor(to, tld); err != nil {
+		return nil, err
+	}
+	var registrant registry.ContactID
+	if c.GetRegistrant() != "" {
+		contact, found := r.tx.Contact(registry.ContactID(c.GetRegistrant()))
+		if !found || contact.Sponsor != to {
+			return nil, refuse(registry.CodeObjectDoesNotExist, "registrant", c.GetRegistrant(), "%s has no such contact", to)
+		}
+		receiver, _ := r.tx.Registrar(to)
+		if err := policy.CheckContactsAllowed(tld, receiver, "registrant", c.GetRegistrant()); err != nil {
+			return nil, err
+		}
+		registrant = contact.ID
+	}
+	change := r.changeBy(registry.ChangeTransfer, c.GetCase())
+	var transfer *registry.Transfer
+	for _, d := range append(policy.VariantsOf(r.tx, tld, domain.Name, domain.IDN), domain) {
+		isThere := d.Sponsor == to && r.has(registry.LevelGate) // an import can bring a variant of another registrar
+		if !isThere && !r.endsUngranted(tld, d) {
+			transfer = r.decideTransfer(tld, d, to, registrant, change)
+		}
+	}
+	result := ok()
+	result.Transfer = TransferToProto(transfer)
+	return result, nil
+}
+
+// requireNewSponsor says whether a registrar can be given names under the TLD.
+func (r *applier) requireNewSponsor(to registry.RegistrarID, tld *registry.TLD) error {
+	registrar, found := r.tx.Registrar(to)
+	switch {
+	case !found:
+		return refuse(registry.CodeObjectDoesNotExist, "to", string(to), "there is no such registrar")
+	case registrar.State != registry.RegistrarActive:
+		return refuse(registry.CodeNotTransferable, "to", string(to), "the registrar is %s", registrar.State)
+	case !slices.Contains(registrar.TLDs, tld.Name):
+		return refuse(registry.CodeNotTransferable, "to", string(to), "the registrar is not accredited for .%s; see: cadastre registrar set --add-tld", tld.Name)
+	}
+	return r.requireCredit(tld, registrar, 0) // its account is in the currency of the TLD
+}
+
+// decideTransfer hands one domain over. What was the losing registrar's as the domain's organisation has no part in it any more.
+func (r *applier) decideTransfer(tld *registry.TLD, d *registry.Domain, to registry.RegistrarID, registrant registry.ContactID, change registry.Change) *registry.Transfer {
+	if d.Transfer.IsPending() {
+		d = r.failDomainTransfer(d, registry.TransferServerCancelled, r.now)
+	}
+	transfer := r.handedOver(d, to)
+	next := r.changeSponsor(d, to, r.now, func(next *registry.Domain) {
+		next.Transfer, next.Orgs = transfer, nil
+		if registrant == "" {
+			r.takeContacts(tld, next)
+			return
+		}
+		replaceContacts(next, func(registry.ContactID) registry.ContactID { return registrant })
+		next.Registrant = registrant
+	})
+	r.tellOfTransfer(next, transfer)
+	change.State = registry.ChangeBefore
+	r.notifyState(transfer.Losing, registry.KindDomain, next.ROID, string(next.Name), change)
+	change.State = registry.ChangeAfter
+	r.notifyState(to, registry.KindDomain, next.ROID, string(next.Name), change)
+	return transfer
+}
+
+// requireDecided refuses a decision about a name whose registration still waits for staff.
+func (r *applier) requireDecided(d *registry.Domain) error {
+	if isUngranted(d) && r.has(registry.LevelRequestLife) {
+		return refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingCreate), "the registration waits for the registry: approve or refuse it first; see: cadastre approval list")
+	}
+	return nil
+}

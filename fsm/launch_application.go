@@ -1,0 +1,337 @@
+package fsm
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// launchApplicationCreate applies for a name (RFC 8334 section 3.3). The price is set
+// aside until the application is decided.
+func (r *applier) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fsmpb.Result, error) {
+	o, err := r.offerOf(c.GetDomain(), true)
+	if err != nil {
+		return nil, err
+	}
+	phase, err := policy.RunningPhase(o.tld, phaseFromProto(c.GetDomain().GetLaunchPhase()), r.now)
+	if err != nil {
+		return nil, err
+	}
+	if !phase.Applications {
+		return nil, refuse(registry.CodeParameterPolicy, "phase", phase.Type, "the phase %s takes registrations, not applications", phase.Phase)
+	}
+	if err := policy.CheckCodes(phase, len(c.GetCodes())); err != nil {
+		return nil, err
+	}
+	if err := r.noteNotices(o, phase, c.GetDomain()); err != nil {
+		return nil, err
+	}
+	if err := r.completeOffer(o, c.GetDomain()); err != nil {
+		return nil, err
+	}
+	id, err := r.newROID(c.GetApplicationRoid(), o.tld.Policy.ROIDSuffix)
+	if err != nil {
+		return nil, err
+	}
+	o.domain.LaunchPhase = phase.Phase
+	o.domain.Statuses = o.domain.Statuses.With(registry.StatusPendingCreate)
+	at := r.tx.At()
+	a := &registry.Application{
+		ID: string(id), Phase: phase.Phase, Status: policy.FirstStatus(len(c.GetCodes())), StatusAt: r.now, Domain: *o.domain, PeriodYears: o.years,
+		Action:      registry.Action{CLTRID: r.clTRID, Term: at.Term, Index: at.Index, InEntry: at.InEntry},
+		ReservedRow: r.reserve(o.tld, o.domain, o.years, o.price),
+		// Written down only where an allocation looks at it.
+		OpensReserved: r.has(registry.LevelApplicationLinks) && o.token != nil && o.token.UnlocksReserved,
+	}
+	a.Domain.ExpiresAt = time.Time{} // the years begin when the name is allocated
+	for _, code := range c.GetCodes() {
+		a.Codes = append(a.Codes, registry.LaunchCode{Code: code.GetCode(), ValidatorID: code.GetValidatorId(), Mark: code.GetMark()})
+	}
+	a.Links = r.linksOf(a, &a.Domain, namedBy(&a.Domain))
+	r.spendToken(o.token, o.domain.Name)
+	r.tx.PutApplication(a)
+	result := r.createdResult(o.domain.ROID)
+	result.Code, result.ApplicationId = uint32(registry.CodeOKPending), a.ID
+	r.settled(result, o.tld, o.price, o.years)
+	return result, nil
+}
+
+// launchApplicationUpdate changes what an application that is not decided asks for (RFC 8334
+// section 3.4). Statuses come with the domain.
+func (r *applier) launchApplicationUpdate(c *fsmpb.LaunchApplicationUpdate) (*fsmpb.Result, error) {
+	change := c.GetChange()
+	a, err := r.ownApplication(c.GetApplicationId(), c.GetLaunchPhase(), change.GetName())
+	if err != nil {
+		return nil, err
+	}
+	if len(change.GetAddStatuses())+len(change.GetRemoveStatuses()) > 0 {
+		return nil, refuse(registry.CodeParameterPolicy, "status", "", "an application has no statuses that can be set; the domain has, once it is allocated")
+	}
+	tld, err := r.requireTLD(a.Domain.TLD)
+	if err != nil {
+		return nil, err
+	}
+	next := *a
+	if err := r.changeDomainLinks(tld, &next.Domain, change); err != nil {
+		return nil, err
+	}
+	if err := r.changeSecurity(tld, &next.Domain, change); err != nil {
+		return nil, err
+	}
+	if next.Domain.Orgs, err = r.changeOrgs(a.Domain.Orgs, change); err != nil {
+		return nil, err
+	}
+	if next.Domain.TTLs, err = changeTTLs(tld, registry.KindDomain, a.Domain.TTLs, change.GetTtls()); err != nil {
+		return nil, err
+	}
+	if err := policy.CheckAuthInfo(tld, change.GetAuthInfo().GetWeak()); err != nil {
+		return nil, err
+	}
+	if change.AuthInfo != nil {
+		next.Domain.AuthInfo = r.newAuthInfo(change.GetAuthInfo(), tld)
+	}
+	next.Links = r.linksOf(a, &next.Domain, givenBy(change))
+	r.updated(&next.Domain.Provenance)
+	r.tx.PutApplication(&next)
+	return r.accounted(ok(), tld, r.balance(tld)), nil
+}
+
+// launchApplicationDecide moves an application on for an operator and tells the applicant
+// (RFC 8334 sections 2.4 and 2.5). Allocated, it becomes a domain and is paid for; invalid
+// or rejected, the price is given back.
+func (r *applier) launchApplicationDecide(c *fsmpb.LaunchApplicationDecide) (*fsmpb.Result, error) {
+	a, found := r.tx.Application(c.GetApplicationId())
+	if !found {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "applicationID", c.GetApplicationId(), "there is no such application; see: cadastre launch applications")
+	}
+	status := registry.ApplicationStatus(c.GetStatus())
+	if err := policy.CheckStep(a.Status, status); err != nil {
+		return nil, err
+	}
+	next := *a
+	next.Status, next.StatusName, next.StatusAt = status, c.GetStatusName(), r.now
+	result := ok()
+	if status == registry.ApplicationAllocated {
+		next.OpensReserved = next.OpensReserved || c.GetOpensReserved()
+		if err := r.allocate(&next); err != nil {
+			return nil, err
+		}
+		result.Roid, result.ExpiresAtMs = string(next.Domain.ROID), next.Domain.ExpiresAt.UnixMilli()
+	} else if status.IsFinal() {
+		r.releaseRow(a.ReservedRow)
+		next.ReservedRow = 0
+	}
+	r.tx.PutApplication(&next)
+	r.notifyApplication(&next)
+	return result, nil
+}
+
+// allocate makes the domain that the application is for. What it names may have gone since.
+func (r *applier) allocate(a *registry.Application) error {
+	domain := a.Domain
+	if r.tx.HasDomain(domain.Name) {
+		return refuse(registry.CodeObjectExists, "name", string(domain.Name), "the name is registered; reject the application")
+	}
+	tld, err := r.requireTLD(domain.TLD)
+	if err != nil {
+		return err
+	}
+	if err := r.requireReceiver(domain.Sponsor, tld.Name); err != nil {
+		return err
+	}
+	if err := r.requireStillFree(tld, a, &domain); err != nil {
+		return err
+	}
+	if err := r.requireLinksOf(tld, a, &domain); err != nil {
+		return err
+	}
+	reserved := r.releaseRow(a.ReservedRow)
+	row := r.post(store.LedgerRow{
+		Kind: store.LedgerCreate, From: store.RegistrarAccount(domain.Sponsor), To: store.AccountRevenue,
+		AmountMinor: reserved.AmountMinor, Currency: reserved.Currency, Object: string(domain.Name), Years: a.PeriodYears, At: r.now,
+	})
+	a.ReservedRow = 0
+	domain.Statuses = domain.Statuses.Without(registry.StatusPendingCreate)
+	domain.CreatedAt, domain.ExpiresAt = r.now, policy.AddYears(r.now, a.PeriodYears)
+	domain.Graces = []registry.Grace{{Kind: registry.GraceAdd, EndsAt: policy.AddDays(r.now, tld.Policy.AddGraceDays), ChargeRow: row}}
+	r.countAdd(&domain)
+	r.setDelegation(nil, &domain)
+	if tld.Policy.SacrificialDomain != "" {
+		r.returnHosts(&domain)
+	}
+	r.adoptHosts(&domain)
+	a.Domain = domain
+	return nil
+}
+
+// requireStillFree says whether the name can be had by the rules that hold now, not when it was applied for.
+func (r *applier) requireStillFree(tld *registry.TLD, a *registry.Application, domain *registry.Domain) error {
+	if !r.has(registry.LevelApplicationLinks) {
+		return r.requireNoOtherVariant(tld, domain)
+	}
+	named, err := policy.CheckName(r.tx, &policy.Wish{
+		TLD: tld, Name: domain.Name, Registrar: domain.Sponsor, IDNTable: domain.IDN.Table, OpensReserved: a.OpensReserved, IsApplication: true,
+	})
+	switch policy.ObstacleOf(err) {
+	case policy.NoObstacle:
+		domain.IDN = named
+		return err
+	case policy.ObstacleReserved, policy.ObstacleReservedVariant:
+		return refuse(registry.CodeParameterPolicy, "name", string(domain.Name), "the label, or one of which it is a variant, was reserved since it was applied for; allocate it with --reserved, or reject the application")
+	default:
+		return err
+	}
+}
+
+// requireLinksOf says whether the contacts and hosts that an application names are still
+// there, not others of their names, the contacts with its sponsor, and whether its host attributes are still possible:
+// else the delegation might point to a name that somebody registers next (RFC 9874).
+func (r *applier) requireLinksOf(tld *registry.TLD, a *registry.Application, d *registry.Domain) error {
+	contacts := []registry.ContactID{}
+	if d.Registrant != "" {
+		contacts = append(contacts, d.Registrant)
+	}
+	for _, link := range d.Contacts {
+		contacts = append(contacts, link.ID)
+	}
+	for _, id := range contacts {
+		contact, found := r.tx.Contact(id)
+		if !found || contact.Sponsor != d.Sponsor || !r.isMeant(a, registry.ObjectLink{Kind: registry.KindContact, ID: id.Key()}, &contact.Provenance) {
+			return refuse(registry.CodeAssociationForbids, "contact", string(id), "the applicant no longer has the contact that the application names; it must change the application")
+		}
+	}
+	for _, name := range d.NameServers {
+		host, found := r.tx.Host(name)
+		if !found || !r.isMeant(a, registry.ObjectLink{Kind: registry.KindHost, ID: string(name)}, &host.Provenance) {
+			return refuse(registry.CodeAssociationForbids, "ns", string(name), "the host that the application names is gone; the applicant must change the application")
+		}
+	}
+	for i := range d.HostAttributes {
+		if err := r.checkHostAttribute(tld, d, &d.HostAttributes[i]); err != nil {
+			return refuse(registry.CodeAssociationForbids, "hostAttr", string(d.HostAttributes[i].Name), "the name server that the application names is no longer possible: %v; the applicant must change the application", err)
+		}
+	}
+	for _, link := range d.Orgs {
+		org, found := r.tx.Org(link.ID)
+		if found {
+			_, found = org.Role(link.Role)
+		}
+		if !found || org.Sponsor != d.Sponsor || org.Statuses.Has(registry.StatusTerminated) || !r.isMeant(a, registry.ObjectLink{Kind: registry.KindOrg, ID: link.ID.Key()}, &org.Provenance) {
+			return refuse(registry.CodeAssociationForbids, orgExtField, string(link.ID), "the organisation that the application names is gone, is terminated or has its role no more; the applicant must change the application")
+		}
+	}
+	return nil
+}
+
+// launchApplicationDelete withdraws an application that is not decided (RFC 8334 section
+// 3.5) and gives the price back.
+func (r *applier) launchApplicationDelete(c *fsmpb.LaunchApplicationDelete) (*fsmpb.Result, error) {
+	a, err := r.ownApplication(c.GetApplicationId(), c.GetLaunchPhase(), c.GetName())
+	if err != nil {
+		return nil, err
+	}
+	tld, err := r.requireTLD(a.Domain.TLD)
+	if err != nil {
+		return nil, err
+	}
+	released := r.releaseRow(a.ReservedRow)
+	r.tx.DeleteApplication(a)
+	result := ok()
+	r.settled(result, tld, -released.AmountMinor, 0)
+	return result, nil
+}
+
+// An application holds nothing of what it names: contacts, hosts and organisations can be deleted meanwhile, and be made
+// anew, also by somebody else. From registry.LevelApplicationLinks on it keeps which objects were meant.
+
+// linksOf returns the objects that the wish of an application names by now. The given ones are those that have the names
+// today; the others stay what they were.
+func (r *applier) linksOf(a *registry.Application, wish *registry.Domain, given []registry.ObjectLink) []registry.ObjectLink {
+	if !r.has(registry.LevelApplicationLinks) {
+		return nil
+	}
+	links := namedBy(wish)
+	for i := range links {
+		link := &links[i]
+		if link.Kind == registry.KindContact && slices.Contains(given, *link) {
+			r.keepCopy(registry.ContactID(link.ID))
+		}
+		if p, found := r.provenanceOf(*link); found && (slices.Contains(given, *link) || r.isMeant(a, *link, p)) {
+			link.ROID = p.ROID
+		}
+	}
+	return links
+}
+
+// namedBy returns what a domain names, without ROIDs.
+func namedBy(d *registry.Domain) []registry.ObjectLink {
+	var links []registry.ObjectLink
+	add := func(kind registry.ObjectKind, id string) {
+		if link := (registry.ObjectLink{Kind: kind, ID: id}); id != "" && !slices.Contains(links, link) {
+			links = append(links, link)
+		}
+	}
+	add(registry.KindContact, d.Registrant.Key())
+	for _, contact := range d.Contacts {
+		add(registry.KindContact, contact.ID.Key())
+	}
+	for _, host := range d.NameServers {
+		add(registry.KindHost, string(host))
+	}
+	for _, org := range d.Orgs {
+		add(registry.KindOrg, org.ID.Key())
+	}
+	return links
+}
+
+// givenBy returns what a change names.
+func givenBy(c *fsmpb.DomainUpdate) []registry.ObjectLink {
+	d := registry.Domain{Registrant: registry.ContactID(c.GetRegistrant())}
+	for _, contact := range c.GetAddContacts() {
+		d.Contacts = append(d.Contacts, registry.DomainContact{ID: registry.ContactID(contact.GetId())})
+	}
+	for _, host := range c.GetAddNameServers() {
+		d.NameServers = append(d.NameServers, registry.DomainName(host))
+	}
+	for _, org := range slices.Concat(c.GetAddOrgs(), c.GetChangeOrgs()) {
+		d.Orgs = append(d.Orgs, registry.OrgLink{ID: registry.OrgID(org.GetId())})
+	}
+	return namedBy(&d)
+}
+
+// provenanceOf returns the past of the object that has the name of the link today.
+func (r *applier) provenanceOf(link registry.ObjectLink) (*registry.Provenance, bool) {
+	switch link.Kind {
+	case registry.KindContact:
+		if contact, found := r.tx.Contact(registry.ContactID(link.ID)); found {
+			return &contact.Provenance, true
+		}
+	case registry.KindHost:
+		if host, found := r.tx.SharedHost(registry.DomainName(link.ID)); found {
+			return &host.Provenance, true
+		}
+	case registry.KindOrg:
+		if org, found := r.tx.Org(registry.OrgID(link.ID)); found {
+			return &org.Provenance, true
+		}
+	}
+	return nil, false
+}
+
+// isMeant says whether an object is the one that the application names, and not another that has taken over its name. Of
+// an application from below registry.LevelApplicationLinks only the time can tell.
+func (r *applier) isMeant(a *registry.Application, link registry.ObjectLink, p *registry.Provenance) bool {
+	if !r.has(registry.LevelApplicationLinks) {
+		return true
+	}
+	for _, known := range a.Links {
+		if known.Kind == link.Kind && known.ID == link.ID {
+			return known.ROID == p.ROID
+		}
+	}
+	return !p.CreatedAt.After(a.Domain.CreatedAt) || !p.CreatedAt.After(a.Domain.UpdatedAt)
+}

@@ -1,0 +1,67 @@
+package fsm
+
+import (
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// maxListEntries bounds the labels that one command puts on a list or takes off, so that its
+// entry stays well below what one may hold.
+const maxListEntries = 500
+
+// premiumLoad puts labels on the list of premium names of a TLD, or changes their prices. Names
+// that are registered keep theirs.
+func (r *applier) premiumLoad(c *fsmpb.PremiumLoad) (*fsmpb.Result, error) {
+	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range c.GetNames() {
+		listed := premiumNameFromProto(name)
+		if r.has(registry.LevelAgreedPrices) {
+			if err := policy.CheckPremiumHolds(tld, listed, r.now); err != nil {
+				return nil, err
+			}
+		}
+		r.tx.PutPremiumName(tld.Name, listed)
+	}
+	if !tld.HasPremiumList {
+		next := *tld
+		next.HasPremiumList = true
+		r.tx.PutTLD(&next)
+	}
+	return ok(), nil
+}
+
+func premiumNameFromProto(name *fsmpb.PremiumName) *registry.PremiumName {
+	return &registry.PremiumName{
+		Label: name.GetLabel(), Class: name.GetClass(), CreatePriceMinor: name.GetCreatePriceMinor(),
+		RenewPriceMinor: name.GetRenewPriceMinor(), RestorePriceMinor: name.GetRestorePriceMinor(),
+	}
+}
+
+// tickNameLimit bounds the names that one tick looks at after the level was raised.
+const tickNameLimit = 1000
+
+// noteAgreed keeps with a new premium name what it costs from now on, whatever is on the list later.
+func (r *applier) noteAgreed(d *registry.Domain, prices *policy.Prices) {
+	if d.PriceClass != "" && r.has(registry.LevelAgreedPrices) {
+		d.Agreed = prices.Agreed(r.now)
+	}
+}
+
+// premiumRemove takes labels off the list of premium names of a TLD.
+func (r *applier) premiumRemove(c *fsmpb.PremiumRemove) (*fsmpb.Result, error) {
+	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
+	if err != nil {
+		return nil, err
+	}
+	for _, label := range c.GetLabels() {
+		if _, found := r.tx.PremiumName(tld.Name, label); !found {
+			return nil, refuse(registry.CodeObjectDoesNotExist, "label", label, "the label is not on the list of premium names; those of the policy document are changed with it")
+		}
+		r.tx.DeletePremiumName(tld.Name, label)
+	}
+	return ok(), nil
+}

@@ -1,0 +1,205 @@
+package fsm
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// parentWordLifetime is how long it counts that the parent was asked and has no DS record: a few questions may fail.
+const parentWordLifetime = time.Hour
+
+// zoneDSGone notes that the parent points to no key of the zone any more: the first step out of signing.
+func (r *applier) zoneDSGone(c *fsmpb.ZoneDSGone) (*fsmpb.Result, error) {
+	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
+	if err != nil {
+		return nil, err
+	}
+	guard := r.tx.ZoneGuard(tld.Name)
+	if guard.DSGoneAt.IsZero() {
+		guard.DSGoneAt = r.now
+		r.tx.PutZoneGuard(tld.Name, &guard)
+		r.markDirty(tld.Name, tld.Name) // the CDS and CDNSKEY records go
+	}
+	if !r.has(registry.LevelSigningEnd) {
+		return ok(), nil
+	}
+	keys := r.tx.ZoneKeys(tld.Name)
+	for i := range keys {
+		if k := &keys[i]; !k.DSSeenAt.IsZero() || !k.DSMissingAt.IsZero() {
+			k.DSSeenAt, k.DSMissingAt = time.Time{}, time.Time{}
+			r.tx.PutZoneKey(k)
+		}
+	}
+	return ok(), nil
+}
+
+// noteDSLeft has the wait for caches begin anew for TLDs whose DS records a publication of the zone above takes away.
+func (r *applier) noteDSLeft(parent *registry.TLD, owners []store.OwnerRecords) {
+	for _, tld := range r.tx.TLDs() {
+		if tld.Name.Parent() != parent.Name {
+			continue
+		}
+		guard := r.tx.ZoneGuard(tld.Name)
+		at := slices.IndexFunc(owners, func(o store.OwnerRecords) bool { return o.Owner == tld.Name })
+		if at < 0 || guard.DSGoneAt.IsZero() || !r.hasPublishedDS(parent, tld) || store.IsSecure(owners[at].RRs) {
+			continue
+		}
+		guard.DSGoneAt = r.now
+		r.tx.PutZoneGuard(tld.Name, &guard)
+	}
+}
+
+func (r *applier) hasPublishedDS(parent, tld *registry.TLD) bool {
+	rrs, _ := r.tx.Published(parent.Name, tld.Name)
+	return store.IsSecure(rrs)
+}
+
+// checkSigningChange says whether a zone can be signed in another way from now on. Resolvers that have the parent's DS
+// record expect signatures, so that they may end only after it has left caches.
+func (r *applier) checkSigningChange(old, next *registry.TLD) error {
+	if err := r.keepImportedLayout(old, next); err != nil {
+		return err
+	}
+	inUse := false
+	for _, k := range r.tx.ZoneKeys(old.Name) {
+		inUse = inUse || k.State != registry.KeyStandby && k.State != registry.KeyRemoved
+	}
+	was, is := &old.Policy.Signing, &next.Policy.Signing
+	if !inUse && r.has(registry.LevelSigningEnd) && was.Denial == registry.DenialNone {
+		inUse = r.tx.ZoneState(old.Name).SignedAs != "" // the keys went when signing was to end
+	}
+	if !inUse {
+		return nil
+	}
+	if was.Denial == registry.DenialNone {
+		if is.Denial != registry.DenialNone && r.tx.ZoneState(old.Name).SignedAs != "" {
+			return refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(), "the last signatures are still leaving the zone: try again in a minute")
+		}
+		return nil
+	}
+	if was.Layout != is.Layout {
+		return refuse(registry.CodeParameterPolicy, "signing.layout", is.Layout.String(),
+			"the zone has keys of the layout %s, and the layout of a signed zone does not change: keep it, or end signing first", was.Layout)
+	}
+	if is.Denial != registry.DenialNone {
+		return nil
+	}
+	guard := r.tx.ZoneGuard(old.Name)
+	gone := guard.DSGoneAt
+	if gone.IsZero() {
+		return refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(),
+			"resolvers expect signatures while the parent has a DS record of the zone: have it removed there, then say so with cadastre key ds-gone %s", old.Name)
+	}
+	parent, isDelegated := r.tx.TLDOf(old.Name)
+	if isDelegated && r.hasPublishedDS(parent, old) {
+		return refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(), "the DS record has not left the zone %s yet: see cadastre zone status", parent.Name)
+	}
+	if until := policy.CachedUntil(old, gone, policy.DSTTL(old), guard.DSUntil); r.now.Before(until) {
+		return refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(),
+			"the DS record at the parent has not left caches until %s", until.Format(time.RFC3339))
+	}
+	if server := was.ParentServer; server != "" && !isDelegated && r.has(registry.LevelSigningEnd) && r.now.Sub(guard.DSAbsentAt) > parentWordLifetime {
+		return refuse(registry.CodeStatusProhibits, "signing.denial", is.Denial.String(),
+			"%s, which is asked every ten minutes, has not said within the last hour that the parent has no DS record of the zone: wait for it, or first take parent_server out of the policy", server)
+	}
+	return nil
+}
+
+// followSigning has the keys of a zone follow a change of how it is signed.
+func (r *applier) followSigning(old, tld *registry.TLD) {
+	was, is := &old.Policy.Signing, &tld.Policy.Signing
+	begins := was.Denial == registry.DenialNone && is.Denial != registry.DenialNone
+	if r.has(registry.LevelSigningEnd) && (begins || is.Denial == registry.DenialNone || was.Layout != is.Layout) {
+		r.dropKeys(tld)
+	}
+	if r.has(registry.LevelSigningEnd) && was.Denial != registry.DenialNone && is.Denial == registry.DenialNone {
+		r.dropForeignKeys(tld, func(registry.ZoneKey) bool { return true })
+	}
+	if begins {
+		r.resumeSigning(tld)
+	}
+}
+
+// dropKeys removes the keys of a zone that is not signed or is to be signed by keys of other roles, but for those that it
+// can begin with. The parent points to none, and what comes later may need others: private halves get lost.
+func (r *applier) dropKeys(tld *registry.TLD) {
+	keys := r.tx.ZoneKeys(tld.Name)
+	for i := range keys {
+		k := &keys[i]
+		isUnused := k.State == registry.KeyStandby && k.Replaces == "" && slices.Contains(tld.Policy.Signing.Layout.Roles(), k.Role)
+		if k.State == registry.KeyRemoved || isUnused {
+			continue
+		}
+		k.State, k.StateAt, k.ObservedAt = registry.KeyRemoved, r.now, time.Time{}
+		k.DSSeenAt, k.DSMissingAt = time.Time{}, time.Time{}
+		r.tx.PutZoneKey(k)
+	}
+}
+
+// resumeSigning begins to sign a zone again: its keys ask the parent for a DS record as new ones do, and those of
+// another layout give way to new ones. From level 5 on there are none left but those that were never used.
+func (r *applier) resumeSigning(tld *registry.TLD) {
+	if !r.forgetDSGone(tld) {
+		return
+	}
+	keys := r.tx.ZoneKeys(tld.Name)
+	fits := true
+	for i := range keys {
+		fits = fits && (keys[i].State == registry.KeyRemoved || slices.Contains(tld.Policy.Signing.Layout.Roles(), keys[i].Role))
+	}
+	for i := range keys {
+		k := &keys[i]
+		switch {
+		case k.State == registry.KeyRemoved:
+			continue
+		case !fits:
+			k.State, k.StateAt, k.ObservedAt = registry.KeyRemoved, r.now, time.Time{}
+		default:
+			k.DSSeenAt = time.Time{}
+		}
+		r.tx.PutZoneKey(k)
+	}
+}
+
+// forgetDSGone takes back that the parent points to no key and says whether it was so.
+func (r *applier) forgetDSGone(tld *registry.TLD) bool {
+	guard := r.tx.ZoneGuard(tld.Name)
+	if guard.DSGoneAt.IsZero() {
+		return false
+	}
+	guard.DSGoneAt, guard.DSAbsentAt = time.Time{}, time.Time{}
+	r.tx.PutZoneGuard(tld.Name, &guard)
+	return true
+}
+
+// zoneDSMissing notes what the parent answered when it was asked: that it does not point to a key to which it did, or to
+// no key at all. The zone then tells its parent of the key anew, and a rollover that rests on the record waits.
+func (r *applier) zoneDSMissing(c *fsmpb.ZoneDSMissing) (*fsmpb.Result, error) {
+	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
+	if err != nil {
+		return nil, err
+	}
+	if c.GetId() == "" {
+		if guard := r.tx.ZoneGuard(tld.Name); !guard.DSGoneAt.IsZero() {
+			guard.DSAbsentAt = r.now
+			r.tx.PutZoneGuard(tld.Name, &guard)
+		}
+		return ok(), nil
+	}
+	k, found := r.tx.ZoneKey(tld.Name, c.GetId())
+	if !found {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "the zone has no such key")
+	}
+	if k.DSSeenAt.IsZero() || k.State > registry.KeyActive {
+		return ok(), nil
+	}
+	k.DSSeenAt, k.DSMissingAt = time.Time{}, r.now
+	r.tx.PutZoneKey(k)
+	r.markDirty(tld.Name, tld.Name) // the CDS and CDNSKEY records are back
+	return ok(), nil
+}
