@@ -49,15 +49,15 @@ demo: build ## Tell the main story on three real nodes, with measured times; und
 # How many packages are tested at once: half as many again as there are processors, since clusters wait most of the time.
 TEST_PACKAGES := $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2)))
 
-# go vet is left to `make lint`, which runs all of its checks.
+# go vet is left to `make lint`, which runs all of its checks. test/e2e is named first because it takes longest.
 .PHONY: test
 test: ## Run the tests, and say which were skipped and why; up to five minutes on two cores.
-	@set -o pipefail; $(GO) test -vet=off -v -skip '^TestStory' -p $(TEST_PACKAGES) -timeout $(TEST_TIMEOUT) ./... 2>&1 | awk -f .ci/report.awk
+	@set -o pipefail; $(GO) test -vet=off -v -skip '^TestStory' -p $(TEST_PACKAGES) -timeout $(TEST_TIMEOUT) ./test/e2e ./... 2>&1 | awk -f .ci/report.awk
 	@echo "Left out: the stories of whole clusters. make test-stories runs them."
 
-# Folders whose tests have stories, those of bench last: they would hold up test/e2e, which takes longest. Stories wait half of the time, so three
-# of a folder run at once on two cores.
-STORIES = $(shell grep -rl --include='*_test.go' '^func TestStory' . | xargs -n 1 dirname | sort -ru)
+# Folders whose tests have stories, test/e2e first because it takes longest. Stories wait half of the time, so three of a folder run at once
+# on two cores.
+STORIES = ./test/e2e $(shell grep -rl --include='*_test.go' '^func TestStory' . | xargs -n 1 dirname | grep -vx ./test/e2e | sort -u)
 
 # Which of them: a pattern for the names after TestStory.
 STORY ?= .
@@ -104,7 +104,7 @@ lint: linter ## Check format and the size of files, and run the linters on all c
 .PHONY: deadcode
 deadcode: linter ## List functions that only tests reach, or nobody; forty seconds of a processor.
 	@all=$$(GOGC=400 $(DEADCODE) ./cmd/cadastre ./test/bench/...) || exit 1; \
-	dead=$$(grep -v '^internal/\(devcluster\|nameserver\)/' <<<"$$all"); \
+	dead=$$(grep -v '^\(internal/devcluster\|test/nameserver\)/' <<<"$$all"); \
 	if [ -n "$$dead" ]; then echo "only tests reach these, or nobody: move them to the tests, or remove them"; echo "$$dead"; exit 1; fi
 
 .PHONY: tidy-check
@@ -127,7 +127,7 @@ generate: ## Make the protobuf code anew (needs protoc, protoc-gen-go, protoc-ge
 
 .PHONY: reference
 reference: ## Write the generated pages of docs/reference anew.
-	$(GO) test ./node ./registry/policy/document ./internal/settingsdoc ./test/e2e -run 'Reference$$' -count 1 -rewrite
+	$(GO) test ./node ./registry/policy/document ./internal/settingsdoc ./cmd/cadastre/rootcmd -run 'Reference$$' -count 1 -rewrite
 
 .PHONY: console-files
 console-files: ## Copy the console's fonts and axe-core anew (needs npm), and check their sums.

@@ -117,6 +117,7 @@ func (s *AdminService) Backup(_ *clusterpb.BackupRequest, stream grpc.ServerStre
 	return s.sendCheckpoint(stream.Context(), stream)
 }
 
+// CheckReason refuses a reason that is too long for the history.
 func CheckReason(reason string) error {
 	if len(reason) > maxReasonBytes {
 		return Refuse(registry.CodeParameterRange, "reason", "", "a reason has at most 1024 bytes")

@@ -47,6 +47,7 @@ func groupsOfCalls() map[string]registry.ApprovalGroup {
 	}
 }
 
+// IsUrgent reports whether the caller asks not to wait for a second person.
 func IsUrgent(ctx context.Context) bool {
 	return len(metadata.ValueFromIncomingContext(ctx, UrgentKey)) > 0
 }

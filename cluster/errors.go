@@ -114,6 +114,7 @@ func grpcCode(code registry.Code) codes.Code {
 	}
 }
 
+// Refuse returns the error for a request that breaks a rule.
 func Refuse(code registry.Code, field, value, reason string) error {
 	return &registry.Error{Code: code, Field: field, Value: value, Reason: reason}
 }

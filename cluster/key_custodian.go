@@ -91,6 +91,7 @@ type Custody struct {
 	replicas []string
 }
 
+// ReadCustody reads the zone keys and the voters from the local state.
 func (c *KeyCustodian) ReadCustody() (Custody, error) {
 	var out Custody
 	err := c.cfg.Store.View(func(tx *store.ReadTx) error {

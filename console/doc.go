@@ -9,4 +9,6 @@
 //
 // The style sheets in assets/ are served as one. The content security policy allows neither style attributes nor inline scripts; what the
 // one script does for which data- attribute is at the top of assets/console.js.
+//
+// Start with routes.go.
 package console

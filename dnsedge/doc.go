@@ -9,4 +9,6 @@
 // Each UDP worker has a socket of its own on the shared port (SO_REUSEPORT) and moves up to 32 datagrams with one system call
 // (recvmmsg, sendmmsg). It is a goroutine and not tied to a thread: a locked one costs two more switches of threads whenever it
 // waits, and under load it does not wait, so that the scheduler leaves it where it is.
+//
+// Start with respond.go.
 package dnsedge

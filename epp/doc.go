@@ -13,4 +13,6 @@
 // (RFC 9038), secure authorisation information (RFC 9154) and login security (RFC 8807). A
 // session may use those that its login named; any other is answered with 2103. What happens to a registrar's
 // objects without its doing it learns by poll; every answer says how many messages wait.
+//
+// Start with session.go.
 package epp

@@ -1,6 +1,8 @@
 // Package fsm is the replicated state machine: it applies the entries of the Raft log to
-// the store, one file per command. It is a pure function of the state and the log: it
-// reads no clock and no randomness, so every node comes to the same state.
+// the store, one file per family of commands. It is a pure function of the state and the log:
+// it reads no clock and no randomness, so every node comes to the same state.
+//
+// Start with machine.go.
 package fsm
 
 import (

@@ -22,4 +22,6 @@
 // a snapshot" only makes the state durable before raft truncates its log; data is
 // materialised, as a checkpoint stream, only for a peer that lags behind the log, for a new
 // node, or for a backup.
+//
+// Start with node.go.
 package raftnode

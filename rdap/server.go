@@ -3,6 +3,8 @@
 // it, and shows the same on pages for people.
 //
 // Its own reader of requests gives 1.6 times the look-ups of net/http for the same processor time, and package nowait below it 1.25 times.
+//
+// Start with handler.go.
 package rdap
 
 import (

@@ -5,6 +5,8 @@
 // What is kept in memory, with its measured gain in processor time: without the filter of keys a create among 400 000 names costs four
 // times as much; the row cache saves 12 % of a create; the rows that views share give 1.4 to 1.8 times the look-ups,
 // and their shared snapshot 1.4 times.
+//
+// Start with store.go.
 package store
 
 import (

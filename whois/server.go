@@ -1,5 +1,7 @@
 // Package whois answers port-43 queries (RFC 3912) from the node's own replica. On Linux it accepts connections itself, which
 // gives at least 1.3 times the answers for the same processor time.
+//
+// Start with answer.go.
 package whois
 
 import (

@@ -1,5 +1,7 @@
 // Package zone computes what a TLD's zone holds at an owner name. It is pure: the same
 // objects always give the same records, in the same order.
+//
+// Start with records.go.
 package zone
 
 import (

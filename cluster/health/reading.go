@@ -1,4 +1,6 @@
 // Package health judges what the nodes say of themselves and of the zones, so that the command line and the console find the same.
+//
+// Start with findings.go.
 package health
 
 import (

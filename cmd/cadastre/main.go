@@ -1,6 +1,8 @@
 // Command cadastre runs a top-level-domain registry on a cluster of nodes and is the
 // operator's and registrar's command line to it: `cadastre server` is a node, `cadastre dev`
 // a whole cluster on one machine, and the other verbs administer one.
+//
+// The commands are in the packages below this one. Start with rootcmd/root.go.
 package main
 
 import (

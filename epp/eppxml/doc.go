@@ -11,6 +11,8 @@
 // XML versions other than 1.0, xsi:type and xsi:nil are refused, and so is an object element that does not belong to the
 // verb around it (domain:info within create). Where it is looser: children of <extension>, of an
 // authInfo <ext> and of elements without a declared type are only checked to be well-formed; their own codecs judge them.
+//
+// Start with domain_create.go.
 package eppxml
 
 // Namespace names of the schemas that this package decodes (RFC 5730 to RFC 5733).

@@ -6,6 +6,8 @@
 // number of its attempt. Then the log decides that this upload is the one, and only then do the
 // files get their names. Before that entry a successor begins again; after it, it renames what is
 // left.
+//
+// Start with courier.go.
 package courier
 
 import (

@@ -2,6 +2,8 @@
 // 9022) or from tables. It reads all files before it changes anything, sorts on disk, and then
 // hands over registrars, contacts, hosts and domains in that order. It keeps no state: a second run
 // asks the registry what is there, and goes on where the first one ended.
+//
+// Start with run.go.
 package migration
 
 import (

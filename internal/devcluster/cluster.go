@@ -1,6 +1,8 @@
 // Package devcluster knows what a `cadastre dev` cluster looks like from outside (dev.json,
 // ports) and drives one of real processes for tests and benchmarks: start, kill, bring
 // back, stop.
+//
+// Start with cluster.go.
 package devcluster
 
 import (

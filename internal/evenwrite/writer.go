@@ -1,6 +1,8 @@
 // Package evenwrite writes large files so that the disk gets them bit by bit. Left to the operating system, hundreds of
 // megabytes would go at once, and whoever else waits for the same disk, such as the log of a node, would wait behind them.
 // Beside a file of a gigabyte, a write of 4 kB waits 16 ms at most, and 137 ms without this (medians of five runs in turn).
+//
+// Start with writer.go.
 package evenwrite
 
 import "os"

@@ -5,6 +5,8 @@
 //
 // Memory does not grow with the number of objects. It grows with the number of accounts, and with
 // what is pending: open applications, changes that wait for staff, names that await publication.
+//
+// Start with check.go.
 package check
 
 import (

@@ -1,5 +1,7 @@
 // Package history reads what the objects of the register were like, who changed them, and what is proposed: the same for the
 // command line and the console.
+//
+// Start with facts.go.
 package history
 
 import (

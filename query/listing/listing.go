@@ -1,6 +1,8 @@
 // Package listing finds the objects of the register that pass a filter and makes a row of each: for
 // the command line, the reports that registrars fetch, and whatever else shows lists. Rows come by
 // name, as they are read; nothing is gathered.
+//
+// Start with listing.go.
 package listing
 
 import (

@@ -2,6 +2,8 @@
 // agreement asks for them (specification 3), and the statement of a registrar's account. They
 // follow from the state alone. What the history cannot tell, how many queries and commands were
 // answered, each node counts in package meter until a tick has carried it into the state.
+//
+// Start with report.go.
 package report
 
 import (

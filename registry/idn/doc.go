@@ -1,6 +1,8 @@
 // Package idn holds the rules of internationalised labels: their syntax (RFC 5890 to RFC
 // 5893), the tables of code points that a registry offers for a language or script, and
 // which labels are variants of each other (RFC 6927). All of it is pure.
+//
+// Start with label.go.
 package idn
 
 // Error says which rule a label or a table breaks.

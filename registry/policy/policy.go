@@ -1,6 +1,8 @@
 // Package policy holds the rules that a TLD's operator sets as pure functions of the
 // replicated TLD record: which names and addresses are allowed, for how long, and at what
 // price.
+//
+// Start with policy.go.
 package policy
 
 import (

@@ -6,13 +6,18 @@ import (
 	"testing"
 )
 
+// isDeterministic reports whether every node must compute the same in the package. Those below zone
+// sign and publish on the leader alone.
+func isDeterministic(pkg string) bool {
+	return within(pkg, "fsm") || within(pkg, "registry") || pkg == "zone"
+}
+
 // TestDeterministicPackages proves that what every node must compute alike reads no clock,
 // no randomness and no environment, starts nothing and logs nothing.
 func TestDeterministicPackages(t *testing.T) {
-	pure := []string{"fsm", "policy", "idn", "zone", "registry"}
-	forbidden := []string{"math/rand", "math/rand/v2", "crypto/rand", "net/http", "os", "log", "log/slog", "context", "github.com/prometheus/client_golang/prometheus", module + "/policy/document"}
+	forbidden := []string{"math/rand", "math/rand/v2", "crypto/rand", "net/http", "os", "log", "log/slog", "context", "github.com/prometheus/client_golang/prometheus", module + "/registry/policy/document"}
 	for _, s := range sources(t) {
-		if s.test || s.made || !slices.ContainsFunc(pure, func(p string) bool { return within(s.pkg, p) }) {
+		if s.test || s.made || !isDeterministic(s.pkg) {
 			continue
 		}
 		for _, name := range s.imports {
@@ -37,7 +42,7 @@ func TestDeterministicPackages(t *testing.T) {
 // TestOnlyFsmWrites proves that the state changes through the log alone.
 func TestOnlyFsmWrites(t *testing.T) {
 	for _, s := range sources(t) {
-		if s.test || within(s.pkg, "fsm") || within(s.pkg, "store") {
+		if s.test || within(s.pkg, "fsm") || within(s.pkg, "store") || s.pkg == "test/clustertest" {
 			continue
 		}
 		ast.Inspect(s.file, func(n ast.Node) bool {

@@ -121,48 +121,6 @@ func TestLinksOfTheManual(t *testing.T) {
 	}
 }
 
-// TestFilesOfTheArchitecture: every folder and file that ARCHITECTURE.md names is there, and so is the function at which it
-// says to begin. In the table of folders a file is named without its folder.
-func TestFilesOfTheArchitecture(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(repository, "ARCHITECTURE.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	quoted := regexp.MustCompile("`([^`]+)`")
-	begin := regexp.MustCompile("^\\| \\d+ \\| `([^`]+)` \\| `(?:\\w+\\.)?(\\w+)` \\|")
-	files, begins := 0, 0
-	for line := range strings.Lines(string(page)) {
-		folder := "."
-		if first, _, _ := strings.Cut(strings.TrimPrefix(line, "| "), " | "); strings.HasPrefix(line, "| `") {
-			for _, named := range quoted.FindAllStringSubmatch(first, -1) {
-				if info, err := os.Stat(filepath.Join(repository, named[1])); err != nil || !info.IsDir() {
-					t.Errorf("ARCHITECTURE.md names the folder %s, which is not there", named[1])
-				}
-			}
-			folder = quoted.FindStringSubmatch(first)[1]
-		}
-		for _, named := range quoted.FindAllStringSubmatch(line, -1) {
-			if !strings.HasSuffix(named[1], ".go") {
-				continue
-			}
-			files++
-			if _, err := os.Stat(filepath.Join(repository, folder, named[1])); err != nil {
-				t.Errorf("ARCHITECTURE.md names %s, which is not there", filepath.Join(folder, named[1]))
-			}
-		}
-		if at := begin.FindStringSubmatch(line); at != nil {
-			begins++
-			source, err := os.ReadFile(filepath.Join(repository, at[1]))
-			if err != nil || !regexp.MustCompile(`(?m)^func (\([^)]*\) )?`+at[2]+`\(`).Match(source) {
-				t.Errorf("ARCHITECTURE.md says to begin %s at %s, which is not there", at[1], at[2])
-			}
-		}
-	}
-	if files < 50 || begins != 12 {
-		t.Errorf("found %d files and a reading list of %d", files, begins)
-	}
-}
-
 // TestMessagesNameSections: a message of the program or an alert that sends people to the manual names a page that
 // exists and has not moved. If it names a section, as in docs/operators/recovery.md, "Lost quorum", the page has it.
 func TestMessagesNameSections(t *testing.T) {

@@ -6,89 +6,172 @@ import (
 	"testing"
 )
 
-// rule says what a package may import from this module and why the line is drawn there.
+// layers has the top-level folders from the lowest up. A folder imports only from lower layers.
+var layers = [][]string{
+	{"internal"},
+	{"registry"},
+	{"store", "dnsedge"},
+	{"fsm"},
+	{"raftnode", "zone"},
+	{"query"},
+	{"cluster", "escrow", "epp", "rdap", "whois"},
+	{"admin"},
+	{"console"},
+	{"node"},
+	{"cmd"},
+	{"test"},
+}
+
+// commandPackages are those below cmd/cadastre. Each imports only those before it.
+var commandPackages = []string{
+	"cli", "eppcmd", "zonecmd", "escrowcmd", "tldcmd", "registrarcmd", "objectcmd", "staffcmd",
+	"nodecmd", "clustercmd", "devcmd", "rootcmd",
+}
+
+// rule says what a package may import from this module and why the line is drawn there. A path
+// stands for a package and those below it that have no rule of their own.
 type rule struct {
-	pkg    string // a package, with its sub-packages
+	pkg    string
 	allows []string
 	why    string
 }
 
-// rules lists the packages by level; what is not listed for a package is forbidden to it.
+// rules lists what each package may import beside internal. Everything else is forbidden.
 func rules() []rule {
-	level1 := []string{"registry", "idn", "internal", "policy", "store"}
-	level2 := slices.Concat(level1, []string{"fsm", "zone", "dnssec", "disclose", "listing", "report", "escrow"})
-	level2 = append(level2, "health", "labellist")
-	level2 = append(level2, "icann", "courier") // what leaves the registry
-	level2 = append(level2, "history", "why", "check")
-	level3 := slices.Concat(level2, []string{"raftnode"})
+	types := []string{"registry", "registry/idn"}
+	policy := append(slices.Clip(types), "registry/policy")
+	state := append(slices.Clip(policy), "store")
+	machine := append(slices.Clip(state), "fsm")
+	services := slices.Concat(machine, []string{
+		"registry/policy/document", "zone", "zone/dnssec",
+		"query/check", "query/disclose", "query/history", "query/ledger", "query/listing", "query/meter", "query/report",
+	})
+	with := func(base []string, more ...string) []string { return slices.Concat(base, more) }
+	operators := with(services, "cluster/clusterpb", "cluster/health", "admin/diagnose", "admin/labellist", "escrow")
+	const edge = "services import neither each other nor raftnode or cluster"
 	return []rule{
-		{"registry", []string{"idn"}, "nouns know no storage, protocol or rule"},
-		{"idn", nil, "label rules stand alone"},
-		{"internal", nil, "a leaf has one idea and no friends"},
-		{"icann", []string{"registry", "internal"}, "what delivers reports does not know what is in them"},
-		{"courier", level2, "deposits are sent from any node, which proposes through an interface"},
-		{"policy/document", []string{"registry", "idn", "internal", "policy"}, "what operators write and read knows no commands"},
-		{"policy", []string{"registry", "idn", "internal"}, "rules are pure functions of the TLD record"},
-		{"store", []string{"registry", "idn", "internal"}, "the state knows no commands"},
-		{"fsm", level1, "the state machine knows neither Raft nor any protocol"},
-		{"zone", []string{"registry", "idn", "internal", "policy", "store"}, "zone content is a pure function of objects"},
-		{"disclose", []string{"registry", "idn", "internal", "policy", "store", "zone"}, "who sees what is decided once, below the protocols that show it"},
-		{"listing", []string{"registry", "idn", "internal", "policy", "store", "disclose"}, "a list is the same on every edge and on the command line"},
-		{"escrow", []string{"registry", "idn", "internal", "policy", "store", "disclose", "zone"}, "a deposit is made from the state alone, so that every node makes the same"},
-		{"report/meter", []string{"registry", "internal", "store", "disclose", "report", "fsm/fsmpb"}, "every edge counts here, in the form in which ticks carry it"},
-		{"report", []string{"registry", "idn", "internal", "store", "listing"}, "a report is made from the state alone, so that every node makes the same"},
-		{"history", slices.Concat(level1, []string{"fsm", "disclose"}), "the past reads the same on the command line and in the console"},
-		{"why", slices.Concat(level1, []string{"zone", "cluster/clusterpb"}), "a name has the same explanation on the command line and in the console"},
-		{"check", slices.Concat(level1, []string{"zone", "fsm"}), "the state is checked the same on a node and in a backup; only its tests apply commands"},
-		{"migration", level2, "an import reads files and makes commands; how they reach a cluster is its caller's matter"},
-		{"dnssec", []string{"registry", "idn", "internal", "policy", "store", "zone"}, "signing knows zones, not how they are agreed on"},
-		{"health", slices.Concat(level2, []string{"cluster/clusterpb"}), "the command line and the console judge alike what nodes say"},
-		{"labellist", slices.Concat(level1, []string{"fsm/fsmpb"}), "a file of labels means the same wherever it is handed in"},
-		{"keystore", []string{"registry", "idn", "internal", "policy", "store", "zone", "dnssec"}, "what keeps private keys knows no network and no log"},
-		{"raftnode/segments", []string{"internal"}, "the files of the log know nothing of what is in an entry"},
-		{"raftnode", level2, "replication knows no edge"},
-		{"epp/eppxml", []string{"registry", "idn", "internal"}, "the console uses the codec too, which must not bring the server along"},
-		{"epp", level2, "edges never import each other, raftnode or cluster"},
-		{"whois", level2, "edges never import each other, raftnode or cluster"},
-		{"rdap", level2, "edges never import each other, raftnode or cluster"},
-		{"console", slices.Concat(level2, []string{"cluster/clusterpb", "epp/eppxml"}), "of the cluster and of other edges the console knows only the messages"},
-		{"dnsedge", level2, "edges never import each other, raftnode or cluster"},
-		{"testregistry", slices.Concat(level2, []string{"epp"}), "a test registry is the state machine behind EPP, without a cluster"},
-		{"publisher", level2, "the publisher proposes through an interface of its own"},
+		{"internal", nil, "a small library knows nothing of a registry"},
+		{"registry", types, "domain types know no storage, protocol or rule"},
+		{"registry/idn", nil, "label rules stand alone"},
+		{"registry/policy", types, "rules are pure functions of the TLD record"},
+		{"registry/policy/document", policy, "what operators write and read knows no commands"},
+		{"store", types, "the state knows no commands"},
+		{"dnsedge", types, "the name server gets its zones through an interface"},
+		{"fsm", state, "the state machine knows neither Raft nor any protocol"},
+		{"raftnode", with(machine, "raftnode/segments"), "replication knows no service"},
+		{"raftnode/segments", nil, "the files of the log know nothing of what is in an entry"},
+		{"zone", state, "zone content is a pure function of objects"},
+		{"zone/dnssec", with(state, "zone"), "signing knows zones, not how they are agreed on"},
+		{"zone/keystore", with(state, "zone", "zone/dnssec"), "what keeps private keys knows no network and no log"},
+		{"zone/publisher", with(machine, "zone", "zone/dnssec"), "the publisher proposes through an interface of its own"},
+		{"query/check", with(machine, "zone"), "the state is checked the same on a node and in a backup; only its tests apply commands"},
+		{"query/disclose", with(state, "zone"), "who sees what is decided once, below the protocols that show it"},
+		{"query/listing", with(state, "query/disclose"), "a list is the same in every service and on the command line"},
+		{"query/history", with(machine, "query/disclose"), "the past reads the same on the command line and in the console"},
+		{"query/report", with(types, "store", "query/listing"), "a report is made from the state alone, so that every node makes the same"},
+		{"query/ledger", with(types, "store", "query/report"), "sums are made from the state alone"},
+		{"query/meter", []string{"registry", "store", "fsm/fsmpb", "query/disclose", "query/report"}, "every service counts here, in the form in which ticks carry it"},
+		{"escrow", with(state, "query/disclose", "zone"), "a deposit is made from the state alone, so that every node makes the same"},
+		{"escrow/icann", []string{"registry"}, "what delivers reports does not know what is in them"},
+		{"escrow/courier", with(services, "escrow", "escrow/icann"), "deposits are sent from any node, which proposes through an interface"},
+		{"escrow/migration", with(services, "escrow"), "an import reads files and makes commands; its caller sends them to a cluster"},
+		{"epp", with(services, "epp/eppxml"), edge},
+		{"epp/eppxml", types, "the console uses the codec too, which must not bring the server along"},
+		{"epp/sandbox", with(services, "epp", "epp/eppxml"), "a test registry is the state machine behind EPP, without a cluster"},
+		{"whois", services, edge},
+		{"rdap", services, edge},
 		{"cluster/clusterpb", []string{"registry", "fsm/fsmpb"}, "the console uses the messages too, which must not bring Raft along"},
-		{"cluster/identity", []string{"registry", "idn", "internal"}, "who is who needs neither the state nor a connection"},
-		{"cluster/seed", slices.Concat(level3, []string{"cluster/clusterpb"}), "a copy of the state is made without the server"},
-		{"cluster", level3, "the cluster knows no edge"},
-		{"node", slices.Concat(level3, []string{"cluster", "console", "dnsedge", "epp", "keystore", "publisher", "rdap", "testregistry", "whois"}), "a node is put together of all parts and knows no verbs"},
+		{"cluster/identity", types, "certificates need neither the state nor a connection"},
+		{"cluster/gossip", []string{"registry", "cluster/clusterpb"}, "gossip carries hints and decides nothing"},
+		{"cluster/health", with(services, "cluster/clusterpb"), "the command line and the console judge alike what nodes say"},
+		{"cluster/seed", with(machine, "raftnode", "cluster/clusterpb"), "a copy of the state is made without the server"},
+		{
+			"cluster",
+			[]string{"registry", "store", "fsm", "raftnode", "query/meter", "cluster/clusterpb", "cluster/identity", "cluster/gossip", "cluster/health", "cluster/seed"},
+			"calls about registry data belong in admin",
+		},
+		{"admin/diagnose", with(state, "zone", "cluster/clusterpb"), "a name has the same explanation on the command line and in the console"},
+		{"admin/labellist", with(state, "registry/policy/document", "fsm/fsmpb"), "a file of labels means the same wherever it is handed in"},
+		{"admin", with(operators, "cluster", "escrow/courier"), "the operators' API reaches Raft through cluster and knows no other service"},
+		{"console", with(operators, "epp/eppxml"), "of the cluster and of other services the console knows only the messages"},
 	}
 }
 
 func within(pkg, parent string) bool { return pkg == parent || strings.HasPrefix(pkg, parent+"/") }
 
-func TestImportsGoDownwards(t *testing.T) {
-	for _, s := range sources(t) {
-		at := slices.IndexFunc(rules(), func(r rule) bool { return within(s.pkg, r.pkg) })
-		if at < 0 {
-			if !within(s.pkg, "cmd") && !within(s.pkg, "sim") && !within(s.pkg, "bench") {
-				t.Errorf("%s: package %s has no rule; give it a level in this test", s.path, s.pkg)
-			}
-			continue
+func topFolder(pkg string) string {
+	folder, _, _ := strings.Cut(pkg, "/")
+	return folder
+}
+
+// ruleFor returns the rule with the longest path that contains the package, or one without a path.
+func ruleFor(pkg string) (found rule) {
+	for _, r := range rules() {
+		if within(pkg, r.pkg) && len(r.pkg) > len(found.pkg) {
+			found = r
 		}
-		r := rules()[at]
+	}
+	return found
+}
+
+// eachImport calls check for every import from this module.
+func eachImport(t *testing.T, check func(s source, imported string)) {
+	t.Helper()
+	for _, s := range sources(t) {
 		for _, name := range s.imports {
-			imported, ours := strings.CutPrefix(name, module+"/")
-			if !ours || within(imported, r.pkg) || s.test && within(imported, "internal") {
-				continue
-			}
-			allowed := slices.ContainsFunc(r.allows, func(a string) bool { return within(imported, a) })
-			if !allowed && !s.test {
-				t.Errorf("%s imports %s: %s", s.path, name, r.why)
-			}
-			if within(imported, "cmd") || within(imported, "sim") || within(imported, "bench") {
-				t.Errorf("%s imports %s: nothing imports programs", s.path, name)
+			if imported, ours := strings.CutPrefix(name, module+"/"); ours {
+				check(s, imported)
 			}
 		}
 	}
+}
+
+func TestFoldersImportDownwards(t *testing.T) {
+	layerOf := func(pkg string) int {
+		return slices.IndexFunc(layers, func(l []string) bool { return slices.Contains(l, topFolder(pkg)) })
+	}
+	for _, s := range sources(t) {
+		if layerOf(s.pkg) < 0 {
+			t.Errorf("%s: give the folder a layer in this test and a line in ARCHITECTURE.md", s.path)
+		}
+	}
+	eachImport(t, func(s source, imported string) {
+		if topFolder(imported) == topFolder(s.pkg) || layerOf(imported) < layerOf(s.pkg) {
+			return
+		}
+		if !s.test || within(imported, "cmd") || within(imported, "test/bench") || within(imported, "test/faults") {
+			t.Errorf("%s imports %s, which is not in a lower layer", s.path, imported)
+		}
+	})
+}
+
+func TestCommandPackagesImportDownwards(t *testing.T) {
+	rank := func(pkg string) int { return slices.Index(commandPackages, strings.TrimPrefix(pkg, "cmd/cadastre/")) }
+	eachImport(t, func(s source, imported string) {
+		if s.test || !strings.HasPrefix(s.pkg, "cmd/cadastre/") {
+			return
+		}
+		if rank(s.pkg) < 0 || within(imported, "cmd") && rank(imported) >= rank(s.pkg) {
+			t.Errorf("%s imports %s against the order of commandPackages; what groups share belongs in cli", s.path, imported)
+		}
+	})
+}
+
+func TestImportsGoDownwards(t *testing.T) {
+	eachImport(t, func(s source, imported string) {
+		// These put all parts together.
+		if s.test || slices.Contains([]string{"node", "cmd", "test"}, topFolder(s.pkg)) {
+			return
+		}
+		own, other := ruleFor(s.pkg), ruleFor(imported)
+		allows := func(path string) bool { return within(imported, path) && len(path) >= len(other.pkg) }
+		switch {
+		case own.pkg == "":
+			t.Errorf("%s: package %s has no rule; give it one in this test", s.path, s.pkg)
+		case other.pkg != own.pkg && other.pkg != "internal" && !slices.ContainsFunc(own.allows, allows):
+			t.Errorf("%s imports %s: %s", s.path, imported, own.why)
+		}
+	})
 }
 
 func TestOnlyOwnersImportLibraries(t *testing.T) {
@@ -100,12 +183,12 @@ func TestOnlyOwnersImportLibraries(t *testing.T) {
 		{"github.com/hashicorp/raft", []string{"raftnode"}, "raftnode alone speaks to Raft, so that its defects are wrapped in one place"},
 		{"github.com/cockroachdb/pebble", []string{"store"}, "the engine stays behind the store"},
 		{"go.etcd.io/bbolt", []string{"raftnode"}, "only the Raft log is kept in bbolt"},
-		{"github.com/hashicorp/memberlist", []string{"cluster"}, "gossip carries hints for the cluster package alone"},
-		{"google.golang.org/grpc", []string{"cluster", "cmd"}, "edges are reached by their own protocols"},
+		{"github.com/hashicorp/memberlist", []string{"cluster/gossip"}, "gossip stays behind its package"},
+		{"google.golang.org/grpc", []string{"cluster", "admin", "cmd"}, "edges are reached by their own protocols"},
 		{"github.com/spf13/cobra", []string{"cmd"}, "the command line is built in cmd"},
-		{"github.com/pkg/sftp", []string{"courier"}, "deposits alone leave over SFTP"},
+		{"github.com/pkg/sftp", []string{"escrow/courier"}, "deposits alone leave over SFTP"},
 		{"github.com/ProtonMail/go-crypto", []string{"escrow/sealed"}, "OpenPGP is for deposits alone"},
-		{"github.com/miekg/dns", []string{"zone", "dnssec", "dnsedge", "node", "cmd", "bench"}, "DNS records are made in zone and dnssec"},
+		{"github.com/miekg/dns", []string{"zone", "dnsedge", "node", "cmd", "test"}, "DNS records are made in zone"},
 	}
 	for _, s := range sources(t) {
 		if s.test {

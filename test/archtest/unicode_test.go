@@ -11,7 +11,6 @@ import (
 // TestNoUnicodeOfTheToolchain proves that what every node must decide alike uses the tables of registry/idn/unicode15, not
 // those that come with Go or a library and change with them: two builds of one release would decide differently.
 func TestNoUnicodeOfTheToolchain(t *testing.T) {
-	pure := []string{"registry", "policy", "idn", "fsm", "zone"}
 	libraries := []string{"unicode", "golang.org/x/text", "golang.org/x/net/idna"}
 	functions := map[string][]string{
 		"strings": {"ToLower", "ToUpper", "ToTitle", "Title", "EqualFold", "Fields", "FieldsSeq", "TrimSpace"},
@@ -19,7 +18,7 @@ func TestNoUnicodeOfTheToolchain(t *testing.T) {
 		"strconv": {"Quote", "QuoteRune", "QuoteToGraphic", "AppendQuote", "AppendQuoteRune", "IsPrint", "IsGraphic"},
 	}
 	for _, s := range sources(t) {
-		if s.test || s.made || within(s.pkg, "idn/unicode15") || within(s.pkg, "policy/document") || !slices.ContainsFunc(pure, func(p string) bool { return within(s.pkg, p) }) {
+		if s.test || s.made || within(s.pkg, "registry/idn/unicode15") || within(s.pkg, "registry/policy/document") || !isDeterministic(s.pkg) {
 			continue
 		}
 		for _, name := range s.imports {

@@ -1,3 +1,4 @@
+// Package clitest has the helpers that the tests of several groups of commands share.
 package clitest
 
 import (
@@ -47,6 +48,7 @@ type checkDocument struct {
 	OK       bool            `json:"ok"`
 }
 
+// ParseCheck decodes the output of "cadastre check --json".
 func ParseCheck(t *testing.T, text string) (document checkDocument) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(text), &document); err != nil {

@@ -1,3 +1,5 @@
+// Package clustertest has the helpers that the tests of cluster, gossip and admin share:
+// certificates, stores, listeners and work in the background.
 package clustertest
 
 import (
@@ -48,6 +50,7 @@ const probeEnd = 2 * 16 * time.Second
 // Timeout bounds every wait of the tests; a healthy run needs a small part of it.
 const Timeout = 20 * time.Second
 
+// Context returns a context that ends after Timeout, or with the test.
 func Context(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
@@ -55,6 +58,7 @@ func Context(t *testing.T) context.Context {
 	return ctx
 }
 
+// Logger returns a logger that discards everything.
 func Logger(t *testing.T) *slog.Logger {
 	t.Helper()
 	return slog.New(slog.DiscardHandler)
@@ -92,6 +96,7 @@ func Background(t *testing.T, what string, fn func(ctx context.Context) error) (
 	return stop
 }
 
+// Listen listens on a free port of the loopback interface.
 func Listen(t *testing.T) net.Listener {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -101,6 +106,7 @@ func Listen(t *testing.T) net.Listener {
 	return l
 }
 
+// OpenStore opens a store that is closed when the test ends.
 func OpenStore(t *testing.T, dir string) *store.Store {
 	t.Helper()
 	st, err := store.Open(dir)

@@ -4,6 +4,8 @@
 // or run out of blocks. A careful registrar works meanwhile, and what it was promised is
 // checked in the end. It needs Linux, root and the programs ip, nsenter and, for disks,
 // mkfs.ext4, mount and fsfreeze; Start says what is missing with ErrNoMeans.
+//
+// Start with cluster_linux.go.
 package faults
 
 import "errors"

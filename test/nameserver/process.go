@@ -5,6 +5,8 @@
 // to a port that nobody has yet is now and then sent from that very port, so that the question comes back to its
 // sender and looks like an empty answer. And the kernel's parent-death signal is sent when the thread that started a child
 // ends, not its process.
+//
+// Start with process.go.
 package nameserver
 
 import (

@@ -6,4 +6,6 @@
 // neighbours: adding a name changes its own record and its predecessor's, nothing else.
 //
 // Signatures of P-256 keys are checked with a table (p256.go), which saves a sixth of the processor time of a zone's first signing.
+//
+// Start with build.go.
 package dnssec

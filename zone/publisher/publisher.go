@@ -1,6 +1,8 @@
 // Package publisher holds the leader's loops: one turns names whose publication is
 // outdated into zone publications, the other lets time-driven work happen by ticks. Both
 // go on from the replicated state, so a new leader needs nothing from the old one.
+//
+// Start with publisher.go.
 package publisher
 
 import (

@@ -48,6 +48,7 @@ func ParseSpan(s string) (func(time.Time) time.Time, error) {
 	return func(t time.Time) time.Time { return t.AddDate(years, 0, days).Add(rest) }, nil
 }
 
+// ParseRole reads the role of a node: voter or replica.
 func ParseRole(s string) (registry.NodeRole, error) {
 	for _, role := range []registry.NodeRole{registry.RoleVoter, registry.RoleReplica} {
 		if s == role.String() {

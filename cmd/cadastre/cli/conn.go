@@ -27,6 +27,7 @@ import (
 // AdminTimeout bounds one call of an operator; it covers an election.
 const AdminTimeout = 45 * time.Second
 
+// UrgentHelp is the help text of --urgent.
 const UrgentHelp = "do not wait for two-person approval; a second person confirms the command afterwards"
 
 // ConnFlags say which cluster to talk to, and as whom.
@@ -36,6 +37,7 @@ type ConnFlags struct {
 	urgent bool
 }
 
+// AddFlags adds the connection flags to a command and its subcommands.
 func (f *ConnFlags) AddFlags(cmd *cobra.Command) {
 	flags := cmd.PersistentFlags()
 	flags.StringVar(&f.Dev, "dev", "", "directory of a running \"cadastre dev\" cluster, in place of the other connection flags")
@@ -156,6 +158,7 @@ func DialNode(ctx context.Context, creds *identity.Credentials, nodeID, address 
 	return client, nil
 }
 
+// Close closes the connection.
 func (c *Client) Close() { _ = c.conn.Close() } // nothing depends on it any more
 
 // Commit commits an operator's command and returns its result; a refusal is an error.

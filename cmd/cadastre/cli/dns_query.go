@@ -11,8 +11,10 @@ import (
 	"github.com/miekg/dns"
 )
 
+// DNSPort is where name servers on the internet are asked.
 const DNSPort = "53"
 
+// ProbeTimeout bounds one ExchangeDNS.
 const ProbeTimeout = 3 * time.Second
 
 // ExchangeDNS asks over UDP, and over TCP if the answer does not fit.

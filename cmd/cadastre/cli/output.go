@@ -53,8 +53,10 @@ func FormatTime(ms int64) string {
 	return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z")
 }
 
+// NonNil copies a list, so that an empty one is [] in JSON and not null.
 func NonNil(list []string) []string { return append([]string{}, list...) }
 
+// FormatNonZero formats a number, and 0 as nothing.
 func FormatNonZero(n uint64) string {
 	if n == 0 {
 		return ""
@@ -62,6 +64,7 @@ func FormatNonZero(n uint64) string {
 	return fmt.Sprint(n)
 }
 
+// FormatRole formats the role of a node, and an unknown one as nothing.
 func FormatRole(role uint32) string {
 	if role == 0 {
 		return ""

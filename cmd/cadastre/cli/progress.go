@@ -20,6 +20,7 @@ type ProgressBar struct {
 	dirty   bool  // the cursor is at the end of a bar
 }
 
+// Show shows how many of the total bytes are done.
 func (b *ProgressBar) Show(what string, done, total int64) {
 	b.Update(what, done, total, fmt.Sprintf("%d MiB", total>>20))
 }
@@ -44,6 +45,7 @@ func (b *ProgressBar) Println(line string) {
 	}
 }
 
+// End moves the cursor below the bar, if one was drawn.
 func (b *ProgressBar) End() {
 	if b.dirty {
 		b.app.Printf("\n")
@@ -51,6 +53,7 @@ func (b *ProgressBar) End() {
 	}
 }
 
+// NewProgressBar returns a bar that is drawn only if standard error is a terminal.
 func (a *App) NewProgressBar() *ProgressBar {
 	f, ok := a.Stderr.(*os.File)
 	return &ProgressBar{app: a, Enabled: ok && term.IsTerminal(int(f.Fd())), shown: -1}

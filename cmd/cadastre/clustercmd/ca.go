@@ -14,6 +14,7 @@ import (
 	"cadastre/internal/textfile"
 )
 
+// NewCACommand returns the command "ca".
 func NewCACommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ca",

@@ -20,6 +20,7 @@ import (
 	"cadastre/store"
 )
 
+// NewCheckCommand returns the command "check".
 func NewCheckCommand(a *cli.App) *cobra.Command {
 	var (
 		flags        cli.ConnFlags

@@ -18,6 +18,7 @@ import (
 // settleTimeout bounds a move of the clock: years of renewals may fall due.
 const settleTimeout = 10 * time.Minute
 
+// NewClockCommand returns the command "clock".
 func NewClockCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

@@ -36,6 +36,7 @@ node runs the new version, raise it with "cadastre cluster raise-level".`,
 	return cmd
 }
 
+// FeaturesMember is a node as "cluster features --json" prints it.
 type FeaturesMember struct {
 	ID        string `json:"id"`
 	Version   string `json:"version"`

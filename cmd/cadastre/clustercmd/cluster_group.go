@@ -7,6 +7,7 @@ import (
 	"cadastre/cmd/cadastre/nodecmd"
 )
 
+// NewClusterCommand returns the command "cluster".
 func NewClusterCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cluster",

@@ -47,6 +47,7 @@ time for a test environment in which you move the time yourself.`,
 	return cmd
 }
 
+// ParseClockMode reads the value of --clock: system, manual or a start time.
 func ParseClockMode(s string) (node.Clock, error) {
 	switch s {
 	case "", "system":

@@ -40,6 +40,7 @@ without asking the others.`,
 	return cmd
 }
 
+// MemberDocument is a node as "cluster members --json" prints it.
 type MemberDocument struct {
 	ID           string `json:"id"`
 	Role         string `json:"role"`

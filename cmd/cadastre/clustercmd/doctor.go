@@ -31,6 +31,7 @@ const (
 	maxCheckups = 32
 )
 
+// NewDoctorCommand returns the command "doctor".
 func NewDoctorCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	var resolver string

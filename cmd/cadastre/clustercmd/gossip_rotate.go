@@ -11,6 +11,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
+// NewGossipCommand returns the command "gossip".
 func NewGossipCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "gossip",

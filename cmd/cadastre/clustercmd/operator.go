@@ -13,6 +13,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
+// NewOperatorCommand returns the command "operator".
 func NewOperatorCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "operator",

@@ -15,6 +15,7 @@ import (
 	"cadastre/registry"
 )
 
+// NewOverviewCommand returns the command "status".
 func NewOverviewCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

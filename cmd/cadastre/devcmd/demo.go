@@ -28,6 +28,7 @@ const (
 	demoTLD          = "example"
 )
 
+// NewDemoCommand returns the command "demo".
 func NewDemoCommand(a *cli.App) *cobra.Command {
 	var keep bool
 	cmd := &cobra.Command{

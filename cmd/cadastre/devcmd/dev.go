@@ -25,6 +25,7 @@ const (
 	defaultDevPort = 7000
 )
 
+// NewDevCommand returns the command "dev".
 func NewDevCommand(a *cli.App) *cobra.Command {
 	var o devOptions
 	cmd := &cobra.Command{

@@ -30,6 +30,7 @@ type eppFlags struct {
 	paths                identity.Paths
 }
 
+// NewEPPCommand returns the command "epp".
 func NewEPPCommand(a *cli.App) *cobra.Command {
 	flags := &eppFlags{}
 	cmd := &cobra.Command{

@@ -6,6 +6,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
+// NewEscrowCommand returns the command "escrow".
 func NewEscrowCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "escrow",

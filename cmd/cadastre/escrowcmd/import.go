@@ -45,6 +45,7 @@ type importOptions struct {
 	charged, premium                                  bool
 }
 
+// NewImportCommand returns the command "import".
 func NewImportCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

@@ -20,6 +20,7 @@ import (
 // reportPause lies between two reports: ICANN limits logins to about one a second.
 const reportPause = time.Second
 
+// NewReportCommand returns the command "report".
 func NewReportCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

@@ -20,6 +20,7 @@ import (
 // maxBackupDuration bounds a backup: a large state over a slow line.
 const maxBackupDuration = 24 * time.Hour
 
+// NewBackupCommand returns the command "backup".
 func NewBackupCommand(a *cli.App) *cobra.Command {
 	var (
 		flags cli.ConnFlags

@@ -11,6 +11,7 @@ import (
 	"cadastre/node"
 )
 
+// NewNodeCommand returns the command "node".
 func NewNodeCommand(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "node",
@@ -73,6 +74,7 @@ func heldText(cfg *node.Config, h *node.Held) string {
 	})
 }
 
+// NewClusterRecoverCommand returns the command "recover".
 func NewClusterRecoverCommand(a *cli.App) *cobra.Command {
 	var (
 		config string

@@ -9,6 +9,7 @@ import (
 	"cadastre/node"
 )
 
+// NewRestoreCommand returns the command "restore".
 func NewRestoreCommand(a *cli.App) *cobra.Command {
 	var (
 		config, from string

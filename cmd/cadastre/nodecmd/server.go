@@ -10,6 +10,7 @@ import (
 	"cadastre/node"
 )
 
+// NewServerCommand returns the command "server".
 func NewServerCommand(a *cli.App) *cobra.Command {
 	var (
 		config, testDir string

@@ -33,6 +33,7 @@ type setupOptions struct {
 	join, from, consoleURL, backupDir            string
 }
 
+// NewSetupCommand returns the command "setup".
 func NewSetupCommand(a *cli.App) *cobra.Command {
 	var o setupOptions
 	cmd := &cobra.Command{

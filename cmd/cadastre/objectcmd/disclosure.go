@@ -18,6 +18,7 @@ import (
 	"cadastre/registry"
 )
 
+// NewDisclosureCommand returns the command "disclosure".
 func NewDisclosureCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

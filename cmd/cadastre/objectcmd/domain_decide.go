@@ -187,6 +187,7 @@ func ParseNameServers(servers []string) (*fsmpb.NameServerSet, error) {
 	return set, nil
 }
 
+// ParseDelegationSigners reads the values of --ds; a single empty one means no records.
 func ParseDelegationSigners(values []string) (*fsmpb.DelegationSignerSet, error) {
 	set := &fsmpb.DelegationSignerSet{}
 	if len(values) == 1 && values[0] == "" {

@@ -11,6 +11,7 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
+// NewFreezeCommand returns the command "freeze".
 func NewFreezeCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	var (
@@ -61,6 +62,7 @@ commands still work.`,
 	return cmd
 }
 
+// NewNoteCommand returns the command "note".
 func NewNoteCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

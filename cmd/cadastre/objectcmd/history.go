@@ -45,6 +45,7 @@ func (f factDocument) text() string {
 	return shown.Name + ": " + cli.Printable(shown.Value)
 }
 
+// NewHistoryCommand returns the command "history".
 func NewHistoryCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{
@@ -71,6 +72,7 @@ ROID of any object, such as an application or a maintenance.`,
 	return cmd
 }
 
+// NewShowCommand returns the command "show".
 func NewShowCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	var at string

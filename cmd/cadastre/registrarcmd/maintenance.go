@@ -15,6 +15,7 @@ import (
 	"cadastre/registry"
 )
 
+// NewMaintenanceCommand returns the command "maintenance".
 func NewMaintenanceCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

@@ -13,6 +13,7 @@ import (
 	"cadastre/registry"
 )
 
+// NewRegistrarCommand returns the command "registrar".
 func NewRegistrarCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{
@@ -27,6 +28,7 @@ domains, and its account.`,
 	return cmd
 }
 
+// RegistrarDocument is a registrar as --json prints it.
 type RegistrarDocument struct {
 	ID           string   `json:"id"`
 	ROID         string   `json:"roid"`

@@ -30,6 +30,7 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	return Execute(ctx, a, args)
 }
 
+// Execute is Run for a caller that has made the App.
 func Execute(ctx context.Context, a *cli.App, args []string) int {
 	root := New(a)
 	root.SetArgs(normalizeArgs(args))
@@ -67,6 +68,7 @@ func normalizeArgs(args []string) []string {
 	return out
 }
 
+// New returns the root command with all its subcommands.
 func New(a *cli.App) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "cadastre",
@@ -101,20 +103,58 @@ CADASTRE_CONTEXTS names. The examples in this help assume a default context:
 	root.SetOut(a.Stdout)
 	root.SetErr(a.Stderr)
 	root.PersistentFlags().BoolVar(&a.JSON, "json", false, "print the result as JSON")
-	root.AddCommand(
-		nodecmd.NewSetupCommand(a), nodecmd.NewServerCommand(a), devcmd.NewDevCommand(a), devcmd.NewDemoCommand(a), eppcmd.NewEPPCommand(a),
-		clustercmd.NewCACommand(a), clustercmd.NewClusterCommand(a), tldcmd.NewTLDCommand(a), tldcmd.NewPremiumCommand(a), tldcmd.NewReservedCommand(a), registrarcmd.NewRegistrarCommand(a), tldcmd.NewTokenCommand(a), tldcmd.NewLaunchCommand(a), clustercmd.NewClockCommand(a),
-		nodecmd.NewBackupCommand(a), nodecmd.NewRestoreCommand(a), nodecmd.NewNodeCommand(a), clustercmd.NewOverviewCommand(a), clustercmd.NewDoctorCommand(a), clustercmd.NewCheckCommand(a), staffcmd.NewAuditCommand(a),
-	)
-	root.AddCommand(staffcmd.NewConsoleCommand(a))
-	root.AddCommand(objectcmd.NewObjectCommands(a)...)
-	root.AddCommand(objectcmd.NewHistoryCommand(a), objectcmd.NewShowCommand(a), registrarcmd.NewMaintenanceCommand(a), objectcmd.NewDisclosureCommand(a), clustercmd.NewOperatorCommand(a), staffcmd.NewPersonCommand(a), staffcmd.NewApprovalCommand(a), staffcmd.NewCaseCommand(a), objectcmd.NewFreezeCommand(a), objectcmd.NewNoteCommand(a), clustercmd.NewGossipCommand(a), zonecmd.NewKeyCommand(a), escrowcmd.NewReportCommand(a))
-	root.AddCommand(zonecmd.NewZoneCommand(a), escrowcmd.NewEscrowCommand(a), escrowcmd.NewImportCommand(a), newPackageFilesCommand(a))
-	root.AddCommand(newVersionCommand(a))
+	addCommands(a, root)
 	prepare(a, root)
 	groupCommands(root)
 	hideUnusedFlags(root)
 	return root
+}
+
+// addCommands lists the top-level commands. commandGroups has their headings in the help.
+func addCommands(a *cli.App, root *cobra.Command) {
+	root.AddCommand(
+		clustercmd.NewCACommand(a),
+		clustercmd.NewClusterCommand(a),
+		clustercmd.NewClockCommand(a),
+		clustercmd.NewOverviewCommand(a),
+		clustercmd.NewDoctorCommand(a),
+		clustercmd.NewCheckCommand(a),
+		clustercmd.NewOperatorCommand(a),
+		clustercmd.NewGossipCommand(a),
+		devcmd.NewDevCommand(a),
+		devcmd.NewDemoCommand(a),
+		eppcmd.NewEPPCommand(a),
+		escrowcmd.NewReportCommand(a),
+		escrowcmd.NewEscrowCommand(a),
+		escrowcmd.NewImportCommand(a),
+		nodecmd.NewSetupCommand(a),
+		nodecmd.NewServerCommand(a),
+		nodecmd.NewBackupCommand(a),
+		nodecmd.NewRestoreCommand(a),
+		nodecmd.NewNodeCommand(a),
+		objectcmd.NewHistoryCommand(a),
+		objectcmd.NewShowCommand(a),
+		objectcmd.NewDisclosureCommand(a),
+		objectcmd.NewFreezeCommand(a),
+		objectcmd.NewNoteCommand(a),
+		registrarcmd.NewRegistrarCommand(a),
+		registrarcmd.NewMaintenanceCommand(a),
+		staffcmd.NewAuditCommand(a),
+		staffcmd.NewConsoleCommand(a),
+		staffcmd.NewPersonCommand(a),
+		staffcmd.NewApprovalCommand(a),
+		staffcmd.NewCaseCommand(a),
+		tldcmd.NewTLDCommand(a),
+		tldcmd.NewPremiumCommand(a),
+		tldcmd.NewReservedCommand(a),
+		tldcmd.NewTokenCommand(a),
+		tldcmd.NewLaunchCommand(a),
+		zonecmd.NewKeyCommand(a),
+		zonecmd.NewZoneCommand(a),
+		newPackageFilesCommand(a),
+		newVersionCommand(a),
+	)
+	root.AddCommand(objectcmd.NewObjectCommands(a)...)
 }
 
 // prepare makes every verb note that it was reached, and every group refuse what is not one

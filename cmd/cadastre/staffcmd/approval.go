@@ -18,6 +18,7 @@ import (
 	"cadastre/registry"
 )
 
+// NewApprovalCommand returns the command "approval".
 func NewApprovalCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

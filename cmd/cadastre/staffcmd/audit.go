@@ -25,6 +25,7 @@ func auditKinds() map[string]registry.ObjectKind {
 	return kinds
 }
 
+// NewAuditCommand returns the command "audit".
 func NewAuditCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	var since, until, kind string
@@ -86,6 +87,7 @@ func auditTime(flag, text string) (int64, error) {
 	return at.UnixMilli(), nil
 }
 
+// AuditedDocument is an entry of the audit log as --json prints it.
 type AuditedDocument struct {
 	At        string `json:"at"`
 	ActorKind string `json:"actor_kind"`

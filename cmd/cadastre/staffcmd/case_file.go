@@ -22,6 +22,7 @@ import (
 // caseBatch is how many names go with one command.
 const caseBatch = 500
 
+// NewCaseCommand returns the command "case".
 func NewCaseCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

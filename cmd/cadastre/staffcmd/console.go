@@ -18,6 +18,7 @@ import (
 	"cadastre/registry"
 )
 
+// NewConsoleCommand returns the command "console".
 func NewConsoleCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

@@ -17,6 +17,7 @@ import (
 // othersName is how tables call the operators of whom nothing else is said.
 const othersName = "(others)"
 
+// NewPersonCommand returns the command "person".
 func NewPersonCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

@@ -13,6 +13,7 @@ import (
 	"cadastre/registry"
 )
 
+// NewLaunchCommand returns the command "launch".
 func NewLaunchCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

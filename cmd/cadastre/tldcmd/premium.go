@@ -11,6 +11,7 @@ import (
 	"cadastre/registry"
 )
 
+// NewPremiumCommand returns the command "premium".
 func NewPremiumCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

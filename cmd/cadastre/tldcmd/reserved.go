@@ -11,6 +11,7 @@ import (
 	"cadastre/registry"
 )
 
+// NewReservedCommand returns the command "reserved".
 func NewReservedCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

@@ -15,6 +15,7 @@ import (
 	"cadastre/registry/policy/document"
 )
 
+// NewTLDCommand returns the command "tld".
 func NewTLDCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

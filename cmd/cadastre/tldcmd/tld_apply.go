@@ -109,6 +109,7 @@ func reviewAndApplyPolicy(ctx context.Context, a *cli.App, client *cli.Client, t
 	return a.PrintResult(document, fmt.Sprintf("Applied to .%s.", tld.Name))
 }
 
+// ReadTLDFile reads a policy document from a file, or from standard input if the name is "-".
 func ReadTLDFile(a *cli.App, file string) (*registry.TLD, error) {
 	if file == "-" {
 		return document.Read(a.Stdin, "standard input")
@@ -128,6 +129,7 @@ type CurrentPolicy struct {
 	revision *uint64
 }
 
+// ReadCurrentPolicy asks for the policy of a TLD. It is empty if the TLD does not exist.
 func ReadCurrentPolicy(ctx context.Context, client *cli.Client, name registry.DomainName) (CurrentPolicy, error) {
 	current, err := client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: string(name)})
 	if err != nil {

@@ -20,6 +20,7 @@ import (
 	"cadastre/registry/policy/document"
 )
 
+// NewTokenCommand returns the command "token".
 func NewTokenCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

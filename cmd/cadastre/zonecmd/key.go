@@ -17,6 +17,7 @@ import (
 	"cadastre/zone/keystore"
 )
 
+// NewKeyCommand returns the command "key".
 func NewKeyCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

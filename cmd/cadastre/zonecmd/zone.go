@@ -10,6 +10,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
+// NewZoneCommand returns the command "zone".
 func NewZoneCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
 	cmd := &cobra.Command{

@@ -75,6 +75,7 @@ follow the table, each with the command that fixes it.`,
 	}
 }
 
+// NewZoneStatusDocument converts a node's answer into what --json prints.
 func NewZoneStatusDocument(z *clusterpb.ZoneStatus) ZoneStatusDocument {
 	d := ZoneStatusDocument{
 		TLD: z.GetTld(), Serial: z.GetSerial(), Publications: z.GetPublications(), SignedAs: z.GetSignedAs(), Removed: z.GetRemoved(), MaxRemoved: z.GetMaxRemoved(),
@@ -88,6 +89,7 @@ func NewZoneStatusDocument(z *clusterpb.ZoneStatus) ZoneStatusDocument {
 	return d
 }
 
+// State describes in a few words whether the zone is being published.
 func (d *ZoneStatusDocument) State() string {
 	switch {
 	case d.HeldSince != "":

@@ -2,6 +2,8 @@
 // not in the toolchain or a library, because every node must decide alike, whatever it was built with.
 //
 // The tables are written by `go test ./registry/idn/unicode15 -rewrite` from libraries that have this version.
+//
+// Start with properties.go.
 package unicode15
 
 import (

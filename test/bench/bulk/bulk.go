@@ -2,6 +2,8 @@
 // the same commands that registrars send but without a log: a million domains take minutes
 // rather than hours. Restarted on the result, nodes go on as after the install of a
 // checkpoint.
+//
+// Start with bulk.go.
 package bulk
 
 import (

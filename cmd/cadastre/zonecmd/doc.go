@@ -1,0 +1,4 @@
+// Package zonecmd has the commands for zones and their DNSSEC keys.
+//
+// Start with zone.go.
+package zonecmd
