@@ -66,13 +66,13 @@ func methodAccess() map[string]access {
 		clusterpb.Peer_HasCopy_FullMethodName:  member,
 		clusterpb.Peer_Reach_FullMethodName:    member,
 	}
-	for _, method := range operatorMethods() {
+	for _, method := range operatorMethods {
 		methods[method] = access{kinds: []identity.Kind{identity.KindOperator}}
 	}
 	for method := range peopleMethods() {
 		methods[method] = access{kinds: []identity.Kind{identity.KindOperator, identity.KindRequester}}
 	}
-	for _, method := range keeperMethods() {
+	for _, method := range keeperMethods {
 		methods[method] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.KeeperRole}
 	}
 	methods[clusterpb.Admin_InParts_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator, identity.KindRequester}, wrapsCall: true}
@@ -80,76 +80,72 @@ func methodAccess() map[string]access {
 }
 
 // keeperMethods are those by which operators change the cluster itself, its keys and its clock, or take all of its data away.
-func keeperMethods() []string {
-	return []string{
-		clusterpb.Admin_CreateToken_FullMethodName,
-		clusterpb.Admin_TransferLeader_FullMethodName,
-		clusterpb.Admin_Remove_FullMethodName,
-		clusterpb.Admin_Backup_FullMethodName,
-		clusterpb.Admin_Check_FullMethodName,
-		clusterpb.Admin_EscrowWrite_FullMethodName,
-		clusterpb.Admin_RaiseLevel_FullMethodName,
-		clusterpb.Admin_ZoneImport_FullMethodName,
-		clusterpb.Admin_SetRole_FullMethodName,
-		clusterpb.Admin_RevokeOperator_FullMethodName,
-		clusterpb.Admin_PutTrust_FullMethodName,
-		clusterpb.Admin_RotateGossip_FullMethodName,
-		clusterpb.Admin_RequestCertificate_FullMethodName,
-		clusterpb.Admin_RenewCertificate_FullMethodName,
-		clusterpb.Admin_InstallCertificate_FullMethodName,
-		clusterpb.Admin_KeyGenerate_FullMethodName,
-		clusterpb.Admin_KeyRoll_FullMethodName,
-		clusterpb.Admin_KeyImport_FullMethodName,
-		clusterpb.Admin_ReportSend_FullMethodName,
-		clusterpb.Admin_ClockConfirm_FullMethodName,
-		clusterpb.Admin_FindPeers_FullMethodName,
-	}
+var keeperMethods = []string{
+	clusterpb.Admin_CreateToken_FullMethodName,
+	clusterpb.Admin_TransferLeader_FullMethodName,
+	clusterpb.Admin_Remove_FullMethodName,
+	clusterpb.Admin_Backup_FullMethodName,
+	clusterpb.Admin_Check_FullMethodName,
+	clusterpb.Admin_EscrowWrite_FullMethodName,
+	clusterpb.Admin_RaiseLevel_FullMethodName,
+	clusterpb.Admin_ZoneImport_FullMethodName,
+	clusterpb.Admin_SetRole_FullMethodName,
+	clusterpb.Admin_RevokeOperator_FullMethodName,
+	clusterpb.Admin_PutTrust_FullMethodName,
+	clusterpb.Admin_RotateGossip_FullMethodName,
+	clusterpb.Admin_RequestCertificate_FullMethodName,
+	clusterpb.Admin_RenewCertificate_FullMethodName,
+	clusterpb.Admin_InstallCertificate_FullMethodName,
+	clusterpb.Admin_KeyGenerate_FullMethodName,
+	clusterpb.Admin_KeyRoll_FullMethodName,
+	clusterpb.Admin_KeyImport_FullMethodName,
+	clusterpb.Admin_ReportSend_FullMethodName,
+	clusterpb.Admin_ClockConfirm_FullMethodName,
+	clusterpb.Admin_FindPeers_FullMethodName,
 }
 
 // operatorMethods are the other methods of the Admin service: they read, or send commands, of which each is judged by itself.
-func operatorMethods() []string {
-	return []string{
-		clusterpb.Admin_Execute_FullMethodName,
-		clusterpb.Admin_Members_FullMethodName,
-		clusterpb.Admin_Overview_FullMethodName,
-		clusterpb.Admin_GetTLD_FullMethodName,
-		clusterpb.Admin_ListTLDs_FullMethodName,
-		clusterpb.Admin_ListLabels_FullMethodName,
-		clusterpb.Admin_HostUsers_FullMethodName,
-		clusterpb.Admin_GetRegistrar_FullMethodName,
-		clusterpb.Admin_ListRegistrars_FullMethodName,
-		clusterpb.Admin_ClockGet_FullMethodName,
-		clusterpb.Admin_WaitSettled_FullMethodName,
-		clusterpb.Admin_StateHash_FullMethodName,
-		clusterpb.Admin_Ledger_FullMethodName,
-		clusterpb.Admin_ReportShow_FullMethodName,
-		clusterpb.Admin_History_FullMethodName,
-		clusterpb.Admin_Features_FullMethodName,
-		clusterpb.Admin_ZoneSecondaries_FullMethodName,
-		clusterpb.Admin_ZoneStatus_FullMethodName,
-		clusterpb.Admin_EscrowStatus_FullMethodName,
-		clusterpb.Admin_ExplainName_FullMethodName,
-		clusterpb.Admin_Audit_FullMethodName,
-		clusterpb.Admin_ZoneExport_FullMethodName,
-		clusterpb.Admin_MaintenanceList_FullMethodName,
-		clusterpb.Admin_MaintenanceShow_FullMethodName,
-		clusterpb.Admin_DisclosureGrants_FullMethodName,
-		clusterpb.Admin_Disclosures_FullMethodName,
-		clusterpb.Admin_AllocationTokens_FullMethodName,
-		clusterpb.Admin_Applications_FullMethodName,
-		clusterpb.Admin_ListRevoked_FullMethodName,
-		clusterpb.Admin_ListPeople_FullMethodName,
-		clusterpb.Admin_ConsoleTicket_FullMethodName,
-		clusterpb.Admin_ListProposals_FullMethodName,
-		clusterpb.Admin_ListCases_FullMethodName,
-		clusterpb.Admin_CaseNames_FullMethodName,
-		clusterpb.Admin_DecideProposal_FullMethodName, // judged where it is applied
-		clusterpb.Admin_Trust_FullMethodName,
-		clusterpb.Admin_ReadObject_FullMethodName,
-		clusterpb.Admin_KeyList_FullMethodName,
-		clusterpb.Admin_ListObjects_FullMethodName,
-		clusterpb.Admin_CountDomains_FullMethodName,
-	}
+var operatorMethods = []string{
+	clusterpb.Admin_Execute_FullMethodName,
+	clusterpb.Admin_Members_FullMethodName,
+	clusterpb.Admin_Overview_FullMethodName,
+	clusterpb.Admin_GetTLD_FullMethodName,
+	clusterpb.Admin_ListTLDs_FullMethodName,
+	clusterpb.Admin_ListLabels_FullMethodName,
+	clusterpb.Admin_HostUsers_FullMethodName,
+	clusterpb.Admin_GetRegistrar_FullMethodName,
+	clusterpb.Admin_ListRegistrars_FullMethodName,
+	clusterpb.Admin_ClockGet_FullMethodName,
+	clusterpb.Admin_WaitSettled_FullMethodName,
+	clusterpb.Admin_StateHash_FullMethodName,
+	clusterpb.Admin_Ledger_FullMethodName,
+	clusterpb.Admin_ReportShow_FullMethodName,
+	clusterpb.Admin_History_FullMethodName,
+	clusterpb.Admin_Features_FullMethodName,
+	clusterpb.Admin_ZoneSecondaries_FullMethodName,
+	clusterpb.Admin_ZoneStatus_FullMethodName,
+	clusterpb.Admin_EscrowStatus_FullMethodName,
+	clusterpb.Admin_ExplainName_FullMethodName,
+	clusterpb.Admin_Audit_FullMethodName,
+	clusterpb.Admin_ZoneExport_FullMethodName,
+	clusterpb.Admin_MaintenanceList_FullMethodName,
+	clusterpb.Admin_MaintenanceShow_FullMethodName,
+	clusterpb.Admin_DisclosureGrants_FullMethodName,
+	clusterpb.Admin_Disclosures_FullMethodName,
+	clusterpb.Admin_AllocationTokens_FullMethodName,
+	clusterpb.Admin_Applications_FullMethodName,
+	clusterpb.Admin_ListRevoked_FullMethodName,
+	clusterpb.Admin_ListPeople_FullMethodName,
+	clusterpb.Admin_ConsoleTicket_FullMethodName,
+	clusterpb.Admin_ListProposals_FullMethodName,
+	clusterpb.Admin_ListCases_FullMethodName,
+	clusterpb.Admin_CaseNames_FullMethodName,
+	clusterpb.Admin_DecideProposal_FullMethodName, // judged where it is applied
+	clusterpb.Admin_Trust_FullMethodName,
+	clusterpb.Admin_ReadObject_FullMethodName,
+	clusterpb.Admin_KeyList_FullMethodName,
+	clusterpb.Admin_ListObjects_FullMethodName,
+	clusterpb.Admin_CountDomains_FullMethodName,
 }
 
 // callerKey is the context key of the caller's identity.

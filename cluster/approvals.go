@@ -35,16 +35,14 @@ func isApproved(ctx context.Context) bool { return ctx.Value(approvedKey{}) != n
 const callEndTimeout = 30 * time.Second
 
 // groupsOfCalls are the calls for which a second person can be asked.
-func groupsOfCalls() map[string]registry.ApprovalGroup {
-	return map[string]registry.ApprovalGroup{
-		clusterpb.Admin_Remove_FullMethodName:         registry.ApproveNodes,
-		clusterpb.Admin_SetRole_FullMethodName:        registry.ApproveNodes,
-		clusterpb.Admin_RevokeOperator_FullMethodName: registry.ApproveNodes,
-		clusterpb.Admin_PutTrust_FullMethodName:       registry.ApproveNodes,
-		clusterpb.Admin_RotateGossip_FullMethodName:   registry.ApproveNodes,
-		clusterpb.Admin_RaiseLevel_FullMethodName:     registry.ApproveNodes,
-		clusterpb.Admin_KeyRoll_FullMethodName:        registry.ApproveKeys,
-	}
+var groupsOfCalls = map[string]registry.ApprovalGroup{
+	clusterpb.Admin_Remove_FullMethodName:         registry.ApproveNodes,
+	clusterpb.Admin_SetRole_FullMethodName:        registry.ApproveNodes,
+	clusterpb.Admin_RevokeOperator_FullMethodName: registry.ApproveNodes,
+	clusterpb.Admin_PutTrust_FullMethodName:       registry.ApproveNodes,
+	clusterpb.Admin_RotateGossip_FullMethodName:   registry.ApproveNodes,
+	clusterpb.Admin_RaiseLevel_FullMethodName:     registry.ApproveNodes,
+	clusterpb.Admin_KeyRoll_FullMethodName:        registry.ApproveKeys,
 }
 
 // IsUrgent reports whether the caller asks not to wait for a second person.
@@ -54,7 +52,7 @@ func IsUrgent(ctx context.Context) bool {
 
 // requireSecond keeps a call for a second person, if one is asked for it, and refuses it for now.
 func (s *Server) requireSecond(ctx context.Context, method string, request any) error {
-	group := groupsOfCalls()[method]
+	group := groupsOfCalls[method]
 	if roll, is := request.(*clusterpb.KeyRollRequest); is && roll.GetDryRun() {
 		return nil // it only tells what would follow
 	}

@@ -44,7 +44,7 @@ func admitStaff(person *registry.Person, name, method string, needs registry.Per
 		return Refuse(registry.CodeAuthorization, "role", needs.String(), fmt.Sprintf("this needs the role %s, which %s does not have; see: cadastre person list", needs, name))
 	case needs != 0 && len(person.TLDs) > 0:
 		return Refuse(registry.CodeAuthorization, "role", needs.String(), "the roles of "+name+" are for some TLDs only, and this command affects all TLDs")
-	case len(person.TLDs) > 0 && !slices.Contains(methodsOfOneTLD(), method):
+	case len(person.TLDs) > 0 && !slices.Contains(methodsOfOneTLD, method):
 		return Refuse(registry.CodeAuthorization, "method", method, name+" sees some TLDs only, and this command is not limited to them")
 	default:
 		return nil
@@ -52,32 +52,30 @@ func admitStaff(person *registry.Person, name, method string, needs registry.Per
 }
 
 // methodsOfOneTLD are the calls whose requests say which TLD they are about, or that show nothing of any.
-func methodsOfOneTLD() []string {
-	return []string{
-		clusterpb.Admin_Execute_FullMethodName, // judged where it is applied
-		clusterpb.Admin_ClockGet_FullMethodName,
-		clusterpb.Admin_ConsoleTicket_FullMethodName,
-		clusterpb.Admin_StateHash_FullMethodName,
-		clusterpb.Admin_ListTLDs_FullMethodName, // shows the caller's
-		clusterpb.Admin_GetTLD_FullMethodName,
-		clusterpb.Admin_ListLabels_FullMethodName,
-		clusterpb.Admin_ReadObject_FullMethodName,
-		clusterpb.Admin_History_FullMethodName,
-		clusterpb.Admin_Applications_FullMethodName,
-		clusterpb.Admin_ExplainName_FullMethodName,
-		clusterpb.Admin_ZoneStatus_FullMethodName,
-		clusterpb.Admin_EscrowStatus_FullMethodName,
-		clusterpb.Admin_Overview_FullMethodName,
-		clusterpb.Admin_ZoneExport_FullMethodName,
-		clusterpb.Admin_KeyList_FullMethodName,
-		clusterpb.Admin_ReportShow_FullMethodName, // a statement that names a TLD is refused
-		clusterpb.Admin_ListObjects_FullMethodName,
-		clusterpb.Admin_CountDomains_FullMethodName,
-		clusterpb.Admin_DecideProposal_FullMethodName, // judged where it is applied
-		clusterpb.Admin_ListProposals_FullMethodName,  // these three show what stays within the caller's TLDs
-		clusterpb.Admin_ListCases_FullMethodName,
-		clusterpb.Admin_CaseNames_FullMethodName,
-	}
+var methodsOfOneTLD = []string{
+	clusterpb.Admin_Execute_FullMethodName, // judged where it is applied
+	clusterpb.Admin_ClockGet_FullMethodName,
+	clusterpb.Admin_ConsoleTicket_FullMethodName,
+	clusterpb.Admin_StateHash_FullMethodName,
+	clusterpb.Admin_ListTLDs_FullMethodName, // shows the caller's
+	clusterpb.Admin_GetTLD_FullMethodName,
+	clusterpb.Admin_ListLabels_FullMethodName,
+	clusterpb.Admin_ReadObject_FullMethodName,
+	clusterpb.Admin_History_FullMethodName,
+	clusterpb.Admin_Applications_FullMethodName,
+	clusterpb.Admin_ExplainName_FullMethodName,
+	clusterpb.Admin_ZoneStatus_FullMethodName,
+	clusterpb.Admin_EscrowStatus_FullMethodName,
+	clusterpb.Admin_Overview_FullMethodName,
+	clusterpb.Admin_ZoneExport_FullMethodName,
+	clusterpb.Admin_KeyList_FullMethodName,
+	clusterpb.Admin_ReportShow_FullMethodName, // a statement that names a TLD is refused
+	clusterpb.Admin_ListObjects_FullMethodName,
+	clusterpb.Admin_CountDomains_FullMethodName,
+	clusterpb.Admin_DecideProposal_FullMethodName, // judged where it is applied
+	clusterpb.Admin_ListProposals_FullMethodName,  // these three show what stays within the caller's TLDs
+	clusterpb.Admin_ListCases_FullMethodName,
+	clusterpb.Admin_CaseNames_FullMethodName,
 }
 
 // requireWithin refuses a request that reaches beyond the TLDs to which the caller is limited.

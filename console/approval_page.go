@@ -51,7 +51,7 @@ func (v *visit) readProposal() (*shownProposal, error) {
 		for _, name := range history.ProposedSecrets(p) {
 			shown.effects = append(shown.effects, difference{What: secretInWords(name), After: "Set; the value is not shown"})
 		}
-		for _, kind := range auditedKinds() {
+		for _, kind := range auditedKinds {
 			if strings.HasPrefix(verb, kind.String()+"_") {
 				shown.about = objectAddress(kind, subjectIn(says))
 			}

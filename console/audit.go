@@ -18,7 +18,7 @@ import (
 func auditRoutes() []route {
 	staff := access{Staff: registry.ViewerRole}
 	return []route{
-		{Path: "/audit", Who: recordKinds()[0].readers(), List: listChanges},
+		{Path: "/audit", Who: recordKinds[0].readers(), List: listChanges},
 		{Path: "/audit/disclosures", Who: staff, List: listDisclosures},
 		{Path: "/audit/roles", Who: staff, List: listPastRoles},
 		{Path: "/audit/policy", Who: access{Staff: registry.ViewerRole, Scoped: true}, List: listPolicyChanges},
@@ -41,9 +41,7 @@ func (v *visit) auditTabs() []link {
 	return tabs
 }
 
-func auditedKinds() []registry.ObjectKind {
-	return []registry.ObjectKind{registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase}
-}
+var auditedKinds = []registry.ObjectKind{registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase}
 
 // kindOption has a kind of object as the command line names it, and in words. 0 stands for what changes no object.
 func kindOption(kind registry.ObjectKind) option {
@@ -55,7 +53,7 @@ func kindOption(kind registry.ObjectKind) option {
 
 func listChanges(v *visit) (*list, error) {
 	kinds := []option{{Label: "Any"}}
-	for _, kind := range auditedKinds() {
+	for _, kind := range auditedKinds {
 		kinds = append(kinds, kindOption(kind))
 	}
 	l := &list{
@@ -97,7 +95,7 @@ func (v *visit) auditQuery(after string) (q *history.Query, err error) {
 	if name, err := disclose.ParseName(q.Object); err == nil && strings.Contains(string(name), "xn--") {
 		q.Object = string(name)
 	}
-	for _, kind := range auditedKinds() {
+	for _, kind := range auditedKinds {
 		if kind.String() == v.value("kind") {
 			q.Kind = kind
 		}

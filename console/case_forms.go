@@ -31,7 +31,7 @@ func reviewField() field {
 func newCaseFields() []field {
 	return []field{
 		{Name: "id", Label: "Number of the case", Hint: "As the court or provider has it. If that case is open already, the names join it.", Required: true},
-		{Name: "type", Label: "Type", Kind: fieldSelect, Options: caseTypes(), Value: registry.CaseUDRP},
+		{Name: "type", Label: "Type", Kind: fieldSelect, Options: caseTypes, Value: registry.CaseUDRP},
 		{Name: "secret", Label: "Registrars", Kind: fieldSelect, Options: []option{{"", secrecyInWords(false)}, {"true", secrecyInWords(true)}}},
 		reviewField(),
 	}

@@ -31,12 +31,10 @@ func caseRoutes() []route {
 	}
 }
 
-func caseTypes() []option {
-	return []option{{registry.CaseUDRP, "UDRP"}, {registry.CaseURS, "URS"}, {registry.CaseCourt, "Court order"}, {registry.CaseAbuse, "Abuse report"}}
-}
+var caseTypes = []option{{registry.CaseUDRP, "UDRP"}, {registry.CaseURS, "URS"}, {registry.CaseCourt, "Court order"}, {registry.CaseAbuse, "Abuse report"}}
 
 func caseTypeInWords(kind string) string {
-	for _, o := range caseTypes() {
+	for _, o := range caseTypes {
 		if o.Value == kind {
 			return o.Label
 		}

@@ -27,16 +27,14 @@ type hourFigure struct {
 	isBeside bool
 }
 
-func hourFigures() []hourFigure {
-	return []hourFigure{
-		{"commands_per_second", "Commands", "a second", func(p *health.Point) float64 { return p.CommandsPerSecond }, false},
-		{"commit_ms", "Commit latency, average", "ms", func(p *health.Point) float64 { return p.CommitMs }, false},
-		{"commit_p99_ms", "Commit latency, p99", "ms", func(p *health.Point) float64 { return p.CommitP99Ms }, true},
-		{"resolve_ms", "Time until a new name resolves", "ms", func(p *health.Point) float64 { return p.ResolveMs }, false},
-		{"dns_per_second", "DNS answers", "a second", func(p *health.Point) float64 { return p.DNSPerSecond }, false},
-		{"registered_per_minute", "Names registered", "a minute", func(p *health.Point) float64 { return p.RegisteredPerMinute }, false},
-		{"held_back_per_second", "Rate-limited queries", "a second", func(p *health.Point) float64 { return p.HeldBackPerSecond }, false},
-	}
+var hourFigures = []hourFigure{
+	{"commands_per_second", "Commands", "a second", func(p *health.Point) float64 { return p.CommandsPerSecond }, false},
+	{"commit_ms", "Commit latency, average", "ms", func(p *health.Point) float64 { return p.CommitMs }, false},
+	{"commit_p99_ms", "Commit latency, p99", "ms", func(p *health.Point) float64 { return p.CommitP99Ms }, true},
+	{"resolve_ms", "Time until a new name resolves", "ms", func(p *health.Point) float64 { return p.ResolveMs }, false},
+	{"dns_per_second", "DNS answers", "a second", func(p *health.Point) float64 { return p.DNSPerSecond }, false},
+	{"registered_per_minute", "Names registered", "a minute", func(p *health.Point) float64 { return p.RegisteredPerMinute }, false},
+	{"held_back_per_second", "Rate-limited queries", "a second", func(p *health.Point) float64 { return p.HeldBackPerSecond }, false},
 }
 
 // series returns the values over time, and the largest.
@@ -66,7 +64,7 @@ func hourPlots(points []health.Point, events []clusterEvent) (plots []hourPlot) 
 			marks[e.Letter] = stepX(min(int(e.At.Sub(first)/health.Step), health.Steps-1))
 		}
 	}
-	figures := hourFigures()
+	figures := hourFigures
 	for i, f := range figures {
 		if f.isBeside {
 			continue
@@ -154,7 +152,7 @@ func listFigures(v *visit) (*list, error) {
 	}
 	l := &list{Head: head{Title: "The last hour", Crumbs: clusterCrumbs(), How: "Each row is the average of 30 seconds. A dash stands where there was nothing to measure."},
 		Filters: []field{nodes}, Columns: []column{{Name: "at", Label: "From"}}, NewestFirst: true, Empty: "Nothing was measured yet."}
-	figures := hourFigures()
+	figures := hourFigures
 	for _, f := range figures {
 		l.Columns = append(l.Columns, column{Name: f.name, Label: f.title + " (" + strings.ReplaceAll(f.unit, " ", "\u00a0") + ")", Right: true})
 	}

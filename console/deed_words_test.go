@@ -15,7 +15,7 @@ func TestEveryCommandHasWords(t *testing.T) {
 		isWorded := func(kind registry.ObjectKind) bool {
 			return words[verb] != "" || words.of(verb, kind) != keyInWords(verb)
 		}
-		if !slices.ContainsFunc(auditedKinds(), isWorded) {
+		if !slices.ContainsFunc(auditedKinds, isWorded) {
 			t.Errorf("the audit log would show %s as it is: give it words in newDeedWords", verb)
 		}
 	}

@@ -85,7 +85,7 @@ func listApplications(v *visit) (*list, error) {
 	l := &list{Head: head{Title: "Launch"}, Filters: []field{{Name: "q", Label: "Begins with"}, states}, Empty: "No such application waits.",
 		Columns: []column{{Name: "name", Label: "Name"}, {Name: "registrar", Label: "Registrar"}, {Name: "phase", Label: "Phase"},
 			{Name: "status", Label: "State"}, {Name: "created_at", Label: "Applied"}, {Name: "id", Label: "Application"}}}
-	for _, d := range launchDecisions() {
+	for _, d := range launchDecisions {
 		l.Bulk = append(l.Bulk, link{Text: upperFirst(d.verb), URL: pathTo("launch", "decide", d.verb)})
 	}
 	l.Each = func(after string, yield func(row) bool) error {
@@ -143,7 +143,7 @@ func showRivals(v *visit) error {
 			if price, found := tx.LedgerRow(a.ReservedRow); found {
 				r.SetAside = formatAmount(price.AmountMinor) + " " + price.Currency
 			}
-			for _, d := range launchDecisions() {
+			for _, d := range launchDecisions {
 				if v.has(registry.PolicyRole) && d.obstacle(tx, a) == "" {
 					r.Actions = append(r.Actions, link{Text: upperFirst(d.verb), URL: withQuery(pathTo("launch", "decide", d.verb), "key", a.ID)})
 				}

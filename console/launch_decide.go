@@ -17,13 +17,11 @@ type launchDecision struct {
 	status       registry.ApplicationStatus
 }
 
-func launchDecisions() []launchDecision {
-	return []launchDecision{
-		{"validate", "The proof is accepted. The name can then be allocated.", registry.ApplicationValidated},
-		{"allocate", "Allocating registers the name and charges its registrar. Rivals stay until you reject them.", registry.ApplicationAllocated},
-		{"reject", "The price is given back. This is final.", registry.ApplicationRejected},
-		{"invalidate", "The proof is refused, and the price is given back. This is final.", registry.ApplicationInvalid},
-	}
+var launchDecisions = []launchDecision{
+	{"validate", "The proof is accepted. The name can then be allocated.", registry.ApplicationValidated},
+	{"allocate", "Allocating registers the name and charges its registrar. Rivals stay until you reject them.", registry.ApplicationAllocated},
+	{"reject", "The price is given back. This is final.", registry.ApplicationRejected},
+	{"invalidate", "The proof is refused, and the price is given back. This is final.", registry.ApplicationInvalid},
 }
 
 // obstacle says why the application cannot be decided so, "" if nothing is known against it.
@@ -38,11 +36,11 @@ func (d *launchDecision) obstacle(tx *store.ReadTx, a *registry.Application) str
 }
 
 func decideApplications(v *visit) (*change, error) {
-	at := slices.IndexFunc(launchDecisions(), func(d launchDecision) bool { return d.verb == v.path("verb") })
+	at := slices.IndexFunc(launchDecisions, func(d launchDecision) bool { return d.verb == v.path("verb") })
 	if at < 0 {
 		return nil, notFound("There is no such decision")
 	}
-	d := launchDecisions()[at]
+	d := launchDecisions[at]
 	h := head{Title: upperFirst(d.verb) + " applications", Crumbs: []link{{Text: "Launch", URL: "/launch"}}, How: d.effect}
 	return &change{Head: h, Back: "/launch", Fields: []field{{Name: "key", Kind: fieldHidden}}, Plan: func() (*plan, error) {
 		ids := slices.Compact(slices.Sorted(slices.Values(v.values("key"))))

@@ -29,13 +29,11 @@ type recordKind struct {
 	Path, Title, OneWord string
 }
 
-func recordKinds() []recordKind {
-	return []recordKind{
-		{registry.KindDomain, "/domains", "Domains", "name"},
-		{registry.KindHost, "/hosts", "Hosts", "host"},
-		{registry.KindContact, "/contacts", "Contacts", "contact"},
-		{registry.KindOrg, "/orgs", "Organisations", "organisation"},
-	}
+var recordKinds = []recordKind{
+	{registry.KindDomain, "/domains", "Domains", "name"},
+	{registry.KindHost, "/hosts", "Hosts", "host"},
+	{registry.KindContact, "/contacts", "Contacts", "contact"},
+	{registry.KindOrg, "/orgs", "Organisations", "organisation"},
 }
 
 // isNamed says whether objects of the kind have domain names, and so may lie in a TLD.
@@ -59,14 +57,14 @@ func (k recordKind) keyOf(text string) (key string, isValid bool) {
 }
 
 func recordRoutes() []route {
-	domains, support := recordKinds()[0], access{Staff: registry.SupportRole}
+	domains, support := recordKinds[0], access{Staff: registry.SupportRole}
 	all := []route{
 		{Path: "/search", Who: domains.readers(), List: searchAll},
 		{Path: "/domains/{name}/extract", Who: domains.readers(), Page: domains.extract},
 		{Path: "/domains/{name}/case", Who: access{Staff: registry.SupportRole, Scoped: true}, Change: domains.changing(lockForCase)},
 		{Path: "/contacts/{name}/disclose", Who: support, Change: discloseContact},
 	}
-	for _, k := range recordKinds() {
+	for _, k := range recordKinds {
 		deciders := access{Staff: registry.SupportRole, Scoped: k.isNamed()}
 		all = append(all,
 			route{Path: k.Path, Who: k.readers(), List: k.list},

@@ -22,17 +22,15 @@ type bulkDeed struct {
 	Add                   registry.Statuses
 }
 
-func bulkDeeds() []bulkDeed {
-	return []bulkDeed{
-		{"/domains/lock", "Lock", "Locked", "Their registrars can no longer change, delete or transfer them.", registry.CaseLocks()},
-		{"/domains/release", "Unlock", "Unlocked", "Lifts the locks and holds that staff set by hand. Those of a case, and a registry lock, stay.", nil},
-		{"/domains/hold", "Hold", "Held", "Takes them out of the DNS. If very many leave at once, the zone is not published until somebody confirms that.",
-			registry.Statuses{registry.StatusServerHold}},
-	}
+var bulkDeeds = []bulkDeed{
+	{"/domains/lock", "Lock", "Locked", "Their registrars can no longer change, delete or transfer them.", registry.CaseLocks()},
+	{"/domains/release", "Unlock", "Unlocked", "Lifts the locks and holds that staff set by hand. Those of a case, and a registry lock, stay.", nil},
+	{"/domains/hold", "Hold", "Held", "Takes them out of the DNS. If very many leave at once, the zone is not published until somebody confirms that.",
+		registry.Statuses{registry.StatusServerHold}},
 }
 
 func bulkRoutes() (all []route) {
-	for _, deed := range bulkDeeds() {
+	for _, deed := range bulkDeeds {
 		all = append(all, route{Path: deed.Path, Who: access{Staff: registry.SupportRole, Scoped: true}, Change: deed.form})
 	}
 	return all

@@ -90,7 +90,7 @@ func (k recordKind) describeDomains(v *visit, tx *store.ReadTx, l *list) {
 	if v.value("status") == lockedWithoutCase {
 		l.Head.How = "Names with a lock or hold that staff set by hand, not through a case or a registry lock."
 	}
-	for _, deed := range bulkDeeds() {
+	for _, deed := range bulkDeeds {
 		l.Bulk = append(l.Bulk, link{Text: deed.Verb, URL: deed.Path})
 		l.Head.Actions = append(l.Head.Actions, link{Text: deed.Verb + " a list of names", URL: deed.Path})
 	}

@@ -48,7 +48,7 @@ func (p *recordPage) objectFacts() (facts []recordFact) {
 	if !p.isOpen {
 		return []recordFact{{Label: "Personal data", Says: append(phrase{{Text: "Hidden. "}}, p.disclosing(p.r.Key)...)}}
 	}
-	labels := factLabels()
+	labels := factLabels
 	for _, f := range history.FactsOf(p.r.Version, p.r.ROID) {
 		fact := plainFact(labels[f.Name], f.Value)
 		switch {
@@ -67,24 +67,22 @@ func (p *recordPage) objectFacts() (facts []recordFact) {
 }
 
 // factLabels names the facts of history that pages show. The others are bookkeeping, or are for staff's command line only.
-func factLabels() map[string]string {
-	return map[string]string{
-		"sponsor": "Registrar", "statuses": "Locks", "expires_at": "Paid until", "registrant": "Registrant", "name_servers": "Name servers", "ds": "DS record", "key": "Key",
-		"contact_admin": "Administrative contact", "contact_tech": "Technical contact", "contact_billing": "Billing contact", "contact_abuse": "Abuse contact",
-		"contact_custom": "Contact", "host_attributes": "Glue", "ttls": "TTL", "price_class": "Price class", "redirect": "Redirect", "superordinate": "Parent domain",
-		"addresses": "Addresses", "former_name": "Former name", "name_int": "Name", "name_loc": "Local name", "organization_int": "Organisation",
-		"organization_loc": "Local organisation", "address_int": "Address", "address_loc": "Local address", "voice": "Telephone", "voice_extension": "Extension",
-		"fax": "Fax", "fax_extension": "Fax extension", "email": "E-mail", "additional_email": "Second e-mail", "disclosed": "Public by consent",
-		"not_disclosed": "Never public", "verified": "Identity checked", "role": "Role", "parent": "Part of", "url": "Web site", "org_reseller": "Reseller",
-		"org_registrar": "Registrar's organisation", "org_privacyproxy": "Privacy service", "org_dns-operator": "DNS operator",
-	}
+var factLabels = map[string]string{
+	"sponsor": "Registrar", "statuses": "Locks", "expires_at": "Paid until", "registrant": "Registrant", "name_servers": "Name servers", "ds": "DS record", "key": "Key",
+	"contact_admin": "Administrative contact", "contact_tech": "Technical contact", "contact_billing": "Billing contact", "contact_abuse": "Abuse contact",
+	"contact_custom": "Contact", "host_attributes": "Glue", "ttls": "TTL", "price_class": "Price class", "redirect": "Redirect", "superordinate": "Parent domain",
+	"addresses": "Addresses", "former_name": "Former name", "name_int": "Name", "name_loc": "Local name", "organization_int": "Organisation",
+	"organization_loc": "Local organisation", "address_int": "Address", "address_loc": "Local address", "voice": "Telephone", "voice_extension": "Extension",
+	"fax": "Fax", "fax_extension": "Fax extension", "email": "E-mail", "additional_email": "Second e-mail", "disclosed": "Public by consent",
+	"not_disclosed": "Never public", "verified": "Identity checked", "role": "Role", "parent": "Part of", "url": "Web site", "org_reseller": "Reseller",
+	"org_registrar": "Registrar's organisation", "org_privacyproxy": "Privacy service", "org_dns-operator": "DNS operator",
 }
 
 // addUsers shows the first of the objects that use this one, as far as the viewer sees them.
 func (p *recordPage) addUsers() (err error) {
 	section, users, more := recordSection{Title: "Who uses it"}, table{Label: "Users", Columns: glanceColumns()}, false
 	if parameter := map[registry.ObjectKind]string{registry.KindHost: "ns", registry.KindContact: "contact"}[p.r.Kind]; parameter != "" {
-		users.Rows, more, err = recordKinds()[0].glance(p.v, p.tx, parameter, p.r.Key, usersShown)
+		users.Rows, more, err = recordKinds[0].glance(p.v, p.tx, parameter, p.r.Key, usersShown)
 		section.Aside = link{Text: "All of them, as a list", URL: withQuery("/domains", parameter, p.r.Key)}
 	} else {
 		left := maxLookedUp

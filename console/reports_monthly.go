@@ -11,11 +11,11 @@ import (
 	"cadastre/store"
 )
 
-func monthlyKinds() []report.Kind { return []report.Kind{report.Transactions, report.Activity} }
+var monthlyKinds = []report.Kind{report.Transactions, report.Activity}
 
 // monthSentAt is when both reports of a month had been sent, zero if not yet.
 func monthSentAt(tx *store.ReadTx, tld *registry.TLD, month report.Month) (at time.Time) {
-	for _, kind := range monthlyKinds() {
+	for _, kind := range monthlyKinds {
 		sent, found := tx.ReportDelivery(tld.Name, month.Begin(), kind)
 		if !found {
 			return time.Time{}
@@ -54,7 +54,7 @@ func listMonthlyReports(v *visit) (*list, error) {
 	}
 	_, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 		for month := report.MonthOf(v.now); month >= report.MonthOf(tld.CreatedAt); month-- {
-			for _, kind := range monthlyKinds() {
+			for _, kind := range monthlyKinds {
 				query := withQuery("", "kind", kind.String(), "month", month.String())
 				state, send := cell{Text: "Not sent", Class: "soft", Blank: true}, cell{Text: "Send", URL: path + "/send" + query + "&preview=1"}
 				sent, isSent := tx.ReportDelivery(tld.Name, month.Begin(), kind)
@@ -75,7 +75,7 @@ func listMonthlyReports(v *visit) (*list, error) {
 // askedReport returns the report that the address or the form names; without more, the transactions of the last month.
 func (v *visit) askedReport() (*report.Request, *clusterpb.ReportRequest, error) {
 	kind, err := report.ParseKind(cmp.Or(v.value("kind"), "transactions"))
-	if err != nil || !slices.Contains(monthlyKinds(), kind) {
+	if err != nil || !slices.Contains(monthlyKinds, kind) {
 		return nil, nil, invalid("kind", "A monthly report is of transactions or of activity")
 	}
 	month, err := report.ParseMonth(cmp.Or(v.value("month"), report.MonthOf(v.now).Add(-1).String()))

@@ -84,7 +84,7 @@ func (f *finder) addOther(kind registry.ObjectKind, key, registrar, state string
 }
 
 func (f *finder) findExactly() {
-	for _, k := range recordKinds() {
+	for _, k := range recordKinds {
 		if key, isValid := k.keyOf(f.text); isValid {
 			f.addRecord(f.findRecord(f.tx, k.Kind, key, time.Time{}))
 		}
@@ -128,7 +128,7 @@ func (f *finder) adder(kind registry.ObjectKind) func(registry.DomainName) bool 
 }
 
 func (f *finder) findBeginnings() error {
-	for _, k := range recordKinds() {
+	for _, k := range recordKinds {
 		rows, more, err := k.glance(f.visit, f.tx, "q", f.text, hitsPerKind)
 		if err != nil {
 			return err
@@ -182,7 +182,7 @@ func (f *finder) nearest() string {
 	if err != nil {
 		return ""
 	}
-	if served, more, err := recordKinds()[0].glance(f.visit, f.tx, "ns", string(name), 1); err == nil && (more || len(served) > 0) {
+	if served, more, err := recordKinds[0].glance(f.visit, f.tx, "ns", string(name), 1); err == nil && (more || len(served) > 0) {
 		return withQuery("/domains", "ns", string(name))
 	}
 	if tld, found := f.tx.TLDOf(name); found && name != tld.Name {

@@ -124,7 +124,7 @@ func (p *recordPage) beginning(r *record, isFirst bool) moment {
 }
 
 func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
-	m, labels := p.momentOf(r.Version, ""), factLabels()
+	m, labels := p.momentOf(r.Version, ""), factLabels
 	var changed []string
 	facts := history.Compare(history.FactsOf(old.Version, old.ROID), history.FactsOf(r.Version, r.ROID))
 	for _, c := range facts {

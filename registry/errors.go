@@ -88,8 +88,8 @@ func (c Code) Error() string { return c.String() }
 
 // String returns the code's name as logs and the command line show it.
 func (c Code) String() string {
-	if int(c) < len(codeNames()) {
-		return codeNames()[c]
+	if int(c) < len(codeNames) {
+		return codeNames[c]
 	}
 	switch c {
 	case CodeFeatureLevel:
@@ -109,15 +109,13 @@ func (c Code) String() string {
 // IsSuccess says whether the command took effect or will.
 func (c Code) IsSuccess() bool { return c == CodeOK || c == CodeOKPending }
 
-func codeNames() []string {
-	return []string{
-		"ok", "accepted, action pending", "parameter syntax error", "parameter value out of range",
-		"parameter value refused by policy", "required parameter missing", "object exists", "object does not exist",
-		"object status prohibits operation", "object association prohibits operation", "authorization error",
-		"invalid authorization information", "billing failure", "object is not eligible for renewal",
-		"object is not eligible for transfer", "authentication error", "unimplemented option",
-		"data management policy violation", "conflict with a newer state", "temporarily unavailable",
-		"outcome unknown", "internal error", "object pending transfer", "object not pending transfer",
-		"unimplemented object service", "no changes are taken for now",
-	}
+var codeNames = []string{
+	"ok", "accepted, action pending", "parameter syntax error", "parameter value out of range",
+	"parameter value refused by policy", "required parameter missing", "object exists", "object does not exist",
+	"object status prohibits operation", "object association prohibits operation", "authorization error",
+	"invalid authorization information", "billing failure", "object is not eligible for renewal",
+	"object is not eligible for transfer", "authentication error", "unimplemented option",
+	"data management policy violation", "conflict with a newer state", "temporarily unavailable",
+	"outcome unknown", "internal error", "object pending transfer", "object not pending transfer",
+	"unimplemented object service", "no changes are taken for now",
 }

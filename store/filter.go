@@ -52,9 +52,7 @@ func newFilterPart(keys int) *filterPart {
 
 // filteredTables are those whose keys the filter knows: rows that are looked for when they
 // are about to be made, and tasks, since every create asks whether hosts wait for its name.
-func filteredTables() [8]table {
-	return [...]table{tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask}
-}
+var filteredTables = [...]table{tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask}
 
 func isFiltered(t table) bool {
 	switch t {
@@ -152,7 +150,7 @@ func (s *Store) FillFilter(ctx context.Context) error {
 // the state is replaced.
 func (s *Store) fillFilter(ctx context.Context) (replaced <-chan struct{}, err error) {
 	var current *keyFilter
-	tables := filteredTables()
+	tables := filteredTables
 	for _, t := range append(tables[:], tableContact) {
 		next := t.key()
 		for len(next) > 0 && ctx.Err() == nil {

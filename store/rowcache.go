@@ -21,7 +21,7 @@ const (
 )
 
 // cachedTables are those whose rows are asked for one by one, in no order, by whoever looks up a name.
-func cachedTables() [3]table { return [...]table{tableContact, tableHost, tableDomain} }
+var cachedTables = [...]table{tableContact, tableHost, tableDomain}
 
 func isCached(t table) bool { return t == tableContact || t == tableHost || t == tableDomain }
 
@@ -102,7 +102,7 @@ func (c *rowCache) commit(m *txCache, commit func() error) error {
 func (c *rowCache) forget(m *txCache, version uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, t := range cachedTables() {
+	for _, t := range cachedTables {
 		for _, at := range m.byTable[t] {
 			if row := &m.rows[at]; !row.isNew {
 				k := []byte(row.key)

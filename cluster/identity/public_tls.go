@@ -25,7 +25,7 @@ func (c *Credentials) ConsoleServerTLS(getCertificate func(*tls.ClientHelloInfo)
 func (c *Credentials) webServerTLS(getCertificate func(*tls.ClientHelloInfo) (*tls.Certificate, error), clientAuth tls.ClientAuthType, admit Admit) *tls.Config {
 	cfg := c.serverTLS(nil)
 	cfg.MinVersion = tls.VersionTLS12
-	cfg.CipherSuites = publicCipherSuites()
+	cfg.CipherSuites = publicCipherSuites
 	cfg.ClientAuth = clientAuth
 	cfg.NextProtos = []string{http2Protocol, "http/1.1"}
 	cfg.DynamicRecordSizingDisabled = true // answers are short and of no use before they are whole
@@ -48,11 +48,9 @@ func (c *Credentials) webServerTLS(getCertificate func(*tls.ClientHelloInfo) (*t
 }
 
 // publicCipherSuites are those of TLS 1.2; those of TLS 1.3 are all good and not configurable.
-func publicCipherSuites() []uint16 {
-	return []uint16{
-		tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,
-		tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,
-		tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,
-		tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,
-	}
+var publicCipherSuites = []uint16{
+	tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,
+	tls.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384,
+	tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,
+	tls.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,
 }

@@ -58,7 +58,7 @@ func (c *Credentials) RegistrarServerTLS(getCertificate func(*tls.ClientHelloInf
 		cfg.GetCertificate = getCertificate
 	}
 	cfg.MinVersion = tls.VersionTLS12
-	cfg.CipherSuites = publicCipherSuites()
+	cfg.CipherSuites = publicCipherSuites
 	return c.following(cfg)
 }
 

@@ -15,14 +15,12 @@ type transferVerb struct {
 	short, long string
 }
 
-func transferVerbs() []transferVerb {
-	return []transferVerb{
-		{eppxml.TransferRequest, "Ask for a transfer", "Asks for the transfer of an object of another registrar, with the transfer code (authInfo) that its registrant gave you."},
-		{eppxml.TransferQuery, "Show the state of a transfer", "Shows the state of the latest transfer of an object. Both registrars see it; others need --auth."},
-		{eppxml.TransferApprove, "Approve a transfer", "Approves the transfer of an object of yours to the registrar that asked for it."},
-		{eppxml.TransferReject, "Reject a transfer", "Rejects the transfer of an object of yours that another registrar asked for."},
-		{eppxml.TransferCancel, "Cancel a transfer", "Cancels a transfer that you asked for."},
-	}
+var transferVerbs = []transferVerb{
+	{eppxml.TransferRequest, "Ask for a transfer", "Asks for the transfer of an object of another registrar, with the transfer code (authInfo) that its registrant gave you."},
+	{eppxml.TransferQuery, "Show the state of a transfer", "Shows the state of the latest transfer of an object. Both registrars see it; others need --auth."},
+	{eppxml.TransferApprove, "Approve a transfer", "Approves the transfer of an object of yours to the registrar that asked for it."},
+	{eppxml.TransferReject, "Reject a transfer", "Rejects the transfer of an object of yours that another registrar asked for."},
+	{eppxml.TransferCancel, "Cancel a transfer", "Cancels a transfer that you asked for."},
 }
 
 func newEPPTransferCommand(a *cli.App, flags *eppFlags) *cobra.Command {
@@ -33,7 +31,7 @@ Without an answer the registry approves after the time that the TLD's policy set
 		Example: `  cadastre epp --dev /tmp/cadastre -r registrar-b transfer request domain demo.example --auth SECRET --period 1y
   cadastre epp transfer approve domain demo.example`,
 	}
-	for _, verb := range transferVerbs() {
+	for _, verb := range transferVerbs {
 		group.AddCommand(newEPPTransferVerb(a, flags, verb))
 	}
 	return group

@@ -29,35 +29,33 @@ type statusObject struct {
 }
 
 // statusObjects are the kinds, a group of verbs each.
-func statusObjects() []statusObject {
-	return []statusObject{
-		{registry.KindDomain, "NAME", "example.example", func(key string, c *statusChange) *fsmpb.Command {
-			return &fsmpb.Command{Reason: c.reason, Body: &fsmpb.Command_DomainServerUpdate{DomainServerUpdate: &fsmpb.DomainServerUpdate{
-				Name: key, AddStatuses: c.add, RemoveStatuses: c.remove, Case: c.about(),
-			}}}
-		}},
-		{registry.KindHost, "NAME", "ns1.example.example", func(key string, c *statusChange) *fsmpb.Command {
-			return &fsmpb.Command{Reason: c.reason, Body: &fsmpb.Command_HostServerUpdate{HostServerUpdate: &fsmpb.HostServerUpdate{
-				Name: key, AddStatuses: c.add, RemoveStatuses: c.remove, Case: c.about(),
-			}}}
-		}},
-		{registry.KindContact, "ID", "sh8013", func(key string, c *statusChange) *fsmpb.Command {
-			return &fsmpb.Command{Reason: c.reason, Body: &fsmpb.Command_ContactServerUpdate{ContactServerUpdate: &fsmpb.ContactServerUpdate{
-				Id: key, AddStatuses: c.add, RemoveStatuses: c.remove, Case: c.about(),
-			}}}
-		}},
-		{registry.KindOrg, "ID", "res1523", func(key string, c *statusChange) *fsmpb.Command {
-			return &fsmpb.Command{Reason: c.reason, Body: &fsmpb.Command_OrgServerUpdate{OrgServerUpdate: &fsmpb.OrgServerUpdate{
-				Id: key, AddStatuses: c.add, RemoveStatuses: c.remove, Case: c.about(),
-			}}}
-		}},
-	}
+var statusObjects = []statusObject{
+	{registry.KindDomain, "NAME", "example.example", func(key string, c *statusChange) *fsmpb.Command {
+		return &fsmpb.Command{Reason: c.reason, Body: &fsmpb.Command_DomainServerUpdate{DomainServerUpdate: &fsmpb.DomainServerUpdate{
+			Name: key, AddStatuses: c.add, RemoveStatuses: c.remove, Case: c.about(),
+		}}}
+	}},
+	{registry.KindHost, "NAME", "ns1.example.example", func(key string, c *statusChange) *fsmpb.Command {
+		return &fsmpb.Command{Reason: c.reason, Body: &fsmpb.Command_HostServerUpdate{HostServerUpdate: &fsmpb.HostServerUpdate{
+			Name: key, AddStatuses: c.add, RemoveStatuses: c.remove, Case: c.about(),
+		}}}
+	}},
+	{registry.KindContact, "ID", "sh8013", func(key string, c *statusChange) *fsmpb.Command {
+		return &fsmpb.Command{Reason: c.reason, Body: &fsmpb.Command_ContactServerUpdate{ContactServerUpdate: &fsmpb.ContactServerUpdate{
+			Id: key, AddStatuses: c.add, RemoveStatuses: c.remove, Case: c.about(),
+		}}}
+	}},
+	{registry.KindOrg, "ID", "res1523", func(key string, c *statusChange) *fsmpb.Command {
+		return &fsmpb.Command{Reason: c.reason, Body: &fsmpb.Command_OrgServerUpdate{OrgServerUpdate: &fsmpb.OrgServerUpdate{
+			Id: key, AddStatuses: c.add, RemoveStatuses: c.remove, Case: c.about(),
+		}}}
+	}},
 }
 
 // NewObjectCommands returns the groups of verbs by which operators act on registrars' objects.
 func NewObjectCommands(a *cli.App) []*cobra.Command {
 	var groups []*cobra.Command
-	for _, object := range statusObjects() {
+	for _, object := range statusObjects {
 		flags := &cli.ConnFlags{}
 		group := &cobra.Command{
 			Use:     object.kind.String(),

@@ -26,7 +26,7 @@ the names. Registrars get a message for each decision.`,
 	}
 	flags.AddFlags(cmd)
 	cmd.AddCommand(newLaunchApplicationsCommand(a, flags))
-	for _, verb := range launchVerbs() {
+	for _, verb := range launchVerbs {
 		cmd.AddCommand(newLaunchDecideCommand(a, flags, verb))
 	}
 	return cmd
@@ -126,15 +126,13 @@ type launchVerb struct {
 	status           registry.ApplicationStatus
 }
 
-func launchVerbs() []launchVerb {
-	return []launchVerb{
-		{"validate", "Accept the proof of applications", "Accepts the proof that came with applications. They can then be allocated.", registry.ApplicationValidated},
-		{"invalidate", "Refuse the proof of applications", "Refuses the proof that came with applications, and gives the price back. This is final.", registry.ApplicationInvalid},
-		{"pend", "Mark applications as waiting for allocation", "Marks applications as waiting until the registry allocates the names, such as after an auction.", registry.ApplicationPendingAllocation},
-		{"hold", "Put applications into a status of your own", "Puts applications into a custom status with the name given by --as.", registry.ApplicationCustom},
-		{"allocate", "Register the names that are applied for", "Registers the names of applications for their registrars, who pay now. Only one of several applications for a name can be allocated.", registry.ApplicationAllocated},
-		{"reject", "Reject applications", "Rejects applications and gives the price back. This is final.", registry.ApplicationRejected},
-	}
+var launchVerbs = []launchVerb{
+	{"validate", "Accept the proof of applications", "Accepts the proof that came with applications. They can then be allocated.", registry.ApplicationValidated},
+	{"invalidate", "Refuse the proof of applications", "Refuses the proof that came with applications, and gives the price back. This is final.", registry.ApplicationInvalid},
+	{"pend", "Mark applications as waiting for allocation", "Marks applications as waiting until the registry allocates the names, such as after an auction.", registry.ApplicationPendingAllocation},
+	{"hold", "Put applications into a status of your own", "Puts applications into a custom status with the name given by --as.", registry.ApplicationCustom},
+	{"allocate", "Register the names that are applied for", "Registers the names of applications for their registrars, who pay now. Only one of several applications for a name can be allocated.", registry.ApplicationAllocated},
+	{"reject", "Reject applications", "Rejects applications and gives the price back. This is final.", registry.ApplicationRejected},
 }
 
 func newLaunchDecideCommand(a *cli.App, flags *cli.ConnFlags, verb launchVerb) *cobra.Command {
