@@ -18,7 +18,7 @@ const (
 	maxAuditLimit     = 10000
 )
 
-// Audit tells who changed what, the latest changes that fit the request.
+// Audit returns the latest changes that match the request, with their authors.
 func (s *Service) Audit(ctx context.Context, req *clusterpb.AuditRequest) (*clusterpb.AuditResponse, error) {
 	limit := int(req.GetLimit())
 	if limit == 0 {

@@ -10,7 +10,7 @@ import (
 	"cadastre/store"
 )
 
-// caseNamesPage is how many names of a case one answer has.
+// caseNamesPage is the number of a case's names in one response.
 const caseNamesPage = 1000
 
 // ListCases lists all cases, by id.

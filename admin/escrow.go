@@ -24,15 +24,17 @@ import (
 )
 
 const (
-	// maxDeposits bounds the deposits written at a time: each keeps a core busy, and old versions of rows on disk.
+	// maxDeposits bounds the deposits written at a time: each keeps a core busy, and old versions
+	// of rows on disk.
 	maxDeposits = 2
-	// maxDepositTime bounds one: ten million names take some ten minutes, and their way to the reader more.
+	// maxDepositTime bounds one: ten million names take some ten minutes, and their way to the
+	// reader more.
 	maxDepositTime = 2 * time.Hour
 )
 
-// EscrowConfig says how a node makes deposits.
+// EscrowConfig configures how a node makes deposits.
 type EscrowConfig struct {
-	// Services is what its EPP server offers.
+	// Services describes the services of its EPP server.
 	Services escrow.Services
 	// Dir takes what does not fit into memory meanwhile.
 	Dir string

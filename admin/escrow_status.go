@@ -13,10 +13,11 @@ import (
 	"cadastre/store"
 )
 
-// recentDeposits are shown for each recipient where one TLD is asked for: a week, with its full deposit.
+// recentDeposits are shown for each recipient where one TLD is asked for: a week, with its full
+// deposit.
 const recentDeposits = 7
 
-// EscrowStatus says how the deposits go.
+// EscrowStatus returns the status of the deposits.
 func (s *Service) EscrowStatus(ctx context.Context, req *clusterpb.EscrowStatusRequest) (*clusterpb.EscrowStatusResponse, error) {
 	out := &clusterpb.EscrowStatusResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {

@@ -9,7 +9,7 @@ import (
 	"cadastre/store"
 )
 
-// ExplainName tells what decides whether a name resolves.
+// ExplainName returns the data that decide whether a name resolves.
 func (s *Service) ExplainName(ctx context.Context, req *clusterpb.ExplainNameRequest) (*clusterpb.ExplainNameResponse, error) {
 	name, err := registry.ParseDomainName(req.GetName())
 	if err != nil {

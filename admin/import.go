@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// checkImports says what would become of objects. Nothing of them gets into the log.
+// checkImports returns the outcome that importing the objects would have. Nothing of them gets into
+// the log.
 func (s *Service) checkImports(ctx context.Context, req *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
 	for _, c := range req.GetCommands() {
 		if c.GetObjectImport() == nil {

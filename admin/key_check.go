@@ -10,8 +10,9 @@ import (
 	"cadastre/store"
 )
 
-// requireKeepers refuses to begin signing a zone while a voter says that it cannot keep keys: with that one as leader the zone
-// would stand still, and names would be charged that nobody can look up. The state machine cannot know what nodes have.
+// requireKeepers refuses to begin signing a zone while a voter says that it cannot keep keys: with
+// that one as leader the zone would stand still, and names would be charged that nobody can look
+// up. The state machine cannot know what nodes have.
 func (s *Service) requireKeepers(ctx context.Context, put *fsmpb.TLDPut) error {
 	if registry.Denial(put.GetPolicy().GetSigning().GetDenial()) == registry.DenialNone {
 		return nil

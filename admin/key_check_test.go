@@ -9,8 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// TestSigningNeedsVotersThatKeepKeys: a zone does not begin to be signed while a voter has no seal key; one that is signed
-// already can still be changed.
+// TestSigningNeedsVotersThatKeepKeys: a zone does not begin to be signed while a voter has no seal
+// key; one that is signed already can still be changed.
 func TestSigningNeedsVotersThatKeepKeys(t *testing.T) {
 	c := startServing(t, "n1", "n1", "n2", "n3")
 	service := c.nodes["n1"].service

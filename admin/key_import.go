@@ -16,8 +16,9 @@ import (
 	"cadastre/zone/dnssec"
 )
 
-// KeyImport takes over keys of another signer. Their private halves are sealed on this voter, from which the others fetch them. They never
-// come near the log: what a second person approves is the command, not this call.
+// KeyImport takes over keys of another signer. Their private keys are sealed on this voter, from
+// which the others fetch them. They never come near the log: what a second person approves is the
+// command, not this call.
 func (s *Service) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest) (*clusterpb.KeyImportResponse, error) {
 	if err := cluster.CheckReason(req.GetReason()); err != nil {
 		return nil, err
@@ -59,8 +60,8 @@ func (s *Service) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest
 	return out, nil
 }
 
-// importedKeys gives the keys of a request their roles and ids. One that the zone has stays as it is, so that a private half that was lost
-// comes back to it.
+// importedKeys gives the keys of a request their roles and ids. One that the zone has stays as it
+// is, so that a private key that was lost comes back to it.
 func importedKeys(zone *dnssec.Situation, req *clusterpb.KeyImportRequest) ([]registry.ZoneKey, *fsmpb.ZoneKeyImport) {
 	var keys []registry.ZoneKey
 	body := &fsmpb.ZoneKeyImport{Tld: string(zone.TLD.Name), Replace: req.GetReplace()}
@@ -89,7 +90,8 @@ func importedKeys(zone *dnssec.Situation, req *clusterpb.KeyImportRequest) ([]re
 	return keys, body
 }
 
-// sealImported keeps the private halves on this node, and returns the keys of those that the state does not know yet.
+// sealImported keeps the private keys on this node, and returns the keys of those that the state
+// does not know yet.
 func (s *Service) sealImported(keys []registry.ZoneKey, pairs []*clusterpb.KeyPair) (sealed []*registry.ZoneKey, err error) {
 	for i, pair := range pairs {
 		private := pair.GetPrivateKey()

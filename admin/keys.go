@@ -91,7 +91,7 @@ func (s *Service) makeKey(ctx context.Context, tld *registry.TLD, role registry.
 	return nil, err
 }
 
-// requireCustody says whether this node may keep private halves.
+// requireCustody reports whether this node may keep private keys.
 func (s *Service) requireCustody() error {
 	now, err := s.custodian.ReadCustody()
 	switch {

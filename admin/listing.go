@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	// maxLists bounds the lists at a time: each keeps old versions of rows on disk and a processor busy.
+	// maxLists bounds the lists at a time: each keeps old versions of rows on disk and a processor
+	// busy.
 	maxLists = 4
 	// maxListTime bounds one list, as that of an export of a zone.
 	maxListTime = maxZoneExportTime
@@ -61,7 +62,8 @@ func (s *Service) CountDomains(ctx context.Context, req *clusterpb.CountDomainsR
 	return out, err
 }
 
-// overRegister runs fn, which may take minutes, over one state that holds everything acknowledged before the call.
+// overRegister runs fn, which may take minutes, over one state that holds everything acknowledged
+// before the call.
 func (s *Service) overRegister(ctx context.Context, fn func(ctx context.Context, tx *store.ReadTx) error) error {
 	select {
 	case s.lists <- struct{}{}:

@@ -11,7 +11,8 @@ import (
 	"cadastre/zone/dnssec"
 )
 
-// Overview tells how the registry is, from this node's state and what the others said a moment ago. It needs no leader.
+// Overview returns the registry's status, from this node's state and the latest replies of the
+// others. It needs no leader.
 func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) (*clusterpb.OverviewResponse, error) {
 	leaderID, _ := s.raft.Leader()
 	asked, err := s.surveys.current(ctx, leaderID)

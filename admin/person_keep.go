@@ -10,9 +10,9 @@ import (
 	"cadastre/store"
 )
 
-// completePerson fills a PersonSet with the parts that the person is to keep, and returns the person
-// as the command then has it. The command always says everything, so that a second person sees all of
-// it. Without keep it returns nil.
+// completePerson fills a PersonSet with the parts that the person is to keep, and returns the
+// person as the command then has it. The command always says everything, so that a second person
+// sees all of it. Without keep it returns nil.
 func (s *Service) completePerson(ctx context.Context, set *fsmpb.PersonSet, keep *clusterpb.KeptOfPerson) (*clusterpb.Person, error) {
 	if set == nil || keep == nil {
 		return nil, nil

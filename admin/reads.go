@@ -91,8 +91,8 @@ func (s *Service) ClockGet(ctx context.Context, _ *clusterpb.ClockGetRequest) (*
 	return out, err
 }
 
-// WaitSettled waits until this node's state has nothing due and nothing unpublished. It ends with an error if a zone cannot be
-// published without an operator.
+// WaitSettled waits until this node's state has nothing due and nothing unpublished. It ends with
+// an error if a zone cannot be published without an operator.
 func (s *Service) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledRequest) (*clusterpb.WaitSettledResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, maxSettleWait)
 	defer cancel()

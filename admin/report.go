@@ -20,13 +20,14 @@ import (
 )
 
 const (
-	// maxReports bounds the reports of TLDs that are made at a time: that of transactions reads the history of every name.
+	// maxReports bounds the reports of TLDs that are made at a time: that of transactions reads the
+	// history of every name.
 	maxReports = 2
 	// maxReportTime bounds one, with its wait for a turn.
 	maxReportTime = time.Hour
 )
 
-// ReportConfig says how a node delivers reports.
+// ReportConfig configures how a node counts for reports and delivers them.
 type ReportConfig struct {
 	// Deliver hands a report to ICANN; nil: the node sends none.
 	Deliver func(ctx context.Context, r *report.Request, content []byte) error
@@ -105,7 +106,8 @@ func (s *Service) reportRequest(ctx context.Context, req *clusterpb.ReportReques
 	return r, summary, err
 }
 
-// writeReport writes a report with the latest counts, and returns the nodes that did not give theirs.
+// writeReport writes a report with the latest counts, and returns the nodes that did not give
+// theirs.
 func (s *Service) writeReport(ctx context.Context, r *report.Request, w io.Writer) (silent []string, err error) {
 	limit := maxReportTime
 	if r.Kind == report.AccountStatement {

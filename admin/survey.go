@@ -16,17 +16,20 @@ import (
 )
 
 const (
-	// surveyInterval is how often a node with a console asks the others unasked, so that it has the last figures of one that fails.
+	// surveyInterval is how often a node with a console asks the others unasked, so that it has the
+	// last figures of one that fails.
 	surveyInterval = 10 * time.Second
-	// surveyFresh is how long answers serve again: many viewers cost the other nodes no more than one.
+	// surveyFresh is how long replies are reused, so that many viewers cost the other nodes no more
+	// than one.
 	surveyFresh = time.Second
-	// surveyPatience is how long a page waits for new answers while it has older ones. Far and dead nodes take longer.
+	// surveyPatience is how long a page waits for new answers while it has older ones. Far and dead
+	// nodes take longer.
 	surveyPatience = 20 * time.Millisecond
 	// surveyStale is the age from which on it waits for them however long they take.
 	surveyStale = 2 * surveyInterval
 )
 
-// survey is what all nodes said at one time. It is not changed once it is made.
+// survey holds the replies of all nodes at one time. It is not changed once it is made.
 type survey struct {
 	at      time.Time
 	members *clusterpb.MembersResponse
@@ -81,7 +84,8 @@ func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error)
 	return last, nil
 }
 
-// KeepSurveying asks all nodes whenever Overview wants it, and with regularly also unasked, until ctx ends.
+// KeepSurveying asks all nodes whenever Overview wants it, and with regularly also unasked, until
+// ctx ends.
 func (s *Service) KeepSurveying(ctx context.Context, regularly bool) error {
 	var due <-chan time.Time
 	if regularly {
@@ -166,7 +170,8 @@ func hourOf(hours []*clusterpb.NodeHour, nodeID string) *clusterpb.NodeHour {
 	return nil
 }
 
-// hourAfter is what is known of a member now: what it told, or else what it told last. That it fell silent, or is back, is an event.
+// hourAfter returns a member's latest statistics: those that it just reported, or else the previous
+// ones. That it fell silent, or is back, is an event.
 func (s *Service) hourAfter(before *survey, m *clusterpb.Member, told *clusterpb.NodeHour, now time.Time) *clusterpb.NodeHour {
 	var last *clusterpb.NodeHour
 	if before != nil {

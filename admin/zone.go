@@ -102,8 +102,8 @@ func (e *zoneExport) flush(done bool) {
 	e.buf = nil // the message may still be on its way
 }
 
-// ZoneImport commits imports, each for itself: some may be refused and others not. When it returns an error, some may be
-// done; they can all be sent again.
+// ZoneImport commits imports, each for itself: some may be refused and others not. When it returns
+// an error, some may be done; they can all be sent again.
 func (s *Service) ZoneImport(ctx context.Context, req *clusterpb.ZoneImportRequest) (*clusterpb.ZoneImportResponse, error) {
 	if n := len(req.GetCommands()); n > maxImportCommands {
 		return nil, cluster.Refuse(registry.CodeParameterRange, "commands", fmt.Sprint(n), fmt.Sprintf("one call imports at most %d objects", maxImportCommands))

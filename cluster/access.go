@@ -278,8 +278,8 @@ func mayPropose(command *fsmpb.Command) error {
 	return Refuse(registry.CodeAuthorization, "command", "", "this command is not accepted from another node")
 }
 
-// CheckExecutable says whether an operator may have the command done by Execute. The others
-// have calls of their own, or are not an operator's.
+// CheckExecutable reports whether an operator may have the command done by Execute. The others have
+// calls of their own, or are not an operator's.
 func CheckExecutable(command *fsmpb.Command) error {
 	if !fsm.MayExecute(command) {
 		return Refuse(registry.CodeAuthorization, "command", "", "this is not an operator's command")

@@ -23,7 +23,8 @@ const (
 	maxActivityBatches = 16
 )
 
-// CarryActivity has ticks carry the counts of all nodes into the state, until ctx is done. It is the leader's work.
+// CarryActivity has ticks carry the counts of all nodes into the state, until ctx is done. It is
+// the leader's work.
 func (s *Server) CarryActivity(ctx context.Context) {
 	for pause.For(ctx, activityInterval) == nil {
 		if _, err := s.gatherActivityHere(ctx); err != nil && ctx.Err() == nil {
@@ -105,7 +106,8 @@ func (s *Server) carryActivityOf(ctx context.Context, nodeID string) (err error)
 	return Refuse(registry.CodeOverloaded, "node", nodeID, "it has more counts than are taken at a time")
 }
 
-// activityTick copies what is known of a batch: a node speaks for itself alone, and brings no unknown fields into the log.
+// activityTick copies what is known of a batch: a node speaks for itself alone, and brings no
+// unknown fields into the log.
 func activityTick(nodeID string, offered *fsmpb.ActivityBatch) *fsmpb.Command {
 	batch := &fsmpb.ActivityBatch{NodeId: nodeID, Number: offered.GetNumber()}
 	for _, c := range offered.GetCounts() {
@@ -130,7 +132,8 @@ func (s *Server) askCounts(ctx context.Context, nodeID string) (*clusterpb.Activ
 	return client.Activity(ctx, &clusterpb.ActivityRequest{})
 }
 
-// Activity offers this node's next batch of counts. Whoever asks takes nothing away: only the state says that a batch has arrived.
+// Activity offers this node's next batch of counts. Whoever asks takes nothing away: only the state
+// says that a batch has arrived.
 func (s *peerService) Activity(ctx context.Context, _ *clusterpb.ActivityRequest) (*clusterpb.ActivityResponse, error) {
 	return s.countsHere(ctx)
 }

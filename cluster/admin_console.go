@@ -13,7 +13,8 @@ import (
 	"cadastre/registry"
 )
 
-// Identify says which person has a certificate that TLS has verified, as the command that opens a session for that one.
+// Identify returns the person who owns a certificate that TLS has verified, as the command that
+// opens a session for that person.
 func (s *Server) Identify(ctx context.Context, cert *x509.Certificate) (*fsmpb.SessionOpen, error) {
 	if !s.creds.TrustsClient(cert) {
 		return nil, Refuse(registry.CodeAuthentication, "certificate", "", "the certificate has expired, or its CA is no longer trusted")
@@ -32,7 +33,8 @@ func (s *Server) Identify(ctx context.Context, cert *x509.Certificate) (*fsmpb.S
 	return open, nil
 }
 
-// ConsoleTicket makes what lets the holder of the calling certificate into the console, once; the state keeps only its hash.
+// ConsoleTicket makes what lets the holder of the calling certificate into the console, once; the
+// state keeps only its hash.
 func (s *AdminService) ConsoleTicket(ctx context.Context, _ *clusterpb.ConsoleTicketRequest) (*clusterpb.ConsoleTicketResponse, error) {
 	cert, err := callerCertificate(ctx)
 	if err != nil {
@@ -56,7 +58,8 @@ func (s *AdminService) ConsoleTicket(ctx context.Context, _ *clusterpb.ConsoleTi
 	return &clusterpb.ConsoleTicketResponse{Ticket: ticket, BaseUrl: s.consoleURL, Name: open.GetName()}, fsm.ResultError(result)
 }
 
-// isAboutLogins says whether it is one of the commands by which every node's console keeps its sessions.
+// isAboutLogins reports whether it is one of the commands by which every node's console keeps its
+// sessions.
 func isAboutLogins(command *fsmpb.Command) bool {
 	return command.GetSessionOpen() != nil || command.GetSessionUse() != nil || command.GetLoginRefuse() != nil
 }

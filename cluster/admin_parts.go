@@ -21,8 +21,8 @@ import (
 // client's side.
 
 const (
-	// PartBytes is the size of a part of an answer, and of the rows in a chunk of a stream. It leaves
-	// room below MaxMessageBytes for the row that exceeds it.
+	// PartBytes is the size of a part of an answer, and of the rows in a chunk of a stream. It
+	// leaves room below MaxMessageBytes for the row that exceeds it.
 	PartBytes = MaxMessageBytes / 4
 	// maxAnswerBytes bounds the memory that a client gives one answer: some million rows.
 	maxAnswerBytes = 1 << 30

@@ -20,10 +20,11 @@ import (
 	"cadastre/store"
 )
 
-// Commands wait for a second person in the state, where they are applied. Calls that do more than one command wait as their requests, and are made by
-// the node that is told of the approval.
+// Commands wait for a second person in the state, where they are applied. Calls that do more than
+// one command wait as their requests, and are made by the node that is told of the approval.
 
-// UrgentKey is the metadata by which a client says that what it asks for cannot wait for a second person.
+// UrgentKey is the metadata by which a client says that what it asks for cannot wait for a second
+// person.
 const UrgentKey = "cadastre-urgent"
 
 // approvedKey is the context key of a call that a second person has approved.
@@ -90,8 +91,8 @@ func (s *Server) requireSecond(ctx context.Context, method string, request any) 
 	return waitsForSecond(result.GetProposal())
 }
 
-// requireNoLockout refuses to propose a call that would shut its author out. Only now is the author's
-// certificate known.
+// requireNoLockout refuses to propose a call that would shut its author out. Only now is the
+// author's certificate known.
 func (s *Server) requireNoLockout(ctx context.Context, request any) error {
 	switch req := request.(type) {
 	case *clusterpb.RevokeOperatorRequest:
@@ -126,7 +127,8 @@ func waitsForSecond(number uint64) error {
 	return Refuse(registry.CodeSecondPerson, "proposal", fmt.Sprint(number), fmt.Sprintf("this takes a second person: cadastre approval approve %d", number))
 }
 
-// PendingError says that an operator's command waits for a second person, and is nil if it does not.
+// PendingError means that an operator's command waits for a second person, and is nil if it does
+// not.
 func PendingError(ctx context.Context, result *fsmpb.Result) error {
 	switch number := result.GetProposal(); {
 	case number == 0:
@@ -141,8 +143,8 @@ func PendingError(ctx context.Context, result *fsmpb.Result) error {
 	}
 }
 
-// DecideProposal approves or refuses what somebody else proposed. An approved call is made here; if it
-// fails, it can be approved again.
+// DecideProposal approves or refuses what somebody else proposed. An approved call is made here; if
+// it fails, it can be approved again.
 func (s *AdminService) DecideProposal(ctx context.Context, req *clusterpb.DecideProposalRequest) (*clusterpb.DecideProposalResponse, error) {
 	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err

@@ -11,14 +11,14 @@ import (
 	"cadastre/registry"
 )
 
-// refusedClones are the copies of nodes that this leader has kept from taking the originals' places, by node id: where
-// the latest asked to be reached.
+// refusedClones are the copies of nodes that this leader has kept from taking the originals'
+// places, by node id: where the latest asked to be reached.
 type refusedClones struct {
 	mu sync.Mutex
 	at map[string]string
 }
 
-// note says whether that is news: a copy asks every second.
+// note reports whether that is news: a copy asks every second.
 func (r *refusedClones) note(nodeID, address string) (isNew bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -46,8 +46,9 @@ func (r *refusedClones) list() (list []*clusterpb.RefusedClone) {
 	return list
 }
 
-// refuseClone refuses a node's new address while another run of the node answers at the one before: two machines have the
-// same certificate and data, and the one that is a member keeps its place. Programs that do not tell their run are believed.
+// refuseClone refuses a node's new address while another run of the node answers at the one before:
+// two machines have the same certificate and data, and the one that is a member keeps its place.
+// Programs that do not tell their run are believed.
 func (s *Server) refuseClone(ctx context.Context, node *registry.Node, address string) error {
 	if node.GRPCAddress == address || node.GRPCAddress == "" {
 		return nil

@@ -18,13 +18,15 @@ import (
 const (
 	// maxToldNodes bounds how many addresses one call may bring: more than a cluster has nodes.
 	maxToldNodes = 256
-	// findTimeout is how long a node is looked for where an operator says that it is: it may be starting, or busy.
+	// findTimeout is how long a node is looked for where an operator says that it is: it may be
+	// starting, or busy.
 	findTimeout = 5 * time.Second
 	findPause   = 200 * time.Millisecond
 )
 
-// ToldAddresses is where nodes are by an operator's word, for the time when nobody is where the state has them. It ends with
-// the process: once the nodes have found each other, the state learns their addresses from themselves.
+// ToldAddresses holds node addresses that an operator supplied, for when no node is at the address
+// in the state. It ends with the process: once the nodes have found each other, the state learns
+// their addresses from themselves.
 type ToldAddresses struct {
 	mu     sync.Mutex
 	byNode map[string]gossip.Hint
@@ -48,8 +50,9 @@ func (t *ToldAddresses) note(nodes []*clusterpb.NodeAddress) {
 	}
 }
 
-// FindPeers connects to the nodes where the operator says that they are, and has all of them know each other's addresses. One that
-// does not answer there, or is another, leaves everything as it was.
+// FindPeers connects to the nodes where the operator says that they are, and has all of them know
+// each other's addresses. One that does not answer there, or is another, leaves everything as it
+// was.
 func (s *AdminService) FindPeers(ctx context.Context, req *clusterpb.FindPeersRequest) (*clusterpb.FindPeersResponse, error) {
 	found := make([]*clusterpb.NodeAddress, len(req.GetPeers()))
 	if len(found) == 0 || len(found) > maxToldNodes {
@@ -110,7 +113,7 @@ func (s *Server) findPeer(ctx context.Context, peer *clusterpb.NodeAddress) (*cl
 	return &clusterpb.NodeAddress{NodeId: id, GrpcAddress: address, RaftAddress: told.GetRaftAddress()}, nil
 }
 
-// patiently calls until that succeeds, and returns the last error after findTimeout.
+// patiently calls until the call succeeds, and returns the last error after findTimeout.
 func patiently(ctx context.Context, call func(ctx context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, findTimeout)
 	defer cancel()
@@ -137,7 +140,8 @@ func (s *Server) introduce(ctx context.Context, peer *clusterpb.NodeAddress, all
 	return nil
 }
 
-// Meet takes another member's word for addresses: at each of them a certificate has to prove who is there.
+// Meet takes another member's word for addresses: at each of them a certificate has to prove who is
+// there.
 func (s *peerService) Meet(_ context.Context, req *clusterpb.MeetRequest) (*clusterpb.MeetResponse, error) {
 	if len(req.GetNodes()) > maxToldNodes+1 {
 		return nil, Refuse(registry.CodeParameterRange, "nodes", fmt.Sprint(len(req.GetNodes())), "too many nodes in one call")

@@ -102,7 +102,8 @@ func TestGossipRotationIsCutOffAnywhere(t *testing.T) {
 	}
 }
 
-// TestGossipKeyOfTheLeaderCounts: whoever has another key takes the leader's, and the leader keeps its own.
+// TestGossipKeyOfTheLeaderCounts: whoever has another key takes the leader's, and the leader keeps
+// its own.
 func TestGossipKeyOfTheLeaderCounts(t *testing.T) {
 	c, all := gossipCluster(t, "n1", "n2", "n3")
 	wrong := bytes.Repeat([]byte{9}, identity.GossipKeyBytes)

@@ -179,8 +179,8 @@ func (c *KeyCustodian) holders(ctx context.Context) (map[string][]string, int, e
 	return holders, len(now.Voters), nil
 }
 
-// AskHolders returns which of the nodes have which keys, by the key's id, and how many answered. One that does not answer
-// counts as having none.
+// AskHolders returns which of the nodes have which keys, by the key's id, and how many answered.
+// One that does not answer counts as having none.
 func (c *KeyCustodian) AskHolders(ctx context.Context, now *Custody, nodes []string) (holders map[string][]string, answered int) {
 	answers, errs := make([][]string, len(nodes)), make([]error, len(nodes))
 	var asking sync.WaitGroup
@@ -311,5 +311,5 @@ func (s *peerService) KeyHeld(context.Context, *clusterpb.KeyHeldRequest) (*clus
 	return &clusterpb.KeyHeldResponse{Ids: s.custodian.held(now.keys)}, nil
 }
 
-// keepsKeys says whether this node can keep private keys of zones.
+// keepsKeys reports whether this node can keep private keys of zones.
 func (c *KeyCustodian) keepsKeys() bool { return c.cfg.Keys != nil && c.cfg.Keys.Enabled() }

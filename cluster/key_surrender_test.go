@@ -65,7 +65,7 @@ func signedFakeCluster(t *testing.T, change func(tx *store.Tx)) (*fakeCluster, *
 	return c, key
 }
 
-// TestReplicaKeepsTheLastKey: the state calls n3 a replica, and it alone has the private half of
+// TestReplicaKeepsTheLastKey: the state calls n3 a replica, and it alone has the private part of
 // the active key. Its copy may go only when most voters say that they have theirs.
 func TestReplicaKeepsTheLastKey(t *testing.T) {
 	c, key := signedFakeCluster(t, func(tx *store.Tx) {
@@ -91,7 +91,7 @@ func TestReplicaKeepsTheLastKey(t *testing.T) {
 	clustertest.Eventually(t, "the replica gives up what all voters have", func() bool { return !round() })
 }
 
-// TestNodeWithTheLastKeyStaysVoter: of three voters only n3 has the private half.
+// TestNodeWithTheLastKeyStaysVoter: of three voters only n3 has the private key.
 func TestNodeWithTheLastKeyStaysVoter(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	c, key := signedFakeCluster(t, func(*store.Tx) {})

@@ -17,20 +17,23 @@ import (
 	"cadastre/store"
 )
 
-// LocalCaller is a person whom another part of this node has identified: of a registrar, or without one of staff.
+// LocalCaller is a person whom another part of this node has identified: of a registrar, or without
+// one of staff.
 type LocalCaller struct {
 	Registrar registry.RegistrarID
 	Name      string
 	// ReadsLocally has reads take this node's state as it is, and so need no leader.
 	ReadsLocally bool
 	IsUrgent     bool
-	// FirstRequest, if set, is the id of the first command that the calls propose; the others count on from it.
+	// FirstRequest, if set, is the id of the first command that the calls propose; the others count
+	// on from it.
 	FirstRequest *fsmpb.RequestID
-	// Seen is what the first command builds on, if anything.
+	// Seen is the version that the first command is based on, if any.
 	Seen *fsmpb.Seen
 }
 
-// LocalAdmin returns the Admin service without a connection. Calls pass the same gatekeeper as those of the command line.
+// LocalAdmin returns the Admin service without a connection. Calls pass the same gatekeeper as
+// those of the command line.
 func (s *Server) LocalAdmin(who LocalCaller) clusterpb.AdminClient {
 	return clusterpb.NewAdminClient(&localConn{LocalCaller: who, server: s})
 }
@@ -105,7 +108,8 @@ func (c *localConn) Invoke(ctx context.Context, method string, request, reply an
 	return Refuse(registry.CodeUnimplementedOption, "method", method, "there is no such call")
 }
 
-// NewStream makes a call that has one request and many answers. It runs until they are read or ctx ends.
+// NewStream makes a call that has one request and many answers. It runs until they are read or ctx
+// ends.
 func (c *localConn) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, _ ...grpc.CallOption) (grpc.ClientStream, error) {
 	if desc.ClientStreams {
 		return nil, Refuse(registry.CodeUnimplementedOption, "method", method, "this call needs a connection")

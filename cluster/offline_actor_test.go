@@ -8,7 +8,8 @@ import (
 	"cadastre/registry"
 )
 
-// TestNoNodeSpeaksForTheOfflineActor: this actor needs no role, so it must never arrive over the network.
+// TestNoNodeSpeaksForTheOfflineActor: this actor needs no role, so it must never arrive over the
+// network.
 func TestNoNodeSpeaksForTheOfflineActor(t *testing.T) {
 	err := mayPropose(&fsmpb.Command{
 		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OFFLINE, Id: "offline"},

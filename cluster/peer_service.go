@@ -208,7 +208,7 @@ func requireOwnSteps(nodeID string, commands []*fsmpb.Command) error {
 	return nil
 }
 
-// LastHour tells this node's figures and events.
+// LastHour returns this node's statistics and events.
 func (s *peerService) LastHour(context.Context, *clusterpb.LastHourRequest) (*clusterpb.NodeHour, error) {
 	return s.recorder.Hour(time.Now()), nil
 }

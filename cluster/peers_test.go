@@ -54,8 +54,8 @@ func (c *heldConn) Read(b []byte) (int, error) {
 }
 
 // TestCallersThatGiveUpLeaveTheConnection: calls are cancelled while the connection to a distant
-// node is being made, as those of a leader are once a majority has answered. The connection is
-// for all of them, so that the next call must find it and not begin anew.
+// node is being made, as those of a leader are once a majority has answered. The connection is for
+// all of them, so that the next call must find it and not start over.
 func TestCallersThatGiveUpLeaveTheConnection(t *testing.T) {
 	ca := clustertest.NewCA(t)
 	server := clustertest.Credentials(t, ca, identity.KindNode, "n2")

@@ -23,15 +23,15 @@ type Readmission struct {
 	known map[string]readmitted
 }
 
-// readmitted is what the others said of a node.
+// readmitted holds the other nodes' answer about a node.
 type readmitted struct {
 	askedAt time.Time
 	// memberAt is the index of a state that has the node as a member; 0: none has.
 	memberAt uint64
 }
 
-// isBack says whether a state that is newer than the local one has the node as a member. Once the
-// local state is as new, it counts again.
+// isBack reports whether a state that is newer than the local one has the node as a member. Once
+// the local state is as new, it counts again.
 func (r *Readmission) isBack(nodeID string) (bool, error) {
 	var (
 		applied uint64

@@ -18,7 +18,7 @@ const (
 	maxActivityBytes = 256 << 10
 )
 
-// RegistrarActivity tells another node what this one remembers of a registrar.
+// RegistrarActivity returns this node's record of a registrar's activity to another node.
 func (s *peerService) RegistrarActivity(_ context.Context, req *clusterpb.RegistrarActivityRequest) (*clusterpb.RegistrarActivityResponse, error) {
 	return s.activityHere(registry.RegistrarID(req.GetRegistrarId()))
 }
@@ -35,7 +35,8 @@ func (s *Server) activityHere(id registry.RegistrarID) (*clusterpb.RegistrarActi
 	return s.activity(id), nil
 }
 
-// ActivityOf asks every node what it remembers of a registrar. It needs no leader; who may know is the caller's to say.
+// ActivityOf asks every node what it remembers of a registrar. It needs no leader; who may know is
+// the caller's to say.
 func (s *Server) ActivityOf(ctx context.Context, id registry.RegistrarID) ([]*clusterpb.RegistrarActivityResponse, error) {
 	var nodes []registry.Node
 	err := s.store.View(func(tx *store.ReadTx) error {

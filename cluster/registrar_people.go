@@ -12,8 +12,9 @@ import (
 	"cadastre/store"
 )
 
-// peopleMethods are the calls that a registrar's people may make with their certificates, each with the roles of which one is needed; none:
-// judged where it is applied. They see what is their registrar's.
+// peopleMethods are the calls that a registrar's people may make with their certificates, each with
+// the roles of which one is needed; none: judged where it is applied. They see what is their
+// registrar's.
 func peopleMethods() map[string][]registry.PersonRole {
 	names := []registry.PersonRole{registry.TechnicalRole, registry.ManagerRole}
 	return map[string][]registry.PersonRole{

@@ -14,7 +14,8 @@ import (
 // maxRenewalBytes bounds a certificate or a request in PEM; one with a hundred hosts fits.
 const maxRenewalBytes = 32 << 10
 
-// RenewCertificate returns the request of any member, or gives it the certificate that the authority made of that.
+// RenewCertificate returns the request of any member, or gives it the certificate that the
+// authority made of that.
 func (s *AdminService) RenewCertificate(ctx context.Context, req *clusterpb.RenewCertificateRequest) (*clusterpb.RenewCertificateResponse, error) {
 	if err := CheckReason(req.GetReason()); err != nil {
 		return nil, err
@@ -46,7 +47,8 @@ func (s *Server) renewAt(ctx context.Context, req *clusterpb.RenewCertificateReq
 	return resp, clusterpb.ErrorFromStatus(err)
 }
 
-// RenewCertificate is safe to offer to any member: the request holds no secret, and only the authority can make what is accepted.
+// RenewCertificate is safe to offer to any member: the request holds no secret, and only the
+// authority can make what is accepted.
 func (s *peerService) RenewCertificate(ctx context.Context, req *clusterpb.RenewCertificateRequest) (*clusterpb.RenewCertificateResponse, error) {
 	switch size := len(req.GetCertificate()); {
 	case size == 0:
@@ -62,8 +64,8 @@ func (s *peerService) RenewCertificate(ctx context.Context, req *clusterpb.Renew
 	return &clusterpb.RenewCertificateResponse{}, nil
 }
 
-// putOnRecord has the audit log keep what an operator did beside the log. The deed is done and may be what brings a leader back, so
-// a failure here is only logged.
+// putOnRecord has the audit log keep what an operator did beside the log. The deed is done and may
+// be what brings a leader back, so a failure here is only logged.
 func (s *Server) putOnRecord(ctx context.Context, command *fsmpb.Command) {
 	s.onAdminAction()
 	command.Actor = CallerActor(ctx)

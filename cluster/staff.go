@@ -11,8 +11,9 @@ import (
 	"cadastre/store"
 )
 
-// What staff may call follows from the roles that the state gives them. Commands are judged where they are applied; here it is about calls that
-// only read, which all staff may make, and about those that do more than a command.
+// What staff may call follows from the roles that the state gives them. Commands are judged where
+// they are applied; here it is about calls that only read, which all staff may make, and about
+// those that do more than a command.
 
 // staffKey is the context key of the person who calls, where the state knows one.
 type staffKey struct{}
@@ -35,7 +36,7 @@ func (s *Server) staff(name string) (person *registry.Person, err error) {
 	return person, err
 }
 
-// admitStaff says whether an operator's roles allow the call.
+// admitStaff reports whether an operator's roles allow the call.
 func admitStaff(person *registry.Person, name, method string, needs registry.PersonRole) error {
 	switch {
 	case person == nil:
@@ -51,7 +52,8 @@ func admitStaff(person *registry.Person, name, method string, needs registry.Per
 	}
 }
 
-// methodsOfOneTLD are the calls whose requests say which TLD they are about, or that show nothing of any.
+// methodsOfOneTLD are the calls whose requests say which TLD they are about, or that show nothing
+// of any.
 var methodsOfOneTLD = []string{
 	clusterpb.Admin_Execute_FullMethodName, // judged where it is applied
 	clusterpb.Admin_ClockGet_FullMethodName,

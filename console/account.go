@@ -14,11 +14,14 @@ import (
 )
 
 const (
-	// bookStepRows is how many rows of the ledger are added up at a time: some milliseconds. A page takes up to bookPageSteps such steps.
+	// bookStepRows is the number of ledger rows added up in one step, which takes some
+	// milliseconds. A page takes up to bookPageSteps such steps.
 	bookStepRows, bookPageSteps = 5000, 20
-	// bookStepPause leaves most of a processor to the services while a long ledger is read after a start.
+	// bookStepPause leaves most of a processor to the services while a long ledger is read after a
+	// start.
 	bookStepPause, bookIdlePause = 10 * time.Millisecond, time.Second
-	// accountRows is how many entries, and accountTransfers how many transfers, a registrar's first page shows.
+	// accountRows is the number of entries, and accountTransfers the number of transfers, on a
+	// registrar's first page.
 	accountRows, accountTransfers = 16, 5
 )
 
@@ -50,7 +53,7 @@ func (v *visit) account(r *registry.Registrar) (*ledger.Account, error) {
 	return nil, &registry.Error{Code: registry.CodeUnavailable, Reason: "This node has just started and is still adding up the ledger. Reload in a moment"}
 }
 
-// accountView is what account.html shows.
+// accountView is the data for account.html.
 type accountView struct {
 	*registry.Registrar
 	Home string
@@ -138,7 +141,7 @@ func (page *accountView) readNames(v *visit, tx *store.ReadTx) (sum uint64) {
 	return sum
 }
 
-// accountSentences say how much there is and how long it lasts.
+// accountSentences returns the balance and how long it will last, as text.
 func (v *visit) accountSentences(r *registry.Registrar, a *ledger.Account) (title, how string) {
 	title, how = formatAmount(a.BalanceMinor)+" "+r.Currency, "Nothing was spent lately."
 	pace, left := a.PaceMinor(v.now), a.BalanceMinor+r.CreditLimit

@@ -15,7 +15,7 @@ import (
 const (
 	// maxAccountScan is after how many rows a search of an account stops, and offers to go on.
 	maxAccountScan = 100_000
-	// statementRows is how many entries a part of a statement has: some four sheets of A4.
+	// statementRows is the number of entries in one part of a statement: about four sheets of A4.
 	statementRows = 200
 )
 
@@ -71,7 +71,8 @@ func accountNameCell(name string, isLinked bool) cell {
 	return c
 }
 
-// seesChargedName is false for a name that was only applied for, is gone, or is another registrar's by now.
+// seesChargedName is false for a name that was only applied for, is gone, or is another registrar's
+// by now.
 func (v *visit) seesChargedName(tx *store.ReadTx, e *report.Entry) bool {
 	d, found := tx.Domain(registry.DomainName(e.Object))
 	return found && v.seesRegistrar(d.Sponsor)

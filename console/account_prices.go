@@ -10,7 +10,7 @@ import (
 	"cadastre/store"
 )
 
-// renewalDays is how far the list of coming renewals looks unless it is asked for more.
+// renewalDays is the default period of the list of upcoming renewals.
 const renewalDays = 60
 
 // dayFilter reads a field with a date; an empty one stands for fallback.

@@ -13,7 +13,7 @@ import (
 	"cadastre/store"
 )
 
-// statementView is what account_statement.html shows: a part of a month, which adds up by itself.
+// statementView is the data for account_statement.html: a part of a month, which adds up by itself.
 type statementView struct {
 	Registrar  *registry.Registrar
 	Month      monthSums

@@ -26,7 +26,7 @@ type shownProposal struct {
 	effects                 []difference
 	isUndecided, isOutdated bool
 	isBeingMade, mayDecide  bool
-	// agreed are those who approved so far, where a TLD asks for several.
+	// agreed lists the people who have approved so far, where a TLD requires several.
 	agreed []string
 }
 
@@ -70,7 +70,8 @@ func secretInWords(field string) string {
 	return keyInWords(field)
 }
 
-// obstacle says why the viewer cannot decide so, "" if nothing is in the way. The same is judged again where the decision is applied.
+// obstacle returns the reason why the viewer cannot make this decision, or "". The same is judged
+// again where the decision is applied.
 func (p *shownProposal) obstacle(v *visit, approves bool) string {
 	switch {
 	case !p.isUndecided:
@@ -90,7 +91,8 @@ func (p *shownProposal) obstacle(v *visit, approves bool) string {
 	}
 }
 
-// anew returns the form that proposes the same again, filled in; where there is none, the page of the object.
+// anew returns the form that proposes the same again, filled in; where there is none, the page of
+// the object.
 func (p *shownProposal) anew() string {
 	form, query := "", url.Values{"reason": {p.Reason}, "preview": {"1"}}
 	switch c := p.says.(type) {
@@ -155,7 +157,7 @@ func showProposal(v *visit) error {
 	return v.render("sections.html", h, []recordSection{{Title: fmt.Sprint("Proposal ", p.Number), Facts: facts}, {Title: "What it changes", Tables: []table{effects}}})
 }
 
-// ruleInWords says why a proposal waits.
+// ruleInWords returns the reason why a proposal waits.
 func ruleInWords(group registry.ApprovalGroup) string {
 	if group == registry.ApproveRegistration {
 		return "The TLD's policy, or the registrar's limit, requires manual review"

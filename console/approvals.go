@@ -57,7 +57,8 @@ func eachUndecided(tx *store.ReadTx, most int, fn func(*registry.Proposal)) {
 	}
 }
 
-// queueOf returns under which tab the viewer finds a proposal; "" is for those that the viewer can decide.
+// queueOf returns under which tab the viewer finds a proposal; "" is for those that the viewer can
+// decide.
 func (w *viewer) queueOf(tx *store.ReadTx, p *registry.Proposal) string {
 	switch {
 	case !isUndecided(tx, p):
@@ -81,7 +82,8 @@ func (w *viewer) countQueues(tx *store.ReadTx, most int) map[string]int {
 	return counts
 }
 
-// waitingProposals tells of those that are about the record, so that nobody proposes the same again or spoils them by a change.
+// waitingProposals describes the recent proposals that concern the record, so that nobody proposes
+// the same again or invalidates them by a change.
 func (p *recordPage) waitingProposals() (says phrase) {
 	if !p.v.isStaff() {
 		return nil
@@ -124,7 +126,7 @@ func listProposals(v *visit) (*list, error) {
 	})
 }
 
-// beginsAny says whether one of the texts begins with the search, in whichever case.
+// beginsAny reports whether one of the texts begins with the search, in whichever case.
 func beginsAny(search string, texts ...string) bool {
 	return slices.ContainsFunc(texts, func(s string) bool { return len(s) >= len(search) && strings.EqualFold(s[:len(search)], search) })
 }

@@ -17,7 +17,8 @@ var templateFiles embed.FS
 //go:embed assets
 var assetFiles embed.FS
 
-// assets are the files that pages load. Their addresses have a digest of all of them, so that browsers keep them until one changes.
+// assets are the files that pages load. Their addresses have a digest of all of them, so that
+// browsers keep them until one changes.
 type assets struct {
 	version string
 	files   map[string][]byte

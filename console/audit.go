@@ -43,7 +43,8 @@ func (v *visit) auditTabs() []link {
 
 var auditedKinds = []registry.ObjectKind{registry.KindDomain, registry.KindHost, registry.KindContact, registry.KindOrg, registry.KindRegistrar, registry.KindTLD, registry.KindCase}
 
-// kindOption has a kind of object as the command line names it, and in words. 0 stands for what changes no object.
+// kindOption has a kind of object as the command line names it, and in words. 0 stands for what
+// changes no object.
 func kindOption(kind registry.ObjectKind) option {
 	if kind == 0 {
 		return option{"cluster", "other"}
@@ -156,7 +157,8 @@ type auditReader struct {
 	registrar *registrarStep
 }
 
-// deedOf says what was done, or only proposed. A registrar is not told that it was for a case.
+// deedOf returns the cell that describes what was done or proposed. A registrar is not told that it
+// was for a case.
 func (a *auditReader) deedOf(c *store.Change) cell {
 	switch verb, step := fsm.VerbOf(&c.Cause), a.roleStepOf(c); {
 	case c.Proposal != 0 && verb == "approval_decide":
@@ -178,8 +180,9 @@ func (a *auditReader) deedOf(c *store.Change) cell {
 	}
 }
 
-// sees says whether the viewer sees the object as the change left it, or lost it by that change. A registrar cannot ask for who else made
-// it. Of changes to the registrar itself and to its people, managers see all and the others their own.
+// sees reports whether the viewer sees the object as the change left it, or lost it by that change.
+// A registrar cannot ask for who else made it. Of changes to the registrar itself and to its
+// people, managers see all and the others their own.
 func (a *auditReader) sees(c *store.Change, isActorAsked bool) bool {
 	w := a.v.viewer
 	if w.seesEverything() {

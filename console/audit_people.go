@@ -59,7 +59,8 @@ func (s *roleStep) deed() string {
 	return deed
 }
 
-// wayBack fills in the former roles. A removal ends the person's ways to log in for good: they are entered anew.
+// wayBack fills in the former roles. A removal ends the person's ways to log in for good: they are
+// entered again.
 func (s *roleStep) wayBack() wayBack {
 	switch {
 	case !s.isLatest:

@@ -12,14 +12,16 @@ import (
 	"cadastre/store"
 )
 
-// laterVersionsRead bounds how far a row of the audit log looks for later changes of the same thing.
+// laterVersionsRead bounds how far a row of the audit log looks for later changes of the same
+// thing.
 const laterVersionsRead = 30
 
 // registrarPart is something of a registrar that a form changes.
 type registrarPart struct {
 	label string
 	role  registry.PersonRole
-	// page has the form, below the registrar's address. field is "" where the former values cannot be filled in.
+	// page has the form, below the registrar's address. field is "" where the former values cannot
+	// be filled in.
 	page, field string
 	values      []string
 }
@@ -43,7 +45,8 @@ func registrarParts(r *registry.Registrar) []registrarPart {
 	return parts
 }
 
-// changedParts returns the parts in which two versions of a registrar differ, as they were before. A payment changes none.
+// changedParts returns the parts in which two versions of a registrar differ, as they were before.
+// A payment changes none.
 func changedParts(before, after *store.Version) (changed []registrarPart) {
 	now := registrarParts(after.Registrar())
 	for i, part := range registrarParts(before.Registrar()) {
@@ -54,7 +57,7 @@ func changedParts(before, after *store.Version) (changed []registrarPart) {
 	return changed
 }
 
-// registrarStep is what a change did to a registrar.
+// registrarStep is one change of a registrar.
 type registrarStep struct {
 	change    *store.Change
 	registrar *registry.Registrar
@@ -63,7 +66,8 @@ type registrarStep struct {
 	paidMinor []int64
 }
 
-// registrarStepOf reads the step once for both its deed and its way back: finding a payment in the ledger takes twenty look-ups.
+// registrarStepOf reads the step once for both its deed and its way back: finding a payment in the
+// ledger takes twenty look-ups.
 func (a *auditReader) registrarStepOf(c *store.Change) *registrarStep {
 	if c.Kind != registry.KindRegistrar || c.Deleted {
 		return nil
@@ -102,7 +106,8 @@ func (s *registrarStep) deed() string {
 	return strings.Join(deeds, ". ")
 }
 
-// wayBack fills in the form with the values from before, unless that would take back a later change too.
+// wayBack fills in the form with the values from before, unless that would take back a later change
+// too.
 func (s *registrarStep) wayBack(tx *store.ReadTx) wayBack {
 	r, changed, paid := s.registrar, s.changed, s.paidMinor
 	if s.isFirst {
@@ -131,7 +136,8 @@ func (s *registrarStep) wayBack(tx *store.ReadTx) wayBack {
 	return byForm(changed[0].role, addressWith(form, back))
 }
 
-// isChangedAgain says whether a later version changed one of the parts or, if there are none, booked another payment.
+// isChangedAgain reports whether a later version changed one of the parts or, if there are none,
+// booked another payment.
 func isChangedAgain(tx *store.ReadTx, c *store.Change, parts []registrarPart) (isAgain, isKnown bool) {
 	var later *store.Version
 	read := 0
@@ -148,7 +154,8 @@ func isChangedAgain(tx *store.ReadTx, c *store.Change, parts []registrarPart) (i
 	return isAgain, isKnown
 }
 
-// paymentsOf returns what an entry of the log paid into the registrar's account; a correction is negative.
+// paymentsOf returns what an entry of the log paid into the registrar's account; a correction is
+// negative.
 func paymentsOf(tx *store.ReadTx, r *registry.Registrar, index uint64) (amountsMinor []int64) {
 	for _, row := range tx.PostingsOf(index) {
 		switch account := store.RegistrarAccount(r.ID); {

@@ -14,9 +14,9 @@ import (
 // changedAgain stands where a link would take back a later change too.
 const changedAgain = "Changed again since"
 
-// wayBack is how a change is undone: by whom, and on which page. The zero value says that nobody can.
+// wayBack names who can undo a change, and on which page. The zero value says that nobody can.
 type wayBack struct {
-	// text is that of the link; without a role it says why there is none.
+	// text is the text of the link; without a role it explains why there is no link.
 	text    string
 	role    registry.PersonRole
 	address string
@@ -32,8 +32,8 @@ func byList(role registry.PersonRole, address, form string) wayBack {
 	return wayBack{text: "Go to the list", role: role, address: address, form: form}
 }
 
-// undoCell leads from a row of the audit log to where its change is undone, or says who can do that. Records, cases and policies have
-// their own past on their pages.
+// undoCell leads from a row of the audit log to where its change is undone, or says who can do
+// that. Records, cases and policies have their own past on their pages.
 func (a *auditReader) undoCell(c *store.Change) cell {
 	v, way := a.v, wayBackByCommand(c)
 	if step := a.registrarStepOf(c); step != nil {
@@ -59,7 +59,8 @@ func (a *auditReader) undoCell(c *store.Change) cell {
 	}
 }
 
-// hasLeft says whether the record is another registrar's by now, so that the viewer cannot open its page.
+// hasLeft reports whether the record is another registrar's by now, so that the viewer cannot open
+// its page.
 func (a *auditReader) hasLeft(c *store.Change) bool {
 	if a.v.isStaff() || c.Kind == 0 {
 		return false

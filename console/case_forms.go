@@ -51,7 +51,8 @@ func openCase(v *visit) (*change, error) {
 	}, nil
 }
 
-// lockForCase asks for the case beside the reason. Where that is an open one that changes what will happen, the preview comes again.
+// lockForCase asks for the case beside the reason. Where that is an open one that changes what will
+// happen, the preview comes again.
 func lockForCase(v *visit, r *record) *change {
 	fields := newCaseFields()
 	for i := range fields {
@@ -134,7 +135,7 @@ func (v *visit) caseOpening(id string, names []string) (open *fsmpb.CaseOpen, fl
 	return open, flags, err
 }
 
-// joiningCase says what becomes of a name that is added to a case.
+// joiningCase describes the effect of adding a name to a case.
 func joiningCase(tx *store.ReadTx, c *store.CaseFile, name registry.DomainName) difference {
 	if tld, isInside := tx.TLDOf(name); !isInside || name.Parent() != tld.Name {
 		return difference{What: string(name), Problem: "No domain of this registry can have this name"}

@@ -44,7 +44,7 @@ func caseTypeInWords(kind string) string {
 
 func caseTitle(c *store.CaseFile) string { return caseTypeInWords(c.Type) + " " + c.ID }
 
-// caseMeasures says what a case does to its names.
+// caseMeasures describes the measures that a case applies to its names.
 func caseMeasures(c *store.CaseFile) string {
 	if !c.ClosedAt.IsZero() {
 		return "Closed on " + formatDay(c.ClosedAt)

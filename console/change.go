@@ -14,38 +14,40 @@ import (
 // routineReason spares a registrar's people typing one for each order.
 const routineReason = "Ordered in the console"
 
-// change is a form that shows what it will do before it does it. Without fields to fill in first, or with ?preview=1, it opens with the
-// preview. The query, or a form of another page, fills in fields of the same names.
+// change is a form that shows what it will do before it does it. Without fields to fill in first,
+// or with ?preview=1, it opens with the preview. The query, or a form of another page, fills in
+// fields of the same names.
 type change struct {
 	Head   head
 	Fields []field
-	// Back is where it leads when it is done or given up.
+	// Back is the page to return to when the change is done or cancelled.
 	Back string
-	// About is the object that is changed, and Seen any text that stands for the version of what has no history. Whoever opened the form
-	// before either changed is told so.
+	// About is the object that is changed, and Seen any text that stands for the version of what
+	// has no history. Whoever opened the form before either changed is told so.
 	About registry.ROID
 	Seen  string
-	// Plan reads the form and the state, and changes nothing. It is called for the preview and again before the change, which is made only if
-	// the rows are the same. Its error is shown above the form.
+	// Plan reads the form and the state, and changes nothing. It is called for the preview and
+	// again before the change, which is made only if the rows are the same. Its error is shown
+	// above the form.
 	Plan func() (*plan, error)
 }
 
-// plan is what a change will do.
+// plan describes the effects of a change before it is made.
 type plan struct {
 	// Button names the deed: "Lock 214 names". Without one there is nothing to do.
 	Button string
 	Rows   []difference
-	// Notes say who is affected, from when, and what it costs.
+	// Notes describe who is affected, from when, and what it costs.
 	Notes []string
-	// Warnings say what may do harm.
+	// Warnings describe possible harm.
 	Warnings []string
 	// Template, if any, is executed with Data below the rows.
 	Template string
 	Data     any
 	// Lines do the same on the command line; see commandLine.
 	Lines []string
-	// Reason is offered as the reason, which everybody must give unless NoReason is set. A registrar's people are offered routineReason
-	// if it is empty.
+	// Reason is offered as the reason, which everybody must give unless NoReason is set. A
+	// registrar's people are offered routineReason if it is empty.
 	Reason   string
 	NoReason bool
 	// Dangerous has those who own a passkey confirm with it.
@@ -55,7 +57,8 @@ type plan struct {
 	// Commands are executed in turn, and then Done is said.
 	Commands []*fsmpb.Command
 	Done     string
-	// Do stands in the place of Commands. What it proposes through the visit, one after the other, is done once however often the form is sent.
+	// Do stands in the place of Commands. What it proposes through the visit, one after the other,
+	// is done once however often the form is sent.
 	Do func() (*outcome, error)
 }
 
@@ -64,11 +67,11 @@ type difference struct {
 	What, Before, After string
 	// Key gives the row a box that can be unticked: see visit.isTicked.
 	Key string
-	// Problem says why this one will be left out.
+	// Problem is the reason why this item will be left out.
 	Problem string
 }
 
-// outcome is what a change has done. With nothing but a sentence, that is said on the next page.
+// outcome is the result of a change. With nothing but a sentence, that is said on the next page.
 type outcome struct {
 	Sentence string
 	// Next stands in the place of the change's Back.
@@ -82,25 +85,26 @@ type outcome struct {
 	Data     any
 }
 
-// changePage is what change.html shows.
+// changePage is the data for change.html.
 type changePage struct {
 	Action, Back, Problem string
 	Early, Late           []field
 	Plan                  *plan
 	More                  template.HTML
-	// Version, Entries and Rows are digests of what the viewer has before the eyes; Once names the attempt.
+	// Version, Entries and Rows are digests of what the viewer has before the eyes; Once names the
+	// attempt.
 	Version, Entries, Rows, Once string
 	Unticked                     map[string]bool
 	// Passkey has the options for the passkey that confirms it, if one does.
 	Passkey string
-	// IsAsked says that there are fields to fill in before the preview.
+	// IsAsked is set if there are fields to fill in before the preview.
 	IsAsked, HasFile, IsUrgent bool
 }
 
 // isTicked says, within plan.Do, whether the row of the preview was left ticked.
 func (v *visit) isTicked(key string) bool { return slices.Contains(v.values("_tick"), key) }
 
-// isConfirmed says whether the button below a preview was pressed.
+// isConfirmed reports whether the button below a preview was pressed.
 func (v *visit) isConfirmed() bool { return v.r.PostForm.Has("_do") }
 
 // serveChange takes a change one step further.
@@ -146,7 +150,8 @@ func (v *visit) serveChange(describe func(*visit) (*change, error)) error {
 	return v.showOutcome(c.Head.Crumbs, done)
 }
 
-// openChange fills in the form. conflict says that somebody else has changed the object since the form was opened.
+// openChange fills in the form. conflict says that somebody else has changed the object since the
+// form was opened.
 func (v *visit) openChange(c *change) (page *changePage, conflict, err error) {
 	isShown := v.r.PostForm.Has("_version")
 	if !isShown {

@@ -13,7 +13,8 @@ import (
 	"cadastre/store"
 )
 
-// inStepEntries is how far a node may be behind and count as in step: the nodes do not answer at the same instant.
+// inStepEntries is how far a node may be behind and count as in step: the nodes do not answer at
+// the same instant.
 const inStepEntries = 1000
 
 func clusterRoutes() []route {
@@ -31,7 +32,8 @@ func clusterRoutes() []route {
 	}
 }
 
-// clusterState is what the nodes say. Its times are those of the machines, which a test registry's clock does not follow.
+// clusterState holds the nodes' reports about themselves. Its times are those of the machines,
+// which a test registry's clock does not follow.
 type clusterState struct {
 	health.Reading
 	hours []*clusterpb.NodeHour
@@ -54,12 +56,12 @@ func (v *visit) readCluster() (*clusterState, error) {
 
 func clusterCrumbs() []link { return []link{{Text: "Cluster", URL: "/cluster"}} }
 
-// clusterPage is what cluster.html shows.
+// clusterPage is the data for cluster.html.
 type clusterPage struct {
 	Unconfirmed, ToDo        []chore
 	Nodes, Zones, Duties     table
 	NodeActions, DutyActions []link
-	// HasOwnClock says that the registry's time is not that of the machines.
+	// HasOwnClock is set if the registry's time is not that of the machines.
 	HasOwnClock bool
 	Plots       []hourPlot
 	Events      []clusterEvent
@@ -95,7 +97,7 @@ func showCluster(v *visit) error {
 	return v.render("cluster.html", head{Title: c.headline(findings, v.isReadOnly), Tab: "Cluster", How: c.summary(), Live: true}, page)
 }
 
-// headline says what may still fail, or what has.
+// headline states how many more failures the cluster survives, or what has failed.
 func (c *clusterState) headline(findings []health.Finding, isReadOnly bool) string {
 	_, voters := c.Voters()
 	urgent := slices.IndexFunc(findings, func(f health.Finding) bool { return f.Urgency == health.Now && f.Topic != health.TopicVoters })
@@ -146,7 +148,7 @@ func (c *clusterState) behind(m *clusterpb.Member) uint64 {
 	return c.NewestIndex() - min(c.NewestIndex(), m.GetAppliedIndex())
 }
 
-// silence says for how long the member at a place has not been heard, if it ever was.
+// silence returns how long ago the member at an index was last heard from, if it ever was.
 func (c *clusterState) silence(place int) string {
 	if at := c.hours[place].GetHeardAtMs(); at != 0 {
 		return " for " + roughSpan(c.now.Sub(time.UnixMilli(at)))

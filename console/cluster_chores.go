@@ -13,7 +13,7 @@ import (
 // proposalsLookedAt bounds how many proposals of a queue /cluster reads.
 const proposalsLookedAt = 5000
 
-// chore is something worth doing, with the page or the advice for it.
+// chore is a task for an operator, with the page or the advice for it.
 type chore struct {
 	Class, Text, Advice string
 	Link                link
@@ -71,7 +71,8 @@ func mendingPage(f *health.Finding) link {
 	return link{}
 }
 
-// proposalChores tells what was done at once and is not confirmed, and what waits for a second person.
+// proposalChores returns tasks for the emergency changes that are not confirmed yet, and for the
+// proposals that wait for a second person.
 func proposalChores(tx *store.ReadTx) (unconfirmed, waiting []chore) {
 	counts, oldest := map[registry.ProposalState]int{}, map[registry.ProposalState]time.Duration{}
 	eachUndecided(tx, proposalsLookedAt, func(p *registry.Proposal) {

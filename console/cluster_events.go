@@ -11,13 +11,15 @@ import (
 )
 
 const (
-	// eventsInRail is how many events stand beside the plots, and how many more if they have letters.
+	// eventsInRail is the number of events beside the plots, and of further ones if they have
+	// letters.
 	eventsInRail = 7
 	// letterSpan is the time that a letter takes up in a plot: events that are closer share one.
 	letterSpan = 150 * time.Second
 )
 
-// clusterEvent is an event in words. One that may show in the figures has a letter, which marks it in the plots.
+// clusterEvent is an event in words. One that may show in the figures has a letter, which marks it
+// in the plots.
 type clusterEvent struct {
 	At                  time.Time
 	Clock, Letter, Text string

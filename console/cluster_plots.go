@@ -15,7 +15,7 @@ import (
 // The frame of a plot of the hour, as the template "hour plots" draws it.
 const (
 	hourPlotWidth, hourPlotTop, hourPlotBase = 268, 10, 94
-	// recentSteps is how far back a figure may lie to be given as the present one.
+	// recentSteps is the age, in steps, up to which a value is shown as the current one.
 	recentSteps = 4
 )
 

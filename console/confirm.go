@@ -23,11 +23,13 @@ import (
 )
 
 const (
-	// previewLifetime is shorter than the quarter of an hour for which the state keeps results, by which a repeated form is known.
+	// previewLifetime is shorter than the quarter of an hour for which the state keeps results, by
+	// which a repeated form is known.
 	previewLifetime = 12 * time.Minute
 	// changeTimeout bounds a change of many objects, which goes on when the browser leaves.
 	changeTimeout = 5 * time.Minute
-	// formOrigin stands in request ids where other commands have their node, and can be no node's name.
+	// formOrigin stands in request ids where other commands have their node, and can be no node's
+	// name.
 	formOrigin = "/console"
 )
 
@@ -139,7 +141,7 @@ func errReadOnly() error {
 	return &registry.Error{Code: registry.CodeUnavailable, Reason: "Not done: the cluster has no leader. Try again when it has one"}
 }
 
-// checkConfirmed says whether what would be done is what the viewer has seen and agreed to.
+// checkConfirmed reports whether what would be done is what the viewer has seen and agreed to.
 func (v *visit) checkConfirmed(page *changePage) error {
 	seconds, _, _ := strings.Cut(v.value("_once"), "-")
 	shownAt, _ := strconv.ParseInt(seconds, 10, 64) // what is no number is long ago
@@ -205,7 +207,8 @@ func (v *visit) executeAll(p *plan) (*outcome, error) {
 	return done, nil
 }
 
-// proposalOf returns the number of the proposal, if the error says that one waits for a second person.
+// proposalOf returns the number of the proposal, if the error says that one waits for a second
+// person.
 func proposalOf(err error) (number string, waits bool) {
 	if refused, isRefusal := errors.AsType[*registry.Error](err); isRefusal && refused.Code == registry.CodeSecondPerson {
 		return refused.Value, true

@@ -8,7 +8,8 @@ import (
 )
 
 const (
-	// saidCookie carries a sentence from a change to the next page. In the address, anybody could put words into the console's mouth.
+	// saidCookie carries a sentence from a change to the next page. In the address, anybody could
+	// put words into the console's mouth.
 	saidCookie = "__Host-said"
 	// maxSaidOctets keeps it within what browsers store.
 	maxSaidOctets = 2000
@@ -37,7 +38,7 @@ func (v *visit) cookie(name string) string {
 	return string(value)
 }
 
-// say has the next page begin with the sentence.
+// say sets a message that the next page shows at its top.
 func (v *visit) say(sentence string) {
 	v.setCookie(saidCookie, sentence[:min(len(sentence), maxSaidOctets)], time.Minute)
 }
@@ -51,5 +52,5 @@ func (v *visit) takeSaid() string {
 	return strings.ToValidUTF8(said, "")
 }
 
-// isRefresh says that the script asks, not a person.
+// isRefresh reports whether the script asks, not a person.
 func (v *visit) isRefresh() bool { return v.r.Header.Get("Console-Refresh") != "" }

@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// deedWords are the commands in words: by their whole names, or by what follows the kind of object.
+// deedWords maps commands to their display names: by the full name, or by the part after the kind
+// of object.
 type deedWords map[string]string
 
 func newDeedWords() deedWords {

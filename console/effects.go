@@ -18,7 +18,8 @@ import (
 	"cadastre/store"
 )
 
-// withEffects gives a plan the rows of its command, so that its author sees what a second person will.
+// withEffects gives a plan the rows of its command, so that its author sees what a second person
+// will.
 func (v *visit) withEffects(says proto.Message, p *plan) (*plan, error) {
 	return p, v.view(func(tx *store.ReadTx) error {
 		p.Rows = effectsOf(tx, says)
@@ -26,7 +27,8 @@ func (v *visit) withEffects(says proto.Message, p *plan) (*plan, error) {
 	})
 }
 
-// effectsOf compares what a command or call says with the state. Of one that it does not know it shows every field.
+// effectsOf compares what a command or call says with the state. Of one that it does not know it
+// shows every field.
 func effectsOf(tx *store.ReadTx, says proto.Message) []difference {
 	switch c := says.(type) {
 	case *fsmpb.DomainServerUpdate:

@@ -11,9 +11,10 @@ import (
 )
 
 const (
-	// rowsPerBatch is how many rows of an export are in memory: a megabyte or two.
+	// rowsPerBatch is the number of an export's rows in memory: a megabyte or two.
 	rowsPerBatch = 2000
-	// maxExports is how many exports a node makes at once, maxExportsOfOne how many of them for one registrar or for staff.
+	// maxExports limits the concurrent exports of a node, and maxExportsOfOne those of one
+	// registrar or of staff.
 	maxExports, maxExportsOfOne = 8, 3
 )
 

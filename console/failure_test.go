@@ -10,7 +10,8 @@ import (
 
 const noLeader = "Nothing can be changed now"
 
-// Cookies hold for all ports of a name, so that another port stands here for the next address of the console's name.
+// Cookies hold for all ports of a name, so that another port stands here for the next address of
+// the console's name.
 func TestNodesFail(t *testing.T) {
 	long(t)
 	s := newSite(t, 3)

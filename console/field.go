@@ -4,7 +4,7 @@ import (
 	"slices"
 )
 
-// fieldKind says how a field is filled in; the zero value is a line of text.
+// fieldKind is the kind of input of a field; the zero value is a line of text.
 type fieldKind string
 
 const (
@@ -37,7 +37,7 @@ type field struct {
 // option is one choice of a field; without a Label it shows its Value.
 type option struct{ Value, Label string }
 
-// Holds says whether the option is chosen.
+// Holds reports whether the option is chosen.
 func (f field) Holds(value string) bool { return slices.Contains(f.Values, value) }
 
 // filled returns the fields with what the request has for them.
@@ -49,7 +49,8 @@ func (v *visit) filled(fields []field) []field {
 	return fields
 }
 
-// prefill gives a form that was not shown yet the first values of the fields that the request does not name.
+// prefill gives a form that was not shown yet the first values of the fields that the request does
+// not name.
 func (v *visit) prefill(fields []field) {
 	for _, f := range fields {
 		switch {

@@ -14,13 +14,15 @@ import (
 )
 
 const (
-	// maxUploadOctets is a list of some two hundred thousand labels; longer ones are for the command line.
+	// maxUploadOctets is a list of some two hundred thousand labels; longer ones are for the
+	// command line.
 	maxUploadOctets = 4 << 20
 	// maxFormOctets has room for a file that is kept, and the one that takes its place.
 	maxFormOctets = 10 << 20
 	// maxFormValues is above the rows that a preview has ticks for.
 	maxFormValues = 20_000
-	// keptFilePrefix is before the name of the value in which a file travels from the preview to the change, to whichever node.
+	// keptFilePrefix is before the name of the value in which a file travels from the preview to
+	// the change, to whichever node.
 	keptFilePrefix = "_file_"
 )
 

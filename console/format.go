@@ -9,7 +9,7 @@ import (
 	"cadastre/registry"
 )
 
-// templateFunctions are what all templates may call.
+// templateFunctions returns the functions that all templates may call.
 func templateFunctions() template.FuncMap {
 	return template.FuncMap{
 		"day": formatDay, "minute": formatMinute, "iso": formatISO, "amount": formatAmount, "join": strings.Join, "query": withQuery,

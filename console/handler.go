@@ -15,13 +15,16 @@ import (
 const (
 	contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; font-src 'self'; img-src 'self'; connect-src 'self'; " +
 		"form-action 'self'; base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types console"
-	// maxRequests bounds the pages that are being made, maxRequestsOfOne those for one registrar or for staff.
+	// maxRequests bounds the pages that are being made, maxRequestsOfOne those for one registrar or
+	// for staff.
 	maxRequests, maxRequestsOfOne = 96, 32
-	// smallFormOctets is the most that is read of somebody who is not logged in, and maxStrangers of how many at once.
+	// smallFormOctets is the most that is read of somebody who is not logged in, and maxStrangers
+	// of how many at once.
 	smallFormOctets, maxStrangers = 128 << 10, 512
 	// maxUploads and maxUploadsOfOne bound the larger forms that are in memory.
 	maxUploads, maxUploadsOfOne = 6, 3
-	// leaderPatience is how long a page waits for a leader's word before it shows what the node has.
+	// leaderPatience is how long a page waits for the leader's confirmation before it shows the
+	// node's own state.
 	leaderPatience = 3 * time.Second
 )
 
@@ -45,7 +48,8 @@ func withHeaders(next http.Handler) http.Handler {
 	})
 }
 
-// answerWriter gives each write its time, however long a download is, and knows whether the answer has begun.
+// answerWriter gives each write its time, however long a download is, and knows whether the answer
+// has begun.
 type answerWriter struct {
 	http.ResponseWriter
 	hasBegun bool
@@ -185,7 +189,8 @@ func errTooManyPages() error {
 	return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many pages are being made at once. Try again in a moment"}
 }
 
-// catchUp waits until the node has every change that was acknowledged, on whichever node: the viewer's own, and the end of a login or a role.
+// catchUp waits until the node has every change that was acknowledged, on whichever node: the
+// viewer's own, and the end of a login or a role.
 func (v *visit) catchUp() error {
 	ctx, cancel := context.WithTimeout(v.ctx, leaderPatience)
 	defer cancel()

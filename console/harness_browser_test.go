@@ -52,8 +52,8 @@ func needPrograms(t testing.TB, programs ...string) {
 	}
 }
 
-// browser is a window with cookies of its own. It is used by keyboard alone, and fails its test at an error of the script or a violation of the
-// content security policy.
+// browser is a window with cookies of its own. It is used by keyboard alone, and fails its test at
+// an error of the script or a violation of the content security policy.
 type browser struct {
 	t      testing.TB
 	ctx    context.Context
@@ -145,7 +145,8 @@ func (b *browser) open(address string) {
 	act(b, chromedp.Navigate(address))
 }
 
-// task does something from the first page on, and fails if it takes more clicks and filled fields than the most.
+// task does something from the first page on, and fails if it takes more clicks and filled fields
+// than the most.
 func (b *browser) task(name string, most int, do func()) {
 	b.t.Helper()
 	b.open("/")
@@ -227,7 +228,7 @@ func (b *browser) has(texts ...string) {
 	}
 }
 
-// shoot saves the whole page in both themes, if CADASTRE_TEST_PICTURES names a folder.
+// shoot saves the whole page in both themes, if CADASTRE_TEST_PICTURES names a directory.
 func (b *browser) shoot(name string) {
 	b.t.Helper()
 	dir := os.Getenv("CADASTRE_TEST_PICTURES")

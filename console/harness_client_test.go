@@ -164,7 +164,8 @@ func (p *page) follow(text string) *page {
 	return p.client.get(p.resolve(attribute(p.find("a", text), "href")).String())
 }
 
-// submit fills in pairs of name and value, where that of a file is its content, and presses the button that begins with the text.
+// submit fills in pairs of name and value, where that of a file is its content, and presses the
+// button that begins with the text.
 func (p *page) submit(button string, pairs ...string) *page {
 	p.client.t.Helper()
 	return p.press(p.find("button", button), pairs...)

@@ -74,17 +74,20 @@ func eventually(t testing.TB, what string, condition func() bool) {
 	await.True(t, patience, what, condition)
 }
 
-// site is a dev cluster of real processes whose clock stands at 16 March 2027, with the TLDs example and test.
+// site is a dev cluster of real processes whose clock stands at 16 March 2027, with the TLDs
+// example and test.
 //
-// Staff: operator (all roles), keeper, support, policy, finance, auditor (viewer), scoped (support and policy for .example).
-// Of registrar-a: manager-a, tech-a, billing-a; meadow.example with the contact holder-a and the host ns1.hoster.invalid.
-// Of registrar-b: manager-b; secret-b.test with the contact holder-b and the host ns1.secret-b.test.
+// Staff: operator (all roles), keeper, support, policy, finance, auditor (viewer), scoped (support
+// and policy for .example). Of registrar-a: manager-a, tech-a, billing-a; meadow.example with the
+// contact holder-a and the host ns1.hoster.invalid. Of registrar-b: manager-b; secret-b.test with
+// the contact holder-b and the host ns1.secret-b.test.
 type site struct {
 	*devcluster.Cluster
 	info *devcluster.Info
 }
 
-// sample returns the site that tests share. They add objects of their own, and leave its clock, rules and objects as they are.
+// sample returns the site that tests share. They add objects of their own, and leave its clock,
+// rules and objects as they are.
 func sample(t testing.TB) *site {
 	t.Helper()
 	shared.once.Do(func() {

@@ -14,9 +14,10 @@ import (
 )
 
 const (
-	// launchRowsRead is how many applications one page reads in search of those that it shows.
+	// launchRowsRead is the number of applications that one page scans for matches.
 	launchRowsRead = 4000
-	// rivalsShown bounds the applications that stand side by side, and those that are decided at once.
+	// rivalsShown bounds the applications that stand side by side, and those that are decided at
+	// once.
 	rivalsShown = 50
 	// appliedNamesCounted bounds the number beside the menu's item.
 	appliedNamesCounted = 999
@@ -52,7 +53,7 @@ func applicationState(status registry.ApplicationStatus, custom string) cell {
 	return c
 }
 
-// launchSentence says which phases take applications, or which will next.
+// launchSentence names the phases that take applications now, or next.
 func launchSentence(tlds []*registry.TLD, now time.Time) string {
 	var running []string
 	next, nextAt := "", time.Time{}
@@ -94,7 +95,8 @@ func listApplications(v *visit) (*list, error) {
 	return l, v.view(func(tx *store.ReadTx) error { l.Head.How = launchSentence(v.ownTLDs(tx), v.now); return nil })
 }
 
-// eachApplication has cursors of name and identifier. Where it stops at another's application, the cursor has the identifier alone.
+// eachApplication has cursors of name and identifier. Where it stops at another's application, the
+// cursor has the identifier alone.
 func (v *visit) eachApplication(tx *store.ReadTx, after string, yield func(row) bool) (stop error) {
 	afterID, afterName, _ := strings.Cut(after, " ")
 	prefix, status, read := strings.ToLower(v.value("q")), v.value("status"), 0
@@ -166,7 +168,7 @@ func showRivals(v *visit) error {
 	return v.render("rivals.html", h, rivals)
 }
 
-// allocatedBy says who gave the name away, "" while it is free.
+// allocatedBy names who allocated the name; it is "" while the name is free.
 func allocatedBy(tx *store.ReadTx, name registry.DomainName) (sentence string) {
 	if d, found := tx.Domain(name); found {
 		sentence = "The name is registered."

@@ -24,7 +24,8 @@ var launchDecisions = []launchDecision{
 	{"invalidate", "The proof is refused, and the price is given back. This is final.", registry.ApplicationInvalid},
 }
 
-// obstacle says why the application cannot be decided so, "" if nothing is known against it.
+// obstacle returns the reason why this decision cannot be made on the application, or "" if none is
+// known.
 func (d *launchDecision) obstacle(tx *store.ReadTx, a *registry.Application) string {
 	if d.status == registry.ApplicationAllocated && tx.HasDomain(a.Domain.Name) {
 		return allocatedBy(tx, a.Domain.Name)

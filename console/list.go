@@ -15,7 +15,8 @@ import (
 const (
 	// rowsPerPage keeps a page of a list below 30 KB.
 	rowsPerPage = 50
-	// maxTrail is how many pages "Earlier" leads back one by one, before it leads to the first.
+	// maxTrail is the number of pages that "Earlier" goes back one by one before it leads to the
+	// first.
 	maxTrail = 20
 )
 
@@ -26,14 +27,16 @@ type list struct {
 	Tabs    []link
 	Filters []field
 	Columns []column
-	// Each yields the rows behind the cursor, "" for all, until yield returns false. It may end with a *scanStop. An export calls it again and
-	// again, so that no view of the state waits for a slow browser.
+	// Each yields the rows behind the cursor, "" for all, until yield returns false. It may end
+	// with a *scanStop. An export calls it again and again, so that no view of the state waits for
+	// a slow browser.
 	Each func(after string, yield func(row) bool) error
-	// Rows stands in the place of Each for a short list. They need no cursors, and ?q= keeps those in which a word begins with it.
+	// Rows stands in the place of Each for a short list. They need no cursors, and ?q= keeps those
+	// in which a word begins with it.
 	Rows []row
-	// NewestFirst says that the next page is the earlier one.
+	// NewestFirst is set if the next page is the earlier one.
 	NewestFirst bool
-	// Empty says what would stand here, First leads to where the first is made.
+	// Empty is the text for an empty list, and First links to the form that creates the first item.
 	Empty string
 	First link
 	// Bulk are changes that get the keys of the ticked rows as the values of "key".
@@ -65,12 +68,13 @@ type cell struct {
 	Blank bool
 }
 
-// scanStop ends a search that has read its share of rows. A page offers to go on behind Cursor; an export does so.
+// scanStop ends a search that has read its share of rows. A page offers to go on behind Cursor; an
+// export does so.
 type scanStop struct{ Cursor, Sentence string }
 
 func (s *scanStop) Error() string { return s.Sentence }
 
-// table is what the template "table" shows, on any page.
+// table is the data for the template "table", on any page.
 type table struct {
 	Label   string
 	Columns []column
@@ -79,7 +83,7 @@ type table struct {
 	Ticks bool
 }
 
-// listPage is what list.html shows.
+// listPage is the data for list.html.
 type listPage struct {
 	*list
 	Table            table
@@ -92,7 +96,8 @@ type listPage struct {
 // batch is consecutive rows of a list.
 type batch struct {
 	rows []row
-	// next is the cursor at which the list goes on, "" at its end; stopped is the sentence of a scanStop.
+	// next is the cursor at which the list goes on, "" at its end; stopped is the sentence of a
+	// scanStop.
 	next, stopped string
 }
 
@@ -127,7 +132,7 @@ func (v *visit) such() string {
 // nameFilter is the field for beginsAsAsked.
 func nameFilter() field { return field{Name: "q", Label: "Begins with"} }
 
-// beginsAsAsked says whether a name or id begins with ?q=, in either of its forms.
+// beginsAsAsked reports whether a name or id begins with ?q=, in either of its forms.
 func (v *visit) beginsAsAsked(name string) bool {
 	prefix := strings.ToLower(v.value("q"))
 	return strings.HasPrefix(strings.ToLower(name), prefix) || strings.HasPrefix(idn.Display(name), prefix)
@@ -183,7 +188,8 @@ func (v *visit) serveList(l *list, ending string) error {
 	return v.render("list.html", l.Head, page)
 }
 
-// linkPages adds the links to exports and neighbouring pages. Cursors only lead on, so the address keeps the trail of those before.
+// linkPages adds the links to exports and neighbouring pages. Cursors only lead on, so the address
+// keeps the trail of those before.
 func (v *visit) linkPages(page *listPage, next string) {
 	query := v.r.URL.Query()
 	trail := query["trail"]

@@ -104,7 +104,8 @@ func (s *Server) certificateOrigin() string {
 	return "https://" + net.JoinHostPort(s.base.Hostname(), s.cfg.CertificatePort)
 }
 
-// askToLogIn answers a stranger. A form that has outlasted its session is handed back, to be sent again.
+// askToLogIn answers a stranger. A form that has outlasted its session is handed back, to be sent
+// again.
 func (v *visit) askToLogIn() error {
 	if len(v.r.TLS.PeerCertificates) > 0 {
 		return certificatePage(v)
@@ -123,7 +124,8 @@ func (v *visit) askToLogIn() error {
 	return v.render("login_again.html", head{Title: "Your login has ended", How: "Nothing was done, and what you typed is kept.", Status: http.StatusForbidden}, page)
 }
 
-// confirmLogin asks for the click that opens the session: programs that fetch the links of messages do not click.
+// confirmLogin asks for the click that opens the session: programs that fetch the links of messages
+// do not click.
 func (v *visit) confirmLogin(open *fsmpb.SessionOpen) error {
 	h := head{Title: "Log in as " + open.GetName(), How: "You will act for the registry."}
 	if open.GetRegistrar() != "" {

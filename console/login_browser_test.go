@@ -76,8 +76,9 @@ func TestPasskey(t *testing.T) {
 	b.has("The passkey was not accepted")
 }
 
-// A stolen session is not enough for what takes a name out of the DNS, lifts a protection, or changes money, rights or rules.
-// TestPasskeyWithAnOutputThatWasNotAskedFor adds what WebKit does for security keys.
+// A stolen session is not enough for what takes a name out of the DNS, lifts a protection, or
+// changes money, rights or rules. TestPasskeyWithAnOutputThatWasNotAskedFor adds what WebKit does
+// for security keys.
 func TestPasskeyWithAnOutputThatWasNotAskedFor(t *testing.T) {
 	long(t)
 	b := newSite(t, 1).browser(t, "support")

@@ -17,13 +17,15 @@ const (
 	openIDCookie = "__Host-openid"
 	// providerTimeout bounds the wait for a provider.
 	providerTimeout = 15 * time.Second
-	// providerMaxAge is how old an authentication may be for a fresh login. It leaves most of freshLoginTime.
+	// providerMaxAge is how old an authentication may be for a fresh login. It leaves most of
+	// freshLoginTime.
 	providerMaxAge = time.Minute
 	// maxNextOctets keeps the cookie within what browsers store.
 	maxNextOctets = 1500
 )
 
-// openIDLogin is what the browser keeps on its way to the provider, so that it may come back to any node.
+// openIDLogin is the state that the browser keeps during a login at the provider, so that it can
+// return to any node.
 type openIDLogin struct {
 	openid.Flow
 	Next string `json:"next"`
@@ -31,7 +33,8 @@ type openIDLogin struct {
 
 func (s *Server) callbackURL() string { return s.cfg.BaseURL + "login/callback" }
 
-// providerLinks are links, because the policy's form-action would forbid a form's redirect to the provider.
+// providerLinks are links, because the policy's form-action would forbid a form's redirect to the
+// provider.
 func (s *Server) providerLinks(next string) (links []link) {
 	if s.cfg.OpenID == nil {
 		return nil

@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// So many refusals of one client go into the state, and refusalsOfNode times as many of all, so that strangers cannot fill the log.
+	// So many refusals of one client go into the state, and refusalsOfNode times as many of all, so
+	// that strangers cannot fill the log.
 	refusalsPerSecond, refusalsAtOnce, refusalsOfNode = 1.0 / 60, 30, 5
 	// maxWhoOctets bounds what a stranger has written down.
 	maxWhoOctets = 200
@@ -27,7 +28,8 @@ func wayInWords(way registry.LoginWay) string {
 	}[way]
 }
 
-// recordRefusal keeps a login that was refused, but none that the cluster or the provider had no answer to.
+// recordRefusal keeps a login that was refused, but none that the cluster or the provider had no
+// answer to.
 func (v *visit) recordRefusal(way registry.LoginWay, open *fsmpb.SessionOpen, cause error) {
 	refused, isRefusal := errors.AsType[*registry.Error](cause)
 	if !isRefusal || refused.Code != registry.CodeAuthentication && refused.Code != registry.CodeAuthorization {

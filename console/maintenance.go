@@ -24,7 +24,8 @@ func maintenanceRoutes() []route {
 
 func maintenanceCrumbs() []link { return []link{{Text: "Maintenance", URL: "/maintenance"}} }
 
-// seesMaintenance says whether it concerns the viewer's registrar, or a TLD that the viewer has a role for.
+// seesMaintenance reports whether it concerns the viewer's registrar, or a TLD that the viewer has
+// a role for.
 func (v *visit) seesMaintenance(tx *store.ReadTx, m *registry.Maintenance) bool {
 	if v.isStaff() {
 		return len(v.TLDs) == 0 || m.Concerns(v.TLDs)

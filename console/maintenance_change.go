@@ -15,7 +15,7 @@ import (
 	"cadastre/store"
 )
 
-// minuteInField is how fields hold a time.
+// minuteInField is the layout of times in form fields.
 const minuteInField = "2006-01-02 15:04"
 
 // typedTime reads a day or a time, in UTC unless it says otherwise; zero for nothing.
@@ -43,7 +43,7 @@ func changeMaintenance(v *visit) (*change, error) {
 	return v.maintenanceForm("Change the maintenance", m)
 }
 
-// offeredSystems are those of a maintenance, and then the usual others.
+// offeredSystems returns the systems of a maintenance, followed by the other common ones.
 func offeredSystems(m *registry.Maintenance) []registry.MaintenanceSystem {
 	systems := slices.Clone(m.Systems)
 	for _, name := range []string{"EPP", "RDAP", "WHOIS", "DNS"} {
@@ -59,7 +59,8 @@ func systemName(s registry.MaintenanceSystem) string {
 	return strings.TrimSuffix(s.Name+"@"+s.Host, "@")
 }
 
-// maintenanceForm changes a maintenance, or announces one that has no identifier yet. What the form does not ask stays as it is.
+// maintenanceForm changes a maintenance, or announces one that has no identifier yet. What the form
+// does not ask stays as it is.
 func (v *visit) maintenanceForm(title string, old *registry.Maintenance) (*change, error) {
 	c := &change{Back: "/maintenance", About: old.ROID, Plan: func() (*plan, error) { return v.planMaintenance(old) },
 		Head: head{Title: title, Crumbs: maintenanceCrumbs(), How: "Registrars find a message in their queues now, before it begins and when it is over."},

@@ -17,7 +17,8 @@ type menuGroup struct {
 // menuItem is shown to those whom the route of its URL admits.
 type menuItem struct {
 	Text, URL string
-	// count says how many things wait there. Every page calls it, so its work is small and bounded.
+	// count is the number of items that wait there. Every page calls it, so its work is small and
+	// bounded.
 	count     func(*visit, *store.ReadTx) int
 	Waiting   int
 	IsCurrent bool
@@ -57,7 +58,7 @@ func staffMenu() []menuGroup {
 	}
 }
 
-// registrarMenu is that of the registrar whose page is at home.
+// registrarMenu returns the menu of the registrar whose first page is at home.
 func registrarMenu(home string) []menuGroup {
 	return []menuGroup{
 		{"", []menuItem{{Text: "Account", URL: home}, {Text: "Orders", URL: "/do"}}},

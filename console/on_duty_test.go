@@ -20,7 +20,8 @@ import (
 	"cadastre/node"
 )
 
-// TestTasksOfTheOperatorOnDuty does each in the steps that it may take, on three nodes, and then loses them.
+// TestTasksOfTheOperatorOnDuty does each in the steps that it may take, on three nodes, and then
+// loses them.
 func TestTasksOfTheOperatorOnDuty(t *testing.T) {
 	long(t)
 	s := newSite(t, 3)
@@ -98,7 +99,7 @@ func awaitCluster(t *testing.T, c *client, texts ...string) {
 	})
 }
 
-// takeOnDuties has n3 save backups and send deposits to a folder.
+// takeOnDuties has n3 save backups and send deposits to a directory.
 func (s *site) takeOnDuties(t *testing.T) {
 	key, err := openpgp.NewEntity("agent", "", "agent@mail.invalid", &packet.Config{Algorithm: packet.PubKeyAlgoEdDSA})
 	must(t, err)

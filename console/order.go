@@ -14,21 +14,25 @@ import (
 	"cadastre/store"
 )
 
-// maxOrderNames is how many names one form takes: well within changeTimeout, one after the other, with the leader on another continent.
+// maxOrderNames is the largest number of names in one form: they are sent one after the other well
+// within changeTimeout, even with the leader on another continent.
 const maxOrderNames = 1000
 
-// order is something that a registrar's people have done to one object or to many. Each becomes an EPP command.
+// order is something that a registrar's people have done to one object or to many. Each becomes an
+// EPP command.
 type order struct {
 	kind registry.ObjectKind
 	// verb ends the address. deed and done stand before the name, or the number of names.
 	verb, title, how, deed, done string
-	// line is how the same begins on the command line, after "cadastre epp".
+	// line is the start of the equivalent command line, after "cadastre epp".
 	line string
 	// fee is the command whose price is shown and agreed to, "" for one that costs nothing.
 	fee eppxml.FeeCommandName
-	// isForeign admits objects that are not the registrar's; isEdit begins with one object as it is.
+	// isForeign admits objects that are not the registrar's; isEdit begins with one object as it
+	// is.
 	isForeign, isEdit, isDangerous bool
-	// fields are those beside the names. The item is that of an edit, and else empty.
+	// fields returns the form's fields other than the names. The item is that of an edit, and else
+	// empty.
 	fields func(*ordering, *orderItem) []field
 	// find returns the names, where they are not typed.
 	find func(*ordering) ([]listing.NamedDomain, error)
@@ -49,7 +53,7 @@ type ordering struct {
 	// newHosts are name servers elsewhere that are created first.
 	newHosts []string
 	notes    []string
-	// next is where to go on afterwards, if not to the object.
+	// next is the page to go to afterwards, if not the object's.
 	next string
 }
 
@@ -132,7 +136,8 @@ func (o *ordering) within(fn func() error) error {
 	})
 }
 
-// entry is value for a field that only some forms have: an address cannot slip in what the form does not show.
+// entry is value for a field that only some forms have: an address cannot slip in what the form
+// does not show.
 func (o *ordering) entry(name string) string {
 	if !slices.ContainsFunc(o.own, func(f field) bool { return f.Name == name }) {
 		return ""

@@ -68,7 +68,8 @@ func (o *ordering) typedPostal(form string) eppxml.PostalInfo {
 	}}
 }
 
-// typedPhone writes a number as EPP has it (RFC 5733 section 2.5). It guesses neither where the country's code ends nor what "(0)" means.
+// typedPhone writes a number as EPP has it (RFC 5733 section 2.5). It guesses neither where the
+// country's code ends nor what "(0)" means.
 func typedPhone(text string) (string, error) {
 	if text == "" {
 		return "", nil

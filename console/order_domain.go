@@ -20,7 +20,7 @@ import (
 const (
 	// maxOrderYears is the longest registration that any TLD allows.
 	maxOrderYears = 10
-	// maxRestoreVersions is how far back the deletion of a restored name is looked for.
+	// maxRestoreVersions is the number of versions searched for the deletion of a restored name.
 	maxRestoreVersions = 100
 )
 
@@ -95,7 +95,8 @@ func (o *ordering) launchPhase() *eppxml.LaunchPhase {
 	return &eppxml.LaunchPhase{Type: kind, Name: name}
 }
 
-// paidUntil returns the end of the order's period. One that the TLD does not allow is refused by the quote.
+// paidUntil returns the end of the order's period. One that the TLD does not allow is refused by
+// the quote.
 func (o *ordering) paidUntil(i *orderItem, from time.Time) string {
 	years, _ := policy.PeriodYears(i.tld, o.years)
 	return formatDay(policy.AddYears(from, years))
@@ -167,7 +168,8 @@ func composeRestore(o *ordering, i *orderItem) error {
 	return nil
 }
 
-// composeRestoreReport takes data and times from the history. The statements are those that RFC 3915 section 4.2.5 asks for.
+// composeRestoreReport takes data and times from the history. The statements are those that RFC
+// 3915 section 4.2.5 asks for.
 func composeRestoreReport(o *ordering, i *orderItem) error {
 	if i.domain.Phase != registry.PhasePendingRestore {
 		i.problem = "No restore waits for a report"

@@ -52,7 +52,8 @@ func domainUpdateOrders() []order {
 	}}
 }
 
-// domainPartFields returns a field for each part, named as its flag; how is "add", "remove", or "" for the whole.
+// domainPartFields returns a field for each part, named as its flag; how is "add", "remove", or ""
+// for the whole.
 func domainPartFields(how string, d *registry.Domain) []field {
 	have := partsOfDomain(d)
 	fields := []field{
@@ -141,7 +142,8 @@ func (o *ordering) typedParts(how string, tld *registry.TLD) (p domainParts, err
 	return p, err
 }
 
-// partElements turns parts that were checked into elements, and into flags that begin with the prefix.
+// partElements turns parts that were checked into elements, and into flags that begin with the
+// prefix.
 func (o *ordering) partElements(i *orderItem, p domainParts, prefix string) (*eppxml.DomainAddRem, *eppxml.SecDNS) {
 	for part, f := range domainPartFields("", &registry.Domain{}) {
 		i.flags = append(i.flags, flagEach(prefix+f.Name, p[part])...)

@@ -16,9 +16,11 @@ import (
 const (
 	// namesPerCheck is the most that the EPP server takes.
 	namesPerCheck = 100
-	// maxOrderWords and maxOrderOctets bound a field that is read anew for each name; eight long keys fit.
+	// maxOrderWords and maxOrderOctets bound a field that is read again for each name; eight long
+	// keys fit.
 	maxOrderWords, maxOrderOctets = 200, 8 << 10
-	// Result codes of RFC 5730 section 3. From eppClosing on, the next command would fare no better.
+	// Result codes of RFC 5730 section 3. From eppClosing on, the next command would fare no
+	// better.
 	eppPending, eppNoSuchObject, eppClosing = 1001, 2303, 2500
 )
 
@@ -185,7 +187,8 @@ func (o *ordering) agree(i *orderItem, fees *eppxml.Element) error {
 	return nil
 }
 
-// rows returns a row for each change of an item that is alone, and one that can be unticked among many.
+// rows returns a row for each change of an item that is alone, and one that can be unticked among
+// many.
 func (i *orderItem) rows(isAlone bool) []difference {
 	if i.problem != "" {
 		return []difference{{What: shownOrderName(i.name), Problem: i.problem}}
@@ -205,7 +208,8 @@ func (i *orderItem) rows(isAlone bool) []difference {
 	return []difference{{What: shownOrderName(i.name), Key: i.name, Before: strings.Join(before, "\n"), After: strings.Join(after, "\n")}}
 }
 
-// shownOrderName has both forms of an internationalised name, so that nobody pays for one that only looks alike.
+// shownOrderName has both forms of an internationalised name, so that nobody pays for one that only
+// looks alike.
 func shownOrderName(name string) string { return objectCell(registry.KindDomain, name).Text }
 
 func (o *ordering) planOf(items []*orderItem, balanceMinor int64) *plan {

@@ -7,7 +7,8 @@ import (
 	"cadastre/epp/eppxml"
 )
 
-// createHosts makes the name servers that are missing. A second try finds them there, so they need no request ids.
+// createHosts makes the name servers that are missing. A second try finds them there, so they need
+// no request ids.
 func (o *ordering) createHosts() error {
 	for _, name := range o.newHosts {
 		if _, err := o.exchange(nil, &eppxml.HostCreate{Name: name}); err != nil {
@@ -17,7 +18,8 @@ func (o *ordering) createHosts() error {
 	return nil
 }
 
-// isWaiting tells what waits for the registry from deletions and transfers, which are pending by nature.
+// isWaiting distinguishes the requests that wait for the registry from deletions and transfers,
+// which are pending by nature.
 func (o *ordering) isWaiting(answer *eppxml.ParsedResponse) bool {
 	return answer.Code() == eppPending && o.verb != "delete" && o.verb != "transfer"
 }

@@ -68,7 +68,8 @@ func (o passkeyOwner) descriptors() []protocol.CredentialDescriptor {
 	return webauthn.Credentials(o.WebAuthnCredentials()).CredentialDescriptors()
 }
 
-// challenge is its time, and a MAC over that and its purpose: no node has to remember it, and each can check it.
+// challenge is its time, and a MAC over that and its purpose: no node has to remember it, and each
+// can check it.
 func (v *visit) challenge(purpose string, at time.Time) (challenge []byte, err error) {
 	err = v.view(func(tx *store.ReadTx) error {
 		challenge = binary.BigEndian.AppendUint64(nil, uint64(at.UnixMilli()))
@@ -81,7 +82,8 @@ func (v *visit) challenge(purpose string, at time.Time) (challenge []byte, err e
 	return challenge, err
 }
 
-// ceremony returns what an answer to the challenge has to meet, if that was made for the purpose a short while ago.
+// ceremony returns what an answer to the challenge has to meet, if that was made for the purpose a
+// short while ago.
 func (v *visit) ceremony(owner passkeyOwner, purpose, answered string) (ceremony webauthn.SessionData, madeAt time.Time, err error) {
 	given, err := base64.RawURLEncoding.DecodeString(answered)
 	if err != nil || len(given) < 8 {
@@ -101,7 +103,8 @@ func errPasskey() error {
 	return unproven("The passkey was not accepted: the registry does not have it, or the page was open for too long")
 }
 
-// askForPasskey returns the options with which the script has one of the passkeys, or without them any, shown.
+// askForPasskey returns the options with which the script has one of the passkeys, or without them
+// any, shown.
 func (v *visit) askForPasskey(purpose string, allowed []protocol.CredentialDescriptor) (string, error) {
 	challenge, err := v.challenge(purpose, time.Now())
 	if err != nil {
@@ -120,7 +123,8 @@ func (v *visit) passkeyAnswer() []byte {
 	return nil
 }
 
-// checkPasskey verifies the form's answer against the passkeys of the owner or, for nil, of whom it names.
+// checkPasskey verifies the form's answer against the passkeys of the owner or, for nil, of whom it
+// names.
 func (v *visit) checkPasskey(purpose string, owner *registry.Logins) (*fsmpb.SessionOpen, error) {
 	answer, err := protocol.ParseCredentialRequestResponseBytes(v.passkeyAnswer())
 	if err != nil || !v.server.hasPasskeys() {
@@ -164,7 +168,8 @@ func provePasskey(v *visit) (*fsmpb.SessionOpen, error) {
 	return v.checkPasskey("login "+v.cookie(browserCookie), nil)
 }
 
-// needsPasskey says whether the viewer has to confirm the plan with a passkey. A certificate in the browser proves as much.
+// needsPasskey reports whether the viewer has to confirm the plan with a passkey. A certificate in
+// the browser proves as much.
 func (v *visit) needsPasskey(p *plan) bool {
 	return p != nil && p.Dangerous && len(v.logins.Passkeys) > 0 && !v.showsCertificate && v.server.hasPasskeys()
 }

@@ -13,12 +13,13 @@ import (
 	"cadastre/registry"
 )
 
-// freshLoginTime is for how long after a login passkeys can be added, and removed without one. Who finds a browser logged in is not to make
-// a lasting way in of that, and who has lost a passkey needs a way back.
+// freshLoginTime is for how long after a login passkeys can be added, and removed without one. Who
+// finds a browser logged in is not to make a lasting way in of that, and who has lost a passkey
+// needs a way back.
 const freshLoginTime = 15 * time.Minute
 
-// isFreshlyLoggedIn reports whether the viewer has proved who they are a short while ago. A pass through
-// an OpenID provider that still had a session of its own proves nothing of the kind.
+// isFreshlyLoggedIn reports whether the viewer has proved who they are a short while ago. A pass
+// through an OpenID provider that still had a session of its own proves nothing of the kind.
 func (v *visit) isFreshlyLoggedIn() bool {
 	if v.session == nil || time.Since(v.session.BeganAt) >= freshLoginTime {
 		return false

@@ -113,7 +113,8 @@ func personRow(p *registry.Person, logins *registry.Logins) row {
 	}}
 }
 
-// namedPerson returns whom the address names. It is nil, without an error, if the address names nobody.
+// namedPerson returns whom the address names. It is nil, without an error, if the address names
+// nobody.
 func (v *visit) namedPerson() (person *registry.Person, err error) {
 	registrar, name := registry.RegistrarID(v.value("of")), v.value("person")
 	if name == "" && v.value("others") == "" {
@@ -260,8 +261,8 @@ func personDifferences(old, next *registry.Person) []difference {
 	}, func(d difference) bool { return d.Before == "" && d.After == "" })
 }
 
-// personLine is the command line of a verb of `person`, with the pairs of flag and value that have a value,
-// and the flags that take none.
+// personLine is the command line of a verb of `person`, with the pairs of flag and value that have
+// a value, and the flags that take none.
 func personLine(verb string, p *registry.Person, switches []string, flags ...string) []string {
 	words := []string{"person", verb}
 	for pair := range slices.Chunk(append(flags, "--registrar", string(p.Registrar)), 2) {
@@ -333,7 +334,8 @@ func removePerson(v *visit) (*change, error) {
 	return &change{Head: head{Title: removal.Button, Crumbs: peopleCrumbs()}, Back: "/people", Plan: func() (*plan, error) { return removal, nil }}, err
 }
 
-// warnOfRolesLeft says what a member of staff can still do after the removal: a certificate then gives the roles of all others.
+// warnOfRolesLeft warns of what a member of staff can still do after the removal: a certificate
+// then gives the roles of all others.
 func warnOfRolesLeft(tx *store.ReadTx, p *registry.Person, removal *plan) {
 	roles := "all roles"
 	if others, found := tx.Person("", registry.Others); found && p.Name != registry.Others {

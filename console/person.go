@@ -13,7 +13,7 @@ import (
 	"cadastre/store"
 )
 
-// personPage is what person.html shows.
+// personPage is the data for person.html.
 type personPage struct {
 	*registry.Person
 	Certificate        string

@@ -2,7 +2,8 @@ package console
 
 import "sync"
 
-// places bounds work that is under way, so that no registrar or address can take all of it. The zero key stands for staff.
+// places is a semaphore with a limit for each key, so that no registrar or address can take all
+// slots. The zero key stands for staff.
 type places[K comparable] struct {
 	most, mostOfOne int
 

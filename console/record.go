@@ -19,11 +19,12 @@ type record struct {
 	Statuses registry.Statuses
 	// Domain is nil for the other kinds.
 	Domain *registry.Domain
-	// End is the version with which it went or got another name, if that is all that came after this one.
+	// End is the version with which it went or got another name, if that is all that came after
+	// this one.
 	End *store.Version
 }
 
-// recordKind is what differs between the pages of the kinds of objects.
+// recordKind holds the differences between the pages of the object kinds.
 type recordKind struct {
 	Kind                 registry.ObjectKind
 	Path, Title, OneWord string
@@ -36,7 +37,7 @@ var recordKinds = []recordKind{
 	{registry.KindOrg, "/orgs", "Organisations", "organisation"},
 }
 
-// isNamed says whether objects of the kind have domain names, and so may lie in a TLD.
+// isNamed reports whether objects of the kind have domain names, and so may lie in a TLD.
 func (k recordKind) isNamed() bool {
 	return k.Kind == registry.KindDomain || k.Kind == registry.KindHost
 }
@@ -112,7 +113,8 @@ func recordOf(v *store.Version) *record {
 	}
 }
 
-// seesRecord is the one rule for who sees an object: a registrar its own, and staff for some TLDs what lies in those.
+// seesRecord is the one rule for who sees an object: a registrar its own, and staff for some TLDs
+// what lies in those.
 func (w *viewer) seesRecord(r *record) bool {
 	switch {
 	case r == nil || !w.seesRegistrar(r.Sponsor):
@@ -126,11 +128,11 @@ func (w *viewer) seesRecord(r *record) bool {
 	}
 }
 
-// seesEverything says whether the viewer is of the staff, with roles for all TLDs.
+// seesEverything reports whether the viewer is of the staff, with roles for all TLDs.
 func (w *viewer) seesEverything() bool { return w.isStaff() && len(w.TLDs) == 0 }
 
-// findRecord returns the object that has the key or, unless at is zero, had it then; else the last one that had it before. It returns
-// nil for what the viewer does not see.
+// findRecord returns the object that has the key or, unless at is zero, had it then; else the last
+// one that had it before. It returns nil for what the viewer does not see.
 func (w *viewer) findRecord(tx *store.ReadTx, kind registry.ObjectKind, key string, at time.Time) (last *record) {
 	for _, roid := range slices.Backward(tx.ROIDsOf(kind, key)) {
 		var r *record
@@ -185,7 +187,8 @@ func (k recordKind) changing(describe func(*visit, *record) *change) func(*visit
 	}
 }
 
-// endOfDay reads a field with a time, or with a date, which stands for its last instant. An empty one gives zero.
+// endOfDay reads a field with a time, or with a date, which stands for its last instant. An empty
+// one gives zero.
 func (v *visit) endOfDay(name string) (time.Time, error) {
 	at, err := v.dayFilter(name, time.Time{})
 	if err == nil && len(v.value(name)) == len(time.DateOnly) {

@@ -13,10 +13,12 @@ import (
 	"cadastre/store"
 )
 
-// maxBulkNames is as many names as somebody can look through in a preview, and as one command adds to a case.
+// maxBulkNames is as many names as somebody can look through in a preview, and as one command adds
+// to a case.
 const maxBulkNames = 500
 
-// bulkDeed is something that staff do to many names at once. Without statuses to add it lifts all that staff have set.
+// bulkDeed is something that staff do to many names at once. Without statuses to add it lifts all
+// that staff have set.
 type bulkDeed struct {
 	Path, Verb, Done, How string
 	Add                   registry.Statuses

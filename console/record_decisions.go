@@ -16,7 +16,8 @@ import (
 	"cadastre/store"
 )
 
-// decisionRoutes are what staff do to a domain past its registrar and its locks.
+// decisionRoutes returns the routes by which staff change a domain regardless of its registrar and
+// its locks.
 func decisionRoutes(domains recordKind) []route {
 	support := access{Staff: registry.SupportRole, Scoped: true}
 	return []route{
@@ -163,7 +164,8 @@ func decideRenew(v *visit, r *record) *change {
 	}
 }
 
-// replaceableFields are what a decision can replace, as the domain has it. Their names are those of the command line's flags.
+// replaceableFields returns the fields that a decision can replace, with the domain's values. Their
+// names are those of the command line's flags.
 func replaceableFields(d *registry.Domain) []field {
 	return []field{
 		{Name: "registrant", Label: "Registrant", Hint: "A contact of its registrar.", Value: string(d.Registrant)},

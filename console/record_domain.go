@@ -41,7 +41,8 @@ func (p *recordPage) describeDomain() error {
 	return nil
 }
 
-// explainDomain says how the name stands and, as "cadastre domain why" does, why it does not resolve.
+// explainDomain shows the state of the name and, as "cadastre domain why" does, why it does not
+// resolve.
 func (p *recordPage) explainDomain(inDNS *recordSection) error {
 	d := p.r.Domain
 	facts, err := diagnose.Facts(p.tx, d.Name)
@@ -232,7 +233,8 @@ func (p *recordPage) offerDomainDeeds() {
 	p.head.Actions, p.Sections = first, append(p.Sections, section)
 }
 
-// extractFacts are those of the registration without links, and the state and delegation.
+// extractFacts returns the attributes of the registration without links, and the state and
+// delegation.
 func (p *recordPage) extractFacts() []recordFact {
 	d := p.r.Domain.Shown()
 	facts := []recordFact{plainFact("Name", p.head.Title)}

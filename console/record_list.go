@@ -13,10 +13,12 @@ import (
 	"cadastre/store"
 )
 
-// maxScannedRows is after how many rows a search stops and offers to go on: less than a second's worth.
+// maxScannedRows is after how many rows a search stops and offers to go on: less than a second's
+// worth.
 const maxScannedRows = 100_000
 
-// lockedWithoutCase stands among the statuses of the filter for locks of the registry that neither a case nor a registry lock has set.
+// lockedWithoutCase stands among the statuses of the filter for locks of the registry that neither
+// a case nor a registry lock has set.
 const lockedWithoutCase = "lockedWithoutCase"
 
 // list shows the objects of the kind, by the filters of the command line.
@@ -204,7 +206,8 @@ func (k recordKind) cellOf(tx *store.ReadTx, found *listing.Row, name, value str
 	}
 }
 
-// objectCell leads to an object. An internationalised name stands in both forms, since one may look like another.
+// objectCell leads to an object. An internationalised name stands in both forms, since one may look
+// like another.
 func objectCell(kind registry.ObjectKind, key string) cell {
 	c := cell{Text: key, Value: key, URL: objectAddress(kind, key), Class: "m"}
 	if shown := idn.Display(key); shown != key && (kind == registry.KindDomain || kind == registry.KindHost) {
@@ -216,7 +219,8 @@ func objectCell(kind registry.ObjectKind, key string) cell {
 // maxGlancedRows bounds what a page reads for a list that is only a part of it.
 const maxGlancedRows = 2000
 
-// glance returns name, registrar and state of the first objects that have a value for a parameter, and whether there may be more.
+// glance returns name, registrar and state of the first objects that have a value for a parameter,
+// and whether there may be more.
 func (k recordKind) glance(v *visit, tx *store.ReadTx, name, value string, most int) (rows []row, more bool, err error) {
 	filter, part, err := k.selection(v, url.Values{name: {value}}.Get)
 	if err != nil {

@@ -109,7 +109,8 @@ func (v *visit) statusLine(kind registry.ObjectKind, key string, add, remove []s
 	return v.lineAbout([]string{kind.String(), "status"}, flags, key)
 }
 
-// lineAbout is reasoned for ids that others chose: one that begins with a hyphen must not pass for a flag.
+// lineAbout is reasoned for ids that others chose: one that begins with a hyphen must not pass for
+// a flag.
 func (v *visit) lineAbout(verb, flags []string, about ...string) string {
 	if !strings.HasPrefix(about[0], "-") {
 		return v.reasoned(slices.Concat(verb, about, flags)...)

@@ -66,7 +66,8 @@ func (p *recordPage) objectFacts() (facts []recordFact) {
 	return facts
 }
 
-// factLabels names the facts of history that pages show. The others are bookkeeping, or are for staff's command line only.
+// factLabels names the facts of history that pages show. The others are bookkeeping, or are for
+// staff's command line only.
 var factLabels = map[string]string{
 	"sponsor": "Registrar", "statuses": "Locks", "expires_at": "Paid until", "registrant": "Registrant", "name_servers": "Name servers", "ds": "DS record", "key": "Key",
 	"contact_admin": "Administrative contact", "contact_tech": "Technical contact", "contact_billing": "Billing contact", "contact_abuse": "Abuse contact",
@@ -121,7 +122,8 @@ func (p *recordPage) disclosing(id string) phrase {
 	return phrase{{Text: "Show it", URL: address}, {Text: ", which is put on record"}}
 }
 
-// isOnRecord says whether the viewer has just been put on record for this contact, and still has the role for it.
+// isOnRecord reports whether the viewer has just been put on record for this contact, and still has
+// the role for it.
 func (p *recordPage) isOnRecord() bool {
 	return p.v.has(registry.SupportRole) && slices.ContainsFunc(p.tx.Disclosures("", 0, maxRecentDisclosures), func(d registry.Disclosure) bool {
 		return d.GrantID == "" && d.Requester == p.v.Name && strings.EqualFold(d.Key, p.r.Key) && !d.At.Before(p.r.CreatedAt) && p.tx.Now().Sub(d.At) < disclosureLasts

@@ -16,9 +16,10 @@ import (
 const (
 	// maxVersionsRead bounds how far one page looks into the past of an object.
 	maxVersionsRead = 300
-	// maxNotesRead is as many notes as the command line shows; a page has the latest notesShown of them.
+	// maxNotesRead is as many notes as the command line shows; a page has the latest notesShown of
+	// them.
 	maxNotesRead, notesShown = 1000, 50
-	// usersShown is how many of the names that use an object its page has.
+	// usersShown is the number of names that an object's page lists as its users.
 	usersShown = 15
 )
 
@@ -44,17 +45,18 @@ type recordSection struct {
 	Links []link
 }
 
-// recordPage is what record.html shows, and what it is made from.
+// recordPage is the data for record.html, with the records that it is built from.
 type recordPage struct {
 	v  *visit
 	tx *store.ReadTx
 	r  *record
 	// versions are r and those before it, the latest first.
 	versions []*record
-	// isPresent says that the object is shown as it is now, isOpen that its personal data are.
+	// isPresent is set if the current version is shown, and isOpen if its personal data are.
 	isPresent, isOpen bool
 	cases             []*store.CaseFile
-	// told are the rows of the ledger that the timeline has: one entry of the log may hold several versions.
+	// told are the rows of the ledger that the timeline has: one entry of the log may hold several
+	// versions.
 	told map[uint64]bool
 
 	head     head
@@ -118,7 +120,8 @@ func (k recordKind) read(v *visit) (*recordPage, error) {
 	})
 }
 
-// absent says the same of what is not there and of what is not the viewer's.
+// absent answers in the same way for an object that does not exist and one that the viewer may not
+// see.
 func (k recordKind) absent(v *visit, tx *store.ReadTx, key string, at time.Time) error {
 	switch {
 	case !at.IsZero():
@@ -139,7 +142,8 @@ func (k recordKind) absent(v *visit, tx *store.ReadTx, key string, at time.Time)
 	return notFound(strings.Join(append([]string{e.Sentence}, e.Evidence...), " "))
 }
 
-// versionsBefore returns the versions before a place of the log, back to when the object became one that the viewer sees.
+// versionsBefore returns the versions before a place of the log, back to when the object became one
+// that the viewer sees.
 func (p *recordPage) versionsBefore(index uint64, inEntry uint32) (all []*record, isFromStart bool) {
 	isFromStart = true
 	p.tx.VersionsBack(p.r.ROID, index, inEntry, func(v *store.Version) bool {
@@ -152,7 +156,8 @@ func (p *recordPage) versionsBefore(index uint64, inEntry uint32) (all []*record
 	return all, isFromStart
 }
 
-// since returns the version from which on something has held, nil if that is further back than a page looks.
+// since returns the version from which on something has held, nil if that is further back than a
+// page looks.
 func (p *recordPage) since(holds func(*record) bool) *record {
 	at := slices.IndexFunc(p.versions, func(r *record) bool { return !holds(r) })
 	if at < 0 && len(p.versions) < maxVersionsRead {

@@ -13,7 +13,7 @@ import (
 	"cadastre/store"
 )
 
-// lockWords says what a status that somebody sets does, "" for the others.
+// lockWords describes the effect of a status that can be set, and returns "" for the others.
 func lockWords(status registry.Status) string {
 	switch strings.TrimPrefix(strings.TrimPrefix(string(status), "client"), "server") {
 	case "Hold":
@@ -37,7 +37,7 @@ func lockWords(status registry.Status) string {
 	}
 }
 
-// statusInWords says what any status means.
+// statusInWords describes any status.
 func statusInWords(status string) string {
 	waits := map[registry.Status]string{
 		registry.StatusPendingDelete: "Being deleted", registry.StatusPendingTransfer: "Transfer pending",
@@ -47,7 +47,7 @@ func statusInWords(status string) string {
 	return cmp.Or(lockWords(registry.Status(status)), waits[registry.Status(status)], keyInWords(status))
 }
 
-// explainedStatuses says whose lock each is beside the words.
+// explainedStatuses describes each status and who set it.
 func explainedStatuses(statuses []string) (explained []string) {
 	for _, status := range statuses {
 		words := statusInWords(status)
@@ -96,7 +96,7 @@ func serverLocks(kind registry.ObjectKind, statuses registry.Statuses) (locks []
 	return locks
 }
 
-// domainState says the most important thing about a domain.
+// domainState returns the most important status of a domain.
 func domainState(tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
 	switch d = d.Shown(); {
 	case d.Phase != registry.PhaseNone && !d.PausedAt.IsZero():
@@ -142,7 +142,8 @@ func sponsorName(tx *store.ReadTx, id registry.RegistrarID) string {
 	return string(id)
 }
 
-// doerOf says who caused a change. A registrar learns neither who of the staff it was, nor which other registrar.
+// doerOf returns the author of a change. A registrar learns neither who of the staff it was, nor
+// which other registrar.
 func (w *viewer) doerOf(tx *store.ReadTx, c *store.Cause) string {
 	kind, id := fsmpb.ActorKind(c.ActorKind), registry.RegistrarID(c.Actor)
 	switch {
@@ -159,8 +160,8 @@ func (w *viewer) doerOf(tx *store.ReadTx, c *store.Cause) string {
 	}
 }
 
-// reasonOf returns why a change was made, as far as the viewer may know: a registrar reads its own reasons and those that its
-// messages tell it in any case. Those of cases may be secret.
+// reasonOf returns why a change was made, as far as the viewer may know: a registrar reads its own
+// reasons and those that its messages tell it in any case. Those of cases may be secret.
 func (w *viewer) reasonOf(c *store.Cause) string {
 	verb := fsm.VerbOf(c)
 	isOwn := fsmpb.ActorKind(c.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR && c.Actor == string(w.Registrar)

@@ -27,7 +27,8 @@ func registrarAccess(v *visit) error {
 	return v.render("registrar_access.html", h, page)
 }
 
-// registrarPlan is the plan of one update of a registrar; flags are those of "cadastre registrar set".
+// registrarPlan is the plan of one update of a registrar; flags are those of "cadastre registrar
+// set".
 func registrarPlan(r *registry.Registrar, update *fsmpb.RegistrarUpdate, button, done string, rows []difference, flags ...string) *plan {
 	if len(rows) == 0 {
 		return &plan{Notes: []string{"Nothing would change."}, NoReason: true}
@@ -138,7 +139,7 @@ func typedLines(text string) (lines []string) {
 	return lines
 }
 
-// lacking returns what have lacks of want.
+// lacking returns the items of want that are not in have.
 func lacking(have, want []string) []string {
 	return slices.DeleteFunc(slices.Clone(want), func(text string) bool { return slices.Contains(have, text) })
 }

@@ -9,7 +9,8 @@ import (
 	"cadastre/cluster/identity"
 )
 
-// busySite has ten weeks of business for registrar-a, a refund, a refused command, and a request for its name meadow.example.
+// busySite has ten weeks of business for registrar-a, a refund, a refused command, and a request
+// for its name meadow.example.
 func busySite(t *testing.T) *site {
 	s := newSite(t, 1, "--clock", "2027-01-05T09:41:07Z")
 	s.run(t, "registrar", "set", "registrar-a", "--name", "Acme Ltd", "--credit-limit", "0", "--deposit=-997990", "--low-balance", "300")

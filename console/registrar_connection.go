@@ -21,13 +21,14 @@ import (
 const (
 	// certificateWarningDays is time enough to have another one issued.
 	certificateWarningDays = 30
-	// connectionPatience is how long a registrar's first page waits for distant or dead nodes, if it has answers younger than connectionMaxAge.
+	// connectionPatience is how long a registrar's first page waits for distant or dead nodes, if
+	// it has answers younger than connectionMaxAge.
 	connectionPatience, connectionMaxAge = 25 * time.Millisecond, 5 * time.Minute
-	// connectionCodes is how many result codes that page names.
+	// connectionCodes is the number of result codes on that page.
 	connectionCodes = 6
 )
 
-// nodeActivities is what each node remembers of a registrar.
+// nodeActivities holds each node's record of a registrar's activity.
 type nodeActivities = []*clusterpb.RegistrarActivityResponse
 
 // connectionMemory has the last answers of the nodes, without the rings.
@@ -66,7 +67,7 @@ func (v *visit) askConnections(id registry.RegistrarID, needsFresh bool) (nodeAc
 	}
 }
 
-// registrarConnection is how a registrar's programs get on, over all nodes.
+// registrarConnection summarises a registrar's EPP connections over all nodes.
 type registrarConnection struct {
 	Nodes                     nodeActivities
 	Sentence, Silent, Warning string
@@ -75,7 +76,8 @@ type registrarConnection struct {
 	Refused                   []refusedSum
 }
 
-// registrarCertificate is one that admits the registrar. The state has fingerprints only, so its times are known once it was used.
+// registrarCertificate is one that admits the registrar. The state has fingerprints only, so its
+// times are known once it was used.
 type registrarCertificate struct {
 	SHA256            string
 	IsPinned          bool
@@ -162,7 +164,7 @@ func certificateWarning(r *registry.Registrar, certificates []registrarCertifica
 	}
 }
 
-// resultWords says what a result code of RFC 5730 section 3 means to a registrar.
+// resultWords explains a result code of RFC 5730 section 3 to a registrar.
 func resultWords(code uint32) string {
 	return cmp.Or(map[uint32]string{
 		2001: "Malformed command", 2002: "Out of order", 2003: "Value is missing", 2004: "Value is out of range", 2005: "Malformed value",

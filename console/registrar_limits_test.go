@@ -11,7 +11,8 @@ import (
 	"cadastre/internal/devcluster"
 )
 
-// atOnce returns the texts of the answers to more requests than a rate of one a second lets through or wait.
+// atOnce returns the texts of the answers to more requests than a rate of one a second lets through
+// or wait.
 func atOnce(request func() *page) string {
 	texts := make([]string, 24)
 	var all sync.WaitGroup

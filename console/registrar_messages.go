@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// messageView is a message as a sentence and as EPP brings it. Only the registrar gets the latter, which may hold a holder's data.
+// messageView is a message as a sentence and as EPP brings it. Only the registrar gets the latter,
+// which may hold a holder's data.
 type messageView struct {
 	*registry.PollMessage
 	Text, XML, Path string
@@ -71,7 +72,8 @@ func registrarMessages(v *visit, r *registry.Registrar) (*list, error) {
 	})
 }
 
-// maxScannedMessages is after how many a search stops and offers to go on; each is looked up by itself.
+// maxScannedMessages is after how many a search stops and offers to go on; each is looked up by
+// itself.
 const maxScannedMessages = 10_000
 
 func (v *visit) eachMessage(r *registry.Registrar, after string, yield func(row) bool) error {

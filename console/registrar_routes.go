@@ -12,7 +12,8 @@ import (
 	"cadastre/store"
 )
 
-// Desk is the node's EPP server, through which the people of registrars act: with its checks, its rates and its count of wrong transfer codes.
+// Desk is the node's EPP server, through which the people of registrars act: with its checks, its
+// rates and its count of wrong transfer codes.
 type Desk interface {
 	// Exchange answers an EPP frame in the name of a registrar's person.
 	Exchange(ctx context.Context, from *DeskSender, frame []byte) []byte
@@ -24,7 +25,8 @@ type Desk interface {
 	Certificate(id registry.RegistrarID, content []byte) (*x509.Certificate, error)
 }
 
-// DeskSender is who sends a command, and why. Request, if set, makes it happen once, and Seen only to that version of an object.
+// DeskSender is the sender of a command, with the reason. Request, if set, makes it happen once,
+// and Seen only to that version of an object.
 type DeskSender struct {
 	Registrar registry.RegistrarID
 	Name      string
@@ -33,7 +35,8 @@ type DeskSender struct {
 	Seen      *fsmpb.Seen
 }
 
-// forTechnicians and forAccountants admit those people of a registrar, and staff with the role, if one is given. An account reaches over all TLDs.
+// forTechnicians and forAccountants admit those people of a registrar, and staff with the role, if
+// one is given. An account reaches over all TLDs.
 func forTechnicians(staff registry.PersonRole) access {
 	return access{Staff: staff, Registrar: []registry.PersonRole{registry.TechnicalRole}}
 }

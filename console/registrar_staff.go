@@ -68,7 +68,8 @@ func registrarRow(tx *store.ReadTx, r *registry.Registrar) row {
 	}}
 }
 
-// registrarSetting is a field of a registrar's form, named as its flag, with its place in the command: a text or a number.
+// registrarSetting is a field of a registrar's form, named as its flag, with its place in the
+// command: a text or a number.
 type registrarSetting struct {
 	name, label string
 	have, into  any
@@ -94,7 +95,8 @@ func registrarSettings(r *registry.Registrar, u *fsmpb.RegistrarUpdate) []regist
 	}
 }
 
-// accreditable returns the TLDs as options, those of them that leave the data model to the registrar, and the currency of the first.
+// accreditable returns the TLDs as options, those of them that leave the data model to the
+// registrar, and the currency of the first.
 func (v *visit) accreditable() (all, thin []option, currency string, err error) {
 	err = v.view(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {

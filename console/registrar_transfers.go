@@ -11,10 +11,12 @@ import (
 	"cadastre/store"
 )
 
-// maxDueScan is after how many domains a walk by date stops: each is looked up, which takes longer than the rows of other scans.
+// maxDueScan is after how many domains a walk by date stops: each is looked up, which takes longer
+// than the rows of other scans.
 const maxDueScan = 50_000
 
-// duePlace is a cursor among the domains of all registrars by date. It holds no name but one that was shown, and counts those passed since.
+// duePlace is a cursor among the domains of all registrars by date. It holds no name but one that
+// was shown, and counts those passed since.
 type duePlace struct {
 	atMs, passed, sumMinor int64
 	name                   registry.DomainName
@@ -30,7 +32,8 @@ func (p *duePlace) shown(name registry.DomainName) string {
 	return p.String()
 }
 
-// eachDue calls fn for the domains of all registrars to which something happens until a time, until it returns false.
+// eachDue calls fn for the domains of all registrars to which something happens until a time, until
+// it returns false.
 func (v *visit) eachDue(after string, until time.Time, fn func(*store.ReadTx, *registry.Domain, *duePlace) bool) error {
 	p := &duePlace{}
 	if _, err := fmt.Sscanf(cmp.Or(after, p.String()), "%d,%d,%d,%q", &p.atMs, &p.passed, &p.sumMinor, &p.name); err != nil {

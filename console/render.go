@@ -12,21 +12,22 @@ import (
 	"cadastre/store"
 )
 
-// head is what a page begins with.
+// head is the heading of a page.
 type head struct {
 	// Title is the headline; Tab is the window's title, where that differs.
 	Title, Tab string
 	Crumbs     []link
-	// How is the sentence that says how things are. For one with links, the page's file defines the template "FILE how", such as
-	// "domain.html how".
+	// How is the sentence that says how things are. For one with links, the page's file defines the
+	// template "FILE how", such as "domain.html how".
 	How string
 	// Actions are buttons; those that the viewer may not open are left out.
 	Actions []link
-	// Live has the headline, and elements with an id and data-live, refreshed until the viewer pauses it.
+	// Live has the headline, and elements with an id and data-live, refreshed until the viewer
+	// pauses it.
 	Live bool
 	// Band is the text of the striped band that test registries wear.
 	Band string
-	// Status is that of HTTP; 0 means 200.
+	// Status is the HTTP status; 0 means 200.
 	Status int
 }
 
@@ -37,7 +38,7 @@ type link struct {
 	Main bool
 }
 
-// layout is what layout.html shows around a page.
+// layout is the data for layout.html, which surrounds every page.
 type layout struct {
 	head
 	// SecondsLeft is how long the session lasts if nothing is done.

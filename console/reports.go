@@ -24,7 +24,7 @@ func reportRoutes() []route {
 
 func reportCrumbs() []link { return []link{{Text: "Reports, escrow", URL: "/reports"}} }
 
-// duty is something that has to be done again and again.
+// duty is a recurring job, such as a backup or a deposit.
 type duty struct {
 	name, of, size, next string
 	result, file         cell
@@ -35,7 +35,8 @@ func (d *duty) worry() int {
 	return slices.Index([]string{"soft", "st", "st wait", "st warn", "st stop"}, d.result.Class)
 }
 
-// duties returns backups, deposits and monthly reports, each kind by itself. c is nil for those who do not see the cluster.
+// duties returns backups, deposits and monthly reports, each kind by itself. c is nil for those who
+// do not see the cluster.
 func duties(v *visit, tx *store.ReadTx, c *clusterState) (kinds [3][]duty) {
 	if c != nil {
 		kinds[0] = c.backupDuties()

@@ -13,7 +13,7 @@ import (
 	"cadastre/store"
 )
 
-// depositsListed is how many of a recipient's latest deposits are listed: those of a year.
+// depositsListed is the number of a recipient's latest deposits in the list: one year's.
 const depositsListed = 366
 
 func escrowDuties(tx *store.ReadTx, tld *registry.TLD) (all []duty) {

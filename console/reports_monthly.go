@@ -27,7 +27,8 @@ func monthSentAt(tx *store.ReadTx, tld *registry.TLD, month report.Month) (at ti
 	return at
 }
 
-// monthlyDuty takes a TLD to owe reports if it has sent one within a year: most country codes owe none.
+// monthlyDuty takes a TLD to owe reports if it has sent one within a year: most country codes owe
+// none.
 func monthlyDuty(tx *store.ReadTx, tld *registry.TLD) duty {
 	d := duty{name: "Monthly report", of: string(tld.Name), result: cell{Text: "None was sent to ICANN from here", Class: "soft"},
 		file: cell{Text: "Files by month", Blank: true, URL: pathTo("reports", string(tld.Name), "months")}}
@@ -72,7 +73,8 @@ func listMonthlyReports(v *visit) (*list, error) {
 	return l, err
 }
 
-// askedReport returns the report that the address or the form names; without more, the transactions of the last month.
+// askedReport returns the report that the address or the form names; without more, the transactions
+// of the last month.
 func (v *visit) askedReport() (*report.Request, *clusterpb.ReportRequest, error) {
 	kind, err := report.ParseKind(cmp.Or(v.value("kind"), "transactions"))
 	if err != nil || !slices.Contains(monthlyKinds, kind) {

@@ -11,8 +11,8 @@ import (
 
 // route is an address of the console, with one of Page, Post, List and Change.
 type route struct {
-	// Path is a pattern of http.ServeMux without a method. The wildcards {registrar} and {tld} match only what the viewer may see; all other
-	// identifiers are for the page to check.
+	// Path is a pattern of http.ServeMux without a method. The wildcards {registrar} and {tld}
+	// match only what the viewer may see; all other identifiers are for the page to check.
 	Path string
 	Who  access
 	// Page answers GET, and changes nothing.
@@ -24,13 +24,16 @@ type route struct {
 	Change func(*visit) (*change, error)
 }
 
-// access says who may open a route; the zero value admits nobody. Commands are judged again where they are applied.
+// access lists the roles that may open a route; the zero value admits nobody. Commands are judged
+// again where they are applied.
 type access struct {
 	// Staff is the role that staff need. All staff have registry.ViewerRole.
 	Staff registry.PersonRole
-	// Scoped also admits those whose roles are for some TLDs only: the page keeps to viewer.seesTLD.
+	// Scoped also admits those whose roles are for some TLDs only: the page keeps to
+	// viewer.seesTLD.
 	Scoped bool
-	// Registrar has the roles of which a registrar's people need one, where a manager has all: the page keeps to viewer.seesRegistrar.
+	// Registrar has the roles of which a registrar's people need one, where a manager has all: the
+	// page keeps to viewer.seesRegistrar.
 	Registrar []registry.PersonRole
 	// Public needs no login.
 	Public bool
@@ -104,7 +107,7 @@ func (s *Server) routeOf(address string) *route {
 	return s.routes[pattern]
 }
 
-// may says whether the viewer's roles allow the page at the address.
+// may reports whether the viewer's roles allow the page at the address.
 func (v *visit) may(address string) bool {
 	r := v.server.routeOf(address)
 	return r != nil && r.Who.admits(v.viewer)

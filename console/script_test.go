@@ -93,7 +93,8 @@ func TestScript(t *testing.T) {
 	}
 }
 
-// Sessions go by the real clock, so the test takes the idle time off what the server tells the script.
+// Sessions go by the real clock, so the test takes the idle time off what the server tells the
+// script.
 func TestWarningBeforeTheLoginEnds(t *testing.T) {
 	long(t)
 	b := sample(t).browser(t, "support")

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// hitsPerKind is how many objects of a kind a search shows; their lists have all.
+	// hitsPerKind is the number of objects of one kind that a search shows; their lists have all.
 	hitsPerKind = 10
 	// maxLookedUp bounds the objects that a page looks up one by one.
 	maxLookedUp = 100
@@ -31,7 +31,8 @@ type finder struct {
 	further []link
 }
 
-// searchAll is the one search. It opens what the text names exactly, unless a star at its end asks for a list.
+// searchAll is the one search. It opens what the text names exactly, unless a star at its end asks
+// for a list.
 func searchAll(v *visit) (*list, error) {
 	text, wantsList := strings.CutSuffix(v.value("q"), "*")
 	if pasted, err := url.Parse(text); err == nil && pasted.Hostname() != "" {
@@ -159,7 +160,8 @@ func (f *finder) findBeginnings() error {
 	return nil
 }
 
-// findHolders finds contacts by their names, for those who may open personal data. It shows their ids only.
+// findHolders finds contacts by their names, for those who may open personal data. It shows their
+// ids only.
 func (f *finder) findHolders() {
 	audience := disclose.Audience{Registrar: f.Registrar}
 	if f.isStaff() {
@@ -175,8 +177,8 @@ func (f *finder) findHolders() {
 	}
 }
 
-// nearest returns the page that says most about a name that no object has: that of the names that it serves, or of the domain that it
-// would lie in.
+// nearest returns the page that says most about a name that no object has: that of the names that
+// it serves, or of the domain that it would lie in.
 func (f *finder) nearest() string {
 	name, err := disclose.ParseName(f.text)
 	if err != nil {

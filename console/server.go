@@ -52,9 +52,10 @@ type State interface {
 type Cluster interface {
 	// Admin returns the Admin service as it is to the caller.
 	Admin(Caller) clusterpb.AdminClient
-	// CatchUp returns once the state holds all that was acknowledged anywhere. It fails without a leader.
+	// CatchUp returns once the state holds all that was acknowledged anywhere. It fails without a
+	// leader.
 	CatchUp(context.Context) error
-	// Identify says whose a certificate is that TLS has verified.
+	// Identify returns the owner of a certificate that TLS has verified.
 	Identify(context.Context, *x509.Certificate) (*fsmpb.SessionOpen, error)
 	// Propose commits a command about logins. All others go through Admin.
 	Propose(context.Context, *fsmpb.Command) (*fsmpb.Result, error)
@@ -69,13 +70,14 @@ type Caller struct {
 	IsUrgent     bool
 	// FirstRequest, if set, is the id of the first command; the others count on from it.
 	FirstRequest *fsmpb.RequestID
-	// Seen is what the first command builds on, if anything.
+	// Seen is the version that the first command is based on, if any.
 	Seen *fsmpb.Seen
 }
 
-// Config says what a Server works with.
+// Config holds the dependencies and settings of a Server.
 type Config struct {
-	// Desk is for the commands of registrars; Tests is nil on a node without test registries; PayIn says how registrars pay.
+	// Desk is for the commands of registrars; Tests is nil on a node without test registries; PayIn
+	// says how registrars pay.
 	Desk  Desk
 	Tests TestRegistries
 	PayIn string
@@ -83,9 +85,9 @@ type Config struct {
 	TestURL string
 
 	NodeID string
-	// BaseURL is where people reach the console, with a slash at its end.
+	// BaseURL is the console's public URL, with a trailing slash.
 	BaseURL string
-	// CertificatePort is where browsers are asked for a certificate, "" for nowhere.
+	// CertificatePort is the port that asks browsers for a certificate; "" for none.
 	CertificatePort string
 	// OpenID is nil without providers.
 	OpenID *openid.Providers

@@ -18,12 +18,13 @@ const (
 	// useInterval is how often, at most, the log is told that a session is in use.
 	useInterval = 5 * time.Minute
 	// tokenTimeBytes is the end of the token of a login by OpenID, which says when the person last
-	// authenticated at the provider. The state has the token's hash, so nobody can change that time, and
-	// 192 random bits are left.
+	// authenticated at the provider. The state has the token's hash, so nobody can change that
+	// time, and 192 random bits are left.
 	tokenTimeBytes = 8
 )
 
-// identify finds out who the viewer is: by the cookie, or else by a certificate, which needs no leader. It may be nobody.
+// identify finds out who the viewer is: by the cookie, or else by a certificate, which needs no
+// leader. It may be nobody.
 func (v *visit) identify() error {
 	holder, _ := v.certificateHolder() // the page for logging in says what is wrong with a certificate
 	return v.view(func(tx *store.ReadTx) error {
@@ -42,7 +43,8 @@ func (v *visit) identify() error {
 	})
 }
 
-// requireSameViewer refuses a form whose sender was logged out while it was on its way, which can take minutes.
+// requireSameViewer refuses a form whose sender was logged out while it was on its way, which can
+// take minutes.
 func (v *visit) requireSameViewer() error {
 	if err := v.catchUp(); err != nil {
 		return err
@@ -116,7 +118,8 @@ func newLoginSecret() []byte {
 	return secret
 }
 
-// openSession logs in whom the command names, in the place of whoever was logged in with this browser.
+// openSession logs in whom the command names, in the place of whoever was logged in with this
+// browser.
 func (v *visit) openSession(open *fsmpb.SessionOpen) error {
 	token := append(registry.LoginHandle(registry.RegistrarID(open.GetRegistrar()), open.GetName()), newLoginSecret()...)
 	if registry.LoginWay(open.GetWay()) == registry.LoginByOpenID {

@@ -10,7 +10,8 @@ import (
 	"cadastre/console"
 )
 
-// prober tries every route with identifiers that are not its person's. An answer may repeat what was typed, and no other secret.
+// prober tries every route with identifiers that are not its person's. An answer may repeat what
+// was typed, and no other secret.
 type prober struct {
 	*client
 	person           string
@@ -114,7 +115,8 @@ func (p *prober) probe(r console.Route) {
 	try(own, url.Values{"person": {"manager-b"}, "of": {"registrar-b"}, "registrar": {"registrar-a", "registrar-b"}, "tld": {"example", "test"}}, "manager-b registrar-b")
 }
 
-// parametersOf returns the names of a page's fields, and those that pages take without showing a field.
+// parametersOf returns the names of a page's fields, and those that pages take without showing a
+// field.
 func parametersOf(p *page) []string {
 	if !isLong() {
 		return nil

@@ -17,7 +17,8 @@ import (
 	"cadastre/internal/devcluster"
 )
 
-// furnished returns a site with something on every page, and with hostile text wherever people write.
+// furnished returns a site with something on every page, and with hostile text wherever people
+// write.
 func furnished(t *testing.T) *site {
 	s := newSite(t, 1)
 	file := func(content string) string {

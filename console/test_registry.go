@@ -13,20 +13,24 @@ import (
 	"cadastre/store"
 )
 
-// maxTestYears is how far one click moves the clock of a test registry: beyond the longest registration.
+// maxTestYears limits how far one click moves the clock of a test registry: beyond the longest
+// registration.
 const maxTestYears = 11
 
-// TestRegistries are those that this node runs, one for each registrar that has started one.
+// TestRegistries gives access to the test registries of this node, one for each registrar that has
+// started one.
 type TestRegistries interface {
 	// Start makes a new one, in the place of any other.
 	Start(ctx context.Context, id registry.RegistrarID) error
-	// Look wakes it if it has stopped; registry.CodeObjectDoesNotExist if there is none, registry.CodeStatusProhibits if it is full.
+	// Look wakes it if it has stopped; registry.CodeObjectDoesNotExist if there is none,
+	// registry.CodeStatusProhibits if it is full.
 	Look(ctx context.Context, id registry.RegistrarID) (*TestRegistry, error)
 	// Pass moves its clock to a time, unless it is there already.
 	Pass(ctx context.Context, id registry.RegistrarID, until time.Time) error
 }
 
-// TestRegistry is how one stands, with its latest ledger rows and messages and the domains to which something happens next.
+// TestRegistry is the status of a test registry, with its latest ledger rows and messages and the
+// domains that are due next.
 type TestRegistry struct {
 	Now, NextEventAt time.Time
 	BalanceMinor     int64
@@ -38,7 +42,7 @@ type TestRegistry struct {
 	Partner          registry.RegistrarID
 }
 
-// testView is what test_registry.html shows.
+// testView is the data for test_registry.html.
 type testView struct {
 	*TestRegistry
 	ID          registry.RegistrarID

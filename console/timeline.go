@@ -15,10 +15,10 @@ import (
 	"cadastre/store"
 )
 
-// momentsShown is how much of its past an object's page has at once.
+// momentsShown is the number of past events on one page of an object.
 const momentsShown = 20
 
-// timeline is what will happen to an object and what did, the latest first.
+// timeline lists an object's upcoming and past events, the latest first.
 type timeline struct {
 	Tabs           []link
 	Coming, Past   []moment
@@ -85,7 +85,7 @@ func (p *recordPage) addTimeline() error {
 	return nil
 }
 
-// seesMoney says whether charges are shown: to those who may read the ledger.
+// seesMoney reports whether charges are shown: to those who may read the ledger.
 func (p *recordPage) seesMoney() bool {
 	return p.r.Domain != nil && (p.v.seesEverything() || p.v.has(registry.BillingRole))
 }
@@ -159,7 +159,8 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 	return m
 }
 
-// changeInWords names the command where that says most, and else what became different. It never tells of a case, which may be secret.
+// changeInWords names the command where that says most, and else what became different. It never
+// tells of a case, which may be secret.
 func changeInWords(old, r *record, changed []string) string {
 	verb := fsm.VerbOf(&r.Cause)
 	if strings.HasPrefix(verb, r.Kind.String()+"_") && !strings.HasSuffix(verb, "_update") && !strings.HasSuffix(verb, "_set") && len(changed) > 0 {
@@ -189,7 +190,7 @@ func changeInWords(old, r *record, changed []string) string {
 	return cmp.Or(strings.Join(changed, ", "), "Details") + " changed"
 }
 
-// addMoney tells what the change cost or gave back, of the accounts that the viewer sees.
+// addMoney adds the charges and refunds of the change, for the accounts that the viewer may see.
 func (p *recordPage) addMoney(m *moment, v *store.Version) {
 	if !p.seesMoney() {
 		return

@@ -14,8 +14,8 @@ import (
 // changedSince has what the later moments of a timeline changed.
 type changedSince map[string]bool
 
-// add notes the facts of the next older moment, and says whether one of them was changed again. Each lock of the registry counts by
-// itself; those of the registrar are one field of its form.
+// add notes the facts of the next older moment, and reports whether one of them was changed again.
+// Each lock of the registry counts by itself; those of the registrar are one field of its form.
 func (since changedSince) add(facts []history.Difference, labels map[string]string) (isAgain bool) {
 	var changed []string
 	for _, c := range facts {
@@ -41,7 +41,8 @@ func (since changedSince) add(facts []history.Difference, labels map[string]stri
 	return isAgain
 }
 
-// undoing leads to the form that takes a past change back, or says who can do that. No link takes back a later change too.
+// undoing leads to the form that takes a past change back, or says who can do that. No link takes
+// back a later change too.
 func (p *recordPage) undoing(old, r *record, isAgain bool) link {
 	undo := p.undoingAlone(old, r)
 	verb := fsm.VerbOf(&r.Cause)
@@ -92,7 +93,8 @@ func (p *recordPage) undoingAlone(old, r *record) link {
 	}
 }
 
-// formerFields returns the fields of a registrar's form in which two versions of a domain differ, as they were before.
+// formerFields returns the fields of a registrar's form in which two versions of a domain differ,
+// as they were before.
 func formerFields(old, d *registry.Domain) url.Values {
 	if old == nil {
 		return nil

@@ -17,7 +17,8 @@ import (
 	"cadastre/zone"
 )
 
-// waitingNamesRead bounds how many unpublished names are looked at before a zone is released, leavingNamesShown how many are listed.
+// waitingNamesRead bounds how many unpublished names are looked at before a zone is released,
+// leavingNamesShown how many are listed.
 const waitingNamesRead, leavingNamesShown = 1000, 20
 
 func changePolicyPart(v *visit) (*change, error) {
@@ -201,7 +202,7 @@ func releaseZone(v *visit) (*change, error) {
 	return &change{Head: h, Back: tldPath(tld), Plan: func() (*plan, error) { return p, nil }}, nil
 }
 
-// leavingNames are those that the next publication takes out of the zone.
+// leavingNames lists the names that the next publication removes from the zone.
 type leavingNames struct {
 	First     []registry.DomainName
 	Count     int

@@ -24,7 +24,7 @@ func zoneKeyRoutes() []route {
 	}
 }
 
-// signedCell says which key signs a zone and what comes next.
+// signedCell returns the cell with a zone's signing key and its next step.
 func signedCell(tx *store.ReadTx, tld *registry.TLD) cell {
 	c, next := cell{Text: "Not signed", URL: tldPath(tld, "keys")}, ""
 	if tld.Policy.Signing.Denial == registry.DenialNone {
@@ -56,11 +56,11 @@ type shownZoneKey struct {
 	Kind               registry.KeyRole
 	Line, Actions      []link
 	Since, Until, Seen time.Time
-	// IsWanted says that the parent is to have its DS record now.
+	// IsWanted is set if the parent is to have its DS record now.
 	IsWanted bool
 }
 
-// zoneKeysPage is what tld_keys.html shows.
+// zoneKeysPage is the data for tld_keys.html.
 type zoneKeysPage struct {
 	Tabs     []link
 	Troubles []string

@@ -11,8 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// labelKind is one of the two lists of a TLD, as addresses and the command line name it. An entry of either is a registry.PremiumName;
-// a reserved one has only its label.
+// labelKind is one of the two lists of a TLD, as addresses and the command line name it. An entry
+// of either is a registry.PremiumName; a reserved one has only its label.
 type labelKind string
 
 const (

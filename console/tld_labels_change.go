@@ -22,7 +22,7 @@ func priceWords(class string, create, renew, restore int64) string {
 	return fmt.Sprintf("%s: %s, renewal %s, restore %s", cmp.Or(class, "Usual"), formatAmount(create), formatAmount(renew), formatAmount(restore))
 }
 
-// words says what holds for a label now.
+// words describes the current setting of a label.
 func (k labelKind) words(tx *store.ReadTx, tld *registry.TLD, label string) string {
 	if k == premiumLabels {
 		p := policy.PricesOfNew(tx, tld, registry.DomainName(label)+"."+tld.Name, tx.Now())

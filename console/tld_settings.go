@@ -86,7 +86,8 @@ func (s policySetting) withUnit(value string) string {
 	return counted(n, strings.TrimSuffix(s.unit(), "s"), s.unit())
 }
 
-// nestedInWords turns "type landrush, ends_at 2027-06-01T00:00:00Z, applications true" into "landrush, ends at 1 Jun 2027, 00:00, applications".
+// nestedInWords turns "type landrush, ends_at 2027-06-01T00:00:00Z, applications true" into
+// "landrush, ends at 1 Jun 2027, 00:00, applications".
 func nestedInWords(tables string) string {
 	lines := strings.Split(tables, "\n")
 	for i, line := range lines {
@@ -175,7 +176,7 @@ func (s policySetting) choices() []option {
 	return options
 }
 
-// HasForm says whether any of it can be changed without the document.
+// HasForm reports whether any of it can be changed without the document.
 func (p *policyPart) HasForm() bool { return len(p.fields()) > 0 }
 
 // policyDifferences compares two policies. Of long lists it gives only the items that differ.

@@ -15,9 +15,10 @@ import (
 )
 
 const (
-	// policyVersionsShown is how many of the latest changes of a policy its page lists; ?at= reaches all.
+	// policyVersionsShown is the number of a policy's latest changes on its page; ?at= reaches all.
 	policyVersionsShown = 8
-	// settingRunes bounds a value on a page: a policy may hold ten thousand labels. The document has all.
+	// settingRunes bounds a value on a page: a policy may hold ten thousand labels. The document
+	// has all.
 	settingRunes = 600
 )
 
@@ -109,7 +110,7 @@ type policyVersion struct {
 	Before uint64
 }
 
-// tldPage is what tld.html shows.
+// tldPage is the data for tld.html.
 type tldPage struct {
 	Path, At          string
 	Tabs              []link
@@ -149,7 +150,7 @@ func showTLD(v *visit) error {
 	return v.render("tld.html", h, page)
 }
 
-// tldReach says how many the rules of a TLD concern.
+// tldReach describes how many objects the rules of a TLD affect.
 func tldReach(tx *store.ReadTx, tld *registry.TLD) string {
 	registrars, names := 0, uint64(0)
 	for _, r := range tx.Registrars() {
@@ -163,7 +164,8 @@ func tldReach(tx *store.ReadTx, tld *registry.TLD) string {
 	return "It has " + counted(names, "name", "names") + " and " + counted(registrars, "registrar", "registrars")
 }
 
-// policyAskedFor returns the policy of ?version=, or at the end of the day ?at=; else the present one, without a version.
+// policyAskedFor returns the policy of ?version=, or at the end of the day ?at=; else the present
+// one, without a version.
 func (v *visit) policyAskedFor(tx *store.ReadTx, tld *registry.TLD) (*registry.TLD, *store.Version, error) {
 	fits := func(version *store.Version) bool { return fmt.Sprint(version.Index) == v.value("version") }
 	if v.value("at") != "" {

@@ -186,7 +186,8 @@ func testReportPages(t *testing.T, s *site) {
 	s.as(t, "scoped").get("/reports/example/months/file.csv?kind=statement").is(422)
 }
 
-// testRulesWait: no part of a list passes without the second person, and looking at the plan of a roll proposes nothing.
+// testRulesWait: no part of a list passes without the second person, and looking at the plan of a
+// roll proposes nothing.
 func testRulesWait(t *testing.T, s *site) {
 	rules := filepath.Join(t.TempDir(), "rules.toml")
 	must(t, os.WriteFile(rules, []byte("second_person = ['tld', 'lists', 'keys']\nlist_rows = 50\n"), 0o600))

@@ -41,7 +41,7 @@ func tokenState(t *registry.AllocationToken, now time.Time) cell {
 	return cell{Text: "Usable", Value: "usable", Class: "st"}
 }
 
-// tokenGives says what a token is good for.
+// tokenGives describes what a token allows.
 func tokenGives(t *registry.AllocationToken) string {
 	text := "The usual price"
 	if t.HasPrice {
@@ -94,7 +94,7 @@ func listTokens(v *visit) (*list, error) {
 	return l, nil
 }
 
-// tokensSearched is where a search stops and offers to go on.
+// tokensSearched is the number of tokens after which a search stops and offers to continue.
 const tokensSearched = 100000
 
 func makeToken(v *visit) (*change, error) {

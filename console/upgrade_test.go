@@ -17,7 +17,8 @@ import (
 
 const firstRelease = "../testdata/upgrade/afb50ce"
 
-// keptNodeConfig takes the addresses of Raft, the admin service and the console's two ports, and its URL.
+// keptNodeConfig takes the addresses of Raft, the admin service and the console's two ports, and
+// its URL.
 const keptNodeConfig = `node_id = "n1"
 data_dir = "data"
 tls = {ca = "ca.crt", cert = "n1.crt", key = "n1.key"}

@@ -6,7 +6,7 @@ import (
 	"cadastre/registry"
 )
 
-// viewer is who is logged in, with the roles that the state has for that person now.
+// viewer is the logged-in person, with that person's current roles.
 type viewer struct {
 	registry.Person
 	logins *registry.Logins
@@ -17,7 +17,7 @@ type viewer struct {
 
 func (w *viewer) isStaff() bool { return w.Registrar == "" }
 
-// has says whether the viewer has the role, or one that includes it.
+// has reports whether the viewer has the role, or one that includes it.
 func (w *viewer) has(role registry.PersonRole) bool {
 	if w.isStaff() {
 		return role == registry.ViewerRole || w.Has(role)
@@ -25,10 +25,10 @@ func (w *viewer) has(role registry.PersonRole) bool {
 	return w.Has(role) || w.Has(registry.ManagerRole) && slices.Contains(registry.RegistrarRoles(), role)
 }
 
-// seesTLD says whether the viewer's roles hold for the TLD.
+// seesTLD reports whether the viewer's roles hold for the TLD.
 func (w *viewer) seesTLD(tld registry.DomainName) bool {
 	return len(w.TLDs) == 0 || slices.Contains(w.TLDs, tld)
 }
 
-// seesRegistrar says whether the viewer may see what is the registrar's.
+// seesRegistrar reports whether the viewer may see what is the registrar's.
 func (w *viewer) seesRegistrar(id registry.RegistrarID) bool { return w.isStaff() || w.Registrar == id }

@@ -16,28 +16,31 @@ import (
 	"cadastre/store"
 )
 
-// visit is one request of somebody who is logged in.
+// visit is one HTTP request of a logged-in person.
 type visit struct {
 	*viewer
 	server *Server
 	w      http.ResponseWriter
 	r      *http.Request
 	ctx    context.Context
-	// admin is what the command line calls, with the viewer's rights. Refusals are *registry.Error. Without a leader it reads the node's state.
+	// admin is the admin API that the command line also calls, with the viewer's rights. Refusals
+	// are *registry.Error. Without a leader it reads the node's state.
 	admin clusterpb.AdminClient
 	// now is the registry's time.
 	now time.Time
-	// isReadOnly says that no leader has confirmed the node's state.
+	// isReadOnly is set if no leader has confirmed the node's state.
 	isReadOnly bool
 	// hasSessions is false below feature level 5, where only certificates let people in.
 	hasSessions bool
 	// seen is the version of the object that a change builds on.
 	seen *fsmpb.Seen
-	// authenticatedAt is when an OpenID provider says that whoever is logging in last authenticated.
+	// authenticatedAt is when an OpenID provider says that whoever is logging in last
+	// authenticated.
 	authenticatedAt time.Time
 }
 
-// view reads the node's state. It is not to be called within itself, nor are render and calls of admin.
+// view reads the node's state. It is not to be called within itself, nor are render and calls of
+// admin.
 func (v *visit) view(read func(tx *store.ReadTx) error) error { return v.server.cfg.State.View(read) }
 
 // path returns what a wildcard of the route has matched.
@@ -56,7 +59,8 @@ func (v *visit) values(name string) []string {
 	return slices.DeleteFunc(slices.Clone(v.r.Form[name]), func(value string) bool { return value == "" })
 }
 
-// namedValues lets an address say that a field has none: a form fills in what its address does not name.
+// namedValues lets an address say that a field has none: a form fills in what its address does not
+// name.
 func namedValues(values []string) []string {
 	if len(values) == 0 {
 		return []string{""}
@@ -64,11 +68,11 @@ func namedValues(values []string) []string {
 	return values
 }
 
-// reason is why the viewer makes the change.
+// reason is the viewer's reason for the change.
 func (v *visit) reason() string { return v.value("reason") }
 
-// execute has the command done in the viewer's name, with the reason of the form. A refusal is an error, and so is that it waits for a second
-// person.
+// execute has the command done in the viewer's name, with the reason of the form. A refusal is an
+// error, and so is that it waits for a second person.
 func (v *visit) execute(command *fsmpb.Command) (*fsmpb.Result, error) {
 	if command.GetReason() == "" {
 		command.Reason = v.reason()
@@ -99,7 +103,8 @@ func (v *visit) redirect(address string) error {
 	return nil
 }
 
-// ownAddress returns the address if browsers take it for one of this server, and else that of the first page.
+// ownAddress returns the address if browsers take it for one of this server, and else that of the
+// first page.
 func ownAddress(address string) string {
 	isOdd := func(r rune) bool { return r == '\\' || r < ' ' || r == 0x7f }
 	if !strings.HasPrefix(address, "/") || strings.HasPrefix(address, "//") || strings.ContainsFunc(address, isOdd) {

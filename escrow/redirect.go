@@ -43,8 +43,8 @@ func (c *content) addRedirectServers(d *registry.Domain) {
 	}
 }
 
-// eachHostOrStandIn calls fn for all hosts and for the stand-ins of names that no host has, by name,
-// until it returns false.
+// eachHostOrStandIn calls fn for all hosts and for the stand-ins of names that no host has, by
+// name, until it returns false.
 func (c *content) eachHostOrStandIn(fn func(*registry.Host) bool) {
 	rest, goesOn := c.standIns, true
 	c.register.EachHost(func(h *registry.Host) bool {

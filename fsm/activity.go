@@ -36,11 +36,12 @@ func (r *applier) addActivity(batch *fsmpb.ActivityBatch) *fsmpb.Result {
 	return ok()
 }
 
-// activityYears is how late counts may come: from a node that was down, or after a manual clock jumped.
+// activityYears limits how late counts may arrive: from a node that was down, or after a manual
+// clock jumped.
 const activityYears = 10
 
-// isCountable says whether a count is about what exists, so that no node fills the state with rows. Others are left out: a refusal
-// would have the node offer its batch for ever.
+// isCountable reports whether a count is about what exists, so that no node fills the state with
+// rows. Others are left out: a refusal would have the node offer its batch for ever.
 func (r *applier) isCountable(c *fsmpb.ActivityCount) bool {
 	month := time.UnixMilli(c.GetMonthMs())
 	if month.Before(r.now.AddDate(-activityYears, 0, 0)) || month.After(r.tx.ClockGoal().AddDate(0, 0, 1)) { // the node's clock may be ahead

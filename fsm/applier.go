@@ -24,13 +24,14 @@ type applier struct {
 	clTRID  string
 	effects *Effects
 	watched []watchedBalance
-	// extraWork is what a thing that was due took beyond the usual.
+	// extraWork is the work that a due item took beyond the usual amount.
 	extraWork int
-	// made counts the objects that the command made by the way, which tells their identifiers apart.
+	// made counts the objects that the command created as a side effect, which keeps their
+	// identifiers distinct.
 	made uint64
-	// isApproved says that staff has agreed to what is done.
+	// isApproved is set if staff has approved the change.
 	isApproved bool
-	// isHeldUp says that a thing that is due can only go on with the next tick.
+	// isHeldUp is set if a due item can only continue with the next tick.
 	isHeldUp bool
 	// isSecret keeps change messages from registrars, because the command is about a secret case.
 	isSecret bool
@@ -92,7 +93,8 @@ func (r *applier) drop() {
 	r.watched, r.made = nil, 0
 }
 
-// refusal turns an error of the rules into a result. Any other error is a defect and stops the node.
+// refusal turns an error of the rules into a result. Any other error is a defect and stops the
+// node.
 func refusal(err error) *fsmpb.Result {
 	var refused *registry.Error
 	if !errors.As(err, &refused) {

@@ -11,7 +11,8 @@ import (
 const (
 	// maxProposals is how many were kept, open or not, below registry.LevelProposalLife.
 	maxProposals = 10_000
-	// defaultLapseDays is how long a proposal waits unless the rules say otherwise, maxLapseDays the most that they can say.
+	// defaultLapseDays is how long a proposal waits unless the rules say otherwise, maxLapseDays
+	// the most that they can say.
 	defaultLapseDays, maxLapseDays = 7, 90
 )
 
@@ -34,8 +35,8 @@ func (r *applier) approvalRules(c *fsmpb.ApprovalRules) (*fsmpb.Result, error) {
 	return ok(), nil
 }
 
-// requireSecond refuses what would leave a rule without two people who could follow it. Where staff has no roles, or others have the role too,
-// the registry cannot count them.
+// requireSecond refuses what would leave a rule without two people who could follow it. Where staff
+// has no roles, or others have the role too, the registry cannot count them.
 func requireSecond(people []*registry.Person, rules *registry.ApprovalRules) error {
 	staff := slices.DeleteFunc(slices.Clone(people), func(p *registry.Person) bool { return p.Registrar != "" })
 	others := slices.IndexFunc(staff, func(p *registry.Person) bool { return p.Name == registry.Others })

@@ -9,8 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// A call that does more than a command waits as its request. Once it is approved, the approver's node
-// makes it and reports how it ended.
+// A call that does more than a command waits as its request. Once it is approved, the approver's
+// node makes it and reports how it ended.
 
 // maxCallOctets is far above the request of any call that changes the cluster.
 const maxCallOctets = 64 << 10

@@ -9,9 +9,9 @@ import (
 	"cadastre/store"
 )
 
-// approvalDecide approves or refuses a proposal. Whoever may send a command may decide on it, except
-// its author, who may take back what is not done yet. An approval of what cannot be done any more is
-// no refusal: it ends the proposal, and the result says how (see DecisionError).
+// approvalDecide approves or refuses a proposal. Whoever may send a command may decide on it,
+// except its author, who may take back what is not done yet. An approval of what cannot be done any
+// more is no refusal: it ends the proposal, and the result says how (see DecisionError).
 func (r *applier) approvalDecide(c *fsmpb.ApprovalDecide) (*fsmpb.Result, error) {
 	if r.tx.FeatureLevel() < registry.LevelProposalLife {
 		return r.approvalDecideAtLevel5(c)
@@ -106,8 +106,8 @@ func (r *applier) reviewRegistration(p *registry.Proposal, approve bool) error {
 	return err
 }
 
-// approveProposal judges a proposal of staff again and does it, or lets the approver's node make the
-// call. If it cannot be done, the result has the reason.
+// approveProposal judges a proposal of staff again and does it, or lets the approver's node make
+// the call. If it cannot be done, the result has the reason.
 func (r *applier) approveProposal(p *registry.Proposal) *fsmpb.Result {
 	state, err := registry.ProposalVoid, r.requireStillValid(p)
 	if err == nil && p.Method != "" {

@@ -9,9 +9,9 @@ import (
 	"cadastre/store"
 )
 
-// settleUrgent takes a second person's decision on what was done at once. A refusal ends the proposal
-// only once that is undone. The registry sees so itself for a hold; for work on keys and nodes the
-// second person says so.
+// settleUrgent takes a second person's decision on what was done at once. A refusal ends the
+// proposal only once that is undone. The registry sees so itself for a hold; for work on keys and
+// nodes the second person says so.
 func (r *applier) settleUrgent(p *registry.Proposal, c *fsmpb.ApprovalDecide) error {
 	isInForce, isKnown := r.isHoldInForce(p)
 	switch {
@@ -27,8 +27,8 @@ func (r *applier) settleUrgent(p *registry.Proposal, c *fsmpb.ApprovalDecide) er
 	return nil
 }
 
-// isHoldInForce reports whether the hold that an urgent command has set still is. isKnown is false for
-// a command that did something else.
+// isHoldInForce reports whether the hold that an urgent command has set still is. isKnown is false
+// for a command that did something else.
 func (r *applier) isHoldInForce(p *registry.Proposal) (isInForce, isKnown bool) {
 	if p.Method != "" || p.Group != registry.ApproveHold {
 		return false, false

@@ -10,8 +10,9 @@ import (
 	"cadastre/store"
 )
 
-// noteClusterChange has it found by time what operators and the people of registrars do beside objects, and nodes that join, from
-// registry.LevelAuditIndex on: nodes, roles, authorities and revocations have no versions.
+// noteClusterChange has it found by time what operators and the people of registrars do beside
+// objects, and nodes that join, from registry.LevelAuditIndex on: nodes, roles, authorities and
+// revocations have no versions.
 func noteClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
 	isOperator := command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 	switch command.GetBody().(type) {

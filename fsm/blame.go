@@ -10,8 +10,9 @@ import (
 	"cadastre/store"
 )
 
-// blame returns what to end the node with when applying the entry panicked at the place. A defect
-// names the entry, so that an operator can have it skipped; a failing disk and a Halt are no such.
+// blame returns the value to panic with, after applying the entry panicked at the given command. A
+// defect names the entry, so that an operator can have it skipped; a failing disk and a Halt are no
+// such.
 func blame(reason any, e *Entry, place uint32) any {
 	switch reason.(type) {
 	case *store.Fault, *Halt:
@@ -23,7 +24,7 @@ func blame(reason any, e *Entry, place uint32) any {
 	return &Halt{Index: e.Index, Digest: EntryDigest(e.Data), Reason: fmt.Sprintf("%s panicked: %v", describeCommand(e.Data, place), reason)}
 }
 
-// describeCommand says which command it is and whose, and nothing of its content.
+// describeCommand returns the name and sender of a command, and none of its content.
 func describeCommand(data []byte, place uint32) string {
 	envelope := &fsmpb.Envelope{}
 	if proto.Unmarshal(data, envelope) != nil || place >= uint32(len(envelope.GetCommands())) {

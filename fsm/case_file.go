@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// maxCaseNames bounds the names that one command adds to a case; an order with thousands comes in several.
+	// maxCaseNames bounds the names that one command adds to a case; an order with thousands comes
+	// in several.
 	maxCaseNames = 500
 	// caseStep bounds the names of a case that one command or tick changes.
 	caseStep = 100
@@ -20,7 +21,8 @@ const (
 	maxRedirectServers = 13
 )
 
-// caseOpen opens a case, or adds names to an open one. Names that nobody has are reserved until it closes.
+// caseOpen opens a case, or adds names to an open one. Names that nobody has are reserved until it
+// closes.
 func (r *applier) caseOpen(c *fsmpb.CaseOpen) (*fsmpb.Result, error) {
 	file, found := r.tx.CaseFile(c.GetId())
 	switch {
@@ -92,8 +94,8 @@ func (r *applier) caseAct(c *fsmpb.CaseAct) (*fsmpb.Result, error) {
 	return ok(), nil
 }
 
-// redirectOf returns the delegation that a command lays over the names of a case. It has to meet the
-// rules of any other.
+// redirectOf returns the delegation that a command lays over the names of a case. It has to meet
+// the rules of any other.
 func (r *applier) redirectOf(file *store.CaseFile, c *fsmpb.CaseAct) (*registry.Redirect, error) {
 	redirect := &registry.Redirect{At: r.now}
 	for _, name := range c.GetRedirect().GetNames() {
@@ -119,8 +121,8 @@ func (r *applier) redirectOf(file *store.CaseFile, c *fsmpb.CaseAct) (*registry.
 	return redirect, err
 }
 
-// requireRedirectServer refuses a name server inside the registry that anybody could register, or that
-// could not be resolved: a redirect has no glue.
+// requireRedirectServer refuses a name server inside the registry that anybody could register, or
+// that could not be resolved: a redirect has no glue.
 func (r *applier) requireRedirectServer(file *store.CaseFile, name registry.DomainName) error {
 	if _, isTLD := r.tx.TLD(name); isTLD {
 		return refuse(registry.CodeParameterPolicy, "ns", string(name), "a TLD is not a host name")
@@ -145,7 +147,8 @@ func servesRedirect(name registry.DomainName, redirect *registry.Redirect) bool 
 	return redirect != nil && slices.ContainsFunc(redirect.NameServers, func(server registry.DomainName) bool { return isInOrBelow(server, name) })
 }
 
-// caseRelease takes names out of a case, or takes a measure back for all its names. A further year stays.
+// caseRelease takes names out of a case, or takes a measure back for all its names. A further year
+// stays.
 func (r *applier) caseRelease(c *fsmpb.CaseRelease) (*fsmpb.Result, error) {
 	file, err := r.openCase(c.GetId())
 	if err != nil {
@@ -201,7 +204,8 @@ func (r *applier) openCase(id string) (*store.CaseFile, error) {
 	return file, nil
 }
 
-// putCase writes a case and has its names follow: the first ones now, the others with the next ticks.
+// putCase writes a case and has its names follow: the first ones now, the others with the next
+// ticks.
 func (r *applier) putCase(file *store.CaseFile) {
 	file.Cause = r.tx.Cause()
 	old, _ := r.tx.CaseFile(file.ID)
@@ -255,7 +259,8 @@ func (r *applier) followCase(file *store.CaseFile, after registry.DomainName) {
 	r.tx.PutTask(store.TaskCase, file.ID, string(names[len(names)-1].Name))
 }
 
-// layCases gives a domain what all open cases about it and its registry lock come to. Of several redirects the newest shows.
+// layCases gives a domain what all open cases about it and its registry lock come to. Of several
+// redirects the newest shows.
 func (r *applier) layCases(d *registry.Domain, change registry.Change, isSecret bool) {
 	var statuses registry.Statuses
 	var redirect *registry.Redirect
@@ -317,14 +322,16 @@ func sameRedirect(a, b *registry.Redirect) bool {
 		slices.EqualFunc(a.DS, b.DS, func(x, y registry.DelegationSigner) bool { return x.SameAs(&y) })
 }
 
-// expectRemoval has a delegation that leaves the zone by a decision not count as one that leaves by mistake.
+// expectRemoval has a delegation that leaves the zone by a decision not count as one that leaves by
+// mistake.
 func (r *applier) expectRemoval(tld registry.DomainName) {
 	guard := r.tx.ZoneGuard(tld)
 	guard.Expected++
 	r.tx.PutZoneGuard(tld, &guard)
 }
 
-// renewForCase adds the year that a winner may ask for, though the name is locked. Its registrar pays.
+// renewForCase adds the year that a winner may ask for, though the name is locked. Its registrar
+// pays.
 func (r *applier) renewForCase(file *store.CaseFile, d *registry.Domain) *registry.Domain {
 	tld, found := r.tx.TLD(d.TLD)
 	if !found {
@@ -344,7 +351,8 @@ func (r *applier) renewForCase(file *store.CaseFile, d *registry.Domain) *regist
 	return next
 }
 
-// isRenewableByCase reports whether the domain would have all of the year for which its registrar pays.
+// isRenewableByCase reports whether the domain would have all of the year for which its registrar
+// pays.
 func (r *applier) isRenewableByCase(d *registry.Domain) bool {
 	if d.Phase != registry.PhaseNone || !r.has(registry.LevelCaseRules) {
 		return d.Phase == registry.PhaseNone

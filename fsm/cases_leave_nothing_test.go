@@ -11,8 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// TestCasesLeaveNothing opens and closes cases at random among random commands. Once all are closed, every object is as in a registry that got the
-// same accepted commands and no cases.
+// TestCasesLeaveNothing opens and closes cases at random among random commands. Once all are
+// closed, every object is as in a registry that got the same accepted commands and no cases.
 func TestCasesLeaveNothing(t *testing.T) {
 	for seed := range uint64(6) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { workWithCases(t, rand.New(rand.NewPCG(seed, 23)), 300) })
@@ -80,7 +80,8 @@ func workWithCases(t *testing.T, random *rand.Rand, steps int) {
 	}
 }
 
-// shownObjects is what there is to be seen of all domains, hosts and contacts but for when and by which command they changed.
+// shownObjects is what there is to be seen of all domains, hosts and contacts but for when and by
+// which command they changed.
 func (w *world) shownObjects() string {
 	var out strings.Builder
 	w.view(func(tx *store.ReadTx) {

@@ -18,9 +18,11 @@ const (
 	fromOperatorCall
 	// viaExecute: operators' tools send the command as it is.
 	viaExecute
-	// fromRegistrar: an active registrar, by its software or by those of its people who look after its names.
+	// fromRegistrar: an active registrar, by its software or by those of its people who look after
+	// its names.
 	fromRegistrar
-	// fromSuspended: a suspended one too, because nothing changes but its own queue or count of failures.
+	// fromSuspended: a suspended one too, because nothing changes but its own queue or count of
+	// failures.
 	fromSuspended
 
 	// fromPerson: one of a registrar's people.
@@ -37,7 +39,7 @@ const (
 	forAnyStaff senders = 1 << 10
 )
 
-// commandRow is what the program knows of a command. It is zero for an unknown one.
+// commandRow is the row of a command in the table of commands. It is zero for an unknown one.
 type commandRow struct {
 	// since is the feature level from which on the command exists; 4 is the first release.
 	since uint32
@@ -85,9 +87,9 @@ func (t commandTable) rowOf(command *fsmpb.Command) commandRow {
 	return known
 }
 
-// allCommands lists all commands: from which feature level on each exists, who may send it, the check of
-// its shape, and what applies it. The rules reach it through applier.commands, because Go allows no
-// cycle between a variable and the functions that it names.
+// allCommands lists all commands: from which feature level on each exists, who may send it, the
+// check of its shape, and what applies it. The rules reach it through applier.commands, because Go
+// allows no cycle between a variable and the functions that it names.
 var allCommands commandTable = map[protoreflect.Name]commandRow{
 	// The cluster.
 	"cluster_init":        row(4, fromCluster, (*checker).clusterInit, (*applier).clusterInit),

@@ -7,7 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// TestTableOfCommands proves that each command of the log has its row, with the level whose language knew it first.
+// TestTableOfCommands proves that each command of the log has its row, with the level whose
+// language knew it first.
 func TestTableOfCommands(t *testing.T) {
 	levels, err := NewLevels()
 	if err != nil {

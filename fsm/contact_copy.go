@@ -10,20 +10,24 @@ import (
 	"cadastre/store"
 )
 
-// Where a TLD has contacts copied, a name that goes to another registrar gets contacts of that registrar: else the former one
-// could go on changing the holder's address, and the new one might not even read it.
+// Where a TLD has contacts copied, a name that goes to another registrar gets contacts of that
+// registrar: else the former one could go on changing the holder's address, and the new one might
+// not even read it.
 
 const (
-	// maxAlikeContacts bounds the contacts of a name among which one with the same data is looked for: a holder has one or two.
+	// maxAlikeContacts bounds the contacts of a name among which one with the same data is looked
+	// for: a holder has one or two.
 	maxAlikeContacts = 50
 	// maxTriedIDs is far above how many identifiers of copies somebody can have taken beforehand.
 	maxTriedIDs = 1000
-	// copyStep bounds the domains of a contact that one command rewrites, and copyWindow those of a TLD that it looks at.
+	// copyStep bounds the domains of a contact that one command rewrites, and copyWindow those of a
+	// TLD that it looks at.
 	copyStep, copyWindow = 100, 1000
 )
 
-// takeContacts gives a domain that has a new sponsor the contacts that it is to have there: none where that registrar keeps
-// them itself, its own where the TLD has them copied, else those that it had.
+// takeContacts gives a domain that has a new sponsor the contacts that it is to have there: none
+// where that registrar keeps them itself, its own where the TLD has them copied, else those that it
+// had.
 func (r *applier) takeContacts(tld *registry.TLD, d *registry.Domain) {
 	if sponsor, found := r.tx.Registrar(d.Sponsor); found && policy.IsThin(tld, sponsor) {
 		d.Registrant, d.Contacts = "", nil
@@ -49,8 +53,8 @@ func replaceContacts(d *registry.Domain, other func(registry.ContactID) registry
 	d.Contacts = links
 }
 
-// ownContactFor returns the contact that stands for the given one at a registrar: itself if it is the registrar's, one with the
-// same data, or a copy.
+// ownContactFor returns the contact that stands for the given one at a registrar: itself if it is
+// the registrar's, one with the same data, or a copy.
 func (r *applier) ownContactFor(id registry.ContactID, sponsor registry.RegistrarID) registry.ContactID {
 	contact, found := r.tx.Contact(id)
 	if !found || contact.Sponsor == sponsor {
@@ -62,7 +66,8 @@ func (r *applier) ownContactFor(id registry.ContactID, sponsor registry.Registra
 	return r.copyContact(contact, sponsor)
 }
 
-// alikeContact returns a contact of the registrar that says the same as the given one, "" if there is none.
+// alikeContact returns a contact of the registrar that says the same as the given one, "" if there
+// is none.
 func (r *applier) alikeContact(c *registry.Contact, sponsor registry.RegistrarID) registry.ContactID {
 	names := c.SearchNames()
 	if len(names) == 0 {
@@ -106,7 +111,8 @@ func serverStatusesOf(c *registry.Contact) registry.Statuses {
 	return own
 }
 
-// copyContact makes a contact with the same data for a registrar. It has no authorisation information.
+// copyContact makes a contact with the same data for a registrar. It has no authorisation
+// information.
 func (r *applier) copyContact(c *registry.Contact, sponsor registry.RegistrarID) registry.ContactID {
 	roid, id := r.furtherID("C", r.repositorySuffix())
 	if id == "" {
@@ -121,8 +127,8 @@ func (r *applier) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 	return id
 }
 
-// furtherID names an object that a command makes by the way: by the place of the command in the log and a number. The contact id
-// is made of the same; it is "" if all that were tried are taken.
+// furtherID names an object that a command makes by the way: by the place of the command in the log
+// and a number. The contact id is made of the same; it is "" if all that were tried are taken.
 func (r *applier) furtherID(letter, suffix string) (registry.ROID, registry.ContactID) {
 	at := r.tx.At()
 	place := unicode15.Upper(letter + strconv.FormatUint(at.Index, 36) + "_" + strconv.FormatUint(uint64(at.InEntry), 36) + "_")
@@ -137,8 +143,8 @@ func (r *applier) furtherID(letter, suffix string) (registry.ROID, registry.Cont
 	return "", ""
 }
 
-// forgetCopies deletes the copies that the command took out of the last domain that used them, unless their registrar has made
-// them its own.
+// forgetCopies deletes the copies that the command took out of the last domain that used them,
+// unless their registrar has made them its own.
 func (r *applier) forgetCopies() {
 	for _, id := range slices.Clone(r.tx.LeftContacts()) {
 		r.forgetUnusedCopy(id)
@@ -151,7 +157,8 @@ func (r *applier) forgetUnusedCopy(id registry.ContactID) {
 	}
 }
 
-// keepCopy notes that a registrar names a contact in something that is no domain: the contact stays from then on.
+// keepCopy notes that a registrar names a contact in something that is no domain: the contact stays
+// from then on.
 func (r *applier) keepCopy(id registry.ContactID) {
 	if contact, found := r.tx.Contact(id); found && contact.IsCopy {
 		next := *contact
@@ -160,8 +167,9 @@ func (r *applier) keepCopy(id registry.ContactID) {
 	}
 }
 
-// replaceLeftContact has the names that a contact served at its former registrar keep one of that registrar, with the data of
-// now, where their TLD has contacts copied. What is too much for one command the next ticks do.
+// replaceLeftContact has the names that a contact served at its former registrar keep one of that
+// registrar, with the data of now, where their TLD has contacts copied. What is too much for one
+// command the next ticks do.
 func (r *applier) replaceLeftContact(c *registry.Contact) {
 	if !slices.ContainsFunc(r.tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.ContactsAtTransfer == registry.ContactsCopied }) ||
 		len(r.tx.ContactUsers(c.ID, 1)) == 0 {
@@ -184,7 +192,8 @@ func (r *applier) carryOnLeftContacts() {
 	r.replaceInUsers(registry.ContactID(task.Subject), registry.RegistrarID(fields[0]), registry.ContactID(fields[1]), fields[2])
 }
 
-// replaceInUsers puts one contact in the place of another in the names of a registrar, from the one after the given on.
+// replaceInUsers puts one contact in the place of another in the names of a registrar, from the one
+// after the given on.
 func (r *applier) replaceInUsers(left registry.ContactID, sponsor registry.RegistrarID, stands registry.ContactID, after string) {
 	var users []registry.DomainName
 	r.tx.EachContactUser(left, after, func(name registry.DomainName) bool {
@@ -216,7 +225,8 @@ func (r *applier) replaceInUsers(left registry.ContactID, sponsor registry.Regis
 	r.tx.PutTask(store.TaskContactLeft, left.Key(), joinFields(string(sponsor), string(stands), string(users[len(users)-1])))
 }
 
-// carryOnContactCopies gives further names of a TLD that has contacts copied from now on those of their own registrar.
+// carryOnContactCopies gives further names of a TLD that has contacts copied from now on those of
+// their own registrar.
 func (r *applier) carryOnContactCopies() {
 	task, found := r.tx.FirstTask(store.TaskContactsCopy)
 	if !found {
@@ -245,7 +255,8 @@ func (r *applier) carryOnContactCopies() {
 	}
 }
 
-// mendContacts replaces contacts that an earlier transfer left with another registrar, and tells the sponsor.
+// mendContacts replaces contacts that an earlier transfer left with another registrar, and tells
+// the sponsor.
 func (r *applier) mendContacts(tld *registry.TLD, d *registry.Domain) bool {
 	next := *d
 	r.takeContacts(tld, &next)

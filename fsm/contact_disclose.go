@@ -5,8 +5,8 @@ import (
 	"cadastre/registry"
 )
 
-// contactDisclose notes that a member of staff is about to see the personal data of a contact. It is on record with the answers to
-// requesters, under no grant.
+// contactDisclose notes that a member of staff is about to see the personal data of a contact. It
+// is on record with the answers to requesters, under no grant.
 func (r *applier) contactDisclose(c *fsmpb.ContactDisclose) (*fsmpb.Result, error) {
 	id := registry.ContactID(c.GetId())
 	if len(r.tx.ROIDsOf(registry.KindContact, id.Key())) == 0 { // history has the data of those that are gone

@@ -31,7 +31,7 @@ func (k *checker) contactVerify(c *fsmpb.ContactVerify) {
 	k.instant("until", c.GetUntilMs())
 }
 
-// keepsIdentity says whether a contact is still the same person or organisation, by its names.
+// keepsIdentity reports whether a contact is still the same person or organisation, by its names.
 func keepsIdentity(old, next *registry.Contact) bool {
 	return slices.EqualFunc(old.Postal, next.Postal, func(a, b registry.PostalInfo) bool { return a.Name == b.Name && a.Organization == b.Organization })
 }

@@ -11,8 +11,9 @@ import (
 	"cadastre/store"
 )
 
-// TestContactsFollowTheirNames transfers names and contacts between three registrars at random, under a policy that has contacts copied.
-// After each change every contact of a name belongs to the name's registrar, and no copy is left that no name uses and nobody changed.
+// TestContactsFollowTheirNames transfers names and contacts between three registrars at random,
+// under a policy that has contacts copied. After each change every contact of a name belongs to the
+// name's registrar, and no copy is left that no name uses and nobody changed.
 func TestContactsFollowTheirNames(t *testing.T) {
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { followAtRandom(t, rand.New(rand.NewPCG(seed, 21)), 250) })

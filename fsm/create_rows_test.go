@@ -2,8 +2,8 @@ package fsm_test
 
 import "testing"
 
-// createRows is how many rows applying the create of a domain writes, with a contact and two name servers, next to what its entry writes
-// once. Each further row makes all creates dearer.
+// createRows is how many rows applying the create of a domain writes, with a contact and two name
+// servers, next to what its entry writes once. Each further row makes all creates dearer.
 const createRows = 20
 
 func TestCreateWritesFewRows(t *testing.T) {

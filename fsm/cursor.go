@@ -2,7 +2,7 @@ package fsm
 
 import "strings"
 
-// The cursor of a task can have several fields, none of which holds a zero octet.
+// The cursor of a task can have several fields, none of which holds a zero byte.
 
 func joinFields(fields ...string) string { return strings.Join(fields, "\x00") }
 

@@ -8,10 +8,10 @@ import (
 	"cadastre/store"
 )
 
-// The steps in the life of a name. Registrars, staff, cases, ticks and imports all take them through
-// these functions.
+// The steps in the life of a name. Registrars, staff, cases, ticks and imports all take them
+// through these functions.
 
-// setDelegation writes a domain and has it published anew, with the glue of its present and former
+// setDelegation writes a domain and has it published again, with the glue of its present and former
 // name servers. old is nil for a new domain, and next is nil for one that is purged.
 func (r *applier) setDelegation(old, next *registry.Domain) {
 	r.putDomain(old, next)
@@ -33,7 +33,8 @@ type extension struct {
 	at    time.Time
 }
 
-// extendTerm gives the new version of a domain a later expiry. A name that had expired no longer has.
+// extendTerm gives the new version of a domain a later expiry. A name that had expired no longer
+// has.
 func (r *applier) extendTerm(tld *registry.TLD, next *registry.Domain, by extension) {
 	if by.grace != 0 {
 		next.Graces = append(runningGraces(next.Graces, by.at), registry.Grace{
@@ -69,8 +70,8 @@ func (r *applier) renew(tld *registry.TLD, d *registry.Domain, until time.Time, 
 	return &next
 }
 
-// changeSponsor gives a domain and the hosts below it to another registrar. What the former one asked
-// for ends, and its transfer code is void. finish completes the new version.
+// changeSponsor gives a domain and the hosts below it to another registrar. What the former one
+// asked for ends, and its transfer code is void. finish completes the new version.
 func (r *applier) changeSponsor(old *registry.Domain, to registry.RegistrarID, at time.Time, finish func(next *registry.Domain)) *registry.Domain {
 	old = r.voidUpdate(old)
 	next := *old
@@ -88,7 +89,8 @@ func (r *applier) changeSponsor(old *registry.Domain, to registry.RegistrarID, a
 // ending says how a name ends.
 type ending struct {
 	at time.Time
-	// refunds gives back what the running grace periods allow. In that of the create, the name is purged.
+	// refunds gives back what the running grace periods allow. In that of the create, the name is
+	// purged.
 	refunds bool
 	// purges skips the redemption period.
 	purges bool
@@ -96,8 +98,8 @@ type ending struct {
 	atOnce bool
 }
 
-// endName deletes a domain, together with all that is pending for it. It returns the refunds in minor
-// units, and whether the name is free already.
+// endName deletes a domain, together with all that is pending for it. It returns the refunds in
+// minor units, and whether the name is free already.
 func (r *applier) endName(tld *registry.TLD, d *registry.Domain, how ending) (refundedMinor int64, isGone bool) {
 	if d.Transfer.IsPending() {
 		d = r.failDomainTransfer(d, registry.TransferServerCancelled, how.at)
@@ -132,13 +134,14 @@ func (r *applier) endName(tld *registry.TLD, d *registry.Domain, how ending) (re
 	return refundedMinor, false
 }
 
-// hasServersBelow reports whether the purge of a domain has hosts, or delegations of others, to see to.
+// hasServersBelow reports whether the purge of a domain has hosts, or delegations of others, to see
+// to.
 func (r *applier) hasServersBelow(d *registry.Domain) bool {
 	return len(r.tx.SubordinateHosts(d.Name, 1)) > 0 || r.has(registry.LevelGate) && len(r.usersBelow(d, 1)) > 0
 }
 
-// hasOnlyWaitingHosts reports whether nothing hangs on a name that was never granted. Hosts that were
-// known before it, without addresses, go on waiting for its next holder.
+// hasOnlyWaitingHosts reports whether nothing hangs on a name that was never granted. Hosts that
+// were known before it, without addresses, go on waiting for its next holder.
 func (r *applier) hasOnlyWaitingHosts(d *registry.Domain) bool {
 	hosts := r.tx.SubordinateHosts(d.Name, purgeSubordinateLimit)
 	if len(hosts) == 0 {
@@ -169,8 +172,8 @@ func (r *applier) redeem(tld *registry.TLD, domain *registry.Domain, expiresAt, 
 	r.setDelegation(domain, &next)
 }
 
-// restored returns the new version of a deleted domain that is back. One that has expired is renewed
-// by the next tick where its TLD does that, and can otherwise be renewed for some days.
+// restored returns the new version of a deleted domain that is back. One that has expired is
+// renewed by the next tick where its TLD does that, and can otherwise be renewed for some days.
 func (r *applier) restored(tld *registry.TLD, d *registry.Domain, renewal *extension) *registry.Domain {
 	next := *d
 	next.Phase, next.PhaseEndsAt = registry.PhaseNone, time.Time{}

@@ -41,8 +41,9 @@ func (r *applier) domainServerUpdate(c *fsmpb.DomainServerUpdate) (*fsmpb.Result
 	return ok(), nil
 }
 
-// domainServerDelete deletes a domain because an operator decided so, past all locks: as its registrar would, with the refunds of
-// its grace periods. What the hosts below it serve goes on as after an expiry. A deleted domain can only be purged sooner.
+// domainServerDelete deletes a domain because an operator decided so, past all locks: as its
+// registrar would, with the refunds of its grace periods. What the hosts below it serve goes on as
+// after an expiry. A deleted domain can only be purged sooner.
 func (r *applier) domainServerDelete(c *fsmpb.DomainServerDelete) (*fsmpb.Result, error) {
 	domain, tld, err := r.pendingDomain(c.GetName())
 	if err != nil {
@@ -88,8 +89,8 @@ func (r *applier) domainServerRestore(c *fsmpb.DomainServerRestore) (*fsmpb.Resu
 	return result, nil
 }
 
-// domainServerRenew extends a registration because an operator decided so, past all locks. Unless it
-// is free, the registrar pays its usual price.
+// domainServerRenew extends a registration because an operator decided so, past all locks. Unless
+// it is free, the registrar pays its usual price.
 func (r *applier) domainServerRenew(c *fsmpb.DomainServerRenew) (*fsmpb.Result, error) {
 	old, tld, err := r.pendingDomain(c.GetName())
 	if err != nil {
@@ -136,7 +137,8 @@ func (k *checker) domainServerRenew(c *fsmpb.DomainServerRenew) {
 	k.decisionInCase(c.GetCase())
 }
 
-// domainServerSet replaces the registrant, name servers or DS records of a domain because an operator decided so, past all locks.
+// domainServerSet replaces the registrant, name servers or DS records of a domain because an
+// operator decided so, past all locks.
 func (r *applier) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, error) {
 	old, tld, err := r.pendingDomain(c.GetName())
 	if err != nil {
@@ -175,8 +177,8 @@ func (r *applier) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 	return ok(), nil
 }
 
-// replaceNameServers gives a domain other name servers. Hosts outside the TLDs that nobody has made yet, such as those of a court's
-// provider, are made for its sponsor.
+// replaceNameServers gives a domain other name servers. Hosts outside the TLDs that nobody has made
+// yet, such as those of a court's provider, are made for its sponsor.
 func (r *applier) replaceNameServers(tld *registry.TLD, domain *registry.Domain, names []string) error {
 	had := domain.HostAttributes
 	domain.NameServers, domain.HostAttributes = nil, nil
@@ -210,8 +212,8 @@ func addressesOf(attributes []registry.HostAttribute, name registry.DomainName) 
 	return attributes[at].Addresses
 }
 
-// domainServerTransfer gives a domain, with its variants, to another registrar because an operator decided so: past all locks,
-// which stay, and in any state.
+// domainServerTransfer gives a domain, with its variants, to another registrar because an operator
+// decided so: past all locks, which stay, and in any state.
 func (r *applier) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Result, error) {
 	domain, tld, err := r.pendingDomain(c.GetName())
 	if err != nil {
@@ -255,7 +257,7 @@ func (r *applier) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Re
 	return result, nil
 }
 
-// requireNewSponsor says whether a registrar can be given names under the TLD.
+// requireNewSponsor reports whether a registrar can be given names under the TLD.
 func (r *applier) requireNewSponsor(to registry.RegistrarID, tld *registry.TLD) error {
 	registrar, found := r.tx.Registrar(to)
 	switch {
@@ -269,7 +271,8 @@ func (r *applier) requireNewSponsor(to registry.RegistrarID, tld *registry.TLD) 
 	return r.requireCredit(tld, registrar, 0) // its account is in the currency of the TLD
 }
 
-// decideTransfer hands one domain over. What was the losing registrar's as the domain's organisation has no part in it any more.
+// decideTransfer hands one domain over. What was the losing registrar's as the domain's
+// organisation has no part in it any more.
 func (r *applier) decideTransfer(tld *registry.TLD, d *registry.Domain, to registry.RegistrarID, registrant registry.ContactID, change registry.Change) *registry.Transfer {
 	if d.Transfer.IsPending() {
 		d = r.failDomainTransfer(d, registry.TransferServerCancelled, r.now)

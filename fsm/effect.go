@@ -93,8 +93,8 @@ func hostEffects(old, next *registry.Host) effect {
 		when(!slices.Equal(old.TTLs, next.TTLs) || old.Sponsor == next.Sponsor && !slices.Equal(old.Orgs, next.Orgs), effectDetails)
 }
 
-// contactEffects compares two versions of a contact. effectRegistrant stands for the domains that it
-// holds. Nobody uses a contact that is created or deleted.
+// contactEffects compares two versions of a contact. effectRegistrant stands for the domains that
+// it holds. Nobody uses a contact that is created or deleted.
 func contactEffects(old, next *registry.Contact) effect {
 	switch {
 	case old == nil || next == nil:

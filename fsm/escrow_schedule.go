@@ -12,7 +12,8 @@ import (
 const (
 	// tickEscrowLimit bounds the TLDs whose deposits one tick orders.
 	tickEscrowLimit = 4
-	// escrowCatchUpDays are the days whose deposits follow when the whole cluster was down: they reach back to a Sunday.
+	// escrowCatchUpDays are the days whose deposits follow when the whole cluster was down: they
+	// reach back to a Sunday.
 	escrowCatchUpDays = 7
 	// escrowGiveUpDays is how long after its deadline a deposit is still tried.
 	escrowGiveUpDays = 14
@@ -39,7 +40,8 @@ func (r *applier) orderDeposits() (more bool) {
 	return false
 }
 
-// orderDepositsOf orders what is missing of today and of the days since the last time, and gives up what is too old.
+// orderDepositsOf orders what is missing of today and of the days since the last time, and gives up
+// what is too old.
 func (r *applier) orderDepositsOf(tld *registry.TLD) {
 	today := policy.Midnight(r.now)
 	for _, d := range r.tx.OpenDeposits(tld.Name) {
@@ -92,7 +94,8 @@ func (r *applier) followEscrow(old, next *registry.TLD) error {
 	return nil
 }
 
-// redirectDeposits stops what is on its way to the former recipients of a TLD, and has those that it has now served at once.
+// redirectDeposits stops what is on its way to the former recipients of a TLD, and has those that
+// it has now served at once.
 func (r *applier) redirectDeposits(tld *registry.TLD) {
 	for _, d := range r.tx.OpenDeposits(tld.Name) {
 		if _, stays := policy.RecipientOf(tld, d.DepositKey); !stays {

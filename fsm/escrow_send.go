@@ -8,7 +8,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// maxOpenDeposits bounds those of a TLD that operators can pile up: more than the days alone ever leave open.
+// maxOpenDeposits bounds those of a TLD that operators can pile up: more than the days alone ever
+// leave open.
 const maxOpenDeposits = 200
 
 func (k *checker) escrowSend(c *fsmpb.EscrowSend) {
@@ -19,7 +20,7 @@ func (k *checker) escrowSend(c *fsmpb.EscrowSend) {
 	k.require(!c.GetFull() || !c.GetGiveUp(), "full", "", "a deposit is either sent or given up")
 }
 
-// escrowSend has the deposits of a day sent now, anew where they had arrived, or gives them up.
+// escrowSend has the deposits of a day sent now, again where they had arrived, or gives them up.
 func (r *applier) escrowSend(c *fsmpb.EscrowSend) (*fsmpb.Result, error) {
 	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -82,7 +83,8 @@ func (r *applier) sendDeposit(d *registry.Deposit, asFull bool) error {
 	return nil
 }
 
-// depositAnew begins again under the next names: the recipient has, or may have, files of the present ones.
+// depositAnew begins again under the next names: the recipient has, or may have, files of the
+// present ones.
 func (r *applier) depositAnew(d *registry.Deposit) error {
 	if d.Resend >= policy.MaxResend {
 		return refuse(registry.CodeStatusProhibits, "date", d.Day.Format(time.DateOnly), "a deposit is sent anew at most %d times (RFC 8909)", policy.MaxResend)

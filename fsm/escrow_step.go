@@ -28,8 +28,8 @@ func (k *checker) escrowStep(c *fsmpb.EscrowStep) {
 		"problem", fmt.Sprint(c.GetProblem()), "there is no such problem")
 }
 
-// escrowStep notes how far a node has come with a deposit. Only the attempt that has the lease is heard, so that a node which was taken
-// for dead cannot deliver beside its successor.
+// escrowStep notes how far a node has come with a deposit. Only the attempt that has the lease is
+// heard, so that a node which was taken for dead cannot deliver beside its successor.
 func (r *applier) escrowStep(c *fsmpb.EscrowStep) (*fsmpb.Result, error) {
 	d, found := r.tx.Deposit(registry.DepositKey{TLD: registry.DomainName(c.GetTld()), To: c.GetTo(), IsThin: c.GetThin(), Day: time.UnixMilli(c.GetDayMs())})
 	if !found || !d.IsOpen() {
@@ -88,7 +88,8 @@ func (r *applier) failDeposit(d *registry.Deposit, problem registry.DepositProbl
 	d.RetryAt = r.tx.LeaderNow().Add(policy.EscrowRetry(d.Failures))
 }
 
-// claimDeposit gives the lease to a node, if nobody has it, or the node itself before it was restarted.
+// claimDeposit gives the lease to a node, if nobody has it, or the node itself before it was
+// restarted.
 func (r *applier) claimDeposit(d *registry.Deposit, node string) (*fsmpb.Result, error) {
 	now := r.tx.LeaderNow()
 	old, isHeld := r.tx.EscrowLease()
@@ -122,7 +123,7 @@ func (r *applier) claimDeposit(d *registry.Deposit, node string) (*fsmpb.Result,
 	return ok(), nil
 }
 
-// hasDepositBefore says whether the recipient has what a differential deposit builds on.
+// hasDepositBefore reports whether the recipient has what a differential deposit builds on.
 func (r *applier) hasDepositBefore(tld *registry.TLD, d *registry.Deposit) bool {
 	key := d.DepositKey
 	key.Day = key.Day.AddDate(0, 0, -1)

@@ -13,7 +13,8 @@ const noticeStep = 200
 
 const day = 24 * time.Hour
 
-// beginNotices has registrars told from the next midnight on which of their names expire soon, if the TLD wants it.
+// beginNotices has registrars told from the next midnight on which of their names expire soon, if
+// the TLD wants it.
 func (r *applier) beginNotices(tld *registry.TLD) {
 	if _, found := r.tx.NoticeLook(); !found && len(tld.Policy.ExpiryNoticeDays) > 0 {
 		r.tx.PutNoticeLook(&store.NoticeLook{Day: r.now.UTC().Truncate(day).Add(day)})
@@ -29,8 +30,8 @@ func (r *applier) noticesDue(goal time.Time, next []store.Due) *store.NoticeLook
 	return &look
 }
 
-// giveNotices goes on with a look. At midnight names are looked for that expire on the day that lies as many days ahead as a TLD
-// says. It returns how many it saw.
+// giveNotices goes on with a look. At midnight names are looked for that expire on the day that
+// lies as many days ahead as a TLD says. It returns how many it saw.
 func (r *applier) giveNotices(look *store.NoticeLook) int {
 	r.passTo(look.Day)
 	days := r.noticeDays()
@@ -76,7 +77,8 @@ func (r *applier) noticeDays() []uint32 {
 	return all
 }
 
-// giveNotice tells the sponsor, unless it is too late or the next notice is due as well, as after an outage.
+// giveNotice tells the sponsor, unless it is too late or the next notice is due as well, as after
+// an outage.
 func (r *applier) giveNotice(d *registry.Domain, days uint32) {
 	if d.Phase != registry.PhaseNone || !d.ExpiryGraceEndsAt.IsZero() || !d.ExpiresAt.After(r.now) {
 		return
@@ -91,7 +93,8 @@ func (r *applier) giveNotice(d *registry.Domain, days uint32) {
 	}
 }
 
-// giveMissedNotice gives the notice of a name that a transfer kept from being found while it was pending.
+// giveMissedNotice gives the notice of a name that a transfer kept from being found while it was
+// pending.
 func (r *applier) giveMissedNotice(d *registry.Domain, since time.Time) {
 	tld, found := r.tx.TLD(d.TLD)
 	if !found || !r.has(registry.LevelExpiryNotices) {

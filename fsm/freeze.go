@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// freeze stops what registrars change, under one TLD or everywhere, and with it what falls due. Reading and the name service go on.
+// freeze stops what registrars change, under one TLD or everywhere, and with it what falls due.
+// Reading and the name service go on.
 func (r *applier) freeze(c *fsmpb.Freeze) (*fsmpb.Result, error) {
 	tld := registry.DomainName(c.GetTld())
 	if tld != "" {
@@ -45,7 +46,8 @@ func (r *applier) freeze(c *fsmpb.Freeze) (*fsmpb.Result, error) {
 const (
 	// freezeMemoryYears is how long a freeze is remembered: longer than any period that it extends.
 	freezeMemoryYears = 2
-	// maxFreezes bounds the freezes that are remembered. Beyond it the oldest one that has ended goes.
+	// maxFreezes bounds the freezes that are remembered. Beyond it the oldest one that has ended
+	// goes.
 	maxFreezes = 500
 	// thawStep bounds the parked objects at which one command looks.
 	thawStep = 1000
@@ -92,8 +94,8 @@ func errFrozen(name string) error {
 	return refuse(registry.CodeOverloaded, "name", name, "operators have stopped all changes: try again later")
 }
 
-// requireThawed refuses a registrar's change while its TLD, or everything, is frozen. The gate refuses
-// what reaches a frozen TLD through a host or contact.
+// requireThawed refuses a registrar's change while its TLD, or everything, is frozen. The gate
+// refuses what reaches a frozen TLD through a host or contact.
 func (r *applier) requireThawed(command *fsmpb.Command, from senders) error {
 	if from&fromSuspended != 0 || !r.has(registry.LevelFreeze) {
 		return nil

@@ -61,7 +61,8 @@ type reach struct {
 	// effects are those on domain, and registrant is its holder afterwards.
 	effects    effect
 	registrant registry.ContactID
-	// links are the hosts, the contact or the parent of name servers through which other domains are affected.
+	// links are the hosts, the contact or the parent of name servers through which other domains
+	// are affected.
 	links []registry.ObjectLink
 	// userEffects is the most that can happen to such a domain, and effectsOn what happens to one.
 	userEffects effect
@@ -102,8 +103,8 @@ func (r *applier) judge(c change) error {
 // importWindow is how long after importing a name a further import counts as part of the same move.
 const importWindow = 24 * time.Hour
 
-// checkImportMayChange refuses an import's change of an existing domain, or of a host below it, that
-// is protected. An import has no second person and sends no message.
+// checkImportMayChange refuses an import's change of an existing domain, or of a host below it,
+// that is protected. An import has no second person and sends no message.
 func checkImportMayChange(tx *store.ReadTx, d *registry.Domain) error {
 	if tx.FeatureLevel() < registry.LevelGate || !tx.HasDomain(d.Name) {
 		return nil

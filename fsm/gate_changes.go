@@ -173,8 +173,8 @@ func (c *contactChange) effects() effect { return contactEffects(c.old, c.next) 
 
 func (c *contactChange) validate(*applier) error { return nil }
 
-// reach counts a new identity for the names that the contact holds, and a new code for those that it
-// opens (requireDomainProof).
+// reach counts a new identity for the names that the contact holds, and a new code for those that
+// it opens (requireDomainProof).
 func (c *contactChange) reach(_ *applier, e effect) reach {
 	return reach{
 		isIndirect:  true,

@@ -14,12 +14,14 @@ const (
 	maxAffected = 50_000
 	// maxAffectedRead bounds those that it loads. The others count as affected in full.
 	maxAffectedRead = 2000
-	// changeWindow is the time in which a registrar with a change limit changes at most so many names.
+	// changeWindow is the time in which a registrar with a change limit changes at most so many
+	// names.
 	changeWindow = time.Hour
 )
 
-// judgeRegistrar applies locks, freezes, manual review and the change limit to a registrar's change.
-// A command that can wait for staff asks reviewOf first, and then writes only that it waits.
+// judgeRegistrar applies locks, freezes, manual review and the change limit to a registrar's
+// change. A command that can wait for staff asks reviewOf first, and then writes only that it
+// waits.
 func (r *applier) judgeRegistrar(reached reach) error {
 	if err := r.requireUnlocked(&reached); err != nil {
 		return err
@@ -178,8 +180,8 @@ func (r *applier) effectsOnUser(reached *reach, name registry.DomainName) (effec
 	return e, d.Registrant
 }
 
-// needOfUnseenUsers takes the users beyond maxAffected to lie in a reviewing TLD if the registrar can
-// have names there.
+// needOfUnseenUsers takes the users beyond maxAffected to lie in a reviewing TLD if the registrar
+// can have names there.
 func (r *applier) needOfUnseenUsers(reached *reach, reviewed []registry.DomainName) registry.StaffNeed {
 	for _, tld := range reviewed {
 		if _, err := r.requireAccredited(tld); err == nil {

@@ -11,7 +11,8 @@ import (
 )
 
 // indirectChanges are the ways in which reg-a reaches bank.example without naming it. The name uses
-// the contact c-one and the hosts ns1.net.test and ns.hoster.third, and has www.bank.example below it.
+// the contact c-one and the hosts ns1.net.test and ns.hoster.third, and has www.bank.example below
+// it.
 var indirectChanges = []struct {
 	name, line string
 	// need is for which part of a policy's needed_for staff is asked, 0 for none.
@@ -44,8 +45,8 @@ func newBankScenario(t *testing.T) scenario {
 	return s
 }
 
-// TestIndirectChangesMeetEveryRule tries each way to change a name through a host or contact against
-// each rule that protects names.
+// TestIndirectChangesMeetEveryRule tries each way to change a name through a host or contact
+// against each rule that protects names.
 func TestIndirectChangesMeetEveryRule(t *testing.T) {
 	for _, change := range indirectChanges {
 		t.Run(change.name, func(t *testing.T) {
@@ -194,7 +195,8 @@ func TestRulesOfFormsHoldForEveryClient(t *testing.T) {
 	s.expect("parameter value refused", `operator! case_act {"id": "C", "lock": true, "ds": [{"key_tag": 1, "algorithm": 13, "digest_type": 2, "digest": "AAAA"}]}`)
 }
 
-// TestPurgeReleasesAttributesOfOtherTLDs follows RFC 9874: no delegation may point below a free name.
+// TestPurgeReleasesAttributesOfOtherTLDs follows RFC 9874: no delegation may point below a free
+// name.
 func TestPurgeReleasesAttributesOfOtherTLDs(t *testing.T) {
 	s := newScenario(t, "")
 	s.addAttributeTLD()

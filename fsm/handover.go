@@ -5,15 +5,16 @@ import (
 	"cadastre/store"
 )
 
-// handedOver is the transfer that stands for a change of sponsor by the registry. That costs nothing and adds nothing to
-// the term. Grace periods run on, and give what they refund to whoever paid.
+// handedOver is the transfer that stands for a change of sponsor by the registry. That costs
+// nothing and adds nothing to the term. Grace periods run on, and give what they refund to whoever
+// paid.
 func (r *applier) handedOver(old *registry.Domain, to registry.RegistrarID) *registry.Transfer {
 	return &registry.Transfer{
 		Status: registry.TransferServerApproved, Requester: to, RequestedAt: r.now, Losing: old.Sponsor, ActAt: r.now, ExpiresAt: old.ExpiresAt,
 	}
 }
 
-// tellOfTransfer tells both registrars of a transfer, as far as they still read messages.
+// tellOfTransfer notifies both registrars of a transfer, if they still read messages.
 func (r *applier) tellOfTransfer(d *registry.Domain, t *registry.Transfer) {
 	for _, told := range []registry.RegistrarID{t.Losing, t.Requester} {
 		if registrar, found := r.tx.Registrar(told); found && registrar.State != registry.RegistrarDisabled {
@@ -22,7 +23,8 @@ func (r *applier) tellOfTransfer(d *registry.Domain, t *registry.Transfer) {
 	}
 }
 
-// actAs has the writes of a tick caused by whoever began what it finishes, until the returned function is called.
+// actAs has the writes of a tick caused by whoever began what it finishes, until the returned
+// function is called.
 func (r *applier) actAs(cause *store.Cause) (end func()) {
 	own := r.tx.Cause()
 	if cause == nil {
@@ -34,7 +36,8 @@ func (r *applier) actAs(cause *store.Cause) (end func()) {
 	return func() { r.tx.SetCause(own) }
 }
 
-// causeOfSponsor returns who gave the domain to its sponsor, nil if it always was with that registrar or that is long ago.
+// causeOfSponsor returns who gave the domain to its sponsor, nil if it always was with that
+// registrar or that is long ago.
 func (r *applier) causeOfSponsor(d *registry.Domain) *store.Cause {
 	var cause *store.Cause
 	seen := 0
@@ -52,8 +55,8 @@ func (r *applier) causeOfSponsor(d *registry.Domain) *store.Cause {
 	return cause
 }
 
-// withSuccessor returns the domain as it is once the registrar that asked for it has been replaced by the one to which its
-// objects are moving.
+// withSuccessor returns the domain as it is once the registrar that asked for it has been replaced
+// by the one to which its objects are moving.
 func (r *applier) withSuccessor(d *registry.Domain) *registry.Domain {
 	if d.Transfer.IsPending() && r.has(registry.LevelRegistrarMove) {
 		if move, found := r.tx.RegistrarMove(d.Transfer.Requester); found && move.Concerns(d.TLD) {
@@ -63,8 +66,9 @@ func (r *applier) withSuccessor(d *registry.Domain) *registry.Domain {
 	return d
 }
 
-// requestInstead puts the successor of a registrar into its request for a domain: the former gets back what it had set aside, the
-// latter pays. If the domain is the successor's, the request is void.
+// requestInstead puts the successor of a registrar into its request for a domain: the former gets
+// back what it had set aside, the latter pays. If the domain is the successor's, the request is
+// void.
 func (r *applier) requestInstead(move *store.RegistrarMove, d *registry.Domain) *registry.Domain {
 	if d.Sponsor == move.To {
 		return r.failDomainTransfer(d, registry.TransferServerCancelled, r.now)

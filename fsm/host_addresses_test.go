@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestTooManyAddressesFromBeforeCanOnlyBecomeFewer: a host that collected addresses at level 4 keeps them, and its
-// sponsor can exchange and remove them.
+// TestTooManyAddressesFromBeforeCanOnlyBecomeFewer: a host that collected addresses at level 4
+// keeps them, and its sponsor can exchange and remove them.
 func TestTooManyAddressesFromBeforeCanOnlyBecomeFewer(t *testing.T) {
 	w := newWorldAt(t, 4)
 	addresses := func(from, to int) string {

@@ -9,14 +9,16 @@ import (
 	"cadastre/store"
 )
 
-// A name server can be known before its TLD is served here, and before the domain above it is registered: as a host
-// outside the TLDs, without addresses. From registry.LevelHostAdoption on it lies below that domain as soon as both are there,
-// belongs to its sponsor and takes addresses (RFC 5732 section 1.1).
+// A name server can be known before its TLD is served here, and before the domain above it is
+// registered: as a host outside the TLDs, without addresses. From registry.LevelHostAdoption on it
+// lies below that domain as soon as both are there, belongs to its sponsor and takes addresses (RFC
+// 5732 section 1.1).
 
 // adoptStep bounds the hosts that one tick looks at.
 const adoptStep = 500
 
-// isExternal says whether a host counts as one outside the TLDs: it does until it has an address.
+// isExternal reports whether a host counts as one outside the TLDs: it does until it has an
+// address.
 func (r *applier) isExternal(h *registry.Host) bool {
 	return h.Superordinate == "" || len(h.Addresses) == 0 && r.has(registry.LevelHostAdoption)
 }
@@ -80,7 +82,8 @@ func (r *applier) adoptable(tld *registry.TLD, name registry.DomainName) (*regis
 	return host, found && len(host.Addresses) == 0
 }
 
-// adopt gives a host its addresses, its domain and the acting registrar, and leaves it its identifier.
+// adopt gives a host its addresses, its domain and the acting registrar, and leaves it its
+// identifier.
 func (r *applier) adopt(host *registry.Host, superordinate registry.DomainName, addresses []netip.Addr) *registry.Host {
 	next := *host
 	slices.SortFunc(addresses, netip.Addr.Compare)
@@ -92,7 +95,8 @@ func (r *applier) adopt(host *registry.Host, superordinate registry.DomainName, 
 	return &next
 }
 
-// adoptByCreate is the create of a host that was known before its domain: for the domain's sponsor it is a new one.
+// adoptByCreate is the create of a host that was known before its domain: for the domain's sponsor
+// it is a new one.
 func (r *applier) adoptByCreate(c *fsmpb.HostCreate) (*fsmpb.Result, error) {
 	name := registry.DomainName(c.GetName())
 	exists := refuse(registry.CodeObjectExists, "name", c.GetName(), "there is a host of this name")
@@ -126,8 +130,9 @@ func (r *applier) adoptByCreate(c *fsmpb.HostCreate) (*fsmpb.Result, error) {
 	return result, nil
 }
 
-// requireResolvable says whether a domain of the TLD can be delegated to the host: to one inside the TLDs only if it has an
-// address. A host that was known before its own TLD goes on serving domains of others.
+// requireResolvable reports whether a domain of the TLD can be delegated to the host: to one inside
+// the TLDs only if it has an address. A host that was known before its own TLD goes on serving
+// domains of others.
 func (r *applier) requireResolvable(tld *registry.TLD, host *registry.Host) error {
 	if !r.has(registry.LevelHostAdoption) || len(host.Addresses) > 0 {
 		return nil

@@ -4,8 +4,8 @@ import (
 	"testing"
 )
 
-// TestHostsAreAdoptedAfterTheLevelIsRaised: a TLD that came at level 4 left its name servers outside. They find their
-// domains, registered or not yet, without an operator.
+// TestHostsAreAdoptedAfterTheLevelIsRaised: a TLD that came at level 4 left its name servers
+// outside. They find their domains, registered or not yet, without an operator.
 func TestHostsAreAdoptedAfterTheLevelIsRaised(t *testing.T) {
 	w := newWorldAt(t, 4)
 	for _, line := range []string{

@@ -5,14 +5,15 @@ import (
 	"cadastre/store"
 )
 
-// From registry.LevelHostsFollow on the hosts below a domain follow it to its sponsor (RFC 5732 section 2) in steps: a hosting
-// company may have as many as it likes. The rights to a host are those to the domain above it all the while.
+// From registry.LevelHostsFollow on the hosts below a domain follow it to its sponsor (RFC 5732
+// section 2) in steps: a hosting company may have as many as it likes. The rights to a host are
+// those to the domain above it all the while.
 
 // followStep bounds the hosts that one command gives to the sponsor of the domain above them.
 const followStep = 100
 
-// haveHostsFollow gives the hosts below the domain, from the one after the given on, to its sponsor. What is too much
-// for one command the next ticks do.
+// haveHostsFollow gives the hosts below the domain, from the one after the given on, to its
+// sponsor. What is too much for one command the next ticks do.
 func (r *applier) haveHostsFollow(d *registry.Domain, after registry.DomainName) {
 	hosts := r.tx.SubordinateHostsAfter(d.Name, after, followStep)
 	for _, name := range hosts {

@@ -8,17 +8,20 @@ import (
 	"cadastre/store"
 )
 
-// A rename of a host takes all delegations to it along at once, which costs as much as thousands of other commands. While
-// it is applied no node does anything else, so that renames of many hosts at the same time would hold up the registry.
+// A rename of a host takes all delegations to it along at once, which costs as much as thousands of
+// other commands. While it is applied no node does anything else, so that renames of many hosts at
+// the same time would hold up the registry.
 const (
 	// fewRenameUsers are not counted: such a rename costs little more than other commands.
 	fewRenameUsers = 100
-	// renameWindow is the time in which renames rewrite at most maxRenamedInWindow domains, which takes a second or two.
+	// renameWindow is the time in which renames rewrite at most maxRenamedInWindow domains, which
+	// takes a second or two.
 	renameWindow       = 10 * time.Second
 	maxRenamedInWindow = 5 * maxRenameUsers
 )
 
-// requireRenameRoom refuses the rename of a host with so many users while others of the kind have just been done, and counts it.
+// requireRenameRoom refuses the rename of a host with so many users while others of the kind have
+// just been done, and counts it.
 func (r *applier) requireRenameRoom(host *registry.Host, users int) error {
 	if users <= fewRenameUsers || !r.has(registry.LevelRenameRules) {
 		return nil

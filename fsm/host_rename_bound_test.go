@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// TestRenamesOfMuchUsedHostsLeaveTimeForOthers: each rewrites two thousand domains, and the sixth within ten seconds has to wait.
+// TestRenamesOfMuchUsedHostsLeaveTimeForOthers: each rewrites two thousand domains, and the sixth
+// within ten seconds has to wait.
 func TestRenamesOfMuchUsedHostsLeaveTimeForOthers(t *testing.T) {
 	w := registryWith(t, "tld_expire.json")
 	w.must(`reg-a domain_create {"name": "hoster.example", "registrant": "c-one"}`)

@@ -139,14 +139,15 @@ func (r *applier) returnUser(host *registry.Host, user registry.DomainName) {
 // examineStep bounds the users of a host that one command looks at before the host returns.
 const examineStep = 1000
 
-// returnOrder is the cursor of a return that has not begun: the domain that was meant, and up to where the users of
-// the host have been looked at. No name begins with its mark.
+// returnOrder is the cursor of a return that has not begun: the domain that was meant, and up to
+// where the users of the host have been looked at. No name begins with its mark.
 func returnOrder(domain registry.ROID, after registry.DomainName) string {
 	return "=" + string(domain) + "/" + string(after)
 }
 
-// examineReturn looks at further users of a host that is to return, and says whether all have been. The domains
-// whose updates the registry has forbidden keep their name servers, as with other renames.
+// examineReturn looks at further users of a host that is to return, and reports whether all have
+// been. The domains whose updates the registry has forbidden keep their name servers, as with other
+// renames.
 func (r *applier) examineReturn(task store.Task, host *registry.Host, domain *registry.Domain) (done bool, err error) {
 	after, isMeant := strings.CutPrefix(task.Cursor, returnOrder(domain.ROID, ""))
 	if !isMeant {

@@ -8,12 +8,13 @@ import (
 	"cadastre/registry/policy"
 )
 
-// A zone says what is delegated, not how registrars write it: from registry.LevelLenientImport on, what a TLD asks of the form of
-// their commands is no reason to refuse an import. Name servers become hosts or attributes, whichever the TLD has, and may be
-// few, DS records stay DS records, and the IDN table is deduced.
+// A zone says what is delegated, not how registrars write it: from registry.LevelLenientImport on,
+// what a TLD asks of the form of their commands is no reason to refuse an import. Name servers
+// become hosts or attributes, whichever the TLD has, and may be few, DS records stay DS records,
+// and the IDN table is deduced.
 
-// importedForm gives the create that an import stands for the form that the TLD asks for, and returns the TLD without
-// what is asked of registrars alone.
+// importedForm gives the create that an import stands for the form that the TLD asks for, and
+// returns the TLD without what is asked of registrars alone.
 func importedForm(tld *registry.TLD, c *fsmpb.DomainImport, create *fsmpb.DomainCreate) *registry.TLD {
 	lenient := lenientForm(tld)
 	if named, err := policy.IDNOf(lenient, registry.DomainName(c.GetName()), "", ""); err == nil { // offer says what is wrong otherwise
@@ -25,15 +26,16 @@ func importedForm(tld *registry.TLD, c *fsmpb.DomainImport, create *fsmpb.Domain
 	return lenient
 }
 
-// lenientForm returns the TLD without what is asked of registrars alone. A name that works with one name server goes on working.
+// lenientForm returns the TLD without what is asked of registrars alone. A name that works with one
+// name server goes on working.
 func lenientForm(tld *registry.TLD) *registry.TLD {
 	lenient := *tld
 	lenient.Policy.KeyDataInterface, lenient.Policy.IDNTableRequired, lenient.Policy.MinNameServers = false, false, 0
 	return &lenient
 }
 
-// completeImport adds to a domain what it lacks of its delegation: hosts below it, name servers, DS records. One that has
-// something else is not changed.
+// completeImport adds to a domain what it lacks of its delegation: hosts below it, name servers, DS
+// records. One that has something else is not changed.
 func (r *applier) completeImport(tld *registry.TLD, domain *registry.Domain, c *fsmpb.DomainImport) (*fsmpb.Result, error) {
 	exists := func(reason string) error { return refuse(registry.CodeObjectExists, "name", c.GetName(), "%s", reason) }
 	var hosts []*fsmpb.ImportedHost
@@ -73,8 +75,8 @@ func (r *applier) completeImport(tld *registry.TLD, domain *registry.Domain, c *
 	return ok(), nil
 }
 
-// importedAttributes returns the name servers of an import as attributes. Without a list of them these are the hosts
-// below the domain.
+// importedAttributes returns the name servers of an import as attributes. Without a list of them
+// these are the hosts below the domain.
 func importedAttributes(c *fsmpb.DomainImport) []*fsmpb.HostAttribute {
 	var attributes []*fsmpb.HostAttribute
 	for _, ns := range c.GetNameServers() {
@@ -93,7 +95,8 @@ func importedAttributes(c *fsmpb.DomainImport) []*fsmpb.HostAttribute {
 	return attributes
 }
 
-// importAttributesAgain completes a domain whose name servers are attributes, or finds that it has them already.
+// importAttributesAgain completes a domain whose name servers are attributes, or finds that it has
+// them already.
 func (r *applier) importAttributesAgain(tld *registry.TLD, domain *registry.Domain, c *fsmpb.DomainImport) (*fsmpb.Result, error) {
 	given := importedAttributes(c)
 	isGiven := func(have registry.HostAttribute) bool {
@@ -126,7 +129,8 @@ func (r *applier) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 	return ok(), nil
 }
 
-// isOtherRegistrant says whether an import names another registrant than the domain has. Ids have no case.
+// isOtherRegistrant reports whether an import names another registrant than the domain has. Ids
+// have no case.
 func (r *applier) isOtherRegistrant(domain *registry.Domain, given string) bool {
 	if !r.has(registry.LevelLenientImport) {
 		return string(domain.Registrant) != given

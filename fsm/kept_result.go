@@ -8,9 +8,9 @@ import (
 	"cadastre/store"
 )
 
-// keepResult keeps what the command answered for a repeated request. From registry.LevelResultsWithoutText on the
-// replicated part says how it ended and not in which words, so that programs that word a refusal
-// differently come to the same state.
+// keepResult keeps what the command answered for a repeated request. From
+// registry.LevelResultsWithoutText on the replicated part says how it ended and not in which words,
+// so that programs that word a refusal differently come to the same state.
 func keepResult(tx *store.Tx, id store.RequestID, result *fsmpb.Result) {
 	if id.Origin == "" {
 		return

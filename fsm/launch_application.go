@@ -248,8 +248,8 @@ func (r *applier) launchApplicationDelete(c *fsmpb.LaunchApplicationDelete) (*fs
 // An application holds nothing of what it names: contacts, hosts and organisations can be deleted meanwhile, and be made
 // anew, also by somebody else. From registry.LevelApplicationLinks on it keeps which objects were meant.
 
-// linksOf returns the objects that the wish of an application names by now. The given ones are those that have the names
-// today; the others stay what they were.
+// linksOf returns the objects that the wish of an application names by now. The given ones are
+// those that have the names today; the others stay what they were.
 func (r *applier) linksOf(a *registry.Application, wish *registry.Domain, given []registry.ObjectLink) []registry.ObjectLink {
 	if !r.has(registry.LevelApplicationLinks) {
 		return nil
@@ -288,7 +288,7 @@ func namedBy(d *registry.Domain) []registry.ObjectLink {
 	return links
 }
 
-// givenBy returns what a change names.
+// givenBy returns the objects that an update names.
 func givenBy(c *fsmpb.DomainUpdate) []registry.ObjectLink {
 	d := registry.Domain{Registrant: registry.ContactID(c.GetRegistrant())}
 	for _, contact := range c.GetAddContacts() {
@@ -322,8 +322,9 @@ func (r *applier) provenanceOf(link registry.ObjectLink) (*registry.Provenance, 
 	return nil, false
 }
 
-// isMeant says whether an object is the one that the application names, and not another that has taken over its name. Of
-// an application from below registry.LevelApplicationLinks only the time can tell.
+// isMeant reports whether an object is the one that the application names, and not another that has
+// taken over its name. Of an application from below registry.LevelApplicationLinks only the time
+// can tell.
 func (r *applier) isMeant(a *registry.Application, link registry.ObjectLink, p *registry.Provenance) bool {
 	if !r.has(registry.LevelApplicationLinks) {
 		return true

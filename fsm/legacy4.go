@@ -9,8 +9,9 @@ import (
 	"cadastre/store"
 )
 
-// Rules of feature level 4 that level 5 has replaced, and the repairs that raising the level begins.
-// Logs of that level are still replayed, and a cluster stays there until its operators raise the level.
+// Rules of feature level 4 that level 5 has replaced, and the repairs that raising the level
+// begins. Logs of that level are still replayed, and a cluster stays there until its operators
+// raise the level.
 
 // returnHosts has the hosts of a domain come back that its registrar left behind when the
 // domain was purged, below registry.LevelHostReturnByOrder.
@@ -25,7 +26,8 @@ func (r *applier) returnHosts(d *registry.Domain) {
 	}
 }
 
-// deletionInHistory is actionOfDeletion below registry.LevelPurgeInSteps, which reads all of the history.
+// deletionInHistory is actionOfDeletion below registry.LevelPurgeInSteps, which reads all of the
+// history.
 func (r *applier) deletionInHistory(d *registry.Domain) (action registry.Action) {
 	phase := registry.PhaseNone
 	r.tx.History(d.ROID, func(v *store.Version) bool {
@@ -84,8 +86,8 @@ func (r *applier) requireNoOtherVariant(tld *registry.TLD, domain *registry.Doma
 	return nil
 }
 
-// mendPrices gives a premium name from before registry.LevelAgreedPrices the prices to which its registrar agreed, or the usual
-// ones if it never agreed to any.
+// mendPrices gives a premium name from before registry.LevelAgreedPrices the prices to which its
+// registrar agreed, or the usual ones if it never agreed to any.
 func (r *applier) mendPrices(d *registry.Domain) {
 	if d.PriceClass == "" || !d.Agreed.At.IsZero() {
 		return
@@ -98,8 +100,8 @@ func (r *applier) mendPrices(d *registry.Domain) {
 	r.putDomain(d, &next)
 }
 
-// agreedBefore finds what a premium name cost when it was registered; nothing for one that was imported free of charge or
-// is no longer on the list, which costs what others do.
+// agreedBefore finds what a premium name cost when it was registered; nothing for one that was
+// imported free of charge or is no longer on the list, which costs what others do.
 func (r *applier) agreedBefore(d *registry.Domain) registry.AgreedPrices {
 	tld, found := r.tx.TLD(d.TLD)
 	if !found {
@@ -135,8 +137,9 @@ func (r *applier) paidAtFirst(d *registry.Domain) *store.LedgerRow {
 	return paid
 }
 
-// mendZones has what programs before registry.LevelGlueOfOtherTLDs published wrongly computed anew: addresses of hosts below domains that are
-// not delegated, those that only names of other TLDs need, and those of TLDs' own servers in other zones.
+// mendZones has what programs before registry.LevelGlueOfOtherTLDs published wrongly recomputed:
+// addresses of hosts below domains that are not delegated, those that only names of other TLDs
+// need, and those of TLDs' own servers in other zones.
 func (r *applier) mendZones() {
 	r.tx.PutTask(store.TaskHostsPublish, "", "")
 	for _, tld := range r.tx.TLDs() {

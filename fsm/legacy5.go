@@ -28,7 +28,8 @@ func (r *applier) staffNeedOfCommand(tld *registry.TLD, old, next *registry.Doma
 	}
 }
 
-// exceedsChangeLimit counts a change of a registrar that has a limit, and says whether it is one too many.
+// exceedsChangeLimit counts a change of a registrar that has a limit, and reports whether it is one
+// too many.
 func (r *applier) exceedsChangeLimit(id registry.RegistrarID) bool {
 	registrar, found := r.tx.Registrar(id)
 	if !found || registrar.ChangeLimit == 0 {
@@ -43,14 +44,15 @@ func (r *applier) exceedsChangeLimit(id registry.RegistrarID) bool {
 	return count.Changes > uint64(registrar.ChangeLimit)
 }
 
-// widensHold reports whether names come into a case that takes its names out of the zone, or redirects them.
+// widensHold reports whether names come into a case that takes its names out of the zone, or
+// redirects them.
 func (r *applier) widensHold(c *fsmpb.CaseOpen) bool {
 	file := r.widenedCase(c)
 	return file != nil && (file.Holds || file.Redirect != nil)
 }
 
-// withPending returns the version that level 5 took for the old one when it held a transfer back. It
-// was never stored, so the due row of the stored one could stay behind.
+// withPending returns the version that level 5 took for the old one when it held a transfer back.
+// It was never stored, so the due row of the stored one could stay behind.
 func withPending(d *registry.Domain, pending *registry.PendingAction) *registry.Domain {
 	held := *d
 	held.Pending = pending

@@ -11,8 +11,9 @@ import (
 	"cadastre/store"
 )
 
-// TestWhatWasThereBeforeLevel5 raises the level of a registry that has premium names whose label has come to another class, one that
-// was imported, and an application that is not decided. Ticks mend and count them.
+// TestWhatWasThereBeforeLevel5 raises the level of a registry that has premium names whose label
+// has come to another class, one that was imported, and an application that is not decided. Ticks
+// fix and count them.
 func TestWhatWasThereBeforeLevel5(t *testing.T) {
 	w := newWorldAt(t, 4)
 	for _, line := range []string{
@@ -60,7 +61,8 @@ func TestWhatWasThereBeforeLevel5(t *testing.T) {
 	}
 }
 
-// TestPolicyIsReplacedAsItWasSeen: a policy that was compared with another one than that in force is refused.
+// TestPolicyIsReplacedAsItWasSeen: a policy that was compared with another one than that in force
+// is refused.
 func TestPolicyIsReplacedAsItWasSeen(t *testing.T) {
 	w := newWorld(t)
 	document, err := os.ReadFile("testdata/tld.json")

@@ -2,8 +2,8 @@ package fsm
 
 import "cadastre/registry"
 
-// requireListBound says whether a list of an object may have so many entries after an update. One that was longer
-// before can be changed, but does not grow.
+// requireListBound reports whether a list of an object may have so many entries after an update.
+// One that was longer before can be changed, but does not grow.
 func (r *applier) requireListBound(field string, before, after, limit int) error {
 	if after <= max(before, limit) || !r.has(registry.LevelListBounds) {
 		return nil

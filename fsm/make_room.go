@@ -7,12 +7,14 @@ import (
 	"cadastre/registry"
 )
 
-// Full lists of what operators give out and announce let go of what is over. What was shown by a grant stays on record.
+// Full lists of what operators give out and announce let go of what is over. What was shown by a
+// grant stays on record.
 
-// droppedGrants is how many grants make room at once, so that a full list is seldom gone through.
+// droppedGrants is the number of grants evicted at once, so that a full list is seldom scanned.
 const droppedGrants = 100
 
-// dropOldGrants forgets the grants that ended or were revoked first, and says whether there were any.
+// dropOldGrants forgets the grants that ended or were revoked first, and reports whether there were
+// any.
 func (r *applier) dropOldGrants() bool {
 	if !r.has(registry.LevelEviction) {
 		return false
@@ -31,8 +33,8 @@ func (r *applier) dropOldGrants() bool {
 	return len(old) > 0
 }
 
-// dropCancelledMaintenance forgets the maintenance that was cancelled first, and says whether there was one: one that was
-// announced for a wrong year would keep its place until then.
+// dropCancelledMaintenance forgets the maintenance that was cancelled first, and reports whether
+// there was one: one that was announced for a wrong year would keep its place until then.
 func (r *applier) dropCancelledMaintenance() bool {
 	if !r.has(registry.LevelEviction) {
 		return false

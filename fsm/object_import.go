@@ -13,10 +13,11 @@ import (
 	"cadastre/store"
 )
 
-// What exists in another registry is taken over as it is: a rule for new objects gives a remark and refuses nothing. What exists
-// here is never replaced. Nothing is charged and nobody gets a message.
+// What exists in another registry is taken over as it is: a rule for new objects gives a remark and
+// refuses nothing. What exists here is never replaced. Nothing is charged and nobody gets a
+// message.
 
-// ImportOutcome says what became of an imported object. The numbers are stored.
+// ImportOutcome is the outcome of importing one object. The numbers are stored.
 type ImportOutcome uint8
 
 // The outcomes.
@@ -34,11 +35,13 @@ const objectImportVerb = 310
 
 func isImported(v *store.Version) bool { return v.VerbNumber == objectImportVerb }
 
-// importer looks at one object after another. It decides first and writes last, so that a refused one leaves nothing behind.
+// importer looks at one object after another. It decides first and writes last, so that a refused
+// one leaves nothing behind.
 type importer struct {
 	tx  *store.ReadTx
 	now time.Time
-	// writer is nil in a check, which takes for granted that what an object names will have been imported before it.
+	// writer is nil in a check, which takes for granted that what an object names will have been
+	// imported before it.
 	writer *applier
 	result *fsmpb.Result
 }
@@ -48,7 +51,7 @@ func (r *applier) objectImport(c *fsmpb.ObjectImport) (*fsmpb.Result, error) {
 	return (&importer{tx: &r.tx.ReadTx, now: r.now, writer: r}).run(c), nil
 }
 
-// CheckImport says what a valid command would answer, and writes nothing.
+// CheckImport returns the result that a valid command would have, and writes nothing.
 func CheckImport(tx *store.ReadTx, c *fsmpb.ObjectImport) *fsmpb.Result {
 	return (&importer{tx: tx, now: tx.Now()}).run(c)
 }
@@ -88,14 +91,14 @@ func (m *importer) object(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	}
 }
 
-// remark says something of the present object.
+// remark adds a remark about the current object.
 func (m *importer) remark(format string, args ...any) *fsmpb.FieldError {
 	remark := &fsmpb.FieldError{Object: uint32(len(m.result.GetImported())), Reason: fmt.Sprintf(format, args...)}
 	m.result.Errors = append(m.result.Errors, remark)
 	return remark
 }
 
-// lose says what of the present object is not taken over.
+// lose records a part of the current object that is not imported.
 func (m *importer) lose(format string, args ...any) { m.remark(format, args...).IsLoss = true }
 
 // tolerate notes a rule that a new object would have to keep.
@@ -169,13 +172,14 @@ func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
 	return kept
 }
 
-// isComingOrGoing says whether the create or the deletion of a domain is pending.
+// isComingOrGoing reports whether the create or the deletion of a domain is pending.
 func isComingOrGoing(o *fsmpb.ImportedObject) bool {
 	isPhase := func(p *fsmpb.ImportedPeriod) bool { _, phase := periodOf(p); return phase != registry.PhaseNone }
 	return slices.Contains(o.GetStatuses(), string(registry.StatusPendingCreate)) || slices.ContainsFunc(o.GetPeriods(), isPhase)
 }
 
-// isTransferLocked says whether the registry forbids transfers of the object. One that is pending all the same would end by itself.
+// isTransferLocked reports whether the registry forbids transfers of the object. One that is
+// pending all the same would end by itself.
 func isTransferLocked(o *fsmpb.ImportedObject) bool {
 	return o.GetHasRegistryLock() || slices.Contains(o.GetStatuses(), string(registry.StatusServerTransferProhibited))
 }
@@ -219,7 +223,8 @@ func (m *importer) ttls(tld *registry.TLD, kind registry.ObjectKind, given []*fs
 	return ttls
 }
 
-// registrar makes one that can do nothing until an operator has given it credentials and enabled it.
+// registrar makes one that can do nothing until an operator has given it credentials and enabled
+// it.
 func (m *importer) registrar(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	id, c := registry.RegistrarID(o.GetKey()), o.GetRegistrar()
 	if _, found := m.tx.Registrar(id); found {

@@ -54,7 +54,8 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	return ImportCreated, nil
 }
 
-// label returns what the name is registered as. One that fits no table still keeps others from its variants.
+// label returns what the name is registered as. One that fits no table still keeps others from its
+// variants.
 func (m *importer) label(tld *registry.TLD, name registry.DomainName, table string) registry.IDN {
 	m.tolerate(policy.CheckRegistrable(m.tx, tld, name))
 	for _, other := range m.tx.TLDs() {
@@ -170,7 +171,8 @@ func yearsBetween(from, to time.Time) uint32 {
 	return uint32(min(max(1, to.Year()-from.Year()), policy.MaxTermYears))
 }
 
-// setSecurity keeps DS records of algorithms that new delegations cannot have, but none at which secondaries would refuse the zone.
+// setSecurity keeps DS records of algorithms that new delegations cannot have, but none at which
+// secondaries would refuse the zone.
 func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
 	d.MaxSigLifeSeconds = c.GetMaxSigLifeSeconds()
 	for _, given := range c.GetDs() {
@@ -190,7 +192,8 @@ func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.D
 	}
 }
 
-// putImportedDomain writes a domain. What waited for the staff of the other registry waits for ours.
+// putImportedDomain writes a domain. What waited for the staff of the other registry waits for
+// ours.
 func (r *applier) putImportedDomain(tld *registry.TLD, d *registry.Domain) (err error) {
 	pend := func(need registry.StaffNeed, by registry.RegistrarID, asked *fsmpb.Command) {
 		r.behalf, asked.Actor = by, &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(by)}
@@ -228,7 +231,8 @@ func (r *applier) putImportedDomain(tld *registry.TLD, d *registry.Domain) (err 
 	return nil
 }
 
-// domainAgain finds that a domain is here, or gives one that nobody has touched since the contacts and name servers that it came without.
+// domainAgain finds that a domain is here, or gives one that nobody has touched since the contacts
+// and name servers that it came without.
 func (m *importer) domainAgain(first *store.Version, d *registry.Domain) ImportOutcome {
 	have, found := m.tx.Domain(d.Name)
 	if !found || have.ROID != d.ROID {
@@ -253,7 +257,8 @@ func (m *importer) domainAgain(first *store.Version, d *registry.Domain) ImportO
 	return ImportCreated
 }
 
-// isPartOf says whether whole is the same domain with at most more contacts, name servers and glue.
+// isPartOf reports whether whole is the same domain with at most more contacts, name servers and
+// glue.
 func isPartOf(part, whole *registry.Domain) bool {
 	lacksGlue := func(a registry.HostAttribute) bool {
 		at := slices.IndexFunc(whole.HostAttributes, isHostAttribute(a.Name))
@@ -265,7 +270,8 @@ func isPartOf(part, whole *registry.Domain) bool {
 		containsAll(whole.NameServers, part.NameServers) && !slices.ContainsFunc(part.HostAttributes, lacksGlue)
 }
 
-// ImportedDelegation returns as much of a domain that is taken over as decides what the zone has of it.
+// ImportedDelegation returns as much of a domain that is taken over as decides what the zone has of
+// it.
 func ImportedDelegation(tld *registry.TLD, o *fsmpb.ImportedObject) *registry.Domain {
 	m := &importer{result: ok()}
 	d := &registry.Domain{Name: registry.DomainName(o.GetKey()), Statuses: m.statuses(o)}

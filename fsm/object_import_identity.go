@@ -17,7 +17,8 @@ const (
 	// maxROIDUniqueChars and maxROIDSuffixChars are those of roidType (RFC 5730 section 4.2).
 	maxROIDUniqueChars = 80
 	maxROIDSuffixChars = 8
-	// maxROIDZeros bounds the zeros that an imported ROID can make new ones begin with, which leaves room for a place in the log.
+	// maxROIDZeros bounds the zeros that an imported ROID can make new ones begin with, which
+	// leaves room for a place in the log.
 	maxROIDZeros = 48
 )
 
@@ -31,7 +32,8 @@ func derivedID(o *fsmpb.ImportedObject) string {
 	return "I" + base32.StdEncoding.EncodeToString(sum[:])[:derivedROIDChars]
 }
 
-// OtherContactID is the id of an imported contact whose own is taken here, or is none by the rules of EPP.
+// OtherContactID is the id of an imported contact whose own is taken here, or is none by the rules
+// of EPP.
 func OtherContactID(o *fsmpb.ImportedObject) registry.ContactID {
 	return registry.ContactID(derivedID(o)[:registry.MaxClientIDChars])
 }
@@ -44,8 +46,8 @@ func isROID(s string) bool {
 		len(unique[1:])-len(strings.TrimLeft(unique[1:], "0")) <= maxROIDZeros
 }
 
-// identify returns the ROID that the object has here, and its first version if it has been here before. It keeps its own unless
-// another object ever had that: two would share a history.
+// identify returns the ROID that the object has here, and its first version if it has been here
+// before. It keeps its own unless another object ever had that: two would share a history.
 func (m *importer) identify(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *store.Version, error) {
 	if roid := registry.ROID(o.GetRoid()); isROID(o.GetRoid()) {
 		if first := m.firstVersion(roid); first == nil || isVersionOf(first, o) {
@@ -83,7 +85,7 @@ func isVersionOf(v *store.Version, o *fsmpb.ImportedObject) bool {
 	}
 }
 
-// isUntouched says whether nothing but imports made the object what it is.
+// isUntouched reports whether nothing but imports made the object what it is.
 func (m *importer) isUntouched(roid registry.ROID) bool {
 	untouched := false
 	m.tx.History(roid, func(v *store.Version) bool {

@@ -60,7 +60,8 @@ func sameImportedContact(a, b *registry.Contact) bool {
 		a.Email == b.Email && a.Voice == b.Voice && a.Fax == b.Fax && slices.EqualFunc(a.Postal, b.Postal, samePostal)
 }
 
-// host comes before the domain above it, which may be delegated to it, and waits for that like one known before its TLD.
+// host comes before the domain above it, which may be delegated to it, and waits for that like one
+// known before its TLD.
 func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	name, suffix := registry.DomainName(o.GetKey()), repositorySuffixOf(m.tx)
 	if _, isTLD := m.tx.TLD(name); isTLD {
@@ -103,7 +104,8 @@ func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	return ImportCreated, nil
 }
 
-// sharedHost lets a host that is here serve for one of its name. It gets addresses only if it has none.
+// sharedHost lets a host that is here serve for one of its name. It gets addresses only if it has
+// none.
 func (m *importer) sharedHost(o *fsmpb.ImportedObject, have, host *registry.Host) ImportOutcome {
 	if o.GetRoid() != "" && have.ROID != host.ROID {
 		m.remark("the host %s of this name is here already and serves in its place", have.ROID)
@@ -122,7 +124,8 @@ func (m *importer) sharedHost(o *fsmpb.ImportedObject, have, host *registry.Host
 	return ImportCreated
 }
 
-// yieldToDomain keeps an import from giving addresses to names below a domain that somebody else has here, or that is locked.
+// yieldToDomain keeps an import from giving addresses to names below a domain that somebody else
+// has here, or that is locked.
 func (m *importer) yieldToDomain(host *registry.Host) {
 	above, found := m.tx.Domain(host.Superordinate)
 	if !found || above.Sponsor == host.Sponsor && !above.IsLocked() && checkImportMayChange(m.tx, above) == nil {
@@ -159,8 +162,8 @@ func (m *importer) addresses(tld *registry.TLD, given [][]byte) []netip.Addr {
 	return addresses
 }
 
-// linkContacts gives a domain the contacts that are there. One of another registrar must have been imported: nobody gets to a
-// stranger's data by an id that happens to be the same.
+// linkContacts gives a domain the contacts that are there. One of another registrar must have been
+// imported: nobody gets to a stranger's data by an id that happens to be the same.
 func (m *importer) linkContacts(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
 	find := func(id string) registry.ContactID {
 		if id == "" || id == string(d.Registrant) || m.writer == nil {

@@ -5,8 +5,9 @@ import (
 	"cadastre/registry/policy"
 )
 
-// checkOwnNames says whether the TLD can depend on the names of its new policy: nobody may have registered the name
-// above a name server that is new, unless the registry has locked it as its own.
+// checkOwnNames reports whether the TLD can depend on the names of its new policy: nobody may have
+// registered the name above a name server that is new, unless the registry has locked it as its
+// own.
 func (r *applier) checkOwnNames(old, next *registry.TLD) error {
 	if !r.has(registry.LevelOwnNames) {
 		return nil

@@ -8,7 +8,8 @@ import (
 const (
 	// maxPasskeys is more devices than a person has.
 	maxPasskeys = 8
-	// maxPasskeyOctets bounds the id of a passkey, as WebAuthn section 4 does, and has room for the public half of an RSA key of 4096 bits.
+	// maxPasskeyOctets bounds the id of a passkey, as WebAuthn section 4 does, and has room for the
+	// public half of an RSA key of 4096 bits.
 	maxPasskeyOctets = 1023
 )
 

@@ -30,8 +30,8 @@ func earlier(a, b time.Time) time.Time {
 	return b
 }
 
-// frozenTimes returns when the TLD was frozen since the given time, in order and without overlaps. A
-// freeze that lasts counts until now.
+// frozenTimes returns when the TLD was frozen since the given time, in order and without overlaps.
+// A freeze that lasts counts until now.
 func (r *applier) frozenTimes(tld registry.DomainName, since time.Time) []store.Freeze {
 	var times []store.Freeze
 	for _, f := range r.tx.Freezes() {
@@ -60,8 +60,8 @@ func postponed(end time.Time, freezes []store.Freeze) time.Time {
 	return end
 }
 
-// withStoppedTime gives the periods of a domain the time back for which a freeze or a lock has stopped
-// them so far. Every command that decides by those periods loads the domain through it.
+// withStoppedTime gives the periods of a domain the time back for which a freeze or a lock has
+// stopped them so far. Every command that decides by those periods loads the domain through it.
 func (r *applier) withStoppedTime(d *registry.Domain) *registry.Domain {
 	freezes := r.frozenTimes(d.TLD, later(d.PeriodsAsOf, d.CreatedAt))
 	isPaused := !d.PausedAt.IsZero()
@@ -82,8 +82,8 @@ func (r *applier) withStoppedTime(d *registry.Domain) *registry.Domain {
 	return &next
 }
 
-// postponeRequests extends the time to answer a transfer or to review a request, and reports whether
-// there was any.
+// postponeRequests extends the time to answer a transfer or to review a request, and reports
+// whether there was any.
 func postponeRequests(d *registry.Domain, stops []store.Freeze) (isChanged bool) {
 	if d.Transfer.IsPending() {
 		transfer := *d.Transfer
@@ -96,7 +96,8 @@ func postponeRequests(d *registry.Domain, stops []store.Freeze) (isChanged bool)
 	return isChanged
 }
 
-// postponePeriods extends the grace periods and the phase of a deletion, and reports whether any ran.
+// postponePeriods extends the grace periods and the phase of a deletion, and reports whether any
+// ran.
 func (r *applier) postponePeriods(d *registry.Domain, stops []store.Freeze) bool {
 	isChanged := postpone(&d.PhaseEndsAt, stops)
 	if tld, found := r.tx.TLD(d.TLD); found && isChanged && d.Phase == registry.PhasePendingDelete && d.PausedAt.IsZero() {
@@ -119,8 +120,8 @@ func postpone(end *time.Time, stops []store.Freeze) bool {
 	return !end.Equal(before)
 }
 
-// isPurgeDecided reports whether the time of a purge came outside any freeze, or staff ordered it. It
-// then goes on in a frozen TLD.
+// isPurgeDecided reports whether the time of a purge came outside any freeze, or staff ordered it.
+// It then goes on in a frozen TLD.
 func (r *applier) isPurgeDecided(d *registry.Domain) bool {
 	end := d.PhaseEndsAt
 	return d.Phase == registry.PhasePendingDelete && !postpone(&end, r.frozenTimes(d.TLD, later(d.PeriodsAsOf, d.CreatedAt)))
@@ -176,8 +177,8 @@ func (r *applier) isLockedByCase(d *registry.Domain) bool {
 	return d.IsLockInForce() && slices.ContainsFunc(r.tx.CasesOf(d.Name), func(file *store.CaseFile) bool { return file.Locks })
 }
 
-// shouldPause reports whether the periods of a domain stand still. Under a registry lock, which lasts
-// for years, a name still expires, but it is not lost. A purge that has fallen due goes on.
+// shouldPause reports whether the periods of a domain stand still. Under a registry lock, which
+// lasts for years, a name still expires, but it is not lost. A purge that has fallen due goes on.
 func (r *applier) shouldPause(d *registry.Domain) bool {
 	switch {
 	case !r.has(registry.LevelPausedPeriods) || !d.IsLockInForce():
@@ -189,7 +190,8 @@ func (r *applier) shouldPause(d *registry.Domain) bool {
 	}
 }
 
-// pauseOrResume stops the periods of the new version of a domain, or lets them go on, as its locks say.
+// pauseOrResume stops the periods of the new version of a domain, or lets them go on, as its locks
+// say.
 func (r *applier) pauseOrResume(old, next *registry.Domain) {
 	if old != nil && old.Phase != next.Phase {
 		next.PausedAt = time.Time{} // the period is a new one
@@ -219,8 +221,8 @@ func (r *applier) resume(d *registry.Domain) {
 // lockedNamesStep bounds the domains at which one tick looks after the level was raised.
 const lockedNamesStep = 1000
 
-// carryOnLockedNames adds the indexes of registry.LevelGate for further names, and pauses those that
-// were locked before it.
+// carryOnLockedNames adds the indexes of registry.LevelGate for further names, and pauses those
+// that were locked before it.
 func (r *applier) carryOnLockedNames() {
 	cursor, found := r.tx.Task(store.TaskLockedNames, "")
 	if !found {
@@ -251,8 +253,8 @@ func (r *applier) carryOnLockedNames() {
 	r.tx.PutTask(store.TaskLockedNames, "", cursor)
 }
 
-// postponesContact puts off the transfer of a contact while it reaches into a frozen TLD, and for the
-// time in which its registrar could not answer. It reports whether it did.
+// postponesContact puts off the transfer of a contact while it reaches into a frozen TLD, and for
+// the time in which its registrar could not answer. It reports whether it did.
 func (r *applier) postponesContact(c *registry.Contact, due store.Due) bool {
 	if r.requireUnfrozen(&reach{links: []registry.ObjectLink{contactLink(c)}}) != nil {
 		r.tx.Park(due)

@@ -90,7 +90,8 @@ func requireEffect(p *registry.Person) error {
 	return nil
 }
 
-// sameIdentity returns somebody else who logs in with the same certificate or OpenID identity, nil if nobody does.
+// sameIdentity returns somebody else who logs in with the same certificate or OpenID identity, nil
+// if nobody does.
 func sameIdentity(people []*registry.Person, p *registry.Person) *registry.Person {
 	for _, other := range people {
 		if other.Registrar == p.Registrar && other.Name == p.Name {
@@ -117,7 +118,7 @@ func (r *applier) personRemove(c *fsmpb.PersonRemove) (*fsmpb.Result, error) {
 	return ok(), nil
 }
 
-// requirePeople says whether these people can go on running the registry.
+// requirePeople reports whether these people can go on running the registry.
 func (r *applier) requirePeople(people []*registry.Person, name string) error {
 	if err := requireKeeper(people, name); err != nil {
 		return err
@@ -126,7 +127,8 @@ func (r *applier) requirePeople(people []*registry.Person, name string) error {
 	return requireSecond(people, &rules)
 }
 
-// requireKeeper refuses a change after which nobody could take back what the others may not do. Whoever keeps some TLDs only could not.
+// requireKeeper refuses a change after which nobody could take back what the others may not do.
+// Whoever keeps some TLDs only could not.
 func requireKeeper(people []*registry.Person, name string) error {
 	isLimited := slices.ContainsFunc(people, func(p *registry.Person) bool { return p.Registrar == "" && p.Name == registry.Others })
 	isKeeper := func(p *registry.Person) bool {

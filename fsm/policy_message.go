@@ -78,8 +78,9 @@ func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 	return out
 }
 
-// copyAlike copies the fields of one struct to those of the other that have the same name, but for capitals. It leaves out structs and
-// lists of them, which differ between the registry and its messages.
+// copyAlike copies the fields of one struct to those of the other that have the same name, but for
+// capitals. It leaves out structs and lists of them, which differ between the registry and its
+// messages.
 func copyAlike(to, from any) {
 	target, source := reflect.ValueOf(to).Elem(), reflect.ValueOf(from).Elem()
 	places := make(map[string]int, source.NumField())

@@ -14,7 +14,8 @@ import (
 
 // What whoever shows a proposal needs to know of the rules by which it is decided.
 
-// LapsesAt returns from when on, by the leaders' time, a proposal of staff that waits cannot be decided any more.
+// LapsesAt returns from when on, by the leaders' time, a proposal of staff that waits cannot be
+// decided any more.
 func LapsesAt(tx *store.ReadTx, p *registry.Proposal) time.Time {
 	return p.At.AddDate(0, 0, int(cmp.Or(tx.ApprovalRules().LapseDays, defaultLapseDays)))
 }
@@ -33,8 +34,8 @@ func IsBeingMade(tx *store.ReadTx, p *registry.Proposal) bool {
 	return p.State == registry.ProposalRunning && tx.LeaderNow().Before(p.DecidedAt.Add(CallTimeout))
 }
 
-// IsOutdated reports whether the object of a proposal of staff that is not done yet has changed since,
-// so that it cannot be approved.
+// IsOutdated reports whether the object of a proposal of staff that is not done yet has changed
+// since, so that it cannot be approved.
 func IsOutdated(tx *store.ReadTx, p *registry.Proposal) bool {
 	switch {
 	case !p.IsOpen() || p.IsUnsettled() || p.Group == registry.ApproveRegistration || IsBeingMade(tx, p):
@@ -51,8 +52,8 @@ func IsAuthor(p *registry.Proposal, operator string) bool {
 	return p.Author == operator && p.Group != registry.ApproveRegistration
 }
 
-// SeesProposal reports whether a member of staff may see a proposal. Those whose roles are limited to
-// some TLDs see their own, and those that stay within these TLDs.
+// SeesProposal reports whether a member of staff may see a proposal. Those whose roles are limited
+// to some TLDs see their own, and those that stay within these TLDs.
 func SeesProposal(tx *store.ReadTx, operator string, tlds []registry.DomainName, p *registry.Proposal) bool {
 	return len(tlds) == 0 || IsAuthor(p, operator) || p.Method == "" && staysWithin(tx, operator, tlds, proposedCommand(p))
 }
@@ -62,8 +63,8 @@ func MayDecide(tx *store.ReadTx, operator string, p *registry.Proposal) bool {
 	return allCommands.requireRoleToDecide(tx, operator, p) == nil
 }
 
-// DecisionError returns why a proposal that was approved has not taken effect, nil if it has or still
-// may. The decision itself is on record either way.
+// DecisionError returns why a proposal that was approved has not taken effect, nil if it has or
+// still may. The decision itself is on record either way.
 func DecisionError(result *fsmpb.Result) error {
 	state := registry.ProposalState(result.GetProposalState())
 	if state != registry.ProposalVoid && state != registry.ProposalFailed {
@@ -92,7 +93,7 @@ func RolesToDecide(p *registry.Proposal) []registry.PersonRole {
 	return rolesFor(command, allCommands.rowOf(command).from)
 }
 
-// IsAbout says whether a proposal was made for some version of the object.
+// IsAbout reports whether a proposal was made for some version of the object.
 func IsAbout(p *registry.Proposal, roid registry.ROID) bool {
 	seen, _, _ := strings.Cut(p.Seen, " ")
 	return seen == string(roid)

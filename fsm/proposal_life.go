@@ -7,8 +7,9 @@ import (
 )
 
 const (
-	// maxOpenProposals bounds the open proposals of one author, a registrar or an operator. It leaves
-	// room for two days of a large TLD's registrations, and for the parts of a list of a million labels.
+	// maxOpenProposals bounds the open proposals of one author, a registrar or an operator. It
+	// leaves room for two days of a large TLD's registrations, and for the parts of a list of a
+	// million labels.
 	maxOpenProposals = 10_000
 	// tickLapseLimit bounds the proposals that lapse in one tick.
 	tickLapseLimit = 200
@@ -24,8 +25,8 @@ func (r *applier) addProposal(p *registry.Proposal) error {
 	return nil
 }
 
-// endProposal records how an open proposal ended. code says why it failed or is void. Only the first
-// end counts, and none below registry.LevelProposalLife.
+// endProposal records how an open proposal ended. code says why it failed or is void. Only the
+// first end counts, and none below registry.LevelProposalLife.
 func (r *applier) endProposal(number uint64, state registry.ProposalState, code registry.Code) {
 	if r.tx.FeatureLevel() < registry.LevelProposalLife {
 		return
@@ -67,7 +68,8 @@ func (r *applier) lapseProposals() bool {
 	return len(lapsed) == tickLapseLimit
 }
 
-// voidProposalsOf ends what a revoked operator has proposed. What was done at once stays to be settled.
+// voidProposalsOf ends what a revoked operator has proposed. What was done at once stays to be
+// settled.
 func (r *applier) voidProposalsOf(operator string) {
 	if r.tx.FeatureLevel() < registry.LevelProposalLife {
 		return

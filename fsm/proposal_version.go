@@ -41,8 +41,8 @@ func versionOf(tx *store.ReadTx, command *fsmpb.Command) string {
 	return versionInTLD(tx, command)
 }
 
-// roidOfSubject returns the object that a command names, "" if there is none of the name. It reports
-// false if the command is not about one object that has a history.
+// roidOfSubject returns the object that a command names, "" if there is none of the name. It
+// reports false if the command is not about one object that has a history.
 func roidOfSubject(tx *store.ReadTx, command *fsmpb.Command) (roid registry.ROID, hasHistory bool) {
 	name := subjectOf(command)
 	if strings.HasSuffix(Verb(command), "_import") {
@@ -95,8 +95,8 @@ func lastVersionOf(tx *store.ReadTx, roid registry.ROID) string {
 	return version
 }
 
-// versionOfMeasures leaves out the names of the case: a long list of them comes in several proposals,
-// which must not make each other void.
+// versionOfMeasures leaves out the names of the case: a long list of them comes in several
+// proposals, which must not make each other void.
 func versionOfMeasures(tx *store.ReadTx, id string) string {
 	file, found := tx.CaseFile(id)
 	if !found {
@@ -109,8 +109,8 @@ func versionOfMeasures(tx *store.ReadTx, id string) string {
 	return fmt.Sprintf("%s %t %t %t %t %d", store.CaseROID(id), file.ClosedAt.IsZero(), file.Locks, file.Holds, file.Renews, redirectedAtMs)
 }
 
-// versionInTLD is for commands about the lists or keys of a TLD. A part of a list depends on its own
-// labels only.
+// versionInTLD is for commands about the lists or keys of a TLD. A part of a list depends on its
+// own labels only.
 func versionInTLD(tx *store.ReadTx, command *fsmpb.Command) string {
 	tld, _ := tldOf(tx, command)
 	switch c := command.GetBody().(type) {

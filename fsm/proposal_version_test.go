@@ -9,8 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// TestEveryCommandThatCanWaitHasAVersion demands a version of each command of operators, unless it is
-// named here as one that no rule holds.
+// TestEveryCommandThatCanWaitHasAVersion demands a version of each command of operators, unless it
+// is named here as one that no rule holds.
 func TestEveryCommandThatCanWaitHasAVersion(t *testing.T) {
 	neverHeld := []string{
 		// These are sent by calls, which wait as a whole or not at all.

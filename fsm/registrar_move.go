@@ -8,8 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// registrarMove gives the objects of a registrar that stops or sells to another one. This command ends the accreditation of the
-// former, so that nothing new comes; ticks hand over what is there.
+// registrarMove gives the objects of a registrar that stops or sells to another one. This command
+// ends the accreditation of the former, so that nothing new comes; ticks hand over what is there.
 func (r *applier) registrarMove(c *fsmpb.RegistrarMove) (*fsmpb.Result, error) {
 	from, found := r.tx.Registrar(registry.RegistrarID(c.GetId()))
 	if !found {
@@ -50,7 +50,8 @@ func (r *applier) registrarMove(c *fsmpb.RegistrarMove) (*fsmpb.Result, error) {
 	return pending, nil
 }
 
-// requireNoOtherMove refuses a move that would cross another one, and says whether this one is under way already.
+// requireNoOtherMove refuses a move that would cross another one, and reports whether this one is
+// under way already.
 func (r *applier) requireNoOtherMove(move *store.RegistrarMove) (same bool, err error) {
 	if move.From == move.To {
 		return false, refuse(registry.CodeParameterPolicy, "to", string(move.To), "the objects are to go to another registrar")
@@ -82,7 +83,8 @@ func (r *applier) movedTLDs(move *store.RegistrarMove, from *registry.Registrar)
 	return tlds, nil
 }
 
-// requireNotMoving refuses to accredit a registrar anew whose objects are on their way to another one.
+// requireNotMoving refuses to accredit a registrar again whose objects are on their way to another
+// one.
 func (r *applier) requireNotMoving(id registry.RegistrarID, added []registry.DomainName) error {
 	if len(added) == 0 || !r.has(registry.LevelRegistrarMove) {
 		return nil

@@ -8,15 +8,17 @@ import (
 )
 
 const (
-	// moveStep bounds the objects that one tick hands over, and moveWindow those at which it looks: with five ticks a second a
-	// million names of others are passed in little more than two minutes.
+	// moveStep bounds the objects that one tick hands over, and moveWindow those at which it looks:
+	// with five ticks a second a million names of others are passed in little more than two
+	// minutes.
 	moveStep, moveWindow = 100, 1500
-	// maxMoveUsers bounds the users of a contact, host or organisation at which a move of one TLD looks to see whether other names
-	// need it. One with more stays, and is copied.
+	// maxMoveUsers bounds the users of a contact, host or organisation at which a move of one TLD
+	// looks to see whether other names need it. One with more stays, and is copied.
 	maxMoveUsers = 1000
 )
 
-// carryOnMoves hands over further objects of one registrar. The history names the operator who wanted it.
+// carryOnMoves hands over further objects of one registrar. The history names the operator who
+// wanted it.
 func (r *applier) carryOnMoves() {
 	move, found := r.tx.FirstRegistrarMove()
 	if !found {
@@ -48,7 +50,8 @@ func (r *applier) carryOnMoves() {
 	r.tx.PutRegistrarMove(move)
 }
 
-// movePart looks at the objects of a kind after the cursor. hand says whether it handed one over. It returns whether there are no more.
+// movePart looks at the objects of a kind after the cursor. hand reports whether it handed one
+// over. It returns whether there are no more.
 func movePart[T any](move *store.RegistrarMove, each func(string, func(*T) bool), keyOf func(*T) string, hand func(*store.RegistrarMove, *T) bool) bool {
 	objects := make([]*T, 0, moveWindow) // what is written is not to disturb the scan
 	each(move.Cursor, func(object *T) bool {
@@ -68,7 +71,8 @@ func movePart[T any](move *store.RegistrarMove, each func(string, func(*T) bool)
 	return len(objects) < moveWindow
 }
 
-// moveDomain hands over a domain, or the request of the registrar for one. A transfer between the two registrars is void.
+// moveDomain hands over a domain, or the request of the registrar for one. A transfer between the
+// two registrars is void.
 func (r *applier) moveDomain(move *store.RegistrarMove, d *registry.Domain) bool {
 	if !move.Concerns(d.TLD) {
 		return false
@@ -109,7 +113,8 @@ func (r *applier) moveDomain(move *store.RegistrarMove, d *registry.Domain) bool
 	return true
 }
 
-// movedContact hands a contact over with the first of its names, or returns what stands for it where others need it.
+// movedContact hands a contact over with the first of its names, or returns what stands for it
+// where others need it.
 func (r *applier) movedContact(move *store.RegistrarMove, id registry.ContactID) registry.ContactID {
 	contact, found := r.tx.Contact(id)
 	if !found || contact.Sponsor != move.From {
@@ -122,7 +127,7 @@ func (r *applier) movedContact(move *store.RegistrarMove, id registry.ContactID)
 	return contact.ID
 }
 
-// contactServesOthers says whether names that stay, or an organisation, need the contact.
+// contactServesOthers reports whether names that stay, or an organisation, need the contact.
 func (r *applier) contactServesOthers(move *store.RegistrarMove, c *registry.Contact) bool {
 	seen, others := 0, false
 	r.tx.EachContactUser(c.ID, "", func(name registry.DomainName) bool {
@@ -187,7 +192,7 @@ func (r *applier) moveHost(move *store.RegistrarMove, h *registry.Host) bool {
 	return true
 }
 
-// hostServesOnly says whether the host is delegated to, and by names alone that go.
+// hostServesOnly reports whether the host is delegated to, and by names alone that go.
 func (r *applier) hostServesOnly(move *store.RegistrarMove, h *registry.Host) bool {
 	seen, others := 0, false
 	r.tx.EachHostUser(h.Name, func(name registry.DomainName) bool {
@@ -198,7 +203,8 @@ func (r *applier) hostServesOnly(move *store.RegistrarMove, h *registry.Host) bo
 	return seen > 0 && !others
 }
 
-// moveOrg hands over an organisation. Of those of one TLD's names the others stay, and the names lose them.
+// moveOrg hands over an organisation. Of those of one TLD's names the others stay, and the names
+// lose them.
 func (r *applier) moveOrg(move *store.RegistrarMove, o *registry.Org) bool {
 	if o.Sponsor != move.From || move.TLD != "" && !r.orgServesOnly(move, o) {
 		return false
@@ -228,7 +234,8 @@ func (r *applier) orgServesOnly(move *store.RegistrarMove, o *registry.Org) bool
 	return seen > 0 && !others
 }
 
-// orgsOf returns the links to organisations of the registrar: nobody else's have a part in its objects.
+// orgsOf returns the links to organisations of the registrar: nobody else's have a part in its
+// objects.
 func (r *applier) orgsOf(links []registry.OrgLink, sponsor registry.RegistrarID) []registry.OrgLink {
 	var own []registry.OrgLink
 	for _, link := range links {
@@ -239,7 +246,8 @@ func (r *applier) orgsOf(links []registry.OrgLink, sponsor registry.RegistrarID)
 	return own
 }
 
-// moveApplication hands over an application. What the former registrar had set aside for it goes back; the new one pays.
+// moveApplication hands over an application. What the former registrar had set aside for it goes
+// back; the new one pays.
 func (r *applier) moveApplication(move *store.RegistrarMove, a *registry.Application) bool {
 	if a.Domain.Sponsor != move.From || !move.Concerns(a.Domain.TLD) {
 		return false

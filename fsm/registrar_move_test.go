@@ -9,8 +9,9 @@ import (
 	"cadastre/store"
 )
 
-// TestRegistrarMovesWhileBothWork moves a registrar with names in all states, one tick after the other. Between the ticks both registrars and a
-// third one work. In the end everything belongs to the new one, which, like the former, was told once of each name.
+// TestRegistrarMovesWhileBothWork moves a registrar with names in all states, one tick after the
+// other. Between the ticks both registrars and a third one work. In the end everything belongs to
+// the new one, which, like the former, was told once of each name.
 func TestRegistrarMovesWhileBothWork(t *testing.T) {
 	w := newWorld(t)
 	w.run("operator tld_put @tld_sacrificial.json")

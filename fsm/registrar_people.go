@@ -15,11 +15,12 @@ const (
 	maxPeopleOfRegistrar = 200
 	// unlockAskTime is how long the first of two people waits for the second.
 	unlockAskTime = 24 * time.Hour
-	// newPersonWait is how long its other people have to notice whom a manager has named, before that one counts for registry locks.
+	// newPersonWait is how long its other people have to notice whom a manager has named, before
+	// that one counts for registry locks.
 	newPersonWait = 7 * 24 * time.Hour
 )
 
-// requirePersonOfRegistrar says whether one of a registrar's people may send the command.
+// requirePersonOfRegistrar reports whether one of a registrar's people may send the command.
 func (r *applier) requirePersonOfRegistrar(command *fsmpb.Command, from senders) error {
 	person, found := r.tx.Person(r.registrarID(), r.actor.GetPerson())
 	if !found {
@@ -58,7 +59,8 @@ func keepsNames(p *registry.Person) bool {
 	return p.Has(registry.TechnicalRole) || p.Has(registry.ManagerRole)
 }
 
-// maySetOwn says whether all that the update sets is the person's to set at its own registrar. What is not named here is the registry's.
+// maySetOwn reports whether all that the update sets is the person's to set at its own registrar.
+// What is not named here is the registry's.
 func maySetOwn(p *registry.Person, c *fsmpb.RegistrarUpdate) bool {
 	may := true
 	c.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
@@ -90,7 +92,8 @@ func requireRoom(people []*registry.Person, registrar registry.RegistrarID) erro
 	return nil
 }
 
-// unlockByTwo lifts a registry lock when two people of the registrar have asked for the same. The first one's wish is kept for a day.
+// unlockByTwo lifts a registry lock when two people of the registrar have asked for the same. The
+// first one's wish is kept for a day.
 func (r *applier) unlockByTwo(old *registry.Domain, c *fsmpb.DomainUnlock) (*fsmpb.Result, error) {
 	if err := r.requireSponsor(&old.Provenance, "name", c.GetName()); err != nil {
 		return nil, err

@@ -8,10 +8,12 @@ import (
 	"cadastre/registry"
 )
 
-// maxUnlockSeconds is how long a name can be without its registry lock before it comes back: some days of work.
+// maxUnlockSeconds is how long a name can be without its registry lock before it comes back: some
+// days of work.
 const maxUnlockSeconds = 7 * 24 * 3600
 
-// domainLock puts a name under registry lock: no command of its registrar changes it or the hosts below it. Renewal goes on.
+// domainLock puts a name under registry lock: no command of its registrar changes it or the hosts
+// below it. Renewal goes on.
 func (r *applier) domainLock(c *fsmpb.DomainLock) (*fsmpb.Result, error) {
 	old, _, err := r.pendingDomain(c.GetName())
 	if err != nil {
@@ -75,7 +77,8 @@ func (r *applier) relock() {
 	}
 }
 
-// requireHostUnlocked refuses a registrar's change of a host below a name under registry lock, which would take the name elsewhere.
+// requireHostUnlocked refuses a registrar's change of a host below a name under registry lock,
+// which would take the name elsewhere.
 func (r *applier) requireHostUnlocked(name registry.DomainName) error {
 	tld, inside := r.tx.TLDOf(name)
 	if !inside || !r.has(registry.LevelRegistryLock) {

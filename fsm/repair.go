@@ -13,8 +13,8 @@ import (
 )
 
 // Feature levels below registry.LevelRepair could leave hosts without their domain, money set aside
-// for nothing, and requests that outlived their sponsor or proposal. After the raise, ticks walk over
-// the state once and repair these. Package check lists the same things.
+// for nothing, and requests that outlived their sponsor or proposal. After the raise, ticks walk
+// over the state once and repair these. Package check lists the same things.
 
 const (
 	// repairStep bounds the rows that one tick looks at. With five ticks a second, a million take
@@ -24,8 +24,8 @@ const (
 	repairRefundStep = 100
 )
 
-// repairStages returns the stages in order. Each goes on after a cursor, and returns the next one and
-// whether it has finished. The cursor of the task begins with the position in this list.
+// repairStages returns the stages in order. Each goes on after a cursor, and returns the next one
+// and whether it has finished. The cursor of the task begins with the position in this list.
 func (r *applier) repairStages() []func(cursor string) (next string, isDone bool) {
 	return []func(string) (string, bool){r.repairCases, r.repairDomains, r.repairDueRows, r.repairHosts, r.repairReservations}
 }

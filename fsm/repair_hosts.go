@@ -21,8 +21,8 @@ func (r *applier) repairHosts(cursor string) (string, bool) {
 	return cursor, len(hosts) < repairStep
 }
 
-// repairHost deals with a host that was left below a name whose registration was refused. It reports
-// whether it is done with the host.
+// repairHost deals with a host that was left below a name whose registration was refused. It
+// reports whether it is done with the host.
 func (r *applier) repairHost(host *registry.Host, budget *int) bool {
 	if host.Superordinate == "" || host.FormerName != "" {
 		return true

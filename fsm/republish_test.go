@@ -11,8 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// TestHeldZoneKeepsNobodyWaiting: the TTLs of two TLDs become shorter while the zone of the first is held. The zone of
-// the second is published anew nevertheless.
+// TestHeldZoneKeepsNobodyWaiting: the TTLs of two TLDs become shorter while the zone of the first
+// is held. The zone of the second is published again nevertheless.
 func TestHeldZoneKeepsNobodyWaiting(t *testing.T) {
 	data, err := os.ReadFile("testdata/tld.json")
 	if err != nil {

@@ -10,13 +10,14 @@ import (
 	"cadastre/registry/policy"
 )
 
-// Where a TLD's policy asks for it, registrars' changes wait for the staff of the registry: the answer is 1001, the status says what is pending,
-// and the end comes as a message (RFC 5731 section 3.3).
+// Where a TLD's policy asks for it, registrars' changes wait for the staff of the registry: the
+// answer is 1001, the status says what is pending, and the end comes as a message (RFC 5731 section
+// 3.3).
 
 // defaultStaffDays is how long a change waits before it is refused.
 const defaultStaffDays = 14
 
-// needsStaff says whether the change waits. A registrant whose identity was checked may pass.
+// needsStaff reports whether the change waits. A registrant whose identity was checked may pass.
 func (r *applier) needsStaff(tld *registry.TLD, need registry.StaffNeed, registrant registry.ContactID) bool {
 	rules := &tld.Policy.Approval
 	if !rules.Needs(need) || r.isApproved {
@@ -43,8 +44,8 @@ func (r *applier) pend(tld *registry.TLD, need registry.StaffNeed, command *fsmp
 	}, nil
 }
 
-// staffNeedOf returns for which part of an update staff is asked, 0 for none. A registrar that changes
-// too much within an hour waits as well.
+// staffNeedOf returns for which part of an update staff is asked, 0 for none. A registrar that
+// changes too much within an hour waits as well.
 func (r *applier) staffNeedOf(tld *registry.TLD, old, next *registry.Domain, setsAuthInfo bool) registry.StaffNeed {
 	if !r.has(registry.LevelGate) {
 		return r.staffNeedOfCommand(tld, old, next, setsAuthInfo)
@@ -93,8 +94,9 @@ func (r *applier) updatePending(old *registry.Domain, tld *registry.TLD, c *fsmp
 	return r.accounted(result, tld, r.balance(tld)), nil
 }
 
-// transferNeedsStaff reports whether staff has to agree to a transfer that is about to complete: the
-// policy may have begun to ask for that since the request, or the sponsor is over its change limit.
+// transferNeedsStaff reports whether staff has to agree to a transfer that is about to complete:
+// the policy may have begun to ask for that since the request, or the sponsor is over its change
+// limit.
 func (r *applier) transferNeedsStaff(tld *registry.TLD, d *registry.Domain) bool {
 	if !r.has(registry.LevelGate) {
 		return r.has(registry.LevelRoles) && r.exceedsChangeLimit(d.Sponsor)
@@ -139,8 +141,8 @@ func (r *applier) holdTransfer(tld *registry.TLD, d *registry.Domain, counts boo
 // waitsOnlyForStaff reports whether nothing but the consent of staff is missing for a transfer.
 func waitsOnlyForStaff(d *registry.Domain) bool { return d.Pending != nil && d.Pending.IsDue }
 
-// digestOfLinks sums up who and where the registrant and the name servers are that a request names. No
-// domain uses them yet, so nothing else keeps them from changing after staff has looked.
+// digestOfLinks sums up who and where the registrant and the name servers are that a request names.
+// No domain uses them yet, so nothing else keeps them from changing after staff has looked.
 func (r *applier) digestOfLinks(command *fsmpb.Command) []byte {
 	if !r.has(registry.LevelRequestLife) || r.party == byImport {
 		return nil

@@ -13,8 +13,8 @@ import (
 	"cadastre/store"
 )
 
-// How a registrar's request ends that waited for staff. It is judged again when it takes effect, and
-// its proposal records what became of it.
+// How a registrar's request ends that waited for staff. It is judged again when it takes effect,
+// and its proposal records what became of it.
 
 // decideRegistration takes one voice of staff about a registrar's change. It happens once enough
 // agree, and is refused by the first who does not.
@@ -59,8 +59,8 @@ func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 	return false, nil
 }
 
-// grantRequest does what the registrar asked for, in its name, or ends the request if that has become
-// impossible.
+// grantRequest does what the registrar asked for, in its name, or ends the request if that has
+// become impossible.
 func (r *applier) grantRequest(tld *registry.TLD, d *registry.Domain, asked *fsmpb.Command) {
 	end := r.as(byRegistrar)
 	r.behalf, r.isApproved = d.Sponsor, true
@@ -196,8 +196,8 @@ func (r *applier) refuseRequest(tld *registry.TLD, d *registry.Domain, state reg
 	}
 }
 
-// closeRequest records how a request ended, gives back what was set aside for it, tells its registrar,
-// and returns the domain without it.
+// closeRequest records how a request ended, gives back what was set aside for it, tells its
+// registrar, and returns the domain without it.
 func (r *applier) closeRequest(d *registry.Domain, state registry.ProposalState, code registry.Code) *registry.Domain {
 	r.endProposal(d.Pending.Proposal, state, code)
 	if d.Pending.Need == registry.NeedTransfer {

@@ -85,8 +85,8 @@ func TestApprovedTransferGoesToNoDisabledRegistrar(t *testing.T) {
 	want(s, "the proposal", s.proposal(1).State, registry.ProposalFailed)
 }
 
-// TestTransferWaitsForStaffAcrossTheExpiry has the losing registrar's time end first, then the term,
-// then the time of staff. Ticks must get past all three.
+// TestTransferWaitsForStaffAcrossTheExpiry has the losing registrar's time end first, then the
+// term, then the time of staff. Ticks must get past all three.
 func TestTransferWaitsForStaffAcrossTheExpiry(t *testing.T) {
 	s := newScenario(t, reviewsTransfers)
 	s.register("shop.example")

@@ -8,7 +8,8 @@ import (
 	"cadastre/registry"
 )
 
-// roidType of RFC 5730 is (\w|_){1,80}-\w{1,8}, and \w of XML Schema is no underscore. The first release took one in the suffix.
+// roidType of RFC 5730 is (\w|_){1,80}-\w{1,8}, and \w of XML Schema is no underscore. The first
+// release took one in the suffix.
 func TestUnderscoreInTheROIDSuffix(t *testing.T) {
 	w := newWorldAt(t, registry.MinFeatureLevel)
 	put := func(suffix string) string {

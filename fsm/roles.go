@@ -11,8 +11,9 @@ import (
 	"cadastre/store"
 )
 
-// requireRole says whether the acting operator has the roles that the command needs, for the TLD that it is about. Without a person of that
-// name, and without a word on all others, every operator may do everything.
+// requireRole reports whether the acting operator has the roles that the command needs, for the TLD
+// that it is about. Without a person of that name, and without a word on all others, every operator
+// may do everything.
 func (r *applier) requireRole(command *fsmpb.Command, from senders) error {
 	return requireRoleOf(&r.tx.ReadTx, r.actor.GetId(), command, from)
 }
@@ -101,7 +102,8 @@ func rolesFor(command *fsmpb.Command, from senders) []registry.PersonRole {
 	}
 }
 
-// rolesForUpdate tells the money of a registrar from the rest of it.
+// rolesForUpdate returns the roles that an update requires: those for a registrar's money differ
+// from those for the rest.
 func rolesForUpdate(c *fsmpb.RegistrarUpdate) []registry.PersonRole {
 	var roles []registry.PersonRole
 	money, rest := false, false
@@ -124,7 +126,8 @@ func rolesForUpdate(c *fsmpb.RegistrarUpdate) []registry.PersonRole {
 	return roles
 }
 
-// tldOfCommand returns the one TLD to which a command reaches, false if it reaches further: what belongs to no TLD belongs to all.
+// tldOfCommand returns the one TLD to which a command reaches, false if it reaches further: what
+// belongs to no TLD belongs to all.
 func (r *applier) tldOfCommand(command *fsmpb.Command) (registry.DomainName, bool) {
 	return tldOf(&r.tx.ReadTx, command)
 }

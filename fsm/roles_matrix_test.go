@@ -49,7 +49,8 @@ func dutyOf(a *attempt) registry.PersonRole {
 	}
 }
 
-// TestRolesOfStaff has a member of staff of each role try every command of operators. Whoever has another duty is refused, and nothing changes.
+// TestRolesOfStaff has a member of staff of each role try every command of operators. Whoever has
+// another duty is refused, and nothing changes.
 func TestRolesOfStaff(t *testing.T) {
 	attempts := slices.DeleteFunc(authorizationAttempts(), func(a attempt) bool { return a.right != rightOperator })
 	cells := make([][]string, len(attempts))

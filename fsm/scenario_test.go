@@ -21,12 +21,13 @@ const (
 	answerOverLimit = "data management policy"
 )
 
-// scenario is a registry in which features meet. It begins on 1 January 2000 with .example and .third,
-// the registrars reg-a and reg-b, and reg-a's contact c-one and hosts ns1.net.test and ns2.net.test.
-// At the end of the test its state has to pass `cadastre check`.
+// scenario is a registry in which features meet. It begins on 1 January 2000 with .example and
+// .third, the registrars reg-a and reg-b, and reg-a's contact c-one and hosts ns1.net.test and
+// ns2.net.test. At the end of the test its state has to pass `cadastre check`.
 type scenario struct{ *world }
 
-// newScenario returns a scenario in which the members, given as JSON, replace those of .example's policy.
+// newScenario returns a scenario in which the members, given as JSON, replace those of .example's
+// policy.
 func newScenario(t *testing.T, members string) scenario {
 	t.Helper()
 	t.Parallel()

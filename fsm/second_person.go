@@ -10,8 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// approvalRulesFor returns the two-person rules, and whether they apply to the command. What a second
-// person approves is not asked about again.
+// approvalRulesFor returns the two-person rules, and whether they apply to the command. What a
+// second person approves is not asked about again.
 func (r *applier) approvalRulesFor(command *fsmpb.Command) (rules registry.ApprovalRules, applies bool) {
 	if r.actor.GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || !r.has(registry.LevelRoles) || command.GetApprovalDecide() != nil {
 		return rules, false
@@ -65,8 +65,8 @@ func marshal(m proto.Message) []byte {
 	return data
 }
 
-// groupsOfEffects returns the rules under which the effects come, those that allow no urgency first.
-// A redirect changes the delegation, overrides holds, and takes the name from its holder.
+// groupsOfEffects returns the rules under which the effects come, those that allow no urgency
+// first. A redirect changes the delegation, overrides holds, and takes the name from its holder.
 func groupsOfEffects(e effect) []registry.ApprovalGroup {
 	var groups []registry.ApprovalGroup
 	if e.has(decisionEffects) {
@@ -113,7 +113,7 @@ func (r *applier) widenedCase(c *fsmpb.CaseOpen) *store.CaseFile {
 	return file
 }
 
-// statusChanges is what the commands have that set and remove server statuses.
+// statusChanges is the part common to the commands that set and remove server statuses.
 type statusChanges interface {
 	GetAddStatuses() []string
 	GetRemoveStatuses() []string
@@ -147,7 +147,8 @@ func groupsOf(command *fsmpb.Command, rules *registry.ApprovalRules) []registry.
 	return groups
 }
 
-// maxListRows is the most that the rule for lists counts as: the parts in which a long list comes have at least so many labels.
+// maxListRows is the most that the rule for lists counts as: the parts in which a long list comes
+// have at least so many labels.
 const maxListRows = 250
 
 func otherGroupOf(command *fsmpb.Command, rules *registry.ApprovalRules) registry.ApprovalGroup {

@@ -6,7 +6,8 @@ import (
 	"cadastre/store"
 )
 
-// requireSeen refuses a command whose sender has looked at another version of an object than the present one.
+// requireSeen refuses a command whose sender has looked at another version of an object than the
+// present one.
 func (r *applier) requireSeen(seen *fsmpb.Seen) (err error) {
 	if seen == nil {
 		return nil

@@ -10,13 +10,15 @@ import (
 )
 
 const (
-	// maxSessions is more browsers than a person has; the session that was used longest ago gives way.
+	// maxSessions is more browsers than a person has; the session that was used longest ago gives
+	// way.
 	maxSessions = 16
 	// maxRefusedLogins is a megabyte of them.
 	maxRefusedLogins = 10_000
 )
 
-// sessionOpen lets somebody into the console. The node has checked the proof; here it is about whether that still counts.
+// sessionOpen lets somebody into the console. The node has checked the proof; here it is about
+// whether that still counts.
 func (r *applier) sessionOpen(c *fsmpb.SessionOpen) (*fsmpb.Result, error) {
 	person, found := r.tx.ConsolePerson(registry.RegistrarID(c.GetRegistrar()), c.GetName())
 	if !found {
@@ -37,7 +39,7 @@ func (r *applier) sessionOpen(c *fsmpb.SessionOpen) (*fsmpb.Result, error) {
 	return ok(), nil
 }
 
-// takeProof says whether the proof is the person's, and uses up one that holds once.
+// takeProof reports whether the proof is the person's, and uses up one that holds once.
 func (r *applier) takeProof(c *fsmpb.SessionOpen, person *registry.Person, logins *registry.Logins) bool {
 	madeAt := time.UnixMilli(c.GetProofAtMs()).UTC()
 	switch registry.LoginWay(c.GetWay()) {
@@ -109,7 +111,8 @@ func (r *applier) actingPerson() (*registry.Person, bool) {
 	return r.tx.ConsolePerson(r.registrarID(), r.actor.GetPerson())
 }
 
-// followIdentity ends the sessions and passkeys of somebody who loses a certificate or an OpenID identity: whoever had that may have made them.
+// followIdentity ends the sessions and passkeys of somebody who loses a certificate or an OpenID
+// identity: whoever had that may have made them.
 func (r *applier) followIdentity(next *registry.Person) {
 	logins := r.tx.LoginsOf(next.Registrar, next.Name)
 	old, found := r.tx.Person(next.Registrar, next.Name)

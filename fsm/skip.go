@@ -49,8 +49,8 @@ func skippedData(data []byte) []byte {
 }
 
 // skip refuses every command of a skipped entry, so that a node which asks again with the same
-// request does not bring it back. Nothing else of it takes effect; the note makes the state differ from
-// one in which it was applied.
+// request does not bring it back. Nothing else of it takes effect; the note makes the state differ
+// from one in which it was applied.
 func skip(tx *store.Tx, data []byte) []*fsmpb.Result {
 	tx.NoteSkipped(EntryDigest(data))
 	tx.Keep()

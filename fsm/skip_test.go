@@ -14,8 +14,8 @@ import (
 	"cadastre/store"
 )
 
-// TestSkippedEntry has one node end at an entry that the program of another applies. Both come to one state by skipping
-// it, which is not that of a node that applied it.
+// TestSkippedEntry has one node end at an entry that the program of another applies. Both come to
+// one state by skipping it, which is not that of a node that applied it.
 func TestSkippedEntry(t *testing.T) {
 	node := func() *world {
 		w := newWorld(t)
@@ -44,7 +44,7 @@ func TestSkippedEntry(t *testing.T) {
 	if fsm.EntryDigest(skipped) != digest || !bytes.Equal(fsm.SkippedEntry(skipped), skipped) {
 		t.Error("a skipped entry is not known by its digest")
 	}
-	again := newWorld(t) // the node that ended starts anew
+	again := newWorld(t) // the node that ended starts again
 	again.machine.Before = faulty.machine.Before
 	again.machine.Apply(faulty.log[1 : len(faulty.log)-1])
 	entry := fsm.Entry{Index: halt.Index, Term: 1, Data: skipped}

@@ -143,8 +143,9 @@ func addressesFromProto(addresses [][]byte) []netip.Addr {
 	return out
 }
 
-// requireNobodyPays says whether nobody has a name under the TLD, or money set aside for one, whose account is in its
-// present currency: renewals are charged to that account for as long as the name lives.
+// requireNobodyPays reports whether nobody has a name under the TLD, or money set aside for one,
+// whose account is in its present currency: renewals are charged to that account for as long as the
+// name lives.
 func (r *applier) requireNobodyPays(tld *registry.TLD, currency string) error {
 	if !r.tx.HasNameCounts() {
 		return refuse(registry.CodeAssociationForbids, "currency", currency, "the names of each registrar are still being counted after the feature level was raised; try again in some minutes")
@@ -160,14 +161,16 @@ func (r *applier) requireNobodyPays(tld *registry.TLD, currency string) error {
 	return nil
 }
 
-// fillLeftOut keeps what a policy does not mention, where that matters, from registry.LevelPolicyLeftOut on.
+// fillLeftOut keeps what a policy does not mention, where that matters, from
+// registry.LevelPolicyLeftOut on.
 func (r *applier) fillLeftOut(old, next *registry.TLD) {
 	if r.has(registry.LevelPolicyLeftOut) {
 		policy.FillLeftOut(old, next)
 	}
 }
 
-// followContacts has the names of earlier transfers get contacts of their own registrar where a policy begins to ask for that.
+// followContacts has the names of earlier transfers get contacts of their own registrar where a
+// policy begins to ask for that.
 func (r *applier) followContacts(old, next *registry.TLD) {
 	if next.Policy.ContactsAtTransfer == registry.ContactsCopied && old.Policy.ContactsAtTransfer != registry.ContactsCopied {
 		r.tx.PutTask(store.TaskContactsCopy, string(next.Name), "")
@@ -176,7 +179,7 @@ func (r *applier) followContacts(old, next *registry.TLD) {
 
 // From registry.LevelNestedTLDs on a TLD can lie directly below another, such as com.xx below xx: it owns its names, and the other delegates it.
 
-// checkNesting says whether a new TLD can stand beside those that are served.
+// checkNesting reports whether a new TLD can stand beside those that are served.
 func (r *applier) checkNesting(tld *registry.TLD) error {
 	name := string(tld.Name)
 	var below []*registry.TLD
@@ -209,7 +212,8 @@ func (r *applier) checkNesting(tld *registry.TLD) error {
 	return nil
 }
 
-// checkBelow says whether a name can leave a TLD and become one itself: nobody has it, or the name above it, nor may get it.
+// checkBelow reports whether a name can leave a TLD and become one itself: nobody has it, or the
+// name above it, nor may get it.
 func (r *applier) checkBelow(parent *registry.TLD, name registry.DomainName) error {
 	above := name.AncestorWithLabels(parent.Name.Labels() + 1)
 	if domain, found := r.tx.Domain(above); found {
@@ -234,8 +238,8 @@ func (r *applier) checkBelow(parent *registry.TLD, name registry.DomainName) err
 	return nil
 }
 
-// neighbours returns the other TLDs that lie in the zone of a new one or have a name server there. It is asked before that one is
-// written: afterwards all are read again.
+// neighbours returns the other TLDs that lie in the zone of a new one or have a name server there.
+// It is asked before that one is written: afterwards all are read again.
 func (r *applier) neighbours(tld *registry.TLD) []*registry.TLD {
 	isInside := func(s registry.ApexServer) bool { return s.Name.IsBelow(tld.Name) }
 	return slices.DeleteFunc(slices.Clone(r.tx.TLDs()), func(other *registry.TLD) bool {
@@ -243,8 +247,9 @@ func (r *applier) neighbours(tld *registry.TLD) []*registry.TLD {
 	})
 }
 
-// takePlace has what was known before a new TLD follow it: its neighbours, of which its zone and the one above tell something else now,
-// and hosts that were known by names in it, or waited for a domain of its name.
+// takePlace has what was known before a new TLD follow it: its neighbours, of which its zone and
+// the one above tell something else now, and hosts that were known by names in it, or waited for a
+// domain of its name.
 func (r *applier) takePlace(tld *registry.TLD, neighbours []*registry.TLD) {
 	if !r.has(registry.LevelNestedTLDs) {
 		return
@@ -258,8 +263,8 @@ func (r *applier) takePlace(tld *registry.TLD, neighbours []*registry.TLD) {
 	r.seekAdoption()
 }
 
-// markApexDirty asks for the apex to be published, with the delegation to it, and the addresses of its name servers, which may lie
-// in other zones.
+// markApexDirty asks for the apex to be published, with the delegation to it, and the addresses of
+// its name servers, which may lie in other zones.
 func (r *applier) markApexDirty(tld *registry.TLD) {
 	r.markDirty(tld.Name, tld.Name)
 	for _, server := range tld.Policy.ApexServers {
@@ -275,8 +280,8 @@ func (r *applier) markApexDirty(tld *registry.TLD) {
 	}
 }
 
-// markDirty asks for what a zone has at a name to be published anew. With an apex goes what the zone above says of it: its name
-// servers and keys.
+// markDirty asks for what a zone has at a name to be published again. With an apex goes what the
+// zone above says of it: its name servers and keys.
 func (r *applier) markDirty(tld, owner registry.DomainName) {
 	r.tx.MarkDirty(tld, owner)
 	if owner == tld {
@@ -294,7 +299,8 @@ const (
 	forgetListsStep = 2000
 )
 
-// tldRemove takes away a TLD under which nobody has anything, and to which no resolver is led by keys.
+// tldRemove takes away a TLD under which nobody has anything, and to which no resolver is led by
+// keys.
 func (r *applier) tldRemove(c *fsmpb.TLDRemove) (*fsmpb.Result, error) {
 	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -336,8 +342,8 @@ func (r *applier) tldRemove(c *fsmpb.TLDRemove) (*fsmpb.Result, error) {
 	return ok(), nil
 }
 
-// requireUnused says whether nothing of a registrar is under the TLD. Hosts cannot be there without the domains above them, but for those
-// under its sacrificial domain.
+// requireUnused reports whether nothing of a registrar is under the TLD. Hosts cannot be there
+// without the domains above them, but for those under its sacrificial domain.
 func (r *applier) requireUnused(tld *registry.TLD) error {
 	name := string(tld.Name)
 	switch {
@@ -353,7 +359,7 @@ func (r *applier) requireUnused(tld *registry.TLD) error {
 	return nil
 }
 
-// requireUnsignedAbove says whether the parent points to no key of the zone, nor caches do.
+// requireUnsignedAbove reports whether the parent points to no key of the zone, nor caches do.
 func (r *applier) requireUnsignedAbove(tld *registry.TLD) error {
 	guard := r.tx.ZoneGuard(tld.Name)
 	for _, k := range r.tx.ZoneKeys(tld.Name) {
@@ -378,8 +384,9 @@ func (r *applier) forgetLists() {
 	}
 }
 
-// checkRevision says whether the policy in force, nil for none, is still the one that the operator has seen, and whether all prices of
-// the new one take effect. It gives the new one its revision.
+// checkRevision reports whether the policy in force, nil for none, is still the one that the
+// operator has seen, and whether all prices of the new one take effect. It gives the new one its
+// revision.
 func (r *applier) checkRevision(old, next *registry.TLD, c *fsmpb.TLDPut) error {
 	if !r.has(registry.LevelTLDRevision) {
 		return nil

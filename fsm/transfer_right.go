@@ -6,8 +6,9 @@ import (
 	"cadastre/registry"
 )
 
-// requireReceiver says whether a registrar that asked for an object may still have it: whoever may not ask any more
-// does not get what he asked for before. tld is "" for a contact, which belongs to none.
+// requireReceiver reports whether a registrar that asked for an object may still have it: whoever
+// may not ask any more does not get what he asked for before. tld is "" for a contact, which
+// belongs to none.
 func (r *applier) requireReceiver(id registry.RegistrarID, tld registry.DomainName) error {
 	if !r.has(registry.LevelTransferRights) {
 		return nil
@@ -22,8 +23,9 @@ func (r *applier) requireReceiver(id registry.RegistrarID, tld registry.DomainNa
 	return nil
 }
 
-// endDomainTransfer gives a domain whose sponsor did not answer in time to the registrar that asked for it, if that
-// one may have it. It counts against the sponsor's change limit like a transfer that it approved.
+// endDomainTransfer gives a domain whose sponsor did not answer in time to the registrar that asked
+// for it, if that one may have it. It counts against the sponsor's change limit like a transfer
+// that it approved.
 func (r *applier) endDomainTransfer(tld *registry.TLD, d *registry.Domain) {
 	if d = r.withSuccessor(d); !d.Transfer.IsPending() {
 		return
@@ -43,8 +45,9 @@ func (r *applier) endDomainTransfer(tld *registry.TLD, d *registry.Domain) {
 	}
 }
 
-// deferExpiry leaves a domain as it is whose term ends while a transfer is pending, which was promised to add to the
-// term, or while a case locks it. If the transfer fails or the lock goes, the domain expires then.
+// deferExpiry leaves a domain as it is whose term ends while a transfer is pending, which was
+// promised to add to the term, or while a case locks it. If the transfer fails or the lock goes,
+// the domain expires then.
 func (r *applier) deferExpiry(d *registry.Domain) {
 	next := *d
 	next.ExpiryWaits = true

@@ -14,19 +14,22 @@ import (
 const (
 	// MaxImportedObjects bounds one command: some milliseconds of work.
 	MaxImportedObjects = 50
-	// maxImportedStatuses is above the number of those that RFC 5731 has, and maxImportedPeriods above what overlaps.
+	// maxImportedStatuses is above the number of those that RFC 5731 has, and maxImportedPeriods
+	// above what overlaps.
 	maxImportedStatuses = 20
 	maxImportedPeriods  = 16
-	// maxDiscloseFields are those of RFC 5733 section 2.9.
+	// maxDiscloseFields is the number of fields in RFC 5733 section 2.9.
 	maxDiscloseFields = 9
-	// maxPostalCodeChars and maxTableIDChars are those of the schemas of RFC 5733 and RFC 9022.
+	// maxPostalCodeChars and maxTableIDChars are the limits of the schemas of RFC 5733 and RFC
+	// 9022.
 	maxPostalCodeChars = 16
 	maxTableIDChars    = 64
 	// unusedID stands in a create for what an import says elsewhere.
 	unusedID = "unused"
 )
 
-// ValidateImported checks the shape of one object, so that who sends many can leave out those that would have all refused.
+// ValidateImported checks the shape of one object, so that who sends many can leave out those that
+// would have all refused.
 func ValidateImported(o *fsmpb.ImportedObject) error {
 	k := &checker{}
 	k.importedObject(o)
@@ -85,7 +88,8 @@ func (k *checker) importedObject(o *fsmpb.ImportedObject) {
 	}
 }
 
-// lines checks texts that did not come through EPP, whose schemas keep line breaks out of what WHOIS shows.
+// lines checks texts that did not come through EPP, whose schemas keep line breaks out of what
+// WHOIS shows.
 func (k *checker) lines(field string, texts ...string) {
 	for _, s := range texts {
 		k.chars(field, s, maxTextChars)

@@ -50,7 +50,7 @@ func VerbOf(cause *store.Cause) string {
 	return string(body.Name())
 }
 
-// isDomainDelete says whether a registrar's deletion of a domain was the cause.
+// isDomainDelete reports whether a registrar's deletion of a domain was the cause.
 func isDomainDelete(cause *store.Cause) bool {
 	if cause.VerbNumber == 0 {
 		return cause.Verb == "domain_delete"

@@ -14,9 +14,9 @@ import (
 	"cadastre/store"
 )
 
-// checkWording wants no words of this program in the replicated rows: three in a row that no command
-// brought are a sentence, and words with underscores the name of a command. Another program may
-// put it differently, and its state would differ.
+// checkWording wants no words of this program in the replicated rows: three in a row that no
+// command brought are a sentence, and words with underscores the name of a command. Another program
+// may put it differently, and its state would differ.
 func (w *world) checkWording() {
 	w.t.Helper()
 	var brought bytes.Buffer
@@ -35,8 +35,8 @@ func (w *world) checkWording() {
 	})
 }
 
-// TestRepeatedRefusal repeats a refused command: in its own entry, in a later one, and after its result went through the
-// disk.
+// TestRepeatedRefusal repeats a refused command: in its own entry, in a later one, and after its
+// result went through the disk.
 func TestRepeatedRefusal(t *testing.T) {
 	for _, level := range []uint32{4, registry.Level5} {
 		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
@@ -58,8 +58,9 @@ func TestRepeatedRefusal(t *testing.T) {
 	}
 }
 
-// TestRaisedLevelKeepsWords: what the registry did by itself, and who did what, reads the same from rows of the first
-// release, before and after the level is raised, and from those of the present level.
+// TestRaisedLevelKeepsWords: what the registry did by itself, and who did what, reads the same from
+// rows of the first release, before and after the level is raised, and from those of the present
+// level.
 func TestRaisedLevelKeepsWords(t *testing.T) {
 	w := newWorldAt(t, 4)
 	w.must("operator tld_put @tld_expire.json")

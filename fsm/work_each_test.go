@@ -98,8 +98,8 @@ func (w *world) crowd(around int) {
 	})
 }
 
-// TestWorkOfEachCommand counts the rows that each command of the log reads and writes beside ten objects, versions, TLDs,
-// entries of lists and messages, and beside as many as there can be.
+// TestWorkOfEachCommand counts the rows that each command of the log reads and writes beside ten
+// objects, versions, TLDs, entries of lists and messages, and beside as many as there can be.
 func TestWorkOfEachCommand(t *testing.T) {
 	attempts := authorizationAttempts()
 	rank := func(a attempt) int { // what ends things comes last

@@ -15,9 +15,11 @@ import (
 const (
 	// usualRows is how many rows a command reads, and how many it writes, at most.
 	usualRows = 2500
-	// grantRows is the bound of a grant of access: of the grants there are so many at most, and those that ended go first.
+	// grantRows is the bound of a grant of access: of the grants there are so many at most, and
+	// those that ended go first.
 	grantRows = 20_100
-	// renameRows is the bound of a rename, which takes all delegations to the host along: renamedUsers at most.
+	// renameRows is the bound of a rename, which takes all delegations to the host along:
+	// renamedUsers at most.
 	renameRows, renamedUsers = 20_000, 2000
 )
 
@@ -51,7 +53,8 @@ func crowdedRegistry(t *testing.T, around int) *world {
 	return w
 }
 
-// multiply has so many of each kind where crowdedRegistry has one, and as many versions of one domain.
+// multiply has so many of each kind where crowdedRegistry has one, and as many versions of one
+// domain.
 func (w *world) multiply(around int) {
 	var host, moved *registry.Host
 	var contact *registry.Contact
@@ -80,8 +83,8 @@ func (w *world) multiply(around int) {
 	w.bulk(around, func(tx *store.Tx, _ int) { tx.PutDomain(changed, changed) })
 }
 
-// TestWorkOfACommandIsBounded counts the rows that each command reads and writes beside ten objects and beside
-// thousands.
+// TestWorkOfACommandIsBounded counts the rows that each command reads and writes beside ten objects
+// and beside thousands.
 func TestWorkOfACommandIsBounded(t *testing.T) {
 	for _, around := range []int{10, manyObjects()} {
 		t.Run(fmt.Sprint(around), func(t *testing.T) {
@@ -117,7 +120,8 @@ func (w *world) checkWork(what string, before store.Work, limit uint64) {
 	}
 }
 
-// ticksWithin ticks until nothing is due. A tick does more than one command, but not more for more objects.
+// ticksWithin ticks until nothing is due. A tick does more than one command, but not more for more
+// objects.
 func (w *world) ticksWithin(limit uint64) {
 	w.t.Helper()
 	const perTick = 20 // things that one tick may do, each as costly as a command
@@ -136,7 +140,8 @@ func (w *world) ticksWithin(limit uint64) {
 	}
 }
 
-// boundedCommands touch the names that have so many objects around them. "rename" marks those that may do more.
+// boundedCommands touch the names that have so many objects around them. "rename" marks those that
+// may do more.
 func boundedCommands() []string {
 	return []string{
 		`reg-a contact_create {"id": "c-new", "postal": [{"type": "int", "name": "A", "city": "B", "country_code": "CH"}], "email": "a@b"}`,

@@ -177,8 +177,9 @@ func (r *applier) forgetDSGone(tld *registry.TLD) bool {
 	return true
 }
 
-// zoneDSMissing notes what the parent answered when it was asked: that it does not point to a key to which it did, or to
-// no key at all. The zone then tells its parent of the key anew, and a rollover that rests on the record waits.
+// zoneDSMissing notes what the parent answered when it was asked: that it does not point to a key
+// to which it did, or to no key at all. The zone then tells its parent of the key again, and a
+// rollover that rests on the record waits.
 func (r *applier) zoneDSMissing(c *fsmpb.ZoneDSMissing) (*fsmpb.Result, error) {
 	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {

@@ -163,7 +163,8 @@ func (k *checker) zoneKeyImport(c *fsmpb.ZoneKeyImport) {
 	}
 }
 
-// zoneKeyImport has a zone that moves here signed with the keys that it had, or publishes them beside its own. Repeating it changes nothing.
+// zoneKeyImport has a zone that moves here signed with the keys that it had, or publishes them
+// beside its own. Repeating it changes nothing.
 func (r *applier) zoneKeyImport(c *fsmpb.ZoneKeyImport) (*fsmpb.Result, error) {
 	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
@@ -202,7 +203,8 @@ func (r *applier) presentKeys(tld *registry.TLD) []registry.ZoneKey {
 	return slices.DeleteFunc(r.tx.ZoneKeys(tld.Name), func(k registry.ZoneKey) bool { return k.State == registry.KeyRemoved })
 }
 
-// takeOverKeys makes the keys the first ones of the zone. As others, they sign once a majority of the voters has them.
+// takeOverKeys makes the keys the first ones of the zone. As others, they sign once a majority of
+// the voters has them.
 func (r *applier) takeOverKeys(tld *registry.TLD, keys []registry.ZoneKey, replace bool) error {
 	if err := r.adoptLayout(tld, keys); err != nil {
 		return err
@@ -229,8 +231,8 @@ func (r *applier) takeOverKeys(tld *registry.TLD, keys []registry.ZoneKey, repla
 	return nil
 }
 
-// adoptLayout gives the policy the layout of the keys, which must be all that the zone is signed with: one that was made here beside them
-// would be unknown to caches.
+// adoptLayout gives the policy the layout of the keys, which must be all that the zone is signed
+// with: one that was made here beside them would be unknown to caches.
 func (r *applier) adoptLayout(tld *registry.TLD, keys []registry.ZoneKey) error {
 	var roles []registry.KeyRole
 	for i := range keys {
@@ -256,7 +258,8 @@ func (r *applier) adoptLayout(tld *registry.TLD, keys []registry.ZoneKey) error 
 	return policy.CheckPolicy(next.Name, &next.Policy)
 }
 
-// keepImportedLayout refuses another layout while imported keys wait to sign: others would be made, to which the parent does not point.
+// keepImportedLayout refuses another layout while imported keys wait to sign: others would be made,
+// to which the parent does not point.
 func (r *applier) keepImportedLayout(old, next *registry.TLD) error {
 	was, is := old.Policy.Signing.Layout, next.Policy.Signing.Layout
 	if was != is && slices.ContainsFunc(r.presentKeys(old), func(k registry.ZoneKey) bool { return k.State == registry.KeyStandby && !k.DSSeenAt.IsZero() }) {
@@ -321,7 +324,8 @@ func (r *applier) publishForeignKey(tld *registry.TLD, k *registry.ZoneKey) erro
 	return nil
 }
 
-// dropForeignKeys takes keys of other signers out of the DNSKEY set and says whether there were any.
+// dropForeignKeys takes keys of other signers out of the DNSKEY set and reports whether there were
+// any.
 func (r *applier) dropForeignKeys(tld *registry.TLD, goes func(registry.ZoneKey) bool) (dropped bool) {
 	for _, k := range r.tx.ForeignKeys(tld.Name) {
 		if goes(k) {

@@ -65,10 +65,11 @@ func (r *applier) cleanDirty(tld *registry.TLD, c *fsmpb.ZonePublish) {
 	}
 }
 
-// hostsStep is how many hosts one tick has published anew. With five ticks a second a million take seven minutes.
+// hostsStep is the number of hosts that one tick marks for publishing again. With five ticks a
+// second a million take seven minutes.
 const hostsStep = 500
 
-// carryOnHosts has the addresses of further hosts published anew.
+// carryOnHosts has the addresses of further hosts published again.
 func (r *applier) carryOnHosts() {
 	cursor, found := r.tx.Task(store.TaskHostsPublish, "")
 	if !found {

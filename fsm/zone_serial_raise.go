@@ -5,8 +5,9 @@ import (
 	"cadastre/registry"
 )
 
-// zoneSerialRaise has the serials of a zone go on behind one that others have seen: after a restore, or where the zone was served
-// elsewhere before. A zone that is published already is published anew, so that its secondaries follow at once.
+// zoneSerialRaise has the serials of a zone go on behind one that others have seen: after a
+// restore, or where the zone was served elsewhere before. A zone that is published already is
+// published again, so that its secondaries follow at once.
 func (r *applier) zoneSerialRaise(c *fsmpb.ZoneSerialRaise) (*fsmpb.Result, error) {
 	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {

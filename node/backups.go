@@ -22,15 +22,16 @@ import (
 )
 
 const (
-	// defaultKeptBackups are those of a fortnight.
+	// defaultKeptBackups keeps the backups of two weeks.
 	defaultKeptBackups = 14
-	// backupRetry is the wait after one that failed; backupLook bounds the sleep until the next, so that a clock that was set
-	// is noticed.
+	// backupRetry is the wait after one that failed; backupLook bounds the sleep until the next, so
+	// that a clock that was set is noticed.
 	backupRetry = 15 * time.Minute
 	backupLook  = 10 * time.Minute
-	// backupFolderRetry is the wait for a folder that is not there, or not mounted yet.
+	// backupFolderRetry is the wait for a directory that is not there, or not mounted yet.
 	backupFolderRetry = time.Minute
-	// backupRoom is how often the state must fit into the free space: it is written, and unpacked to be checked.
+	// backupRoom is the number of times the state must fit into the free space: it is written, and
+	// unpacked to be checked.
 	backupRoom = 2
 
 	backupSuffix = ".backup"
@@ -245,7 +246,7 @@ func (b *backups) note(err error) {
 	}
 }
 
-// state tells operators how the backups go; nil where there are to be none.
+// state returns the status of the backups, or nil if none are configured.
 func (b *backups) state() *clusterpb.BackupState {
 	if b == nil {
 		return nil

@@ -14,7 +14,8 @@ import (
 	"cadastre/cluster/seed"
 )
 
-// TestDailyBackups: one a day at the hour, what was missed is caught up, and only as many are kept as were asked for.
+// TestDailyBackups: one a day at the hour, what was missed is caught up, and only as many are kept
+// as were asked for.
 func TestDailyBackups(t *testing.T) {
 	archive := testArchive(t)
 	now := time.Date(2026, 12, 20, 14, 30, 0, 0, time.UTC)

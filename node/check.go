@@ -19,17 +19,17 @@ import (
 // certificateNotice is how long before the end of a certificate it is time to renew it.
 const certificateNotice = 30 * 24 * time.Hour
 
-// Checked is what can be told of a configuration without starting the node.
+// Checked is the result of checking a configuration without starting the node.
 type Checked struct {
-	// Running says that a node runs on the data folder now.
+	// Running is set if a node runs on the data directory now.
 	Running bool `json:"running"`
 	// Errors keep the node from starting, Odd does not.
 	Errors []string `json:"errors"`
 	Odd    []string `json:"odd"`
 }
 
-// Check says whether a node would start with the configuration. It takes no port and leaves the data folder alone, so that it
-// can be asked beside a running node.
+// Check reports whether a node would start with the configuration. It takes no port and leaves the
+// data directory alone, so that it can be asked beside a running node.
 func Check(cfg *Config) *Checked {
 	c := &Checked{Errors: []string{}, Odd: []string{}}
 	n := &node{cfg: cfg, logger: slog.New(slog.DiscardHandler), published: &raftnode.Subscription{Published: make(chan struct{})}}
@@ -71,7 +71,8 @@ func (c *Checked) checkCertificate(key string, cert *x509.Certificate) {
 	}
 }
 
-// checkData looks at the data folder as far as that is possible without opening the state, which a running node has open.
+// checkData looks at the data directory as far as that is possible without opening the state, which
+// a running node has open.
 func (c *Checked) checkData(cfg *Config) {
 	unlock, err := lockDataDir(cfg)
 	if err != nil {
@@ -143,7 +144,8 @@ func (c *Checked) checkServices(n *node) {
 	}
 }
 
-// checkAddresses compares what the configuration listens on with what this machine has and with what others have taken.
+// checkAddresses compares what the configuration listens on with what this machine has and with
+// what others have taken.
 func (c *Checked) checkAddresses(cfg *Config) {
 	own, _ := net.InterfaceAddrs() // without them nothing is compared
 	var taken []socket

@@ -8,7 +8,7 @@ import (
 	"cadastre/cluster/identity"
 )
 
-// identifyRegistrar tells which registrar a verified client certificate stands for.
+// identifyRegistrar returns the registrar that owns a verified client certificate.
 func identifyRegistrar(state tls.ConnectionState) (registrarID string, fingerprintSHA256 []byte, err error) {
 	if len(state.PeerCertificates) == 0 {
 		return "", nil, errors.New("the connection carries no client certificate")
@@ -23,7 +23,7 @@ func identifyRegistrar(state tls.ConnectionState) (registrarID string, fingerpri
 	return id.Name, identity.Fingerprint(state.PeerCertificates[0]), nil
 }
 
-// identifyClient tells who a verified client certificate is of.
+// identifyClient returns the owner of a verified client certificate.
 func identifyClient(state tls.ConnectionState) (registrarID string, fingerprintSHA256 []byte) {
 	if len(state.PeerCertificates) == 0 {
 		return "", nil

@@ -14,14 +14,15 @@ import (
 	"cadastre/internal/tomlfile"
 )
 
-// Config is what one node needs to know of itself. Whatever decides behaviour cluster-wide,
-// such as the policy of a TLD, is replicated state and not here. File names are relative to
-// the folder of the configuration file. Every listen address may be "" to switch the
-// service off, except those of Raft and gRPC, without which a node is none.
+// Config is the configuration of one node. Whatever decides behaviour cluster-wide, such as the
+// policy of a TLD, is replicated state and not here. File names are relative to the directory of
+// the configuration file. Every listen address may be "" to switch the service off, except those of
+// Raft and gRPC, without which a node is none.
 //
-// What holds for a key is listed with it: package internal/settingsdoc defines the tags that describe it in
-// docs/reference/node-settings.md; is:"file" and is:"address" say what the text
-// names, required:"yes" that it cannot be left out, and reload:"yes" that a running node takes over a change on SIGHUP.
+// What holds for a key is listed with it: package internal/settingsdoc defines the tags that
+// describe it in docs/reference/node-settings.md; is:"file" and is:"address" say what the text
+// names, required:"yes" that it cannot be left out, and reload:"yes" that a running node takes over
+// a change on SIGHUP.
 type Config struct {
 	NodeID  string `toml:"node_id" required:"yes" doc:"This is the node's name in the cluster. It must match the name in the node's certificate and cannot be changed later."`
 	DataDir string `toml:"data_dir" is:"file" required:"yes" doc:"This directory holds the database and the Raft log. It must be on a single file system and belong to this node alone."`
@@ -44,7 +45,7 @@ type Config struct {
 	Metrics   MetricsConfig   `toml:"metrics" doc:"The metrics port serves Prometheus metrics and health checks over plain HTTP, without authentication."`
 	Log       LogConfig       `toml:"log" doc:"The node writes its log to standard error."`
 
-	// file is where it was read.
+	// file is the path from which it was read.
 	file string
 }
 
@@ -66,7 +67,7 @@ type RaftConfig struct {
 	RetainMB  uint32   `toml:"retain_mb" zero:"1024" doc:"The node keeps up to this many MiB of log entries for nodes that lag behind. A node that lags further copies the whole database."`
 }
 
-// DiskConfig is about the file system of the data folder.
+// DiskConfig is about the file system of the data directory.
 type DiskConfig struct {
 	LowWaterMB uint32 `toml:"low_water_mb" omitted:"512, or 5% of a small file system" doc:"If fewer MiB than this are free, the node accepts no changes as leader until a quarter more than this is free again."`
 }
@@ -82,13 +83,15 @@ type SeedConfig struct {
 func (c SeedConfig) sendBytes() int64    { return int64(c.SendMBPerSecond) << 20 }
 func (c SeedConfig) receiveBytes() int64 { return int64(c.ReceiveMBPerSecond) << 20 }
 
-// KeysConfig is about the private halves of the keys that zones are signed with. Only voters have them.
+// KeysConfig is about the private parts of the keys that zones are signed with. Only voters have
+// them.
 type KeysConfig struct {
 	SealFile string       `toml:"seal_file" is:"file" doc:"This file has the seal key, the key-encryption key that protects DNSSEC keys on this node's disk. Create it with \"cadastre key new-seal\", outside the data directory. If the setting is empty or the node may not read the file, the node uses the systemd credential cadastre-seal-key. Without either, it holds no keys and cannot sign."`
 	PKCS11   PKCS11Config `toml:"pkcs11" doc:"With a hardware security module (HSM), new keys are created in the HSM and never leave it. All voters need an HSM with the same keys. Set all three settings or none."`
 }
 
-// PKCS11Config names a token behind PKCS #11, such as a hardware security module. All voters need one with the same keys.
+// PKCS11Config names a token behind PKCS #11, such as a hardware security module. All voters need
+// one with the same keys.
 type PKCS11Config struct {
 	Module  string `toml:"module" is:"file" doc:"This is the vendor's PKCS #11 library. If it is empty, no HSM is used."`
 	Token   string `toml:"token" doc:"This is the label of the PKCS #11 token in the HSM."`
@@ -258,11 +261,11 @@ type addressKey struct{ key, address string }
 func (c *Config) advertisedRaft() string { return cmp.Or(c.Raft.Advertise, c.Raft.Listen) }
 func (c *Config) advertisedGRPC() string { return cmp.Or(c.GRPC.Advertise, c.GRPC.Listen) }
 
-// storeDir and raftDir lie in one folder, because received states are renamed into place.
+// storeDir and raftDir lie in one directory, because received states are renamed into place.
 func (c *Config) storeDir() string { return filepath.Join(c.DataDir, "store") }
 func (c *Config) raftDir() string  { return filepath.Join(c.DataDir, "raft") }
 
-// KeysDir is where the private keys of zones are.
+// KeysDir returns the directory of the zones' private keys.
 func (c *Config) KeysDir() string { return filepath.Join(c.DataDir, "keys") }
 
 // RemovedFile is the note of a node that was removed from its cluster.

@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// eachText goes over the texts of a table of the configuration, those in lists too, with their keys and the tags of their fields.
+// eachText goes over the texts of a table of the configuration, those in lists too, with their keys
+// and the tags of their fields.
 func eachText(table reflect.Value, prefix string, visit func(key string, tag reflect.StructTag, text *string)) {
 	for i := range table.NumField() {
 		tag, values := table.Type().Field(i).Tag, []reflect.Value{table.Field(i)}
@@ -41,7 +42,7 @@ func (c *Config) resolvePaths(dir string) {
 	})
 }
 
-// validateTexts says whether the required keys are there and the addresses are some.
+// validateTexts reports whether the required keys are there and the addresses are some.
 func (c *Config) validateTexts() error {
 	var missing, wrong error
 	eachText(reflect.ValueOf(c).Elem(), "", func(key string, tag reflect.StructTag, text *string) {

@@ -14,13 +14,13 @@ import (
 	"cadastre/raftnode"
 )
 
-// escrowServices is what deposits say of the EPP server.
+// escrowServices returns the description of the EPP server for deposits.
 func escrowServices() escrow.Services {
 	objects, extensions := epp.Services()
 	return escrow.Services{Objects: objects, Extensions: extensions}
 }
 
-// escrowConfig says how this node makes the deposits that operators ask for.
+// escrowConfig returns the settings for the deposits that operators request.
 func (n *node) escrowConfig() admin.EscrowConfig {
 	return admin.EscrowConfig{Services: escrowServices(), Dir: n.cfg.DataDir, Packer: n.packer()}
 }
@@ -59,7 +59,7 @@ func (n *node) startCourier(s *stage) {
 	})
 }
 
-// checkKeys says whether the keys that are named can be used now.
+// checkKeys reports whether the keys that are named can be used now.
 func (c *EscrowConfig) checkKeys() (err error) {
 	if c.PGPKeyFile != "" {
 		_, err = sealed.ReadSigner(c.PGPKeyFile)

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// TestFencedNodeIsRefused: a node that was fenced does not start until its operator has taken the note away.
+// TestFencedNodeIsRefused: a node that was fenced does not start until its operator has taken the
+// note away.
 func TestFencedNodeIsRefused(t *testing.T) {
 	cfg := &Config{NodeID: "n1", DataDir: t.TempDir()}
 	if err := writeNote(cfg.fencedFile(), "another state\n"); err != nil {

@@ -9,7 +9,8 @@ import (
 	"cadastre/internal/pause"
 )
 
-// sampleInterval is how often the counters are read for the figures of the last hour; events are as exact as this.
+// sampleInterval is how often the counters are read for the figures of the last hour; events are as
+// exact as this.
 const sampleInterval = time.Second
 
 // recordFigures feeds the recorder until ctx ends.

@@ -46,7 +46,7 @@ func TestDamagedIdentityIsDetected(t *testing.T) {
 	t.Logf("%d of the flips are in what nobody reads", unread)
 }
 
-// sameKey says whether the key file holds the same private key as the content given.
+// sameKey reports whether the key file holds the same private key as the content given.
 func sameKey(t *testing.T, cfg *Config, whole []byte) bool {
 	t.Helper()
 	certificate, err := os.ReadFile(cfg.TLS.Cert)

@@ -24,7 +24,7 @@ type Clock struct {
 	Start time.Time
 }
 
-// ClusterMadeError says that a cluster was made before.
+// ClusterMadeError means that a cluster was created before.
 type ClusterMadeError struct{ DataDir, ClusterID string }
 
 func (e *ClusterMadeError) Error() string {

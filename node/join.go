@@ -10,7 +10,7 @@ import (
 	"cadastre/cluster/seed"
 )
 
-// Join registers the node and fills its data folder.
+// Join registers the node and fills its data directory.
 func Join(ctx context.Context, cfg *Config, peer, token string, log io.Writer, progress func(seed.Progress)) (*cluster.Joined, error) {
 	logger, err := newLogger(&cfg.Log, log)
 	if err != nil {

@@ -11,23 +11,25 @@ import (
 )
 
 const (
-	// maxPublicationsPerSecond is what a leader publishes of one zone at most.
+	// maxPublicationsPerSecond limits a leader's publications of one zone.
 	maxPublicationsPerSecond = 20
 	// clockMargin is how far the clocks of this machine and of the last leader may lie apart.
 	clockMargin = 24 * time.Hour
-	// maxSerialJump is the longest step after which a serial is still a later one (RFC 1982 section 3.2).
+	// maxSerialJump is the longest step after which a serial is still a later one (RFC 1982 section
+	// 3.2).
 	maxSerialJump = math.MaxInt32
 )
 
-// serialJump is by how much serials must grow to lie beyond all that may have been published since the state was current.
+// serialJump is by how much serials must grow to lie beyond all that may have been published since
+// the state was current.
 func serialJump(lost time.Duration) uint32 {
 	seconds := uint64((max(lost, 0) + clockMargin) / time.Second)
 	return uint32(min(seconds*maxPublicationsPerSecond, maxSerialJump))
 }
 
-// serialJumps returns the commands by which all published zones go on with serials beyond those that
-// were published after this state: secondaries that saw them would keep what they have (RFC 1034
-// section 4.3.5). The time of the last entry tells how old the state is.
+// serialJumps returns the commands by which all published zones go on with serials beyond those
+// that were published after this state: secondaries that saw them would keep what they have (RFC
+// 1034 section 4.3.5). The time of the last entry tells how old the state is.
 func (t *takeover) serialJumps() (jumps []*fsmpb.ZoneSerialRaise, err error) {
 	err = t.store.View(func(tx *store.ReadTx) error {
 		jump := serialJump(time.Since(tx.LeaderNow()))

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// TestSerialJump: twenty publications a second since the state was current, and for a day that clocks may differ.
+// TestSerialJump: twenty publications a second since the state was current, and for a day that
+// clocks may differ.
 func TestSerialJump(t *testing.T) {
 	const day = 86_400 * 20
 	for lost, want := range map[time.Duration]uint32{

@@ -7,8 +7,9 @@ import (
 	"cadastre/internal/pause"
 )
 
-// partRetryMin and partRetryMax bound the wait, doubled each time, before a part of the leader's work begins anew after a
-// fault of the program: what it met there is in the state, and every leader would meet it.
+// partRetryMin and partRetryMax bound the wait, doubled each time, before a part of the leader's
+// work starts over after a fault of the program: what it met there is in the state, and every
+// leader would meet it.
 const (
 	partRetryMin = time.Second
 	partRetryMax = time.Minute

@@ -10,7 +10,8 @@ import (
 	"cadastre/internal/panics"
 )
 
-// TestLeaderGoesOnAfterPanics has a part of the leader's work meet a fault of the program three times.
+// TestLeaderGoesOnAfterPanics has a part of the leader's work meet a fault of the program three
+// times.
 func TestLeaderGoesOnAfterPanics(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := &node{panics: panics.New(slog.New(slog.DiscardHandler))}

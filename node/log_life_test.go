@@ -8,8 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// TestEachLifeOfTheLogHasIndexesOfItsOwn: what is committed after a restore has a place in the log that nothing had in
-// the life before it, also where the clock of the machine is behind.
+// TestEachLifeOfTheLogHasIndexesOfItsOwn: what is committed after a restore has a place in the log
+// that nothing had in the life before it, also where the clock of the machine is behind.
 func TestEachLifeOfTheLogHasIndexesOfItsOwn(t *testing.T) {
 	st, err := store.Open(t.TempDir())
 	if err != nil {

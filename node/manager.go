@@ -6,7 +6,7 @@ import (
 	"cadastre/internal/sdnotify"
 )
 
-// StayDownError is why a node must not be started again before somebody has acted.
+// StayDownError is a reason why a node must not be restarted before an operator has acted.
 type StayDownError struct{ Reason error }
 
 func (e *StayDownError) Error() string { return e.Reason.Error() }
@@ -14,14 +14,16 @@ func (e *StayDownError) Error() string { return e.Reason.Error() }
 // Unwrap returns the reason.
 func (e *StayDownError) Unwrap() error { return e.Reason }
 
-// tellManager tells the service manager how the node is. One that does not listen is no reason to stop.
+// tellManager sends the node's state to the service manager. One that does not listen is no reason
+// to stop.
 func (n *node) tellManager(state string) {
 	if err := sdnotify.Send(state); err != nil {
 		n.logger.Warn("could not report the node's status to the service manager", "error", err)
 	}
 }
 
-// followManager tells the service manager when the node serves, and reloads the configuration when it asks.
+// followManager tells the service manager when the node serves, and reloads the configuration when
+// it asks.
 func (n *node) followManager(ctx context.Context) error {
 	if !n.awaitServing(ctx) {
 		return nil
@@ -40,8 +42,9 @@ func (n *node) followManager(ctx context.Context) error {
 	}
 }
 
-// awaitServing returns once the node answers resolvers and has what it had before it was stopped. It waits for no leader:
-// when all nodes of a cluster are started, none has one before the others are there.
+// awaitServing returns once the node answers resolvers and has what it had before it was stopped.
+// It waits for no leader: when all nodes of a cluster are started, none has one before the others
+// are there.
 func (n *node) awaitServing(ctx context.Context) bool {
 	if n.dns != nil {
 		select {

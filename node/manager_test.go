@@ -14,8 +14,8 @@ import (
 	"github.com/miekg/dns"
 )
 
-// TestServiceManager: the manager hears that a node is ready when it answers, that it reloads when it was asked to, and that it
-// stops. A wrong configuration ends nothing.
+// TestServiceManager: the manager hears that a node is ready when it answers, that it reloads when
+// it was asked to, and that it stops. A wrong configuration ends nothing.
 func TestServiceManager(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "notify")
 	manager, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: path, Net: "unixgram"})

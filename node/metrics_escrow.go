@@ -9,7 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// escrowDescs describes the numbers about deposits. They come from the state, so that every node tells when the sending one is dead.
+// escrowDescs describes the numbers about deposits. They come from the state, so that every node
+// tells when the sending one is dead.
 type escrowDescs struct{ sender, open, failures, left, last, octets, names, omitted *prometheus.Desc }
 
 func newEscrowDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *escrowDescs {

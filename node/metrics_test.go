@@ -14,7 +14,8 @@ import (
 	"cadastre/dnsedge"
 )
 
-// TestSecondaryLabels: a name that no other secondary of the zone has stays as it is, and none is there twice.
+// TestSecondaryLabels: a name that no other secondary of the zone has stays as it is, and none is
+// there twice.
 func TestSecondaryLabels(t *testing.T) {
 	a, b := netip.MustParseAddrPort("192.0.2.1:53"), netip.MustParseAddrPort("192.0.2.2:53")
 	got := secondaryLabels([]dnsedge.SecondaryStatus{
@@ -38,7 +39,8 @@ func (c twins) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// TestBadCollectorHidesNoOther: neither a series that is there twice nor a panic takes the other metrics away, or the process.
+// TestBadCollectorHidesNoOther: neither a series that is there twice nor a panic takes the other
+// metrics away, or the process.
 func TestBadCollectorHidesNoOther(t *testing.T) {
 	logger := slog.New(slog.DiscardHandler)
 	broken := newNodeCollector(&node{logger: logger}) // a node without any of its parts: most of the collection panics

@@ -54,7 +54,7 @@ func loadIdentity(cfg *Config, logger *slog.Logger) (*identity.Credentials, erro
 	return creds, nil
 }
 
-// makeDataDir makes the folder; what is in it is nobody else's business.
+// makeDataDir makes the directory; what is in it is nobody else's business.
 func makeDataDir(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("make the data directory: %w", err)
@@ -77,8 +77,8 @@ func openStore(cfg *Config) (*store.Store, error) {
 	return st, nil
 }
 
-// openState opens the state of a node that is to run, and refuses folders that hold none,
-// or one of another cluster.
+// openState opens the state of a node that is to run, and refuses directories that hold none, or
+// one of another cluster.
 func (n *node) openState() error {
 	if _, err := os.Stat(n.cfg.RemovedFile()); err == nil {
 		return removedError(n.cfg)
@@ -133,7 +133,7 @@ func removedError(cfg *Config) error {
 	return &StayDownError{fmt.Errorf("node %s was removed from its cluster (%s): to join again, use `cadastre node rebuild --role voter|replica`, or empty the data directory %s and join with a new token", cfg.NodeID, reason, cfg.DataDir)}
 }
 
-// markRemoved leaves a note in the data folder, so that the node is not started again by
+// markRemoved leaves a note in the data directory, so that the node is not started again by
 // mistake.
 func (n *node) markRemoved(reason string) {
 	note := fmt.Sprintf("%s: %s", time.Now().UTC().Format(time.RFC3339), cmp.Or(reason, "no reason given"))

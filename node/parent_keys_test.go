@@ -13,7 +13,8 @@ import (
 	"cadastre/zone/dnssec"
 )
 
-// TestKeysOfTheParent asks a parent that has a DS record of a key and one of a key that nobody here knows.
+// TestKeysOfTheParent asks a parent that has a DS record of a key and one of a key that nobody here
+// knows.
 func TestKeysOfTheParent(t *testing.T) {
 	tld := &registry.TLD{Name: "example"}
 	var keys []registry.ZoneKey
@@ -54,7 +55,8 @@ func TestKeysOfTheParent(t *testing.T) {
 	}
 }
 
-// TestAnswersOfAParent: a DS record of another key counts as one of an unknown key, none as none, and a refusal or silence is an error.
+// TestAnswersOfAParent: a DS record of another key counts as one of an unknown key, none as none,
+// and a refusal or silence is an error.
 func TestAnswersOfAParent(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

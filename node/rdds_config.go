@@ -15,8 +15,8 @@ const (
 	defaultRDDSBurst     = 100
 )
 
-// RDDSLimitConfig bounds what a client may ask of RDAP or WHOIS: an IPv4 address or IPv6 /64, and with eight
-// times as much the /24 or /48 around it.
+// RDDSLimitConfig bounds what a client may ask of RDAP or WHOIS: an IPv4 address or IPv6 /64, and
+// with eight times as much the /24 or /48 around it.
 type RDDSLimitConfig struct {
 	PerSecond float64        `toml:"per_second,omitempty" zero:"25" doc:"One IPv4 address or IPv6 /64 may send this many queries per second, and its /24 or /48 eight times as many. A search counts as ten queries. A negative value turns the limit off."`
 	Burst     float64        `toml:"burst,omitempty" zero:"100" doc:"A client that has been quiet may send this many queries at once."`

@@ -28,7 +28,8 @@ type Stopped struct {
 	Release func()
 }
 
-// HoldStopped keeps a node from starting, whose data folder may be damaged or empty. It fails if the node runs.
+// HoldStopped keeps a node from starting, whose data directory may be damaged or empty. It fails if
+// the node runs.
 func HoldStopped(ctx context.Context, cfg *Config, log io.Writer) (*Stopped, error) {
 	logger, err := newLogger(&cfg.Log, log)
 	if err != nil {
@@ -134,8 +135,8 @@ func (j *RebuildJournal) Finish(cfg *Config, keep bool) error {
 	return durable.SyncFolder(cfg.DataDir)
 }
 
-// requireStopped sees that nothing listens where the node would: a program without the lock
-// on the data folder may run on it.
+// requireStopped sees that nothing listens where the node would: a program without the lock on the
+// data directory may run on it.
 func requireStopped(ctx context.Context, cfg *Config) error {
 	for _, a := range []addressKey{{"raft.listen", cfg.Raft.Listen}, {"grpc.listen", cfg.GRPC.Listen}} {
 		listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", a.address)

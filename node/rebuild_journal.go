@@ -11,8 +11,8 @@ import (
 	"cadastre/internal/durable"
 )
 
-// RebuildStep is how far a rebuild is. Each step is noted once what it stands for is done
-// and durable, so that a rebuild that was cut off goes on behind it.
+// RebuildStep is the stage that a rebuild has reached. Each step is noted once what it stands for
+// is done and durable, so that a rebuild that was cut off goes on behind it.
 type RebuildStep string
 
 const (
@@ -30,13 +30,13 @@ const (
 	RebuildVerified RebuildStep = "verified"
 )
 
-// RebuildJournal is what a rebuild remembers in the data folder. It holds a join token, so
-// that it is readable to its owner only.
+// RebuildJournal is the progress of a rebuild, kept in the data directory. It holds a join token,
+// so that it is readable to its owner only.
 type RebuildJournal struct {
 	Node string      `json:"node"`
 	Role string      `json:"role"`
 	Step RebuildStep `json:"step"`
-	// Aside is the folder within the data folder for what is damaged.
+	// Aside is the directory within the data directory for what is damaged.
 	Aside string `json:"aside"`
 	Token string `json:"token,omitempty"`
 }
@@ -75,8 +75,8 @@ func (j *RebuildJournal) Write(cfg *Config) error {
 	return nil
 }
 
-// refuseRebuilding returns an error if the data folder is in the midst of a rebuild. One
-// that was planned and changed nothing yet is in nobody's way.
+// refuseRebuilding returns an error if the data directory is in the midst of a rebuild. One that
+// was planned and changed nothing yet is in nobody's way.
 func refuseRebuilding(cfg *Config) error {
 	j, err := ReadRebuild(cfg)
 	if err != nil || j == nil || j.Step == RebuildPlanned {

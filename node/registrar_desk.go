@@ -14,7 +14,8 @@ import (
 	"cadastre/store"
 )
 
-// registrarActivity is what the node's EPP server remembers of a registrar, as nodes tell each other.
+// registrarActivity returns the EPP server's record of a registrar's activity, as nodes exchange
+// it.
 func (n *node) registrarActivity(id registry.RegistrarID) *clusterpb.RegistrarActivityResponse {
 	server := cmp.Or(n.epp, n.desk)
 	if server == nil {
@@ -40,7 +41,8 @@ func (n *node) registrarActivity(id registry.RegistrarID) *clusterpb.RegistrarAc
 	return out
 }
 
-// openDesk gives the console the node's EPP server, or one without a port where that service is off.
+// openDesk gives the console the node's EPP server, or one without a port where that service is
+// off.
 func (n *node) openDesk() (err error) {
 	if n.desk = n.epp; n.desk == nil {
 		n.desk, err = epp.NewWithoutPort(n.eppConfig())

@@ -22,7 +22,8 @@ import (
 // files are mostly hard links to those of the state.
 const rehearsalDirName = "rehearsal"
 
-// rehearseRecovery finds what would stop a recovery halfway, before the log or the state is changed.
+// rehearseRecovery finds what would stop a recovery halfway, before the log or the state is
+// changed.
 func (n *node) rehearseRecovery(ctx context.Context) (err error) {
 	listener, err := net.Listen("tcp", n.cfg.Raft.Listen)
 	if err != nil {

@@ -11,7 +11,8 @@ import (
 	"cadastre/registry"
 )
 
-// TestVerifyBackup tries the backups of all releases with room for everything, for the state alone, and for nothing.
+// TestVerifyBackup tries the backups of all releases with room for everything, for the state alone,
+// and for nothing.
 func TestVerifyBackup(t *testing.T) {
 	backups, err := filepath.Glob(filepath.Join("..", "testdata", "upgrade", "*", "registry.backup"))
 	if err != nil || len(backups) < 2 {

@@ -15,8 +15,8 @@ import (
 	"cadastre/test/released"
 )
 
-// TestReleasedMetrics: every metric of a release is there with its labels, also those that a node has only in some
-// condition. TestReleasedOutput looks at those that a running node exports.
+// TestReleasedMetrics: every metric of a release is there with its labels, also those that a node
+// has only in some condition. TestReleasedOutput looks at those that a running node exports.
 func TestReleasedMetrics(t *testing.T) {
 	lines := describedMetrics(reflect.ValueOf(newNodeCollector(&node{})))
 	histograms := append(raftnode.NewHistograms().All(), epp.NewCommandSeconds("check"), cluster.NewCallSeconds("Admin", "Status"))
@@ -26,7 +26,8 @@ func TestReleasedMetrics(t *testing.T) {
 	released.Require(t, "../testdata/released/metrics.txt", lines)
 }
 
-// describedMetrics finds the descriptions of metrics in a collector and the parts that it is made of.
+// describedMetrics finds the descriptions of metrics in a collector and the parts that it is made
+// of.
 func describedMetrics(value reflect.Value) (lines []string) {
 	if value.Kind() != reflect.Pointer || value.IsNil() || value.Elem().Kind() != reflect.Struct || value.Type() == reflect.TypeFor[*node]() {
 		return nil

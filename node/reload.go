@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// reload applies the configuration file as far as a node that runs can, and names the other keys that have changed.
-// running is what the node goes by.
+// reload applies the configuration file as far as a node that runs can, and names the other keys
+// that have changed. running is what the node goes by.
 func (n *node) reload(running *Config) {
 	next, err := LoadConfig(running.file)
 	var apply func()
@@ -34,8 +34,9 @@ func (n *node) reload(running *Config) {
 	}
 }
 
-// prepare checks what the parts of the node would make of a configuration; apply, which cannot fail, has them use it. The
-// files of TSIG keys may have changed though no key of the configuration has.
+// prepare checks what the parts of the node would make of a configuration; apply, which cannot
+// fail, has them use it. The files of TSIG keys may have changed though no key of the configuration
+// has.
 func (n *node) prepare(next *Config) (apply func(), err error) {
 	level, err := next.Log.level()
 	if err != nil {
@@ -66,8 +67,8 @@ func (n *node) prepare(next *Config) (apply func(), err error) {
 	}, nil
 }
 
-// takeOver copies the changed values that a running node can take over, and names them and the others that differ. inPlace says that it
-// can take over the whole table.
+// takeOver copies the changed values that a running node can take over, and names them and the
+// others that differ. inPlace says that it can take over the whole table.
 func takeOver(running, next reflect.Value, prefix string, inPlace bool) (changed, waiting []string) {
 	for i := range running.NumField() {
 		tag := running.Type().Field(i).Tag

@@ -10,7 +10,8 @@ import (
 	"cadastre/test/filled"
 )
 
-// TestKeysOfARunningNode: a node that runs takes over what docs/operators/configure.md says, and tells of every other key.
+// TestKeysOfARunningNode: a node that runs takes over what docs/operators/configure.md says, and
+// tells of every other key.
 func TestKeysOfARunningNode(t *testing.T) {
 	var running, next Config
 	filled.Fill(&next)
@@ -30,7 +31,8 @@ func TestKeysOfARunningNode(t *testing.T) {
 	}
 }
 
-// TestFilesOfAConfiguration: every key that names a file, by its name or its comment, is relative to the configuration.
+// TestFilesOfAConfiguration: every key that names a file, by its name or its comment, is relative
+// to the configuration.
 func TestFilesOfAConfiguration(t *testing.T) {
 	var c Config
 	filled.Fill(&c)

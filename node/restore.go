@@ -14,16 +14,16 @@ import (
 	"cadastre/internal/durable"
 )
 
-// restoringDirName is the folder in the data folder in which a restored node is made. What
-// an interrupted restore left there is removed by the next.
+// restoringDirName is the directory in the data directory in which a restored node is made. What an
+// interrupted restore left there is removed by the next.
 const restoringDirName = "restoring"
 
 // restoreReason is what the audit log says about the commands of a restore.
 const restoreReason = "the cluster was restored from a backup"
 
-// Restore makes the node in a folder of its own within the data folder and moves it
-// into place when it is complete, the state last: without a state nothing starts. So a
-// half-made node can never meet what is left of the old cluster.
+// Restore makes the node in a directory of its own within the data directory and moves it into
+// place when it is complete, the state last: without a state nothing starts. So a half-made node
+// can never meet what is left of the old cluster.
 func Restore(ctx context.Context, cfg *Config, from string, log io.Writer) (info *seed.BackupInfo, report *SoleReport, err error) {
 	logger, err := newLogger(&cfg.Log, log)
 	if err != nil {
@@ -74,9 +74,8 @@ func (n *node) restoreAlone(ctx context.Context, cfg *Config) (report *SoleRepor
 	return report, errors.Join(err, n.store.Close())
 }
 
-// clearForRestore refuses a data folder that is in use and removes the remains of an
-// interrupted restore: that folder, and a Raft log that was already in place without a
-// state.
+// clearForRestore refuses a data directory that is in use and removes the remains of an interrupted
+// restore: that directory, and a Raft log that was already in place without a state.
 func clearForRestore(cfg *Config) error {
 	entries, err := os.ReadDir(cfg.DataDir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -106,7 +105,7 @@ func clearForRestore(cfg *Config) error {
 	return nil
 }
 
-// putInPlace moves the finished node into its data folder.
+// putInPlace moves the finished node into its data directory.
 func putInPlace(cfg, making *Config) error {
 	for _, move := range [][2]string{{making.raftDir(), cfg.raftDir()}, {making.storeDir(), cfg.storeDir()}} {
 		if err := os.Rename(move[0], move[1]); err != nil {

@@ -20,11 +20,13 @@ type EntryToSkip struct {
 	Digest string
 	// Commands is empty if they cannot be read.
 	Commands []*fsmpb.Command
-	// isSkipped says that the node passes over it, wasSkipped that it did before it was asked.
+	// isSkipped is set if the node skips the entry, and wasSkipped if it did so before it was
+	// asked.
 	IsSkipped, WasSkipped bool
 }
 
-// SkipEntry has a stopped node pass over an entry of its log. Without a digest it changes nothing and returns what the entry holds.
+// SkipEntry has a stopped node pass over an entry of its log. Without a digest it changes nothing
+// and returns what the entry holds.
 func SkipEntry(cfg *Config, skip raftnode.Skip) (*EntryToSkip, error) {
 	if _, err := os.Stat(cfg.storeDir()); errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("the data directory %s holds no state", cfg.DataDir)

@@ -55,7 +55,8 @@ func (c *Config) listening() (list []listener) {
 	return list
 }
 
-// parseSockets reads an address as listeners take it: without a host it stands for all addresses of both families.
+// parseSockets reads an address as listeners take it: without a host it stands for all addresses of
+// both families.
 func parseSockets(network, address string) (list []socket, err error) {
 	hosts := []string{""}
 	if strings.HasPrefix(address, ":") {
@@ -71,14 +72,14 @@ func parseSockets(network, address string) (list []socket, err error) {
 	return list, nil
 }
 
-// collides says whether both cannot be open at a time.
+// collides reports whether both cannot be open at a time.
 func (s socket) collides(other socket) bool {
 	a, b := s.address.Addr(), other.address.Addr()
 	return s.isUDP == other.isUDP && s.address.Port() == other.address.Port() && s.address.Port() != 0 &&
 		a.Is4() == b.Is4() && (a == b || a.IsUnspecified() || b.IsUnspecified())
 }
 
-// isOwn says whether the machine has the address.
+// isOwn reports whether the machine has the address.
 func isOwn(own []net.Addr, address netip.Addr) bool {
 	return len(own) == 0 || address.IsUnspecified() || address.IsLoopback() || slices.ContainsFunc(own, func(a net.Addr) bool {
 		prefix, err := netip.ParsePrefix(a.String())
@@ -86,8 +87,8 @@ func isOwn(own []net.Addr, address netip.Addr) bool {
 	})
 }
 
-// tcpListening is the state of a listening socket in the tables of Linux (include/net/tcp_states.h); one of UDP that is not
-// connected has that of a closed one.
+// tcpListening is the state of a listening socket in the tables of Linux
+// (include/net/tcp_states.h); one of UDP that is not connected has that of a closed one.
 const (
 	tcpListening   = "0A"
 	udpUnconnected = "07"
@@ -115,8 +116,8 @@ func openSockets(dir string) (list []socket) {
 	return list
 }
 
-// decodeSocket reads an address such as 0100007F:0035: words of four octets, each in the order of the processor, which is
-// little-endian on all that the program is made for.
+// decodeSocket reads an address such as 0100007F:0035: words of four bytes, each in the order of
+// the processor, which is little-endian on all that the program is made for.
 func decodeSocket(text string) (netip.AddrPort, bool) {
 	host, portText, _ := strings.Cut(text, ":")
 	octets, err := hex.DecodeString(host)

@@ -10,13 +10,13 @@ import (
 	"cadastre/zone/keystore"
 )
 
-// SoleReport is what became of a state that is one node's alone now.
+// SoleReport lists the changes made when a state is restored as a single-node cluster.
 type SoleReport struct {
 	// removed are the nodes that were members and are not any more.
 	Removed []string
 	// trusted is how many authorities of the CA file the state names now; 0: it fitted as it was.
 	Trusted int
-	// missingKeys are the keys in use, as people name them, whose private halves are not here.
+	// missingKeys are the keys in use, as people name them, whose private keys are not here.
 	MissingKeys []string
 	// committed is how many entries of the log, beyond the state, became committed.
 	Committed uint64
@@ -61,8 +61,8 @@ func (t *takeover) fitFiles(ctx context.Context) (trusted int, err error) {
 	return len(authorities), nil
 }
 
-// missingKeys lists the keys in use whose private halves are not in the node's folder. Of keys
-// in a token only a login could tell.
+// missingKeys lists the keys in use whose private keys are not in the node's directory. Of keys in
+// a token only a login could tell.
 func missingKeys(cfg *Config, st *store.Store) (missing []string, err error) {
 	if cfg.Keys.PKCS11.Module != "" {
 		return nil, nil

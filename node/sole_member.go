@@ -23,10 +23,10 @@ const (
 	offlineLowWaterMB = 1
 )
 
-// becomeSoleMember makes this node, which does not run, the only voter and the only member
-// of its cluster. The Raft configuration changes by an entry that it adds to its own log;
-// the table of nodes changes by ordinary commands, committed in this process, so that the
-// state is still what its log gives. May be repeated if it was interrupted. prepareSpace comes first.
+// becomeSoleMember makes this node, which does not run, the only voter and the only member of its
+// cluster. The Raft configuration changes by an entry that it adds to its own log; the table of
+// nodes changes by ordinary commands, committed in this process, so that the state is still what
+// its log gives. May be repeated if it was interrupted. prepareSpace comes first.
 func (n *node) becomeSoleMember(ctx context.Context, reason string) (*SoleReport, error) {
 	if err := raftnode.MakeSoleVoter(n.cfg.raftDir(), n.store, n.cfg.NodeID, n.cfg.advertisedRaft()); err != nil {
 		return nil, err

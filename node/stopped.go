@@ -10,9 +10,9 @@ import (
 	"cadastre/raftnode"
 )
 
-// Held is what a stopped node holds.
+// Held describes the data of a stopped node.
 type Held struct {
-	// State is what was read from every row, Log what the Raft log says of itself.
+	// State is the result of reading every row, and Log the Raft log's own summary.
 	State *seed.VerifiedState
 	Log   raftnode.LocalState
 }
@@ -52,7 +52,7 @@ func (n *node) inspect() (held *Held, err error) {
 	return held, err
 }
 
-// BeyondState is how many entries of the log are not in the state.
+// BeyondState is the number of log entries that are not in the state.
 func (h *Held) BeyondState() uint64 {
 	return h.Log.LastLogIndex - min(h.Log.LastLogIndex, h.State.AppliedIndex)
 }

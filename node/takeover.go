@@ -99,7 +99,7 @@ func (t *takeover) raiseLevel(ctx context.Context) error {
 	return nil
 }
 
-// isAsConfigured says whether the state has this node with its present addresses.
+// isAsConfigured reports whether the state has this node with its present addresses.
 func (t *takeover) isAsConfigured(m registry.Node) bool {
 	return m.ID == t.self.ID && m.RaftAddress == t.self.RaftAddress && m.GRPCAddress == t.self.GRPCAddress
 }

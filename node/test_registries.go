@@ -18,7 +18,7 @@ import (
 // TestRegistryFlag makes "cadastre server" the process of a test registry.
 const TestRegistryFlag = "test-registry"
 
-// maxTestRegistries is what a large machine has the memory for.
+// maxTestRegistries is as many as a large machine has memory for.
 const maxTestRegistries = 100
 
 func (c *ConsoleConfig) validateTests() error {
@@ -31,7 +31,8 @@ func (c *ConsoleConfig) validateTests() error {
 	return nil
 }
 
-// openTestRegistries takes their ports, at the console's address. It returns nil if the node runs none.
+// openTestRegistries takes their ports, at the console's address. It returns nil if the node runs
+// none.
 func (n *node) openTestRegistries() (console.TestRegistries, error) {
 	c := &n.cfg.Console
 	if c.TestRegistries == 0 {

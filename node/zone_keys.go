@@ -27,8 +27,9 @@ const (
 	parentTimeout = 5 * time.Second
 )
 
-// sealFile is where the seal key is; "" if the node has none. What the service manager gives stands for a file that only root
-// may read; it gives an empty one to a node without a seal key.
+// sealFile returns the path of the seal key, or "" if the node has none. What the service manager
+// gives stands for a file that only root may read; it gives an empty one to a node without a seal
+// key.
 func (c *Config) sealFile() string {
 	folder := os.Getenv("CREDENTIALS_DIRECTORY")
 	if folder == "" {
@@ -67,8 +68,8 @@ func (n *node) openKeys() (err error) {
 	return nil
 }
 
-// openToken logs in to the token of zone keys, if there is one. One that is out of reach does not keep the node from starting:
-// it serves, alarms, and tries again.
+// openToken logs in to the token of zone keys, if there is one. One that is out of reach does not
+// keep the node from starting: it serves, alarms, and tries again.
 func (n *node) openToken() (err error) {
 	cfg, logger := &n.cfg.Keys.PKCS11, n.logger.With("part", "keys")
 	if cfg.Module == "" {
@@ -93,8 +94,8 @@ func (n *node) newKeeper() *publisher.Keeper {
 	})
 }
 
-// parentKeys asks the server for the zone's DS set and returns the ids of those keys that it points to, and "" if it points to
-// others.
+// parentKeys asks the server for the zone's DS set and returns the ids of those keys that it points
+// to, and "" if it points to others.
 func parentKeys(ctx context.Context, server string, tld *registry.TLD, keys []registry.ZoneKey) ([]string, error) {
 	query := new(dns.Msg).SetQuestion(string(tld.Name)+".", dns.TypeDS)
 	query.RecursionDesired = true

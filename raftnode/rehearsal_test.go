@@ -14,7 +14,8 @@ import (
 )
 
 // TestRehearsalCatchesUp has a log of which the state holds the first entry. The second raises the
-// feature level, which counts unless the log is of another term than the state or the entry is skipped.
+// feature level, which counts unless the log is of another term than the state or the entry is
+// skipped.
 func TestRehearsalCatchesUp(t *testing.T) {
 	raise := func(level uint32) []byte {
 		data, err := proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: time.Now().UnixMilli(), Commands: []*fsmpb.Command{{

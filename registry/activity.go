@@ -1,6 +1,7 @@
 package registry
 
-// Activity is a kind of query or command that is counted for the monthly reports. The numbers are stored and append-only.
+// Activity is a kind of query or command that is counted for the monthly reports. The numbers are
+// stored and append-only.
 type Activity uint8
 
 // The kinds, in the order of the columns of ICANN's activity report.
@@ -45,7 +46,8 @@ const (
 	LastActivity = ActivityRDAP
 )
 
-// MaxActivityCounts bounds the counts that one tick carries: each is a row that is read and written.
+// MaxActivityCounts bounds the counts that one tick carries: each is a row that is read and
+// written.
 const MaxActivityCounts = 500
 
 // ReportKind names a monthly report. Stored.

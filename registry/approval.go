@@ -19,7 +19,8 @@ const (
 	ApprovePeople ApprovalGroup = 7 // people, and these rules
 	ApproveKeys   ApprovalGroup = 8 // keys of zones
 	ApproveNodes  ApprovalGroup = 9 // nodes, authorities, revocations
-	// ApproveRegistration is what registrars want: it is no rule, but follows from the policy of the TLD.
+	// ApproveRegistration is the group of the registrars' requests: it is no rule, but follows from
+	// the policy of the TLD.
 	ApproveRegistration ApprovalGroup = 10
 )
 
@@ -61,7 +62,7 @@ func (g ApprovalGroup) Role() PersonRole {
 	}
 }
 
-// ApprovalRules say for what a second person is asked. The zero value asks nobody.
+// ApprovalRules lists the changes that require a second person. The zero value asks nobody.
 type ApprovalRules struct {
 	Groups []ApprovalGroup
 	// ListRows and MoneyMinor are from how many rows, and from which amount on.
@@ -71,10 +72,10 @@ type ApprovalRules struct {
 	LapseDays uint32
 }
 
-// Asks says whether a second person is asked for commands of the group.
+// Asks reports whether a second person is asked for commands of the group.
 func (r *ApprovalRules) Asks(g ApprovalGroup) bool { return slices.Contains(r.Groups, g) }
 
-// ProposalState says how a proposal stands. Stored.
+// ProposalState is the state of a proposal. Stored.
 type ProposalState uint8
 
 // The states.
@@ -92,7 +93,8 @@ const (
 	ProposalFailed ProposalState = 7
 	// ProposalRunning means that a call was approved and a node is making it.
 	ProposalRunning ProposalState = 8
-	// ProposalDisputed means that it was done at once, was refused afterwards, and is not undone yet.
+	// ProposalDisputed means that it was done at once, was refused afterwards, and is not undone
+	// yet.
 	ProposalDisputed ProposalState = 9
 )
 
@@ -105,7 +107,7 @@ func (s ProposalState) String() string {
 	return "unknown"
 }
 
-// Proposal is what somebody wants done that takes a second person.
+// Proposal is a requested change that requires a second person.
 type Proposal struct {
 	Number uint64
 	Group  ApprovalGroup
@@ -125,7 +127,7 @@ type Proposal struct {
 	// time did.
 	DecidedBy string
 	DecidedAt time.Time
-	// Code says why it failed or is void.
+	// Code is the reason why it failed or is void.
 	Code Code
 }
 

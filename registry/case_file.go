@@ -11,7 +11,8 @@ const (
 	CaseAbuse = "abuse"
 )
 
-// CaseFile is a dispute, an order or a report, with what was done for it. What it does lies over the names and goes when it closes.
+// CaseFile is a dispute, an order or a report, with what was done for it. What it does lies over
+// the names and goes when it closes.
 type CaseFile struct {
 	ID   string
 	Type string // CaseUDRP, CaseURS, CaseCourt or CaseAbuse
@@ -24,9 +25,9 @@ type CaseFile struct {
 	Locks, Holds bool
 	// Redirect is to whose name servers they point, nil for their own.
 	Redirect *Redirect
-	// Renews says that each name gets a further year.
+	// Renews is set if each name gets a further year.
 	Renews bool
-	// Names is how many there are.
+	// Names is the number of names.
 	Names uint64
 }
 
@@ -38,20 +39,22 @@ func (c *CaseFile) Reference() Case {
 	return Case{Type: CaseCustom, Name: c.Type, ID: c.ID}
 }
 
-// CaseLocks are what a locked name has: it can be neither changed, nor deleted, nor transferred by registrars.
+// CaseLocks returns the statuses of a locked name: registrars can neither change, delete nor
+// transfer it.
 func CaseLocks() Statuses {
 	return Statuses{StatusServerDeleteProhibited, StatusServerTransferProhibited, StatusServerUpdateProhibited}
 }
 
-// Redirect is a delegation that a case lays over that of a domain. A value is never changed once it belongs to one.
+// Redirect is a delegation that a case lays over that of a domain. A value is never changed once it
+// belongs to one.
 type Redirect struct {
 	At          time.Time
 	NameServers []DomainName
 	DS          []DelegationSigner
 }
 
-// Shown returns the domain as the public and its registrar see it: with the name servers to which a case redirects it, and no hold, which
-// would keep a notice from being seen.
+// Shown returns the domain as the public and its registrar see it: with the name servers to which a
+// case redirects it, and no hold, which would keep a notice from being seen.
 func (d *Domain) Shown() *Domain {
 	if d.Redirect == nil {
 		return d
@@ -63,13 +66,13 @@ func (d *Domain) Shown() *Domain {
 	return &shown
 }
 
-// IsLocked says whether the name is under registry lock, lifted for a while or not.
+// IsLocked reports whether the name is under registry lock, lifted for a while or not.
 func (d *Domain) IsLocked() bool { return d.HasRegistryLock }
 
 // IsLockInForce reports whether a case locks the name, or a registry lock that is not lifted.
 func (d *Domain) IsLockInForce() bool { return d.CaseStatuses.Has(StatusServerUpdateProhibited) }
 
-// OwnStatuses are those that no case lays over the domain.
+// OwnStatuses returns the statuses that do not come from a case.
 func (d *Domain) OwnStatuses() Statuses {
 	own := d.Statuses
 	for _, status := range d.CaseStatuses {
@@ -91,7 +94,8 @@ func (d *Domain) SetStatuses(own, ofCases Statuses) {
 	}
 }
 
-// UnlockAsk is the wish of one person of a registrar to lift a registry lock for a while, which takes a second one. A value is never changed.
+// UnlockAsk is the wish of one person of a registrar to lift a registry lock for a while, which
+// takes a second one. A value is never changed.
 type UnlockAsk struct {
 	Registrar RegistrarID
 	Person    string

@@ -2,8 +2,8 @@ package registry
 
 import "fmt"
 
-// ChangeCause says why the registry changed an object by itself. The numbers are stored and
-// append-only; the words are made when somebody reads them.
+// ChangeCause is the reason why the registry changed an object by itself. The numbers are stored
+// and append-only; the words are made when somebody reads them.
 type ChangeCause uint8
 
 // The causes, with the names that each comes with.

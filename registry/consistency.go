@@ -20,8 +20,8 @@ func CheckDigest(digestType uint8, digestBytes int) error {
 	}
 }
 
-// IsWellFormed reports whether other name servers can parse the record. Whether the registry accepts
-// its algorithm is another question.
+// IsWellFormed reports whether other name servers can parse the record. Whether the registry
+// accepts its algorithm is another question.
 func (ds *DelegationSigner) IsWellFormed() bool {
 	return CheckDigest(ds.DigestType, len(ds.Digest)) == nil
 }

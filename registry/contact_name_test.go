@@ -9,7 +9,8 @@ import (
 	"cadastre/registry"
 )
 
-// TestNamesAreFoundWhateverTheKeyboard: each pair is the same name, typed on two keyboards or in another case.
+// TestNamesAreFoundWhateverTheKeyboard: each pair is the same name, typed on two keyboards or in
+// another case.
 func TestNamesAreFoundWhateverTheKeyboard(t *testing.T) {
 	for title, pair := range map[string][2]string{
 		"Vietnamese, composed and not":        {"Nguy\u1ec5n V\u0103n Minh", "Nguye\u0302\u0303n Va\u0306n Minh"},

@@ -1,6 +1,7 @@
 package registry
 
-// ContactsAtTransfer says what becomes of the contacts of a domain that goes to another registrar. Stored.
+// ContactsAtTransfer is the rule for the contacts of a domain that goes to another registrar.
+// Stored.
 type ContactsAtTransfer uint8
 
 // The ways. Without any of them contacts stay.

@@ -8,8 +8,8 @@ import (
 	"cadastre/registry/idn/unicode15"
 )
 
-// Directory leads from what registrars are known by in RDAP and WHOIS to registrars. It is made of all of them, because
-// whether a number or an id tells one from the others depends on the others.
+// Directory leads from what registrars are known by in RDAP and WHOIS to registrars. It is made of
+// all of them, because whether a number or an id tells one from the others depends on the others.
 type Directory struct {
 	// ByName and ByHandle have every registrar, sorted by its place in the results of a search.
 	ByName, ByHandle []DirectoryEntry
@@ -61,8 +61,8 @@ func NewDirectory(all []*Registrar) *Directory {
 	return d
 }
 
-// Handle returns what names the registrar and no other: its IANA number, its id if it has no number or shares it, or its object
-// identifier if its id is what another one is known by.
+// Handle returns what names the registrar and no other: its IANA number, its id if it has no number
+// or shares it, or its object identifier if its id is what another one is known by.
 func (d *Directory) Handle(id RegistrarID) string {
 	if handle, found := d.handles[id]; found {
 		return handle
@@ -88,7 +88,8 @@ func (d *Directory) Named(name string) (*Registrar, bool) {
 	return r, r != nil
 }
 
-// Sharing returns the handles of the registrars that share the IANA number, none if it tells one from the others.
+// Sharing returns the handles of the registrars that share the IANA number, none if it tells one
+// from the others.
 func (d *Directory) Sharing(number string) (handles []string) {
 	if sharing := d.ofNumber[numberOf(number)]; len(sharing) > 1 {
 		for _, id := range sharing {

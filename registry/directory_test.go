@@ -7,7 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// TestHandlesNameOneRegistrar: whatever numbers and ids registrars have, each is found by its handle, and nobody else is.
+// TestHandlesNameOneRegistrar: whatever numbers and ids registrars have, each is found by its
+// handle, and nobody else is.
 func TestHandlesNameOneRegistrar(t *testing.T) {
 	all := []*registry.Registrar{
 		{ID: "1001", ROID: "R1-REG", Name: "Its id is the number of another one"},

@@ -2,7 +2,7 @@ package registry
 
 import "time"
 
-// DepositType is what a deposit holds, in the words of its file's name.
+// DepositType is the type of a deposit, as its file name has it.
 type DepositType string
 
 // The types.
@@ -23,7 +23,7 @@ type EscrowRecipient struct {
 	AllRegistrars bool        `toml:"all_registrars" json:"all_registrars" doc:"If true, deposits also include registrars without an IANA ID and their domains. A country-code registry usually needs this."`
 }
 
-// DepositKey tells the deposits that are sent apart. One address may get thin deposits and others.
+// DepositKey identifies a deposit that is sent. One address may get thin deposits and others.
 type DepositKey struct {
 	TLD    DomainName
 	To     string
@@ -37,12 +37,12 @@ func (r *EscrowRecipient) Key(tld DomainName, day time.Time) DepositKey {
 	return DepositKey{TLD: tld, To: r.To, IsThin: r.Type == DepositThin, Day: day}
 }
 
-// Is says whether both are of the same deposit.
+// Is reports whether both are of the same deposit.
 func (k DepositKey) Is(other DepositKey) bool {
 	return k.TLD == other.TLD && k.To == other.To && k.IsThin == other.IsThin && k.Day.Equal(other.Day)
 }
 
-// DepositStage is how far a deposit has come. Stored and append-only.
+// DepositStage is the stage that a deposit has reached. Stored and append-only.
 type DepositStage uint8
 
 // The stages.
@@ -54,7 +54,7 @@ const (
 	DepositGivenUp  DepositStage = 5
 )
 
-// DepositProblem is why an attempt failed. Stored and append-only.
+// DepositProblem is the reason why an attempt failed. Stored and append-only.
 type DepositProblem uint8
 
 // The problems.
@@ -78,7 +78,8 @@ const (
 	ProblemNodeLost
 )
 
-// Deposit is the task of bringing the deposit of a day to a recipient, and afterwards the record of it.
+// Deposit is the task of bringing the deposit of a day to a recipient, and afterwards the record of
+// it.
 type Deposit struct {
 	DepositKey
 	Type DepositType
@@ -86,11 +87,12 @@ type Deposit struct {
 	Resend        uint32
 	AllRegistrars bool
 	Stage         DepositStage
-	// ArrivedAt stays while the deposit is sent anew.
+	// ArrivedAt stays while the deposit is sent again.
 	DueAt, ArrivedAt, ReportedAt time.Time
 	Upload                       DepositUpload
 
-	// Node made the last attempt. Failures counts those that failed in a row, the last for Problem, with ICANN's code if it gave one.
+	// Node made the last attempt. Failures counts those that failed in a row, the last for Problem,
+	// with ICANN's code if it gave one.
 	Node      string
 	Failures  uint32
 	Problem   DepositProblem
@@ -99,10 +101,10 @@ type Deposit struct {
 	RetryAt time.Time
 }
 
-// IsOpen says whether something is left to do.
+// IsOpen reports whether something is left to do.
 func (d *Deposit) IsOpen() bool { return d.Stage != DepositDone && d.Stage != DepositGivenUp }
 
-// DepositUpload is what another node needs to finish a deposit whose files lie at the recipient.
+// DepositUpload holds what another node needs to finish a deposit whose files are at the recipient.
 type DepositUpload struct {
 	// Attempt is in their provisional names.
 	Attempt uint64
@@ -122,13 +124,14 @@ func (u *DepositUpload) Domains() uint64 {
 	return u.Counts[0].Objects
 }
 
-// DepositCount is how many objects of a namespace there are.
+// DepositCount is the number of objects of a namespace.
 type DepositCount struct {
 	URI     string
 	Objects uint64
 }
 
-// EscrowLease is the right of a node to work on a deposit. A cluster has one, so that deposits go one after another.
+// EscrowLease is the right of a node to work on a deposit. A cluster has one, so that deposits go
+// one after another.
 type EscrowLease struct {
 	DepositKey
 	Node string

@@ -45,7 +45,7 @@ const (
 	LevelFreeOfCharge uint32 = 5
 	// LevelFreeze adds the command that stops all changes by registrars.
 	LevelFreeze uint32 = 5
-	// LevelGlueOfOtherTLDs publishes the glue of a name server anew in whichever TLD it lies.
+	// LevelGlueOfOtherTLDs publishes the glue of a name server again in whichever TLD it lies.
 	LevelGlueOfOtherTLDs uint32 = 5
 	// LevelHostAdoption puts a host without addresses below its superordinate domain, whose sponsor
 	// can then complete it.

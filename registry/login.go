@@ -20,7 +20,7 @@ const (
 	LoginSecretOctets = 32
 )
 
-// LoginWay is how somebody has shown who they are. Stored.
+// LoginWay is the method by which a person logged in. Stored.
 type LoginWay uint8
 
 // The ways.
@@ -43,8 +43,8 @@ type Logins struct {
 	Name      string
 	Sessions  []Session
 	Passkeys  []Passkey
-	// IsRevoked keeps out, at OpenID too, an operator all of whose certificates were revoked, until the
-	// OpenID identity is removed or replaced.
+	// IsRevoked keeps out, at OpenID too, an operator all of whose certificates were revoked, until
+	// the OpenID identity is removed or replaced.
 	IsRevoked bool
 }
 
@@ -85,7 +85,8 @@ type Passkey struct {
 	IsBackupEligible bool
 	SignCount        uint32
 	AddedAt          time.Time
-	// ChallengedAt is when the challenge of its last login was made. Only later ones count, so that no answer opens two sessions.
+	// ChallengedAt is when the challenge of its last login was made. Only later ones count, so that
+	// no answer opens two sessions.
 	ChallengedAt time.Time
 }
 
@@ -102,7 +103,8 @@ type RefusedLogin struct {
 	Number uint64
 	At     time.Time
 	Way    LoginWay
-	// Code is CodeAuthentication for a proof that does not hold, and CodeAuthorization for somebody who has no access.
+	// Code is CodeAuthentication for a proof that does not hold, and CodeAuthorization for somebody
+	// who has no access.
 	Code Code
 	// Who is whom the proof names, if anybody.
 	Who, Address, Node string

@@ -2,7 +2,7 @@ package registry
 
 import "time"
 
-// Note is what staff wrote about a name, an id or a ROID. Nobody else sees it.
+// Note is a staff comment on a name, an id or a ROID.
 type Note struct {
 	Name string
 	By   string

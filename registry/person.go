@@ -20,7 +20,8 @@ const (
 	FinanceRole PersonRole = 4
 	// KeeperRole has people, keys, nodes, the clock, and all that nobody else has.
 	KeeperRole PersonRole = 5
-	// TechnicalRole has the names and messages of a registrar, BillingRole its money, ManagerRole both and its people.
+	// TechnicalRole has the names and messages of a registrar, BillingRole its money, ManagerRole
+	// both and its people.
 	TechnicalRole PersonRole = 10
 	BillingRole   PersonRole = 11
 	ManagerRole   PersonRole = 12
@@ -31,7 +32,7 @@ func StaffRoles() []PersonRole {
 	return []PersonRole{ViewerRole, SupportRole, PolicyRole, FinanceRole, KeeperRole}
 }
 
-// RegistrarRoles are those of a registrar's people.
+// RegistrarRoles are the roles of a registrar's people.
 func RegistrarRoles() []PersonRole { return []PersonRole{TechnicalRole, BillingRole, ManagerRole} }
 
 // String returns the role as people write it.
@@ -77,15 +78,17 @@ type Person struct {
 	Name      string
 	Registrar RegistrarID
 	Roles     []PersonRole
-	// TLDs are those to which the roles are limited; none: all.
+	// TLDs lists the TLDs to which the roles are limited; empty means all.
 	TLDs []DomainName
-	// CertificateSHA256 is the fingerprint of a requester's certificate by which a registrar's person is known.
+	// CertificateSHA256 is the fingerprint of a requester's certificate by which a registrar's
+	// person is known.
 	CertificateSHA256 []byte
 	// OpenID is by whom a provider knows the person.
 	OpenID OpenIDRequester
-	// UnlocksFrom is when somebody whom a registrar's manager named counts for registry locks, so that no manager is two people at once. Zero: always.
+	// UnlocksFrom is when somebody whom a registrar's manager named counts for registry locks, so
+	// that no manager is two people at once. Zero: always.
 	UnlocksFrom time.Time
 }
 
-// Has says whether the person has the role.
+// Has reports whether the person has the role.
 func (p *Person) Has(role PersonRole) bool { return slices.Contains(p.Roles, role) }

@@ -23,5 +23,5 @@ type RegistrarMove struct {
 	Cursor string
 }
 
-// Concerns says whether names under the TLD go.
+// Concerns reports whether names under the TLD go.
 func (m *RegistrarMove) Concerns(tld DomainName) bool { return m.TLD == "" || m.TLD == tld }

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// StaffNeed is a change by a registrar that waits for the staff of the registry, where the TLD's policy says so. Stored.
+// StaffNeed is a change by a registrar that waits for the staff of the registry, where the TLD's
+// policy says so. Stored.
 type StaffNeed uint8
 
 // The changes.
@@ -40,42 +41,45 @@ func ParseStaffNeed(text string) (StaffNeed, error) {
 	return 0, &Error{Code: CodeParameterSyntax, Field: "needed_for", Value: text, Reason: "staff can be asked for create, transfer, registrant and delegation"}
 }
 
-// StaffApproval says what registrars do under a TLD only with the consent of the registry. The zero value is nothing.
-// Its tags are as those of TLDPolicy.
+// StaffApproval lists the registrars' actions under a TLD that require the registry's approval. The
+// zero value is nothing. Its tags are as those of TLDPolicy.
 type StaffApproval struct {
 	NeededFor      []StaffNeed `toml:"needed_for" range:"create, transfer, registrant, delegation" label:"Commands to review" doc:"These changes wait for review: new registrations (create), transfers (transfer), changes of registrant (registrant), and changes of the delegation (delegation)."`
 	People         uint32      `toml:"people" zero:"1" label:"Approvals needed" doc:"This many different staff users must approve a request."`
 	Days           uint32      `toml:"days" max:"365" zero:"14" range:"1 to 365" label:"Reject undecided requests after" doc:"A request that nobody has decided is rejected after this many days."`
 	VerifiedPasses bool        `toml:"verified_passes" label:"Verified registrants skip review" doc:"If true, a request needs no review if its registrant was verified with \"cadastre contact verify\"."`
-	// IsGiven says that the policy says it, be it nothing.
+	// IsGiven is set if the policy has the setting, even if it is empty.
 	IsGiven bool `toml:"-"`
 }
 
-// IsZero says that a policy does not mention it.
+// IsZero reports whether a policy does not mention it.
 func (a *StaffApproval) IsZero() bool {
 	return !a.IsGiven && len(a.NeededFor) == 0 && a.People == 0 && a.Days == 0 && !a.VerifiedPasses
 }
 
-// Needs says whether staff is asked for the change.
+// Needs reports whether staff is asked for the change.
 func (a *StaffApproval) Needs(n StaffNeed) bool { return slices.Contains(a.NeededFor, n) }
 
-// PendingAction is a change of a domain that waits for staff. A value is never changed once it belongs to a domain.
+// PendingAction is a change of a domain that waits for staff. A value is never changed once it
+// belongs to a domain.
 type PendingAction struct {
 	Need     StaffNeed
 	Proposal uint64
 	EndsAt   time.Time
 	// Action is the registrar's command.
 	Action Action
-	// Years and ReservedRow are, of a create, the period and the ledger row that set the price aside.
+	// Years and ReservedRow are, of a create, the period and the ledger row that set the price
+	// aside.
 	Years       uint32
 	ReservedRow uint64
 	// Update is, of an update, the command.
 	Update []byte
-	// Links is a digest of the registrant and the name servers that the command names, as they were then.
+	// Links is a digest of the registrant and the name servers that the command names, as they were
+	// then.
 	Links []byte
-	// IsDue says of a transfer that the losing registrar has agreed, or not answered in time.
+	// IsDue is set for a transfer that the losing registrar has approved, or not answered in time.
 	IsDue bool
-	// ApprovedBy are those who agreed so far.
+	// ApprovedBy lists the people who have approved so far.
 	ApprovedBy []string
 }
 

@@ -1,7 +1,6 @@
 package registry
 
-// TLDPolicy is what an operator sets for a TLD. The order is that of the document that operators write and read, which package
-// registry/policy/document makes of these fields, as it does the reference of settings. A setting has
+// TLDPolicy holds the settings of a TLD. A setting has
 //
 //   - its type and, at the end of the name, its unit; money is in minor units of Currency;
 //   - toml: its key, with the table before it where it stands in one; "-" where documents do not have it;
@@ -34,7 +33,8 @@ type TLDPolicy struct {
 	PendingDeleteDays   uint32 `toml:"pending_delete_days" max:"365" label:"Pending delete period" doc:"After the redemption period, a deleted domain stays blocked for this many days. Then anybody can register the name."`
 	TransferPendingDays uint32 `toml:"transfer_pending_days" zero:"5" range:"1 to 365" label:"Time to answer a transfer" doc:"The losing registrar has this many days to answer a transfer request. If it does not answer, the transfer is approved."`
 
-	// Two name servers, so that one may fail (RFC 1034 section 4.1), and no more than fit a referral.
+	// Two name servers, so that one may fail (RFC 1034 section 4.1), and no more than fit a
+	// referral.
 	MinNameServers        uint32    `toml:"min_name_servers" default:"2" range:"0 to 13" label:"Minimum name servers" doc:"A delegated domain must have at least this many name servers. A domain without any name server is always allowed."`
 	MaxNameServers        uint32    `toml:"max_name_servers" default:"13" range:"0 to 13" label:"Maximum name servers" doc:"A domain may have at most this many name servers."`
 	MaxContacts           uint32    `toml:"max_contacts" label:"Maximum contacts" doc:"A domain may have at most this many admin, tech and billing contacts in total. The registrant is not counted."`
@@ -61,7 +61,8 @@ type TLDPolicy struct {
 	HostAttributes    bool       `toml:"host_attributes" label:"Name servers as attributes" doc:"If true, name servers are attributes of domains (hostAttr) instead of host objects. This cannot be changed later."`
 	ExpiryNoticeDays  []uint32   `toml:"expiry_notices" range:"up to 10 numbers from 1 to 365, largest first" label:"Expiry notices (days before)" doc:"The registrar gets a poll message this many days before a domain expires, for example [30, 7]."`
 	SacrificialDomain DomainName `toml:"sacrificial_domain" range:"a name directly under the TLD" omitted:"unchanged; sacrificial.TLD for a new TLD" label:"Sacrificial domain" doc:"When a domain is purged, its hosts that other domains still use are renamed into this domain (RFC 9874). If it is empty, they are deleted, and the other domains lose these name servers."`
-	// NoSacrificialDomain says that the TLD is to have none, not that its policy leaves it out.
+	// NoSacrificialDomain is set if the TLD is to have none, as opposed to a policy that leaves the
+	// setting out.
 	NoSacrificialDomain bool `toml:"-"`
 
 	PremiumNames []PremiumName `toml:"premium_names" label:"Premium names in the policy" doc:"Each entry gives one label its own prices. Load long lists with \"cadastre premium\" instead."`

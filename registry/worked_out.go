@@ -18,5 +18,5 @@ func (w *WorkedOut) Get(work func() any) any {
 	return w.value
 }
 
-// Equal says that records do not differ by what was worked out from them.
+// Equal reports whether records do not differ by what was worked out from them.
 func (w *WorkedOut) Equal(*WorkedOut) bool { return true }

@@ -24,7 +24,8 @@ func (tx *Tx) AddActivity(tld registry.DomainName, month time.Time, what registr
 	tx.set(k, uintRow(min(count, most)))
 }
 
-// EachActivity calls fn for the counts of the month that belong to the TLD, and then for those that all TLDs share.
+// EachActivity calls fn for the counts of the month that belong to the TLD, and then for those that
+// all TLDs share.
 func (tx *ReadTx) EachActivity(tld registry.DomainName, month time.Time, fn func(what registry.Activity, by registry.RegistrarID, count uint64)) {
 	for _, owner := range []string{string(tld), ""} {
 		tx.scan(tableActivity.key().str(owner).month(month), nil, func(rest, value []byte) bool {
@@ -37,7 +38,8 @@ func (tx *ReadTx) EachActivity(tld registry.DomainName, month time.Time, fn func
 	}
 }
 
-// LastActivityBatch returns the number of the node's last batch of counts that was added, 0 for none.
+// LastActivityBatch returns the number of the node's last batch of counts that was added, 0 for
+// none.
 func (tx *ReadTx) LastActivityBatch(nodeID string) uint64 {
 	value, found := tx.get(tableActivityBatch.key().tail(nodeID))
 	if !found {
@@ -51,7 +53,7 @@ func (tx *Tx) PutLastActivityBatch(nodeID string, number uint64) {
 	tx.set(tableActivityBatch.key().tail(nodeID), uintRow(number))
 }
 
-// ReportDelivery says when ICANN last accepted a monthly report, who sent it and what it held.
+// ReportDelivery records when ICANN last accepted a monthly report, who sent it and what it held.
 type ReportDelivery struct {
 	At     time.Time
 	By     string

@@ -86,7 +86,8 @@ func proposalFields(f *fields, p *registry.Proposal) {
 	text(f, 13, &p.TLD)
 }
 
-// ProposalsBack calls fn for the proposals before the number, the latest first, until it returns false.
+// ProposalsBack calls fn for the proposals before the number, the latest first, until it returns
+// false.
 func (tx *ReadTx) ProposalsBack(before uint64, fn func(*registry.Proposal) bool) {
 	tx.scanBack(tableProposal.key(), tableProposal.key().uint(before), func(rest, value []byte) bool {
 		return fn(decodeProposal(decodeUint("proposal", rest), value))

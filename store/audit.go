@@ -9,19 +9,21 @@ import (
 	"cadastre/registry"
 )
 
-// tableChanges has, for each entry of the log, which objects it changed that were there before, and what else operators did: with
-// tableVersions it tells by time who changed what. Entries from before registry.LevelAuditIndex have a row for each change, made later.
+// tableChanges has, for each entry of the log, which objects it changed that were there before, and
+// what else operators did: with tableVersions it tells by time who changed what. Entries from
+// before registry.LevelAuditIndex have a row for each change, made later.
 const tableChanges table = 0xAB
 
-// auditStep is how many older versions one tick finds by time.
+// auditStep is the number of older versions that one tick indexes by time.
 const auditStep = 500
 
-// Change is what a command did to an object, or to the cluster itself.
+// Change is a command's change of an object, or of the cluster itself.
 type Change struct {
 	Cause
 	Index   uint64
 	InEntry uint32
-	// Of an object; Kind is 0 for the cluster itself, and Key then what of it was changed, such as a node.
+	// Of an object; Kind is 0 for the cluster itself, and Key then what of it was changed, such as
+	// a node.
 	Kind    registry.ObjectKind
 	Key     string
 	ROID    registry.ROID
@@ -30,13 +32,13 @@ type Change struct {
 	Employer registry.RegistrarID
 	// Proposal is the number of the one that the command made or decided.
 	Proposal uint64
-	// IsFirst says that it made the object, and was read with its entry.
+	// IsFirst is set if it made the object, and was read with its entry.
 	IsFirst bool
 	// Content is the version that it made of an object.
 	Content *Version
 }
 
-// entryChanges are those of one entry that have no first version.
+// entryChanges holds the changes of one entry that have no first version.
 type entryChanges struct {
 	at      time.Time
 	changes []Change
@@ -63,10 +65,12 @@ func entryChangeFields(f *fields, c *Change) {
 	text(f, 351, &c.Employer)
 }
 
-// NoteClusterChange keeps what the present command did to something that has no versions, unless it changed an object.
+// NoteClusterChange keeps what the present command did to something that has no versions, unless it
+// changed an object.
 func (tx *Tx) NoteClusterChange(what string) { tx.NotePersonChange("", what) }
 
-// NotePersonChange is NoteClusterChange for a person, whose name is unique only within a registrar or the staff.
+// NotePersonChange is NoteClusterChange for a person, whose name is unique only within a registrar
+// or the staff.
 func (tx *Tx) NotePersonChange(employer registry.RegistrarID, name string) {
 	p := &tx.cache.packed
 	if len(p.stagedVersions) > 0 || len(p.stagedChanges) > 0 {
@@ -75,8 +79,8 @@ func (tx *Tx) NotePersonChange(employer registry.RegistrarID, name string) {
 	p.stagedChanges = append(p.stagedChanges, Change{Cause: tx.cause, InEntry: tx.at.InEntry, Key: name, Employer: employer})
 }
 
-// NoteProposal keeps that the present command made or decided a proposal, whatever else it did: no version has the number, or the
-// reason of the second person.
+// NoteProposal keeps that the present command made or decided a proposal, whatever else it did: no
+// version has the number, or the reason of the second person.
 func (tx *Tx) NoteProposal(what string, number uint64) {
 	p := &tx.cache.packed
 	p.stagedChanges = append(p.stagedChanges, Change{Cause: tx.cause, InEntry: tx.at.InEntry, Key: what, Proposal: number})
@@ -139,7 +143,8 @@ func (tx *Tx) CarryOnAudit() {
 	tx.PutTask(TaskAudit, task.Subject, seen[len(seen)-1])
 }
 
-// cutVersionKey parts the key of a version, without its table, into the object and the place in the log.
+// cutVersionKey parts the key of a version, without its table, into the object and the place in the
+// log.
 func cutVersionKey(rest []byte) (roid registry.ROID, place []byte) {
 	if len(rest) < placeOctets+1 || rest[len(rest)-placeOctets-1] != separator {
 		corrupt("history", errRow)
@@ -148,7 +153,8 @@ func cutVersionKey(rest []byte) (roid registry.ROID, place []byte) {
 	return registry.ROID(rest[:at-1]), rest[at:]
 }
 
-// ChangesBack calls fn for all changes before the entry at index, the latest first, until it returns false.
+// ChangesBack calls fn for all changes before the entry at index, the latest first, until it
+// returns false.
 func (tx *ReadTx) ChangesBack(before uint64, fn func(*Change) bool) {
 	made, changed := &entriesBack{tx: tx, table: tableVersions, before: before}, &entriesBack{tx: tx, table: tableChanges, before: before}
 	for {
@@ -271,7 +277,8 @@ func (e *entriesBack) take(index uint64) (taken []entryRow) {
 	return taken
 }
 
-// EntryAfter returns the first entry with changes after the instant, or one past all. The time of the log never goes back.
+// EntryAfter returns the first entry with changes after the instant, or one past all. The time of
+// the log never goes back.
 func (tx *ReadTx) EntryAfter(at time.Time) uint64 {
 	applied, _ := tx.Applied()
 	low, high := uint64(0), applied+1
@@ -315,7 +322,7 @@ func (tx *ReadTx) changeFrom(index uint64) (found uint64, at time.Time) {
 	return found, at
 }
 
-// IsAuditComplete says whether all older versions are found by time.
+// IsAuditComplete reports whether all older versions are found by time.
 func (tx *ReadTx) IsAuditComplete() bool {
 	_, underway := tx.FirstTask(TaskAudit)
 	return !underway

@@ -10,8 +10,8 @@ import (
 	"cadastre/registry"
 )
 
-// TestChangesAreFoundByTime: what was made, changed and deleted comes back in the order of the log, with what was there before
-// registry.Level5, which ticks find bit by bit.
+// TestChangesAreFoundByTime: what was made, changed and deleted comes back in the order of the log,
+// with what was there before registry.Level5, which ticks find bit by bit.
 func TestChangesAreFoundByTime(t *testing.T) {
 	s, err := Open(t.TempDir())
 	if err != nil {

@@ -20,10 +20,10 @@ type CaseFile struct {
 	Cause Cause
 }
 
-// CaseName is what was done once for a name of a case.
+// CaseName records the one-time measures taken for a name of a case.
 type CaseName struct {
 	Name registry.DomainName
-	// IsRenewed says that it has got the further year.
+	// IsRenewed is set if it has got the further year.
 	IsRenewed bool
 }
 
@@ -63,13 +63,14 @@ func CaseROID(id string) registry.ROID { return registry.ROID("case/" + id) }
 // CaseFile returns the case as of this version.
 func (v *Version) CaseFile() *CaseFile { return decodeCase(v.Key, v.row) }
 
-// HasOpenCases says whether any case is open.
+// HasOpenCases reports whether any case is open.
 func (tx *ReadTx) HasOpenCases() bool { return tx.OpenCases() > 0 }
 
 // OpenCases returns how many are.
 func (tx *ReadTx) OpenCases() uint64 { return tx.counted(tableMeta.key().tail(metaOpenCases)) }
 
-// IsInCase reports whether an open case is about the name, or redirects others to a server below it.
+// IsInCase reports whether an open case is about the name, or redirects others to a server below
+// it.
 func (tx *ReadTx) IsInCase(name registry.DomainName) bool {
 	return tx.HasOpenCases() && (tx.anyRow(tableNameCase.key().str(string(name))) || tx.servesRedirect(name))
 }
@@ -101,7 +102,7 @@ func (tx *ReadTx) CaseNamesAfter(id string, after registry.DomainName, limit int
 	return names
 }
 
-// HasCaseName says whether the case is about the name.
+// HasCaseName reports whether the case is about the name.
 func (tx *ReadTx) HasCaseName(id string, name registry.DomainName) bool {
 	return tx.has(tableCaseName.key().str(id).tail(string(name)))
 }

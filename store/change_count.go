@@ -9,7 +9,7 @@ import (
 // tableChangeCount counts the changes of registrars that have a limit.
 const tableChangeCount table = 0x9F // registrar → since when, and how many
 
-// ChangeCount is how much a registrar has changed within an hour.
+// ChangeCount counts a registrar's changes within an hour.
 type ChangeCount struct {
 	Since   time.Time
 	Changes uint64

@@ -2,16 +2,18 @@ package store
 
 import "cadastre/registry"
 
-// From registry.LevelContactNames on searches find contacts by all their names, folded otherwise than before. The rows of contacts that
-// were there are written anew by ticks: until then those after the cursor of the task have the old ones.
+// From registry.LevelContactNames on searches find contacts by all their names, folded otherwise
+// than before. The rows of contacts that were there are rewritten by ticks: until then those after
+// the cursor of the task have the old ones.
 
-// contactNamesStep bounds the contacts whose rows one tick writes anew. With five ticks a second a million take seven minutes.
+// contactNamesStep bounds the contacts whose rows one tick writes again. With five ticks a second a
+// million take seven minutes.
 const contactNamesStep = 500
 
-// BeginContactNames has the following ticks write the rows of the names of all contacts anew.
+// BeginContactNames has the following ticks write the rows of the names of all contacts again.
 func (tx *Tx) BeginContactNames() { tx.PutTask(TaskContactNames, "", "") }
 
-// CarryOnContactNames writes the rows of further contacts anew.
+// CarryOnContactNames writes the rows of further contacts again.
 func (tx *Tx) CarryOnContactNames() {
 	cursor, found := tx.Task(TaskContactNames, "")
 	if !found {
@@ -32,8 +34,8 @@ func (tx *Tx) CarryOnContactNames() {
 	tx.PutTask(TaskContactNames, "", contacts[len(contacts)-1].ID.Key())
 }
 
-// ContactNameFolds returns how names are folded in the rows by which searches find contacts: in two ways while the rows are
-// written anew.
+// ContactNameFolds returns how names are folded in the rows by which searches find contacts: in two
+// ways while the rows are rewritten.
 func (tx *ReadTx) ContactNameFolds() []func(string) string {
 	if tx.FeatureLevel() < registry.LevelContactNames {
 		return []func(string) string{registry.FoldNameBelow5}

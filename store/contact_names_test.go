@@ -10,8 +10,9 @@ import (
 	"cadastre/store"
 )
 
-// TestNamesOfContactsAreWrittenAnew: after the level was raised each contact has the rows that it is to have at every moment,
-// whatever changes meanwhile, and in the end all are found by their names in every form.
+// TestNamesOfContactsAreWrittenAnew: after the level was raised each contact has the rows that it
+// is to have at every moment, whatever changes meanwhile, and in the end all are found by their
+// names in every form.
 func TestNamesOfContactsAreWrittenAnew(t *testing.T) {
 	st := open(t, t.TempDir())
 	const contacts = 1200 // more than two ticks write

@@ -8,7 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// TestDisclosuresOfOneGrant: what was seen under a grant is found page by page, however much others have seen since.
+// TestDisclosuresOfOneGrant: what was seen under a grant is found page by page, however much others
+// have seen since.
 func TestDisclosuresOfOneGrant(t *testing.T) {
 	st := open(t, t.TempDir())
 	write(t, st, 1, func(tx *store.Tx) {
@@ -46,7 +47,8 @@ func TestDisclosuresOfOneGrant(t *testing.T) {
 	})
 }
 
-// TestOneDirectoryForAllViews: the registrars are read and sorted when one of them has changed, not for each question.
+// TestOneDirectoryForAllViews: the registrars are read and sorted when one of them has changed, not
+// for each question.
 func TestOneDirectoryForAllViews(t *testing.T) {
 	st := open(t, t.TempDir())
 	var last *registry.Directory

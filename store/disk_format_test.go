@@ -25,7 +25,8 @@ func TestDiskFormatIsThatOfTheFirstRelease(t *testing.T) {
 	}
 }
 
-// An interrupted "cluster init" of the first release leaves a state without a cluster, which says format 1.
+// An interrupted "cluster init" of the first release leaves a state without a cluster, which says
+// format 1.
 func TestStateBeforeItsFirstCommandOpens(t *testing.T) {
 	for cluster, opens := range map[string]bool{"": true, "cluster-1": false} {
 		dir := t.TempDir()

@@ -32,12 +32,14 @@ func (tx *ReadTx) Deposit(k registry.DepositKey) (*registry.Deposit, bool) {
 	return decodeDeposit(value), true
 }
 
-// DepositsBack calls fn for the deposits of the key's recipient, from its day backwards, until it returns false.
+// DepositsBack calls fn for the deposits of the key's recipient, from its day backwards, until it
+// returns false.
 func (tx *ReadTx) DepositsBack(k registry.DepositKey, fn func(*registry.Deposit) bool) {
 	tx.scanBack(recipientKey(tableDeposit, k), append(depositKey(tableDeposit, k), 0), func(_, value []byte) bool { return fn(decodeDeposit(value)) })
 }
 
-// OpenDeposits returns those of a TLD with something left to do, by recipient and day. The state machine keeps them few.
+// OpenDeposits returns those of a TLD with something left to do, by recipient and day. The state
+// machine keeps them few.
 func (tx *ReadTx) OpenDeposits(tld registry.DomainName) (open []*registry.Deposit) {
 	tx.scan(tableOpenDeposit.key().str(string(tld)), nil, func(rest, _ []byte) bool {
 		value, found := tx.get(tableDeposit.key().str(string(tld)).bytes(rest))

@@ -6,10 +6,11 @@ import (
 	"cadastre/registry"
 )
 
-// NoticeLook is how far the daily look for names that expire soon has come.
+// NoticeLook is the progress of the daily scan for names that expire soon.
 type NoticeLook struct {
 	Day time.Time // midnight (UTC) of the look that is under way or comes next
-	// Days is, of a look that is under way, the notice that it gives, and After the last name that it has seen.
+	// Days is, of a look that is under way, the notice that it gives, and After the last name that
+	// it has seen.
 	Days  uint32
 	After Due
 }
@@ -36,8 +37,8 @@ func noticeLookFields(f *fields, look *NoticeLook) {
 	text(f, 4, &look.After.Domain)
 }
 
-// DomainsDueBetween returns up to limit domains for which something is due from the one time until before the other, the earliest
-// first; with after, those that come later than that one.
+// DomainsDueBetween returns up to limit domains for which something is due from the one time until
+// before the other, the earliest first; with after, those that come later than that one.
 func (tx *ReadTx) DomainsDueBetween(from, until time.Time, after Due, limit int) []Due {
 	start := dueKey(from, "")
 	if after.Domain != "" {

@@ -7,15 +7,16 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// fields goes over the fields of a row. What a row holds is listed once, in a function that is given each field's number and place:
-// it appends them to the row, or takes them from it. The order of such a list is that on disk, which the state hash covers: it never
-// changes, and new fields may stand anywhere. Fields that are zero take no room.
+// fields goes over the fields of a row. What a row holds is listed once, in a function that is
+// given each field's number and place: it appends them to the row, or takes them from it. The order
+// of such a list is that on disk, which the state hash covers: it never changes, and new fields may
+// stand anywhere. Fields that are zero take no room.
 type fields struct {
 	out encoder
 	in  *decoder // nil to write; at the field that comes next, whose number is 0 behind the last
 }
 
-// reader is what reads a row, in one piece of memory.
+// reader holds all that reading a row needs, in one allocation.
 type reader struct {
 	fields
 	decoder
@@ -44,7 +45,8 @@ func readRow[T any](what string, row []byte, v *T, list func(*fields, *T)) {
 	f.in.end(what)
 }
 
-// readValue is readRow for what is small and asked for all the time: its place and the reader are made as one.
+// readValue is readRow for what is small and asked for all the time: its place and the reader are
+// made as one.
 func readValue[T any](what string, row []byte, list func(*fields, *T)) T {
 	r := &struct {
 		reader
@@ -63,7 +65,8 @@ func readTextRow[T any](what string, row []byte, v *T, list func(*fields, *T)) {
 	f.in.end(what)
 }
 
-// readAll goes over the list until no field is left. Once is enough where the row has the order of the list.
+// readAll goes over the list until no field is left. Once is enough where the row has the order of
+// the list.
 func readAll[T any](f *fields, v *T, list func(*fields, *T)) {
 	f.next()
 	for f.in.num != 0 {
@@ -82,7 +85,7 @@ func (f *fields) next() {
 	}
 }
 
-// has says whether the field that is read next has the number.
+// has reports whether the field that is read next has the number.
 func (f *fields) has(num protowire.Number) bool { return f.in != nil && f.in.num == num }
 
 func text[T ~string](f *fields, num protowire.Number, v *T) {
@@ -166,7 +169,7 @@ func (f *fields) octets(num protowire.Number, v *[]byte) {
 	}
 }
 
-// octetLists is a list of octet strings, which may be empty.
+// octetLists is a list of byte strings, which may be empty.
 func (f *fields) octetLists(num protowire.Number, v *[][]byte) {
 	if f.in == nil {
 		for _, b := range *v {

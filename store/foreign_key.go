@@ -2,7 +2,8 @@ package store
 
 import "cadastre/registry"
 
-// tableForeignKey is apart from the zone's own keys, whose private halves voters look for. Zone, id → public half.
+// tableForeignKey is apart from the zone's own keys, whose private keys voters look for. Zone, id →
+// public half.
 const tableForeignKey table = 0xcb
 
 // ForeignKeys returns the keys of other signers that the zone publishes, the oldest first.

@@ -25,7 +25,8 @@ type Freeze struct {
 	From, Until time.Time
 }
 
-// Frozen returns the TLDs that are frozen; the empty name stands for all, and for what belongs to none.
+// Frozen returns the TLDs that are frozen; the empty name stands for all, and for what belongs to
+// none.
 func (tx *ReadTx) Frozen() []registry.DomainName {
 	value, found := tx.get(tableMeta.key().tail(metaFrozen))
 	if !found {

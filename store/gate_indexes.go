@@ -6,16 +6,18 @@ import (
 	"cadastre/registry"
 )
 
-// tableLockedUse leads from a host, a contact or a name above a name server to the locked domains that
-// use it, from registry.LevelGate on. A host may serve a million names, of which a few are locked.
+// tableLockedUse leads from a host, a contact or a name above a name server to the locked domains
+// that use it, from registry.LevelGate on. A host may serve a million names, of which a few are
+// locked.
 const tableLockedUse table = 0xe0 // kind, name or key of the object, domain
 
-// tableAttributeAbove leads from a name to the domains of other TLDs that have a host attribute in or
-// below it, from registry.LevelGate on. Those of its own TLD are in tableHostUse.
+// tableAttributeAbove leads from a name to the domains of other TLDs that have a host attribute in
+// or below it, from registry.LevelGate on. Those of its own TLD are in tableHostUse.
 const tableAttributeAbove table = 0xe3 // name, domain
 
-// tableExternalHost leads from a name to the hosts in or below it that have no superordinate domain,
-// from registry.LevelGate on. They keep none if the name's TLD moves in with host attributes.
+// tableExternalHost leads from a name to the hosts in or below it that have no superordinate
+// domain, from registry.LevelGate on. They keep none if the name's TLD moves in with host
+// attributes.
 const tableExternalHost table = 0xe4 // name, host
 
 // tableRedirectServer has the names in or below which the name servers of a redirect lie, from
@@ -26,8 +28,8 @@ func lockedUsePrefix(kind registry.ObjectKind, id string) key {
 	return tableLockedUse.key().bytes([]byte{byte(kind)}).str(id)
 }
 
-// LockedUser returns the first locked domain that uses the host, the contact, or a name server in or
-// below the domain.
+// LockedUser returns the first locked domain that uses the host, the contact, or a name server in
+// or below the domain.
 func (tx *ReadTx) LockedUser(link registry.ObjectLink) (name registry.DomainName, found bool) {
 	tx.eachNameIn(lockedUsePrefix(link.Kind, link.ID), "", func(user registry.DomainName) bool {
 		name, found = user, true
@@ -94,7 +96,8 @@ func externalHostKeys(h *registry.Host) (keys []key) {
 // AddGateIndexes adds the rows of a domain from before registry.LevelGate.
 func (tx *Tx) AddGateIndexes(d *registry.Domain) { tx.moveGateIndexes(nil, d) }
 
-// hasGateIndexes reports whether the indexes are complete, which they are soon after the level was raised.
+// hasGateIndexes reports whether the indexes are complete, which they are soon after the level was
+// raised.
 func (tx *ReadTx) hasGateIndexes() bool {
 	_, isUnderway := tx.Task(TaskLockedNames, "")
 	return tx.FeatureLevel() >= registry.LevelGate && !isUnderway
@@ -107,7 +110,8 @@ func (tx *Tx) moveGateIndexes(old, d *registry.Domain) {
 	}
 }
 
-// namesAbove returns the name and its ancestors that are, or may become, domains of a TLD served here.
+// namesAbove returns the name and its ancestors that are, or may become, domains of a TLD served
+// here.
 func namesAbove(name registry.DomainName) (names []registry.DomainName) {
 	for ; name.Labels() > 1; name = name.Parent() {
 		names = append(names, name)

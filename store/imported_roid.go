@@ -10,8 +10,9 @@ import (
 // metaROIDZeros holds the zeros themselves.
 const metaROIDZeros = "roid_zeros"
 
-// ROIDZeros returns what stands before the index in ROIDs that are made from places in the log. Another registry's log has the same
-// places: with one zero more than any imported ROID has, new ones differ from all of those without being looked for.
+// ROIDZeros returns what stands before the index in ROIDs that are made from places in the log.
+// Another registry's log has the same places: with one zero more than any imported ROID has, new
+// ones differ from all of those without being looked for.
 func (tx *ReadTx) ROIDZeros() string {
 	zeros, _ := tx.get(tableMeta.key().tail(metaROIDZeros))
 	return string(zeros)

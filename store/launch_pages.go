@@ -6,8 +6,9 @@ import (
 	"cadastre/registry"
 )
 
-// EachApplicationByName calls fn for the applications for names that begin with prefix, rivals one after the other, until it returns false.
-// It begins behind the application afterID for the name after, if that is not empty.
+// EachApplicationByName calls fn for the applications for names that begin with prefix, rivals one
+// after the other, until it returns false. It begins behind the application afterID for the name
+// after, if that is not empty.
 func (tx *ReadTx) EachApplicationByName(prefix, after, afterID string, fn func(*registry.Application) bool) {
 	var start key
 	if after != "" && strings.HasPrefix(after, prefix) {
@@ -20,7 +21,8 @@ func (tx *ReadTx) EachApplicationByName(prefix, after, afterID string, fn func(*
 	})
 }
 
-// CountAppliedFor counts, up to limit, the names under the TLD for which an application is not decided.
+// CountAppliedFor counts, up to limit, the names under the TLD for which an application is not
+// decided.
 func (tx *ReadTx) CountAppliedFor(tld registry.DomainName, limit int) (count int) {
 	tx.scan(appliedIDNsKey(tld), append(appliedIDNsKey(tld), 0), func(_, _ []byte) bool {
 		count++

@@ -2,7 +2,8 @@ package store
 
 import "slices"
 
-// LedgerAfter calls fn for the rows of all accounts after the one of the number, oldest first, until it returns false.
+// LedgerAfter calls fn for the rows of all accounts after the one of the number, oldest first,
+// until it returns false.
 func (tx *ReadTx) LedgerAfter(number uint64, fn func(*LedgerRow) bool) {
 	tx.scan(tablePostings.key(), tablePostings.key().uint(number+1), func(rest, value []byte) bool {
 		rows := decodePostings(decodeUint("postings of an entry", rest), value)
@@ -28,7 +29,8 @@ func (tx *ReadTx) AccountRowsAfter(account Account, number uint64, fn func(*Ledg
 	})
 }
 
-// AccountRowsBefore calls fn for the rows of such an account before the one of the number, newest first, until it returns false.
+// AccountRowsBefore calls fn for the rows of such an account before the one of the number, newest
+// first, until it returns false.
 func (tx *ReadTx) AccountRowsBefore(account Account, number uint64, fn func(*LedgerRow) bool) {
 	prefix := tablePostingsByAcc.key().str(string(account))
 	var end key // after the entry that may hold the row and some before it

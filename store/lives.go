@@ -7,11 +7,12 @@ import (
 	"cadastre/registry"
 )
 
-// Life yields the versions of a domain, the oldest first, each with the time from which on it held; nil is its purge. What fell due
-// holds from then on, even if it was done later.
+// Life yields the versions of a domain, the oldest first, each with the time from which on it held;
+// nil is its purge. What fell due holds from then on, even if it was done later.
 type Life = iter.Seq2[time.Time, *registry.Domain]
 
-// EachLife calls fn, until it returns false, for every domain of the TLD that was there at the instant or at any time since.
+// EachLife calls fn, until it returns false, for every domain of the TLD that was there at the
+// instant or at any time since.
 func (p *Past) EachLife(tld registry.DomainName, fn func(Life) bool) {
 	goesOn := true
 	p.tx.EachDomain(func(d *registry.Domain) bool {

@@ -63,7 +63,8 @@ func (tx *ReadTx) ConsolePerson(registrar registry.RegistrarID, name string) (*r
 	return person, name != registry.Others
 }
 
-// ChallengeKey returns what makes challenges for passkeys unpredictable, and lets every node know those of the others. It lets nobody in.
+// ChallengeKey returns what makes challenges for passkeys unpredictable, and lets every node know
+// those of the others. It lets nobody in.
 func (tx *ReadTx) ChallengeKey() []byte {
 	value, _ := tx.get(tableChallengeKey.key())
 	return append([]byte(nil), value...)
@@ -72,7 +73,8 @@ func (tx *ReadTx) ChallengeKey() []byte {
 // PutChallengeKey writes that key.
 func (tx *Tx) PutChallengeKey(value []byte) { tx.set(tableChallengeKey.key(), value) }
 
-// EachRefusedLogin calls fn for the refused logins below a number, 0 for all, the newest first, until it returns false.
+// EachRefusedLogin calls fn for the refused logins below a number, 0 for all, the newest first,
+// until it returns false.
 func (tx *ReadTx) EachRefusedLogin(below uint64, fn func(*registry.RefusedLogin) bool) {
 	tx.scan(tableRefusedLogin.key(), tableRefusedLogin.key().uint(^(below - 1)), func(_, value []byte) bool {
 		r := &registry.RefusedLogin{}

@@ -13,8 +13,8 @@ func (tx *ReadTx) NamesOf(tld registry.DomainName, registrar registry.RegistrarI
 	return tx.counted(nameCountKey(tld, registrar))
 }
 
-// IsAppliedFor says whether an application for the name of the key, or for a variant of it, is not decided. Variants of a
-// label have the key in common; that of a plain one is the label.
+// IsAppliedFor reports whether an application for the name of the key, or for a variant of it, is
+// not decided. Variants of a label have the key in common; that of a plain one is the label.
 func (tx *ReadTx) IsAppliedFor(tld registry.DomainName, common string) bool {
 	return tx.counted(tableAppliedFor.key().str(string(tld)).tail(common)) > 0
 }
@@ -23,7 +23,8 @@ func nameCountKey(tld registry.DomainName, registrar registry.RegistrarID) key {
 	return tableNameCount.key().str(string(tld)).tail(string(registrar))
 }
 
-// appliedIDNsKey counts the applications for internationalised names under the TLD: no label is empty.
+// appliedIDNsKey counts the applications for internationalised names under the TLD: no label is
+// empty.
 func appliedIDNsKey(tld registry.DomainName) key { return tableAppliedFor.key().str(string(tld)) }
 
 func (tx *ReadTx) counted(k key) uint64 {
@@ -34,13 +35,15 @@ func (tx *ReadTx) counted(k key) uint64 {
 	return decodeUint("count of names", value)
 }
 
-// HasNameCounts says whether the counts are complete, which they are some time after the level was raised.
+// HasNameCounts reports whether the counts are complete, which they are some time after the level
+// was raised.
 func (tx *ReadTx) HasNameCounts() bool {
 	_, underway := tx.Task(TaskNameCounts, "")
 	return tx.FeatureLevel() >= registry.LevelNameCounts && !underway
 }
 
-// isCounted says whether the row is part of the counts: the walk after the raise of the level has come past it, or there is none.
+// isCounted reports whether the row is part of the counts: the walk after the raise of the level
+// has come past it, or there is none.
 func (tx *Tx) isCounted(row key) bool {
 	if tx.FeatureLevel() < registry.LevelNameCounts {
 		return false
@@ -71,7 +74,8 @@ func (tx *Tx) countDomain(old, d *registry.Domain) {
 	}
 }
 
-// countApplication counts an application for as long as it is not decided; a is nil where it is withdrawn.
+// countApplication counts an application for as long as it is not decided; a is nil where it is
+// withdrawn.
 func (tx *Tx) countApplication(id string, a *registry.Application) {
 	old, found := tx.Application(id)
 	wasOpen, isOpen := found && !old.Status.IsFinal(), a != nil && !a.Status.IsFinal()
@@ -112,8 +116,8 @@ func (tx *Tx) BeginNameCounts() {
 	}
 }
 
-// CarryOnNameCounts counts up to limit further domains and applications, and calls mend for each of the domains, which may
-// change what it costs. It says whether there are more.
+// CarryOnNameCounts counts up to limit further domains and applications, and calls fix for each of
+// the domains, which may change what it costs. It reports whether there are more.
 func (tx *Tx) CarryOnNameCounts(limit int, mend func(*registry.Domain)) (more bool) {
 	cursor, found := tx.Task(TaskNameCounts, "")
 	if !found {

@@ -7,7 +7,8 @@ const tableNote table = 0x9E // name, number → note
 
 const counterNotes = "notes"
 
-// NotesOf returns up to limit notes about a name, id or ROID, in the form in which they were added, the oldest first.
+// NotesOf returns up to limit notes about a name, id or ROID, in the form in which they were added,
+// the oldest first.
 func (tx *ReadTx) NotesOf(name string, limit int) []registry.Note {
 	var notes []registry.Note
 	tx.scan(tableNote.key().str(name), nil, func(_, value []byte) bool {

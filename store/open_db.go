@@ -7,11 +7,12 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// failedOpenWait is how long a database may take to say itself why it cannot be opened, after a write has failed.
+// failedOpenWait is how long a database may take to say itself why it cannot be opened, after a
+// write has failed.
 const failedOpenWait = time.Second
 
-// openDatabase opens the database and gives up when a write fails: Pebble would try again for ever, such as on a full
-// disk. What it leaves behind then ends with the process.
+// openDatabase opens the database and gives up when a write fails: Pebble would try again for ever,
+// such as on a full disk. What it leaves behind then ends with the process.
 func (s *Store) openDatabase(dir string, opts *pebble.Options) (*pebble.DB, error) {
 	if s.faults.report.Load() != nil { // the owner hears of it and ends the process
 		return pebble.Open(dir, opts)

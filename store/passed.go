@@ -9,14 +9,15 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// A deleted row stays in the database until it merges files, and every scan of its range steps over it. Queues, whose rows go at the
-// front, and a denial chain that was given up would have each look for the next row go past all that ever was there. So a scan that
-// has passed many has them merged away.
+// A deleted row stays in the database until it merges files, and every scan of its range steps over
+// it. Queues, whose rows go at the front, and a denial chain that was given up would have each look
+// for the next row go past all that ever was there. So a scan that has passed many has them merged
+// away.
 const (
 	// maxPassed is how many deleted rows a scan may pass before that: a tenth of a millisecond.
 	maxPassed = 1000
-	// mergeRest is how much longer than a merge the pause after it is at least, so that they never take much of the disk: rows that an
-	// open view still shows cannot be merged away.
+	// mergeRest is how much longer than a merge the pause after it is at least, so that they never
+	// take much of the disk: rows that an open view still shows cannot be merged away.
 	mergeRest = 10
 )
 

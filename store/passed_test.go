@@ -29,8 +29,9 @@ func stepsOf(t *testing.T, s *Store, fn func(tx *ReadTx)) (steps int) {
 	return steps
 }
 
-// TestScansPassFewDeletedRows deletes most of a denial chain, and renews signatures, whose queue loses rows at the front. To look for
-// the next row soon costs the same as if they had never been there.
+// TestScansPassFewDeletedRows deletes most of a denial chain, and renews signatures, whose queue
+// loses rows at the front. To look for the next row soon costs the same as if they had never been
+// there.
 func TestScansPassFewDeletedRows(t *testing.T) {
 	s, err := Open(t.TempDir())
 	if err != nil {

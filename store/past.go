@@ -9,14 +9,16 @@ import (
 	"cadastre/registry"
 )
 
-// Past reads the objects of the register as they were just before an instant, in the order and with the content that a view of then
-// would have had. What was due before and done a little later counts as done.
+// Past reads the objects of the register as they were just before an instant, in the order and with
+// the content that a view of then would have had. What was due before and done a little later
+// counts as done.
 type Past struct {
 	tx     *ReadTx
 	before time.Time
 	// sure is the index of an entry up to which everything happened before the instant.
 	sure uint64
-	// changed has a bit for each object that was made or changed since, if knowsChanged; nil until it is needed.
+	// changed has a bit for each object that was made or changed since, if knowsChanged; nil until
+	// it is needed.
 	changed      []uint64
 	knowsChanged bool
 	// removed are the TLDs of then that are gone.
@@ -44,7 +46,8 @@ func (tx *ReadTx) Before(instant time.Time) *Past {
 	return p
 }
 
-// madeBefore says that an entry at or after the index made objects, and that the first such entry did so before the instant.
+// madeBefore reports whether an entry at or after the index made objects, and that the first such
+// entry did so before the instant.
 func (p *Past) madeBefore(index uint64) bool {
 	isBefore := false
 	p.tx.scan(tableVersions.key(), tableVersions.key().uint(index), func(_, value []byte) bool {
@@ -58,8 +61,8 @@ func (p *Past) madeBefore(index uint64) bool {
 	return isBefore
 }
 
-// version returns the version of the object that was in force, nil if there was none. isPresent says that it still is: its content
-// is then that of the object's row, and the version may be nil.
+// version returns the version of the object that was in force, nil if there was none. isPresent
+// says that it still is: its content is then that of the object's row, and the version may be nil.
 func (p *Past) version(roid registry.ROID) (v *Version, isPresent bool) {
 	var next *Version // the one after it
 	isLast := true    // nothing came after next
@@ -137,7 +140,8 @@ func (p *Past) deletedDomains(yield func(registry.DomainName, registry.ROID) boo
 	})
 }
 
-// eachNamed calls fn for each time that an object of the kind got a name, or of a domain lost it, by name and then by time.
+// eachNamed calls fn for each time that an object of the kind got a name, or of a domain lost it,
+// by name and then by time.
 func (p *Past) eachNamed(kind registry.ObjectKind, fn func(name string, index uint64, roid registry.ROID) bool) {
 	p.tx.scan(tableNameROID.key().bytes([]byte{byte(kind)}), nil, func(rest, value []byte) bool {
 		end := bytes.IndexByte(rest, separator)

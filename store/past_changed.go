@@ -6,11 +6,12 @@ import (
 	"cadastre/registry"
 )
 
-// changedBits is the size of Past.changed: after a day with 100 000 changes, one in forty of the other objects is looked up in vain.
+// changedBits is the size of Past.changed: after a day with 100 000 changes, one in forty of the
+// other objects is looked up in vain.
 const changedBits = 1 << 22
 
-// isUnchanged says of an object that is there that it surely was the same at the instant. A walk over all objects would
-// otherwise spend four fifths of its time in the histories of such ones.
+// isUnchanged reports whether an existing object was certainly the same at the instant. A walk over
+// all objects would otherwise spend four fifths of its time in the histories of such ones.
 func (p *Past) isUnchanged(roid registry.ROID) bool {
 	if p.changed == nil {
 		p.findChanged()

@@ -22,8 +22,8 @@ func (tx *ReadTx) Person(registrar registry.RegistrarID, name string) (*registry
 	return decodePerson(value), true
 }
 
-// StaffPerson returns what holds for a member of staff: the person's own roles, else those of all others. Where neither is set, it may do
-// everything.
+// StaffPerson returns what holds for a member of staff: the person's own roles, else those of all
+// others. Where neither is set, it may do everything.
 func (tx *ReadTx) StaffPerson(name string) (*registry.Person, bool) {
 	if person, found := tx.Person("", name); found {
 		return person, true

@@ -16,8 +16,8 @@ const (
 
 const counterEndedProposals = "ended-proposals"
 
-// maxEndedProposals is how many proposals are kept after they have ended. The audit trail keeps
-// what came of older ones.
+// maxEndedProposals is the number of ended proposals that are kept. The audit trail keeps what came
+// of older ones.
 const maxEndedProposals = 10_000
 
 // ProposalQueue is a kind of open proposals. Stored.
@@ -53,8 +53,8 @@ func (tx *ReadTx) hasProposalQueues() bool {
 	return tx.FeatureLevel() >= registry.LevelProposalLife
 }
 
-// EachOpenProposal calls fn for the proposals of the queue after the number, the oldest first, until
-// it returns false.
+// EachOpenProposal calls fn for the proposals of the queue after the number, the oldest first,
+// until it returns false.
 func (tx *ReadTx) EachOpenProposal(queue ProposalQueue, after uint64, fn func(*registry.Proposal) bool) {
 	if !tx.hasProposalQueues() {
 		tx.ProposalsAfter(after, func(p *registry.Proposal) bool { return queueOf(p) != queue || fn(p) })
@@ -72,8 +72,8 @@ func (tx *ReadTx) EachOpenProposal(queue ProposalQueue, after uint64, fn func(*r
 // openProposalBatch is how many numbers of each queue OpenProposalsAfter merges at a time.
 const openProposalBatch = 256
 
-// OpenProposalsAfter calls fn for the open proposals of all queues after the number, the oldest first,
-// until it returns false.
+// OpenProposalsAfter calls fn for the open proposals of all queues after the number, the oldest
+// first, until it returns false.
 func (tx *ReadTx) OpenProposalsAfter(after uint64, fn func(*registry.Proposal) bool) {
 	if !tx.hasProposalQueues() {
 		tx.ProposalsAfter(after, func(p *registry.Proposal) bool { return !p.IsOpen() || fn(p) })

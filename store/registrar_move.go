@@ -63,7 +63,8 @@ func moveFields(f *fields, m *RegistrarMove) {
 	number(f, 8, &m.Cause.VerbNumber)
 }
 
-// The walks below call fn for what comes after the given name or key, in its order, until it returns false.
+// The walks below call fn for what comes after the given name or key, in its order, until it
+// returns false.
 
 // EachDomainAfter walks over the domains.
 func (tx *ReadTx) EachDomainAfter(after string, fn func(*registry.Domain) bool) {

@@ -7,7 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// The subject of a TaskRelock is a time, as eight octets, and a name, so that the first one is due first.
+// The subject of a TaskRelock is a time, as eight bytes, and a name, so that the first one is due
+// first.
 
 func relockSubject(at time.Time, name registry.DomainName) string {
 	return string(binary.BigEndian.AppendUint64(nil, uint64(at.UnixMilli()))) + string(name)

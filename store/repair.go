@@ -11,8 +11,8 @@ import (
 const (
 	// TaskRepair is the repair itself. Its cursor is a stage and a place in it.
 	TaskRepair TaskKind = 120
-	// TaskUnreleased notes a ledger row that set money aside for something that is not pending, until
-	// the repair finds the row that gave it back.
+	// TaskUnreleased notes a ledger row that set money aside for something that is not pending,
+	// until the repair finds the row that gave it back.
 	TaskUnreleased TaskKind = 121
 )
 
@@ -46,8 +46,8 @@ func (tx *Tx) ReservedRowsAfter(number uint64, limit int) (rows []LedgerRow) {
 	return rows
 }
 
-// ForgetFormerParents removes the index rows that have a host below a domain which is not its parent
-// any more. Below registry.LevelRepair they stayed when a host got another parent.
+// ForgetFormerParents removes the index rows that have a host below a domain which is not its
+// parent any more. Below registry.LevelRepair they stayed when a host got another parent.
 func (tx *Tx) ForgetFormerParents(h *registry.Host) {
 	for name := h.Name; name.Labels() > 1; name = name.Parent() {
 		if row := tableSubordinate.key().str(string(name)).tail(string(h.Name)); name != h.Superordinate && tx.has(row) {

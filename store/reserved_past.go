@@ -8,10 +8,12 @@ import (
 	"cadastre/registry"
 )
 
-// tableReservedWas: TLD, label, midnight before a change → whether the label was on the list of reserved ones at that midnight.
+// tableReservedWas: TLD, label, midnight before a change → whether the label was on the list of
+// reserved ones at that midnight.
 const tableReservedWas table = 0xc3
 
-// noteReserved keeps what held for a label when the day began, before it becomes reserved or not, from registry.LevelReservedHistory on.
+// noteReserved keeps what held for a label when the day began, before it becomes reserved or not,
+// from registry.LevelReservedHistory on.
 func (tx *Tx) noteReserved(tld registry.DomainName, label string, becomes bool) {
 	if tx.FeatureLevel() < registry.LevelReservedHistory || tx.IsReserved(tld, label) == becomes {
 		return
@@ -26,8 +28,8 @@ func (tx *Tx) noteReserved(tld registry.DomainName, label string, becomes bool) 
 	}
 }
 
-// EachReserved calls fn for the labels after the given one that were on the TLD's list, in order, until it returns false. The instant
-// must be a midnight.
+// EachReserved calls fn for the labels after the given one that were on the TLD's list, in order,
+// until it returns false. The instant must be a midnight.
 func (p *Past) EachReserved(tld registry.DomainName, after string, fn func(label string) bool) {
 	next, stop := iter.Pull(func(yield func(string) bool) { p.tx.EachReserved(tld, after, yield) })
 	defer stop()

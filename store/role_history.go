@@ -11,7 +11,7 @@ import (
 // tableRoleChange has which roles people were given, and lost.
 const tableRoleChange table = 0xD1 // registrar or nothing, name, place in the log → roles from then on
 
-// RoleChange is what somebody could do from a time on.
+// RoleChange records a person's roles from a given time on.
 type RoleChange struct {
 	Name      string
 	Registrar registry.RegistrarID
@@ -40,8 +40,8 @@ func roleChangesOf(registrar registry.RegistrarID, name string) key {
 	return tableRoleChange.key().str(string(registrar)).str(name)
 }
 
-// RoleChangeAt returns what the command at a place of the log did to somebody's roles, nil for nothing, with the change before it, if
-// there is one, and whether none came later.
+// RoleChangeAt returns what the command at a place of the log did to somebody's roles, nil for
+// nothing, with the change before it, if there is one, and whether none came later.
 func (tx *ReadTx) RoleChangeAt(registrar registry.RegistrarID, name string, index uint64, inEntry uint32) (before, at *RoleChange, isLatest bool) {
 	place := roleChangesOf(registrar, name).uint(index).uint32(inEntry)
 	value, found := tx.get(place)

@@ -2,11 +2,13 @@ package store
 
 import "sync/atomic"
 
-// settled knows whether the zones of the state are on disk. Commits are not synced, and a node that crashed goes on from
-// what the disk has until it has replayed its log, for which it may need a leader. A zone that resolvers and secondaries
-// have seen must be there then: they never follow a serial that goes back (RFC 1034 section 4.3.5).
+// settled knows whether the zones of the state are on disk. Commits are not synced, and a node that
+// crashed goes on from what the disk has until it has replayed its log, for which it may need a
+// leader. A zone that resolvers and secondaries have seen must be there then: they never follow a
+// serial that goes back (RFC 1034 section 4.3.5).
 type settled struct {
-	// begun and committed count the commits that changed a zone, synced how many of them are on disk.
+	// begun and committed count the commits that changed a zone, synced how many of them are on
+	// disk.
 	begun, committed, synced atomic.Uint64
 }
 
@@ -23,7 +25,8 @@ func (s *settled) commit(m *txCache, commit func() error) error {
 	return nil
 }
 
-// SettleZones returns once the zones that any view has shown so far are on disk. That costs nothing where they are.
+// SettleZones returns once the zones that any view has shown so far are on disk. That costs nothing
+// where they are.
 func (s *Store) SettleZones() error {
 	s.dbMu.RLock()
 	defer s.dbMu.RUnlock()

@@ -8,7 +8,8 @@ import (
 	"cadastre/store"
 )
 
-// TestSettledZonesOutliveTheProcess opens what a killed process would leave: the files as they are while it runs.
+// TestSettledZonesOutliveTheProcess opens what a killed process would leave: the files as they are
+// while it runs.
 func TestSettledZonesOutliveTheProcess(t *testing.T) {
 	dir := t.TempDir()
 	st := open(t, dir)

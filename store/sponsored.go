@@ -6,17 +6,19 @@ import (
 	"cadastre/registry"
 )
 
-// tableSponsored has the domains of each registrar in the order of their creation, from registry.LevelSponsorIndex on. A new row comes at the
-// end of its registrar's, which costs a create far less than one in the order of names. Domains whose ROIDs were made elsewhere have
-// no place in the log and come first.
+// tableSponsored has the domains of each registrar in the order of their creation, from
+// registry.LevelSponsorIndex on. A new row comes at the end of its registrar's, which costs a
+// create far less than one in the order of names. Domains whose ROIDs were made elsewhere have no
+// place in the log and come first.
 const tableSponsored table = 0xD0 // registrar, place in the log, name
 
 const (
-	// sponsoredStep bounds the domains from before that one tick adds. With five ticks a second a million take seven minutes.
+	// sponsoredStep bounds the domains from before that one tick adds. With five ticks a second a
+	// million take seven minutes.
 	sponsoredStep = 500
 	// placeOctets is the length of a place in the log in a key: the entry, and the command in it.
 	placeOctets = 12
-	// PlaceDigits is how much of a place of EachNameOf comes before the name.
+	// PlaceDigits is the length of the part of an EachNameOf position that comes before the name.
 	PlaceDigits = 2 * placeOctets
 )
 
@@ -50,7 +52,8 @@ func (tx *Tx) BeginSponsored() {
 	}
 }
 
-// CarryOnSponsored adds further ones. Those that came or moved meanwhile have their row already, and get the same again.
+// CarryOnSponsored adds further ones. Those that came or moved meanwhile have their row already,
+// and get the same again.
 func (tx *Tx) CarryOnSponsored() {
 	cursor, found := tx.Task(TaskSponsored, "")
 	if !found {
@@ -71,14 +74,16 @@ func (tx *Tx) CarryOnSponsored() {
 	tx.PutTask(TaskSponsored, "", cursor)
 }
 
-// HasNamesByRegistrar says whether EachNameOf knows all domains, which it does some time after the level was raised.
+// HasNamesByRegistrar reports whether EachNameOf knows all domains, which it does some time after
+// the level was raised.
 func (tx *ReadTx) HasNamesByRegistrar() bool {
 	_, underway := tx.Task(TaskSponsored, "")
 	return tx.FeatureLevel() >= registry.LevelSponsorIndex && !underway
 }
 
-// EachNameOf calls fn for the domains of a registrar in the order of their creation, until it returns false. It begins after a
-// place that fn was given; what is no such place stands for the beginning.
+// EachNameOf calls fn for the domains of a registrar in the order of their creation, until it
+// returns false. It begins after a place that fn was given; what is no such place stands for the
+// beginning.
 func (tx *ReadTx) EachNameOf(id registry.RegistrarID, after string, fn func(place string, name registry.DomainName) bool) {
 	var start key
 	if len(after) > PlaceDigits {

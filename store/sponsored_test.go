@@ -11,7 +11,8 @@ import (
 	"cadastre/store"
 )
 
-// TestNamesByRegistrar: domains come, move and go before, while and after ticks add those from before the level was raised.
+// TestNamesByRegistrar: domains come, move and go before, while and after ticks add those from
+// before the level was raised.
 func TestNamesByRegistrar(t *testing.T) {
 	st, random := open(t, t.TempDir()), rand.New(rand.NewPCG(1, 2))
 	registrars := []registry.RegistrarID{"reg", "reg-b"}

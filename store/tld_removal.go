@@ -5,7 +5,8 @@ import "cadastre/registry"
 // taskRemovedTLD notes the ROID of a TLD that is gone, by which the past finds it.
 const taskRemovedTLD TaskKind = 193
 
-// HasNames says whether anybody has a name under the TLD, or has applied for one, as far as names are counted.
+// HasNames reports whether anybody has a name under the TLD, or has applied for one, as far as
+// names are counted.
 func (tx *ReadTx) HasNames(tld registry.DomainName) bool {
 	return tx.anyRow(tableNameCount.key().str(string(tld)))
 }
@@ -19,7 +20,8 @@ func (tx *ReadTx) CountPublished(tld registry.DomainName, limit int) (count int)
 	return count
 }
 
-// RemoveTLD forgets a TLD and its zone. How far its serials came stays: made again, the zone goes on there.
+// RemoveTLD forgets a TLD and its zone. How far its serials came stays: made again, the zone goes
+// on there.
 func (tx *Tx) RemoveTLD(t *registry.TLD) {
 	tx.del(tableTLD.key().tail(string(t.Name)))
 	tx.addHistory(registry.KindTLD, t.ROID, string(t.Name), nil)
@@ -33,7 +35,8 @@ func (tx *Tx) RemoveTLD(t *registry.TLD) {
 	tx.PutZoneGuard(t.Name, &ZoneGuard{})
 }
 
-// ForgetLists deletes up to limit rows of the lists of labels of a TLD that is gone, and says whether there are more.
+// ForgetLists deletes up to limit rows of the lists of labels of a TLD that is gone, and reports
+// whether there are more.
 func (tx *Tx) ForgetLists(tld registry.DomainName, limit int) (more bool) {
 	for _, list := range []table{tablePremium, tableReserved, tableReservedWas} {
 		more = tx.delSome(list.key().str(string(tld)), limit) == limit || more

@@ -13,8 +13,8 @@ import (
 	"cadastre/test/filled"
 )
 
-// TestRecordsOfTLDsAreReadOnce: commands and views that change no TLD share what was decoded, whatever else changes, and
-// what is changed shows at once.
+// TestRecordsOfTLDsAreReadOnce: commands and views that change no TLD share what was decoded,
+// whatever else changes, and what is changed shows at once.
 func TestRecordsOfTLDsAreReadOnce(t *testing.T) {
 	st := open(t, t.TempDir())
 	put := func(tx *store.Tx, name registry.DomainName, currency string) {

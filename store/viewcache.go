@@ -5,15 +5,16 @@ import (
 	"sync/atomic"
 )
 
-// maxViewRows bounds the rows that views keep together. When there are as many, they are
-// gathered anew.
+// maxViewRows bounds the rows that views keep together. When there are as many, they are gathered
+// again.
 const maxViewRows = 16384
 
-// clockKey is that of the one row of the meta table that never changes once it is there.
+// clockKey is the key of the one row of the meta table that never changes once it exists.
 const clockKey = string(rune(tableMeta)) + metaClock
 
-// viewRowsOf returns the rows that views share and that the key is among, nil for none: nearly every view reads them though they
-// seldom change. They are those of the TLDs, also names that are none, and of the nodes, the registrars and their message queues.
+// viewRowsOf returns the rows that views share and that the key is among, nil for none: nearly
+// every view reads them though they seldom change. They are those of the TLDs, also names that are
+// none, and of the nodes, the registrars and their message queues.
 func (tx *ReadTx) viewRowsOf(k []byte) *viewRows {
 	switch table(k[0]) {
 	case tableTLD:
@@ -32,7 +33,7 @@ func (tx *ReadTx) viewRowsOf(k []byte) *viewRows {
 	}
 }
 
-// viewCache keeps rows of a few tables for the views, which would all read and decode them anew.
+// viewCache keeps rows of a few tables for the views, which would all read and decode them again.
 // Rows belong to a version, which is odd while a transaction that writes such rows is being
 // committed.
 type viewCache struct {
@@ -53,8 +54,8 @@ type viewRow struct {
 	decoded any
 }
 
-// snapshot runs take, which takes a snapshot of the database, and returns the rows that it shares with others, nil if it
-// cannot be told which they are.
+// snapshot runs take, which takes a snapshot of the database, and returns the rows that it shares
+// with others, nil if it cannot be told which they are.
 func (s *viewCache) snapshot(take func()) *viewRows {
 	before := s.version.Load()
 	take()

@@ -1,14 +1,14 @@
 package store
 
-// tableWords has what this node's program said of the commands that an entry refused: entry → Words.
-// Other programs may put it in other words, so that no rule reads it and no hash covers it. A row
-// goes with that of the entry in tableResults.
+// tableWords has this node's texts for the commands that an entry refused: entry → Words. Other
+// programs may put it in other words, so that no rule reads it and no hash covers it. A row goes
+// with that of the entry in tableResults.
 const tableWords table = 0x02
 
-// isLocal says whether the table's rows are a node's own and not part of the state hash.
+// isLocal reports whether the table's rows are a node's own and not part of the state hash.
 func isLocal(t table) bool { return t < tableMeta }
 
-// writeWords writes the words of the entry's results, if there are any.
+// writeWords writes the refusal texts of the entry's results, if there are any.
 func (tx *Tx) writeWords() {
 	var all []placedWords
 	for i := range tx.results {
@@ -21,7 +21,7 @@ func (tx *Tx) writeWords() {
 	}
 }
 
-// placedWords are those for the result at the place in its entry.
+// placedWords is the refusal text for the result at a position in its entry.
 type placedWords struct {
 	place uint64
 	words []byte
@@ -34,7 +34,7 @@ func wordsFields(f *fields, all *[]placedWords) {
 	})
 }
 
-// words returns those for the result at the place in its entry, nil if there are none.
+// words returns the refusal text for the result at a position in its entry, or nil.
 func (tx *ReadTx) words(index uint64, place int) []byte {
 	row, _ := tx.get(tableWords.key().uint(index))
 	var all []placedWords

@@ -1,7 +1,7 @@
 package store
 
-// Work is how many rows applying entries has looked for, or passed in a range, and how many it has written. It says
-// what a command costs on a machine of any speed.
+// Work counts the rows that applying entries has looked up or scanned, and those that it has
+// written. It says what a command costs on a machine of any speed.
 type Work struct{ Read, Written uint64 }
 
 // Work returns what was done since the store was opened.

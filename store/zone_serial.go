@@ -6,8 +6,9 @@ import (
 	"cadastre/registry"
 )
 
-// NextSerial is that of the next publication: one more than the last, or than Beyond where that lies ahead. A zone that was never
-// published begins with first, if Beyond does not lie ahead of that.
+// NextSerial returns the serial of the next publication: one more than the last, or than Beyond
+// where that lies ahead. A zone that was never published begins with first, if Beyond does not lie
+// ahead of that.
 func (z *ZoneState) NextSerial(first uint32) uint32 {
 	next := z.Serial + 1
 	if z.Publications == 0 {
@@ -19,11 +20,11 @@ func (z *ZoneState) NextSerial(first uint32) uint32 {
 	return next
 }
 
-// isLater says whether a serial lies ahead of another (RFC 1982 section 3.2).
+// isLater reports whether a serial lies ahead of another (RFC 1982 section 3.2).
 func isLater(a, b uint32) bool { return int32(a-b) > 0 }
 
-// RaiseSerial has the next serial of the zone lie behind one that others have seen, and says whether that makes a difference to a
-// zone that is published.
+// RaiseSerial has the next serial of the zone lie behind one that others have seen, and reports
+// whether that makes a difference to a zone that is published.
 func (tx *Tx) RaiseSerial(tld registry.DomainName, beyond uint32) bool {
 	z := tx.ZoneState(tld)
 	raised := z
@@ -48,8 +49,9 @@ func zoneStateFields(f *fields, z *ZoneState) {
 	number(f, 4, &z.Beyond)
 }
 
-// PublicationOf returns the number of the publication that brought the serial, false if the journal does not have it: serials of a
-// state that was lost are of no publication. Numbers grow by one, serials by one and sometimes by a jump.
+// PublicationOf returns the number of the publication that brought the serial, false if the journal
+// does not have it: serials of a state that was lost are of no publication. Numbers grow by one,
+// serials by one and sometimes by a jump.
 func (tx *ReadTx) PublicationOf(tld registry.DomainName, serial uint32) (number uint64, found bool) {
 	z := tx.ZoneState(tld)
 	behind := uint64(z.Serial - serial)

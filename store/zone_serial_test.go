@@ -28,7 +28,8 @@ func TestNextSerial(t *testing.T) {
 	}
 }
 
-// TestPublicationOf has jumps in the journal: serials that were skipped are of no publication, however many there were since.
+// TestPublicationOf has jumps in the journal: serials that were skipped are of no publication,
+// however many there were since.
 func TestPublicationOf(t *testing.T) {
 	st := open(t, t.TempDir())
 	serials := []uint32{math.MaxUint32 - 1, math.MaxUint32, 0, 1, 4, 5, 6, 1000, 1001}

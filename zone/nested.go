@@ -19,15 +19,16 @@ func tldAt(objects Objects, tld *registry.TLD, owner registry.DomainName) *regis
 	return nil
 }
 
-// liesInTLDBelow says whether owner is a TLD served here, or lies in one, that the zone delegates.
+// liesInTLDBelow reports whether owner is a TLD served here, or lies in one, that the zone
+// delegates.
 func liesInTLDBelow(objects Objects, tld *registry.TLD, owner registry.DomainName) bool {
 	return slices.ContainsFunc(objects.TLDs(), func(other *registry.TLD) bool {
 		return other.Name.Parent() == tld.Name && (owner == other.Name || owner.IsBelow(other.Name))
 	})
 }
 
-// tldDelegation returns the NS and DS records of a TLD in the zone above. Its DS records have no longer TTL than its keys wait for, nor
-// than those of this zone.
+// tldDelegation returns the NS and DS records of a TLD in the zone above. Its DS records have no
+// longer TTL than its keys wait for, nor than those of this zone.
 func tldDelegation(objects Objects, tld, child *registry.TLD) []dns.RR {
 	rrs := nsRecords(child.Name, serverNames(child), policy.TTLSeconds(tld, nil, registry.RecordNS))
 	ttlSeconds := min(policy.TTLSeconds(tld, nil, registry.RecordDS), uint32(policy.DSTTL(child).Seconds()))

@@ -11,7 +11,8 @@ import (
 	"cadastre/zone"
 )
 
-// TestTLDBelowAnother: xx delegates com.xx with the addresses that resolvers need to get there, and leaves out what com.xx says itself.
+// TestTLDBelowAnother: xx delegates com.xx with the addresses that resolvers need to get there, and
+// leaves out what com.xx says itself.
 func TestTLDBelowAnother(t *testing.T) {
 	one, two := []netip.Addr{netip.MustParseAddr("192.0.2.1")}, []netip.Addr{netip.MustParseAddr("192.0.2.2")}
 	parent := &registry.TLD{Name: "xx", Policy: registry.TLDPolicy{ApexTTLSeconds: 86400, DelegationTTLSeconds: 3600,

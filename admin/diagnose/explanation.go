@@ -8,7 +8,7 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// Explanation is what "cadastre domain why --json" prints.
+// Explanation is the output of "cadastre domain why --json".
 type Explanation struct {
 	Name     string `json:"name"`
 	Domain   string `json:"domain,omitempty"`
@@ -35,7 +35,8 @@ func (e *Explanation) Because(reason, sentence, command string) *Explanation {
 	return e
 }
 
-// Explain judges by what the registry knows. Reason is empty if the fault, if there is one, lies further out.
+// Explain judges by what the registry knows. Reason is empty if the fault, if there is one, lies
+// further out.
 func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	e := &Explanation{Name: name, Domain: f.GetDomain(), Evidence: []string{}}
 	domain := f.GetDomain()

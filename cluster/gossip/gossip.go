@@ -66,7 +66,7 @@ type hintMeta struct {
 type Config struct {
 	NodeID    string
 	ClusterID string // the label: packets of other clusters are dropped
-	// Keys are AES keys of 16, 24 or 32 octets. The first encrypts, all decrypt.
+	// Keys are AES keys of 16, 24 or 32 bytes. The first encrypts, all decrypt.
 	Keys [][]byte
 	// KeyFile is where the keys are kept when they change; empty: nowhere.
 	KeyFile string

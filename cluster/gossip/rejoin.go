@@ -30,8 +30,8 @@ const (
 	// gossipDialTimeout bounds connecting to another node. The host of a missing member may
 	// swallow packets, and must not hold up the search for the others.
 	gossipDialTimeout = 2 * time.Second
-	// maxGossipPeersFileBytes bounds reading the addresses: a hundred octets for each of
-	// some hundred nodes.
+	// maxGossipPeersFileBytes bounds reading the addresses: a hundred bytes for each of some
+	// hundred nodes.
 	maxGossipPeersFileBytes = 64 << 10
 )
 
@@ -108,7 +108,7 @@ func (h *heardAddresses) keep(path string, members []string) error {
 	return nil
 }
 
-// IsAlive says whether gossip hears of the node.
+// IsAlive reports whether gossip hears of the node.
 func (g *Gossip) IsAlive(id string) bool {
 	return slices.ContainsFunc(g.Peers(), func(h Hint) bool { return h.NodeID == id })
 }

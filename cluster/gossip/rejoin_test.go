@@ -134,7 +134,8 @@ func TestGossipFindsOthersAfterRestart(t *testing.T) {
 	}
 }
 
-// TestGossipAsksMembersWhereTheyAre: a node that has no seeds, and has never heard of anybody, finds the members all the same.
+// TestGossipAsksMembersWhereTheyAre: a node that has no seeds, and has never heard of anybody,
+// finds the members all the same.
 func TestGossipAsksMembersWhereTheyAre(t *testing.T) {
 	t.Parallel() // it waits most of the time
 	first := Config{NodeID: "n1", ClusterID: "cluster-one", Keys: [][]byte{bytes.Repeat([]byte{7}, 32)}, Bind: freeUDPAndTCP(t)}

@@ -10,11 +10,12 @@ import (
 	"cadastre/fsm/fsmpb"
 )
 
-// liveAge is how old an entry may be to count as happening now, rather than as replayed after a start. A name that is not in the
-// zone after that long gives its place as the probe to another.
+// liveAge is how old an entry may be to count as happening now, rather than as replayed after a
+// start. A name that is not in the zone after that long gives its place as the probe to another.
 const liveAge = 30 * time.Second
 
-// Applied is told of each command that took effect, with the leader's time. It runs where the log is applied, so it is brief.
+// Applied is told of each command that took effect, with the leader's time. It runs where the log
+// is applied, so it is brief.
 func (r *Recorder) Applied(command *fsmpb.Command, at time.Time) {
 	switch body := command.GetBody().(type) {
 	case *fsmpb.Command_DomainCreate:
@@ -60,7 +61,8 @@ func (r *Recorder) publish(c *fsmpb.ZonePublish, at time.Time) {
 	}
 }
 
-// deedOf picks the commands that change how the registry as a whole behaves. What is done to single objects is in the audit log.
+// deedOf picks the commands that change how the registry as a whole behaves. What is done to single
+// objects is in the audit log.
 func deedOf(command *fsmpb.Command) (about string, count int, is bool) {
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_PremiumLoad:

@@ -34,7 +34,7 @@ type Finding struct {
 	Urgency string `json:"urgency"`
 	About   string `json:"about"`
 	Text    string `json:"text"`
-	// Command mends it or tells more, "" if there is none.
+	// Command fixes it or tells more, "" if there is none.
 	Command string `json:"command,omitempty"`
 	Topic   Topic  `json:"-"`
 }
@@ -44,10 +44,11 @@ func (f *Finding) Severity() string {
 	return map[string]string{Now: "critical", Soon: "warning", Note: "info"}[f.Urgency]
 }
 
-// Topic is what a finding is about, for those who link to where it is mended.
+// Topic is the subject area of a finding, for linking to the page where it is fixed.
 type Topic int
 
-// The topics. About names the node of TopicNode and TopicCertificate, and the TLD of TopicHeld, TopicKeys and TopicEscrow.
+// The topics. About names the node of TopicNode and TopicCertificate, and the TLD of TopicHeld,
+// TopicKeys and TopicEscrow.
 const (
 	TopicOther Topic = iota
 	TopicVoters
@@ -110,7 +111,7 @@ func StatusOf(list []Finding) string {
 	return status
 }
 
-// LacksRoom says that registrations are refused for want of disk.
+// LacksRoom reports whether registrations are refused for lack of disk space.
 func (r *Reading) LacksRoom() bool {
 	_, voters := r.Voters()
 	low, fit := r.disksOfVoters()

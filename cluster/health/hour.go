@@ -12,7 +12,8 @@ import (
 // maxEventText bounds the names in an event: that of a domain is the longest.
 const maxEventText = 255
 
-// Bounded cuts what another node told to what an honest one can have kept, and leaves out what only the node itself is asked.
+// Bounded cuts what another node told to what an honest one can have kept, and leaves out what only
+// the node itself is asked.
 func Bounded(told *clusterpb.NodeHour) *clusterpb.NodeHour {
 	hour := &clusterpb.NodeHour{Figures: slices.Clone(told.GetFigures()[:min(len(told.GetFigures()), Steps)])}
 	for _, e := range told.GetEvents() {
@@ -50,8 +51,8 @@ func Points(hours []*clusterpb.NodeHour, now time.Time) []Point {
 	return points
 }
 
-// pointOf adds up what each node does by itself. Every node sees every registration, so the one that watched longest tells them; a name
-// resolves when the slowest node has it.
+// pointOf adds up what each node does by itself. Every node sees every registration, so the one
+// that watched longest tells them; a name resolves when the slowest node has it.
 func pointOf(nodes []*clusterpb.Figures) (p Point) {
 	none := math.NaN()
 	if len(nodes) == 0 {
@@ -82,7 +83,8 @@ func pointOf(nodes []*clusterpb.Figures) (p Point) {
 	return p
 }
 
-// Events returns what the nodes remember up to now, the latest first; what several noticed is there once.
+// Events returns what the nodes remember up to now, the latest first; what several noticed is there
+// once.
 func Events(hours []*clusterpb.NodeHour, now time.Time) (events []*clusterpb.Event) {
 	for _, hour := range hours {
 		others := events

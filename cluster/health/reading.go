@@ -1,4 +1,5 @@
-// Package health judges what the nodes say of themselves and of the zones, so that the command line and the console find the same.
+// Package health judges what the nodes say of themselves and of the zones, so that the command line
+// and the console find the same.
 //
 // Start with findings.go.
 package health
@@ -10,14 +11,15 @@ import (
 	"cadastre/cluster/clusterpb"
 )
 
-// Reading is what the nodes say.
+// Reading holds the nodes' reports about themselves.
 type Reading struct {
 	Members     *clusterpb.MembersResponse
 	Zones       []*clusterpb.ZoneStatus
 	Keys        map[string][]*clusterpb.ZoneKey // by TLD
 	Secondaries []*clusterpb.ZoneSecondary
 	Escrow      *clusterpb.EscrowStatusResponse
-	// Unread is why zones and keys are not known: they are read where a majority confirms them.
+	// Unread is the reason why zones and keys are unknown: they are read where a majority confirms
+	// them.
 	Unread error
 }
 
@@ -34,18 +36,18 @@ func (r *Reading) Voters() (up, all int) {
 	return up, all
 }
 
-// isEverybodyHeard says whether what no member tells of is really not there.
+// isEverybodyHeard reports whether what no member tells of is really not there.
 func (r *Reading) isEverybodyHeard() bool {
 	return !slices.ContainsFunc(r.Members.GetMembers(), func(m *clusterpb.Member) bool { return !m.GetReachable() })
 }
 
-// CanLose is how many voters more may fail before registrations stop.
+// CanLose returns the number of further voters that may fail before registrations stop.
 func (r *Reading) CanLose() int {
 	up, all := r.Voters()
 	return max(0, up-(all/2+1))
 }
 
-// NewestIndex is how far the most current node has applied the log.
+// NewestIndex returns the highest applied index of any node.
 func (r *Reading) NewestIndex() (newest uint64) {
 	for _, m := range r.Members.GetMembers() {
 		newest = max(newest, m.GetAppliedIndex())
@@ -53,8 +55,9 @@ func (r *Reading) NewestIndex() (newest uint64) {
 	return newest
 }
 
-// IsLate says whether a secondary cannot be reached, or has an older zone a minute after it was told of the present one, or one
-// that is far behind. On a busy registry every secondary is some publications behind.
+// IsLate reports whether a secondary cannot be reached, or has an older zone a minute after it was
+// told of the present one, or one that is far behind. On a busy registry every secondary is some
+// publications behind.
 func IsLate(s *clusterpb.ZoneSecondary, now time.Time) bool {
 	const farBehind = 1000 // publications, or seconds where serials are times
 	if s.GetError() != "" || s.GetHeldAtMs() == 0 || s.GetHeld() == s.GetSerial() {

@@ -16,23 +16,26 @@ const (
 	// Step is the time that one point of a plot covers, and Steps of them are kept: an hour.
 	Step  = 30 * time.Second
 	Steps = 120
-	// MaxEvents is how many a node remembers; the oldest make room.
+	// MaxEvents is the number of events that a node keeps; the oldest are dropped.
 	MaxEvents = 100
-	// sameEvent is the time within which the batches of a list, or what several nodes noticed, are one event.
+	// sameEvent is the time within which the batches of a list, or what several nodes noticed, are
+	// one event.
 	sameEvent = 15 * time.Second
-	// floodPerSecond is how many queries must be held back for an event, and floodPause how long it must be quiet before the next.
+	// floodPerSecond is how many queries must be held back for an event, and floodPause how long it
+	// must be quiet before the next.
 	floodPerSecond = 10
 	floodPause     = 5 * time.Minute
 )
 
-// Totals are what a node has counted since its start.
+// Totals holds a node's counters since its start.
 type Totals struct {
 	Commands, DNSAnswers, HeldBack uint64
 	CommitSeconds                  *dto.Histogram
 	Leader                         string // "" while none is known
 }
 
-// Recorder keeps the figures of a node's last hour and its latest events in memory. The zero value is ready.
+// Recorder keeps the figures of a node's last hour and its latest events in memory. The zero value
+// is ready.
 type Recorder struct {
 	mu        sync.Mutex
 	ring      [Steps]*clusterpb.Figures
@@ -97,7 +100,7 @@ func (r *Recorder) Sample(now time.Time, totals *Totals) {
 	}
 }
 
-// grown is by how much a counter grew; one that began anew, as after a reload, did not.
+// grown is by how much a counter grew; one that started over, as after a reload, did not.
 func grown(from, to uint64) uint64 { return to - min(from, to) }
 
 // Note remembers an event.

@@ -16,7 +16,8 @@ import (
 
 func noon() time.Time { return time.Date(2027, 3, 16, 12, 0, 0, 0, time.UTC) }
 
-// TestAnHourIsKept: after three hours at 7 commands a second, each of two nodes has one hour, and together they do 14.
+// TestAnHourIsKept: after three hours at 7 commands a second, each of two nodes has one hour, and
+// together they do 14.
 func TestAnHourIsKept(t *testing.T) {
 	var r Recorder
 	now := noon()
@@ -42,7 +43,8 @@ func TestAnHourIsKept(t *testing.T) {
 	}
 }
 
-// TestTimeOfCommits: of 98 commits of 2 ms and two of 52 the mean is 3, and the 99th lies in the middle of the bucket from 50 to 100.
+// TestTimeOfCommits: of 98 commits of 2 ms and two of 52 the mean is 3, and the 99th lies in the
+// middle of the bucket from 50 to 100.
 func TestTimeOfCommits(t *testing.T) {
 	var r Recorder
 	seconds := prometheus.NewHistogram(prometheus.HistogramOpts{Name: "seconds", Buckets: buckets.Seconds()})

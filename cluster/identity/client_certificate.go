@@ -19,7 +19,8 @@ func AdmitRegistrar(registrarID string) Admit {
 	}
 }
 
-// ReadClientCertificate reads the content of a PEM file by which somebody is to be known. Who signed it is for handshakes to judge.
+// ReadClientCertificate reads the content of a PEM file by which somebody is to be known. Who
+// signed it is for handshakes to judge.
 func ReadClientCertificate(file string, content []byte, suits Admit) (*x509.Certificate, error) {
 	text, _ := textfile.Text(content) // what is no text is no PEM
 	block, _ := pem.Decode([]byte(text))

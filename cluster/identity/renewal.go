@@ -11,10 +11,12 @@ import (
 	"time"
 )
 
-// A renewal keeps the node's key. So nothing waits in the node while its request travels to the authority, and whoever carries the
-// request cannot put another key into it: the present certificate vouches for the key and the hosts.
+// A renewal keeps the node's key. So nothing waits in the node while its request travels to the
+// authority, and whoever carries the request cannot put another key into it: the present
+// certificate vouches for the key and the hosts.
 
-// RenewalRequest returns, in PEM, a certificate request (RFC 2986) for the holder's key and its present certificate.
+// RenewalRequest returns, in PEM, a certificate request (RFC 2986) for the holder's key and its
+// present certificate.
 func (c *Credentials) RenewalRequest() ([]byte, error) {
 	pair := c.material().certificate
 	request, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{
@@ -26,7 +28,8 @@ func (c *Credentials) RenewalRequest() ([]byte, error) {
 	return append(pem.EncodeToMemory(&pem.Block{Type: pemCertificateRequest, Bytes: request}), encodeCertificate(pair.Leaf.Raw)...), nil
 }
 
-// Renew takes a certificate for the present key into use, unless it ends sooner than the present one.
+// Renew takes a certificate for the present key into use, unless it ends sooner than the present
+// one.
 func (c *Credentials) Renew(certificatePEM []byte) error {
 	c.renewing.Lock()
 	defer c.renewing.Unlock()
@@ -53,7 +56,8 @@ func (c *Credentials) Renew(certificatePEM []byte) error {
 	return c.Replace(authorities, encodeCertificate(certs[0].Raw), key)
 }
 
-// RenewNode issues the next certificate of a node from its RenewalRequest. Without hosts it keeps those that it has.
+// RenewNode issues the next certificate of a node from its RenewalRequest. Without hosts it keeps
+// those that it has.
 func (ca *CA) RenewNode(nodeID string, request []byte, hosts []string, lifetime time.Duration) (*Bundle, error) {
 	id := Identity{ClusterID: ca.clusterID, Kind: KindNode, Name: nodeID}
 	present, err := ca.vouching(request, id)
@@ -69,7 +73,8 @@ func (ca *CA) RenewNode(nodeID string, request []byte, hosts []string, lifetime 
 	return ca.sign(id, hosts, lifetime, present.PublicKey)
 }
 
-// vouching returns the certificate in a request if it is a valid one of this authority for the holder, whose key signed the request.
+// vouching returns the certificate in a request if it is a valid one of this authority for the
+// holder, whose key signed the request.
 func (ca *CA) vouching(request []byte, id Identity) (*x509.Certificate, error) {
 	block, rest := pem.Decode(request)
 	certs, err := decodeCertificates(rest)

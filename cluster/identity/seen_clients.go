@@ -10,9 +10,11 @@ import (
 )
 
 const (
-	// maxSeenClients bounds the clients that a node remembers: more than a registry has registrars, operators and requesters.
+	// maxSeenClients bounds the clients that a node remembers: more than a registry has registrars,
+	// operators and requesters.
 	maxSeenClients = 4096
-	// inUseFor is how long a certificate counts as in use beside a newer one: other machines of its holder may still have it.
+	// inUseFor is how long a certificate counts as in use beside a newer one: other machines of its
+	// holder may still have it.
 	inUseFor = 24 * time.Hour
 )
 
@@ -48,15 +50,16 @@ func (s *seenClients) note(id Identity, leaf *x509.Certificate, now time.Time) {
 	s.last[client] = now
 }
 
-// SeenClient is who connected, and when that was last.
+// SeenClient is a client and the time of its latest connection.
 type SeenClient struct {
 	Kind Kind
 	Name string
 	Last time.Time
 }
 
-// OldClients lists the clients that came with a certificate of another authority than the first of those trusted,
-// which is the one that issues. Nodes are not among them: the cluster knows of its nodes by their own word.
+// OldClients lists the clients that came with a certificate of another authority than the first of
+// those trusted, which is the one that issues. Nodes are not among them: the cluster knows of its
+// nodes by their own word.
 func (c *Credentials) OldClients() (list []SeenClient) {
 	trusted, _ := c.Authorities()
 	if len(trusted) < 2 {
@@ -78,15 +81,15 @@ func (c *Credentials) OldClients() (list []SeenClient) {
 	return slices.CompactFunc(list, func(a, b SeenClient) bool { return a.Kind == b.Kind && a.Name == b.Name }) // it may have several certificates
 }
 
-// ClientExpiry is when a client's certificate expires.
+// ClientExpiry is a client and the expiry time of its certificate.
 type ClientExpiry struct {
 	Kind    Kind
 	Name    string
 	Expires time.Time
 }
 
-// ClientExpiries tells of each client but nodes when the certificate expires that it uses: of several in use, the first one that
-// will expire, else the one that it came with last.
+// ClientExpiries returns, for each client that is not a node, the expiry time of the certificate
+// that it uses: of several in use the first to expire, otherwise the one that it last presented.
 func (c *Credentials) ClientExpiries(now time.Time) (list []ClientExpiry) {
 	type client struct {
 		kind Kind

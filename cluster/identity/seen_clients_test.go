@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// TestClientExpiries: what counts is the certificate that a client uses, not one that it has replaced.
+// TestClientExpiries: what counts is the certificate that a client uses, not one that it has
+// replaced.
 func TestClientExpiries(t *testing.T) {
 	now := time.Date(2026, 12, 21, 12, 0, 0, 0, time.UTC)
 	day := 24 * time.Hour

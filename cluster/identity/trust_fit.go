@@ -6,10 +6,11 @@ import (
 	"slices"
 )
 
-// maxTrusted is how many authorities a state may name: the old and the new one of a rotation.
+// maxTrusted is the largest number of authorities in the state: the old and the new one of a
+// rotation.
 const maxTrusted = 2
 
-// IsTrusted says whether this holder's own certificate is from one of the authorities that
+// IsTrusted reports whether this holder's own certificate is from one of the authorities that
 // count. If it is not, nobody who trusts them lets it in, nor does it let in others.
 func (c *Credentials) IsTrusted() bool {
 	trusted, issuer := c.Authorities()

@@ -9,7 +9,7 @@ import (
 	"cadastre/internal/pause"
 )
 
-// Pacer spreads octets over time; those who share one share its rate.
+// Pacer spreads bytes over time; those who share one share its rate.
 type Pacer struct {
 	bytesPerSecond atomic.Int64 // 0: as fast as it goes
 
@@ -17,7 +17,7 @@ type Pacer struct {
 	next time.Time // when the line is free again
 }
 
-// NewPacer returns a pacer of so many octets a second, 0 for as fast as it goes.
+// NewPacer returns a pacer of so many bytes a second, 0 for as fast as it goes.
 func NewPacer(bytesPerSecond int64) *Pacer {
 	p := &Pacer{}
 	p.SetRate(bytesPerSecond)
@@ -27,7 +27,7 @@ func NewPacer(bytesPerSecond int64) *Pacer {
 // SetRate changes the rate for what comes after.
 func (p *Pacer) SetRate(bytesPerSecond int64) { p.bytesPerSecond.Store(bytesPerSecond) }
 
-// Wait returns when n octets may go, or with the cause that ended ctx.
+// Wait returns when n bytes may go, or with the cause that ended ctx.
 func (p *Pacer) Wait(ctx context.Context, n int) error {
 	if p == nil {
 		return ctx.Err()

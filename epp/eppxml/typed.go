@@ -21,7 +21,7 @@ func ParseKey(text string) (KeyData, bool) {
 	return KeyData{Flags: uint16(n[0]), Protocol: uint8(n[1]), Alg: uint8(n[2]), PublicKey: key}, ok
 }
 
-// recordFields reads three numbers, and octets that white space may divide.
+// recordFields reads three numbers, and bytes that white space may divide.
 func recordFields(text string, decode func(string) ([]byte, error)) (numbers [3]uint64, octets []byte, ok bool) {
 	parts := strings.Fields(text)
 	if len(parts) < 4 {

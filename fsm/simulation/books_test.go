@@ -70,7 +70,8 @@ type books struct {
 	secret  map[string]bool // cases
 	senders map[string]sender
 
-	// When, by the entries of the log, objects last changed, proposals were made, operators revoked.
+	// When, by the entries of the log, objects last changed, proposals were made, operators
+	// revoked.
 	changedAt  map[object]uint64
 	proposedAt map[uint64]uint64
 	revokedAt  map[string]uint64
@@ -87,7 +88,8 @@ type registration struct {
 	agreed       *registry.PremiumName
 	agreedPrices priceList
 	agreedAt     time.Time
-	// restoreFee is what the fee of a restore leaves for a renewal, and restoreRenewal its price then.
+	// restoreFee is what the fee of a restore leaves for a renewal, and restoreRenewal its price
+	// then.
 	restoreFee, restoreRenewal int64
 	request                    *request
 	isPurgeOrdered             bool

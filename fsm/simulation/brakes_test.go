@@ -103,7 +103,8 @@ func (b *books) changeLimit(e *event, t *touch) {
 	}
 }
 
-// pending sees that what waits for staff ends with its name or sponsor, and that its proposal knows.
+// pending sees that what waits for staff ends with its name or sponsor, and that its proposal
+// knows.
 func (b *books) pending(e *event, t *touch) {
 	if t.old == nil || t.old.Pending == nil {
 		return

@@ -25,7 +25,8 @@ func roidOf(d *registry.Domain) registry.ROID {
 	return d.ROID
 }
 
-// ruler returns the registration that a host is below, "" for none. One that waits rules nothing yet.
+// ruler returns the registration that a host is below, "" for none. One that waits rules nothing
+// yet.
 func (s *state) ruler(host registry.DomainName) registry.ROID {
 	if d := s.above(host); d != nil && !d.Statuses.Has(registry.StatusPendingCreate) {
 		return d.ROID
@@ -114,7 +115,7 @@ func (b *books) ruled(e *event, d *registry.Domain, name registry.DomainName, ho
 	default:
 		b.require(e, false, servers, "%s of %s came into the power of whoever registered the name above %s", d.Name, d.Sponsor, name)
 	}
-	if host != nil && e.deed.GetHostUpdate().GetNewName() == string(name) { // under its new name it begins anew
+	if host != nil && e.deed.GetHostUpdate().GetNewName() == string(name) { // under its new name it starts over
 		before.wasRuled = false
 	}
 	return power{key, now, before.wasRuled || now != ""}

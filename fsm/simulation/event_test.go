@@ -16,11 +16,12 @@ type event struct {
 	command *fsmpb.Command
 	verb    string
 	result  *fsmpb.Result
-	// proposal is the one that the command names, as it was before, and decided as it is afterwards.
+	// proposal is the one that the command names, as it was before, and decided as it is
+	// afterwards.
 	proposal, decided *registry.Proposal
 	made              []*registry.Proposal
-	// deed is the command that takes effect: the proposed one at an approval, and none if the command
-	// waits for a second person. does is its verb, by its registrar and staff its operator.
+	// deed is the command that takes effect: the proposed one at an approval, and none if the
+	// command waits for a second person. does is its verb, by its registrar and staff its operator.
 	deed  *fsmpb.Command
 	does  string
 	by    registry.RegistrarID

@@ -160,7 +160,8 @@ func (g *dice) proof(stored registry.AuthInfo) *fsmpb.AuthProof {
 	return &fsmpb.AuthProof{Salt: stored.Salt, Hash: stored.Hash}
 }
 
-// servers returns one or two name servers in the form that the TLD takes, whoever has them, or none.
+// servers returns one or two name servers in the form that the TLD takes, whoever has them, or
+// none.
 func (g *dice) servers(name registry.DomainName) (hosts []string, attributes []*fsmpb.HostAttribute) {
 	p := g.policyOf(name)
 	if g.oneIn(10) {

@@ -53,8 +53,9 @@ func faultsOfLevel5() []knownFault {
 // mostWorlds is in how many the simulation has to find each fault by itself.
 const mostWorlds = 400
 
-// TestFindsTheFaultsOfLevel5 keeps the simulation from going blind. It looks into the worlds in which
-// the faults showed before and, since any change of a generator gives other worlds, then into others.
+// TestFindsTheFaultsOfLevel5 keeps the simulation from going blind. It looks into the worlds in
+// which the faults showed before and, since any change of a generator gives other worlds, then into
+// others.
 func TestFindsTheFaultsOfLevel5(t *testing.T) {
 	r, missing := newRun(1, registry.Level5), faultsOfLevel5()
 	r.goesOn = true

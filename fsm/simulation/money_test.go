@@ -207,7 +207,8 @@ func (b *books) refunded(e *event, row *store.LedgerRow) {
 // maxTermYears is how long a registration can run from now.
 const maxTermYears = 10
 
-// extend writes down until when a name is paid for. Only a transfer may add less than it charges for.
+// extend writes down until when a name is paid for. Only a transfer may add less than it charges
+// for.
 func (b *books) extend(r *registration, row *store.LedgerRow) {
 	if row.Kind == store.LedgerCreate {
 		r.paidUntil = row.At

@@ -88,7 +88,8 @@ func (b *books) rightsOfRegistrar(e *event, from sender) {
 	}
 }
 
-// approvals sees that a proposal is decided by somebody else, once, in time, and for what it showed.
+// approvals sees that a proposal is decided by somebody else, once, in time, and for what it
+// showed.
 func (b *books) approvals(e *event) {
 	p, decision := e.proposal, e.command.GetApprovalDecide()
 	if decision == nil {
@@ -168,7 +169,8 @@ func losesServerStatus(old, next registry.Statuses) bool {
 	return slices.ContainsFunc(withPrefix(old, "server"), func(s registry.Status) bool { return !next.Has(s) })
 }
 
-// groupsOfEffects returns the rules that are for what the command did to domains, hosts and contacts.
+// groupsOfEffects returns the rules that are for what the command did to domains, hosts and
+// contacts.
 func (b *books) groupsOfEffects(e *event) (groups []registry.ApprovalGroup) {
 	add := func(holds bool, group registry.ApprovalGroup) {
 		if holds {

@@ -23,8 +23,8 @@ func (k periodKind) String() string { return [...]string{"answer", "renew", "res
 // period is what is left of such a time.
 type period struct {
 	runs bool
-	// left goes down whenever the registrar can act, most only while nothing pauses the period. They
-	// differ for the time to renew, since a locked name can be renewed.
+	// left goes down whenever the registrar can act, most only while nothing pauses the period.
+	// They differ for the time to renew, since a locked name can be renewed.
 	left, most time.Duration
 }
 

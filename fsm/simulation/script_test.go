@@ -20,8 +20,8 @@ import (
 // script is what happened in one world.
 type script []*step
 
-// replay plays the script in a new world until a breach of that kind occurs, and returns it; nil
-// if it does not. The whole state is checked at the end, and after every command if the world says so.
+// replay plays the script in a new world until a breach of that kind occurs, and returns it; nil if
+// it does not. The whole state is checked at the end, and after every command if the world says so.
 func (s script) replay(like breach, prepare func(*world)) *breach {
 	w := newWorld()
 	defer w.close()
@@ -155,7 +155,8 @@ func unusualSettings(put *fsmpb.TLDPut) (fields []protoreflect.FieldDescriptor) 
 	return fields
 }
 
-// withPlainSetting returns the script with the plain value for one setting in the step at that place.
+// withPlainSetting returns the script with the plain value for one setting in the step at that
+// place.
 func (s script) withPlainSetting(at int, field protoreflect.FieldDescriptor) script {
 	changed := *s[at]
 	changed.command = proto.CloneOf(changed.command)

@@ -179,7 +179,8 @@ func TestEveryCommandHasAGenerator(t *testing.T) {
 	}
 }
 
-// TestEverySettingHasAGenerator wants two values of each setting of a TLD, and of each approval rule.
+// TestEverySettingHasAGenerator wants two values of each setting of a TLD, and of each approval
+// rule.
 func TestEverySettingHasAGenerator(t *testing.T) {
 	values := map[string]map[string]bool{}
 	g := newDice(&world{is: &state{}, now: beginning()}, registry.MaxFeatureLevel, must(fsm.NewLevels()), 1, 0)

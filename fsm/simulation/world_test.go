@@ -28,8 +28,8 @@ const (
 	day  = 24 * time.Hour
 )
 
-// step is one line of a script: the clock moves to a time, with a tick wherever something falls due,
-// and a command is sent.
+// step is one line of a script: the clock moves to a time, with a tick wherever something falls
+// due, and a command is sent.
 type step struct {
 	number int
 	at     time.Time
@@ -37,8 +37,8 @@ type step struct {
 	settles bool
 	// command is nil where the zones are published.
 	command *fsmpb.Command
-	// proposed is, of a command that names a proposal, the entry of the log that made it. Its number
-	// changes when steps are left out.
+	// proposed is, of a command that names a proposal, the entry of the log that made it. Its
+	// number changes when steps are left out.
 	proposed uint64
 }
 

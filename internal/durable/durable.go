@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 )
 
-// File is what is to be written in a folder.
+// File is a file to write into a directory.
 type File struct {
 	Name    string
 	Content []byte
@@ -45,7 +45,7 @@ func replaceFile(dir string, f File) error {
 	return nil
 }
 
-// SyncFolder makes durable which files a folder has.
+// SyncFolder makes durable which files a directory has.
 func SyncFolder(dir string) error {
 	f, err := os.Open(dir)
 	if err != nil {

@@ -15,11 +15,13 @@ import (
 )
 
 const (
-	// defaultRunOctets is what is sorted in memory before it goes to a file.
+	// defaultRunOctets is the amount sorted in memory before it is written to a file.
 	defaultRunOctets = 64 << 20
-	// An entry is the lengths of key and line, in headOctets, and then both. In memory its place takes startOctets more.
+	// An entry is the lengths of key and line, in headOctets, and then both. In memory its place
+	// takes startOctets more.
 	headOctets, startOctets = 8, 4
-	// mergeOctets is what is read ahead of all files together, so that memory does not grow with them; minReadOctets of each.
+	// mergeOctets is the read-ahead of all files together, so that memory does not grow with their
+	// number; each has at least minReadOctets.
 	mergeOctets   = 1 << 20
 	minReadOctets = 4 << 10
 )
@@ -27,8 +29,8 @@ const (
 // Sorter sorts lines by keys.
 type Sorter struct {
 	Dir string // for what does not fit into memory; "": that of the system
-	Run int    // octets that are kept in memory; 0: defaultRunOctets
-	// entries are those in memory, one after the other as a run has them, and starts is where each begins.
+	Run int    // bytes that are kept in memory; 0: defaultRunOctets
+	// entries holds the entries in memory, in the format of a run, and starts their offsets.
 	entries []byte
 	starts  []uint32
 	runs    []*os.File

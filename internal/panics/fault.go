@@ -12,12 +12,13 @@ type Fault struct {
 	stack []byte
 }
 
-// Error says that there was one; the stack is for the log.
+// Error reports only that there was a panic; the stack is for the log.
 func (f *Fault) Error() string {
 	return fmt.Sprintf("the program has a fault, see the log: %v", f.value)
 }
 
-// Return has a goroutine that defers it return a panic as an error, to whoever waits for it and then gives it to Guard.Report.
+// Return has a goroutine that defers it return a panic as an error, to whoever waits for it and
+// then gives it to Guard.Report.
 func Return(err *error) {
 	failed := recover()
 	if failed == nil {

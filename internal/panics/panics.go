@@ -1,5 +1,5 @@
-// Package panics keeps a panic at one piece of work, such as the answer to one query, from ending the node: the same query
-// would end one node after the other.
+// Package panics keeps a panic at one piece of work, such as the answer to one query, from ending
+// the node: the same query would end one node after the other.
 package panics
 
 import (
@@ -11,11 +11,11 @@ import (
 	"time"
 )
 
-// logInterval spaces the lines in the log, each with some kilobytes of stack: who knows a query that panics may send it
-// all day.
+// logInterval spaces the lines in the log, each with some kilobytes of stack: who knows a query
+// that panics may send it all day.
 const logInterval = 5 * time.Second
 
-// final is what a panic has to be to end the node all the same, such as a failure of the storage.
+// final is implemented by panic values that must still end the node, such as a storage failure.
 type final interface{ EndsNode() }
 
 // Guard ends panics, logs and counts them. It may be used by several goroutines.
@@ -31,8 +31,8 @@ func New(log *slog.Logger) *Guard { return &Guard{log: log} }
 // Count returns how many panics were ended.
 func (g *Guard) Count() uint64 { return g.count.Load() }
 
-// Catch ends a panic of the function that defers it. What was under way is over; err, if it is not nil, takes the reason. The
-// attributes say in the log whose work it was.
+// Catch ends a panic of the function that defers it. What was under way is over; err, if it is not
+// nil, takes the reason. The attributes say in the log whose work it was.
 func (g *Guard) Catch(err *error, attributes ...any) {
 	failed := recover()
 	if failed == nil {

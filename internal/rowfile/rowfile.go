@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// rowSniffBytes is how much of a list is looked at to find what divides its columns.
+// rowSniffBytes is the number of bytes examined to detect the column separator.
 const rowSniffBytes = 64 << 10
 
 // Column is a column of a list.
@@ -19,12 +19,13 @@ type Column struct {
 	Name     string
 	Others   []string // that people and their programs call it, in lower case without spaces
 	IsAmount bool
-	// IsOptional says that a file, or a row without headings, may lack the last columns.
+	// IsOptional is set if a file, or a row without headings, may lack the last columns.
 	IsOptional bool
 }
 
-// Reader reads a list as people and spreadsheets save it: values that commas, semicolons or tabs divide, quoted or not, with
-// or without a row of headings, in the order of which they may then be. Comments begin with #.
+// Reader reads a list as people and spreadsheets save it: values that commas, semicolons or tabs
+// divide, quoted or not, with or without a row of headings, in the order of which they may then be.
+// Comments begin with #.
 type Reader struct {
 	rows    *csv.Reader
 	columns []Column
@@ -48,7 +49,8 @@ func NewReader(in io.Reader, columns []Column) (*Reader, error) {
 	return r, nil
 }
 
-// dividerOf finds what divides the columns in the first line that has them. Excel may name it in a line of its own: sep=;
+// dividerOf finds what divides the columns in the first line that has them. Excel may name it in a
+// line of its own: sep=;
 func dividerOf(start string, columns int) rune {
 	for line := range strings.Lines(start) {
 		line = strings.TrimSpace(line)
@@ -121,8 +123,8 @@ func (r *Reader) row(fields []string) ([]string, error) {
 	return row, nil
 }
 
-// heading takes a first row that names all columns for their headings. One without a digit where an amount should be is one too,
-// but nobody can tell the order of its columns.
+// heading takes a first row that names all columns for their headings. One without a digit where an
+// amount should be is one too, but nobody can tell the order of its columns.
 func (r *Reader) heading(fields []string) (bool, error) {
 	place := make([]int, 0, len(r.columns))
 	unnamed, isText := "", false

@@ -15,7 +15,8 @@ const (
 	Stopping  = "STOPPING=1"
 )
 
-// Send tells the manager that started this process. If none wants to know, it does nothing.
+// Send notifies the service manager that started this process. If none wants to know, it does
+// nothing.
 func Send(state string) error {
 	socket := os.Getenv("NOTIFY_SOCKET")
 	if socket == "" {

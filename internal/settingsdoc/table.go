@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// Columns says whether tables state if a reload applies a setting.
+// Columns reports whether tables state if a reload applies a setting.
 type Columns bool
 
 // The choices of Columns.

@@ -1,5 +1,5 @@
-// Package textfile reads text files as people's programs save them: with a byte-order mark, in UTF-16, with the line ends of any
-// system.
+// Package textfile reads text files as people's programs save them: with a byte-order mark, in
+// UTF-16, with the line ends of any system.
 package textfile
 
 import (
@@ -15,15 +15,15 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// EncodingError says where a text cannot be read as one.
+// EncodingError reports the position at which a file is not valid text.
 type EncodingError struct{ Line int }
 
 func (e *EncodingError) Error() string {
 	return fmt.Sprintf("line %d is not text in UTF-8 or UTF-16: save the file as UTF-8", e.Line)
 }
 
-// Reader returns the text of r in UTF-8, without a byte-order mark and with lines that end in \n. Reading a text in another
-// encoding fails with an *EncodingError.
+// Reader returns the text of r in UTF-8, without a byte-order mark and with lines that end in \n.
+// Reading a text in another encoding fails with an *EncodingError.
 func Reader(r io.Reader) io.Reader {
 	buffered := bufio.NewReader(r)
 	return transform.NewReader(buffered, transform.Chain(unicode.BOMOverride(guess(buffered)), &plainText{line: 1}))
@@ -48,7 +48,8 @@ func ReadFile(path string) (string, error) {
 	return text, nil
 }
 
-// guess returns the decoder of a text without a byte-order mark. Where every other octet is 0, it is UTF-16.
+// guess returns the decoder of a text without a byte-order mark. Where every other byte is 0, it is
+// UTF-16.
 func guess(r *bufio.Reader) transform.Transformer {
 	start, _ := r.Peek(4) // a failure shows when it is read
 	switch {
@@ -64,7 +65,7 @@ func guess(r *bufio.Reader) transform.Transformer {
 // plainText lets UTF-8 through with the line ends made one.
 type plainText struct {
 	line  int
-	endCR bool // the octet before was a carriage return, written as a line end
+	endCR bool // the byte before was a carriage return, written as a line end
 }
 
 // Reset begins a new text.

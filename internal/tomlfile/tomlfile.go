@@ -12,7 +12,8 @@ import (
 	"cadastre/internal/textfile"
 )
 
-// Decode decodes a document in which every key must be known. Its errors have the name of the document, the line and the key.
+// Decode decodes a document in which every key must be known. Its errors have the name of the
+// document, the line and the key.
 func Decode(from io.Reader, name string, into any) error {
 	err := toml.NewDecoder(textfile.Reader(from)).DisallowUnknownFields().EnableUnmarshalerInterface().Decode(into)
 	if strict, ok := errors.AsType[*toml.StrictMissingError](err); ok && len(strict.Errors) > 0 {
@@ -40,7 +41,7 @@ func Decode(from io.Reader, name string, into any) error {
 	return nil
 }
 
-// valueName is what TOML calls what a Go type holds.
+// valueName returns the TOML name for the values of a Go type.
 func valueName(goType string) string {
 	isList := strings.HasPrefix(goType, "[]")
 	switch isTable := strings.ContainsAny(goType, ".{"); {

@@ -1,4 +1,5 @@
-// Package webstyle has what the program's web pages share: colours, and the Latin part of IBM Plex with its licence.
+// Package webstyle has what the program's web pages share: colours, and the Latin part of IBM Plex
+// with its licence.
 package webstyle
 
 import "embed"

@@ -24,8 +24,8 @@ func (c *checker) indexes() {
 	})
 }
 
-// isLeftByEarlierLevels reports whether the repair deals with a wrong index row: a host under a former
-// parent, or the due time of a transfer that waited for staff.
+// isLeftByEarlierLevels reports whether the repair deals with a wrong index row: a host under a
+// former parent, or the due time of a transfer that waited for staff.
 func (c *checker) isLeftByEarlierLevels(m store.IndexMismatch) bool {
 	name := registry.DomainName(m.Key)
 	switch m.Index {

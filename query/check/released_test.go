@@ -13,9 +13,9 @@ import (
 	"cadastre/test/keptlog"
 )
 
-// TestStoryStatesOfReleases replays the histories that the released programs wrote. Whatever is wrong at
-// their end is repairable, and nothing is after the feature level was raised. The histories publish
-// made-up records, so zones are left out.
+// TestStoryStatesOfReleases replays the histories that the released programs wrote. Whatever is
+// wrong at their end is repairable, and nothing is after the feature level was raised. The
+// histories publish made-up records, so zones are left out.
 func TestStoryStatesOfReleases(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join("..", "..", "testdata", "upgrade", "*", keptlog.Pattern))
 	if err != nil || len(files) == 0 {

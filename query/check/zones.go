@@ -115,8 +115,8 @@ func (z *zoneCheck) compare(tld *registry.TLD, owner registry.DomainName, publis
 	}
 }
 
-// outdated reports wrong records. The repair publishes all hosts again, and the names whose redirect
-// has a malformed DS record.
+// outdated reports wrong records. The repair publishes all hosts again, and the names whose
+// redirect has a malformed DS record.
 func (z *zoneCheck) outdated(object string, owner registry.DomainName, message string) {
 	isMalformed := func(ds registry.DelegationSigner) bool { return !ds.IsWellFormed() }
 	d, found := z.tx.Domain(owner)

@@ -12,10 +12,12 @@ import (
 	"cadastre/store"
 )
 
-// lookUpChanges is how many changes of a scan take as long as one whose version is looked up.
+// lookUpChanges is the number of scanned changes that take as long as one whose version is looked
+// up.
 const lookUpChanges = 9
 
-// Place is where a change stands among those of a query: in which entry of the log, and as which of that one's, from the last.
+// Place is the position of a change in a query's results: its log entry, and its index within that
+// entry, from the last.
 type Place struct {
 	Index uint64
 	Count int
@@ -37,7 +39,7 @@ type Query struct {
 	MaxRead int
 }
 
-// Stop is how far a walk came that has read as much as it may.
+// Stop is the position at which a walk reached its read limit.
 type Stop struct {
 	Place
 	At time.Time
@@ -77,7 +79,8 @@ func (q *Query) asksFor(c *store.Change) bool {
 		(q.Node == "" || q.Node == c.Node)
 }
 
-// candidates are the changes of the objects that ever had the name or, without one, all in the span of time.
+// candidates are the changes of the objects that ever had the name or, without one, all in the span
+// of time.
 func (q *Query) candidates(tx *store.ReadTx) iter.Seq[*store.Change] {
 	since, before := uint64(0), uint64(math.MaxUint64)
 	if q.After.Index != 0 {

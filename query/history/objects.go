@@ -16,7 +16,8 @@ type Object struct {
 }
 
 // Objects returns all that the name stands for or stood for: domains, hosts, contacts and
-// organisations of the name, the TLD or registrar, applications for it, the case, or the object of that ROID.
+// organisations of the name, the TLD or registrar, applications for it, the case, or the object of
+// that ROID.
 func Objects(tx *store.ReadTx, name string) []Object {
 	var objects []Object
 	add := func(hostName registry.DomainName, roids ...registry.ROID) {
@@ -61,7 +62,8 @@ func Objects(tx *store.ReadTx, name string) []Object {
 // maxObjects bounds the objects whose history is sent at once because of applications.
 const maxObjects = 1000
 
-// Present returns what a domain, host, contact or organisation is like now, with its name or id as it is written.
+// Present returns what a domain, host, contact or organisation is like now, with its name or id as
+// it is written.
 func Present(tx *store.ReadTx, kind registry.ObjectKind, key string) (name string, roid registry.ROID, f Facts, err error) {
 	switch kind {
 	case registry.KindDomain:

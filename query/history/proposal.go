@@ -13,8 +13,8 @@ import (
 	"cadastre/registry"
 )
 
-// Proposed returns what somebody proposed: the name of the command or call, and what it says without secrets. That is nil where
-// this program does not know it.
+// Proposed returns what somebody proposed: the name of the command or call, and what it says
+// without secrets. That is nil where this program does not know it.
 func Proposed(p *registry.Proposal) (verb string, says proto.Message) {
 	verb, message := proposedMessage(p)
 	if message == nil {
@@ -26,8 +26,8 @@ func Proposed(p *registry.Proposal) (verb string, says proto.Message) {
 	return verb, message.Interface()
 }
 
-// ProposedSecrets returns the names of the fields that Proposed leaves out because they set a secret.
-// Whoever decides has to see that one is set.
+// ProposedSecrets returns the names of the fields that Proposed leaves out because they set a
+// secret. Whoever decides has to see that one is set.
 func ProposedSecrets(p *registry.Proposal) (names []string) {
 	if _, message := proposedMessage(p); message != nil {
 		for _, field := range secretFields(message) {

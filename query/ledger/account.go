@@ -35,7 +35,7 @@ func (a *Account) ClosingMinor(day time.Time) int64 {
 	return a.BalanceMinor
 }
 
-// PaceMinor returns what is spent a day, of a younger account since its first entry.
+// PaceMinor returns the average spending per day; for a younger account, since its first entry.
 func (a *Account) PaceMinor(now time.Time) int64 {
 	if len(a.Days) == 0 {
 		return 0
@@ -65,8 +65,8 @@ func (a *Account) After(tx *store.ReadTx, number uint64, fn func(*report.Entry) 
 	})
 }
 
-// Before calls fn for the entries before the row of the number, newest first, until it returns false. With a kind other than 0 it leaves out
-// the stretches that have none of it.
+// Before calls fn for the entries before the row of the number, newest first, until it returns
+// false. With a kind other than 0 it leaves out the stretches that have none of it.
 func (a *Account) Before(tx *store.ReadTx, number uint64, kind store.LedgerKind, fn func(*report.Entry) bool) {
 	for i, goOn := a.markAfter(number), true; i >= 0 && goOn; i-- {
 		from, end := mark{a.Last, a.BalanceMinor, a.kinds}, uint64(0)

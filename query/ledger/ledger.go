@@ -1,5 +1,6 @@
-// Package ledger adds up the ledger in a node's memory, so that a page about an account reads a bounded number of rows however many there are.
-// The ledger only grows, so each row is read once after a start. Nothing here is state: every node comes to the same sums by itself.
+// Package ledger adds up the ledger in a node's memory, so that a page about an account reads a
+// bounded number of rows however many there are. The ledger only grows, so each row is read once
+// after a start. Nothing here is state: every node comes to the same sums by itself.
 package ledger
 
 import (
@@ -13,9 +14,10 @@ import (
 )
 
 const (
-	// rowsPerMark is how many rows are read at most to learn the balance at any row; a million rows keep 96 KB of marks.
+	// rowsPerMark is the largest number of rows read to find the balance at any row; a million rows
+	// keep 96 KB of marks.
 	rowsPerMark = 256
-	// KeptDays is how many of an account's latest days with entries are known.
+	// KeptDays is the number of an account's latest days with entries that are kept.
 	KeptDays = 92
 )
 
@@ -62,7 +64,7 @@ type Account struct {
 	kinds        uint64 // since the last mark
 }
 
-// Books are the accounts of all registrars. The zero value has read nothing.
+// Books holds the accounts of all registrars. The zero value has read nothing.
 type Books struct {
 	mu       sync.Mutex // guards what follows
 	last     uint64
@@ -76,7 +78,7 @@ type transfer struct {
 	losing registry.RegistrarID
 }
 
-// ReadOn reads up to so many new rows, and says whether those were all.
+// ReadOn reads up to so many new rows, and reports whether those were all.
 func (b *Books) ReadOn(tx *store.ReadTx, most int) (isComplete bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -114,8 +116,9 @@ func (b *Books) followTransfer(tx *store.ReadTx, row *store.LedgerRow) {
 	}
 }
 
-// AskedOf returns the names that other registrars ask of this one, in no order. It is a hint for pages that cannot scan: the ledger does not
-// show a request that came with an import, or that has followed its domain in the move of a registrar.
+// AskedOf returns the names whose transfer other registrars have requested from this one, in no
+// order. It is a hint for pages that cannot scan: the ledger does not show a request that came with
+// an import, or that has followed its domain in the move of a registrar.
 func (b *Books) AskedOf(id registry.RegistrarID) (names []registry.DomainName) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -127,7 +130,8 @@ func (b *Books) AskedOf(id registry.RegistrarID) (names []registry.DomainName) {
 	return names
 }
 
-// Account returns a copy of the registrar's account, for views of the state that are opened afterwards.
+// Account returns a copy of the registrar's account, for views of the state that are opened
+// afterwards.
 func (b *Books) Account(r *registry.Registrar) *Account {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -16,7 +16,8 @@ var ledgerRows = flag.Int("rows", 20_000, "rows of the ledger in the benchmark")
 
 func start() time.Time { return time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC) }
 
-// fillLedger has rows a step apart, seven to an entry: the odd ones take 1.00 from the registrar a, the even ones from b.
+// fillLedger has rows a step apart, seven to an entry: the odd ones take 1.00 from the registrar a,
+// the even ones from b.
 func fillLedger(t testing.TB, rows int, step time.Duration) *store.Store {
 	st, err := store.Open(t.TempDir())
 	if err != nil {

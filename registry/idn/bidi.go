@@ -2,8 +2,8 @@ package idn
 
 import "cadastre/registry/idn/unicode15"
 
-// isRightToLeft says whether the label makes a name one to which the Bidi rule applies
-// (RFC 5893 section 1.4).
+// isRightToLeft reports whether the label makes a name one to which the Bidi rule applies (RFC 5893
+// section 1.4).
 func isRightToLeft(u string) bool {
 	for _, r := range u {
 		switch unicode15.Of(r).Bidi {
@@ -14,8 +14,9 @@ func isRightToLeft(u string) bool {
 	return false
 }
 
-// keepsBidiRule says whether the label is one that can be read in one way only (RFC 5893 section 2). Its first
-// character says in which direction it reads; that decides what it may hold and how it may end.
+// keepsBidiRule reports whether the label is one that can be read in one way only (RFC 5893 section
+// 2). Its first character says in which direction it reads; that decides what it may hold and how
+// it may end.
 func keepsBidiRule(label string) bool {
 	rightToLeft, isEnd, seenEN, seenAN := false, false, false, false
 	for i, r := range label {

@@ -10,9 +10,10 @@ import (
 	"testing"
 )
 
-// TestBuiltinTablesStay: names are registered under the tables of the releases, and nodes of different releases judge
-// by them side by side. So none changes, and a new one is not to be had below the feature level that it comes with:
-// older nodes would refuse a policy that newer ones take.
+// TestBuiltinTablesStay: names are registered under the tables of the releases, and nodes of
+// different releases judge by them side by side. So none changes, and a new one is not to be had
+// below the feature level that it comes with: older nodes would refuse a policy that newer ones
+// take.
 func TestBuiltinTablesStay(t *testing.T) {
 	list, err := os.Open("testdata/builtin.sha256")
 	if err != nil {

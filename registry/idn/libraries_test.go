@@ -34,8 +34,8 @@ func randomLabel(random *rand.Rand) string {
 	return norm.NFC.String(string(out))
 }
 
-// TestAgainstLibraries: what the tables of Unicode 15 say of joiners, directions and Punycode is what the libraries
-// of that version say.
+// TestAgainstLibraries: what the tables of Unicode 15 say of joiners, directions and Punycode is
+// what the libraries of that version say.
 func TestAgainstLibraries(t *testing.T) {
 	if unicode.Version != "15.0.0" || idna.UnicodeVersion != "15.0.0" {
 		t.Skipf("SKIPPED: this toolchain has Unicode %s; labels are judged by 15.0.0 and compared with one that has it", unicode.Version)
@@ -91,7 +91,8 @@ func checkEncoding(t *testing.T, u string) {
 	}
 }
 
-// TestPunycodeAtRandom: what is no Punycode for the library is none here, and what is one ends alike.
+// TestPunycodeAtRandom: what is no Punycode for the library is none here, and what is one ends
+// alike.
 func TestPunycodeAtRandom(t *testing.T) {
 	random := rand.New(rand.NewPCG(3492, 0))
 	const letters = "abcdefghijklmnopqrstuvwxyz0123456789-abcdeABZ"

@@ -63,7 +63,8 @@ func decodePunycode(encoded string) (label string, valid bool) {
 	return string(out), true
 }
 
-// decodeDelta reads a number of variable length and returns how many digits it has, 0 if it is none.
+// decodeDelta reads a number of variable length and returns how many digits it has, 0 if it is
+// none.
 func decodeDelta(digits string, bias int) (delta, used int) {
 	const maxDelta = (utf8.MaxRune + 1) * (maxLabelOctets + 1) // beyond it lies no code point
 	weight := 1

@@ -13,8 +13,8 @@ func (p *Prices) Agreed(now time.Time) registry.AgreedPrices {
 	return registry.AgreedPrices{RenewMinor: p.renew, RestoreMinor: p.restore, At: now}
 }
 
-// agreedPrices are those of a premium name that was registered with them: a change for its class that was announced since
-// holds from its date on.
+// agreedPrices returns the prices of a premium name that was registered with them. A change for its
+// class that was announced since applies from its date on.
 func agreedPrices(tld *registry.TLD, d *registry.Domain, at time.Time) Prices {
 	p := Prices{Class: d.PriceClass, create: d.Agreed.RenewMinor, renew: d.Agreed.RenewMinor, transfer: d.Agreed.RenewMinor, restore: d.Agreed.RestoreMinor}
 	if c := priceChange(tld, d.PriceClass, at); c != nil && c.From.After(d.Agreed.At) {
@@ -23,8 +23,8 @@ func agreedPrices(tld *registry.TLD, d *registry.Domain, at time.Time) Prices {
 	return p
 }
 
-// CheckPricesHold refuses prices of a new policy that would have no effect, because a change of prices holds in their place.
-// Those that are as before are left alone.
+// CheckPricesHold refuses prices of a new policy that would have no effect, because a change of
+// prices holds in their place. Those that are as before are left alone.
 func CheckPricesHold(old, next *registry.TLD, now time.Time) error {
 	o, n := &old.Policy, &next.Policy
 	isSame := o.CreatePriceMinor == n.CreatePriceMinor && o.RenewPriceMinor == n.RenewPriceMinor && o.TransferPriceMinor == n.TransferPriceMinor && o.RestorePriceMinor == n.RestorePriceMinor
@@ -51,7 +51,8 @@ func CheckPricesHold(old, next *registry.TLD, now time.Time) error {
 	return nil
 }
 
-// checkChangeHolds refuses a new change of prices that another one, dated later, has replaced already.
+// checkChangeHolds refuses a new change of prices that another one, dated later, has replaced
+// already.
 func checkChangeHolds(old, next *registry.TLD, c *registry.PriceChange, now time.Time) error {
 	holds := priceChange(next, c.Class, now)
 	if holds == nil || !c.From.Before(holds.From) || slices.ContainsFunc(old.Policy.PriceChanges, func(known registry.PriceChange) bool {
@@ -64,8 +65,8 @@ func checkChangeHolds(old, next *registry.TLD, c *registry.PriceChange, now time
 		Reason: fmt.Sprintf("the change of prices from %s holds already, so that an earlier one would have no effect; give it a date to come", holds.From.Format(time.RFC3339))}
 }
 
-// CheckPremiumHolds refuses prices of a premium name that would have no effect, because a change of prices for its class holds
-// in their place.
+// CheckPremiumHolds refuses prices of a premium name that would have no effect, because a change of
+// prices for its class holds in their place.
 func CheckPremiumHolds(tld *registry.TLD, p *registry.PremiumName, now time.Time) error {
 	c := priceChange(tld, p.Class, now)
 	if c == nil || c.CreatePriceMinor == p.CreatePriceMinor && c.RenewPriceMinor == p.RenewPriceMinor && c.RestorePriceMinor == p.RestorePriceMinor {

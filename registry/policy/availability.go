@@ -7,7 +7,7 @@ import (
 	"cadastre/registry"
 )
 
-// Names is what decides whether a name is free; *store.ReadTx is one.
+// Names is the state that decides whether a name is free; *store.ReadTx implements it.
 type Names interface {
 	Lists
 	Domain(name registry.DomainName) (*registry.Domain, bool)
@@ -15,9 +15,9 @@ type Names interface {
 	TLDs() []*registry.TLD
 	// RegisteredVariants returns up to limit other names with the same key.
 	RegisteredVariants(tld, name registry.DomainName, common string, limit int) []registry.DomainName
-	// IsAppliedFor says whether an application for a name of the key is not decided.
+	// IsAppliedFor reports whether an application for a name of the key is not decided.
 	IsAppliedFor(tld registry.DomainName, common string) bool
-	// IsInCase says whether an open case is about the name.
+	// IsInCase reports whether an open case is about the name.
 	IsInCase(name registry.DomainName) bool
 	// FeatureLevel returns the level by whose rules it is decided.
 	FeatureLevel() uint32
@@ -27,21 +27,22 @@ type Names interface {
 type Wish struct {
 	TLD  *registry.TLD
 	Name registry.DomainName
-	// Registrar is who wants it, "" for nobody in particular.
+	// Registrar is the requesting registrar; "" for none in particular.
 	Registrar registry.RegistrarID
 	// PeriodYears is for how long, 0 for the minimum of the TLD.
 	PeriodYears uint32
-	// IDNTable and UName are what the registrar says of an internationalised name, "" for nothing. OnlyAsks says
-	// that it may leave out the table where one is required.
+	// IDNTable and UName are the registrar's data for an internationalised name, or "". OnlyAsks
+	// says that it may leave out the table where one is required.
 	IDNTable, UName string
 	OnlyAsks        bool
-	// OpensReserved says that a token, or an operator, opens reserved labels to it.
+	// OpensReserved is set if a token, or an operator, opens reserved labels to it.
 	OpensReserved bool
-	// IsApplication says that it is applied for, or that such an application is allocated: others may have applied too.
+	// IsApplication is set if the name is applied for, or such an application is allocated: others
+	// may have applied too.
 	IsApplication bool
 }
 
-// Obstacle says why a name cannot be had.
+// Obstacle is the reason why a domain name cannot be registered.
 type Obstacle uint8
 
 // The obstacles, in the order in which they are looked for.
@@ -58,7 +59,7 @@ const (
 	ObstacleApplication
 )
 
-// unavailable is a refusal that says which obstacle it is for.
+// unavailable is a refusal that carries its UnavailableReason.
 type unavailable struct {
 	obstacle Obstacle
 	err      error
@@ -75,8 +76,9 @@ func ObstacleOf(err error) Obstacle {
 	return NoObstacle
 }
 
-// CheckName says whether the name can be had, and what it is registered as. Registrations, applications, allocations, imports
-// and all who only ask come here. When the phases of the TLD's launch give out names is another question.
+// CheckName reports whether the name can be had, and what it is registered as. Registrations,
+// applications, allocations, imports and all who only ask come here. When the phases of the TLD's
+// launch give out names is another question.
 func CheckName(names Names, w *Wish) (registry.IDN, error) {
 	hinder := func(obstacle Obstacle, err error) (registry.IDN, error) {
 		return registry.IDN{}, &unavailable{obstacle: obstacle, err: err}

@@ -18,25 +18,29 @@ const (
 	maxEscrowRecipients = 8
 	// Bounds of what a recipient has: keys with many signatures fit.
 	maxEscrowAddressOctets, maxHostKeyOctets, maxPGPKeyOctets = 400, 8 << 10, 64 << 10
-	// MaxDepositParts bounds the files of a deposit: ten million names fit in parts of one megabyte.
+	// MaxDepositParts bounds the files of a deposit: ten million names fit in parts of one
+	// megabyte.
 	MaxDepositParts = 10_000
-	// MaxResend is what the schema of deposits allows.
+	// MaxResend is the limit of the schema of deposits.
 	MaxResend = 1<<16 - 1
-	// EscrowLease is how long a silent node keeps the deposit that it works on: longer than an election.
+	// EscrowLease is how long a silent node keeps the deposit that it works on: longer than an
+	// election.
 	EscrowLease = 20 * time.Second
-	// The wait after a failed attempt is doubled each time. Agents do not like to be pressed, and a day still has dozens of attempts.
+	// The wait after a failed attempt is doubled each time. Agents do not like to be pressed, and a
+	// day still has dozens of attempts.
 	escrowRetryMin, escrowRetryMax = 5 * time.Second, 30 * time.Minute
 )
 
-// EscrowAddress is where deposits go.
+// EscrowAddress is the destination of deposits.
 type EscrowAddress struct {
-	// User and HostPort are empty for a folder of the node.
+	// User and HostPort are empty for a directory of the node.
 	User, HostPort string
 	// Folder is absolute, or relative to the user's home.
 	Folder string
 }
 
-// ParseEscrowAddress reads the address of a recipient. It does without net/url, whose verdicts change with the version of Go.
+// ParseEscrowAddress reads the address of a recipient. It does without net/url, whose verdicts
+// change with the version of Go.
 func ParseEscrowAddress(to string) (address EscrowAddress, ok bool) {
 	form := regexp.MustCompile(`^(?:file://|sftp://([\w.+@-]+)@([\w.-]+|\[[\w:.]+\])(?::(\d{1,5}))?)(/[^\x00-\x1f\x7f%?#]*)?$`)
 	match := form.FindStringSubmatch(to)
@@ -57,7 +61,8 @@ func ParseEscrowAddress(to string) (address EscrowAddress, ok bool) {
 	return EscrowAddress{User: user, HostPort: host + ":" + port, Folder: folder}, err == nil && number != 0
 }
 
-// checkEscrow checks the recipients but for what is in their keys. Errors repeat no value: a password or private key may have been pasted.
+// checkEscrow checks the recipients but for what is in their keys. Errors repeat no value: a
+// password or private key may have been pasted.
 func checkEscrow(name registry.DomainName, recipients []registry.EscrowRecipient) error {
 	for i := range recipients {
 		r := &recipients[i]
@@ -123,7 +128,8 @@ func RecipientOf(tld *registry.TLD, k registry.DepositKey) (*registry.EscrowReci
 	return nil, false
 }
 
-// IsReported says whether ICANN hears of the deposit. It takes one report a day: that for the first recipient of more than thin deposits.
+// IsReported reports whether ICANN hears of the deposit. It takes one report a day: that for the
+// first recipient of more than thin deposits.
 func IsReported(tld *registry.TLD, k registry.DepositKey) bool {
 	first := slices.IndexFunc(tld.Policy.Escrow, func(r registry.EscrowRecipient) bool { return r.Type != registry.DepositThin })
 	return first >= 0 && tld.Policy.Escrow[first].Key(tld.Name, k.Day).Is(k)

@@ -9,7 +9,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// TestChangesInForce: of each class the latest change that has begun holds, if it says anything new.
+// TestChangesInForce: of each class the latest change that has begun holds, if it says anything
+// new.
 func TestChangesInForce(t *testing.T) {
 	at := func(year int) time.Time { return time.Date(year, 7, 1, 0, 0, 0, 0, time.UTC) }
 	p := &registry.TLDPolicy{CreatePriceMinor: 3, PriceChanges: []registry.PriceChange{

@@ -5,14 +5,14 @@ import (
 	"cadastre/registry/idn"
 )
 
-// rules are the lists and tables of a policy in the form in which names are looked up in them. They are
-// made once for each version of a TLD, so that a command costs the same beside long lists.
+// rules are the lists and tables of a policy in the form in which names are looked up in them. They
+// are made once for each version of a TLD, so that a command costs the same beside long lists.
 type rules struct {
 	reserved map[string]bool
 	premium  map[string]*registry.PremiumName
 	idns     *idn.Set
 	idnErr   error // of the tables
-	// reservedKeys are what variants of the reserved internationalised labels have in common.
+	// reservedKeys holds the variant keys of the reserved internationalised labels.
 	reservedKeys map[string]bool
 }
 

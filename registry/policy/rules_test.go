@@ -9,8 +9,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// TestNamesCostTheSameBesideLongLists: what is looked up of a name allocates no more beside ten thousand labels, many of them
-// in other scripts, than beside one.
+// TestNamesCostTheSameBesideLongLists: what is looked up of a name allocates no more beside ten
+// thousand labels, many of them in other scripts, than beside one.
 func TestNamesCostTheSameBesideLongLists(t *testing.T) {
 	allocations := func(labels int) float64 {
 		p := registry.TLDPolicy{IDNTables: []string{"ru"}}

@@ -23,8 +23,8 @@ func exists(path ...string) bool {
 	return err == nil
 }
 
-// TestTreeOfTheArchitecture checks that the tree in ARCHITECTURE.md has only folders that exist,
-// and every package of the program down to the second level.
+// TestTreeOfTheArchitecture checks that the tree in ARCHITECTURE.md has only directories that
+// exist, and every package of the program down to the second level.
 func TestTreeOfTheArchitecture(t *testing.T) {
 	tree := strings.Split(readPage(t, "ARCHITECTURE.md"), "```")[1]
 	var listed []string

@@ -121,8 +121,9 @@ func TestLinksOfTheManual(t *testing.T) {
 	}
 }
 
-// TestMessagesNameSections: a message of the program or an alert that sends people to the manual names a page that
-// exists and has not moved. If it names a section, as in docs/operators/recovery.md, "Lost quorum", the page has it.
+// TestMessagesNameSections: a message of the program or an alert that sends people to the manual
+// names a page that exists and has not moved. If it names a section, as in
+// docs/operators/recovery.md, "Lost quorum", the page has it.
 func TestMessagesNameSections(t *testing.T) {
 	messages := map[string]string{} // by place
 	for _, s := range sources(t) {

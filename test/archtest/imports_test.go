@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// layers has the top-level folders from the lowest up. A folder imports only from lower layers.
+// layers has the top-level directories from the lowest up. A directory imports only from lower
+// layers.
 var layers = [][]string{
 	{"internal"},
 	{"registry"},

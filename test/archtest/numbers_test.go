@@ -9,8 +9,9 @@ import (
 	"testing"
 )
 
-// TestStoredNumbersAreUsedOnce: two fields of one number are written and read back alike while both are set, and are mixed up when one is
-// not. So it is with the prefixes of tables and the kinds of tasks.
+// TestStoredNumbersAreUsedOnce: two fields of one number are written and read back alike while both
+// are set, and are mixed up when one is not. So it is with the prefixes of tables and the kinds of
+// tasks.
 func TestStoredNumbersAreUsedOnce(t *testing.T) {
 	functions, constants := map[string]*ast.FuncDecl{}, map[string]numbers{"table": {}, "TaskKind": {}}
 	var rows []*ast.BlockStmt
@@ -54,7 +55,7 @@ func listsFields(f *ast.FuncType) bool {
 // numbers says what has each.
 type numbers map[int64]string
 
-// note says whether the expression is a number.
+// note reports whether the expression is a number.
 func (used numbers) note(t *testing.T, e ast.Expr, what string) bool {
 	literal, ok := e.(*ast.BasicLit)
 	if !ok || literal.Kind != token.INT {

@@ -8,8 +8,9 @@ import (
 	"testing"
 )
 
-// TestNoUnicodeOfTheToolchain proves that what every node must decide alike uses the tables of registry/idn/unicode15, not
-// those that come with Go or a library and change with them: two builds of one release would decide differently.
+// TestNoUnicodeOfTheToolchain proves that what every node must decide alike uses the tables of
+// registry/idn/unicode15, not those that come with Go or a library and change with them: two builds
+// of one release would decide differently.
 func TestNoUnicodeOfTheToolchain(t *testing.T) {
 	libraries := []string{"unicode", "golang.org/x/text", "golang.org/x/net/idna"}
 	functions := map[string][]string{

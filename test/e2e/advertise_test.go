@@ -9,8 +9,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestStoryWrongAdvertisedAddress has two nodes tell the others addresses at which nobody is: the cluster goes on with those that it
-// has, and says what is wrong.
+// TestStoryWrongAdvertisedAddress has two nodes tell the others addresses at which nobody is: the
+// cluster goes on with those that it has, and says what is wrong.
 func TestStoryWrongAdvertisedAddress(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))

@@ -11,7 +11,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// operateApprovals has two operators work where some commands take both: one that is a command, one that is more, and one that cannot wait.
+// operateApprovals has two operators work where some commands take both: one that is a command, one
+// that is more, and one that cannot wait.
 func operateApprovals(t *testing.T, c *devtest.Cluster) {
 	dir := t.TempDir()
 	second := operatorOf(t, c, "second", filepath.Join(dir, "second"), "n1")

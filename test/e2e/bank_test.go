@@ -11,7 +11,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// operateBank runs a TLD as a bank does: each name waits for two people, and resolves once both have agreed.
+// operateBank runs a TLD as a bank does: each name waits for two people, and resolves once both
+// have agreed.
 func operateBank(t *testing.T, c *devtest.Cluster) {
 	policy := c.MustCLI("tld", "show", "example")
 	strict := strings.NewReplacer("needed_for = []", "needed_for = ['create']", "people = 1", "people = 2").Replace(policy)
@@ -54,7 +55,8 @@ func proposalAbout(t *testing.T, c *devtest.Cluster, name string) string {
 	return ""
 }
 
-// operateTheft has somebody with a registrar's stolen credential point all its names elsewhere: none that is locked follows, and ten others at most.
+// operateTheft has somebody with a registrar's stolen credential point all its names elsewhere:
+// none that is locked follows, and ten others at most.
 func operateTheft(t *testing.T, c *devtest.Cluster) {
 	for _, host := range []string{"ns.honest.invalid", "ns.thief.invalid"} {
 		c.MustCLI("epp", "-r", "registrar-b", "create", "host", host)

@@ -12,8 +12,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// operateCases suspends a name as a URS provider asks for it, and takes that back. A complaint under the UDRP comes in between. The registrar and a
-// resolver see it.
+// operateCases suspends a name as a URS provider asks for it, and takes that back. A complaint
+// under the UDRP comes in between. The registrar and a resolver see it.
 func operateCases(t *testing.T, c *devtest.Cluster) {
 	do := func(command, wanted string) {
 		t.Helper()

@@ -15,7 +15,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestStoryClonedNode runs a copy of a node, as a copied virtual machine would be, beside the original.
+// TestStoryClonedNode runs a copy of a node, as a copied virtual machine would be, beside the
+// original.
 func TestStoryClonedNode(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))

@@ -17,8 +17,9 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestStoryCourtOrder takes five thousand names out of the zone for a court, points them to a sinkhole, and gives them back, while all
-// nodes are killed again and again. Each step ends for all names, and at the end all is as it was.
+// TestStoryCourtOrder takes five thousand names out of the zone for a court, points them to a
+// sinkhole, and gives them back, while all nodes are killed again and again. Each step ends for all
+// names, and at the end all is as it was.
 func TestStoryCourtOrder(t *testing.T) {
 	t.Parallel()
 	const names = 5000
@@ -55,8 +56,8 @@ func TestStoryCourtOrder(t *testing.T) {
 	}
 }
 
-// requireServers waits until all names of the case point to a server that begins so, "" for names that are not in the zone: on each third name by a
-// question to the node, on all by what staff see.
+// requireServers waits until all names of the case point to a server that begins so, "" for names
+// that are not in the zone: on each third name by a question to the node, on all by what staff see.
 func requireServers(t *testing.T, c *devtest.Cluster, node string, names int, server string) {
 	t.Helper()
 	client := &dns.Client{Timeout: clientTimeout}

@@ -8,7 +8,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// operateDecisions carries out what a panel or a court decided, and moves a registrar. Registrars see it over EPP, and its reason in their messages.
+// operateDecisions carries out what a panel or a court decided, and moves a registrar. Registrars
+// see it over EPP, and its reason in their messages.
 func operateDecisions(t *testing.T, c *devtest.Cluster) {
 	epp := func(registrar, command string) string {
 		t.Helper()

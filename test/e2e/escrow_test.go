@@ -19,7 +19,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// depositsOfTwoNodes has both nodes write the deposit of a midnight, changes the registry in between, and checks what they wrote.
+// depositsOfTwoNodes has both nodes write the deposit of a midnight, changes the registry in
+// between, and checks what they wrote.
 func depositsOfTwoNodes(t *testing.T, c *devtest.Cluster) {
 	for i, id := range []string{"registrar-a", "registrar-b"} {
 		c.MustCLI("registrar", "set", id, "--iana-id", []string{"8", "9"}[i])
@@ -91,7 +92,7 @@ func publicHalf(t *testing.T, file string) string {
 	return text.String()
 }
 
-// newPGPKey makes a key and returns the file of its private half.
+// newPGPKey makes a key and returns the file of its private key.
 func newPGPKey(t *testing.T) string {
 	t.Helper()
 	entity, err := openpgp.NewEntity("agent", "", "agent@example.com", &packet.Config{Algorithm: packet.PubKeyAlgoEdDSA})

@@ -10,7 +10,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestStoryMoveInAndOn: a registry comes as tables, and is rebuilt elsewhere from an encrypted deposit.
+// TestStoryMoveInAndOn: a registry comes as tables, and is rebuilt elsewhere from an encrypted
+// deposit.
 func TestStoryMoveInAndOn(t *testing.T) {
 	start := func() *devtest.Cluster {
 		return devtest.Start(t, program(t), "--nodes", "1", "--clock", "2027-03-01T12:00:00Z")

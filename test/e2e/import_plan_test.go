@@ -12,7 +12,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// movedZone is a master file as people write it, of names that each have something that the registry cannot take over.
+// movedZone is a master file as people write it, of names that each have something that the
+// registry cannot take over.
 const movedZone = `$ORIGIN example.
 $TTL 1h
 @	IN	SOA	a.nic hostmaster.nic ( 2026122001 ; dated

@@ -23,8 +23,9 @@ func firstAnswer(c *devtest.Cluster, what string, ask func() (string, error)) (a
 	return answer
 }
 
-// TestStoryKilledNodeShowsNothingOlder kills all nodes at once. The first that is back has no leader, yet its first zone is no older
-// than the one that it served, and its first answers about registrations are not older either.
+// TestStoryKilledNodeShowsNothingOlder kills all nodes at once. The first that is back has no
+// leader, yet its first zone is no older than the one that it served, and its first answers about
+// registrations are not older either.
 func TestStoryKilledNodeShowsNothingOlder(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))

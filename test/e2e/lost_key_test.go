@@ -14,8 +14,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestStoryLostKeyIsReplaced deletes the only copy of a zone's key while its node is down. The zone stands still, the operator is told
-// the command that replaces the key, and with it all goes on.
+// TestStoryLostKeyIsReplaced deletes the only copy of a zone's key while its node is down. The zone
+// stands still, the operator is told the command that replaces the key, and with it all goes on.
 func TestStoryLostKeyIsReplaced(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1", "--clock", "2030-01-01T00:00:00Z")

@@ -43,7 +43,8 @@ cadastre key retire example $(cadastre key generate example --json | first_tag)
 cadastre key roll example
 `
 
-// TestStoryOperationsWithTwoPeople runs the operators' pages a second time, with roles and every approval rule.
+// TestStoryOperationsWithTwoPeople runs the operators' pages a second time, with roles and every
+// approval rule.
 func TestStoryOperationsWithTwoPeople(t *testing.T) {
 	t.Parallel()
 	pages := operatorPages()

@@ -21,9 +21,9 @@ import (
 	"cadastre/test/devtest"
 )
 
-// The manual's examples are tests. A block marked "sh" is run. A block marked "text output" after it
-// shows lines that the commands must print. A block marked "bash" is only checked for commands and
-// flags that do not exist.
+// The manual's examples are tests. A block marked "sh" is run. A block marked "text output" after
+// it shows lines that the commands must print. A block marked "bash" is only checked for commands
+// and flags that do not exist.
 
 var rewriteManual = flag.Bool("rewrite-manual", false, "replace the output that the manual shows where the program prints something else")
 
@@ -184,8 +184,8 @@ func runOnOwnPorts(t *testing.T, script string) (string, error) {
 }
 
 // showsLinesOf reports whether each shown line was printed, in that order. Spacing does not count,
-// and "…" stands for any text. Words with digits, such as dates, serials and ids, differ from run to
-// run and match any word; amounts of money must be equal.
+// and "…" stands for any text. Words with digits, such as dates, serials and ids, differ from run
+// to run and match any word; amounts of money must be equal.
 func showsLinesOf(shown, printed string) bool {
 	amount := regexp.MustCompile(`^-?\d+\.\d\d[.,;]?$`)
 	lines := strings.Split(printed, "\n")

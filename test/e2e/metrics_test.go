@@ -12,8 +12,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestStoryMetricsOfSecondariesWithOneName: a node whose configuration gives two secondaries one name starts, and exports the
-// metrics of both beside all others.
+// TestStoryMetricsOfSecondariesWithOneName: a node whose configuration gives two secondaries one
+// name starts, and exports the metrics of both beside all others.
 func TestStoryMetricsOfSecondariesWithOneName(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1")

@@ -11,7 +11,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// TestStoryEveryNodeMoves gives all nodes other addresses at once: none is where raft's configuration and the state have it.
+// TestStoryEveryNodeMoves gives all nodes other addresses at once: none is where raft's
+// configuration and the state have it.
 func TestStoryEveryNodeMoves(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))
@@ -80,7 +81,8 @@ func moveAll(t *testing.T, o *offlineCluster, edit func(moved devcluster.Node, c
 	}
 }
 
-// requireNewAddresses waits until the nodes have a leader again and the state has them where they are.
+// requireNewAddresses waits until the nodes have a leader again and the state has them where they
+// are.
 func requireNewAddresses(c *devtest.Cluster, o *offlineCluster) {
 	o.t.Helper()
 	o.waitVoters("n1", 3)

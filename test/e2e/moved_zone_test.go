@@ -27,9 +27,9 @@ moved.example. 3600 IN NS ns2.hoster.invalid.
 ns1.moved.example. 3600 IN A 198.51.100.4
 `
 
-// TestStorySecondariesFollowAMovedZone: three kinds of secondaries hold a zone as it was elsewhere, under a dated serial, which is later
-// than the time in seconds until 2034. The zone moves here, is registered in at random, signed, and has its chain changed; in the
-// end all hold the same.
+// TestStorySecondariesFollowAMovedZone: three kinds of secondaries hold a zone as it was elsewhere,
+// under a dated serial, which is later than the time in seconds until 2034. The zone moves here, is
+// registered in at random, signed, and has its chain changed; in the end all hold the same.
 func TestStorySecondariesFollowAMovedZone(t *testing.T) {
 	t.Parallel()
 	binary := program(t)

@@ -12,7 +12,8 @@ import (
 	"cadastre/cmd/cadastre/rootcmd"
 )
 
-// TestNamedCommands: every command that the manual, an alert or a help text names is there, with its flags.
+// TestNamedCommands: every command that the manual, an alert or a help text names is there, with
+// its flags.
 func TestNamedCommands(t *testing.T) {
 	root := rootcmd.New(&cli.App{})
 	root.InitDefaultCompletionCmd()
@@ -53,7 +54,8 @@ func TestNamedCommands(t *testing.T) {
 	}
 }
 
-// addHelp takes quotes for flags' texts, because cobra takes what stands in backquotes there for the name of the value.
+// addHelp takes quotes for flags' texts, because cobra takes what stands in backquotes there for
+// the name of the value.
 func addHelp(texts map[string]string, command *cobra.Command) {
 	texts["the help of "+command.CommandPath()] = command.Short + "\n" + command.Long + "\n" + command.Flags().FlagUsages()
 	for _, sub := range command.Commands() {

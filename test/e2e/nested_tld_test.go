@@ -67,8 +67,9 @@ stub-zone:
   stub-addr: PRIMARY
 `
 
-// TestStoryTLDBelowAnotherValidates has a validating resolver go from the trust anchor of xx down to names below com.xx, before, during and after
-// a rollover of the key of com.xx, to which nobody lends a hand.
+// TestStoryTLDBelowAnotherValidates has a validating resolver go from the trust anchor of xx down
+// to names below com.xx, before, during and after a rollover of the key of com.xx, to which nobody
+// lends a hand.
 func TestStoryTLDBelowAnotherValidates(t *testing.T) {
 	t.Parallel()
 	requireTool(t, "unbound", "unbound")
@@ -119,7 +120,8 @@ func nestedKeys(t *testing.T, c *devtest.Cluster) map[string]string {
 	return keys
 }
 
-// validatesBelow asks a new resolver, whose clock is the cluster's, for names of com.xx, and how xx delegates it.
+// validatesBelow asks a new resolver, whose clock is the cluster's, for names of com.xx, and how xx
+// delegates it.
 func validatesBelow(t *testing.T, c *devtest.Cluster, now time.Time) error {
 	t.Helper()
 	told := c.CLI("key", "ds", "xx")

@@ -18,7 +18,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// operateLists lists what registrars have registered over EPP, on the command line and as a registrar over RDAP.
+// operateLists lists what registrars have registered over EPP, on the command line and as a
+// registrar over RDAP.
 func operateLists(t *testing.T, c *devtest.Cluster) {
 	epp := func(args ...string) { c.MustCLI(append([]string{"epp"}, args...)...) }
 	epp("-r", "registrar-a", "create", "contact", "=list1", "--name", "Ann Lister", "--city", "Bern", "--cc", "CH", "--email", "ann@host.invalid")
@@ -130,7 +131,8 @@ func operateMany(t *testing.T, c *devtest.Cluster) {
 	commandsAskForLess(t, c)
 }
 
-// commandsAskForLess: names may be in Unicode, the present expiry is looked up, and a missing flag is named.
+// commandsAskForLess: names may be in Unicode, the present expiry is looked up, and a missing flag
+// is named.
 func commandsAskForLess(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("epp", "check", "domain", "bücher.example"); !strings.Contains(out, "xn--bcher-kva.example") {
 		t.Errorf("a check in Unicode: %s", out)

@@ -22,8 +22,9 @@ import (
 	"cadastre/internal/pause"
 )
 
-// What `make package-test` gives this test: a clean Debian, as a tar file, and in it the package or what `make install` installed.
-// Both run in a network namespace that has the loopback interface alone.
+// What `make package-test` gives this test: a clean Debian, as a tar file, and in it the package or
+// what `make install` installed. Both run in a network namespace that has the loopback interface
+// alone.
 const (
 	packageRoot = "CADASTRE_PACKAGE_ROOT"
 	packageFile = "CADASTRE_PACKAGE_FILE"
@@ -33,8 +34,9 @@ const (
 // firstCommandsTimeout bounds the manual's first commands together.
 const firstCommandsTimeout = 2 * time.Minute
 
-// TestPackage types the manual's first commands into a clean Debian that has the package in its folder, and then uses the
-// registry. Nothing there is a service manager, so the test starts the unit as systemd does.
+// TestPackage types the manual's first commands into a clean Debian that has the package in its
+// directory, and then uses the registry. Nothing there is a service manager, so the test starts the
+// unit as systemd does.
 func TestPackage(t *testing.T) {
 	d := newDebian(t, os.Getenv(packageFile), os.Getenv(packageRoot))
 	d.run(t, "mkdir -p /root && cp /package/*.deb /root/")
@@ -60,7 +62,7 @@ func TestInstalled(t *testing.T) {
 	d.stop(t)
 }
 
-// debian is a clean Debian in a folder.
+// debian is a clean Debian in a directory.
 type debian struct {
 	root   string
 	server *exec.Cmd
@@ -154,7 +156,8 @@ func (d *debian) unit(t *testing.T) (text string, settings map[string]string) {
 // capNetBindService is the number of the only capability that the unit has (linux/capability.h).
 const capNetBindService = 10
 
-// startUnit runs what the unit says, as its user, with its capabilities and its credential, until it says that it is ready.
+// startUnit runs what the unit says, as its user, with its capabilities and its credential, until
+// it says that it is ready.
 func (d *debian) startUnit(t *testing.T) {
 	t.Helper()
 	text, unit := d.unit(t)
@@ -270,7 +273,7 @@ func askSigned(t *testing.T, name string, kind uint16) *dns.Msg {
 	return reply
 }
 
-// isSignedBy says whether a signature of the records is of one of the keys.
+// isSignedBy reports whether a signature of the records is of one of the keys.
 func isSignedBy(answer, keys []dns.RR) bool {
 	var records []dns.RR
 	var signature *dns.RRSIG

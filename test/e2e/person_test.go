@@ -9,8 +9,9 @@ import (
 	"cadastre/test/devtest"
 )
 
-// operatePeople has operators with certificates of their own work under roles: each may do what these say, by commands and by the calls beside
-// them, and whoever is limited to a TLD sees no other.
+// operatePeople has operators with certificates of their own work under roles: each may do what
+// these say, by commands and by the calls beside them, and whoever is limited to a TLD sees no
+// other.
 func operatePeople(t *testing.T, c *devtest.Cluster) {
 	c.MustCLI("epp", "-r", "registrar-a", "create", "domain", "people.example")
 	dir := t.TempDir()

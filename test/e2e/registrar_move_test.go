@@ -27,8 +27,9 @@ const (
 
 func movedName(i int) string { return fmt.Sprintf("import-%06d.example", i) }
 
-// TestStoryRegistrarMoves gives ten thousand names of a registrar, some deleted, held, locked or asked for, to another one. Meanwhile that one
-// registers names, the former changes its own, and a node is killed. No name, message or money is lost, and a second start changes nothing.
+// TestStoryRegistrarMoves gives ten thousand names of a registrar, some deleted, held, locked or
+// asked for, to another one. Meanwhile that one registers names, the former changes its own, and a
+// node is killed. No name, message or money is lost, and a second start changes nothing.
 func TestStoryRegistrarMoves(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t))
@@ -90,7 +91,8 @@ func giveStates(t *testing.T, former, receiver *eppclient.Client) {
 	}
 }
 
-// changeUntilMoved has the former registrar change names, the last ones first, until it meets one that is no longer its own.
+// changeUntilMoved has the former registrar change names, the last ones first, until it meets one
+// that is no longer its own.
 func changeUntilMoved(t *testing.T, former *eppclient.Client) {
 	lock := &eppxml.DomainAddRem{Statuses: []eppxml.Status{{Value: "clientDeleteProhibited"}}}
 	for i := movedNames - 1; i > 0; i -= 10 {
@@ -152,7 +154,8 @@ func requireMoved(t *testing.T, c *devtest.Cluster) {
 	}
 }
 
-// requireToldOnce stops the cluster and looks for one message about each name in the queues of both registrars.
+// requireToldOnce stops the cluster and looks for one message about each name in the queues of both
+// registrars.
 func requireToldOnce(t *testing.T, c *devtest.Cluster) {
 	t.Helper()
 	data := c.Node("n1").Data

@@ -10,7 +10,8 @@ import (
 	"cadastre/test/devtest"
 )
 
-// operateRegistrarPeople has two people of a registrar see what is theirs, and nothing else, and lift a registry lock together.
+// operateRegistrarPeople has two people of a registrar see what is theirs, and nothing else, and
+// lift a registry lock together.
 func operateRegistrarPeople(t *testing.T, c *devtest.Cluster) {
 	dir := t.TempDir()
 	login := func(name string) []string {

@@ -19,9 +19,9 @@ import (
 	"cadastre/test/released"
 )
 
-// releasedSession has a command a line, of which the verbs' output for machines is kept. $NAME stands for a value that an
-// earlier line keeps with "=> NAME KEY"; $dir is a temporary folder. "=> waits" marks a command that prints nothing
-// because it waits for a second person.
+// releasedSession has a command a line, of which the verbs' output for machines is kept. $NAME
+// stands for a value that an earlier line keeps with "=> NAME KEY"; $dir is a temporary directory.
+// "=> waits" marks a command that prints nothing because it waits for a second person.
 const releasedSession = `
 epp hello
 epp create host ns1.host.invalid
@@ -237,10 +237,12 @@ func verbOf(args []string) []string {
 	return strings.Fields(found.CommandPath())[1:]
 }
 
-// element matches the path to an element of an EPP answer, whose elements and attributes are those of the protocol.
+// element matches the path to an element of an EPP answer, whose elements and attributes are those
+// of the protocol.
 var element = regexp.MustCompile(`((?:data|extension)\[\])(?:\.children\[\])+|(attributes)\.\w+`)
 
-// jsonPaths lists the keys of a document with their types. The items of a list count as one, and so do all elements of EPP.
+// jsonPaths lists the keys of a document with their types. The items of a list count as one, and so
+// do all elements of EPP.
 func jsonPaths(value any, path string) (lines []string) {
 	switch v := value.(type) {
 	case map[string]any:

@@ -27,7 +27,8 @@ import (
 // releasedDir has the lists of what a release had.
 const releasedDir = "../../testdata/released/"
 
-// TestReleasedCommandLine: every verb and flag of a release is there, a flag with its shorthand and type.
+// TestReleasedCommandLine: every verb and flag of a release is there, a flag with its shorthand and
+// type.
 func TestReleasedCommandLine(t *testing.T) {
 	released.Require(t, releasedDir+"command-line.txt", verbsAndFlags(rootcmd.New(&cli.App{Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard})))
 }
@@ -59,8 +60,9 @@ func verbsAndFlags(cmd *cobra.Command) (lines []string) {
 	return lines
 }
 
-// TestReleasedKeys: every key of a node's configuration and of a TLD's policy is still read, and every key of what verbs
-// print with --json is there, all of the same type. TestReleasedOutput looks at what is printed indeed.
+// TestReleasedKeys: every key of a node's configuration and of a TLD's policy is still read, and
+// every key of what verbs print with --json is there, all of the same type. TestReleasedOutput
+// looks at what is printed indeed.
 func TestReleasedKeys(t *testing.T) {
 	released.Require(t, releasedDir+"node-config.txt", documentKeys(reflect.TypeFor[node.Config](), "toml", ""))
 	released.Require(t, releasedDir+"tld-policy.txt", documentKeys(document.Type(), "toml", ""))

@@ -26,8 +26,9 @@ const (
 	answerAttempt = 5 * time.Second
 )
 
-// repeatedAnswers gives commands to whoever leads, as a node does for its clients, and asks again later with the same request
-// ids: what was done or refused once has the same answer for ever after, whichever program leads then.
+// repeatedAnswers gives commands to whoever leads, as a node does for its clients, and asks again
+// later with the same request ids: what was done or refused once has the same answer for ever
+// after, whichever program leads then.
 type repeatedAnswers struct {
 	o     *offlineCluster
 	peers []clusterpb.PeerClient

@@ -141,7 +141,8 @@ func (k *countingClients) compare(month, node string) {
 	}
 }
 
-// TestStoryReports compares reports with what clients sent to voters and a replica, across restarts and the end of a month.
+// TestStoryReports compares reports with what clients sent to voters and a replica, across restarts
+// and the end of a month.
 func TestStoryReports(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--replicas", "1", "--tld", "example,other", "--clock", "2027-02-20T00:00:00Z")

@@ -71,7 +71,8 @@ func zoneSerial(t *testing.T, operate operateFunc) uint32 {
 	return zones[0].Serial
 }
 
-// awaitSerialJump waits for a serial beyond what a leader could have published in a day, at 20 a second.
+// awaitSerialJump waits for a serial beyond what a leader could have published in a day, at 20 a
+// second.
 func awaitSerialJump(t *testing.T, operate operateFunc, before uint32) {
 	t.Helper()
 	await.True(t, 30*time.Second, "the serial jumps", func() bool { return int32(zoneSerial(t, operate)-before) >= 20*86400 })

@@ -44,8 +44,8 @@ zone "example" {
 };
 `
 
-// TestStorySecondariesFollowARestoredZone loses a cluster with names that a backup does not have. Secondaries of three kinds, which have
-// copied these names, come to the restored zone.
+// TestStorySecondariesFollowARestoredZone loses a cluster with names that a backup does not have.
+// Secondaries of three kinds, which have copied these names, come to the restored zone.
 func TestStorySecondariesFollowARestoredZone(t *testing.T) {
 	t.Parallel()
 	binary := program(t)

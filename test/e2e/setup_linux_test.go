@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// setupCommand is `cadastre setup` in a network namespace of its own, where the usual ports are free.
+// setupCommand is `cadastre setup` in a network namespace of its own, where the usual ports are
+// free.
 func setupCommand(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
 	command := exec.CommandContext(t.Context(), "unshare", append([]string{
@@ -21,7 +22,8 @@ func setupCommand(t *testing.T, args ...string) *exec.Cmd {
 	return command
 }
 
-// TestSetup kills setup after each of its steps; the next run goes on. What is done is not done again.
+// TestSetup kills setup after each of its steps; the next run goes on. What is done is not done
+// again.
 func TestSetup(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
@@ -65,7 +67,7 @@ func TestSetup(t *testing.T) {
 	}
 }
 
-// treeOf lists the files below a folder with what tells that one was changed.
+// treeOf lists the files below a directory with what tells that one was changed.
 func treeOf(t *testing.T, dir string) string {
 	t.Helper()
 	var list strings.Builder
@@ -81,8 +83,9 @@ func treeOf(t *testing.T, dir string) string {
 	return list.String()
 }
 
-// TestStorySetupThreeNodes types what setup prints, to its last command, on three machines: each has the same folder, but sees its own
-// files there, and an address of the loopback interface. Then the cluster can lose a node, and its third one answers for the TLD.
+// TestStorySetupThreeNodes types what setup prints, to its last command, on three machines: each
+// has the same directory, but sees its own files there, and an address of the loopback interface.
+// Then the cluster can lose a node, and its third one answers for the TLD.
 func TestStorySetupThreeNodes(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("SKIPPED: namespaces need root")

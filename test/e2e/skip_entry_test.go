@@ -37,8 +37,9 @@ func runFaulty() {
 	os.Exit(code)
 }
 
-// TestStorySkippedEntryEndsAnOutage has a majority end at a command, and again at the next start. The verb that the last line
-// names brings the nodes back, equal, also one whose program would apply the entry.
+// TestStorySkippedEntryEndsAnOutage has a majority end at a command, and again at the next start.
+// The verb that the last line names brings the nodes back, equal, also one whose program would
+// apply the entry.
 func TestStorySkippedEntryEndsAnOutage(t *testing.T) {
 	t.Parallel()
 	faulty, err := exec.LookPath(faultyProgram)
@@ -95,8 +96,8 @@ func TestStorySkippedEntryEndsAnOutage(t *testing.T) {
 	}
 }
 
-// awaitHalts waits until as many nodes have ended by themselves at an entry, stops the others, and returns the last line
-// of one that ended.
+// awaitHalts waits until as many nodes have ended by themselves at an entry, stops the others, and
+// returns the last line of one that ended.
 func (o *offlineCluster) awaitHalts(count int) (last string) {
 	o.t.Helper()
 	ended := make(chan string, len(o.servers))

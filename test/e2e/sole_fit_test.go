@@ -32,8 +32,8 @@ func rotateAuthority(t *testing.T, c *devtest.Cluster, dir string) []string {
 	return operator
 }
 
-// TestStoryWhatComesBackFitsTheFiles restores a backup that is older than the node's certificate, and
-// recovers a replica, to which the keys of the lost voter are brought back.
+// TestStoryWhatComesBackFitsTheFiles restores a backup that is older than the node's certificate,
+// and recovers a replica, to which the keys of the lost voter are brought back.
 func TestStoryWhatComesBackFitsTheFiles(t *testing.T) {
 	t.Parallel()
 	c := devtest.Start(t, program(t), "--nodes", "1", "--replicas", "1")

@@ -21,7 +21,8 @@ import (
 // switchTTL is that of all records while a registry moves.
 const switchTTL = 2
 
-// namedConfig is BIND as an authoritative server that talks to nobody but the primaries of its zone.
+// namedConfig is BIND as an authoritative server that talks to nobody but the primaries of its
+// zone.
 const namedConfig = `options {
   directory "DIR"; pid-file none; session-keyfile none; server-id "IDENTITY";
   listen-on port PORT { 127.0.0.1; }; listen-on-v6 { none; };
@@ -95,7 +96,8 @@ type resolverWatch struct {
 	stop                     func()
 }
 
-// watchResolver starts unbound, which trusts the root's key alone and can reach nothing but the servers given.
+// watchResolver starts unbound, which trusts the root's key alone and can reach nothing but the
+// servers given.
 func watchResolver(t *testing.T, anchor string, root *bindServer, servers []*bindServer) *resolverWatch {
 	at := func(b *bindServer) string { return strings.Replace(b.address, ":", "@", 1) }
 	config := strings.NewReplacer("ANCHOR", anchor, "server:\n", "server:\n  do-ip6: no\n  outgoing-interface: 127.0.0.1\n  do-not-query-address: 192.0.2.0/24\n  aggressive-nsec: no\n").Replace(unboundConfig)

@@ -26,7 +26,8 @@ const (
 	switchZone = "@ NS a.nic\na.nic A 192.0.2.1\nsecure NS ns.provider.invalid.\nsecure DS " + switchDS + "\nplain NS ns.plain\nns.plain A 192.0.2.53\n"
 )
 
-// registrySwitch follows docs/migration/runbook.md. BIND is the root, the old registry's primary and both secondaries.
+// registrySwitch follows docs/migration/runbook.md. BIND is the root, the old registry's primary
+// and both secondaries.
 type registrySwitch struct {
 	t           *testing.T
 	c           *devtest.Cluster
@@ -38,7 +39,8 @@ type registrySwitch struct {
 	oldZone     string
 }
 
-// beginSwitch has the old registry serve with keys made by the arguments of dnssec-keygen, and prepares the new one.
+// beginSwitch has the old registry serve with keys made by the arguments of dnssec-keygen, and
+// prepares the new one.
 func beginSwitch(t *testing.T, nodes, ttlBounds string, keys ...string) *registrySwitch {
 	if os.Getenv("CADASTRE_TEST_MIGRATION") == "" {
 		t.Skip("SKIPPED: make test-migration runs it")
@@ -155,7 +157,8 @@ func (s *registrySwitch) move() {
 	s.old.kill()
 }
 
-// requireEitherValid checks each side's signatures with the other's keys: a resolver that tries the next server would hide that they do not fit.
+// requireEitherValid checks each side's signatures with the other's keys: a resolver that tries the
+// next server would hide that they do not fit.
 func (s *registrySwitch) requireEitherValid() {
 	sides := []string{s.old.address, s.c.Node("n1").DNS}
 	for i, side := range sides {

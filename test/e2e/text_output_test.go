@@ -8,8 +8,9 @@ import (
 	"cadastre/test/devtest"
 )
 
-// readingVerbs returns those of the session of TestReleasedOutput whose text for people is kept in testdata/text-output.txt: each line of it
-// is there still. New lines are free; `make keep-released` adds them. Who changes a line on purpose removes the old one from the file.
+// readingVerbs returns those of the session of TestReleasedOutput whose text for people is kept in
+// testdata/text-output.txt: each line of it is there still. New lines are free; `make
+// keep-released` adds them. Who changes a line on purpose removes the old one from the file.
 func readingVerbs() []string {
 	return []string{
 		"domain status", "premium list", "reserved list", "tld tables", "tld list", "tld show", "launch applications", "registrar list",
@@ -17,7 +18,8 @@ func readingVerbs() []string {
 	}
 }
 
-// textOutput runs a command and returns the lines that it prints for people, behind the verb, without what changes.
+// textOutput runs a command and returns the lines that it prints for people, behind the verb,
+// without what changes.
 func textOutput(t *testing.T, binary, cluster, verb string, args []string) (lines []string) {
 	t.Helper()
 	r := devtest.Run(t, binary, withCluster(args, cluster)...)

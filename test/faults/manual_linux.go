@@ -19,8 +19,8 @@ import (
 const manualTimeout = 3 * time.Minute
 
 // StartManual makes the cluster of the operators' manual by the manual's own commands, each node in
-// a network namespace and on a disk of its own. Only the addresses and seal keys differ. The nodes are
-// started again afterwards, as processes of this one.
+// a network namespace and on a disk of its own. Only the addresses and seal keys differ. The nodes
+// are started again afterwards, as processes of this one.
 func StartManual(ctx context.Context, cfg Config, manual string) (_ *Cluster, err error) {
 	cfg.Voters, cfg.Replicas = 3, 0
 	c := &Cluster{cfg: cfg, nodes: make(map[string]*process), cuts: make(map[[2]string]bool)}

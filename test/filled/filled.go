@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Fill sets what the pointer leads to, and everything in it that is exported, to something else than zero, each part to something of its own.
+// Fill sets what the pointer leads to, and everything in it that is exported, to something else
+// than zero, each part to something of its own.
 func Fill(pointer any) {
 	n := 0
 	fill(reflect.ValueOf(pointer).Elem(), &n)
@@ -45,7 +46,7 @@ func fill(v reflect.Value, n *int) {
 		v.SetFloat(float64(*n))
 	default:
 		if v.CanUint() {
-			v.SetUint(uint64(*n%255) + 1) // fits an octet
+			v.SetUint(uint64(*n%255) + 1) // fits a byte
 		} else {
 			v.SetInt(int64(*n))
 		}

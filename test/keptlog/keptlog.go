@@ -14,7 +14,7 @@ import (
 	"path/filepath"
 )
 
-// FileName is that of the log to which tests append.
+// FileName is the name of the log to which tests append.
 const FileName = "log.jsonl.gz"
 
 // Pattern matches the logs in the directory of a release.
@@ -23,7 +23,8 @@ const Pattern = "*.jsonl.gz"
 // fullFileBytes is the size at which Pack begins the next file, so that each stays below 1 MB.
 const fullFileBytes = 700 << 10
 
-// maxLineBytes is above any entry: the leader packs at most 256 KiB into one, in base64 a third more.
+// maxLineBytes is above any entry: the leader packs at most 256 KiB into one, in base64 a third
+// more.
 const maxLineBytes = 1 << 20
 
 // Entry is one entry of a log.
@@ -34,7 +35,7 @@ type Entry struct {
 	Hash []byte `json:"hash"`
 }
 
-// HashBytes is how much of each state hash is kept: random octets do not get smaller by packing.
+// HashBytes is how much of each state hash is kept: random bytes do not get smaller by packing.
 const HashBytes = 8
 
 // History is the log of one state, from its first entry on.
@@ -43,17 +44,18 @@ type History struct {
 	Entries []Entry `json:"-"`
 }
 
-// Folder names the folder into which tests write the logs that they apply; `make upgrade-data` sets it.
+// Folder names the directory into which tests write the logs that they apply; `make upgrade-data`
+// sets it.
 func Folder() string { return os.Getenv("CADASTRE_KEEP_LOG") }
 
-// line is what a line of the file holds: the name of the next history, or an entry.
+// line is one line of the file: the name of the next history, or an entry.
 type line struct {
 	Name string `json:"name,omitempty"`
 	*Entry
 }
 
-// Append adds the history to the log in the folder. Each is a gzip member of its own, written at once,
-// so that tests may append side by side.
+// Append adds the history to the log in the directory. Each is a gzip member of its own, written at
+// once, so that tests may append side by side.
 func (h *History) Append(folder string) error {
 	if len(h.Entries) < 2 { // a state that only raised its level
 		return nil

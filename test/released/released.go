@@ -1,5 +1,5 @@
-// Package released compares the program with lists of what programs, scripts and dashboards may rely on, because a release had it.
-// Tests use it.
+// Package released compares the program with lists of what programs, scripts and dashboards may
+// rely on, because a release had it. Tests use it.
 package released
 
 import (
@@ -9,10 +9,12 @@ import (
 	"testing"
 )
 
-// KeepVariable is set by `make keep-released`, which adds to the lists what the program at that path has.
+// KeepVariable is set by `make keep-released`, which adds to the lists what the program at that
+// path has.
 const KeepVariable = "CADASTRE_KEEP_RELEASED"
 
-// Require compares what the program has with the list in a file. What was released stays; additions are free.
+// Require compares what the program has with the list in a file. What was released stays; additions
+// are free.
 func Require(t *testing.T, path string, present []string) {
 	t.Helper()
 	text, err := os.ReadFile(path)

@@ -11,13 +11,15 @@ import (
 	"cadastre/zone"
 )
 
-// The addresses of a name server are glue while the domain above it is delegated. When that domain leaves the zone, others may
-// still need the server: then its addresses are authoritative, and what was between them and the apex is an empty name.
+// The addresses of a name server are glue while the domain above it is delegated. When that domain
+// leaves the zone, others may still need the server: then its addresses are authoritative, and what
+// was between them and the apex is an empty name.
 
-// belowPage is how many hosts of a domain are read at a time; few domains have more than four.
+// belowPage is the number of a domain's hosts read at a time; few domains have more than four.
 const belowPage = 1000
 
-// belowDomains lists, for each registered domain, the names below it that may have addresses in the zone.
+// belowDomains lists, for each registered domain, the names below it that may have addresses in the
+// zone.
 type belowDomains struct {
 	view  View
 	tld   *registry.TLD
@@ -77,8 +79,8 @@ func (d *belowDomains) list(top registry.DomainName) (names []registry.DomainNam
 	}
 }
 
-// hasChainedBelow says whether the denial chains know of authoritative names below one that has no records. It is quick, since
-// nearly every name that enters the zone is asked about.
+// hasChainedBelow reports whether the denial chains know of authoritative names below one that has
+// no records. It is quick, since nearly every name that enters the zone is asked about.
 func (b *builder) hasChainedBelow(n *node) bool {
 	if b.chains[registry.DenialNSEC3] != nil {
 		if _, found := b.placeOf(n, registry.DenialNSEC3); found {
@@ -103,8 +105,9 @@ func (b *builder) placeOf(n *node, kind registry.Denial) (key []byte, found bool
 	return p.key, p.found
 }
 
-// loadBelow loads what is published below a name that became or ceased to be a cut, and the names between. servers are the
-// name servers that it had: hosts that are deleted together with the domain are known only from there.
+// loadBelow loads what is published below a name that became or ceased to be a cut, and the names
+// between. servers are the name servers that it had: hosts that are deleted together with the
+// domain are known only from there.
 func (b *builder) loadBelow(owner registry.DomainName, servers *set) error {
 	names := b.below.names(owner)
 	if servers != nil {
@@ -132,7 +135,8 @@ func (b *builder) loadBelow(owner registry.DomainName, servers *set) error {
 	return nil
 }
 
-// standsAbove says whether authoritative records lie below a name that has none and is not below a cut.
+// standsAbove reports whether authoritative records lie below a name that has none and is not below
+// a cut.
 func (b *builder) standsAbove(owner registry.DomainName) bool {
 	if b.above == nil {
 		b.above = make(map[registry.DomainName]bool)
@@ -159,7 +163,8 @@ func (b *builder) standsAbove(owner registry.DomainName) bool {
 	return false
 }
 
-// liesBelowPublishedCut says whether a delegation that is published stands between the name and the apex.
+// liesBelowPublishedCut reports whether a delegation that is published stands between the name and
+// the apex.
 func liesBelowPublishedCut(view View, tld, owner registry.DomainName) bool {
 	for _, above := range zone.Ancestors(tld, owner) {
 		if rrs, _ := view.Published(tld, above); store.IsDelegation(rrs) {

@@ -15,7 +15,8 @@ import (
 // caseNamesAtOnce is how many names of a case are read in one go.
 const caseNamesAtOnce = 1000
 
-// LeftOut returns, by TLD, a sentence for each open case with a DS record that is left out of the zone.
+// LeftOut returns, by TLD, a sentence for each open case with a DS record that is left out of the
+// zone.
 func LeftOut(tx *store.ReadTx) map[registry.DomainName][]string {
 	sentences := make(map[registry.DomainName][]string)
 	eachUnreadableRedirect(tx, func(id string, name registry.DomainName, why error) {
@@ -28,7 +29,8 @@ func LeftOut(tx *store.ReadTx) map[registry.DomainName][]string {
 	return sentences
 }
 
-// PublishedUnreadable returns up to limit names at which an earlier release published such a record.
+// PublishedUnreadable returns up to limit names at which an earlier release published such a
+// record.
 func PublishedUnreadable(tx *store.ReadTx, tld registry.DomainName, limit int) (owners []registry.DomainName) {
 	eachUnreadableRedirect(tx, func(_ string, name registry.DomainName, _ error) {
 		if name.Parent() != tld || len(owners) == limit {

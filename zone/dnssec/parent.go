@@ -10,7 +10,8 @@ import (
 	"cadastre/registry"
 )
 
-// PointedTo returns the ids of those keys of a zone that the DS records among the given ones point to, and "" if there are some of others.
+// PointedTo returns the ids of those keys of a zone that the DS records among the given ones point
+// to, and "" if there are some of others.
 func PointedTo(tld *registry.TLD, keys []registry.ZoneKey, rrs []dns.RR) (ids []string) {
 	for _, rr := range rrs {
 		ds, ok := rr.(*dns.DS)
@@ -30,7 +31,7 @@ func PointedTo(tld *registry.TLD, keys []registry.ZoneKey, rrs []dns.RR) (ids []
 	return ids
 }
 
-// isDigestOf says whether a DS record of whatever digest is of the key.
+// isDigestOf reports whether a DS record of whatever digest is of the key.
 func isDigestOf(ds *dns.DS, key *dns.DNSKEY) bool {
 	want := key.ToDS(ds.DigestType)
 	if want == nil {

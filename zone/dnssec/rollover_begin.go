@@ -8,18 +8,20 @@ import (
 	"cadastre/registry/policy"
 )
 
-// Succession is how an active key is to be replaced.
+// Succession describes the replacement of an active key.
 type Succession struct {
 	Old       registry.ZoneKey
 	Algorithm uint8
-	// Takes is the successor if it is known already: it stands by, or is on its way and becomes urgent. nil: one is to be made.
+	// Takes is the successor if it is known already: it stands by, or is on its way and becomes
+	// urgent. nil: one is to be made.
 	Takes *registry.ZoneKey
 	// GivesUp is a successor on its way that makes way for another; nil: there is none.
 	GivesUp *registry.ZoneKey
 }
 
-// BeginRollover says how the keys of a role are to be replaced; role 0 stands for those that sign the zone, in an emergency
-// for those whose private halves are gone, and another algorithm for all. It refuses before anything is made.
+// BeginRollover plans the replacement of the keys of a role. Role 0 means the keys that sign the
+// zone or, in an emergency, those whose private keys are lost; a different algorithm means all
+// keys. It refuses before anything is made.
 func BeginRollover(s *Situation, role registry.KeyRole, algorithm uint8, emergency bool) ([]Succession, error) {
 	p := &planner{Situation: s}
 	old, err := p.toReplace(role, algorithm, emergency)
@@ -59,7 +61,8 @@ func BeginRollover(s *Situation, role registry.KeyRole, algorithm uint8, emergen
 	return out, nil
 }
 
-// gate returns the successor by which resolvers come to the given one: itself, or the KSK of its new algorithm; nil if there is none.
+// gate returns the successor by which resolvers come to the given one: itself, or the KSK of its
+// new algorithm; nil if there is none.
 func (p *planner) gate(k *registry.ZoneKey) *registry.ZoneKey {
 	if k.Role.IsEntryPoint() {
 		return k
@@ -71,8 +74,9 @@ func (p *planner) gate(k *registry.ZoneKey) *registry.ZoneKey {
 
 func isSeen(k *registry.ZoneKey) bool { return k != nil && !k.DSSeenAt.IsZero() }
 
-// isOffered says whether the parent was given a key of the algorithm that is on its way, and may point to it by now. With the old
-// key gone that one is the quickest way, for its signatures are in the zone already.
+// isOffered reports whether the parent was given a key of the algorithm that is on its way, and may
+// point to it by now. With the old key gone that one is the quickest way, for its signatures are in
+// the zone already.
 func (p *planner) isOffered(algorithm uint8) bool {
 	offered := false
 	for i := range p.Keys {

@@ -9,8 +9,9 @@ import (
 	"cadastre/registry"
 )
 
-// TestEmergencyBesideAKeyThatTheParentWasGiven: the old key signs, its successor waits for the parent, and an operator wants
-// another algorithm at once. Whether the parent has followed already decides which key may go.
+// TestEmergencyBesideAKeyThatTheParentWasGiven: the old key signs, its successor waits for the
+// parent, and an operator wants another algorithm at once. Whether the parent has followed already
+// decides which key may go.
 func TestEmergencyBesideAKeyThatTheParentWasGiven(t *testing.T) {
 	now := time.Date(2026, 5, 5, 12, 0, 0, 0, time.UTC)
 	for _, c := range []struct {
@@ -52,8 +53,8 @@ func TestEmergencyBesideAKeyThatTheParentWasGiven(t *testing.T) {
 	}
 }
 
-// TestSuccessorOfAKeyThatTheParentMayNotHaveYet: the zone was signed an hour ago, and caches have it without signatures for a day. A
-// successor is as early as the first key for the parent.
+// TestSuccessorOfAKeyThatTheParentMayNotHaveYet: the zone was signed an hour ago, and caches have
+// it without signatures for a day. A successor is as early as the first key for the parent.
 func TestSuccessorOfAKeyThatTheParentMayNotHaveYet(t *testing.T) {
 	now := time.Date(2026, 8, 1, 12, 0, 0, 0, time.UTC)
 	first := registry.ZoneKey{ID: "first", Tag: 1, Role: registry.KeyCSK, Algorithm: 13, State: registry.KeyActive, StateAt: now.Add(-time.Hour), ObservedAt: now.Add(-time.Hour)}
@@ -73,7 +74,8 @@ func TestSuccessorOfAKeyThatTheParentMayNotHaveYet(t *testing.T) {
 	}
 }
 
-// TestEmergencyForTheZSKOfAKSKThatTheParentWasGiven: the ZSK of a new algorithm cannot go alone while the parent may point to its KSK.
+// TestEmergencyForTheZSKOfAKSKThatTheParentWasGiven: the ZSK of a new algorithm cannot go alone
+// while the parent may point to its KSK.
 func TestEmergencyForTheZSKOfAKSKThatTheParentWasGiven(t *testing.T) {
 	for _, isSeen := range []bool{false, true} {
 		key := func(id string, role registry.KeyRole, algorithm uint8, state registry.KeyState, replaces string) registry.ZoneKey {

@@ -18,8 +18,8 @@ type Event struct {
 // maxEvents bounds a timeline: the longest rollover has some thirty.
 const maxEvents = 200
 
-// Timeline says what would happen to the keys from now on, as if publishing took no time and the parent pointed to a
-// key as soon as it is to. The situation is not changed.
+// Timeline returns the future events of the keys, assuming that publishing takes no time and the
+// parent points to a key as soon as it should. The situation is not changed.
 func Timeline(s *Situation) []Event {
 	sim := *s
 	sim.Keys, sim.Held, sim.Confirmed = slices.Clone(s.Keys), nil, nil
@@ -69,7 +69,7 @@ func wanting(s *Situation) *registry.ZoneKey {
 	return nil
 }
 
-// simulated is what the zone shows once all is published.
+// simulated returns the state of the zone once everything is published.
 func simulated(s *Situation) Shown {
 	shown := Shown{}
 	parts := []string{"simulated"}

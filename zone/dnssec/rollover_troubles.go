@@ -9,7 +9,7 @@ import (
 	"cadastre/registry/policy"
 )
 
-// WayOut says what an operator does who has lost the private half of a key.
+// WayOut returns the advice for an operator who has lost a private key.
 func WayOut(tld *registry.TLD, keys []registry.ZoneKey, k *registry.ZoneKey) string {
 	if k.State == registry.KeyActive {
 		return fmt.Sprintf("cadastre key roll %s --emergency", tld.Name)
@@ -20,10 +20,12 @@ func WayOut(tld *registry.TLD, keys []registry.ZoneKey, k *registry.ZoneKey) str
 	return fmt.Sprintf("cadastre key retire %s %d", tld.Name, k.Tag)
 }
 
-// takeOverTime is how long the voters may take to get the private half of a new key from each other.
+// takeOverTime is how long the voters may take to get the private part of a new key from each
+// other.
 const takeOverTime = time.Minute
 
-// Troubles says what an operator has to do about the keys of a zone, nothing if all is well: each line names the command.
+// Troubles returns the problems with a zone's keys that need an operator; each line names the
+// command.
 func Troubles(s *Situation) (troubles []string) {
 	for i := range s.Keys {
 		k := &s.Keys[i]
@@ -46,7 +48,8 @@ func Troubles(s *Situation) (troubles []string) {
 	return troubles
 }
 
-// CannotSign says what an operator has to do for the zone to be signed at all, "" if it is.
+// CannotSign returns what an operator must do for the zone to be signed at all, or "" if it is
+// signed.
 func CannotSign(s *Situation) string {
 	for i := range s.Keys {
 		if k := &s.Keys[i]; k.State == registry.KeyActive && k.Role.SignsZone() && s.AtHand != nil && !s.AtHand(k.ID) {
@@ -65,8 +68,8 @@ func (s *Situation) isAway(k *registry.ZoneKey) bool {
 	return s.AtHand != nil && !s.AtHand(k.ID) && s.Now.Sub(k.CreatedAt) >= takeOverTime
 }
 
-// followsAway says whether the key is of no use without another of a new algorithm that is out of reach too and that the parent
-// points to: what to do about that one comes first.
+// followsAway reports whether the key is of no use without another of a new algorithm that is out
+// of reach too and that the parent points to: what to do about that one comes first.
 func (s *Situation) followsAway(k *registry.ZoneKey) bool {
 	return slices.ContainsFunc(s.Keys, func(o registry.ZoneKey) bool {
 		return o.ID != k.ID && k.IsSuccessor() && o.IsSuccessor() && o.Algorithm == k.Algorithm && policy.IsNewAlgorithm(s.Keys, k.Algorithm) &&

@@ -9,8 +9,8 @@ import (
 	"cadastre/zone"
 )
 
-// readBelow has those names checked with the publication that stay as they are below one that ceases to be a cut: what was glue
-// is to be signed from then on.
+// readBelow has those names checked with the publication that stay as they are below one that
+// ceases to be a cut: what was glue is to be signed from then on.
 func (c *checker) readBelow(changes []Change) error {
 	if c.req.Keys == nil {
 		return nil
@@ -41,8 +41,8 @@ func (c *checker) readBelow(changes []Change) error {
 	return nil
 }
 
-// checkEmptyNames checks that the names without records above or at those that change have their place in a chain of NSEC3
-// records if authoritative ones lie below them (RFC 5155 section 7.1).
+// checkEmptyNames checks that the names without records above or at those that change have their
+// place in a chain of NSEC3 records if authoritative ones lie below them (RFC 5155 section 7.1).
 func (c *checker) checkEmptyNames() error {
 	if _, kept := c.req.way(registry.DenialNSEC3); !kept {
 		return nil
@@ -73,7 +73,7 @@ func (c *checker) checkEmptyNames() error {
 	return nil
 }
 
-// hasRecords says whether the name has any once the publication is in force.
+// hasRecords reports whether the name has any once the publication is in force.
 func (c *checker) hasRecords(name registry.DomainName) bool {
 	if owner := c.changed[name]; owner != nil {
 		return len(owner.sets) > 0

@@ -104,7 +104,8 @@ func (v *publishedView) Published(_, owner registry.DomainName) ([]byte, bool) {
 	return v.rrs, v.rrs != nil
 }
 
-// TestVerifyRefusesUnreadableRecords looks only at the form: the samples are not signed, so the later checks refuse all.
+// TestVerifyRefusesUnreadableRecords looks only at the form: the samples are not signed, so the
+// later checks refuse all.
 func TestVerifyRefusesUnreadableRecords(t *testing.T) {
 	for _, s := range samples() {
 		rr := s.wire("c.example")
@@ -124,7 +125,8 @@ func TestVerifyRefusesUnreadableRecords(t *testing.T) {
 	}
 }
 
-// zoneFile returns a zone with the sample in the notation of RFC 3597, which servers read as they read a transfer.
+// zoneFile returns a zone with the sample in the notation of RFC 3597, which servers read as they
+// read a transfer.
 func (s *sample) zoneFile() string {
 	soa, owner := "@ 3600 IN SOA ns.other.net. h.other.net. 1 1800 900 604800 900\n", "@"
 	switch s.rrtype {

@@ -6,8 +6,9 @@ import (
 	"cadastre/registry"
 )
 
-// TestParentGoesBackAndForth has the parent point to the old CSK again for some hours, after the new one took over. The old key stays
-// until its DS record has left caches once more: a day and an hour here.
+// TestParentGoesBackAndForth has the parent point to the old CSK again for some hours, after the
+// new one took over. The old key stays until its DS record has left caches once more: a day and an
+// hour here.
 func TestParentGoesBackAndForth(t *testing.T) {
 	w := newTrial(t, registry.LayoutCSK)
 	old := w.zoneKeys(t)[0].ID

@@ -15,7 +15,8 @@ import (
 	"cadastre/zone"
 )
 
-// addHoster registers a domain with two name servers below it, one of them deeper, and one that others use.
+// addHoster registers a domain with two name servers below it, one of them deeper, and one that
+// others use.
 func (n *signingNode) addHoster(t *testing.T, label string) {
 	t.Helper()
 	domain := label + ".example"
@@ -37,9 +38,9 @@ func (n *signingNode) update(t *testing.T, update *fsmpb.DomainUpdate) {
 	n.asRegistrar(t, &fsmpb.Command{Body: &fsmpb.Command_DomainUpdate{DomainUpdate: update}})
 }
 
-// TestHostsBelowADomainThatIsNotDelegated: the addresses of name servers that others use are authoritative while the domain
-// above them is on hold. They are signed, and the empty names above them have their place in the denial chain, whatever comes
-// first: the hold, or signing.
+// TestHostsBelowADomainThatIsNotDelegated: the addresses of name servers that others use are
+// authoritative while the domain above them is on hold. They are signed, and the empty names above
+// them have their place in the denial chain, whatever comes first: the hold, or signing.
 func TestHostsBelowADomainThatIsNotDelegated(t *testing.T) {
 	ways := map[string]registry.SigningPolicy{
 		"nsec3 opt-out": {Denial: registry.DenialNSEC3, OptOut: true}, "nsec3": {Denial: registry.DenialNSEC3}, "nsec": {Denial: registry.DenialNSEC},
@@ -85,8 +86,8 @@ func TestHostsBelowADomainThatIsNotDelegated(t *testing.T) {
 	}
 }
 
-// TestPublishedZonesAreMended: at the raise of the level, a zone that has the address of such a host without a signature, as the
-// first release published it, is put right by itself.
+// TestPublishedZonesAreMended: at the raise of the level, a zone that has the address of such a
+// host without a signature, as the first release published it, is put right by itself.
 func TestPublishedZonesAreMended(t *testing.T) {
 	n := newSigningNode(t, registry.SigningPolicy{Denial: registry.DenialNSEC3, OptOut: true})
 	n.addHoster(t, "one")

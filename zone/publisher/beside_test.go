@@ -8,8 +8,9 @@ import (
 	"cadastre/registry"
 )
 
-// TestDeletionsWhileAChainIsBuilt deletes names as a zone begins to get a chain of NSEC3 records beside that of NSEC records: the
-// neighbours of the names, whose NSEC records change, have no place in the new chain yet.
+// TestDeletionsWhileAChainIsBuilt deletes names as a zone begins to get a chain of NSEC3 records
+// beside that of NSEC records: the neighbours of the names, whose NSEC records change, have no
+// place in the new chain yet.
 func TestDeletionsWhileAChainIsBuilt(t *testing.T) {
 	n := newSigningNode(t, registry.SigningPolicy{Denial: registry.DenialNSEC})
 	for i := range 8 {

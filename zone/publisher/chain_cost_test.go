@@ -9,8 +9,9 @@ import (
 	"cadastre/registry"
 )
 
-// TestChainAndBackCost takes a zone from one denial chain to the other and back, which signs a record for each name like the first
-// signing: it may take twice as much. Allocations measure it, whatever else the machine does.
+// TestChainAndBackCost takes a zone from one denial chain to the other and back, which signs a
+// record for each name like the first signing: it may take twice as much. Allocations measure it,
+// whatever else the machine does.
 func TestChainAndBackCost(t *testing.T) {
 	n := newSigningNode(t, registry.SigningPolicy{})
 	n.asRegistrar(t, &fsmpb.Command{Body: &fsmpb.Command_HostCreate{HostCreate: &fsmpb.HostCreate{Name: "ns.shared.net", Roid: "HSHARED"}}})

@@ -10,8 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// TestValuesInManyRecords: what the policy says of every denial record and every signature reaches all of them soon after a
-// change, not when their signatures are renewed.
+// TestValuesInManyRecords: what the policy says of every denial record and every signature reaches
+// all of them soon after a change, not when their signatures are renewed.
 func TestValuesInManyRecords(t *testing.T) {
 	for name, signing := range map[string]registry.SigningPolicy{
 		"nsec3": {Denial: registry.DenialNSEC3}, "nsec3 opt-out": {Denial: registry.DenialNSEC3, OptOut: true}, "nsec": {Denial: registry.DenialNSEC},

@@ -9,8 +9,9 @@ import (
 	"cadastre/store"
 )
 
-// TestShorterRefreshLeavesNothingDue has signatures renewed a week before their end that were to be renewed a month before. Were they
-// left as they are, the renewals behind them would wait for weeks.
+// TestShorterRefreshLeavesNothingDue has signatures renewed a week before their end that were to be
+// renewed a month before. Were they left as they are, the renewals behind them would wait for
+// weeks.
 func TestShorterRefreshLeavesNothingDue(t *testing.T) {
 	n := newRollingNode(t, registry.SigningPolicy{Denial: registry.DenialNSEC, ValidityDays: 60, RefreshDays: 30})
 	for i := range 5 {

@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// gap is a part of the denial chain without rows but for those at its ends, and the row to which a search in it leads.
+// gap is a part of the denial chain without rows but for those at its ends, and the row to which a
+// search in it leads.
 type gap struct {
 	low, high []byte // high nil: the end of the chain
 	at, row   []byte // nil: there is none

@@ -10,7 +10,8 @@ import (
 	"cadastre/store"
 )
 
-// TestNeighboursAreThoseOfTheState asks for neighbours in the chain at random, again and again, and compares with the state.
+// TestNeighboursAreThoseOfTheState asks for neighbours in the chain at random, again and again, and
+// compares with the state.
 func TestNeighboursAreThoseOfTheState(t *testing.T) {
 	st, err := store.Open(t.TempDir())
 	if err != nil {

@@ -16,8 +16,8 @@ type keyNeed struct {
 	emergency bool
 }
 
-// needed lists the keys that are to be made. Each follows from what the zone has now, so that it does not matter which
-// leader made the others, and when.
+// needed lists the keys that are to be made. Each follows from what the zone has now, so that it
+// does not matter which leader made the others, and when.
 func needed(zone *dnssec.Situation) []keyNeed {
 	needs := firstKeys(zone)
 	if len(needs) == 0 {
@@ -45,12 +45,13 @@ func firstKeys(zone *dnssec.Situation) (needs []keyNeed) {
 	return needs
 }
 
-// isLive says whether the key is in use or on its way there.
+// isLive reports whether the key is in use or on its way there.
 func isLive(k *registry.ZoneKey) bool {
 	return k.State == registry.KeyActive || k.State < registry.KeyActive && k.Rolling
 }
 
-// companions lists the keys that are still to be made for a change of algorithm: that takes a successor of every key.
+// companions lists the keys that are still to be made for a change of algorithm: that takes a
+// successor of every key.
 func companions(keys []registry.ZoneKey) (needs []keyNeed) {
 	for i := range keys {
 		coming := &keys[i]
@@ -68,7 +69,8 @@ func companions(keys []registry.ZoneKey) (needs []keyNeed) {
 	return nil
 }
 
-// agedZSKs lists successors of ZSKs that have served their time. A KSK that waits for the parent does not keep them.
+// agedZSKs lists successors of ZSKs that have served their time. A KSK that waits for the parent
+// does not keep them.
 func agedZSKs(zone *dnssec.Situation) (needs []keyNeed) {
 	days := zone.TLD.Policy.Signing.ZSKLifetimeDays
 	if days == 0 || slices.ContainsFunc(zone.Keys, func(k registry.ZoneKey) bool { return k.Role == registry.KeyZSK && rolls(&k) }) {
@@ -83,7 +85,7 @@ func agedZSKs(zone *dnssec.Situation) (needs []keyNeed) {
 	return needs
 }
 
-// rolls says whether the key is on its way into use or out of it.
+// rolls reports whether the key is on its way into use or out of it.
 func rolls(k *registry.ZoneKey) bool {
 	return k.Rolling && k.State < registry.KeyActive || k.State == registry.KeyRetiring || k.State == registry.KeyWithdrawn
 }

@@ -22,7 +22,7 @@ const (
 	parentFresh = time.Minute
 )
 
-// parentAnswer is what the parent said of a zone last.
+// parentAnswer is the parent's latest answer about a zone.
 type parentAnswer struct {
 	asked, at time.Time // by this node's clock and by the cluster's, which may be set by hand
 	ids       []string  // of the keys that it points to; "" stands for others
@@ -30,12 +30,12 @@ type parentAnswer struct {
 	pending   bool      // it is served here, and its next publication may say something else
 }
 
-// isOlder says whether the parent was asked longer ago, by either clock.
+// isOlder reports whether the parent was asked longer ago, by either clock.
 func (a *parentAnswer) isOlder(span time.Duration, now time.Time) bool {
 	return time.Since(a.asked) >= span || now.Sub(a.at) >= span
 }
 
-// asksParent says whether the parent can be asked.
+// asksParent reports whether the parent can be asked.
 func (k *Keeper) asksParent(zone *dnssec.Situation) bool {
 	return zone.Parent != "" || zone.TLD.Policy.Signing.ParentServer != "" && k.ParentTags != nil
 }
@@ -56,14 +56,14 @@ func (k *Keeper) readParent(tx *store.ReadTx, of *dnssec.Situation) error {
 	return nil
 }
 
-// confirmed says whether the parent said just now that it points to the key.
+// confirmed reports whether the parent said just now that it points to the key.
 func (k *Keeper) confirmed(zone *dnssec.Situation, id string) bool {
 	answer := k.parents[zone.TLD.Name]
 	return answer.known && !answer.isOlder(parentFresh, zone.Now) && slices.Contains(answer.ids, id) && !keepsAlgorithm(zone.Keys, id, answer.ids)
 }
 
-// askParent asks the parent for the DS set when it is time to, has the state note what is news, and says whether the plan
-// may be another now.
+// askParent asks the parent for the DS set when it is time to, has the state note what is news, and
+// reports whether the plan may be another now.
 func (k *Keeper) askParent(ctx context.Context, zone *dnssec.Situation, plan *dnssec.Plan) (news bool, err error) {
 	if !k.asksParent(zone) {
 		return false, nil
@@ -131,15 +131,17 @@ func (k *Keeper) noteParent(ctx context.Context, zone *dnssec.Situation, seen []
 	return noted, nil
 }
 
-// isMissed says whether the parent pointed to the key and ought to still: it does not point to its successor instead.
+// isMissed reports whether the parent pointed to the key and ought to still: it does not point to
+// its successor instead.
 func isMissed(zone *dnssec.Situation, key *registry.ZoneKey, seen []string) bool {
 	return !key.DSSeenAt.IsZero() && !slices.ContainsFunc(zone.Keys, func(k registry.ZoneKey) bool {
 		return k.IsSuccessor() && k.Replaces == key.ID && slices.Contains(seen, k.ID)
 	})
 }
 
-// keepsAlgorithm says whether the parent still points to a key of another algorithm that the one with the id replaces. While
-// it does, the zone must be signed with that algorithm too (RFC 4035 section 2.2).
+// keepsAlgorithm reports whether the parent still points to a key of another algorithm that the one
+// with the id replaces. While it does, the zone must be signed with that algorithm too (RFC 4035
+// section 2.2).
 func keepsAlgorithm(keys []registry.ZoneKey, id string, seen []string) bool {
 	at := slices.IndexFunc(keys, func(k registry.ZoneKey) bool { return k.ID == id })
 	return slices.ContainsFunc(keys, func(old registry.ZoneKey) bool {

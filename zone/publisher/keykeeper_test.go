@@ -29,7 +29,8 @@ func (s *shortTerm) Generate(tld registry.DomainName, role registry.KeyRole, alg
 	return s.Store.Generate(tld, role, algorithm)
 }
 
-// TestKeysThatAreLeftToMake has leaders go between keys that belong together; the next one makes the rest.
+// TestKeysThatAreLeftToMake has leaders go between keys that belong together; the next one makes
+// the rest.
 func TestKeysThatAreLeftToMake(t *testing.T) {
 	w := newTrial(t, registry.LayoutCSK)
 	leave := func() { // which leaves a removed key behind, the oldest of all
@@ -69,7 +70,8 @@ func TestKeysThatAreLeftToMake(t *testing.T) {
 	w.want(t, "KSK13 active, ZSK13 active, KSK15 standby, ZSK15 signing")
 }
 
-// TestHurryIsOver replaces a ZSK in an emergency, and its successor a month later without one: that waits for caches.
+// TestHurryIsOver replaces a ZSK in an emergency, and its successor a month later without one: that
+// waits for caches.
 func TestHurryIsOver(t *testing.T) {
 	w := newTrial(t, registry.LayoutSplit)
 	w.replace(t, registry.KeyZSK, 0, true)
@@ -86,8 +88,8 @@ func TestHurryIsOver(t *testing.T) {
 	w.want(t, "KSK13 active, ZSK13 active")
 }
 
-// TestAlgorithmsOfTheKeySet looks at every DNSKEY set on the way to another algorithm: it is signed with each that is in it
-// (RFC 4035 section 2.2).
+// TestAlgorithmsOfTheKeySet looks at every DNSKEY set on the way to another algorithm: it is signed
+// with each that is in it (RFC 4035 section 2.2).
 func TestAlgorithmsOfTheKeySet(t *testing.T) {
 	w := newTrial(t, registry.LayoutSplit)
 	w.replace(t, 0, 15, false)
@@ -129,7 +131,8 @@ func TestAlgorithmsOfTheKeySet(t *testing.T) {
 	}
 }
 
-// TestZSKsDoNotWaitForTheParent lets a KSK wait for a parent that does not act while the ZSK serves its time.
+// TestZSKsDoNotWaitForTheParent lets a KSK wait for a parent that does not act while the ZSK serves
+// its time.
 func TestZSKsDoNotWaitForTheParent(t *testing.T) {
 	w := newTrial(t, registry.LayoutSplit)
 	signing := w.policy.Signing
@@ -146,7 +149,8 @@ func TestZSKsDoNotWaitForTheParent(t *testing.T) {
 	w.want(t, "KSK13 active, KSK13 ready, ZSK13 active, ZSK13 retiring")
 }
 
-// TestParentLosesTheRecord has the parent drop the DS record of a zone that nobody touches: the daily question finds it.
+// TestParentLosesTheRecord has the parent drop the DS record of a zone that nobody touches: the
+// daily question finds it.
 func TestParentLosesTheRecord(t *testing.T) {
 	w := newTrial(t, registry.LayoutCSK)
 	had := w.parent
@@ -169,8 +173,8 @@ func TestParentLosesTheRecord(t *testing.T) {
 	}
 }
 
-// TestKSKOutOfReach takes the KSK away for five days: the zone goes on, its DNSKEY set stays as it was signed, and the key renews
-// that once it is back.
+// TestKSKOutOfReach takes the KSK away for five days: the zone goes on, its DNSKEY set stays as it
+// was signed, and the key renews that once it is back.
 func TestKSKOutOfReach(t *testing.T) {
 	w := newTrial(t, registry.LayoutSplit)
 	ksk := w.key(t, func(k registry.ZoneKey) bool { return k.Role == registry.KeyKSK })

@@ -12,7 +12,8 @@ import (
 )
 
 // TestRenewalsAreSpread signs a zone in one instant and counts the renewals in each hour. With 14
-// days of validity and 7 of refresh they belong in the 84 hours after the seventh day: five an hour.
+// days of validity and 7 of refresh they belong in the 84 hours after the seventh day: five an
+// hour.
 func TestRenewalsAreSpread(t *testing.T) {
 	const (
 		names       = 420

@@ -67,7 +67,8 @@ func TestUnreadableRecordIsLeftOut(t *testing.T) {
 	}
 }
 
-// TestNewLeaderRemovesUnreadableRecord has the record published as the second release did, and nothing dirty.
+// TestNewLeaderRemovesUnreadableRecord has the record published as the second release did, and
+// nothing dirty.
 func TestNewLeaderRemovesUnreadableRecord(t *testing.T) {
 	for name, isHeld := range map[string]bool{"published": false, "held": true} {
 		t.Run(name, func(t *testing.T) {

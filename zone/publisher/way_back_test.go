@@ -19,7 +19,8 @@ import (
 	"cadastre/zone/publisher"
 )
 
-// trial is a zone in the middle of a rollover, its parent, and an operator who does what alarms say.
+// trial is a zone in the middle of a rollover, its parent, and an operator who does what alarms
+// say.
 type trial struct {
 	*rollingNode
 	alarms, keyAlarms publisher.Alarms
@@ -119,7 +120,7 @@ func (w *trial) replace(t *testing.T, role registry.KeyRole, algorithm uint8, em
 	}
 }
 
-// goesOn says whether a new name comes into the zone, and the zone is signed.
+// goesOn reports whether a new name comes into the zone, and the zone is signed.
 func (w *trial) goesOn(t *testing.T) bool {
 	t.Helper()
 	w.names++
@@ -157,7 +158,7 @@ func (w *trial) obey(t *testing.T) string {
 	return command
 }
 
-// isTrusted says whether a resolver finds the way from the parent's DS set to the DNSKEY set.
+// isTrusted reports whether a resolver finds the way from the parent's DS set to the DNSKEY set.
 func (w *trial) isTrusted(t *testing.T) bool {
 	t.Helper()
 	var keys []*dns.DNSKEY
@@ -200,7 +201,8 @@ func known() stage {
 // mishap is what befalls a rollover.
 type mishap struct {
 	name string
-	// strikes does it; isOld and isNew say of a key whether it is to be replaced, or was, and whether it replaces.
+	// strikes does it; isOld and isNew say of a key whether it is to be replaced, or was, and
+	// whether it replaces.
 	strikes func(t *testing.T, w *trial, isOld, isNew func(*registry.ZoneKey) bool)
 }
 
@@ -239,8 +241,9 @@ func mishaps() []mishap {
 	}
 }
 
-// TestEveryStateHasAWayBack has everything befall rollovers of all kinds in each of their states. The zone goes on at once, or
-// after the one command that the alarm names, and ends with one good key of each role.
+// TestEveryStateHasAWayBack has everything befall rollovers of all kinds in each of their states.
+// The zone goes on at once, or after the one command that the alarm names, and ends with one good
+// key of each role.
 func TestEveryStateHasAWayBack(t *testing.T) {
 	rollovers := []struct {
 		name      string

@@ -14,7 +14,8 @@ const (
 	ExitError   = 1 // refused or failed
 	ExitUsage   = 2 // the command line is wrong
 	ExitPending = 3 // it waits for a second person
-	// ExitNoRestart: the node was removed, fenced or is being rebuilt, and would end again at once. Its systemd unit knows the number.
+	// ExitNoRestart: the node was removed, fenced or is being rebuilt, and would end again at once.
+	// Its systemd unit knows the number.
 	ExitNoRestart = 3
 )
 

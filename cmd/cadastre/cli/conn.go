@@ -208,7 +208,8 @@ func UserError(err error) error {
 	return converted
 }
 
-// RetryWithoutLeader repeats what fails for want of a leader: with the short heartbeats of a dev cluster a busy machine often changes it.
+// RetryWithoutLeader repeats what fails for want of a leader: with the short heartbeats of a dev
+// cluster a busy machine often changes it.
 func RetryWithoutLeader(ctx context.Context, do func() error) error {
 	for {
 		err := do()

@@ -30,7 +30,8 @@ type connContexts struct {
 	Contexts map[string]ConnContext `toml:"context"`
 }
 
-// ConnContext says how one cluster is reached: its admin port, and its EPP port for who has a registrar's certificate.
+// ConnContext holds the addresses of one cluster: its admin port, and its EPP port for those with a
+// registrar's certificate.
 type ConnContext struct {
 	Addr []string `toml:"addr"`
 	CA   string   `toml:"ca"`
@@ -46,7 +47,8 @@ type ConnContext struct {
 	} `toml:"epp"`
 }
 
-// ConnSetting is one flag of a connection with the variable that stands for it, and what the context says.
+// ConnSetting is one flag of a connection with the variable that stands for it, and what the
+// context says.
 type ConnSetting struct {
 	Value    *string
 	Variable string
@@ -73,7 +75,8 @@ func CompleteConnection(context string, settings []ConnSetting) error {
 	return nil
 }
 
-// readContext returns the context of that name, or the default one if it is empty; nil if there is none.
+// readContext returns the context of that name, or the default one if it is empty; nil if there is
+// none.
 func readContext(name string) (*ConnContext, error) {
 	path, file, err := openContexts()
 	if errors.Is(err, fs.ErrNotExist) && name == "" && os.Getenv(ContextsVariable) == "" {

@@ -26,7 +26,8 @@ func (a *App) PrintResult(value any, text string) error {
 // Printf tells the person at standard error something. If nobody reads it, nothing is lost.
 func (a *App) Printf(format string, args ...any) { _, _ = fmt.Fprintf(a.Stderr, format, args...) }
 
-// FormatTable returns rows in aligned columns, the first row being the head. What others wrote cannot end a cell or a row.
+// FormatTable returns rows in aligned columns, the first row being the head. What others wrote
+// cannot end a cell or a row.
 func FormatTable(rows [][]string) string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 4, 2, ' ', 0)

@@ -7,7 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// TestDevOutlastsElections: a start goes on when the cluster has no leader for a moment, and ends at any other refusal.
+// TestDevOutlastsElections: a start goes on when the cluster has no leader for a moment, and ends
+// at any other refusal.
 func TestDevOutlastsElections(t *testing.T) {
 	final := errors.New("no such folder")
 	answers := []error{&registry.Error{Code: registry.CodeUnavailable}, &registry.Error{Code: registry.CodeOutcomeUnknown}, final, nil}

@@ -12,7 +12,7 @@ import (
 	"cadastre/registry"
 )
 
-// printerBytes is how much of a list waits to be written.
+// printerBytes is the size of the buffer for lists.
 const printerBytes = 64 << 10
 
 // RowPrinter prints a list of any length while it comes.
@@ -94,7 +94,8 @@ func (p *jsonRows) End() error {
 	return p.out.Flush()
 }
 
-// tableBlockRows is how many rows are aligned at a time. Columns grow where a later block needs it.
+// tableBlockRows is the number of rows that are aligned together. Columns grow where a later block
+// needs it.
 const tableBlockRows = 500
 
 // tableRows prints aligned columns. What others wrote cannot end a cell or a row.

@@ -10,7 +10,8 @@ import (
 // PendingProposals are the numbers of the proposals that the parts of a long list have become.
 type PendingProposals []string
 
-// Collect says whether the error only tells that a part waits for a second person, so that the next one is to be sent.
+// Collect reports whether the error only tells that a part waits for a second person, so that the
+// next one is to be sent.
 func (w *PendingProposals) Collect(err error) bool {
 	refused, is := errors.AsType[*registry.Error](err)
 	if !is || refused.Code != registry.CodeSecondPerson {

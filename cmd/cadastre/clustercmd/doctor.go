@@ -81,7 +81,7 @@ func ownResolver() string {
 	return net.JoinHostPort(config.Servers[0], config.Port)
 }
 
-// diagnosis is what "cadastre doctor --json" prints.
+// diagnosis is the output of "cadastre doctor --json".
 type diagnosis struct {
 	Status string           `json:"status"`
 	Checks int              `json:"checks"`
@@ -96,10 +96,11 @@ func (d *diagnosis) text() string {
 	return text + findingsText(d.ToDo)
 }
 
-// checkup tries one thing; nil means that it is well.
+// checkup is one check of doctor; it returns nil if it finds no problem.
 type checkup func(ctx context.Context) *health.Finding
 
-// examine does all checkups beside each other and puts their findings behind those that are known, by urgency.
+// examine does all checkups beside each other and puts their findings behind those that are known,
+// by urgency.
 func examine(ctx context.Context, known []health.Finding, checks []checkup) *diagnosis {
 	results := make([]*health.Finding, len(checks))
 	places := make(chan struct{}, maxCheckups)
@@ -142,7 +143,8 @@ func checkups(g *health.Reading, tlds []*clusterpb.TLD, resolver string) (checks
 	return checks
 }
 
-// besides returns an address that a node listens at, with the host at which it is known if it names none.
+// besides returns an address that a node listens at, with the host at which it is known if it names
+// none.
 func besides(known, listen string) string {
 	host, port, err := net.SplitHostPort(listen)
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 	"cadastre/test/clitest"
 )
 
-// TestParentIsAsked: what a resolver tells of the delegation and the DS records is compared with the policy and the keys.
+// TestParentIsAsked: what a resolver tells of the delegation and the DS records is compared with
+// the policy and the keys.
 func TestParentIsAsked(t *testing.T) {
 	const digest = "2BB183AF5F22588179A53B0A98631FAD1A292118"
 	record := func(text string) dns.RR {
@@ -57,7 +58,8 @@ func TestParentIsAsked(t *testing.T) {
 	}
 }
 
-// TestCheckupsOfNodesAndServers: a port that is closed, a server that does not serve the zone, a slow disk.
+// TestCheckupsOfNodesAndServers: a port that is closed, a server that does not serve the zone, a
+// slow disk.
 func TestCheckupsOfNodesAndServers(t *testing.T) {
 	serves := clitest.ServeDNS(t, func(_ uint16, m *dns.Msg) {
 		m.Authoritative, m.Answer = true, []dns.RR{&dns.SOA{Hdr: dns.RR_Header{Name: "example.", Rrtype: dns.TypeSOA, Class: dns.ClassINET}, Ns: ".", Mbox: "."}}

@@ -77,12 +77,12 @@ func gather(ctx context.Context, client *cli.Client) (*health.Reading, error) {
 	return found, nil
 }
 
-// overview is what "cadastre status --json" prints.
+// overview is the output of "cadastre status --json".
 type overview struct {
 	ClusterID string `json:"cluster_id"`
 	Leader    string `json:"leader"`
 	Voters    int    `json:"voters"`
-	// CanLose is how many voters more may fail before registrations stop.
+	// CanLose is the number of further voters that may fail before registrations stop.
 	CanLose int              `json:"can_lose"`
 	Status  string           `json:"status"`
 	ToDo    []health.Finding `json:"to_do"`

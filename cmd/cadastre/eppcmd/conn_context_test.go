@@ -71,7 +71,8 @@ func TestConnectionSettings(t *testing.T) {
 	}
 }
 
-// TestPasswordStaysWithItsContext: it is sent neither as another registrar's nor to a server that another authority vouches for.
+// TestPasswordStaysWithItsContext: it is sent neither as another registrar's nor to a server that
+// another authority vouches for.
 func TestPasswordStaysWithItsContext(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv(cli.ContextsVariable, filepath.Join(dir, "contexts.toml"))

@@ -15,7 +15,7 @@ import (
 	"cadastre/query/listing"
 )
 
-// previewNames is how many names a preview shows.
+// previewNames is the number of names in a preview.
 const previewNames = 10
 
 // eppMany are the flags by which a command is sent for many domains.
@@ -63,7 +63,8 @@ type manyCommand struct {
 	// body makes the command for a domain; expires is the date that a renewal needs.
 	body       func(name string, expires time.Time) eppxml.Body
 	extensions [][]byte
-	// expires is the present expiry of all domains, zero if it is looked up for each that the file does not tell it of.
+	// expires is the present expiry of all domains, zero if it is looked up for each that the file
+	// does not tell it of.
 	expires time.Time
 }
 
@@ -115,7 +116,7 @@ func eppSendMany(a *cli.App, cmd *cobra.Command, flags *eppFlags, many *eppMany,
 	return nil
 }
 
-// manyPreview says what will be done, without secrets.
+// manyPreview describes what will be done, without secrets.
 func manyPreview(cmd *cobra.Command, verb string, open []manyItem, done int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s %d domains", verb, len(open))
@@ -141,7 +142,8 @@ func manyPreview(cmd *cobra.Command, verb string, open []manyItem, done int) str
 	return b.String()
 }
 
-// readManyFile reads names, one a line or in the column "name" of a CSV, which may have their expiry.
+// readManyFile reads names, one a line or in the column "name" of a CSV, which may have their
+// expiry.
 func readManyFile(a *cli.App, file string) ([]manyItem, error) {
 	in, closeFile, err := a.OpenList(file)
 	if err != nil {

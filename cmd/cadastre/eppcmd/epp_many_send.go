@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// manyPatience is for how long a domain is tried while the server takes no commands: long enough for a restart of all nodes.
+	// manyPatience is for how long a domain is tried while the server takes no commands: long
+	// enough for a restart of all nodes.
 	manyPatience = 10 * time.Minute
 	// firstManyPause doubles from one try to the next, up to longestManyPause.
 	firstManyPause, longestManyPause = time.Second, 30 * time.Second
@@ -43,7 +44,7 @@ type manySender struct {
 	wait  func(ctx context.Context, d time.Duration) error
 }
 
-// errTryLater says that the server takes no commands now, or that an answer was lost.
+// errTryLater means that the server takes no commands now, or that an answer was lost.
 type errTryLater struct{ err error }
 
 func (e *errTryLater) Error() string { return e.err.Error() }
@@ -144,7 +145,7 @@ func (s *manySender) try(ctx context.Context, item manyItem) (manyResult, error)
 	return s.resultOf(response), nil
 }
 
-// domainNow is what an info says of a domain.
+// domainNow holds a domain's data from an info response.
 type domainNow struct {
 	expires   time.Time
 	isDeleted bool
@@ -170,7 +171,8 @@ func (s *manySender) look(ctx context.Context, name string) (domainNow, error) {
 	return now, nil
 }
 
-// isDone says whether the domain is as the command would leave it. expires is what a renewal went out from.
+// isDone reports whether the domain is as the command would leave it. expires is what a renewal
+// went out from.
 func (s *manySender) isDone(now domainNow, expires time.Time) bool {
 	if s.command.verb == "delete" {
 		return now.isDeleted
@@ -178,7 +180,8 @@ func (s *manySender) isDone(now domainNow, expires time.Time) bool {
 	return !now.expires.IsZero() && now.expires.UTC().Format(time.DateOnly) != expires.UTC().Format(time.DateOnly)
 }
 
-// ask sends a command over the session. An answer that sends the client away for a while is an error.
+// ask sends a command over the session. An answer that sends the client away for a while is an
+// error.
 func (s *manySender) ask(ctx context.Context, body eppxml.Body, extensions []eppxml.Element) (*eppxml.ParsedResponse, error) {
 	frame, err := s.session.Exchange(ctx, eppxml.AppendCommand(nil, &eppxml.Command{Body: body, Extensions: extensions, ClTRID: NewClTRID()}))
 	if err != nil {
@@ -194,11 +197,12 @@ func (s *manySender) ask(ctx context.Context, body eppxml.Body, extensions []epp
 	return response, nil
 }
 
-// isForLater says whether the code means that the command, or the session, may be taken later (RFC 5730 section 3).
+// isForLater reports whether the code means that the command, or the session, may be taken later
+// (RFC 5730 section 3).
 func isForLater(code int) bool { return code == 2400 || code == 2500 || code == 2502 }
 
-// loginError tells a server that is away or busy for a while from one that cannot be reached as it was said, or refuses the
-// registrar, who is not to be shut out for trying again.
+// loginError distinguishes a server that is temporarily away or busy from one whose address is
+// wrong or that refuses the registrar, who must not be locked out by retries.
 func (s *manySender) loginError(err error) error {
 	refused, isRefused := errors.AsType[*eppclient.RefusedError](err)
 	if isRefused && isForLater(refused.Response.Code()) || !isRefused && s.hasBegun {

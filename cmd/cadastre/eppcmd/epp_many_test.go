@@ -104,7 +104,8 @@ func newRegister(names ...string) (*register, []manyItem) {
 	return r, items
 }
 
-// TestManyRenewalsOnce: neither an answer that is lost nor a server that is away nor another start renews a domain twice.
+// TestManyRenewalsOnce: neither an answer that is lost nor a server that is away nor another start
+// renews a domain twice.
 func TestManyRenewalsOnce(t *testing.T) {
 	r, items := newRegister("a.example", "b.example", "c.example")
 	items = append(items, manyItem{name: "gone.example"})
@@ -123,7 +124,8 @@ func TestManyRenewalsOnce(t *testing.T) {
 	}
 }
 
-// TestManyRenewalsAfterAKill: the file is as a killed program leaves it, once before and once after the server had the command.
+// TestManyRenewalsAfterAKill: the file is as a killed program leaves it, once before and once after
+// the server had the command.
 func TestManyRenewalsAfterAKill(t *testing.T) {
 	r, items := newRegister("a.example", "b.example")
 	path := clitest.TempFile(t, "results.csv", "name,code,message\na.example,,sent expires_at 2027-06-01\nb.example,,sent expires_at 2027-06-02\nb.exam")

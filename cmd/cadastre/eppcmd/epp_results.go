@@ -19,18 +19,19 @@ import (
 // resultColumns head the file of results.
 const resultColumns = "name,code,message\n"
 
-// underWay begins the message of a command that was sent, or is about to be: its line has no code. For a renewal the expiry
-// follows that it goes out from, by which a repetition can tell whether it was done.
+// underWay begins the message of a command that was sent, or is about to be: its line has no code.
+// For a renewal the expiry follows that it goes out from, by which a repetition can tell whether it
+// was done.
 const underWay = "sent"
 
-// manyResult is what became of the command for a domain: its result code, 0 while that is not known.
+// manyResult is the result of the command for one domain; its code is 0 while it is unknown.
 type manyResult struct {
 	code    int
 	message string
 }
 
-// manyResults is the file that tells what is done. While commands are sent, lines are added to it, of which the last for a name
-// counts; afterwards it has one for each.
+// manyResults is the file that tells what is done. While commands are sent, lines are added to it,
+// of which the last for a name counts; afterwards it has one for each.
 type manyResults struct {
 	path   string
 	byName map[string]manyResult
@@ -38,7 +39,8 @@ type manyResults struct {
 	file   *os.File
 }
 
-// readManyResults reads the file of an earlier start; there may be none. done is how messages of successes begin.
+// readManyResults reads the file of an earlier start; there may be none. done is how messages of
+// successes begin.
 func readManyResults(path, done string) (*manyResults, error) {
 	r := &manyResults{path: path, byName: map[string]manyResult{}}
 	if path == "" {
@@ -84,7 +86,8 @@ func (r manyResult) isDone() bool { return r.code >= 1000 && r.code < 2000 }
 
 func (r *manyResults) isDone(name string) bool { return r.byName[name].isDone() }
 
-// sentFrom says whether the command may have been sent before without an answer, and for a renewal from which expiry.
+// sentFrom reports whether the command may have been sent before without an answer, and for a
+// renewal from which expiry.
 func (r *manyResults) sentFrom(name string) (expires time.Time, isSent bool) {
 	result, known := r.byName[name]
 	rest, isSent := strings.CutPrefix(result.message, underWay)

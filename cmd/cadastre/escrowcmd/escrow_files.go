@@ -27,7 +27,8 @@ func (n *newFiles) create() (*os.File, error) {
 	return f, nil
 }
 
-// name gives the files that were made last, which are on disk then, their names, and returns their paths.
+// name gives the files that were made last, which are on disk then, their names, and returns their
+// paths.
 func (n *newFiles) name(names ...string) (paths []string, _ error) {
 	if len(names) == 0 || len(names) > len(n.open) {
 		return nil, errors.New("write the deposit: the node sent too few files")
@@ -52,7 +53,8 @@ func (n *newFiles) remove() {
 // depositKeys are the recipient's and our own.
 type depositKeys struct{ to, by sealed.Keys }
 
-// seal packs the deposit in the first of the files into further ones, and returns how many parts it has.
+// seal packs the deposit in the first of the files into further ones, and returns how many parts it
+// has.
 func (k *depositKeys) seal(files *newFiles, name escrow.FileName, at time.Time, partMB uint32) (parts int, _ error) {
 	message, err := files.create()
 	if err != nil {

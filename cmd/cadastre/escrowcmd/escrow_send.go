@@ -60,7 +60,8 @@ is 1 if an attempt fails or --wait runs out; the cluster keeps trying.`,
 	return cmd
 }
 
-// awaitDeposits shows the deposits once each is closed or has failed. It connects anew each time: the node that it asked may die.
+// awaitDeposits shows the deposits once each is closed or has failed. It connects again each time:
+// the node that it asked may die.
 func awaitDeposits(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, send *fsmpb.EscrowSend, wait time.Duration) error {
 	for end := time.Now().Add(wait); ; {
 		var recipients []escrowRecipient

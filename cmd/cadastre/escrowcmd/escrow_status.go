@@ -13,7 +13,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
-// escrowRecipient is what "cadastre escrow status --json" prints for each.
+// escrowRecipient is the output of "cadastre escrow status --json" for each.
 type escrowRecipient struct {
 	TLD      string          `json:"tld"`
 	To       string          `json:"to"`
@@ -73,7 +73,7 @@ again), reporting (it has arrived, ICANN is yet to be told), reported, delivered
 	return cmd
 }
 
-// senderNote says why deposits wait for ever, to those who may see the nodes.
+// senderNote explains why deposits are never sent, to those who may see the nodes.
 func senderNote(ctx context.Context, client *cli.Client, recipients []escrowRecipient) string {
 	if len(recipients) == 0 {
 		return ""

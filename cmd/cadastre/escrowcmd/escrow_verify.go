@@ -19,7 +19,7 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-// verifiedDeposit is what "cadastre escrow verify --json" prints for each file.
+// verifiedDeposit is the output of "cadastre escrow verify --json" for each file.
 type verifiedDeposit struct {
 	File string `json:"file"`
 	*escrow.Report
@@ -83,7 +83,8 @@ too.`,
 	return cmd
 }
 
-// filesOfFolders puts the deposits in a folder in its place. What has none stays, for its reader to say what is wrong.
+// filesOfFolders puts the deposits in a directory in its place. What has none stays, for its reader
+// to say what is wrong.
 func filesOfFolders(paths []string) (files []string) {
 	for _, path := range paths {
 		before := len(files)

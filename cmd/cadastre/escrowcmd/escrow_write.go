@@ -19,7 +19,7 @@ import (
 	"cadastre/registry/policy"
 )
 
-// depositWrite says what to write where.
+// depositWrite describes a deposit to write and its destination.
 type depositWrite struct {
 	request *clusterpb.EscrowWriteRequest
 	date    string
@@ -102,7 +102,8 @@ func (w *depositWrite) check(tld string) (err error) {
 	return err
 }
 
-// followPolicy takes what the flags leave open from the first recipient of such deposits, or else from the first of all.
+// followPolicy takes what the flags leave open from the first recipient of such deposits, or else
+// from the first of all.
 func (w *depositWrite) followPolicy(cmd *cobra.Command, client *cli.Client) error {
 	tld, err := client.GetTLD(cmd.Context(), &clusterpb.GetTLDRequest{Name: w.request.GetTld()})
 	if err != nil {
@@ -134,7 +135,7 @@ func (w *depositWrite) followPolicy(cmd *cobra.Command, client *cli.Client) erro
 	return err
 }
 
-// WrittenDeposit is what "cadastre escrow write --json" prints.
+// WrittenDeposit is the output of "cadastre escrow write --json".
 type WrittenDeposit struct {
 	File      string            `json:"file"`
 	Signature string            `json:"signature,omitempty"`

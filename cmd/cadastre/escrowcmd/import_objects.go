@@ -21,7 +21,7 @@ import (
 	"cadastre/zone"
 )
 
-// objectImportHelp is what holds for deposits and tables alike.
+// objectImportHelp is the help text that the imports of deposits and tables share.
 const objectImportHelp = `The TLD must be here, with its policy. ROIDs, dates, statuses, grace periods, transfers, contacts
 and DS records are kept. What the rules would refuse of a new object, such as a reserved name, is
 taken over and listed. Nothing is charged and no message is sent. Registrars that are not here are

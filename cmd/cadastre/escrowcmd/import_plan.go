@@ -49,8 +49,8 @@ type planner struct {
 	importPlan
 }
 
-// planImport orders what is to be done: hosts outside, then the domains with the hosts below them, then, for those that
-// use hosts below other domains, their name servers.
+// planImport orders what is to be done: hosts outside, then the domains with the hosts below them,
+// then, for those that use hosts below other domains, their name servers.
 func planImport(c *zone.Contents, tld *registry.TLD, tlds servedTLDs) *importPlan {
 	anyForm := *tld // whether registrars give keys or DS records is nothing to an import
 	anyForm.Policy.KeyDataInterface = false
@@ -126,7 +126,7 @@ func (j *importJob) name() string {
 	return string(j.delegation.Name)
 }
 
-// leaveOut takes a name server off the job; it says whether the job had it.
+// leaveOut takes a name server off the job; it reports whether the job had it.
 func (j *importJob) leaveOut(ns registry.DomainName) bool {
 	at := slices.Index(j.delegation.Servers, ns)
 	if at < 0 || j.bare {

@@ -9,7 +9,8 @@ import (
 	"cadastre/zone"
 )
 
-// TestImportLeavesTLDsBelowAlone: a zone file of xx delegates com.xx, which is a TLD here, and uses name servers there.
+// TestImportLeavesTLDsBelowAlone: a zone file of xx delegates com.xx, which is a TLD here, and uses
+// name servers there.
 func TestImportLeavesTLDsBelowAlone(t *testing.T) {
 	contents, err := zone.ReadDelegations(strings.NewReader(`xx. 900 IN SOA a.nic.xx. h.nic.xx. 1 2 3 4 5
 com.xx. 900 IN NS a.nic.com.xx.

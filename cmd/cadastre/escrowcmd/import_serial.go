@@ -11,8 +11,9 @@ import (
 	"cadastre/zone"
 )
 
-// raiseSerial has the serials of the zone go on beyond that of the file, which its secondaries may hold: they would not copy an older
-// one. A cluster below registry.LevelSerialRaise cannot; then it returns what to do later.
+// raiseSerial has the serials of the zone go on beyond that of the file, which its secondaries may
+// hold: they would not copy an older one. A cluster below registry.LevelSerialRaise cannot; then it
+// returns what to do later.
 func raiseSerial(ctx context.Context, client *cli.Client, c *zone.Contents, reason string) (advice string, err error) {
 	if c.Serial == 0 {
 		return "", nil

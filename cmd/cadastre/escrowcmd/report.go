@@ -128,7 +128,7 @@ func copyReport(ctx context.Context, client *cli.Client, request *clusterpb.Repo
 	}
 }
 
-// printGaps tells what a report may lack.
+// printGaps prints the periods that a report may be missing.
 func printGaps(a *cli.App, summary *clusterpb.ReportSummary) {
 	if summary.GetIsPartial() {
 		a.Printf("The month is not over: %s reaches up to now.\n", summary.GetFileName())

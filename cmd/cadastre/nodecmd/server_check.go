@@ -8,7 +8,7 @@ import (
 	"cadastre/node"
 )
 
-// runNodeCheck says whether a node would start with the configuration.
+// runNodeCheck reports whether a node would start with the configuration.
 func runNodeCheck(a *cli.App, config string) error {
 	cfg, err := LoadConfig(config)
 	if err != nil {

@@ -20,7 +20,8 @@ import (
 	"cadastre/registry/policy/document"
 )
 
-// Where a node is unless setup is told otherwise. The systemd unit of the package has the same places and the same user.
+// Where a node is unless setup is told otherwise. The systemd unit of the package has the same
+// places and the same user.
 const (
 	SetupConfigDir = "/etc/cadastre"
 	SetupDataDir   = "/var/lib/cadastre"
@@ -135,8 +136,8 @@ func parseConsoleURL(text string) (*url.URL, error) {
 		"such as https://console.nic.example:8443/", text)}
 }
 
-// ownAddress returns the given address, or that of this machine if there is but one that others could use; without any, that
-// of the loopback interface.
+// ownAddress returns the given address, or that of this machine if there is but one that others
+// could use; without any, that of the loopback interface.
 func (o *setupOptions) ownAddress() (netip.Addr, error) {
 	if o.address != "" {
 		address, err := netip.ParseAddr(o.address)
@@ -194,7 +195,8 @@ func (o *setupOptions) serviceUser() (*user.User, error) {
 	return nil, nil
 }
 
-// policy returns the TLD as the document says, or with usual rules and this node as its name server.
+// policy returns the TLD as the document says, or with usual rules and this node as its name
+// server.
 func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
 	if o.tldFile != "" {
 		return tldcmd.ReadTLDFile((&cli.App{}), o.tldFile)

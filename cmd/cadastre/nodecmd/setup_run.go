@@ -25,7 +25,7 @@ import (
 	"cadastre/zone/keystore"
 )
 
-// What is in the folder of the configuration.
+// What is in the directory of the configuration.
 const (
 	setupConfigFile   = "node.toml"
 	setupUnfinished   = "node.toml.unfinished" // the configuration until all else is done
@@ -229,8 +229,8 @@ func (s *setup) makeTLD(ctx context.Context) error {
 	return err
 }
 
-// applyAndSign puts the policy into force, writes it to its file as it then is, with what new TLDs get unasked, and returns once the
-// zone is published, and signed if the policy says so.
+// applyAndSign puts the policy into force, writes it to its file as it then is, with what new TLDs
+// get unasked, and returns once the zone is published, and signed if the policy says so.
 func (s *setup) applyAndSign(ctx context.Context) error {
 	flags := s.operatorFlags()
 	var client *cli.Client
@@ -293,7 +293,8 @@ func (s *setup) operatorFlags() *cli.ConnFlags {
 	return &cli.ConnFlags{Addr: "127.0.0.1:7947", CA: paths.CA, Cert: paths.Certificate, Key: paths.Key}
 }
 
-// handOver makes the node's user the owner of its data. The seal key stays root's: the service manager hands it over.
+// handOver makes the node's user the owner of its data. The seal key stays root's: the service
+// manager hands it over.
 func (s *setup) handOver(context.Context) error {
 	_, err := os.Stat(s.backupDir)
 	isNewBackupDir := s.backupDir != "" && errors.Is(err, fs.ErrNotExist)

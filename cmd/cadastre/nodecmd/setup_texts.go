@@ -14,7 +14,8 @@ import (
 	"cadastre/cmd/cadastre/cli"
 )
 
-// config is the configuration of the node. It names the TLD or the cluster, so that an interrupted setup continues only with the same one.
+// config is the configuration of the node. It names the TLD or the cluster, so that an interrupted
+// setup continues only with the same one.
 func (s *setup) config(seeds []string) string {
 	var text string
 	if s.join != nil {
@@ -36,7 +37,7 @@ func (s *setup) config(seeds []string) string {
 	return text
 }
 
-// ConfigValues are what differs between the configurations of nodes.
+// ConfigValues holds the values that differ between the nodes' configurations.
 type ConfigValues struct {
 	Node             string
 	Address          netip.Addr
@@ -96,7 +97,8 @@ listen = "127.0.0.1:9153"
 `, v.Node, v.State, v.TLS.CA, v.TLS.Certificate, v.TLS.Key, at("7946"), at("7947"), at("7948"), v.GossipKey, strings.Join(seeds, ", "), v.Seal, at("53"))
 }
 
-// UnitDirs are where systemd looks for the units of packages and of `make install`.
+// UnitDirs returns the directories in which systemd looks for the units of packages and of `make
+// install`.
 func UnitDirs() []string {
 	return []string{"/etc/systemd/system", "/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"}
 }
@@ -121,7 +123,7 @@ func (s *setup) backupNote() string {
 		"ReadWritePaths=%s under [Service], and make sure that the node's user may write there.\n", SetupDataDir, s.backupDir)
 }
 
-// startCommand starts the node: with its unit, if that is installed and for this folder.
+// startCommand starts the node: with its unit, if that is installed and for this directory.
 func (s *setup) startCommand() string {
 	isInstalled := slices.ContainsFunc(UnitDirs(), func(dir string) bool {
 		_, err := os.Stat(filepath.Join(dir, "cadastre.service"))
@@ -133,7 +135,7 @@ func (s *setup) startCommand() string {
 	return "cadastre server --config " + s.path(setupConfigFile)
 }
 
-// tellNext says what to do with the node that was made.
+// tellNext prints the next steps for the new node.
 func (s *setup) tellNext() error {
 	flags, ca := s.operatorFlags(), s.path(setupCADir)
 	find := ""

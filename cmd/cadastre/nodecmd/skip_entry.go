@@ -11,7 +11,7 @@ import (
 	"cadastre/raftnode"
 )
 
-// shownCommands is how many commands of an entry are listed for people; JSON has them all.
+// shownCommands is the number of an entry's commands in text output; JSON has them all.
 const shownCommands = 20
 
 func newNodeSkipEntryCommand(a *cli.App) *cobra.Command {

@@ -205,7 +205,8 @@ func ParseDelegationSigners(values []string) (*fsmpb.DelegationSignerSet, error)
 	return set, nil
 }
 
-// decide sends what an operator decided about a domain. The command is made for the name in its ASCII form.
+// decide sends what an operator decided about a domain. The command is made for the name in its
+// ASCII form.
 func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision, name string, command func(name string) (*fsmpb.Command, string, error)) error {
 	if err := why.check(); err != nil {
 		return err

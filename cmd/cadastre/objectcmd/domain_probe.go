@@ -21,7 +21,8 @@ const (
 	maxProbes = 26
 )
 
-// lookFromOutside asks a node's name server for the delegation, and the domain's own name servers for the domain.
+// lookFromOutside asks a node's name server for the delegation, and the domain's own name servers
+// for the domain.
 func lookFromOutside(ctx context.Context, client *cli.Client, f *clusterpb.ExplainNameResponse) (*outside, error) {
 	members, err := client.Members(ctx, &clusterpb.MembersRequest{Local: true})
 	if err != nil {
@@ -47,7 +48,7 @@ func lookFromOutside(ctx context.Context, client *cli.Client, f *clusterpb.Expla
 	return out, nil
 }
 
-// probeNode says what is wrong with a node's answer for a delegated name, "" if nothing.
+// probeNode returns the problem with a node's answer for a delegated name, or "".
 func probeNode(ctx context.Context, address, domain string) string {
 	answer, _, err := ask(ctx, address, domain, dns.TypeNS)
 	switch {
@@ -120,7 +121,7 @@ func (s *serverAnswer) probe(ctx context.Context, domain string, ds []string) {
 	s.chain = fitsDS(keys, ds)
 }
 
-// fitsDS says why no DS record leads to a signed DNSKEY set, "" if one does.
+// fitsDS returns the reason why no DS record leads to a signed DNSKEY set, or "" if one does.
 func fitsDS(answer *dns.Msg, ds []string) string {
 	var (
 		keys []dns.RR

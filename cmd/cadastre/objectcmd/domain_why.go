@@ -52,19 +52,21 @@ Exits with status 0 if the name resolves, 3 if it does not.`,
 	}
 }
 
-// outside is what the servers say.
+// outside holds the answers of the name servers.
 type outside struct {
-	// node is a node's name server that was asked, and registryError what was wrong with its answer, "" if nothing.
+	// node is a node's name server that was asked, and registryError what was wrong with its
+	// answer, "" if nothing.
 	node, registryError string
 	servers             []serverAnswer
 }
 
-// serverAnswer is how one address of a name server answers for the domain.
+// serverAnswer is the answer for the domain from one address of a name server.
 type serverAnswer struct {
 	name, address string
 	took          time.Duration
 	problem       string // "" if it is authoritative for the domain
-	// chain is what is wrong between the DS records and the keys, "" if nothing, or if there are no DS records.
+	// chain is the problem between the DS records and the keys; "" if there is none, or if there
+	// are no DS records.
 	chain string
 }
 

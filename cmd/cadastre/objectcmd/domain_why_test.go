@@ -13,7 +13,8 @@ import (
 	"cadastre/test/clitest"
 )
 
-// TestProbes asks real name servers: one that is well, one that refuses, one that is silent, and DS records that fit or do not.
+// TestProbes asks real name servers: one that is well, one that refuses, one that is silent, and DS
+// records that fit or do not.
 func TestProbes(t *testing.T) {
 	key := &dns.DNSKEY{Hdr: dns.RR_Header{Name: "shop.example.", Rrtype: dns.TypeDNSKEY, Class: dns.ClassINET, Ttl: 60}, Flags: 257, Protocol: 3, Algorithm: dns.ECDSAP256SHA256}
 	private, err := key.Generate(256)

@@ -115,7 +115,8 @@ func printObjects(ctx context.Context, client *cli.Client, request *clusterpb.Li
 	return printer.End()
 }
 
-// domainCountDocument is what "cadastre domain count --json" prints for each TLD, registrar and status.
+// domainCountDocument is the output of "cadastre domain count --json" for each TLD, registrar and
+// status.
 type domainCountDocument struct {
 	TLD     string `json:"tld"`
 	Sponsor string `json:"sponsor"`

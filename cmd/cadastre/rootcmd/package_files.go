@@ -17,7 +17,8 @@ import (
 	"cadastre/node"
 )
 
-// newPackageFilesCommand is for `make package` and `make install`: only the program knows its verbs.
+// newPackageFilesCommand is for `make package` and `make install`: only the program knows its
+// verbs.
 func newPackageFilesCommand(a *cli.App) *cobra.Command {
 	var date string
 	cmd := &cobra.Command{

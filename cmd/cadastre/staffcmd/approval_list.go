@@ -51,7 +51,7 @@ func proposalDocumentOf(p *clusterpb.Proposal) ProposalDocument {
 	return d
 }
 
-// proposalText says in words what a proposal is to do: its verb, what it is about, then the rest.
+// proposalText describes a proposal: its command, its subject, then the rest.
 func proposalText(verb, details string) string {
 	text := strings.ReplaceAll(verb, "_", " ")
 	var fields map[string]any

@@ -19,7 +19,7 @@ import (
 	"cadastre/internal/rowfile"
 )
 
-// caseBatch is how many names go with one command.
+// caseBatch is the number of names in one command.
 const caseBatch = 500
 
 // NewCaseCommand returns the command "case".
@@ -38,7 +38,7 @@ closes.`,
 	return cmd
 }
 
-// caseResult is what became of one name of a file.
+// caseResult is the result for one name of a file.
 type caseResult struct {
 	Name    string `json:"name"`
 	Message string `json:"message"`
@@ -94,7 +94,8 @@ are added to it and --type is not needed. With --secret, registrars get no messa
 	return cmd
 }
 
-// readCaseNames reads names, one a line or in the column "name" of a CSV, as they are: each that does not fit is told by itself.
+// readCaseNames reads names, one a line or in the column "name" of a CSV, as they are: each that
+// does not fit is told by itself.
 func readCaseNames(a *cli.App, file string) (names []string, err error) {
 	in, closeFile, err := a.OpenList(file)
 	if err != nil {

@@ -98,7 +98,8 @@ func releaseNames(ctx context.Context, a *cli.App, client *cli.Client, id string
 	return a.PrintResult(map[string]any{"case": id, "released": len(names)}, fmt.Sprintf("Names taken out of the case %s: %d.", id, len(names)))
 }
 
-// namesToRelease returns the typed names in their ASCII form, each once. All have to be in the case.
+// namesToRelease returns the typed names in their ASCII form, each once. All have to be in the
+// case.
 func namesToRelease(id string, inCase []*clusterpb.CaseName, typed []string) (names []string, err error) {
 	isInCase := map[string]bool{}
 	for _, n := range inCase {

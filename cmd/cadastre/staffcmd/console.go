@@ -67,7 +67,8 @@ certificate with that person's roles: give it to nobody else. Then add a passkey
 	return cmd
 }
 
-// asDevPerson returns the flags with which a person of a dev cluster connects; "" leaves them as they are.
+// asDevPerson returns the flags with which a person of a dev cluster connects; "" leaves them as
+// they are.
 func asDevPerson(f *cli.ConnFlags, name string) (*cli.ConnFlags, error) {
 	if name == "" {
 		return f, nil

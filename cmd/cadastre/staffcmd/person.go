@@ -14,7 +14,7 @@ import (
 	"cadastre/registry"
 )
 
-// othersName is how tables call the operators of whom nothing else is said.
+// othersName is the name in tables for all operators without an entry of their own.
 const othersName = "(others)"
 
 // NewPersonCommand returns the command "person".

@@ -122,7 +122,8 @@ func ReadTLDFile(a *cli.App, file string) (*registry.TLD, error) {
 	return document.Read(f, file)
 }
 
-// CurrentPolicy is the policy of a TLD as operators see it, with what tells whether it is still the same.
+// CurrentPolicy is the policy of a TLD as operators see it, with what reports whether it is still
+// the same.
 type CurrentPolicy struct {
 	Document string // "" for a TLD that is to be made
 	tld      *registry.TLD

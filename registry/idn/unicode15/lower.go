@@ -6,7 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// lowerTable has an upper-case code point and its lower-case one, in records of pairRecordBytes like the others.
+// lowerTable has an upper-case code point and its lower-case one, in records of pairRecordBytes
+// like the others.
 //
 //go:embed lower.bin
 var lowerTable string
@@ -46,10 +47,10 @@ func Upper(s string) string {
 	}, s)
 }
 
-// EqualFold says whether the texts differ in the case of letters only.
+// EqualFold reports whether the texts differ in the case of letters only.
 func EqualFold(a, b string) bool { return Lower(a) == Lower(b) }
 
-// IsSpace says whether the code point is white space.
+// IsSpace reports whether the code point is white space.
 func IsSpace(r rune) bool {
 	switch r {
 	case ' ', '\t', '\n', '\v', '\f', '\r', 0x85, 0xa0, 0x1680, 0x2028, 0x2029, 0x202f, 0x205f, 0x3000:

@@ -9,8 +9,8 @@ import (
 const (
 	// pairRecordBytes is the size of a record of both tables below: three code points.
 	pairRecordBytes = 9
-	// maxNonStarters is how many code points may follow each other that do not begin a character (UAX #15,
-	// stream-safe text format); a text with more is not taken for normal.
+	// maxNonStarters is how many code points may follow each other that do not begin a character
+	// (UAX #15, stream-safe text format); a text with more is not taken for normal.
 	maxNonStarters = 30
 )
 
@@ -31,10 +31,11 @@ const (
 	syllables                                   = leads * vowels * tails
 )
 
-// firstComposing is the lowest code point that can change when a text is normalised: the combining marks begin there.
+// firstComposing is the lowest code point that can change when a text is normalised: the combining
+// marks begin there.
 const firstComposing = 0x300
 
-// IsNFC says whether the text is in Normalization Form C.
+// IsNFC reports whether the text is in Normalization Form C.
 func IsNFC(s string) bool {
 	runes := []rune(s)
 	if !slices.ContainsFunc(runes, func(r rune) bool { return r >= firstComposing }) {

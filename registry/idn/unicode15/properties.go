@@ -1,7 +1,9 @@
-// Package unicode15 has the tables of Unicode 15.0 that decide which labels and names are valid. They lie here, and
-// not in the toolchain or a library, because every node must decide alike, whatever it was built with.
+// Package unicode15 has the tables of Unicode 15.0 that decide which labels and names are valid.
+// They lie here, and not in the toolchain or a library, because every node must decide alike,
+// whatever it was built with.
 //
-// The tables are written by `go test ./registry/idn/unicode15 -rewrite` from libraries that have this version.
+// The tables are written by `go test ./registry/idn/unicode15 -rewrite` from libraries that have
+// this version.
 //
 // Start with properties.go.
 package unicode15
@@ -12,8 +14,9 @@ import (
 	"strings"
 )
 
-// propertyRecordBytes is the size of a record: the first code point of a range in three octets, big-endian, and
-// what holds up to the next record: flags, bidirectional class and joining type, combining class, script.
+// propertyRecordBytes is the size of a record: the first code point of a range in three bytes,
+// big-endian, and what holds up to the next record: flags, bidirectional class and joining type,
+// combining class, script.
 const propertyRecordBytes = 7
 
 //go:embed properties.bin
@@ -35,7 +38,8 @@ const (
 	ContextO
 )
 
-// Bidi is the bidirectional class of a code point, as far as the Bidi rule looks at it (RFC 5893 section 2).
+// Bidi is the bidirectional class of a code point, as far as the Bidi rule looks at it (RFC 5893
+// section 2).
 type Bidi uint8
 
 // The classes.
@@ -50,7 +54,7 @@ const (
 	BidiNeutral // ES, CS, ET, ON and BN, which the rule treats alike
 )
 
-// Joining is how a letter joins its neighbours.
+// Joining is the joining type of a letter.
 type Joining uint8
 
 // The joining types.
@@ -68,7 +72,7 @@ const (
 	flagPrintable = 0x08
 )
 
-// Properties is what the tables know of a code point.
+// Properties holds the properties of a code point.
 type Properties struct {
 	Derived        Derived
 	IsMark         bool // of the general category M
@@ -94,7 +98,7 @@ func codePointAt(table string, at int) rune {
 	return rune(table[at])<<16 | rune(table[at+1])<<8 | rune(table[at+2])
 }
 
-// IsIn says whether the code point is of one of the scripts.
+// IsIn reports whether the code point is of one of the scripts.
 func (p Properties) IsIn(scripts ...string) bool {
 	for _, name := range scripts {
 		if number, found := scriptNumber(name); found && number == p.script {
@@ -104,7 +108,7 @@ func (p Properties) IsIn(scripts ...string) bool {
 	return false
 }
 
-// HasScript says whether Unicode has a script of the name, such as Latin or Old_Italic.
+// HasScript reports whether Unicode has a script of the name, such as Latin or Old_Italic.
 func HasScript(name string) bool {
 	_, found := scriptNumber(name)
 	return found

@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// Quote returns the text as strconv.Quote does in a toolchain with this version of Unicode, on which it depends
-// what is shown and what is escaped.
+// Quote returns the text as strconv.Quote does in a toolchain with this version of Unicode, on
+// which it depends what is shown and what is escaped.
 func Quote(s string) string {
 	var b strings.Builder
 	for _, r := range strconv.Quote(s) {

@@ -33,7 +33,8 @@ func requireVersion(t *testing.T) {
 	}
 }
 
-// TestTables makes the tables from the toolchain and the libraries, and compares them with the ones that are kept.
+// TestTables makes the tables from the toolchain and the libraries, and compares them with the ones
+// that are kept.
 func TestTables(t *testing.T) {
 	requireVersion(t)
 	scripts := slices.Sorted(maps.Keys(unicode.Scripts))
@@ -115,8 +116,8 @@ func bidiClass(r rune) unicode15.Bidi {
 	}
 }
 
-// joining finds the joining type, which no library shows, by what may stand beside a zero width non-joiner:
-// a dual-joining letter may on both sides.
+// joining finds the joining type, which no library shows, by what may stand beside a zero width
+// non-joiner: a dual-joining letter may on both sides.
 func joining(r rune) unicode15.Joining {
 	const dual, nonJoiner = "\u0628", "\u200c"
 	if r < 0x300 || !unicode.In(r, unicode.L, unicode.M, unicode.Cf) {
@@ -142,8 +143,8 @@ func joining(r rune) unicode15.Joining {
 	}
 }
 
-// derived computes the property from those of Unicode, in the order of RFC 5892 section 3. There are no backward
-// compatible code points (section 2.7).
+// derived computes the property from those of Unicode, in the order of RFC 5892 section 3. There
+// are no backward compatible code points (section 2.7).
 func derived(r rune) unicode15.Derived {
 	unstable := func() bool {
 		s := string(r)
@@ -182,8 +183,8 @@ func lower() []byte {
 	return out
 }
 
-// decompositions returns both tables of normalisation. A library shows the whole decomposition of a code point; its
-// first part is the code point that decomposes into all but the last.
+// decompositions returns both tables of normalisation. A library shows the whole decomposition of a
+// code point; its first part is the code point that decomposes into all but the last.
 func decompositions() (apart, together []byte) {
 	whole := map[string]rune{}
 	var composites []rune

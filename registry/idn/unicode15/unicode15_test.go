@@ -29,7 +29,8 @@ func text(random *rand.Rand) string {
 	return b.String()
 }
 
-// TestAgainstLibraries compares what is computed from the tables with libraries of the same version.
+// TestAgainstLibraries compares what is computed from the tables with libraries of the same
+// version.
 func TestAgainstLibraries(t *testing.T) {
 	requireVersion(t)
 	random := rand.New(rand.NewPCG(15, 0))

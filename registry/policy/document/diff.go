@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// maxComparedPairs bounds the pairs of lines that are compared with each other, of which each takes four octets. Where more would be,
-// lines that are there once on both sides divide the texts first.
+// maxComparedPairs bounds the pairs of lines that are compared with each other, of which each takes
+// four bytes. Where more would be, lines that are there once on both sides divide the texts first.
 const maxComparedPairs = 1 << 20
 
 // DiffLines lists the lines that differ, "-" for those only in old and "+" for those only
@@ -75,7 +75,8 @@ func appendPairs(out, a, b []string) []string {
 	return out
 }
 
-// commonOnce returns the places in a and b of lines that are there once in each, as many of them as come in the same order.
+// commonOnce returns the places in a and b of lines that are there once in each, as many of them as
+// come in the same order.
 func commonOnce(a, b []string) [][2]int {
 	inA, inB := placesOnce(a), placesOnce(b)
 	var pairs [][2]int

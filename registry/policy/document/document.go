@@ -62,7 +62,8 @@ func dropExtendedLists(text string) string {
 	return text
 }
 
-// noteEmpty tells what a document says to be empty from what it leaves out, where the latter keeps what holds.
+// noteEmpty distinguishes the settings that a document sets to empty from those that it leaves out,
+// where the latter keep their value.
 func noteEmpty(keys map[string]any, p *registry.TLDPolicy) {
 	if _, given := keys["sacrificial_domain"]; given && p.SacrificialDomain == "" {
 		p.NoSacrificialDomain = true
@@ -125,7 +126,8 @@ func Of(tlds ...*registry.TLD) []any {
 	return docs
 }
 
-// TOML writes the policy of a TLD so that it can be edited and applied again: Read gives the policy back.
+// TOML writes the policy of a TLD so that it can be edited and applied again: Read gives the policy
+// back.
 func TOML(tld *registry.TLD) (string, error) {
 	var b bytes.Buffer
 	if err := toml.NewEncoder(&b).SetIndentTables(false).Encode(Of(tld)[0]); err != nil {

@@ -154,8 +154,9 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestDifferenceOfLongDocuments: of documents with ten thousand names only what changed is shown, with no more than some megabytes of
-// memory, though comparing each line with each other would take gigabytes.
+// TestDifferenceOfLongDocuments: of documents with ten thousand names only what changed is shown,
+// with no more than some megabytes of memory, though comparing each line with each other would take
+// gigabytes.
 func TestDifferenceOfLongDocuments(t *testing.T) {
 	document := func(price string, left int) string {
 		var b strings.Builder

@@ -16,14 +16,15 @@ import (
 // Entry is one key of a policy document as a form shows it.
 type Entry struct {
 	Key, Label, Comment string
-	// Default is the value that the setting has unless it is set, where that is a number other than 0.
+	// Default is the value that the setting has unless it is set, where that is a number other than
+	// 0.
 	Default string
-	// Off says in words what 0 means, where it does not mean a number.
+	// Off is the meaning of 0, where that is not a number.
 	Off string
 	// Value is a list with commas between its items, or has a line for each table.
 	Value  string
 	IsFlag bool
-	// IsNested says that no line of text can hold it: it is changed in the document.
+	// IsNested is set if no line of text can hold it: it is changed in the document.
 	IsNested bool
 }
 

@@ -7,7 +7,8 @@ import (
 	"cadastre/registry"
 )
 
-// parseEscrow takes recipients as people paste them: keys may be indented, and have the line ends of Windows.
+// parseEscrow takes recipients as people paste them: keys may be indented, and have the line ends
+// of Windows.
 func parseEscrow(_ string, given []registry.EscrowRecipient) (recipients []registry.EscrowRecipient, _ error) {
 	for _, r := range given {
 		r.Type, r.Day = cmp.Or(r.Type, registry.DepositFull), strings.ToLower(r.Day)

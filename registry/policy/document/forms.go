@@ -9,14 +9,15 @@ import (
 	"cadastre/registry"
 )
 
-// form is how documents show a type of the registry. Types without one are shown as they are.
+// form is the representation of a registry type in documents. Types without one are shown as they
+// are.
 type form struct {
 	shown reflect.Type
 	write func(kept reflect.Value) reflect.Value
 	read  func(key string, shown reflect.Value) (reflect.Value, error)
 }
 
-// formsUnder are those for the documents of a TLD.
+// formsUnder returns the forms for the documents of a TLD.
 func formsUnder(tld registry.DomainName) map[reflect.Type]form {
 	forms := map[reflect.Type]form{}
 	add(forms, registry.FormatMinorUnits, keyed(func(text string) (int64, error) { return ParseAmount(cmp.Or(text, "0")) }))
@@ -149,7 +150,7 @@ func parseApexServers(key string, given []apexServer) ([]registry.ApexServer, er
 	return servers, nil
 }
 
-// ttlBounds is what registrars may set as TTL of NS, DS, A or AAAA records.
+// ttlBounds holds the TTLs that registrars may set for NS, DS, A or AAAA records.
 type ttlBounds struct {
 	Type           string `toml:"type" json:"type" required:"yes" range:"NS, DS, A, AAAA" doc:"The entry applies to this record type."`
 	MinSeconds     uint32 `toml:"min_seconds" json:"min_seconds" doc:"Registrars may not set a lower TTL than this."`

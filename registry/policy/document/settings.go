@@ -11,11 +11,13 @@ import (
 	"cadastre/registry"
 )
 
-// nameField is the field of a document with the name of the TLD; the others have the names that they have in registry.TLDPolicy.
+// nameField is the field of a document with the name of the TLD; the others have the names that
+// they have in registry.TLDPolicy.
 const nameField = "Name"
 
-// Type returns the type of a policy document, which TOML and JSON are read and written by: a struct of the settings that
-// registry.TLDPolicy lists, with their keys and comments. Settings whose keys name a table are fields of a struct in it.
+// Type returns the type of a policy document, which TOML and JSON are read and written by: a struct
+// of the settings that registry.TLDPolicy lists, with their keys and comments. Settings whose keys
+// name a table are fields of a struct in it.
 func Type() reflect.Type {
 	name := reflect.StructField{Name: nameField, Type: reflect.TypeFor[string](), Tag: tag("name", `required:"yes" doc:"This is the name of the TLD."`)}
 	return reflect.StructOf(append([]reflect.StructField{name}, settings(reflect.TypeFor[registry.TLDPolicy]())...))
@@ -51,7 +53,7 @@ func settings(kept reflect.Type) []reflect.StructField {
 	return fields
 }
 
-// tag is that of a document's field, from what the policy says of the setting.
+// tag returns the tag of a document's field, from the policy's description of the setting.
 func tag(key string, of reflect.StructTag) reflect.StructTag {
 	name, _, _ := strings.Cut(key, ",") // what follows is for TOML alone
 	// The first of two tags with the same name counts.
@@ -94,7 +96,7 @@ func numberForZero(f reflect.StructField) (uint64, bool) {
 // tableField is the name of the field for a table whose settings are fields of the policy itself.
 func tableField(table string) string { return "Table_" + table }
 
-// place is where the document has a field of the policy; no valid value where it does not have it.
+// place returns the document's value for a field of the policy, or an invalid value if it has none.
 func place(doc reflect.Value, f reflect.StructField) reflect.Value {
 	if table, _, isInTable := strings.Cut(f.Tag.Get("toml"), "."); isInTable {
 		doc = doc.FieldByName(tableField(table))

@@ -80,7 +80,8 @@ func TestDocumentedRanges(t *testing.T) {
 	}
 }
 
-// TestEverySettingIsListed: each field of a policy has a key, and bounds and defaults are numbers of its type.
+// TestEverySettingIsListed: each field of a policy has a key, and bounds and defaults are numbers
+// of its type.
 func TestEverySettingIsListed(t *testing.T) {
 	var check func(kept reflect.Type)
 	check = func(kept reflect.Type) {

@@ -18,7 +18,8 @@ func ParseDomainName(text string) (registry.DomainName, error) {
 	return registry.ParseDomainName(ascii)
 }
 
-// ParseLabel returns the label of the TLD that an operator means, who may have written the whole name.
+// ParseLabel returns the label of the TLD that an operator means, who may have written the whole
+// name.
 func ParseLabel(text string, tld registry.DomainName) (string, error) {
 	name, err := ParseDomainName(text)
 	if err != nil {
@@ -28,8 +29,9 @@ func ParseLabel(text string, tld registry.DomainName) (string, error) {
 	return label, policy.CheckLabel(label)
 }
 
-// ParseAmount reads an amount of money as people and spreadsheets write it: 1500, 1500.00, 1.500,00 or 1 500,00. Where the last mark
-// has three digits behind it, nobody can tell what it is, and the amount is refused.
+// ParseAmount reads an amount of money as people and spreadsheets write it: 1500, 1500.00, 1.500,00
+// or 1 500,00. Where the last mark has three digits behind it, nobody can tell what it is, and the
+// amount is refused.
 func ParseAmount(text string) (int64, error) {
 	plain := strings.TrimSpace(text)
 	if mark := strings.LastIndexAny(plain, ".,"); mark >= 0 && len(plain)-mark-1 <= 2 {
@@ -47,8 +49,8 @@ func ParseAmount(text string) (int64, error) {
 	return minor, nil
 }
 
-// withoutGroups takes the marks out that divide the digits of a whole number into groups of three, if they do. decimal is none
-// of them.
+// withoutGroups takes the marks out that divide the digits of a whole number into groups of three,
+// if they do. decimal is none of them.
 func withoutGroups(number string, decimal byte) (string, bool) {
 	for _, mark := range []string{",", ".", " ", "\u00a0", "\u202f", "'", "’"} {
 		groups := strings.Split(strings.TrimPrefix(number, "-"), mark)

@@ -4,7 +4,8 @@ import (
 	"cadastre/registry"
 )
 
-// Usual returns a TLD with the rules of generic ones and a signed zone, on at least one name server.
+// Usual returns a TLD with the rules of generic ones and a signed zone, on at least one name
+// server.
 func Usual(name registry.DomainName, servers []registry.ApexServer) *registry.TLD {
 	return &registry.TLD{Name: name, Policy: registry.TLDPolicy{
 		ROIDSuffix: roidSuffix(name), Currency: "EUR",

@@ -1,5 +1,6 @@
-// Package bindkey reads the key files of BIND: Kexample.+013+12345.key with the DNSKEY record, and .private beside it. Knot, ldns and
-// PowerDNS know the format too. No error quotes a file, which may hold a private key whatever its name.
+// Package bindkey reads the key files of BIND: Kexample.+013+12345.key with the DNSKEY record, and
+// .private beside it. Knot, ldns and PowerDNS know the format too. No error quotes a file, which
+// may hold a private key whatever its name.
 package bindkey
 
 import (
@@ -36,11 +37,13 @@ const (
 type Key struct {
 	IsEntryPoint bool
 	Algorithm    uint8
-	// Public is as the DNSKEY record has it; Private is in PKCS #8, nil for a key that is only published.
+	// Public is as the DNSKEY record has it; Private is in PKCS #8, nil for a key that is only
+	// published.
 	Public, Private []byte
 }
 
-// ReadPublic reads the DNSKEY records of the zone from files, and passes over records of other types.
+// ReadPublic reads the DNSKEY records of the zone from files, and passes over records of other
+// types.
 func ReadPublic(zone registry.DomainName, paths []string) (keys []Key, err error) {
 	for _, path := range paths {
 		text, err := readFile(path)
@@ -58,8 +61,8 @@ func ReadPublic(zone registry.DomainName, paths []string) (keys []Key, err error
 	return keys, nil
 }
 
-// ReadPairs reads keys, each named by any of its files. Those that sign at the time have their private halves; unused names those that are
-// not in the zone then.
+// ReadPairs reads keys, each named by any of its files. Those that sign at the time have their
+// private keys; unused names those that are not in the zone then.
 func ReadPairs(zone registry.DomainName, paths []string, now time.Time) (keys []Key, unused []string, err error) {
 	var seen []string
 	for _, base := range paths {

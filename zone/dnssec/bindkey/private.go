@@ -40,7 +40,8 @@ func parseFields(text string) fields {
 	return f
 }
 
-// use says what a key does at an instant, by the times of its .private file. One without any signs.
+// use returns the use of a key at a given time, by the times in its .private file. One without any
+// signs.
 func (f fields) use(now time.Time) (isPublished, signs bool, err error) {
 	passed := map[string]bool{}
 	for _, name := range []string{"created", "publish", "activate", "inactive", "delete"} {
@@ -92,8 +93,9 @@ func (f fields) privateHalf(k *Key) ([]byte, error) {
 	return x509.MarshalPKCS8PrivateKey(signer)
 }
 
-// signer returns nil if the fields are no key of the algorithm. The public half is computed, and not taken from the DNSKEY record as the
-// reader of package dns does, so that files that do not belong together are found out.
+// signer returns nil if the fields are no key of the algorithm. The public half is computed, and
+// not taken from the DNSKEY record as the reader of package dns does, so that files that do not
+// belong together are found out.
 func (f fields) signer(algorithm uint8) crypto.Signer {
 	secret := f.octets("privatekey")
 	switch {

@@ -11,14 +11,16 @@ import (
 	"github.com/miekg/dns"
 )
 
-// version is a set of records as servers gave it out for a while, with its signatures. No records stand for the set's absence.
+// version is a set of records as servers gave it out for a while, with its signatures. No records
+// stand for the set's absence.
 type version struct {
 	name string // owner and type
 	wire string // of all
 	data string // without signatures
 	rrs  []dns.RR
 	sigs []*dns.RRSIG
-	// signed says that the set must bear signatures where the zone is signed: it is neither a delegation nor glue.
+	// signed is set if the set must bear signatures where the zone is signed: it is neither a
+	// delegation nor glue.
 	signed bool
 	from   time.Time
 	// until is when the last cache forgets it; zero while it is published.
@@ -35,8 +37,8 @@ func (v *version) ttl() time.Duration {
 	return time.Duration(longest) * time.Second
 }
 
-// caches holds all versions of each set that some resolver may still have: resolvers may combine any of them, since they ask at
-// different times, through caches of others too.
+// caches holds all versions of each set that some resolver may still have: resolvers may combine
+// any of them, since they ask at different times, through caches of others too.
 type caches struct {
 	z    *zone
 	sets map[string][]*version
@@ -44,9 +46,10 @@ type caches struct {
 	ds   []*version // at the parent
 	// verified holds outcomes by the hash of signature, key and records.
 	verified map[[sha1.Size]byte]bool
-	// hurried are keys that an operator replaced in an emergency, by each of the names that records have for them.
+	// hurried are keys that an operator replaced in an emergency, by each of the names that records
+	// have for them.
 	hurried map[string]bool
-	// lost are keys whose private halves are gone, by themselves and by their digests.
+	// lost are keys whose private keys are gone, by themselves and by their digests.
 	lost map[string]bool
 }
 
@@ -56,7 +59,8 @@ func newCaches(z *zone) *caches {
 	return c
 }
 
-// replace notes that servers give out another version from now on; it returns nil if it is the same.
+// replace notes that servers give out another version from now on; it returns nil if it is the
+// same.
 func replace(list []*version, next *version, now time.Time, delay time.Duration) ([]*version, *version) {
 	list = slices.DeleteFunc(list, func(v *version) bool { return !v.isCached(now) })
 	if len(list) > 0 {

@@ -38,10 +38,12 @@ func (w *world) happen() {
 	}
 }
 
-// renewalsTogether is how long signatures that are due wait for others, so that a run has fewer steps.
+// renewalsTogether is how long signatures that are due wait for others, so that a run has fewer
+// steps.
 const renewalsTogether = 4 * day
 
-// next is when something happens next: by plan, by the registry's calendar, or because a wait of a key is over.
+// next is when something happens next: by plan, by the registry's calendar, or because a wait of a
+// key is over.
 func (w *world) next() time.Time {
 	next := w.at.Add(60 * day)
 	sooner := func(at time.Time) {

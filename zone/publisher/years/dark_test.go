@@ -12,10 +12,11 @@ import (
 // maxDepth bounds how many delegations lead to one name server.
 const maxDepth = 8
 
-// addressed says whether hosts have addresses: as they are published, or as they are registered.
+// addressed reports whether hosts have addresses: as they are published, or as they are registered.
 type addressed func(z *zone, host string) bool
 
-// shines sees that no name is dark whose name servers are registered with addresses: a resolver comes to one of them.
+// shines sees that no name is dark whose name servers are registered with addresses: a resolver
+// comes to one of them.
 func (w *world) shines() {
 	if slices.ContainsFunc(w.zones, (*zone).isStopped) {
 		return // it shows what was, and misses hosts that the other needs by now
@@ -37,7 +38,7 @@ func (w *world) shines() {
 	}
 }
 
-// answers says whether a resolver comes to a name server of the delegation.
+// answers reports whether a resolver comes to a name server of the delegation.
 func (w *world) answers(z *zone, cut string, has addressed, depth int) bool {
 	if depth == maxDepth {
 		return false

@@ -39,8 +39,8 @@ func (a *answer) of(name string, rrtype uint16) (rrs []dns.RR) {
 	return rrs
 }
 
-// signed sees that every set is as published, with its signatures, which are validated there. Only NS sets of delegations
-// have none.
+// signed sees that every set is as published, with its signatures, which are validated there. Only
+// NS sets of delegations have none.
 func (a *answer) signed() string {
 	for _, rr := range a.sets {
 		owner := lower(rr.Header().Name)
@@ -81,8 +81,8 @@ func (a *answer) signed() string {
 	return ""
 }
 
-// denies says what is missing of the proof that a name, which exists, has no records of a type (RFC 4035 section 5.4, RFC 5155
-// sections 8.5, 8.6 and 8.9).
+// denies says what is missing of the proof that a name, which exists, has no records of a type (RFC
+// 4035 section 5.4, RFC 5155 sections 8.5, 8.6 and 8.9).
 func (a *answer) denies(name string, rrtype uint16) string {
 	if len(a.nsec) > 0 {
 		for _, n := range a.nsec {
@@ -108,7 +108,8 @@ func (a *answer) denies(name string, rrtype uint16) string {
 	return ""
 }
 
-// lacks says whether a bitmap lists a type, or is the child's for a DS record or the parent's for others.
+// lacks reports whether a bitmap lists a type, or is the child's for a DS record or the parent's
+// for others.
 func (a *answer) lacks(types []uint16, rrtype uint16, name string) string {
 	has := func(t uint16) bool { return slices.Contains(types, t) }
 	switch {
@@ -124,7 +125,8 @@ func (a *answer) lacks(types []uint16, rrtype uint16, name string) string {
 	return ""
 }
 
-// deniesName says what is missing of the proof that a name does not exist (RFC 4035 section 5.4, RFC 5155 section 8.4).
+// deniesName says what is missing of the proof that a name does not exist (RFC 4035 section 5.4,
+// RFC 5155 section 8.4).
 func (a *answer) deniesName(name string) string {
 	if len(a.nsec) > 0 {
 		for _, n := range a.nsec {
@@ -154,7 +156,8 @@ func (a *answer) deniesName(name string) string {
 	return ""
 }
 
-// encloser returns the closest encloser that is proved, and the name below it towards the one that is asked for.
+// encloser returns the closest encloser that is proved, and the name below it towards the one that
+// is asked for.
 func (a *answer) encloser(name string) (encloser, next string) {
 	for encloser := name; len(encloser) >= len(a.z.apex()); _, encloser, _ = strings.Cut(encloser, ".") {
 		if a.matching(encloser) != nil {

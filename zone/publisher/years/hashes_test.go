@@ -11,7 +11,8 @@ import (
 	"github.com/miekg/dns"
 )
 
-// hash returns the hash of a name without salt and further iterations, as owner names have it (RFC 5155 section 5).
+// hash returns the hash of a name without salt and further iterations, as owner names have it (RFC
+// 5155 section 5).
 func (w *world) hash(name string) string {
 	if known, found := w.hashes[name]; found {
 		return known
@@ -53,7 +54,8 @@ func (a *answer) covering(name string) *dns.NSEC3 {
 	return nil
 }
 
-// liesBetween says whether something lies in the span from one to the next, which for the last goes on at the beginning.
+// liesBetween reports whether something lies in the span from one to the next, which for the last
+// goes on at the beginning.
 func liesBetween(from, it, to string, compare func(a, b string) int) bool {
 	if compare(from, to) < 0 {
 		return compare(from, it) < 0 && compare(it, to) < 0
@@ -73,7 +75,8 @@ func coversName(n *dns.NSEC, name string) bool {
 	return liesBetween(n.Hdr.Name, name, n.NextDomain, canonical)
 }
 
-// spares sees that the proofs deny no name that the zone has: resolvers may use them for other questions too (RFC 8198).
+// spares sees that the proofs deny no name that the zone has: resolvers may use them for other
+// questions too (RFC 8198).
 func (a *answer) spares() string {
 	for _, owner := range slices.Sorted(maps.Keys(a.z.owners)) {
 		if a.z.cutAbove(owner) != "" {

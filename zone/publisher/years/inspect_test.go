@@ -43,7 +43,8 @@ func (z *zone) delegates() {
 	}
 }
 
-// endures sees that signatures outlast all caches, and that proofs of absence live no longer than the SOA record says (RFC 9077).
+// endures sees that signatures outlast all caches, and that proofs of absence live no longer than
+// the SOA record says (RFC 9077).
 func (z *zone) endures() {
 	now := z.w.at
 	soa := z.set(z.apex(), dns.TypeSOA)[0].(*dns.SOA)

@@ -13,7 +13,8 @@ import (
 // maxRounds bounds what a leader does at one instant: the longest rollover has some thirty steps.
 const maxRounds = 200
 
-// leader is the node that publishes and looks after keys. It may be gone before or after any of its proposals.
+// leader is the node that publishes and looks after keys. It may be gone before or after any of its
+// proposals.
 type leader struct {
 	w         *world
 	publisher *publisher.Publisher

@@ -8,7 +8,7 @@ import (
 	"cadastre/registry"
 )
 
-// lose destroys the private half of a key on all voters. An operator sees to it within days.
+// lose destroys the private part of a key on all voters. An operator sees to it within days.
 func (z *zone) lose() {
 	keys := slices.DeleteFunc(z.keys(), func(k registry.ZoneKey) bool { return k.State > registry.KeyActive || z.w.vault.isLost(k.ID) })
 	if len(keys) == 0 {
@@ -37,7 +37,8 @@ func (z *zone) replaceLost(id string) {
 	}
 }
 
-// goBack has the parent point to the key again that another was to replace, which the operator says.
+// goBack has the parent point to the key again that another was to replace, which the operator
+// says.
 func (z *zone) goBack(from *registry.ZoneKey) {
 	for _, k := range z.keys() {
 		if k.ID == from.Replaces {
@@ -47,7 +48,8 @@ func (z *zone) goBack(from *registry.ZoneKey) {
 	}
 }
 
-// giveUp ends a rollover, as an operator does whose parent refuses the new DS record, or who has changed his mind.
+// giveUp ends a rollover, as an operator does whose parent refuses the new DS record, or who has
+// changed his mind.
 func (z *zone) giveUp() {
 	for _, k := range z.keys() {
 		if k.State < registry.KeyActive && !z.parent.pointsTo(&k) {
@@ -62,7 +64,8 @@ func (z *zone) retire(k *registry.ZoneKey) {
 	z.w.note("%s: key retire %d, which is %s: %v", z.name, k.Tag, k.State, err)
 }
 
-// isStopped says whether a key is gone without which the zone cannot be signed, as the manual says.
+// isStopped reports whether a key is gone without which the zone cannot be signed, as the manual
+// says.
 func (z *zone) isStopped() bool {
 	return slices.ContainsFunc(z.keys(), func(k registry.ZoneKey) bool { return k.State == registry.KeyActive && z.w.vault.isLost(k.ID) })
 }

@@ -141,8 +141,8 @@ func (z *zone) successions(role registry.KeyRole, algorithm uint8, emergency boo
 	return dnssec.BeginRollover(&situation, role, algorithm, emergency)
 }
 
-// tellOfReady looks at the parent and says which successors it points to; the others that it was given are given up. It says
-// whether there were any.
+// tellOfReady looks at the parent and says which successors it points to; the others that it was
+// given are given up. It reports whether there were any.
 func (z *zone) tellOfReady() (found bool) {
 	for _, k := range z.keys() {
 		if k.State != registry.KeyReady || !k.Role.IsEntryPoint() || !k.DSSeenAt.IsZero() {

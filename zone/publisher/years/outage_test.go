@@ -82,7 +82,7 @@ func (w *world) serveWith(transfers *dnsedge.TransferConfig, fn func(server *dns
 	fn(server)
 }
 
-// hasEnded says whether the zone shows a signature that has ended.
+// hasEnded reports whether the zone shows a signature that has ended.
 func (z *zone) hasEnded() bool {
 	now := uint32(z.w.at.Unix())
 	for _, owners := range []map[string][]record{z.owners, z.hashed} {

@@ -19,9 +19,10 @@ const hour, day = time.Hour, 24 * time.Hour
 type parent struct {
 	z  *zone
 	ds []dns.RR
-	// follows says that it takes the DS set from the zone's CDS records; if not, an operator sends it.
+	// follows is set if it takes the DS set from the zone's CDS records; if not, an operator sends
+	// it.
 	follows bool
-	// busy says that a change is on its way.
+	// busy is set if a change is on its way.
 	busy bool
 }
 
@@ -67,14 +68,14 @@ func dnskey(z *zone, k *registry.ZoneKey) *dns.DNSKEY {
 // dsOf returns the DS set that points to a key alone.
 func dsOf(z *zone, k *registry.ZoneKey) []dns.RR { return []dns.RR{dnskey(z, k).ToDS(dns.SHA256)} }
 
-// pointsTo says whether it has the DS record of a key.
+// pointsTo reports whether it has the DS record of a key.
 func (p *parent) pointsTo(k *registry.ZoneKey) bool {
 	want := dnskey(p.z, k).ToDS(dns.SHA256)
 	return slices.ContainsFunc(p.ds, func(rr dns.RR) bool { return rr.(*dns.DS).Digest == want.Digest })
 }
 
-// wanted returns the DS set that it should have, nil if it may stay: what the zone's CDS records say, or what
-// "cadastre key ds" prints.
+// wanted returns the DS set that it should have, nil if it may stay: what the zone's CDS records
+// say, or what "cadastre key ds" prints.
 func (p *parent) wanted() (rrs []dns.RR) {
 	if p.follows {
 		for _, rr := range p.z.set(p.z.apex(), dns.TypeCDS) {
@@ -98,7 +99,8 @@ func (p *parent) wanted() (rrs []dns.RR) {
 	return nil
 }
 
-// restore has the parent go back to an older state of its zone, unless the key is out of the way by now.
+// restore has the parent go back to an older state of its zone, unless the key is out of the way by
+// now.
 func (p *parent) restore(before []dns.RR) {
 	for _, k := range p.z.keys() {
 		if k.InDNSKEYSet() && sameDS(before, dsOf(p.z, &k)) && !p.z.leaving {
@@ -116,7 +118,8 @@ func sameDS(a, b []dns.RR) bool {
 	return len(a) == len(b) && !slices.ContainsFunc(a, func(rr dns.RR) bool { return !has(b, rr) })
 }
 
-// look has the parent, or the operator who deals with it, see whether its DS set should change. It takes its time.
+// look has the parent, or the operator who deals with it, see whether its DS set should change. It
+// takes its time.
 func (p *parent) look() {
 	w := p.z.w
 	want := p.wanted()

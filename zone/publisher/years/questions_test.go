@@ -20,7 +20,7 @@ const (
 	nameError outcome = "NXDOMAIN"
 )
 
-// exists says whether the zone has a name, with records or above one that has some.
+// exists reports whether the zone has a name, with records or above one that has some.
 func (z *zone) exists(name string) bool {
 	if len(z.owners[name]) > 0 {
 		return true

@@ -17,7 +17,8 @@ import (
 	"cadastre/dnsedge"
 )
 
-// resolve has unbound, which starts with the DS records of the parents, answer questions about the zones by the clock of the world.
+// resolve has unbound, which starts with the DS records of the parents, answer questions about the
+// zones by the clock of the world.
 func (w *world) resolve() {
 	if !w.has("unbound", "unbound") {
 		return
@@ -64,7 +65,8 @@ func ask(query *dns.Msg, resolver string) (reply *dns.Msg, err error) {
 	return nil, err
 }
 
-// unbound starts a resolver that knows the server for our zones and sends nothing beyond this machine.
+// unbound starts a resolver that knows the server for our zones and sends nothing beyond this
+// machine.
 func (w *world) unbound(server netip.AddrPort) (stop func(), address string) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

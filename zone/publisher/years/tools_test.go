@@ -40,7 +40,7 @@ func (z *zone) file() string {
 	return path
 }
 
-// has says whether a tool is installed, and if not that nothing is checked with it.
+// has reports whether a tool is installed, and if not that nothing is checked with it.
 func (w *world) has(tool, debian string) bool {
 	_, err := exec.LookPath(tool)
 	if err != nil {
@@ -49,7 +49,8 @@ func (w *world) has(tool, debian string) bool {
 	return err == nil
 }
 
-// verify has validators of other projects look at the whole zone. Only one of them can be told the time.
+// verify has validators of other projects look at the whole zone. Only one of them can be told the
+// time.
 func (z *zone) verify() {
 	if !z.isSigned() {
 		return

@@ -15,9 +15,9 @@ import (
 // maxVerified bounds the outcomes that are remembered.
 const maxVerified = 200_000
 
-// check validates each set with each DNSKEY set and each DS set that a resolver may have at the same time. Where some cache has
-// a DS set, resolvers want a way to each set; that there is one by each algorithm is what they may ask for (RFC 4035 section
-// 2.2, RFC 6840 section 5.11).
+// check validates each set with each DNSKEY set and each DS set that a resolver may have at the
+// same time. Where some cache has a DS set, resolvers want a way to each set; that there is one by
+// each algorithm is what they may ask for (RFC 4035 section 2.2, RFC 6840 section 5.11).
 func (c *caches) check(ds, keys, sets []*version) {
 	now := c.z.w.at
 	expected := false
@@ -65,8 +65,8 @@ func (c *caches) checkEntry(parent, keySet *version) {
 	}
 }
 
-// checkSet sees that the set bears a signature by a key of each algorithm. What is meant for the parent is signed by the keys that it
-// points to alone.
+// checkSet sees that the set bears a signature by a key of each algorithm. What is meant for the
+// parent is signed by the keys that it points to alone.
 func (c *caches) checkSet(set, keySet *version) {
 	if strings.HasSuffix(set.name, " CDS") || strings.HasSuffix(set.name, " CDNSKEY") {
 		if !slices.ContainsFunc(keySet.rrs, func(rr dns.RR) bool { return c.signs(rr.(*dns.DNSKEY), set) }) && !c.costs(keySet, set) {
@@ -88,7 +88,7 @@ func (c *caches) checkSet(set, keySet *version) {
 	}
 }
 
-// signs says whether the set bears a signature by the key.
+// signs reports whether the set bears a signature by the key.
 func (c *caches) signs(key *dns.DNSKEY, set *version) bool {
 	return slices.ContainsFunc(set.sigs, func(sig *dns.RRSIG) bool {
 		if sig.KeyTag != key.KeyTag() || sig.Algorithm != key.Algorithm {
@@ -115,14 +115,15 @@ func (c *caches) hurry(k *registry.ZoneKey) {
 	c.hurried[signerName(k.Algorithm, k.Tag)] = true
 }
 
-// lose notes that a key is lost. Until the parent points to another, resolvers find no way to a DNSKEY set that the key did not sign.
+// lose notes that a key is lost. Until the parent points to another, resolvers find no way to a
+// DNSKEY set that the key did not sign.
 func (c *caches) lose(k *registry.ZoneKey) {
 	c.hurry(k)
 	key := dnskey(c.z, k)
 	c.lost[key.PublicKey], c.lost[strings.ToLower(key.ToDS(dns.SHA256).Digest)] = true, true
 }
 
-// isLost says whether a record is the DS record of a lost key.
+// isLost reports whether a record is the DS record of a lost key.
 func (c *caches) isLost(rr dns.RR) bool {
 	ds, ok := rr.(*dns.DS)
 	return ok && c.lost[strings.ToLower(ds.Digest)]
@@ -130,8 +131,8 @@ func (c *caches) isLost(rr dns.RR) bool {
 
 func signerName(algorithm uint8, tag uint16) string { return fmt.Sprintf("%d/%d", algorithm, tag) }
 
-// costs says whether a combination fails only because a key was replaced in an emergency: some cache has what the old key was
-// for, and servers give that out no more.
+// costs reports whether a combination fails only because a key was replaced in an emergency: some
+// cache has what the old key was for, and servers give that out no more.
 func (c *caches) costs(sides ...*version) bool {
 	return slices.ContainsFunc(sides, func(side *version) bool {
 		if side.until.IsZero() {

@@ -11,10 +11,11 @@ import (
 	"cadastre/registry"
 )
 
-// errNoPrivate says that a private half is gone.
+// errNoPrivate means that a private key is gone.
 var errNoPrivate = errors.New("the private half is on no voter")
 
-// vault keeps the private halves of keys for all voters. Keys come from the seed, so that a run can be repeated.
+// vault keeps the private parts of keys for all voters. Keys come from the seed, so that a run can
+// be repeated.
 type vault struct {
 	w    *world
 	keys map[string]crypto.Signer
@@ -56,7 +57,7 @@ func (v *vault) Generate(tld registry.DomainName, role registry.KeyRole, algorit
 	return k, nil
 }
 
-// Signer gives the private half of a key.
+// Signer gives the private part of a key.
 func (v *vault) Signer(k *registry.ZoneKey) (crypto.Signer, error) {
 	if signer := v.keys[k.ID]; signer != nil {
 		return signer, nil
@@ -70,12 +71,12 @@ func (v *vault) Delete(k *registry.ZoneKey) error {
 	return nil
 }
 
-// Has says whether voters have it.
+// Has reports whether voters have it.
 func (v *vault) Has(k *registry.ZoneKey) bool { return v.keys[k.ID] != nil }
 
 func (v *vault) isLost(id string) bool { return v.keys[id] == nil }
 
-// forget deletes the private halves of keys that are gone, as voters do.
+// forget deletes the private parts of keys that are gone, as voters do.
 func (v *vault) forget() {
 	for _, z := range v.w.zones {
 		for _, k := range z.keys() {

@@ -23,7 +23,8 @@ const maxEvents = 60
 // entryTime is how long one entry of the log takes.
 const entryTime = 50 * time.Millisecond
 
-// flushEvery is after how many entries the state goes to the disk, as it does on nodes with more to write.
+// flushEvery is after how many entries the state goes to the disk, as it does on nodes with more to
+// write.
 const flushEvery = 300
 
 // world is one run: a cluster with its zones, their parents, and all caches.
@@ -44,10 +45,11 @@ type world struct {
 	zones   []*zone
 	count   int // makes names and ids unlike
 	planned []planned
-	// recovers says that signatures may have ended while there was no leader.
+	// recovers is set if signatures may have ended while there was no leader.
 	recovers bool
 
-	// after is called after each step, unless it is nil; news tells a name server that runs beside of publications.
+	// after is called after each step, unless it is nil; news tells a name server that runs beside
+	// of publications.
 	after func()
 	news  chan struct{}
 
@@ -150,7 +152,7 @@ func (w *world) zone(name string) *zone {
 // ticksTogether is how many ticks come before a leader looks at what they made.
 const ticksTogether = 20
 
-// tick lets the state machine do what time has made due and says whether there is more.
+// tick lets the state machine do what time has made due and reports whether there is more.
 func (w *world) tick() (more bool) {
 	for range ticksTogether {
 		result := w.apply(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "ticker"}, Body: &fsmpb.Command_Tick{Tick: &fsmpb.Tick{}}})

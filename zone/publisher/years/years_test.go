@@ -17,7 +17,8 @@ var (
 	years     = flag.Int("years", 1, "how long each run is in simulated years")
 )
 
-// TestYears runs worlds by their seeds: few and short ones here, two thousand years with make zone-years.
+// TestYears runs worlds by their seeds: few and short ones here, two thousand years with make
+// zone-years.
 func TestYears(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+uint64(*seeds); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

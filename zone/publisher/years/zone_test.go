@@ -16,7 +16,7 @@ import (
 	"cadastre/store"
 )
 
-// record is a published record with its octets, which tell it from others.
+// record is a published record with its bytes, which tell it from others.
 type record struct {
 	dns.RR
 	wire string
@@ -30,7 +30,7 @@ type zone struct {
 	parent *parent
 	caches *caches
 	served *dnsedge.Zone
-	// leaving says that the zone is on its way out of signing.
+	// leaving is set if the zone is on its way out of signing.
 	leaving bool
 	// owners are the published records by owner name, hashed those of the NSEC3 chain.
 	owners, hashed map[string][]record
@@ -79,7 +79,7 @@ func (z *zone) keys() (keys []registry.ZoneKey) {
 	return keys
 }
 
-// isSigned says whether the published zone shows keys.
+// isSigned reports whether the published zone shows keys.
 func (z *zone) isSigned() bool { return len(z.set(z.apex(), dns.TypeDNSKEY)) > 0 }
 
 func (z *zone) apex() string { return string(z.name) + "." }
@@ -143,7 +143,7 @@ func (z *zone) parse(rrs []byte) (out []record) {
 	return out
 }
 
-// isCut says whether a delegation is published at a name.
+// isCut reports whether a delegation is published at a name.
 func (z *zone) isCut(owner string) bool {
 	return owner != z.apex() && len(z.set(owner, dns.TypeNS)) > 0
 }
