@@ -25,29 +25,29 @@ const (
 	accountRows, accountTransfers = 16, 5
 )
 
-// keepBooks follows the ledger until ctx ends.
-func (s *Server) keepBooks(ctx context.Context) {
+// updateLedger follows the ledger until ctx ends.
+func (s *Server) updateLedger(ctx context.Context) {
 	for wait := time.Duration(0); pause.For(ctx, wait) == nil; {
 		wait = bookStepPause
-		if isComplete, err := s.readBooksOn(); isComplete || err != nil { // pages tell of a state that cannot be read
+		if isComplete, err := s.advanceLedger(); isComplete || err != nil { // pages tell of a state that cannot be read
 			wait = bookIdlePause
 		}
 	}
 }
 
-func (s *Server) readBooksOn() (isComplete bool, err error) {
+func (s *Server) advanceLedger() (isComplete bool, err error) {
 	err = s.cfg.State.View(func(tx *store.ReadTx) error {
-		isComplete = s.books.ReadOn(tx, bookStepRows)
+		isComplete = s.ledger.ReadOn(tx, bookStepRows)
 		return nil
 	})
 	return isComplete, err
 }
 
 // account returns the registrar's account as of now.
-func (v *visit) account(r *registry.Registrar) (*ledger.Account, error) {
+func (req *request) account(r *registry.Registrar) (*ledger.Account, error) {
 	for range bookPageSteps {
-		if isComplete, err := v.server.readBooksOn(); isComplete || err != nil {
-			return v.server.books.Account(r), err
+		if isComplete, err := req.server.advanceLedger(); isComplete || err != nil {
+			return req.server.ledger.Account(r), err
 		}
 	}
 	return nil, &registry.Error{Code: registry.CodeUnavailable, Reason: "This node has just started and is still adding up the ledger. Reload in a moment"}
@@ -76,51 +76,51 @@ type accountMoney struct {
 	Warning  string
 }
 
-func accountPage(v *visit) error {
-	r, err := v.pathRegistrar()
+func accountPage(req *request) error {
+	r, err := req.pathRegistrar()
 	if err != nil {
 		return err
 	}
 	home := accountPath(r)
 	page := &accountView{
 		Registrar: r, Home: home,
-		MayOrder: v.may("/do"), MayAccess: v.may(home + "/access/networks"), MayWarn: v.may(home + "/warning"), MayCredit: v.may(home + "/credit"),
+		MayOrder: req.may("/do"), MayAccess: req.may(home + "/access/networks"), MayWarn: req.may(home + "/warning"), MayCredit: req.may(home + "/credit"),
 	}
-	if v.may(home + "/access") {
-		if page.Connection, err = v.connectionOf(r, false); err != nil {
+	if req.may(home + "/access") {
+		if page.Connection, err = req.connectionOf(r, false); err != nil {
 			return err
 		}
 	}
-	account, unread := v.account(r)
-	h := head{Tab: r.Name, Crumbs: []link{{Text: r.Name + ", account in " + r.Currency}}, Actions: v.accountActions(home)}
-	err = v.view(func(tx *store.ReadTx) error {
-		names := page.readNames(v, tx)
+	account, unread := req.account(r)
+	h := head{Tab: r.Name, Crumbs: []link{{Text: r.Name + ", account in " + r.Currency}}, Actions: req.accountActions(home)}
+	err = req.view(func(tx *store.ReadTx) error {
+		names := page.readNames(req, tx)
 		switch {
-		case !v.may(home + "/ledger"):
-			h.Title, h.How = counted(names, "name", "names")+", "+counted(page.Messages, "message waits", "messages wait"), page.Connection.Sentence+"."
+		case !req.may(home + "/ledger"):
+			h.Title, h.Subtitle = counted(names, "name", "names")+", "+counted(page.Messages, "message waits", "messages wait"), page.Connection.Message+"."
 		case unread != nil:
-			h.Title, h.How = formatAmount(tx.Balance(r.ID))+" "+r.Currency, v.explain(unread)
+			h.Title, h.Subtitle = formatAmount(tx.Balance(r.ID))+" "+r.Currency, req.explain(unread)
 		default:
-			h.Title, h.How = v.accountSentences(r, account)
-			page.Money = v.accountMoney(tx, r, account)
+			h.Title, h.Subtitle = req.accountMessages(r, account)
+			page.Money = req.accountMoney(tx, r, account)
 		}
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	return v.render("account.html", h, page)
+	return req.render("account.html", h, page)
 }
 
-func (v *visit) accountActions(home string) []link {
-	if v.isStaff() {
+func (req *request) accountActions(home string) []link {
+	if req.isStaff() {
 		return []link{{Text: "Change", URL: home + "/change"}, {Text: "Pay in", URL: home + "/deposit", Main: true}}
 	}
-	return []link{{Text: "Register a name", URL: "/do/domain/create", Main: !v.has(registry.BillingRole)}, {Text: "Pay in", URL: home + "/pay-in", Main: true}}
+	return []link{{Text: "Register a name", URL: "/do/domain/create", Main: !req.has(registry.BillingRole)}, {Text: "Pay in", URL: home + "/pay-in", Main: true}}
 }
 
 // readNames adds the registrar's names and what waits for it, and returns how many names it has.
-func (page *accountView) readNames(v *visit, tx *store.ReadTx) (sum uint64) {
+func (page *accountView) readNames(req *request, tx *store.ReadTx) (sum uint64) {
 	for _, tld := range tx.TLDs() {
 		if count := tx.NamesOf(tld.Name, page.ID); count > 0 || slices.Contains(page.TLDs, tld.Name) {
 			sum += count
@@ -131,9 +131,9 @@ func (page *accountView) readNames(v *visit, tx *store.ReadTx) (sum uint64) {
 		}
 	}
 	page.Messages = tx.PollQueue(page.ID).Count
-	asked := v.server.books.AskedOf(page.ID)
-	slices.Sort(asked)
-	for _, name := range asked[:min(len(asked), accountTransfers)] {
+	requested := req.server.ledger.TransfersRequestedFrom(page.ID)
+	slices.Sort(requested)
+	for _, name := range requested[:min(len(requested), accountTransfers)] {
 		if d, found := tx.Domain(name); found && d.Sponsor == page.ID && d.Transfer.IsPending() {
 			page.Asked = append(page.Asked, d)
 		}
@@ -141,57 +141,57 @@ func (page *accountView) readNames(v *visit, tx *store.ReadTx) (sum uint64) {
 	return sum
 }
 
-// accountSentences returns the balance and how long it will last, as text.
-func (v *visit) accountSentences(r *registry.Registrar, a *ledger.Account) (title, how string) {
-	title, how = formatAmount(a.BalanceMinor)+" "+r.Currency, "Nothing was spent lately."
-	pace, left := a.PaceMinor(v.now), a.BalanceMinor+r.CreditLimit
-	if pace > 0 {
-		how = "Spending is about " + formatAmount(pace) + " a day."
+// accountMessages returns the balance and how long it will last, as text.
+func (req *request) accountMessages(r *registry.Registrar, a *ledger.Account) (title, subtitle string) {
+	title, subtitle = formatAmount(a.BalanceMinor)+" "+r.Currency, "Nothing was spent lately."
+	dailySpend, left := a.DailySpendMinor(req.now), a.BalanceMinor+r.CreditLimit
+	if dailySpend > 0 {
+		subtitle = "Spending is about " + formatAmount(dailySpend) + " a day."
 	}
 	switch {
 	case left <= 0:
 		title += ", nothing left to spend"
-	case pace <= 0:
-	case left/pace > 330: // a day without its year would mislead
+	case dailySpend <= 0:
+	case left/dailySpend > 330: // a day without its year would mislead
 		title += ", enough for at least 11 months"
 	default:
-		title += ", enough until about " + formatTime(v.now.AddDate(0, 0, int(left/pace)), "2 January")
+		title += ", enough until about " + formatTime(req.now.AddDate(0, 0, int(left/dailySpend)), "2 January")
 	}
 	if r.LowBalanceMinor > 0 && a.BalanceMinor < r.LowBalanceMinor {
-		how += " The balance is below the warning level of " + formatAmount(r.LowBalanceMinor) + "."
+		subtitle += " The balance is below the warning level of " + formatAmount(r.LowBalanceMinor) + "."
 	}
 	if r.CreditLimit == 0 {
-		return title, how + " Below zero nothing can be registered or renewed: no credit is agreed."
+		return title, subtitle + " Below zero nothing can be registered or renewed: no credit is agreed."
 	}
-	return title, how + " With the agreed credit the balance may go down to " + formatAmount(-r.CreditLimit) + "."
+	return title, subtitle + " With the agreed credit the balance may go down to " + formatAmount(-r.CreditLimit) + "."
 }
 
-func (v *visit) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *ledger.Account) *accountMoney {
-	month := report.MonthOf(v.now)
+func (req *request) accountMoney(tx *store.ReadTx, r *registry.Registrar, a *ledger.Account) *accountMoney {
+	month := report.MonthOf(req.now)
 	m := &accountMoney{
-		Plot: plotBalance(r, a, v.now), Latest: table{Label: "Latest entries", Columns: entryColumns()},
-		Month: sumsOfMonth(r, a.Month(month), v.now), Previous: month.Add(-1), Warning: registry.FormatMinorUnits(r.LowBalanceMinor),
+		Plot: plotBalance(r, a, req.now), Latest: table{Label: "Latest entries", Columns: entryColumns()},
+		Month: sumsOfMonth(r, a.Month(month), req.now), Previous: month.Add(-1), Warning: registry.FormatMinorUnits(r.LowBalanceMinor),
 	}
-	isLinked := v.may("/domains")
+	isLinked := req.may("/domains")
 	a.Before(tx, a.Last+1, 0, func(e *report.Entry) bool {
 		if len(m.Latest.Rows) == accountRows {
 			m.Earlier = withQuery(accountPath(r, "ledger"), "after", m.Latest.Rows[accountRows-1].Cursor)
 			return false
 		}
-		m.Latest.Rows = append(m.Latest.Rows, entryRow(e, isLinked && v.seesChargedName(tx, e)))
+		m.Latest.Rows = append(m.Latest.Rows, entryRow(e, isLinked && req.seesChargedName(tx, e)))
 		return true
 	})
 	return m
 }
 
-func accountPayIn(v *visit) error {
-	r, err := v.pathRegistrar()
+func accountPayIn(req *request) error {
+	r, err := req.pathRegistrar()
 	if err != nil {
 		return err
 	}
 	h := accountHead(r, "How to pay in", "The registry books a payment when it has arrived. It can be spent from then on.")
-	return v.render("account_pay_in.html", h, struct {
+	return req.render("account_pay_in.html", h, struct {
 		*registry.Registrar
 		Details string
-	}{r, v.server.cfg.PayIn})
+	}{r, req.server.cfg.PayIn})
 }

@@ -10,28 +10,28 @@ import (
 	"cadastre/store"
 )
 
-func (v *visit) typedAmount() (int64, error) {
-	minor, err := document.ParseAmount(strings.Replace(v.value("amount"), "−", "-", 1))
+func (req *request) parseAmount() (int64, error) {
+	minor, err := document.ParseAmount(strings.Replace(req.value("amount"), "−", "-", 1))
 	if err != nil {
 		return 0, invalid("amount", "An amount is written as 1500.00, without commas")
 	}
 	return minor, nil
 }
 
-func accountDeposit(v *visit, r *registry.Registrar) (*change, error) {
+func accountDeposit(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
 		Head:   accountHead(r, "Pay in", "Book a payment that has arrived. Entries are never changed: correct one with a negative amount."),
-		Fields: []field{{Name: "amount", Label: "Amount in " + r.Currency, Required: true}}, Back: accountPath(r), About: r.ROID,
+		Fields: []field{{Name: "amount", Label: "Amount in " + r.Currency, Required: true}}, Back: accountPath(r), Subject: r.ROID,
 		Plan: func() (*plan, error) {
-			minor, err := v.typedAmount()
+			minor, err := req.parseAmount()
 			if err != nil || minor == 0 {
 				return nil, cmp.Or(err, invalid("amount", "There is nothing to book"))
 			}
 			amount := signedAmount(minor) + " " + r.Currency
 			p := registrarPlan(r, &fsmpb.RegistrarUpdate{DepositMinor: &minor}, "Book "+amount, "Booked "+amount+".",
-				[]difference{{What: "Payment", After: amount}}, "--deposit="+registry.FormatMinorUnits(minor))
+				[]difference{{Subject: "Payment", After: amount}}, "--deposit="+registry.FormatMinorUnits(minor))
 			p.Dangerous = true
-			return p, v.view(func(tx *store.ReadTx) error { // not a row, or every registration meanwhile would be a conflict
+			return p, req.view(func(tx *store.ReadTx) error { // not a row, or every registration meanwhile would be a conflict
 				p.Notes = []string{"The balance goes from " + formatAmount(tx.Balance(r.ID)) + " to " + formatAmount(tx.Balance(r.ID)+minor) + "."}
 				return nil
 			})
@@ -39,29 +39,29 @@ func accountDeposit(v *visit, r *registry.Registrar) (*change, error) {
 	}, nil
 }
 
-func accountCredit(v *visit, r *registry.Registrar) (*change, error) {
+func accountCredit(req *request, r *registry.Registrar) (*change, error) {
 	update := &fsmpb.RegistrarUpdate{CreditLimitMinor: new(r.CreditLimit)}
-	return v.accountLimit(r, "credit limit", "How far the balance may go below zero.", "--credit-limit", update, update.CreditLimitMinor), nil
+	return req.accountLimit(r, "credit limit", "How far the balance may go below zero.", "--credit-limit", update, update.CreditLimitMinor), nil
 }
 
-func accountWarning(v *visit, r *registry.Registrar) (*change, error) {
+func accountWarning(req *request, r *registry.Registrar) (*change, error) {
 	update := &fsmpb.RegistrarUpdate{LowBalanceMinor: new(r.LowBalanceMinor)}
-	return v.accountLimit(r, "warning", "A message is queued when the balance falls below this amount; with 0, never.", "--low-balance", update, update.LowBalanceMinor), nil
+	return req.accountLimit(r, "warning", "A message is queued when the balance falls below this amount; with 0, never.", "--low-balance", update, update.LowBalanceMinor), nil
 }
 
 // accountLimit changes the one amount that the update has.
-func (v *visit) accountLimit(r *registry.Registrar, what, how, flag string, update *fsmpb.RegistrarUpdate, minor *int64) *change {
+func (req *request) accountLimit(r *registry.Registrar, what, subtitle, flag string, update *fsmpb.RegistrarUpdate, minor *int64) *change {
 	before := *minor
 	return &change{
-		Head: accountHead(r, "Change the "+what, how), Back: accountPath(r), About: r.ROID,
+		Head: accountHead(r, "Change the "+what, subtitle), Back: accountPath(r), Subject: r.ROID,
 		Fields: []field{{Name: "amount", Label: "Amount in " + r.Currency, Value: registry.FormatMinorUnits(before), Required: true}},
 		Plan: func() (_ *plan, err error) {
-			if *minor, err = v.typedAmount(); err != nil || *minor < 0 {
+			if *minor, err = req.parseAmount(); err != nil || *minor < 0 {
 				return nil, cmp.Or(err, invalid("amount", "The amount cannot be negative"))
 			}
 			var rows []difference
 			if *minor != before {
-				rows = []difference{{What: "The " + what, Before: formatAmount(before), After: formatAmount(*minor)}}
+				rows = []difference{{Subject: "The " + what, Before: formatAmount(before), After: formatAmount(*minor)}}
 			}
 			p := registrarPlan(r, update, "Change the "+what, "The "+what+" is changed.", rows, flag, registry.FormatMinorUnits(*minor))
 			p.Dangerous = update.CreditLimitMinor != nil

@@ -19,8 +19,8 @@ const (
 	statementRows = 200
 )
 
-// entryWords names one entry of a kind, and all of a month.
-func entryWords(kind store.LedgerKind) (one, all string) {
+// ledgerKindNames names one entry of a kind, and all of a month.
+func ledgerKindNames(kind store.LedgerKind) (one, all string) {
 	switch kind {
 	case store.LedgerDeposit:
 		return "Payment", "Payments"
@@ -73,14 +73,14 @@ func accountNameCell(name string, isLinked bool) cell {
 
 // seesChargedName is false for a name that was only applied for, is gone, or is another registrar's
 // by now.
-func (v *visit) seesChargedName(tx *store.ReadTx, e *report.Entry) bool {
+func (req *request) seesChargedName(tx *store.ReadTx, e *report.Entry) bool {
 	d, found := tx.Domain(registry.DomainName(e.Object))
-	return found && v.seesRegistrar(d.Sponsor)
+	return found && req.seesRegistrar(d.Sponsor)
 }
 
 func entryRow(e *report.Entry, isLinked bool) row {
 	number := strconv.FormatUint(e.Number, 10)
-	what, _ := entryWords(e.Kind)
+	what, _ := ledgerKindNames(e.Kind)
 	name, amount := accountNameCell(e.Object, isLinked), priceCell(e.ChangeMinor)
 	amount.Text = signedAmount(e.ChangeMinor)
 	var years, undoes cell
@@ -109,15 +109,15 @@ func numberCursor(after string, first uint64) (uint64, error) {
 	return number, nil
 }
 
-func accountLedger(v *visit, r *registry.Registrar) (*list, error) {
-	a, err := v.account(r)
+func accountLedger(req *request, r *registry.Registrar) (*list, error) {
+	a, err := req.account(r)
 	if err != nil {
 		return nil, err
 	}
 	kinds := []option{{Label: "All"}}
 	for kind := store.LedgerDeposit; kind <= store.LedgerRecharge; kind++ {
-		_, words := entryWords(kind)
-		kinds = append(kinds, option{kind.String(), words})
+		_, text := ledgerKindNames(kind)
+		kinds = append(kinds, option{kind.String(), text})
 	}
 	return &list{
 		Head: accountHead(r, "Ledger", "Every entry with the balance after it, in "+r.Currency+". A refund names the charge that it undoes."),
@@ -126,13 +126,13 @@ func accountLedger(v *visit, r *registry.Registrar) (*list, error) {
 			{Name: "month", Label: "Month", Hint: "YYYY-MM"},
 		},
 		Columns: entryColumns(), NewestFirst: true, Empty: "No such entries.",
-		Each: func(after string, yield func(row) bool) error { return v.searchLedger(a, after, yield) },
+		Each: func(after string, yield func(row) bool) error { return req.searchLedger(a, after, yield) },
 	}, nil
 }
 
-func (v *visit) searchLedger(a *ledger.Account, after string, yield func(row) bool) error {
+func (req *request) searchLedger(a *ledger.Account, after string, yield func(row) bool) error {
 	span := ledger.Month{Last: a.Last}
-	if text := v.value("month"); text != "" {
+	if text := req.value("month"); text != "" {
 		month, err := report.ParseMonth(text)
 		if err != nil {
 			return err
@@ -143,8 +143,8 @@ func (v *visit) searchLedger(a *ledger.Account, after string, yield func(row) bo
 	if err != nil {
 		return err
 	}
-	search, kind, read := strings.ToLower(v.value("q")), v.value("kind"), 0
-	isLinked := v.may("/domains") && strings.HasSuffix(v.r.URL.Path, "/ledger") // exports are spared the look-ups
+	search, kind, read := strings.ToLower(req.value("q")), req.value("kind"), 0
+	isLinked := req.may("/domains") && strings.HasSuffix(req.r.URL.Path, "/ledger") // exports are spared the look-ups
 	if ascii, err := idn.ASCII(search); err == nil {
 		search = ascii
 	}
@@ -153,10 +153,10 @@ func (v *visit) searchLedger(a *ledger.Account, after string, yield func(row) bo
 		only--
 	}
 	number, _ := strconv.ParseUint(search, 10, 64) // 0 for a name
-	return v.view(func(tx *store.ReadTx) (stop error) {
+	return req.view(func(tx *store.ReadTx) (stop error) {
 		a.Before(tx, before, only, func(e *report.Entry) bool {
-			isMeant := strings.HasPrefix(e.Object, search) || number > 0 && (e.Number == number || e.Undoes == number)
-			if e.Number <= span.After || isMeant && (kind == "" || kind == e.Kind.String()) && !yield(entryRow(e, isLinked && v.seesChargedName(tx, e))) {
+			matches := strings.HasPrefix(e.Object, search) || number > 0 && (e.Number == number || e.Undoes == number)
+			if e.Number <= span.After || matches && (kind == "" || kind == e.Kind.String()) && !yield(entryRow(e, isLinked && req.seesChargedName(tx, e))) {
 				return false
 			}
 			if read++; read == maxAccountScan {
@@ -184,16 +184,16 @@ func sumsOfMonth(r *registry.Registrar, m ledger.Month, now time.Time) monthSums
 	sums := monthSums{Month: m, IsOpen: m.End().After(now)}
 	for i, sum := range m.ByKind {
 		if kind := store.LedgerKind(i); sum.Count > 0 {
-			_, words := entryWords(kind)
+			_, text := ledgerKindNames(kind)
 			address := withQuery(accountPath(r, "ledger"), "kind", kind.String(), "month", m.String())
-			sums.Kinds = append(sums.Kinds, kindSum{words, address, signedAmount(sum.Minor), sum.Count})
+			sums.Kinds = append(sums.Kinds, kindSum{text, address, signedAmount(sum.Minor), sum.Count})
 		}
 	}
 	return sums
 }
 
-func accountMonths(v *visit, r *registry.Registrar) (*list, error) {
-	a, err := v.account(r)
+func accountMonths(req *request, r *registry.Registrar) (*list, error) {
+	a, err := req.account(r)
 	if err != nil {
 		return nil, err
 	}
@@ -201,7 +201,7 @@ func accountMonths(v *visit, r *registry.Registrar) (*list, error) {
 		Head: accountHead(r, "Statements", "One for each calendar month in UTC, in "+r.Currency+"."), NewestFirst: true,
 		Columns: []column{{Name: "month", Label: "Month"}, {Name: "opening", Label: "Opening", Right: true}, {Name: "closing", Label: "Closing", Right: true}},
 	}
-	for month := report.MonthOf(v.now); month >= report.MonthOf(r.CreatedAt); month-- {
+	for month := report.MonthOf(req.now); month >= report.MonthOf(r.CreatedAt); month-- {
 		m := a.Month(month)
 		name := cell{Text: formatTime(m.Begin(), "January 2006"), Value: m.String(), URL: accountPath(r, "statements", m.String())}
 		l.Rows = append(l.Rows, row{Cells: []cell{name, priceCell(m.OpeningMinor), priceCell(m.ClosingMinor)}})

@@ -39,11 +39,11 @@ func plotBalance(r *registry.Registrar, a *ledger.Account, now time.Time) *balan
 	for i := range balances {
 		balances[i] = a.ClosingMinor(first.AddDate(0, 0, i))
 	}
-	pace, ahead := max(0, a.PaceMinor(now)), int64(balanceComingDays)
-	if pace > 0 {
-		ahead = min(ahead, max(0, a.BalanceMinor+r.CreditLimit)/pace)
+	dailySpend, ahead := max(0, a.DailySpendMinor(now)), int64(balanceComingDays)
+	if dailySpend > 0 {
+		ahead = min(ahead, max(0, a.BalanceMinor+r.CreditLimit)/dailySpend)
 	}
-	expected := a.BalanceMinor - pace*ahead
+	expected := a.BalanceMinor - dailySpend*ahead
 	low, high := -roundBalanceUp(-min(0, slices.Min(balances), expected)), roundBalanceUp(max(100_00, slices.Max(balances), r.LowBalanceMinor))
 	x := func(day int) int { return day * balanceWidth / (balancePastDays + balanceComingDays) }
 	y := func(minor int64) int {

@@ -14,17 +14,17 @@ import (
 const renewalDays = 60
 
 // dayFilter reads a field with a date; an empty one stands for fallback.
-func (v *visit) dayFilter(name string, fallback time.Time) (time.Time, error) {
-	if v.value(name) == "" {
+func (req *request) dayFilter(name string, fallback time.Time) (time.Time, error) {
+	if req.value(name) == "" {
 		return fallback, nil
 	}
-	return typedTime(name, v.value(name))
+	return parseTime(name, req.value(name))
 }
 
-func accountPrices(v *visit, r *registry.Registrar) (*list, error) {
+func accountPrices(req *request, r *registry.Registrar) (*list, error) {
 	return &list{
 		Head:    accountHead(r, "Prices", "What holds now, and every change that is announced. The price of a premium name is shown before it is registered."),
-		Filters: []field{{Name: "from", Label: "From", Hint: formatTime(v.now, time.DateOnly)}},
+		Filters: []field{{Name: "from", Label: "From", Hint: formatTime(req.now, time.DateOnly)}},
 		Columns: []column{
 			{Name: "tld", Label: "TLD"}, {Name: "from", Label: "From"}, {Name: "class", Label: "Names"}, {Name: "currency", Label: "Currency"},
 			{Name: "create", Label: "Register, a year", Right: true}, {Name: "renew", Label: "Renew, a year", Right: true},
@@ -32,21 +32,21 @@ func accountPrices(v *visit, r *registry.Registrar) (*list, error) {
 		},
 		Empty: "The registrar is accredited for no TLD.",
 		Each: func(after string, yield func(row) bool) error {
-			from, err := v.dayFilter("from", v.now)
+			from, err := req.dayFilter("from", req.now)
 			if err != nil {
 				return err
 			}
-			if from.Before(v.now) { // the policy does not keep what held before
-				from = v.now
+			if from.Before(req.now) { // the policy does not keep what held before
+				from = req.now
 			}
-			return v.view(func(tx *store.ReadTx) error {
+			return req.view(func(tx *store.ReadTx) error {
 				var rows []row
 				for _, name := range r.TLDs {
 					if tld, found := tx.TLD(name); found {
 						rows = append(rows, accountPriceRows(tld, from)...)
 					}
 				}
-				return eachOfRows(rows, v.value("q"))(after, yield)
+				return eachOfRows(rows, req.value("q"))(after, yield)
 			})
 		},
 	}, nil
@@ -74,8 +74,8 @@ func accountPriceRows(tld *registry.TLD, from time.Time) (rows []row) {
 	return rows
 }
 
-func accountRenewals(v *visit, r *registry.Registrar) (*list, error) {
-	usual, isLinked := v.now.AddDate(0, 0, renewalDays), v.may("/domains")
+func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
+	usual, isLinked := req.now.AddDate(0, 0, renewalDays), req.may("/domains")
 	return &list{
 		Head:    accountHead(r, "Coming renewals", "Names that expire before the date below, and what another year will cost, in "+r.Currency+"."),
 		Filters: []field{nameFilter(), {Name: "before", Label: "Before", Hint: formatTime(usual, time.DateOnly)}},
@@ -85,12 +85,12 @@ func accountRenewals(v *visit, r *registry.Registrar) (*list, error) {
 		},
 		Empty: "No name expires in that time.", Bulk: []link{{Text: "Renew", URL: "/do/domain/renew"}, {Text: "Delete", URL: "/do/domain/delete"}},
 		Each: func(after string, yield func(row) bool) error {
-			before, err := v.dayFilter("before", usual)
+			before, err := req.dayFilter("before", usual)
 			if err != nil {
 				return err
 			}
-			return v.eachDue(after, before, func(tx *store.ReadTx, d *registry.Domain, at *duePlace) bool {
-				if d.Sponsor != r.ID || d.Phase != registry.PhaseNone || !d.ExpiresAt.Before(before) || !v.beginsAsAsked(string(d.Name)) {
+			return req.eachDue(after, before, func(tx *store.ReadTx, d *registry.Domain, at *dueCursor) bool {
+				if d.Sponsor != r.ID || d.Phase != registry.PhaseNone || !d.ExpiresAt.Before(before) || !req.matchesPrefix(string(d.Name)) {
 					return true
 				}
 				tld, _ := tx.TLD(d.TLD) // none with names is removed
@@ -100,7 +100,7 @@ func accountRenewals(v *visit, r *registry.Registrar) (*list, error) {
 				}
 				name := accountNameCell(string(d.Name), isLinked)
 				at.sumMinor += prices.RenewMinor(1)
-				return yield(row{Cursor: at.shown(d.Name), Key: string(d.Name), Cells: []cell{
+				return yield(row{Cursor: at.format(d.Name), Key: string(d.Name), Cells: []cell{
 					name, {Text: formatDay(d.ExpiresAt), Value: formatISO(d.ExpiresAt)}, then, priceCell(prices.RenewMinor(1)), priceCell(at.sumMinor),
 				}})
 			})

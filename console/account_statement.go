@@ -21,62 +21,62 @@ type statementView struct {
 	Path, Next string
 }
 
-func accountStatement(v *visit) error {
-	text, ending, _ := strings.Cut(v.path("month"), ".")
+func accountStatement(req *request) error {
+	text, ending, _ := strings.Cut(req.path("month"), ".")
 	month, err := report.ParseMonth(text)
-	if err != nil || month.Begin().After(v.now) || !slices.Contains([]string{"", "csv", "json"}, ending) {
+	if err != nil || month.Begin().After(req.now) || !slices.Contains([]string{"", "csv", "json"}, ending) {
 		return notFound("There is no such statement. A month is written as 2027-03")
 	}
-	r, err := v.pathRegistrar()
+	r, err := req.pathRegistrar()
 	if err != nil {
 		return err
 	}
-	a, err := v.account(r)
+	a, err := req.account(r)
 	if err != nil {
 		return err
 	}
 	m := a.Month(month)
 	if ending == "csv" {
-		return v.sendStatement(r, month)
+		return req.sendStatement(r, month)
 	}
 	if ending == "json" {
-		return v.export(&list{Columns: entryColumns(), Each: func(after string, yield func(row) bool) error {
-			return v.eachEntryOf(a, &m, after, func(e *report.Entry) bool { return yield(entryRow(e, false)) })
+		return req.export(&list{Columns: entryColumns(), Each: func(after string, yield func(row) bool) error {
+			return req.eachEntryOf(a, &m, after, func(e *report.Entry) bool { return yield(entryRow(e, false)) })
 		}}, ".json")
 	}
-	page := &statementView{Registrar: r, Month: sumsOfMonth(r, m, v.now), Path: accountPath(r, "statements", text)}
-	if err := page.readEntries(v, a); err != nil {
+	page := &statementView{Registrar: r, Month: sumsOfMonth(r, m, req.now), Path: accountPath(r, "statements", text)}
+	if err := page.readEntries(req, a); err != nil {
 		return err
 	}
-	how := fmt.Sprintf("From %s to %s %s. Times are UTC.", formatAmount(m.OpeningMinor), formatAmount(m.ClosingMinor), r.Currency)
+	subtitle := fmt.Sprintf("From %s to %s %s. Times are UTC.", formatAmount(m.OpeningMinor), formatAmount(m.ClosingMinor), r.Currency)
 	if page.Month.IsOpen {
-		how += " The month has not ended."
+		subtitle += " The month has not ended."
 	}
-	h := accountHead(r, "Statement for "+formatTime(month.Begin(), "January 2006"), how, link{Text: "Other months", URL: accountPath(r, "statements")})
-	return v.render("account_statement.html", h, page)
+	h := accountHead(r, "Statement for "+formatTime(month.Begin(), "January 2006"), subtitle, link{Text: "Other months", URL: accountPath(r, "statements")})
+	return req.render("account_statement.html", h, page)
 }
 
-func (v *visit) eachEntryOf(a *ledger.Account, m *ledger.Month, after string, fn func(*report.Entry) bool) error {
+func (req *request) eachEntryOf(a *ledger.Account, m *ledger.Month, after string, fn func(*report.Entry) bool) error {
 	number, err := numberCursor(after, 0)
 	if err != nil {
 		return err
 	}
-	return v.view(func(tx *store.ReadTx) error {
+	return req.view(func(tx *store.ReadTx) error {
 		a.After(tx, max(number, m.After), func(e *report.Entry) bool { return e.Number <= m.Last && fn(e) })
 		return nil
 	})
 }
 
-func (page *statementView) readEntries(v *visit, a *ledger.Account) error {
+func (page *statementView) readEntries(req *request, a *ledger.Account) error {
 	balance := func(text string, minor int64) row {
 		return row{Class: "sum", Cells: []cell{2: {Text: text}, 6: priceCell(minor), 8: {}}}
 	}
 	m, first := &page.Month.Month, "Opening balance"
-	if v.value("after") != "" {
+	if req.value("after") != "" {
 		first = "Brought forward"
 	}
 	rows, last := []row{balance(first, m.ClosingMinor)}, balance("Closing balance", m.ClosingMinor)
-	err := v.eachEntryOf(a, m, v.value("after"), func(e *report.Entry) bool {
+	err := req.eachEntryOf(a, m, req.value("after"), func(e *report.Entry) bool {
 		switch before := e.BalanceMinor - e.ChangeMinor; len(rows) - 1 {
 		case 0:
 			rows[0] = balance(first, before)
@@ -92,13 +92,13 @@ func (page *statementView) readEntries(v *visit, a *ledger.Account) error {
 }
 
 // sendStatement answers with the very file that the command line writes.
-func (v *visit) sendStatement(r *registry.Registrar, month report.Month) error {
-	request := &report.Request{Kind: report.AccountStatement, Registrar: r.ID, Month: month}
-	stream, err := v.admin.ReportShow(v.ctx, &clusterpb.ReportRequest{Kind: "statement", RegistrarId: string(r.ID), Month: month.String()})
+func (req *request) sendStatement(r *registry.Registrar, month report.Month) error {
+	in := &report.Request{Kind: report.AccountStatement, Registrar: r.ID, Month: month}
+	stream, err := req.admin.ReportShow(req.ctx, &clusterpb.ReportRequest{Kind: "statement", RegistrarId: string(r.ID), Month: month.String()})
 	if err != nil {
 		return err
 	}
-	out := v.download(request.FileName(), "text/csv; charset=utf-8")
+	out := req.download(in.FileName(), "text/csv; charset=utf-8")
 	var unsent error
 	err = receive(stream, func(chunk *clusterpb.ReportChunk) bool {
 		_, unsent = out.Write(chunk.GetData())

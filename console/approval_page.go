@@ -18,11 +18,11 @@ import (
 	"cadastre/store"
 )
 
-// shownProposal is a proposal with how it stands.
-type shownProposal struct {
+// proposalView is a proposal with how it stands.
+type proposalView struct {
 	*registry.Proposal
-	says                    proto.Message
-	title, state, about     string
+	body                    proto.Message
+	title, state, subject   string
 	effects                 []difference
 	isUndecided, isOutdated bool
 	isBeingMade, mayDecide  bool
@@ -30,72 +30,72 @@ type shownProposal struct {
 	agreed []string
 }
 
-func (v *visit) readProposal() (*shownProposal, error) {
-	shown := &shownProposal{}
-	return shown, v.view(func(tx *store.ReadTx) error {
-		number, err := strconv.ParseUint(v.path("number"), 10, 64)
+func (req *request) readProposal() (*proposalView, error) {
+	view := &proposalView{}
+	return view, req.view(func(tx *store.ReadTx) error {
+		number, err := strconv.ParseUint(req.path("number"), 10, 64)
 		p, found := tx.Proposal(number)
-		if err != nil || !found || !v.seesProposal(tx, p) {
+		if err != nil || !found || !req.seesProposal(tx, p) {
 			return notFound("There is no such proposal")
 		}
-		verb, says := history.Proposed(p)
-		*shown = shownProposal{
-			Proposal: p, says: says, title: proposalTitle(verb, says), state: proposalState(tx, p).Text, isUndecided: isUndecided(tx, p), isOutdated: fsm.IsOutdated(tx, p),
-			isBeingMade: fsm.IsBeingMade(tx, p), mayDecide: fsm.MayDecide(tx, v.Name, p),
+		verb, body := history.Proposed(p)
+		*view = proposalView{
+			Proposal: p, body: body, title: proposalTitle(verb, body), state: proposalState(tx, p).Text, isUndecided: isUndecided(tx, p), isOutdated: fsm.IsOutdated(tx, p),
+			isBeingMade: fsm.IsBeingMade(tx, p), mayDecide: fsm.MayDecide(tx, req.Name, p),
 		}
-		if shown.isUndecided && p.State == registry.ProposalWaits {
-			shown.effects = effectsOf(tx, says)
+		if view.isUndecided && p.State == registry.ProposalWaits {
+			view.effects = commandEffects(tx, body)
 		} else { // the state of today is not the one that it was to change
-			shown.effects = fieldDifferences(nil, says)
+			view.effects = fieldDifferences(nil, body)
 		}
 		for _, name := range history.ProposedSecrets(p) {
-			shown.effects = append(shown.effects, difference{What: secretInWords(name), After: "Set; the value is not shown"})
+			view.effects = append(view.effects, difference{Subject: secretText(name), After: "Set; the value is not shown"})
 		}
 		for _, kind := range auditedKinds {
 			if strings.HasPrefix(verb, kind.String()+"_") {
-				shown.about = objectAddress(kind, subjectIn(says))
+				view.subject = objectAddress(kind, subjectIn(body))
 			}
 		}
-		if d, found := tx.Domain(registry.DomainName(subjectIn(says))); found && d.Pending != nil && d.Pending.Proposal == number {
-			shown.agreed = d.Pending.ApprovedBy
+		if d, found := tx.Domain(registry.DomainName(subjectIn(body))); found && d.Pending != nil && d.Pending.Proposal == number {
+			view.agreed = d.Pending.ApprovedBy
 		}
 		return nil
 	})
 }
 
-func secretInWords(field string) string {
+func secretText(field string) string {
 	if strings.HasPrefix(field, "auth_") {
 		return "Transfer code"
 	}
-	return keyInWords(field)
+	return keyText(field)
 }
 
-// obstacle returns the reason why the viewer cannot make this decision, or "". The same is judged
+// blockingReason returns the reason why the viewer cannot make this decision, or "". The same is judged
 // again where the decision is applied.
-func (p *shownProposal) obstacle(v *visit, approves bool) string {
+func (p *proposalView) blockingReason(req *request, approves bool) string {
 	switch {
 	case !p.isUndecided:
 		return "It can no longer be decided."
 	case p.isBeingMade:
 		return "Wait for its outcome."
-	case p.IsUnsettled() && v.isAuthorOf(p.Proposal):
+	case p.IsUnsettled() && req.isAuthorOf(p.Proposal):
 		return "Somebody else has to decide on it."
 	case approves && p.isOutdated:
 		return "It cannot be approved: look at the record, and propose again."
-	case approves && (v.isAuthorOf(p.Proposal) || slices.Contains(p.agreed, v.Name)):
+	case approves && (req.isAuthorOf(p.Proposal) || slices.Contains(p.agreed, req.Name)):
 		return "Somebody else has to approve it."
-	case !p.mayDecide && !v.isAuthorOf(p.Proposal):
+	case !p.mayDecide && !req.isAuthorOf(p.Proposal):
 		return "Deciding needs the " + strings.Trim(fmt.Sprint(fsm.RolesToDecide(p.Proposal)), "[]") + " role for all TLDs."
 	default:
 		return ""
 	}
 }
 
-// anew returns the form that proposes the same again, filled in; where there is none, the page of
+// resubmitURL returns the form that proposes the same again, filled in; where there is none, the page of
 // the object.
-func (p *shownProposal) anew() string {
+func (p *proposalView) resubmitURL() string {
 	form, query := "", url.Values{"reason": {p.Reason}, "preview": {"1"}}
-	switch c := p.says.(type) {
+	switch c := p.body.(type) {
 	case *fsmpb.DomainServerTransfer:
 		form, query["to"], query["registrant"] = "/transfer", []string{c.GetTo()}, []string{c.GetRegistrant()}
 	case *fsmpb.DomainServerDelete:
@@ -116,49 +116,49 @@ func (p *shownProposal) anew() string {
 	}:
 		form, query["add"], query["remove"] = "/status", c.GetAddStatuses(), c.GetRemoveStatuses()
 	default:
-		return p.about
+		return p.subject
 	}
-	return addressWith(p.about+form, query)
+	return addressWith(p.subject+form, query)
 }
 
-func showProposal(v *visit) error {
-	p, err := v.readProposal()
+func showProposal(req *request) error {
+	p, err := req.readProposal()
 	if err != nil {
 		return err
 	}
-	h := head{Title: p.title, Crumbs: []link{{Text: "Approvals", URL: "/approvals"}}, How: p.state + ". " + p.obstacle(v, true)}
-	if p.obstacle(v, true) == "" {
+	h := head{Title: p.title, Crumbs: []link{{Text: "Approvals", URL: "/approvals"}}, Subtitle: p.state + ". " + p.blockingReason(req, true)}
+	if p.blockingReason(req, true) == "" {
 		h.Actions = append(h.Actions, link{Text: "Approve", URL: proposalAddress(p.Number) + "/approve", Main: true})
 	}
-	if p.obstacle(v, false) == "" {
-		h.Actions = append(h.Actions, link{Text: p.refusing(v), URL: proposalAddress(p.Number) + "/refuse"})
+	if p.blockingReason(req, false) == "" {
+		h.Actions = append(h.Actions, link{Text: p.refusing(req), URL: proposalAddress(p.Number) + "/refuse"})
 	}
 	cameToNothing := p.State != registry.ProposalApproved && p.State != registry.ProposalRefused && (p.isOutdated || !p.isUndecided)
-	if cameToNothing && p.about != "" && p.Group != registry.ApproveRegistration {
-		h.Actions = append(h.Actions, link{Text: "Propose again", URL: p.anew()})
+	if cameToNothing && p.subject != "" && p.Group != registry.ApproveRegistration {
+		h.Actions = append(h.Actions, link{Text: "Propose again", URL: p.resubmitURL()})
 	}
-	facts := []recordFact{plainFact("Proposed", formatMinute(p.At)+" by "+p.Author), plainFact("Why", cmp.Or(p.Reason, "not said")), plainFact("Rule", ruleInWords(p.Group))}
-	if p.about != "" {
-		facts = append(facts, recordFact{Label: "Record", Says: phrase{v.offer(subjectIn(p.says), p.about)}})
+	attrs := []recordAttribute{textAttribute("Proposed", formatMinute(p.At)+" by "+p.Author), textAttribute("Why", cmp.Or(p.Reason, "not said")), textAttribute("Rule", ruleText(p.Group))}
+	if p.subject != "" {
+		attrs = append(attrs, recordAttribute{Label: "Record", Value: phrase{req.allowedLink(subjectIn(p.body), p.subject)}})
 	}
 	if len(p.agreed) > 0 {
-		facts = append(facts, plainFact("Agreed so far", strings.Join(p.agreed, ", ")))
+		attrs = append(attrs, textAttribute("Agreed so far", strings.Join(p.agreed, ", ")))
 	}
 	if p.DecidedBy != "" {
-		facts = append(facts, plainFact("Decided", formatMinute(p.DecidedAt)+" by "+p.DecidedBy))
+		attrs = append(attrs, textAttribute("Decided", formatMinute(p.DecidedAt)+" by "+p.DecidedBy))
 	}
 	effects := table{Label: "Before and after", Columns: []column{{Label: "What"}, {}, {Label: "Proposed"}}}
 	if p.isUndecided && p.State == registry.ProposalWaits {
 		effects.Columns[1].Label = "Now"
 	}
 	for _, d := range p.effects {
-		effects.Rows = append(effects.Rows, row{Cells: []cell{{Text: d.What}, valueCell(d.Before), valueCell(d.After)}})
+		effects.Rows = append(effects.Rows, row{Cells: []cell{{Text: d.Subject}, valueCell(d.Before), valueCell(d.After)}})
 	}
-	return v.render("sections.html", h, []recordSection{{Title: fmt.Sprint("Proposal ", p.Number), Facts: facts}, {Title: "What it changes", Tables: []table{effects}}})
+	return req.render("sections.html", h, []recordSection{{Title: fmt.Sprint("Proposal ", p.Number), Attributes: attrs}, {Title: "What it changes", Tables: []table{effects}}})
 }
 
-// ruleInWords returns the reason why a proposal waits.
-func ruleInWords(group registry.ApprovalGroup) string {
+// ruleText returns the reason why a proposal waits.
+func ruleText(group registry.ApprovalGroup) string {
 	if group == registry.ApproveRegistration {
 		return "The TLD's policy, or the registrar's limit, requires manual review"
 	}
@@ -176,27 +176,27 @@ func valueCell(text string) cell {
 	return cell{Text: text, Class: "brk"}
 }
 
-func (p *shownProposal) refusing(v *visit) string {
-	if v.isAuthorOf(p.Proposal) {
+func (p *proposalView) refusing(req *request) string {
+	if req.isAuthorOf(p.Proposal) {
 		return "Take back"
 	}
 	return "Refuse"
 }
 
-func decidingProposal(approves bool) func(*visit) (*change, error) {
-	return func(v *visit) (*change, error) {
-		p, err := v.readProposal()
+func decidingProposal(approves bool) func(*request) (*change, error) {
+	return func(req *request) (*change, error) {
+		p, err := req.readProposal()
 		if err != nil {
 			return nil, err
 		}
 		number, address := fmt.Sprint(p.Number), proposalAddress(p.Number)
-		decision := &plan{Button: "Approve proposal " + number, Rows: p.effects, Dangerous: true, Lines: []string{v.reasoned("approval", "approve", number)}}
+		decision := &plan{Button: "Approve proposal " + number, Rows: p.effects, Dangerous: true, Lines: []string{req.reasoned("approval", "approve", number)}}
 		if !approves {
 			decision = &plan{
-				Button: p.refusing(v) + " proposal " + number, Rows: []difference{{What: p.title, Before: "Proposed", After: "Refused"}}, Lines: []string{v.reasoned("approval", "refuse", number)},
+				Button: p.refusing(req) + " proposal " + number, Rows: []difference{{Subject: p.title, Before: "Proposed", After: "Refused"}}, Lines: []string{req.reasoned("approval", "refuse", number)},
 			}
 		}
-		if approves && addsHold(p.says) {
+		if approves && addsHold(p.body) {
 			decision.Warnings = []string{holdWarning}
 		}
 		var fields []field
@@ -208,17 +208,17 @@ func decidingProposal(approves bool) func(*visit) (*change, error) {
 			fields = []field{{Name: "undone", Label: "Undone", Kind: fieldTicks, Options: []option{{"true", "What it did has been undone"}}, Late: true}}
 		}
 		decision.Do = func() (*outcome, error) {
-			_, err := v.admin.DecideProposal(v.ctx, &clusterpb.DecideProposalRequest{Number: p.Number, Approve: approves, Reason: v.reason(), Undone: v.value("undone") != ""})
-			return &outcome{Sentence: "Your decision is on record."}, err
+			_, err := req.admin.DecideProposal(req.ctx, &clusterpb.DecideProposalRequest{Number: p.Number, Approve: approves, Reason: req.reason(), Undone: req.value("undone") != ""})
+			return &outcome{Message: "Your decision is on record."}, err
 		}
 		return &change{
 			Head: head{
-				Title: p.title, How: p.Author + " proposed it: " + cmp.Or(p.Reason, "no reason given"), Crumbs: []link{{Text: "Approvals", URL: "/approvals"}, {Text: "Proposal " + number, URL: address}},
+				Title: p.title, Subtitle: p.Author + " proposed it: " + cmp.Or(p.Reason, "no reason given"), Crumbs: []link{{Text: "Approvals", URL: "/approvals"}, {Text: "Proposal " + number, URL: address}},
 			},
 			Back: address, Fields: fields,
 			Plan: func() (*plan, error) {
-				if obstacle := p.obstacle(v, approves); obstacle != "" {
-					return nil, conflicting(p.state + ". " + obstacle)
+				if blockedBy := p.blockingReason(req, approves); blockedBy != "" {
+					return nil, conflicting(p.state + ". " + blockedBy)
 				}
 				return decision, nil
 			},

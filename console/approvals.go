@@ -23,10 +23,10 @@ const maxCountedProposals = 200
 func approvalRoutes() []route {
 	staff := access{Staff: registry.ViewerRole, Scoped: true}
 	return []route{
-		{Path: "/approvals", Who: staff, List: listProposals},
-		{Path: "/approvals/{number}", Who: staff, Page: showProposal},
-		{Path: "/approvals/{number}/approve", Who: staff, Change: decidingProposal(true)},
-		{Path: "/approvals/{number}/refuse", Who: staff, Change: decidingProposal(false)},
+		{Path: "/approvals", Access: staff, List: listProposals},
+		{Path: "/approvals/{number}", Access: staff, Page: showProposal},
+		{Path: "/approvals/{number}/approve", Access: staff, Change: decidingProposal(true)},
+		{Path: "/approvals/{number}/refuse", Access: staff, Change: decidingProposal(false)},
 	}
 }
 
@@ -44,7 +44,7 @@ func (w *viewer) seesProposal(tx *store.ReadTx, p *registry.Proposal) bool {
 }
 
 // eachUndecided calls fn for the undecided ones among the oldest proposals of each queue.
-func eachUndecided(tx *store.ReadTx, most int, fn func(*registry.Proposal)) {
+func eachUndecided(tx *store.ReadTx, limit int, fn func(*registry.Proposal)) {
 	for _, queue := range []store.ProposalQueue{store.QueueOfUnsettled, store.QueueOfStaff, store.QueueOfRegistrars} {
 		read := 0
 		tx.EachOpenProposal(queue, 0, func(p *registry.Proposal) bool {
@@ -52,7 +52,7 @@ func eachUndecided(tx *store.ReadTx, most int, fn func(*registry.Proposal)) {
 				fn(p)
 				read++
 			}
-			return read < most
+			return read < limit
 		})
 	}
 }
@@ -72,9 +72,9 @@ func (w *viewer) queueOf(tx *store.ReadTx, p *registry.Proposal) string {
 	}
 }
 
-func (w *viewer) countQueues(tx *store.ReadTx, most int) map[string]int {
+func (w *viewer) countQueues(tx *store.ReadTx, limit int) map[string]int {
 	counts := map[string]int{}
-	eachUndecided(tx, most, func(p *registry.Proposal) {
+	eachUndecided(tx, limit, func(p *registry.Proposal) {
 		if w.seesProposal(tx, p) {
 			counts[w.queueOf(tx, p)]++
 		}
@@ -84,44 +84,44 @@ func (w *viewer) countQueues(tx *store.ReadTx, most int) map[string]int {
 
 // waitingProposals describes the recent proposals that concern the record, so that nobody proposes
 // the same again or invalidates them by a change.
-func (p *recordPage) waitingProposals() (says phrase) {
+func (p *recordPage) waitingProposals() (text phrase) {
 	if !p.v.isStaff() {
 		return nil
 	}
 	eachUndecided(p.tx, maxCountedProposals, func(proposal *registry.Proposal) {
 		if fsm.IsAbout(proposal, p.r.ROID) && proposal.State != registry.ProposalDisputed && p.v.seesProposal(p.tx, proposal) && !fsm.IsOutdated(p.tx, proposal) {
-			says = append(says, link{Text: " "}, link{Text: fmt.Sprint("Proposal ", proposal.Number), URL: proposalAddress(proposal.Number)}, link{Text: " waits for a second person."})
+			text = append(text, link{Text: " "}, link{Text: fmt.Sprint("Proposal ", proposal.Number), URL: proposalAddress(proposal.Number)}, link{Text: " waits for a second person."})
 		}
 	})
-	return says
+	return text
 }
 
-func countProposals(v *visit, tx *store.ReadTx) int {
-	return v.countQueues(tx, maxCountedProposals)[""]
+func countProposals(req *request, tx *store.ReadTx) int {
+	return req.countQueues(tx, maxCountedProposals)[""]
 }
 
-func listProposals(v *visit) (*list, error) {
+func listProposals(req *request) (*list, error) {
 	l := &list{
-		Head: head{Title: "Approvals", How: "Nothing waits for you"}, NewestFirst: v.value("show") == "decided", Empty: "Commands that need two-person approval appear here.",
+		Head: head{Title: "Approvals", Subtitle: "Nothing waits for you"}, NewestFirst: req.value("show") == "decided", Empty: "Commands that need two-person approval appear here.",
 		Filters: []field{{Name: "q", Label: "Person or object"}, {Name: "show", Kind: fieldHidden}},
 		Columns: []column{
 			{Name: "number", Label: "No."}, {Name: "deed", Label: "What"}, {Name: "author", Label: "Proposed by"}, {Name: "at", Label: "When"}, {Name: "reason", Label: "Why"},
 			{Name: "state", Label: "State"}, {Name: "decided_by"}, {Name: "decided_at"},
 		},
-		Each: v.eachProposal,
+		Each: req.eachProposal,
 	}
 	for _, tab := range []option{{"", "Waiting for me"}, {"mine", "By me"}, {"others", "Waiting for others"}, {"decided", "Decided"}} {
-		l.Tabs = append(l.Tabs, link{Text: tab.Label, URL: withQuery("/approvals", "show", tab.Value), Main: tab.Value == v.value("show")})
+		l.Tabs = append(l.Tabs, link{Text: tab.Label, URL: withQuery("/approvals", "show", tab.Value), Main: tab.Value == req.value("show")})
 	}
-	return l, v.view(func(tx *store.ReadTx) error {
-		counts := v.countQueues(tx, maxScannedRows)
+	return l, req.view(func(tx *store.ReadTx) error {
+		counts := req.countQueues(tx, maxScannedRows)
 		if counts[""] > 0 {
-			l.Head.How = counted(counts[""], "proposal waits", "proposals wait") + " for you"
+			l.Head.Subtitle = counted(counts[""], "proposal waits", "proposals wait") + " for you"
 		}
 		if counts["mine"] > 0 {
-			l.Head.How += "; " + counted(counts["mine"], "of yours waits", "of yours wait") + " for others"
+			l.Head.Subtitle += "; " + counted(counts["mine"], "of yours waits", "of yours wait") + " for others"
 		}
-		l.Head.How += "."
+		l.Head.Subtitle += "."
 		return nil
 	})
 }
@@ -131,24 +131,24 @@ func beginsAny(search string, texts ...string) bool {
 	return slices.ContainsFunc(texts, func(s string) bool { return len(s) >= len(search) && strings.EqualFold(s[:len(search)], search) })
 }
 
-func (v *visit) eachProposal(after string, yield func(row) bool) error {
+func (req *request) eachProposal(after string, yield func(row) bool) error {
 	each, start := (*store.ReadTx).OpenProposalsAfter, uint64(0)
-	if v.value("show") == "decided" {
+	if req.value("show") == "decided" {
 		each, start = (*store.ReadTx).ProposalsBack, math.MaxInt64
 	}
 	start, err := numberCursor(after, start)
 	if err != nil {
 		return err
 	}
-	return v.view(func(tx *store.ReadTx) error {
+	return req.view(func(tx *store.ReadTx) error {
 		each(tx, start, func(p *registry.Proposal) bool {
-			if !v.seesProposal(tx, p) || v.queueOf(tx, p) != v.value("show") {
+			if !req.seesProposal(tx, p) || req.queueOf(tx, p) != req.value("show") {
 				return true
 			}
-			verb, says := history.Proposed(p)
+			verb, body := history.Proposed(p)
 			number := fmt.Sprint(p.Number)
-			return !beginsAny(v.value("q"), p.Author, p.DecidedBy, subjectIn(says)) || yield(row{Cursor: number, Cells: []cell{
-				{Text: number}, {Text: proposalTitle(verb, says), URL: proposalAddress(p.Number)}, {Text: p.Author}, minuteCell(p.At), {Text: p.Reason},
+			return !beginsAny(req.value("q"), p.Author, p.DecidedBy, subjectIn(body)) || yield(row{Cursor: number, Cells: []cell{
+				{Text: number}, {Text: proposalTitle(verb, body), URL: proposalAddress(p.Number)}, {Text: p.Author}, minuteCell(p.At), {Text: p.Reason},
 				proposalState(tx, p), {Text: p.DecidedBy}, minuteCell(p.DecidedAt),
 			}})
 		})
@@ -160,8 +160,8 @@ func minuteCell(at time.Time) cell {
 	return cell{Text: formatMinute(at), Value: formatISO(at), Class: "nw"}
 }
 
-func proposalTitle(verb string, says proto.Message) string {
-	deeds := map[string]string{
+func proposalTitle(verb string, body proto.Message) string {
+	actions := map[string]string{
 		"domain_create": "Register", "domain_update": "Change", "domain_transfer_request": "Transfer", "domain_server_transfer": "Transfer", "domain_server_delete": "Delete",
 		"domain_server_set": "Change", "domain_unlock": "Lift the registry lock of", "case_act": "Take an action in case", "case_close": "Close case",
 		"domain_server_restore": "Restore", "domain_server_renew": "Renew", "case_release": "Release names or undo an action in case",
@@ -171,17 +171,17 @@ func proposalTitle(verb string, says proto.Message) string {
 		"approval_rules": "Set the rules for approvals", "remove": "Remove the node", "setrole": "Change the role of node", "revokeoperator": "Revoke certificates of",
 		"puttrust": "Change the trusted CAs", "rotategossip": "Replace the gossip key", "raiselevel": "Raise the feature level", "keyroll": "Roll a key of",
 	}
-	if addsHold(says) {
-		return "Take " + subjectIn(says) + " out of the DNS"
+	if addsHold(body) {
+		return "Take " + subjectIn(body) + " out of the DNS"
 	}
 	if strings.HasSuffix(verb, "_server_update") {
-		deeds[verb] = "Change the locks of"
+		actions[verb] = "Change the locks of"
 	}
-	return strings.TrimSpace(cmp.Or(deeds[verb], keyInWords(verb)) + " " + subjectIn(says))
+	return strings.TrimSpace(cmp.Or(actions[verb], keyText(verb)) + " " + subjectIn(body))
 }
 
-func addsHold(says proto.Message) bool {
-	update, _ := says.(*fsmpb.DomainServerUpdate)
+func addsHold(body proto.Message) bool {
+	update, _ := body.(*fsmpb.DomainServerUpdate)
 	return slices.Contains(update.GetAddStatuses(), string(registry.StatusServerHold))
 }
 

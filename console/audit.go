@@ -18,16 +18,16 @@ import (
 func auditRoutes() []route {
 	staff := access{Staff: registry.ViewerRole}
 	return []route{
-		{Path: "/audit", Who: recordKinds[0].readers(), List: listChanges},
-		{Path: "/audit/disclosures", Who: staff, List: listDisclosures},
-		{Path: "/audit/roles", Who: staff, List: listPastRoles},
-		{Path: "/audit/policy", Who: access{Staff: registry.ViewerRole, Scoped: true}, List: listPolicyChanges},
+		{Path: "/audit", Access: recordKinds[0].readers(), List: listChanges},
+		{Path: "/audit/disclosures", Access: staff, List: listDisclosures},
+		{Path: "/audit/roles", Access: staff, List: listPastRoles},
+		{Path: "/audit/policy", Access: access{Staff: registry.ViewerRole, Scoped: true}, List: listPolicyChanges},
 	}
 }
 
 // auditTabs lead to all that an auditor asks.
-func (v *visit) auditTabs() []link {
-	if !v.isStaff() {
+func (req *request) auditTabs() []link {
+	if !req.isStaff() {
 		return nil
 	}
 	tabs := []link{
@@ -36,7 +36,7 @@ func (v *visit) auditTabs() []link {
 		{Text: "Policy then and now", URL: "/audit/policy"}, {Text: "Refused logins", URL: "/people/refused"},
 	}
 	for i := range tabs {
-		tabs[i].Main = tabs[i].URL == v.r.URL.Path
+		tabs[i].Main = tabs[i].URL == req.r.URL.Path
 	}
 	return tabs
 }
@@ -52,13 +52,13 @@ func kindOption(kind registry.ObjectKind) option {
 	return option{kind.String(), cmp.Or(map[registry.ObjectKind]string{registry.KindOrg: "organisation", registry.KindTLD: "TLD"}[kind], kind.String())}
 }
 
-func listChanges(v *visit) (*list, error) {
+func listChanges(req *request) (*list, error) {
 	kinds := []option{{Label: "Any"}}
 	for _, kind := range auditedKinds {
 		kinds = append(kinds, kindOption(kind))
 	}
 	l := &list{
-		Head: head{Title: "Audit log", How: "Every change that you may see, the latest first. Times are UTC."}, Tabs: v.auditTabs(), NewestFirst: true, Empty: "No change fits.",
+		Head: head{Title: "Audit log", Subtitle: "Every change that you may see, the latest first. Times are UTC."}, Tabs: req.auditTabs(), NewestFirst: true, Empty: "No change fits.",
 		Filters: []field{
 			{Name: "actor", Label: "Person or registrar"}, {Name: "object", Label: "Object or case"}, {Name: "since", Label: "From", Hint: "YYYY-MM-DD"},
 			{Name: "until", Label: "Until", Hint: "YYYY-MM-DD"}, {Name: "q", Label: "Any words"},
@@ -68,68 +68,68 @@ func listChanges(v *visit) (*list, error) {
 			{Name: "at", Label: "Time"}, {Name: "actor", Label: "Person"}, {Name: "deed", Label: "Action"}, {Name: "kind", Label: "Kind"}, {Name: "name", Label: "Object"},
 			{Name: "reason", Label: "Reason"}, {}, {}, {Name: "roid"}, {Name: "raft_index"}, {Label: "Undo"},
 		},
-		Each: v.eachChange,
+		Each: req.eachChange,
 	}
-	if v.value("object") != "" {
+	if req.value("object") != "" {
 		l.Empty += " People, nodes, notes and lists of names are found under “Any words”."
 	}
-	if v.isStaff() {
+	if req.isStaff() {
 		l.Columns[6], l.Columns[7] = column{Name: "approver", Label: "Approved by"}, column{Name: "node", Label: "Node"}
 		l.Filters = append(l.Filters, field{Name: "node", Label: "Node"})
 	}
-	return l, v.view(func(tx *store.ReadTx) error {
+	return l, req.view(func(tx *store.ReadTx) error {
 		if !tx.IsAuditComplete() {
-			l.Head.How += " Changes from before the last upgrade are still being indexed: some are missing."
+			l.Head.Subtitle += " Changes from before the last upgrade are still being indexed: some are missing."
 		}
 		return nil
 	})
 }
 
-func (v *visit) auditQuery(after string) (q *history.Query, err error) {
-	q = &history.Query{Actor: v.value("actor"), Object: v.value("object"), OfCluster: v.value("kind") == "cluster", MaxRead: maxScannedRows}
-	if v.isStaff() {
-		q.Node = v.value("node")
+func (req *request) auditQuery(after string) (q *history.Query, err error) {
+	q = &history.Query{Actor: req.value("actor"), Object: req.value("object"), OfCluster: req.value("kind") == "cluster", MaxRead: maxScannedRows}
+	if req.isStaff() {
+		q.Node = req.value("node")
 	}
-	if !v.seesEverything() {
+	if !req.seesEverything() {
 		q.MaxRead /= 2 // each change is read with its object
 	}
 	if name, err := disclose.ParseName(q.Object); err == nil && strings.Contains(string(name), "xn--") {
 		q.Object = string(name)
 	}
 	for _, kind := range auditedKinds {
-		if kind.String() == v.value("kind") {
+		if kind.String() == req.value("kind") {
 			q.Kind = kind
 		}
 	}
 	if _, err := fmt.Sscanf(cmp.Or(after, "0.0"), "%d.%d", &q.After.Index, &q.After.Count); err != nil {
 		return nil, invalid("after", "The address names no place in this list")
 	}
-	if q.Since, err = v.dayFilter("since", time.Time{}); err != nil {
+	if q.Since, err = req.dayFilter("since", time.Time{}); err != nil {
 		return nil, err
 	}
 	if !q.Since.IsZero() {
 		q.Since = q.Since.Add(-time.Millisecond) // the day's first instant belongs to it
 	}
-	q.Until, err = v.endOfDay("until")
+	q.Until, err = req.endOfDay("until")
 	return q, err
 }
 
-func (v *visit) eachChange(after string, yield func(row) bool) error {
-	q, err := v.auditQuery(after)
+func (req *request) eachChange(after string, yield func(row) bool) error {
+	q, err := req.auditQuery(after)
 	if err != nil {
 		return err
 	}
 	cursor := func(p history.Place) string { return fmt.Sprintf("%d.%d", p.Index, p.Count) }
-	search := strings.ToLower(v.value("q"))
-	return v.view(func(tx *store.ReadTx) error {
-		a := &auditReader{v: v, tx: tx, words: newDeedWords()}
-		stop, err := q.Each(v.ctx, tx, func(c *store.Change, place history.Place) bool {
+	search := strings.ToLower(req.value("q"))
+	return req.view(func(tx *store.ReadTx) error {
+		a := &auditReader{v: req, tx: tx, actions: newActionNames()}
+		stop, err := q.Each(req.ctx, tx, func(c *store.Change, place history.Place) bool {
 			if !a.sees(c, q.Actor != "") {
 				return true
 			}
-			deed, reason := a.deedOf(c), v.reasonOf(&c.Cause)
-			deed.Class = "wide"
-			if search != "" && !strings.Contains(strings.ToLower(deed.Text+" "+c.Key+" "+reason), search) {
+			action, reason := a.actionCell(c), req.reasonOf(&c.Cause)
+			action.Class = "wide"
+			if search != "" && !strings.Contains(strings.ToLower(action.Text+" "+c.Key+" "+reason), search) {
 				return true
 			}
 			kind, object, undo := kindOption(c.Kind), objectCell(c.Kind, c.Key), a.undoCell(c)
@@ -137,12 +137,12 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 				object.URL, undo = "", cell{Text: "Not yours any more", Class: "soft"}
 			}
 			return yield(row{Cursor: cursor(place), Cells: []cell{
-				minuteCell(c.At), {Text: v.doerOf(tx, &c.Cause)}, deed, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: reason},
+				minuteCell(c.At), {Text: req.doerOf(tx, &c.Cause)}, action, {Text: kind.Label, Value: kind.Value, Class: "soft"}, object, {Text: reason},
 				{Text: c.Approver}, {Text: c.Node, Class: "m"}, {Text: string(c.ROID)}, {Text: strconv.FormatUint(c.Index, 10)}, undo,
 			}})
 		})
 		if stop != nil {
-			return &scanStop{Cursor: cursor(stop.Place), Sentence: "Read as many changes as one search may, back to " + formatMinute(stop.At) + "."}
+			return &scanStop{Cursor: cursor(stop.Place), Message: "Read as many changes as one search may, back to " + formatMinute(stop.At) + "."}
 		}
 		return err
 	})
@@ -150,16 +150,16 @@ func (v *visit) eachChange(after string, yield func(row) bool) error {
 
 // auditReader words the changes that one view of the state has.
 type auditReader struct {
-	v     *visit
-	tx    *store.ReadTx
-	words deedWords
+	v       *request
+	tx      *store.ReadTx
+	actions actionNames
 	// registrar is the last change of a registrar that was read.
 	registrar *registrarStep
 }
 
-// deedOf returns the cell that describes what was done or proposed. A registrar is not told that it
+// actionCell returns the cell that describes what was done or proposed. A registrar is not told that it
 // was for a case.
-func (a *auditReader) deedOf(c *store.Change) cell {
+func (a *auditReader) actionCell(c *store.Change) cell {
 	switch verb, step := fsm.VerbOf(&c.Cause), a.roleStepOf(c); {
 	case c.Proposal != 0 && verb == "approval_decide":
 		return cell{Text: fmt.Sprint("Decided on proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
@@ -170,20 +170,20 @@ func (a *auditReader) deedOf(c *store.Change) cell {
 	case !a.v.isStaff() && strings.HasPrefix(verb, "case_"):
 		return cell{Text: "Changed"}
 	case step != nil:
-		return cell{Text: step.deed()}
+		return cell{Text: step.action()}
 	case c.Kind == registry.KindCase:
-		return cell{Text: a.words.ofCase(a.tx, c.ROID, c.Content)}
+		return cell{Text: a.actions.ofCase(a.tx, c.ROID, c.Content)}
 	case c.Kind == registry.KindRegistrar && !c.Deleted:
-		return cell{Text: cmp.Or(a.registrarStepOf(c).deed(), a.words.of(verb, c.Kind))}
+		return cell{Text: cmp.Or(a.registrarStepOf(c).action(), a.actions.of(verb, c.Kind))}
 	default:
-		return cell{Text: a.words.of(verb, c.Kind)}
+		return cell{Text: a.actions.of(verb, c.Kind)}
 	}
 }
 
 // sees reports whether the viewer sees the object as the change left it, or lost it by that change.
 // A registrar cannot ask for who else made it. Of changes to the registrar itself and to its
 // people, managers see all and the others their own.
-func (a *auditReader) sees(c *store.Change, isActorAsked bool) bool {
+func (a *auditReader) sees(c *store.Change, isActorRequested bool) bool {
 	w := a.v.viewer
 	if w.seesEverything() {
 		return true
@@ -195,18 +195,18 @@ func (a *auditReader) sees(c *store.Change, isActorAsked bool) bool {
 		return w.isStaff() && w.seesTLD(registry.DomainName(c.Key))
 	case w.isStaff() && c.Kind == registry.KindDomain:
 		return w.seesTLD(registry.DomainName(c.Key).Parent())
-	case !w.isStaff() && !isOwn && isActorAsked:
+	case !w.isStaff() && !isOwn && isActorRequested:
 		return false
 	case !w.isStaff() && c.Kind == registry.KindRegistrar:
 		return c.Key == string(w.Registrar) && isInformed
 	case !w.isStaff() && c.Kind == 0:
 		return isInformed && (isOwn || c.Employer == w.Registrar)
-	case !c.Deleted && w.seesRecord(recordOf(c.Content)):
+	case !c.Deleted && w.seesRecord(newRecord(c.Content)):
 		return true
 	case c.IsFirst || c.Kind == 0 || !c.Deleted && !mayChangeSponsor(fsm.VerbOf(&c.Cause)):
 		return false
 	default:
-		return w.seesRecord(recordOf(history.Before(a.tx, c.ROID, c.Index, c.InEntry)))
+		return w.seesRecord(newRecord(history.Before(a.tx, c.ROID, c.Index, c.InEntry)))
 	}
 }
 

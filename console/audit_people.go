@@ -37,36 +37,36 @@ func (s *roleStep) person() *registry.Person {
 	return &registry.Person{Name: s.Name, Registrar: s.Registrar, Roles: s.Roles, TLDs: s.TLDs}
 }
 
-func (s *roleStep) rolesInWords() string {
-	words := cmp.Or(strings.Join(personRoles(s.person()), ", "), "none")
+func (s *roleStep) rolesText() string {
+	text := cmp.Or(strings.Join(personRoles(s.person()), ", "), "none")
 	if len(s.TLDs) > 0 {
-		words += " for " + strings.Join(asTexts(s.TLDs), ", ")
+		text += " for " + strings.Join(asTexts(s.TLDs), ", ")
 	}
-	return words
+	return text
 }
 
-func (s *roleStep) deed() string {
-	deed := "Roles set to " + s.rolesInWords()
+func (s *roleStep) action() string {
+	action := "Roles set to " + s.rolesText()
 	if s.IsRemoved {
-		deed = "Person removed"
+		action = "Person removed"
 	}
 	if s.Registrar != "" {
-		deed += " at " + string(s.Registrar)
+		action += " at " + string(s.Registrar)
 	}
 	if s.before != nil {
-		deed += ". Before: " + s.before.rolesInWords()
+		action += ". Before: " + s.before.rolesText()
 	}
-	return deed
+	return action
 }
 
-// wayBack fills in the former roles. A removal ends the person's ways to log in for good: they are
+// undoHint fills in the former roles. A removal ends the person's ways to log in for good: they are
 // entered again.
-func (s *roleStep) wayBack() wayBack {
+func (s *roleStep) undoHint() undoHint {
 	switch {
 	case !s.isLatest:
-		return wayBack{text: changedAgain}
+		return undoHint{text: changedAgain}
 	case s.before == nil && s.IsRemoved:
-		return wayBack{}
+		return undoHint{}
 	case s.before == nil:
 		return byForm(registry.KeeperRole, personURL("/people/remove", s.person()))
 	}
@@ -76,11 +76,11 @@ func (s *roleStep) wayBack() wayBack {
 		back.Set("preview", "1")
 		return byForm(registry.KeeperRole, personURL("/people/set", was)+"&"+back.Encode())
 	}
-	way := wayBack{text: "Add again", role: registry.KeeperRole, address: personURL("/people/set", was) + "&" + back.Encode()}
+	hint := undoHint{text: "Add again", role: registry.KeeperRole, address: personURL("/people/set", was) + "&" + back.Encode()}
 	if s.Registrar != "" {
 		back.Set("name", s.Name)
 		back.Set("registrar", string(s.Registrar))
-		way.address = addressWith("/people/set", back)
+		hint.address = addressWith("/people/set", back)
 	}
-	return way
+	return hint
 }

@@ -34,7 +34,7 @@ func registrarParts(r *registry.Registrar) []registrarPart {
 		{"TLDs without contacts", policy, "change", "thin-tld", asTexts(r.ThinTLDs)},
 		{"Credit limit", finance, "credit", "amount", []string{registry.FormatMinorUnits(r.CreditLimit)}},
 		{"Balance warning", finance, "warning", "amount", []string{registry.FormatMinorUnits(r.LowBalanceMinor)}},
-		{"Networks", policy, "access/networks", "networks", []string{strings.Join(networksOf(r), " ")}},
+		{"Networks", policy, "access/networks", "networks", []string{strings.Join(networkTexts(r), " ")}},
 		{"Certificates", policy, "access", "", []string{fmt.Sprintf("%x", r.CertificateSHA256)}},
 		{"Password", policy, "password", "", []string{r.PasswordHash}},
 	}
@@ -78,57 +78,57 @@ func (a *auditReader) registrarStepOf(c *store.Change) *registrarStep {
 	before := history.Before(a.tx, c.ROID, c.Index, c.InEntry)
 	s := &registrarStep{change: new(*c), registrar: c.Content.Registrar(), isFirst: before == nil}
 	if !s.isFirst {
-		s.changed, s.paidMinor = changedParts(before, c.Content), paymentsOf(a.tx, s.registrar, c.Index)
+		s.changed, s.paidMinor = changedParts(before, c.Content), paymentAmounts(a.tx, s.registrar, c.Index)
 	}
 	a.registrar = s
 	return s
 }
 
-// deed is "" where the command says enough.
-func (s *registrarStep) deed() string {
-	r, deeds := s.registrar, []string{}
+// action is "" where the command says enough.
+func (s *registrarStep) action() string {
+	r, actions := s.registrar, []string{}
 	for _, part := range s.changed {
 		switch part.label {
 		case "State":
-			deeds = append(deeds, "State set to "+r.State.String())
+			actions = append(actions, "State set to "+r.State.String())
 		case "Credit limit":
-			deeds = append(deeds, "Credit limit set to "+formatAmount(r.CreditLimit))
+			actions = append(actions, "Credit limit set to "+formatAmount(r.CreditLimit))
 		default:
-			deeds = append(deeds, part.label+" changed")
+			actions = append(actions, part.label+" changed")
 		}
 	}
 	switch paid := s.paidMinor; {
 	case len(paid) == 1:
-		deeds = append(deeds, "Payment of "+signedAmount(paid[0])+" booked")
+		actions = append(actions, "Payment of "+signedAmount(paid[0])+" booked")
 	case len(paid) > 1: // the ledger does not say which command of an entry made a row
-		deeds = append(deeds, "Payment booked")
+		actions = append(actions, "Payment booked")
 	}
-	return strings.Join(deeds, ". ")
+	return strings.Join(actions, ". ")
 }
 
-// wayBack fills in the form with the values from before, unless that would take back a later change
+// undoHint fills in the form with the values from before, unless that would take back a later change
 // too.
-func (s *registrarStep) wayBack(tx *store.ReadTx) wayBack {
+func (s *registrarStep) undoHint(tx *store.ReadTx) undoHint {
 	r, changed, paid := s.registrar, s.changed, s.paidMinor
 	if s.isFirst {
-		return wayBack{text: "Disable it", role: registry.PolicyRole, address: withQuery(accountPath(r, "change"), "state", registry.RegistrarDisabled.String())}
+		return undoHint{text: "Disable it", role: registry.PolicyRole, address: withQuery(accountPath(r, "change"), "state", registry.RegistrarDisabled.String())}
 	}
-	byHand := wayBack{text: "Open the record", role: registry.PolicyRole, address: accountPath(r)}
+	byHand := undoHint{text: "Open the record", role: registry.PolicyRole, address: accountPath(r)}
 	switch isAgain, isKnown := isChangedAgain(tx, s.change, changed); {
 	case len(changed)+len(paid) == 0:
-		return wayBack{}
+		return undoHint{}
 	case len(changed) == 0 && (isAgain || !isKnown || len(paid) > 1): // it may be corrected already
-		return wayBack{text: "See the ledger", role: registry.FinanceRole, address: withQuery(accountPath(r, "ledger"), "kind", store.LedgerDeposit.String())}
+		return undoHint{text: "See the ledger", role: registry.FinanceRole, address: withQuery(accountPath(r, "ledger"), "kind", store.LedgerDeposit.String())}
 	case len(changed) == 0:
 		return byForm(registry.FinanceRole, withQuery(accountPath(r, "deposit"), "amount", registry.FormatMinorUnits(-paid[0]), "preview", "1"))
 	case isAgain:
-		return wayBack{text: changedAgain}
+		return undoHint{text: changedAgain}
 	case !isKnown || len(paid) > 0 || slices.ContainsFunc(changed, func(p registrarPart) bool { return p.page != changed[0].page }):
 		return byHand
 	}
 	form, back := accountPath(r, strings.Split(changed[0].page, "/")...), url.Values{"preview": {"1"}}
 	if changed[0].field == "" {
-		return wayBack{text: "Change it again", role: changed[0].role, address: form}
+		return undoHint{text: "Change it again", role: changed[0].role, address: form}
 	}
 	for _, part := range changed {
 		back[part.field] = namedValues(part.values)
@@ -154,9 +154,9 @@ func isChangedAgain(tx *store.ReadTx, c *store.Change, parts []registrarPart) (i
 	return isAgain, isKnown
 }
 
-// paymentsOf returns what an entry of the log paid into the registrar's account; a correction is
+// paymentAmounts returns what an entry of the log paid into the registrar's account; a correction is
 // negative.
-func paymentsOf(tx *store.ReadTx, r *registry.Registrar, index uint64) (amountsMinor []int64) {
+func paymentAmounts(tx *store.ReadTx, r *registry.Registrar, index uint64) (amountsMinor []int64) {
 	for _, row := range tx.PostingsOf(index) {
 		switch account := store.RegistrarAccount(r.ID); {
 		case row.Kind != store.LedgerDeposit:

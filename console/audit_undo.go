@@ -14,8 +14,8 @@ import (
 // changedAgain stands where a link would take back a later change too.
 const changedAgain = "Changed again since"
 
-// wayBack names who can undo a change, and on which page. The zero value says that nobody can.
-type wayBack struct {
+// undoHint names who can undo a change, and on which page. The zero value says that nobody can.
+type undoHint struct {
 	// text is the text of the link; without a role it explains why there is no link.
 	text    string
 	role    registry.PersonRole
@@ -24,38 +24,38 @@ type wayBack struct {
 	form string
 }
 
-func byForm(role registry.PersonRole, address string) wayBack {
-	return wayBack{text: "Undo it", role: role, address: address}
+func byForm(role registry.PersonRole, address string) undoHint {
+	return undoHint{text: "Undo it", role: role, address: address}
 }
 
-func byList(role registry.PersonRole, address, form string) wayBack {
-	return wayBack{text: "Go to the list", role: role, address: address, form: form}
+func byList(role registry.PersonRole, address, form string) undoHint {
+	return undoHint{text: "Go to the list", role: role, address: address, form: form}
 }
 
 // undoCell leads from a row of the audit log to where its change is undone, or says who can do
 // that. Records, cases and policies have their own past on their pages.
 func (a *auditReader) undoCell(c *store.Change) cell {
-	v, way := a.v, wayBackByCommand(c)
+	req, hint := a.v, undoByCommand(c)
 	if step := a.registrarStepOf(c); step != nil {
-		way = step.wayBack(a.tx)
+		hint = step.undoHint(a.tx)
 	} else if step := a.roleStepOf(c); step != nil {
-		way = step.wayBack()
+		hint = step.undoHint()
 	}
 	switch page := objectAddress(c.Kind, c.Key); {
-	case c.Proposal != 0 && v.isStaff():
+	case c.Proposal != 0 && req.isStaff():
 		return cell{Text: "Open the record", URL: proposalAddress(c.Proposal), Class: "nw"}
-	case way.role == 0 && c.Kind != registry.KindRegistrar && page != "":
+	case hint.role == 0 && c.Kind != registry.KindRegistrar && page != "":
 		return cell{Text: "Open the record", URL: page, Class: "nw"}
-	case way.role == 0:
-		return cell{Text: cmp.Or(way.text, "Nobody can"), Class: "soft"}
-	case way.address != "" && v.may(cmp.Or(way.form, way.address)):
-		return cell{Text: way.text, URL: way.address, Class: "nw"}
-	case !v.isStaff():
+	case hint.role == 0:
+		return cell{Text: cmp.Or(hint.text, "Nobody can"), Class: "soft"}
+	case hint.address != "" && req.may(cmp.Or(hint.form, hint.address)):
+		return cell{Text: hint.text, URL: hint.address, Class: "nw"}
+	case !req.isStaff():
 		return cell{Text: "The registry can", Class: "soft nw"}
-	case way.address == "":
-		return cell{Text: "A " + way.role.String() + " can, by command line", Class: "soft"}
+	case hint.address == "":
+		return cell{Text: "A " + hint.role.String() + " can, by command line", Class: "soft"}
 	default:
-		return cell{Text: "The " + way.role.String() + " role can", Class: "soft nw"}
+		return cell{Text: "The " + hint.role.String() + " role can", Class: "soft nw"}
 	}
 }
 
@@ -65,12 +65,12 @@ func (a *auditReader) hasLeft(c *store.Change) bool {
 	if a.v.isStaff() || c.Kind == 0 {
 		return false
 	}
-	now := recordOf(history.Before(a.tx, c.ROID, math.MaxUint64, 0))
+	now := newRecord(history.Before(a.tx, c.ROID, math.MaxUint64, 0))
 	return now != nil && !a.v.seesRecord(now)
 }
 
-// wayBackByCommand is for changes of what has no page with its own past.
-func wayBackByCommand(c *store.Change) wayBack {
+// undoByCommand is for changes of what has no page with its own past.
+func undoByCommand(c *store.Change) undoHint {
 	switch verb := fsm.VerbOf(&c.Cause); verb {
 	case "person_set", "passkey_add":
 		return byList(registry.KeeperRole, withQuery("/people", "q", c.Key), "/people/set")
@@ -86,10 +86,10 @@ func wayBackByCommand(c *store.Change) wayBack {
 	case "zone_key_add":
 		return byList(registry.KeeperRole, pathTo("tlds", c.Key, "keys"), pathTo("tlds", c.Key, "keys", "roll"))
 	case "leader_transfer":
-		return wayBack{text: "Move it again", role: registry.KeeperRole, address: "/cluster/leader"}
+		return undoHint{text: "Move it again", role: registry.KeeperRole, address: "/cluster/leader"}
 	case "approval_rules", "freeze", "disclosure_grant", "disclosure_revoke", "node_join", "node_update", "node_role", "trust_put":
-		return wayBack{role: registry.KeeperRole}
+		return undoHint{role: registry.KeeperRole}
 	default:
-		return wayBack{}
+		return undoHint{}
 	}
 }

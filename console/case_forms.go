@@ -12,14 +12,14 @@ import (
 )
 
 // changingCase makes the form of a route out of one for the case that the path names.
-func changingCase(describe func(*visit, *store.CaseFile) *change) func(*visit) (*change, error) {
-	return func(v *visit) (*change, error) {
+func changingCase(describe func(*request, *store.CaseFile) *change) func(*request) (*change, error) {
+	return func(req *request) (*change, error) {
 		var file *store.CaseFile
-		if err := v.viewCase(func(_ *store.ReadTx, c *store.CaseFile) { file = c }); err != nil {
+		if err := req.viewCase(func(_ *store.ReadTx, c *store.CaseFile) { file = c }); err != nil {
 			return nil, err
 		}
-		c := describe(v, file)
-		c.Head.Crumbs, c.Back, c.About = caseCrumbs(file.ID), pathTo("cases", file.ID), store.CaseROID(file.ID)
+		c := describe(req, file)
+		c.Head.Crumbs, c.Back, c.Subject = caseCrumbs(file.ID), pathTo("cases", file.ID), store.CaseROID(file.ID)
 		return c, nil
 	}
 }
@@ -32,50 +32,50 @@ func newCaseFields() []field {
 	return []field{
 		{Name: "id", Label: "Number of the case", Hint: "As the court or provider has it. If that case is open already, the names join it.", Required: true},
 		{Name: "type", Label: "Type", Kind: fieldSelect, Options: caseTypes, Value: registry.CaseUDRP},
-		{Name: "secret", Label: "Registrars", Kind: fieldSelect, Options: []option{{"", secrecyInWords(false)}, {"true", secrecyInWords(true)}}},
+		{Name: "secret", Label: "Registrars", Kind: fieldSelect, Options: []option{{"", secrecyText(false)}, {"true", secrecyText(true)}}},
 		reviewField(),
 	}
 }
 
-func openCase(v *visit) (*change, error) {
+func openCase(req *request) (*change, error) {
 	lock := field{Name: "lock", Label: "At once", Kind: fieldTicks, Options: []option{{"true", "Lock the names"}}, Values: []string{"true"}}
 	return &change{
-		Head: head{Title: "Open a case", Crumbs: caseCrumbs("")[:1]}, Back: "/cases", Fields: append(newCaseFields(), v.pastedNamesField(), lock),
+		Head: head{Title: "Open a case", Crumbs: caseCrumbs("")[:1]}, Back: "/cases", Fields: append(newCaseFields(), req.pastedNamesField(), lock),
 		Plan: func() (*plan, error) {
-			names, err := v.pastedNames()
+			names, err := req.pastedNames()
 			if err != nil {
 				return nil, err
 			}
-			return v.planCase("Open the case", v.value("id"), names, v.value("lock") != "")
+			return req.planCase("Open the case", req.value("id"), names, req.value("lock") != "")
 		},
 	}, nil
 }
 
 // lockForCase asks for the case beside the reason. Where that is an open one that changes what will
 // happen, the preview comes again.
-func lockForCase(v *visit, r *record) *change {
+func lockForCase(req *request, r *record) *change {
 	fields := newCaseFields()
 	for i := range fields {
 		fields[i].Late = true
 	}
 	return &change{
 		Head: head{Title: "Lock " + r.Key + " for a case"}, Fields: fields,
-		Plan: func() (*plan, error) { return v.planCase("Lock "+r.Key, v.value("id"), []string{r.Key}, true) },
+		Plan: func() (*plan, error) { return req.planCase("Lock "+r.Key, req.value("id"), []string{r.Key}, true) },
 	}
 }
 
-func extendCase(v *visit, c *store.CaseFile) *change {
+func extendCase(req *request, c *store.CaseFile) *change {
 	return &change{
-		Head: head{Title: "Add names or a date to " + caseTitle(c)}, Fields: []field{v.pastedNamesField(), reviewField()},
+		Head: head{Title: "Add names or a date to " + caseTitle(c)}, Fields: []field{req.pastedNamesField(), reviewField()},
 		Plan: func() (p *plan, err error) {
 			var names []string
-			if v.value("names") != "" || v.value("review") == "" {
-				if names, err = v.pastedNames(); err != nil {
+			if req.value("names") != "" || req.value("review") == "" {
+				if names, err = req.pastedNames(); err != nil {
 					return nil, err
 				}
 			}
-			if p, err = v.planCase("Change the case", c.ID, names, false); err == nil && v.value("review") != "" {
-				p.Rows = append(p.Rows, difference{What: "Review by", Before: formatTime(c.ReviewAt, time.DateOnly), After: v.value("review")})
+			if p, err = req.planCase("Change the case", c.ID, names, false); err == nil && req.value("review") != "" {
+				p.Rows = append(p.Rows, difference{Subject: "Review by", Before: formatTime(c.ReviewAt, time.DateOnly), After: req.value("review")})
 			}
 			return p, err
 		},
@@ -83,35 +83,35 @@ func extendCase(v *visit, c *store.CaseFile) *change {
 }
 
 // planCase opens a case or adds to it.
-func (v *visit) planCase(button, id string, names []string, locks bool) (*plan, error) {
-	open, flags, err := v.caseOpening(id, names)
+func (req *request) planCase(button, id string, names []string, locks bool) (*plan, error) {
+	open, flags, err := req.caseOpening(id, names)
 	if err != nil {
 		return nil, err
 	}
 	p := &plan{Button: button, Done: "Case " + id + " is up to date.", Notes: []string{"What a case does to its names ends when it is closed."}}
-	return p, v.view(func(tx *store.ReadTx) error {
+	return p, req.view(func(tx *store.ReadTx) error {
 		c, found := tx.CaseFile(id)
 		switch {
 		case !found:
-			c, open.Type, flags, p.Done = &store.CaseFile{}, v.value("type"), append(flags, "--type", v.value("type")), "Case "+id+" is open."
-		case !v.seesCase(tx, c):
+			c, open.Type, flags, p.Done = &store.CaseFile{}, req.value("type"), append(flags, "--type", req.value("type")), "Case "+id+" is open."
+		case !req.seesCase(tx, c):
 			return invalid("id", "The number "+id+" is that of a case beyond your TLDs")
 		case !c.ClosedAt.IsZero():
 			return invalid("id", "The case "+id+" is closed")
 		case open.GetSecret() && !c.IsSecret:
 			return invalid("secret", "The case "+id+" is open already, and registrars are told of it")
 		}
-		p.Commands, p.Lines = []*fsmpb.Command{{Body: &fsmpb.Command_CaseOpen{CaseOpen: open}}}, []string{v.lineAbout([]string{"case", "open"}, flags, cmp.Or(id, "NUMBER"))}
+		p.Commands, p.Lines = []*fsmpb.Command{{Body: &fsmpb.Command_CaseOpen{CaseOpen: open}}}, []string{req.lineAbout([]string{"case", "open"}, flags, cmp.Or(id, "NUMBER"))}
 		if locks && !c.Locks {
 			act := &fsmpb.CaseAct{Id: id, Lock: true}
 			if c.Locks = true; found {
-				p.Rows = effectsOf(tx, act)
+				p.Rows = commandEffects(tx, act)
 			}
 			p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_CaseAct{CaseAct: act}})
-			p.Lines = append(p.Lines, v.lineAbout([]string{"case", "act"}, nil, cmp.Or(id, "NUMBER"), "lock"))
+			p.Lines = append(p.Lines, req.lineAbout([]string{"case", "act"}, nil, cmp.Or(id, "NUMBER"), "lock"))
 		}
 		for _, name := range names {
-			if tld, isInside := tx.TLDOf(registry.DomainName(name)); isInside && !v.seesTLD(tld.Name) {
+			if tld, isInside := tx.TLDOf(registry.DomainName(name)); isInside && !req.seesTLD(tld.Name) {
 				return invalid("names", "Your roles are not for ."+string(tld.Name))
 			}
 			p.Rows = append(p.Rows, joiningCase(tx, c, registry.DomainName(name)))
@@ -120,17 +120,17 @@ func (v *visit) planCase(button, id string, names []string, locks bool) (*plan, 
 	})
 }
 
-func (v *visit) caseOpening(id string, names []string) (open *fsmpb.CaseOpen, flags []string, err error) {
-	open = &fsmpb.CaseOpen{Id: id, Names: names, Secret: v.value("secret") == "true"}
+func (req *request) caseOpening(id string, names []string) (open *fsmpb.CaseOpen, flags []string, err error) {
+	open = &fsmpb.CaseOpen{Id: id, Names: names, Secret: req.value("secret") == "true"}
 	if len(names) > 0 {
 		flags = append(flags, "--name", strings.Join(names, ","))
 	}
 	if open.GetSecret() {
 		flags = append(flags, "--secret")
 	}
-	review, err := v.dayFilter("review", time.Time{})
+	review, err := req.dayFilter("review", time.Time{})
 	if !review.IsZero() {
-		open.ReviewAtMs, flags = review.UnixMilli(), append(flags, "--review", v.value("review"))
+		open.ReviewAtMs, flags = review.UnixMilli(), append(flags, "--review", req.value("review"))
 	}
 	return open, flags, err
 }
@@ -138,72 +138,72 @@ func (v *visit) caseOpening(id string, names []string) (open *fsmpb.CaseOpen, fl
 // joiningCase describes the effect of adding a name to a case.
 func joiningCase(tx *store.ReadTx, c *store.CaseFile, name registry.DomainName) difference {
 	if tld, isInside := tx.TLDOf(name); !isInside || name.Parent() != tld.Name {
-		return difference{What: string(name), Problem: "No domain of this registry can have this name"}
+		return difference{Subject: string(name), Problem: "No domain of this registry can have this name"}
 	}
 	d, found := tx.Domain(name)
 	if !found {
-		return difference{What: string(name), Before: "Not registered", After: "Reserved until the case is closed"}
+		return difference{Subject: string(name), Before: "Not registered", After: "Reserved until the case is closed"}
 	}
 	after := "In the case. " + caseMeasures(c)
 	if c.Locks && d.Transfer.IsPending() {
 		after += "; its transfer ends"
 	}
-	return difference{What: string(name), Before: locksInWords(d.Statuses), After: after}
+	return difference{Subject: string(name), Before: locksText(d.Statuses), After: after}
 }
 
-func actInCase(v *visit, c *store.CaseFile) *change {
+func actInCase(req *request, c *store.CaseFile) *change {
 	measures := []option{{"lock", "Lock"}, {"hold", "Take out of the DNS"}, {"redirect", "Redirect to the name servers below"}, {"renew", "Renew for a year; registrars pay"}}
 	redirect := replaceableFields(&registry.Domain{})[1:]
 	for i := range redirect {
 		redirect[i].Hint = "Only for a redirect. " + redirect[i].Hint
 	}
 	return &change{
-		Head:   head{Title: "Take an action in " + caseTitle(c), How: "It holds for all names of the case, and for those that are added later."},
+		Head:   head{Title: "Take an action in " + caseTitle(c), Subtitle: "It holds for all names of the case, and for those that are added later."},
 		Fields: append([]field{{Name: "measure", Label: "Action", Kind: fieldSelect, Options: measures, Value: "lock"}}, redirect...),
 		Plan: func() (*plan, error) {
-			measure := v.value("measure")
+			measure := req.value("measure")
 			act := &fsmpb.CaseAct{Id: c.ID, Lock: measure == "lock", Hold: measure == "hold", Renew: measure == "renew"}
-			if measure != "redirect" && v.value("ns")+v.value("ds") != "" {
+			if measure != "redirect" && req.value("ns")+req.value("ds") != "" {
 				return nil, invalid("measure", "Name servers and DS records go with a redirect only")
 			}
 			var flags []string
 			if measure == "redirect" {
-				servers, serversErr := v.serverSet()
-				signers, err := v.signerSet()
+				servers, serversErr := req.serverSet()
+				signers, err := req.signerSet()
 				if err = cmp.Or(serversErr, err); err != nil {
 					return nil, err
 				}
-				if act.Redirect, act.Ds, flags = servers, signers.GetRecords(), v.flagForEachLine("ns"); len(act.GetDs()) > 0 {
-					flags = append(flags, v.flagForEachLine("ds")...)
+				if act.Redirect, act.Ds, flags = servers, signers.GetRecords(), req.flagForEachLine("ns"); len(act.GetDs()) > 0 {
+					flags = append(flags, req.flagForEachLine("ds")...)
 				}
 			}
 			leavesDNS := act.GetHold() || act.GetRedirect() != nil
-			return v.withEffects(act, &plan{
-				Button: keyInWords(measure) + " " + counted(c.Names, "name", "names"), Done: "The action has been taken.", Dangerous: leavesDNS, MayBeUrgent: act.GetHold(),
-				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseAct{CaseAct: act}}}, Lines: []string{v.lineAbout([]string{"case", "act"}, flags, c.ID, measure)},
+			return req.withEffects(act, &plan{
+				Button: keyText(measure) + " " + counted(c.Names, "name", "names"), Done: "The action has been taken.", Dangerous: leavesDNS, MayBeUrgent: act.GetHold(),
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseAct{CaseAct: act}}}, Lines: []string{req.lineAbout([]string{"case", "act"}, flags, c.ID, measure)},
 			})
 		},
 	}
 }
 
-func releaseNames(v *visit, c *store.CaseFile) *change {
+func releaseNames(req *request, c *store.CaseFile) *change {
 	return &change{
-		Head: head{Title: "Release names from " + caseTitle(c), How: "The case goes on for its other names."}, Fields: []field{v.pastedNamesField()},
+		Head: head{Title: "Release names from " + caseTitle(c), Subtitle: "The case goes on for its other names."}, Fields: []field{req.pastedNamesField()},
 		Plan: func() (*plan, error) {
-			names, err := v.pastedNames()
+			names, err := req.pastedNames()
 			if err != nil {
 				return nil, err
 			}
 			release := &fsmpb.CaseRelease{Id: c.ID, Names: names}
-			p, err := v.withEffects(release, &plan{
+			p, err := req.withEffects(release, &plan{
 				Button: "Release " + counted(len(names), "name", "names"), Done: "Released " + counted(len(names), "name", "names") + " from the case.",
 				Dangerous: len(measuresInForce(c)) > 0, Notes: []string{"Locks that have another cause stay."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseRelease{CaseRelease: release}}},
-				Lines:    []string{v.lineAbout([]string{"case", "release"}, []string{"--name", strings.Join(names, ",")}, c.ID)},
+				Lines:    []string{req.lineAbout([]string{"case", "release"}, []string{"--name", strings.Join(names, ",")}, c.ID)},
 			})
 			for _, row := range p.Rows {
 				if row.Problem != "" { // the command is refused as a whole
-					return nil, invalid("names", row.What+" is not in the case")
+					return nil, invalid("names", row.Subject+" is not in the case")
 				}
 			}
 			return p, err
@@ -225,8 +225,8 @@ func measuresInForce(c *store.CaseFile) (measures []option) {
 	return measures
 }
 
-func liftMeasure(v *visit, c *store.CaseFile) *change {
-	h, measures := head{Title: "Undo an action of " + caseTitle(c), How: "It ends for all names of the case."}, measuresInForce(c)
+func liftMeasure(req *request, c *store.CaseFile) *change {
+	h, measures := head{Title: "Undo an action of " + caseTitle(c), Subtitle: "It ends for all names of the case."}, measuresInForce(c)
 	if len(measures) == 0 {
 		return &change{Head: h, Plan: func() (*plan, error) {
 			return &plan{Notes: []string{"Nothing: the case has no lock, hold or redirect."}}, nil
@@ -235,26 +235,26 @@ func liftMeasure(v *visit, c *store.CaseFile) *change {
 	return &change{
 		Head: h, Fields: []field{{Name: "measure", Label: "Action", Kind: fieldSelect, Options: measures, Value: measures[0].Value}},
 		Plan: func() (*plan, error) {
-			measure := v.value("measure")
+			measure := req.value("measure")
 			if !slices.ContainsFunc(measures, func(o option) bool { return o.Value == measure }) {
 				return nil, invalid("measure", "The case has not taken this action")
 			}
 			release := &fsmpb.CaseRelease{Id: c.ID, Lock: measure == "lock", Hold: measure == "hold", Redirect: measure == "redirect"}
-			return v.withEffects(release, &plan{
+			return req.withEffects(release, &plan{
 				Button: "Lift the " + measure, Done: "The " + measure + " is lifted.", Dangerous: true, Notes: []string{"Locks that have another cause stay."},
-				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseRelease{CaseRelease: release}}}, Lines: []string{v.lineAbout([]string{"case", "release"}, nil, c.ID, measure)},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseRelease{CaseRelease: release}}}, Lines: []string{req.lineAbout([]string{"case", "release"}, nil, c.ID, measure)},
 			})
 		},
 	}
 }
 
-func closeCase(v *visit, c *store.CaseFile) *change {
+func closeCase(req *request, c *store.CaseFile) *change {
 	return &change{Head: head{Title: "Close " + caseTitle(c)}, Plan: func() (*plan, error) {
 		closing := &fsmpb.CaseClose{Id: c.ID}
-		return v.withEffects(closing, &plan{
+		return req.withEffects(closing, &plan{
 			Button: "Close the case", Done: "The case is closed.", Dangerous: c.Locks || c.Holds || c.Redirect != nil,
 			Notes:    []string{"Locks that have another cause stay. A closed case cannot be opened again."},
-			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseClose{CaseClose: closing}}}, Lines: []string{v.lineAbout([]string{"case", "close"}, nil, c.ID)},
+			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_CaseClose{CaseClose: closing}}}, Lines: []string{req.lineAbout([]string{"case", "close"}, nil, c.ID)},
 		})
 	}}
 }

@@ -19,21 +19,21 @@ const openCasePath = "/cases/-/open"
 func caseRoutes() []route {
 	staff, support := access{Staff: registry.ViewerRole, Scoped: true}, access{Staff: registry.SupportRole, Scoped: true}
 	return []route{
-		{Path: "/cases", Who: staff, List: listCases},
-		{Path: "/cases/{id}", Who: staff, Page: showCase},
-		{Path: "/cases/{id}/names", Who: staff, List: listCaseNames},
-		{Path: openCasePath, Who: support, Change: openCase},
-		{Path: "/cases/{id}/extend", Who: support, Change: changingCase(extendCase)},
-		{Path: "/cases/{id}/act", Who: support, Change: changingCase(actInCase)},
-		{Path: "/cases/{id}/release", Who: support, Change: changingCase(releaseNames)},
-		{Path: "/cases/{id}/lift", Who: support, Change: changingCase(liftMeasure)},
-		{Path: "/cases/{id}/close", Who: support, Change: changingCase(closeCase)},
+		{Path: "/cases", Access: staff, List: listCases},
+		{Path: "/cases/{id}", Access: staff, Page: showCase},
+		{Path: "/cases/{id}/names", Access: staff, List: listCaseNames},
+		{Path: openCasePath, Access: support, Change: openCase},
+		{Path: "/cases/{id}/extend", Access: support, Change: changingCase(extendCase)},
+		{Path: "/cases/{id}/act", Access: support, Change: changingCase(actInCase)},
+		{Path: "/cases/{id}/release", Access: support, Change: changingCase(releaseNames)},
+		{Path: "/cases/{id}/lift", Access: support, Change: changingCase(liftMeasure)},
+		{Path: "/cases/{id}/close", Access: support, Change: changingCase(closeCase)},
 	}
 }
 
 var caseTypes = []option{{registry.CaseUDRP, "UDRP"}, {registry.CaseURS, "URS"}, {registry.CaseCourt, "Court order"}, {registry.CaseAbuse, "Abuse report"}}
 
-func caseTypeInWords(kind string) string {
+func caseTypeText(kind string) string {
 	for _, o := range caseTypes {
 		if o.Value == kind {
 			return o.Label
@@ -42,7 +42,7 @@ func caseTypeInWords(kind string) string {
 	return kind
 }
 
-func caseTitle(c *store.CaseFile) string { return caseTypeInWords(c.Type) + " " + c.ID }
+func caseTitle(c *store.CaseFile) string { return caseTypeText(c.Type) + " " + c.ID }
 
 // caseMeasures describes the measures that a case applies to its names.
 func caseMeasures(c *store.CaseFile) string {
@@ -62,7 +62,7 @@ func caseMeasures(c *store.CaseFile) string {
 	if c.Renews {
 		all = append(all, "renewed for a year")
 	}
-	return keyInWords(cmp.Or(strings.Join(all, ", "), "no measures"))
+	return keyText(cmp.Or(strings.Join(all, ", "), "no measures"))
 }
 
 func isOverdue(c *store.CaseFile, now time.Time) bool {
@@ -75,46 +75,46 @@ func (w *viewer) seesCase(tx *store.ReadTx, c *store.CaseFile) bool {
 }
 
 // countOpenCases counts for staff of all TLDs only: no counter tells the cases of some.
-func countOpenCases(v *visit, tx *store.ReadTx) int {
-	if !v.seesEverything() {
+func countOpenCases(req *request, tx *store.ReadTx) int {
+	if !req.seesEverything() {
 		return 0
 	}
 	return int(tx.OpenCases())
 }
 
-func listCases(v *visit) (*list, error) {
-	showsClosed, search := v.value("show") == "closed", strings.ToLower(v.value("q"))
+func listCases(req *request) (*list, error) {
+	showsClosed, search := req.value("show") == "closed", strings.ToLower(req.value("q"))
 	var cases []*store.CaseFile
 	overdue := 0
-	err := v.view(func(tx *store.ReadTx) error {
+	err := req.view(func(tx *store.ReadTx) error {
 		tx.EachCaseFile(func(c *store.CaseFile) bool {
-			if !v.seesCase(tx, c) {
-				return v.ctx.Err() == nil
+			if !req.seesCase(tx, c) {
+				return req.ctx.Err() == nil
 			}
 			if c.ClosedAt.IsZero() != showsClosed && (strings.HasPrefix(strings.ToLower(c.ID), search) || tx.HasCaseName(c.ID, registry.DomainName(search))) {
 				cases = append(cases, c)
 			}
-			if isOverdue(c, v.now) {
+			if isOverdue(c, req.now) {
 				overdue++
 			}
-			return v.ctx.Err() == nil
+			return req.ctx.Err() == nil
 		})
-		return v.ctx.Err()
+		return req.ctx.Err()
 	})
-	never := v.now.AddDate(1000, 0, 0)
+	never := req.now.AddDate(1000, 0, 0)
 	slices.SortStableFunc(cases, func(a, b *store.CaseFile) int {
 		return cmp.Or(b.ClosedAt.Compare(a.ClosedAt), cmp.Or(a.ReviewAt, never).Compare(cmp.Or(b.ReviewAt, never)))
 	})
 	rows := make([]row, 0, len(cases))
 	for _, c := range cases {
-		rows = append(rows, caseRow(c, v.now))
+		rows = append(rows, caseRow(c, req.now))
 	}
-	how, first := "No case is overdue.", link{Text: "Open a case", URL: openCasePath}
+	subtitle, first := "No case is overdue.", link{Text: "Open a case", URL: openCasePath}
 	if overdue > 0 {
-		how = counted(overdue, "case is", "cases are") + " overdue."
+		subtitle = counted(overdue, "case is", "cases are") + " overdue."
 	}
 	return &list{
-		Head: head{Title: "Cases", How: how, Actions: []link{first}},
+		Head: head{Title: "Cases", Subtitle: subtitle, Actions: []link{first}},
 		Tabs: []link{
 			{Text: "Open", URL: "/cases", Main: !showsClosed}, {Text: "Closed", URL: "/cases?show=closed", Main: showsClosed},
 			{Text: "Locks without a case", URL: "/domains?status=" + lockedWithoutCase},
@@ -136,16 +136,16 @@ func caseRow(c *store.CaseFile, now time.Time) row {
 		review.Text, review.Class = "Overdue since "+review.Text, "st warn"
 	}
 	return row{Cells: []cell{
-		objectCell(registry.KindCase, c.ID), {Text: caseTypeInWords(c.Type), Value: c.Type}, {Text: formatCount(c.Names), Value: fmt.Sprint(c.Names)}, {Text: caseMeasures(c)},
+		objectCell(registry.KindCase, c.ID), {Text: caseTypeText(c.Type), Value: c.Type}, {Text: formatCount(c.Names), Value: fmt.Sprint(c.Names)}, {Text: caseMeasures(c)},
 		{Text: c.OpenedBy}, review, {Text: formatDay(c.OpenedAt), Value: formatISO(c.OpenedAt), Class: "nw"}, {Text: c.Reason},
 	}}
 }
 
 // viewCase reads the case that the path names.
-func (v *visit) viewCase(read func(*store.ReadTx, *store.CaseFile)) error {
-	return v.view(func(tx *store.ReadTx) error {
-		c, found := tx.CaseFile(v.path("id"))
-		if !found || !v.seesCase(tx, c) {
+func (req *request) viewCase(read func(*store.ReadTx, *store.CaseFile)) error {
+	return req.view(func(tx *store.ReadTx) error {
+		c, found := tx.CaseFile(req.path("id"))
+		if !found || !req.seesCase(tx, c) {
 			return notFound("There is no such case")
 		}
 		read(tx, c)
@@ -157,14 +157,14 @@ func caseCrumbs(id string) []link {
 	return []link{{Text: "Cases", URL: "/cases"}, {Text: id, URL: pathTo("cases", id)}}
 }
 
-func showCase(v *visit) error {
+func showCase(req *request) error {
 	var h head
 	var sections []recordSection
-	err := v.viewCase(func(tx *store.ReadTx, c *store.CaseFile) {
+	err := req.viewCase(func(tx *store.ReadTx, c *store.CaseFile) {
 		address := pathTo("cases", c.ID)
-		h = head{Title: caseTitle(c), Crumbs: caseCrumbs(c.ID)[:1], How: counted(c.Names, "name", "names") + ". " + caseMeasures(c) + "."}
+		h = head{Title: caseTitle(c), Crumbs: caseCrumbs(c.ID)[:1], Subtitle: counted(c.Names, "name", "names") + ". " + caseMeasures(c) + "."}
 		if _, isUnderway := tx.Task(store.TaskCase, c.ID); isUnderway {
-			h.How += " This has not reached all of them yet."
+			h.Subtitle += " This has not reached all of them yet."
 		}
 		if c.ClosedAt.IsZero() {
 			h.Actions = []link{{Text: "Take an action", URL: address + "/act"}, {Text: "Add names or a date", URL: address + "/extend"}}
@@ -173,21 +173,21 @@ func showCase(v *visit) error {
 			}
 			h.Actions = append(h.Actions, link{Text: "Release names", URL: address + "/release"}, link{Text: "Close the case", URL: address + "/close"})
 		}
-		names := table{Label: "Names of the case", Columns: glanceColumns()}
-		for _, n := range tx.CaseNamesAfter(c.ID, "", usersShown) {
+		names := table{Label: "Names of the case", Columns: previewColumns()}
+		for _, n := range tx.CaseNamesAfter(c.ID, "", maxUsersListed) {
 			names.Rows = append(names.Rows, caseNameRow(tx, n.Name))
 		}
-		steps, words := table{Label: "Steps", Columns: []column{{Label: "When"}, {Label: "Who"}, {Label: "What"}, {Label: "Afterwards"}, {Label: "Why"}}}, newDeedWords()
+		steps, actions := table{Label: "Steps", Columns: []column{{Label: "When"}, {Label: "Who"}, {Label: "What"}, {Label: "Afterwards"}, {Label: "Why"}}}, newActionNames()
 		tx.HistoryBack(store.CaseROID(c.ID), func(step *store.Version) bool {
 			steps.Rows = append(steps.Rows, row{Cells: []cell{
-				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: words.ofCase(tx, store.CaseROID(c.ID), step)}, {Text: caseMeasures(step.CaseFile())}, {Text: step.Reason},
+				{Text: formatMinute(step.At), Class: "soft nw"}, {Text: step.Actor}, {Text: actions.ofCase(tx, store.CaseROID(c.ID), step)}, {Text: caseMeasures(step.CaseFile())}, {Text: step.Reason},
 			}})
-			return len(steps.Rows) < momentsShown
+			return len(steps.Rows) < maxMomentsListed
 		})
 		sections = []recordSection{
-			{Title: "Case", Facts: []recordFact{
-				plainFact("Why", c.Reason), plainFact("Opened", formatMinute(c.OpenedAt)+" by "+c.OpenedBy), plainFact("Review by", cmp.Or(formatDay(c.ReviewAt), "No date")),
-				plainFact("Registrars", secrecyInWords(c.IsSecret)),
+			{Title: "Case", Attributes: []recordAttribute{
+				textAttribute("Why", c.Reason), textAttribute("Opened", formatMinute(c.OpenedAt)+" by "+c.OpenedBy), textAttribute("Review by", cmp.Or(formatDay(c.ReviewAt), "No date")),
+				textAttribute("Registrars", secrecyText(c.IsSecret)),
 			}},
 			{Title: "Names", Aside: link{Text: "All of them, as a list", URL: address + "/names"}, Tables: []table{names}},
 			{Title: "What was done", Aside: link{Text: "In the audit log", URL: withQuery("/audit", "object", c.ID)}, Tables: []table{steps}},
@@ -196,10 +196,10 @@ func showCase(v *visit) error {
 	if err != nil {
 		return err
 	}
-	return v.render("sections.html", h, sections)
+	return req.render("sections.html", h, sections)
 }
 
-func secrecyInWords(isSecret bool) string {
+func secrecyText(isSecret bool) string {
 	if isSecret {
 		return "Are not told: the case is secret"
 	}
@@ -214,13 +214,13 @@ func caseNameRow(tx *store.ReadTx, name registry.DomainName) row {
 	return r
 }
 
-func listCaseNames(v *visit) (*list, error) {
+func listCaseNames(req *request) (*list, error) {
 	return &list{
-		Head: head{Title: "Names of the case", Crumbs: caseCrumbs(v.path("id"))}, Columns: glanceColumns(), Filters: []field{nameFilter()},
+		Head: head{Title: "Names of the case", Crumbs: caseCrumbs(req.path("id"))}, Columns: previewColumns(), Filters: []field{nameFilter()},
 		Empty: "The case has no such names.",
 		Each: func(after string, yield func(row) bool) error {
-			part := listing.Part{Prefix: asciiPrefix(v.value("q")), After: after}
-			return v.viewCase(func(tx *store.ReadTx, c *store.CaseFile) {
+			part := listing.Part{Prefix: asciiPrefix(req.value("q")), After: after}
+			return req.viewCase(func(tx *store.ReadTx, c *store.CaseFile) {
 				for _, n := range tx.CaseNamesAfter(c.ID, registry.DomainName(part.Start()), rowsPerBatch+1) { // no reader asks for more at once
 					if !strings.HasPrefix(string(n.Name), part.Prefix) || !yield(caseNameRow(tx, n.Name)) {
 						return

@@ -22,10 +22,10 @@ type change struct {
 	Fields []field
 	// Back is the page to return to when the change is done or cancelled.
 	Back string
-	// About is the object that is changed, and Seen any text that stands for the version of what
+	// Subject is the object that is changed, and BaseVersion any text that stands for the version of what
 	// has no history. Whoever opened the form before either changed is told so.
-	About registry.ROID
-	Seen  string
+	Subject     registry.ROID
+	BaseVersion string
 	// Plan reads the form and the state, and changes nothing. It is called for the preview and
 	// again before the change, which is made only if the rows are the same. Its error is shown
 	// above the form.
@@ -64,7 +64,7 @@ type plan struct {
 
 // difference is a row of a preview.
 type difference struct {
-	What, Before, After string
+	Subject, Before, After string
 	// Key gives the row a box that can be unticked: see visit.isTicked.
 	Key string
 	// Problem is the reason why this item will be left out.
@@ -73,7 +73,7 @@ type difference struct {
 
 // outcome is the result of a change. With nothing but a sentence, that is said on the next page.
 type outcome struct {
-	Sentence string
+	Message string
 	// Next stands in the place of the change's Back.
 	Next string
 	// Secret is shown this once.
@@ -97,95 +97,95 @@ type changePage struct {
 	Unticked                     map[string]bool
 	// Passkey has the options for the passkey that confirms it, if one does.
 	Passkey string
-	// IsAsked is set if there are fields to fill in before the preview.
-	IsAsked, HasFile, IsUrgent bool
+	// HasForm is set if there are fields to fill in before the preview.
+	HasForm, HasFile, IsUrgent bool
 }
 
 // isTicked says, within plan.Do, whether the row of the preview was left ticked.
-func (v *visit) isTicked(key string) bool { return slices.Contains(v.values("_tick"), key) }
+func (req *request) isTicked(key string) bool { return slices.Contains(req.values("_tick"), key) }
 
 // isConfirmed reports whether the button below a preview was pressed.
-func (v *visit) isConfirmed() bool { return v.r.PostForm.Has("_do") }
+func (req *request) isConfirmed() bool { return req.r.PostForm.Has("_do") }
 
 // serveChange takes a change one step further.
-func (v *visit) serveChange(describe func(*visit) (*change, error)) error {
-	if v.isConfirmed() {
-		release, err := v.server.attempts.enter(v.ctx, string(v.Registrar)+" "+v.r.URL.RequestURI())
+func (req *request) serveChange(describe func(*request) (*change, error)) error {
+	if req.isConfirmed() {
+		release, err := req.server.attempts.enter(req.ctx, string(req.Registrar)+" "+req.r.URL.RequestURI())
 		if err != nil {
 			return err
 		}
 		defer release()
-		if err := v.requireSameViewer(); err != nil {
+		if err := req.requireSameViewer(); err != nil {
 			return err
 		}
-		if isRepeated, err := v.answerRepeated(); isRepeated || err != nil {
+		if isRepeated, err := req.answerRepeated(); isRepeated || err != nil {
 			return err
 		}
 	}
-	c, err := describe(v)
+	c, err := describe(req)
 	if err != nil || c == nil {
 		return err
 	}
-	page, conflict, err := v.openChange(c)
+	page, conflict, err := req.openChange(c)
 	if err != nil {
 		return err
 	}
-	if page.IsAsked && v.r.Method != http.MethodPost && v.value("preview") == "" {
-		return v.showChange(c, page, nil)
+	if page.HasForm && req.r.Method != http.MethodPost && req.value("preview") == "" {
+		return req.showChange(c, page, nil)
 	}
-	if err := cmp.Or(v.preview(c, page), conflict); err != nil || !v.isConfirmed() {
-		return v.showChange(c, page, cmp.Or(conflict, err))
+	if err := cmp.Or(req.preview(c, page), conflict); err != nil || !req.isConfirmed() {
+		return req.showChange(c, page, cmp.Or(conflict, err))
 	}
-	if err := v.checkConfirmed(page); err != nil {
-		return v.showChange(c, page, err)
+	if err := req.checkConfirmed(page); err != nil {
+		return req.showChange(c, page, err)
 	}
-	done, err := v.carryOut(page.Plan)
+	done, err := req.carryOut(page.Plan)
 	if errors.Is(err, registry.CodeOutcomeUnknown) {
-		page.Once = v.value("_once") // another click asks for the same deed
+		page.Once = req.value("_once") // another click asks for the same deed
 	}
 	if err != nil {
-		return v.showChange(c, page, err)
+		return req.showChange(c, page, err)
 	}
 	done.Next = cmp.Or(done.Next, c.Back, "/")
-	return v.showOutcome(c.Head.Crumbs, done)
+	return req.showOutcome(c.Head.Crumbs, done)
 }
 
 // openChange fills in the form. conflict says that somebody else has changed the object since the
 // form was opened.
-func (v *visit) openChange(c *change) (page *changePage, conflict, err error) {
-	isShown := v.r.PostForm.Has("_version")
-	if !isShown {
-		v.prefill(c.Fields)
+func (req *request) openChange(c *change) (page *changePage, conflict, err error) {
+	isVisible := req.r.PostForm.Has("_version")
+	if !isVisible {
+		req.prefill(c.Fields)
 	}
-	query := v.r.URL.Query()
-	page = &changePage{Back: cmp.Or(c.Back, "/"), Once: newOnce(), IsUrgent: v.r.PostForm.Has("_urgent")}
-	for _, f := range v.filled(c.Fields) {
+	query := req.r.URL.Query()
+	page = &changePage{Back: cmp.Or(c.Back, "/"), Once: newOnce(), IsUrgent: req.r.PostForm.Has("_urgent")}
+	for _, f := range req.filled(c.Fields) {
 		query.Del(f.Name) // or a box could not be unticked
 		page.HasFile = page.HasFile || f.Kind == fieldFile
 		if f.Late {
 			page.Late = append(page.Late, f)
 		} else {
 			page.Early = append(page.Early, f)
-			page.IsAsked = page.IsAsked || f.Kind != fieldHidden
+			page.HasForm = page.HasForm || f.Kind != fieldHidden
 		}
 	}
-	page.Action = addressWith(v.r.URL.EscapedPath(), query)
-	last, err := v.lastChangeOf(c.About)
+	page.Action = addressWith(req.r.URL.EscapedPath(), query)
+	last, err := req.lastChangeOf(c.Subject)
 	if err != nil {
 		return nil, nil, err
 	}
-	page.Version = digest(c.Seen, c.About, last.Index, last.InEntry)
-	if c.About != "" && v.hasSessions {
-		v.seen = &fsmpb.Seen{Roid: string(c.About), Index: last.Index, InEntry: last.InEntry}
+	page.Version = digest(c.BaseVersion, c.Subject, last.Index, last.InEntry)
+	if c.Subject != "" && req.hasSessions {
+		req.seen = &fsmpb.Seen{Roid: string(c.Subject), Index: last.Index, InEntry: last.InEntry}
 	}
-	if isShown && v.value("_version") != page.Version {
-		conflict = v.changedMeanwhile(last)
+	if isVisible && req.value("_version") != page.Version {
+		conflict = req.changedMeanwhile(last)
 	}
 	return page, conflict, nil
 }
 
 // preview adds the plan to the page.
-func (v *visit) preview(c *change, page *changePage) error {
+func (req *request) preview(c *change, page *changePage) error {
 	if err := requireFilled(page.Early); err != nil {
 		return err
 	}
@@ -194,26 +194,26 @@ func (v *visit) preview(c *change, page *changePage) error {
 		return err
 	}
 	page.Plan, page.Entries, page.Rows = p, digestOfEntries(page.Early), digest(p.Rows)
-	if !p.NoReason && (p.Button != "" || v.reason() != "") {
-		reason := field{Name: "reason", Label: "Why", Hint: "It is kept in the log, with your name.", Value: v.reason(), Required: true}
-		if !v.isStaff() {
+	if !p.NoReason && (p.Button != "" || req.reason() != "") {
+		reason := field{Name: "reason", Label: "Why", Hint: "It is kept in the log, with your name.", Value: req.reason(), Required: true}
+		if !req.isStaff() {
 			p.Reason = cmp.Or(p.Reason, routineReason)
 		}
-		if !v.isConfirmed() {
+		if !req.isConfirmed() {
 			reason.Value = cmp.Or(reason.Value, p.Reason)
 		}
 		page.Late = append(page.Late, reason)
 	}
-	if v.value("_entries") == page.Entries {
+	if req.value("_entries") == page.Entries {
 		page.Unticked = map[string]bool{}
 		for _, r := range p.Rows {
 			page.Unticked[r.Key] = true
 		}
-		for _, key := range v.values("_tick") {
+		for _, key := range req.values("_tick") {
 			delete(page.Unticked, key)
 		}
 	}
-	page.More, err = v.server.fragment(cmp.Or(p.Template, "nothing"), p.Data)
+	page.More, err = req.server.fragment(cmp.Or(p.Template, "nothing"), p.Data)
 	return err
 }
 
@@ -227,17 +227,17 @@ func requireFilled(fields []field) error {
 }
 
 // showChange shows the form with all that was typed, and the problem, if there is one.
-func (v *visit) showChange(c *change, page *changePage, problem error) (err error) {
-	if v.needsPasskey(page.Plan) {
-		if page.Passkey, err = v.askForPasskey(deedPurpose(page, page.Once), passkeyOwner{v.logins}.descriptors()); err != nil {
+func (req *request) showChange(c *change, page *changePage, problem error) (err error) {
+	if req.needsPasskey(page.Plan) {
+		if page.Passkey, err = req.askForPasskey(actionPurpose(page, page.Once), passkeyOwner{req.logins}.descriptors()); err != nil {
 			return err
 		}
 	}
-	if page.Plan == nil && v.reason() != "" {
-		page.Late = append(page.Late, field{Name: "reason", Label: "Why", Value: v.reason()})
+	if page.Plan == nil && req.reason() != "" {
+		page.Late = append(page.Late, field{Name: "reason", Label: "Why", Value: req.reason()})
 	}
 	if problem != nil {
-		page.Problem, c.Head.Status = v.explain(problem), httpStatusOf(problem)
+		page.Problem, c.Head.Status = req.explain(problem), httpStatus(problem)
 	}
 	if refused, isRefusal := errors.AsType[*registry.Error](problem); isRefusal {
 		for _, fields := range [][]field{page.Early, page.Late} {
@@ -246,19 +246,19 @@ func (v *visit) showChange(c *change, page *changePage, problem error) (err erro
 			}
 		}
 	}
-	return v.render("change.html", c.Head, page)
+	return req.render("change.html", c.Head, page)
 }
 
-func (v *visit) showOutcome(crumbs []link, done *outcome) error {
+func (req *request) showOutcome(crumbs []link, done *outcome) error {
 	if done.Secret == "" && done.Results == nil && done.Template == "" {
-		v.say(done.Sentence)
-		return v.redirect(done.Next)
+		req.setFlash(done.Message)
+		return req.redirect(done.Next)
 	}
-	more, err := v.server.fragment(cmp.Or(done.Template, "nothing"), done.Data)
+	more, err := req.server.fragment(cmp.Or(done.Template, "nothing"), done.Data)
 	if err != nil {
 		return err
 	}
-	return v.render("outcome.html", head{Title: done.Sentence, Crumbs: crumbs}, struct {
+	return req.render("outcome.html", head{Title: done.Message, Crumbs: crumbs}, struct {
 		*outcome
 		More template.HTML
 	}{done, more})

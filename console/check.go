@@ -15,20 +15,20 @@ const (
 	maxCheckWait = 4 * time.Minute
 )
 
-func checkHead(title, how string) head {
-	return head{Title: title, Tab: "Check the data", Crumbs: clusterCrumbs(), How: how}
+func checkHead(title, subtitle string) head {
+	return head{Title: title, Tab: "Check the data", Crumbs: clusterCrumbs(), Subtitle: subtitle}
 }
 
-func showCheck(v *visit) error {
-	how := "A check compares objects, indexes, counters, money and the published zones of this node with each other. It changes nothing."
-	return v.render("check.html", checkHead("Check the data", how), table{})
+func showCheck(req *request) error {
+	subtitle := "A check compares objects, indexes, counters, money and the published zones of this node with each other. It changes nothing."
+	return req.render("check.html", checkHead("Check the data", subtitle), table{})
 }
 
 // runCheck is `cadastre check` for the node that serves the console.
-func runCheck(v *visit) error {
-	ctx, cancel := context.WithTimeout(v.ctx, maxCheckWait)
+func runCheck(req *request) error {
+	ctx, cancel := context.WithTimeout(req.ctx, maxCheckWait)
 	defer cancel()
-	stream, err := v.admin.Check(ctx, &clusterpb.CheckRequest{})
+	stream, err := req.admin.Check(ctx, &clusterpb.CheckRequest{})
 	if err != nil {
 		return err
 	}
@@ -38,7 +38,7 @@ func runCheck(v *visit) error {
 	for done := false; !done; {
 		chunk, err := stream.Recv()
 		if err != nil && ctx.Err() != nil {
-			return v.render("check.html", checkHead("The check takes too long for a page", "Run cadastre check on the command line."), problems)
+			return req.render("check.html", checkHead("The check takes too long for a page", "Run cadastre check on the command line."), problems)
 		}
 		if err != nil {
 			return err
@@ -54,11 +54,11 @@ func runCheck(v *visit) error {
 		done = chunk.GetDone()
 	}
 	if found == 0 {
-		return v.render("check.html", checkHead("The check found no problems", "The data of node "+node+" is consistent."), problems)
+		return req.render("check.html", checkHead("The check found no problems", "The data of node "+node+" is consistent."), problems)
 	}
-	how := fmt.Sprintf("Problems on node %s: %s.", node, formatCount(found))
+	subtitle := fmt.Sprintf("Problems on node %s: %s.", node, formatCount(found))
 	if found > maxShownProblems {
-		how += fmt.Sprintf(" These are the first %d; cadastre check lists all.", maxShownProblems)
+		subtitle += fmt.Sprintf(" These are the first %d; cadastre check lists all.", maxShownProblems)
 	}
-	return v.render("check.html", checkHead("The check found problems", how), problems)
+	return req.render("check.html", checkHead("The check found problems", subtitle), problems)
 }

@@ -18,9 +18,9 @@ func TestChoresAreWhatCanStillBeDecided(t *testing.T) {
 	err = st.Update(func(tx *store.Tx) error {
 		tx.SetLeaderNow(now)
 		add := func(state registry.ProposalState, age time.Duration) {
-			tx.AddProposal(&registry.Proposal{Group: registry.ApproveHold, State: state, At: now.Add(-age)}, 2*proposalsLookedAt)
+			tx.AddProposal(&registry.Proposal{Group: registry.ApproveHold, State: state, At: now.Add(-age)}, 2*maxProposalsScanned)
 		}
-		for range proposalsLookedAt {
+		for range maxProposalsScanned {
 			add(registry.ProposalApproved, 0)
 		}
 		add(registry.ProposalWaits, 8*24*time.Hour) // lapsed after seven days
@@ -29,9 +29,9 @@ func TestChoresAreWhatCanStillBeDecided(t *testing.T) {
 		tx.Keep()
 		return nil
 	})
-	var unconfirmed, waiting []chore
+	var unconfirmed, waiting []task
 	if err == nil {
-		err = st.View(func(tx *store.ReadTx) error { unconfirmed, waiting = proposalChores(tx); return nil })
+		err = st.View(func(tx *store.ReadTx) error { unconfirmed, waiting = proposalTasks(tx); return nil })
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -20,15 +20,15 @@ const inStepEntries = 1000
 func clusterRoutes() []route {
 	staff, keeper := access{Staff: registry.ViewerRole}, access{Staff: registry.KeeperRole}
 	return []route{
-		{Path: "/cluster", Who: staff, Page: showCluster},
-		{Path: "/cluster/figures", Who: staff, List: listFigures},
-		{Path: "/cluster/events", Who: staff, List: listClusterEvents},
-		{Path: "/cluster/nodes/{node}", Who: staff, Page: showNode},
-		{Path: "/cluster/nodes/{node}/request", Who: keeper, Page: sendRenewalRequest},
-		{Path: "/cluster/nodes/{node}/certificate", Who: keeper, Change: renewNodeCertificate},
-		{Path: "/cluster/check", Who: keeper, Page: showCheck, Post: runCheck},
-		{Path: "/cluster/leader", Who: keeper, Change: moveLeadership},
-		{Path: "/cluster/admit", Who: keeper, Change: admitNode},
+		{Path: "/cluster", Access: staff, Page: showCluster},
+		{Path: "/cluster/figures", Access: staff, List: listStats},
+		{Path: "/cluster/events", Access: staff, List: listClusterEvents},
+		{Path: "/cluster/nodes/{node}", Access: staff, Page: showNode},
+		{Path: "/cluster/nodes/{node}/request", Access: keeper, Page: sendRenewalRequest},
+		{Path: "/cluster/nodes/{node}/certificate", Access: keeper, Change: renewNodeCertificate},
+		{Path: "/cluster/check", Access: keeper, Page: showCheck, Post: runCheck},
+		{Path: "/cluster/leader", Access: keeper, Change: moveLeadership},
+		{Path: "/cluster/admit", Access: keeper, Change: admitNode},
 	}
 }
 
@@ -40,15 +40,15 @@ type clusterState struct {
 	now   time.Time
 }
 
-func (v *visit) readCluster() (*clusterState, error) {
-	told, err := v.admin.Overview(v.ctx, &clusterpb.OverviewRequest{})
+func (req *request) readCluster() (*clusterState, error) {
+	reported, err := req.admin.Overview(req.ctx, &clusterpb.OverviewRequest{})
 	if err != nil {
 		return nil, err
 	}
-	c := &clusterState{hours: told.GetHours(), now: time.Now(), Reading: health.Reading{
-		Members: told.GetMembers(), Zones: told.GetZones(), Secondaries: told.GetSecondaries(), Keys: map[string][]*clusterpb.ZoneKey{},
+	c := &clusterState{hours: reported.GetHours(), now: time.Now(), Reading: health.Reading{
+		Members: reported.GetMembers(), Zones: reported.GetZones(), Secondaries: reported.GetSecondaries(), Keys: map[string][]*clusterpb.ZoneKey{},
 	}}
-	for tld, keys := range told.GetKeys() {
+	for tld, keys := range reported.GetKeys() {
 		c.Keys[tld] = keys.GetKeys()
 	}
 	return c, nil
@@ -58,7 +58,7 @@ func clusterCrumbs() []link { return []link{{Text: "Cluster", URL: "/cluster"}} 
 
 // clusterPage is the data for cluster.html.
 type clusterPage struct {
-	Unconfirmed, ToDo        []chore
+	Unconfirmed, ToDo        []task
 	Nodes, Zones, Duties     table
 	NodeActions, DutyActions []link
 	// HasOwnClock is set if the registry's time is not that of the machines.
@@ -67,34 +67,34 @@ type clusterPage struct {
 	Events      []clusterEvent
 }
 
-func showCluster(v *visit) error {
-	c, err := v.readCluster()
+func showCluster(req *request) error {
+	c, err := req.readCluster()
 	if err != nil {
 		return err
 	}
-	page := &clusterPage{Nodes: c.nodeTable(v), Events: railOf(c.events())}
+	page := &clusterPage{Nodes: c.nodeTable(req), Events: sidebarEvents(c.events())}
 	page.Plots = hourPlots(health.Points(c.hours, c.now), page.Events)
 	if c.successor() != "" {
 		page.NodeActions = []link{{Text: "Move leadership", URL: "/cluster/leader?preview=1"}}
 	}
-	page.NodeActions = v.allowed(append(page.NodeActions, link{Text: "Add a node", URL: "/cluster/admit?preview=1"}))
-	page.DutyActions = v.allowed([]link{{Text: "Announce maintenance", URL: "/maintenance/new"}, {Text: "Check the data", URL: "/cluster/check"}})
-	var waiting []chore
-	err = v.view(func(tx *store.ReadTx) error {
-		page.Zones, page.Duties = c.zoneTable(tx), dutyTable(v, tx, c)
+	page.NodeActions = req.allowed(append(page.NodeActions, link{Text: "Add a node", URL: "/cluster/admit?preview=1"}))
+	page.DutyActions = req.allowed([]link{{Text: "Announce maintenance", URL: "/maintenance/new"}, {Text: "Check the data", URL: "/cluster/check"}})
+	var waiting []task
+	err = req.view(func(tx *store.ReadTx) error {
+		page.Zones, page.Duties = c.zoneTable(tx), jobTable(req, tx, c)
 		page.HasOwnClock = tx.ClockMode() != registry.ClockSystem
-		page.Unconfirmed, waiting = proposalChores(tx)
+		page.Unconfirmed, waiting = proposalTasks(tx)
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	if c.Escrow, err = v.admin.EscrowStatus(v.ctx, &clusterpb.EscrowStatusRequest{}); err != nil {
+	if c.Escrow, err = req.admin.EscrowStatus(req.ctx, &clusterpb.EscrowStatusRequest{}); err != nil {
 		c.Unread = err
 	}
 	findings := c.Findings(c.now)
-	page.ToDo = slices.Concat(findingChores(v, findings), waiting, c.keyChores())
-	return v.render("cluster.html", head{Title: c.headline(findings, v.isReadOnly), Tab: "Cluster", How: c.summary(), Live: true}, page)
+	page.ToDo = slices.Concat(findingTasks(req, findings), waiting, c.keyTasks())
+	return req.render("cluster.html", head{Title: c.headline(findings, req.isReadOnly), Tab: "Cluster", Subtitle: c.summary(), Live: true}, page)
 }
 
 // headline states how many more failures the cluster survives, or what has failed.

@@ -10,31 +10,31 @@ import (
 	"cadastre/store"
 )
 
-// proposalsLookedAt bounds how many proposals of a queue /cluster reads.
-const proposalsLookedAt = 5000
+// maxProposalsScanned bounds how many proposals of a queue /cluster reads.
+const maxProposalsScanned = 5000
 
-// chore is a task for an operator, with the page or the advice for it.
-type chore struct {
+// task is a task for an operator, with the page or the advice for it.
+type task struct {
 	Class, Text, Advice string
 	Link                link
 }
 
-func findingChores(v *visit, findings []health.Finding) (chores []chore) {
+func findingTasks(req *request, findings []health.Finding) (tasks []task) {
 	for _, f := range findings {
-		c := chore{Text: findingSentence(&f), Link: mendingPage(&f)}
+		c := task{Text: findingMessage(&f), Link: mendingPage(&f)}
 		c.Class = map[string]string{health.Now: "stop", health.Soon: "warn", health.Note: "wait"}[f.Urgency]
 		switch {
 		case c.Link.URL == "" || f.Topic == health.TopicVoters && f.Urgency == health.Now:
 			c.Link, c.Advice = link{}, f.Command
-		case !v.may(c.Link.URL):
+		case !req.may(c.Link.URL):
 			c.Link, c.Advice = link{}, "This needs the keeper role."
 		}
-		chores = append(chores, c)
+		tasks = append(tasks, c)
 	}
-	return chores
+	return tasks
 }
 
-func findingSentence(f *health.Finding) string {
+func findingMessage(f *health.Finding) string {
 	switch {
 	case f.About == "cluster":
 		return upperFirst(f.Text) + "."
@@ -71,11 +71,11 @@ func mendingPage(f *health.Finding) link {
 	return link{}
 }
 
-// proposalChores returns tasks for the emergency changes that are not confirmed yet, and for the
+// proposalTasks returns tasks for the emergency changes that are not confirmed yet, and for the
 // proposals that wait for a second person.
-func proposalChores(tx *store.ReadTx) (unconfirmed, waiting []chore) {
+func proposalTasks(tx *store.ReadTx) (unconfirmed, waiting []task) {
 	counts, oldest := map[registry.ProposalState]int{}, map[registry.ProposalState]time.Duration{}
-	eachUndecided(tx, proposalsLookedAt, func(p *registry.Proposal) {
+	eachUndecided(tx, maxProposalsScanned, func(p *registry.Proposal) {
 		state := registry.ProposalWaits
 		if p.IsUnsettled() {
 			state = registry.ProposalUrgent
@@ -84,22 +84,22 @@ func proposalChores(tx *store.ReadTx) (unconfirmed, waiting []chore) {
 		oldest[state] = max(oldest[state], tx.LeaderNow().Sub(p.At))
 	})
 	if n := counts[registry.ProposalUrgent]; n > 0 {
-		unconfirmed = []chore{{Class: "stop", Link: link{Text: "Confirm", URL: "/approvals"},
+		unconfirmed = []task{{Class: "stop", Link: link{Text: "Confirm", URL: "/approvals"},
 			Text: counted(n, "change was made at once and is", "changes were made at once and are") + " not confirmed, the oldest for " + roughSpan(oldest[registry.ProposalUrgent]) + "."}}
 	}
 	if n := counts[registry.ProposalWaits]; n > 0 {
-		waiting = []chore{{Class: "wait", Link: link{Text: "Decide", URL: "/approvals"},
+		waiting = []task{{Class: "wait", Link: link{Text: "Decide", URL: "/approvals"},
 			Text: counted(n, "change waits", "changes wait") + " for a second person, the oldest for " + roughSpan(oldest[registry.ProposalWaits]) + "."}}
 	}
 	return unconfirmed, waiting
 }
 
-func (c *clusterState) keyChores() (chores []chore) {
+func (c *clusterState) keyTasks() (tasks []task) {
 	for _, z := range c.Zones {
 		if slices.ContainsFunc(c.Keys[z.GetTld()], waitsForParent) {
-			chores = append(chores, chore{Class: "wait", Text: "The new key of " + z.GetTld() + " needs its DS record at the parent.",
+			tasks = append(tasks, task{Class: "wait", Text: "The new key of " + z.GetTld() + " needs its DS record at the parent.",
 				Link: link{Text: "Show the record", URL: pathTo("tlds", z.GetTld(), "keys")}})
 		}
 	}
-	return chores
+	return tasks
 }

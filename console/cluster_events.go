@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// eventsInRail is the number of events beside the plots, and of further ones if they have
+	// sidebarEventCount is the number of events beside the plots, and of further ones if they have
 	// letters.
-	eventsInRail = 7
+	sidebarEventCount = 7
 	// letterSpan is the time that a letter takes up in a plot: events that are closer share one.
 	letterSpan = 150 * time.Second
 )
@@ -27,12 +27,12 @@ type clusterEvent struct {
 
 // events returns what happened, the latest first.
 func (c *clusterState) events() []clusterEvent {
-	told := health.Events(c.hours, c.now)
-	events := make([]clusterEvent, len(told))
+	reported := health.Events(c.hours, c.now)
+	events := make([]clusterEvent, len(reported))
 	letter, letteredAt := 'A'-1, time.Time{}
-	for i, e := range slices.Backward(told) {
+	for i, e := range slices.Backward(reported) {
 		at := time.UnixMilli(e.GetAtMs())
-		events[i] = clusterEvent{At: at, Clock: formatTime(at, "15:04"), Text: eventSentence(e)}
+		events[i] = clusterEvent{At: at, Clock: formatTime(at, "15:04"), Text: eventMessage(e)}
 		if c.now.Sub(at) > 23*time.Hour {
 			events[i].Clock = formatTime(at, "2 Jan")
 		}
@@ -47,31 +47,31 @@ func (c *clusterState) events() []clusterEvent {
 	return events
 }
 
-// railOf keeps the latest events, and older ones that explain the plots.
-func railOf(events []clusterEvent) (rail []clusterEvent) {
+// sidebarEvents keeps the latest events, and older ones that explain the plots.
+func sidebarEvents(events []clusterEvent) (rail []clusterEvent) {
 	for i, e := range events {
-		if i < eventsInRail || e.Letter != "" && len(rail) < 2*eventsInRail {
+		if i < sidebarEventCount || e.Letter != "" && len(rail) < 2*sidebarEventCount {
 			rail = append(rail, e)
 		}
 	}
 	return rail
 }
 
-func eventSentence(e *clusterpb.Event) string {
-	switch about := e.GetAbout(); e.GetKind() {
+func eventMessage(e *clusterpb.Event) string {
+	switch subject := e.GetAbout(); e.GetKind() {
 	case clusterpb.Event_STARTED:
-		return about + " started."
+		return subject + " started."
 	case clusterpb.Event_SILENT:
-		return about + " stopped answering."
+		return subject + " stopped answering."
 	case clusterpb.Event_BACK:
-		return about + " answers again."
+		return subject + " answers again."
 	case clusterpb.Event_NO_LEADER:
-		return "The leader " + about + " was not heard; commands waited."
+		return "The leader " + subject + " was not heard; commands waited."
 	case clusterpb.Event_LEADS:
-		if about == e.GetOther() {
-			return about + " leads again."
+		if subject == e.GetOther() {
+			return subject + " leads again."
 		}
-		return about + " took over from " + e.GetOther() + "."
+		return subject + " took over from " + e.GetOther() + "."
 	case clusterpb.Event_FLOOD:
 		return "Too many queries: " + formatCount(e.GetCount()) + " queries a second were rate-limited."
 	}
@@ -91,14 +91,14 @@ func eventSentence(e *clusterpb.Event) string {
 	return text + "."
 }
 
-func listClusterEvents(v *visit) (*list, error) {
-	c, err := v.readCluster()
+func listClusterEvents(req *request) (*list, error) {
+	c, err := req.readCluster()
 	if err != nil {
 		return nil, err
 	}
 	l := &list{
 		Head: head{Title: "What happened", Crumbs: clusterCrumbs(), Actions: []link{{Text: "Audit log", URL: "/audit"}},
-			How: "The latest events that the nodes have in memory. What people changed stays in the audit log."},
+			Subtitle: "The latest events that the nodes have in memory. What people changed stays in the audit log."},
 		Filters: []field{{Name: "q", Label: "Search", Hint: "09:12, or a node"}}, NewestFirst: true, Empty: "No such event is remembered.",
 		Columns: []column{{Name: "at", Label: "Time"}, {Name: "event", Label: "Event"}},
 	}

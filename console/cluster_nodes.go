@@ -12,12 +12,12 @@ import (
 	"cadastre/registry"
 )
 
-func (c *clusterState) nodeTable(v *visit) table {
+func (c *clusterState) nodeTable(req *request) table {
 	t := table{Label: "State of the nodes", Columns: []column{{Label: "Node"}, {Label: "Role"}, {Label: "State"}, {Label: "Changes behind", Right: true},
 		{Label: "Disk free", Right: true}, {Label: "Certificate", Right: true}, {Label: "EPP sessions", Right: true}, {Label: "DNS queries/s", Right: true}}}
 	for i, m := range c.Members.GetMembers() {
 		r := row{Cells: []cell{{Text: m.GetId(), URL: pathTo("cluster", "nodes", m.GetId())}, {Text: memberRole(m), Class: "nw"}, c.memberState(i)}}
-		if r.Cells = append(r.Cells, c.memberFigures(v, c.hours[i])...); !m.GetReachable() {
+		if r.Cells = append(r.Cells, c.memberStats(req, c.hours[i])...); !m.GetReachable() {
 			r.Class = "old"
 		}
 		t.Rows = append(t.Rows, r)
@@ -55,13 +55,13 @@ func (c *clusterState) memberState(place int) cell {
 	return cell{Text: "Up to date", Class: "st nw"}
 }
 
-// memberFigures are the last that the node gave.
-func (c *clusterState) memberFigures(v *visit, hour *clusterpb.NodeHour) []cell {
+// memberStats are the last that the node gave.
+func (c *clusterState) memberStats(req *request, hour *clusterpb.NodeHour) []cell {
 	m := hour.GetHeard()
 	if m == nil {
 		return slices.Repeat([]cell{{Text: "–"}}, 5)
 	}
-	disk := cell{Text: formatOctets(m.GetDiskFreeBytes()), Class: "nw"}
+	disk := cell{Text: formatBytes(m.GetDiskFreeBytes()), Class: "nw"}
 	if m.GetDiskBytes() > 0 {
 		disk.Text = fmt.Sprintf("%d %%", m.GetDiskFreeBytes()*100/m.GetDiskBytes())
 	}
@@ -77,7 +77,7 @@ func (c *clusterState) memberFigures(v *visit, hour *clusterpb.NodeHour) []cell 
 			certificate.Class = "st warn nw"
 		}
 	}
-	if address := pathTo("cluster", "nodes", m.GetId(), "certificate"); v.may(address) {
+	if address := pathTo("cluster", "nodes", m.GetId(), "certificate"); req.may(address) {
 		certificate.URL = address
 	}
 	answers := math.NaN()
@@ -88,7 +88,7 @@ func (c *clusterState) memberFigures(v *visit, hour *clusterpb.NodeHour) []cell 
 	return []cell{{Text: formatCount(c.behind(m))}, disk, certificate, {Text: formatCount(m.GetEppSessions())}, {Text: formatFigure(answers)}}
 }
 
-func formatOctets(n uint64) string {
+func formatBytes(n uint64) string {
 	size, unit := float64(n)/1e3, 0
 	for ; size >= 1000 && unit < 3; unit++ {
 		size /= 1e3
@@ -97,41 +97,41 @@ func formatOctets(n uint64) string {
 }
 
 // readNode returns the cluster, and the place among its members of the node of the address.
-func (v *visit) readNode() (c *clusterState, place int, err error) {
-	if c, err = v.readCluster(); err != nil {
+func (req *request) readNode() (c *clusterState, place int, err error) {
+	if c, err = req.readCluster(); err != nil {
 		return nil, 0, err
 	}
-	if place = slices.IndexFunc(c.hours, func(h *clusterpb.NodeHour) bool { return h.GetNodeId() == v.path("node") }); place < 0 {
+	if place = slices.IndexFunc(c.hours, func(h *clusterpb.NodeHour) bool { return h.GetNodeId() == req.path("node") }); place < 0 {
 		return nil, 0, notFound("There is no such node")
 	}
 	return c, place, nil
 }
 
-func showNode(v *visit) error {
-	c, place, err := v.readNode()
+func showNode(req *request) error {
+	c, place, err := req.readNode()
 	if err != nil {
 		return err
 	}
 	m, heard := c.Members.GetMembers()[place], c.hours[place].GetHeard()
-	h := head{Title: m.GetId(), Crumbs: clusterCrumbs(), Live: true, How: memberRole(m) + ". " + c.memberState(place).Text + ". " + upperFirst(m.GetProblem()),
+	h := head{Title: m.GetId(), Crumbs: clusterCrumbs(), Live: true, Subtitle: memberRole(m) + ". " + c.memberState(place).Text + ". " + upperFirst(m.GetProblem()),
 		Actions: []link{{Text: "Renew its certificate", URL: pathTo("cluster", "nodes", m.GetId(), "certificate")}}}
 	if mayLead(m) {
 		h.Actions = append(h.Actions, link{Text: "Make it the leader", URL: withQuery("/cluster/leader", "to", m.GetId(), "preview", "1")})
 	}
-	facts := [][2]string{{"Joined", formatMinute(time.UnixMilli(m.GetJoinedAtMs()))}, {"Version", heard.GetVersion()},
+	attrs := [][2]string{{"Joined", formatMinute(time.UnixMilli(m.GetJoinedAtMs()))}, {"Version", heard.GetVersion()},
 		{"Raft", m.GetRaftAddress()}, {"gRPC", m.GetGrpcAddress()}, {"EPP", m.GetEppAddress()}, {"DNS", m.GetDnsAddress()}}
 	if heard != nil {
-		facts = append(facts, [][2]string{{"Changes held", formatCount(heard.GetAppliedIndex())}, {"EPP sessions", formatCount(heard.GetEppSessions())},
-			{"Disk free", formatOctets(heard.GetDiskFreeBytes())}, {"Disk write latency", formatFigure(float64(heard.GetAppendMicroseconds())/1e3) + " ms"}}...)
+		attrs = append(attrs, [][2]string{{"Changes held", formatCount(heard.GetAppliedIndex())}, {"EPP sessions", formatCount(heard.GetEppSessions())},
+			{"Disk free", formatBytes(heard.GetDiskFreeBytes())}, {"Disk write latency", formatFigure(float64(heard.GetAppendMicroseconds())/1e3) + " ms"}}...)
 	}
 	for _, certificate := range heard.GetCertificates() {
-		facts = append(facts, [2]string{strings.TrimSuffix("Certificate, "+certificate.GetService(), ", node"), "until " + formatDay(time.UnixMilli(certificate.GetExpiresAtMs()))})
+		attrs = append(attrs, [2]string{strings.TrimSuffix("Certificate, "+certificate.GetService(), ", node"), "until " + formatDay(time.UnixMilli(certificate.GetExpiresAtMs()))})
 	}
-	return v.render("node.html", h, struct {
-		ID    string
-		Facts [][2]string
-		Plots []hourPlot
-	}{m.GetId(), facts, hourPlots(health.Points(c.hours[place:place+1], c.now), nil)})
+	return req.render("node.html", h, struct {
+		ID         string
+		Attributes [][2]string
+		Plots      []hourPlot
+	}{m.GetId(), attrs, hourPlots(health.Points(c.hours[place:place+1], c.now), nil)})
 }
 
 func mayLead(m *clusterpb.Member) bool {

@@ -19,15 +19,15 @@ const (
 	recentSteps = 4
 )
 
-// hourFigure is one of the figures of the last hour.
-type hourFigure struct {
+// hourSeries is one of the figures of the last hour.
+type hourSeries struct {
 	name, title, unit string
 	of                func(*health.Point) float64
-	// isBeside draws it into the plot before.
-	isBeside bool
+	// isOverlay draws it into the plot before.
+	isOverlay bool
 }
 
-var hourFigures = []hourFigure{
+var allHourSeries = []hourSeries{
 	{"commands_per_second", "Commands", "a second", func(p *health.Point) float64 { return p.CommandsPerSecond }, false},
 	{"commit_ms", "Commit latency, average", "ms", func(p *health.Point) float64 { return p.CommitMs }, false},
 	{"commit_p99_ms", "Commit latency, p99", "ms", func(p *health.Point) float64 { return p.CommitP99Ms }, true},
@@ -38,19 +38,19 @@ var hourFigures = []hourFigure{
 }
 
 // series returns the values over time, and the largest.
-func (f *hourFigure) series(points []health.Point) (values []float64, most float64) {
+func (f *hourSeries) series(points []health.Point) (values []float64, peak float64) {
 	for i := range points {
 		value := f.of(&points[i])
-		if values = append(values, value); value > most {
-			most = value
+		if values = append(values, value); value > peak {
+			peak = value
 		}
 	}
-	return values, most
+	return values, peak
 }
 
 // hourPlot is a figure as the paths of a picture.
 type hourPlot struct {
-	Title, Unit, Now, Most, Top     string
+	Title, Unit, Now, Max, Top      string
 	Line, Area, Beside, BesideTitle string
 	From, Middle, To                string
 	Marks                           map[string]int // by letter: where
@@ -64,18 +64,18 @@ func hourPlots(points []health.Point, events []clusterEvent) (plots []hourPlot) 
 			marks[e.Letter] = stepX(min(int(e.At.Sub(first)/health.Step), health.Steps-1))
 		}
 	}
-	figures := hourFigures
-	for i, f := range figures {
-		if f.isBeside {
+	allSeries := allHourSeries
+	for i, f := range allSeries {
+		if f.isOverlay {
 			continue
 		}
-		values, most := f.series(points)
-		p := hourPlot{Title: f.title, Unit: f.unit, Now: formatFigure(presentFigure(values)), Most: formatFigure(most), Marks: marks,
+		values, peak := f.series(points)
+		p := hourPlot{Title: f.title, Unit: f.unit, Now: formatFigure(presentFigure(values)), Max: formatFigure(peak), Marks: marks,
 			From: formatTime(last.Add(-time.Hour), "15:04"), Middle: formatTime(last.Add(-time.Hour/2), "15:04"), To: formatTime(last, "15:04")}
-		top := roundAbove(most)
-		if i+1 < len(figures) && figures[i+1].isBeside {
-			beside, highest := figures[i+1].series(points)
-			top, p.BesideTitle = max(top, roundAbove(highest)), figures[i+1].title
+		top := roundAbove(peak)
+		if i+1 < len(allSeries) && allSeries[i+1].isOverlay {
+			beside, highest := allSeries[i+1].series(points)
+			top, p.BesideTitle = max(top, roundAbove(highest)), allSeries[i+1].title
 			p.Beside, _ = hourPaths(beside, top)
 		}
 		p.Line, p.Area = hourPaths(values, top)
@@ -137,23 +137,23 @@ func formatFigure(value float64) string {
 	return groupDigits(fmt.Sprintf("%.0f", value))
 }
 
-// listFigures is the table of the plots, of all nodes or of ?node=.
-func listFigures(v *visit) (*list, error) {
-	c, err := v.readCluster()
+// listStats is the table of the plots, of all nodes or of ?node=.
+func listStats(req *request) (*list, error) {
+	c, err := req.readCluster()
 	if err != nil {
 		return nil, err
 	}
 	nodes := field{Name: "node", Label: "Node", Kind: fieldSelect, Options: []option{{Label: "All together"}}}
 	var hours []*clusterpb.NodeHour
 	for _, hour := range c.hours {
-		if nodes.Options = append(nodes.Options, option{Value: hour.GetNodeId()}); cmp.Or(v.value("node"), hour.GetNodeId()) == hour.GetNodeId() {
+		if nodes.Options = append(nodes.Options, option{Value: hour.GetNodeId()}); cmp.Or(req.value("node"), hour.GetNodeId()) == hour.GetNodeId() {
 			hours = append(hours, hour)
 		}
 	}
-	l := &list{Head: head{Title: "The last hour", Crumbs: clusterCrumbs(), How: "Each row is the average of 30 seconds. A dash stands where there was nothing to measure."},
+	l := &list{Head: head{Title: "The last hour", Crumbs: clusterCrumbs(), Subtitle: "Each row is the average of 30 seconds. A dash stands where there was nothing to measure."},
 		Filters: []field{nodes}, Columns: []column{{Name: "at", Label: "From"}}, NewestFirst: true, Empty: "Nothing was measured yet."}
-	figures := hourFigures
-	for _, f := range figures {
+	allSeries := allHourSeries
+	for _, f := range allSeries {
 		l.Columns = append(l.Columns, column{Name: f.name, Label: f.title + " (" + strings.ReplaceAll(f.unit, " ", "\u00a0") + ")", Right: true})
 	}
 	for _, p := range slices.Backward(health.Points(hours, c.now)) {
@@ -161,7 +161,7 @@ func listFigures(v *visit) (*list, error) {
 			continue
 		}
 		cells := []cell{{Text: formatTime(p.At, time.TimeOnly), Value: formatISO(p.At)}}
-		for _, f := range figures {
+		for _, f := range allSeries {
 			text := formatFigure(f.of(&p))
 			cells = append(cells, cell{Text: text, Value: strings.ReplaceAll(text, ",", ""), Blank: math.IsNaN(f.of(&p))})
 		}

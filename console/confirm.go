@@ -61,16 +61,16 @@ func digestOfEntries(fields []field) string {
 func newOnce() string { return fmt.Sprintf("%d-%s", time.Now().Unix(), rand.Text()) }
 
 // attempt is the same on every node for a form that this person sends again.
-func (v *visit) attempt() uint64 {
-	sum := sha256.Sum256([]byte(digest(v.Registrar, v.Name, v.r.URL.Path, v.value("_once"))))
+func (req *request) attempt() uint64 {
+	sum := sha256.Sum256([]byte(digest(req.Registrar, req.Name, req.r.URL.Path, req.value("_once"))))
 	return binary.BigEndian.Uint64(sum[:])
 }
 
 // requestID returns the id of a form's n-th command, from 1.
-func (v *visit) requestID(n uint64) *fsmpb.RequestID {
-	id := &fsmpb.RequestID{OriginNode: formOrigin, BootEpoch: v.attempt(), Counter: n}
-	if v.hasSessions { // lower levels do not know the field
-		id.ViaNode = v.server.cfg.NodeID
+func (req *request) requestID(n uint64) *fsmpb.RequestID {
+	id := &fsmpb.RequestID{OriginNode: formOrigin, BootEpoch: req.attempt(), Counter: n}
+	if req.hasSessions { // lower levels do not know the field
+		id.ViaNode = req.server.cfg.NodeID
 	}
 	return id
 }
@@ -95,27 +95,27 @@ func (a *attempts) enter(ctx context.Context, form string) (release func(), err 
 }
 
 // answerRepeated answers a form whose first command has taken effect before.
-func (v *visit) answerRepeated() (isRepeated bool, err error) {
+func (req *request) answerRepeated() (isRepeated bool, err error) {
 	result := &fsmpb.Result{}
-	err = v.view(func(tx *store.ReadTx) error {
-		var kept []byte
-		kept, isRepeated = tx.Result(fsm.RequestID(&fsmpb.Command{RequestId: v.requestID(1)}))
-		return proto.Unmarshal(kept, result)
+	err = req.view(func(tx *store.ReadTx) error {
+		var stored []byte
+		stored, isRepeated = tx.Result(fsm.RequestID(&fsmpb.Command{RequestId: req.requestID(1)}))
+		return proto.Unmarshal(stored, result)
 	})
 	if err != nil || !isRepeated || !registry.Code(result.GetCode()).IsSuccess() {
 		return false, err
 	}
-	v.say("This form has arrived before. Nothing was done twice. If it had several steps, check that all were taken.")
-	return true, v.redirect(v.value("_back"))
+	req.setFlash("This form has arrived before. Nothing was done twice. If it had several steps, check that all were taken.")
+	return true, req.redirect(req.value("_back"))
 }
 
 // lastChangeOf returns the newest version of an object, an empty one if it was never changed.
-func (v *visit) lastChangeOf(roid registry.ROID) (*store.Version, error) {
+func (req *request) lastChangeOf(roid registry.ROID) (*store.Version, error) {
 	last := &store.Version{}
 	if roid == "" {
 		return last, nil
 	}
-	err := v.view(func(tx *store.ReadTx) error {
+	err := req.view(func(tx *store.ReadTx) error {
 		tx.HistoryBack(roid, func(version *store.Version) bool {
 			last = version
 			return false
@@ -125,16 +125,16 @@ func (v *visit) lastChangeOf(roid registry.ROID) (*store.Version, error) {
 	return last, err
 }
 
-func (v *visit) changedMeanwhile(last *store.Version) error {
+func (req *request) changedMeanwhile(last *store.Version) error {
 	what := "this has changed since you opened the form"
-	if last.Actor != "" && (v.isStaff() || last.Actor == string(v.Registrar)) {
+	if last.Actor != "" && (req.isStaff() || last.Actor == string(req.Registrar)) {
 		what = fmt.Sprintf("%s changed %s at %s", last.Actor, last.Key, formatTime(last.At, time.TimeOnly))
 	}
 	return conflicting("Not changed: " + what + ". Compare, then try again")
 }
 
-func conflicting(sentence string) error {
-	return &registry.Error{Code: registry.CodeConflict, Reason: sentence}
+func conflicting(message string) error {
+	return &registry.Error{Code: registry.CodeConflict, Reason: message}
 }
 
 func errReadOnly() error {
@@ -142,74 +142,74 @@ func errReadOnly() error {
 }
 
 // checkConfirmed reports whether what would be done is what the viewer has seen and agreed to.
-func (v *visit) checkConfirmed(page *changePage) error {
-	seconds, _, _ := strings.Cut(v.value("_once"), "-")
+func (req *request) checkConfirmed(page *changePage) error {
+	seconds, _, _ := strings.Cut(req.value("_once"), "-")
 	shownAt, _ := strconv.ParseInt(seconds, 10, 64) // what is no number is long ago
 	switch {
-	case v.isReadOnly:
+	case req.isReadOnly:
 		return errReadOnly()
-	case v.value("_entries") != page.Entries:
+	case req.value("_entries") != page.Entries:
 		return conflicting("Not done yet: you have changed the entries. Look at what will change now")
-	case v.value("_rows") != page.Rows || page.Plan.Button == "":
-		return v.changedMeanwhile(&store.Version{})
+	case req.value("_rows") != page.Rows || page.Plan.Button == "":
+		return req.changedMeanwhile(&store.Version{})
 	case time.Since(time.Unix(shownAt, 0)).Abs() > previewLifetime:
 		return conflicting("Not done now: the preview was too old. If you have not sent it before, confirm this one")
 	}
-	if err := requireFilled(page.Late); err != nil || !v.needsPasskey(page.Plan) {
+	if err := requireFilled(page.Late); err != nil || !req.needsPasskey(page.Plan) {
 		return err
 	}
-	if v.value("_passkey") == "" {
+	if req.value("_passkey") == "" {
 		return unproven("Not done: this is confirmed with your passkey, which needs scripts, or on the port that asks for your certificate")
 	}
-	_, err := v.checkPasskey(deedPurpose(page, v.value("_once")), v.logins)
+	_, err := req.checkPasskey(actionPurpose(page, req.value("_once")), req.logins)
 	return err
 }
 
 // carryOut does what the plan says.
-func (v *visit) carryOut(p *plan) (*outcome, error) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(v.ctx), changeTimeout)
+func (req *request) carryOut(p *plan) (*outcome, error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(req.ctx), changeTimeout)
 	defer cancel()
-	defer func(before context.Context) { v.ctx = before }(v.ctx)
-	v.ctx, v.admin = ctx, v.server.cfg.Cluster.Admin(Caller{
-		Registrar: v.Registrar, Name: v.Name, FirstRequest: v.requestID(1), Seen: v.seen, IsUrgent: p.MayBeUrgent && v.r.PostForm.Has("_urgent"),
+	defer func(before context.Context) { req.ctx = before }(req.ctx)
+	req.ctx, req.admin = ctx, req.server.cfg.Cluster.Admin(Caller{
+		Registrar: req.Registrar, Name: req.Name, FirstRequest: req.requestID(1), Seen: req.seen, IsUrgent: p.MayBeUrgent && req.r.PostForm.Has("_urgent"),
 	})
 	if p.Do == nil {
-		return v.executeAll(p)
+		return req.executeAll(p)
 	}
 	done, err := p.Do()
-	if number, waits := proposalOf(err); waits {
+	if number, waits := proposalFromError(err); waits {
 		return awaitingSecond([]string{number}), nil
 	}
 	return done, err
 }
 
-func (v *visit) executeAll(p *plan) (*outcome, error) {
+func (req *request) executeAll(p *plan) (*outcome, error) {
 	var proposals []string
 	for i, command := range p.Commands {
-		_, err := v.execute(command)
-		number, waits := proposalOf(err)
+		_, err := req.execute(command)
+		number, waits := proposalFromError(err)
 		switch {
 		case waits:
 			proposals = append(proposals, number)
 		case err != nil && i > 0:
-			return nil, conflicting(fmt.Sprintf("Only %d of %d steps were taken. %s", i, len(p.Commands), v.explain(err)))
+			return nil, conflicting(fmt.Sprintf("Only %d of %d steps were taken. %s", i, len(p.Commands), req.explain(err)))
 		case err != nil:
 			return nil, err
 		}
 	}
 	if len(proposals) == 0 {
-		return &outcome{Sentence: cmp.Or(p.Done, "Done.")}, nil
+		return &outcome{Message: cmp.Or(p.Done, "Done.")}, nil
 	}
 	done := awaitingSecond(proposals)
 	if len(proposals) < len(p.Commands) {
-		done.Sentence += " The other steps are done."
+		done.Message += " The other steps are done."
 	}
 	return done, nil
 }
 
-// proposalOf returns the number of the proposal, if the error says that one waits for a second
+// proposalFromError returns the number of the proposal, if the error says that one waits for a second
 // person.
-func proposalOf(err error) (number string, waits bool) {
+func proposalFromError(err error) (number string, waits bool) {
 	if refused, isRefusal := errors.AsType[*registry.Error](err); isRefusal && refused.Code == registry.CodeSecondPerson {
 		return refused.Value, true
 	}
@@ -218,7 +218,7 @@ func proposalOf(err error) (number string, waits bool) {
 
 func awaitingSecond(proposals []string) *outcome {
 	if len(proposals) > 1 {
-		return &outcome{Sentence: fmt.Sprintf("Not done yet: %d proposals wait for a second person.", len(proposals))}
+		return &outcome{Message: fmt.Sprintf("Not done yet: %d proposals wait for a second person.", len(proposals))}
 	}
-	return &outcome{Sentence: "Not done yet: proposal " + proposals[0] + " waits for a second person."}
+	return &outcome{Message: "Not done yet: proposal " + proposals[0] + " waits for a second person."}
 }

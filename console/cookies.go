@@ -8,26 +8,26 @@ import (
 )
 
 const (
-	// saidCookie carries a sentence from a change to the next page. In the address, anybody could
+	// flashCookie carries a sentence from a change to the next page. In the address, anybody could
 	// put words into the console's mouth.
-	saidCookie = "__Host-said"
-	// maxSaidOctets keeps it within what browsers store.
-	maxSaidOctets = 2000
+	flashCookie = "__Host-said"
+	// maxFlashBytes keeps it within what browsers store.
+	maxFlashBytes = 2000
 )
 
 // setCookie keeps a value in the browser for so long, or removes it if it is empty.
-func (v *visit) setCookie(name, value string, lifetime time.Duration) {
+func (req *request) setCookie(name, value string, lifetime time.Duration) {
 	if value == "" {
 		lifetime = -time.Second
 	}
-	http.SetCookie(v.w, &http.Cookie{
+	http.SetCookie(req.w, &http.Cookie{
 		Name: name, Value: base64.RawURLEncoding.EncodeToString([]byte(value)), MaxAge: int(lifetime.Seconds()),
 		Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteLaxMode,
 	})
 }
 
-func (v *visit) cookie(name string) string {
-	cookie, err := v.r.Cookie(name)
+func (req *request) cookie(name string) string {
+	cookie, err := req.r.Cookie(name)
 	if err != nil {
 		return ""
 	}
@@ -38,19 +38,19 @@ func (v *visit) cookie(name string) string {
 	return string(value)
 }
 
-// say sets a message that the next page shows at its top.
-func (v *visit) say(sentence string) {
-	v.setCookie(saidCookie, sentence[:min(len(sentence), maxSaidOctets)], time.Minute)
+// setFlash sets a message that the next page shows at its top.
+func (req *request) setFlash(message string) {
+	req.setCookie(flashCookie, message[:min(len(message), maxFlashBytes)], time.Minute)
 }
 
-func (v *visit) takeSaid() string {
-	said := v.cookie(saidCookie)
-	if said == "" || v.isRefresh() {
+func (req *request) takeFlash() string {
+	flash := req.cookie(flashCookie)
+	if flash == "" || req.isRefresh() {
 		return ""
 	}
-	v.say("")
-	return strings.ToValidUTF8(said, "")
+	req.setFlash("")
+	return strings.ToValidUTF8(flash, "")
 }
 
 // isRefresh reports whether the script asks, not a person.
-func (v *visit) isRefresh() bool { return v.r.Header.Get("Console-Refresh") != "" }
+func (req *request) isRefresh() bool { return req.r.Header.Get("Console-Refresh") != "" }

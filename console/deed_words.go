@@ -10,12 +10,12 @@ import (
 	"cadastre/store"
 )
 
-// deedWords maps commands to their display names: by the full name, or by the part after the kind
+// actionNames maps commands to their display names: by the full name, or by the part after the kind
 // of object.
-type deedWords map[string]string
+type actionNames map[string]string
 
-func newDeedWords() deedWords {
-	return deedWords{
+func newActionNames() actionNames {
+	return actionNames{
 		"domain_create": "Registered", "create": "Created", "update": "Changed", "delete": "Deleted", "renew": "Renewed", "import": "Imported", "remove": "Removed",
 		"restore_request": "Restore requested", "restore_report": "Restored", "transfer_request": "Transfer requested", "transfer_approve": "Transfer approved",
 		"transfer_reject": "Transfer refused", "transfer_cancel": "Transfer cancelled", "server_update": "Locks changed", "server_set": "Changed by staff",
@@ -44,18 +44,18 @@ func newDeedWords() deedWords {
 	}
 }
 
-func (words deedWords) of(verb string, kind registry.ObjectKind) string {
-	if known := cmp.Or(words[verb], words[strings.TrimPrefix(verb, kind.String()+"_")]); known != "" {
+func (names actionNames) of(verb string, kind registry.ObjectKind) string {
+	if known := cmp.Or(names[verb], names[strings.TrimPrefix(verb, kind.String()+"_")]); known != "" {
 		return known
 	}
-	return keyInWords(verb)
+	return keyText(verb)
 }
 
 // ofCase words a step of a case itself. One command both opens and extends it.
-func (words deedWords) ofCase(tx *store.ReadTx, roid registry.ROID, step *store.Version) string {
+func (names actionNames) ofCase(tx *store.ReadTx, roid registry.ROID, step *store.Version) string {
 	switch verb := fsm.VerbOf(&step.Cause); {
 	case verb != "case_open":
-		return words.of(verb, step.Kind)
+		return names.of(verb, step.Kind)
 	case history.Before(tx, roid, step.Index, step.InEntry) == nil:
 		return "Case opened"
 	default:

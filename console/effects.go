@@ -20,27 +20,27 @@ import (
 
 // withEffects gives a plan the rows of its command, so that its author sees what a second person
 // will.
-func (v *visit) withEffects(says proto.Message, p *plan) (*plan, error) {
-	return p, v.view(func(tx *store.ReadTx) error {
-		p.Rows = effectsOf(tx, says)
+func (req *request) withEffects(body proto.Message, p *plan) (*plan, error) {
+	return p, req.view(func(tx *store.ReadTx) error {
+		p.Rows = commandEffects(tx, body)
 		return nil
 	})
 }
 
-// effectsOf compares what a command or call says with the state. Of one that it does not know it
+// commandEffects compares what a command or call says with the state. Of one that it does not know it
 // shows every field.
-func effectsOf(tx *store.ReadTx, says proto.Message) []difference {
-	switch c := says.(type) {
+func commandEffects(tx *store.ReadTx, body proto.Message) []difference {
+	switch c := body.(type) {
 	case *fsmpb.DomainServerUpdate:
 		return lockDifferences(c.GetAddStatuses(), c.GetRemoveStatuses())
 	case *fsmpb.DomainServerTransfer, *fsmpb.DomainServerDelete, *fsmpb.DomainServerSet, *fsmpb.DomainLock, *fsmpb.DomainUnlock,
 		*fsmpb.DomainServerRestore, *fsmpb.DomainServerRenew:
-		if d, found := tx.Domain(registry.DomainName(subjectIn(says))); found {
-			return effectsOnDomain(tx, d, says)
+		if d, found := tx.Domain(registry.DomainName(subjectIn(body))); found {
+			return effectsOnDomain(tx, d, body)
 		}
 	case *fsmpb.CaseAct, *fsmpb.CaseClose:
-		if file, found := tx.CaseFile(subjectIn(says)); found {
-			return effectsOnCase(file, says)
+		if file, found := tx.CaseFile(subjectIn(body)); found {
+			return effectsOnCase(file, body)
 		}
 	case *fsmpb.CaseRelease:
 		if file, found := tx.CaseFile(c.GetId()); found {
@@ -55,29 +55,29 @@ func effectsOf(tx *store.ReadTx, says proto.Message) []difference {
 		}
 		return factDifferences(before, history.PolicyFacts(&next.Policy))
 	}
-	return fieldDifferences(presentFields(tx, says), says)
+	return fieldDifferences(presentFields(tx, body), body)
 }
 
 // subjectIn returns the name or id that a message begins with, "" if it begins with none.
-func subjectIn(says proto.Message) string {
-	if says == nil {
+func subjectIn(body proto.Message) string {
+	if body == nil {
 		return ""
 	}
-	if fields := says.ProtoReflect().Descriptor().Fields(); fields.Len() > 0 && fields.Get(0).Kind() == protoreflect.StringKind && !fields.Get(0).IsList() {
-		return says.ProtoReflect().Get(fields.Get(0)).String()
+	if fields := body.ProtoReflect().Descriptor().Fields(); fields.Len() > 0 && fields.Get(0).Kind() == protoreflect.StringKind && !fields.Get(0).IsList() {
+		return body.ProtoReflect().Get(fields.Get(0)).String()
 	}
 	return ""
 }
 
-func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, says proto.Message) (rows []difference) {
+func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, body proto.Message) (rows []difference) {
 	add := func(what, before, after string) {
-		rows = append(rows, difference{What: what, Before: before, After: after})
+		rows = append(rows, difference{Subject: what, Before: before, After: after})
 	}
 	lock := ""
 	if d.IsLocked() && d.UnlockedUntil.IsZero() {
 		lock = "In force"
 	}
-	switch c := says.(type) {
+	switch c := body.(type) {
 	case *fsmpb.DomainLock:
 		add("Registry lock", lock, "In force")
 	case *fsmpb.DomainUnlock:
@@ -116,14 +116,14 @@ func effectsOfRenewal(tx *store.ReadTx, d *registry.Domain, c *fsmpb.DomainServe
 	if !found {
 		return nil
 	}
-	term := difference{What: "Paid until", Before: formatDay(d.ExpiresAt)}
+	term := difference{Subject: "Paid until", Before: formatDay(d.ExpiresAt)}
 	years, err := policy.PeriodYears(tld, c.GetPeriodYears())
 	if err != nil {
 		term.Problem = "The TLD has no period of " + counted(c.GetPeriodYears(), "year", "years")
 		return []difference{term}
 	}
 	term.After = formatDay(policy.AddYears(d.ExpiresAt, years))
-	price := difference{What: "Charge to " + sponsorName(tx, d.Sponsor), After: "Nothing"}
+	price := difference{Subject: "Charge to " + sponsorName(tx, d.Sponsor), After: "Nothing"}
 	if !c.GetFree() {
 		prices := policy.PricesOf(tx, tld, d, tx.Now())
 		price.After = registry.FormatMinorUnits(prices.RenewMinor(years)) + " " + tld.Policy.Currency
@@ -134,9 +134,9 @@ func effectsOfRenewal(tx *store.ReadTx, d *registry.Domain, c *fsmpb.DomainServe
 func effectsOfRelease(tx *store.ReadTx, c *store.CaseFile, release *fsmpb.CaseRelease) (rows []difference) {
 	before := caseMeasures(c)
 	for _, name := range release.GetNames() {
-		effect := difference{What: name, Before: "In the case. " + before, After: "Free of the case"}
+		effect := difference{Subject: name, Before: "In the case. " + before, After: "Free of the case"}
 		if !tx.HasCaseName(c.ID, registry.DomainName(name)) {
-			effect = difference{What: name, Problem: "It is not in the case"}
+			effect = difference{Subject: name, Problem: "It is not in the case"}
 		}
 		rows = append(rows, effect)
 	}
@@ -145,21 +145,21 @@ func effectsOfRelease(tx *store.ReadTx, c *store.CaseFile, release *fsmpb.CaseRe
 		c.Redirect = nil
 	}
 	if after := caseMeasures(c); after != before {
-		rows = append(rows, difference{What: counted(c.Names, "name", "names") + " of " + caseTitle(c), Before: before, After: after})
+		rows = append(rows, difference{Subject: counted(c.Names, "name", "names") + " of " + caseTitle(c), Before: before, After: after})
 	}
 	return rows
 }
 
-func signersIn(given []*fsmpb.DelegationSigner) (all []registry.DelegationSigner) {
-	for _, ds := range given {
+func signersIn(input []*fsmpb.DelegationSigner) (all []registry.DelegationSigner) {
+	for _, ds := range input {
 		all = append(all, registry.DelegationSigner{KeyTag: uint16(ds.GetKeyTag()), Algorithm: uint8(ds.GetAlgorithm()), DigestType: uint8(ds.GetDigestType()), Digest: ds.GetDigest()})
 	}
 	return all
 }
 
-func effectsOnCase(c *store.CaseFile, says proto.Message) []difference {
-	effect := difference{What: counted(c.Names, "name", "names") + " of " + caseTitle(c), Before: caseMeasures(c), After: "Free of the case"}
-	if act, isAct := says.(*fsmpb.CaseAct); isAct {
+func effectsOnCase(c *store.CaseFile, body proto.Message) []difference {
+	effect := difference{Subject: counted(c.Names, "name", "names") + " of " + caseTitle(c), Before: caseMeasures(c), After: "Free of the case"}
+	if act, isAct := body.(*fsmpb.CaseAct); isAct {
 		c.Locks, c.Holds, c.Renews = c.Locks || act.GetLock(), c.Holds || act.GetHold(), c.Renews || act.GetRenew()
 		if act.GetRedirect() != nil {
 			c.Redirect = &registry.Redirect{DS: signersIn(act.GetDs())}
@@ -179,15 +179,15 @@ func factDifferences(before, after history.Facts) (rows []difference) {
 		}
 	}
 	for _, d := range history.Compare(before, after) {
-		rows = append(rows, difference{What: keyInWords(d.Name), Before: strings.Join(d.Before, "; "), After: strings.Join(d.After, "; ")})
+		rows = append(rows, difference{Subject: keyText(d.Name), Before: strings.Join(d.Before, "; "), After: strings.Join(d.After, "; ")})
 	}
 	return rows
 }
 
 // presentFields returns what the state has now for the fields of a message, by their names.
-func presentFields(tx *store.ReadTx, says proto.Message) map[string]string {
+func presentFields(tx *store.ReadTx, body proto.Message) map[string]string {
 	present := map[string]string{}
-	switch c := says.(type) {
+	switch c := body.(type) {
 	case *fsmpb.PersonSet:
 		if p, found := tx.Person(registry.RegistrarID(c.GetRegistrar()), c.GetName()); found {
 			present["roles"], present["tlds"] = strings.Trim(fmt.Sprint(p.Roles), "[]"), strings.Join(asTexts(p.TLDs), " ")
@@ -206,32 +206,32 @@ func presentFields(tx *store.ReadTx, says proto.Message) map[string]string {
 }
 
 // fieldDifferences has a row for each field that says something, or takes away what is present.
-func fieldDifferences(present map[string]string, says proto.Message) (rows []difference) {
-	if says == nil {
+func fieldDifferences(present map[string]string, body proto.Message) (rows []difference) {
+	if body == nil {
 		return nil
 	}
-	message := says.ProtoReflect()
+	message := body.ProtoReflect()
 	for i, fields := 0, message.Descriptor().Fields(); i < fields.Len(); i++ {
 		f, name := fields.Get(i), string(fields.Get(i).Name())
 		if message.Has(f) || present[name] != "" {
-			before, after := history.Fact{Name: name, Value: present[name]}.Readable(), history.Fact{Name: name, Value: fieldInWords(f, message.Get(f))}.Readable()
-			rows = append(rows, difference{What: keyInWords(after.Name), Before: before.Value, After: after.Value})
+			before, after := history.Fact{Name: name, Value: present[name]}.Readable(), history.Fact{Name: name, Value: fieldText(f, message.Get(f))}.Readable()
+			rows = append(rows, difference{Subject: keyText(after.Name), Before: before.Value, After: after.Value})
 		}
 	}
 	return rows
 }
 
-func fieldInWords(f protoreflect.FieldDescriptor, value protoreflect.Value) string {
+func fieldText(f protoreflect.FieldDescriptor, value protoreflect.Value) string {
 	var parts []string
 	switch known := value.Interface().(type) {
 	case protoreflect.List:
 		for i := range known.Len() {
-			parts = append(parts, fieldInWords(f, known.Get(i)))
+			parts = append(parts, fieldText(f, known.Get(i)))
 		}
 		return strings.Join(parts, " ")
 	case protoreflect.Message:
 		for _, d := range fieldDifferences(nil, known.Interface()) {
-			parts = append(parts, d.What+": "+d.After)
+			parts = append(parts, d.Subject+": "+d.After)
 		}
 		return "(" + strings.Join(parts, ", ") + ")"
 	case []byte:

@@ -12,27 +12,27 @@ import (
 )
 
 // notFound is also the answer for what exists and is not the viewer's to see.
-func notFound(sentence string) error {
-	return &registry.Error{Code: registry.CodeObjectDoesNotExist, Reason: sentence}
+func notFound(message string) error {
+	return &registry.Error{Code: registry.CodeObjectDoesNotExist, Reason: message}
 }
 
-func forbidden(sentence string) error {
-	return &registry.Error{Code: registry.CodeAuthorization, Reason: sentence}
+func forbidden(message string) error {
+	return &registry.Error{Code: registry.CodeAuthorization, Reason: message}
 }
 
 // invalid refuses what was typed into the field of that name.
-func invalid(fieldName, sentence string) error {
-	return &registry.Error{Code: registry.CodeParameterSyntax, Field: fieldName, Reason: sentence}
+func invalid(fieldName, message string) error {
+	return &registry.Error{Code: registry.CodeParameterSyntax, Field: fieldName, Reason: message}
 }
 
 // explain puts an error into a sentence. Of one that is not a refusal only the log learns more.
-func (v *visit) explain(err error) string {
+func (req *request) explain(err error) string {
 	refused, isRefusal := errors.AsType[*registry.Error](err)
 	if !isRefusal {
 		if !errors.Is(err, context.Canceled) {
-			v.server.cfg.Logger.Error("page failed", "route", v.r.Pattern, "error", err)
+			req.server.cfg.Logger.Error("page failed", "route", req.r.Pattern, "error", err)
 		}
-		return "Something went wrong on the server. The log of node " + v.server.cfg.NodeID + " has the details."
+		return "Something went wrong on the server. The log of node " + req.server.cfg.NodeID + " has the details."
 	}
 	text := (&registry.Error{Code: refused.Code, Value: refused.Value, Reason: refused.Reason}).Error()
 	if word, _, _ := strings.Cut(text, " "); !strings.ContainsAny(word, ".-_0123456789") { // names keep their case
@@ -42,7 +42,7 @@ func (v *visit) explain(err error) string {
 	return strings.TrimSuffix(text, ".") + "."
 }
 
-func httpStatusOf(err error) int {
+func httpStatus(err error) int {
 	refused, isRefusal := errors.AsType[*registry.Error](err)
 	if !isRefusal {
 		return http.StatusInternalServerError
@@ -64,16 +64,16 @@ func httpStatusOf(err error) int {
 }
 
 // fail answers with the page of an error.
-func (v *visit) fail(err error) {
-	h := head{Title: "This did not work", How: v.explain(err), Status: httpStatusOf(err)}
+func (req *request) fail(err error) {
+	h := head{Title: "This did not work", Subtitle: req.explain(err), Status: httpStatus(err)}
 	switch h.Status {
 	case http.StatusNotFound:
 		h.Title = "Not found"
 	case http.StatusForbidden:
 		h.Title = "Not allowed"
 	}
-	v.w.Header().Del("Content-Disposition")
-	if v.render("error.html", h, nil) != nil {
-		http.Error(v.w, h.How, h.Status)
+	req.w.Header().Del("Content-Disposition")
+	if req.render("error.html", h, nil) != nil {
+		http.Error(req.w, h.Subtitle, h.Status)
 	}
 }

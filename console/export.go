@@ -13,9 +13,9 @@ import (
 const (
 	// rowsPerBatch is the number of an export's rows in memory: a megabyte or two.
 	rowsPerBatch = 2000
-	// maxExports limits the concurrent exports of a node, and maxExportsOfOne those of one
+	// maxExports limits the concurrent exports of a node, and maxExportsPerParty those of one
 	// registrar or of staff.
-	maxExports, maxExportsOfOne = 8, 3
+	maxExports, maxExportsPerParty = 8, 3
 )
 
 // rowWriter writes the names of the columns, and then rows.
@@ -25,20 +25,20 @@ type rowWriter interface {
 }
 
 // export sends all rows of the filter.
-func (v *visit) export(l *list, ending string) error {
-	if !v.server.exports.take(v.Registrar) {
+func (req *request) export(l *list, ending string) error {
+	if !req.server.exports.take(req.Registrar) {
 		return &registry.Error{Code: registry.CodeOverloaded, Reason: "Too many exports are under way. Try again when one has ended"}
 	}
-	defer v.server.exports.release(v.Registrar)
+	defer req.server.exports.release(req.Registrar)
 	b, err := l.read("", rowsPerBatch)
 	if err != nil {
 		return err
 	}
 	var out rowWriter
-	if name := strings.TrimPrefix(v.r.URL.Path, "/"); ending == ".csv" {
-		out = listing.NewCSV(v.download(name, "text/csv; charset=utf-8"))
+	if name := strings.TrimPrefix(req.r.URL.Path, "/"); ending == ".csv" {
+		out = listing.NewCSV(req.download(name, "text/csv; charset=utf-8"))
 	} else {
-		out = &jsonRows{out: bufio.NewWriter(v.download(name, "application/json"))}
+		out = &jsonRows{out: bufio.NewWriter(req.download(name, "application/json"))}
 	}
 	if err := out.Write(l.exported(func(i int) string { return l.Columns[i].Name })); err != nil {
 		return err
@@ -52,7 +52,7 @@ func (v *visit) export(l *list, ending string) error {
 		if b.next == "" {
 			return out.Flush()
 		}
-		if err := v.ctx.Err(); err != nil {
+		if err := req.ctx.Err(); err != nil {
 			return err
 		}
 		if b, err = l.read(b.next, rowsPerBatch); err != nil {

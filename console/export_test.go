@@ -11,7 +11,7 @@ type Route struct {
 func Routes() (all []Route) {
 	for _, r := range routes() {
 		all = append(all, Route{
-			Path: r.Path, IsPublic: r.Who.Public, IsList: r.List != nil, HasGet: r.Page != nil || r.List != nil || r.Change != nil, HasPost: r.Post != nil || r.Change != nil,
+			Path: r.Path, IsPublic: r.Access.Public, IsList: r.List != nil, HasGet: r.Page != nil || r.List != nil || r.Change != nil, HasPost: r.Post != nil || r.Change != nil,
 		})
 	}
 	return all

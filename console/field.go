@@ -41,26 +41,26 @@ type option struct{ Value, Label string }
 func (f field) Holds(value string) bool { return slices.Contains(f.Values, value) }
 
 // filled returns the fields with what the request has for them.
-func (v *visit) filled(fields []field) []field {
+func (req *request) filled(fields []field) []field {
 	fields = slices.Clone(fields)
 	for i := range fields {
-		fields[i].Value, fields[i].Values = v.value(fields[i].Name), v.values(fields[i].Name)
+		fields[i].Value, fields[i].Values = req.value(fields[i].Name), req.values(fields[i].Name)
 	}
 	return fields
 }
 
 // prefill gives a form that was not shown yet the first values of the fields that the request does
 // not name.
-func (v *visit) prefill(fields []field) {
+func (req *request) prefill(fields []field) {
 	for _, f := range fields {
 		switch {
-		case v.r.Form.Has(f.Name):
+		case req.r.Form.Has(f.Name):
 		case f.Value != "":
-			v.r.Form.Set(f.Name, f.Value)
+			req.r.Form.Set(f.Name, f.Value)
 		case f.Kind == fieldSelect && len(f.Options) > 0:
-			v.r.Form.Set(f.Name, f.Options[0].Value)
+			req.r.Form.Set(f.Name, f.Options[0].Value)
 		default:
-			v.r.Form[f.Name] = f.Values
+			req.r.Form[f.Name] = f.Values
 		}
 	}
 }

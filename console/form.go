@@ -14,11 +14,11 @@ import (
 )
 
 const (
-	// maxUploadOctets is a list of some two hundred thousand labels; longer ones are for the
+	// maxUploadBytes is a list of some two hundred thousand labels; longer ones are for the
 	// command line.
-	maxUploadOctets = 4 << 20
-	// maxFormOctets has room for a file that is kept, and the one that takes its place.
-	maxFormOctets = 10 << 20
+	maxUploadBytes = 4 << 20
+	// maxFormBytes has room for a file that is kept, and the one that takes its place.
+	maxFormBytes = 10 << 20
 	// maxFormValues is above the rows that a preview has ticks for.
 	maxFormValues = 20_000
 	// keptFilePrefix is before the name of the value in which a file travels from the preview to
@@ -31,12 +31,12 @@ func errTooLarge() error {
 }
 
 // readForm reads query and body. An uploaded file becomes a value, in base64.
-func (v *visit) readForm(mostOctets int64) error {
-	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, mostOctets)
-	err := v.r.ParseForm()
+func (req *request) readForm(maxBytes int64) error {
+	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxBytes)
+	err := req.r.ParseForm()
 	files := url.Values{}
-	if parts, notMultipart := v.r.MultipartReader(); err == nil && notMultipart == nil && v.r.Method == http.MethodPost {
-		err = readParts(parts, v.r.PostForm, files)
+	if parts, notMultipart := req.r.MultipartReader(); err == nil && notMultipart == nil && req.r.Method == http.MethodPost {
+		err = readParts(parts, req.r.PostForm, files)
 	}
 	if _, isTooLarge := errors.AsType[*http.MaxBytesError](err); isTooLarge {
 		return errTooLarge()
@@ -44,19 +44,19 @@ func (v *visit) readForm(mostOctets int64) error {
 	if err != nil {
 		return invalid("", "The address or the form cannot be read")
 	}
-	for name, values := range v.r.PostForm {
+	for name, values := range req.r.PostForm {
 		if name, isKept := strings.CutPrefix(name, keptFilePrefix); isKept && !files.Has(name) {
 			files[name] = values
 		}
 	}
-	maps.Copy(v.r.PostForm, files)
-	maps.Copy(v.r.Form, v.r.PostForm)
-	for _, values := range v.r.Form {
+	maps.Copy(req.r.PostForm, files)
+	maps.Copy(req.r.Form, req.r.PostForm)
+	for _, values := range req.r.Form {
 		if slices.ContainsFunc(values, isNoText) {
 			return invalid("", "The address or the form holds something that is not UTF-8 text")
 		}
 	}
-	if isNoText(v.r.URL.Path) {
+	if isNoText(req.r.URL.Path) {
 		return notFound("The console has no page at this address")
 	}
 	return nil
@@ -81,8 +81,8 @@ func readParts(parts *multipart.Reader, values, files url.Values) error {
 			return err
 		case part.FileName() == "":
 			values.Add(part.FormName(), string(content))
-		case len(content) > maxUploadOctets:
-			return &http.MaxBytesError{Limit: maxUploadOctets}
+		case len(content) > maxUploadBytes:
+			return &http.MaxBytesError{Limit: maxUploadBytes}
 		default:
 			files.Set(part.FormName(), base64.RawURLEncoding.EncodeToString(content))
 		}
@@ -91,8 +91,8 @@ func readParts(parts *multipart.Reader, values, files url.Values) error {
 }
 
 // file returns the content of an uploaded file, nothing if there is none.
-func (v *visit) file(name string) []byte {
-	content, err := base64.RawURLEncoding.DecodeString(v.value(name))
+func (req *request) file(name string) []byte {
+	content, err := base64.RawURLEncoding.DecodeString(req.value(name))
 	if err != nil {
 		return nil
 	}

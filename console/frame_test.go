@@ -20,7 +20,7 @@ func numbers() *list {
 		n, err := strconv.Atoi(cmp.Or(after, "0"))
 		for n++; n <= 4500 && yield(row{Cursor: strconv.Itoa(n), Cells: []cell{{Text: strconv.Itoa(n)}}}); n++ {
 			if n == 70 {
-				return &scanStop{Cursor: "70", Sentence: "Read 70."}
+				return &scanStop{Cursor: "70", Message: "Read 70."}
 			}
 		}
 		return err
@@ -34,7 +34,7 @@ func TestListIsPagedAndExportedWhole(t *testing.T) {
 	}
 	get := func(address, ending string, who *viewer) string {
 		w := httptest.NewRecorder()
-		v := &visit{viewer: who, server: s, w: w, r: httptest.NewRequestWithContext(t.Context(), http.MethodGet, address, nil), ctx: t.Context()}
+		v := &request{viewer: who, server: s, w: w, r: httptest.NewRequestWithContext(t.Context(), http.MethodGet, address, nil), ctx: t.Context()}
 		if err := cmp.Or(v.readForm(0), v.serveList(numbers(), ending)); err != nil {
 			t.Fatal(err)
 		}
@@ -74,7 +74,7 @@ func FuzzRedirectStaysHere(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, next string) {
 		w := httptest.NewRecorder()
-		_ = (&visit{w: w, r: &http.Request{URL: &url.URL{Path: "/login"}}}).redirect(next)
+		_ = (&request{w: w, r: &http.Request{URL: &url.URL{Path: "/login"}}}).redirect(next)
 		asBrowsersRead := strings.NewReplacer("\t", "", "\n", "", "\r", "", `\`, "/").Replace(w.Header().Get("Location"))
 		if !strings.HasPrefix(asBrowsersRead, "/") || strings.HasPrefix(asBrowsersRead, "//") {
 			t.Errorf("%q leads to %q", next, asBrowsersRead)
@@ -86,10 +86,10 @@ func FuzzFormIsText(f *testing.F) {
 	f.Add("a=%ff", "")
 	f.Add("a=b", "--x\r\nContent-Disposition: form-data; name=\"a\"; filename=\"f\"\r\n\r\n\xff\r\n--x--\r\n")
 	f.Fuzz(func(t *testing.T, query, body string) {
-		v := &visit{w: httptest.NewRecorder(), r: httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/", strings.NewReader(body))}
+		v := &request{w: httptest.NewRecorder(), r: httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/", strings.NewReader(body))}
 		v.r.URL.RawQuery = query
 		v.r.Header.Set("Content-Type", "multipart/form-data; boundary=x")
-		if v.readForm(maxFormOctets) == nil && strings.ToValidUTF8(v.value("a"), "") != v.value("a") {
+		if v.readForm(maxFormBytes) == nil && strings.ToValidUTF8(v.value("a"), "") != v.value("a") {
 			t.Errorf("%q has come through", v.value("a"))
 		}
 	})

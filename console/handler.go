@@ -18,14 +18,14 @@ const (
 	// maxRequests bounds the pages that are being made, maxRequestsOfOne those for one registrar or
 	// for staff.
 	maxRequests, maxRequestsOfOne = 96, 32
-	// smallFormOctets is the most that is read of somebody who is not logged in, and maxStrangers
+	// smallFormBytes is the most that is read of somebody who is not logged in, and maxStrangers
 	// of how many at once.
-	smallFormOctets, maxStrangers = 128 << 10, 512
+	smallFormBytes, maxStrangers = 128 << 10, 512
 	// maxUploads and maxUploadsOfOne bound the larger forms that are in memory.
 	maxUploads, maxUploadsOfOne = 6, 3
-	// leaderPatience is how long a page waits for the leader's confirmation before it shows the
+	// leaderTimeout is how long a page waits for the leader's confirmation before it shows the
 	// node's own state.
-	leaderPatience = 3 * time.Second
+	leaderTimeout = 3 * time.Second
 )
 
 func withHeaders(next http.Handler) http.Handler {
@@ -52,18 +52,18 @@ func withHeaders(next http.Handler) http.Handler {
 // has begun.
 type answerWriter struct {
 	http.ResponseWriter
-	hasBegun bool
+	hasStarted bool
 }
 
 func (w *answerWriter) Write(p []byte) (int, error) {
-	w.hasBegun = true
+	w.hasStarted = true
 	_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(transferTimeout)) // if that fails, so does the write
 	return w.ResponseWriter.Write(p)
 }
 
 // add has the route served.
 func (s *Server) add(r *route) {
-	handle := func(pattern string, answer func(*visit) error) {
+	handle := func(pattern string, answer func(*request) error) {
 		s.routes[pattern] = r
 		s.mux.Handle(pattern, s.handler(r, answer))
 	}
@@ -75,114 +75,114 @@ func (s *Server) add(r *route) {
 	}
 	if r.Change != nil {
 		for _, method := range []string{"GET ", "POST "} {
-			handle(method+r.Path, func(v *visit) error { return v.serveChange(r.Change) })
+			handle(method+r.Path, func(req *request) error { return req.serveChange(r.Change) })
 		}
 	}
 	if r.List == nil {
 		return
 	}
-	handle("GET "+r.Path, func(v *visit) error { return v.answerList(r) })
+	handle("GET "+r.Path, func(req *request) error { return req.answerList(r) })
 	if !strings.HasSuffix(r.Path, "}") { // a wildcard matches the ending too
-		handle("GET "+r.Path+".csv", func(v *visit) error { return v.answerList(r) })
-		handle("GET "+r.Path+".json", func(v *visit) error { return v.answerList(r) })
+		handle("GET "+r.Path+".csv", func(req *request) error { return req.answerList(r) })
+		handle("GET "+r.Path+".json", func(req *request) error { return req.answerList(r) })
 	}
 }
 
-func (v *visit) answerList(r *route) error {
+func (req *request) answerList(r *route) error {
 	ending := ""
 	for _, known := range []string{".csv", ".json"} {
-		if strings.HasSuffix(v.r.URL.Path, known) {
+		if strings.HasSuffix(req.r.URL.Path, known) {
 			ending = known
 		}
 	}
 	if open, endsInWildcard := strings.CutSuffix(r.Path, "}"); endsInWildcard {
 		name := open[strings.LastIndexByte(open, '{')+1:]
-		v.r.SetPathValue(name, strings.TrimSuffix(v.path(name), ending))
-		if err := v.admit(r); err != nil {
+		req.r.SetPathValue(name, strings.TrimSuffix(req.path(name), ending))
+		if err := req.admit(r); err != nil {
 			return err
 		}
 	}
-	l, err := r.List(v)
+	l, err := r.List(req)
 	if err != nil || l == nil {
 		return err
 	}
-	return v.serveList(l, ending)
+	return req.serveList(l, ending)
 }
 
-func (s *Server) handler(r *route, answer func(*visit) error) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
-		v := &visit{server: s, w: w, r: request, ctx: request.Context()}
-		err := v.serve(r, answer)
+func (s *Server) handler(r *route, answer func(*request) error) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, in *http.Request) {
+		req := &request{server: s, w: w, r: in, ctx: in.Context()}
+		err := req.serve(r, answer)
 		switch {
 		case err == nil:
-		case w.(*answerWriter).hasBegun:
-			s.cfg.Logger.Warn("download cut off", "route", request.Pattern, "error", err)
+		case w.(*answerWriter).hasStarted:
+			s.cfg.Logger.Warn("download cut off", "route", in.Pattern, "error", err)
 			panic(http.ErrAbortHandler) // so that part of a file does not pass for the whole
 		default:
-			v.fail(err)
+			req.fail(err)
 		}
 	})
 }
 
-func (v *visit) serve(r *route, answer func(*visit) error) (err error) {
-	s := v.server
-	defer s.cfg.Panics.Catch(&err, "route", v.r.Pattern)
-	if err := v.catchUp(); err != nil {
+func (req *request) serve(r *route, answer func(*request) error) (err error) {
+	s := req.server
+	defer s.cfg.Panics.Catch(&err, "route", req.r.Pattern)
+	if err := req.catchUp(); err != nil {
 		return err
 	}
-	if err := v.identify(); err != nil {
+	if err := req.identify(); err != nil {
 		return err
 	}
-	if r.Who.Public || v.viewer == nil {
-		return v.serveStranger(r, answer)
+	if r.Access.Public || req.viewer == nil {
+		return req.serveStranger(r, answer)
 	}
-	if err := v.admit(r); err != nil {
+	if err := req.admit(r); err != nil {
 		return err
 	}
-	if !s.requests.take(v.Registrar) {
+	if !s.requests.take(req.Registrar) {
 		return errTooManyPages()
 	}
-	defer s.requests.release(v.Registrar)
-	if v.r.ContentLength < 0 || v.r.ContentLength > smallFormOctets {
-		if !s.uploads.take(v.Registrar) {
+	defer s.requests.release(req.Registrar)
+	if req.r.ContentLength < 0 || req.r.ContentLength > smallFormBytes {
+		if !s.uploads.take(req.Registrar) {
 			return errTooManyPages()
 		}
-		defer s.uploads.release(v.Registrar)
+		defer s.uploads.release(req.Registrar)
 	}
-	if err := v.readForm(maxFormOctets); err != nil {
+	if err := req.readForm(maxFormBytes); err != nil {
 		return err
 	}
-	if v.r.ContentLength != 0 {
-		if err := v.requireSameViewer(); err != nil {
+	if req.r.ContentLength != 0 {
+		if err := req.requireSameViewer(); err != nil {
 			return err
 		}
-		if err := v.admit(r); err != nil {
+		if err := req.admit(r); err != nil {
 			return err
 		}
 	}
-	v.keepSession()
-	v.admin = s.cfg.Cluster.Admin(Caller{Registrar: v.Registrar, Name: v.Name, ReadsLocally: true})
-	if v.isReadOnly && r.Post != nil && v.r.Method == http.MethodPost {
+	req.keepSession()
+	req.admin = s.cfg.Cluster.Admin(Caller{Registrar: req.Registrar, Name: req.Name, ReadsLocally: true})
+	if req.isReadOnly && r.Post != nil && req.r.Method == http.MethodPost {
 		return errReadOnly()
 	}
-	return answer(v)
+	return answer(req)
 }
 
-func (v *visit) serveStranger(r *route, answer func(*visit) error) error {
-	if v.r.ContentLength != 0 {
-		client := prefixlimit.Client(clientOf(v.r.RemoteAddr))
-		if !v.server.strangers.take(client) {
+func (req *request) serveStranger(r *route, answer func(*request) error) error {
+	if req.r.ContentLength != 0 {
+		client := prefixlimit.Client(clientAddr(req.r.RemoteAddr))
+		if !req.server.strangers.take(client) {
 			return errTooManyPages()
 		}
-		defer v.server.strangers.release(client)
+		defer req.server.strangers.release(client)
 	}
-	if !r.Who.Public {
-		return v.askToLogIn()
+	if !r.Access.Public {
+		return req.askToLogIn()
 	}
-	if err := v.readForm(smallFormOctets); err != nil {
+	if err := req.readForm(smallFormBytes); err != nil {
 		return err
 	}
-	return answer(v)
+	return answer(req)
 }
 
 func errTooManyPages() error {
@@ -191,14 +191,14 @@ func errTooManyPages() error {
 
 // catchUp waits until the node has every change that was acknowledged, on whichever node: the
 // viewer's own, and the end of a login or a role.
-func (v *visit) catchUp() error {
-	ctx, cancel := context.WithTimeout(v.ctx, leaderPatience)
+func (req *request) catchUp() error {
+	ctx, cancel := context.WithTimeout(req.ctx, leaderTimeout)
 	defer cancel()
-	v.isReadOnly = v.server.cfg.Cluster.CatchUp(ctx) != nil
-	return v.view(func(tx *store.ReadTx) error {
-		v.now, v.hasSessions = tx.Now(), tx.FeatureLevel() >= registry.LevelConsoleSessions
-		if wall := time.Now().UTC(); tx.ClockMode() == registry.ClockSystem && !v.isReadOnly && wall.After(v.now) {
-			v.now = wall // the state's time moves only with the log
+	req.isReadOnly = req.server.cfg.Cluster.CatchUp(ctx) != nil
+	return req.view(func(tx *store.ReadTx) error {
+		req.now, req.hasSessions = tx.Now(), tx.FeatureLevel() >= registry.LevelConsoleSessions
+		if wall := time.Now().UTC(); tx.ClockMode() == registry.ClockSystem && !req.isReadOnly && wall.After(req.now) {
+			req.now = wall // the state's time moves only with the log
 		}
 		return nil
 	})

@@ -31,7 +31,7 @@ func startChromium(home string, atEnd func(func())) (context.Context, error) {
 		return nil, err
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath("chromium"), chromedp.NoSandbox, chromedp.DisableGPU,
-		chromedp.IgnoreCertErrors, chromedp.StartTimeout(patience), chromedp.UserDataDir(filepath.Join(home, "profile")), chromedp.Env("HOME="+home),
+		chromedp.IgnoreCertErrors, chromedp.StartTimeout(waitTimeout), chromedp.UserDataDir(filepath.Join(home, "profile")), chromedp.Env("HOME="+home),
 		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("no-proxy-server", true),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.0.0.1"),
 		// Pages of the browser's own and spare processes would take most of the processor's time.
@@ -99,7 +99,7 @@ func (s *site) ticket(t testing.TB, person string) string {
 
 func act[T any](b *browser, action chromedp.Action[T]) T {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, waitTimeout)
 	defer cancel()
 	result, err := chromedp.Run(ctx, action)
 	if err != nil {
@@ -147,13 +147,13 @@ func (b *browser) open(address string) {
 
 // task does something from the first page on, and fails if it takes more clicks and filled fields
 // than the most.
-func (b *browser) task(name string, most int, do func()) {
+func (b *browser) task(name string, limit int, do func()) {
 	b.t.Helper()
 	b.open("/")
 	b.steps = 0
 	do()
-	b.t.Logf("%s: %d of %d steps", name, b.steps, most)
-	if b.steps > most {
+	b.t.Logf("%s: %d of %d steps", name, b.steps, limit)
+	if b.steps > limit {
 		b.t.Errorf("%s takes too many steps", name)
 	}
 }
@@ -164,7 +164,7 @@ func (b *browser) leaveBy(key string) {
 	evaluate[bool](b, "window.isLeft = true")
 	act(b, chromedp.KeyEvent(key))
 	eventually(b.t, "the next page is there", func() bool {
-		ctx, cancel := context.WithTimeout(b.ctx, patience)
+		ctx, cancel := context.WithTimeout(b.ctx, waitTimeout)
 		defer cancel()
 		isThere, _ := chromedp.Run(ctx, chromedp.Evaluate[bool](`!window.isLeft && document.readyState === "complete"`)) // fails between two pages
 		return isThere

@@ -47,7 +47,7 @@ func (s *site) newClient(t testing.TB, service int, certs ...tls.Certificate) *c
 	must(t, err)
 	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, Certificates: certs}}
 	t.Cleanup(transport.CloseIdleConnections)
-	return &client{t: t, site: s, origin: s.origin(0, service), header: http.Header{}, http: &http.Client{Transport: transport, Jar: jar, Timeout: patience}}
+	return &client{t: t, site: s, origin: s.origin(0, service), header: http.Header{}, http: &http.Client{Transport: transport, Jar: jar, Timeout: waitTimeout}}
 }
 
 // page is an answer, after redirects.

@@ -18,8 +18,8 @@ import (
 	"cadastre/test/await"
 )
 
-// patience is for a very busy machine.
-const patience = 90 * time.Second
+// waitTimeout is for a very busy machine.
+const waitTimeout = 90 * time.Second
 
 // hostile is text that must stay text wherever it is shown.
 const hostile = `=1+1<script>alert("x")</script>'&`
@@ -71,7 +71,7 @@ func must(t testing.TB, err error) {
 // eventually waits for the condition with this package's timeout.
 func eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
-	await.True(t, patience, what, condition)
+	await.True(t, waitTimeout, what, condition)
 }
 
 // site is a dev cluster of real processes whose clock stands at 16 March 2027, with the TLDs

@@ -16,9 +16,9 @@ import (
 const (
 	// launchRowsRead is the number of applications that one page scans for matches.
 	launchRowsRead = 4000
-	// rivalsShown bounds the applications that stand side by side, and those that are decided at
+	// maxCompetitorsListed bounds the applications that stand side by side, and those that are decided at
 	// once.
-	rivalsShown = 50
+	maxCompetitorsListed = 50
 	// appliedNamesCounted bounds the number beside the menu's item.
 	appliedNamesCounted = 999
 )
@@ -27,14 +27,14 @@ func launchRoutes() []route {
 	listed := staffOfTLD(registry.ViewerRole)
 	listed.Registrar = []registry.PersonRole{registry.TechnicalRole}
 	return []route{
-		{Path: "/launch", Who: listed, List: listApplications},
-		{Path: "/launch/{name}", Who: staffOfTLD(registry.ViewerRole), Page: showRivals},
-		{Path: "/launch/decide/{verb}", Who: staffOfTLD(registry.PolicyRole), Change: decideApplications},
+		{Path: "/launch", Access: listed, List: listApplications},
+		{Path: "/launch/{name}", Access: staffOfTLD(registry.ViewerRole), Page: showCompetitors},
+		{Path: "/launch/decide/{verb}", Access: staffOfTLD(registry.PolicyRole), Change: decideApplications},
 	}
 }
 
-func countAppliedNames(v *visit, tx *store.ReadTx) (count int) {
-	for _, tld := range v.ownTLDs(tx) {
+func countAppliedNames(req *request, tx *store.ReadTx) (count int) {
+	for _, tld := range req.ownTLDs(tx) {
 		if len(tld.Policy.LaunchPhases) > 0 && count < appliedNamesCounted {
 			count += tx.CountAppliedFor(tld.Name, appliedNamesCounted-count)
 		}
@@ -53,8 +53,8 @@ func applicationState(status registry.ApplicationStatus, custom string) cell {
 	return c
 }
 
-// launchSentence names the phases that take applications now, or next.
-func launchSentence(tlds []*registry.TLD, now time.Time) string {
+// launchMessage names the phases that take applications now, or next.
+func launchMessage(tlds []*registry.TLD, now time.Time) string {
 	var running []string
 	next, nextAt := "", time.Time{}
 	for _, tld := range tlds {
@@ -78,7 +78,7 @@ func launchSentence(tlds []*registry.TLD, now time.Time) string {
 	return "Applications are taken in the " + strings.Join(running, ", the ") + "." + next
 }
 
-func listApplications(v *visit) (*list, error) {
+func listApplications(req *request) (*list, error) {
 	states := field{Name: "status", Label: "State", Kind: fieldSelect, Options: []option{{"", "To be decided"}, {"all", "All"}}}
 	for s := registry.ApplicationPendingValidation; s <= registry.ApplicationCustom; s++ {
 		states.Options = append(states.Options, option{s.String(), applicationState(s, "A state of your own").Text})
@@ -90,16 +90,16 @@ func listApplications(v *visit) (*list, error) {
 		l.Bulk = append(l.Bulk, link{Text: upperFirst(d.verb), URL: pathTo("launch", "decide", d.verb)})
 	}
 	l.Each = func(after string, yield func(row) bool) error {
-		return v.view(func(tx *store.ReadTx) error { return v.eachApplication(tx, after, yield) })
+		return req.view(func(tx *store.ReadTx) error { return req.eachApplication(tx, after, yield) })
 	}
-	return l, v.view(func(tx *store.ReadTx) error { l.Head.How = launchSentence(v.ownTLDs(tx), v.now); return nil })
+	return l, req.view(func(tx *store.ReadTx) error { l.Head.Subtitle = launchMessage(req.ownTLDs(tx), req.now); return nil })
 }
 
 // eachApplication has cursors of name and identifier. Where it stops at another's application, the
 // cursor has the identifier alone.
-func (v *visit) eachApplication(tx *store.ReadTx, after string, yield func(row) bool) (stop error) {
+func (req *request) eachApplication(tx *store.ReadTx, after string, yield func(row) bool) (stop error) {
 	afterID, afterName, _ := strings.Cut(after, " ")
-	prefix, status, read := strings.ToLower(v.value("q")), v.value("status"), 0
+	prefix, status, read := strings.ToLower(req.value("q")), req.value("status"), 0
 	if a, found := tx.Application(afterID); found {
 		afterName = string(a.Domain.Name)
 	}
@@ -107,77 +107,77 @@ func (v *visit) eachApplication(tx *store.ReadTx, after string, yield func(row) 
 		prefix = string(name)
 	}
 	tx.EachApplicationByName(prefix, afterName, afterID, func(a *registry.Application) bool {
-		isAsked := status == "all" || status == a.Status.String() || status == "" && !a.Status.IsFinal()
-		if isAsked && v.seesTLD(a.Domain.TLD) && v.seesRegistrar(a.Domain.Sponsor) {
+		isRequested := status == "all" || status == a.Status.String() || status == "" && !a.Status.IsFinal()
+		if isRequested && req.seesTLD(a.Domain.TLD) && req.seesRegistrar(a.Domain.Sponsor) {
 			name := cell{Text: string(a.Domain.Name), Class: "m"}
-			if v.isStaff() { // a registrar does not learn of its rivals
+			if req.isStaff() { // a registrar does not learn of its rivals
 				name.URL = pathTo("launch", name.Text)
 			}
 			return yield(row{Cursor: a.ID + " " + name.Text, Key: a.ID, Cells: []cell{name, {Text: string(a.Domain.Sponsor)},
 				{Text: a.Phase.String()}, applicationState(a.Status, a.StatusName), minuteCell(a.Domain.CreatedAt), {Text: a.ID, Class: "m soft"}}})
 		}
 		if read++; read == launchRowsRead {
-			stop = &scanStop{Cursor: a.ID, Sentence: "Passed " + formatCount(read) + " other applications."}
+			stop = &scanStop{Cursor: a.ID, Message: "Passed " + formatCount(read) + " other applications."}
 		}
 		return stop == nil
 	})
 	return stop
 }
 
-// rival is an application among those for its name.
-type rival struct {
+// competitor is an application among those for its name.
+type competitor struct {
 	*registry.Application
 	State    cell
 	SetAside string
 	Actions  []link
 }
 
-func showRivals(v *visit) error {
-	name := registry.DomainName(v.path("name"))
+func showCompetitors(req *request) error {
+	name := registry.DomainName(req.path("name"))
 	h := head{Title: string(name), Crumbs: []link{{Text: "Launch", URL: "/launch"}}}
-	var rivals []rival
-	err := v.view(func(tx *store.ReadTx) error {
+	var competitors []competitor
+	err := req.view(func(tx *store.ReadTx) error {
 		tx.EachApplicationFor(name, func(a *registry.Application) bool {
-			if !v.seesTLD(a.Domain.TLD) {
+			if !req.seesTLD(a.Domain.TLD) {
 				return false
 			}
-			r := rival{Application: a, State: applicationState(a.Status, a.StatusName)}
+			r := competitor{Application: a, State: applicationState(a.Status, a.StatusName)}
 			if price, found := tx.LedgerRow(a.ReservedRow); found {
 				r.SetAside = formatAmount(price.AmountMinor) + " " + price.Currency
 			}
 			for _, d := range launchDecisions {
-				if v.has(registry.PolicyRole) && d.obstacle(tx, a) == "" {
+				if req.has(registry.PolicyRole) && d.blockingReason(tx, a) == "" {
 					r.Actions = append(r.Actions, link{Text: upperFirst(d.verb), URL: withQuery(pathTo("launch", "decide", d.verb), "key", a.ID)})
 				}
 			}
-			rivals = append(rivals, r)
-			return len(rivals) < rivalsShown
+			competitors = append(competitors, r)
+			return len(competitors) < maxCompetitorsListed
 		})
-		if h.How = counted(len(rivals), "application asks", "applications ask") + " for this name. Staff with the policy role decide who gets it."; tx.HasDomain(name) {
-			h.How, h.Actions = allocatedBy(tx, name), []link{{Text: "Show the record", URL: pathTo("domains", string(name))}}
+		if h.Subtitle = counted(len(competitors), "application asks", "applications ask") + " for this name. Staff with the policy role decide who gets it."; tx.HasDomain(name) {
+			h.Subtitle, h.Actions = allocatedBy(tx, name), []link{{Text: "Show the record", URL: pathTo("domains", string(name))}}
 		}
 		return nil
 	})
-	if err != nil || len(rivals) == 0 {
+	if err != nil || len(competitors) == 0 {
 		return cmp.Or(err, notFound("Nobody has applied for this name"))
 	}
-	if len(rivals) == rivalsShown {
+	if len(competitors) == maxCompetitorsListed {
 		h.Actions = append(h.Actions, link{Text: "There may be more: list all", URL: withQuery("/launch", "q", string(name), "status", "all")})
 	}
-	slices.SortStableFunc(rivals, func(a, b rival) int { return a.Domain.CreatedAt.Compare(b.Domain.CreatedAt) })
-	return v.render("rivals.html", h, rivals)
+	slices.SortStableFunc(competitors, func(a, b competitor) int { return a.Domain.CreatedAt.Compare(b.Domain.CreatedAt) })
+	return req.render("rivals.html", h, competitors)
 }
 
 // allocatedBy names who allocated the name; it is "" while the name is free.
-func allocatedBy(tx *store.ReadTx, name registry.DomainName) (sentence string) {
+func allocatedBy(tx *store.ReadTx, name registry.DomainName) (message string) {
 	if d, found := tx.Domain(name); found {
-		sentence = "The name is registered."
+		message = "The name is registered."
 		tx.History(d.ROID, func(first *store.Version) bool {
 			if fsm.VerbOf(&first.Cause) == "launch_application_decide" {
-				sentence = fmt.Sprintf("%s allocated this name to %s %s ago.", first.Actor, first.Domain().Sponsor, roughSpan(tx.Now().Sub(first.At)))
+				message = fmt.Sprintf("%s allocated this name to %s %s ago.", first.Actor, first.Domain().Sponsor, roughSpan(tx.Now().Sub(first.At)))
 			}
 			return false
 		})
 	}
-	return sentence
+	return message
 }

@@ -24,9 +24,9 @@ var launchDecisions = []launchDecision{
 	{"invalidate", "The proof is refused, and the price is given back. This is final.", registry.ApplicationInvalid},
 }
 
-// obstacle returns the reason why this decision cannot be made on the application, or "" if none is
+// blockingReason returns the reason why this decision cannot be made on the application, or "" if none is
 // known.
-func (d *launchDecision) obstacle(tx *store.ReadTx, a *registry.Application) string {
+func (d *launchDecision) blockingReason(tx *store.ReadTx, a *registry.Application) string {
 	if d.status == registry.ApplicationAllocated && tx.HasDomain(a.Domain.Name) {
 		return allocatedBy(tx, a.Domain.Name)
 	}
@@ -36,35 +36,35 @@ func (d *launchDecision) obstacle(tx *store.ReadTx, a *registry.Application) str
 	return ""
 }
 
-func decideApplications(v *visit) (*change, error) {
-	at := slices.IndexFunc(launchDecisions, func(d launchDecision) bool { return d.verb == v.path("verb") })
+func decideApplications(req *request) (*change, error) {
+	at := slices.IndexFunc(launchDecisions, func(d launchDecision) bool { return d.verb == req.path("verb") })
 	if at < 0 {
 		return nil, notFound("There is no such decision")
 	}
 	d := launchDecisions[at]
-	h := head{Title: upperFirst(d.verb) + " applications", Crumbs: []link{{Text: "Launch", URL: "/launch"}}, How: d.effect}
+	h := head{Title: upperFirst(d.verb) + " applications", Crumbs: []link{{Text: "Launch", URL: "/launch"}}, Subtitle: d.effect}
 	return &change{Head: h, Back: "/launch", Fields: []field{{Name: "key", Kind: fieldHidden}}, Plan: func() (*plan, error) {
-		ids := slices.Compact(slices.Sorted(slices.Values(v.values("key"))))
-		if len(ids) == 0 || len(ids) > rivalsShown {
-			return nil, invalid("key", fmt.Sprintf("Tick between 1 and %d applications in the list", rivalsShown))
+		ids := slices.Compact(slices.Sorted(slices.Values(req.values("key"))))
+		if len(ids) == 0 || len(ids) > maxCompetitorsListed {
+			return nil, invalid("key", fmt.Sprintf("Tick between 1 and %d applications in the list", maxCompetitorsListed))
 		}
 		p := &plan{Notes: []string{"Each registrar gets a message with your reason."}}
-		return p, v.view(func(tx *store.ReadTx) error { return d.fill(v, tx, p, ids) })
+		return p, req.view(func(tx *store.ReadTx) error { return d.fill(req, tx, p, ids) })
 	}}, nil
 }
 
-func (d *launchDecision) fill(v *visit, tx *store.ReadTx, p *plan, ids []string) error {
+func (d *launchDecision) fill(req *request, tx *store.ReadTx, p *plan, ids []string) error {
 	line, named := []string{"launch", d.verb}, map[registry.DomainName]bool{}
 	for _, id := range ids {
 		a, found := tx.Application(id)
-		if !found || !v.seesTLD(a.Domain.TLD) {
+		if !found || !req.seesTLD(a.Domain.TLD) {
 			return notFound("There is no such application")
 		}
 		if named[a.Domain.Name] && d.status == registry.ApplicationAllocated {
 			return invalid("key", "Only one application can get "+string(a.Domain.Name)+": tick one of them")
 		}
 		named[a.Domain.Name] = true
-		r := difference{What: fmt.Sprintf("%s for %s", a.Domain.Name, a.Domain.Sponsor), Before: applicationState(a.Status, a.StatusName).Text, Problem: d.obstacle(tx, a)}
+		r := difference{Subject: fmt.Sprintf("%s for %s", a.Domain.Name, a.Domain.Sponsor), Before: applicationState(a.Status, a.StatusName).Text, Problem: d.blockingReason(tx, a)}
 		if r.Problem == "" {
 			r.After, line = applicationState(d.status, "").Text, append(line, id)
 			p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_LaunchApplicationDecide{
@@ -74,7 +74,7 @@ func (d *launchDecision) fill(v *visit, tx *store.ReadTx, p *plan, ids []string)
 		p.Rows = append(p.Rows, r)
 	}
 	if n := len(p.Commands); n > 0 {
-		p.Button, p.Lines = upperFirst(d.verb)+" "+counted(n, "application", "applications"), []string{v.reasoned(line...)}
+		p.Button, p.Lines = upperFirst(d.verb)+" "+counted(n, "application", "applications"), []string{req.reasoned(line...)}
 		p.Done = counted(n, "application is ", "applications are ") + d.status.String() + "."
 	}
 	return nil

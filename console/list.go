@@ -70,9 +70,9 @@ type cell struct {
 
 // scanStop ends a search that has read its share of rows. A page offers to go on behind Cursor; an
 // export does so.
-type scanStop struct{ Cursor, Sentence string }
+type scanStop struct{ Cursor, Message string }
 
-func (s *scanStop) Error() string { return s.Sentence }
+func (s *scanStop) Error() string { return s.Message }
 
 // table is the data for the template "table", on any page.
 type table struct {
@@ -116,25 +116,25 @@ func (l *list) read(after string, limit int) (batch, error) {
 		return b, err
 	}
 	if b.next == "" {
-		b.next, b.stopped = stop.Cursor, stop.Sentence
+		b.next, b.stopped = stop.Cursor, stop.Message
 	}
 	return b, nil
 }
 
 // such is the word by which the sentence of an empty list admits that a filter is set.
-func (v *visit) such() string {
-	if v.r.URL.RawQuery == "" {
+func (req *request) such() string {
+	if req.r.URL.RawQuery == "" {
 		return ""
 	}
 	return "such "
 }
 
-// nameFilter is the field for beginsAsAsked.
+// nameFilter is the field for matchesPrefix.
 func nameFilter() field { return field{Name: "q", Label: "Begins with"} }
 
-// beginsAsAsked reports whether a name or id begins with ?q=, in either of its forms.
-func (v *visit) beginsAsAsked(name string) bool {
-	prefix := strings.ToLower(v.value("q"))
+// matchesPrefix reports whether a name or id begins with ?q=, in either of its forms.
+func (req *request) matchesPrefix(name string) bool {
+	prefix := strings.ToLower(req.value("q"))
 	return strings.HasPrefix(strings.ToLower(name), prefix) || strings.HasPrefix(idn.Display(name), prefix)
 }
 
@@ -158,40 +158,40 @@ func eachOfRows(rows []row, search string) func(string, func(row) bool) error {
 }
 
 // serveList answers with a page of the list or, for the endings ".csv" and ".json", with all of it.
-func (v *visit) serveList(l *list, ending string) error {
+func (req *request) serveList(l *list, ending string) error {
 	if l.Each == nil {
-		l.Each = eachOfRows(l.Rows, v.value("q"))
+		l.Each = eachOfRows(l.Rows, req.value("q"))
 	}
 	if ending != "" {
-		return v.export(l, ending)
+		return req.export(l, ending)
 	}
-	page := &listPage{list: l, Path: v.r.URL.EscapedPath()}
-	b, err := l.read(v.r.Form.Get("after"), rowsPerPage)
+	page := &listPage{list: l, Path: req.r.URL.EscapedPath()}
+	b, err := l.read(req.r.Form.Get("after"), rowsPerPage)
 	if err != nil {
-		if l.Head.Status = httpStatusOf(err); l.Head.Status >= http.StatusInternalServerError {
+		if l.Head.Status = httpStatus(err); l.Head.Status >= http.StatusInternalServerError {
 			return err
 		}
-		page.Problem = v.explain(err)
+		page.Problem = req.explain(err)
 	}
-	l.Filters, l.Bulk, l.Tabs = v.filled(l.Filters), v.allowed(l.Bulk), v.allowed(l.Tabs)
-	if !v.may(l.First.URL) {
+	l.Filters, l.Bulk, l.Tabs = req.filled(l.Filters), req.allowed(l.Bulk), req.allowed(l.Tabs)
+	if !req.may(l.First.URL) {
 		l.First = link{}
 	}
 	page.Table, page.Stopped = table{Label: l.Head.Title, Columns: l.Columns, Rows: b.rows, Ticks: len(l.Bulk) > 0}, b.stopped
-	v.linkPages(page, b.next)
-	if page.Top, err = v.server.fragment(cmp.Or(l.Above, "nothing"), l.Data); err != nil {
+	req.linkPages(page, b.next)
+	if page.Top, err = req.server.fragment(cmp.Or(l.Above, "nothing"), l.Data); err != nil {
 		return err
 	}
-	if page.Bottom, err = v.server.fragment(cmp.Or(l.Below, "nothing"), l.Data); err != nil {
+	if page.Bottom, err = req.server.fragment(cmp.Or(l.Below, "nothing"), l.Data); err != nil {
 		return err
 	}
-	return v.render("list.html", l.Head, page)
+	return req.render("list.html", l.Head, page)
 }
 
 // linkPages adds the links to exports and neighbouring pages. Cursors only lead on, so the address
 // keeps the trail of those before.
-func (v *visit) linkPages(page *listPage, next string) {
-	query := v.r.URL.Query()
+func (req *request) linkPages(page *listPage, next string) {
+	query := req.r.URL.Query()
 	trail := query["trail"]
 	if after := query.Get("after"); after != "" {
 		trail = append(trail, after)

@@ -20,8 +20,8 @@ const (
 	// providerMaxAge is how old an authentication may be for a fresh login. It leaves most of
 	// freshLoginTime.
 	providerMaxAge = time.Minute
-	// maxNextOctets keeps the cookie within what browsers store.
-	maxNextOctets = 1500
+	// maxNextBytes keeps the cookie within what browsers store.
+	maxNextBytes = 1500
 )
 
 // openIDLogin is the state that the browser keeps during a login at the provider, so that it can
@@ -45,42 +45,42 @@ func (s *Server) providerLinks(next string) (links []link) {
 	return links
 }
 
-func goToProvider(v *visit) error {
-	if v.server.cfg.OpenID == nil {
-		return v.showLogin(notFound("The console has no OpenID provider"))
+func goToProvider(req *request) error {
+	if req.server.cfg.OpenID == nil {
+		return req.showLogin(notFound("The console has no OpenID provider"))
 	}
-	if err := v.admitLogin(); err != nil {
-		return v.showLogin(err)
+	if err := req.admitLogin(); err != nil {
+		return req.showLogin(err)
 	}
-	ctx, cancel := context.WithTimeout(v.ctx, providerTimeout)
+	ctx, cancel := context.WithTimeout(req.ctx, providerTimeout)
 	defer cancel()
-	address, flow, err := v.beginOpenID(ctx)
+	address, flow, err := req.beginOpenID(ctx)
 	if err != nil {
-		return v.showLogin(v.providerError(err))
+		return req.showLogin(req.providerError(err))
 	}
 	login := openIDLogin{Flow: *flow}
-	if len(v.value("next")) <= maxNextOctets {
-		login.Next = v.value("next")
+	if len(req.value("next")) <= maxNextBytes {
+		login.Next = req.value("next")
 	}
-	kept, err := json.Marshal(login)
+	stored, err := json.Marshal(login)
 	if err != nil {
 		return err
 	}
-	v.setCookie(openIDCookie, string(kept), loginTime)
-	http.Redirect(v.w, v.r, address, http.StatusFound)
+	req.setCookie(openIDCookie, string(stored), loginTime)
+	http.Redirect(req.w, req.r, address, http.StatusFound)
 	return nil
 }
 
 // beginOpenID lets a session at the provider do, unless the link asks for a fresh login.
-func (v *visit) beginOpenID(ctx context.Context) (address string, flow *openid.Flow, err error) {
-	if v.value("fresh") != "" {
-		return v.server.cfg.OpenID.BeginFreshLogin(ctx, v.value("issuer"), v.server.callbackURL(), providerMaxAge)
+func (req *request) beginOpenID(ctx context.Context) (address string, flow *openid.Flow, err error) {
+	if req.value("fresh") != "" {
+		return req.server.cfg.OpenID.BeginFreshLogin(ctx, req.value("issuer"), req.server.callbackURL(), providerMaxAge)
 	}
-	return v.server.cfg.OpenID.BeginLogin(ctx, v.value("issuer"), "", v.server.callbackURL())
+	return req.server.cfg.OpenID.BeginLogin(ctx, req.value("issuer"), "", req.server.callbackURL())
 }
 
-func (v *visit) providerError(err error) error {
-	v.server.cfg.Logger.Warn("login at an OpenID provider failed", "error", err)
+func (req *request) providerError(err error) error {
+	req.server.cfg.Logger.Warn("login at an OpenID provider failed", "error", err)
 	if errors.Is(err, openid.ErrUnreachable) {
 		return &registry.Error{Code: registry.CodeUnavailable, Reason: "The provider does not answer. Use a passkey or a certificate"}
 	}
@@ -88,23 +88,23 @@ func (v *visit) providerError(err error) error {
 }
 
 // proveOpenID takes from the provider only who it is; the roles are the registry's.
-func proveOpenID(v *visit) (*fsmpb.SessionOpen, error) {
+func proveOpenID(req *request) (*fsmpb.SessionOpen, error) {
 	var login openIDLogin
-	if v.server.cfg.OpenID == nil || json.Unmarshal([]byte(v.cookie(openIDCookie)), &login) != nil {
+	if req.server.cfg.OpenID == nil || json.Unmarshal([]byte(req.cookie(openIDCookie)), &login) != nil {
 		return nil, notFound("This browser has begun no login in the last ten minutes. Begin again")
 	}
-	v.setCookie(openIDCookie, "", 0)
-	v.r.Form.Set("next", login.Next)
-	ctx, cancel := context.WithTimeout(v.ctx, providerTimeout)
+	req.setCookie(openIDCookie, "", 0)
+	req.r.Form.Set("next", login.Next)
+	ctx, cancel := context.WithTimeout(req.ctx, providerTimeout)
 	defer cancel()
-	_, who, err := v.server.cfg.OpenID.FinishLogin(ctx, &login.Flow, v.r.URL.Query(), v.server.callbackURL())
+	_, who, err := req.server.cfg.OpenID.FinishLogin(ctx, &login.Flow, req.r.URL.Query(), req.server.callbackURL())
 	if err != nil {
-		return nil, v.providerError(err)
+		return nil, req.providerError(err)
 	}
 	identity := registry.OpenIDRequester{Issuer: who.Issuer, Subject: who.Subject}
 	open := &fsmpb.SessionOpen{Name: who.Subject + " at " + who.Issuer, Proof: identity.Key()}
-	v.authenticatedAt = who.AuthenticatedAt
-	return open, v.view(func(tx *store.ReadTx) error {
+	req.authenticatedAt = who.AuthenticatedAt
+	return open, req.view(func(tx *store.ReadTx) error {
 		for _, person := range tx.People() {
 			if person.OpenID == identity && person.Name != registry.Others {
 				open.Name, open.Registrar = person.Name, string(person.Registrar)

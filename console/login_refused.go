@@ -18,52 +18,52 @@ const (
 	// So many refusals of one client go into the state, and refusalsOfNode times as many of all, so
 	// that strangers cannot fill the log.
 	refusalsPerSecond, refusalsAtOnce, refusalsOfNode = 1.0 / 60, 30, 5
-	// maxWhoOctets bounds what a stranger has written down.
-	maxWhoOctets = 200
+	// maxWhoBytes bounds what a stranger has written down.
+	maxWhoBytes = 200
 )
 
-func wayInWords(way registry.LoginWay) string {
+func loginMethodText(method registry.LoginWay) string {
 	return map[registry.LoginWay]string{
 		registry.LoginByCertificate: "certificate", registry.LoginByTicket: "command line", registry.LoginByOpenID: "OpenID", registry.LoginByPasskey: "passkey",
-	}[way]
+	}[method]
 }
 
 // recordRefusal keeps a login that was refused, but none that the cluster or the provider had no
 // answer to.
-func (v *visit) recordRefusal(way registry.LoginWay, open *fsmpb.SessionOpen, cause error) {
+func (req *request) recordRefusal(method registry.LoginWay, open *fsmpb.SessionOpen, cause error) {
 	refused, isRefusal := errors.AsType[*registry.Error](cause)
 	if !isRefusal || refused.Code != registry.CodeAuthentication && refused.Code != registry.CodeAuthorization {
 		return
 	}
-	s, client := v.server, clientOf(v.r.RemoteAddr)
+	s, client := req.server, clientAddr(req.r.RemoteAddr)
 	who := strings.Join(strings.FieldsFunc(open.GetName(), func(r rune) bool { return !unicode.IsPrint(r) }), " ")
 	if open.GetRegistrar() != "" {
 		who += ", " + open.GetRegistrar()
 	}
-	who = strings.ToValidUTF8(who[:min(len(who), maxWhoOctets)], "")
-	s.cfg.Logger.Warn("login refused", "who", who, "way", wayInWords(way), "address", client)
-	if isAllowed, _ := s.refusalRate.Allow(client, 1, time.Now()); !isAllowed || v.isReadOnly || !v.hasSessions {
+	who = strings.ToValidUTF8(who[:min(len(who), maxWhoBytes)], "")
+	s.cfg.Logger.Warn("login refused", "who", who, "way", loginMethodText(method), "address", client)
+	if isAllowed, _ := s.refusalRate.Allow(client, 1, time.Now()); !isAllowed || req.isReadOnly || !req.hasSessions {
 		return
 	}
 	if isAllowed, _ := s.refusalRate.Allow(netip.IPv4Unspecified(), 1.0/refusalsOfNode, time.Now()); !isAllowed {
 		return
 	}
-	_ = s.keepLogins(v.ctx, &fsmpb.Command{Body: &fsmpb.Command_LoginRefuse{LoginRefuse: &fsmpb.LoginRefuse{ // if it fails, the node's log has it
-		Who: who, Way: uint32(way), Code: uint32(refused.Code), Address: client.String(), Node: s.cfg.NodeID,
+	_ = s.keepLogins(req.ctx, &fsmpb.Command{Body: &fsmpb.Command_LoginRefuse{LoginRefuse: &fsmpb.LoginRefuse{ // if it fails, the node's log has it
+		Who: who, Way: uint32(method), Code: uint32(refused.Code), Address: client.String(), Node: s.cfg.NodeID,
 	}}})
 }
 
-func refusedLogins(v *visit) (*list, error) {
-	search := strings.ToLower(v.value("q"))
+func refusedLogins(req *request) (*list, error) {
+	search := strings.ToLower(req.value("q"))
 	return &list{
-		Head: head{Title: "Refused logins", How: "The last 10,000 at the console are kept. During a flood, some are only in the nodes' logs."},
-		Tabs: v.peopleTabs(), NewestFirst: true, Empty: "No " + v.such() + "login was refused.", Filters: []field{{Name: "q", Label: "Person or address"}},
+		Head: head{Title: "Refused logins", Subtitle: "The last 10,000 at the console are kept. During a flood, some are only in the nodes' logs."},
+		Tabs: req.peopleTabs(), NewestFirst: true, Empty: "No " + req.such() + "login was refused.", Filters: []field{{Name: "q", Label: "Person or address"}},
 		Columns: []column{
 			{Name: "at", Label: "Time"}, {Name: "who", Label: "Who"}, {Name: "way", Label: "By"}, {Name: "reason", Label: "Why"}, {Name: "address", Label: "From"}, {Name: "node", Label: "Node"},
 		},
 		Each: func(after string, yield func(row) bool) error {
 			below, _ := strconv.ParseUint(after, 10, 64) // what is no number begins at the newest
-			return v.view(func(tx *store.ReadTx) error {
+			return req.view(func(tx *store.ReadTx) error {
 				tx.EachRefusedLogin(below, func(r *registry.RefusedLogin) bool {
 					matches := strings.HasPrefix(strings.ToLower(r.Who), search) || strings.HasPrefix(r.Address, search)
 					return !matches || yield(refusedLoginRow(r))
@@ -80,7 +80,7 @@ func refusedLoginRow(r *registry.RefusedLogin) row {
 		why = "Has no access"
 	}
 	return row{Cursor: strconv.FormatUint(r.Number, 10), Cells: []cell{
-		loginTimeCell(r.At), {Text: cmp.Or(r.Who, "unknown"), Blank: r.Who == ""}, {Text: wayInWords(r.Way)}, {Text: why}, {Text: r.Address, Class: "m"}, {Text: r.Node},
+		loginTimeCell(r.At), {Text: cmp.Or(r.Who, "unknown"), Blank: r.Who == ""}, {Text: loginMethodText(r.Way)}, {Text: why}, {Text: r.Address, Class: "m"}, {Text: r.Node},
 	}}
 }
 

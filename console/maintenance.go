@@ -14,11 +14,11 @@ import (
 func maintenanceRoutes() []route {
 	keeper := access{Staff: registry.KeeperRole}
 	return []route{
-		{Path: "/maintenance", Who: everybody(), List: listMaintenance},
-		{Path: "/maintenance/new", Who: keeper, Change: announceMaintenance},
-		{Path: "/maintenance/{id}", Who: everybody(), Page: showMaintenance},
-		{Path: "/maintenance/{id}/change", Who: keeper, Change: changeMaintenance},
-		{Path: "/maintenance/{id}/cancel", Who: keeper, Change: cancelMaintenance},
+		{Path: "/maintenance", Access: everybody(), List: listMaintenance},
+		{Path: "/maintenance/new", Access: keeper, Change: announceMaintenance},
+		{Path: "/maintenance/{id}", Access: everybody(), Page: showMaintenance},
+		{Path: "/maintenance/{id}/change", Access: keeper, Change: changeMaintenance},
+		{Path: "/maintenance/{id}/cancel", Access: keeper, Change: cancelMaintenance},
 	}
 }
 
@@ -26,16 +26,16 @@ func maintenanceCrumbs() []link { return []link{{Text: "Maintenance", URL: "/mai
 
 // seesMaintenance reports whether it concerns the viewer's registrar, or a TLD that the viewer has
 // a role for.
-func (v *visit) seesMaintenance(tx *store.ReadTx, m *registry.Maintenance) bool {
-	if v.isStaff() {
-		return len(v.TLDs) == 0 || m.Concerns(v.TLDs)
+func (req *request) seesMaintenance(tx *store.ReadTx, m *registry.Maintenance) bool {
+	if req.isStaff() {
+		return len(req.TLDs) == 0 || m.Concerns(req.TLDs)
 	}
-	registrar, found := tx.Registrar(v.Registrar)
+	registrar, found := tx.Registrar(req.Registrar)
 	return found && m.Concerns(registrar.TLDs)
 }
 
-// toldOfMaintenance lists the registrars that get messages about it.
-func toldOfMaintenance(registrars []*registry.Registrar, m *registry.Maintenance) (names []string) {
+// notifiedRegistrars lists the registrars that get messages about it.
+func notifiedRegistrars(registrars []*registry.Registrar, m *registry.Maintenance) (names []string) {
 	for _, r := range registrars {
 		if m.Concerns(r.TLDs) {
 			names = append(names, string(r.ID))
@@ -56,51 +56,51 @@ func maintenanceState(m *registry.Maintenance, now time.Time) cell {
 	return cell{Text: "Under way", Value: "running", Class: "st warn nw"}
 }
 
-func impactWords(impact string) string {
+func impactText(impact string) string {
 	return map[string]string{"none": "works as usual", "partial": "works in part", "full": "does not answer"}[impact]
 }
 
 func maintenanceImpact(m *registry.Maintenance) string {
 	var parts []string
 	for _, s := range m.Systems {
-		parts = append(parts, strings.TrimSpace(s.Name+" "+s.Host)+" "+impactWords(s.Impact))
+		parts = append(parts, strings.TrimSpace(s.Name+" "+s.Host)+" "+impactText(s.Impact))
 	}
 	return strings.Join(parts, ", ")
 }
 
-func (v *visit) maintenanceTLDs(m *registry.Maintenance) string {
+func (req *request) maintenanceTLDs(m *registry.Maintenance) string {
 	var names []string
 	for _, tld := range m.TLDs {
-		if v.seesTLD(tld) {
+		if req.seesTLD(tld) {
 			names = append(names, string(tld))
 		}
 	}
 	return cmp.Or(strings.Join(names, ", "), "All")
 }
 
-func listMaintenance(v *visit) (*list, error) {
-	month, err := time.Parse("2006-01", cmp.Or(v.value("month"), formatTime(v.now, "2006-01")))
+func listMaintenance(req *request) (*list, error) {
+	month, err := time.Parse("2006-01", cmp.Or(req.value("month"), formatTime(req.now, "2006-01")))
 	if err != nil {
 		return nil, invalid("month", "Write a month as 2027-03")
 	}
 	first := link{Text: "Announce maintenance", URL: "/maintenance/new", Main: true}
-	l := &list{Head: head{Title: "Maintenance", How: "No maintenance is planned.", Actions: []link{first}}, NewestFirst: true, Empty: "None was announced.", First: first, Below: "maintenance calendar",
+	l := &list{Head: head{Title: "Maintenance", Subtitle: "No maintenance is planned.", Actions: []link{first}}, NewestFirst: true, Empty: "None was announced.", First: first, Below: "maintenance calendar",
 		Columns: []column{{Name: "name", Label: "What"}, {Name: "state", Label: "State"}, {Name: "start", Label: "From"}, {Name: "end", Label: "Until"},
 			{Name: "systems", Label: "Meanwhile"}, {Name: "tlds", Label: "TLDs"}, {Name: "id"}, {}}}
-	if v.isStaff() && len(v.TLDs) == 0 {
+	if req.isStaff() && len(req.TLDs) == 0 {
 		l.Columns[len(l.Columns)-1] = column{Name: "registrars", Label: "Registrars told", Right: true}
 	}
-	return l, v.view(func(tx *store.ReadTx) error {
-		all, registrars := slices.DeleteFunc(tx.Maintenances(), func(m *registry.Maintenance) bool { return !v.seesMaintenance(tx, m) }), tx.Registrars()
+	return l, req.view(func(tx *store.ReadTx) error {
+		all, registrars := slices.DeleteFunc(tx.Maintenances(), func(m *registry.Maintenance) bool { return !req.seesMaintenance(tx, m) }), tx.Registrars()
 		slices.SortStableFunc(all, func(a, b *registry.Maintenance) int { return b.StartsAt.Compare(a.StartsAt) })
 		for _, m := range all {
-			if !m.Cancelled && m.EndsAt.After(v.now) {
-				l.Head.How = "From " + nearTime(m.StartsAt, v.now) + " until " + nearTime(m.EndsAt, v.now) + " UTC, " + maintenanceImpact(m) + "."
+			if !m.Cancelled && m.EndsAt.After(req.now) {
+				l.Head.Subtitle = "From " + nearTime(m.StartsAt, req.now) + " until " + nearTime(m.EndsAt, req.now) + " UTC, " + maintenanceImpact(m) + "."
 			}
-			l.Rows = append(l.Rows, row{Cells: []cell{{Text: cmp.Or(m.Name, "Maintenance"), URL: pathTo("maintenance", m.ID)}, maintenanceState(m, v.now), minuteCell(m.StartsAt), minuteCell(m.EndsAt),
-				{Text: maintenanceImpact(m)}, {Text: v.maintenanceTLDs(m)}, {Text: m.ID}, {Text: fmt.Sprint(len(toldOfMaintenance(registrars, m)))}}})
+			l.Rows = append(l.Rows, row{Cells: []cell{{Text: cmp.Or(m.Name, "Maintenance"), URL: pathTo("maintenance", m.ID)}, maintenanceState(m, req.now), minuteCell(m.StartsAt), minuteCell(m.EndsAt),
+				{Text: maintenanceImpact(m)}, {Text: req.maintenanceTLDs(m)}, {Text: m.ID}, {Text: fmt.Sprint(len(notifiedRegistrars(registrars, m)))}}})
 		}
-		l.Data = calendarOf(month, v.now, all)
+		l.Data = newCalendar(month, req.now, all)
 		return nil
 	})
 }
@@ -118,7 +118,7 @@ type calendarDay struct {
 	Work    []link
 }
 
-func calendarOf(month, now time.Time, all []*registry.Maintenance) calendar {
+func newCalendar(month, now time.Time, all []*registry.Maintenance) calendar {
 	c := calendar{Month: month}
 	for at := month; at.Month() == month.Month(); at = at.AddDate(0, 0, 1) {
 		if at.Day() == 1 || at.Weekday() == time.Monday {
@@ -140,21 +140,21 @@ func calendarOf(month, now time.Time, all []*registry.Maintenance) calendar {
 }
 
 // readMaintenance returns that of the address, and for staff of all TLDs who is told of it.
-func (v *visit) readMaintenance() (m *registry.Maintenance, told []string, err error) {
-	err = v.view(func(tx *store.ReadTx) error {
+func (req *request) readMaintenance() (m *registry.Maintenance, notified []string, err error) {
+	err = req.view(func(tx *store.ReadTx) error {
 		found := false
-		if m, found = tx.Maintenance(v.path("id")); !found || !v.seesMaintenance(tx, m) {
+		if m, found = tx.Maintenance(req.path("id")); !found || !req.seesMaintenance(tx, m) {
 			return notFound("There is no such maintenance")
 		}
-		if v.isStaff() && len(v.TLDs) == 0 {
-			told = toldOfMaintenance(tx.Registrars(), m)
+		if req.isStaff() && len(req.TLDs) == 0 {
+			notified = notifiedRegistrars(tx.Registrars(), m)
 		}
 		return nil
 	})
-	return m, told, err
+	return m, notified, err
 }
 
-func (v *visit) maintenanceFacts(m *registry.Maintenance) [][2]string {
+func (req *request) maintenanceAttributes(m *registry.Maintenance) [][2]string {
 	var texts, afterwards []string
 	for _, d := range m.Descriptions {
 		texts = append(texts, d.Text)
@@ -165,21 +165,21 @@ func (v *visit) maintenanceFacts(m *registry.Maintenance) [][2]string {
 	if m.Intervention != nil && m.Intervention.Implementation {
 		afterwards = append(afterwards, "Programs must be changed.")
 	}
-	return [][2]string{{"What", m.Name}, {"From", formatMinute(m.StartsAt)}, {"Until", formatMinute(m.EndsAt)}, {"Meanwhile", maintenanceImpact(m)}, {"TLDs", v.maintenanceTLDs(m)},
+	return [][2]string{{"What", m.Name}, {"From", formatMinute(m.StartsAt)}, {"Until", formatMinute(m.EndsAt)}, {"Meanwhile", maintenanceImpact(m)}, {"TLDs", req.maintenanceTLDs(m)},
 		{"Kind", map[bool]string{false: "Planned", true: "Emergency"}[m.Emergency]}, {"Environment", cmp.Or(m.CustomName, m.Environment)},
 		{"Description", strings.Join(texts, "\n")}, {"Afterwards", strings.Join(afterwards, " ")}, {"More", m.Detail}}
 }
 
-func showMaintenance(v *visit) error {
-	m, told, err := v.readMaintenance()
+func showMaintenance(req *request) error {
+	m, notified, err := req.readMaintenance()
 	if err != nil {
 		return err
 	}
-	h := head{Title: cmp.Or(m.Name, "Maintenance"), Crumbs: maintenanceCrumbs(), How: maintenanceState(m, v.now).Text + "."}
+	h := head{Title: cmp.Or(m.Name, "Maintenance"), Crumbs: maintenanceCrumbs(), Subtitle: maintenanceState(m, req.now).Text + "."}
 	if !m.IsOver() {
 		h.Actions = []link{{Text: "Change", URL: pathTo("maintenance", m.ID, "change")}, {Text: "Cancel the maintenance", URL: pathTo("maintenance", m.ID, "cancel")}}
 	}
-	return v.render("maintenance.html", h, append(v.maintenanceFacts(m)[1:], [][2]string{
-		{"Announced", formatMinute(m.CreatedAt)}, {"Changed", formatMinute(m.UpdatedAt)}, {"Reminder", formatMinute(m.CourtesyAt)}, {"Told", strings.Join(told, ", ")}, {"Identifier", m.ID},
+	return req.render("maintenance.html", h, append(req.maintenanceAttributes(m)[1:], [][2]string{
+		{"Announced", formatMinute(m.CreatedAt)}, {"Changed", formatMinute(m.UpdatedAt)}, {"Reminder", formatMinute(m.CourtesyAt)}, {"Told", strings.Join(notified, ", ")}, {"Identifier", m.ID},
 	}...))
 }

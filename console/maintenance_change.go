@@ -18,8 +18,8 @@ import (
 // minuteInField is the layout of times in form fields.
 const minuteInField = "2006-01-02 15:04"
 
-// typedTime reads a day or a time, in UTC unless it says otherwise; zero for nothing.
-func typedTime(fieldName, text string) (time.Time, error) {
+// parseTime reads a day or a time, in UTC unless it says otherwise; zero for nothing.
+func parseTime(fieldName, text string) (time.Time, error) {
 	at, err := time.Parse(minuteInField, strings.Replace(text, "T", " ", 1))
 	if err != nil {
 		at, err = timetext.Parse(text)
@@ -30,17 +30,17 @@ func typedTime(fieldName, text string) (time.Time, error) {
 	return at, nil
 }
 
-func announceMaintenance(v *visit) (*change, error) {
-	return v.maintenanceForm("Announce maintenance", &registry.Maintenance{Name: "Maintenance", Environment: "production", CourtesyHours: 24,
+func announceMaintenance(req *request) (*change, error) {
+	return req.maintenanceForm("Announce maintenance", &registry.Maintenance{Name: "Maintenance", Environment: "production", CourtesyHours: 24,
 		Systems: []registry.MaintenanceSystem{{Name: "EPP", Impact: "full"}}})
 }
 
-func changeMaintenance(v *visit) (*change, error) {
-	m, _, err := v.readMaintenance()
+func changeMaintenance(req *request) (*change, error) {
+	m, _, err := req.readMaintenance()
 	if err != nil {
 		return nil, err
 	}
-	return v.maintenanceForm("Change the maintenance", m)
+	return req.maintenanceForm("Change the maintenance", m)
 }
 
 // offeredSystems returns the systems of a maintenance, followed by the other common ones.
@@ -61,17 +61,17 @@ func systemName(s registry.MaintenanceSystem) string {
 
 // maintenanceForm changes a maintenance, or announces one that has no identifier yet. What the form
 // does not ask stays as it is.
-func (v *visit) maintenanceForm(title string, old *registry.Maintenance) (*change, error) {
-	c := &change{Back: "/maintenance", About: old.ROID, Plan: func() (*plan, error) { return v.planMaintenance(old) },
-		Head: head{Title: title, Crumbs: maintenanceCrumbs(), How: "Registrars find a message in their queues now, before it begins and when it is over."},
+func (req *request) maintenanceForm(title string, old *registry.Maintenance) (*change, error) {
+	c := &change{Back: "/maintenance", Subject: old.ROID, Plan: func() (*plan, error) { return req.planMaintenance(old) },
+		Head: head{Title: title, Crumbs: maintenanceCrumbs(), Subtitle: "Registrars find a message in their queues now, before it begins and when it is over."},
 		Fields: []field{
-			{Name: "start", Label: "From", Hint: "In UTC, such as " + formatTime(v.now.AddDate(0, 0, 7), time.DateOnly) + " 02:00", Value: formatTime(old.StartsAt, minuteInField), Required: true},
+			{Name: "start", Label: "From", Hint: "In UTC, such as " + formatTime(req.now.AddDate(0, 0, 7), time.DateOnly) + " 02:00", Value: formatTime(old.StartsAt, minuteInField), Required: true},
 			{Name: "end", Label: "Until", Hint: "If left empty, it lasts one hour", Value: formatTime(old.EndsAt, minuteInField)},
 			{Name: "name", Label: "What", Value: old.Name},
 		}}
 	impacts := []option{{"", "is not mentioned"}}
 	for _, impact := range registry.MaintenanceImpacts() {
-		impacts = append(impacts, option{impact, impactWords(impact)})
+		impacts = append(impacts, option{impact, impactText(impact)})
 	}
 	for _, s := range offeredSystems(old) {
 		c.Fields = append(c.Fields, field{Name: "system-" + url.QueryEscape(systemName(s)), Label: systemName(s), Kind: fieldSelect, Options: impacts, Value: s.Impact})
@@ -87,7 +87,7 @@ func (v *visit) maintenanceForm(title string, old *registry.Maintenance) (*chang
 	if old.Intervention != nil && old.Intervention.Connection {
 		also.Values = append(also.Values, "reconnect")
 	}
-	return c, v.view(func(tx *store.ReadTx) error {
+	return c, req.view(func(tx *store.ReadTx) error {
 		tlds := field{Name: "tld", Label: "Only these TLDs", Kind: fieldTicks}
 		for _, tld := range tx.TLDs() {
 			if tlds.Options = append(tlds.Options, option{Value: string(tld.Name)}); slices.Contains(old.TLDs, tld.Name) {
@@ -99,87 +99,87 @@ func (v *visit) maintenanceForm(title string, old *registry.Maintenance) (*chang
 	})
 }
 
-// typedMaintenance returns what the form makes of a maintenance, and the flags that say the same.
-func (v *visit) typedMaintenance(old *registry.Maintenance) (m *registry.Maintenance, flags []string, err error) {
+// parseMaintenance returns what the form makes of a maintenance, and the flags that say the same.
+func (req *request) parseMaintenance(old *registry.Maintenance) (m *registry.Maintenance, flags []string, err error) {
 	m = new(*old)
-	m.Name, m.Systems, m.TLDs = v.value("name"), nil, nil
-	if m.StartsAt, err = typedTime("start", v.value("start")); err != nil {
+	m.Name, m.Systems, m.TLDs = req.value("name"), nil, nil
+	if m.StartsAt, err = parseTime("start", req.value("start")); err != nil {
 		return nil, nil, err
 	}
-	if m.EndsAt, err = typedTime("end", cmp.Or(v.value("end"), formatISO(m.StartsAt.Add(time.Hour)))); err != nil {
+	if m.EndsAt, err = parseTime("end", cmp.Or(req.value("end"), formatISO(m.StartsAt.Add(time.Hour)))); err != nil {
 		return nil, nil, err
 	}
-	if !m.EndsAt.After(m.StartsAt) || !m.EndsAt.After(v.now) {
+	if !m.EndsAt.After(m.StartsAt) || !m.EndsAt.After(req.now) {
 		return nil, nil, invalid("end", "It has to end after it begins, and in the future")
 	}
-	flags = append(v.asFlags("name", "description"), "--start", formatISO(m.StartsAt), "--end", formatISO(m.EndsAt))
+	flags = append(req.asFlags("name", "description"), "--start", formatISO(m.StartsAt), "--end", formatISO(m.EndsAt))
 	for _, s := range offeredSystems(old) {
-		if s.Impact = v.value("system-" + url.QueryEscape(systemName(s))); s.Impact != "" {
+		if s.Impact = req.value("system-" + url.QueryEscape(systemName(s))); s.Impact != "" {
 			m.Systems, flags = append(m.Systems, s), append(flags, "--system", systemName(s)+"="+s.Impact)
 		}
 	}
-	for _, tld := range v.values("tld") {
+	for _, tld := range req.values("tld") {
 		m.TLDs = append(m.TLDs, registry.DomainName(tld))
 	}
 	if !slices.Equal(m.TLDs, old.TLDs) {
-		flags = append(flags, "--tld", strings.Join(v.values("tld"), ","))
+		flags = append(flags, "--tld", strings.Join(req.values("tld"), ","))
 	}
 	m.Descriptions = append(slices.Clone(old.Descriptions), registry.MaintenanceText{Lang: "en"})
-	m.Descriptions[0].Text = v.value("description")
+	m.Descriptions[0].Text = req.value("description")
 	m.Descriptions = slices.DeleteFunc(m.Descriptions, func(t registry.MaintenanceText) bool { return t.Text == "" })
-	if m.Emergency = slices.Contains(v.values("also"), "emergency"); m.Emergency != old.Emergency {
+	if m.Emergency = slices.Contains(req.values("also"), "emergency"); m.Emergency != old.Emergency {
 		flags = append(flags, fmt.Sprint("--emergency=", m.Emergency))
 	}
-	if was := *cmp.Or(old.Intervention, &registry.MaintenanceIntervention{}); was.Connection != slices.Contains(v.values("also"), "reconnect") {
+	if was := *cmp.Or(old.Intervention, &registry.MaintenanceIntervention{}); was.Connection != slices.Contains(req.values("also"), "reconnect") {
 		m.Intervention = &registry.MaintenanceIntervention{Connection: !was.Connection, Implementation: was.Implementation}
 		flags = append(flags, fmt.Sprint("--reconnect=", !was.Connection), fmt.Sprint("--change-programs=", was.Implementation))
 	}
 	return m, flags, nil
 }
 
-func (v *visit) planMaintenance(old *registry.Maintenance) (*plan, error) {
-	m, flags, err := v.typedMaintenance(old)
+func (req *request) planMaintenance(old *registry.Maintenance) (*plan, error) {
+	m, flags, err := req.parseMaintenance(old)
 	if err != nil {
 		return nil, err
 	}
-	p, before, item := &plan{Done: "The registrars are told."}, v.maintenanceFacts(old), fsm.MaintenanceToProto(m)
+	p, before, item := &plan{Done: "The registrars are told."}, req.maintenanceAttributes(old), fsm.MaintenanceToProto(m)
 	line, command := []string{"maintenance", "update", m.ID}, &fsmpb.Command{Body: &fsmpb.Command_MaintenanceUpdate{MaintenanceUpdate: &fsmpb.MaintenanceUpdate{Id: m.ID, Item: item, Revision: m.Revision}}}
 	if m.ID == "" {
 		clear(before)
 		p.Reason, line, command.Body = m.Name, []string{"maintenance", "create"}, &fsmpb.Command_MaintenanceCreate{MaintenanceCreate: &fsmpb.MaintenanceCreate{Roid: randomROIDPart(), Item: item}}
 	}
-	for i, fact := range v.maintenanceFacts(m) {
-		if fact[1] != before[i][1] {
-			p.Rows = append(p.Rows, difference{What: fact[0], Before: before[i][1], After: fact[1]})
+	for i, attr := range req.maintenanceAttributes(m) {
+		if attr[1] != before[i][1] {
+			p.Rows = append(p.Rows, difference{Subject: attr[0], Before: before[i][1], After: attr[1]})
 		}
 	}
 	if len(p.Rows) == 0 {
 		return &plan{Notes: []string{"This is what was announced."}}, nil
 	}
-	p.Commands, p.Lines = []*fsmpb.Command{command}, []string{v.reasoned(append(line, flags...)...)}
-	return p, v.view(func(tx *store.ReadTx) error {
-		told := toldOfMaintenance(tx.Registrars(), m)
+	p.Commands, p.Lines = []*fsmpb.Command{command}, []string{req.reasoned(append(line, flags...)...)}
+	return p, req.view(func(tx *store.ReadTx) error {
+		notified := notifiedRegistrars(tx.Registrars(), m)
 		if m.ID != "" { // also those whom it concerns no more
-			told = slices.Compact(slices.Sorted(slices.Values(append(told, toldOfMaintenance(tx.Registrars(), old)...))))
+			notified = slices.Compact(slices.Sorted(slices.Values(append(notified, notifiedRegistrars(tx.Registrars(), old)...))))
 		}
-		p.Button, p.Notes = "Tell "+counted(len(told), "registrar", "registrars"), []string{"Who is told: " + cmp.Or(strings.Join(told, ", "), "nobody") + "."}
+		p.Button, p.Notes = "Tell "+counted(len(notified), "registrar", "registrars"), []string{"Who is told: " + cmp.Or(strings.Join(notified, ", "), "nobody") + "."}
 		return nil
 	})
 }
 
-func cancelMaintenance(v *visit) (*change, error) {
-	m, told, err := v.readMaintenance()
+func cancelMaintenance(req *request) (*change, error) {
+	m, notified, err := req.readMaintenance()
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Cancel the maintenance", Crumbs: maintenanceCrumbs(), How: counted(len(told), "registrar is", "registrars are") + " told that it does not take place."}
-	return &change{Head: h, Back: "/maintenance", About: m.ROID, Plan: func() (*plan, error) {
+	h := head{Title: "Cancel the maintenance", Crumbs: maintenanceCrumbs(), Subtitle: counted(len(notified), "registrar is", "registrars are") + " told that it does not take place."}
+	return &change{Head: h, Back: "/maintenance", Subject: m.ROID, Plan: func() (*plan, error) {
 		if m.IsOver() {
 			return &plan{Notes: []string{"It is already over or cancelled."}}, nil
 		}
 		return &plan{
-			Button: "Cancel the maintenance", Done: "The maintenance is cancelled.", Lines: []string{v.reasoned("maintenance", "cancel", m.ID)},
-			Rows:     []difference{{What: cmp.Or(m.Name, "Maintenance"), Before: "From " + formatMinute(m.StartsAt), After: "Cancelled"}},
+			Button: "Cancel the maintenance", Done: "The maintenance is cancelled.", Lines: []string{req.reasoned("maintenance", "cancel", m.ID)},
+			Rows:     []difference{{Subject: cmp.Or(m.Name, "Maintenance"), Before: "From " + formatMinute(m.StartsAt), After: "Cancelled"}},
 			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_MaintenanceCancel{MaintenanceCancel: &fsmpb.MaintenanceCancel{Id: m.ID}}}},
 		}, nil
 	}}, nil

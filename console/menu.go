@@ -19,7 +19,7 @@ type menuItem struct {
 	Text, URL string
 	// count is the number of items that wait there. Every page calls it, so its work is small and
 	// bounded.
-	count     func(*visit, *store.ReadTx) int
+	count     func(*request, *store.ReadTx) int
 	Waiting   int
 	IsCurrent bool
 }
@@ -86,42 +86,42 @@ func registrarMenu(home string) []menuGroup {
 }
 
 // menu returns what the viewer may open, with the item marked that is nearest to the page.
-func (v *visit) menu(tx *store.ReadTx) (shown []menuGroup) {
+func (req *request) menu(tx *store.ReadTx) (visible []menuGroup) {
 	groups := staffMenu()
-	if !v.isStaff() {
-		groups = registrarMenu(pathTo("registrars", string(v.Registrar)))
+	if !req.isStaff() {
+		groups = registrarMenu(pathTo("registrars", string(req.Registrar)))
 	}
 	current := &menuItem{}
 	for _, group := range groups {
 		items := make([]menuItem, 0, len(group.Items))
 		for _, item := range group.Items {
-			if !v.may(item.URL) {
+			if !req.may(item.URL) {
 				continue
 			}
 			if item.count != nil {
-				item.Waiting = item.count(v, tx)
+				item.Waiting = item.count(req, tx)
 			}
 			items = append(items, item)
-			if strings.HasPrefix(v.r.URL.EscapedPath()+"/", item.URL+"/") && len(item.URL) > len(current.URL) {
+			if strings.HasPrefix(req.r.URL.EscapedPath()+"/", item.URL+"/") && len(item.URL) > len(current.URL) {
 				current = &items[len(items)-1]
 			}
 		}
 		if len(items) > 0 {
-			shown = append(shown, menuGroup{group.Heading, items})
+			visible = append(visible, menuGroup{group.Heading, items})
 		}
 	}
 	current.IsCurrent = true
-	return shown
+	return visible
 }
 
 // firstPage leads to the first item of the viewer's menu, and those who only read to the audit log.
-func firstPage(v *visit) error {
-	if slices.Equal(v.Roles, []registry.PersonRole{registry.ViewerRole}) && v.may("/audit") {
-		return v.redirect("/audit")
+func firstPage(req *request) error {
+	if slices.Equal(req.Roles, []registry.PersonRole{registry.ViewerRole}) && req.may("/audit") {
+		return req.redirect("/audit")
 	}
 	address := "/me"
-	err := v.view(func(tx *store.ReadTx) error {
-		if groups := v.menu(tx); len(groups) > 0 {
+	err := req.view(func(tx *store.ReadTx) error {
+		if groups := req.menu(tx); len(groups) > 0 {
 			address = groups[0].Items[0].URL
 		}
 		return nil
@@ -129,5 +129,5 @@ func firstPage(v *visit) error {
 	if err != nil {
 		return err
 	}
-	return v.redirect(address)
+	return req.redirect(address)
 }

@@ -25,7 +25,7 @@ import (
 func TestTasksOfTheOperatorOnDuty(t *testing.T) {
 	long(t)
 	s := newSite(t, 3)
-	s.takeOnDuties(t)
+	s.takeOnJobs(t)
 	c, b := s.as(t, "operator"), s.browser(t, "keeper")
 	awaitCluster(t, c, "can lose one voter", "read back and whole", "delivered", "All is well")
 	b.task("is all well", 0, func() { b.has("The registry works and can lose one voter", "All is well") })
@@ -99,8 +99,8 @@ func awaitCluster(t *testing.T, c *client, texts ...string) {
 	})
 }
 
-// takeOnDuties has n3 save backups and send deposits to a directory.
-func (s *site) takeOnDuties(t *testing.T) {
+// takeOnJobs has n3 save backups and send deposits to a directory.
+func (s *site) takeOnJobs(t *testing.T) {
 	key, err := openpgp.NewEntity("agent", "", "agent@mail.invalid", &packet.Config{Algorithm: packet.PubKeyAlgoEdDSA})
 	must(t, err)
 	var private, public bytes.Buffer

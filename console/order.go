@@ -23,7 +23,7 @@ const maxOrderNames = 1000
 type order struct {
 	kind registry.ObjectKind
 	// verb ends the address. deed and done stand before the name, or the number of names.
-	verb, title, how, deed, done string
+	verb, title, subtitle, action, done string
 	// line is the start of the equivalent command line, after "cadastre epp".
 	line string
 	// fee is the command whose price is shown and agreed to, "" for one that costs nothing.
@@ -42,7 +42,7 @@ type order struct {
 
 // ordering is an order that somebody is filling in.
 type ordering struct {
-	*visit
+	*request
 	*order
 	registrar *registry.Registrar
 	// own are the fields beside the names.
@@ -88,7 +88,7 @@ const stateRow = "State"
 
 func (i *orderItem) shows(what, before, after string) {
 	if before != after {
-		i.changes = append(i.changes, difference{What: what, Before: before, After: after})
+		i.changes = append(i.changes, difference{Subject: what, Before: before, After: after})
 	}
 }
 
@@ -96,7 +96,7 @@ func (i *orderItem) shows(what, before, after string) {
 func (i *orderItem) unless(statuses ...registry.Status) {
 	for _, status := range statuses {
 		if i.statuses.Has(status) {
-			i.problem = statusInWords(string(status)) + ": the status " + string(status) + " forbids it"
+			i.problem = statusText(string(status)) + ": the status " + string(status) + " forbids it"
 		}
 	}
 }
@@ -108,25 +108,25 @@ func allOrders() []order {
 func (o *order) address() string { return pathTo("do", o.kind.String(), o.verb) }
 
 func orderRoutes() []route {
-	all := []route{{Path: "/do", Who: forTechnicians(0), Page: orderIndex}, {Path: "/do/domain/unlock", Who: forTechnicians(0), Change: orderUnlock}}
+	all := []route{{Path: "/do", Access: forTechnicians(0), Page: orderIndex}, {Path: "/do/domain/unlock", Access: forTechnicians(0), Change: orderUnlock}}
 	for _, o := range allOrders() {
-		all = append(all, route{Path: o.address(), Who: forTechnicians(0), Change: ofRegistrar(func(v *visit, r *registry.Registrar) (*change, error) {
-			return (&ordering{visit: v, order: &o, registrar: r}).describe()
+		all = append(all, route{Path: o.address(), Access: forTechnicians(0), Change: ofRegistrar(func(req *request, r *registry.Registrar) (*change, error) {
+			return (&ordering{request: req, order: &o, registrar: r}).describe()
 		})})
 	}
 	return all
 }
 
-func orderIndex(v *visit) error {
+func orderIndex(req *request) error {
 	byKind := map[string][]link{}
 	for _, o := range allOrders() {
 		byKind[o.kind.String()] = append(byKind[o.kind.String()], link{Text: o.title, URL: o.address()})
 	}
-	return v.render("order_index.html", head{Title: "Orders", How: "Register and look after your names by hand. You see what changes, and what it costs, before anything is done."}, byKind)
+	return req.render("order_index.html", head{Title: "Orders", Subtitle: "Register and look after your names by hand. You see what changes, and what it costs, before anything is done."}, byKind)
 }
 
-func orderHead(title, how string) head {
-	return head{Title: title, How: how, Crumbs: []link{{Text: "Orders", URL: "/do"}}}
+func orderHead(title, subtitle string) head {
+	return head{Title: title, Subtitle: subtitle, Crumbs: []link{{Text: "Orders", URL: "/do"}}}
 }
 
 func (o *ordering) within(fn func() error) error {
@@ -151,7 +151,7 @@ func (o *ordering) describe() (*change, error) {
 	names := slices.Concat(o.values("name"), o.values("key")) // lists send what was ticked
 	o.r.PostForm.Del("name")
 	o.r.Form.Set("name", strings.Join(names, "\n"))
-	c := &change{Head: orderHead(o.title, o.how), Fields: o.nameFields(), Back: pathTo(o.kind.String() + "s"), Plan: o.plan}
+	c := &change{Head: orderHead(o.title, o.subtitle), Fields: o.nameFields(), Back: pathTo(o.kind.String() + "s"), Plan: o.plan}
 	switch {
 	case o.isEdit && o.value("name") == "":
 		return nil, o.render("order_which.html", c.Head, field{Name: "name", Label: "Which " + o.kind.String() + "?", Mono: true})
@@ -167,7 +167,7 @@ func (o *ordering) describe() (*change, error) {
 			if one.roid == "" {
 				return notFound("You have no such " + o.kind.String())
 			}
-			c.About, c.Head.Crumbs = one.roid, append(c.Head.Crumbs, link{Text: one.name, URL: c.Back})
+			c.Subject, c.Head.Crumbs = one.roid, append(c.Head.Crumbs, link{Text: one.name, URL: c.Back})
 		} else {
 			one = &orderItem{}
 		}
@@ -225,19 +225,19 @@ func (o *ordering) load(i *orderItem) {
 	}
 }
 
-func (o *ordering) typedNames() ([]listing.NamedDomain, error) {
-	typed, file := o.value("name"), o.file("file")
-	in, from := io.Reader(strings.NewReader(typed)), "The list"
+func (o *ordering) parseNames() ([]listing.NamedDomain, error) {
+	input, file := o.value("name"), o.file("file")
+	in, from := io.Reader(strings.NewReader(input)), "The list"
 	switch {
 	case o.find != nil:
 		return o.find(o)
 	case !o.takesMany():
-		return []listing.NamedDomain{{Name: registry.DomainName(typed)}}, nil
-	case typed == "" && len(file) == 0:
+		return []listing.NamedDomain{{Name: registry.DomainName(input)}}, nil
+	case input == "" && len(file) == 0:
 		return nil, invalid("name", "Type names, or choose a file that is not empty")
-	case typed != "" && len(file) > 0:
+	case input != "" && len(file) > 0:
 		return nil, invalid("name", "Give either names or a file")
-	case typed == "":
+	case input == "":
 		in, from = textfile.Reader(bytes.NewReader(file)), "The file"
 	}
 	read := listing.ReadNames

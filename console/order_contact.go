@@ -16,17 +16,17 @@ const minContactIDChars, maxContactIDChars = 3, 16
 func contactOrders() []order {
 	const kind = registry.KindContact
 	return []order{{
-		kind: kind, verb: "create", title: "Create a contact", how: "You choose its id, of 3 to 16 characters, by which names refer to it.",
-		deed: "Create", done: "Created", line: "create", isForeign: true, compose: composeNewContact,
+		kind: kind, verb: "create", title: "Create a contact", subtitle: "You choose its id, of 3 to 16 characters, by which names refer to it.",
+		action: "Create", done: "Created", line: "create", isForeign: true, compose: composeNewContact,
 		fields: func(*ordering, *orderItem) []field { return contactFormFields(blankContact()) },
 	}, {
-		kind: kind, verb: "update", title: "Change a contact", how: "It changes for every name that uses it.",
-		deed: "Change", done: "Changed", line: "update", isEdit: true, compose: composeContactUpdate,
+		kind: kind, verb: "update", title: "Change a contact", subtitle: "It changes for every name that uses it.",
+		action: "Change", done: "Changed", line: "update", isEdit: true, compose: composeContactUpdate,
 		fields: func(_ *ordering, i *orderItem) []field {
 			return append(contactFormFields(i.contact), clientStatusField(kind, i.statuses))
 		},
 	}, {
-		kind: kind, verb: "delete", title: "Delete a contact", how: "It can be deleted only when no name uses it.", deed: "Delete", done: "Deleted", line: "delete",
+		kind: kind, verb: "delete", title: "Delete a contact", subtitle: "It can be deleted only when no name uses it.", action: "Delete", done: "Deleted", line: "delete",
 		compose: func(o *ordering, i *orderItem) error {
 			o.composeRemoval(i, &eppxml.ContactDelete{ID: i.name}, o.tx.ContactUsers(i.contact.ID, 1))
 			return nil
@@ -61,16 +61,16 @@ func contactFormFields(c *registry.Contact) (fields []field) {
 		field{Name: "voice", Label: "Phone", Hint: "With the country first, such as +49 30 1234567.", Value: c.Voice.Number})
 }
 
-func (o *ordering) typedPostal(form string) eppxml.PostalInfo {
+func (o *ordering) parsePostal(form string) eppxml.PostalInfo {
 	return eppxml.PostalInfo{Type: form, Name: o.value(form + "person"), Org: o.value(form + "org"), Addr: eppxml.PostalAddr{
-		Street: typedLines(o.value(form + "street")), City: o.value(form + "city"), SP: o.value(form + "sp"), PC: o.value(form + "pc"),
+		Street: splitLines(o.value(form + "street")), City: o.value(form + "city"), SP: o.value(form + "sp"), PC: o.value(form + "pc"),
 		CC: strings.ToUpper(o.value(form + "cc")),
 	}}
 }
 
-// typedPhone writes a number as EPP has it (RFC 5733 section 2.5). It guesses neither where the
+// parsePhone writes a number as EPP has it (RFC 5733 section 2.5). It guesses neither where the
 // country's code ends nor what "(0)" means.
-func typedPhone(text string) (string, error) {
+func parsePhone(text string) (string, error) {
 	if text == "" {
 		return "", nil
 	}
@@ -83,17 +83,17 @@ func typedPhone(text string) (string, error) {
 
 // contactEntry returns what a field is to become. What is left as it was is not judged.
 func (o *ordering) contactEntry(f *field) (string, error) {
-	switch typed := o.value(f.Name); {
-	case typed == f.Value:
-		return typed, nil
+	switch input := o.value(f.Name); {
+	case input == f.Value:
+		return input, nil
 	case f.Name == "voice":
-		return typedPhone(typed)
+		return parsePhone(input)
 	case !strings.HasSuffix(f.Name, "cc"):
-		return typed, nil
-	case len(typed) != 2:
+		return input, nil
+	case len(input) != 2:
 		return "", invalid(f.Name, "Write the country as two letters, such as DE for Germany")
 	default:
-		return strings.ToUpper(typed), nil
+		return strings.ToUpper(input), nil
 	}
 }
 
@@ -101,22 +101,22 @@ func composeNewContact(o *ordering, i *orderItem) error {
 	if chars := utf8.RuneCountInString(i.name); chars < minContactIDChars || chars > maxContactIDChars {
 		return invalid("name", "A contact's id has 3 to 16 characters")
 	}
-	postal := o.typedPostal("")
+	postal := o.parsePostal("")
 	if postal.Type = eppxml.PostalInt; strings.ContainsFunc(fmt.Sprint(postal), func(r rune) bool { return r > '~' }) {
 		postal.Type = eppxml.PostalLoc
 	}
 	create := &eppxml.ContactCreate{ID: i.name, PostalInfos: []eppxml.PostalInfo{postal}, Email: o.value("email"), AuthInfo: &eppxml.AuthInfo{}}
 	i.body, i.flags = create, []string{"--type", postal.Type}
 	for _, f := range contactFormFields(blankContact()) {
-		typed, err := o.contactEntry(&f)
+		input, err := o.contactEntry(&f)
 		if err != nil {
 			return err
 		}
-		if f.Name == "voice" && typed != "" {
-			create.Voice = &eppxml.Phone{Number: typed}
+		if f.Name == "voice" && input != "" {
+			create.Voice = &eppxml.Phone{Number: input}
 		}
-		i.shows(f.Label, "", typed)
-		i.flags = append(i.flags, flagEach("--"+strings.Replace(f.Name, "person", "name", 1), typedLines(typed))...)
+		i.shows(f.Label, "", input)
+		i.flags = append(i.flags, flagEach("--"+strings.Replace(f.Name, "person", "name", 1), splitLines(input))...)
 	}
 	return nil
 }
@@ -124,23 +124,23 @@ func composeNewContact(o *ordering, i *orderItem) error {
 func composeContactUpdate(o *ordering, i *orderItem) error {
 	update, chg := &eppxml.ContactUpdate{ID: i.name}, &eppxml.ContactChg{}
 	for _, f := range contactFormFields(i.contact) {
-		typed, err := o.contactEntry(&f)
+		input, err := o.contactEntry(&f)
 		if err != nil {
 			return err
 		}
-		if typed == f.Value {
+		if input == f.Value {
 			continue
 		}
-		i.shows(f.Label, f.Value, typed)
+		i.shows(f.Label, f.Value, input)
 		switch update.Chg = chg; f.Name {
 		case "email":
-			chg.Email, i.flags = typed, append(i.flags, "--email", typed)
+			chg.Email, i.flags = input, append(i.flags, "--email", input)
 		case "voice":
-			chg.Voice, i.flags = &eppxml.Phone{Number: typed}, append(i.flags, "--voice", typed)
+			chg.Voice, i.flags = &eppxml.Phone{Number: input}, append(i.flags, "--voice", input)
 		default:
 			chg.PostalInfos, i.hasNoLine = nil, true
 			for _, form := range i.contact.Postal {
-				p := o.typedPostal(form.Type)
+				p := o.parsePostal(form.Type)
 				chg.PostalInfos = append(chg.PostalInfos, eppxml.PostalInfoChg{Type: p.Type, Name: p.Name, Org: &p.Org, Addr: &p.Addr})
 			}
 		}

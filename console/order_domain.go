@@ -27,21 +27,21 @@ const (
 func domainOrders() []order {
 	const kind = registry.KindDomain
 	return []order{{
-		kind: kind, verb: "create", title: "Check and register names", how: "You see whether each is available, and its price, before you register it.",
-		deed: "Register", done: "Registered", line: "create", fee: eppxml.FeeCreate, isForeign: true, fields: registrationFields, compose: composeRegistration,
+		kind: kind, verb: "create", title: "Check and register names", subtitle: "You see whether each is available, and its price, before you register it.",
+		action: "Register", done: "Registered", line: "create", fee: eppxml.FeeCreate, isForeign: true, fields: registrationFields, compose: composeRegistration,
 	}, {
-		kind: kind, verb: "renew", title: "Renew names", how: "You see the new date and the price first. A list exported from Domains renews each name only once, even if you send it twice.",
-		deed: "Renew", done: "Renewed", line: "renew", fee: eppxml.FeeRenew, compose: composeRenewal,
+		kind: kind, verb: "renew", title: "Renew names", subtitle: "You see the new date and the price first. A list exported from Domains renews each name only once, even if you send it twice.",
+		action: "Renew", done: "Renewed", line: "renew", fee: eppxml.FeeRenew, compose: composeRenewal,
 		fields: func(*ordering, *orderItem) []field { return []field{yearsField()} },
 	}, {
-		kind: kind, verb: "delete", title: "Delete names", how: "A deleted name leaves the DNS at once.",
-		deed: "Delete", done: "Deleted", line: "delete", isDangerous: true, compose: composeDeletion,
+		kind: kind, verb: "delete", title: "Delete names", subtitle: "A deleted name leaves the DNS at once.",
+		action: "Delete", done: "Deleted", line: "delete", isDangerous: true, compose: composeDeletion,
 	}, {
-		kind: kind, verb: "restore", title: "Restore deleted names", how: "A restored name is back in the DNS at once, and stays if you then say why, in a short report.",
-		deed: "Restore", done: "One step is left: send the report below. For now, restored", line: "restore request", fee: eppxml.FeeRestore, compose: composeRestore,
+		kind: kind, verb: "restore", title: "Restore deleted names", subtitle: "A restored name is back in the DNS at once, and stays if you then say why, in a short report.",
+		action: "Restore", done: "One step is left: send the report below. For now, restored", line: "restore request", fee: eppxml.FeeRestore, compose: composeRestore,
 	}, {
-		kind: kind, verb: "report", title: "Report on restored names", how: "Without a report a restored name is deleted again.",
-		deed: "Send the report on", done: "Reported on", line: "restore report", compose: composeRestoreReport,
+		kind: kind, verb: "report", title: "Report on restored names", subtitle: "Without a report a restored name is deleted again.",
+		action: "Send the report on", done: "Reported on", line: "restore report", compose: composeRestoreReport,
 		fields: func(*ordering, *orderItem) []field {
 			return []field{{Name: "cause", Label: "Why was it restored?", Hint: "Such as: deleted by mistake.", Required: true}}
 		},
@@ -104,7 +104,7 @@ func (o *ordering) paidUntil(i *orderItem, from time.Time) string {
 
 // composeRegistration sets no transfer code: one is made when it is needed (RFC 9154 section 5.1).
 func composeRegistration(o *ordering, i *orderItem) error {
-	parts, err := o.typedParts("", i.tld)
+	parts, err := o.parseParts("", i.tld)
 	if err != nil {
 		return err
 	}
@@ -202,7 +202,7 @@ func composeRestoreReport(o *ordering, i *orderItem) error {
 }
 
 // orderUnlock is the one order that EPP does not have.
-func orderUnlock(v *visit) (*change, error) {
+func orderUnlock(req *request) (*change, error) {
 	spans := []option{{"1", "An hour"}, {"24", "A day"}, {"168", "A week"}}
 	return &change{
 		Head: orderHead("Lift a registry lock", "Two of your people must ask within 24 hours and choose the same period. When it ends, the lock comes back automatically."),
@@ -211,19 +211,19 @@ func orderUnlock(v *visit) (*change, error) {
 		},
 		Back: "/do",
 		Plan: func() (*plan, error) {
-			name, wrongName := listing.TypedName(v.value("name"))
-			hours, wrongHours := strconv.ParseUint(v.value("hours"), 10, 16)
-			if wrongName != nil || wrongHours != nil {
+			name, errName := listing.TypedName(req.value("name"))
+			hours, errHours := strconv.ParseUint(req.value("hours"), 10, 16)
+			if errName != nil || errHours != nil {
 				return nil, invalid("name", "Give the name of a domain and a number of hours")
 			}
 			return &plan{
 				Button: "Ask to lift the lock", Dangerous: true, Lines: []string{commandLine("domain", "unlock", string(name), "--for", fmt.Sprint(hours, "h"))},
-				Rows: []difference{{What: string(name), Before: "Under registry lock", After: "Open for " + counted(hours, "hour", "hours")}},
+				Rows: []difference{{Subject: string(name), Before: "Under registry lock", After: "Open for " + counted(hours, "hour", "hours")}},
 				Do: func() (*outcome, error) {
-					result, err := v.execute(&fsmpb.Command{Body: &fsmpb.Command_DomainUnlock{DomainUnlock: &fsmpb.DomainUnlock{Name: string(name), Seconds: uint32(hours) * 3600}}})
-					done := &outcome{Sentence: "The lock is lifted.", Next: pathTo("domains", string(name))}
+					result, err := req.execute(&fsmpb.Command{Body: &fsmpb.Command_DomainUnlock{DomainUnlock: &fsmpb.DomainUnlock{Name: string(name), Seconds: uint32(hours) * 3600}}})
+					done := &outcome{Message: "The lock is lifted.", Next: pathTo("domains", string(name))}
 					if registry.Code(result.GetCode()) == registry.CodeOKPending {
-						done.Sentence = "Not lifted yet: a colleague has to ask for the same."
+						done.Message = "Not lifted yet: a colleague has to ask for the same."
 					}
 					return done, err
 				},

@@ -27,25 +27,25 @@ type domainParts [partCount][]string
 func domainUpdateOrders() []order {
 	const kind = registry.KindDomain
 	return []order{{
-		kind: kind, verb: "update", title: "Change a name", how: "Edit what is to be different.", deed: "Change", done: "Changed", line: "update", isEdit: true,
+		kind: kind, verb: "update", title: "Change a name", subtitle: "Edit what is to be different.", action: "Change", done: "Changed", line: "update", isEdit: true,
 		fields: func(_ *ordering, i *orderItem) []field {
 			return append([]field{{Name: "registrant", Label: "Registrant", Hint: "The id of a contact.", Value: string(i.domain.Registrant)}}, domainPartFields("", i.domain)...)
 		},
 		compose: func(o *ordering, i *orderItem) error {
-			want, err := o.typedParts("", i.tld)
+			want, err := o.parseParts("", i.tld)
 			o.composeUpdate(i, want, o.value("registrant"))
 			return err
 		},
 	}, {
-		kind: kind, verb: "change", title: "Change many names", how: "What you leave empty stays as it is.", deed: "Change", done: "Changed", line: "update",
+		kind: kind, verb: "change", title: "Change many names", subtitle: "What you leave empty stays as it is.", action: "Change", done: "Changed", line: "update",
 		fields: func(*ordering, *orderItem) []field {
 			holder := field{Name: "registrant", Label: "New registrant", Hint: "The id of a contact."}
 			return slices.Concat([]field{holder}, domainPartFields("add", &registry.Domain{}), domainPartFields("remove", &registry.Domain{}))
 		},
 		compose: composeChangeOfMany,
 	}, {
-		kind: kind, verb: "replace-ns", title: "Replace a name server", how: "On all your names that use it. You can untick some.",
-		deed: "Change", done: "Changed", line: "update", find: findUsersOfServer, compose: composeReplacement,
+		kind: kind, verb: "replace-ns", title: "Replace a name server", subtitle: "On all your names that use it. You can untick some.",
+		action: "Change", done: "Changed", line: "update", find: findUsersOfServer, compose: composeReplacement,
 		fields: func(*ordering, *orderItem) []field {
 			return []field{{Name: "old", Label: "Old name server", Required: true, Mono: true}, {Name: "new", Label: "New name server", Required: true, Mono: true}}
 		},
@@ -103,9 +103,9 @@ func partsOfDomain(d *registry.Domain) (p domainParts) {
 	return p
 }
 
-// typedServers reads names, each with its addresses behind it where name servers are attributes.
-func (o *ordering) typedServers(fieldName string, tld *registry.TLD) (servers []string, err error) {
-	for _, word := range typedWords(o.value(fieldName)) {
+// parseServers reads names, each with its addresses behind it where name servers are attributes.
+func (o *ordering) parseServers(fieldName string, tld *registry.TLD) (servers []string, err error) {
+	for _, word := range splitWords(o.value(fieldName)) {
 		if addr, err := netip.ParseAddr(word); err == nil {
 			if len(servers) == 0 || !tld.Policy.HostAttributes {
 				return nil, invalid(fieldName, "Name a host here, and give "+word+" to that host")
@@ -122,14 +122,14 @@ func (o *ordering) typedServers(fieldName string, tld *registry.TLD) (servers []
 	return servers, nil
 }
 
-func (o *ordering) typedParts(how string, tld *registry.TLD) (p domainParts, err error) {
-	p[partContacts], p[partStatuses] = typedWords(o.value(how+"contact")), o.values(how+"status")
+func (o *ordering) parseParts(how string, tld *registry.TLD) (p domainParts, err error) {
+	p[partContacts], p[partStatuses] = splitWords(o.value(how+"contact")), o.values(how+"status")
 	for _, text := range p[partContacts] {
 		if role, id, _ := strings.Cut(text, ":"); id == "" || !slices.Contains([]string{"admin", "tech", "billing"}, role) {
 			return p, invalid(how+"contact", "A contact is written as admin:ID, tech:ID or billing:ID")
 		}
 	}
-	for _, line := range typedLines(o.value(how + "ds")) {
+	for _, line := range splitLines(o.value(how + "ds")) {
 		if key, ok := eppxml.ParseKey(line); ok && tld.Policy.KeyDataInterface {
 			p[partSigners] = append(p[partSigners], eppxml.FormatKey(&key))
 		} else if ds, ok := eppxml.ParseDS(line); ok && !tld.Policy.KeyDataInterface {
@@ -138,7 +138,7 @@ func (o *ordering) typedParts(how string, tld *registry.TLD) (p domainParts, err
 			return p, invalid(how+"ds", "A record has three numbers and then its digest or key, unlike “"+line+"”")
 		}
 	}
-	p[partServers], err = o.typedServers(how+"ns", tld)
+	p[partServers], err = o.parseServers(how+"ns", tld)
 	return p, err
 }
 
@@ -188,7 +188,7 @@ func (o *ordering) serverElement(i *orderItem, servers []string) (ns *eppxml.Nam
 
 // showsList returns what is to be added and removed; the order means nothing.
 func (i *orderItem) showsList(what string, have, want []string) (added, removed []string) {
-	if added, removed = lacking(have, want), lacking(want, have); len(added)+len(removed) > 0 {
+	if added, removed = missingItems(have, want), missingItems(want, have); len(added)+len(removed) > 0 {
 		i.shows(what, strings.Join(have, ", "), strings.Join(want, ", "))
 	}
 	return added, removed
@@ -221,12 +221,12 @@ func (o *ordering) composeUpdate(i *orderItem, want domainParts, holder string) 
 		o.foretell(i, want[partServers], holder)
 	}
 	update, security := &eppxml.DomainUpdate{Name: i.name}, &eppxml.SecDNSUpdate{}
-	var gone *eppxml.SecDNS
+	var toRemove *eppxml.SecDNS
 	update.Add, security.Add = o.partElements(i, added, "--add-")
-	if update.Rem, gone = o.partElements(i, removed, "--rem-"); gone != nil {
-		security.Rem = &eppxml.SecDNSRem{DS: gone.DS, Keys: gone.Keys}
+	if update.Rem, toRemove = o.partElements(i, removed, "--rem-"); toRemove != nil {
+		security.Rem = &eppxml.SecDNSRem{DS: toRemove.DS, Keys: toRemove.Keys}
 	}
-	if security.Add != nil || gone != nil {
+	if security.Add != nil || toRemove != nil {
 		i.extensions = append(i.extensions, eppxml.AppendSecDNSUpdate(nil, security))
 	}
 	if before := string(i.domain.Registrant); holder != before {
@@ -237,10 +237,10 @@ func (o *ordering) composeUpdate(i *orderItem, want domainParts, holder string) 
 }
 
 // withoutItems takes items out of a list. A name server goes by its name, with whatever addresses.
-func withoutItems(have, gone []string) []string {
+func withoutItems(have, removed []string) []string {
 	return slices.DeleteFunc(have, func(item string) bool {
 		first, _, _ := strings.Cut(item, " ")
-		return slices.Contains(gone, item) || slices.Contains(gone, first)
+		return slices.Contains(removed, item) || slices.Contains(removed, first)
 	})
 }
 
@@ -248,23 +248,23 @@ func (o *ordering) composeDifference(i *orderItem, add, remove domainParts) {
 	want := partsOfDomain(i.domain)
 	for part := range want {
 		want[part] = withoutItems(want[part], remove[part])
-		want[part] = append(want[part], lacking(want[part], add[part])...)
+		want[part] = append(want[part], missingItems(want[part], add[part])...)
 	}
 	o.composeUpdate(i, want, cmp.Or(o.entry("registrant"), string(i.domain.Registrant)))
 }
 
 func composeChangeOfMany(o *ordering, i *orderItem) error {
-	add, wrongAdd := o.typedParts("add", i.tld)
-	remove, wrongRemove := o.typedParts("remove", i.tld)
+	add, errAdd := o.parseParts("add", i.tld)
+	remove, errRemove := o.parseParts("remove", i.tld)
 	o.composeDifference(i, add, remove)
-	return cmp.Or(wrongAdd, wrongRemove)
+	return cmp.Or(errAdd, errRemove)
 }
 
 func composeReplacement(o *ordering, i *orderItem) error {
-	old, wrongOld := o.typedServers("old", i.tld)
-	next, wrongNew := o.typedServers("new", i.tld)
+	old, errOld := o.parseServers("old", i.tld)
+	next, errNew := o.parseServers("new", i.tld)
 	o.composeDifference(i, domainParts{partServers: next}, domainParts{partServers: old})
-	return cmp.Or(wrongOld, wrongNew)
+	return cmp.Or(errOld, errNew)
 }
 
 func findUsersOfServer(o *ordering) (names []listing.NamedDomain, err error) {

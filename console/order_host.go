@@ -14,19 +14,19 @@ func hostOrders() []order {
 	const kind = registry.KindHost
 	addresses := field{Name: "addresses", Label: "IP addresses", Hint: "Only if its name ends in one of your domains here. With spaces between them.", Mono: true}
 	return []order{{
-		kind: kind, verb: "create", title: "Create a host", how: "A name server that names can use.",
-		deed: "Create", done: "Created", line: "create", isForeign: true, compose: composeNewHost,
+		kind: kind, verb: "create", title: "Create a host", subtitle: "A name server that names can use.",
+		action: "Create", done: "Created", line: "create", isForeign: true, compose: composeNewHost,
 		fields: func(*ordering, *orderItem) []field { return []field{addresses} },
 	}, {
-		kind: kind, verb: "update", title: "Change a host", how: "It changes for every name that uses it.",
-		deed: "Change", done: "Changed", line: "update", isEdit: true, compose: composeHostUpdate,
+		kind: kind, verb: "update", title: "Change a host", subtitle: "It changes for every name that uses it.",
+		action: "Change", done: "Changed", line: "update", isEdit: true, compose: composeHostUpdate,
 		fields: func(_ *ordering, i *orderItem) []field {
 			have := addresses
 			have.Value = strings.Join(asTexts(i.host.Addresses), " ")
 			return []field{{Name: "new", Label: "Host name", Value: i.name, Required: true, Mono: true}, have, clientStatusField(kind, i.statuses)}
 		},
 	}, {
-		kind: kind, verb: "delete", title: "Delete a host", how: "It can be deleted only when no name uses it.", deed: "Delete", done: "Deleted", line: "delete",
+		kind: kind, verb: "delete", title: "Delete a host", subtitle: "It can be deleted only when no name uses it.", action: "Delete", done: "Deleted", line: "delete",
 		compose: func(o *ordering, i *orderItem) error {
 			o.composeRemoval(i, &eppxml.HostDelete{Name: i.name}, o.tx.HostUsers(i.host.Name, 1))
 			return nil
@@ -43,8 +43,8 @@ func (o *ordering) composeRemoval(i *orderItem, body eppxml.Body, users []regist
 	}
 }
 
-func (o *ordering) typedAddresses() ([]string, error) {
-	words := typedWords(o.value("addresses"))
+func (o *ordering) parseAddresses() ([]string, error) {
+	words := splitWords(o.value("addresses"))
 	for i, word := range words {
 		addr, err := netip.ParseAddr(word)
 		if err != nil {
@@ -63,7 +63,7 @@ func addressElements(checked []string) (elements []eppxml.HostAddr) {
 }
 
 func composeNewHost(o *ordering, i *orderItem) error {
-	addresses, err := o.typedAddresses()
+	addresses, err := o.parseAddresses()
 	if i.tld == nil && len(addresses) > 0 {
 		return invalid("addresses", "Leave the addresses empty: "+i.name+" is outside this registry, so the DNS finds them elsewhere")
 	}
@@ -88,7 +88,7 @@ func composeHostUpdate(o *ordering, i *orderItem) error {
 	if err != nil {
 		return invalid("new", err.Error())
 	}
-	want, err := o.typedAddresses()
+	want, err := o.parseAddresses()
 	added, removed := i.showsList("Addresses", asTexts(i.host.Addresses), want)
 	update := &eppxml.HostUpdate{Name: i.name, Add: &eppxml.HostAddRem{Addrs: addressElements(added)}, Rem: &eppxml.HostAddRem{Addrs: addressElements(removed)}}
 	i.body, i.flags = update, append(flagEach("--add-addr", added), flagEach("--rem-addr", removed)...)

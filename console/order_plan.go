@@ -16,16 +16,16 @@ import (
 const (
 	// namesPerCheck is the most that the EPP server takes.
 	namesPerCheck = 100
-	// maxOrderWords and maxOrderOctets bound a field that is read again for each name; eight long
+	// maxOrderWords and maxOrderBytes bound a field that is read again for each name; eight long
 	// keys fit.
-	maxOrderWords, maxOrderOctets = 200, 8 << 10
+	maxOrderWords, maxOrderBytes = 200, 8 << 10
 	// Result codes of RFC 5730 section 3. From eppClosing on, the next command would fare no
 	// better.
 	eppPending, eppNoSuchObject, eppClosing = 1001, 2303, 2500
 )
 
 // exchange sends an EPP command in the viewer's name. A refusal is an error beside its answer.
-func (v *visit) exchange(request *fsmpb.RequestID, body eppxml.Body, extensions ...[]byte) (*eppxml.ParsedResponse, error) {
+func (req *request) exchange(in *fsmpb.RequestID, body eppxml.Body, extensions ...[]byte) (*eppxml.ParsedResponse, error) {
 	command := &eppxml.Command{Body: body, ClTRID: "console"}
 	for _, xml := range extensions {
 		element, err := eppxml.ParseElement(xml)
@@ -34,8 +34,8 @@ func (v *visit) exchange(request *fsmpb.RequestID, body eppxml.Body, extensions 
 		}
 		command.Extensions = append(command.Extensions, element)
 	}
-	from := &DeskSender{Registrar: v.Registrar, Name: v.Name, Reason: v.reason(), Request: request, Seen: v.seen}
-	answer, err := eppxml.ParseResponse(v.server.cfg.Desk.Exchange(v.ctx, from, eppxml.AppendCommand(nil, command)))
+	from := &EPPSender{Registrar: req.Registrar, Name: req.Name, Reason: req.reason(), Request: in, Seen: req.seen}
+	answer, err := eppxml.ParseResponse(req.server.cfg.EPPService.Exchange(req.ctx, from, eppxml.AppendCommand(nil, command)))
 	if err != nil || answer.OK() {
 		return answer, err
 	}
@@ -59,7 +59,7 @@ func (o *ordering) period() eppxml.Period {
 
 func (o *ordering) plan() (*plan, error) {
 	for _, f := range o.own {
-		if text := strings.Join(o.values(f.Name), " "); len(text) > maxOrderOctets || len(typedWords(text)) > maxOrderWords {
+		if text := strings.Join(o.values(f.Name), " "); len(text) > maxOrderBytes || len(splitWords(text)) > maxOrderWords {
 			return nil, invalid(f.Name, "“"+f.Label+"” is too long")
 		}
 	}
@@ -71,7 +71,7 @@ func (o *ordering) plan() (*plan, error) {
 	var items []*orderItem
 	var balanceMinor int64
 	err = o.within(func() error {
-		names, err := o.typedNames()
+		names, err := o.parseNames()
 		for _, listed := range names {
 			items = append(items, &orderItem{name: string(listed.Name), listed: listed})
 			if err := o.prepare(items[len(items)-1]); err != nil {
@@ -191,26 +191,26 @@ func (o *ordering) agree(i *orderItem, fees *eppxml.Element) error {
 // many.
 func (i *orderItem) rows(isAlone bool) []difference {
 	if i.problem != "" {
-		return []difference{{What: shownOrderName(i.name), Problem: i.problem}}
+		return []difference{{Subject: displayOrderName(i.name), Problem: i.problem}}
 	}
-	if isAlone && len(i.changes) == 1 && i.changes[0].What == stateRow {
-		return []difference{{What: shownOrderName(i.name), Before: i.changes[0].Before, After: i.changes[0].After}}
+	if isAlone && len(i.changes) == 1 && i.changes[0].Subject == stateRow {
+		return []difference{{Subject: displayOrderName(i.name), Before: i.changes[0].Before, After: i.changes[0].After}}
 	}
 	if isAlone {
 		return i.changes
 	}
 	var before, after []string
 	for _, c := range i.changes {
-		if after = append(after, c.What+": "+cmp.Or(c.After, "none")); c.Before != "" {
-			before = append(before, c.What+": "+c.Before)
+		if after = append(after, c.Subject+": "+cmp.Or(c.After, "none")); c.Before != "" {
+			before = append(before, c.Subject+": "+c.Before)
 		}
 	}
-	return []difference{{What: shownOrderName(i.name), Key: i.name, Before: strings.Join(before, "\n"), After: strings.Join(after, "\n")}}
+	return []difference{{Subject: displayOrderName(i.name), Key: i.name, Before: strings.Join(before, "\n"), After: strings.Join(after, "\n")}}
 }
 
-// shownOrderName has both forms of an internationalised name, so that nobody pays for one that only
+// displayOrderName has both forms of an internationalised name, so that nobody pays for one that only
 // looks alike.
-func shownOrderName(name string) string { return objectCell(registry.KindDomain, name).Text }
+func displayOrderName(name string) string { return objectCell(registry.KindDomain, name).Text }
 
 func (o *ordering) planOf(items []*orderItem, balanceMinor int64) *plan {
 	p, possible, sum := &plan{Notes: o.notes, Dangerous: o.isDangerous}, possibleItems(items), int64(0)
@@ -230,9 +230,9 @@ func (o *ordering) planOf(items []*orderItem, balanceMinor int64) *plan {
 		}
 		p.Lines = append(p.Lines, commandLine(slices.Concat([]string{"epp"}, strings.Fields(o.line), []string{o.kind.String(), i.name}, i.flags)...))
 	}
-	p.Button = o.deed + " " + counted(len(possible), "name", "names")
+	p.Button = o.action + " " + counted(len(possible), "name", "names")
 	if p.Do = func() (*outcome, error) { return o.sendMany(items) }; len(items) == 1 {
-		p.Button, p.Do = o.deed+" "+shownOrderName(items[0].name), func() (*outcome, error) { return o.sendOne(items[0]) }
+		p.Button, p.Do = o.action+" "+displayOrderName(items[0].name), func() (*outcome, error) { return o.sendOne(items[0]) }
 	}
 	if o.fee != "" {
 		p.Button += " for " + formatAmount(sum) + " " + o.registrar.Currency

@@ -32,9 +32,9 @@ func (o *ordering) sendOne(i *orderItem) (*outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	done := &outcome{Sentence: o.done + " " + shownOrderName(i.name) + ".", Secret: i.secret, Next: cmp.Or(o.next, pathTo(o.kind.String()+"s", i.name))}
+	done := &outcome{Message: o.done + " " + displayOrderName(i.name) + ".", Secret: i.secret, Next: cmp.Or(o.next, pathTo(o.kind.String()+"s", i.name))}
 	if o.isWaiting(answer) {
-		done.Sentence = "Not done yet: the registry has to agree. A message will say what became of " + i.name + "."
+		done.Message = "Not done yet: the registry has to agree. A message will say what became of " + i.name + "."
 	}
 	return done, nil
 }
@@ -55,11 +55,11 @@ func (o *ordering) sendMany(items []*orderItem) (*outcome, error) {
 		case hasStopped:
 			result = cell{Text: "Not sent: the registry takes no commands now.", Class: "st warn"}
 		default:
-			request := o.requestID(uint64(place) + 2)
+			in := o.requestID(uint64(place) + 2)
 			if sent++; sent == 1 { // by which a repeated form is known
-				request = o.requestID(1)
+				in = o.requestID(1)
 			}
-			switch answer, err := o.exchange(request, i.body, i.extensions...); {
+			switch answer, err := o.exchange(in, i.body, i.extensions...); {
 			case err != nil:
 				result, hasStopped = cell{Text: o.explain(err), Class: "st stop"}, answer == nil || answer.Code() >= eppClosing
 			case o.isWaiting(answer):
@@ -68,7 +68,7 @@ func (o *ordering) sendMany(items []*orderItem) (*outcome, error) {
 				result, done = cell{Text: "Done.", Class: "st"}, done+1
 			}
 		}
-		results.Rows = append(results.Rows, row{Cells: []cell{{Text: shownOrderName(i.name), Class: "m"}, result}})
+		results.Rows = append(results.Rows, row{Cells: []cell{{Text: displayOrderName(i.name), Class: "m"}, result}})
 	}
-	return &outcome{Sentence: o.done + " " + formatCount(done) + " of " + counted(len(items), "name", "names"), Results: results, Next: o.next}, nil
+	return &outcome{Message: o.done + " " + formatCount(done) + " of " + counted(len(items), "name", "names"), Results: results, Next: o.next}, nil
 }

@@ -13,27 +13,27 @@ import (
 func transferOrders() (all []order) {
 	for _, kind := range []registry.ObjectKind{registry.KindDomain, registry.KindContact} {
 		code := field{Name: "code", Label: "Transfer code", Kind: fieldPassword, Late: true}
-		request := order{
-			kind: kind, verb: "transfer", title: "Ask for a transfer", how: "You need the transfer code that the registrant got from the present registrar. You enter it in the next step.",
-			deed: "Request", done: "Asked for", line: "transfer request", isForeign: true, compose: composeTransferRequest,
+		in := order{
+			kind: kind, verb: "transfer", title: "Ask for a transfer", subtitle: "You need the transfer code that the registrant got from the present registrar. You enter it in the next step.",
+			action: "Request", done: "Asked for", line: "transfer request", isForeign: true, compose: composeTransferRequest,
 			fields: func(*ordering, *orderItem) []field { return []field{code} },
 		}
 		if kind == registry.KindDomain {
-			request.fee, request.how = eppxml.FeeTransfer, request.how+" For many names, write one per line: name, code."
-			request.fields = func(*ordering, *orderItem) []field { return []field{yearsField(), code} }
+			in.fee, in.subtitle = eppxml.FeeTransfer, in.subtitle+" For many names, write one per line: name, code."
+			in.fields = func(*ordering, *orderItem) []field { return []field{yearsField(), code} }
 		}
-		all = append(all, request, order{
-			kind: kind, verb: "code", title: "Make a transfer code", how: "Whoever has it can ask for a transfer. It is shown only once.",
-			deed: "Make a code for", done: "Made a transfer code for", line: "update", isEdit: true, isDangerous: true, compose: composeTransferCode,
+		all = append(all, in, order{
+			kind: kind, verb: "code", title: "Make a transfer code", subtitle: "Whoever has it can ask for a transfer. It is shown only once.",
+			action: "Make a code for", done: "Made a transfer code for", line: "update", isEdit: true, isDangerous: true, compose: composeTransferCode,
 		})
-		for _, words := range [][3]string{
+		for _, texts := range [][3]string{
 			{"Approve", "Approved", "It goes to the other registrar at once."}, {"Reject", "Rejected", "It stays with you; the other registrar is told."},
 			{"Cancel", "Cancelled", "This withdraws a transfer that you asked for."},
 		} {
-			verb := strings.ToLower(words[0])
+			verb := strings.ToLower(texts[0])
 			all = append(all, order{
-				kind: kind, verb: verb, title: words[0] + " a transfer", how: words[2],
-				deed: words[0] + " the transfer of", done: words[1] + " the transfer of", line: "transfer " + verb,
+				kind: kind, verb: verb, title: texts[0] + " a transfer", subtitle: texts[2],
+				action: texts[0] + " the transfer of", done: texts[1] + " the transfer of", line: "transfer " + verb,
 				isForeign: verb == "cancel", isDangerous: verb == "approve", compose: composeTransferAnswer,
 			})
 		}

@@ -22,8 +22,8 @@ import (
 const (
 	// browserCookie ties the challenge of a login to the browser that was given it.
 	browserCookie = "__Host-browser"
-	// maxPasskeyAnswerOctets is several times what an authenticator answers.
-	maxPasskeyAnswerOctets = 32 << 10
+	// maxPasskeyAnswerBytes is several times what an authenticator answers.
+	maxPasskeyAnswerBytes = 32 << 10
 )
 
 // hasPasskeys is false for a console at an IP address, where browsers make none.
@@ -33,13 +33,13 @@ func (s *Server) hasPasskeys() bool {
 }
 
 // relyingParty accepts answers made for the console's name, at either port.
-func (v *visit) relyingParty() (*webauthn.WebAuthn, error) {
-	origins := []string{strings.TrimSuffix(v.server.cfg.BaseURL, "/")}
-	if other := v.server.certificateOrigin(); other != "" {
+func (req *request) relyingParty() (*webauthn.WebAuthn, error) {
+	origins := []string{strings.TrimSuffix(req.server.cfg.BaseURL, "/")}
+	if other := req.server.certificateOrigin(); other != "" {
 		origins = append(origins, other)
 	}
 	return webauthn.New(&webauthn.Config{
-		RPID: v.server.base.Hostname(), RPDisplayName: "Cadastre", RPOrigins: origins,
+		RPID: req.server.base.Hostname(), RPDisplayName: "Cadastre", RPOrigins: origins,
 		// Some browsers add outputs that were not asked for, and the console reads none.
 		ExtensionsUnsolicitedOutputPolicy: protocol.UnsolicitedOutputPolicyIgnore,
 		AuthenticatorSelection: protocol.AuthenticatorSelection{
@@ -70,8 +70,8 @@ func (o passkeyOwner) descriptors() []protocol.CredentialDescriptor {
 
 // challenge is its time, and a MAC over that and its purpose: no node has to remember it, and each
 // can check it.
-func (v *visit) challenge(purpose string, at time.Time) (challenge []byte, err error) {
-	err = v.view(func(tx *store.ReadTx) error {
+func (req *request) challenge(purpose string, at time.Time) (challenge []byte, err error) {
+	err = req.view(func(tx *store.ReadTx) error {
 		challenge = binary.BigEndian.AppendUint64(nil, uint64(at.UnixMilli()))
 		mac := hmac.New(sha256.New, tx.ChallengeKey())
 		mac.Write(challenge)
@@ -84,19 +84,19 @@ func (v *visit) challenge(purpose string, at time.Time) (challenge []byte, err e
 
 // ceremony returns what an answer to the challenge has to meet, if that was made for the purpose a
 // short while ago.
-func (v *visit) ceremony(owner passkeyOwner, purpose, answered string) (ceremony webauthn.SessionData, madeAt time.Time, err error) {
-	given, err := base64.RawURLEncoding.DecodeString(answered)
-	if err != nil || len(given) < 8 {
-		return ceremony, madeAt, errPasskey()
+func (req *request) ceremony(owner passkeyOwner, purpose, answered string) (ceremony webauthn.SessionData, createdAt time.Time, err error) {
+	input, err := base64.RawURLEncoding.DecodeString(answered)
+	if err != nil || len(input) < 8 {
+		return ceremony, createdAt, errPasskey()
 	}
-	madeAt = time.UnixMilli(int64(binary.BigEndian.Uint64(given)))
-	want, err := v.challenge(purpose, madeAt)
-	if err == nil && (!hmac.Equal(given, want) || time.Since(madeAt).Abs() > loginTime) {
+	createdAt = time.UnixMilli(int64(binary.BigEndian.Uint64(input)))
+	want, err := req.challenge(purpose, createdAt)
+	if err == nil && (!hmac.Equal(input, want) || time.Since(createdAt).Abs() > loginTime) {
 		err = errPasskey()
 	}
 	return webauthn.SessionData{
 		Challenge: answered, UserID: owner.WebAuthnID(), UserVerification: protocol.VerificationRequired, CredParams: webauthn.CredentialParametersDefault(),
-	}, madeAt, err
+	}, createdAt, err
 }
 
 func errPasskey() error {
@@ -105,19 +105,19 @@ func errPasskey() error {
 
 // askForPasskey returns the options with which the script has one of the passkeys, or without them
 // any, shown.
-func (v *visit) askForPasskey(purpose string, allowed []protocol.CredentialDescriptor) (string, error) {
-	challenge, err := v.challenge(purpose, time.Now())
+func (req *request) askForPasskey(purpose string, allowed []protocol.CredentialDescriptor) (string, error) {
+	challenge, err := req.challenge(purpose, time.Now())
 	if err != nil {
 		return "", err
 	}
 	options, err := json.Marshal(protocol.PublicKeyCredentialRequestOptions{
-		Challenge: challenge, RelyingPartyID: v.server.base.Hostname(), AllowedCredentials: allowed, UserVerification: protocol.VerificationRequired,
+		Challenge: challenge, RelyingPartyID: req.server.base.Hostname(), AllowedCredentials: allowed, UserVerification: protocol.VerificationRequired,
 	})
 	return string(options), err
 }
 
-func (v *visit) passkeyAnswer() []byte {
-	if answer := v.value("_passkey"); len(answer) <= maxPasskeyAnswerOctets {
+func (req *request) passkeyAnswer() []byte {
+	if answer := req.value("_passkey"); len(answer) <= maxPasskeyAnswerBytes {
 		return []byte(answer)
 	}
 	return nil
@@ -125,23 +125,23 @@ func (v *visit) passkeyAnswer() []byte {
 
 // checkPasskey verifies the form's answer against the passkeys of the owner or, for nil, of whom it
 // names.
-func (v *visit) checkPasskey(purpose string, owner *registry.Logins) (*fsmpb.SessionOpen, error) {
-	answer, err := protocol.ParseCredentialRequestResponseBytes(v.passkeyAnswer())
-	if err != nil || !v.server.hasPasskeys() {
+func (req *request) checkPasskey(purpose string, owner *registry.Logins) (*fsmpb.SessionOpen, error) {
+	answer, err := protocol.ParseCredentialRequestResponseBytes(req.passkeyAnswer())
+	if err != nil || !req.server.hasPasskeys() {
 		return nil, errPasskey()
 	}
 	if owner == nil {
-		if err := v.view(func(tx *store.ReadTx) error { owner = tx.Logins(answer.Response.UserHandle); return nil }); err != nil {
+		if err := req.view(func(tx *store.ReadTx) error { owner = tx.Logins(answer.Response.UserHandle); return nil }); err != nil {
 			return nil, err
 		}
 	}
-	party, err := v.relyingParty()
+	party, err := req.relyingParty()
 	if err != nil {
 		return nil, err
 	}
-	ceremony, madeAt, err := v.ceremony(passkeyOwner{owner}, purpose, answer.Response.CollectedClientData.Challenge)
+	ceremony, createdAt, err := req.ceremony(passkeyOwner{owner}, purpose, answer.Response.CollectedClientData.Challenge)
 	open := &fsmpb.SessionOpen{
-		Name: owner.Name, Registrar: string(owner.Registrar), Proof: answer.RawID, ProofAtMs: madeAt.UnixMilli(), SignCount: answer.Response.AuthenticatorData.Counter,
+		Name: owner.Name, Registrar: string(owner.Registrar), Proof: answer.RawID, ProofAtMs: createdAt.UnixMilli(), SignCount: answer.Response.AuthenticatorData.Counter,
 	}
 	if err != nil {
 		return open, err
@@ -152,29 +152,29 @@ func (v *visit) checkPasskey(purpose string, owner *registry.Logins) (*fsmpb.Ses
 	return open, nil
 }
 
-func (v *visit) askForLoginPasskey() (string, error) {
-	if !v.server.hasPasskeys() {
+func (req *request) askForLoginPasskey() (string, error) {
+	if !req.server.hasPasskeys() {
 		return "", nil
 	}
-	browser := v.cookie(browserCookie)
+	browser := req.cookie(browserCookie)
 	if browser == "" {
 		browser = rand.Text()
 	}
-	v.setCookie(browserCookie, browser, loginTime)
-	return v.askForPasskey("login "+browser, nil)
+	req.setCookie(browserCookie, browser, loginTime)
+	return req.askForPasskey("login "+browser, nil)
 }
 
-func provePasskey(v *visit) (*fsmpb.SessionOpen, error) {
-	return v.checkPasskey("login "+v.cookie(browserCookie), nil)
+func provePasskey(req *request) (*fsmpb.SessionOpen, error) {
+	return req.checkPasskey("login "+req.cookie(browserCookie), nil)
 }
 
 // needsPasskey reports whether the viewer has to confirm the plan with a passkey. A certificate in
 // the browser proves as much.
-func (v *visit) needsPasskey(p *plan) bool {
-	return p != nil && p.Dangerous && len(v.logins.Passkeys) > 0 && !v.showsCertificate && v.server.hasPasskeys()
+func (req *request) needsPasskey(p *plan) bool {
+	return p != nil && p.Dangerous && len(req.logins.Passkeys) > 0 && !req.showsCertificate && req.server.hasPasskeys()
 }
 
-// deedPurpose has an answer hold for one attempt at one deed.
-func deedPurpose(page *changePage, once string) string {
+// actionPurpose has an answer hold for one attempt at one deed.
+func actionPurpose(page *changePage, once string) string {
 	return "deed " + digest(page.Action, page.Entries, page.Rows, once)
 }

@@ -20,80 +20,80 @@ const freshLoginTime = 15 * time.Minute
 
 // isFreshlyLoggedIn reports whether the viewer has proved who they are a short while ago. A pass
 // through an OpenID provider that still had a session of its own proves nothing of the kind.
-func (v *visit) isFreshlyLoggedIn() bool {
-	if v.session == nil || time.Since(v.session.BeganAt) >= freshLoginTime {
+func (req *request) isFreshlyLoggedIn() bool {
+	if req.session == nil || time.Since(req.session.BeganAt) >= freshLoginTime {
 		return false
 	}
-	if v.session.Way != registry.LoginByOpenID {
+	if req.session.Way != registry.LoginByOpenID {
 		return true
 	}
-	token := []byte(v.cookie(sessionCookie))
+	token := []byte(req.cookie(sessionCookie))
 	age := time.Now().Unix() - int64(binary.BigEndian.Uint64(token[len(token)-tokenTimeBytes:]))
 	limit := int64(freshLoginTime / time.Second)
 	return -limit < age && age < limit // the provider's clock may be ahead
 }
 
 // freshLoginAddress returns where the viewer logs in so that it counts as fresh.
-func (v *visit) freshLoginAddress() string {
-	if v.session != nil && v.session.Way == registry.LoginByOpenID {
-		return withQuery("/login/openid", "issuer", v.OpenID.Issuer, "next", "/me", "fresh", "1")
+func (req *request) freshLoginAddress() string {
+	if req.session != nil && req.session.Way == registry.LoginByOpenID {
+		return withQuery("/login/openid", "issuer", req.OpenID.Issuer, "next", "/me", "fresh", "1")
 	}
 	return "/login?next=/me"
 }
 
-func (v *visit) mayAddPasskey() bool { return v.isFreshlyLoggedIn() && v.server.hasPasskeys() }
+func (req *request) mayAddPasskey() bool { return req.isFreshlyLoggedIn() && req.server.hasPasskeys() }
 
-func (v *visit) additionPurpose() string { return "add " + v.cookie(sessionCookie) }
+func (req *request) additionPurpose() string { return "add " + req.cookie(sessionCookie) }
 
 // offerPasskey returns the options with which the script has a passkey made.
-func (v *visit) offerPasskey() (string, error) {
-	party, err := v.relyingParty()
+func (req *request) offerPasskey() (string, error) {
+	party, err := req.relyingParty()
 	if err != nil {
 		return "", err
 	}
-	owner := passkeyOwner{v.logins}
+	owner := passkeyOwner{req.logins}
 	creation, _, err := party.BeginRegistration(owner, webauthn.WithExclusions(owner.descriptors()))
 	if err != nil {
 		return "", err
 	}
-	if creation.Response.Challenge, err = v.challenge(v.additionPurpose(), time.Now()); err != nil {
+	if creation.Response.Challenge, err = req.challenge(req.additionPurpose(), time.Now()); err != nil {
 		return "", err
 	}
 	options, err := json.Marshal(creation.Response)
 	return string(options), err
 }
 
-func addPasskey(v *visit) error {
-	if !v.mayAddPasskey() {
+func addPasskey(req *request) error {
+	if !req.mayAddPasskey() {
 		return forbidden("A passkey is added within 15 minutes of logging in. Log in again")
 	}
-	party, err := v.relyingParty()
+	party, err := req.relyingParty()
 	if err != nil {
 		return err
 	}
-	answer, err := protocol.ParseCredentialCreationResponseBytes(v.passkeyAnswer())
+	answer, err := protocol.ParseCredentialCreationResponseBytes(req.passkeyAnswer())
 	if err != nil {
 		return invalid("", "The browser has sent no passkey")
 	}
-	ceremony, _, err := v.ceremony(passkeyOwner{v.logins}, v.additionPurpose(), answer.Response.CollectedClientData.Challenge)
+	ceremony, _, err := req.ceremony(passkeyOwner{req.logins}, req.additionPurpose(), answer.Response.CollectedClientData.Challenge)
 	if err != nil {
 		return err
 	}
-	key, err := party.CreateCredential(passkeyOwner{v.logins}, ceremony, answer)
+	key, err := party.CreateCredential(passkeyOwner{req.logins}, ceremony, answer)
 	if err != nil {
-		return invalid("", "The passkey was not added: it has to be made at "+v.server.cfg.BaseURL+" and to ask for a PIN or a fingerprint")
+		return invalid("", "The passkey was not added: it has to be made at "+req.server.cfg.BaseURL+" and to ask for a PIN or a fingerprint")
 	}
-	actor := &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: v.Name}
-	if !v.isStaff() {
-		actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(v.Registrar), Person: v.Name}
+	actor := &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: req.Name}
+	if !req.isStaff() {
+		actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(req.Registrar), Person: req.Name}
 	}
-	err = v.server.keepLogins(v.ctx, &fsmpb.Command{Actor: actor, Body: &fsmpb.Command_PasskeyAdd{PasskeyAdd: &fsmpb.PasskeyAdd{
-		Label: cmp.Or(v.value("label"), "Passkey"), Id: key.ID, PublicKey: key.PublicKey, IsBackupEligible: key.Flags.BackupEligible,
-		SignCount: key.Authenticator.SignCount, TokenSha256: v.session.TokenSHA256, ChallengeKey: newLoginSecret(),
+	err = req.server.keepLogins(req.ctx, &fsmpb.Command{Actor: actor, Body: &fsmpb.Command_PasskeyAdd{PasskeyAdd: &fsmpb.PasskeyAdd{
+		Label: cmp.Or(req.value("label"), "Passkey"), Id: key.ID, PublicKey: key.PublicKey, IsBackupEligible: key.Flags.BackupEligible,
+		SignCount: key.Authenticator.SignCount, TokenSha256: req.session.TokenSHA256, ChallengeKey: newLoginSecret(),
 	}}})
 	if err != nil {
 		return err
 	}
-	v.say("The passkey is added. It logs you in, and from now on dangerous changes ask for it.")
-	return v.redirect("/me")
+	req.setFlash("The passkey is added. It logs you in, and from now on dangerous changes ask for it.")
+	return req.redirect("/me")
 }

@@ -20,16 +20,16 @@ func peopleRoutes() []route {
 	keepers := access{Staff: registry.KeeperRole, Registrar: managers}
 	readers := access{Staff: registry.ViewerRole, Registrar: managers}
 	return []route{
-		{Path: "/me", Who: everybody(), Page: ownPage},
-		{Path: "/me/passkeys", Who: everybody(), Post: addPasskey},
-		{Path: "/me/end", Who: everybody(), Change: endOwnLogin},
-		{Path: "/people", Who: readers, List: peopleList},
-		{Path: "/people/show", Who: readers, Page: otherPersonPage},
-		{Path: "/people/sessions", Who: readers, List: loggedInList},
-		{Path: "/people/refused", Who: access{Staff: registry.ViewerRole}, List: refusedLogins},
-		{Path: "/people/end", Who: keepers, Change: endOthersLogin},
-		{Path: "/people/set", Who: keepers, Change: setPerson},
-		{Path: "/people/remove", Who: keepers, Change: removePerson},
+		{Path: "/me", Access: everybody(), Page: ownPage},
+		{Path: "/me/passkeys", Access: everybody(), Post: addPasskey},
+		{Path: "/me/end", Access: everybody(), Change: endOwnLogin},
+		{Path: "/people", Access: readers, List: peopleList},
+		{Path: "/people/show", Access: readers, Page: otherPersonPage},
+		{Path: "/people/sessions", Access: readers, List: loggedInList},
+		{Path: "/people/refused", Access: access{Staff: registry.ViewerRole}, List: refusedLogins},
+		{Path: "/people/end", Access: keepers, Change: endOthersLogin},
+		{Path: "/people/set", Access: keepers, Change: setPerson},
+		{Path: "/people/remove", Access: keepers, Change: removePerson},
 	}
 }
 
@@ -56,37 +56,37 @@ func personTLDs(p *registry.Person) (names []string) {
 	return names
 }
 
-func (v *visit) peopleTabs() []link {
+func (req *request) peopleTabs() []link {
 	tabs := []link{{Text: "People", URL: "/people"}, {Text: "Logged in", URL: "/people/sessions"}, {Text: "Refused logins", URL: "/people/refused"}, {Text: "Roles as of a date", URL: "/audit/roles"}}
 	for i := range tabs {
-		tabs[i].Main = tabs[i].URL == v.r.URL.Path
+		tabs[i].Main = tabs[i].URL == req.r.URL.Path
 	}
 	return tabs
 }
 
-func peopleList(v *visit) (*list, error) {
+func peopleList(req *request) (*list, error) {
 	add := link{Text: "Add a person", URL: "/people/set"}
 	l := &list{
-		Head: head{Title: "People", Actions: []link{add}}, Tabs: v.peopleTabs(), Empty: "Nobody is found.", First: add,
+		Head: head{Title: "People", Actions: []link{add}}, Tabs: req.peopleTabs(), Empty: "Nobody is found.", First: add,
 		Filters: []field{{Name: "q", Label: "Name or role"}},
 		Columns: []column{{Name: "name", Label: "Name"}, {Name: "registrar", Label: "Works for"}, {Name: "roles", Label: "Roles"}, {Name: "tlds", Label: "TLDs"}, {Name: "logins", Label: "Logs in by"}},
 	}
-	return l, v.view(func(tx *store.ReadTx) error {
+	return l, req.view(func(tx *store.ReadTx) error {
 		for _, p := range tx.People() {
-			if v.seesRegistrar(p.Registrar) {
+			if req.seesRegistrar(p.Registrar) {
 				l.Rows = append(l.Rows, personRow(p, tx.LoginsOf(p.Registrar, p.Name)))
 			}
 		}
-		l.Head.How = counted(len(l.Rows), "person has", "people have") + " roles."
+		l.Head.Subtitle = counted(len(l.Rows), "person has", "people have") + " roles."
 		tx.EachLogins(func(logins *registry.Logins) { // operators without roles of their own
-			if _, isListed := tx.Person(logins.Registrar, logins.Name); !isListed && v.isStaff() {
+			if _, isListed := tx.Person(logins.Registrar, logins.Name); !isListed && req.isStaff() {
 				if p, found := tx.ConsolePerson(logins.Registrar, logins.Name); found {
 					l.Rows = append(l.Rows, personRow(p, logins))
 				}
 			}
 		})
-		if _, areLimited := tx.Person("", registry.Others); !areLimited && v.isStaff() {
-			l.Head.How += " Whoever else holds a staff certificate may do everything."
+		if _, areLimited := tx.Person("", registry.Others); !areLimited && req.isStaff() {
+			l.Head.Subtitle += " Whoever else holds a staff certificate may do everything."
 			l.Head.Actions = append(l.Head.Actions, link{Text: "Limit all others", URL: "/people/set?others=1"})
 		}
 		return nil
@@ -115,17 +115,17 @@ func personRow(p *registry.Person, logins *registry.Logins) row {
 
 // namedPerson returns whom the address names. It is nil, without an error, if the address names
 // nobody.
-func (v *visit) namedPerson() (person *registry.Person, err error) {
-	registrar, name := registry.RegistrarID(v.value("of")), v.value("person")
-	if name == "" && v.value("others") == "" {
+func (req *request) namedPerson() (person *registry.Person, err error) {
+	registrar, name := registry.RegistrarID(req.value("of")), req.value("person")
+	if name == "" && req.value("others") == "" {
 		return nil, nil
 	}
-	err = v.view(func(tx *store.ReadTx) error {
+	err = req.view(func(tx *store.ReadTx) error {
 		var found bool
 		if person, found = tx.Person(registrar, name); !found && registrar == "" {
 			person, found = &registry.Person{Name: name}, true // staff need no more than a certificate
 		}
-		if !found || !v.seesRegistrar(registrar) {
+		if !found || !req.seesRegistrar(registrar) {
 			return errNoPerson()
 		}
 		return nil
@@ -137,20 +137,20 @@ func errNoPerson() error { return notFound("There is no such person") }
 
 func peopleCrumbs() []link { return []link{{Text: "People", URL: "/people"}} }
 
-func setPerson(v *visit) (*change, error) {
-	old, err := v.namedPerson()
+func setPerson(req *request) (*change, error) {
+	old, err := req.namedPerson()
 	if err != nil {
 		return nil, err
 	}
 	c := &change{Head: head{Title: "Add a person", Crumbs: peopleCrumbs()}, Back: "/people"}
 	isNew := old == nil
 	if isNew {
-		old = &registry.Person{Registrar: v.Registrar}
+		old = &registry.Person{Registrar: req.Registrar}
 		c.Fields = []field{{Name: "name", Label: "Name", Required: true}}
 	} else {
-		c.Head.Title, c.Seen = "Change "+personName(old), digest(personDifferences(old, old))
+		c.Head.Title, c.BaseVersion = "Change "+personName(old), digest(personDifferences(old, old))
 	}
-	isAnyKind := isNew && v.isStaff()
+	isAnyKind := isNew && req.isStaff()
 	if isAnyKind {
 		c.Fields = append(c.Fields, field{Name: "registrar", Label: "Registrar", Hint: "Its id. Empty for staff, whose name is the one in their certificate."})
 	}
@@ -158,12 +158,12 @@ func setPerson(v *visit) (*change, error) {
 	c.Plan = func() (*plan, error) {
 		next := &registry.Person{Name: old.Name, Registrar: old.Registrar}
 		if isNew {
-			next.Name, next.Registrar = v.value("name"), cmp.Or(v.Registrar, registry.RegistrarID(v.value("registrar")))
-			if err := v.requireNewPerson(next); err != nil {
+			next.Name, next.Registrar = req.value("name"), cmp.Or(req.Registrar, registry.RegistrarID(req.value("registrar")))
+			if err := req.requireNewPerson(next); err != nil {
 				return nil, err
 			}
 		}
-		if err := v.readPerson(next); err != nil {
+		if err := req.readPerson(next); err != nil {
 			return nil, err
 		}
 		return personPlan(old, next), nil
@@ -171,8 +171,8 @@ func setPerson(v *visit) (*change, error) {
 	return c, nil
 }
 
-func (v *visit) requireNewPerson(p *registry.Person) error {
-	return v.view(func(tx *store.ReadTx) error {
+func (req *request) requireNewPerson(p *registry.Person) error {
+	return req.view(func(tx *store.ReadTx) error {
 		if _, exists := tx.Person(p.Registrar, p.Name); exists {
 			return invalid("name", "There is a person of this name already")
 		}
@@ -205,8 +205,8 @@ func personFields(p *registry.Person, isAnyKind bool) []field {
 	}, more...)
 }
 
-func (v *visit) readPerson(p *registry.Person) (err error) {
-	for _, name := range v.values("role") {
+func (req *request) readPerson(p *registry.Person) (err error) {
+	for _, name := range req.values("role") {
 		role, err := registry.ParsePersonRole(name)
 		if err != nil {
 			return err
@@ -216,7 +216,7 @@ func (v *visit) readPerson(p *registry.Person) (err error) {
 		}
 		p.Roles = append(p.Roles, role)
 	}
-	for name := range strings.FieldsSeq(v.value("tlds")) {
+	for name := range strings.FieldsSeq(req.value("tlds")) {
 		tld, err := registry.ParseDomainName(strings.Trim(name, ".,"))
 		if err != nil {
 			return err
@@ -226,12 +226,12 @@ func (v *visit) readPerson(p *registry.Person) (err error) {
 	if len(p.TLDs) > 0 && p.Registrar != "" {
 		return invalid("tlds", "Only the roles of staff can be limited to TLDs")
 	}
-	p.OpenID = registry.OpenIDRequester{Issuer: v.value("issuer"), Subject: v.value("subject")}
-	if file := v.file("certificate"); len(file) > 0 {
+	p.OpenID = registry.OpenIDRequester{Issuer: req.value("issuer"), Subject: req.value("subject")}
+	if file := req.file("certificate"); len(file) > 0 {
 		p.CertificateSHA256, err = fingerprintOfFile(file)
 		return err
 	}
-	if p.CertificateSHA256, err = hex.DecodeString(strings.ReplaceAll(v.value("sha256"), ":", "")); err != nil {
+	if p.CertificateSHA256, err = hex.DecodeString(strings.ReplaceAll(req.value("sha256"), ":", "")); err != nil {
 		return invalid("sha256", "A SHA-256 is 64 hexadecimal digits")
 	}
 	return nil
@@ -253,11 +253,11 @@ func fingerprintOfFile(content []byte) ([]byte, error) {
 
 func personDifferences(old, next *registry.Person) []difference {
 	return slices.DeleteFunc([]difference{
-		{What: "Roles", Before: strings.Join(personRoles(old), ", "), After: strings.Join(personRoles(next), ", ")},
-		{What: "Limit to TLDs", Before: strings.Join(personTLDs(old), ", "), After: strings.Join(personTLDs(next), ", ")},
-		{What: "OpenID provider", Before: old.OpenID.Issuer, After: next.OpenID.Issuer},
-		{What: "OpenID subject", Before: old.OpenID.Subject, After: next.OpenID.Subject},
-		{What: "Certificate", Before: hex.EncodeToString(old.CertificateSHA256), After: hex.EncodeToString(next.CertificateSHA256)},
+		{Subject: "Roles", Before: strings.Join(personRoles(old), ", "), After: strings.Join(personRoles(next), ", ")},
+		{Subject: "Limit to TLDs", Before: strings.Join(personTLDs(old), ", "), After: strings.Join(personTLDs(next), ", ")},
+		{Subject: "OpenID provider", Before: old.OpenID.Issuer, After: next.OpenID.Issuer},
+		{Subject: "OpenID subject", Before: old.OpenID.Subject, After: next.OpenID.Subject},
+		{Subject: "Certificate", Before: hex.EncodeToString(old.CertificateSHA256), After: hex.EncodeToString(next.CertificateSHA256)},
 	}, func(d difference) bool { return d.Before == "" && d.After == "" })
 }
 
@@ -319,8 +319,8 @@ func personPlan(old, next *registry.Person) *plan {
 	}
 }
 
-func removePerson(v *visit) (*change, error) {
-	p, err := v.namedPerson()
+func removePerson(req *request) (*change, error) {
+	p, err := req.namedPerson()
 	if err != nil || p == nil {
 		return nil, cmp.Or(err, errNoPerson())
 	}
@@ -329,7 +329,7 @@ func removePerson(v *visit) (*change, error) {
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_PersonRemove{PersonRemove: &fsmpb.PersonRemove{Name: p.Name, Registrar: string(p.Registrar)}}}},
 	}
 	if p.Registrar == "" {
-		err = v.view(func(tx *store.ReadTx) error { warnOfRolesLeft(tx, p, removal); return nil })
+		err = req.view(func(tx *store.ReadTx) error { warnOfRolesLeft(tx, p, removal); return nil })
 	}
 	return &change{Head: head{Title: removal.Button, Crumbs: peopleCrumbs()}, Back: "/people", Plan: func() (*plan, error) { return removal, nil }}, err
 }

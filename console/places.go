@@ -2,25 +2,25 @@ package console
 
 import "sync"
 
-// places is a semaphore with a limit for each key, so that no registrar or address can take all
+// semaphore is a semaphore with a limit for each key, so that no registrar or address can take all
 // slots. The zero key stands for staff.
-type places[K comparable] struct {
-	most, mostOfOne int
+type semaphore[K comparable] struct {
+	limit, limitPerKey int
 
 	mu    sync.Mutex
 	all   int
 	taken map[K]int
 }
 
-func newPlaces[K comparable](most, mostOfOne int) *places[K] {
-	return &places[K]{most: most, mostOfOne: mostOfOne, taken: map[K]int{}}
+func newSemaphore[K comparable](limit, limitPerKey int) *semaphore[K] {
+	return &semaphore[K]{limit: limit, limitPerKey: limitPerKey, taken: map[K]int{}}
 }
 
-func (p *places[K]) take(id K) bool {
+func (p *semaphore[K]) take(id K) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var staff K
-	if p.taken[id] >= p.mostOfOne || id != staff && p.all >= p.most { // registrars do not keep staff out
+	if p.taken[id] >= p.limitPerKey || id != staff && p.all >= p.limit { // registrars do not keep staff out
 		return false
 	}
 	p.all++
@@ -28,7 +28,7 @@ func (p *places[K]) take(id K) bool {
 	return true
 }
 
-func (p *places[K]) release(id K) {
+func (p *semaphore[K]) release(id K) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.all--

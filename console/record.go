@@ -60,19 +60,19 @@ func (k recordKind) keyOf(text string) (key string, isValid bool) {
 func recordRoutes() []route {
 	domains, support := recordKinds[0], access{Staff: registry.SupportRole}
 	all := []route{
-		{Path: "/search", Who: domains.readers(), List: searchAll},
-		{Path: "/domains/{name}/extract", Who: domains.readers(), Page: domains.extract},
-		{Path: "/domains/{name}/case", Who: access{Staff: registry.SupportRole, Scoped: true}, Change: domains.changing(lockForCase)},
-		{Path: "/contacts/{name}/disclose", Who: support, Change: discloseContact},
+		{Path: "/search", Access: domains.readers(), List: searchAll},
+		{Path: "/domains/{name}/extract", Access: domains.readers(), Page: domains.extract},
+		{Path: "/domains/{name}/case", Access: access{Staff: registry.SupportRole, Scoped: true}, Change: domains.changing(lockForCase)},
+		{Path: "/contacts/{name}/disclose", Access: support, Change: discloseContact},
 	}
 	for _, k := range recordKinds {
 		deciders := access{Staff: registry.SupportRole, Scoped: k.isNamed()}
 		all = append(all,
-			route{Path: k.Path, Who: k.readers(), List: k.list},
-			route{Path: k.Path + "/{name}", Who: k.readers(), Page: k.page},
-			route{Path: k.Path + "/{name}/locks", Who: deciders, Change: k.changing(chooseLocks)},
-			route{Path: k.Path + "/{name}/status", Who: deciders, Change: k.changing(changeStatus)},
-			route{Path: k.Path + "/{name}/note", Who: deciders, Change: k.changing(writeNote)},
+			route{Path: k.Path, Access: k.readers(), List: k.list},
+			route{Path: k.Path + "/{name}", Access: k.readers(), Page: k.page},
+			route{Path: k.Path + "/{name}/locks", Access: deciders, Change: k.changing(chooseLocks)},
+			route{Path: k.Path + "/{name}/status", Access: deciders, Change: k.changing(changeStatus)},
+			route{Path: k.Path + "/{name}/note", Access: deciders, Change: k.changing(writeNote)},
 		)
 	}
 	return slices.Concat(all, decisionRoutes(domains), bulkRoutes(), caseRoutes(), approvalRoutes(), auditRoutes())
@@ -90,8 +90,8 @@ func objectAddress(kind registry.ObjectKind, key string) string {
 
 func (r *record) address() string { return objectAddress(r.Kind, r.Key) }
 
-// recordOf decodes a version; nil for none, for a deletion and for other kinds of objects.
-func recordOf(v *store.Version) *record {
+// newRecord decodes a version; nil for none, for a deletion and for other kinds of objects.
+func newRecord(v *store.Version) *record {
 	if v == nil || v.Deleted {
 		return nil
 	}
@@ -143,7 +143,7 @@ func (w *viewer) findRecord(tx *store.ReadTx, kind registry.ObjectKind, key stri
 			case v.Deleted || !strings.EqualFold(v.Key, key):
 				end = v
 			default:
-				r = recordOf(v)
+				r = newRecord(v)
 			}
 			return r == nil
 		})
@@ -167,12 +167,12 @@ func (w *viewer) presentRecord(tx *store.ReadTx, kind registry.ObjectKind, key s
 }
 
 // changing makes the form of a route out of one for the object that the path names.
-func (k recordKind) changing(describe func(*visit, *record) *change) func(*visit) (*change, error) {
-	return func(v *visit) (*change, error) {
+func (k recordKind) changing(describe func(*request, *record) *change) func(*request) (*change, error) {
+	return func(req *request) (*change, error) {
 		var r *record
-		key, _ := k.keyOf(v.path("name"))
-		err := v.view(func(tx *store.ReadTx) error {
-			if r = v.presentRecord(tx, k.Kind, key); r == nil {
+		key, _ := k.keyOf(req.path("name"))
+		err := req.view(func(tx *store.ReadTx) error {
+			if r = req.presentRecord(tx, k.Kind, key); r == nil {
 				return notFound("There is no such " + k.OneWord)
 			}
 			return nil
@@ -180,8 +180,8 @@ func (k recordKind) changing(describe func(*visit, *record) *change) func(*visit
 		if err != nil {
 			return nil, err
 		}
-		c := describe(v, r)
-		c.Back, c.About = r.address(), r.ROID
+		c := describe(req, r)
+		c.Back, c.Subject = r.address(), r.ROID
 		c.Head.Crumbs = []link{{Text: k.Title, URL: k.Path}, {Text: r.Key, URL: c.Back}}
 		return c, nil
 	}
@@ -189,17 +189,17 @@ func (k recordKind) changing(describe func(*visit, *record) *change) func(*visit
 
 // endOfDay reads a field with a time, or with a date, which stands for its last instant. An empty
 // one gives zero.
-func (v *visit) endOfDay(name string) (time.Time, error) {
-	at, err := v.dayFilter(name, time.Time{})
-	if err == nil && len(v.value(name)) == len(time.DateOnly) {
+func (req *request) endOfDay(name string) (time.Time, error) {
+	at, err := req.dayFilter(name, time.Time{})
+	if err == nil && len(req.value(name)) == len(time.DateOnly) {
 		at = at.AddDate(0, 0, 1).Add(-time.Millisecond)
 	}
 	return at, err
 }
 
-// offer returns a link that leads somewhere only if the viewer may follow it.
-func (v *visit) offer(text, address string) link {
-	if address == "" || !v.may(address) {
+// allowedLink returns a link that leads somewhere only if the viewer may follow it.
+func (req *request) allowedLink(text, address string) link {
+	if address == "" || !req.may(address) {
 		return link{Text: text}
 	}
 	return link{Text: text, URL: address}

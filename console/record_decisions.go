@@ -21,13 +21,13 @@ import (
 func decisionRoutes(domains recordKind) []route {
 	support := access{Staff: registry.SupportRole, Scoped: true}
 	return []route{
-		{Path: "/domains/{name}/lock", Who: support, Change: domains.changing(decideLock)},
-		{Path: "/domains/{name}/unlock", Who: support, Change: domains.changing(decideUnlock)},
-		{Path: "/domains/{name}/transfer", Who: support, Change: domains.changing(decideTransfer)},
-		{Path: "/domains/{name}/delete", Who: support, Change: domains.changing(decideDelete)},
-		{Path: "/domains/{name}/set", Who: support, Change: domains.changing(decideSet)},
-		{Path: "/domains/{name}/restore", Who: support, Change: domains.changing(decideRestore)},
-		{Path: "/domains/{name}/renew", Who: support, Change: domains.changing(decideRenew)},
+		{Path: "/domains/{name}/lock", Access: support, Change: domains.changing(decideLock)},
+		{Path: "/domains/{name}/unlock", Access: support, Change: domains.changing(decideUnlock)},
+		{Path: "/domains/{name}/transfer", Access: support, Change: domains.changing(decideTransfer)},
+		{Path: "/domains/{name}/delete", Access: support, Change: domains.changing(decideDelete)},
+		{Path: "/domains/{name}/set", Access: support, Change: domains.changing(decideSet)},
+		{Path: "/domains/{name}/restore", Access: support, Change: domains.changing(decideRestore)},
+		{Path: "/domains/{name}/renew", Access: support, Change: domains.changing(decideRenew)},
 	}
 }
 
@@ -35,55 +35,55 @@ func caseField() field {
 	return field{Name: "case", Label: "Case", Hint: "The number of the case that this decides, if there is one.", Late: true}
 }
 
-func (v *visit) namedCase() *fsmpb.Case {
-	if v.value("case") == "" {
+func (req *request) namedCase() *fsmpb.Case {
+	if req.value("case") == "" {
 		return nil
 	}
-	return &fsmpb.Case{Id: v.value("case")}
+	return &fsmpb.Case{Id: req.value("case")}
 }
 
 // completeDecision adds the command to a plan, with its rows and its line of `cadastre domain`.
-func (v *visit) completeDecision(p *plan, command *fsmpb.Command, says proto.Message, arguments ...string) (*plan, error) {
-	if about := v.namedCase(); about != nil {
-		arguments = append(arguments, "--case-id", about.GetId())
+func (req *request) completeDecision(p *plan, command *fsmpb.Command, body proto.Message, arguments ...string) (*plan, error) {
+	if subject := req.namedCase(); subject != nil {
+		arguments = append(arguments, "--case-id", subject.GetId())
 	}
-	p.Commands, p.Lines, p.Notes = []*fsmpb.Command{command}, []string{v.reasoned(append([]string{"domain"}, arguments...)...)}, append(p.Notes, toldToRegistrar)
-	return v.withEffects(says, p)
+	p.Commands, p.Lines, p.Notes = []*fsmpb.Command{command}, []string{req.reasoned(append([]string{"domain"}, arguments...)...)}, append(p.Notes, registrarIsNotified)
+	return req.withEffects(body, p)
 }
 
-func decideLock(v *visit, r *record) *change {
+func decideLock(req *request, r *record) *change {
 	return &change{Head: head{Title: "Put " + r.Key + " under registry lock"}, Plan: func() (*plan, error) {
 		c := &fsmpb.DomainLock{Name: r.Key}
 		p := &plan{
 			Button: "Lock " + r.Key, Done: r.Key + " is under registry lock.",
 			Notes: []string{"Its registrar cannot change, delete or transfer it, nor change the hosts below it. Renewal goes on."},
 		}
-		return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainLock{DomainLock: c}}, c, "lock", r.Key)
+		return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainLock{DomainLock: c}}, c, "lock", r.Key)
 	}}
 }
 
-func decideUnlock(v *visit, r *record) *change {
+func decideUnlock(req *request, r *record) *change {
 	spans := []option{{"2h", "For two hours"}, {"24h", "For a day"}, {"168h", "For a week"}, {"0", "Permanently"}}
 	return &change{
 		Head: head{Title: "Lift the registry lock of " + r.Key}, Fields: []field{{Name: "for", Label: "How long", Kind: fieldSelect, Options: spans, Value: "2h"}},
 		Plan: func() (*plan, error) {
-			span, err := time.ParseDuration(v.value("for"))
-			if err != nil || !slices.ContainsFunc(spans, func(o option) bool { return o.Value == v.value("for") }) {
+			span, err := time.ParseDuration(req.value("for"))
+			if err != nil || !slices.ContainsFunc(spans, func(o option) bool { return o.Value == req.value("for") }) {
 				return nil, invalid("for", "Choose for how long")
 			}
 			c, arguments := &fsmpb.DomainUnlock{Name: r.Key, Seconds: uint32(span / time.Second)}, []string{"unlock", r.Key}
 			if span > 0 {
-				arguments = append(arguments, "--for", v.value("for"))
+				arguments = append(arguments, "--for", req.value("for"))
 			}
 			p := &plan{Button: "Lift the registry lock", Done: "The registry lock of " + r.Key + " is lifted.", Dangerous: true}
-			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainUnlock{DomainUnlock: c}}, c, arguments...)
+			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainUnlock{DomainUnlock: c}}, c, arguments...)
 		},
 	}
 }
 
-func decideTransfer(v *visit, r *record) *change {
+func decideTransfer(req *request, r *record) *change {
 	to := field{Name: "to", Label: "New registrar", Kind: fieldSelect, Required: true}
-	readErr := v.view(func(tx *store.ReadTx) error {
+	readErr := req.view(func(tx *store.ReadTx) error {
 		to.Options = slices.DeleteFunc(sponsorOptions(tx, "Choose"), func(o option) bool { return o.Value == string(r.Sponsor) })
 		return nil
 	})
@@ -97,7 +97,7 @@ func decideTransfer(v *visit, r *record) *change {
 			if readErr != nil {
 				return nil, readErr
 			}
-			c := &fsmpb.DomainServerTransfer{Name: r.Key, To: v.value("to"), Registrant: v.value("registrant"), Case: v.namedCase()}
+			c := &fsmpb.DomainServerTransfer{Name: r.Key, To: req.value("to"), Registrant: req.value("registrant"), Case: req.namedCase()}
 			arguments := []string{"transfer", r.Key, "--to", c.GetTo()}
 			if c.GetRegistrant() != "" {
 				arguments = append(arguments, "--registrant", c.GetRegistrant())
@@ -106,17 +106,17 @@ func decideTransfer(v *visit, r *record) *change {
 				Button: "Transfer " + r.Key, Done: r.Key + " is with " + c.GetTo() + " now.", Dangerous: true,
 				Notes: []string{"It happens at once and costs nothing. Locks stay, variants and the hosts below it go along, and the transfer code is void."},
 			}
-			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerTransfer{DomainServerTransfer: c}}, c, arguments...)
+			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerTransfer{DomainServerTransfer: c}}, c, arguments...)
 		},
 	}
 }
 
-func decideDelete(v *visit, r *record) *change {
+func decideDelete(req *request, r *record) *change {
 	ways := []option{{"", "As its registrar would"}, {"true", "Free it at once: nobody can restore it"}}
 	return &change{
 		Head: head{Title: "Delete " + r.Key}, Fields: []field{{Name: "now", Label: "How", Kind: fieldSelect, Options: ways}, caseField()},
 		Plan: func() (*plan, error) {
-			c, arguments := &fsmpb.DomainServerDelete{Name: r.Key, Now: v.value("now") == "true", Case: v.namedCase()}, []string{"delete", r.Key}
+			c, arguments := &fsmpb.DomainServerDelete{Name: r.Key, Now: req.value("now") == "true", Case: req.namedCase()}, []string{"delete", r.Key}
 			if c.GetNow() {
 				arguments = append(arguments, "--now")
 			}
@@ -124,42 +124,42 @@ func decideDelete(v *visit, r *record) *change {
 				Button: "Delete " + r.Key, Done: r.Key + " is deleted.", Dangerous: true,
 				Notes: []string{"It leaves the DNS, whatever its locks. Charges whose grace periods still run are refunded."},
 			}
-			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerDelete{DomainServerDelete: c}}, c, arguments...)
+			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerDelete{DomainServerDelete: c}}, c, arguments...)
 		},
 	}
 }
 
-func decideRestore(v *visit, r *record) *change {
+func decideRestore(req *request, r *record) *change {
 	return &change{Head: head{Title: "Restore " + r.Key}, Fields: []field{caseField()}, Plan: func() (*plan, error) {
 		if r.Domain.Phase == registry.PhaseNone {
 			return &plan{Notes: []string{"Nothing: the name is not being deleted."}}, nil
 		}
-		c := &fsmpb.DomainServerRestore{Name: r.Key, Case: v.namedCase()}
+		c := &fsmpb.DomainServerRestore{Name: r.Key, Case: req.namedCase()}
 		p := &plan{
 			Button: "Restore " + r.Key, Done: r.Key + " is restored.", Dangerous: true,
 			Notes: []string{"It costs nothing and needs no report. The term stays as it was, so a name that has expired is restored as expired."},
 		}
-		return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerRestore{DomainServerRestore: c}}, c, "restore", r.Key)
+		return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerRestore{DomainServerRestore: c}}, c, "restore", r.Key)
 	}}
 }
 
-func decideRenew(v *visit, r *record) *change {
+func decideRenew(req *request, r *record) *change {
 	payers := []option{{"", "Its registrar, at the usual price"}, {"true", "Nobody: it is free"}}
 	return &change{
 		Head:   head{Title: "Renew " + r.Key + " for its registrar"},
 		Fields: []field{{Name: "years", Label: "Years", Value: "1", Required: true}, {Name: "free", Label: "Who pays", Kind: fieldSelect, Options: payers}, caseField()},
 		Plan: func() (*plan, error) {
-			years, err := strconv.ParseUint(v.value("years"), 10, 8)
+			years, err := strconv.ParseUint(req.value("years"), 10, 8)
 			if err != nil || years == 0 {
 				return nil, invalid("years", "A period is a number of years")
 			}
-			c := &fsmpb.DomainServerRenew{Name: r.Key, PeriodYears: uint32(years), Free: v.value("free") == "true", Case: v.namedCase()}
+			c := &fsmpb.DomainServerRenew{Name: r.Key, PeriodYears: uint32(years), Free: req.value("free") == "true", Case: req.namedCase()}
 			arguments := []string{"renew", r.Key, "--years", fmt.Sprint(years)}
 			if c.GetFree() {
 				arguments = append(arguments, "--free")
 			}
 			p := &plan{Button: "Renew " + r.Key, Done: r.Key + " is renewed.", Notes: []string{"It is renewed whatever its locks."}}
-			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerRenew{DomainServerRenew: c}}, c, arguments...)
+			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerRenew{DomainServerRenew: c}}, c, arguments...)
 		},
 	}
 }
@@ -174,48 +174,48 @@ func replaceableFields(d *registry.Domain) []field {
 	}
 }
 
-func decideSet(v *visit, r *record) *change {
+func decideSet(req *request, r *record) *change {
 	return &change{
 		Head: head{Title: "Replace the registrant or name servers of " + r.Key}, Fields: append(replaceableFields(r.Domain), caseField()),
 		Plan: func() (_ *plan, err error) {
-			c := &fsmpb.DomainServerSet{Name: r.Key, Case: v.namedCase()}
+			c := &fsmpb.DomainServerSet{Name: r.Key, Case: req.namedCase()}
 			var flags []string
 			for _, f := range replaceableFields(r.Domain) {
-				switch value := v.value(f.Name); {
+				switch value := req.value(f.Name); {
 				case value == f.Value:
 					continue
 				case f.Name == "registrant":
 					c.Registrant = &value
 				case f.Name == "ns":
-					c.NameServers, err = v.serverSet()
+					c.NameServers, err = req.serverSet()
 				default:
-					c.Ds, err = v.signerSet()
+					c.Ds, err = req.signerSet()
 				}
 				if err != nil {
 					return nil, err
 				}
-				flags = append(flags, v.flagForEachLine(f.Name)...)
+				flags = append(flags, req.flagForEachLine(f.Name)...)
 			}
 			if flags == nil {
 				return &plan{Notes: []string{"Nothing: the name has all this already."}}, nil
 			}
 			p := &plan{Button: "Change " + r.Key, Done: r.Key + " is changed.", Dangerous: true}
-			return v.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerSet{DomainServerSet: c}}, c, append([]string{"set", r.Key}, flags...)...)
+			return req.completeDecision(p, &fsmpb.Command{Body: &fsmpb.Command_DomainServerSet{DomainServerSet: c}}, c, append([]string{"set", r.Key}, flags...)...)
 		},
 	}
 }
 
 // flagForEachLine is flagEach for a field of which nothing is a value too.
-func (v *visit) flagForEachLine(name string) []string {
-	if v.value(name) == "" {
+func (req *request) flagForEachLine(name string) []string {
+	if req.value(name) == "" {
 		return []string{"--" + name, ""}
 	}
-	return flagEach("--"+name, typedLines(v.value(name)))
+	return flagEach("--"+name, splitLines(req.value(name)))
 }
 
-func (v *visit) serverSet() (*fsmpb.NameServerSet, error) {
+func (req *request) serverSet() (*fsmpb.NameServerSet, error) {
 	set := &fsmpb.NameServerSet{}
-	for _, line := range typedLines(v.value("ns")) {
+	for _, line := range splitLines(req.value("ns")) {
 		name, err := disclose.ParseName(line)
 		if err != nil {
 			return nil, invalid("ns", err.Error())
@@ -225,9 +225,9 @@ func (v *visit) serverSet() (*fsmpb.NameServerSet, error) {
 	return set, nil
 }
 
-func (v *visit) signerSet() (*fsmpb.DelegationSignerSet, error) {
+func (req *request) signerSet() (*fsmpb.DelegationSignerSet, error) {
 	set := &fsmpb.DelegationSignerSet{}
-	for _, line := range typedLines(v.value("ds")) {
+	for _, line := range splitLines(req.value("ds")) {
 		ds, isValid := eppxml.ParseDS(line)
 		if !isValid {
 			return nil, invalid("ds", "“"+line+"” is not a DS record, such as 12345 13 2 49FD46E6…")

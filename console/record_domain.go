@@ -30,13 +30,13 @@ func (p *recordPage) describeDomain() error {
 		}
 	}
 	p.Sections = []recordSection{{
-		Title: "Registration", Aside: link{Text: "Printable extract", URL: withQuery(p.Address+"/extract", "at", p.At)}, Facts: p.withProvenance("Registered", p.domainFacts()),
+		Title: "Registration", Aside: link{Text: "Printable extract", URL: withQuery(p.Address+"/extract", "at", p.At)}, Attributes: p.withProvenance("Registered", p.domainAttributes()),
 	}}
 	p.addLocks()
 	p.Sections = append(p.Sections, inDNS)
 	p.addNotes()
 	if p.isPresent {
-		p.offerDomainDeeds()
+		p.offerDomainActions()
 	}
 	return nil
 }
@@ -52,68 +52,68 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 	e, state := diagnose.Explain(p.r.Key, facts), domainState(p.tx, d, p.v.now).Text
 	switch e.Reason {
 	case "":
-		p.How = phrase{{Text: "Registered and in the DNS. " + state + "."}}
+		p.Subtitle = phrase{{Text: "Registered and in the DNS. " + state + "."}}
 		inDNS.Text = phrase{{Text: "The registry publishes all this. If the name does not resolve, the cause lies with these servers or their keys."}}
 		if p.v.isStaff() {
 			inDNS.Text[0].Text, inDNS.Code = inDNS.Text[0].Text+" This command asks them:", commandLine("domain", "why", p.r.Key)
 		}
 	case "zone_held", "not_published":
-		p.How = phrase{{Text: "Registered. " + e.Sentence}}
+		p.Subtitle = phrase{{Text: "Registered. " + e.Sentence}}
 		inDNS.Text = phrase{{Text: "The zone still has: " + cmp.Or(strings.Join(facts.GetPublished(), "; "), "nothing")}}
 	case "no_name_servers":
-		p.How = phrase{{Text: "Registered, but it does not resolve: it has no name servers."}}
-		inDNS.Text = phrase{p.deed("Give it name servers", p.registrarForm("update"), "Its registrar can give it name servers.")}
+		p.Subtitle = phrase{{Text: "Registered, but it does not resolve: it has no name servers."}}
+		inDNS.Text = phrase{p.action("Give it name servers", p.registrarForm("update"), "Its registrar can give it name servers.")}
 		if d.Transfer.IsPending() {
-			p.How[0].Text += " " + state + "."
+			p.Subtitle[0].Text += " " + state + "."
 		}
 	default:
-		p.How, inDNS.Text = phrase{{Text: "It does not resolve. " + state + "."}}, phrase{{Text: e.Sentence}}
+		p.Subtitle, inDNS.Text = phrase{{Text: "It does not resolve. " + state + "."}}, phrase{{Text: e.Sentence}}
 	}
 	inDNS.Aside.Text = fmt.Sprint("zone at serial ", facts.GetSerial())
 	for _, c := range p.cases {
-		p.How = append(p.How, link{Text: " "}, p.v.offer(caseTitle(c), objectAddress(registry.KindCase, c.ID)), link{Text: " is open."})
+		p.Subtitle = append(p.Subtitle, link{Text: " "}, p.v.allowedLink(caseTitle(c), objectAddress(registry.KindCase, c.ID)), link{Text: " is open."})
 	}
-	p.How = append(p.How, p.waitingProposals()...)
+	p.Subtitle = append(p.Subtitle, p.waitingProposals()...)
 	if d.Redirect != nil {
-		p.How = append(p.How, link{Text: " The registry has redirected it to other name servers."})
+		p.Subtitle = append(p.Subtitle, link{Text: " The registry has redirected it to other name servers."})
 	}
 	return nil
 }
 
-func (p *recordPage) domainFacts() (facts []recordFact) {
+func (p *recordPage) domainAttributes() (attrs []recordAttribute) {
 	d := p.r.Domain
 	if id := string(d.Registrant); id != "" {
 		holder := phrase{p.linkTo(registry.KindContact, id)}
 		if p.v.isStaff() {
 			holder = append(append(holder, link{Text: ", personal data hidden. "}), p.disclosing(id)...)
 		}
-		facts = append(facts, recordFact{Label: "Registrant", Says: holder})
+		attrs = append(attrs, recordAttribute{Label: "Registrant", Value: holder})
 	}
 	paid := formatDay(d.ExpiresAt)
 	if days := int(d.ExpiresAt.Sub(p.v.now).Hours() / 24); p.isPresent && days > 0 {
 		paid += ", " + counted(days, "day", "days") + " from now"
 	}
-	facts = append(facts, plainFact("Paid until", paid))
+	attrs = append(attrs, textAttribute("Paid until", paid))
 	var contacts phrase
 	roles := map[registry.ContactRole]string{registry.RoleAdmin: "administrative", registry.RoleTech: "technical", registry.RoleBilling: "billing"}
 	for _, c := range d.Contacts {
 		contacts = append(contacts, link{Text: ", "}, p.linkTo(registry.KindContact, string(c.ID)), link{Text: " for " + roles[c.Role]})
 	}
 	if contacts != nil {
-		facts = append(facts, recordFact{Label: "Contacts", Says: append(contacts[1:], link{Text: " matters"})})
+		attrs = append(attrs, recordAttribute{Label: "Contacts", Value: append(contacts[1:], link{Text: " matters"})})
 	}
 	for _, org := range d.Orgs {
-		facts = append(facts, recordFact{Label: keyInWords(string(org.Role)), Says: phrase{p.linkTo(registry.KindOrg, string(org.ID))}})
+		attrs = append(attrs, recordAttribute{Label: keyText(string(org.Role)), Value: phrase{p.linkTo(registry.KindOrg, string(org.ID))}})
 	}
 	if d.PriceClass != "" {
-		facts = append(facts, plainFact("Price class", d.PriceClass))
+		attrs = append(attrs, textAttribute("Price class", d.PriceClass))
 	}
 	if d.IsLocked() && d.UnlockedUntil.IsZero() {
-		facts = append(facts, plainFact("Registry lock", "In force, also for the hosts below it"))
+		attrs = append(attrs, textAttribute("Registry lock", "In force, also for the hosts below it"))
 	} else if d.IsLocked() {
-		facts = append(facts, plainFact("Registry lock", "Lifted until "+formatMinute(d.UnlockedUntil)))
+		attrs = append(attrs, textAttribute("Registry lock", "Lifted until "+formatMinute(d.UnlockedUntil)))
 	}
-	return facts
+	return attrs
 }
 
 // delegation returns the tables of name servers and of what secures them.
@@ -144,24 +144,24 @@ func (p *recordPage) delegation() []table {
 	}
 	keys := table{Label: "DNSSEC", Columns: []column{{Label: "Key tag"}, {Label: "Algorithm"}, {Label: "Digest"}}}
 	for _, ds := range d.DS {
-		algorithm := algorithmInWords(ds.Algorithm) + ", " + digestInWords(ds.DigestType)
+		algorithm := algorithmText(ds.Algorithm) + ", " + digestText(ds.DigestType)
 		keys.Rows = append(keys.Rows, row{Cells: []cell{{Text: fmt.Sprint(ds.KeyTag), Class: "m"}, {Text: algorithm}, {Text: fmt.Sprintf("%X", ds.Digest), Class: "m brk"}}})
 	}
 	for _, key := range d.Keys {
 		keys.Columns[0].Label, keys.Columns[2].Label = "Flags", "Public key"
 		data := cell{Text: base64.StdEncoding.EncodeToString(key.Data), Class: "m brk"}
-		keys.Rows = append(keys.Rows, row{Cells: []cell{{Text: fmt.Sprint(key.Flags), Class: "m"}, {Text: algorithmInWords(key.Algorithm)}, data}})
+		keys.Rows = append(keys.Rows, row{Cells: []cell{{Text: fmt.Sprint(key.Flags), Class: "m"}, {Text: algorithmText(key.Algorithm)}, data}})
 	}
 	return slices.DeleteFunc([]table{servers, keys}, func(t table) bool { return len(t.Rows) == 0 })
 }
 
-// algorithmInWords and digestInWords name what is in use (RFC 8624 section 3).
-func algorithmInWords(number uint8) string {
+// algorithmText and digestText name what is in use (RFC 8624 section 3).
+func algorithmText(number uint8) string {
 	names := map[uint8]string{8: "RSA/SHA-256", 10: "RSA/SHA-512", 13: "ECDSA P-256", 14: "ECDSA P-384", 15: "Ed25519", 16: "Ed448"}
 	return cmp.Or(names[number], fmt.Sprint("Algorithm ", number))
 }
 
-func digestInWords(number uint8) string {
+func digestText(number uint8) string {
 	return cmp.Or(map[uint8]string{1: "SHA-1", 2: "SHA-256", 4: "SHA-384"}[number], fmt.Sprint("digest type ", number))
 }
 
@@ -182,7 +182,7 @@ func (p *recordPage) served(server registry.DomainName) cell {
 	return c
 }
 
-func (p *recordPage) offerDomainDeeds() {
+func (p *recordPage) offerDomainActions() {
 	d := p.r.Domain
 	own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
 	hold := link{Text: "Take out of the DNS", URL: p.Address + "/status?add=serverHold"}
@@ -233,14 +233,14 @@ func (p *recordPage) offerDomainDeeds() {
 	p.head.Actions, p.Sections = first, append(p.Sections, section)
 }
 
-// extractFacts returns the attributes of the registration without links, and the state and
+// extractAttributes returns the attributes of the registration without links, and the state and
 // delegation.
-func (p *recordPage) extractFacts() []recordFact {
+func (p *recordPage) extractAttributes() []recordAttribute {
 	d := p.r.Domain.Shown()
-	facts := []recordFact{plainFact("Name", p.head.Title)}
-	for _, f := range p.Sections[0].Facts {
+	attrs := []recordAttribute{textAttribute("Name", p.head.Title)}
+	for _, f := range p.Sections[0].Attributes {
 		text := ""
-		for _, part := range f.Says {
+		for _, part := range f.Value {
 			text += part.Text
 		}
 		switch f.Label {
@@ -249,15 +249,15 @@ func (p *recordPage) extractFacts() []recordFact {
 		case "Paid until": // paper has no today
 			text = formatDay(d.ExpiresAt)
 		}
-		facts = append(facts, recordFact{Label: f.Label, Says: phrase{{Text: text}}, Mono: f.Mono})
+		attrs = append(attrs, recordAttribute{Label: f.Label, Value: phrase{{Text: text}}, Mono: f.Mono})
 	}
-	facts = append(facts, plainFact("Last changed", formatMinute(p.r.At)+" UTC"), plainFact("Locks", locksInWords(d.Statuses.Shown())),
-		plainFact("EPP statuses", cmp.Or(strings.Join(asTexts(d.Statuses.Shown()), ", "), "none set")),
-		plainFact("Name servers", cmp.Or(strings.Join(asTexts(d.NameServerNames()), ", "), "none")))
+	attrs = append(attrs, textAttribute("Last changed", formatMinute(p.r.At)+" UTC"), textAttribute("Locks", locksText(d.Statuses.Shown())),
+		textAttribute("EPP statuses", cmp.Or(strings.Join(asTexts(d.Statuses.Shown()), ", "), "none set")),
+		textAttribute("Name servers", cmp.Or(strings.Join(asTexts(d.NameServerNames()), ", "), "none")))
 	for _, ds := range signerLines(d.DS) {
-		facts = append(facts, recordFact{Label: "DS record", Says: phrase{{Text: ds}}, Mono: true})
+		attrs = append(attrs, recordAttribute{Label: "DS record", Value: phrase{{Text: ds}}, Mono: true})
 	}
-	return facts
+	return attrs
 }
 
 func signerLines(records []registry.DelegationSigner) (lines []string) {

@@ -22,35 +22,35 @@ const maxScannedRows = 100_000
 const lockedWithoutCase = "lockedWithoutCase"
 
 // list shows the objects of the kind, by the filters of the command line.
-func (k recordKind) list(v *visit) (*list, error) {
+func (k recordKind) list(req *request) (*list, error) {
 	l := &list{
-		Head:    head{Title: k.Title, How: "In alphabetical order.", Actions: []link{{Text: "New " + k.OneWord, URL: pathTo("do", k.Kind.String(), "create")}}},
+		Head:    head{Title: k.Title, Subtitle: "In alphabetical order.", Actions: []link{{Text: "New " + k.OneWord, URL: pathTo("do", k.Kind.String(), "create")}}},
 		Filters: []field{{Name: "q", Label: "Begins with"}},
 		Empty:   "No " + k.OneWord + " fits.",
 	}
-	if q := v.value("q"); q != "" {
+	if q := req.value("q"); q != "" {
 		l.Empty = "No " + k.OneWord + " begins with " + q + "."
-	} else if v.r.URL.RawQuery == "" {
+	} else if req.r.URL.RawQuery == "" {
 		l.Empty, l.First = "There is no "+k.OneWord+" yet.", l.Head.Actions[0]
 	}
 	labels := map[string]string{
-		"name": keyInWords(k.OneWord), "statuses": "State", "updated_at": "Changed", "expires_at": "Paid until", "addresses": "Addresses", "role": "Role", "name_int": "Name",
+		"name": keyText(k.OneWord), "statuses": "State", "updated_at": "Changed", "expires_at": "Paid until", "addresses": "Addresses", "role": "Role", "name_int": "Name",
 	}
-	if v.isStaff() {
+	if req.isStaff() {
 		labels["sponsor"] = "Registrar"
 	}
 	for _, name := range listing.Columns(k.Kind) {
 		l.Columns = append(l.Columns, column{Name: name, Label: labels[name]})
 	}
 	l.Each = func(after string, yield func(row) bool) error {
-		return v.view(func(tx *store.ReadTx) error { return k.eachRow(v, tx, after, yield) })
+		return req.view(func(tx *store.ReadTx) error { return k.eachRow(req, tx, after, yield) })
 	}
-	return l, v.view(func(tx *store.ReadTx) error {
-		if v.isStaff() {
+	return l, req.view(func(tx *store.ReadTx) error {
+		if req.isStaff() {
 			l.Filters = append(l.Filters, field{Name: "registrar", Label: "Registrar", Kind: fieldSelect, Options: sponsorOptions(tx, "Any")})
 		}
 		if k.Kind == registry.KindDomain {
-			k.describeDomains(v, tx, l)
+			k.describeDomains(req, tx, l)
 		}
 		return nil
 	})
@@ -65,72 +65,72 @@ func sponsorOptions(tx *store.ReadTx, none string) []option {
 }
 
 // describeDomains adds what only the list of domains has.
-func (k recordKind) describeDomains(v *visit, tx *store.ReadTx, l *list) {
+func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 	tlds := []option{{Label: "Any"}}
 	for _, tld := range tx.TLDs() {
-		if v.seesTLD(tld.Name) {
+		if req.seesTLD(tld.Name) {
 			tlds = append(tlds, option{Value: string(tld.Name)})
 		}
 	}
 	l.Filters = append(l.Filters,
-		field{Name: "status", Label: "State", Kind: fieldSelect, Options: v.stateOptions()},
+		field{Name: "status", Label: "State", Kind: fieldSelect, Options: req.stateOptions()},
 		field{Name: "tld", Label: "TLD", Kind: fieldSelect, Options: tlds},
 		field{Name: "expires_before", Label: "Expires before", Hint: "YYYY-MM-DD"},
 		field{Name: "ns", Label: "Name server"},
 	)
 	for _, name := range []string{"contact", "created_since", "changed_since"} {
-		if v.value(name) != "" {
-			l.Filters = append(l.Filters, field{Name: name, Label: keyInWords(name)})
+		if req.value(name) != "" {
+			l.Filters = append(l.Filters, field{Name: name, Label: keyText(name)})
 		}
 	}
-	if !v.isStaff() || v.value("registrar") != "" {
+	if !req.isStaff() || req.value("registrar") != "" {
 		l.Filters = append(l.Filters, field{Name: "order", Label: "Order", Kind: fieldSelect, Options: []option{{"", "As they came"}, {"name", "By name"}}})
 	}
-	if filter, part, err := k.selection(v, v.value); err == nil && filter.IsAsTheyCame(tx, part) {
-		l.Head.How = "In the order in which they were registered."
+	if filter, part, err := k.selection(req, req.value); err == nil && filter.IsAsTheyCame(tx, part) {
+		l.Head.Subtitle = "In the order in which they were registered."
 	}
-	if v.value("status") == lockedWithoutCase {
-		l.Head.How = "Names with a lock or hold that staff set by hand, not through a case or a registry lock."
+	if req.value("status") == lockedWithoutCase {
+		l.Head.Subtitle = "Names with a lock or hold that staff set by hand, not through a case or a registry lock."
 	}
-	for _, deed := range bulkDeeds {
-		l.Bulk = append(l.Bulk, link{Text: deed.Verb, URL: deed.Path})
-		l.Head.Actions = append(l.Head.Actions, link{Text: deed.Verb + " a list of names", URL: deed.Path})
+	for _, action := range bulkActions {
+		l.Bulk = append(l.Bulk, link{Text: action.Verb, URL: action.Path})
+		l.Head.Actions = append(l.Head.Actions, link{Text: action.Verb + " a list of names", URL: action.Path})
 	}
 	l.Bulk = append(l.Bulk, link{Text: "Open a case", URL: openCasePath},
 		link{Text: "Renew", URL: "/do/domain/renew"}, link{Text: "Change", URL: "/do/domain/update"}, link{Text: "Delete", URL: "/do/domain/delete"})
 }
 
-func (v *visit) stateOptions() []option {
+func (req *request) stateOptions() []option {
 	options := []option{
 		{"", "Any"}, {"ok", "Active"}, {"inactive", "No name servers"}, {"addPeriod", "New"}, {"autoRenewPeriod", "Just renewed automatically"},
 		{"pendingCreate", "Waits for review"}, {"pendingTransfer", "Transfer requested"}, {"pendingDelete", "Deleted"}, {"redemptionPeriod", "Can be restored"},
 		{"pendingRestore", "Being restored"}, {"serverHold", "Held by the registry"}, {"clientHold", "Held by its registrar"},
 		{"serverTransferProhibited", "Registry bars transfer"}, {"clientTransferProhibited", "Registrar bars transfer"},
 	}
-	if v.isStaff() {
+	if req.isStaff() {
 		options = append(options, option{lockedWithoutCase, "Locked without a case"})
 	}
-	if chosen := v.value("status"); !slices.ContainsFunc(options, func(o option) bool { return o.Value == chosen }) {
+	if chosen := req.value("status"); !slices.ContainsFunc(options, func(o option) bool { return o.Value == chosen }) {
 		options = append(options, option{Value: chosen})
 	}
 	return options
 }
 
 // asciiPrefix returns the typed beginning of a name as names are stored.
-func asciiPrefix(typed string) string {
-	if ascii, err := idn.ASCII(strings.ToLower(typed)); err == nil && strings.Contains(ascii, "xn--") {
+func asciiPrefix(input string) string {
+	if ascii, err := idn.ASCII(strings.ToLower(input)); err == nil && strings.Contains(ascii, "xn--") {
 		return ascii
 	}
-	return strings.ToLower(typed)
+	return strings.ToLower(input)
 }
 
 // selection reads the parameters of a list, and confines it to what the viewer sees.
-func (k recordKind) selection(v *visit, parameter func(name string) string) (*listing.Filter, *listing.Part, error) {
+func (k recordKind) selection(req *request, parameter func(name string) string) (*listing.Filter, *listing.Part, error) {
 	filter, err := listing.NewFilter(k.Kind)
 	if err != nil {
 		return nil, nil, err
 	}
-	part := &listing.Part{Prefix: strings.ToLower(strings.TrimSuffix(parameter("q"), "*")), TLDs: v.TLDs, AsTheyCame: parameter("order") == "", MaxRead: maxScannedRows}
+	part := &listing.Part{Prefix: strings.ToLower(strings.TrimSuffix(parameter("q"), "*")), TLDs: req.TLDs, AsTheyCame: parameter("order") == "", MaxRead: maxScannedRows}
 	if k.isNamed() {
 		part.Prefix = asciiPrefix(part.Prefix)
 	}
@@ -138,12 +138,12 @@ func (k recordKind) selection(v *visit, parameter func(name string) string) (*li
 		value := parameter(p.Name)
 		switch {
 		case p.Name == "registrar" && value == "":
-			value = string(v.Registrar)
-		case p.Name == "registrar" && !v.seesRegistrar(registry.RegistrarID(value)):
+			value = string(req.Registrar)
+		case p.Name == "registrar" && !req.seesRegistrar(registry.RegistrarID(value)):
 			return nil, nil, notFound("There is no such registrar")
-		case p.Name == "tld" && value != "" && !v.seesTLD(registry.DomainName(value)):
+		case p.Name == "tld" && value != "" && !req.seesTLD(registry.DomainName(value)):
 			return nil, nil, notFound("There is no such TLD")
-		case p.Name == "status" && value == lockedWithoutCase && v.isStaff():
+		case p.Name == "status" && value == lockedWithoutCase && req.isStaff():
 			value, part.Keeps = "", func(d *registry.Domain) bool { return len(serverLocks(k.Kind, d.OwnStatuses())) > 0 }
 		}
 		if err := filter.Set(p.Name, value); err != nil {
@@ -153,17 +153,17 @@ func (k recordKind) selection(v *visit, parameter func(name string) string) (*li
 	return filter, part, nil
 }
 
-func (k recordKind) eachRow(v *visit, tx *store.ReadTx, after string, yield func(row) bool) error {
-	filter, part, err := k.selection(v, v.value)
+func (k recordKind) eachRow(req *request, tx *store.ReadTx, after string, yield func(row) bool) error {
+	filter, part, err := k.selection(req, req.value)
 	if err != nil {
 		return err
 	}
 	part.After = after
-	isShown, names := v.r.URL.Path == k.Path, listing.Columns(k.Kind)
-	stoppedAt, err := filter.EachIn(v.ctx, tx, part, func(found *listing.Row) bool {
+	isVisible, names := req.r.URL.Path == k.Path, listing.Columns(k.Kind)
+	stoppedAt, err := filter.EachIn(req.ctx, tx, part, func(found *listing.Row) bool {
 		r := row{Cursor: found.Place, Key: found.Cells[0], Cells: make([]cell, len(found.Cells))}
 		for i, value := range found.Cells {
-			if r.Cells[i].Text = value; isShown { // an export has no use for words
+			if r.Cells[i].Text = value; isVisible { // an export has no use for words
 				r.Cells[i] = k.cellOf(tx, found, names[i], value)
 			}
 		}
@@ -173,9 +173,9 @@ func (k recordKind) eachRow(v *visit, tx *store.ReadTx, after string, yield func
 	case err != nil || stoppedAt == "":
 		return err
 	case filter.IsAsTheyCame(tx, part):
-		return &scanStop{Cursor: stoppedAt, Sentence: "Read as many names as one search may."}
+		return &scanStop{Cursor: stoppedAt, Message: "Read as many names as one search may."}
 	default:
-		return &scanStop{Cursor: stoppedAt, Sentence: fmt.Sprintf("Read as many %ss as one search may, as far as %s.", k.OneWord, stoppedAt)}
+		return &scanStop{Cursor: stoppedAt, Message: fmt.Sprintf("Read as many %ss as one search may, as far as %s.", k.OneWord, stoppedAt)}
 	}
 }
 
@@ -191,9 +191,9 @@ func (k recordKind) cellOf(tx *store.ReadTx, found *listing.Row, name, value str
 			return domainState(tx, found.Domain, tx.Now())
 		}
 		if statuses := strings.Fields(value); !slices.Contains(statuses, "linked") {
-			return cell{Text: locksInWords(statuses) + "; not in use"}
+			return cell{Text: locksText(statuses) + "; not in use"}
 		}
-		return cell{Text: locksInWords(strings.Fields(value))}
+		return cell{Text: locksText(strings.Fields(value))}
 	case "updated_at", "expires_at":
 		if at, err := timetext.Parse(value); err == nil {
 			return cell{Text: formatDay(at), Class: "nw"}
@@ -219,16 +219,16 @@ func objectCell(kind registry.ObjectKind, key string) cell {
 // maxGlancedRows bounds what a page reads for a list that is only a part of it.
 const maxGlancedRows = 2000
 
-// glance returns name, registrar and state of the first objects that have a value for a parameter,
+// preview returns name, registrar and state of the first objects that have a value for a parameter,
 // and whether there may be more.
-func (k recordKind) glance(v *visit, tx *store.ReadTx, name, value string, most int) (rows []row, more bool, err error) {
-	filter, part, err := k.selection(v, url.Values{name: {value}}.Get)
+func (k recordKind) preview(req *request, tx *store.ReadTx, name, value string, limit int) (rows []row, more bool, err error) {
+	filter, part, err := k.selection(req, url.Values{name: {value}}.Get)
 	if err != nil {
 		return nil, false, err
 	}
 	part.MaxRead = maxGlancedRows
-	stoppedAt, err := filter.EachIn(v.ctx, tx, part, func(found *listing.Row) bool {
-		if more = len(rows) == most; !more {
+	stoppedAt, err := filter.EachIn(req.ctx, tx, part, func(found *listing.Row) bool {
+		if more = len(rows) == limit; !more {
 			rows = append(rows, row{Cells: []cell{objectCell(k.Kind, found.Cells[0]), k.cellOf(tx, found, "sponsor", found.Cells[1]), k.cellOf(tx, found, "statuses", found.Cells[2])}})
 		}
 		return !more
@@ -236,13 +236,13 @@ func (k recordKind) glance(v *visit, tx *store.ReadTx, name, value string, most 
 	return rows, more || stoppedAt != "", err
 }
 
-func glanceColumns() []column {
+func previewColumns() []column {
 	return []column{{Name: "name", Label: "Name"}, {Name: "sponsor", Label: "Registrar"}, {Name: "state", Label: "State"}}
 }
 
-// glanceRow is a row of glance for an object that is at hand.
-func (r *record) glanceRow(tx *store.ReadTx) row {
-	state := cell{Text: locksInWords(r.Statuses)}
+// previewRow is a row of glance for an object that is at hand.
+func (r *record) previewRow(tx *store.ReadTx) row {
+	state := cell{Text: locksText(r.Statuses)}
 	if r.End != nil {
 		state = cell{Text: "Gone since " + formatDay(r.End.At), Class: "soft"}
 	} else if r.Domain != nil {

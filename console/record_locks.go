@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// toldToRegistrar stands below the preview of what staff do to a registrar's object.
-	toldToRegistrar = "Its registrar gets a message with your name and reason."
-	holdWarning     = "Its web sites and mail stop working, and so may names whose servers are under it."
+	// registrarIsNotified stands below the preview of what staff do to a registrar's object.
+	registrarIsNotified = "Its registrar gets a message with your name and reason."
+	holdWarning         = "Its web sites and mail stop working, and so may names whose servers are under it."
 )
 
 // ownLocks are the statuses that staff have set one by one, not by a case or a registry lock.
@@ -24,51 +24,51 @@ func (r *record) ownLocks() []string {
 }
 
 // reasoned writes a command line with the viewer's reason, or a place for it.
-func (v *visit) reasoned(arguments ...string) string {
-	return commandLine(append(arguments, "--reason", cmp.Or(v.reason(), "WHY"))...)
+func (req *request) reasoned(arguments ...string) string {
+	return commandLine(append(arguments, "--reason", cmp.Or(req.reason(), "WHY"))...)
 }
 
-func chooseLocks(v *visit, r *record) *change {
+func chooseLocks(req *request, r *record) *change {
 	locks := field{Name: "lock", Label: "Locks of the registry", Kind: fieldTicks, Values: r.ownLocks(), Hint: "Those of cases and of the registrar stay as they are."}
 	for _, status := range serverLocks(r.Kind, append(registry.CaseLocks(),
 		registry.StatusServerRenewProhibited, registry.StatusServerHold, registry.StatusServerLinkProhibited, registry.StatusHold, registry.StatusTerminated)) {
-		locks.Options = append(locks.Options, option{status, lockWords(registry.Status(status))})
+		locks.Options = append(locks.Options, option{status, lockDescription(registry.Status(status))})
 	}
 	return &change{
 		Head: head{Title: "Change the locks of " + r.Key}, Fields: []field{locks},
 		Plan: func() (*plan, error) {
-			return v.planLocks(r, v.values("lock"), lacking(v.values("lock"), r.ownLocks()))
+			return req.planLocks(r, req.values("lock"), missingItems(req.values("lock"), r.ownLocks()))
 		},
 	}
 }
 
 // changeStatus sets and lifts what a link names.
-func changeStatus(v *visit, r *record) *change {
+func changeStatus(req *request, r *record) *change {
 	title := "Change the locks of " + r.Key
-	if slices.Contains(v.values("add"), string(registry.StatusServerHold)) {
+	if slices.Contains(req.values("add"), string(registry.StatusServerHold)) {
 		title = "Take " + r.Key + " out of the DNS"
 	}
 	return &change{
 		Head: head{Title: title}, Fields: []field{{Name: "add", Kind: fieldHidden}, {Name: "remove", Kind: fieldHidden}},
-		Plan: func() (*plan, error) { return v.planLocks(r, v.values("add"), v.values("remove")) },
+		Plan: func() (*plan, error) { return req.planLocks(r, req.values("add"), req.values("remove")) },
 	}
 }
 
-func (v *visit) planLocks(r *record, add, remove []string) (*plan, error) {
+func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 	for _, status := range slices.Concat(add, remove) {
 		if !registry.IsServerStatus(r.Kind, registry.Status(status)) {
 			return nil, invalid("lock", "The registry has no lock "+status+" for this object")
 		}
 	}
 	own := r.ownLocks()
-	add, remove = lacking(own, add), lacking(lacking(remove, own), own)
+	add, remove = missingItems(own, add), missingItems(missingItems(remove, own), own)
 	if len(add)+len(remove) == 0 {
 		return &plan{Notes: []string{"Nothing: the locks are so already."}}, nil
 	}
 	p := &plan{
-		Button: "Change the locks", Done: "The locks of " + r.Key + " are changed.", Notes: []string{toldToRegistrar}, Rows: lockDifferences(add, remove),
+		Button: "Change the locks", Done: "The locks of " + r.Key + " are changed.", Notes: []string{registrarIsNotified}, Rows: lockDifferences(add, remove),
 		Dangerous: len(remove) > 0 || slices.Contains(add, string(registry.StatusServerHold)),
-		Commands:  []*fsmpb.Command{statusCommand(r.Kind, r.Key, add, remove)}, Lines: []string{v.statusLine(r.Kind, r.Key, add, remove)},
+		Commands:  []*fsmpb.Command{statusCommand(r.Kind, r.Key, add, remove)}, Lines: []string{req.statusLine(r.Kind, r.Key, add, remove)},
 	}
 	switch hold := string(registry.StatusServerHold); {
 	case slices.Contains(add, hold):
@@ -90,15 +90,15 @@ func (v *visit) planLocks(r *record, add, remove []string) (*plan, error) {
 
 func lockDifferences(add, remove []string) (rows []difference) {
 	for _, status := range add {
-		rows = append(rows, difference{What: lockWords(registry.Status(status)), Before: "No", After: "Yes"})
+		rows = append(rows, difference{Subject: lockDescription(registry.Status(status)), Before: "No", After: "Yes"})
 	}
 	for _, status := range remove {
-		rows = append(rows, difference{What: lockWords(registry.Status(status)), Before: "Yes", After: "No"})
+		rows = append(rows, difference{Subject: lockDescription(registry.Status(status)), Before: "Yes", After: "No"})
 	}
 	return rows
 }
 
-func (v *visit) statusLine(kind registry.ObjectKind, key string, add, remove []string) string {
+func (req *request) statusLine(kind registry.ObjectKind, key string, add, remove []string) string {
 	var flags []string
 	if len(add) > 0 {
 		flags = append(flags, "--add", strings.Join(add, ","))
@@ -106,16 +106,16 @@ func (v *visit) statusLine(kind registry.ObjectKind, key string, add, remove []s
 	if len(remove) > 0 {
 		flags = append(flags, "--remove", strings.Join(remove, ","))
 	}
-	return v.lineAbout([]string{kind.String(), "status"}, flags, key)
+	return req.lineAbout([]string{kind.String(), "status"}, flags, key)
 }
 
 // lineAbout is reasoned for ids that others chose: one that begins with a hyphen must not pass for
 // a flag.
-func (v *visit) lineAbout(verb, flags []string, about ...string) string {
-	if !strings.HasPrefix(about[0], "-") {
-		return v.reasoned(slices.Concat(verb, about, flags)...)
+func (req *request) lineAbout(verb, flags []string, ids ...string) string {
+	if !strings.HasPrefix(ids[0], "-") {
+		return req.reasoned(slices.Concat(verb, ids, flags)...)
 	}
-	return v.reasoned(slices.Concat(verb, flags)...) + " --" + strings.TrimPrefix(commandLine(about...), commandLine())
+	return req.reasoned(slices.Concat(verb, flags)...) + " --" + strings.TrimPrefix(commandLine(ids...), commandLine())
 }
 
 func statusCommand(kind registry.ObjectKind, key string, add, remove []string) *fsmpb.Command {
@@ -133,15 +133,15 @@ func statusCommand(kind registry.ObjectKind, key string, add, remove []string) *
 	return c
 }
 
-func writeNote(v *visit, r *record) *change {
+func writeNote(req *request, r *record) *change {
 	return &change{
 		Head: head{Title: "Write a note on " + r.Key}, Fields: []field{{Name: "text", Label: "Note", Required: true, Late: true}},
 		Plan: func() (*plan, error) {
 			return &plan{
 				Button: "Keep the note", Done: "The note is kept.", NoReason: true,
 				Notes:    []string{"The note is kept permanently, with your name and the time. Only staff see it."},
-				Lines:    []string{commandLine("note", "add", "--", r.Key, cmp.Or(v.value("text"), "TEXT"))},
-				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_NoteAdd{NoteAdd: &fsmpb.NoteAdd{Name: r.Key, Text: v.value("text")}}}},
+				Lines:    []string{commandLine("note", "add", "--", r.Key, cmp.Or(req.value("text"), "TEXT"))},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_NoteAdd{NoteAdd: &fsmpb.NoteAdd{Name: r.Key, Text: req.value("text")}}}},
 			}, nil
 		},
 	}

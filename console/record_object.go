@@ -21,8 +21,8 @@ const (
 // describeObject is the page of a host, contact or organisation.
 func (p *recordPage) describeObject() error {
 	p.isOpen = p.r.Kind != registry.KindContact || !p.v.isStaff() || p.isOnRecord()
-	p.How = phrase{{Text: locksInWords(p.r.Statuses) + "."}}
-	p.Sections = []recordSection{{Title: "Record", Facts: p.withProvenance("Created", p.objectFacts())}}
+	p.Subtitle = phrase{{Text: locksText(p.r.Statuses) + "."}}
+	p.Sections = []recordSection{{Title: "Record", Attributes: p.withProvenance("Created", p.objectAttributes())}}
 	if p.isPresent {
 		own := func(text, verb string) link { return link{Text: text, URL: p.registrarForm(verb)} }
 		p.head.Actions = []link{{Text: "Change locks", URL: p.Address + "/locks"}, own("Change", "update"), own("Delete", "delete")}
@@ -31,7 +31,7 @@ func (p *recordPage) describeObject() error {
 			p.head.Actions = append(p.head.Actions, link{Text: "Replace on all names", URL: withQuery("/do/domain/replace-ns", "old", p.r.Key)})
 		case p.r.Statuses.Has(registry.StatusPendingTransfer):
 			p.head.Actions = append(p.head.Actions[:1], own("Approve the transfer", "approve"), own("Refuse the transfer", "reject"))
-			p.How = append(p.How, link{Text: " " + transferInWords(p.tx, p.r.Contact().Transfer) + "."})
+			p.Subtitle = append(p.Subtitle, link{Text: " " + transferText(p.tx, p.r.Contact().Transfer) + "."})
 		default:
 			p.head.Actions = append(p.head.Actions, own("Make a transfer code", "code"))
 		}
@@ -44,31 +44,31 @@ func (p *recordPage) describeObject() error {
 	return nil
 }
 
-func (p *recordPage) objectFacts() (facts []recordFact) {
+func (p *recordPage) objectAttributes() (attrs []recordAttribute) {
 	if !p.isOpen {
-		return []recordFact{{Label: "Personal data", Says: append(phrase{{Text: "Hidden. "}}, p.disclosing(p.r.Key)...)}}
+		return []recordAttribute{{Label: "Personal data", Value: append(phrase{{Text: "Hidden. "}}, p.disclosing(p.r.Key)...)}}
 	}
-	labels := factLabels
+	labels := attributeLabels
 	for _, f := range history.FactsOf(p.r.Version, p.r.ROID) {
-		fact := plainFact(labels[f.Name], f.Value)
+		attr := textAttribute(labels[f.Name], f.Value)
 		switch {
-		case fact.Label == "" || f.Name == "sponsor" || f.Name == "statuses":
+		case attr.Label == "" || f.Name == "sponsor" || f.Name == "statuses":
 			continue
 		case f.Name == "superordinate":
-			fact.Says[0] = p.linkTo(registry.KindDomain, f.Value)
+			attr.Value[0] = p.linkTo(registry.KindDomain, f.Value)
 		case f.Name == "parent" || strings.HasPrefix(f.Name, "org_"):
-			fact.Says[0] = p.linkTo(registry.KindOrg, f.Value)
+			attr.Value[0] = p.linkTo(registry.KindOrg, f.Value)
 		case f.Name == "addresses":
-			fact.Mono = true
+			attr.Mono = true
 		}
-		facts = append(facts, fact)
+		attrs = append(attrs, attr)
 	}
-	return facts
+	return attrs
 }
 
-// factLabels names the facts of history that pages show. The others are bookkeeping, or are for
+// attributeLabels names the facts of history that pages show. The others are bookkeeping, or are for
 // staff's command line only.
-var factLabels = map[string]string{
+var attributeLabels = map[string]string{
 	"sponsor": "Registrar", "statuses": "Locks", "expires_at": "Paid until", "registrant": "Registrant", "name_servers": "Name servers", "ds": "DS record", "key": "Key",
 	"contact_admin": "Administrative contact", "contact_tech": "Technical contact", "contact_billing": "Billing contact", "contact_abuse": "Abuse contact",
 	"contact_custom": "Contact", "host_attributes": "Glue", "ttls": "TTL", "price_class": "Price class", "redirect": "Redirect", "superordinate": "Parent domain",
@@ -81,15 +81,15 @@ var factLabels = map[string]string{
 
 // addUsers shows the first of the objects that use this one, as far as the viewer sees them.
 func (p *recordPage) addUsers() (err error) {
-	section, users, more := recordSection{Title: "Who uses it"}, table{Label: "Users", Columns: glanceColumns()}, false
+	section, users, more := recordSection{Title: "Who uses it"}, table{Label: "Users", Columns: previewColumns()}, false
 	if parameter := map[registry.ObjectKind]string{registry.KindHost: "ns", registry.KindContact: "contact"}[p.r.Kind]; parameter != "" {
-		users.Rows, more, err = recordKinds[0].glance(p.v, p.tx, parameter, p.r.Key, usersShown)
+		users.Rows, more, err = recordKinds[0].preview(p.v, p.tx, parameter, p.r.Key, maxUsersListed)
 		section.Aside = link{Text: "All of them, as a list", URL: withQuery("/domains", parameter, p.r.Key)}
 	} else {
 		left := maxLookedUp
 		p.tx.EachOrgUser(registry.OrgID(p.r.Key), func(kind registry.ObjectKind, key string) bool {
 			if r := p.v.presentRecord(p.tx, kind, key); r != nil {
-				users.Rows = append(users.Rows, r.glanceRow(p.tx))
+				users.Rows = append(users.Rows, r.previewRow(p.tx))
 			}
 			left--
 			more = left == 0
@@ -109,7 +109,7 @@ func (p *recordPage) addUsers() (err error) {
 	if len(users.Rows) > 0 {
 		section.Tables = []table{users}
 	}
-	p.How, p.Sections = append(phrase{{Text: use + ". "}}, p.How...), append(p.Sections, section)
+	p.Subtitle, p.Sections = append(phrase{{Text: use + ". "}}, p.Subtitle...), append(p.Sections, section)
 	return err
 }
 
@@ -130,16 +130,16 @@ func (p *recordPage) isOnRecord() bool {
 	})
 }
 
-func discloseContact(v *visit) (*change, error) {
-	id := v.path("name")
-	back := withQuery(pathTo("contacts", id), "at", v.value("at"))
+func discloseContact(req *request) (*change, error) {
+	id := req.path("name")
+	back := withQuery(pathTo("contacts", id), "at", req.value("at"))
 	return &change{
 		Head: head{Title: "Show the personal data of " + id, Crumbs: []link{{Text: "Contacts", URL: "/contacts"}, {Text: id, URL: back}}},
 		Back: back,
 		Plan: func() (*plan, error) {
 			return &plan{
 				Button: "Put on record and show", Done: "It is on record that you saw these data.",
-				Rows:     []difference{{What: "Personal data of " + id, Before: "Hidden", After: fmt.Sprintf("Open to you for %.0f minutes", disclosureLasts.Minutes())}},
+				Rows:     []difference{{Subject: "Personal data of " + id, Before: "Hidden", After: fmt.Sprintf("Open to you for %.0f minutes", disclosureLasts.Minutes())}},
 				Notes:    []string{"Your name, the time and your reason go on record, where all staff can read them."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactDisclose{ContactDisclose: &fsmpb.ContactDisclose{Id: id}}}},
 			}, nil

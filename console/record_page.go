@@ -16,30 +16,30 @@ import (
 const (
 	// maxVersionsRead bounds how far one page looks into the past of an object.
 	maxVersionsRead = 300
-	// maxNotesRead is as many notes as the command line shows; a page has the latest notesShown of
+	// maxNotesRead is as many notes as the command line shows; a page has the latest maxNotesListed of
 	// them.
-	maxNotesRead, notesShown = 1000, 50
-	// usersShown is the number of names that an object's page lists as its users.
-	usersShown = 15
+	maxNotesRead, maxNotesListed = 1000, 50
+	// maxUsersListed is the number of names that an object's page lists as its users.
+	maxUsersListed = 15
 )
 
 // phrase is a sentence of which parts are links.
 type phrase []link
 
-// recordFact is a line of what holds for an object.
-type recordFact struct {
+// recordAttribute is a line of what holds for an object.
+type recordAttribute struct {
 	Label string
-	Says  phrase
+	Value phrase
 	Mono  bool
 }
 
 // recordSection is a part of a record's page.
 type recordSection struct {
-	Title  string
-	Aside  link
-	Facts  []recordFact
-	Tables []table
-	Text   phrase
+	Title      string
+	Aside      link
+	Attributes []recordAttribute
+	Tables     []table
+	Text       phrase
 	// Code follows Text, as typed.
 	Code  string
 	Links []link
@@ -47,7 +47,7 @@ type recordSection struct {
 
 // recordPage is the data for record.html, with the records that it is built from.
 type recordPage struct {
-	v  *visit
+	v  *request
 	tx *store.ReadTx
 	r  *record
 	// versions are r and those before it, the latest first.
@@ -55,51 +55,51 @@ type recordPage struct {
 	// isPresent is set if the current version is shown, and isOpen if its personal data are.
 	isPresent, isOpen bool
 	cases             []*store.CaseFile
-	// told are the rows of the ledger that the timeline has: one entry of the log may hold several
+	// listed are the rows of the ledger that the timeline has: one entry of the log may hold several
 	// versions.
-	told map[uint64]bool
+	listed map[uint64]bool
 
 	head     head
 	Address  string
 	At       string
-	How      phrase
+	Subtitle phrase
 	Sections []recordSection
 	Timeline timeline
 }
 
-func (k recordKind) page(v *visit) error {
-	p, err := k.read(v)
+func (k recordKind) page(req *request) error {
+	p, err := k.read(req)
 	if err != nil {
 		return err
 	}
-	return v.render("record.html", p.head, p)
+	return req.render("record.html", p.head, p)
 }
 
 // extract is the record for somebody outside: without cases, notes, reasons and history.
-func (k recordKind) extract(v *visit) error {
-	p, err := k.read(v)
+func (k recordKind) extract(req *request) error {
+	p, err := k.read(req)
 	if err != nil {
 		return err
 	}
 	if p.r.End != nil {
 		return notFound("The name is not registered. For an extract, choose a date on which it was")
 	}
-	return v.render("extract.html", head{
+	return req.render("extract.html", head{
 		Title: "Extract from the register: " + p.r.Key, Crumbs: []link{{Text: k.Title, URL: k.Path}, {Text: p.r.Key, URL: p.Address}},
-		How: fmt.Sprintf("As of %s. Made by %s on %s UTC, from entry %d of the log.", cmp.Or(p.At, formatDay(v.now)), v.Name, formatMinute(v.now), p.r.Index),
-	}, p.extractFacts())
+		Subtitle: fmt.Sprintf("As of %s. Made by %s on %s UTC, from entry %d of the log.", cmp.Or(p.At, formatDay(req.now)), req.Name, formatMinute(req.now), p.r.Index),
+	}, p.extractAttributes())
 }
 
-func (k recordKind) read(v *visit) (*recordPage, error) {
-	at, err := v.endOfDay("at")
+func (k recordKind) read(req *request) (*recordPage, error) {
+	at, err := req.endOfDay("at")
 	if err != nil {
 		return nil, err
 	}
-	key, _ := k.keyOf(v.path("name"))
-	p := &recordPage{v: v, At: v.value("at"), told: map[uint64]bool{}}
-	return p, v.view(func(tx *store.ReadTx) error {
-		if p.tx, p.r = tx, v.findRecord(tx, k.Kind, key, at); p.r == nil {
-			return k.absent(v, tx, key, at)
+	key, _ := k.keyOf(req.path("name"))
+	p := &recordPage{v: req, At: req.value("at"), listed: map[uint64]bool{}}
+	return p, req.view(func(tx *store.ReadTx) error {
+		if p.tx, p.r = tx, req.findRecord(tx, k.Kind, key, at); p.r == nil {
+			return k.absent(req, tx, key, at)
 		}
 		p.Address, p.isPresent = p.r.address(), at.IsZero() && p.r.End == nil
 		p.versions, _ = p.versionsBefore(p.r.Index, p.r.InEntry+1)
@@ -112,9 +112,9 @@ func (k recordKind) read(v *visit) (*recordPage, error) {
 			return err
 		}
 		if p.r.End != nil {
-			p.How = phrase{{Text: "Gone since " + formatDay(p.r.End.At) + ". This is how it was last."}}
+			p.Subtitle = phrase{{Text: "Gone since " + formatDay(p.r.End.At) + ". This is how it was last."}}
 		} else if !p.isPresent {
-			p.How = phrase{{Text: "This is how it was on " + formatMinute(at) + " UTC. "}, {Text: "Show it as it is today", URL: p.Address}}
+			p.Subtitle = phrase{{Text: "This is how it was on " + formatMinute(at) + " UTC. "}, {Text: "Show it as it is today", URL: p.Address}}
 		}
 		return p.addTimeline()
 	})
@@ -122,11 +122,11 @@ func (k recordKind) read(v *visit) (*recordPage, error) {
 
 // absent answers in the same way for an object that does not exist and one that the viewer may not
 // see.
-func (k recordKind) absent(v *visit, tx *store.ReadTx, key string, at time.Time) error {
+func (k recordKind) absent(req *request, tx *store.ReadTx, key string, at time.Time) error {
 	switch {
 	case !at.IsZero():
 		return notFound("There was no such " + k.OneWord + " on " + formatDay(at))
-	case !v.seesEverything():
+	case !req.seesEverything():
 		return notFound("There is no such " + k.OneWord + " among those that you may see")
 	case k.Kind != registry.KindDomain || key == "":
 		return notFound("There is no such " + k.OneWord)
@@ -147,7 +147,7 @@ func (k recordKind) absent(v *visit, tx *store.ReadTx, key string, at time.Time)
 func (p *recordPage) versionsBefore(index uint64, inEntry uint32) (all []*record, isFromStart bool) {
 	isFromStart = true
 	p.tx.VersionsBack(p.r.ROID, index, inEntry, func(v *store.Version) bool {
-		r := recordOf(v)
+		r := newRecord(v)
 		if isFromStart = p.v.seesRecord(r) && len(all) < maxVersionsRead; isFromStart {
 			all = append(all, r)
 		}
@@ -186,31 +186,31 @@ func (p *recordPage) registrarForm(verb string) string {
 	return address
 }
 
-func plainFact(label, text string) recordFact {
-	return recordFact{Label: label, Says: phrase{{Text: text}}}
+func textAttribute(label, text string) recordAttribute {
+	return recordAttribute{Label: label, Value: phrase{{Text: text}}}
 }
 
 // withProvenance puts what all objects have around the facts of one.
-func (p *recordPage) withProvenance(made string, facts []recordFact) []recordFact {
+func (p *recordPage) withProvenance(createdText string, attrs []recordAttribute) []recordAttribute {
 	r, created := p.r, formatDay(p.r.CreatedAt)
 	if p.v.seesRegistrar(r.Creator) {
 		created += " by " + sponsorName(p.tx, r.Creator)
 	}
-	sponsor := p.v.offer(sponsorName(p.tx, r.Sponsor), objectAddress(registry.KindRegistrar, string(r.Sponsor)))
+	sponsor := p.v.allowedLink(sponsorName(p.tx, r.Sponsor), objectAddress(registry.KindRegistrar, string(r.Sponsor)))
 	return slices.Concat(
-		[]recordFact{{Label: "Registrar", Says: phrase{sponsor, {Text: ", since " + cmp.Or(formatDay(r.TransferredAt), formatDay(r.CreatedAt))}}}},
-		facts,
-		[]recordFact{plainFact(made, created), {Label: "ROID", Says: phrase{{Text: string(r.ROID)}}, Mono: true}},
+		[]recordAttribute{{Label: "Registrar", Value: phrase{sponsor, {Text: ", since " + cmp.Or(formatDay(r.TransferredAt), formatDay(r.CreatedAt))}}}},
+		attrs,
+		[]recordAttribute{textAttribute(createdText, created), {Label: "ROID", Value: phrase{{Text: string(r.ROID)}}, Mono: true}},
 	)
 }
 
 func (p *recordPage) addLocks() {
 	locks := table{Label: "Locks in force", Columns: []column{{Label: "Effect"}, {Label: "Set by"}, {Label: "Why"}, {Label: "To lift it"}}}
 	for _, status := range p.r.Statuses.Shown() {
-		if lockWords(status) == "" {
+		if lockDescription(status) == "" {
 			continue
 		}
-		effect, by, reason := cell{Text: lockWords(status), Class: "nw st"}, cell{Text: "long ago", Class: "soft"}, cell{Text: "not said", Class: "soft"}
+		effect, by, reason := cell{Text: lockDescription(status), Class: "nw st"}, cell{Text: "long ago", Class: "soft"}, cell{Text: "not said", Class: "soft"}
 		if registry.IsServerStatus(p.r.Kind, status) || status == registry.StatusClientHold {
 			effect.Class += " stop"
 		}
@@ -221,7 +221,7 @@ func (p *recordPage) addLocks() {
 			}
 		}
 		if c := p.caseBehind(status); c != nil {
-			reason = linkCell(p.v.offer(caseTitle(c), objectAddress(registry.KindCase, c.ID)))
+			reason = linkCell(p.v.allowedLink(caseTitle(c), objectAddress(registry.KindCase, c.ID)))
 		}
 		locks.Rows = append(locks.Rows, row{Cells: []cell{effect, by, reason, linkCell(p.lifting(status))}})
 	}
@@ -252,23 +252,23 @@ func (p *recordPage) lifting(status registry.Status) link {
 	case !p.isPresent:
 		return link{}
 	case registry.IsClientStatus(p.r.Kind, status):
-		others := url.Values{"status": namedValues(lacking([]string{string(status)}, clientStatuses(p.r.Kind, p.r.Statuses))), "preview": {"1"}}
-		return p.deed("Lift the lock", p.registrarForm("update")+"&"+others.Encode(), "Its registrar can")
+		others := url.Values{"status": namedValues(missingItems([]string{string(status)}, clientStatuses(p.r.Kind, p.r.Statuses))), "preview": {"1"}}
+		return p.action("Lift the lock", p.registrarForm("update")+"&"+others.Encode(), "Its registrar can")
 	case !p.v.isStaff():
 		return link{Text: "Ask the registry"}
 	case c != nil:
-		return p.deed("Release from the case", withQuery(pathTo("cases", c.ID, "release"), "names", p.r.Key, "preview", "1"), "The support role can")
+		return p.action("Release from the case", withQuery(pathTo("cases", c.ID, "release"), "names", p.r.Key, "preview", "1"), "The support role can")
 	case !slices.Contains(p.r.ownLocks(), string(status)) && p.r.Domain.IsLocked():
-		return p.deed("Lift the registry lock", p.Address+"/unlock?preview=1", "The support role can")
+		return p.action("Lift the registry lock", p.Address+"/unlock?preview=1", "The support role can")
 	default:
-		return p.deed("Lift the lock", withQuery(p.Address+"/status", "remove", string(status)), "The support role can")
+		return p.action("Lift the lock", withQuery(p.Address+"/status", "remove", string(status)), "The support role can")
 	}
 }
 
-// deed leads to a form or, for those who may not use it, says who can.
-func (p *recordPage) deed(text, address, whoCan string) link {
+// action leads to a form or, for those who may not use it, says who can.
+func (p *recordPage) action(text, address, allowedRoles string) link {
 	if !p.v.may(address) {
-		return link{Text: whoCan}
+		return link{Text: allowedRoles}
 	}
 	return link{Text: text, URL: address}
 }
@@ -280,19 +280,19 @@ func (p *recordPage) addNotes() {
 	}
 	all := table{Label: "Open cases, then notes", Columns: []column{{Label: "Since"}, {Label: "What"}, {Label: "Who", Right: true}}}
 	for _, c := range p.cases {
-		what := p.v.offer(caseTitle(c)+": "+c.Reason, objectAddress(registry.KindCase, c.ID))
+		what := p.v.allowedLink(caseTitle(c)+": "+c.Reason, objectAddress(registry.KindCase, c.ID))
 		all.Rows = append(all.Rows, row{Cells: []cell{{Text: formatMinute(c.OpenedAt), Class: "soft nw"}, linkCell(what), {Text: c.OpenedBy, Class: "nw"}}})
 	}
 	notes := append(p.tx.NotesOf(p.r.Key, maxNotesRead), p.tx.NotesOf(string(p.r.ROID), maxNotesRead)...)
 	slices.SortStableFunc(notes, func(a, b registry.Note) int { return a.At.Compare(b.At) })
-	for _, n := range slices.Backward(notes[max(0, len(notes)-notesShown):]) {
+	for _, n := range slices.Backward(notes[max(0, len(notes)-maxNotesListed):]) {
 		all.Rows = append(all.Rows, row{Cells: []cell{{Text: formatMinute(n.At), Class: "soft nw"}, {Text: n.Text, Class: "brk"}, {Text: n.By, Class: "nw"}}})
 	}
 	section := recordSection{Title: "Cases and notes", Text: phrase{{Text: "None. Only staff see notes."}}}
 	if len(all.Rows) > 0 {
 		section.Tables, section.Text = []table{all}, nil
 	}
-	if len(notes) > notesShown {
+	if len(notes) > maxNotesListed {
 		section.Text = phrase{{Text: "Earlier notes: " + commandLine("history", p.r.Key)}}
 	}
 	if p.isPresent && p.v.may(p.Address+"/note") {

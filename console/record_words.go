@@ -13,8 +13,8 @@ import (
 	"cadastre/store"
 )
 
-// lockWords describes the effect of a status that can be set, and returns "" for the others.
-func lockWords(status registry.Status) string {
+// lockDescription describes the effect of a status that can be set, and returns "" for the others.
+func lockDescription(status registry.Status) string {
 	switch strings.TrimPrefix(strings.TrimPrefix(string(status), "client"), "server") {
 	case "Hold":
 		return "Taken out of the DNS"
@@ -37,41 +37,41 @@ func lockWords(status registry.Status) string {
 	}
 }
 
-// statusInWords describes any status.
-func statusInWords(status string) string {
+// statusText describes any status.
+func statusText(status string) string {
 	waits := map[registry.Status]string{
 		registry.StatusPendingDelete: "Being deleted", registry.StatusPendingTransfer: "Transfer pending",
 		registry.StatusPendingCreate: "Waits for the registry", registry.StatusPendingUpdate: "A change waits for the registry",
 		registry.StatusInactive: "No name servers", registry.StatusOK: noLocks,
 	}
-	return cmp.Or(lockWords(registry.Status(status)), waits[registry.Status(status)], keyInWords(status))
+	return cmp.Or(lockDescription(registry.Status(status)), waits[registry.Status(status)], keyText(status))
 }
 
 // explainedStatuses describes each status and who set it.
 func explainedStatuses(statuses []string) (explained []string) {
 	for _, status := range statuses {
-		words := statusInWords(status)
+		text := statusText(status)
 		if strings.HasPrefix(status, "client") {
-			words += " (registrar)"
+			text += " (registrar)"
 		} else if strings.HasPrefix(status, "server") {
-			words += " (registry)"
+			text += " (registry)"
 		}
-		explained = append(explained, words)
+		explained = append(explained, text)
 	}
 	return explained
 }
 
 const noLocks = "No locks"
 
-// locksInWords sums up statuses: "Cannot be changed, deleted or transferred".
-func locksInWords[S ~string](statuses []S) string {
+// locksText sums up statuses: "Cannot be changed, deleted or transferred".
+func locksText[S ~string](statuses []S) string {
 	var all, barred []string
 	for _, status := range statuses {
-		words := strings.Replace(lockWords(registry.Status(status)), "change registrar", "be transferred", 1)
-		if what, isBarred := strings.CutPrefix(words, "Cannot be "); isBarred {
+		text := strings.Replace(lockDescription(registry.Status(status)), "change registrar", "be transferred", 1)
+		if what, isBarred := strings.CutPrefix(text, "Cannot be "); isBarred {
 			barred = append(barred, what)
-		} else if words != "" && !slices.Contains(all, words) {
-			all = append(all, words)
+		} else if text != "" && !slices.Contains(all, text) {
+			all = append(all, text)
 		}
 	}
 	slices.Sort(barred)
@@ -79,7 +79,7 @@ func locksInWords[S ~string](statuses []S) string {
 	case len(barred) > 1:
 		all = append(all, "Cannot be "+strings.Join(barred[:len(barred)-1], ", ")+" or "+barred[len(barred)-1])
 	case slices.Contains(barred, "transferred"):
-		all = append(all, lockWords(registry.StatusServerTransferProhibited))
+		all = append(all, lockDescription(registry.StatusServerTransferProhibited))
 	case len(barred) == 1:
 		all = append(all, "Cannot be "+barred[0])
 	}
@@ -114,24 +114,24 @@ func domainState(tx *store.ReadTx, d *registry.Domain, now time.Time) cell {
 	case d.Pending != nil:
 		return cell{Text: "Waits for manual review until " + formatDay(d.Pending.EndsAt), Class: "st wait"}
 	case d.Transfer.IsPending():
-		return cell{Text: transferInWords(tx, d.Transfer), Class: "st wait"}
+		return cell{Text: transferText(tx, d.Transfer), Class: "st wait"}
 	case !d.ExpiryGraceEndsAt.IsZero():
 		return cell{Text: "Expired; can be renewed until " + formatDay(d.ExpiryGraceEndsAt), Class: "st warn"}
 	case len(serverLocks(registry.KindDomain, d.Statuses)) > 0:
-		return cell{Text: locksInWords(d.Statuses), Class: "st stop"}
+		return cell{Text: locksText(d.Statuses), Class: "st stop"}
 	case !d.HasNameServers():
 		return cell{Text: "Not in the DNS: no name servers", Class: "st wait"}
 	}
 	if periods := d.RGPPeriods(now); len(d.Statuses) == 0 && len(periods) > 0 && periods[0].Status == registry.RGPAddPeriod {
 		return cell{Text: "New; refunded if deleted by " + formatDay(periods[0].EndsAt)}
 	}
-	if locks := locksInWords(d.Statuses); locks != noLocks {
+	if locks := locksText(d.Statuses); locks != noLocks {
 		return cell{Text: locks}
 	}
 	return cell{Text: "Active"}
 }
 
-func transferInWords(tx *store.ReadTx, t *registry.Transfer) string {
+func transferText(tx *store.ReadTx, t *registry.Transfer) string {
 	return fmt.Sprintf("Transfer to %s pending; %s answers by %s", sponsorName(tx, t.Requester), sponsorName(tx, t.Losing), formatDay(t.ActAt))
 }
 
@@ -174,5 +174,5 @@ func (w *viewer) reasonOf(c *store.Cause) string {
 	return c.Reason
 }
 
-// keyInWords turns "name_servers" into "Name servers".
-func keyInWords(key string) string { return upperFirst(strings.ReplaceAll(key, "_", " ")) }
+// keyText turns "name_servers" into "Name servers".
+func keyText(key string) string { return upperFirst(strings.ReplaceAll(key, "_", " ")) }

@@ -13,18 +13,18 @@ import (
 	"cadastre/registry"
 )
 
-func registrarAccess(v *visit) error {
-	r, err := v.pathRegistrar()
+func registrarAccess(req *request) error {
+	r, err := req.pathRegistrar()
 	if err != nil {
 		return err
 	}
-	page := &accountView{Registrar: r, Home: accountPath(r), MayAccess: v.may(accountPath(r, "access", "networks"))}
-	if page.Connection, err = v.connectionOf(r, true); err != nil {
+	page := &accountView{Registrar: r, Home: accountPath(r), MayAccess: req.may(accountPath(r, "access", "networks"))}
+	if page.Connection, err = req.connectionOf(r, true); err != nil {
 		return err
 	}
-	h := accountHead(r, "Access", page.Connection.Sentence+". Certificates and networks hold for EPP, not for this console.",
+	h := accountHead(r, "Access", page.Connection.Message+". Certificates and networks hold for EPP, not for this console.",
 		link{Text: "New EPP password", URL: accountPath(r, "password")})
-	return v.render("registrar_access.html", h, page)
+	return req.render("registrar_access.html", h, page)
 }
 
 // registrarPlan is the plan of one update of a registrar; flags are those of "cadastre registrar
@@ -40,22 +40,22 @@ func registrarPlan(r *registry.Registrar, update *fsmpb.RegistrarUpdate, button,
 	}
 }
 
-func (v *visit) uploadedCertificate(id registry.RegistrarID) (sum []byte, shown difference, err error) {
-	cert, err := v.server.cfg.Desk.Certificate(id, v.file("certificate"))
+func (req *request) uploadedCertificate(id registry.RegistrarID) (sum []byte, shown difference, err error) {
+	cert, err := req.server.cfg.EPPService.Certificate(id, req.file("certificate"))
 	if err != nil {
 		return nil, shown, invalid("certificate", err.Error())
 	}
 	fingerprint := sha256.Sum256(cert.Raw)
-	return fingerprint[:], difference{What: "Certificate, valid until " + formatDay(cert.NotAfter), After: hex.EncodeToString(fingerprint[:])}, nil
+	return fingerprint[:], difference{Subject: "Certificate, valid until " + formatDay(cert.NotAfter), After: hex.EncodeToString(fingerprint[:])}, nil
 }
 
-func pinCertificate(v *visit, r *registry.Registrar) (*change, error) {
+func pinCertificate(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
 		Head:   accountHead(r, "Add the next certificate", "The registry issues it. Pin it here before your programs use it, and remove the old one afterwards."),
 		Fields: []field{{Name: "certificate", Label: "Certificate", Hint: "PEM, without its key.", Kind: fieldFile, Required: true}},
-		Back:   accountPath(r, "access"), About: r.ROID,
+		Back:   accountPath(r, "access"), Subject: r.ROID,
 		Plan: func() (*plan, error) {
-			sum, shown, err := v.uploadedCertificate(r.ID)
+			sum, shown, err := req.uploadedCertificate(r.ID)
 			if err != nil {
 				return nil, err
 			}
@@ -66,7 +66,7 @@ func pinCertificate(v *visit, r *registry.Registrar) (*change, error) {
 			update := &fsmpb.RegistrarUpdate{AddCertificateSha256: [][]byte{sum}}
 			p := registrarPlan(r, update, "Pin the certificate", "The certificate is pinned.", []difference{shown}, "--add-epp-cert", "FILE")
 			if p.Dangerous = true; isFirst {
-				p.Rows = append(p.Rows, difference{What: "All other certificates", Before: "Admitted", After: "Refused"})
+				p.Rows = append(p.Rows, difference{Subject: "All other certificates", Before: "Admitted", After: "Refused"})
 				p.Warnings = []string{"None is pinned so far. Pin the one that your programs use now first, or their sessions end."}
 			}
 			return p, nil
@@ -74,18 +74,18 @@ func pinCertificate(v *visit, r *registry.Registrar) (*change, error) {
 	}, nil
 }
 
-func unpinCertificate(v *visit, r *registry.Registrar) (*change, error) {
+func unpinCertificate(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
 		Head:   accountHead(r, "Remove a certificate", "Sessions that were opened with it end at their next command."),
-		Fields: []field{{Name: "sha256", Kind: fieldHidden}}, Back: accountPath(r, "access"), About: r.ROID,
+		Fields: []field{{Name: "sha256", Kind: fieldHidden}}, Back: accountPath(r, "access"), Subject: r.ROID,
 		Plan: func() (*plan, error) {
-			text := v.value("sha256")
+			text := req.value("sha256")
 			sum, err := hex.DecodeString(text)
 			if err != nil || len(r.CertificateSHA256) == 0 || !r.HasCertificate(sum) {
 				return nil, notFound("No such certificate is pinned")
 			}
 			update := &fsmpb.RegistrarUpdate{RemoveCertificateSha256: [][]byte{sum}}
-			p := registrarPlan(r, update, "Remove the certificate", "The certificate is removed.", []difference{{What: "Certificate", Before: text}}, "--remove-epp-cert", text)
+			p := registrarPlan(r, update, "Remove the certificate", "The certificate is removed.", []difference{{Subject: "Certificate", Before: text}}, "--remove-epp-cert", text)
 			if p.Dangerous = true; len(r.CertificateSHA256) == 1 {
 				p.Warnings = []string{"It is the last one: no program can log in until another is pinned."}
 			}
@@ -94,30 +94,30 @@ func unpinCertificate(v *visit, r *registry.Registrar) (*change, error) {
 	}, nil
 }
 
-func networksOf(r *registry.Registrar) []string { return asTexts(r.Sources) }
+func networkTexts(r *registry.Registrar) []string { return asTexts(r.Sources) }
 
-func registrarNetworks(v *visit, r *registry.Registrar) (*change, error) {
-	have := networksOf(r)
+func registrarNetworks(req *request, r *registry.Registrar) (*change, error) {
+	have := networkTexts(r)
 	return &change{
 		Head: accountHead(r, "Change networks", "Programs may log in from these only. Sessions from elsewhere end at their next command."),
 		Fields: []field{{
 			Name: "networks", Label: "Networks", Hint: "Such as 192.0.2.0/24 2001:db8::/48. None: from anywhere.", Value: strings.Join(have, " "), Mono: true,
 		}},
-		Back: accountPath(r, "access"), About: r.ROID,
+		Back: accountPath(r, "access"), Subject: r.ROID,
 		Plan: func() (*plan, error) {
-			want := typedWords(v.value("networks"))
+			want := splitWords(req.value("networks"))
 			for i, text := range want {
 				network, err := fsm.ParseSource(text)
 				if err != nil {
-					return nil, invalid("networks", v.explain(err))
+					return nil, invalid("networks", req.explain(err))
 				}
 				want[i] = network.String()
 			}
-			update := &fsmpb.RegistrarUpdate{AddSources: lacking(have, want), RemoveSources: lacking(want, have)}
+			update := &fsmpb.RegistrarUpdate{AddSources: missingItems(have, want), RemoveSources: missingItems(want, have)}
 			flags := append(flagEach("--source", update.AddSources), flagEach("--remove-source", update.RemoveSources)...)
 			var rows []difference
 			if len(flags) > 0 {
-				rows = []difference{{What: "Logins from", Before: cmp.Or(strings.Join(have, ", "), "Anywhere"), After: cmp.Or(strings.Join(want, ", "), "Anywhere")}}
+				rows = []difference{{Subject: "Logins from", Before: cmp.Or(strings.Join(have, ", "), "Anywhere"), After: cmp.Or(strings.Join(want, ", "), "Anywhere")}}
 			}
 			p := registrarPlan(r, update, "Change the networks", "The networks are changed.", rows, flags...)
 			p.Dangerous = true
@@ -126,11 +126,11 @@ func registrarNetworks(v *visit, r *registry.Registrar) (*change, error) {
 	}, nil
 }
 
-// typedWords splits a field at white space and commas.
-func typedWords(text string) []string { return strings.Fields(strings.ReplaceAll(text, ",", " ")) }
+// splitWords splits a field at white space and commas.
+func splitWords(text string) []string { return strings.Fields(strings.ReplaceAll(text, ",", " ")) }
 
-// typedLines returns the lines of a field that are not empty.
-func typedLines(text string) (lines []string) {
+// splitLines returns the lines of a field that are not empty.
+func splitLines(text string) (lines []string) {
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); line != "" {
 			lines = append(lines, line)
@@ -139,8 +139,8 @@ func typedLines(text string) (lines []string) {
 	return lines
 }
 
-// lacking returns the items of want that are not in have.
-func lacking(have, want []string) []string {
+// missingItems returns the items of want that are not in have.
+func missingItems(have, want []string) []string {
 	return slices.DeleteFunc(slices.Clone(want), func(text string) bool { return slices.Contains(have, text) })
 }
 

@@ -21,9 +21,9 @@ import (
 const (
 	// certificateWarningDays is time enough to have another one issued.
 	certificateWarningDays = 30
-	// connectionPatience is how long a registrar's first page waits for distant or dead nodes, if
+	// connectionTimeout is how long a registrar's first page waits for distant or dead nodes, if
 	// it has answers younger than connectionMaxAge.
-	connectionPatience, connectionMaxAge = 25 * time.Millisecond, 5 * time.Minute
+	connectionTimeout, connectionMaxAge = 25 * time.Millisecond, 5 * time.Minute
 	// connectionCodes is the number of result codes on that page.
 	connectionCodes = 6
 )
@@ -42,21 +42,21 @@ type connectionAnswers struct {
 	nodes nodeActivities
 }
 
-func (v *visit) askConnections(id registry.RegistrarID, needsFresh bool) (nodeActivities, error) {
-	memory, desk, ctx := &v.server.connections, v.server.cfg.Desk, context.WithoutCancel(v.ctx)
+func (req *request) askConnections(id registry.RegistrarID, needsFresh bool) (nodeActivities, error) {
+	memory, service, ctx := &req.server.connections, req.server.cfg.EPPService, context.WithoutCancel(req.ctx)
 	fresh := memory.asking.DoChan(string(id), func() (any, error) {
-		nodes, err := desk.Activity(ctx, id) // which has its own time limit
+		nodes, err := service.Activity(ctx, id) // which has its own time limit
 		for _, n := range nodes {
 			n.Refused = nil
 		}
 		memory.last.Store(id, connectionAnswers{time.Now(), nodes})
 		return nodes, err
 	})
-	kept, _ := memory.last.Load(id)
-	last, _ := kept.(connectionAnswers)
+	cached, _ := memory.last.Load(id)
+	last, _ := cached.(connectionAnswers)
 	var impatient <-chan time.Time
 	if !needsFresh && time.Since(last.at) < connectionMaxAge {
-		impatient = time.After(connectionPatience)
+		impatient = time.After(connectionTimeout)
 	}
 	select {
 	case <-impatient:
@@ -69,11 +69,11 @@ func (v *visit) askConnections(id registry.RegistrarID, needsFresh bool) (nodeAc
 
 // registrarConnection summarises a registrar's EPP connections over all nodes.
 type registrarConnection struct {
-	Nodes                     nodeActivities
-	Sentence, Silent, Warning string
-	Networks                  string
-	Certificates              []registrarCertificate
-	Refused                   []refusedSum
+	Nodes                    nodeActivities
+	Message, Silent, Warning string
+	Networks                 string
+	Certificates             []registrarCertificate
+	Refused                  []refusedSum
 }
 
 // registrarCertificate is one that admits the registrar. The state has fingerprints only, so its
@@ -85,39 +85,39 @@ type registrarCertificate struct {
 }
 
 type refusedSum struct {
-	Words string
+	Text  string
 	Code  uint32
 	Count uint64
 }
 
-func (v *visit) connectionOf(r *registry.Registrar, needsFresh bool) (*registrarConnection, error) {
-	nodes, err := v.askConnections(r.ID, needsFresh)
+func (req *request) connectionOf(r *registry.Registrar, needsFresh bool) (*registrarConnection, error) {
+	nodes, err := req.askConnections(r.ID, needsFresh)
 	if err != nil {
 		return nil, err
 	}
 	c := &registrarConnection{
-		Nodes: nodes, Sentence: "No EPP session is open", Silent: silentAbout(nodes),
-		Networks: strings.Join(networksOf(r), " "), Certificates: admittingCertificates(r, nodes),
+		Nodes: nodes, Message: "No EPP session is open", Silent: silentNodesText(nodes),
+		Networks: strings.Join(networkTexts(r), " "), Certificates: admittingCertificates(r, nodes),
 	}
 	sessions, busy, byCode := uint32(0), 0, map[uint32]uint64{}
 	for _, n := range nodes {
 		if n.GetSessions() > 0 {
 			sessions, busy = sessions+n.GetSessions(), busy+1
-			c.Sentence = counted(sessions, "session", "sessions") + " on " + counted(busy, "node", "nodes")
+			c.Message = counted(sessions, "session", "sessions") + " on " + counted(busy, "node", "nodes")
 		}
 		for _, refused := range n.GetRefusedToday() {
 			byCode[refused.GetCode()] += refused.GetCount()
 		}
 	}
 	for code, count := range byCode {
-		c.Refused = append(c.Refused, refusedSum{resultWords(code), code, count})
+		c.Refused = append(c.Refused, refusedSum{resultDescription(code), code, count})
 	}
 	slices.SortFunc(c.Refused, func(a, b refusedSum) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Code, b.Code)) })
 	c.Refused, c.Warning = c.Refused[:min(len(c.Refused), connectionCodes)], certificateWarning(r, c.Certificates, time.Now())
 	return c, nil
 }
 
-func silentAbout(nodes nodeActivities) string {
+func silentNodesText(nodes nodeActivities) string {
 	var silent []string
 	for _, n := range nodes {
 		if n.GetSilent() {
@@ -164,8 +164,8 @@ func certificateWarning(r *registry.Registrar, certificates []registrarCertifica
 	}
 }
 
-// resultWords explains a result code of RFC 5730 section 3 to a registrar.
-func resultWords(code uint32) string {
+// resultDescription explains a result code of RFC 5730 section 3 to a registrar.
+func resultDescription(code uint32) string {
 	return cmp.Or(map[uint32]string{
 		2001: "Malformed command", 2002: "Out of order", 2003: "Value is missing", 2004: "Value is out of range", 2005: "Malformed value",
 		2104: "Not enough money", 2105: "Cannot be renewed", 2106: "Cannot be transferred", 2200: "Login failed", 2201: "Not allowed",
@@ -175,23 +175,23 @@ func resultWords(code uint32) string {
 	}[code], "Not offered")
 }
 
-func registrarRefusals(v *visit, r *registry.Registrar) (*list, error) {
-	nodes, err := v.server.cfg.Desk.Activity(v.ctx, r.ID)
+func registrarRefusals(req *request, r *registry.Registrar) (*list, error) {
+	nodes, err := req.server.cfg.EPPService.Activity(req.ctx, r.ID)
 	l := &list{
-		Head:    accountHead(r, "Refused commands", "Each node remembers the latest ones since it started. "+silentAbout(nodes)),
+		Head:    accountHead(r, "Refused commands", "Each node remembers the latest ones since it started. "+silentNodesText(nodes)),
 		Filters: []field{{Name: "q", Label: "Name, code or transaction"}},
 		Columns: []column{
 			{Name: "at", Label: "Time"}, {Name: "command", Label: "Command"}, {Name: "object", Label: "Name"}, {Name: "code", Label: "Code"},
 			{Name: "reason", Label: "Why"}, {Name: "sender", Label: "From"}, {Name: "node", Label: "Node"}, {Name: "cltrid", Label: "clTRID"}, {Name: "svtrid"},
 		},
-		NewestFirst: true, Empty: "No " + v.such() + "command was refused.",
+		NewestFirst: true, Empty: "No " + req.such() + "command was refused.",
 	}
 	for _, n := range nodes {
 		for _, c := range slices.Backward(n.GetRefused()) {
 			at := time.UnixMilli(c.GetAtMs())
 			l.Rows = append(l.Rows, row{Cells: []cell{
 				{Text: formatTime(at, "2 Jan, 15:04:05"), Value: formatISO(at), Class: "soft nw"}, {Text: c.GetVerb()}, {Text: c.GetObject(), Class: "m"},
-				{Text: fmt.Sprint(c.GetCode()), Class: "m soft"}, {Text: resultWords(c.GetCode()) + ": " + c.GetReason()},
+				{Text: fmt.Sprint(c.GetCode()), Class: "m soft"}, {Text: resultDescription(c.GetCode()) + ": " + c.GetReason()},
 				{Text: c.GetSender()}, {Text: n.GetNodeId()}, {Text: c.GetCltrid(), Class: "m soft"}, {Text: c.GetSvtrid()},
 			}})
 		}

@@ -18,22 +18,24 @@ type messageView struct {
 	IsFirst         bool
 }
 
-func waitingMessages(v *visit, tx *store.ReadTx) int { return int(tx.PollQueue(v.Registrar).Count) }
+func waitingMessages(req *request, tx *store.ReadTx) int {
+	return int(tx.PollQueue(req.Registrar).Count)
+}
 
-func (v *visit) readMessage(tx *store.ReadTx, r *registry.Registrar, number uint64) (*messageView, error) {
+func (req *request) readMessage(tx *store.ReadTx, r *registry.Registrar, number uint64) (*messageView, error) {
 	m, found := tx.PollMessage(r.ID, number)
 	if !found {
 		return nil, notFound("No such message waits: it may have been acknowledged")
 	}
-	text, frame, err := v.server.cfg.Desk.Message(tx, m)
+	text, frame, err := req.server.cfg.EPPService.Message(tx, m)
 	return &messageView{
-		PollMessage: m, Text: messageInWords(m, text) + ".", XML: strings.ReplaceAll(string(frame), "><", ">\n<"),
+		PollMessage: m, Text: messageText(m, text) + ".", XML: strings.ReplaceAll(string(frame), "><", ">\n<"),
 		Path: accountPath(r, "messages", strconv.FormatUint(number, 10)), IsFirst: number == tx.PollQueue(r.ID).Head,
 	}, err
 }
 
-// messageInWords writes the times and amounts in the text that programs get as the pages do.
-func messageInWords(m *registry.PollMessage, text string) string {
+// messageText writes the times and amounts in the text that programs get as the pages do.
+func messageText(m *registry.PollMessage, text string) string {
 	if b := m.LowBalance; m.Kind == registry.PollLowBalance {
 		return "The balance fell to " + formatAmount(b.BalanceMinor) + " " + b.Currency + ", below the warning level of " + formatAmount(b.ThresholdMinor)
 	}
@@ -50,23 +52,23 @@ func messageInWords(m *registry.PollMessage, text string) string {
 	).Replace(strings.Join(words, " "))
 }
 
-func registrarMessages(v *visit, r *registry.Registrar) (*list, error) {
+func registrarMessages(req *request, r *registry.Registrar) (*list, error) {
 	l := &list{
 		Head:    accountHead(r, "Messages", "This is the queue that EPP polls. Only the first message can be acknowledged; it is then gone for programs too."),
 		Columns: []column{{Name: "number", Label: "No."}, {Name: "at", Label: "Time"}, {Name: "object"}, {Name: "text", Label: "Message"}},
 		Filters: []field{{Name: "q", Label: "Object begins with"}},
 		Empty:   "Nothing waits.",
-		Each:    func(after string, yield func(row) bool) error { return v.eachMessage(r, after, yield) },
+		Each:    func(after string, yield func(row) bool) error { return req.eachMessage(r, after, yield) },
 	}
-	return l, v.view(func(tx *store.ReadTx) (err error) {
+	return l, req.view(func(tx *store.ReadTx) (err error) {
 		queue := tx.PollQueue(r.ID)
 		if queue.Count == 0 {
 			return nil
 		}
 		l.Head.Title = counted(queue.Count, "message waits", "messages wait")
-		if !v.isStaff() {
+		if !req.isStaff() {
 			l.Above = "registrar_message.html"
-			l.Data, err = v.readMessage(tx, r, queue.Head)
+			l.Data, err = req.readMessage(tx, r, queue.Head)
 		}
 		return err
 	})
@@ -76,27 +78,27 @@ func registrarMessages(v *visit, r *registry.Registrar) (*list, error) {
 // itself.
 const maxScannedMessages = 10_000
 
-func (v *visit) eachMessage(r *registry.Registrar, after string, yield func(row) bool) error {
+func (req *request) eachMessage(r *registry.Registrar, after string, yield func(row) bool) error {
 	last, err := numberCursor(after, 0)
 	if err != nil {
 		return err
 	}
-	return v.view(func(tx *store.ReadTx) error {
+	return req.view(func(tx *store.ReadTx) error {
 		queue := tx.PollQueue(r.ID)
 		first := max(queue.Head, last+1)
 		for n := first; n < queue.Head+queue.Count; n++ {
 			if n-first == maxScannedMessages {
-				return &scanStop{Cursor: strconv.FormatUint(n-1, 10), Sentence: "Read " + formatCount(maxScannedMessages) + " messages."}
+				return &scanStop{Cursor: strconv.FormatUint(n-1, 10), Message: "Read " + formatCount(maxScannedMessages) + " messages."}
 			}
-			if m, found := tx.PollMessage(r.ID, n); found && !v.beginsAsAsked(m.Key) {
+			if m, found := tx.PollMessage(r.ID, n); found && !req.matchesPrefix(m.Key) {
 				continue
 			}
-			m, err := v.readMessage(tx, r, n)
+			m, err := req.readMessage(tx, r, n)
 			if err != nil {
 				return err
 			}
 			number, at := strconv.FormatUint(n, 10), minuteCell(m.At)
-			if !v.isStaff() {
+			if !req.isStaff() {
 				at.URL = m.Path
 			}
 			if !yield(row{Cursor: number, Cells: []cell{{Text: number, Class: "soft"}, at, {Text: m.Key}, {Text: m.Text}}}) {
@@ -107,32 +109,32 @@ func (v *visit) eachMessage(r *registry.Registrar, after string, yield func(row)
 	})
 }
 
-func registrarMessage(v *visit) error {
-	r, err := v.pathRegistrar()
+func registrarMessage(req *request) error {
+	r, err := req.pathRegistrar()
 	if err != nil {
 		return err
 	}
-	number, _ := strconv.ParseUint(v.path("number"), 10, 64) // no message has the number 0
+	number, _ := strconv.ParseUint(req.path("number"), 10, 64) // no message has the number 0
 	var m *messageView
-	err = v.view(func(tx *store.ReadTx) (err error) {
-		m, err = v.readMessage(tx, r, number)
+	err = req.view(func(tx *store.ReadTx) (err error) {
+		m, err = req.readMessage(tx, r, number)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	return v.render("registrar_message.html", accountHead(r, "Message "+formatCount(number), "", link{Text: "All messages", URL: accountPath(r, "messages")}), m)
+	return req.render("registrar_message.html", accountHead(r, "Message "+formatCount(number), "", link{Text: "All messages", URL: accountPath(r, "messages")}), m)
 }
 
-func acknowledgeMessage(v *visit) error {
-	answer, err := v.exchange(nil, &eppxml.Poll{Op: eppxml.PollAck, MsgID: v.path("number")})
+func acknowledgeMessage(req *request) error {
+	answer, err := req.exchange(nil, &eppxml.Poll{Op: eppxml.PollAck, MsgID: req.path("number")})
 	switch {
 	case err == nil:
-		v.say("Acknowledged.")
+		req.setFlash("Acknowledged.")
 	case answer != nil && answer.Code() == eppNoSuchObject:
-		v.say("This one is no longer the first: your program or a colleague has acknowledged it meanwhile.")
+		req.setFlash("This one is no longer the first: your program or a colleague has acknowledged it meanwhile.")
 	default:
 		return err
 	}
-	return v.redirect(pathTo("registrars", string(v.Registrar), "messages"))
+	return req.redirect(pathTo("registrars", string(req.Registrar), "messages"))
 }

@@ -18,9 +18,9 @@ import (
 // eppPasswordChars is the most that EPP allows.
 const eppPasswordChars = 16
 
-func registrarList(v *visit) (*list, error) {
-	if !v.isStaff() {
-		return nil, v.redirect(pathTo("registrars", string(v.Registrar)))
+func registrarList(req *request) (*list, error) {
+	if !req.isStaff() {
+		return nil, req.redirect(pathTo("registrars", string(req.Registrar)))
 	}
 	create := link{Text: "Add a registrar", URL: "/new/registrar", Main: true}
 	l := &list{
@@ -32,11 +32,11 @@ func registrarList(v *visit) (*list, error) {
 		},
 		Empty: "No such registrar.", First: create,
 	}
-	search := " " + strings.ToLower(v.value("q"))
+	search := " " + strings.ToLower(req.value("q"))
 	l.Each = func(after string, yield func(row) bool) error {
-		return v.view(func(tx *store.ReadTx) error {
+		return req.view(func(tx *store.ReadTx) error {
 			all := tx.Registrars()
-			l.Head.How = counted(len(all), "registrar has", "registrars have") + " an account."
+			l.Head.Subtitle = counted(len(all), "registrar has", "registrars have") + " an account."
 			for _, r := range all {
 				if string(r.ID) > after && strings.Contains(strings.ToLower(" "+string(r.ID)+" "+r.Name), search) && !yield(registrarRow(tx, r)) {
 					break
@@ -97,8 +97,8 @@ func registrarSettings(r *registry.Registrar, u *fsmpb.RegistrarUpdate) []regist
 
 // accreditable returns the TLDs as options, those of them that leave the data model to the
 // registrar, and the currency of the first.
-func (v *visit) accreditable() (all, thin []option, currency string, err error) {
-	err = v.view(func(tx *store.ReadTx) error {
+func (req *request) accreditable() (all, thin []option, currency string, err error) {
+	err = req.view(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
 			all, currency = append(all, option{Value: string(tld.Name)}), cmp.Or(currency, tld.Policy.Currency)
 			if tld.Policy.DataModel == registry.DataModelPerRegistrar {
@@ -110,8 +110,8 @@ func (v *visit) accreditable() (all, thin []option, currency string, err error) 
 	return all, thin, currency, err
 }
 
-func registrarChange(v *visit, r *registry.Registrar) (*change, error) {
-	tlds, thin, _, err := v.accreditable()
+func registrarChange(req *request, r *registry.Registrar) (*change, error) {
+	tlds, thin, _, err := req.accreditable()
 	fields := []field{
 		{Name: "state", Label: "State", Kind: fieldSelect, Value: r.State.String(), Options: []option{
 			{"active", "Active"}, {"suspended", "Suspended: reads, and changes nothing"}, {"disabled", "Disabled: cannot log in"},
@@ -130,27 +130,27 @@ func registrarChange(v *visit, r *registry.Registrar) (*change, error) {
 		fields = append(fields, f)
 	}
 	return &change{
-		Head: accountHead(r, "Change the registrar", "Name, addresses and phones are public in RDAP and WHOIS."), Fields: fields, Back: accountPath(r), About: r.ROID,
-		Plan: func() (*plan, error) { return v.planRegistrarChange(r) },
+		Head: accountHead(r, "Change the registrar", "Name, addresses and phones are public in RDAP and WHOIS."), Fields: fields, Back: accountPath(r), Subject: r.ROID,
+		Plan: func() (*plan, error) { return req.planRegistrarChange(r) },
 	}, err
 }
 
-func (v *visit) planRegistrarChange(r *registry.Registrar) (*plan, error) {
+func (req *request) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 	u := newRegistrarUpdate()
 	var rows []difference
 	var flags []string
 	for _, state := range []registry.RegistrarState{registry.RegistrarActive, registry.RegistrarSuspended, registry.RegistrarDisabled} {
-		if state != r.State && state.String() == v.value("state") {
+		if state != r.State && state.String() == req.value("state") {
 			if u.Disable = state == registry.RegistrarDisabled; !u.Disable {
 				u.State = new(uint32(state))
 			}
-			rows, flags = append(rows, difference{What: "State", Before: r.State.String(), After: state.String()}), append(flags, "--state", state.String())
+			rows, flags = append(rows, difference{Subject: "State", Before: r.State.String(), After: state.String()}), append(flags, "--state", state.String())
 		}
 	}
 	compare := func(name, label string, have []string) (added, removed []string) {
-		want := v.values(name)
-		if added, removed = lacking(have, want), lacking(want, have); len(added)+len(removed) > 0 {
-			rows = append(rows, difference{What: label, Before: strings.Join(have, ", "), After: strings.Join(want, ", ")})
+		want := req.values(name)
+		if added, removed = missingItems(have, want), missingItems(want, have); len(added)+len(removed) > 0 {
+			rows = append(rows, difference{Subject: label, Before: strings.Join(have, ", "), After: strings.Join(want, ", ")})
 			flags = slices.Concat(flags, flagEach("--add-"+name, added), flagEach("--remove-"+name, removed))
 		}
 		return added, removed
@@ -158,7 +158,7 @@ func (v *visit) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 	u.AddTlds, u.RemoveTlds = compare("tld", "Accredited for", asTexts(r.TLDs))
 	u.AddThinTlds, u.RemoveThinTlds = compare("thin-tld", "Without contacts in", asTexts(r.ThinTLDs))
 	for _, s := range registrarSettings(r, u) {
-		have, want := fmt.Sprint(s.have), v.value(s.name)
+		have, want := fmt.Sprint(s.have), req.value(s.name)
 		if have == want {
 			continue
 		}
@@ -172,7 +172,7 @@ func (v *visit) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 			}
 			*into = new(uint32(number))
 		}
-		rows = append(rows, difference{What: s.label, Before: have, After: want})
+		rows = append(rows, difference{Subject: s.label, Before: have, After: want})
 		for line := range strings.SplitSeq(want, "\n") {
 			flags = append(flags, "--"+s.name, line)
 		}
@@ -186,31 +186,31 @@ func (v *visit) planRegistrarChange(r *registry.Registrar) (*plan, error) {
 }
 
 // withNewPassword is plan.Do for a command that sets an EPP password.
-func (v *visit) withNewPassword(command *fsmpb.Command, hash *string, next string) func() (*outcome, error) {
+func (req *request) withNewPassword(command *fsmpb.Command, hash *string, next string) func() (*outcome, error) {
 	return func() (*outcome, error) {
-		done := &outcome{Sentence: "Done. Give this EPP password to the registrar", Secret: rand.Text()[:eppPasswordChars], Next: next}
+		done := &outcome{Message: "Done. Give this EPP password to the registrar", Secret: rand.Text()[:eppPasswordChars], Next: next}
 		*hash = argon2id.New(done.Secret)
-		_, err := v.execute(command)
+		_, err := req.execute(command)
 		return done, err
 	}
 }
 
-func registrarPassword(v *visit, r *registry.Registrar) (*change, error) {
+func registrarPassword(req *request, r *registry.Registrar) (*change, error) {
 	return &change{
-		Head: accountHead(r, "New EPP password", "The registrar's programs cannot log in until they have it."), Back: accountPath(r, "access"), About: r.ROID,
+		Head: accountHead(r, "New EPP password", "The registrar's programs cannot log in until they have it."), Back: accountPath(r, "access"), Subject: r.ROID,
 		Plan: func() (*plan, error) {
 			update := &fsmpb.RegistrarUpdate{PasswordHash: new("")}
-			p := registrarPlan(r, update, "Replace the password", "", []difference{{What: "EPP password", Before: "The present one", After: "A random one, shown once"}}, "--password")
-			p.Dangerous, p.Do, p.Commands = true, v.withNewPassword(p.Commands[0], update.PasswordHash, ""), nil
+			p := registrarPlan(r, update, "Replace the password", "", []difference{{Subject: "EPP password", Before: "The present one", After: "A random one, shown once"}}, "--password")
+			p.Dangerous, p.Do, p.Commands = true, req.withNewPassword(p.Commands[0], update.PasswordHash, ""), nil
 			return p, nil
 		},
 	}, nil
 }
 
-func registrarCreation(v *visit) (*change, error) {
-	tlds, _, currency, err := v.accreditable()
+func registrarCreation(req *request) (*change, error) {
+	tlds, _, currency, err := req.accreditable()
 	c := &change{
-		Head: head{Title: "Add a registrar", How: "Its money, address, certificates and people follow on its page.", Crumbs: []link{{Text: "Registrars", URL: "/registrars"}}},
+		Head: head{Title: "Add a registrar", Subtitle: "Its money, address, certificates and people follow on its page.", Crumbs: []link{{Text: "Registrars", URL: "/registrars"}}},
 		Fields: []field{
 			{Name: "id", Label: "Id", Hint: "3 to 16 characters, as in its certificate. It cannot be changed.", Required: true, Mono: true},
 			{Name: "name", Label: "Name", Required: true}, {Name: "email", Label: "E-mail"},
@@ -220,15 +220,15 @@ func registrarCreation(v *visit) (*change, error) {
 	}
 	c.Plan = func() (*plan, error) {
 		create := &fsmpb.RegistrarCreate{
-			Id: v.value("id"), Name: v.value("name"), Email: v.value("email"), Currency: v.value("currency"), Tlds: v.values("tld"), Roid: randomROIDPart(),
+			Id: req.value("id"), Name: req.value("name"), Email: req.value("email"), Currency: req.value("currency"), Tlds: req.values("tld"), Roid: randomROIDPart(),
 		}
 		command := &fsmpb.Command{Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: create}}
-		p := &plan{Button: "Add " + create.GetName(), Do: v.withNewPassword(command, &create.PasswordHash, pathTo("registrars", create.GetId()))}
+		p := &plan{Button: "Add " + create.GetName(), Do: req.withNewPassword(command, &create.PasswordHash, pathTo("registrars", create.GetId()))}
 		arguments := []string{"registrar", "create", create.GetId()}
 		for i, f := range c.Fields {
-			p.Rows = append(p.Rows, difference{What: f.Label, After: strings.Join(v.values(f.Name), ", ")})
+			p.Rows = append(p.Rows, difference{Subject: f.Label, After: strings.Join(req.values(f.Name), ", ")})
 			if i > 0 {
-				arguments = append(arguments, flagEach("--"+f.Name, v.values(f.Name))...)
+				arguments = append(arguments, flagEach("--"+f.Name, req.values(f.Name))...)
 			}
 		}
 		p.Lines = []string{commandLine(arguments...)}

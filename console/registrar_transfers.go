@@ -15,32 +15,32 @@ import (
 // than the rows of other scans.
 const maxDueScan = 50_000
 
-// duePlace is a cursor among the domains of all registrars by date. It holds no name but one that
+// dueCursor is a cursor among the domains of all registrars by date. It holds no name but one that
 // was shown, and counts those passed since.
-type duePlace struct {
+type dueCursor struct {
 	atMs, passed, sumMinor int64
 	name                   registry.DomainName
 }
 
-func (p *duePlace) String() string {
+func (p *dueCursor) String() string {
 	return fmt.Sprintf("%d,%d,%d,%q", p.atMs, p.passed, p.sumMinor, p.name)
 }
 
-// shown returns the cursor of a row.
-func (p *duePlace) shown(name registry.DomainName) string {
+// format returns the cursor of a row.
+func (p *dueCursor) format(name registry.DomainName) string {
 	p.name, p.passed = name, 0
 	return p.String()
 }
 
 // eachDue calls fn for the domains of all registrars to which something happens until a time, until
 // it returns false.
-func (v *visit) eachDue(after string, until time.Time, fn func(*store.ReadTx, *registry.Domain, *duePlace) bool) error {
-	p := &duePlace{}
+func (req *request) eachDue(after string, until time.Time, fn func(*store.ReadTx, *registry.Domain, *dueCursor) bool) error {
+	p := &dueCursor{}
 	if _, err := fmt.Sscanf(cmp.Or(after, p.String()), "%d,%d,%d,%q", &p.atMs, &p.passed, &p.sumMinor, &p.name); err != nil {
 		return invalid("after", "The address names no place in this list")
 	}
 	skip, read := p.passed, 0
-	return v.view(func(tx *store.ReadTx) (stop error) {
+	return req.view(func(tx *store.ReadTx) (stop error) {
 		tx.EachDueDomain(time.UnixMilli(p.atMs), p.name, func(at time.Time, name registry.DomainName) bool {
 			if at.UnixMilli() != p.atMs {
 				p.atMs, p.name, p.passed, skip = at.UnixMilli(), "", 0, 0
@@ -62,10 +62,12 @@ func (v *visit) eachDue(after string, until time.Time, fn func(*store.ReadTx, *r
 	})
 }
 
-func waitingTransfers(v *visit, _ *store.ReadTx) int { return len(v.server.books.AskedOf(v.Registrar)) }
+func waitingTransfers(req *request, _ *store.ReadTx) int {
+	return len(req.server.ledger.TransfersRequestedFrom(req.Registrar))
+}
 
-func registrarTransfers(v *visit, r *registry.Registrar) (*list, error) {
-	path, isOfContacts := accountPath(r, "transfers"), v.value("of") == "contacts"
+func registrarTransfers(req *request, r *registry.Registrar) (*list, error) {
+	path, isOfContacts := accountPath(r, "transfers"), req.value("of") == "contacts"
 	l := &list{
 		Head: accountHead(r, "Transfers", "A transfer that is not answered in time is approved by the registry.",
 			link{Text: "Ask for a name", URL: "/do/domain/transfer", Main: true}),
@@ -81,13 +83,13 @@ func registrarTransfers(v *visit, r *registry.Registrar) (*list, error) {
 	if !isOfContacts {
 		l.Bulk = []link{{Text: "Approve", URL: "/do/domain/approve"}, {Text: "Reject", URL: "/do/domain/reject"}}
 		l.Each = func(after string, yield func(row) bool) error {
-			return v.eachDue(after, policy.AddDays(v.now, days+1), func(_ *store.ReadTx, d *registry.Domain, at *duePlace) bool {
-				return !isParty(d.Transfer) || !v.beginsAsAsked(string(d.Name)) ||
-					yield(row{Cursor: at.shown(d.Name), Key: string(d.Name), Cells: v.transferCells("domain", string(d.Name), d.Transfer)})
+			return req.eachDue(after, policy.AddDays(req.now, days+1), func(_ *store.ReadTx, d *registry.Domain, at *dueCursor) bool {
+				return !isParty(d.Transfer) || !req.matchesPrefix(string(d.Name)) ||
+					yield(row{Cursor: at.format(d.Name), Key: string(d.Name), Cells: req.transferCells("domain", string(d.Name), d.Transfer)})
 			})
 		}
 	}
-	return l, v.view(func(tx *store.ReadTx) error {
+	return l, req.view(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
 			days = max(days, policy.TransferPendingDays(tld))
 		}
@@ -96,10 +98,10 @@ func registrarTransfers(v *visit, r *registry.Registrar) (*list, error) {
 		}
 		tx.EachDueContact(func(id registry.ContactID) bool {
 			if c, found := tx.Contact(id); found && isParty(c.Transfer) {
-				l.Rows = append(l.Rows, row{Cells: v.transferCells("contact", string(c.ID), c.Transfer)})
+				l.Rows = append(l.Rows, row{Cells: req.transferCells("contact", string(c.ID), c.Transfer)})
 			}
 			if read++; read == maxDueScan {
-				l.Head.How += " Only the most urgent ones are shown."
+				l.Head.Subtitle += " Only the most urgent ones are shown."
 			}
 			return read < maxDueScan
 		})
@@ -107,12 +109,12 @@ func registrarTransfers(v *visit, r *registry.Registrar) (*list, error) {
 	})
 }
 
-func (v *visit) transferCells(kind, name string, t *registry.Transfer) []cell {
+func (req *request) transferCells(kind, name string, t *registry.Transfer) []cell {
 	answer := func(text string) cell {
 		return cell{Text: text, URL: withQuery(pathTo("do", kind, strings.ToLower(text)), "name", name, "preview", "1")}
 	}
 	object, agree, stop := cell{Text: name, Class: "m", URL: pathTo(kind+"s", name)}, cell{}, cell{}
-	switch v.Registrar {
+	switch req.Registrar {
 	case t.Losing:
 		agree, stop = answer("Approve"), answer("Reject")
 	case t.Requester:

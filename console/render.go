@@ -17,9 +17,9 @@ type head struct {
 	// Title is the headline; Tab is the window's title, where that differs.
 	Title, Tab string
 	Crumbs     []link
-	// How is the sentence that says how things are. For one with links, the page's file defines the
+	// Subtitle is the sentence that says how things are. For one with links, the page's file defines the
 	// template "FILE how", such as "domain.html how".
-	How string
+	Subtitle string
 	// Actions are buttons; those that the viewer may not open are left out.
 	Actions []link
 	// Live has the headline, and elements with an id and data-live, refreshed until the viewer
@@ -44,67 +44,67 @@ type layout struct {
 	// SecondsLeft is how long the session lasts if nothing is done.
 	SecondsLeft int
 
-	Sentence, Body template.HTML
-	Menu           []menuGroup
-	Who, Said      string
-	Search         string
-	Assets         string
-	Now            time.Time
-	IsReadOnly     bool
-	IsStaff        bool
-	MaySearch      bool
+	Message, Body template.HTML
+	Menu          []menuGroup
+	Who, Flash    string
+	Search        string
+	Assets        string
+	Now           time.Time
+	IsReadOnly    bool
+	IsStaff       bool
+	MaySearch     bool
 }
 
 // render answers with the file of templates/, executed with the data, within the layout.
-func (v *visit) render(file string, h head, data any) (err error) {
-	h.Actions = v.allowed(h.Actions)
-	page := &layout{head: h, Assets: v.server.assets.version, Now: v.now, IsReadOnly: v.isReadOnly}
-	if page.Body, err = v.server.fragment(file, data); err != nil {
+func (req *request) render(file string, h head, data any) (err error) {
+	h.Actions = req.allowed(h.Actions)
+	page := &layout{head: h, Assets: req.server.assets.version, Now: req.now, IsReadOnly: req.isReadOnly}
+	if page.Body, err = req.server.fragment(file, data); err != nil {
 		return err
 	}
-	if v.server.templates.Lookup(file+" how") != nil {
-		if page.Sentence, err = v.server.fragment(file+" how", data); err != nil {
+	if req.server.templates.Lookup(file+" how") != nil {
+		if page.Message, err = req.server.fragment(file+" how", data); err != nil {
 			return err
 		}
 	}
-	if v.viewer != nil {
-		if err := v.personalise(page); err != nil {
+	if req.viewer != nil {
+		if err := req.personalise(page); err != nil {
 			return err
 		}
 	}
-	page.Said = v.takeSaid()
+	page.Flash = req.takeFlash()
 	var out bytes.Buffer
-	if err := v.server.templates.ExecuteTemplate(&out, "layout.html", page); err != nil {
+	if err := req.server.templates.ExecuteTemplate(&out, "layout.html", page); err != nil {
 		return err
 	}
-	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	v.w.WriteHeader(cmp.Or(h.Status, http.StatusOK))
-	_, _ = out.WriteTo(v.w) // a browser that has left needs no answer
+	req.w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	req.w.WriteHeader(cmp.Or(h.Status, http.StatusOK))
+	_, _ = out.WriteTo(req.w) // a browser that has left needs no answer
 	return nil
 }
 
-func (v *visit) personalise(page *layout) error {
-	page.IsStaff, page.MaySearch, page.Who = v.isStaff(), v.may("/search"), v.Name
-	if v.session != nil {
-		page.SecondsLeft = max(1, int(time.Until(v.session.EndsAt()).Seconds()))
+func (req *request) personalise(page *layout) error {
+	page.IsStaff, page.MaySearch, page.Who = req.isStaff(), req.may("/search"), req.Name
+	if req.session != nil {
+		page.SecondsLeft = max(1, int(time.Until(req.session.EndsAt()).Seconds()))
 	}
-	if v.r.URL.Path == "/search" {
-		page.Search = v.value("q")
+	if req.r.URL.Path == "/search" {
+		page.Search = req.value("q")
 	}
-	return v.view(func(tx *store.ReadTx) error {
-		page.Menu = v.menu(tx)
-		if registrar, found := tx.Registrar(v.Registrar); found {
+	return req.view(func(tx *store.ReadTx) error {
+		page.Menu = req.menu(tx)
+		if registrar, found := tx.Registrar(req.Registrar); found {
 			page.Who += ", " + registrar.Name
-		} else if len(v.Roles) == 1 {
-			page.Who += ", " + v.Roles[0].String()
+		} else if len(req.Roles) == 1 {
+			page.Who += ", " + req.Roles[0].String()
 		}
 		return nil
 	})
 }
 
 // allowed returns the links that the viewer may follow.
-func (v *visit) allowed(links []link) []link {
-	return slices.DeleteFunc(slices.Clone(links), func(l link) bool { return !v.may(l.URL) })
+func (req *request) allowed(links []link) []link {
+	return slices.DeleteFunc(slices.Clone(links), func(l link) bool { return !req.may(l.URL) })
 }
 
 // fragment executes a template for a place within another.

@@ -13,48 +13,48 @@ import (
 func reportRoutes() []route {
 	reads := staffOfTLD(registry.ViewerRole)
 	return []route{
-		{Path: "/reports", Who: reads, List: listDuties},
-		{Path: "/reports/{tld}/deposits", Who: reads, List: listDeposits},
-		{Path: "/reports/{tld}/deposits/send", Who: staffOfTLD(registry.KeeperRole), Change: sendDepositAnew},
-		{Path: "/reports/{tld}/months", Who: reads, List: listMonthlyReports},
-		{Path: "/reports/{tld}/months/file.csv", Who: reads, Page: downloadMonthlyReport},
-		{Path: "/reports/{tld}/months/send", Who: access{Staff: registry.KeeperRole}, Change: sendMonthlyReport},
+		{Path: "/reports", Access: reads, List: listJobs},
+		{Path: "/reports/{tld}/deposits", Access: reads, List: listDeposits},
+		{Path: "/reports/{tld}/deposits/send", Access: staffOfTLD(registry.KeeperRole), Change: resendDeposit},
+		{Path: "/reports/{tld}/months", Access: reads, List: listMonthlyReports},
+		{Path: "/reports/{tld}/months/file.csv", Access: reads, Page: downloadMonthlyReport},
+		{Path: "/reports/{tld}/months/send", Access: access{Staff: registry.KeeperRole}, Change: sendMonthlyReport},
 	}
 }
 
 func reportCrumbs() []link { return []link{{Text: "Reports, escrow", URL: "/reports"}} }
 
-// duty is a recurring job, such as a backup or a deposit.
-type duty struct {
+// job is a recurring job, such as a backup or a deposit.
+type job struct {
 	name, of, size, next string
 	result, file         cell
 }
 
 // worry ranks duties: the larger, the worse.
-func (d *duty) worry() int {
+func (d *job) worry() int {
 	return slices.Index([]string{"soft", "st", "st wait", "st warn", "st stop"}, d.result.Class)
 }
 
-// duties returns backups, deposits and monthly reports, each kind by itself. c is nil for those who
+// recurringJobs returns backups, deposits and monthly reports, each kind by itself. c is nil for those who
 // do not see the cluster.
-func duties(v *visit, tx *store.ReadTx, c *clusterState) (kinds [3][]duty) {
+func recurringJobs(req *request, tx *store.ReadTx, c *clusterState) (kinds [3][]job) {
 	if c != nil {
-		kinds[0] = c.backupDuties()
+		kinds[0] = c.backupJobs()
 	}
-	for _, tld := range v.ownTLDs(tx) {
-		kinds[1], kinds[2] = append(kinds[1], escrowDuties(tx, tld)...), append(kinds[2], monthlyDuty(tx, tld))
+	for _, tld := range req.ownTLDs(tx) {
+		kinds[1], kinds[2] = append(kinds[1], escrowJobs(tx, tld)...), append(kinds[2], monthlyJob(tx, tld))
 	}
 	return kinds
 }
 
-// dutyTable has the one of each kind that stands worst.
-func dutyTable(v *visit, tx *store.ReadTx, c *clusterState) table {
+// jobTable has the one of each kind that stands worst.
+func jobTable(req *request, tx *store.ReadTx, c *clusterState) table {
 	t := table{Label: "State of the duties", Columns: []column{{Label: "Duty"}, {Label: "Last"}, {Label: "Size", Right: true}, {Label: "Next", Right: true}}}
-	for _, kind := range duties(v, tx, c) {
+	for _, kind := range recurringJobs(req, tx, c) {
 		if len(kind) == 0 {
 			continue
 		}
-		d := slices.MaxFunc(kind, func(a, b duty) int { return a.worry() - b.worry() })
+		d := slices.MaxFunc(kind, func(a, b job) int { return a.worry() - b.worry() })
 		if len(kind) > 1 && d.worry() > 0 {
 			d.result.Text += " (" + d.of + ")"
 		}
@@ -63,23 +63,23 @@ func dutyTable(v *visit, tx *store.ReadTx, c *clusterState) table {
 	return t
 }
 
-func listDuties(v *visit) (l *list, err error) {
+func listJobs(req *request) (l *list, err error) {
 	var c *clusterState
-	if v.may("/cluster") {
-		if c, err = v.readCluster(); err != nil {
+	if req.may("/cluster") {
+		if c, err = req.readCluster(); err != nil {
 			return nil, err
 		}
 	}
-	l = &list{Head: head{Title: "Reports and escrow", How: "Nothing is overdue."}, Columns: []column{
+	l = &list{Head: head{Title: "Reports and escrow", Subtitle: "Nothing is overdue."}, Columns: []column{
 		{"duty", "Duty", false}, {"of", "Of", false}, {"last", "Last", false}, {"size", "Size", true}, {"next", "Next", false}, {"file", "File", false}}}
-	return l, v.view(func(tx *store.ReadTx) error {
+	return l, req.view(func(tx *store.ReadTx) error {
 		troubled := 0
-		for _, kind := range duties(v, tx, c) {
+		for _, kind := range recurringJobs(req, tx, c) {
 			for _, d := range kind {
 				l.Rows = append(l.Rows, row{Cells: []cell{{Text: d.name, Class: "nw"}, {Text: d.of}, d.result, {Text: d.size, Class: "nw"}, {Text: d.next, Class: "nw"}, d.file}})
 				if d.result.Class == "st warn" || d.result.Class == "st stop" {
 					troubled++
-					l.Head.How = counted(troubled, "duty needs", "duties need") + " attention."
+					l.Head.Subtitle = counted(troubled, "duty needs", "duties need") + " attention."
 				}
 			}
 		}
@@ -87,16 +87,16 @@ func listDuties(v *visit) (l *list, err error) {
 	})
 }
 
-func (c *clusterState) backupDuties() (all []duty) {
+func (c *clusterState) backupJobs() (all []job) {
 	for _, hour := range c.hours {
 		state := hour.GetHeard().GetBackup()
 		if state == nil {
 			continue
 		}
-		d := duty{name: "Backup", of: hour.GetNodeId(), next: nearTime(timeOfMs(state.GetNextAtMs()), c.now), file: cell{Text: filepath.Base(cmp.Or(state.GetFile(), "None")), Value: state.GetFile(), Class: "m brk"},
+		d := job{name: "Backup", of: hour.GetNodeId(), next: nearTime(timeOfMs(state.GetNextAtMs()), c.now), file: cell{Text: filepath.Base(cmp.Or(state.GetFile(), "None")), Value: state.GetFile(), Class: "m brk"},
 			result: cell{Text: "The first one is being saved", Class: "st wait"}}
 		if last := timeOfMs(state.GetLastAtMs()); !last.IsZero() {
-			d.result, d.size = cell{Text: upperFirst(nearTime(last, c.now)) + ", read back and whole", Class: "st"}, formatOctets(state.GetBytes())
+			d.result, d.size = cell{Text: upperFirst(nearTime(last, c.now)) + ", read back and whole", Class: "st"}, formatBytes(state.GetBytes())
 			if c.now.Sub(last) > health.BackupWarning {
 				d.result = cell{Text: "None since " + formatMinute(last), Class: "st warn"}
 			}
@@ -107,7 +107,7 @@ func (c *clusterState) backupDuties() (all []duty) {
 		all = append(all, d)
 	}
 	if all == nil {
-		return []duty{{name: "Backup", result: cell{Text: "No automatic backup. Set backup.folder in one node's configuration", Class: "st warn"}}}
+		return []job{{name: "Backup", result: cell{Text: "No automatic backup. Set backup.folder in one node's configuration", Class: "st warn"}}}
 	}
 	return all
 }

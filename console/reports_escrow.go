@@ -16,13 +16,13 @@ import (
 // depositsListed is the number of a recipient's latest deposits in the list: one year's.
 const depositsListed = 366
 
-func escrowDuties(tx *store.ReadTx, tld *registry.TLD) (all []duty) {
+func escrowJobs(tx *store.ReadTx, tld *registry.TLD) (all []job) {
 	name := string(tld.Name)
 	for _, s := range escrow.Standings(tx, tld) {
-		d := duty{name: "Escrow", of: name, next: nearTime(s.Next, tx.Now()), result: cell{Text: "None was due yet", Class: "st wait"},
+		d := job{name: "Escrow", of: name, next: nearTime(s.Next, tx.Now()), result: cell{Text: "None was due yet", Class: "st wait"},
 			file: cell{Text: "Deposits for " + s.Recipient.To, Value: s.Recipient.To, URL: pathTo("reports", name, "deposits"), Class: "brk"}}
 		if s.Last != nil {
-			d.result, d.size = depositResult(tx, s.Last), formatOctets(s.Last.Upload.Octets)
+			d.result, d.size = depositResult(tx, s.Last), formatBytes(s.Last.Upload.Octets)
 		}
 		if len(s.Open) > 0 {
 			d.result = depositResult(tx, s.Open[0])
@@ -30,7 +30,7 @@ func escrowDuties(tx *store.ReadTx, tld *registry.TLD) (all []duty) {
 		all = append(all, d)
 	}
 	if all == nil {
-		return []duty{{name: "Escrow", of: name, result: cell{Text: "The policy lists no recipient", Class: "soft"}}}
+		return []job{{name: "Escrow", of: name, result: cell{Text: "The policy lists no recipient", Class: "soft"}}}
 	}
 	return all
 }
@@ -56,21 +56,21 @@ func depositResult(tx *store.ReadTx, d *registry.Deposit) cell {
 	return c
 }
 
-func listDeposits(v *visit) (*list, error) {
-	name := v.path("tld")
-	l := &list{Head: head{Title: "Escrow deposits of " + name, Crumbs: reportCrumbs(), How: "Each holds the register as of the midnight at which its day begins, encrypted for its recipient."},
+func listDeposits(req *request) (*list, error) {
+	name := req.path("tld")
+	l := &list{Head: head{Title: "Escrow deposits of " + name, Crumbs: reportCrumbs(), Subtitle: "Each holds the register as of the midnight at which its day begins, encrypted for its recipient."},
 		NewestFirst: true, Empty: "No deposit was due yet.", First: link{Text: "Add a recipient to the policy", URL: pathTo("tlds", name, "toml", "change")},
 		Columns: []column{{"day", "Day", false}, {"type", "Type", false}, {"to", "To", false}, {"state", "Result", false}, {"bytes", "Size", true}, {"node", "Sent by", false}, {}}}
-	if v.has(registry.KeeperRole) {
+	if req.has(registry.KeeperRole) {
 		l.Columns[len(l.Columns)-1].Label = "Again"
 	}
-	_, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+	_, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 		for i := range tld.Policy.Escrow {
 			end := len(l.Rows) + depositsListed
 			tx.DepositsBack(tld.Policy.Escrow[i].Key(tld.Name, policy.Midnight(tx.Now())), func(d *registry.Deposit) bool {
 				day := formatTime(d.Day, time.DateOnly)
 				l.Rows = append(l.Rows, row{Key: day, Cells: []cell{{Text: formatDay(d.Day), Value: day, Class: "nw"}, {Text: string(d.Type)}, {Text: d.To, Class: "m brk"}, depositResult(tx, d),
-					{Text: formatOctets(d.Upload.Octets), Value: fmt.Sprint(d.Upload.Octets), Class: "nw"}, {Text: d.Node},
+					{Text: formatBytes(d.Upload.Octets), Value: fmt.Sprint(d.Upload.Octets), Class: "nw"}, {Text: d.Node},
 					{Text: "Resend", Class: "nw", URL: withQuery(pathTo("reports", name, "deposits", "send"), "date", day, "preview", "1")}}})
 				return len(l.Rows) < end
 			})
@@ -81,23 +81,23 @@ func listDeposits(v *visit) (*list, error) {
 	return l, err
 }
 
-func sendDepositAnew(v *visit) (*change, error) {
-	name := v.path("tld")
-	h := head{Title: "Send a deposit of " + name, Crumbs: reportCrumbs(), How: "Deposits are sent automatically. Resend one if its recipient asks for it."}
-	date := field{Name: "date", Label: "Day", Value: formatTime(v.now, time.DateOnly), Required: true}
+func resendDeposit(req *request) (*change, error) {
+	name := req.path("tld")
+	h := head{Title: "Send a deposit of " + name, Crumbs: reportCrumbs(), Subtitle: "Deposits are sent automatically. Resend one if its recipient asks for it."}
+	date := field{Name: "date", Label: "Day", Value: formatTime(req.now, time.DateOnly), Required: true}
 	return &change{Head: h, Back: pathTo("reports", name, "deposits"), Fields: []field{date}, Plan: func() (*plan, error) {
-		day, err := time.Parse(time.DateOnly, v.value("date"))
+		day, err := time.Parse(time.DateOnly, req.value("date"))
 		if err != nil {
 			return nil, invalid("date", "Write a day as 2027-03-16")
 		}
-		p := &plan{Button: "Send the deposit of " + formatDay(day), Done: "The deposit is on its way.", Lines: []string{commandLine("escrow", "send", name, "--date", v.value("date"))},
+		p := &plan{Button: "Send the deposit of " + formatDay(day), Done: "The deposit is on its way.", Lines: []string{commandLine("escrow", "send", name, "--date", req.value("date"))},
 			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_EscrowSend{EscrowSend: &fsmpb.EscrowSend{Tld: name, DayMs: day.UnixMilli()}}}}}
-		_, err = v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 			for _, recipient := range tld.Policy.Escrow {
 				if d, found := tx.Deposit(recipient.Key(tld.Name, day)); found {
-					p.Rows = append(p.Rows, difference{What: recipient.To, Before: depositResult(tx, d).Text, After: "Resent"})
+					p.Rows = append(p.Rows, difference{Subject: recipient.To, Before: depositResult(tx, d).Text, After: "Resent"})
 				} else if _, isDue := policy.DepositOn(&recipient, day); isDue {
-					p.Rows = append(p.Rows, difference{What: recipient.To, After: "Sent"})
+					p.Rows = append(p.Rows, difference{Subject: recipient.To, After: "Sent"})
 				}
 			}
 			if len(p.Rows) == 0 {

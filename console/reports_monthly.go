@@ -27,10 +27,10 @@ func monthSentAt(tx *store.ReadTx, tld *registry.TLD, month report.Month) (at ti
 	return at
 }
 
-// monthlyDuty takes a TLD to owe reports if it has sent one within a year: most country codes owe
+// monthlyJob takes a TLD to owe reports if it has sent one within a year: most country codes owe
 // none.
-func monthlyDuty(tx *store.ReadTx, tld *registry.TLD) duty {
-	d := duty{name: "Monthly report", of: string(tld.Name), result: cell{Text: "None was sent to ICANN from here", Class: "soft"},
+func monthlyJob(tx *store.ReadTx, tld *registry.TLD) job {
+	d := job{name: "Monthly report", of: string(tld.Name), result: cell{Text: "None was sent to ICANN from here", Class: "soft"},
 		file: cell{Text: "Files by month", Blank: true, URL: pathTo("reports", string(tld.Name), "months")}}
 	for back := range 12 {
 		month := report.MonthOf(tx.Now()).Add(-1 - back)
@@ -45,23 +45,23 @@ func monthlyDuty(tx *store.ReadTx, tld *registry.TLD) duty {
 	return d
 }
 
-func listMonthlyReports(v *visit) (*list, error) {
-	name := v.path("tld")
-	l := &list{Head: head{Title: "Monthly reports of " + name, Crumbs: reportCrumbs(), How: "A file is made when you ask for it. The transactions report reads all names, which takes a while."},
+func listMonthlyReports(req *request) (*list, error) {
+	name := req.path("tld")
+	l := &list{Head: head{Title: "Monthly reports of " + name, Crumbs: reportCrumbs(), Subtitle: "A file is made when you ask for it. The transactions report reads all names, which takes a while."},
 		NewestFirst: true, Columns: []column{{"month", "Month", false}, {"file", "File", false}, {"sent_at", "Sent to ICANN", false}, {"sent_by", "By", false}, {}}}
 	path := pathTo("reports", name, "months")
-	if v.may(path + "/send") {
+	if req.may(path + "/send") {
 		l.Columns[len(l.Columns)-1].Label = "To do"
 	}
-	_, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
-		for month := report.MonthOf(v.now); month >= report.MonthOf(tld.CreatedAt); month-- {
+	_, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		for month := report.MonthOf(req.now); month >= report.MonthOf(tld.CreatedAt); month-- {
 			for _, kind := range monthlyKinds {
 				query := withQuery("", "kind", kind.String(), "month", month.String())
 				state, send := cell{Text: "Not sent", Class: "soft", Blank: true}, cell{Text: "Send", URL: path + "/send" + query + "&preview=1"}
 				sent, isSent := tx.ReportDelivery(tld.Name, month.Begin(), kind)
 				if isSent {
 					state, send.Text = minuteCell(sent.At), "Send again"
-				} else if month.End().After(v.now) {
+				} else if month.End().After(req.now) {
 					state.Text, send = "The month is not over", cell{}
 				}
 				l.Rows = append(l.Rows, row{Cells: []cell{{Text: formatTime(month.Begin(), "January 2006"), Value: month.String()},
@@ -73,27 +73,27 @@ func listMonthlyReports(v *visit) (*list, error) {
 	return l, err
 }
 
-// askedReport returns the report that the address or the form names; without more, the transactions
+// requestedReport returns the report that the address or the form names; without more, the transactions
 // of the last month.
-func (v *visit) askedReport() (*report.Request, *clusterpb.ReportRequest, error) {
-	kind, err := report.ParseKind(cmp.Or(v.value("kind"), "transactions"))
+func (req *request) requestedReport() (*report.Request, *clusterpb.ReportRequest, error) {
+	kind, err := report.ParseKind(cmp.Or(req.value("kind"), "transactions"))
 	if err != nil || !slices.Contains(monthlyKinds, kind) {
 		return nil, nil, invalid("kind", "A monthly report is of transactions or of activity")
 	}
-	month, err := report.ParseMonth(cmp.Or(v.value("month"), report.MonthOf(v.now).Add(-1).String()))
+	month, err := report.ParseMonth(cmp.Or(req.value("month"), report.MonthOf(req.now).Add(-1).String()))
 	if err != nil {
 		return nil, nil, invalid("month", "Write a month as 2027-03")
 	}
-	return &report.Request{Kind: kind, TLD: registry.DomainName(v.path("tld")), Month: month}, &clusterpb.ReportRequest{Kind: kind.String(), Tld: v.path("tld"), Month: month.String()}, nil
+	return &report.Request{Kind: kind, TLD: registry.DomainName(req.path("tld")), Month: month}, &clusterpb.ReportRequest{Kind: kind.String(), Tld: req.path("tld"), Month: month.String()}, nil
 }
 
 // downloadMonthlyReport sends the file only once it is whole. It has a row for each registrar.
-func downloadMonthlyReport(v *visit) error {
-	asked, request, err := v.askedReport()
+func downloadMonthlyReport(req *request) error {
+	requested, in, err := req.requestedReport()
 	if err != nil {
 		return err
 	}
-	stream, err := v.admin.ReportShow(v.ctx, request)
+	stream, err := req.admin.ReportShow(req.ctx, in)
 	if err != nil {
 		return err
 	}
@@ -101,28 +101,28 @@ func downloadMonthlyReport(v *visit) error {
 	if err := receive(stream, func(chunk *clusterpb.ReportChunk) bool { content = append(content, chunk.GetData()...); return true }); err != nil {
 		return err
 	}
-	_, err = v.download(asked.FileName(), "text/csv; charset=utf-8").Write(content)
+	_, err = req.download(requested.FileName(), "text/csv; charset=utf-8").Write(content)
 	return err
 }
 
-func sendMonthlyReport(v *visit) (*change, error) {
-	h := head{Title: "Send a monthly report of " + v.path("tld"), Crumbs: reportCrumbs(), How: "This node sends it to ICANN. Look at the file first."}
-	return &change{Head: h, Back: pathTo("reports", v.path("tld"), "months"), Fields: []field{
+func sendMonthlyReport(req *request) (*change, error) {
+	h := head{Title: "Send a monthly report of " + req.path("tld"), Crumbs: reportCrumbs(), Subtitle: "This node sends it to ICANN. Look at the file first."}
+	return &change{Head: h, Back: pathTo("reports", req.path("tld"), "months"), Fields: []field{
 		{Name: "kind", Label: "Report", Kind: fieldSelect, Options: []option{{Value: "transactions"}, {Value: "activity"}}},
-		{Name: "month", Label: "Month", Value: report.MonthOf(v.now).Add(-1).String()},
+		{Name: "month", Label: "Month", Value: report.MonthOf(req.now).Add(-1).String()},
 	}, Plan: func() (*plan, error) {
-		asked, request, err := v.askedReport()
+		requested, in, err := req.requestedReport()
 		if err != nil {
 			return nil, err
 		}
-		p := &plan{Button: "Send it to ICANN", NoReason: true, Rows: []difference{{What: asked.FileName(), Before: "Not sent", After: "Sent now"}},
-			Lines: []string{commandLine("report", "send", request.GetKind(), "--tld", request.GetTld(), "--month", request.GetMonth())},
+		p := &plan{Button: "Send it to ICANN", NoReason: true, Rows: []difference{{Subject: requested.FileName(), Before: "Not sent", After: "Sent now"}},
+			Lines: []string{commandLine("report", "send", in.GetKind(), "--tld", in.GetTld(), "--month", in.GetMonth())},
 			Do: func() (*outcome, error) {
-				_, err := v.admin.ReportSend(v.ctx, request)
-				return &outcome{Sentence: "ICANN has accepted " + asked.FileName() + "."}, err
+				_, err := req.admin.ReportSend(req.ctx, in)
+				return &outcome{Message: "ICANN has accepted " + requested.FileName() + "."}, err
 			}}
-		_, err = v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
-			if sent, found := tx.ReportDelivery(tld.Name, asked.Month.Begin(), asked.Kind); found {
+		_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+			if sent, found := tx.ReportDelivery(tld.Name, requested.Month.Begin(), requested.Kind); found {
 				p.Rows[0].Before = "Sent on " + formatMinute(sent.At) + " by " + sent.By
 			}
 			return nil

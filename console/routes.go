@@ -13,15 +13,15 @@ import (
 type route struct {
 	// Path is a pattern of http.ServeMux without a method. The wildcards {registrar} and {tld}
 	// match only what the viewer may see; all other identifiers are for the page to check.
-	Path string
-	Who  access
+	Path   string
+	Access access
 	// Page answers GET, and changes nothing.
-	Page func(*visit) error
+	Page func(*request) error
 	// Post answers a form that needs no preview. It may stand beside Page or List.
-	Post func(*visit) error
+	Post func(*request) error
 	// List also answers at Path.csv and Path.json. It returns nil if it has answered by itself.
-	List   func(*visit) (*list, error)
-	Change func(*visit) (*change, error)
+	List   func(*request) (*list, error)
+	Change func(*request) (*change, error)
 }
 
 // access lists the roles that may open a route; the zero value admits nobody. Commands are judged
@@ -84,14 +84,14 @@ func (a *access) refusal(w *viewer) error {
 }
 
 // admit refuses a visit that the route is not for.
-func (v *visit) admit(r *route) error {
-	if !r.Who.admits(v.viewer) {
-		return r.Who.refusal(v.viewer)
+func (req *request) admit(r *route) error {
+	if !r.Access.admits(req.viewer) {
+		return r.Access.refusal(req.viewer)
 	}
-	if id := v.path("registrar"); id != "" && !v.seesRegistrar(registry.RegistrarID(id)) {
+	if id := req.path("registrar"); id != "" && !req.seesRegistrar(registry.RegistrarID(id)) {
 		return notFound("There is no such registrar")
 	}
-	if tld := v.path("tld"); tld != "" && !v.seesTLD(registry.DomainName(tld)) {
+	if tld := req.path("tld"); tld != "" && !req.seesTLD(registry.DomainName(tld)) {
 		return notFound("There is no such TLD")
 	}
 	return nil
@@ -108,9 +108,9 @@ func (s *Server) routeOf(address string) *route {
 }
 
 // may reports whether the viewer's roles allow the page at the address.
-func (v *visit) may(address string) bool {
-	r := v.server.routeOf(address)
-	return r != nil && r.Who.admits(v.viewer)
+func (req *request) may(address string) bool {
+	r := req.server.routeOf(address)
+	return r != nil && r.Access.admits(req.viewer)
 }
 
 // pathTo joins segments, which may hold any text, to an address: pathTo("contacts", id).

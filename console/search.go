@@ -23,7 +23,7 @@ const (
 
 // finder gathers what fits a text.
 type finder struct {
-	*visit
+	*request
 	tx   *store.ReadTx
 	text string
 	hits []row
@@ -33,17 +33,17 @@ type finder struct {
 
 // searchAll is the one search. It opens what the text names exactly, unless a star at its end asks
 // for a list.
-func searchAll(v *visit) (*list, error) {
-	text, wantsList := strings.CutSuffix(v.value("q"), "*")
+func searchAll(req *request) (*list, error) {
+	text, wantsList := strings.CutSuffix(req.value("q"), "*")
 	if pasted, err := url.Parse(text); err == nil && pasted.Hostname() != "" {
 		text = pasted.Hostname()
 	}
-	f, target := &finder{visit: v, text: text}, ""
-	err := v.view(func(tx *store.ReadTx) error {
+	f, target := &finder{request: req, text: text}, ""
+	err := req.view(func(tx *store.ReadTx) error {
 		if f.tx = tx; text == "" {
 			return nil
 		}
-		mayOpen := !wantsList && v.r.URL.Path == "/search"
+		mayOpen := !wantsList && req.r.URL.Path == "/search"
 		if f.findExactly(); len(f.hits) == 1 && mayOpen {
 			target = f.hits[0].Cells[0].URL
 			return nil
@@ -58,11 +58,11 @@ func searchAll(v *visit) (*list, error) {
 		return nil, err
 	}
 	if target != "" {
-		return nil, v.redirect(target)
+		return nil, req.redirect(target)
 	}
 	return &list{
-		Head: head{Title: "Search", How: "Type the beginning of a name, host or contact, or an IP address, object or case number. End with * to get a list."},
-		Tabs: f.further, Columns: append(glanceColumns(), column{Name: "kind", Label: "Kind"}), Each: eachOfRows(f.hits, ""), Empty: "Nothing was found.",
+		Head: head{Title: "Search", Subtitle: "Type the beginning of a name, host or contact, or an IP address, object or case number. End with * to get a list."},
+		Tabs: f.further, Columns: append(previewColumns(), column{Name: "kind", Label: "Kind"}), Each: eachOfRows(f.hits, ""), Empty: "Nothing was found.",
 	}, nil
 }
 
@@ -74,7 +74,7 @@ func (f *finder) add(kind registry.ObjectKind, r row) {
 
 func (f *finder) addRecord(r *record) {
 	if f.seesRecord(r) {
-		f.add(r.Kind, r.glanceRow(f.tx))
+		f.add(r.Kind, r.previewRow(f.tx))
 	}
 }
 
@@ -96,7 +96,7 @@ func (f *finder) findExactly() {
 		f.addOther(registry.KindCase, c.ID, "", caseMeasures(c))
 	}
 	if r, found := f.tx.Registrar(registry.RegistrarID(f.text)); found && f.seesRegistrar(r.ID) {
-		f.addOther(registry.KindRegistrar, string(r.ID), r.Name, keyInWords(r.State.String()))
+		f.addOther(registry.KindRegistrar, string(r.ID), r.Name, keyText(r.State.String()))
 	}
 	if addr, err := netip.ParseAddr(f.text); err == nil {
 		f.tx.EachHostOfAddress(addr, "", f.adder(registry.KindHost))
@@ -108,12 +108,12 @@ func (f *finder) findExactly() {
 func (f *finder) findByROID(roid registry.ROID) {
 	last := history.Before(f.tx, roid, math.MaxUint64, 0)
 	if last == nil || !last.Deleted {
-		f.addRecord(recordOf(last))
+		f.addRecord(newRecord(last))
 		return
 	}
-	if r := recordOf(history.Before(f.tx, roid, last.Index, last.InEntry)); f.seesRecord(r) {
+	if r := newRecord(history.Before(f.tx, roid, last.Index, last.InEntry)); f.seesRecord(r) {
 		r.End = last
-		hit := r.glanceRow(f.tx)
+		hit := r.previewRow(f.tx)
 		hit.Cells[0].URL = withQuery(r.address(), "at", last.At.Format(time.RFC3339Nano))
 		f.add(r.Kind, hit)
 	}
@@ -130,7 +130,7 @@ func (f *finder) adder(kind registry.ObjectKind) func(registry.DomainName) bool 
 
 func (f *finder) findBeginnings() error {
 	for _, k := range recordKinds {
-		rows, more, err := k.glance(f.visit, f.tx, "q", f.text, hitsPerKind)
+		rows, more, err := k.preview(f.request, f.tx, "q", f.text, hitsPerKind)
 		if err != nil {
 			return err
 		}
@@ -147,15 +147,15 @@ func (f *finder) findBeginnings() error {
 	}
 	for _, r := range f.tx.Registrars() {
 		if beginsAny(f.text, r.Name, string(r.ID)) {
-			f.addOther(registry.KindRegistrar, string(r.ID), r.Name, keyInWords(r.State.String()))
+			f.addOther(registry.KindRegistrar, string(r.ID), r.Name, keyText(r.State.String()))
 		}
 	}
-	most := len(f.hits) + hitsPerKind
+	limit := len(f.hits) + hitsPerKind
 	f.tx.EachCaseFile(func(c *store.CaseFile) bool {
 		if beginsAny(f.text, c.ID) {
 			f.addOther(registry.KindCase, c.ID, "", caseMeasures(c))
 		}
-		return len(f.hits) < most
+		return len(f.hits) < limit
 	})
 	return nil
 }
@@ -184,7 +184,7 @@ func (f *finder) nearest() string {
 	if err != nil {
 		return ""
 	}
-	if served, more, err := recordKinds[0].glance(f.visit, f.tx, "ns", string(name), 1); err == nil && (more || len(served) > 0) {
+	if served, more, err := recordKinds[0].preview(f.request, f.tx, "ns", string(name), 1); err == nil && (more || len(served) > 0) {
 		return withQuery("/domains", "ns", string(name))
 	}
 	if tld, found := f.tx.TLDOf(name); found && name != tld.Name {

@@ -34,9 +34,9 @@ const (
 	maxConnections, maxConnectionsOfClient = 2048, 128
 	// maxStreams bounds the requests of one connection; a page loads five files.
 	maxStreams = 16
-	// headerTimeout and maxHeaderOctets bound what a stranger can hold.
-	headerTimeout   = 10 * time.Second
-	maxHeaderOctets = 64 << 10
+	// headerTimeout and maxHeaderBytes bound what a stranger can hold.
+	headerTimeout  = 10 * time.Second
+	maxHeaderBytes = 64 << 10
 	// transferTimeout bounds an upload, each write of an answer, and the silence between requests.
 	transferTimeout = 2 * time.Minute
 	// drainTimeout is how long a node that stops waits for pages under way.
@@ -76,11 +76,11 @@ type Caller struct {
 
 // Config holds the dependencies and settings of a Server.
 type Config struct {
-	// Desk is for the commands of registrars; Tests is nil on a node without test registries; PayIn
+	// EPPService is for the commands of registrars; Tests is nil on a node without test registries; PayIn
 	// says how registrars pay.
-	Desk  Desk
-	Tests TestRegistries
-	PayIn string
+	EPPService EPPService
+	Tests      TestRegistries
+	PayIn      string
 	// TestURL is the console of the node that has the test registries, if this one has none.
 	TestURL string
 
@@ -106,7 +106,7 @@ type Port struct {
 
 // Server is the console of one node.
 type Server struct {
-	books                  ledger.Books
+	ledger                 ledger.Ledger
 	connections            connectionMemory
 	base                   *url.URL
 	loginRate, refusalRate *prefixlimit.Limiter
@@ -118,16 +118,16 @@ type Server struct {
 	assets    *assets
 	attempts  attempts
 
-	exports, requests, uploads *places[registry.RegistrarID]
-	strangers                  *places[netip.Addr]
+	exports, requests, uploads *semaphore[registry.RegistrarID]
+	strangers                  *semaphore[netip.Addr]
 }
 
 // New returns a console that does not serve yet.
 func New(cfg Config) (_ *Server, err error) {
 	s := &Server{
 		cfg: cfg, mux: http.NewServeMux(), routes: map[string]*route{},
-		exports: newPlaces[registry.RegistrarID](maxExports, maxExportsOfOne), requests: newPlaces[registry.RegistrarID](maxRequests, maxRequestsOfOne),
-		uploads: newPlaces[registry.RegistrarID](maxUploads, maxUploadsOfOne), strangers: newPlaces[netip.Addr](maxStrangers, maxRequestsOfOne),
+		exports: newSemaphore[registry.RegistrarID](maxExports, maxExportsPerParty), requests: newSemaphore[registry.RegistrarID](maxRequests, maxRequestsOfOne),
+		uploads: newSemaphore[registry.RegistrarID](maxUploads, maxUploadsOfOne), strangers: newSemaphore[netip.Addr](maxStrangers, maxRequestsOfOne),
 	}
 	s.loginRate = prefixlimit.New(prefixlimit.Config{PerSecond: loginsPerSecond, Burst: loginsAtOnce})
 	s.refusalRate = prefixlimit.New(prefixlimit.Config{PerSecond: refusalsPerSecond, Burst: refusalsAtOnce})
@@ -141,7 +141,7 @@ func New(cfg Config) (_ *Server, err error) {
 		return nil, fmt.Errorf("read the console's files: %w", err)
 	}
 	s.mux.Handle("GET /assets/{version}/{file}", s.assets)
-	s.mux.Handle("/", s.handler(&route{Who: everybody()}, func(*visit) error { return notFound("The console has no page at this address") }))
+	s.mux.Handle("/", s.handler(&route{Access: everybody()}, func(*request) error { return notFound("The console has no page at this address") }))
 	for _, r := range routes() {
 		s.add(&r)
 	}
@@ -152,13 +152,13 @@ func New(cfg Config) (_ *Server, err error) {
 func (s *Server) Serve(ctx context.Context, ports []Port) error {
 	server := &http.Server{
 		Handler:           withHeaders(http.NewCrossOriginProtection().Handler(s.mux)),
-		ReadHeaderTimeout: headerTimeout, IdleTimeout: transferTimeout, MaxHeaderBytes: maxHeaderOctets,
+		ReadHeaderTimeout: headerTimeout, IdleTimeout: transferTimeout, MaxHeaderBytes: maxHeaderBytes,
 		HTTP2:     &http.HTTP2Config{MaxConcurrentStreams: maxStreams, WriteByteTimeout: transferTimeout},
 		ErrorLog:  slog.NewLogLogger(s.cfg.Logger.Handler(), slog.LevelDebug),
 		ConnState: shareConnections(),
 	}
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { s.keepBooks(ctx); return nil })
+	group.Go(func() error { s.updateLedger(ctx); return nil })
 	for _, port := range ports {
 		group.Go(func() error {
 			err := server.Serve(tls.NewListener(netutil.LimitListener(port.Listener, maxConnections), port.TLS))
@@ -182,7 +182,7 @@ func shareConnections() func(net.Conn, http.ConnState) {
 	shares := prefixlimit.NewConnections(maxConnectionsOfClient)
 	var admitted sync.Map
 	return func(conn net.Conn, state http.ConnState) {
-		client := clientOf(conn.RemoteAddr().String())
+		client := clientAddr(conn.RemoteAddr().String())
 		switch {
 		case state == http.StateNew && shares.Enter(client):
 			admitted.Store(conn, nil)
@@ -196,7 +196,7 @@ func shareConnections() func(net.Conn, http.ConnState) {
 	}
 }
 
-func clientOf(hostPort string) netip.Addr {
+func clientAddr(hostPort string) netip.Addr {
 	address, _ := netip.ParseAddrPort(hostPort) // that of a TCP connection
 	return address.Addr().Unmap()
 }

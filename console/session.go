@@ -25,10 +25,10 @@ const (
 
 // identify finds out who the viewer is: by the cookie, or else by a certificate, which needs no
 // leader. It may be nobody.
-func (v *visit) identify() error {
-	holder, _ := v.certificateHolder() // the page for logging in says what is wrong with a certificate
-	return v.view(func(tx *store.ReadTx) error {
-		logins, session := v.sessionOf(tx, []byte(v.cookie(sessionCookie)))
+func (req *request) identify() error {
+	holder, _ := req.certificateHolder() // the page for logging in says what is wrong with a certificate
+	return req.view(func(tx *store.ReadTx) error {
+		logins, session := req.sessionOf(tx, []byte(req.cookie(sessionCookie)))
 		if session == nil || session.IsTicket {
 			if holder == nil {
 				return nil
@@ -37,7 +37,7 @@ func (v *visit) identify() error {
 		}
 		if person, found := tx.ConsolePerson(logins.Registrar, logins.Name); found {
 			showsCertificate := holder.GetName() == person.Name && holder.GetRegistrar() == string(person.Registrar)
-			v.viewer = &viewer{Person: *person, logins: logins, session: session, showsCertificate: showsCertificate}
+			req.viewer = &viewer{Person: *person, logins: logins, session: session, showsCertificate: showsCertificate}
 		}
 		return nil
 	})
@@ -45,34 +45,34 @@ func (v *visit) identify() error {
 
 // requireSameViewer refuses a form whose sender was logged out while it was on its way, which can
 // take minutes.
-func (v *visit) requireSameViewer() error {
-	if err := v.catchUp(); err != nil {
+func (req *request) requireSameViewer() error {
+	if err := req.catchUp(); err != nil {
 		return err
 	}
-	before := v.viewer
-	v.viewer = nil
-	if err := v.identify(); err != nil || v.viewer != nil && v.is(before.Registrar, before.Name) {
+	before := req.viewer
+	req.viewer = nil
+	if err := req.identify(); err != nil || req.viewer != nil && req.is(before.Registrar, before.Name) {
 		return err
 	}
 	return unproven("Not done: your login has ended")
 }
 
 // certificateHolder returns whose certificate the browser shows.
-func (v *visit) certificateHolder() (*fsmpb.SessionOpen, error) {
-	shown := v.r.TLS.PeerCertificates
-	if len(shown) == 0 {
+func (req *request) certificateHolder() (*fsmpb.SessionOpen, error) {
+	presented := req.r.TLS.PeerCertificates
+	if len(presented) == 0 {
 		return nil, unproven("Your browser has shown no certificate")
 	}
-	return v.server.cfg.Cluster.Identify(v.ctx, shown[0])
+	return req.server.cfg.Cluster.Identify(req.ctx, presented[0])
 }
 
 // sessionOf returns the session or ticket of a token, nil if it has ended or never was.
-func (v *visit) sessionOf(tx *store.ReadTx, token []byte) (*registry.Logins, *registry.Session) {
+func (req *request) sessionOf(tx *store.ReadTx, token []byte) (*registry.Logins, *registry.Session) {
 	if len(token) != registry.LoginHandleOctets+registry.LoginSecretOctets {
 		return &registry.Logins{}, nil
 	}
 	logins, sum, now := tx.Logins(token[:registry.LoginHandleOctets]), sha256.Sum256(token), time.Now()
-	if v.isReadOnly {
+	if req.isReadOnly {
 		now = tx.LeaderNow() // use cannot be noted, so nobody counts as idle
 	}
 	session := logins.Session(sum[:], now)
@@ -83,20 +83,20 @@ func (v *visit) sessionOf(tx *store.ReadTx, token []byte) (*registry.Logins, *re
 }
 
 // keepSession puts off the end of the session of somebody who is at work.
-func (v *visit) keepSession() {
-	if v.session == nil || v.isReadOnly || v.isRefresh() || time.Since(v.session.UsedAt) < useInterval {
+func (req *request) keepSession() {
+	if req.session == nil || req.isReadOnly || req.isRefresh() || time.Since(req.session.UsedAt) < useInterval {
 		return
 	}
-	ctx, cancel := context.WithTimeout(v.ctx, leaderPatience)
+	ctx, cancel := context.WithTimeout(req.ctx, leaderTimeout)
 	defer cancel()
-	if v.useSession(ctx, false) == nil { // else the next page tries again
-		v.session.UsedAt = time.Now()
+	if req.useSession(ctx, false) == nil { // else the next page tries again
+		req.session.UsedAt = time.Now()
 	}
 }
 
-func (v *visit) useSession(ctx context.Context, isLast bool) error {
-	return v.server.keepLogins(ctx, &fsmpb.Command{Body: &fsmpb.Command_SessionUse{SessionUse: &fsmpb.SessionUse{
-		Name: v.Name, Registrar: string(v.Registrar), TokenSha256: v.session.TokenSHA256, IsLast: isLast,
+func (req *request) useSession(ctx context.Context, isLast bool) error {
+	return req.server.keepLogins(ctx, &fsmpb.Command{Body: &fsmpb.Command_SessionUse{SessionUse: &fsmpb.SessionUse{
+		Name: req.Name, Registrar: string(req.Registrar), TokenSha256: req.session.TokenSHA256, IsLast: isLast,
 	}}})
 }
 
@@ -120,30 +120,30 @@ func newLoginSecret() []byte {
 
 // openSession logs in whom the command names, in the place of whoever was logged in with this
 // browser.
-func (v *visit) openSession(open *fsmpb.SessionOpen) error {
+func (req *request) openSession(open *fsmpb.SessionOpen) error {
 	token := append(registry.LoginHandle(registry.RegistrarID(open.GetRegistrar()), open.GetName()), newLoginSecret()...)
 	if registry.LoginWay(open.GetWay()) == registry.LoginByOpenID {
-		binary.BigEndian.PutUint64(token[len(token)-tokenTimeBytes:], uint64(v.authenticatedAt.Unix()))
+		binary.BigEndian.PutUint64(token[len(token)-tokenTimeBytes:], uint64(req.authenticatedAt.Unix()))
 	}
 	sum := sha256.Sum256(token)
-	open.TokenSha256, open.Address = sum[:], clientOf(v.r.RemoteAddr).String()
-	if err := v.server.keepLogins(v.ctx, &fsmpb.Command{Body: &fsmpb.Command_SessionOpen{SessionOpen: open}}); err != nil {
+	open.TokenSha256, open.Address = sum[:], clientAddr(req.r.RemoteAddr).String()
+	if err := req.server.keepLogins(req.ctx, &fsmpb.Command{Body: &fsmpb.Command_SessionOpen{SessionOpen: open}}); err != nil {
 		return err
 	}
-	v.setCookie(sessionCookie, string(token), registry.SessionLifetime)
-	if v.viewer != nil && v.session != nil {
-		return v.useSession(v.ctx, true)
+	req.setCookie(sessionCookie, string(token), registry.SessionLifetime)
+	if req.viewer != nil && req.session != nil {
+		return req.useSession(req.ctx, true)
 	}
 	return nil
 }
 
 // logOut works without a leader too, as far as this browser goes.
-func logOut(v *visit) error {
-	v.setCookie(sessionCookie, "", 0)
-	if v.viewer != nil && v.session != nil && (v.isReadOnly || v.useSession(v.ctx, true) != nil) {
-		v.say("This browser has forgotten your login. The cluster could not be told, and lets it run out.")
+func logOut(req *request) error {
+	req.setCookie(sessionCookie, "", 0)
+	if req.viewer != nil && req.session != nil && (req.isReadOnly || req.useSession(req.ctx, true) != nil) {
+		req.setFlash("This browser has forgotten your login. The cluster could not be told, and lets it run out.")
 	} else {
-		v.say("You are logged out.")
+		req.setFlash("You are logged out.")
 	}
-	return v.redirect("/login")
+	return req.redirect("/login")
 }

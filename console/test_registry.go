@@ -22,9 +22,9 @@ const maxTestYears = 11
 type TestRegistries interface {
 	// Start makes a new one, in the place of any other.
 	Start(ctx context.Context, id registry.RegistrarID) error
-	// Look wakes it if it has stopped; registry.CodeObjectDoesNotExist if there is none,
+	// Overview wakes it if it has stopped; registry.CodeObjectDoesNotExist if there is none,
 	// registry.CodeStatusProhibits if it is full.
-	Look(ctx context.Context, id registry.RegistrarID) (*TestRegistry, error)
+	Overview(ctx context.Context, id registry.RegistrarID) (*TestRegistry, error)
 	// Pass moves its clock to a time, unless it is there already.
 	Pass(ctx context.Context, id registry.RegistrarID, until time.Time) error
 }
@@ -56,48 +56,48 @@ type testView struct {
 
 func testRegistryRoutes() []route {
 	return []route{
-		{Path: "/test", Who: forTechnicians(registry.ViewerRole), Page: testRegistryPage},
-		{Path: "/test/start", Who: forTechnicians(0), Post: startTestRegistry},
-		{Path: "/test/time", Who: forTechnicians(0), Post: passTestTime},
-		{Path: "/test/afresh", Who: forTechnicians(0), Change: renewTestRegistry},
+		{Path: "/test", Access: forTechnicians(registry.ViewerRole), Page: testRegistryPage},
+		{Path: "/test/start", Access: forTechnicians(0), Post: startTestRegistry},
+		{Path: "/test/time", Access: forTechnicians(0), Post: passTestTime},
+		{Path: "/test/afresh", Access: forTechnicians(0), Change: renewTestRegistry},
 	}
 }
 
-func testHead(title, how string) head {
-	return head{Title: title, How: how, Tab: "Test registry", Band: "Test registry: nothing on this page is real"}
+func testHead(title, subtitle string) head {
+	return head{Title: title, Subtitle: subtitle, Tab: "Test registry", Band: "Test registry: nothing on this page is real"}
 }
 
-func (v *visit) testRegistry() (*TestRegistry, error) {
-	if v.server.cfg.Tests == nil {
+func (req *request) testRegistry() (*TestRegistry, error) {
+	if req.server.cfg.Tests == nil {
 		return nil, forbidden("This node runs no test registries: its operators allow them with console.test_registries")
 	}
-	if v.isStaff() {
+	if req.isStaff() {
 		return nil, forbidden("This node runs test registries. Each is started and seen by the technicians of its registrar")
 	}
-	return v.server.cfg.Tests.Look(v.ctx, v.Registrar)
+	return req.server.cfg.Tests.Overview(req.ctx, req.Registrar)
 }
 
-func testRegistryPage(v *visit) error {
-	t, err := v.testRegistry()
-	h, page := testHead("Test registry", ""), &testView{TestRegistry: t, ID: v.Registrar, Node: v.server.cfg.NodeID}
+func testRegistryPage(req *request) error {
+	t, err := req.testRegistry()
+	h, page := testHead("Test registry", ""), &testView{TestRegistry: t, ID: req.Registrar, Node: req.server.cfg.NodeID}
 	afresh := []link{{Text: "Start afresh", URL: "/test/afresh"}}
 	switch {
-	case v.server.cfg.Tests == nil && v.server.cfg.TestURL != "":
-		h.How, page.Elsewhere = "Test registries run on a node of their own, where you may have to log in again.", v.server.cfg.TestURL+"test"
+	case req.server.cfg.Tests == nil && req.server.cfg.TestURL != "":
+		h.Subtitle, page.Elsewhere = "Test registries run on a node of their own, where you may have to log in again.", req.server.cfg.TestURL+"test"
 	case errors.Is(err, registry.CodeObjectDoesNotExist):
-		h.Title, h.How, page.MayStart = "No test registry yet", "It has the rules and prices of your TLDs, play money, and a clock that you move.", true
+		h.Title, h.Subtitle, page.MayStart = "No test registry yet", "It has the rules and prices of your TLDs, play money, and a clock that you move.", true
 	case errors.Is(err, registry.CodeAuthorization), errors.Is(err, registry.CodeOverloaded):
-		h.How = v.explain(err)
+		h.Subtitle = req.explain(err)
 	case err != nil:
-		h.How, h.Actions = v.explain(err), afresh
+		h.Subtitle, h.Actions = req.explain(err), afresh
 	default:
 		h.Title, h.Actions = "It is "+formatMinute(t.Now)+" here", afresh
-		h.How = "The clock stands still until you move it. You have " + formatAmount(t.BalanceMinor) + " of play money."
-		page.Address = net.JoinHostPort((&url.URL{Host: v.r.Host}).Hostname(), strconv.Itoa(t.Port))
-		page.Line = commandLine("epp", "--addr", page.Address, "--id", string(v.Registrar), "--ca", "CA", "--cert", "CERT", "--key", "KEY", "poll")
-		page.Past, page.Names = testEvents(t, v.Registrar), testNames(t)
+		h.Subtitle = "The clock stands still until you move it. You have " + formatAmount(t.BalanceMinor) + " of play money."
+		page.Address = net.JoinHostPort((&url.URL{Host: req.r.Host}).Hostname(), strconv.Itoa(t.Port))
+		page.Line = commandLine("epp", "--addr", page.Address, "--id", string(req.Registrar), "--ca", "CA", "--cert", "CERT", "--key", "KEY", "poll")
+		page.Past, page.Names = testEvents(t, req.Registrar), testNames(t)
 	}
-	return v.render("test_registry.html", h, page)
+	return req.render("test_registry.html", h, page)
 }
 
 func testEvents(t *TestRegistry, id registry.RegistrarID) table {
@@ -106,7 +106,7 @@ func testEvents(t *TestRegistry, id registry.RegistrarID) table {
 		if e.From == store.RegistrarAccount(id) {
 			e.AmountMinor = -e.AmountMinor
 		}
-		what, _ := entryWords(e.Kind)
+		what, _ := ledgerKindNames(e.Kind)
 		events = append(events, registry.Note{At: e.At, Name: e.Object, Text: what + ", " + signedAmount(e.AmountMinor) + " " + e.Currency})
 	}
 	slices.SortStableFunc(events, func(a, b registry.Note) int { return b.At.Compare(a.At) })
@@ -138,44 +138,44 @@ func testNames(t *TestRegistry) table {
 	return names
 }
 
-func startTestRegistry(v *visit) error {
-	_, err := v.testRegistry()
+func startTestRegistry(req *request) error {
+	_, err := req.testRegistry()
 	if errors.Is(err, registry.CodeObjectDoesNotExist) {
-		err = v.server.cfg.Tests.Start(v.ctx, v.Registrar)
+		err = req.server.cfg.Tests.Start(req.ctx, req.Registrar)
 	}
 	if err != nil {
 		return err
 	}
-	return v.redirect("/test")
+	return req.redirect("/test")
 }
 
 // passTestTime takes an instant, not a span, so that a second click moves nothing.
-func passTestTime(v *visit) error {
-	t, err := v.testRegistry()
+func passTestTime(req *request) error {
+	t, err := req.testRegistry()
 	if err != nil {
 		return err
 	}
-	ms, err := strconv.ParseInt(v.value("until_ms"), 10, 64)
+	ms, err := strconv.ParseInt(req.value("until_ms"), 10, 64)
 	if err != nil || ms < 0 || ms > t.Now.AddDate(maxTestYears, 0, 0).UnixMilli() {
 		return invalid("until_ms", "The clock moves by up to "+counted(maxTestYears, "year", "years")+" at a time")
 	}
-	if err := v.server.cfg.Tests.Pass(v.ctx, v.Registrar, time.UnixMilli(ms)); err != nil {
+	if err := req.server.cfg.Tests.Pass(req.ctx, req.Registrar, time.UnixMilli(ms)); err != nil {
 		return err
 	}
-	return v.redirect("/test")
+	return req.redirect("/test")
 }
 
-func renewTestRegistry(v *visit) (*change, error) {
-	if v.server.cfg.Tests == nil {
-		return nil, v.redirect("/test")
+func renewTestRegistry(req *request) (*change, error) {
+	if req.server.cfg.Tests == nil {
+		return nil, req.redirect("/test")
 	}
 	return &change{Head: testHead("Start afresh", "Port and password stay as they are."), Back: "/test", Plan: func() (*plan, error) {
 		return &plan{
 			Button: "Empty the test registry", NoReason: true,
-			Rows: []difference{{What: "Names, hosts, contacts", Before: "Those of your tests", After: "None"},
-				{What: "Clock and rules", Before: "As your tests left them", After: "Those of the real registry today"}},
+			Rows: []difference{{Subject: "Names, hosts, contacts", Before: "Those of your tests", After: "None"},
+				{Subject: "Clock and rules", Before: "As your tests left them", After: "Those of the real registry today"}},
 			Do: func() (*outcome, error) {
-				return &outcome{Sentence: "The test registry is empty."}, v.server.cfg.Tests.Start(v.ctx, v.Registrar)
+				return &outcome{Message: "The test registry is empty."}, req.server.cfg.Tests.Start(req.ctx, req.Registrar)
 			},
 		}, nil
 	}}, nil

@@ -15,8 +15,8 @@ import (
 	"cadastre/store"
 )
 
-// momentsShown is the number of past events on one page of an object.
-const momentsShown = 20
+// maxMomentsListed is the number of past events on one page of an object.
+const maxMomentsListed = 20
 
 // timeline lists an object's upcoming and past events, the latest first.
 type timeline struct {
@@ -31,7 +31,7 @@ type moment struct {
 	At time.Time
 	// Detail stands below the day: the time of day, or the year if it is another.
 	Detail         string
-	Sentence       string
+	Message        string
 	Removed, Added []string
 	Who, Reason    string
 	Undo           link
@@ -47,7 +47,7 @@ func (p *recordPage) addTimeline() error {
 	t, chosen := &p.Timeline, p.v.value("by")
 	for _, tab := range []string{"", "registrar", "registry", "money"} {
 		if tab != "money" || p.seesMoney() {
-			t.Tabs = append(t.Tabs, link{Text: cmp.Or(keyInWords(tab), "All"), URL: withQuery(p.Address, "at", p.At, "by", tab), Main: tab == chosen})
+			t.Tabs = append(t.Tabs, link{Text: cmp.Or(keyText(tab), "All"), URL: withQuery(p.Address, "at", p.At, "by", tab), Main: tab == chosen})
 		}
 	}
 	t.Audit = link{Text: "All changes, as a list", URL: withQuery("/audit", "object", p.r.Key)}
@@ -68,7 +68,7 @@ func (p *recordPage) addTimeline() error {
 	versions, isFromStart := p.versionsBefore(index, inEntry)
 	since := changedSince{}
 	for i, r := range versions {
-		if len(t.Past) == momentsShown || i == maxVersionsRead-1 {
+		if len(t.Past) == maxMomentsListed || i == maxVersionsRead-1 {
 			t.Earlier = withQuery(p.Address, "at", p.At, "by", chosen, "before", fmt.Sprintf("%d.%d", r.Index, r.InEntry+1))
 			break
 		}
@@ -90,15 +90,15 @@ func (p *recordPage) seesMoney() bool {
 	return p.r.Domain != nil && (p.v.seesEverything() || p.v.has(registry.BillingRole))
 }
 
-func (p *recordPage) momentAt(at time.Time, sentence string) moment {
+func (p *recordPage) momentAt(at time.Time, message string) moment {
 	if at.Year() != p.v.now.Year() {
-		return moment{At: at, Sentence: sentence, Detail: formatTime(at, "2006")}
+		return moment{At: at, Message: message, Detail: formatTime(at, "2006")}
 	}
-	return moment{At: at, Sentence: sentence, Detail: formatTime(at, "15:04")}
+	return moment{At: at, Message: message, Detail: formatTime(at, "15:04")}
 }
 
-func (p *recordPage) momentOf(v *store.Version, sentence string) moment {
-	m := p.momentAt(v.At, sentence)
+func (p *recordPage) momentOf(v *store.Version, message string) moment {
+	m := p.momentAt(v.At, message)
 	m.Who, m.Reason, m.isOfRegistrar = p.v.doerOf(p.tx, &v.Cause), p.v.reasonOf(&v.Cause), fsmpb.ActorKind(v.ActorKind) == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR
 	if v.Approver != "" && p.v.isStaff() {
 		m.Who += ", approved by " + v.Approver
@@ -110,10 +110,10 @@ func (p *recordPage) momentOf(v *store.Version, sentence string) moment {
 func (p *recordPage) beginning(r *record, isFirst bool) moment {
 	m := p.momentOf(r.Version, "Came to "+sponsorName(p.tx, r.Sponsor)+".")
 	if isFirst {
-		m.Sentence = newDeedWords().of(r.Kind.String()+"_create", r.Kind) + "."
+		m.Message = newActionNames().of(r.Kind.String()+"_create", r.Kind) + "."
 	}
 	if strings.Contains(fsm.VerbOf(&r.Cause), "import") {
-		m.Sentence = "Imported."
+		m.Message = "Imported."
 	}
 	if p.addMoney(&m, r.Version); p.isPresent && isFirst {
 		m.Undo.Text = "Only a deletion undoes it."
@@ -124,7 +124,7 @@ func (p *recordPage) beginning(r *record, isFirst bool) moment {
 }
 
 func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
-	m, labels := p.momentOf(r.Version, ""), factLabels
+	m, labels := p.momentOf(r.Version, ""), attributeLabels
 	var changed []string
 	facts := history.Compare(history.FactsOf(old.Version, old.ROID), history.FactsOf(r.Version, r.ROID))
 	for _, c := range facts {
@@ -139,7 +139,7 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 			if c.Name == "statuses" {
 				before, after = explainedStatuses(before), explainedStatuses(after)
 			}
-			m.Removed, m.Added = append(m.Removed, lacking(after, before)...), append(m.Added, lacking(before, after)...)
+			m.Removed, m.Added = append(m.Removed, missingItems(after, before)...), append(m.Added, missingItems(before, after)...)
 		case c.Name == "expires_at":
 			m.Removed, m.Added = append(m.Removed, "until "+formatDay(old.Domain.ExpiresAt)), append(m.Added, "until "+formatDay(r.Domain.ExpiresAt))
 		case r.Kind != registry.KindContact || p.isOpen || c.Name == "sponsor":
@@ -149,7 +149,7 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 	if old.Key != r.Key {
 		changed, m.Removed, m.Added = append(changed, "Name"), append(m.Removed, old.Key), append(m.Added, r.Key)
 	}
-	m.Sentence = changeInWords(old, r, changed) + "."
+	m.Message = changeText(old, r, changed) + "."
 	if a, b := old.Domain, r.Domain; a != nil && (!a.ExpiresAt.Equal(b.ExpiresAt) || a.Phase != b.Phase || a.Transfer.IsPending() != b.Transfer.IsPending() || a.Pending != nil) {
 		p.addMoney(&m, r.Version)
 	}
@@ -159,12 +159,12 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 	return m
 }
 
-// changeInWords names the command where that says most, and else what became different. It never
+// changeText names the command where that says most, and else what became different. It never
 // tells of a case, which may be secret.
-func changeInWords(old, r *record, changed []string) string {
+func changeText(old, r *record, changed []string) string {
 	verb := fsm.VerbOf(&r.Cause)
 	if strings.HasPrefix(verb, r.Kind.String()+"_") && !strings.HasSuffix(verb, "_update") && !strings.HasSuffix(verb, "_set") && len(changed) > 0 {
-		return newDeedWords().of(verb, r.Kind)
+		return newActionNames().of(verb, r.Kind)
 	}
 	switch a, b := old.Domain, r.Domain; {
 	case old.Sponsor != r.Sponsor:
@@ -200,16 +200,16 @@ func (p *recordPage) addMoney(m *moment, v *store.Version) {
 			continue
 		}
 		id, pays := posting.From.Registrar()
-		words := " %s paid %s %s."
+		text := " %s paid %s %s."
 		if !pays {
 			id, _ = posting.To.Registrar()
-			words = " %s got back %s %s."
+			text = " %s got back %s %s."
 		} else if posting.Kind == store.LedgerReserve {
-			words = " %s reserved %s %s."
+			text = " %s reserved %s %s."
 		}
-		if p.v.seesRegistrar(id) && !p.told[posting.Number] {
-			m.Sentence += fmt.Sprintf(words, sponsorName(p.tx, id), formatAmount(posting.AmountMinor), posting.Currency)
-			m.hasMoney, p.told[posting.Number] = true, true
+		if p.v.seesRegistrar(id) && !p.listed[posting.Number] {
+			m.Message += fmt.Sprintf(text, sponsorName(p.tx, id), formatAmount(posting.AmountMinor), posting.Currency)
+			m.hasMoney, p.listed[posting.Number] = true, true
 		}
 	}
 }

@@ -17,14 +17,14 @@ type forecast struct {
 	moments []moment
 }
 
-func (f *forecast) add(at time.Time, sentence string) {
+func (f *forecast) add(at time.Time, message string) {
 	if !at.Before(f.v.now) {
-		f.moments = append(f.moments, f.momentAt(at, sentence))
+		f.moments = append(f.moments, f.momentAt(at, message))
 	}
 }
 
-func (f *forecast) addCharge(at time.Time, sentence string) {
-	if f.add(at, sentence); !at.Before(f.v.now) {
+func (f *forecast) addCharge(at time.Time, message string) {
+	if f.add(at, message); !at.Before(f.v.now) {
 		f.moments[len(f.moments)-1].hasMoney = true
 	}
 }

@@ -26,7 +26,7 @@ func (since changedSince) add(facts []history.Difference, labels map[string]stri
 			continue
 		}
 		before, after := strings.Fields(strings.Join(c.Before, " ")), strings.Fields(strings.Join(c.After, " "))
-		for _, status := range append(lacking(before, after), lacking(after, before)...) {
+		for _, status := range append(missingItems(before, after), missingItems(after, before)...) {
 			if strings.HasPrefix(status, "server") {
 				changed = append(changed, status)
 			} else if strings.HasPrefix(status, "client") {
@@ -69,15 +69,15 @@ func (p *recordPage) undoingAlone(old, r *record) link {
 	case byStaff && !p.v.isStaff():
 		return link{Text: staffCan}
 	case old.Sponsor != r.Sponsor && r.Domain != nil && p.r.Sponsor != old.Sponsor:
-		return p.deed("Give it back", withQuery(p.Address+"/transfer", "to", string(old.Sponsor), "preview", "1"), staffCan)
+		return p.action("Give it back", withQuery(p.Address+"/transfer", "to", string(old.Sponsor), "preview", "1"), staffCan)
 	case strings.HasSuffix(verb, "_server_update"):
 		now := p.r.ownLocks()
-		added, removed := lacking(old.ownLocks(), r.ownLocks()), lacking(r.ownLocks(), old.ownLocks())
-		back := url.Values{"add": lacking(now, removed), "remove": lacking(lacking(now, added), added)}
+		added, removed := missingItems(old.ownLocks(), r.ownLocks()), missingItems(r.ownLocks(), old.ownLocks())
+		back := url.Values{"add": missingItems(now, removed), "remove": missingItems(missingItems(now, added), added)}
 		if back.Encode() == "" {
 			return link{Text: undoneSince}
 		}
-		return p.deed("Undo it", addressWith(p.Address+"/status", back), staffCan)
+		return p.action("Undo it", addressWith(p.Address+"/status", back), staffCan)
 	case strings.HasSuffix(verb, "_update") && r.Actor == string(p.r.Sponsor):
 		undo := p.askRegistrar("Change it by hand", "update")
 		if back := formerFields(old.Domain, r.Domain); len(back) > 0 && undo.URL == p.registrarForm("update") {
@@ -117,9 +117,9 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 	switch now := p.r.Domain; {
 	case old.Phase == registry.PhaseNone && d.Phase != registry.PhaseNone && now.Phase != registry.PhaseNone && p.v.isStaff() &&
 		(verb == "domain_server_delete" || now.Phase != registry.PhaseRedemption):
-		return p.deed("Restore it", p.Address+"/restore", staffCan)
+		return p.action("Restore it", p.Address+"/restore", staffCan)
 	case verb == "domain_server_restore" && now.Phase == registry.PhaseNone:
-		return p.deed("Undo it", p.Address+"/delete?preview=1", staffCan)
+		return p.action("Undo it", p.Address+"/delete?preview=1", staffCan)
 	case verb == "case_release":
 		return link{Text: "The case can take it up again."}
 	case old.Phase == registry.PhaseNone && d.Phase != registry.PhaseNone && now.Phase == registry.PhaseRedemption:
@@ -131,9 +131,9 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 	case strings.HasPrefix(verb, "case_"):
 		return link{Text: "It ends with its case."}
 	case verb == "domain_lock" && now.IsLocked():
-		return p.deed("Undo it", p.Address+"/unlock?preview=1", staffCan)
+		return p.action("Undo it", p.Address+"/unlock?preview=1", staffCan)
 	case verb == "domain_unlock" && (!now.IsLocked() || !now.UnlockedUntil.IsZero()):
-		return p.deed("Undo it", p.Address+"/lock", staffCan)
+		return p.action("Undo it", p.Address+"/lock", staffCan)
 	case verb == "domain_server_set" || verb == "domain_update":
 		back, after := url.Values{"preview": {"1"}}, replaceableFields(d)
 		for i, f := range replaceableFields(old) {
@@ -141,7 +141,7 @@ func (p *recordPage) undoingForDomain(old, d *registry.Domain, verb, staffCan st
 				back.Set(f.Name, f.Value)
 			}
 		}
-		return p.deed("Undo it", addressWith(p.Address+"/set", back), staffCan)
+		return p.action("Undo it", addressWith(p.Address+"/set", back), staffCan)
 	default:
 		return link{Text: "This can no longer be undone."}
 	}
@@ -157,5 +157,5 @@ func (p *recordPage) askRegistrar(text, verb string) link {
 		escape := func(s string) string { return strings.NewReplacer("+", "%20", "%40", "@").Replace(url.QueryEscape(s)) }
 		return link{Text: "Ask " + registrar.Name + " to undo it", URL: "mailto:" + escape(registrar.Email) + "?subject=" + escape(p.r.Key)}
 	}
-	return p.deed(text, p.registrarForm(verb), "Its registrar can undo it.")
+	return p.action(text, p.registrarForm(verb), "Its registrar can undo it.")
 }

@@ -18,49 +18,49 @@ import (
 )
 
 // waitingNamesRead bounds how many unpublished names are looked at before a zone is released,
-// leavingNamesShown how many are listed.
-const waitingNamesRead, leavingNamesShown = 1000, 20
+// maxLeavingNamesListed how many are listed.
+const waitingNamesRead, maxLeavingNamesListed = 1000, 20
 
-func changePolicyPart(v *visit) (*change, error) {
-	tld, err := v.viewTLD(nil)
+func changePolicyPart(req *request) (*change, error) {
+	tld, err := req.viewTLD(nil)
 	if err != nil {
 		return nil, err
 	}
 	parts := policyParts(tld)
-	part := parts[max(0, slices.IndexFunc(parts, func(p policyPart) bool { return p.Title == v.value("part") }))]
-	c := &change{Back: tldPath(tld), About: tld.ROID, Fields: part.fields(), Head: head{Title: part.Title + ": change the policy", Crumbs: tldCrumbs(tld),
-		How: "Nothing changes before you have seen the difference.", Actions: []link{{Text: "Edit all as TOML", URL: tldPath(tld, "toml", "change")}}}}
+	part := parts[max(0, slices.IndexFunc(parts, func(p policyPart) bool { return p.Title == req.value("part") }))]
+	c := &change{Back: tldPath(tld), Subject: tld.ROID, Fields: part.fields(), Head: head{Title: part.Title + ": change the policy", Crumbs: tldCrumbs(tld),
+		Subtitle: "Nothing changes before you have seen the difference.", Actions: []link{{Text: "Edit all as TOML", URL: tldPath(tld, "toml", "change")}}}}
 	c.Plan = func() (*plan, error) {
 		values := map[string]string{}
 		for _, f := range c.Fields {
-			values[f.Name] = v.value(f.Name)
+			values[f.Name] = req.value(f.Name)
 		}
-		if text, asked := values[purgeTimeKey]; asked {
+		if text, isRequested := values[purgeTimeKey]; isRequested {
 			if values[purgeTimeKey], err = secondsOfDay(text); err != nil {
 				return nil, err
 			}
 		}
 		next, err := document.WithEntries(tld, values)
 		if err != nil {
-			return nil, wrongSetting(err)
+			return nil, markInvalidSetting(err)
 		}
-		return v.planPolicy(tld, next)
+		return req.planPolicy(tld, next)
 	}
 	return c, nil
 }
 
-// wrongSetting marks the field whose key the refusal of a document names.
-func wrongSetting(err error) error {
+// markInvalidSetting marks the field whose key the refusal of a document names.
+func markInvalidSetting(err error) error {
 	_, key, _ := strings.Cut(err.Error(), `key "`)
 	key, _, _ = strings.Cut(key, `"`)
 	return invalid(key, err.Error())
 }
 
 // changePolicyDocument begins with the present policy, or with that of ?version= to go back to it.
-func changePolicyDocument(v *visit) (*change, error) {
+func changePolicyDocument(req *request) (*change, error) {
 	text := field{Name: "toml", Label: "The policy", Kind: fieldLines, Mono: true, Required: true}
-	tld, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
-		from, _, err := v.policyAskedFor(tx, tld)
+	tld, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		from, _, err := req.requestedPolicy(tx, tld)
 		if err == nil {
 			text.Value, err = document.TOML(from)
 		}
@@ -69,16 +69,16 @@ func changePolicyDocument(v *visit) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Edit the policy of " + string(tld.Name), Crumbs: tldCrumbs(tld), How: "Nothing changes before you have seen the difference."}
-	return &change{Head: h, Back: tldPath(tld), About: tld.ROID, Fields: []field{text}, Plan: func() (*plan, error) {
-		next, err := readPolicyDocument([]byte(v.value("toml") + "\n"))
+	h := head{Title: "Edit the policy of " + string(tld.Name), Crumbs: tldCrumbs(tld), Subtitle: "Nothing changes before you have seen the difference."}
+	return &change{Head: h, Back: tldPath(tld), Subject: tld.ROID, Fields: []field{text}, Plan: func() (*plan, error) {
+		next, err := readPolicyDocument([]byte(req.value("toml") + "\n"))
 		if err != nil {
 			return nil, err
 		}
 		if next.Name != tld.Name {
 			return nil, invalid("toml", "The document is for "+string(next.Name)+", not for "+string(tld.Name))
 		}
-		return v.planPolicy(tld, next)
+		return req.planPolicy(tld, next)
 	}}, nil
 }
 
@@ -94,26 +94,26 @@ func readPolicyDocument(text []byte) (*registry.TLD, error) {
 }
 
 // planPolicy puts next in the place of old, which is nil for a new TLD.
-func (v *visit) planPolicy(old, next *registry.TLD) (*plan, error) {
+func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	policy.FillLeftOut(old, next)
 	name, before := string(next.Name), cmp.Or(old, &registry.TLD{Name: next.Name})
 	put := &fsmpb.TLDPut{Name: name, Roid: randomROIDPart(), Policy: fsm.PolicyToProto(&next.Policy)}
 	p := &plan{Rows: policyDifferences(document.Entries(before), document.Entries(next)), Done: "The policy of " + name + " is in force.", Dangerous: true,
-		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TldPut{TldPut: put}}}, Lines: []string{v.reasoned("tld", "apply", "-f", name+".toml")}}
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_TldPut{TldPut: put}}}, Lines: []string{req.reasoned("tld", "apply", "-f", name+".toml")}}
 	if len(p.Rows) == 0 {
 		return &plan{Notes: []string{"This is the policy that is in force."}}, nil
 	}
 	for _, warning := range policy.Warnings(next) {
 		p.Warnings = append(p.Warnings, "Warning: "+warning+".")
 	}
-	return p, v.view(func(tx *store.ReadTx) error {
+	return p, req.view(func(tx *store.ReadTx) error {
 		if tx.FeatureLevel() >= registry.LevelTLDRevision {
 			put.ExpectedRevision = new(before.Revision)
 		}
 		if old != nil {
 			p.Button = "Change " + counted(len(p.Rows), "setting", "settings")
 			p.Notes = append(p.Notes, tldReach(tx, old)+". The change holds for them from the moment it is made; prices and phases with a date hold from that date.")
-			return policy.CheckPricesHold(old, next, v.now)
+			return policy.CheckPricesHold(old, next, req.now)
 		}
 		if _, exists := tx.TLD(next.Name); exists {
 			return invalid("name", "The TLD "+name+" is here already")
@@ -129,8 +129,8 @@ func (v *visit) planPolicy(old, next *registry.TLD) (*plan, error) {
 // randomROIDPart is the unique part of an object identifier: 80 bits.
 func randomROIDPart() string { return rand.Text()[:16] }
 
-func addTLD(v *visit) (*change, error) {
-	h := head{Title: "Add a TLD", Crumbs: []link{{Text: "TLDs", URL: "/tlds"}}, How: "It begins with the usual rules and a signed zone, or with a policy file of yours."}
+func addTLD(req *request) (*change, error) {
+	h := head{Title: "Add a TLD", Crumbs: []link{{Text: "TLDs", URL: "/tlds"}}, Subtitle: "It begins with the usual rules and a signed zone, or with a policy file of yours."}
 	return &change{Head: h, Back: "/tlds", Fields: []field{
 		{Name: "name", Label: "Name", Hint: "Such as example or co.example", Mono: true},
 		{Name: "servers", Label: "Its name servers", Hint: "One a line, with its addresses if it is under the TLD: a.nic.example 192.0.2.1", Kind: fieldLines, Mono: true},
@@ -138,24 +138,24 @@ func addTLD(v *visit) (*change, error) {
 		{Name: "create_price", Label: "Price of a year", Value: "10.00"},
 		{Name: "toml", Label: "Or a policy file, in the place of all this", Kind: fieldFile},
 	}, Plan: func() (*plan, error) {
-		next, err := v.typedTLD()
+		next, err := req.parseTLD()
 		if err != nil {
 			return nil, err
 		}
-		return v.planPolicy(nil, next)
+		return req.planPolicy(nil, next)
 	}}, nil
 }
 
-func (v *visit) typedTLD() (*registry.TLD, error) {
-	if text := v.file("toml"); len(text) > 0 {
+func (req *request) parseTLD() (*registry.TLD, error) {
+	if text := req.file("toml"); len(text) > 0 {
 		return readPolicyDocument(text)
 	}
-	name, err := document.ParseDomainName(strings.TrimPrefix(v.value("name"), "."))
+	name, err := document.ParseDomainName(strings.TrimPrefix(req.value("name"), "."))
 	if err != nil {
 		return nil, invalid("name", err.Error())
 	}
 	var servers []registry.ApexServer
-	for line := range strings.Lines(strings.ReplaceAll(v.value("servers"), ",", " ")) {
+	for line := range strings.Lines(strings.ReplaceAll(req.value("servers"), ",", " ")) {
 		words := strings.Fields(line)
 		if len(words) == 0 {
 			continue
@@ -173,24 +173,24 @@ func (v *visit) typedTLD() (*registry.TLD, error) {
 	if len(servers) == 0 {
 		return nil, invalid("servers", "A TLD has at least one name server")
 	}
-	price := v.value("create_price")
-	tld, err := document.WithEntries(document.Usual(name, servers), map[string]string{"currency": v.value("currency"), "create_price": price, "renew_price": price, "transfer_price": price})
+	price := req.value("create_price")
+	tld, err := document.WithEntries(document.Usual(name, servers), map[string]string{"currency": req.value("currency"), "create_price": price, "renew_price": price, "transfer_price": price})
 	if err != nil {
-		return nil, wrongSetting(err)
+		return nil, markInvalidSetting(err)
 	}
 	return tld, nil
 }
 
-func releaseZone(v *visit) (*change, error) {
+func releaseZone(req *request) (*change, error) {
 	p := &plan{Notes: []string{"Publication of the zone is not paused."}}
-	tld, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+	tld, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 		if guard, name := tx.ZoneGuard(tld.Name), string(tld.Name); !guard.HeldAt.IsZero() {
 			p = &plan{
-				Button: "Release " + name, Dangerous: true, Done: "The zone " + name + " is published again.", Lines: []string{v.reasoned("zone", "release", name)},
-				Rows:     []difference{{What: "Zone " + name, Before: "Paused since " + formatMinute(guard.HeldAt), After: "Published, without a limit for " + roughSpan(policy.ReleaseTime)}},
+				Button: "Release " + name, Dangerous: true, Done: "The zone " + name + " is published again.", Lines: []string{req.reasoned("zone", "release", name)},
+				Rows:     []difference{{Subject: "Zone " + name, Before: "Paused since " + formatMinute(guard.HeldAt), After: "Published, without a limit for " + roughSpan(policy.ReleaseTime)}},
 				Notes:    []string{"Why publication is paused: " + guard.Limit + "."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneRelease{ZoneRelease: &fsmpb.ZoneRelease{Tld: name}}}},
-				Template: "leaving names", Data: leavingOf(tx, tld),
+				Template: "leaving names", Data: findLeavingNames(tx, tld),
 			}
 		}
 		return nil
@@ -198,7 +198,7 @@ func releaseZone(v *visit) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Release the zone " + string(tld.Name), Crumbs: tldCrumbs(tld), How: "Publication pauses when too many names are about to leave the zone. Release the zone once you have checked that the removals are intended."}
+	h := head{Title: "Release the zone " + string(tld.Name), Crumbs: tldCrumbs(tld), Subtitle: "Publication pauses when too many names are about to leave the zone. Release the zone once you have checked that the removals are intended."}
 	return &change{Head: h, Back: tldPath(tld), Plan: func() (*plan, error) { return p, nil }}, nil
 }
 
@@ -209,12 +209,12 @@ type leavingNames struct {
 	MayBeMore bool
 }
 
-func leavingOf(tx *store.ReadTx, tld *registry.TLD) leavingNames {
+func findLeavingNames(tx *store.ReadTx, tld *registry.TLD) leavingNames {
 	waiting := tx.Dirty(tld.Name, waitingNamesRead)
 	leaving := leavingNames{MayBeMore: len(waiting) == waitingNamesRead}
 	for _, name := range waiting {
 		if _, isPublished := tx.Published(tld.Name, name); isPublished && len(zone.Content(tx, tld, name, 0)) == 0 {
-			if leaving.Count++; leaving.Count <= leavingNamesShown {
+			if leaving.Count++; leaving.Count <= maxLeavingNamesListed {
 				leaving.First = append(leaving.First, name)
 			}
 		}

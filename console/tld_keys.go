@@ -17,10 +17,10 @@ import (
 
 func zoneKeyRoutes() []route {
 	return []route{
-		{Path: "/tlds/{tld}/keys", Who: staffOfTLD(registry.ViewerRole), Page: showZoneKeys},
-		{Path: "/tlds/{tld}/keys/roll", Who: access{Staff: registry.KeeperRole}, Change: rollZoneKey},
-		{Path: "/tlds/{tld}/keys/{key}/seen", Who: staffOfTLD(registry.KeeperRole), Change: changeZoneKey("The parent has the record of", planDSSeen)},
-		{Path: "/tlds/{tld}/keys/{key}/retire", Who: staffOfTLD(registry.KeeperRole), Change: changeZoneKey("Give up", planKeyRetirement)},
+		{Path: "/tlds/{tld}/keys", Access: staffOfTLD(registry.ViewerRole), Page: showZoneKeys},
+		{Path: "/tlds/{tld}/keys/roll", Access: access{Staff: registry.KeeperRole}, Change: rollZoneKey},
+		{Path: "/tlds/{tld}/keys/{key}/seen", Access: staffOfTLD(registry.KeeperRole), Change: changeZoneKey("The parent has the record of", planDSSeen)},
+		{Path: "/tlds/{tld}/keys/{key}/retire", Access: staffOfTLD(registry.KeeperRole), Change: changeZoneKey("Give up", planKeyRetirement)},
 	}
 }
 
@@ -50,8 +50,8 @@ func waitsForParent(k *clusterpb.ZoneKey) bool {
 	return registry.KeyState(k.GetState()) == registry.KeyReady && k.GetDsSeenAtMs() == 0
 }
 
-// shownZoneKey is a key on the line of its states.
-type shownZoneKey struct {
+// zoneKeyView is a key on the line of its states.
+type zoneKeyView struct {
 	*clusterpb.ZoneKey
 	Kind               registry.KeyRole
 	Line, Actions      []link
@@ -63,22 +63,22 @@ type shownZoneKey struct {
 // zoneKeysPage is the data for tld_keys.html.
 type zoneKeysPage struct {
 	Tabs     []link
-	Troubles []string
-	Keys     []shownZoneKey
+	Problems []string
+	Keys     []zoneKeyView
 	Coming   []dnssec.Event
 }
 
-func showZoneKeys(v *visit) error {
+func showZoneKeys(req *request) error {
 	page := &zoneKeysPage{}
-	tld, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+	tld, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
 		if tld.Policy.Signing.Denial == registry.DenialNone {
 			return nil
 		}
-		situation, err := dnssec.ReadSituation(tx, tld)
+		input, err := dnssec.ReadSituation(tx, tld)
 		if err != nil {
 			return err
 		}
-		for _, e := range dnssec.Timeline(&situation) {
+		for _, e := range dnssec.Timeline(&input) {
 			page.Coming = append(page.Coming, keyStep(e.At, e.Text))
 		}
 		return nil
@@ -86,41 +86,41 @@ func showZoneKeys(v *visit) error {
 	if err != nil {
 		return err
 	}
-	told, err := v.admin.Overview(v.ctx, &clusterpb.OverviewRequest{Tld: string(tld.Name)})
+	reported, err := req.admin.Overview(req.ctx, &clusterpb.OverviewRequest{Tld: string(tld.Name)})
 	if err != nil {
 		return err
 	}
-	for _, z := range told.GetZones() {
-		page.Troubles = z.GetKeyTroubles()
+	for _, z := range reported.GetZones() {
+		page.Problems = z.GetKeyTroubles()
 	}
-	keys := told.GetKeys()[string(tld.Name)].GetKeys()
+	keys := reported.GetKeys()[string(tld.Name)].GetKeys()
 	slices.SortFunc(keys, func(a, b *clusterpb.ZoneKey) int { return cmp.Compare(a.GetState(), b.GetState()) })
 	for _, k := range keys {
 		if registry.KeyState(k.GetState()) != registry.KeyRemoved {
-			page.Keys = append(page.Keys, v.shownZoneKey(tld, k, slices.Contains(health.KeysForParent(keys), k)))
+			page.Keys = append(page.Keys, req.newZoneKeyView(tld, k, slices.Contains(health.KeysForParent(keys), k)))
 		}
 	}
-	page.Tabs = v.tldTabs(tld)
-	h := head{Title: "Keys of " + string(tld.Name), Crumbs: tldCrumbs(tld), Live: true, How: page.sentence(told.GetKeys()[string(tld.Name)]),
+	page.Tabs = req.tldTabs(tld)
+	h := head{Title: "Keys of " + string(tld.Name), Crumbs: tldCrumbs(tld), Live: true, Subtitle: page.message(reported.GetKeys()[string(tld.Name)]),
 		Actions: []link{{Text: "Roll a key", URL: tldPath(tld, "keys", "roll") + "?preview=1"}}}
 	if tld.Policy.Signing.Denial == registry.DenialNone {
-		h.How = "Not signed: forged answers go unnoticed. Keys are made as soon as the policy asks for signatures."
+		h.Subtitle = "Not signed: forged answers go unnoticed. Keys are made as soon as the policy asks for signatures."
 		h.Actions = []link{{Text: "Create a key", Main: true, URL: withQuery(tldPath(tld, "change"), "part", "Signing", "signing.denial", "nsec3", "preview", "1")}}
 	}
-	return v.render("tld_keys.html", h, page)
+	return req.render("tld_keys.html", h, page)
 }
 
 func keyStep(at time.Time, text string) dnssec.Event {
 	return dnssec.Event{At: at, Text: upperFirst(strings.Replace(text, " -> ", " becomes ", 1)) + "."}
 }
 
-func (p *zoneKeysPage) sentence(told *clusterpb.KeyListResponse) string {
+func (p *zoneKeysPage) message(reported *clusterpb.KeyListResponse) string {
 	switch {
-	case len(p.Troubles) > 0:
+	case len(p.Problems) > 0:
 		return "Resolvers may fail: something is wrong with the keys. Follow the steps below now."
-	case slices.ContainsFunc(told.GetKeys(), waitsForParent):
+	case slices.ContainsFunc(reported.GetKeys(), waitsForParent):
 		return "A new key is ready. The rollover waits until the parent has its DS record."
-	case told.GetSignedAs() == "":
+	case reported.GetSignedAs() == "":
 		return "The zone is being signed."
 	case len(p.Coming) > 0:
 		return "The zone is signed, and a rollover is under way. Its next step is on " + formatMinute(p.Coming[0].At) + " at the earliest."
@@ -135,21 +135,21 @@ func timeOfMs(ms int64) time.Time {
 	return time.UnixMilli(ms)
 }
 
-func (v *visit) shownZoneKey(tld *registry.TLD, k *clusterpb.ZoneKey, isForParent bool) shownZoneKey {
+func (req *request) newZoneKeyView(tld *registry.TLD, k *clusterpb.ZoneKey, isForParent bool) zoneKeyView {
 	state := registry.KeyState(k.GetState())
-	shown := shownZoneKey{ZoneKey: k, Kind: registry.KeyRole(k.GetRole()), IsWanted: isForParent && (state == registry.KeyReady || k.GetWaitsFor() == ""),
+	view := zoneKeyView{ZoneKey: k, Kind: registry.KeyRole(k.GetRole()), IsWanted: isForParent && (state == registry.KeyReady || k.GetWaitsFor() == ""),
 		Since: timeOfMs(k.GetStateAtMs()), Until: timeOfMs(k.GetWaitsUntilMs()), Seen: timeOfMs(k.GetDsSeenAtMs())}
 	for s := registry.KeyStandby; s <= registry.KeyRemoved && state != registry.KeyForeign; s++ {
-		if isRare := s == registry.KeySigning || s == registry.KeyWithdrawn || s == registry.KeyReady && !shown.Kind.IsEntryPoint(); s == state || !isRare {
-			shown.Line = append(shown.Line, link{Text: upperFirst(s.String()), Main: s == state})
+		if isRare := s == registry.KeySigning || s == registry.KeyWithdrawn || s == registry.KeyReady && !view.Kind.IsEntryPoint(); s == state || !isRare {
+			view.Line = append(view.Line, link{Text: upperFirst(s.String()), Main: s == state})
 		}
 	}
-	if shown.IsWanted && shown.Seen.IsZero() {
-		shown.Actions = append(shown.Actions, link{Text: "Confirm that the DS record is published", URL: tldPath(tld, "keys", k.GetId(), "seen")})
+	if view.IsWanted && view.Seen.IsZero() {
+		view.Actions = append(view.Actions, link{Text: "Confirm that the DS record is published", URL: tldPath(tld, "keys", k.GetId(), "seen")})
 	}
 	if state < registry.KeyActive || state == registry.KeyForeign {
-		shown.Actions = append(shown.Actions, link{Text: "Retire it", URL: tldPath(tld, "keys", k.GetId(), "retire")})
+		view.Actions = append(view.Actions, link{Text: "Retire it", URL: tldPath(tld, "keys", k.GetId(), "retire")})
 	}
-	shown.Actions = v.allowed(shown.Actions)
-	return shown
+	view.Actions = req.allowed(view.Actions)
+	return view
 }

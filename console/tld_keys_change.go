@@ -14,62 +14,62 @@ import (
 	"cadastre/zone/dnssec"
 )
 
-func rollZoneKey(v *visit) (*change, error) {
+func rollZoneKey(req *request) (*change, error) {
 	var keys []registry.ZoneKey
-	tld, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error { keys = tx.ZoneKeys(tld.Name); return nil })
+	tld, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error { keys = tx.ZoneKeys(tld.Name); return nil })
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Roll a key of " + string(tld.Name), Crumbs: tldCrumbs(tld), How: "A rollover continues automatically, and waits wherever caches or the parent need time."}
+	h := head{Title: "Roll a key of " + string(tld.Name), Crumbs: tldCrumbs(tld), Subtitle: "A rollover continues automatically, and waits wherever caches or the parent need time."}
 	return &change{Head: h, Back: tldPath(tld, "keys"), Fields: []field{
 		{Name: "role", Label: "Key", Kind: fieldSelect, Options: []option{{"", "The one that signs the zone"}, {"ksk", "The KSK"}}},
 		{Name: "algorithm", Label: "Algorithm", Kind: fieldSelect, Options: []option{{"", "As now"}, {"13", "13, ECDSA P-256"}, {"15", "15, Ed25519"}, {"8", "8, RSA-2048"}}},
 		{Name: "emergency", Label: "Emergency", Kind: fieldTicks, Options: []option{{"yes", "The old key is lost or not trusted: wait for no cache"}}},
-	}, Plan: func() (*plan, error) { return v.planRoll(string(tld.Name), keys) }}, nil
+	}, Plan: func() (*plan, error) { return req.planRoll(string(tld.Name), keys) }}, nil
 }
 
-func (v *visit) planRoll(tld string, keys []registry.ZoneKey) (*plan, error) {
-	algorithm, err := strconv.ParseUint(cmp.Or(v.value("algorithm"), "0"), 10, 8)
+func (req *request) planRoll(tld string, keys []registry.ZoneKey) (*plan, error) {
+	algorithm, err := strconv.ParseUint(cmp.Or(req.value("algorithm"), "0"), 10, 8)
 	if err != nil {
 		return nil, invalid("algorithm", "Choose one of the algorithms")
 	}
-	request := &clusterpb.KeyRollRequest{Tld: tld, Algorithm: uint32(algorithm), Emergency: v.value("emergency") != "", DryRun: true}
-	p, line := &plan{Button: "Start the rollover", Dangerous: true, MayBeUrgent: true, Template: "roll plan"}, append([]string{"key", "roll", tld}, v.asFlags("algorithm")...)
-	if v.value("role") == "ksk" {
-		request.Role, line = uint32(registry.KeyKSK), append(line, "--role=ksk")
+	in := &clusterpb.KeyRollRequest{Tld: tld, Algorithm: uint32(algorithm), Emergency: req.value("emergency") != "", DryRun: true}
+	p, line := &plan{Button: "Start the rollover", Dangerous: true, MayBeUrgent: true, Template: "roll plan"}, append([]string{"key", "roll", tld}, req.asFlags("algorithm")...)
+	if req.value("role") == "ksk" {
+		in.Role, line = uint32(registry.KeyKSK), append(line, "--role=ksk")
 	}
-	if request.GetEmergency() {
+	if in.GetEmergency() {
 		p.Notes, line = []string{"Resolvers that validate may fail for as long as they keep what the old key signed."}, append(line, "--emergency")
 	}
-	tried, err := v.admin.KeyRoll(v.ctx, request)
+	tried, err := req.admin.KeyRoll(req.ctx, in)
 	if err != nil {
 		return nil, err
 	}
 	var names []string // the keys of a trial are not those that will be made
 	for _, k := range tried.GetKeys() {
-		r := difference{What: registry.KeyRole(k.GetRole()).String(), After: fmt.Sprint("A new key, algorithm ", k.GetAlgorithm())}
+		r := difference{Subject: registry.KeyRole(k.GetRole()).String(), After: fmt.Sprint("A new key, algorithm ", k.GetAlgorithm())}
 		if old := slices.IndexFunc(keys, func(o registry.ZoneKey) bool { return o.ID == k.GetReplaces() }); old >= 0 {
 			r.Before = fmt.Sprintf("Key %d, algorithm %d", keys[old].Tag, keys[old].Algorithm)
 		}
-		p.Rows, names = append(p.Rows, r), append(names, fmt.Sprintf("key %d:", k.GetTag()), "the new "+r.What+":")
+		p.Rows, names = append(p.Rows, r), append(names, fmt.Sprintf("key %d:", k.GetTag()), "the new "+r.Subject+":")
 	}
 	var steps []dnssec.Event
 	for _, e := range tried.GetTimeline() {
 		steps = append(steps, keyStep(timeOfMs(e.GetAtMs()), strings.NewReplacer(names...).Replace(e.GetText())))
 	}
-	p.Data, p.Lines = steps, []string{v.reasoned(line...)}
+	p.Data, p.Lines = steps, []string{req.reasoned(line...)}
 	p.Do = func() (*outcome, error) {
-		request.DryRun, request.Reason = false, v.reason()
-		_, err := v.admin.KeyRoll(v.ctx, request)
-		return &outcome{Sentence: "The rollover has started."}, err
+		in.DryRun, in.Reason = false, req.reason()
+		_, err := req.admin.KeyRoll(req.ctx, in)
+		return &outcome{Message: "The rollover has started."}, err
 	}
 	return p, nil
 }
 
 // asFlags returns the fields that are filled in as flags of the same names.
-func (v *visit) asFlags(names ...string) (flags []string) {
+func (req *request) asFlags(names ...string) (flags []string) {
 	for _, name := range names {
-		if value := v.value(name); value != "" {
+		if value := req.value(name); value != "" {
 			flags = append(flags, "--"+name, value)
 		}
 	}
@@ -77,15 +77,15 @@ func (v *visit) asFlags(names ...string) (flags []string) {
 }
 
 // changeZoneKey is a change of the key that the address names.
-func changeZoneKey(title string, planOf func(*registry.ZoneKey) *plan) func(*visit) (*change, error) {
-	return func(v *visit) (c *change, err error) {
-		_, err = v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
-			k, found := tx.ZoneKey(tld.Name, v.path("key"))
+func changeZoneKey(title string, planOf func(*registry.ZoneKey) *plan) func(*request) (*change, error) {
+	return func(req *request) (c *change, err error) {
+		_, err = req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+			k, found := tx.ZoneKey(tld.Name, req.path("key"))
 			if !found {
 				return notFound("The zone has no such key")
 			}
-			h := head{Title: fmt.Sprintf("%s key %d", title, k.Tag), Crumbs: tldCrumbs(tld), How: fmt.Sprintf("This %s has been %s since %s.", k.Role, k.State, formatMinute(k.StateAt))}
-			c = &change{Head: h, Back: tldPath(tld, "keys"), Seen: k.State.String(), Plan: func() (*plan, error) { return planOf(k), nil }}
+			h := head{Title: fmt.Sprintf("%s key %d", title, k.Tag), Crumbs: tldCrumbs(tld), Subtitle: fmt.Sprintf("This %s has been %s since %s.", k.Role, k.State, formatMinute(k.StateAt))}
+			c = &change{Head: h, Back: tldPath(tld, "keys"), BaseVersion: k.State.String(), Plan: func() (*plan, error) { return planOf(k), nil }}
 			return nil
 		})
 		return c, err
@@ -95,7 +95,7 @@ func changeZoneKey(title string, planOf func(*registry.ZoneKey) *plan) func(*vis
 func planDSSeen(k *registry.ZoneKey) *plan {
 	return &plan{
 		Button: "Confirm the DS record", Dangerous: true, Done: fmt.Sprintf("Noted that the parent points to key %d.", k.Tag),
-		Rows:     []difference{{What: "DS record seen at the parent", Before: cmp.Or(formatMinute(k.DSSeenAt), "Not yet"), After: "Now"}},
+		Rows:     []difference{{Subject: "DS record seen at the parent", Before: cmp.Or(formatMinute(k.DSSeenAt), "Not yet"), After: "Now"}},
 		Notes:    []string{"Confirm only when every name server of the parent has the record. The rollover then continues, and without the record resolvers would fail."},
 		Lines:    []string{commandLine("key", "ds-seen", string(k.TLD), fmt.Sprint(k.Tag))},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneKeyDsSeen{ZoneKeyDsSeen: &fsmpb.ZoneKeyDSSeen{Tld: string(k.TLD), Id: k.ID}}}},
@@ -108,7 +108,7 @@ func planKeyRetirement(k *registry.ZoneKey) *plan {
 	}
 	return &plan{
 		Button: fmt.Sprint("Retire key ", k.Tag), Dangerous: true, Done: fmt.Sprintf("Key %d is retired.", k.Tag),
-		Rows:     []difference{{What: fmt.Sprint("Key ", k.Tag), Before: upperFirst(k.State.String()), After: "Given up"}},
+		Rows:     []difference{{Subject: fmt.Sprint("Key ", k.Tag), Before: upperFirst(k.State.String()), After: "Given up"}},
 		Notes:    []string{"Its rollover ends, and the voters delete its private key. Other keys of the same new algorithm are retired with it."},
 		Lines:    []string{commandLine("key", "retire", string(k.TLD), fmt.Sprint(k.Tag))},
 		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ZoneKeyRetire{ZoneKeyRetire: &fsmpb.ZoneKeyRetire{Tld: string(k.TLD), Id: k.ID}}}},

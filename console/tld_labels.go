@@ -23,9 +23,9 @@ const (
 func labelRoutes(k labelKind) []route {
 	path := "/tlds/{tld}/" + string(k)
 	return []route{
-		{Path: path, Who: staffOfTLD(registry.ViewerRole), List: k.list},
-		{Path: path + "/load", Who: staffOfTLD(registry.PolicyRole), Change: k.load},
-		{Path: path + "/remove", Who: staffOfTLD(registry.PolicyRole), Change: k.remove},
+		{Path: path, Access: staffOfTLD(registry.ViewerRole), List: k.list},
+		{Path: path + "/load", Access: staffOfTLD(registry.PolicyRole), Change: k.load},
+		{Path: path + "/remove", Access: staffOfTLD(registry.PolicyRole), Change: k.remove},
 	}
 }
 
@@ -44,46 +44,46 @@ func (k labelKind) inPolicy(tld *registry.TLD) (entries []registry.PremiumName) 
 
 // each merges the list with the entries of the policy; where both have a label, the list counts.
 func (k labelKind) each(tx *store.ReadTx, tld *registry.TLD, after string, fn func(e *registry.PremiumName, isListed bool) bool) {
-	own, goesOn := slices.DeleteFunc(k.inPolicy(tld), func(e registry.PremiumName) bool { return e.Label <= after }), true
+	own, more := slices.DeleteFunc(k.inPolicy(tld), func(e registry.PremiumName) bool { return e.Label <= after }), true
 	listed := func(e registry.PremiumName) bool {
-		for ; goesOn && len(own) > 0 && own[0].Label <= e.Label; own = own[1:] {
-			goesOn = own[0].Label == e.Label || fn(&own[0], false)
+		for ; more && len(own) > 0 && own[0].Label <= e.Label; own = own[1:] {
+			more = own[0].Label == e.Label || fn(&own[0], false)
 		}
-		goesOn = goesOn && fn(&e, true)
-		return goesOn
+		more = more && fn(&e, true)
+		return more
 	}
 	if k == premiumLabels {
 		tx.EachPremiumName(tld.Name, after, listed)
 	} else {
 		tx.EachReserved(tld.Name, after, func(label string) bool { return listed(registry.PremiumName{Label: label}) })
 	}
-	for ; goesOn && len(own) > 0; own = own[1:] {
-		goesOn = fn(&own[0], false)
+	for ; more && len(own) > 0; own = own[1:] {
+		more = fn(&own[0], false)
 	}
 }
 
-func (k labelKind) list(v *visit) (*list, error) {
-	tld, err := v.viewTLD(nil)
+func (k labelKind) list(req *request) (*list, error) {
+	tld, err := req.viewTLD(nil)
 	if err != nil {
 		return nil, err
 	}
 	load := link{Text: "Add names", URL: tldPath(tld, string(k), "load"), Main: true}
 	l := &list{
-		Head: head{Title: upperFirst(string(k)) + " names of " + string(tld.Name), Crumbs: tldCrumbs(tld), Actions: []link{load}, How: "These can be registered only with an allocation token."},
-		Tabs: v.tldTabs(tld), Filters: []field{{Name: "q", Label: "Begins with"}}, Empty: "No name is reserved.", First: load,
+		Head: head{Title: upperFirst(string(k)) + " names of " + string(tld.Name), Crumbs: tldCrumbs(tld), Actions: []link{load}, Subtitle: "These can be registered only with an allocation token."},
+		Tabs: req.tldTabs(tld), Filters: []field{{Name: "q", Label: "Begins with"}}, Empty: "No name is reserved.", First: load,
 		Columns: []column{{Name: "label", Label: "Label"}}, Bulk: []link{{Text: "Take off the list", URL: tldPath(tld, string(k), "remove")}},
 	}
 	if k == premiumLabels {
-		usual := policy.UsualPrices(tld, v.now)
+		usual := policy.UsualPrices(tld, req.now)
 		price := formatAmount(usual.CreateMinor(1)) + " " + tld.Policy.Currency
-		l.Head.How, l.Empty = "These have prices of their own. Any other name costs "+price+" a year.", "Every name costs "+price+"."
+		l.Head.Subtitle, l.Empty = "These have prices of their own. Any other name costs "+price+" a year.", "Every name costs "+price+"."
 		l.Columns = append(l.Columns, []column{{"class", "Class", false}, {"create_price", "Registration", true}, {"renew_price", "Renewal", true}, {"restore_price", "Restore", true}}...)
 	}
 	l.Columns = append(l.Columns, column{Name: "source", Label: "Listed in"}, column{Name: "sponsor", Label: "Registered by"})
-	if !v.may(load.URL) {
-		l.Head.How += " Changing the list needs the policy role."
+	if !req.may(load.URL) {
+		l.Head.Subtitle += " Changing the list needs the policy role."
 	}
-	prefix, before := strings.ToLower(v.value("q")), ""
+	prefix, before := strings.ToLower(req.value("q")), ""
 	if label, err := document.ParseLabel(prefix, tld.Name); err == nil {
 		prefix = label
 	}
@@ -91,7 +91,7 @@ func (k labelKind) list(v *visit) (*list, error) {
 		l.Empty, before = "No label begins with "+prefix+".", prefix[:last]+string([]byte{prefix[last] - 1, 0xff})
 	}
 	l.Each = func(after string, yield func(row) bool) error {
-		return v.view(func(tx *store.ReadTx) error {
+		return req.view(func(tx *store.ReadTx) error {
 			k.each(tx, tld, max(after, before), func(e *registry.PremiumName, isListed bool) bool {
 				return strings.HasPrefix(e.Label, prefix) && yield(k.row(tx, tld, e.Label, isListed))
 			})

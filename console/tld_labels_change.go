@@ -18,15 +18,15 @@ import (
 // labelsPreviewed bounds the changed labels that a preview lists, and the new ones; it counts all.
 const labelsPreviewed = 100
 
-func priceWords(class string, create, renew, restore int64) string {
+func formatPrices(class string, create, renew, restore int64) string {
 	return fmt.Sprintf("%s: %s, renewal %s, restore %s", cmp.Or(class, "Usual"), formatAmount(create), formatAmount(renew), formatAmount(restore))
 }
 
-// words describes the current setting of a label.
-func (k labelKind) words(tx *store.ReadTx, tld *registry.TLD, label string) string {
+// describe describes the current setting of a label.
+func (k labelKind) describe(tx *store.ReadTx, tld *registry.TLD, label string) string {
 	if k == premiumLabels {
 		p := policy.PricesOfNew(tx, tld, registry.DomainName(label)+"."+tld.Name, tx.Now())
-		return priceWords(p.Class, p.CreateMinor(1), p.RenewMinor(1), p.RestoreMinor())
+		return formatPrices(p.Class, p.CreateMinor(1), p.RenewMinor(1), p.RestoreMinor())
 	}
 	if policy.IsReserved(tx, tld, label) {
 		return "Reserved"
@@ -42,8 +42,8 @@ func (k labelKind) isListed(tx *store.ReadTx, tld *registry.TLD, label string) b
 	return found
 }
 
-func (k labelKind) load(v *visit) (*change, error) {
-	tld, err := v.viewTLD(nil)
+func (k labelKind) load(req *request) (*change, error) {
+	tld, err := req.viewTLD(nil)
 	if err != nil {
 		return nil, err
 	}
@@ -51,22 +51,22 @@ func (k labelKind) load(v *visit) (*change, error) {
 	if k == premiumLabels {
 		form = "label,class,create,renew,restore, such as gold,tier-1,500.00,500.00,80.00"
 	}
-	h := head{Title: "Add " + string(k) + " names", Crumbs: tldCrumbs(tld), How: "Labels that you do not name stay as they are: nothing is removed."}
+	h := head{Title: "Add " + string(k) + " names", Crumbs: tldCrumbs(tld), Subtitle: "Labels that you do not name stay as they are: nothing is removed."}
 	return &change{Head: h, Back: tldPath(tld, string(k)), Fields: []field{
 		{Name: "file", Label: "A file", Hint: "Text or CSV, as a spreadsheet saves it", Kind: fieldFile},
 		{Name: "lines", Label: "Or type them", Hint: form, Kind: fieldLines, Mono: true},
 	}, Plan: func() (p *plan, err error) {
-		from, content := "file", v.file("file")
+		from, content := "file", req.file("file")
 		if len(content) == 0 {
-			from, content = "lines", []byte(v.value("lines"))
-		} else if v.value("lines") != "" {
+			from, content = "lines", []byte(req.value("lines"))
+		} else if req.value("lines") != "" {
 			return nil, invalid("lines", "Give a file or type the names, not both")
 		}
 		entries, err := k.read(textfile.Reader(bytes.NewReader(content)), tld.Name)
 		if err != nil {
 			return nil, invalid(from, err.Error()+". Nothing was changed")
 		}
-		err = v.view(func(tx *store.ReadTx) error { p = k.planLoad(tx, tld, entries); return nil })
+		err = req.view(func(tx *store.ReadTx) error { p = k.planLoad(tx, tld, entries); return nil })
 		return p, err
 	}}, nil
 }
@@ -86,9 +86,9 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 	var sent []*fsmpb.PremiumName
 	counts, rows := map[string]int{}, map[string][]difference{}
 	for _, e := range entries {
-		kind, before, after := "new", k.words(tx, tld, e.GetLabel()), "Reserved"
+		kind, before, after := "new", k.describe(tx, tld, e.GetLabel()), "Reserved"
 		if k == premiumLabels {
-			after = priceWords(e.GetClass(), e.GetCreatePriceMinor(), e.GetRenewPriceMinor(), e.GetRestorePriceMinor())
+			after = formatPrices(e.GetClass(), e.GetCreatePriceMinor(), e.GetRenewPriceMinor(), e.GetRestorePriceMinor())
 		}
 		if k.isListed(tx, tld, e.GetLabel()) {
 			if kind = "changed"; before == after {
@@ -97,7 +97,7 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 		}
 		sent = append(sent, e)
 		if counts[kind]++; counts[kind] <= labelsPreviewed {
-			rows[kind] = append(rows[kind], difference{What: e.GetLabel() + ", " + kind, Before: before, After: after})
+			rows[kind] = append(rows[kind], difference{Subject: e.GetLabel() + ", " + kind, Before: before, After: after})
 		}
 	}
 	p := &plan{Rows: append(rows["changed"], rows["new"]...), Notes: []string{fmt.Sprintf("%s new, %s changed, %s unchanged. Names that are registered stay so, at their prices.",
@@ -106,7 +106,7 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 		return p
 	}
 	if more := len(sent) - len(p.Rows); more > 0 {
-		p.Rows = append(p.Rows, difference{What: formatCount(more) + " more", After: "As in your list"})
+		p.Rows = append(p.Rows, difference{Subject: formatCount(more) + " more", After: "As in your list"})
 	}
 	p.Button, p.Done = "Put "+counted(len(sent), "name", "names")+" on the list", counted(len(sent), "name was", "names were")+" put on the list."
 	p.Lines = []string{commandLine(string(k), "load", "--tld", string(tld.Name), "-f", "FILE")}
@@ -127,14 +127,14 @@ func (k labelKind) loadCommand(tld string, entries []*fsmpb.PremiumName) *fsmpb.
 	return &fsmpb.Command{Body: &fsmpb.Command_ReservedLoad{ReservedLoad: load}}
 }
 
-func (k labelKind) remove(v *visit) (*change, error) {
-	tld, err := v.viewTLD(nil)
+func (k labelKind) remove(req *request) (*change, error) {
+	tld, err := req.viewTLD(nil)
 	if err != nil {
 		return nil, err
 	}
-	h := head{Title: "Take " + string(k) + " names off the list", Crumbs: tldCrumbs(tld), How: "Names that the policy itself lists stay as they are."}
+	h := head{Title: "Take " + string(k) + " names off the list", Crumbs: tldCrumbs(tld), Subtitle: "Names that the policy itself lists stay as they are."}
 	return &change{Head: h, Back: tldPath(tld, string(k)), Fields: []field{{Name: "key", Kind: fieldHidden}}, Plan: func() (*plan, error) {
-		labels, name := slices.Compact(slices.Sorted(slices.Values(v.values("key")))), string(tld.Name)
+		labels, name := slices.Compact(slices.Sorted(slices.Values(req.values("key")))), string(tld.Name)
 		if len(labels) == 0 || len(labels) > labellist.Batch {
 			return nil, invalid("key", fmt.Sprintf("Tick between 1 and %d names in the list", labellist.Batch))
 		}
@@ -143,14 +143,14 @@ func (k labelKind) remove(v *visit) (*change, error) {
 			command.Body = &fsmpb.Command_PremiumRemove{PremiumRemove: &fsmpb.PremiumRemove{Tld: name, Labels: labels}}
 		}
 		p := &plan{Button: "Take " + counted(len(labels), "name", "names") + " off the list", Done: counted(len(labels), "name is", "names are") + " off the list.",
-			Commands: []*fsmpb.Command{command}, Lines: []string{v.reasoned(append([]string{string(k), "remove", "--tld", name}, labels...)...)}}
+			Commands: []*fsmpb.Command{command}, Lines: []string{req.reasoned(append([]string{string(k), "remove", "--tld", name}, labels...)...)}}
 		withoutLists := &registry.TLD{Name: tld.Name, Policy: tld.Policy}
-		return p, v.view(func(tx *store.ReadTx) error {
+		return p, req.view(func(tx *store.ReadTx) error {
 			for _, label := range labels {
 				if !k.isListed(tx, tld, label) {
 					return invalid("key", "The label "+label+" is not on the list")
 				}
-				p.Rows = append(p.Rows, difference{What: label, Before: k.words(tx, tld, label), After: k.words(tx, withoutLists, label)})
+				p.Rows = append(p.Rows, difference{Subject: label, Before: k.describe(tx, tld, label), After: k.describe(tx, withoutLists, label)})
 			}
 			return nil
 		})

@@ -45,7 +45,7 @@ func (s policySetting) Text() string {
 		return timeOfDay(s.Value) + " UTC"
 	}
 	if s.IsNested {
-		s.Value = nestedInWords(s.Value)
+		s.Value = nestedText(s.Value)
 	}
 	if text := []rune(s.Value); len(text) > settingRunes {
 		return string(text[:settingRunes]) + "…"
@@ -86,9 +86,9 @@ func (s policySetting) withUnit(value string) string {
 	return counted(n, strings.TrimSuffix(s.unit(), "s"), s.unit())
 }
 
-// nestedInWords turns "type landrush, ends_at 2027-06-01T00:00:00Z, applications true" into
+// nestedText turns "type landrush, ends_at 2027-06-01T00:00:00Z, applications true" into
 // "landrush, ends at 1 Jun 2027, 00:00, applications".
-func nestedInWords(tables string) string {
+func nestedText(tables string) string {
 	lines := strings.Split(tables, "\n")
 	for i, line := range lines {
 		pairs := strings.Split(line, ", ")
@@ -198,7 +198,7 @@ func policyDifferences(before, after []document.Entry) (rows []difference) {
 			old.Value, next.Value = strings.Join(differing['-'], "; "), strings.Join(differing['+'], "; ")
 			what += fmt.Sprintf(" (%d out, %d in)", len(differing['-']), len(differing['+']))
 		}
-		rows = append(rows, difference{What: what, Before: policySetting{old}.Text(), After: policySetting{next}.Text()})
+		rows = append(rows, difference{Subject: what, Before: policySetting{old}.Text(), After: policySetting{next}.Text()})
 	}
 	return rows
 }

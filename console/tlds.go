@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// policyVersionsShown is the number of a policy's latest changes on its page; ?at= reaches all.
-	policyVersionsShown = 8
+	// maxPolicyVersionsListed is the number of a policy's latest changes on its page; ?at= reaches all.
+	maxPolicyVersionsListed = 8
 	// settingRunes bounds a value on a page: a policy may hold ten thousand labels. The document
 	// has all.
 	settingRunes = 600
@@ -28,21 +28,21 @@ func staffOfTLD(role registry.PersonRole) access { return access{Staff: role, Sc
 func tldRoutes() []route {
 	reads, rules := staffOfTLD(registry.ViewerRole), staffOfTLD(registry.PolicyRole)
 	return slices.Concat([]route{
-		{Path: "/tlds", Who: reads, List: listTLDs},
-		{Path: "/tlds/-/new", Who: access{Staff: registry.PolicyRole}, Change: addTLD}, // "new" is the name of a TLD
-		{Path: "/tlds/{tld}", Who: reads, Page: showTLD},
-		{Path: "/tlds/{tld}/toml", Who: reads, Page: showPolicyDocument},
-		{Path: "/tlds/{tld}/change", Who: rules, Change: changePolicyPart},
-		{Path: "/tlds/{tld}/toml/change", Who: rules, Change: changePolicyDocument},
-		{Path: "/tlds/{tld}/release", Who: staffOfTLD(registry.KeeperRole), Change: releaseZone},
+		{Path: "/tlds", Access: reads, List: listTLDs},
+		{Path: "/tlds/-/new", Access: access{Staff: registry.PolicyRole}, Change: addTLD}, // "new" is the name of a TLD
+		{Path: "/tlds/{tld}", Access: reads, Page: showTLD},
+		{Path: "/tlds/{tld}/toml", Access: reads, Page: showPolicyDocument},
+		{Path: "/tlds/{tld}/change", Access: rules, Change: changePolicyPart},
+		{Path: "/tlds/{tld}/toml/change", Access: rules, Change: changePolicyDocument},
+		{Path: "/tlds/{tld}/release", Access: staffOfTLD(registry.KeeperRole), Change: releaseZone},
 	}, labelRoutes(premiumLabels), labelRoutes(reservedLabels), zoneKeyRoutes())
 }
 
 // viewTLD returns the TLD of the address. read, unless it is nil, sees the same state.
-func (v *visit) viewTLD(read func(*store.ReadTx, *registry.TLD) error) (tld *registry.TLD, err error) {
-	err = v.view(func(tx *store.ReadTx) error {
+func (req *request) viewTLD(read func(*store.ReadTx, *registry.TLD) error) (tld *registry.TLD, err error) {
+	err = req.view(func(tx *store.ReadTx) error {
 		found := false
-		if tld, found = tx.TLD(registry.DomainName(v.path("tld"))); !found {
+		if tld, found = tx.TLD(registry.DomainName(req.path("tld"))); !found {
 			return notFound("There is no such TLD")
 		}
 		if read == nil {
@@ -54,8 +54,8 @@ func (v *visit) viewTLD(read func(*store.ReadTx, *registry.TLD) error) (tld *reg
 }
 
 // ownTLDs returns those that the viewer's roles hold for.
-func (v *visit) ownTLDs(tx *store.ReadTx) []*registry.TLD {
-	return slices.DeleteFunc(slices.Clone(tx.TLDs()), func(tld *registry.TLD) bool { return !v.seesTLD(tld.Name) })
+func (req *request) ownTLDs(tx *store.ReadTx) []*registry.TLD {
+	return slices.DeleteFunc(slices.Clone(tx.TLDs()), func(tld *registry.TLD) bool { return !req.seesTLD(tld.Name) })
 }
 
 func tldPath(tld *registry.TLD, below ...string) string {
@@ -66,11 +66,11 @@ func tldCrumbs(tld *registry.TLD) []link {
 	return []link{{Text: "TLDs", URL: "/tlds"}, {Text: string(tld.Name), URL: tldPath(tld)}}
 }
 
-func (v *visit) tldTabs(tld *registry.TLD) []link {
+func (req *request) tldTabs(tld *registry.TLD) []link {
 	tabs := []link{{Text: "Policy", URL: tldPath(tld)}, {Text: "As TOML", URL: tldPath(tld, "toml")}, {Text: "Premium", URL: tldPath(tld, "premium")},
 		{Text: "Reserved", URL: tldPath(tld, "reserved")}, {Text: "Keys", URL: tldPath(tld, "keys")}}
 	for i := range tabs {
-		tabs[i].Main = tabs[i].URL == v.r.URL.EscapedPath()
+		tabs[i].Main = tabs[i].URL == req.r.URL.EscapedPath()
 	}
 	return tabs
 }
@@ -79,15 +79,15 @@ func priceCell(minor int64) cell {
 	return cell{Text: formatAmount(minor), Value: registry.FormatMinorUnits(minor)}
 }
 
-func listTLDs(v *visit) (*list, error) {
+func listTLDs(req *request) (*list, error) {
 	add := link{Text: "Add a TLD", URL: "/tlds/-/new"}
 	l := &list{Head: head{Title: "TLDs", Actions: []link{add}}, Filters: []field{{Name: "q", Label: "Name"}}, Empty: "There is no such TLD here.", First: add,
 		Columns: []column{{Name: "name", Label: "TLD"}, {Name: "zone", Label: "Zone"}, {Name: "delegations", Label: "Delegations", Right: true},
 			{Name: "create_price", Label: "A year", Right: true}, {Name: "currency", Label: "Currency"}, {Name: "signed", Label: "Signed"}, {Label: "Premium names"}, {Label: "Reserved names"}}}
-	return l, v.view(func(tx *store.ReadTx) error {
+	return l, req.view(func(tx *store.ReadTx) error {
 		var all uint64
-		for _, tld := range v.ownTLDs(tx) {
-			guard, prices, state := tx.ZoneGuard(tld.Name), policy.UsualPrices(tld, v.now), cell{Text: "Published", Class: "st"}
+		for _, tld := range req.ownTLDs(tx) {
+			guard, prices, state := tx.ZoneGuard(tld.Name), policy.UsualPrices(tld, req.now), cell{Text: "Published", Class: "st"}
 			if all += guard.Delegations; !guard.HeldAt.IsZero() {
 				state = cell{Text: "Paused", Class: "st stop"}
 			} else if tx.ZoneState(tld.Name).Publications == 0 {
@@ -97,7 +97,7 @@ func listTLDs(v *visit) (*list, error) {
 				{Text: formatCount(guard.Delegations), Value: fmt.Sprint(guard.Delegations)}, priceCell(prices.CreateMinor(1)), {Text: tld.Policy.Currency},
 				signedCell(tx, tld), {Text: "Premium", URL: tldPath(tld, "premium")}, {Text: "Reserved", URL: tldPath(tld, "reserved")}}})
 		}
-		l.Head.How = counted(len(l.Rows), "TLD has ", "TLDs have ") + counted(all, "name", "names") + " in the DNS."
+		l.Head.Subtitle = counted(len(l.Rows), "TLD has ", "TLDs have ") + counted(all, "name", "names") + " in the DNS."
 		return nil
 	})
 }
@@ -122,24 +122,24 @@ type tldPage struct {
 	IsPast, MayChange bool
 }
 
-func showTLD(v *visit) error {
+func showTLD(req *request) error {
 	var h head
-	page := &tldPage{At: v.value("at")}
-	_, err := v.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
-		shown, version, err := v.policyAskedFor(tx, tld)
+	page := &tldPage{At: req.value("at")}
+	_, err := req.viewTLD(func(tx *store.ReadTx, tld *registry.TLD) error {
+		shown, version, err := req.requestedPolicy(tx, tld)
 		if err != nil {
 			return err
 		}
-		prices := policy.UsualPrices(tld, v.now)
+		prices := policy.UsualPrices(tld, req.now)
 		h = head{Title: string(tld.Name), Crumbs: tldCrumbs(tld)[:1], Actions: []link{{Text: "Its names", URL: withQuery("/domains", "tld", string(tld.Name))}},
-			How: fmt.Sprintf("%s. A year costs %s %s.", tldReach(tx, tld), formatAmount(prices.CreateMinor(1)), tld.Policy.Currency)}
-		page.Path, page.Tabs, page.MayChange = tldPath(tld), v.tldTabs(tld), v.has(registry.PolicyRole)
-		page.Parts, page.Warnings, page.Coming, page.Versions = policyParts(shown), policy.Warnings(shown), comingOfTLD(tld, v.now), policyVersions(tx, tld)
+			Subtitle: fmt.Sprintf("%s. A year costs %s %s.", tldReach(tx, tld), formatAmount(prices.CreateMinor(1)), tld.Policy.Currency)}
+		page.Path, page.Tabs, page.MayChange = tldPath(tld), req.tldTabs(tld), req.has(registry.PolicyRole)
+		page.Parts, page.Warnings, page.Coming, page.Versions = policyParts(shown), policy.Warnings(shown), upcomingTLDEvents(tld, req.now), policyVersions(tx, tld)
 		if page.IsPast = version != nil; page.IsPast {
 			page.Since = policyDifferences(document.Entries(shown), document.Entries(tld))
-			h.How = "This is the policy as " + version.Actor + " set it on " + formatMinute(version.At) + ". " + counted(len(page.Since), "setting is", "settings are") + " different now."
+			h.Subtitle = "This is the policy as " + version.Actor + " set it on " + formatMinute(version.At) + ". " + counted(len(page.Since), "setting is", "settings are") + " different now."
 		} else if !tx.ZoneGuard(tld.Name).HeldAt.IsZero() {
-			h.How = "Zone publication is paused: changes do not reach the DNS until an administrator releases the zone. " + h.How
+			h.Subtitle = "Zone publication is paused: changes do not reach the DNS until an administrator releases the zone. " + h.Subtitle
 			h.Actions = append(h.Actions, link{Text: "Release the zone", URL: tldPath(tld, "release"), Main: true})
 		}
 		return nil
@@ -147,7 +147,7 @@ func showTLD(v *visit) error {
 	if err != nil {
 		return err
 	}
-	return v.render("tld.html", h, page)
+	return req.render("tld.html", h, page)
 }
 
 // tldReach describes how many objects the rules of a TLD affect.
@@ -164,17 +164,17 @@ func tldReach(tx *store.ReadTx, tld *registry.TLD) string {
 	return "It has " + counted(names, "name", "names") + " and " + counted(registrars, "registrar", "registrars")
 }
 
-// policyAskedFor returns the policy of ?version=, or at the end of the day ?at=; else the present
+// requestedPolicy returns the policy of ?version=, or at the end of the day ?at=; else the present
 // one, without a version.
-func (v *visit) policyAskedFor(tx *store.ReadTx, tld *registry.TLD) (*registry.TLD, *store.Version, error) {
-	fits := func(version *store.Version) bool { return fmt.Sprint(version.Index) == v.value("version") }
-	if v.value("at") != "" {
-		at, err := v.endOfDay("at")
+func (req *request) requestedPolicy(tx *store.ReadTx, tld *registry.TLD) (*registry.TLD, *store.Version, error) {
+	fits := func(version *store.Version) bool { return fmt.Sprint(version.Index) == req.value("version") }
+	if req.value("at") != "" {
+		at, err := req.endOfDay("at")
 		if err != nil {
 			return nil, nil, err
 		}
 		fits = func(version *store.Version) bool { return !version.At.After(at) }
-	} else if v.value("version") == "" {
+	} else if req.value("version") == "" {
 		return tld, nil, nil
 	}
 	var found *store.Version
@@ -200,7 +200,7 @@ func policyVersions(tx *store.ReadTx, tld *registry.TLD) (versions []policyVersi
 				versions = versions[:n] // a first list of labels makes a version too
 			}
 		}
-		if read++; read > policyVersionsShown {
+		if read++; read > maxPolicyVersionsListed {
 			return false
 		}
 		later, versions = entries, append(versions, policyVersion{Version: version})
@@ -209,8 +209,8 @@ func policyVersions(tx *store.ReadTx, tld *registry.TLD) (versions []policyVersi
 	return versions
 }
 
-// comingOfTLD lists what the policy will do by itself, the latest first.
-func comingOfTLD(tld *registry.TLD, now time.Time) (coming []clusterEvent) {
+// upcomingTLDEvents lists what the policy will do by itself, the latest first.
+func upcomingTLDEvents(tld *registry.TLD, now time.Time) (coming []clusterEvent) {
 	for _, c := range tld.Policy.PriceChanges {
 		coming = append(coming, clusterEvent{At: c.From, Text: fmt.Sprintf("A year of %s names costs %s, a renewal %s.",
 			cmp.Or(c.Class, "usual"), formatAmount(c.CreatePriceMinor), formatAmount(c.RenewPriceMinor))})
@@ -222,8 +222,8 @@ func comingOfTLD(tld *registry.TLD, now time.Time) (coming []clusterEvent) {
 	return slices.DeleteFunc(coming, func(e clusterEvent) bool { return !e.At.After(now) })
 }
 
-func showPolicyDocument(v *visit) error {
-	tld, err := v.viewTLD(nil)
+func showPolicyDocument(req *request) error {
+	tld, err := req.viewTLD(nil)
 	if err != nil {
 		return err
 	}
@@ -231,14 +231,14 @@ func showPolicyDocument(v *visit) error {
 	if err != nil {
 		return err
 	}
-	if v.value("file") != "" {
-		_, err := io.WriteString(v.download(string(tld.Name)+".toml", "application/toml"), text)
+	if req.value("file") != "" {
+		_, err := io.WriteString(req.download(string(tld.Name)+".toml", "application/toml"), text)
 		return err
 	}
-	h := head{Title: "The policy of " + string(tld.Name), Crumbs: tldCrumbs(tld), How: "This is the document that cadastre tld apply takes.",
+	h := head{Title: "The policy of " + string(tld.Name), Crumbs: tldCrumbs(tld), Subtitle: "This is the document that cadastre tld apply takes.",
 		Actions: []link{{Text: "Save as a file", URL: tldPath(tld, "toml") + "?file=1"}, {Text: "Edit", URL: tldPath(tld, "toml", "change"), Main: true}}}
-	return v.render("tld_toml.html", h, struct {
+	return req.render("tld_toml.html", h, struct {
 		Tabs []link
 		Text string
-	}{v.tldTabs(tld), text})
+	}{req.tldTabs(tld), text})
 }

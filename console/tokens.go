@@ -21,9 +21,9 @@ import (
 // Tokens are for staff of all TLDs, as on the command line.
 func tokenRoutes() []route {
 	return []route{
-		{Path: "/tokens", Who: access{Staff: registry.ViewerRole}, List: listTokens},
-		{Path: "/tokens/new", Who: access{Staff: registry.PolicyRole}, Change: makeToken},
-		{Path: "/tokens/revoke", Who: access{Staff: registry.PolicyRole}, Change: revokeTokens},
+		{Path: "/tokens", Access: access{Staff: registry.ViewerRole}, List: listTokens},
+		{Path: "/tokens/new", Access: access{Staff: registry.PolicyRole}, Change: makeToken},
+		{Path: "/tokens/revoke", Access: access{Staff: registry.PolicyRole}, Change: revokeTokens},
 	}
 }
 
@@ -58,33 +58,33 @@ func tokenGives(t *registry.AllocationToken) string {
 	return text + ", once"
 }
 
-func listTokens(v *visit) (*list, error) {
-	first, search := link{Text: "Create an allocation token", URL: "/tokens/new", Main: true}, strings.ToLower(v.value("q"))
+func listTokens(req *request) (*list, error) {
+	first, search := link{Text: "Create an allocation token", URL: "/tokens/new", Main: true}, strings.ToLower(req.value("q"))
 	l := &list{
-		Head:    head{Title: "Allocation tokens", Actions: []link{first}, How: "An allocation token lets a registrar have a reserved name, or a name at another price. Only its hash is kept."},
+		Head:    head{Title: "Allocation tokens", Actions: []link{first}, Subtitle: "An allocation token lets a registrar have a reserved name, or a name at another price. Only its hash is kept."},
 		Filters: []field{{Name: "q", Label: "Hash, name or registrar"}}, Empty: "There is no such token.", First: first,
 		Bulk: []link{{Text: "Revoke", URL: "/tokens/revoke"}},
 		Columns: []column{{Name: "id", Label: "Hash"}, {Name: "for", Label: "For"}, {Name: "registrar", Label: "Registrar"}, {Name: "gives", Label: "Gives"},
 			{Name: "state", Label: "State"}, {Name: "uses", Label: "Uses", Right: true}, {Name: "valid_until", Label: "Until"}, {Name: "created_by", Label: "Made by"}},
 	}
-	if !v.may(first.URL) {
-		l.Head.How += " Making and revoking tokens needs the policy role."
+	if !req.may(first.URL) {
+		l.Head.Subtitle += " Making and revoking tokens needs the policy role."
 	}
 	l.Each = func(after string, yield func(row) bool) error {
 		from, err := hex.DecodeString(after)
 		if err != nil {
 			return invalid("after", "The address names no place in this list")
 		}
-		return v.view(func(tx *store.ReadTx) (stop error) {
+		return req.view(func(tx *store.ReadTx) (stop error) {
 			read := 0
 			tx.EachAllocationTokenAfter(from, func(t *registry.AllocationToken) bool {
 				hash := hex.EncodeToString(t.SHA256)
 				cells := []cell{{Text: policy.TokenID(t.SHA256), Class: "m"}, {Text: string(t.Name + t.TLD), Class: "m"}, {Text: cmp.Or(string(t.Registrar), "Any"), Blank: t.Registrar == ""}}
 				if slices.ContainsFunc(cells, func(c cell) bool { return strings.HasPrefix(strings.ToLower(c.Text), search) }) {
-					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, cell{Text: tokenGives(t)}, tokenState(t, v.now), cell{Text: fmt.Sprint(t.Uses)}, minuteCell(t.ValidUntil), cell{Text: t.CreatedBy})})
+					return yield(row{Cursor: hash, Key: hash, Cells: append(cells, cell{Text: tokenGives(t)}, tokenState(t, req.now), cell{Text: fmt.Sprint(t.Uses)}, minuteCell(t.ValidUntil), cell{Text: t.CreatedBy})})
 				}
 				if read++; read == tokensSearched {
-					stop = &scanStop{Cursor: hash, Sentence: "Read " + formatCount(read) + " tokens."}
+					stop = &scanStop{Cursor: hash, Message: "Read " + formatCount(read) + " tokens."}
 				}
 				return stop == nil
 			})
@@ -97,8 +97,8 @@ func listTokens(v *visit) (*list, error) {
 // tokensSearched is the number of tokens after which a search stops and offers to continue.
 const tokensSearched = 100000
 
-func makeToken(v *visit) (*change, error) {
-	h := head{Title: "Create an allocation token", Crumbs: []link{{Text: "Allocation tokens", URL: "/tokens"}}, How: "The token is shown once. Give it to whoever is to have the name."}
+func makeToken(req *request) (*change, error) {
+	h := head{Title: "Create an allocation token", Crumbs: []link{{Text: "Allocation tokens", URL: "/tokens"}}, Subtitle: "The token is shown once. Give it to whoever is to have the name."}
 	return &change{Head: h, Back: "/tokens", Fields: []field{
 		{Name: "name", Label: "For", Hint: "One name, or a TLD for any name under it", Required: true, Mono: true},
 		{Name: "registrar", Label: "Only for the registrar", Hint: "Its id; empty for any"},
@@ -108,34 +108,34 @@ func makeToken(v *visit) (*change, error) {
 		{Name: "until", Label: "Valid until", Hint: "It ends when this day begins; empty for never"},
 		{Name: "also", Label: "Besides", Kind: fieldTicks, Options: []option{{"unlocks-reserved", "It opens reserved names"}, {"unlimited", "It can be used any number of times"}}},
 	}, Plan: func() (*plan, error) {
-		t, err := v.typedToken()
+		t, err := req.parseToken()
 		if err != nil {
 			return nil, err
 		}
-		return v.planToken(t), nil
+		return req.planToken(t), nil
 	}}, nil
 }
 
-func (v *visit) typedToken() (t *registry.AllocationToken, err error) {
-	t = &registry.AllocationToken{Registrar: registry.RegistrarID(v.value("registrar")), HasPrice: v.value("price") != "",
-		Unlimited: slices.Contains(v.values("also"), "unlimited"), UnlocksReserved: slices.Contains(v.values("also"), "unlocks-reserved")}
-	if t.Name, err = document.ParseDomainName(strings.TrimPrefix(v.value("name"), ".")); err != nil {
+func (req *request) parseToken() (t *registry.AllocationToken, err error) {
+	t = &registry.AllocationToken{Registrar: registry.RegistrarID(req.value("registrar")), HasPrice: req.value("price") != "",
+		Unlimited: slices.Contains(req.values("also"), "unlimited"), UnlocksReserved: slices.Contains(req.values("also"), "unlocks-reserved")}
+	if t.Name, err = document.ParseDomainName(strings.TrimPrefix(req.value("name"), ".")); err != nil {
 		return nil, invalid("name", err.Error())
 	}
-	if t.PriceMinor, err = document.ParseAmount(cmp.Or(v.value("price"), "0")); err != nil {
+	if t.PriceMinor, err = document.ParseAmount(cmp.Or(req.value("price"), "0")); err != nil {
 		return nil, invalid("price", err.Error())
 	}
-	percent, err := strconv.ParseUint(cmp.Or(v.value("discount"), "0"), 10, 32)
+	percent, err := strconv.ParseUint(cmp.Or(req.value("discount"), "0"), 10, 32)
 	if t.DiscountPercent = uint32(percent); err != nil || percent > 100 || percent > 0 && t.HasPrice {
 		return nil, invalid("discount", "A discount is a whole number up to 100, in the place of a price")
 	}
-	if t.ValidFrom, err = typedTime("from", v.value("from")); err != nil {
+	if t.ValidFrom, err = parseTime("from", req.value("from")); err != nil {
 		return nil, err
 	}
-	if t.ValidUntil, err = typedTime("until", v.value("until")); err != nil {
+	if t.ValidUntil, err = parseTime("until", req.value("until")); err != nil {
 		return nil, err
 	}
-	return t, v.view(func(tx *store.ReadTx) error {
+	return t, req.view(func(tx *store.ReadTx) error {
 		if _, isTLD := tx.TLD(t.Name); isTLD {
 			t.Name, t.TLD = "", t.Name
 		} else if _, found := tx.TLDOf(t.Name); !found {
@@ -145,13 +145,13 @@ func (v *visit) typedToken() (t *registry.AllocationToken, err error) {
 	})
 }
 
-func (v *visit) planToken(t *registry.AllocationToken) *plan {
+func (req *request) planToken(t *registry.AllocationToken) *plan {
 	create := &fsmpb.AllocationTokenCreate{Name: string(t.Name), Tld: string(t.TLD), Registrar: string(t.Registrar), Unlimited: t.Unlimited, DiscountPercent: t.DiscountPercent, UnlocksReserved: t.UnlocksReserved}
 	what, line := string(t.Name), []string{"token", "create", "--name", string(t.Name)}
 	if t.TLD != "" {
 		what, line[2], line[3] = "Any name under "+string(t.TLD), "--tld", string(t.TLD)
 	}
-	if line = append(line, v.asFlags("registrar", "price", "discount")...); t.HasPrice {
+	if line = append(line, req.asFlags("registrar", "price", "discount")...); t.HasPrice {
 		create.PriceMinor = &t.PriceMinor
 	}
 	if !t.ValidFrom.IsZero() {
@@ -166,35 +166,35 @@ func (v *visit) planToken(t *registry.AllocationToken) *plan {
 	if t.UnlocksReserved {
 		line = append(line, "--unlocks-reserved")
 	}
-	return &plan{Button: "Create the allocation token", Lines: []string{v.reasoned(line...)}, Rows: []difference{
-		{What: "For", After: what}, {What: "Registrar", After: cmp.Or(string(t.Registrar), "Any")}, {What: "Gives", After: tokenGives(t)},
-		{What: "Valid", After: "From " + cmp.Or(formatMinute(t.ValidFrom), "now") + " until " + cmp.Or(formatMinute(t.ValidUntil), "it is revoked")},
+	return &plan{Button: "Create the allocation token", Lines: []string{req.reasoned(line...)}, Rows: []difference{
+		{Subject: "For", After: what}, {Subject: "Registrar", After: cmp.Or(string(t.Registrar), "Any")}, {Subject: "Gives", After: tokenGives(t)},
+		{Subject: "Valid", After: "From " + cmp.Or(formatMinute(t.ValidFrom), "now") + " until " + cmp.Or(formatMinute(t.ValidUntil), "it is revoked")},
 	}, Do: func() (*outcome, error) {
 		secret := rand.Text()
 		sum := sha256.Sum256([]byte(secret))
 		create.TokenSha256 = sum[:]
-		_, err := v.execute(&fsmpb.Command{Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: create}})
-		return &outcome{Sentence: "The token is made, and listed as " + policy.TokenID(sum[:]), Secret: secret}, err
+		_, err := req.execute(&fsmpb.Command{Body: &fsmpb.Command_AllocationTokenCreate{AllocationTokenCreate: create}})
+		return &outcome{Message: "The token is made, and listed as " + policy.TokenID(sum[:]), Secret: secret}, err
 	}}
 }
 
-func revokeTokens(v *visit) (*change, error) {
-	h := head{Title: "Revoke tokens", Crumbs: []link{{Text: "Allocation tokens", URL: "/tokens"}}, How: "Names that were registered with them stay as they are."}
+func revokeTokens(req *request) (*change, error) {
+	h := head{Title: "Revoke tokens", Crumbs: []link{{Text: "Allocation tokens", URL: "/tokens"}}, Subtitle: "Names that were registered with them stay as they are."}
 	return &change{Head: h, Back: "/tokens", Fields: []field{{Name: "key", Kind: fieldHidden}}, Plan: func() (*plan, error) {
-		if n := len(v.values("key")); n == 0 || n > rowsPerPage {
+		if n := len(req.values("key")); n == 0 || n > rowsPerPage {
 			return nil, invalid("key", fmt.Sprintf("Tick between 1 and %d tokens in the list", rowsPerPage))
 		}
 		p := &plan{}
-		return p, v.view(func(tx *store.ReadTx) error {
-			for _, text := range v.values("key") {
+		return p, req.view(func(tx *store.ReadTx) error {
+			for _, text := range req.values("key") {
 				hash, err := hex.DecodeString(text)
 				t, found := tx.AllocationToken(hash)
 				if err != nil || !found {
 					return notFound("There is no such token")
 				}
-				p.Rows = append(p.Rows, difference{What: policy.TokenID(hash) + " for " + string(t.Name+t.TLD), Before: tokenState(t, v.now).Text, After: "Revoked"})
+				p.Rows = append(p.Rows, difference{Subject: policy.TokenID(hash) + " for " + string(t.Name+t.TLD), Before: tokenState(t, req.now).Text, After: "Revoked"})
 				if t.RevokedAt.IsZero() {
-					p.Lines = append(p.Lines, v.reasoned("token", "revoke", policy.TokenID(hash)))
+					p.Lines = append(p.Lines, req.reasoned("token", "revoke", policy.TokenID(hash)))
 					p.Commands = append(p.Commands, &fsmpb.Command{Body: &fsmpb.Command_AllocationTokenRevoke{AllocationTokenRevoke: &fsmpb.AllocationTokenRevoke{TokenSha256: hash}}})
 					p.Button, p.Done = "Revoke "+counted(len(p.Commands), "token", "tokens"), counted(len(p.Commands), "token is", "tokens are")+" revoked."
 				}

@@ -16,8 +16,8 @@ import (
 	"cadastre/store"
 )
 
-// visit is one HTTP request of a logged-in person.
-type visit struct {
+// request is one HTTP request of a logged-in person.
+type request struct {
 	*viewer
 	server *Server
 	w      http.ResponseWriter
@@ -41,22 +41,24 @@ type visit struct {
 
 // view reads the node's state. It is not to be called within itself, nor are render and calls of
 // admin.
-func (v *visit) view(read func(tx *store.ReadTx) error) error { return v.server.cfg.State.View(read) }
+func (req *request) view(read func(tx *store.ReadTx) error) error {
+	return req.server.cfg.State.View(read)
+}
 
 // path returns what a wildcard of the route has matched.
-func (v *visit) path(name string) string { return v.r.PathValue(name) }
+func (req *request) path(name string) string { return req.r.PathValue(name) }
 
 // value returns a field of the form, or else of the query, without space around it.
-func (v *visit) value(name string) string {
-	if all := v.values(name); len(all) > 0 {
+func (req *request) value(name string) string {
+	if all := req.values(name); len(all) > 0 {
 		return strings.TrimSpace(strings.ReplaceAll(all[0], "\r\n", "\n"))
 	}
 	return ""
 }
 
 // values returns those of a field that are not empty.
-func (v *visit) values(name string) []string {
-	return slices.DeleteFunc(slices.Clone(v.r.Form[name]), func(value string) bool { return value == "" })
+func (req *request) values(name string) []string {
+	return slices.DeleteFunc(slices.Clone(req.r.Form[name]), func(value string) bool { return value == "" })
 }
 
 // namedValues lets an address say that a field has none: a form fills in what its address does not
@@ -69,15 +71,15 @@ func namedValues(values []string) []string {
 }
 
 // reason is the viewer's reason for the change.
-func (v *visit) reason() string { return v.value("reason") }
+func (req *request) reason() string { return req.value("reason") }
 
 // execute has the command done in the viewer's name, with the reason of the form. A refusal is an
 // error, and so is that it waits for a second person.
-func (v *visit) execute(command *fsmpb.Command) (*fsmpb.Result, error) {
+func (req *request) execute(command *fsmpb.Command) (*fsmpb.Result, error) {
 	if command.GetReason() == "" {
-		command.Reason = v.reason()
+		command.Reason = req.reason()
 	}
-	response, err := v.admin.Execute(v.ctx, &clusterpb.ExecuteRequest{Command: command})
+	response, err := req.admin.Execute(req.ctx, &clusterpb.ExecuteRequest{Command: command})
 	if err != nil {
 		return nil, err
 	}
@@ -98,8 +100,8 @@ func receive[T any](stream interface{ Recv() (*T, error) }, each func(*T) bool) 
 }
 
 // redirect sends the browser to another page of the console.
-func (v *visit) redirect(address string) error {
-	http.Redirect(v.w, v.r, ownAddress(address), http.StatusSeeOther)
+func (req *request) redirect(address string) error {
+	http.Redirect(req.w, req.r, ownAddress(address), http.StatusSeeOther)
 	return nil
 }
 
@@ -114,14 +116,14 @@ func ownAddress(address string) string {
 }
 
 // download begins an answer that is saved as a file; name may be any text.
-func (v *visit) download(name, contentType string) io.Writer {
+func (req *request) download(name, contentType string) io.Writer {
 	name = strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '_' {
 			return r
 		}
 		return '-'
 	}, name)
-	v.w.Header().Set("Content-Type", contentType)
-	v.w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": strings.TrimLeft(name, ".-")}))
-	return v.w
+	req.w.Header().Set("Content-Type", contentType)
+	req.w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": strings.TrimLeft(name, ".-")}))
+	return req.w
 }

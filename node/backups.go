@@ -24,15 +24,15 @@ import (
 const (
 	// defaultKeptBackups keeps the backups of two weeks.
 	defaultKeptBackups = 14
-	// backupRetry is the wait after one that failed; backupLook bounds the sleep until the next, so
+	// backupRetry is the wait after one that failed; backupCheckInterval bounds the sleep until the next, so
 	// that a clock that was set is noticed.
-	backupRetry = 15 * time.Minute
-	backupLook  = 10 * time.Minute
-	// backupFolderRetry is the wait for a directory that is not there, or not mounted yet.
-	backupFolderRetry = time.Minute
-	// backupRoom is the number of times the state must fit into the free space: it is written, and
+	backupRetry         = 15 * time.Minute
+	backupCheckInterval = 10 * time.Minute
+	// backupDirRetry is the wait for a directory that is not there, or not mounted yet.
+	backupDirRetry = time.Minute
+	// backupSpaceFactor is the number of times the state must fit into the free space: it is written, and
 	// unpacked to be checked.
-	backupRoom = 2
+	backupSpaceFactor = 2
 
 	backupSuffix = ".backup"
 	backupStamp  = "20060102T150405Z"
@@ -68,7 +68,7 @@ type backups struct {
 	last      time.Time
 	lastFile  string
 	lastBytes uint64
-	complaint string
+	lastError string
 }
 
 func (n *node) newBackups() *backups {
@@ -90,18 +90,18 @@ func (b *backups) Run(ctx context.Context) error {
 	wait := time.Duration(0)
 	for pause.For(ctx, wait) == nil {
 		var err error
-		if wait, err = b.look(ctx); ctx.Err() == nil {
-			b.note(err)
+		if wait, err = b.runOnce(ctx); ctx.Err() == nil {
+			b.recordResult(err)
 		}
 	}
 	return nil
 }
 
-// look saves a backup if one is due, removes old ones, and returns after what time to look again.
-func (b *backups) look(ctx context.Context) (wait time.Duration, err error) {
+// runOnce saves a backup if one is due, removes old ones, and returns after what time to look again.
+func (b *backups) runOnce(ctx context.Context) (wait time.Duration, err error) {
 	files, err := b.list()
 	if err != nil {
-		return backupFolderRetry, err
+		return backupDirRetry, err
 	}
 	due := b.dueAt(b.now())
 	if len(files) == 0 || files[len(files)-1].at.Before(due) {
@@ -129,7 +129,7 @@ func (b *backups) look(ctx context.Context) (wait time.Duration, err error) {
 		}
 		b.log.Info("old backup removed", "file", old.path)
 	}
-	return max(time.Second, min(backupLook, due.AddDate(0, 0, 1).Sub(b.now()))), nil
+	return max(time.Second, min(backupCheckInterval, due.AddDate(0, 0, 1).Sub(b.now()))), nil
 }
 
 // dueAt returns since when a backup is due: the latest time of the day that is configured.
@@ -184,7 +184,7 @@ func (b *backups) prefix() string { return "cadastre-" + b.nodeID + "-" }
 
 // save writes a backup, reads it back and checks it.
 func (b *backups) save(ctx context.Context) (*backupFile, error) {
-	if err := b.requireRoom(); err != nil {
+	if err := b.requireDiskSpace(); err != nil {
 		return nil, err
 	}
 	at := b.now().UTC().Truncate(time.Second)
@@ -208,8 +208,8 @@ func (b *backups) save(ctx context.Context) (*backupFile, error) {
 	return &backupFile{path: path, at: at}, nil
 }
 
-// requireRoom refuses a backup that would fill the disk: it may be that of the state.
-func (b *backups) requireRoom() error {
+// requireDiskSpace refuses a backup that would fill the disk: it may be that of the state.
+func (b *backups) requireDiskSpace() error {
 	var size uint64
 	err := filepath.WalkDir(b.stateDir, func(_ string, entry fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
@@ -230,18 +230,18 @@ func (b *backups) requireRoom() error {
 	if err != nil {
 		return fmt.Errorf("measure the free space for backups: %w", err)
 	}
-	if needed := backupRoom*size + b.lowWater(); free < needed {
+	if needed := backupSpaceFactor*size + b.lowWater(); free < needed {
 		return fmt.Errorf("%s has %d MiB free, a backup needs %d MiB: the state twice, to check it, and the low-water mark of the data directory", b.cfg.Folder, free>>20, needed>>20+1)
 	}
 	return nil
 }
 
-func (b *backups) note(err error) {
+func (b *backups) recordResult(err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.complaint = ""
+	b.lastError = ""
 	if err != nil {
-		b.complaint = err.Error()
+		b.lastError = err.Error()
 		b.log.Error("no backup could be saved", "error", err, "again_within", backupRetry)
 	}
 }
@@ -253,7 +253,7 @@ func (b *backups) state() *clusterpb.BackupState {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	out := &clusterpb.BackupState{Problem: b.complaint, File: b.lastFile, Bytes: b.lastBytes, NextAtMs: b.dueAt(b.now()).AddDate(0, 0, 1).UnixMilli()}
+	out := &clusterpb.BackupState{Problem: b.lastError, File: b.lastFile, Bytes: b.lastBytes, NextAtMs: b.dueAt(b.now()).AddDate(0, 0, 1).UnixMilli()}
 	if !b.last.IsZero() {
 		out.LastAtMs = b.last.UnixMilli()
 	}

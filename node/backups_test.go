@@ -41,8 +41,8 @@ func TestDailyBackups(t *testing.T) {
 	step := func(at time.Time, want ...string) {
 		t.Helper()
 		now = at
-		_, err := b.look(t.Context())
-		b.note(err)
+		_, err := b.runOnce(t.Context())
+		b.recordResult(err)
 		files, listErr := b.list()
 		var got []string
 		for _, f := range files {

@@ -93,7 +93,7 @@ func (c *Checked) checkData(cfg *Config) {
 		return
 	}
 	if _, err := os.Stat(cfg.storeDir()); err != nil {
-		c.fail(emptyFolderError(cfg))
+		c.fail(emptyDirError(cfg))
 	}
 }
 

@@ -44,7 +44,7 @@ func (c *Config) resolvePaths(dir string) {
 
 // validateTexts reports whether the required keys are there and the addresses are some.
 func (c *Config) validateTexts() error {
-	var missing, wrong error
+	var missing, errs error
 	eachText(reflect.ValueOf(c).Elem(), "", func(key string, tag reflect.StructTag, text *string) {
 		if *text == "" {
 			if missing == nil && tag.Get("required") != "" {
@@ -52,12 +52,12 @@ func (c *Config) validateTexts() error {
 			}
 			return
 		}
-		if _, port, err := net.SplitHostPort(*text); wrong == nil && tag.Get("is") == "address" && (err != nil || port == "") {
-			wrong = fmt.Errorf("key %q: %q is not host:port", key, *text)
+		if _, port, err := net.SplitHostPort(*text); errs == nil && tag.Get("is") == "address" && (err != nil || port == "") {
+			errs = fmt.Errorf("key %q: %q is not host:port", key, *text)
 		}
 	})
 	if missing != nil {
 		return missing
 	}
-	return wrong
+	return errs
 }

@@ -31,7 +31,7 @@ func (n *node) openConsole() error {
 		n.consolePorts = append(n.consolePorts, console.Port{Listener: port, TLS: n.creds.ConsoleServerTLS(getCertificate, l.address == c.CertListen)})
 	}
 	tests, err := n.openTestRegistries()
-	if err := cmp.Or(err, n.openDesk()); err != nil {
+	if err := cmp.Or(err, n.openEPPService()); err != nil {
 		return err
 	}
 	providers, err := c.openIDProviders()
@@ -40,7 +40,7 @@ func (n *node) openConsole() error {
 	}
 	_, certificatePort, _ := net.SplitHostPort(c.CertListen) // "" without one
 	n.console, err = console.New(console.Config{
-		Desk: consoleDesk{n}, Tests: tests, TestURL: c.TestURL, PayIn: c.PayIn,
+		EPPService: consoleEPPService{n}, Tests: tests, TestURL: c.TestURL, PayIn: c.PayIn,
 		NodeID: n.cfg.NodeID, BaseURL: c.baseURL(), CertificatePort: certificatePort, OpenID: providers, State: n.store, Cluster: consoleCluster{n},
 		Logger: n.logger.With("service", "console"), Panics: n.panics,
 	})
@@ -52,8 +52,8 @@ func (n *node) serveConsole(ctx context.Context) error { return n.console.Serve(
 // consoleCluster is the cluster as the console sees it.
 type consoleCluster struct{ n *node }
 
-func (c consoleCluster) Admin(who console.Caller) clusterpb.AdminClient {
-	return c.n.server.LocalAdmin(cluster.LocalCaller(who))
+func (c consoleCluster) Admin(caller console.Caller) clusterpb.AdminClient {
+	return c.n.server.LocalAdmin(cluster.LocalCaller(caller))
 }
 
 func (c consoleCluster) CatchUp(ctx context.Context) error {

@@ -13,8 +13,8 @@ import (
 // exact as this.
 const sampleInterval = time.Second
 
-// recordFigures feeds the recorder until ctx ends.
-func (n *node) recordFigures(ctx context.Context) error {
+// recordStats feeds the recorder until ctx ends.
+func (n *node) recordStats(ctx context.Context) error {
 	n.recorder.Note(&clusterpb.Event{AtMs: time.Now().UnixMilli(), Kind: clusterpb.Event_STARTED, About: n.cfg.NodeID})
 	for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = sampleInterval {
 		n.recorder.Sample(time.Now(), n.totals())

@@ -24,10 +24,10 @@ type Clock struct {
 	Start time.Time
 }
 
-// ClusterMadeError means that a cluster was created before.
-type ClusterMadeError struct{ DataDir, ClusterID string }
+// ClusterExistsError means that a cluster was created before.
+type ClusterExistsError struct{ DataDir, ClusterID string }
 
-func (e *ClusterMadeError) Error() string {
+func (e *ClusterExistsError) Error() string {
 	return fmt.Sprintf("%s already holds a state of cluster %s; start the node with: cadastre server", e.DataDir, e.ClusterID)
 }
 
@@ -82,7 +82,7 @@ func (n *node) bootstrap() error {
 		return err
 	}
 	if id != "" {
-		return &ClusterMadeError{DataDir: n.cfg.DataDir, ClusterID: id}
+		return &ClusterExistsError{DataDir: n.cfg.DataDir, ClusterID: id}
 	}
 	alone := func(context.Context, string, uint64) error { return errors.New("there is no other voter") }
 	if err := n.openRaft(alone); err != nil {

@@ -23,11 +23,11 @@ func (n *node) keepAt(ctx context.Context, part string, do func(ctx context.Cont
 		return nil
 	}
 	for retry := partRetryMin; ; retry = min(2*retry, partRetryMax) {
-		began := time.Now()
+		start := time.Now()
 		if attempt() == nil {
 			return
 		}
-		if time.Since(began) > partRetryMax {
+		if time.Since(start) > partRetryMax {
 			retry = partRetryMin
 		}
 		if pause.For(ctx, retry) != nil {

@@ -14,30 +14,30 @@ func (e *StayDownError) Error() string { return e.Reason.Error() }
 // Unwrap returns the reason.
 func (e *StayDownError) Unwrap() error { return e.Reason }
 
-// tellManager sends the node's state to the service manager. One that does not listen is no reason
+// notifySystemd sends the node's state to the service manager. One that does not listen is no reason
 // to stop.
-func (n *node) tellManager(state string) {
+func (n *node) notifySystemd(state string) {
 	if err := sdnotify.Send(state); err != nil {
 		n.logger.Warn("could not report the node's status to the service manager", "error", err)
 	}
 }
 
-// followManager tells the service manager when the node serves, and reloads the configuration when
+// followSystemd tells the service manager when the node serves, and reloads the configuration when
 // it asks.
-func (n *node) followManager(ctx context.Context) error {
+func (n *node) followSystemd(ctx context.Context) error {
 	if !n.awaitServing(ctx) {
 		return nil
 	}
-	n.tellManager(sdnotify.Ready)
+	n.notifySystemd(sdnotify.Ready)
 	running := *n.cfg
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-n.hangups:
-			n.tellManager(sdnotify.Reloading)
+			n.notifySystemd(sdnotify.Reloading)
 			n.reload(&running)
-			n.tellManager(sdnotify.Ready)
+			n.notifySystemd(sdnotify.Ready)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 // escrowDescs describes the numbers about deposits. They come from the state, so that every node
 // tells when the sending one is dead.
-type escrowDescs struct{ sender, open, failures, left, last, octets, names, omitted *prometheus.Desc }
+type escrowDescs struct{ sender, open, failures, left, last, bytes, names, omitted *prometheus.Desc }
 
 func newEscrowDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *escrowDescs {
 	recipient := []string{"tld", "to", "type"}
@@ -21,7 +21,7 @@ func newEscrowDescs(desc func(name, help string, labels ...string) *prometheus.D
 		failures: desc("escrow_failed_attempts", "Highest number of consecutive failed attempts for an open deposit.", recipient...),
 		left:     desc("escrow_time_left_seconds", "Time until the first deadline of the open deposits, negative after it; absent while none is open.", recipient...),
 		last:     desc("escrow_last_watermark_seconds", "Midnight of the newest deposit that has arrived, Unix time.", recipient...),
-		octets:   desc("escrow_last_deposit_bytes", "Size of the files of the newest deposit that has arrived.", recipient...),
+		bytes:    desc("escrow_last_deposit_bytes", "Size of the files of the newest deposit that has arrived.", recipient...),
 		names:    desc("escrow_last_deposit_names", "Domains in the newest deposit that has arrived.", recipient...),
 		omitted:  desc("escrow_last_deposit_omitted_names", "Domains left out of the newest deposit because their registrars have no IANA ID.", recipient...),
 	}
@@ -32,14 +32,14 @@ func (d *escrowDescs) collect(out chan<- prometheus.Metric, n *node) {
 	_ = n.store.View(func(tx *store.ReadTx) error { // it fails while the state is replaced
 		for _, tld := range tx.TLDs() {
 			for _, s := range escrow.Standings(tx, tld) {
-				d.collectStanding(out, &s, tx.Now(), string(tld.Name), s.Recipient.To, string(s.Recipient.Type))
+				d.collectStatus(out, &s, tx.Now(), string(tld.Name), s.Recipient.To, string(s.Recipient.Type))
 			}
 		}
 		return nil
 	})
 }
 
-func (d *escrowDescs) collectStanding(out chan<- prometheus.Metric, s *escrow.Standing, now time.Time, labels ...string) {
+func (d *escrowDescs) collectStatus(out chan<- prometheus.Metric, s *escrow.Standing, now time.Time, labels ...string) {
 	gauge := gauges(out)
 	var failures uint32
 	var due time.Time
@@ -56,7 +56,7 @@ func (d *escrowDescs) collectStanding(out chan<- prometheus.Metric, s *escrow.St
 	}
 	if s.Last != nil {
 		gauge(d.last, float64(s.Last.Day.Unix()), labels...)
-		gauge(d.octets, float64(s.Last.Upload.Octets), labels...)
+		gauge(d.bytes, float64(s.Last.Upload.Octets), labels...)
 		gauge(d.names, float64(s.Last.Upload.Domains()), labels...)
 		gauge(d.omitted, float64(s.Last.Upload.Omitted), labels...)
 	}

@@ -89,7 +89,7 @@ func (n *node) openState() error {
 	if err := refuseRebuilding(n.cfg); err != nil {
 		return err
 	}
-	empty := emptyFolderError(n.cfg)
+	empty := emptyDirError(n.cfg)
 	if _, err := os.Stat(n.cfg.storeDir()); errors.Is(err, fs.ErrNotExist) {
 		return empty
 	}
@@ -124,7 +124,7 @@ func (n *node) checkCluster() error {
 	})
 }
 
-func emptyFolderError(cfg *Config) error {
+func emptyDirError(cfg *Config) error {
 	return fmt.Errorf("the data directory %s holds no state: make a new cluster with `cadastre cluster init`, or join one with `cadastre cluster join`", cfg.DataDir)
 }
 

@@ -41,31 +41,31 @@ func (n *node) registrarActivity(id registry.RegistrarID) *clusterpb.RegistrarAc
 	return out
 }
 
-// openDesk gives the console the node's EPP server, or one without a port where that service is
+// openEPPService gives the console the node's EPP server, or one without a port where that service is
 // off.
-func (n *node) openDesk() (err error) {
+func (n *node) openEPPService() (err error) {
 	if n.desk = n.epp; n.desk == nil {
 		n.desk, err = epp.NewWithoutPort(n.eppConfig())
 	}
 	return err
 }
 
-// consoleDesk is the EPP server as the console sees it.
-type consoleDesk struct{ n *node }
+// consoleEPPService is the EPP server as the console sees it.
+type consoleEPPService struct{ n *node }
 
-func (d consoleDesk) Exchange(ctx context.Context, from *console.DeskSender, frame []byte) []byte {
+func (d consoleEPPService) Exchange(ctx context.Context, from *console.EPPSender, frame []byte) []byte {
 	return d.n.desk.Exchange(ctx, (*epp.Person)(from), frame)
 }
 
-func (d consoleDesk) Message(tx *store.ReadTx, m *registry.PollMessage) (string, []byte, error) {
+func (d consoleEPPService) Message(tx *store.ReadTx, m *registry.PollMessage) (string, []byte, error) {
 	return d.n.desk.Message(tx, m)
 }
 
-func (d consoleDesk) Activity(ctx context.Context, id registry.RegistrarID) ([]*clusterpb.RegistrarActivityResponse, error) {
+func (d consoleEPPService) Activity(ctx context.Context, id registry.RegistrarID) ([]*clusterpb.RegistrarActivityResponse, error) {
 	return d.n.server.ActivityOf(ctx, id)
 }
 
-func (d consoleDesk) Certificate(id registry.RegistrarID, content []byte) (*x509.Certificate, error) {
+func (d consoleEPPService) Certificate(id registry.RegistrarID, content []byte) (*x509.Certificate, error) {
 	return identity.ReadClientCertificate("the file", content, func(named identity.Identity) error {
 		if named.ClusterID != d.n.creds.ClusterID() {
 			return errors.New("it is for another registry")

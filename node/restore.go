@@ -24,7 +24,7 @@ const restoreReason = "the cluster was restored from a backup"
 // Restore makes the node in a directory of its own within the data directory and moves it into
 // place when it is complete, the state last: without a state nothing starts. So a half-made node
 // can never meet what is left of the old cluster.
-func Restore(ctx context.Context, cfg *Config, from string, log io.Writer) (info *seed.BackupInfo, report *SoleReport, err error) {
+func Restore(ctx context.Context, cfg *Config, from string, log io.Writer) (info *seed.BackupInfo, report *RecoveryReport, err error) {
 	logger, err := newLogger(&cfg.Log, log)
 	if err != nil {
 		return nil, nil, err
@@ -60,7 +60,7 @@ func Restore(ctx context.Context, cfg *Config, from string, log io.Writer) (info
 }
 
 // restoreAlone makes the unpacked state that of a node which is alone and will run with cfg.
-func (n *node) restoreAlone(ctx context.Context, cfg *Config) (report *SoleReport, err error) {
+func (n *node) restoreAlone(ctx context.Context, cfg *Config) (report *RecoveryReport, err error) {
 	if err := n.prepareSpace(); err != nil {
 		return nil, err
 	}

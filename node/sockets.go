@@ -120,14 +120,14 @@ func openSockets(dir string) (list []socket) {
 // the processor, which is little-endian on all that the program is made for.
 func decodeSocket(text string) (netip.AddrPort, bool) {
 	host, portText, _ := strings.Cut(text, ":")
-	octets, err := hex.DecodeString(host)
+	raw, err := hex.DecodeString(host)
 	port, portErr := strconv.ParseUint(portText, 16, 16)
-	if err != nil || portErr != nil || len(octets)%4 != 0 {
+	if err != nil || portErr != nil || len(raw)%4 != 0 {
 		return netip.AddrPort{}, false
 	}
-	for i := 0; i < len(octets); i += 4 {
-		slices.Reverse(octets[i : i+4])
+	for i := 0; i < len(raw); i += 4 {
+		slices.Reverse(raw[i : i+4])
 	}
-	address, ok := netip.AddrFromSlice(octets)
+	address, ok := netip.AddrFromSlice(raw)
 	return netip.AddrPortFrom(address, uint16(port)), ok
 }

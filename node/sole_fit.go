@@ -10,8 +10,8 @@ import (
 	"cadastre/zone/keystore"
 )
 
-// SoleReport lists the changes made when a state is restored as a single-node cluster.
-type SoleReport struct {
+// RecoveryReport lists the changes made when a state is restored as a single-node cluster.
+type RecoveryReport struct {
 	// removed are the nodes that were members and are not any more.
 	Removed []string
 	// trusted is how many authorities of the CA file the state names now; 0: it fitted as it was.

@@ -27,7 +27,7 @@ const (
 // cluster. The Raft configuration changes by an entry that it adds to its own log; the table of
 // nodes changes by ordinary commands, committed in this process, so that the state is still what
 // its log gives. May be repeated if it was interrupted. prepareSpace comes first.
-func (n *node) becomeSoleMember(ctx context.Context, reason string) (*SoleReport, error) {
+func (n *node) becomeSoleMember(ctx context.Context, reason string) (*RecoveryReport, error) {
 	if err := raftnode.MakeSoleVoter(n.cfg.raftDir(), n.store, n.cfg.NodeID, n.cfg.advertisedRaft()); err != nil {
 		return nil, err
 	}
@@ -43,7 +43,7 @@ func (n *node) becomeSoleMember(ctx context.Context, reason string) (*SoleReport
 		done <- n.raft.Run(running)
 		cancel() // a node that ended by itself will never lead
 	}()
-	var report *SoleReport
+	var report *RecoveryReport
 	err := n.waitAllApplied(ctx)
 	if err == nil {
 		report, err = n.newTakeover(reason, n.store, n.raft.Propose).run(ctx)

@@ -36,20 +36,20 @@ func Inspect(cfg *Config, log io.Writer) (*Held, error) {
 	if err != nil {
 		return nil, err
 	}
-	held, err := n.inspect()
+	stored, err := n.inspect()
 	if err = errors.Join(err, n.store.Close()); err != nil {
 		return nil, err
 	}
-	return held, nil
+	return stored, nil
 }
 
-func (n *node) inspect() (held *Held, err error) {
-	held = &Held{}
-	if held.State, err = seed.VerifyOpenState(n.store); err != nil {
+func (n *node) inspect() (stored *Held, err error) {
+	stored = &Held{}
+	if stored.State, err = seed.VerifyOpenState(n.store); err != nil {
 		return nil, err
 	}
-	held.Log, err = raftnode.InspectLocal(n.cfg.raftDir(), n.store)
-	return held, err
+	stored.Log, err = raftnode.InspectLocal(n.cfg.raftDir(), n.store)
+	return stored, err
 }
 
 // BeyondState is the number of log entries that are not in the state.
@@ -61,16 +61,16 @@ func (h *Held) BeyondState() uint64 {
 const recoverReason = "the cluster was recovered after the loss of its majority"
 
 // Recover makes a stopped node the only member of its cluster and returns what it holds then.
-func Recover(ctx context.Context, cfg *Config, log io.Writer) (held *Held, report *SoleReport, err error) {
+func Recover(ctx context.Context, cfg *Config, log io.Writer) (stored *Held, report *RecoveryReport, err error) {
 	n, err := openStopped(cfg, log)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, n.store.Close()) }()
-	if held, err = n.inspect(); err != nil {
+	if stored, err = n.inspect(); err != nil {
 		return nil, nil, err
 	}
-	committed := held.BeyondState()
+	committed := stored.BeyondState()
 	if err := n.prepareSpace(); err != nil {
 		return nil, nil, err
 	}
@@ -84,6 +84,6 @@ func Recover(ctx context.Context, cfg *Config, log io.Writer) (held *Held, repor
 	if report.MissingKeys, err = missingKeys(cfg, n.store); err != nil {
 		return nil, nil, err
 	}
-	held, err = n.inspect() // read from the disk again
-	return held, report, err
+	stored, err = n.inspect() // read from the disk again
+	return stored, report, err
 }

@@ -40,7 +40,7 @@ func (n *node) newTakeover(reason string, st *store.Store, propose proposeFunc) 
 	}
 }
 
-func (t *takeover) run(ctx context.Context) (report *SoleReport, err error) {
+func (t *takeover) run(ctx context.Context) (report *RecoveryReport, err error) {
 	// The jumps are computed before the first command, whose time would hide the age of the state.
 	jumps, err := t.serialJumps()
 	if err != nil {
@@ -52,7 +52,7 @@ func (t *takeover) run(ctx context.Context) (report *SoleReport, err error) {
 	if err := t.jumpSerials(ctx, jumps); err != nil {
 		return nil, err
 	}
-	report = &SoleReport{}
+	report = &RecoveryReport{}
 	if report.Removed, err = t.reduceMembers(ctx); err != nil {
 		return nil, err
 	}

@@ -7,8 +7,8 @@ import (
 	"cadastre/cluster/health"
 )
 
-// tellStatus adds what this node knows of itself to what it tells operators and other nodes.
-func (n *node) tellStatus(status *clusterpb.StatusResponse) {
+// fillStatus adds what this node knows of itself to what it tells operators and other nodes.
+func (n *node) fillStatus(status *clusterpb.StatusResponse) {
 	disk := n.raft.Disk()
 	status.DiskLow, status.DiskShort, status.DiskFreeBytes, status.Unready = disk.IsLow, disk.IsShort, disk.FreeBytes, n.unreadiness()
 	status.DiskBytes = disk.SizeBytes

@@ -57,7 +57,7 @@ func (n *node) openTestRegistries() (console.TestRegistries, error) {
 // consoleTests are the test registries as the console sees them.
 type consoleTests struct{ *sandbox.Keeper }
 
-func (t consoleTests) Look(ctx context.Context, id registry.RegistrarID) (*console.TestRegistry, error) {
+func (t consoleTests) Overview(ctx context.Context, id registry.RegistrarID) (*console.TestRegistry, error) {
 	overview, err := t.Keeper.Look(ctx, id)
 	return (*console.TestRegistry)(overview), err
 }

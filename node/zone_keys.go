@@ -31,8 +31,8 @@ const (
 // gives stands for a file that only root may read; it gives an empty one to a node without a seal
 // key.
 func (c *Config) sealFile() string {
-	folder := os.Getenv("CREDENTIALS_DIRECTORY")
-	if folder == "" {
+	dir := os.Getenv("CREDENTIALS_DIRECTORY")
+	if dir == "" {
 		return c.Keys.SealFile
 	}
 	if c.Keys.SealFile != "" {
@@ -44,7 +44,7 @@ func (c *Config) sealFile() string {
 			return c.Keys.SealFile
 		}
 	}
-	credential := filepath.Join(folder, sealCredential)
+	credential := filepath.Join(dir, sealCredential)
 	if info, err := os.Stat(credential); err != nil || info.Size() <= int64(len("\n")) {
 		return c.Keys.SealFile
 	}

@@ -9,8 +9,8 @@ import (
 	"cadastre/store"
 )
 
-// paceDays is over how many days spending is averaged.
-const paceDays = 30
+// spendingWindowDays is over how many days spending is averaged.
+const spendingWindowDays = 30
 
 // Month returns any month, also one without entries.
 func (a *Account) Month(month report.Month) Month {
@@ -25,7 +25,7 @@ func (a *Account) Month(month report.Month) Month {
 	return Month{Month: month}
 }
 
-// ClosingMinor returns the balance at the end of one of the last KeptDays days.
+// ClosingMinor returns the balance at the end of one of the last RetainedDays days.
 func (a *Account) ClosingMinor(day time.Time) int64 {
 	for _, d := range a.Days {
 		if d.Begin.After(day) {
@@ -35,13 +35,13 @@ func (a *Account) ClosingMinor(day time.Time) int64 {
 	return a.BalanceMinor
 }
 
-// PaceMinor returns the average spending per day; for a younger account, since its first entry.
-func (a *Account) PaceMinor(now time.Time) int64 {
+// DailySpendMinor returns the average spending per day; for a younger account, since its first entry.
+func (a *Account) DailySpendMinor(now time.Time) int64 {
 	if len(a.Days) == 0 {
 		return 0
 	}
 	today := now.Truncate(24 * time.Hour)
-	days, spent := min(paceDays, max(0, int(today.Sub(a.Days[0].Begin).Hours()/24))+1), int64(0)
+	days, spent := min(spendingWindowDays, max(0, int(today.Sub(a.Days[0].Begin).Hours()/24))+1), int64(0)
 	for _, d := range a.Days {
 		if d.Begin.After(today.AddDate(0, 0, -days)) {
 			spent += d.SpentMinor

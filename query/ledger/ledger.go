@@ -17,8 +17,8 @@ const (
 	// rowsPerMark is the largest number of rows read to find the balance at any row; a million rows
 	// keep 96 KB of marks.
 	rowsPerMark = 256
-	// KeptDays is the number of an account's latest days with entries that are kept.
-	KeptDays = 92
+	// RetainedDays is the number of an account's latest days with entries that are kept.
+	RetainedDays = 92
 )
 
 // Sum counts entries and what they did to the balance.
@@ -64,8 +64,8 @@ type Account struct {
 	kinds        uint64 // since the last mark
 }
 
-// Books holds the accounts of all registrars. The zero value has read nothing.
-type Books struct {
+// Ledger holds the accounts of all registrars. The zero value has read nothing.
+type Ledger struct {
 	mu       sync.Mutex // guards what follows
 	last     uint64
 	accounts map[accountKey]*Account
@@ -79,14 +79,14 @@ type transfer struct {
 }
 
 // ReadOn reads up to so many new rows, and reports whether those were all.
-func (b *Books) ReadOn(tx *store.ReadTx, most int) (isComplete bool) {
+func (b *Ledger) ReadOn(tx *store.ReadTx, limit int) (isComplete bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.accounts == nil {
 		b.accounts, b.transfers = map[accountKey]*Account{}, map[uint64]transfer{}
 	}
 	tx.LedgerAfter(b.last, func(row *store.LedgerRow) bool {
-		if most--; most < 0 {
+		if limit--; limit < 0 {
 			return false
 		}
 		b.last = row.Number
@@ -103,10 +103,10 @@ func (b *Books) ReadOn(tx *store.ReadTx, most int) (isComplete bool) {
 		}
 		return true
 	})
-	return most >= 0
+	return limit >= 0
 }
 
-func (b *Books) followTransfer(tx *store.ReadTx, row *store.LedgerRow) {
+func (b *Ledger) followTransfer(tx *store.ReadTx, row *store.LedgerRow) {
 	delete(b.transfers, row.Undoes)
 	if row.Kind != store.LedgerReserve {
 		return
@@ -116,10 +116,10 @@ func (b *Books) followTransfer(tx *store.ReadTx, row *store.LedgerRow) {
 	}
 }
 
-// AskedOf returns the names whose transfer other registrars have requested from this one, in no
+// TransfersRequestedFrom returns the names whose transfer other registrars have requested from this one, in no
 // order. It is a hint for pages that cannot scan: the ledger does not show a request that came with
 // an import, or that has followed its domain in the move of a registrar.
-func (b *Books) AskedOf(id registry.RegistrarID) (names []registry.DomainName) {
+func (b *Ledger) TransfersRequestedFrom(id registry.RegistrarID) (names []registry.DomainName) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, t := range b.transfers {
@@ -132,12 +132,12 @@ func (b *Books) AskedOf(id registry.RegistrarID) (names []registry.DomainName) {
 
 // Account returns a copy of the registrar's account, for views of the state that are opened
 // afterwards.
-func (b *Books) Account(r *registry.Registrar) *Account {
+func (b *Ledger) Account(r *registry.Registrar) *Account {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	a := Account{accountKey: accountKey{store.RegistrarAccount(r.ID), r.Currency}}
-	if kept := b.accounts[a.accountKey]; kept != nil {
-		a = *kept // marks and past months never change
+	if stored := b.accounts[a.accountKey]; stored != nil {
+		a = *stored // marks and past months never change
 		a.Months, a.Days = slices.Clone(a.Months), slices.Clone(a.Days)
 		open := &a.Months[len(a.Months)-1]
 		open.ByKind = slices.Clone(open.ByKind)
@@ -154,7 +154,7 @@ func (a *Account) changeMinor(row *store.LedgerRow) int64 {
 
 func (a *Account) add(row *store.LedgerRow) {
 	if day := row.At.Truncate(24 * time.Hour); len(a.Days) == 0 || day.After(a.Days[len(a.Days)-1].Begin) {
-		a.Days = append(a.Days[max(0, len(a.Days)+1-KeptDays):], Day{Begin: day, OpeningMinor: a.BalanceMinor})
+		a.Days = append(a.Days[max(0, len(a.Days)+1-RetainedDays):], Day{Begin: day, OpeningMinor: a.BalanceMinor})
 		if month := report.MonthOf(day); len(a.Months) == 0 || month > a.Months[len(a.Months)-1].Month {
 			a.Months = append(a.Months, Month{Month: month, After: a.Last, OpeningMinor: a.BalanceMinor})
 		}

@@ -46,7 +46,7 @@ func fillLedger(t testing.TB, rows int, step time.Duration) *store.Store {
 
 func withAccount(t testing.TB, st *store.Store, fn func(*store.ReadTx, *ledger.Account)) {
 	err := st.View(func(tx *store.ReadTx) error {
-		var b ledger.Books
+		var b ledger.Ledger
 		for isComplete := false; !isComplete; {
 			isComplete = b.ReadOn(tx, 100) // which ends within entries
 		}
@@ -85,8 +85,8 @@ func TestMonthsDaysAndPace(t *testing.T) {
 				t.Errorf("%s: from %d to %d, want %v", m.Month, m.OpeningMinor, m.ClosingMinor, want)
 			}
 		}
-		got := []int64{a.ClosingMinor(start().AddDate(0, 0, 49)), a.PaceMinor(start().AddDate(0, 0, 119)), a.PaceMinor(start().AddDate(0, 0, 134)), int64(len(a.Days))}
-		if want := []int64{-50 * 200, 200, 100, ledger.KeptDays}; !slices.Equal(got, want) {
+		got := []int64{a.ClosingMinor(start().AddDate(0, 0, 49)), a.DailySpendMinor(start().AddDate(0, 0, 119)), a.DailySpendMinor(start().AddDate(0, 0, 134)), int64(len(a.Days))}
+		if want := []int64{-50 * 200, 200, 100, ledger.RetainedDays}; !slices.Equal(got, want) {
 			t.Errorf("balance of the 50th day, pace at the end and 15 days later, days kept: %v, want %v", got, want)
 		}
 	})

@@ -146,7 +146,7 @@ log after the applied index become committed, whether the cluster had committed 
 }
 
 // soleText is what the operator has to know and do before the node is started.
-func soleText(cfg *node.Config, r *node.SoleReport) string {
+func soleText(cfg *node.Config, r *node.RecoveryReport) string {
 	text := ""
 	if len(r.Removed) > 0 {
 		text += fmt.Sprintf("No longer members: %s. On each, empty the data directory and join again with a new token.\n", strings.Join(r.Removed, ", "))
@@ -165,6 +165,6 @@ func soleText(cfg *node.Config, r *node.SoleReport) string {
 }
 
 // addSole adds to the answer for programs what became of the state.
-func addSole(document map[string]any, r *node.SoleReport) {
+func addSole(document map[string]any, r *node.RecoveryReport) {
 	document["removed"], document["trusted_authorities"], document["missing_keys"] = cli.NonNil(r.Removed), r.Trusted, cli.NonNil(r.MissingKeys)
 }

@@ -185,7 +185,7 @@ func (s *setup) makeSealKey() error {
 func (s *setup) makeCluster(ctx context.Context) error {
 	return s.withLog(func(cfg *node.Config, log io.Writer) error {
 		_, err := node.Init(ctx, cfg, node.Clock{Mode: registry.ClockSystem, Start: time.Now()}, log)
-		if made, isMade := errors.AsType[*node.ClusterMadeError](err); isMade && made.ClusterID == s.ca.ClusterID() {
+		if made, isMade := errors.AsType[*node.ClusterExistsError](err); isMade && made.ClusterID == s.ca.ClusterID() {
 			return nil
 		}
 		if err == nil {
