@@ -21,16 +21,16 @@ func (s *Service) ListCases(ctx context.Context, _ *clusterpb.ListCasesRequest) 
 			if !fsm.SeesCase(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), c) {
 				return true
 			}
-			shown := &clusterpb.CaseFile{
+			message := &clusterpb.CaseFile{
 				Id: c.ID, Type: c.Type, Secret: c.IsSecret, Reason: c.Reason, OpenedBy: c.OpenedBy, OpenedAtMs: cluster.UnixMilli(c.OpenedAt), ReviewAtMs: cluster.UnixMilli(c.ReviewAt),
 				ClosedAtMs: cluster.UnixMilli(c.ClosedAt), Locks: c.Locks, Holds: c.Holds, Renews: c.Renews, Names: c.Names,
 			}
 			if c.Redirect != nil {
 				for _, name := range c.Redirect.NameServers {
-					shown.Redirect = append(shown.Redirect, string(name))
+					message.Redirect = append(message.Redirect, string(name))
 				}
 			}
-			out.Cases = append(out.Cases, shown)
+			out.Cases = append(out.Cases, message)
 			return true
 		})
 		return nil
@@ -47,14 +47,14 @@ func (s *Service) CaseNames(ctx context.Context, req *clusterpb.CaseNamesRequest
 		}
 		names := tx.CaseNamesAfter(req.GetId(), registry.DomainName(req.GetAfter()), caseNamesPage)
 		for _, n := range names {
-			shown := &clusterpb.CaseName{Name: string(n.Name)}
+			message := &clusterpb.CaseName{Name: string(n.Name)}
 			if d, found := tx.Domain(n.Name); found {
-				shown.Sponsor, shown.Delegated = string(d.Sponsor), d.IsDelegated()
+				message.Sponsor, message.Delegated = string(d.Sponsor), d.IsDelegated()
 				for _, status := range d.Shown().Statuses {
-					shown.Statuses = append(shown.Statuses, string(status))
+					message.Statuses = append(message.Statuses, string(status))
 				}
 			}
-			out.Names = append(out.Names, shown)
+			out.Names = append(out.Names, message)
 		}
 		out.More = len(names) == caseNamesPage
 		return nil

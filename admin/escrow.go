@@ -90,15 +90,15 @@ func (s *Service) sendPacked(ctx context.Context, request *escrow.Request, req *
 	if err != nil {
 		return cluster.Refuse(registry.CodeParameterSyntax, "pgp_key", "", err.Error())
 	}
-	parcel, err := s.escrow.Packer.Pack(ctx, request, to, req.GetPartMb())
+	archive, err := s.escrow.Packer.Pack(ctx, request, to, req.GetPartMb())
 	if refused, is := errors.AsType[*registry.Error](err); is {
 		return refused
 	}
 	if err != nil {
 		return cluster.Refuse(registry.CodeStatusProhibits, "node", s.nodeID, err.Error())
 	}
-	defer parcel.Close()
-	for _, file := range parcel.Files {
+	defer archive.Close()
+	for _, file := range archive.Files {
 		if err := out.stream.Send(&clusterpb.EscrowWriteChunk{NextFile: true}); err != nil {
 			return err
 		}
@@ -106,7 +106,7 @@ func (s *Service) sendPacked(ctx context.Context, request *escrow.Request, req *
 			return err
 		}
 	}
-	return out.end(parcel.Summary)
+	return out.end(archive.Summary)
 }
 
 // checkRecipients refuses a policy with keys that could not be used at midnight.

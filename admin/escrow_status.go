@@ -31,9 +31,9 @@ func (s *Service) EscrowStatus(ctx context.Context, req *clusterpb.EscrowStatusR
 			tlds = []*registry.TLD{tld}
 		}
 		for _, tld := range tlds {
-			for _, standing := range escrow.Standings(tx, tld) {
-				recipient := &clusterpb.EscrowStanding{Tld: string(tld.Name), To: standing.Recipient.To, Type: string(standing.Recipient.Type), NextMs: cluster.UnixMilli(standing.Next)}
-				for _, d := range shownDeposits(tx, tld.Name, &standing, req) {
+			for _, status := range escrow.Standings(tx, tld) {
+				recipient := &clusterpb.EscrowStanding{Tld: string(tld.Name), To: status.Recipient.To, Type: string(status.Recipient.Type), NextMs: cluster.UnixMilli(status.Next)}
+				for _, d := range depositMessages(tx, tld.Name, &status, req) {
 					recipient.Deposits = append(recipient.Deposits, depositMessage(tx, d))
 				}
 				out.Recipients = append(out.Recipients, recipient)
@@ -44,24 +44,24 @@ func (s *Service) EscrowStatus(ctx context.Context, req *clusterpb.EscrowStatusR
 	return out, err
 }
 
-// shownDeposits returns those of a recipient that the request is about, by day.
-func shownDeposits(tx *store.ReadTx, tld registry.DomainName, standing *escrow.Standing, req *clusterpb.EscrowStatusRequest) (shown []*registry.Deposit) {
+// depositMessages returns those of a recipient that the request is about, by day.
+func depositMessages(tx *store.ReadTx, tld registry.DomainName, status *escrow.Standing, req *clusterpb.EscrowStatusRequest) (messages []*registry.Deposit) {
 	if req.GetDayMs() != 0 {
-		if d, found := tx.Deposit(standing.Recipient.Key(tld, time.UnixMilli(req.GetDayMs()))); found {
-			shown = append(shown, d)
+		if d, found := tx.Deposit(status.Recipient.Key(tld, time.UnixMilli(req.GetDayMs()))); found {
+			messages = append(messages, d)
 		}
-		return shown
+		return messages
 	}
-	tx.DepositsBack(standing.Recipient.Key(tld, policy.Midnight(tx.Now())), func(d *registry.Deposit) bool {
-		shown = append(shown, d)
-		return req.GetTld() != "" && len(shown) < recentDeposits
+	tx.DepositsBack(status.Recipient.Key(tld, policy.Midnight(tx.Now())), func(d *registry.Deposit) bool {
+		messages = append(messages, d)
+		return req.GetTld() != "" && len(messages) < recentDeposits
 	})
-	if standing.Last != nil {
-		shown = append(shown, standing.Last)
+	if status.Last != nil {
+		messages = append(messages, status.Last)
 	}
-	shown = append(shown, standing.Open...)
-	slices.SortFunc(shown, func(a, b *registry.Deposit) int { return a.Day.Compare(b.Day) })
-	return slices.CompactFunc(shown, func(a, b *registry.Deposit) bool { return a.Day.Equal(b.Day) })
+	messages = append(messages, status.Open...)
+	slices.SortFunc(messages, func(a, b *registry.Deposit) int { return a.Day.Compare(b.Day) })
+	return slices.CompactFunc(messages, func(a, b *registry.Deposit) bool { return a.Day.Equal(b.Day) })
 }
 
 func depositMessage(tx *store.ReadTx, d *registry.Deposit) *clusterpb.EscrowDeposit {

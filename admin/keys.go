@@ -21,10 +21,10 @@ import (
 const keyAttempts = 20
 
 // zoneOf returns a TLD with its keys, by the newest state.
-func (s *Service) zoneOf(ctx context.Context, name string) (situation dnssec.Situation, err error) {
+func (s *Service) zoneOf(ctx context.Context, name string) (input dnssec.Situation, err error) {
 	parsed, err := registry.ParseDomainName(name)
 	if err != nil {
-		return situation, err
+		return input, err
 	}
 	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		tld, ok := tx.TLD(parsed)
@@ -32,10 +32,10 @@ func (s *Service) zoneOf(ctx context.Context, name string) (situation dnssec.Sit
 			return cluster.Refuse(registry.CodeObjectDoesNotExist, "tld", name, "there is no such TLD here")
 		}
 		var err error
-		situation, err = dnssec.ReadSituation(tx, tld)
+		input, err = dnssec.ReadSituation(tx, tld)
 		return err
 	})
-	return situation, err
+	return input, err
 }
 
 // KeyGenerate makes a key that stands by.

@@ -24,7 +24,7 @@ const (
 // ListObjects sends the objects that pass a filter.
 func (s *Service) ListObjects(req *clusterpb.ListObjectsRequest, stream grpc.ServerStreamingServer[clusterpb.ListObjectsChunk]) error {
 	kind := registry.ObjectKind(req.GetKind())
-	filter, err := filterOf(kind, req.GetParameters())
+	filter, err := parseFilter(kind, req.GetParameters())
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (s *Service) ListObjects(req *clusterpb.ListObjectsRequest, stream grpc.Ser
 
 // CountDomains counts the domains that pass a filter.
 func (s *Service) CountDomains(ctx context.Context, req *clusterpb.CountDomainsRequest) (*clusterpb.CountDomainsResponse, error) {
-	filter, err := filterOf(registry.KindDomain, req.GetParameters())
+	filter, err := parseFilter(registry.KindDomain, req.GetParameters())
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func (s *Service) overRegister(ctx context.Context, fn func(ctx context.Context,
 	return s.store.LongView(ctx, fn)
 }
 
-func filterOf(kind registry.ObjectKind, parameters []*clusterpb.ListParameter) (*listing.Filter, error) {
+func parseFilter(kind registry.ObjectKind, parameters []*clusterpb.ListParameter) (*listing.Filter, error) {
 	filter, err := listing.NewFilter(kind)
 	if err != nil {
 		return nil, err

@@ -15,13 +15,13 @@ import (
 // others. It needs no leader.
 func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) (*clusterpb.OverviewResponse, error) {
 	leaderID, _ := s.raft.Leader()
-	asked, err := s.surveys.current(ctx, leaderID)
+	latest, err := s.surveys.current(ctx, leaderID)
 	if err != nil {
 		return nil, err
 	}
 	out := &clusterpb.OverviewResponse{Keys: map[string]*clusterpb.KeyListResponse{}}
 	if req.GetTld() == "" {
-		out.Members, out.Hours = asked.members, slices.Clone(asked.hours)
+		out.Members, out.Hours = latest.members, slices.Clone(latest.hours)
 		for i, hour := range out.GetHours() {
 			if hour.GetNodeId() == s.nodeID { // what was done a moment ago shows at once
 				own := s.recorder.Hour(time.Now())
@@ -44,12 +44,12 @@ func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) 
 			if tld.Policy.Signing.Denial == registry.DenialNone {
 				continue
 			}
-			situation, err := dnssec.ReadSituation(tx, tld)
+			input, err := dnssec.ReadSituation(tx, tld)
 			if err != nil {
 				return err
 			}
-			out.Keys[status.GetTld()] = keyList(&situation, &asked.keys)
-			status.KeyTroubles = dnssec.Troubles(&situation)
+			out.Keys[status.GetTld()] = keyList(&input, &latest.keys)
+			status.KeyTroubles = dnssec.Troubles(&input)
 		}
 		return nil
 	})

@@ -43,10 +43,10 @@ func (s *Service) ListProposals(ctx context.Context, req *clusterpb.ListProposal
 }
 
 func proposalMessage(tx *store.ReadTx, p *registry.Proposal) *clusterpb.Proposal {
-	verb, says := history.Proposed(p)
+	verb, body := history.Proposed(p)
 	shown := &clusterpb.Proposal{
 		Number: p.Number, Group: uint32(p.Group), State: uint32(p.State), Author: p.Author, Reason: p.Reason, AtMs: cluster.UnixMilli(p.At),
-		Verb: verb, Details: proposalDetails(says, history.ProposedSecrets(p)), DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code),
+		Verb: verb, Details: proposalDetails(body, history.ProposedSecrets(p)), DecidedBy: p.DecidedBy, DecidedAtMs: cluster.UnixMilli(p.DecidedAt), Code: uint32(p.Code),
 	}
 	if fsm.HasLapsed(tx, p) { // the next tick records it
 		shown.State = uint32(registry.ProposalLapsed)
@@ -77,11 +77,11 @@ func eachAskedProposal(tx *store.ReadTx, req *clusterpb.ListProposalsRequest, fn
 }
 
 // proposalDetails returns what a proposal says as JSON, with a mark in the place of each secret.
-func proposalDetails(says proto.Message, secrets []string) string {
-	if says == nil {
+func proposalDetails(body proto.Message, secrets []string) string {
+	if body == nil {
 		return ""
 	}
-	details, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(says)
+	details, err := protojson.MarshalOptions{UseProtoNames: true}.Marshal(body)
 	if err != nil {
 		return ""
 	}

@@ -19,12 +19,12 @@ const (
 	// surveyInterval is how often a node with a console asks the others unasked, so that it has the
 	// last figures of one that fails.
 	surveyInterval = 10 * time.Second
-	// surveyFresh is how long replies are reused, so that many viewers cost the other nodes no more
+	// surveyMaxAge is how long replies are reused, so that many viewers cost the other nodes no more
 	// than one.
-	surveyFresh = time.Second
-	// surveyPatience is how long a page waits for new answers while it has older ones. Far and dead
+	surveyMaxAge = time.Second
+	// surveyWait is how long a page waits for new answers while it has older ones. Far and dead
 	// nodes take longer.
-	surveyPatience = 20 * time.Millisecond
+	surveyWait = 20 * time.Millisecond
 	// surveyStale is the age from which on it waits for them however long they take.
 	surveyStale = 2 * surveyInterval
 )
@@ -63,9 +63,9 @@ func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error)
 	v.mu.Lock()
 	last, next, outdatedAt := v.latest.Load(), v.next, v.outdatedAt
 	v.mu.Unlock()
-	patience := 3 * cluster.StatusTimeout // one may be under way
+	timeout := 3 * cluster.StatusTimeout // one may be under way
 	if last != nil && last.at.After(outdatedAt) && last.members.GetLeaderId() == leaderID && time.Since(last.at) < surveyStale {
-		if patience = surveyPatience; time.Since(last.at) < surveyFresh {
+		if timeout = surveyWait; time.Since(last.at) < surveyMaxAge {
 			return last, nil
 		}
 	}
@@ -76,7 +76,7 @@ func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error)
 	select {
 	case <-next:
 	case <-ctx.Done():
-	case <-time.After(patience):
+	case <-time.After(timeout):
 	}
 	if last = v.latest.Load(); last == nil {
 		return nil, cluster.Refuse(registry.CodeUnavailable, "", "", "the nodes have not been asked yet; try again")
@@ -102,8 +102,8 @@ func (s *Service) KeepSurveying(ctx context.Context, regularly bool) error {
 		done := v.next
 		v.next = make(chan struct{})
 		v.mu.Unlock()
-		if made, err := s.survey(ctx, v.latest.Load()); err == nil {
-			v.latest.Store(made)
+		if result, err := s.survey(ctx, v.latest.Load()); err == nil {
+			v.latest.Store(result)
 		} else if ctx.Err() == nil {
 			s.log.Warn("the nodes could not be asked how they are", "error", err)
 		}
@@ -111,7 +111,7 @@ func (s *Service) KeepSurveying(ctx context.Context, regularly bool) error {
 	}
 }
 
-func (s *Service) survey(ctx context.Context, before *survey) (made *survey, err error) {
+func (s *Service) survey(ctx context.Context, before *survey) (result *survey, err error) {
 	defer s.PanicGuard().Catch(&err, "work", "survey")
 	ctx, cancel := context.WithTimeout(ctx, cluster.StatusTimeout)
 	defer cancel()
@@ -119,31 +119,31 @@ func (s *Service) survey(ctx context.Context, before *survey) (made *survey, err
 	if err != nil {
 		return nil, err
 	}
-	made = &survey{at: time.Now()}
-	told := make([]*clusterpb.NodeHour, len(known))
+	result = &survey{at: time.Now()}
+	reported := make([]*clusterpb.NodeHour, len(known))
 	var group errgroup.Group
 	group.SetLimit(cluster.MaxStatusCalls)
 	group.Go(func() (err error) {
-		made.members, err = s.Members(ctx, &clusterpb.MembersRequest{})
+		result.members, err = s.Members(ctx, &clusterpb.MembersRequest{})
 		return err
 	})
 	group.Go(func() (err error) {
-		made.keys, err = s.lookForKeys(ctx)
+		result.keys, err = s.lookForKeys(ctx)
 		return err
 	})
 	for i, m := range known {
 		group.Go(func() error {
-			told[i] = s.askHour(ctx, m.GetId())
+			reported[i] = s.askHour(ctx, m.GetId())
 			return nil
 		})
 	}
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	for _, m := range made.members.GetMembers() {
-		made.hours = append(made.hours, s.hourAfter(before, m, hourOf(told, m.GetId()), made.at))
+	for _, m := range result.members.GetMembers() {
+		result.hours = append(result.hours, s.hourAfter(before, m, findNodeHour(reported, m.GetId()), result.at))
 	}
-	return made, nil
+	return result, nil
 }
 
 // askHour returns nil for a node that does not answer, or runs a program that keeps no figures.
@@ -161,7 +161,7 @@ func (s *Service) askHour(ctx context.Context, nodeID string) *clusterpb.NodeHou
 	return hour
 }
 
-func hourOf(hours []*clusterpb.NodeHour, nodeID string) *clusterpb.NodeHour {
+func findNodeHour(hours []*clusterpb.NodeHour, nodeID string) *clusterpb.NodeHour {
 	for _, hour := range hours {
 		if hour.GetNodeId() == nodeID {
 			return hour
@@ -172,20 +172,20 @@ func hourOf(hours []*clusterpb.NodeHour, nodeID string) *clusterpb.NodeHour {
 
 // hourAfter returns a member's latest statistics: those that it just reported, or else the previous
 // ones. That it fell silent, or is back, is an event.
-func (s *Service) hourAfter(before *survey, m *clusterpb.Member, told *clusterpb.NodeHour, now time.Time) *clusterpb.NodeHour {
+func (s *Service) hourAfter(before *survey, m *clusterpb.Member, reported *clusterpb.NodeHour, now time.Time) *clusterpb.NodeHour {
 	var last *clusterpb.NodeHour
 	if before != nil {
-		last = hourOf(before.hours, m.GetId())
+		last = findNodeHour(before.hours, m.GetId())
 	}
-	if heard := last.GetHeardAtMs(); heard != 0 && (heard == before.at.UnixMilli()) != m.GetReachable() {
+	if lastContact := last.GetHeardAtMs(); lastContact != 0 && (lastContact == before.at.UnixMilli()) != m.GetReachable() {
 		kind := clusterpb.Event_SILENT
 		if m.GetReachable() {
 			kind = clusterpb.Event_BACK
 		}
-		s.recorder.Note(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: kind, About: m.GetId()})
+		s.recorder.Record(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: kind, About: m.GetId()})
 	}
-	told = cmp.Or(told, last)
-	hour := &clusterpb.NodeHour{NodeId: m.GetId(), Figures: told.GetFigures(), Events: told.GetEvents(), Heard: last.GetHeard(), HeardAtMs: last.GetHeardAtMs()}
+	reported = cmp.Or(reported, last)
+	hour := &clusterpb.NodeHour{NodeId: m.GetId(), Figures: reported.GetFigures(), Events: reported.GetEvents(), Heard: last.GetHeard(), HeardAtMs: last.GetHeardAtMs()}
 	if m.GetReachable() {
 		hour.Heard, hour.HeardAtMs = m, now.UnixMilli()
 	}

@@ -23,11 +23,11 @@ func (s *Service) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusReque
 				continue
 			}
 			if tld.Policy.Signing.Denial != registry.DenialNone {
-				situation, err := dnssec.ReadSituation(tx, tld)
+				input, err := dnssec.ReadSituation(tx, tld)
 				if err != nil {
 					return err
 				}
-				signed[len(out.GetZones())] = situation
+				signed[len(out.GetZones())] = input
 			}
 			out.Zones = append(out.Zones, zoneStatus(tx, tld, leftOut[tld.Name]))
 		}
@@ -43,9 +43,9 @@ func (s *Service) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusReque
 	if err != nil {
 		return nil, err
 	}
-	for i, situation := range signed {
-		where.tell(&situation)
-		out.Zones[i].KeyTroubles = dnssec.Troubles(&situation)
+	for i, input := range signed {
+		where.tell(&input)
+		out.Zones[i].KeyTroubles = dnssec.Troubles(&input)
 	}
 	return out, nil
 }

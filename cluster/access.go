@@ -173,7 +173,7 @@ type gatekeeper struct {
 
 // admit returns the context in which the call may go on, or a *registry.Error.
 func (g *gatekeeper) admit(ctx context.Context, method string) (context.Context, error) {
-	if local := localConnOf(ctx); local != nil {
+	if local := localConnFromContext(ctx); local != nil {
 		return local.admit(ctx, method)
 	}
 	cert, err := callerCertificate(ctx)
@@ -271,7 +271,7 @@ func mayPropose(command *fsmpb.Command) error {
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
 		return nil
 	case fsmpb.ActorKind_ACTOR_KIND_SYSTEM:
-		if command.GetNodeJoin() != nil || command.GetDisclosureRecord() != nil || command.GetEscrowStep() != nil || isAboutLogins(command) {
+		if command.GetNodeJoin() != nil || command.GetDisclosureRecord() != nil || command.GetEscrowStep() != nil || concernsLogins(command) {
 			return nil
 		}
 	}

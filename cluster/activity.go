@@ -27,7 +27,7 @@ const (
 // the leader's work.
 func (s *Server) CarryActivity(ctx context.Context) {
 	for pause.For(ctx, activityInterval) == nil {
-		if _, err := s.gatherActivityHere(ctx); err != nil && ctx.Err() == nil {
+		if _, err := s.gatherActivityAsLeader(ctx); err != nil && ctx.Err() == nil {
 			s.log.Warn("could not gather the counts of queries and commands, trying again", "error", err)
 		}
 	}
@@ -37,7 +37,7 @@ func (s *Server) CarryActivity(ctx context.Context) {
 func (s *Server) GatherActivity(ctx context.Context) (silent []string, err error) {
 	err = s.forwarder.onLeader(ctx, 2*gatherTimeout, func(ctx context.Context, leaderID string) (err error) {
 		if leaderID == s.nodeID {
-			silent, err = s.gatherActivityHere(ctx)
+			silent, err = s.gatherActivityAsLeader(ctx)
 			return err
 		}
 		client, err := s.peers.Client(ctx, leaderID)
@@ -56,11 +56,11 @@ func (s *peerService) GatherActivity(ctx context.Context, _ *clusterpb.GatherAct
 	if err := s.requireLeader(ctx); err != nil {
 		return nil, err
 	}
-	silent, err := s.gatherActivityHere(ctx)
+	silent, err := s.gatherActivityAsLeader(ctx)
 	return &clusterpb.GatherActivityResponse{SilentNodes: silent}, err
 }
 
-func (s *Server) gatherActivityHere(ctx context.Context) (silent []string, err error) {
+func (s *Server) gatherActivityAsLeader(ctx context.Context) (silent []string, err error) {
 	var nodes []registry.Node
 	err = s.store.View(func(tx *store.ReadTx) error {
 		if tx.FeatureLevel() >= registry.LevelReports { // until then each node keeps its counts
@@ -123,7 +123,7 @@ func activityTick(nodeID string, offered *fsmpb.ActivityBatch) *fsmpb.Command {
 
 func (s *Server) askCounts(ctx context.Context, nodeID string) (*clusterpb.ActivityResponse, error) {
 	if nodeID == s.nodeID {
-		return s.countsHere(ctx)
+		return s.localCounts(ctx)
 	}
 	client, err := s.peers.Client(ctx, nodeID)
 	if err != nil {
@@ -135,10 +135,10 @@ func (s *Server) askCounts(ctx context.Context, nodeID string) (*clusterpb.Activ
 // Activity offers this node's next batch of counts. Whoever asks takes nothing away: only the state
 // says that a batch has arrived.
 func (s *peerService) Activity(ctx context.Context, _ *clusterpb.ActivityRequest) (*clusterpb.ActivityResponse, error) {
-	return s.countsHere(ctx)
+	return s.localCounts(ctx)
 }
 
-func (s *Server) countsHere(ctx context.Context) (*clusterpb.ActivityResponse, error) {
+func (s *Server) localCounts(ctx context.Context) (*clusterpb.ActivityResponse, error) {
 	out := &clusterpb.ActivityResponse{}
 	if s.meter == nil || s.meter.IsEmpty() {
 		return out, nil

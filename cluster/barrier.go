@@ -16,7 +16,7 @@ const readRoundWorkers = 4
 // anywhere in the cluster before the call. Concurrent callers share rounds. The error is a
 // *registry.Error of CodeUnavailable, or ctx's own.
 func (f *Forwarder) Linearizable(ctx context.Context) error {
-	if local := localConnOf(ctx); local != nil && local.ReadsLocally {
+	if local := localConnFromContext(ctx); local != nil && local.ReadsLocally {
 		return nil
 	}
 	asked := time.Now()

@@ -18,8 +18,8 @@ type refusedClones struct {
 	at map[string]string
 }
 
-// note reports whether that is news: a copy asks every second.
-func (r *refusedClones) note(nodeID, address string) (isNew bool) {
+// record reports whether that is news: a copy asks every second.
+func (r *refusedClones) record(nodeID, address string) (isNew bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.at == nil {
@@ -60,7 +60,7 @@ func (s *Server) refuseClone(ctx context.Context, node *registry.Node, address s
 	if asking := s.runAt(ctx, node.ID, address); asking == 0 || asking == present {
 		return nil
 	}
-	if s.refused.note(node.ID, address) {
+	if s.refused.record(node.ID, address) {
 		s.log.Error("a copy of a node wanted its place and was refused: stop the copy", "node", node.ID, "address", node.GRPCAddress, "copy", address)
 		err := s.callAt(ctx, node.ID, node.GRPCAddress, func(ctx context.Context, client clusterpb.PeerClient) error {
 			_, err := client.HasCopy(ctx, &clusterpb.HasCopyRequest{GrpcAddress: address})
@@ -76,11 +76,11 @@ func (s *Server) refuseClone(ctx context.Context, node *registry.Node, address s
 
 // runAt returns which run of the node answers at an address, 0 if none does or it does not tell.
 func (s *Server) runAt(ctx context.Context, nodeID, address string) uint64 {
-	told, err := s.statusAt(ctx, nodeID, address)
+	reported, err := s.statusAt(ctx, nodeID, address)
 	if err != nil {
 		return 0
 	}
-	return told.GetBootEpoch()
+	return reported.GetBootEpoch()
 }
 
 // HasCopy logs what the operators of this machine have to know.

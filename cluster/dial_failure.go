@@ -15,7 +15,7 @@ import (
 // dialFailure keeps why a connection cannot be made: gRPC itself tells its state only.
 type dialFailure struct{ last atomic.Pointer[string] }
 
-func (f *dialFailure) note(err error) {
+func (f *dialFailure) record(err error) {
 	if err == nil {
 		f.last.Store(nil)
 		return
@@ -36,18 +36,18 @@ func (f *dialFailure) reason(state string) string {
 	return state
 }
 
-// notingCredentials notes how handshakes end.
-type notingCredentials struct {
+// recordingCredentials notes how handshakes end.
+type recordingCredentials struct {
 	credentials.TransportCredentials
 	failure *dialFailure
 }
 
-func (c *notingCredentials) ClientHandshake(ctx context.Context, authority string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
+func (c *recordingCredentials) ClientHandshake(ctx context.Context, authority string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	conn, info, err := c.TransportCredentials.ClientHandshake(ctx, authority, raw)
-	c.failure.note(err)
+	c.failure.record(err)
 	return conn, info, err
 }
 
-func (c *notingCredentials) Clone() credentials.TransportCredentials {
-	return &notingCredentials{TransportCredentials: c.TransportCredentials.Clone(), failure: c.failure}
+func (c *recordingCredentials) Clone() credentials.TransportCredentials {
+	return &recordingCredentials{TransportCredentials: c.TransportCredentials.Clone(), failure: c.failure}
 }

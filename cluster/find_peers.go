@@ -16,30 +16,30 @@ import (
 )
 
 const (
-	// maxToldNodes bounds how many addresses one call may bring: more than a cluster has nodes.
-	maxToldNodes = 256
+	// maxAddressOverrides bounds how many addresses one call may bring: more than a cluster has nodes.
+	maxAddressOverrides = 256
 	// findTimeout is how long a node is looked for where an operator says that it is: it may be
 	// starting, or busy.
 	findTimeout = 5 * time.Second
 	findPause   = 200 * time.Millisecond
 )
 
-// ToldAddresses holds node addresses that an operator supplied, for when no node is at the address
+// AddressOverrides holds node addresses that an operator supplied, for when no node is at the address
 // in the state. It ends with the process: once the nodes have found each other, the state learns
 // their addresses from themselves.
-type ToldAddresses struct {
+type AddressOverrides struct {
 	mu     sync.Mutex
 	byNode map[string]gossip.Hint
 }
 
 // Of returns what was told of a node.
-func (t *ToldAddresses) Of(nodeID string) gossip.Hint {
+func (t *AddressOverrides) Of(nodeID string) gossip.Hint {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.byNode[nodeID]
 }
 
-func (t *ToldAddresses) note(nodes []*clusterpb.NodeAddress) {
+func (t *AddressOverrides) record(nodes []*clusterpb.NodeAddress) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.byNode == nil {
@@ -55,8 +55,8 @@ func (t *ToldAddresses) note(nodes []*clusterpb.NodeAddress) {
 // was.
 func (s *AdminService) FindPeers(ctx context.Context, req *clusterpb.FindPeersRequest) (*clusterpb.FindPeersResponse, error) {
 	found := make([]*clusterpb.NodeAddress, len(req.GetPeers()))
-	if len(found) == 0 || len(found) > maxToldNodes {
-		return nil, Refuse(registry.CodeParameterRange, "peers", fmt.Sprint(len(found)), fmt.Sprintf("want 1 to %d", maxToldNodes))
+	if len(found) == 0 || len(found) > maxAddressOverrides {
+		return nil, Refuse(registry.CodeParameterRange, "peers", fmt.Sprint(len(found)), fmt.Sprintf("want 1 to %d", maxAddressOverrides))
 	}
 	own, err := s.statusHere()
 	if err != nil {
@@ -73,7 +73,7 @@ func (s *AdminService) FindPeers(ctx context.Context, req *clusterpb.FindPeersRe
 	if err := asking.Wait(); err != nil {
 		return nil, err
 	}
-	s.told.note(found)
+	s.told.record(found)
 	all := append([]*clusterpb.NodeAddress{{NodeId: s.nodeID, GrpcAddress: own.GetGrpcAddress(), RaftAddress: own.GetRaftAddress()}}, found...)
 	for _, peer := range found {
 		asking.Go(func() error { return s.introduce(ctx, peer, all) })
@@ -98,23 +98,23 @@ func (s *Server) findPeer(ctx context.Context, peer *clusterpb.NodeAddress) (*cl
 	if !known || id == s.nodeID {
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "peer", id, "want another member; see: cadastre cluster members --local")
 	}
-	var told *clusterpb.StatusResponse
-	err = patiently(ctx, func(ctx context.Context) (err error) {
-		told, err = s.statusAt(ctx, id, address)
+	var reported *clusterpb.StatusResponse
+	err = retryUntilFound(ctx, func(ctx context.Context) (err error) {
+		reported, err = s.statusAt(ctx, id, address)
 		return err
 	})
 	if err != nil {
 		return nil, &registry.Error{Code: registry.CodeUnavailable, Field: "peer", Value: id + "=" + address, Err: err,
 			Reason: "the node does not answer there: give its grpc address, and start it first"}
 	}
-	if told.GetRaftAddress() == "" {
+	if reported.GetRaftAddress() == "" {
 		return nil, Refuse(registry.CodeUnimplementedOption, "peer", id, "its program is too old to tell its raft address: name the gossip address of another node as gossip.seeds there")
 	}
-	return &clusterpb.NodeAddress{NodeId: id, GrpcAddress: address, RaftAddress: told.GetRaftAddress()}, nil
+	return &clusterpb.NodeAddress{NodeId: id, GrpcAddress: address, RaftAddress: reported.GetRaftAddress()}, nil
 }
 
-// patiently calls until the call succeeds, and returns the last error after findTimeout.
-func patiently(ctx context.Context, call func(ctx context.Context) error) error {
+// retryUntilFound calls until the call succeeds, and returns the last error after findTimeout.
+func retryUntilFound(ctx context.Context, call func(ctx context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, findTimeout)
 	defer cancel()
 	for {
@@ -127,7 +127,7 @@ func patiently(ctx context.Context, call func(ctx context.Context) error) error 
 
 // introduce tells a node where the others are.
 func (s *Server) introduce(ctx context.Context, peer *clusterpb.NodeAddress, all []*clusterpb.NodeAddress) error {
-	err := patiently(ctx, func(ctx context.Context) error {
+	err := retryUntilFound(ctx, func(ctx context.Context) error {
 		return s.callAt(ctx, peer.GetNodeId(), peer.GetGrpcAddress(), func(ctx context.Context, client clusterpb.PeerClient) error {
 			_, err := client.Meet(ctx, &clusterpb.MeetRequest{Nodes: all})
 			return err
@@ -143,7 +143,7 @@ func (s *Server) introduce(ctx context.Context, peer *clusterpb.NodeAddress, all
 // Meet takes another member's word for addresses: at each of them a certificate has to prove who is
 // there.
 func (s *peerService) Meet(_ context.Context, req *clusterpb.MeetRequest) (*clusterpb.MeetResponse, error) {
-	if len(req.GetNodes()) > maxToldNodes+1 {
+	if len(req.GetNodes()) > maxAddressOverrides+1 {
 		return nil, Refuse(registry.CodeParameterRange, "nodes", fmt.Sprint(len(req.GetNodes())), "too many nodes in one call")
 	}
 	for _, n := range req.GetNodes() {
@@ -151,7 +151,7 @@ func (s *peerService) Meet(_ context.Context, req *clusterpb.MeetRequest) (*clus
 			return nil, err
 		}
 	}
-	s.told.note(req.GetNodes())
+	s.told.record(req.GetNodes())
 	return &clusterpb.MeetResponse{}, nil
 }
 
@@ -159,23 +159,23 @@ func (s *peerService) Meet(_ context.Context, req *clusterpb.MeetRequest) (*clus
 func (s *Server) callAt(ctx context.Context, nodeID, address string, call func(ctx context.Context, client clusterpb.PeerClient) error) error {
 	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
-	trouble := &dialFailure{}
-	conn, err := dialNoting(s.creds, nodeID, address, trouble)
+	failure := &dialFailure{}
+	conn, err := dialNoting(s.creds, nodeID, address, failure)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = conn.Close() }() // one answer was all
 	if err := awaitReady(ctx, conn); err != nil {
-		return errors.New(trouble.reason(err.Error()))
+		return errors.New(failure.reason(err.Error()))
 	}
 	return call(ctx, clusterpb.NewPeerClient(conn))
 }
 
 // statusAt asks the node at an address, wherever the state has it.
-func (s *Server) statusAt(ctx context.Context, nodeID, address string) (told *clusterpb.StatusResponse, err error) {
+func (s *Server) statusAt(ctx context.Context, nodeID, address string) (reported *clusterpb.StatusResponse, err error) {
 	err = s.callAt(ctx, nodeID, address, func(ctx context.Context, client clusterpb.PeerClient) (err error) {
-		told, err = client.Status(ctx, &clusterpb.StatusRequest{})
+		reported, err = client.Status(ctx, &clusterpb.StatusRequest{})
 		return err
 	})
-	return told, err
+	return reported, err
 }

@@ -103,7 +103,7 @@ func (f *Forwarder) Run(ctx context.Context) error {
 // cluster has is refused with CodeFeatureLevel.
 func (f *Forwarder) Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
 	if command.RequestId == nil {
-		localConnOf(ctx).mark(command)
+		localConnFromContext(ctx).mark(command)
 	}
 	if command.RequestId == nil {
 		command.RequestId = &fsmpb.RequestID{

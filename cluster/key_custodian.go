@@ -52,7 +52,7 @@ type KeyCustodianConfig struct {
 // node once they have them.
 type KeyCustodian struct {
 	cfg KeyCustodianConfig
-	// askedAt is when surrender last asked the voters; owned by Run.
+	// queriedAt is when surrender last asked the voters; owned by Run.
 	askedAt time.Time
 }
 

@@ -67,12 +67,12 @@ func (c *KeyCustodian) surrender(ctx context.Context) error {
 func (s *Server) keysWithout(ctx context.Context, node *registry.Node) error {
 	until := time.Now().Add(keyCopyTimeout)
 	for {
-		lacking, err := s.custodian.lackingWithout(ctx, node)
-		if err != nil || len(lacking) == 0 {
+		missing, err := s.custodian.missingWithout(ctx, node)
+		if err != nil || len(missing) == 0 {
 			return err
 		}
 		if time.Now().After(until) {
-			return Refuse(registry.CodeStatusProhibits, "node", node.ID, "it may have the last copies of private keys: "+strings.Join(lacking, "; ")+
+			return Refuse(registry.CodeStatusProhibits, "node", node.ID, "it may have the last copies of private keys: "+strings.Join(missing, "; ")+
 				`. Set "keys.seal_file" on the voters that lack them, or replace the keys with: cadastre key roll`)
 		}
 		if err := pause.For(ctx, answerRetry); err != nil {
@@ -81,9 +81,9 @@ func (s *Server) keysWithout(ctx context.Context, node *registry.Node) error {
 	}
 }
 
-// lackingWithout names the keys that too few voters would have without the node. A voter that
+// missingWithout names the keys that too few voters would have without the node. A voter that
 // does not answer may have them all. A retiring key signs nothing more.
-func (c *KeyCustodian) lackingWithout(ctx context.Context, node *registry.Node) (lacking []string, err error) {
+func (c *KeyCustodian) missingWithout(ctx context.Context, node *registry.Node) (missing []string, err error) {
 	now, err := c.ReadCustody()
 	if err != nil || len(now.keys) == 0 {
 		return nil, err
@@ -99,7 +99,7 @@ func (c *KeyCustodian) lackingWithout(ctx context.Context, node *registry.Node) 
 		if k.State == registry.KeyRemoved || k.State == registry.KeyRetiring || !mayHaveAll && !slices.Contains(own, k.ID) || len(holders[k.ID]) > len(staying)/2 {
 			continue
 		}
-		lacking = append(lacking, fmt.Sprintf("key %d of %s would be on %d of %d voters", k.Tag, k.TLD, len(holders[k.ID]), len(staying)))
+		missing = append(missing, fmt.Sprintf("key %d of %s would be on %d of %d voters", k.Tag, k.TLD, len(holders[k.ID]), len(staying)))
 	}
-	return lacking, nil
+	return missing, nil
 }

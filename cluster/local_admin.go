@@ -34,8 +34,8 @@ type LocalCaller struct {
 
 // LocalAdmin returns the Admin service without a connection. Calls pass the same gatekeeper as
 // those of the command line.
-func (s *Server) LocalAdmin(who LocalCaller) clusterpb.AdminClient {
-	return clusterpb.NewAdminClient(&localConn{LocalCaller: who, server: s})
+func (s *Server) LocalAdmin(caller LocalCaller) clusterpb.AdminClient {
+	return clusterpb.NewAdminClient(&localConn{LocalCaller: caller, server: s})
 }
 
 // localConn is the grpc.ClientConnInterface of a LocalCaller.
@@ -47,8 +47,8 @@ type localConn struct {
 
 type localKey struct{}
 
-// localConnOf returns through what a call has come, nil if over the network.
-func localConnOf(ctx context.Context) *localConn {
+// localConnFromContext returns through what a call has come, nil if over the network.
+func localConnFromContext(ctx context.Context) *localConn {
 	c, _ := ctx.Value(localKey{}).(*localConn)
 	return c
 }

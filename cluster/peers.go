@@ -109,10 +109,10 @@ func Dial(creds *identity.Credentials, nodeID, address string) (*grpc.ClientConn
 // dialNoting is Dial that notes why it fails.
 func dialNoting(creds *identity.Credentials, nodeID, address string, trouble *dialFailure) (*grpc.ClientConn, error) {
 	conn, err := grpc.NewClient("passthrough:///"+address,
-		grpc.WithTransportCredentials(&notingCredentials{credentials.NewTLS(creds.PeerClientTLS(nodeID)), trouble}),
+		grpc.WithTransportCredentials(&recordingCredentials{credentials.NewTLS(creds.PeerClientTLS(nodeID)), trouble}),
 		grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
 			conn, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", addr)
-			trouble.note(err)
+			trouble.record(err)
 			return conn, err
 		}),
 		grpc.WithNoProxy(),

@@ -111,8 +111,8 @@ func TestFailedConnectionIsNotTriedByEveryCall(t *testing.T) {
 			t.Fatalf("a call to a closed port returned %v", err)
 		}
 	}
-	if most := int64(time.Since(begun)/redialPause) + 1; looked.Load() > most {
-		t.Errorf("%d calls made %d connections, want at most %d: one in %s", calls, looked.Load(), most, redialPause)
+	if limit := int64(time.Since(begun)/redialPause) + 1; looked.Load() > limit {
+		t.Errorf("%d calls made %d connections, want at most %d: one in %s", calls, looked.Load(), limit, redialPause)
 	}
 	if err := peers.Close(); err != nil {
 		t.Error(err)

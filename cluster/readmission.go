@@ -25,7 +25,7 @@ type Readmission struct {
 
 // readmitted holds the other nodes' answer about a node.
 type readmitted struct {
-	askedAt time.Time
+	queriedAt time.Time
 	// memberAt is the index of a state that has the node as a member; 0: none has.
 	memberAt uint64
 }
@@ -51,19 +51,19 @@ func (r *Readmission) isBack(nodeID string) (bool, error) {
 	}
 	r.mu.Lock()
 	last := r.known[nodeID]
-	if last.memberAt > applied || time.Since(last.askedAt) < readmissionPause {
+	if last.memberAt > applied || time.Since(last.queriedAt) < readmissionPause {
 		r.mu.Unlock()
 		return last.memberAt > applied, nil
 	}
 	if r.known == nil {
 		r.known = map[string]readmitted{} // at most one for each removal that the state keeps
 	}
-	r.known[nodeID] = readmitted{askedAt: time.Now()}
+	r.known[nodeID] = readmitted{queriedAt: time.Now()}
 	r.mu.Unlock()
 	memberAt := r.ask(others, nodeID)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.known[nodeID] = readmitted{askedAt: time.Now(), memberAt: memberAt}
+	r.known[nodeID] = readmitted{queriedAt: time.Now(), memberAt: memberAt}
 	return memberAt > applied, nil
 }
 

@@ -20,10 +20,10 @@ const (
 
 // RegistrarActivity returns this node's record of a registrar's activity to another node.
 func (s *peerService) RegistrarActivity(_ context.Context, req *clusterpb.RegistrarActivityRequest) (*clusterpb.RegistrarActivityResponse, error) {
-	return s.activityHere(registry.RegistrarID(req.GetRegistrarId()))
+	return s.localActivity(registry.RegistrarID(req.GetRegistrarId()))
 }
 
-func (s *Server) activityHere(id registry.RegistrarID) (*clusterpb.RegistrarActivityResponse, error) {
+func (s *Server) localActivity(id registry.RegistrarID) (*clusterpb.RegistrarActivityResponse, error) {
 	found := false
 	err := s.store.View(func(tx *store.ReadTx) error {
 		_, found = tx.Registrar(id)
@@ -58,7 +58,7 @@ func (s *Server) ActivityOf(ctx context.Context, id registry.RegistrarID) ([]*cl
 
 func (s *Server) askActivity(ctx context.Context, nodeID string, id registry.RegistrarID) (*clusterpb.RegistrarActivityResponse, error) {
 	if nodeID == s.nodeID {
-		return s.activityHere(id)
+		return s.localActivity(id)
 	}
 	ctx, cancel := context.WithTimeout(ctx, activityTimeout)
 	defer cancel()

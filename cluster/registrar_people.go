@@ -82,25 +82,25 @@ func (s *Server) requireEnabled(id registry.RegistrarID, request any) error {
 
 // confine keeps a request to what is a registrar's.
 func confine(registrar registry.RegistrarID, request any) error {
-	asked := string(registrar)
+	requested := string(registrar)
 	switch r := request.(type) {
 	case *clusterpb.ListObjectsRequest:
-		r.Parameters, asked = withRegistrar(r.GetParameters(), asked)
+		r.Parameters, requested = withRegistrar(r.GetParameters(), requested)
 	case *clusterpb.CountDomainsRequest:
-		r.Parameters, asked = withRegistrar(r.GetParameters(), asked)
+		r.Parameters, requested = withRegistrar(r.GetParameters(), requested)
 	case *clusterpb.ReportRequest: // only statements may name a registrar
-		asked = r.GetRegistrarId()
+		requested = r.GetRegistrarId()
 	case *clusterpb.LedgerRequest:
-		asked = r.GetRegistrarId()
+		requested = r.GetRegistrarId()
 	}
-	if asked != string(registrar) {
-		return Refuse(registry.CodeAuthorization, "registrar", asked, "you may see only the data of "+string(registrar))
+	if requested != string(registrar) {
+		return Refuse(registry.CodeAuthorization, "registrar", requested, "you may see only the data of "+string(registrar))
 	}
 	return nil
 }
 
 // withRegistrar adds the registrar to the parameters, unless they name one, which it returns.
-func withRegistrar(parameters []*clusterpb.ListParameter, registrar string) (with []*clusterpb.ListParameter, asked string) {
+func withRegistrar(parameters []*clusterpb.ListParameter, registrar string) (with []*clusterpb.ListParameter, requested string) {
 	for _, p := range parameters {
 		if p.GetName() == "registrar" {
 			registrar = p.GetValue()

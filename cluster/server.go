@@ -79,7 +79,7 @@ type ServerConfig struct {
 	// Custodian keeps private keys of zones; nil: none are kept.
 	Custodian *KeyCustodian
 	// Told learns where nodes are by an operator's word; nil: nobody asks it.
-	Told *ToldAddresses
+	Told *AddressOverrides
 }
 
 // Server offers the Peer and Admin services of one node.
@@ -105,7 +105,7 @@ type Server struct {
 	recorder  *health.Recorder
 	seeds     *seeder
 	refused   *refusedClones
-	told      *ToldAddresses
+	told      *AddressOverrides
 	// checkpoints holds a place for each checkpoint being sent.
 	checkpoints chan struct{}
 
@@ -150,7 +150,7 @@ func NewServer(cfg ServerConfig) *Server {
 		s.custodian = NewKeyCustodian(KeyCustodianConfig{NodeID: cfg.NodeID, Store: cfg.Store, Peers: cfg.Peers, Log: cfg.Log})
 	}
 	if s.told = cfg.Told; s.told == nil {
-		s.told = &ToldAddresses{}
+		s.told = &AddressOverrides{}
 	}
 	s.recorder = cmp.Or(cfg.Recorder, &health.Recorder{})
 	s.admin, s.onAdminAction = &AdminService{Server: s}, func() {}

@@ -92,29 +92,29 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 	if len(tlds) == 0 {
 		return nil
 	}
-	var about string
+	var subject string
 	switch r := request.(type) {
 	case *clusterpb.ExecuteRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest,
 		*clusterpb.DecideProposalRequest, *clusterpb.ListProposalsRequest, *clusterpb.ListCasesRequest, *clusterpb.CaseNamesRequest:
 		return nil
 	case interface{ GetTld() string }:
-		about = r.GetTld()
+		subject = r.GetTld()
 	case interface {
 		GetParameters() []*clusterpb.ListParameter
 	}:
 		for _, p := range r.GetParameters() {
 			if p.GetName() == "tld" {
-				about = p.GetValue()
+				subject = p.GetValue()
 			}
 		}
 	case interface{ GetName() string }:
-		about = r.GetName()
+		subject = r.GetName()
 	}
-	home, err := s.tldOf(registry.DomainName(strings.ToLower(strings.TrimSuffix(about, "."))))
+	home, err := s.tldOf(registry.DomainName(strings.ToLower(strings.TrimSuffix(subject, "."))))
 	if err != nil || slices.Contains(tlds, home) {
 		return err
 	}
-	return Refuse(registry.CodeAuthorization, "tld", about, Caller(ctx).Name+" sees some TLDs only: name one of them, or something below it")
+	return Refuse(registry.CodeAuthorization, "tld", subject, Caller(ctx).Name+" sees some TLDs only: name one of them, or something below it")
 }
 
 // tldOf returns the TLD that the name is or is registered under, "" for none.

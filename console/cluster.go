@@ -104,7 +104,7 @@ func (c *clusterState) headline(findings []health.Finding, isReadOnly bool) stri
 	switch {
 	case c.Members.GetLeaderId() == "" || isReadOnly:
 		return "Nothing can be registered: the voters do not reach each other"
-	case c.LacksRoom():
+	case c.IsLowOnDisk():
 		return "Nothing can be registered: too few voters have room on their disks"
 	case urgent >= 0 && findings[urgent].Topic == health.TopicHeld:
 		return "The registry takes changes, but publication of the zone " + findings[urgent].About + " is paused"

@@ -34,7 +34,7 @@ var allHourSeries = []hourSeries{
 	{"resolve_ms", "Time until a new name resolves", "ms", func(p *health.Point) float64 { return p.ResolveMs }, false},
 	{"dns_per_second", "DNS answers", "a second", func(p *health.Point) float64 { return p.DNSPerSecond }, false},
 	{"registered_per_minute", "Names registered", "a minute", func(p *health.Point) float64 { return p.RegisteredPerMinute }, false},
-	{"held_back_per_second", "Rate-limited queries", "a second", func(p *health.Point) float64 { return p.HeldBackPerSecond }, false},
+	{"held_back_per_second", "Rate-limited queries", "a second", func(p *health.Point) float64 { return p.RateLimitedPerSecond }, false},
 }
 
 // series returns the values over time, and the largest.

@@ -15,7 +15,7 @@ const sampleInterval = time.Second
 
 // recordStats feeds the recorder until ctx ends.
 func (n *node) recordStats(ctx context.Context) error {
-	n.recorder.Note(&clusterpb.Event{AtMs: time.Now().UnixMilli(), Kind: clusterpb.Event_STARTED, About: n.cfg.NodeID})
+	n.recorder.Record(&clusterpb.Event{AtMs: time.Now().UnixMilli(), Kind: clusterpb.Event_STARTED, About: n.cfg.NodeID})
 	for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = sampleInterval {
 		n.recorder.Sample(time.Now(), n.totals())
 	}
@@ -32,13 +32,13 @@ func (n *node) totals() *health.Totals {
 	}
 	if n.dns != nil {
 		stats := n.dns.Stats()
-		t.DNSAnswers, t.HeldBack = stats.UDP.Responses+stats.TCP.Responses, stats.RateLimited
+		t.DNSAnswers, t.RateLimited = stats.UDP.Responses+stats.TCP.Responses, stats.RateLimited
 	}
 	if n.whois != nil {
-		t.HeldBack += n.whois.Stats().Limited
+		t.RateLimited += n.whois.Stats().Limited
 	}
 	if n.rdap != nil {
-		t.HeldBack += n.rdap.Stats().Limited
+		t.RateLimited += n.rdap.Stats().Limited
 	}
 	return t
 }

@@ -50,7 +50,7 @@ type node struct {
 	store     *store.Store
 	raft      *raftnode.Node
 	peers     *cluster.Peers
-	told      cluster.ToldAddresses
+	told      cluster.AddressOverrides
 	fetcher   *cluster.Fetcher
 	server    *cluster.Server
 	gossip    *gossip.Gossip // nil if switched off

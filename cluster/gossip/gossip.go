@@ -98,7 +98,7 @@ type Gossip struct {
 	list    atomic.Pointer[memberlist.Memberlist] // nil unless Run is running
 	heard   heardHints
 
-	addresses heardAddresses
+	addresses knownAddresses
 	// seedEvery and rejoinEvery are the times of seed.
 	seedEvery, rejoinEvery time.Duration
 	soughtAt               time.Time // when others were last looked for; owned by Run

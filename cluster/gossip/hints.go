@@ -13,7 +13,7 @@ import (
 // it hands over: the list that it returns changes under its reader.
 type heardHints struct {
 	// addresses learn where each was heard.
-	addresses *heardAddresses
+	addresses *knownAddresses
 
 	mu     sync.Mutex
 	byNode map[string]Hint
@@ -21,7 +21,7 @@ type heardHints struct {
 
 // NotifyJoin implements memberlist.EventDelegate.
 func (h *heardHints) NotifyJoin(node *memberlist.Node) {
-	h.addresses.note(node)
+	h.addresses.record(node)
 	hint := Hint{NodeID: node.Name, State: hintAlive}
 	var meta hintMeta
 	if err := json.Unmarshal(node.Meta, &meta); err == nil {

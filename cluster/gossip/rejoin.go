@@ -35,16 +35,16 @@ const (
 	maxGossipPeersFileBytes = 64 << 10
 )
 
-// heardAddresses are the gossip addresses at which nodes were heard, also of those that are
+// knownAddresses are the gossip addresses at which nodes were heard, also of those that are
 // silent now: memberlist forgets a dead node after a minute, and then nobody would contact the
 // other side of a partition again.
-type heardAddresses struct {
+type knownAddresses struct {
 	mu     sync.Mutex
 	byNode map[string]string
-	kept   map[string]string // as in the file
+	stored map[string]string // as in the file
 }
 
-func (h *heardAddresses) note(node *memberlist.Node) {
+func (h *knownAddresses) record(node *memberlist.Node) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.byNode == nil {
@@ -54,7 +54,7 @@ func (h *heardAddresses) note(node *memberlist.Node) {
 }
 
 // of returns the addresses of those nodes that were heard at one.
-func (h *heardAddresses) of(nodes []string) (addresses []string) {
+func (h *knownAddresses) of(nodes []string) (addresses []string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, id := range nodes {
@@ -66,7 +66,7 @@ func (h *heardAddresses) of(nodes []string) (addresses []string) {
 }
 
 // load takes over what an earlier run has heard; without a file that is nothing.
-func (h *heardAddresses) load(path string) error {
+func (h *knownAddresses) load(path string) error {
 	if path == "" {
 		return nil
 	}
@@ -83,17 +83,17 @@ func (h *heardAddresses) load(path string) error {
 	if err := json.NewDecoder(io.LimitReader(f, maxGossipPeersFileBytes)).Decode(&h.byNode); err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
-	h.kept = maps.Clone(h.byNode)
+	h.stored = maps.Clone(h.byNode)
 	return nil
 }
 
 // keep writes the addresses of members to the file if they have changed, and forgets others.
-func (h *heardAddresses) keep(path string, members []string) error {
+func (h *knownAddresses) keep(path string, members []string) error {
 	h.mu.Lock()
 	maps.DeleteFunc(h.byNode, func(id, _ string) bool { return !slices.Contains(members, id) })
 	now := maps.Clone(h.byNode)
-	changed := !maps.Equal(now, h.kept)
-	h.kept = now // a write that fails is not repeated before the next change: it is a help only
+	changed := !maps.Equal(now, h.stored)
+	h.stored = now // a write that fails is not repeated before the next change: it is a help only
 	h.mu.Unlock()
 	if !changed || path == "" {
 		return nil

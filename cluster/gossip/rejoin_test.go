@@ -125,7 +125,7 @@ func TestGossipFindsOthersAfterRestart(t *testing.T) {
 	if err := g2.addresses.keep(peersFile, cfg.Members()); err != nil {
 		t.Fatal(err)
 	}
-	var again heardAddresses
+	var again knownAddresses
 	if err := again.load(peersFile); err != nil {
 		t.Fatal(err)
 	}

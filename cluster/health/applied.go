@@ -23,12 +23,12 @@ func (r *Recorder) Applied(command *fsmpb.Command, at time.Time) {
 	case *fsmpb.Command_ZonePublish:
 		r.publish(body.ZonePublish, at)
 	default:
-		if about, count, is := deedOf(command); is {
-			e := &clusterpb.Event{AtMs: at.UnixMilli(), Kind: clusterpb.Event_DEED, Verb: fsm.Verb(command), About: about, Count: uint64(count)}
+		if subject, count, is := registryAction(command); is {
+			e := &clusterpb.Event{AtMs: at.UnixMilli(), Kind: clusterpb.Event_DEED, Verb: fsm.Verb(command), About: subject, Count: uint64(count)}
 			if command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
 				e.Other = command.GetActor().GetId()
 			}
-			r.Note(e)
+			r.Record(e)
 		}
 	}
 }
@@ -61,9 +61,9 @@ func (r *Recorder) publish(c *fsmpb.ZonePublish, at time.Time) {
 	}
 }
 
-// deedOf picks the commands that change how the registry as a whole behaves. What is done to single
+// registryAction picks the commands that change how the registry as a whole behaves. What is done to single
 // objects is in the audit log.
-func deedOf(command *fsmpb.Command) (about string, count int, is bool) {
+func registryAction(command *fsmpb.Command) (subject string, count int, is bool) {
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_PremiumLoad:
 		return c.PremiumLoad.GetTld(), len(c.PremiumLoad.GetNames()), true

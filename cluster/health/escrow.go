@@ -40,7 +40,7 @@ func (r *Reading) EscrowLine() string {
 func (r *Reading) escrowFindings(on func(Topic) addFinding) {
 	if len(r.Escrow.GetRecipients()) > 0 && !slices.ContainsFunc(r.Members.GetMembers(), (*clusterpb.Member).GetSendsDeposits) {
 		advice := `set [escrow] in a node's configuration; see docs/operators/escrow.md`
-		if !r.isEverybodyHeard() {
+		if !r.isEveryNodeReachable() {
 			advice = "bring back the node that sends them, or " + advice
 		}
 		on(TopicOther)(Soon, "cluster", "policies ask for escrow deposits, and no node that answers sends any", advice)

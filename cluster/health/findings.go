@@ -26,7 +26,7 @@ const (
 	certificateNow      = 3               // days
 	signaturesWarning   = 48 * time.Hour  // before the first ends; they are renewed days earlier
 	addMemberCommand    = "cadastre cluster token, then cadastre setup --join on a new machine"
-	backupFolderAdvice  = "set backup.folder in a node's configuration, or run cadastre backup daily"
+	backupDirAdvice     = "set backup.folder in a node's configuration, or run cadastre backup daily"
 )
 
 // Finding is something that a person should know or do.
@@ -65,8 +65,8 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	up, voters := r.Voters()
 	out := []Finding{}
 	on := func(topic Topic) addFinding {
-		return func(urgency, about, text, command string) {
-			out = append(out, Finding{urgency, about, text, command, topic})
+		return func(urgency, subject, text, command string) {
+			out = append(out, Finding{urgency, subject, text, command, topic})
 		}
 	}
 	add := on(TopicVoters)
@@ -81,7 +81,7 @@ func (r *Reading) Findings(now time.Time) []Finding {
 	if r.Unread != nil && r.Members.GetLeaderId() != "" {
 		on(TopicOther)(Soon, "cluster", "zones and keys cannot be read: "+r.Unread.Error(), "")
 	}
-	if _, fit := r.disksOfVoters(); r.LacksRoom() {
+	if _, fit := r.disksOfVoters(); r.IsLowOnDisk() {
 		add(Now, "cluster", fmt.Sprintf("registrations are refused: only %d of %d voters answer and have room on their disks", fit, voters), "make room on a disk, or bring a voter back")
 	}
 	r.nodeFindings(now, on)
@@ -97,8 +97,8 @@ func Sort(list []Finding) {
 	slices.SortStableFunc(list, func(a, b Finding) int { return cmp.Compare(urgencyRank(a.Urgency), urgencyRank(b.Urgency)) })
 }
 
-// StatusOf sums findings up for programs.
-func StatusOf(list []Finding) string {
+// WorstStatus sums findings up for programs.
+func WorstStatus(list []Finding) string {
 	status := "ok"
 	for _, f := range list {
 		switch {
@@ -111,8 +111,8 @@ func StatusOf(list []Finding) string {
 	return status
 }
 
-// LacksRoom reports whether registrations are refused for lack of disk space.
-func (r *Reading) LacksRoom() bool {
+// IsLowOnDisk reports whether registrations are refused for lack of disk space.
+func (r *Reading) IsLowOnDisk() bool {
 	_, voters := r.Voters()
 	low, fit := r.disksOfVoters()
 	return low > 0 && fit < voters/2+1
@@ -136,7 +136,7 @@ func urgencyRank(urgency string) int {
 	return slices.Index([]string{Now, Soon, Note}, urgency)
 }
 
-type addFinding func(urgency, about, text, command string)
+type addFinding func(urgency, subject, text, command string)
 
 func (r *Reading) nodeFindings(now time.Time, on func(Topic) addFinding) {
 	add := on(TopicNode)
@@ -205,8 +205,8 @@ func (r *Reading) backupFindings(now time.Time, add addFinding) {
 			add(Soon, m.GetId(), "saved its last backup at "+last.UTC().Format(time.RFC3339), "look at its log")
 		}
 	}
-	if !saves && r.isEverybodyHeard() {
-		add(Note, "backups", "no node saves daily backups", backupFolderAdvice)
+	if !saves && r.isEveryNodeReachable() {
+		add(Note, "backups", "no node saves daily backups", backupDirAdvice)
 	}
 }
 
@@ -216,8 +216,8 @@ func (r *Reading) zoneFindings(now time.Time, on func(Topic) addFinding) {
 		if z.GetHeldAtMs() != 0 {
 			on(TopicHeld)(Now, z.GetTld(), "zone publication is paused: "+z.GetLimit(), "cadastre zone release "+z.GetTld()+", once you have checked that the removals are intended")
 		}
-		for _, trouble := range z.GetKeyTroubles() {
-			add(Now, z.GetTld(), trouble, "")
+		for _, problem := range z.GetKeyTroubles() {
+			add(Now, z.GetTld(), problem, "")
 		}
 		for _, record := range z.GetLeftOut() {
 			on(TopicOther)(Soon, z.GetTld(), record, "")

@@ -14,9 +14,9 @@ const maxEventText = 255
 
 // Bounded cuts what another node told to what an honest one can have kept, and leaves out what only
 // the node itself is asked.
-func Bounded(told *clusterpb.NodeHour) *clusterpb.NodeHour {
-	hour := &clusterpb.NodeHour{Figures: slices.Clone(told.GetFigures()[:min(len(told.GetFigures()), Steps)])}
-	for _, e := range told.GetEvents() {
+func Bounded(reported *clusterpb.NodeHour) *clusterpb.NodeHour {
+	hour := &clusterpb.NodeHour{Figures: slices.Clone(reported.GetFigures()[:min(len(reported.GetFigures()), Steps)])}
+	for _, e := range reported.GetEvents() {
 		if len(hour.GetEvents()) < MaxEvents && max(len(e.GetAbout()), len(e.GetOther()), len(e.GetVerb())) <= maxEventText {
 			hour.Events = append(hour.Events, e)
 		}
@@ -27,7 +27,7 @@ func Bounded(told *clusterpb.NodeHour) *clusterpb.NodeHour {
 // Point is one step of all nodes together. What nobody measured is NaN.
 type Point struct {
 	At                                                    time.Time
-	CommandsPerSecond, DNSPerSecond, HeldBackPerSecond    float64
+	CommandsPerSecond, DNSPerSecond, RateLimitedPerSecond float64
 	RegisteredPerMinute, CommitMs, CommitP99Ms, ResolveMs float64
 }
 
@@ -45,15 +45,15 @@ func Points(hours []*clusterpb.NodeHour, now time.Time) []Point {
 	}
 	points := make([]Point, Steps)
 	for i := range points {
-		points[i] = pointOf(steps[i])
+		points[i] = newPoint(steps[i])
 		points[i].At = first.Add(time.Duration(i) * Step).UTC()
 	}
 	return points
 }
 
-// pointOf adds up what each node does by itself. Every node sees every registration, so the one
+// newPoint adds up what each node does by itself. Every node sees every registration, so the one
 // that watched longest tells them; a name resolves when the slowest node has it.
-func pointOf(nodes []*clusterpb.Figures) (p Point) {
+func newPoint(nodes []*clusterpb.Figures) (p Point) {
 	none := math.NaN()
 	if len(nodes) == 0 {
 		return Point{time.Time{}, none, none, none, none, none, none, none}
@@ -63,7 +63,7 @@ func pointOf(nodes []*clusterpb.Figures) (p Point) {
 		seconds := float64(f.GetCoveredMs()) / 1e3
 		p.CommandsPerSecond += float64(f.GetCommands()) / seconds
 		p.DNSPerSecond += float64(f.GetDnsAnswers()) / seconds
-		p.HeldBackPerSecond += float64(f.GetHeldBack()) / seconds
+		p.RateLimitedPerSecond += float64(f.GetHeldBack()) / seconds
 		if seconds > longest {
 			longest, p.RegisteredPerMinute = seconds, float64(f.GetRegistered())*60/seconds
 		}

@@ -36,8 +36,8 @@ func (r *Reading) Voters() (up, all int) {
 	return up, all
 }
 
-// isEverybodyHeard reports whether what no member tells of is really not there.
-func (r *Reading) isEverybodyHeard() bool {
+// isEveryNodeReachable reports whether what no member tells of is really not there.
+func (r *Reading) isEveryNodeReachable() bool {
 	return !slices.ContainsFunc(r.Members.GetMembers(), func(m *clusterpb.Member) bool { return !m.GetReachable() })
 }
 
@@ -63,8 +63,8 @@ func IsLate(s *clusterpb.ZoneSecondary, now time.Time) bool {
 	if s.GetError() != "" || s.GetHeldAtMs() == 0 || s.GetHeld() == s.GetSerial() {
 		return s.GetError() != ""
 	}
-	toldAt := time.UnixMilli(s.GetAcknowledgedAtMs())
-	return s.GetSerial()-s.GetHeld() > farBehind || s.GetAcknowledgedAtMs() != 0 && now.Sub(toldAt) > time.Minute
+	reportedAt := time.UnixMilli(s.GetAcknowledgedAtMs())
+	return s.GetSerial()-s.GetHeld() > farBehind || s.GetAcknowledgedAtMs() != 0 && now.Sub(reportedAt) > time.Minute
 }
 
 // FirstExpiry returns when the first certificate of a node ends, zero if it did not say.

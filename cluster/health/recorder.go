@@ -29,9 +29,9 @@ const (
 
 // Totals holds a node's counters since its start.
 type Totals struct {
-	Commands, DNSAnswers, HeldBack uint64
-	CommitSeconds                  *dto.Histogram
-	Leader                         string // "" while none is known
+	Commands, DNSAnswers, RateLimited uint64
+	CommitSeconds                     *dto.Histogram
+	Leader                            string // "" while none is known
 }
 
 // Recorder keeps the figures of a node's last hour and its latest events in memory. The zero value
@@ -71,30 +71,30 @@ func (r *Recorder) Sample(now time.Time, totals *Totals) {
 	switch {
 	case totals.Leader == last.Leader:
 	case totals.Leader == "":
-		r.note(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_NO_LEADER, About: r.leader})
+		r.record(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_NO_LEADER, About: r.leader})
 	default:
 		if r.leader != "" {
-			r.note(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_LEADS, About: totals.Leader, Other: r.leader})
+			r.record(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_LEADS, About: totals.Leader, Other: r.leader})
 		}
 		r.leader = totals.Leader
 	}
 	if lastAt.IsZero() || !now.After(lastAt) {
 		return
 	}
-	f, passed, held := r.step(now), now.Sub(lastAt), grown(last.HeldBack, totals.HeldBack)
+	f, passed, limited := r.step(now), now.Sub(lastAt), grown(last.RateLimited, totals.RateLimited)
 	if f.GetCoveredMs() == 0 {
 		r.stepBase = last.CommitSeconds
 	}
 	f.CoveredMs += uint64(passed.Milliseconds())
 	f.Commands += grown(last.Commands, totals.Commands)
 	f.DnsAnswers += grown(last.DNSAnswers, totals.DNSAnswers)
-	f.HeldBack += held
+	f.HeldBack += limited
 	f.Commits = totals.CommitSeconds.GetSampleCount() - r.stepBase.GetSampleCount()
 	f.CommitMicroseconds = uint64((totals.CommitSeconds.GetSampleSum() - r.stepBase.GetSampleSum()) * 1e6)
 	f.CommitP99Microseconds = uint64(quantileSince(r.stepBase, totals.CommitSeconds, .99) * 1e6)
-	if rate := float64(held) / passed.Seconds(); rate >= floodPerSecond {
+	if rate := float64(limited) / passed.Seconds(); rate >= floodPerSecond {
 		if now.Sub(r.floodedAt) > floodPause {
-			r.note(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_FLOOD, Count: uint64(rate)})
+			r.record(&clusterpb.Event{AtMs: now.UnixMilli(), Kind: clusterpb.Event_FLOOD, Count: uint64(rate)})
 		}
 		r.floodedAt = now
 	}
@@ -103,14 +103,14 @@ func (r *Recorder) Sample(now time.Time, totals *Totals) {
 // grown is by how much a counter grew; one that started over, as after a reload, did not.
 func grown(from, to uint64) uint64 { return to - min(from, to) }
 
-// Note remembers an event.
-func (r *Recorder) Note(e *clusterpb.Event) {
+// Record remembers an event.
+func (r *Recorder) Record(e *clusterpb.Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.note(e)
+	r.record(e)
 }
 
-func (r *Recorder) note(e *clusterpb.Event) {
+func (r *Recorder) record(e *clusterpb.Event) {
 	if n := len(r.events); n > 0 && isSame(r.events[n-1], e) {
 		r.events[n-1].Count += e.GetCount()
 		return

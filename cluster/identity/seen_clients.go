@@ -31,7 +31,7 @@ type seenClient struct {
 	expires   int64  // Unix time
 }
 
-func (s *seenClients) note(id Identity, leaf *x509.Certificate, now time.Time) {
+func (s *seenClients) record(id Identity, leaf *x509.Certificate, now time.Time) {
 	client := seenClient{kind: id.Kind, name: id.Name, authority: string(leaf.AuthorityKeyId), expires: leaf.NotAfter.Unix()}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -24,8 +24,8 @@ func TestClientExpiries(t *testing.T) {
 	} {
 		creds := &Credentials{}
 		for _, v := range tt.visits {
-			creds.seen.note(Identity{Kind: KindRegistrar, Name: "acme"}, &x509.Certificate{NotAfter: now.Add(v.expiresIn)}, now.Add(-v.ago))
-			creds.seen.note(Identity{Kind: KindNode, Name: "n1"}, &x509.Certificate{NotAfter: now}, now)
+			creds.seen.record(Identity{Kind: KindRegistrar, Name: "acme"}, &x509.Certificate{NotAfter: now.Add(v.expiresIn)}, now.Add(-v.ago))
+			creds.seen.record(Identity{Kind: KindNode, Name: "n1"}, &x509.Certificate{NotAfter: now}, now)
 		}
 		list := creds.ClientExpiries(now)
 		if len(list) != 1 || list[0].Name != "acme" || !list[0].Expires.Equal(now.Add(tt.want)) {

@@ -119,7 +119,7 @@ func (c *Credentials) checkPeer(cs tls.ConnectionState, usage x509.ExtKeyUsage, 
 		return fmt.Errorf("refuse %s: %w", id, err)
 	}
 	if usage == x509.ExtKeyUsageClientAuth {
-		c.seen.note(id, cs.PeerCertificates[0], time.Now())
+		c.seen.record(id, cs.PeerCertificates[0], time.Now())
 	}
 	return nil
 }

@@ -22,8 +22,8 @@ func TestStoryClonedNode(t *testing.T) {
 	c := devtest.Start(t, program(t))
 	o := killAll(t, c)
 	original := o.node("n3")
-	folder := filepath.Join(t.TempDir(), "copy")
-	if err := exec.Command("cp", "-a", filepath.Dir(original.Config), folder).Run(); err != nil { // os.CopyFS drops the modes
+	dir := filepath.Join(t.TempDir(), "copy")
+	if err := exec.Command("cp", "-a", filepath.Dir(original.Config), dir).Run(); err != nil { // os.CopyFS drops the modes
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(original.Config)
@@ -38,7 +38,7 @@ func TestStoryClonedNode(t *testing.T) {
 		return fmt.Sprint("test_port = ", c.BasePort+node*devcluster.PortsPerNode+devcluster.PortTest)
 	}
 	config = strings.Replace(config, testPort(3), testPort(8), 1)
-	path := filepath.Join(folder, "node.toml")
+	path := filepath.Join(dir, "node.toml")
 	if err := os.WriteFile(path, []byte(config), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func TestStoryClonedNode(t *testing.T) {
 	}
 	o.waitVoters("n1", 3)
 
-	log, err := os.Create(filepath.Join(folder, "copy.log"))
+	log, err := os.Create(filepath.Join(dir, "copy.log"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -113,7 +113,7 @@ func (d *debian) playFirstCommands(t *testing.T, wanted func(command string) boo
 	if string(first[1]) != "bash" || len(commands) > 5 {
 		t.Fatalf("the manual does not begin with at most five commands: %q", commands)
 	}
-	began := time.Now()
+	start := time.Now()
 	ctx, cancel := context.WithTimeout(t.Context(), firstCommandsTimeout)
 	defer cancel()
 	for _, command := range commands {
@@ -129,7 +129,7 @@ func (d *debian) playFirstCommands(t *testing.T, wanted func(command string) boo
 			t.Logf("$ %s\n%s", command, out)
 		}
 	}
-	t.Logf("%d commands took %s", len(commands), time.Since(began).Round(time.Millisecond))
+	t.Logf("%d commands took %s", len(commands), time.Since(start).Round(time.Millisecond))
 }
 
 // unit returns the text of the unit and its settings, the last of each.

@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// answerPatience bounds one command with everything that is tried for it, an election among it.
-	answerPatience = 60 * time.Second
+	// answerTimeout bounds one command with everything that is tried for it, an election among it.
+	answerTimeout = 60 * time.Second
 	// answerAttempt bounds one call of a node.
 	answerAttempt = 5 * time.Second
 )
@@ -58,7 +58,7 @@ func newRepeatedAnswers(t *testing.T, o *offlineCluster) *repeatedAnswers {
 // ask returns the leader's answer.
 func (r *repeatedAnswers) ask(command *fsmpb.Command) *fsmpb.Result {
 	r.o.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), answerPatience)
+	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
 	var last any
 	for {

@@ -94,8 +94,8 @@ func TestStorySetupThreeNodes(t *testing.T) {
 	requireTool(t, "ip", "iproute2")
 	requireTool(t, "dig", "dnsutils")
 	dir := t.TempDir()
-	for _, folder := range []string{"bin", "machine", "files1", "files2", "files3", "home2", "home3"} {
-		if err := os.Mkdir(filepath.Join(dir, folder), 0o755); err != nil {
+	for _, directory := range []string{"bin", "machine", "files1", "files2", "files3", "home2", "home3"} {
+		if err := os.Mkdir(filepath.Join(dir, directory), 0o755); err != nil {
 			t.Fatal(err)
 		}
 	}

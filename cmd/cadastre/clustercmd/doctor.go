@@ -27,8 +27,8 @@ const (
 	noResolver = "none"
 	// slowDisk is a mean time of writing to the log at which registrars notice.
 	slowDisk = 50 * time.Millisecond
-	// maxCheckups bounds how many probes are under way at once.
-	maxCheckups = 32
+	// maxDoctorChecks bounds how many probes are under way at once.
+	maxDoctorChecks = 32
 )
 
 // NewDoctorCommand returns the command "doctor".
@@ -58,8 +58,8 @@ The exit status is the same as for "cadastre status".`,
 				if resolver == "" {
 					resolver = ownResolver()
 				}
-				checks := checkups(found, tlds.GetTlds(), resolver)
-				out := examine(ctx, overviewOf(found, time.Now()).ToDo, checks)
+				checks := doctorChecks(found, tlds.GetTlds(), resolver)
+				out := examine(ctx, newOverview(found, time.Now()).ToDo, checks)
 				if err := a.PrintResult(out, out.text()); err != nil {
 					return err
 				}
@@ -96,19 +96,19 @@ func (d *diagnosis) text() string {
 	return text + findingsText(d.ToDo)
 }
 
-// checkup is one check of doctor; it returns nil if it finds no problem.
-type checkup func(ctx context.Context) *health.Finding
+// doctorCheck is one check of doctor; it returns nil if it finds no problem.
+type doctorCheck func(ctx context.Context) *health.Finding
 
 // examine does all checkups beside each other and puts their findings behind those that are known,
 // by urgency.
-func examine(ctx context.Context, known []health.Finding, checks []checkup) *diagnosis {
+func examine(ctx context.Context, known []health.Finding, checks []doctorCheck) *diagnosis {
 	results := make([]*health.Finding, len(checks))
-	places := make(chan struct{}, maxCheckups)
+	semaphore := make(chan struct{}, maxDoctorChecks)
 	var trying sync.WaitGroup
 	for i, check := range checks {
 		trying.Go(func() {
-			places <- struct{}{}
-			defer func() { <-places }()
+			semaphore <- struct{}{}
+			defer func() { <-semaphore }()
 			results[i] = check(ctx)
 		})
 	}
@@ -120,11 +120,11 @@ func examine(ctx context.Context, known []health.Finding, checks []checkup) *dia
 		}
 	}
 	health.Sort(out.ToDo)
-	out.Status = health.StatusOf(out.ToDo)
+	out.Status = health.WorstStatus(out.ToDo)
 	return out
 }
 
-func checkups(g *health.Reading, tlds []*clusterpb.TLD, resolver string) (checks []checkup) {
+func doctorChecks(g *health.Reading, tlds []*clusterpb.TLD, resolver string) (checks []doctorCheck) {
 	for _, m := range g.Members.GetMembers() {
 		checks = append(checks, checkPort(m.GetId(), "Raft", m.GetRaftAddress(), "raft.advertise"), checkPort(m.GetId(), "admin", m.GetGrpcAddress(), "grpc.advertise"))
 		if epp := besides(m.GetGrpcAddress(), m.GetEppAddress()); epp != "" {
@@ -134,7 +134,7 @@ func checkups(g *health.Reading, tlds []*clusterpb.TLD, resolver string) (checks
 	}
 	for _, tld := range tlds {
 		for _, server := range tld.GetPolicy().GetApexServers() {
-			checks = append(checks, serverCheckups(tld.GetName(), server, resolver)...)
+			checks = append(checks, serverChecks(tld.GetName(), server, resolver)...)
 		}
 		if resolver != noResolver {
 			checks = append(checks, checkDelegation(tld, resolver), checkParentDS(tld, g.Keys[tld.GetName()], resolver))
@@ -156,7 +156,7 @@ func besides(known, listen string) string {
 	return net.JoinHostPort(host, port)
 }
 
-func checkPort(node, what, address, key string) checkup {
+func checkPort(node, what, address, key string) doctorCheck {
 	return func(ctx context.Context) *health.Finding {
 		conn, err := (&net.Dialer{Timeout: cli.ProbeTimeout}).DialContext(ctx, "tcp", address)
 		if err != nil {
@@ -167,7 +167,7 @@ func checkPort(node, what, address, key string) checkup {
 	}
 }
 
-func checkDisk(m *clusterpb.Member) checkup {
+func checkDisk(m *clusterpb.Member) doctorCheck {
 	return func(context.Context) *health.Finding {
 		took := time.Duration(m.GetAppendMicroseconds()) * time.Microsecond
 		if took < slowDisk {
@@ -177,7 +177,7 @@ func checkDisk(m *clusterpb.Member) checkup {
 	}
 }
 
-func checkGossip(m *clusterpb.Member) checkup {
+func checkGossip(m *clusterpb.Member) doctorCheck {
 	return func(context.Context) *health.Finding {
 		if m.GetGossip() != "" || !m.GetReachable() {
 			return nil
@@ -186,10 +186,10 @@ func checkGossip(m *clusterpb.Member) checkup {
 	}
 }
 
-// serverCheckups asks each address of a TLD's name server over both transports.
-func serverCheckups(tld string, server *fsmpb.ApexServer, resolver string) (checks []checkup) {
-	for _, octets := range server.GetAddresses() {
-		ip, ok := netip.AddrFromSlice(octets)
+// serverChecks asks each address of a TLD's name server over both transports.
+func serverChecks(tld string, server *fsmpb.ApexServer, resolver string) (checks []doctorCheck) {
+	for _, raw := range server.GetAddresses() {
+		ip, ok := netip.AddrFromSlice(raw)
 		switch {
 		case !ok:
 		case cli.IsDocumentationAddress(ip):
@@ -205,7 +205,7 @@ func serverCheckups(tld string, server *fsmpb.ApexServer, resolver string) (chec
 	if len(checks) > 0 || resolver == noResolver {
 		return checks
 	}
-	return []checkup{func(ctx context.Context) *health.Finding {
+	return []doctorCheck{func(ctx context.Context) *health.Finding {
 		for _, rrtype := range []uint16{dns.TypeA, dns.TypeAAAA} {
 			if answer, err := askResolver(ctx, resolver, server.GetName(), rrtype); err == nil && len(answer.Answer) > 0 {
 				return nil
@@ -215,7 +215,7 @@ func serverCheckups(tld string, server *fsmpb.ApexServer, resolver string) (chec
 	}}
 }
 
-func checkServer(tld, name, address, network string) checkup {
+func checkServer(tld, name, address, network string) doctorCheck {
 	return func(ctx context.Context) *health.Finding {
 		answer, _, err := (&dns.Client{Net: network, Timeout: cli.ProbeTimeout}).ExchangeContext(ctx, new(dns.Msg).SetQuestion(dns.Fqdn(tld), dns.TypeSOA), address)
 		problem := ""
@@ -242,7 +242,7 @@ func askResolver(ctx context.Context, resolver, name string, rrtype uint16) (*dn
 }
 
 // checkDelegation compares the name servers at the parent with those of the policy.
-func checkDelegation(tld *clusterpb.TLD, resolver string) checkup {
+func checkDelegation(tld *clusterpb.TLD, resolver string) doctorCheck {
 	return func(ctx context.Context) *health.Finding {
 		answer, err := askResolver(ctx, resolver, tld.GetName(), dns.TypeNS)
 		if err != nil {
@@ -267,7 +267,7 @@ func checkDelegation(tld *clusterpb.TLD, resolver string) checkup {
 }
 
 // checkParentDS sees that the parent points to a key that signs the DNSKEY set.
-func checkParentDS(tld *clusterpb.TLD, keys []*clusterpb.ZoneKey, resolver string) checkup {
+func checkParentDS(tld *clusterpb.TLD, keys []*clusterpb.ZoneKey, resolver string) doctorCheck {
 	return func(ctx context.Context) *health.Finding {
 		answer, err := askResolver(ctx, resolver, tld.GetName(), dns.TypeDS)
 		if err != nil {
@@ -298,6 +298,6 @@ func checkParentDS(tld *clusterpb.TLD, keys []*clusterpb.ZoneKey, resolver strin
 	}
 }
 
-func finding(urgency, about, text, command string) *health.Finding {
-	return &health.Finding{Urgency: urgency, About: about, Text: text, Command: command}
+func finding(urgency, subject, text, command string) *health.Finding {
+	return &health.Finding{Urgency: urgency, About: subject, Text: text, Command: command}
 }

@@ -47,7 +47,7 @@ func TestParentIsAsked(t *testing.T) {
 				}
 			}
 		})
-		out := examine(t.Context(), nil, []checkup{checkDelegation(tld, resolver), checkParentDS(tld, c.keys, resolver)})
+		out := examine(t.Context(), nil, []doctorCheck{checkDelegation(tld, resolver), checkParentDS(tld, c.keys, resolver)})
 		var got []string
 		for _, f := range out.ToDo {
 			got = append(got, f.Urgency+" "+f.About)
@@ -66,7 +66,7 @@ func TestCheckupsOfNodesAndServers(t *testing.T) {
 	})
 	refuses := clitest.ServeDNS(t, func(_ uint16, m *dns.Msg) { m.Rcode = dns.RcodeRefused })
 	for name, c := range map[string]struct {
-		check checkup
+		check doctorCheck
 		want  string // part of the text, "" for no finding
 	}{
 		"a server that serves":         {checkServer("example", "a.nic.example", serves, "udp"), ""},

@@ -35,7 +35,7 @@ node answers.`,
 				if err != nil {
 					return err
 				}
-				out := overviewOf(found, time.Now())
+				out := newOverview(found, time.Now())
 				if err := a.PrintResult(out, out.text()); err != nil {
 					return err
 				}
@@ -123,7 +123,7 @@ type keyOverview struct {
 	Until    string `json:"until,omitempty"`
 }
 
-func overviewOf(g *health.Reading, now time.Time) *overview {
+func newOverview(g *health.Reading, now time.Time) *overview {
 	out := &overview{ClusterID: g.Members.GetClusterId(), Leader: g.Members.GetLeaderId(), Nodes: []nodeOverview{}, Zones: []zoneOverview{}}
 	out.votersUp, out.Voters = g.Voters()
 	newest := g.NewestIndex()
@@ -140,14 +140,14 @@ func overviewOf(g *health.Reading, now time.Time) *overview {
 	}
 	out.CanLose, out.Escrow = g.CanLose(), g.EscrowLine()
 	for _, z := range g.Zones {
-		out.Zones = append(out.Zones, zoneOverviewOf(g, z, now))
+		out.Zones = append(out.Zones, newZoneOverview(g, z, now))
 	}
 	out.ToDo = g.Findings(now)
-	out.Status = health.StatusOf(out.ToDo)
+	out.Status = health.WorstStatus(out.ToDo)
 	return out
 }
 
-func zoneOverviewOf(g *health.Reading, z *clusterpb.ZoneStatus, now time.Time) zoneOverview {
+func newZoneOverview(g *health.Reading, z *clusterpb.ZoneStatus, now time.Time) zoneOverview {
 	document := zonecmd.NewZoneStatusDocument(z)
 	out := zoneOverview{TLD: z.GetTld(), Serial: z.GetSerial(), State: document.State(), SignedAs: z.GetSignedAs(), SignaturesUntil: cli.FormatTime(z.GetFirstExpiryMs())}
 	for _, s := range g.Secondaries {

@@ -74,7 +74,7 @@ func TestFindings(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			g := &health.Reading{Members: proto.CloneOf(well), Zones: []*clusterpb.ZoneStatus{proto.CloneOf(zone)}}
 			c.change(g.Members.GetMembers(), g)
-			out := overviewOf(g, now)
+			out := newOverview(g, now)
 			var got []string
 			for _, f := range out.ToDo {
 				got = append(got, f.Urgency+" "+f.About)

@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	// manyPatience is for how long a domain is tried while the server takes no commands: long
+	// manyTimeout is for how long a domain is tried while the server takes no commands: long
 	// enough for a restart of all nodes.
-	manyPatience = 10 * time.Minute
+	manyTimeout = 10 * time.Minute
 	// firstManyPause doubles from one try to the next, up to longestManyPause.
 	firstManyPause, longestManyPause = time.Second, 30 * time.Second
 	// manyProgress is after how many domains it is said how far it is.
@@ -38,7 +38,7 @@ type manySender struct {
 	extensions []eppxml.Element
 	results    *manyResults
 	session    eppSession // nil if there is none
-	hasBegun   bool       // there was a session
+	hasStarted bool       // there was a session
 	// login and wait are nil but in tests.
 	login func(ctx context.Context) (eppSession, error)
 	wait  func(ctx context.Context, d time.Duration) error
@@ -81,7 +81,7 @@ func (s *manySender) insist(ctx context.Context, item manyItem) error {
 			return s.results.add(item.name, result)
 		}
 		later := (*errTryLater)(nil)
-		if s.disconnect(); !errors.As(err, &later) || ctx.Err() != nil || waited >= manyPatience {
+		if s.disconnect(); !errors.As(err, &later) || ctx.Err() != nil || waited >= manyTimeout {
 			return err
 		}
 		if waited == 0 {
@@ -108,7 +108,7 @@ func (s *manySender) try(ctx context.Context, item manyItem) (manyResult, error)
 		if err != nil {
 			return manyResult{}, s.loginError(err)
 		}
-		s.session, s.hasBegun = session, true
+		s.session, s.hasStarted = session, true
 	}
 	expires, isSent := s.results.sentFrom(item.name)
 	if expires.IsZero() {
@@ -145,24 +145,24 @@ func (s *manySender) try(ctx context.Context, item manyItem) (manyResult, error)
 	return s.resultOf(response), nil
 }
 
-// domainNow holds a domain's data from an info response.
-type domainNow struct {
+// domainSnapshot holds a domain's data from an info response.
+type domainSnapshot struct {
 	expires   time.Time
 	isDeleted bool
 	refusal   manyResult // code 0 if there is none
 }
 
-func (s *manySender) look(ctx context.Context, name string) (domainNow, error) {
+func (s *manySender) look(ctx context.Context, name string) (domainSnapshot, error) {
 	response, err := s.ask(ctx, &eppxml.DomainInfo{Name: name}, nil)
 	if err != nil {
-		return domainNow{}, err
+		return domainSnapshot{}, err
 	}
-	now := domainNow{isDeleted: response.Code() == 2303}
+	now := domainSnapshot{isDeleted: response.Code() == 2303}
 	if !response.OK() {
 		now.refusal = s.resultOf(response)
 		return now, nil
 	}
-	now.expires = expiryOf(response)
+	now.expires = responseExpiry(response)
 	if data := response.Data(eppxml.NSDomain, "infData"); data != nil {
 		now.isDeleted = slices.ContainsFunc(data.Children, func(e eppxml.Element) bool {
 			return e.Name == "status" && slices.ContainsFunc(e.Attrs, func(a eppxml.Attr) bool { return a.Name == "s" && a.Value == "pendingDelete" })
@@ -173,7 +173,7 @@ func (s *manySender) look(ctx context.Context, name string) (domainNow, error) {
 
 // isDone reports whether the domain is as the command would leave it. expires is what a renewal
 // went out from.
-func (s *manySender) isDone(now domainNow, expires time.Time) bool {
+func (s *manySender) isDone(now domainSnapshot, expires time.Time) bool {
 	if s.command.verb == "delete" {
 		return now.isDeleted
 	}
@@ -205,7 +205,7 @@ func isForLater(code int) bool { return code == 2400 || code == 2500 || code == 
 // wrong or that refuses the registrar, who must not be locked out by retries.
 func (s *manySender) loginError(err error) error {
 	refused, isRefused := errors.AsType[*eppclient.RefusedError](err)
-	if isRefused && isForLater(refused.Response.Code()) || !isRefused && s.hasBegun {
+	if isRefused && isForLater(refused.Response.Code()) || !isRefused && s.hasStarted {
 		return &errTryLater{err}
 	}
 	return err
@@ -220,8 +220,8 @@ func (s *manySender) resultOf(response *eppxml.ParsedResponse) manyResult {
 	return manyResult{code: result.Code, message: message}
 }
 
-// expiryOf returns when a domain expires by the answer to an info, zero if that does not say.
-func expiryOf(response *eppxml.ParsedResponse) time.Time {
+// responseExpiry returns when a domain expires by the answer to an info, zero if that does not say.
+func responseExpiry(response *eppxml.ParsedResponse) time.Time {
 	data := response.Data(eppxml.NSDomain, "infData")
 	if data == nil {
 		return time.Time{}

@@ -70,7 +70,7 @@ func lookUpExpiry(ctx context.Context, a *cli.App, client *eppclient.Client, nam
 	if err != nil {
 		return time.Time{}, err
 	}
-	at := expiryOf(response)
+	at := responseExpiry(response)
 	if at.IsZero() {
 		return time.Time{}, fmt.Errorf("the server does not say when %s expires: give --expires", name)
 	}
@@ -84,8 +84,8 @@ func printExpiry(ctx context.Context, a *cli.App, client *eppclient.Client, rene
 	if err != nil || !response.OK() {
 		return // the refusal was printed
 	}
-	day := expiryOf(response).UTC().Format(time.DateOnly)
-	if !expiryOf(response).IsZero() && day != renewal.CurExpDate.Format(time.DateOnly) {
+	day := responseExpiry(response).UTC().Format(time.DateOnly)
+	if !responseExpiry(response).IsZero() && day != renewal.CurExpDate.Format(time.DateOnly) {
 		_, _ = fmt.Fprintf(a.Stderr, "%s expires on %s: renew it with --expires %s\n", renewal.Name, day, day) // the refusal was printed
 	}
 }

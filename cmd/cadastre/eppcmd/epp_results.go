@@ -56,8 +56,8 @@ func readManyResults(path, done string) (*manyResults, error) {
 	if !bytes.HasPrefix(content, []byte(resultColumns)) {
 		return nil, fmt.Errorf("%s is no file of results: its first line is not %q; name another one", path, strings.TrimSpace(resultColumns))
 	}
-	whole := content[len(resultColumns) : bytes.LastIndexByte(content, '\n')+1] // the last line may be cut off by a crash
-	rows, err := csv.NewReader(bytes.NewReader(whole)).ReadAll()
+	data := content[len(resultColumns) : bytes.LastIndexByte(content, '\n')+1] // the last line may be cut off by a crash
+	rows, err := csv.NewReader(bytes.NewReader(data)).ReadAll()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}

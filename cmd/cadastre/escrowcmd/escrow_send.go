@@ -77,7 +77,7 @@ func awaitDeposits(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, send *f
 			return len(r.Deposits) == 0 || send.GetTo() != "" && r.To != send.GetTo()
 		})
 		isOpen := slices.ContainsFunc(recipients, func(r escrowRecipient) bool { return r.Deposits[0].Open })
-		isUnderWay := slices.ContainsFunc(recipients, func(r escrowRecipient) bool {
+		isInProgress := slices.ContainsFunc(recipients, func(r escrowRecipient) bool {
 			d := &r.Deposits[0]
 			return d.Open && d.Failures == 0 || d.State == "sending"
 		})
@@ -86,7 +86,7 @@ func awaitDeposits(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, send *f
 		case !isOpen || wait == 0:
 		case members != nil && !slices.ContainsFunc(members.GetMembers(), func(m *clusterpb.Member) bool { return m.GetSendsDeposits() || !m.GetReachable() }):
 			outcome = errors.New(`the deposit waits: no node has [escrow] in its configuration; see docs/operators/escrow.md`)
-		case isUnderWay && time.Now().Before(end) && pause.For(cmd.Context(), depositPoll) == nil:
+		case isInProgress && time.Now().Before(end) && pause.For(cmd.Context(), depositPoll) == nil:
 			continue
 		default:
 			outcome = fmt.Errorf("the deposit is not through yet, and the cluster goes on trying; see: cadastre escrow status %s", send.GetTld())

@@ -134,13 +134,13 @@ func escrowText(recipients []escrowRecipient) string {
 				domains = fmt.Sprint(d.Domains)
 			}
 			rows = append(rows, []string{r.TLD, d.Date, d.Type, fmt.Sprint(d.Resend), d.State, domains, cmp.Or(d.ArrivedAt, "-"), cmp.Or(d.Node, "-"), r.To})
-			about := fmt.Sprintf("\n%s %s to %s: ", r.TLD, d.Date, r.To)
+			subject := fmt.Sprintf("\n%s %s to %s: ", r.TLD, d.Date, r.To)
 			if d.Open && d.Problem != "" {
 				notes += fmt.Sprintf("%s%s.\n  Due by %s; attempt %d follows in %s or a little later. The log of %s says more.",
-					about, d.Problem, d.DueAt, d.Failures+1, time.Duration(d.RetrySeconds)*time.Second, d.Node)
+					subject, d.Problem, d.DueAt, d.Failures+1, time.Duration(d.RetrySeconds)*time.Second, d.Node)
 			}
 			if d.Omitted > 0 && i == len(r.Deposits)-1 {
-				notes += fmt.Sprintf("%s%d names of registrars without an IANA number are left out; all_registrars takes them in.", about, d.Omitted)
+				notes += fmt.Sprintf("%s%d names of registrars without an IANA number are left out; all_registrars takes them in.", subject, d.Omitted)
 			}
 		}
 	}

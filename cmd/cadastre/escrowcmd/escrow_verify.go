@@ -46,7 +46,7 @@ too.`,
 			if err := errors.Join(check.readKeys(keyFile, signerFile), check.readPolicy(policyFile)); err != nil {
 				return err
 			}
-			deposits, err := escrow.GroupFiles(filesOfFolders(args))
+			deposits, err := escrow.GroupFiles(expandDirs(args))
 			if err != nil {
 				return err
 			}
@@ -83,9 +83,9 @@ too.`,
 	return cmd
 }
 
-// filesOfFolders puts the deposits in a directory in its place. What has none stays, for its reader
+// expandDirs puts the deposits in a directory in its place. What has none stays, for its reader
 // to say what is wrong.
-func filesOfFolders(paths []string) (files []string) {
+func expandDirs(paths []string) (files []string) {
 	for _, path := range paths {
 		before := len(files)
 		entries, _ := os.ReadDir(path)

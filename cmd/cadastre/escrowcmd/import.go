@@ -165,7 +165,7 @@ func (r *importRun) begin(c *zone.Contents, plan *importPlan) {
 	for _, s := range slices.Concat(c.Skipped, plan.notes) {
 		r.skip(s.Line, string(s.Name), s.Reason)
 	}
-	for _, s := range plan.lacks {
+	for _, s := range plan.omitted {
 		r.lack(s.Line, string(s.Name), s.Reason)
 	}
 }

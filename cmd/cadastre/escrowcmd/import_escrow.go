@@ -24,7 +24,7 @@ A directory stands for the deposits in it.
 			"  cadastre import escrow deposits/*.ryde --pgp-key agent-private.asc --registrars ids.csv --compare-zone example.zone",
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if source.Files = filesOfFolders(args); keyFile != "" {
+			if source.Files = expandDirs(args); keyFile != "" {
 				source.Key, err = sealed.ReadPrivateKeys(keyFile)
 			}
 			if err == nil && signerFile != "" {

@@ -24,8 +24,8 @@ type importJob struct {
 // importPlan orders what is to be done, and says what of the file cannot be had.
 type importPlan struct {
 	jobs []importJob
-	// lacks are parts of names that the registry cannot take over, notes what nobody misses.
-	lacks, notes []zone.Skipped
+	// omitted are parts of names that the registry cannot take over, notes what nobody misses.
+	omitted, notes []zone.Skipped
 }
 
 // servedTLDs are the TLDs of the registry.
@@ -103,7 +103,7 @@ func (p *planner) fitting(d *zone.Delegation) *zone.Delegation {
 		if slices.ContainsFunc(p.tld.Policy.ApexServers, func(s registry.ApexServer) bool { return s.Name == ns }) {
 			reason = "it is a server of the TLD itself, to which no domain can be delegated"
 		}
-		p.lacks = append(p.lacks, zone.Skipped{Line: d.Line, Name: d.Name, Reason: fmt.Sprintf("without its name server %s: %s", ns, reason)})
+		p.omitted = append(p.omitted, zone.Skipped{Line: d.Line, Name: d.Name, Reason: fmt.Sprintf("without its name server %s: %s", ns, reason)})
 		return true
 	})
 	fit.DS = slices.DeleteFunc(slices.Clone(d.DS), func(ds registry.DelegationSigner) bool {
@@ -114,7 +114,7 @@ func (p *planner) fitting(d *zone.Delegation) *zone.Delegation {
 		return err != nil
 	})
 	if len(fit.DS) == 0 && len(d.DS) > 0 {
-		p.lacks = append(p.lacks, zone.Skipped{Line: d.Line, Name: d.Name, Reason: "none of its DS records can be published: the name is no longer signed for resolvers"})
+		p.omitted = append(p.omitted, zone.Skipped{Line: d.Line, Name: d.Name, Reason: "none of its DS records can be published: the name is no longer signed for resolvers"})
 	}
 	return &fit
 }

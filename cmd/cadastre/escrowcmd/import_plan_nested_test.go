@@ -30,7 +30,7 @@ user.xx. 900 IN NS ns.lost.xx.
 			t.Errorf("imported is %s with %+v, want user.xx with the one name server that has an address", job.name(), job.delegation)
 		}
 	}
-	if len(plan.jobs) == 0 || len(plan.lacks) != 1 {
-		t.Errorf("%d jobs, and %v is missing", len(plan.jobs), plan.lacks)
+	if len(plan.jobs) == 0 || len(plan.omitted) != 1 {
+		t.Errorf("%d jobs, and %v is missing", len(plan.jobs), plan.omitted)
 	}
 }

@@ -79,7 +79,7 @@ interrupted, run it again with the same options and it continues.`,
 }
 
 // plan looks at the options and at the machine; it changes nothing.
-func (o *setupOptions) plan(given func(flag string) bool) (*setup, error) {
+func (o *setupOptions) plan(isSet func(flag string) bool) (*setup, error) {
 	if len(slices.DeleteFunc([]string{o.tld, o.tldFile, o.join}, func(value string) bool { return value == "" })) != 1 {
 		return nil, &cli.UsageError{Reason: "give either --tld TLD or --tld-file FILE for the first node, or --join ADDR for a further node"}
 	}
@@ -90,7 +90,7 @@ func (o *setupOptions) plan(given func(flag string) bool) (*setup, error) {
 	if err != nil {
 		return nil, err
 	}
-	if given("dir") && !given("data") {
+	if isSet("dir") && !isSet("data") {
 		o.data = filepath.Join(dir, "data")
 	}
 	data, err := filepath.Abs(o.data)
@@ -110,7 +110,7 @@ func (o *setupOptions) plan(given func(flag string) bool) (*setup, error) {
 		}
 	}
 	if o.join != "" {
-		return s, o.planJoin(s, given("node"))
+		return s, o.planJoin(s, isSet("node"))
 	}
 	if s.address, err = o.ownAddress(); err != nil {
 		return nil, err

@@ -91,7 +91,7 @@ func (s *setup) run(ctx context.Context) error {
 	if err := s.begin(); err != nil {
 		return err
 	}
-	for _, step := range append(steps, setupStep{"give the files to the node's user", s.handOver}) {
+	for _, step := range append(steps, setupStep{"give the files to the node's user", s.chownData}) {
 		if err := step.do(ctx); err != nil {
 			return fmt.Errorf("%s: %w; the earlier steps are kept: run the same command again to continue", step.what, err)
 		}
@@ -102,7 +102,7 @@ func (s *setup) run(ctx context.Context) error {
 	if err := os.Rename(s.path(setupUnfinished), s.path(setupConfigFile)); err != nil {
 		return fmt.Errorf("finish the configuration: %w", err)
 	}
-	return s.tellNext()
+	return s.printNextSteps()
 }
 
 // begin refuses to overwrite anything, and tells an interrupted setup, whose files are its own, from another node's.
@@ -293,9 +293,9 @@ func (s *setup) operatorFlags() *cli.ConnFlags {
 	return &cli.ConnFlags{Addr: "127.0.0.1:7947", CA: paths.CA, Cert: paths.Certificate, Key: paths.Key}
 }
 
-// handOver makes the node's user the owner of its data. The seal key stays root's: the service
+// chownData makes the node's user the owner of its data. The seal key stays root's: the service
 // manager hands it over.
-func (s *setup) handOver(context.Context) error {
+func (s *setup) chownData(context.Context) error {
 	_, err := os.Stat(s.backupDir)
 	isNewBackupDir := s.backupDir != "" && errors.Is(err, fs.ErrNotExist)
 	if isNewBackupDir {

@@ -135,8 +135,8 @@ func (s *setup) startCommand() string {
 	return "cadastre server --config " + s.path(setupConfigFile)
 }
 
-// tellNext prints the next steps for the new node.
-func (s *setup) tellNext() error {
+// printNextSteps prints the next steps for the new node.
+func (s *setup) printNextSteps() error {
 	flags, ca := s.operatorFlags(), s.path(setupCADir)
 	find := ""
 	if s.dir != SetupConfigDir {

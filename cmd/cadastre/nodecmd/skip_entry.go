@@ -11,8 +11,8 @@ import (
 	"cadastre/raftnode"
 )
 
-// shownCommands is the number of an entry's commands in text output; JSON has them all.
-const shownCommands = 20
+// maxListedCommands is the number of an entry's commands in text output; JSON has them all.
+const maxListedCommands = 20
 
 func newNodeSkipEntryCommand(a *cli.App) *cobra.Command {
 	var (
@@ -77,11 +77,11 @@ func skipEntry(a *cli.App, cfg *node.Config, skip raftnode.Skip) error {
 
 func commandsText(commands []skippedCommand) string {
 	rows := [][]string{{"COMMAND", "BY", "CLTRID"}}
-	for _, c := range commands[:min(len(commands), shownCommands)] {
+	for _, c := range commands[:min(len(commands), maxListedCommands)] {
 		rows = append(rows, []string{c.Verb, c.Actor, c.CLTRID})
 	}
 	text := cli.FormatTable(rows)
-	if more := len(commands) - shownCommands; more > 0 {
+	if more := len(commands) - maxListedCommands; more > 0 {
 		text += fmt.Sprintf("\nand %d more", more)
 	}
 	return text

@@ -21,14 +21,14 @@ const (
 	maxProbes = 26
 )
 
-// lookFromOutside asks a node's name server for the delegation, and the domain's own name servers
+// probeDelegation asks a node's name server for the delegation, and the domain's own name servers
 // for the domain.
-func lookFromOutside(ctx context.Context, client *cli.Client, f *clusterpb.ExplainNameResponse) (*outside, error) {
+func probeDelegation(ctx context.Context, client *cli.Client, f *clusterpb.ExplainNameResponse) (*probeResult, error) {
 	members, err := client.Members(ctx, &clusterpb.MembersRequest{Local: true})
 	if err != nil {
 		return nil, cli.UserError(err)
 	}
-	out := &outside{}
+	out := &probeResult{}
 	for _, m := range members.GetMembers() {
 		if m.GetReachable() && m.GetDnsAddress() != "" {
 			out.node = m.GetId()
@@ -44,7 +44,7 @@ func lookFromOutside(ctx context.Context, client *cli.Client, f *clusterpb.Expla
 			ds = append(ds, strings.Join(strings.Fields(rest), " "))
 		}
 	}
-	out.servers = probeServers(ctx, f.GetDomain(), addressesOf(ctx, f.GetServers()), ds)
+	out.servers = probeServers(ctx, f.GetDomain(), serverAddresses(ctx, f.GetServers()), ds)
 	return out, nil
 }
 
@@ -63,8 +63,8 @@ func probeNode(ctx context.Context, address, domain string) string {
 	}
 }
 
-// addressesOf completes what the registry knows by what this machine's resolver does.
-func addressesOf(ctx context.Context, servers []*clusterpb.DelegatedServer) (out []serverAnswer) {
+// serverAddresses completes what the registry knows by what this machine's resolver does.
+func serverAddresses(ctx context.Context, servers []*clusterpb.DelegatedServer) (out []serverAnswer) {
 	for _, s := range servers {
 		addresses := s.GetAddresses()
 		if len(addresses) == 0 {
@@ -142,13 +142,13 @@ func fitsDS(answer *dns.Msg, ds []string) string {
 	for _, rr := range keys {
 		key := rr.(*dns.DNSKEY) // as sorted above
 		tags = append(tags, fmt.Sprint(key.KeyTag()))
-		isMeant := slices.ContainsFunc([]uint8{dns.SHA1, dns.SHA256, dns.SHA384}, func(digest uint8) bool {
+		matches := slices.ContainsFunc([]uint8{dns.SHA1, dns.SHA256, dns.SHA384}, func(digest uint8) bool {
 			record := key.ToDS(digest)
 			return record != nil && slices.ContainsFunc(ds, func(have string) bool {
 				return strings.EqualFold(have, fmt.Sprintf("%d %d %d %s", record.KeyTag, record.Algorithm, record.DigestType, record.Digest))
 			})
 		})
-		if isMeant && slices.ContainsFunc(sigs, func(sig *dns.RRSIG) bool {
+		if matches && slices.ContainsFunc(sigs, func(sig *dns.RRSIG) bool {
 			return sig.KeyTag == key.KeyTag() && sig.Verify(key, keys) == nil && sig.ValidityPeriod(time.Now())
 		}) {
 			return ""

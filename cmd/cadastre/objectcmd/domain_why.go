@@ -37,7 +37,7 @@ Exits with status 0 if the name resolves, 3 if it does not.`,
 				}
 				out := diagnose.Explain(string(name), facts)
 				if out.Reason == "" {
-					found, err := lookFromOutside(ctx, client, facts)
+					found, err := probeDelegation(ctx, client, facts)
 					if err != nil {
 						return err
 					}
@@ -52,8 +52,8 @@ Exits with status 0 if the name resolves, 3 if it does not.`,
 	}
 }
 
-// outside holds the answers of the name servers.
-type outside struct {
+// probeResult holds the answers of the name servers.
+type probeResult struct {
 	// node is a node's name server that was asked, and registryError what was wrong with its
 	// answer, "" if nothing.
 	node, registryError string
@@ -71,7 +71,7 @@ type serverAnswer struct {
 }
 
 // judgeOutside goes on where the registry's own knowledge ends.
-func judgeOutside(e *diagnose.Explanation, o *outside) {
+func judgeOutside(e *diagnose.Explanation, o *probeResult) {
 	if o.registryError != "" {
 		e.Evidence = append(e.Evidence, fmt.Sprintf("node %s: %s", o.node, o.registryError))
 		e.Because("not_served", "The zone has "+e.Domain+", but a node does not serve its delegation.", "cadastre status")

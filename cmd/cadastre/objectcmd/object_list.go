@@ -35,7 +35,7 @@ func (p *listParameters) request() ([]*clusterpb.ListParameter, error) {
 	if err != nil {
 		return nil, err
 	}
-	var given []*clusterpb.ListParameter
+	var params []*clusterpb.ListParameter
 	for i, parameter := range listing.Parameters(p.kind) {
 		if p.values[i] == "" {
 			continue
@@ -43,9 +43,9 @@ func (p *listParameters) request() ([]*clusterpb.ListParameter, error) {
 		if err := filter.Set(parameter.Name, p.values[i]); err != nil {
 			return nil, &cli.UsageError{Reason: fmt.Sprintf("--%s: %v", strings.ReplaceAll(parameter.Name, "_", "-"), err)}
 		}
-		given = append(given, &clusterpb.ListParameter{Name: parameter.Name, Value: p.values[i]})
+		params = append(params, &clusterpb.ListParameter{Name: parameter.Name, Value: p.values[i]})
 	}
-	return given, nil
+	return params, nil
 }
 
 func newObjectListCommand(a *cli.App, flags *cli.ConnFlags, kind registry.ObjectKind) *cobra.Command {
@@ -66,7 +66,7 @@ spreadsheet would take for a formula.`, plural, strings.Join(listing.Columns(kin
 		Example: fmt.Sprintf("  cadastre %s list --registrar registrar-a", kind),
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			given, err := parameters.request()
+			params, err := parameters.request()
 			if err != nil {
 				return err
 			}
@@ -75,7 +75,7 @@ spreadsheet would take for a formula.`, plural, strings.Join(listing.Columns(kin
 				return err
 			}
 			defer client.Close()
-			return printObjects(cmd.Context(), client, &clusterpb.ListObjectsRequest{Kind: uint32(kind), Parameters: given}, a.NewRowPrinter(asCSV))
+			return printObjects(cmd.Context(), client, &clusterpb.ListObjectsRequest{Kind: uint32(kind), Parameters: params}, a.NewRowPrinter(asCSV))
 		},
 	}
 	if kind == registry.KindDomain {
@@ -94,16 +94,16 @@ func printObjects(ctx context.Context, client *cli.Client, request *clusterpb.Li
 	if err != nil {
 		return cli.UserError(err)
 	}
-	for begun, done := false, false; !done; {
+	for started, done := false, false; !done; {
 		chunk, err := cli.NextChunk(stream)
 		if err != nil {
 			return err
 		}
-		if !begun {
+		if !started {
 			if err := printer.Begin(chunk.GetColumns()); err != nil {
 				return err
 			}
-			begun = true
+			started = true
 		}
 		for _, object := range chunk.GetObjects() {
 			if err := printer.Row(object.GetCells()); err != nil {
@@ -137,7 +137,7 @@ func newDomainCountCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Example: "  cadastre domain count\n  cadastre domain count --tld example --status serverHold",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			given, err := parameters.request()
+			params, err := parameters.request()
 			if err != nil {
 				return err
 			}
@@ -146,7 +146,7 @@ func newDomainCountCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				return err
 			}
 			defer client.Close()
-			counted, err := client.CountDomains(cmd.Context(), &clusterpb.CountDomainsRequest{Parameters: given})
+			counted, err := client.CountDomains(cmd.Context(), &clusterpb.CountDomainsRequest{Parameters: params})
 			if err != nil {
 				return cli.UserError(err)
 			}

@@ -15,8 +15,8 @@ import (
 	"cadastre/registry"
 )
 
-// moveLookEvery is how often the command asks whether a move is done.
-const moveLookEvery = 2 * time.Second
+// movePollInterval is how often the command asks whether a move is done.
+const movePollInterval = 2 * time.Second
 
 func newRegistrarMoveCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var (
@@ -92,7 +92,7 @@ func moveRegistrar(ctx context.Context, a *cli.App, client *cli.Client, move *fs
 		return err
 	}
 	for underway = true; underway; {
-		if err := pause.For(ctx, moveLookEvery); err != nil {
+		if err := pause.For(ctx, movePollInterval); err != nil {
 			return fmt.Errorf("the move goes on without this command: %w", err)
 		}
 		if underway, err = checkMove(ctx, client, move); err != nil {

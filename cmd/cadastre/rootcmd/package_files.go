@@ -29,25 +29,25 @@ func newPackageFilesCommand(a *cli.App) *cobra.Command {
 		Hidden:  true,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			made, err := time.Parse(time.DateOnly, date)
+			builtAt, err := time.Parse(time.DateOnly, date)
 			if err != nil {
 				return &cli.UsageError{Reason: fmt.Sprintf("--date %s: want a date such as 2026-12-31", date)}
 			}
-			return writePackageFiles(cmd.Root(), args[0], made)
+			return writePackageFiles(cmd.Root(), args[0], builtAt)
 		},
 	}
 	cmd.Flags().StringVar(&date, "date", time.Now().UTC().Format(time.DateOnly), "date of the manual pages")
 	return cmd
 }
 
-func writePackageFiles(root *cobra.Command, dir string, made time.Time) error {
+func writePackageFiles(root *cobra.Command, dir string, builtAt time.Time) error {
 	root.InitDefaultCompletionCmd()
 	root.DisableAutoGenTag = true
 	pages := filepath.Join(dir, "man")
 	if err := errors.Join(os.MkdirAll(pages, 0o755), os.MkdirAll(filepath.Join(dir, "completion"), 0o755)); err != nil {
 		return err
 	}
-	header := &doc.GenManHeader{Title: "CADASTRE", Section: "1", Date: &made, Source: "Cadastre " + node.Version, Manual: "Cadastre"}
+	header := &doc.GenManHeader{Title: "CADASTRE", Section: "1", Date: &builtAt, Source: "Cadastre " + node.Version, Manual: "Cadastre"}
 	if err := doc.GenManTree(root, header, pages); err != nil {
 		return fmt.Errorf("write the manual pages: %w", err)
 	}

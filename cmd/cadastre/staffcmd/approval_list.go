@@ -35,7 +35,7 @@ type ProposalDocument struct {
 	Cause string `json:"cause,omitempty"`
 }
 
-func proposalDocumentOf(p *clusterpb.Proposal) ProposalDocument {
+func newProposalDocument(p *clusterpb.Proposal) ProposalDocument {
 	state := registry.ProposalState(p.GetState())
 	d := ProposalDocument{
 		Number: p.GetNumber(), State: state.String(), Rule: registry.ApprovalGroup(p.GetGroup()).String(), Author: p.GetAuthor(),
@@ -61,8 +61,8 @@ func proposalText(verb, details string) string {
 		return text + " " + details
 	}
 	for _, key := range []string{"name", "id"} {
-		if about, isText := fields[key].(string); isText {
-			text += " " + about
+		if subject, isText := fields[key].(string); isText {
+			text += " " + subject
 			delete(fields, key)
 		}
 	}
@@ -111,7 +111,7 @@ func readProposals(ctx context.Context, client *cli.Client, all bool) ([]Proposa
 		for _, p := range page.GetProposals() {
 			// A node of an earlier release does not filter.
 			if state := registry.ProposalState(p.GetState()); all || state != registry.ProposalApproved && state != registry.ProposalRefused {
-				documents = append(documents, proposalDocumentOf(p))
+				documents = append(documents, newProposalDocument(p))
 			}
 		}
 		if request.After = page.GetNextAfter(); request.GetAfter() == 0 {
@@ -172,7 +172,7 @@ func newApprovalShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if at < 0 {
 					return fmt.Errorf("there is no proposal %d; see: cadastre approval list --all", number)
 				}
-				d := proposalDocumentOf(response.GetProposals()[at])
+				d := newProposalDocument(response.GetProposals()[at])
 				return a.PrintResult(d, d.text())
 			})
 		},

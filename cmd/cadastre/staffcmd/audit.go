@@ -111,13 +111,13 @@ func auditDocument(r *clusterpb.AuditResponse) any {
 		changes = append(changes, AuditedDocument{
 			At: cli.FormatTime(c.GetAtMs()), ActorKind: strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(c.GetActorKind()).String(), "ACTOR_KIND_")), Actor: c.GetActor(), Person: c.GetPerson(), Verb: c.GetVerb(),
 			Node: c.GetNode(), Proposal: c.GetProposal(),
-			Kind: kindOf(c), Name: c.GetName(), ROID: c.GetRoid(), Deleted: c.GetDeleted(), Reason: c.GetReason(), ClTRID: c.GetCltrid(), RaftIndex: c.GetIndex(),
+			Kind: changeKind(c), Name: c.GetName(), ROID: c.GetRoid(), Deleted: c.GetDeleted(), Reason: c.GetReason(), ClTRID: c.GetCltrid(), RaftIndex: c.GetIndex(),
 		})
 	}
 	return map[string]any{"changes": changes, "more": r.GetMore(), "incomplete": r.GetIncomplete()}
 }
 
-func kindOf(c *clusterpb.AuditedChange) string {
+func changeKind(c *clusterpb.AuditedChange) string {
 	if c.GetKind() == 0 {
 		return "cluster"
 	}
@@ -134,7 +134,7 @@ func auditText(r *clusterpb.AuditResponse) string {
 		if c.GetDeleted() {
 			name += " (deleted)"
 		}
-		rows = append(rows, []string{cli.FormatTime(c.GetAtMs()), cmp.Or(cli.FormatActor(c.GetActor(), c.GetPerson()), "registry"), verb, kindOf(c), cmp.Or(name, "-"), cmp.Or(c.GetReason(), "-")})
+		rows = append(rows, []string{cli.FormatTime(c.GetAtMs()), cmp.Or(cli.FormatActor(c.GetActor(), c.GetPerson()), "registry"), verb, changeKind(c), cmp.Or(name, "-"), cmp.Or(c.GetReason(), "-")})
 	}
 	text := cli.FormatTable(rows)
 	if r.GetMore() {

@@ -181,7 +181,7 @@ type CaseDocument struct {
 	Names    uint64   `json:"names"`
 }
 
-func caseDocumentOf(c *clusterpb.CaseFile) CaseDocument {
+func newCaseDocument(c *clusterpb.CaseFile) CaseDocument {
 	d := CaseDocument{
 		ID: c.GetId(), Type: c.GetType(), Secret: c.GetSecret(), Reason: c.GetReason(), OpenedBy: c.GetOpenedBy(), OpenedAt: cli.FormatTime(c.GetOpenedAtMs()),
 		ReviewAt: cli.FormatTime(c.GetReviewAtMs()), ClosedAt: cli.FormatTime(c.GetClosedAtMs()), Acts: []string{}, Names: c.GetNames(),
@@ -218,7 +218,7 @@ func newCaseListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				})
 				rows, documents := [][]string{{"CASE", "TYPE", "REVIEW", "CLOSED", "NAMES", "DONE", "REASON"}}, []CaseDocument{}
 				for _, c := range cases {
-					d := caseDocumentOf(c)
+					d := newCaseDocument(c)
 					documents = append(documents, d)
 					rows = append(rows, []string{d.ID, d.Type, strings.TrimSuffix(d.ReviewAt, "T00:00:00Z"), d.ClosedAt, fmt.Sprint(d.Names), strings.Join(d.Acts, ", "), d.Reason})
 				}
