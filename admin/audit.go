@@ -55,7 +55,7 @@ func auditQuery(req *clusterpb.AuditRequest) *history.Query {
 
 func auditedChange(c *store.Change) *clusterpb.AuditedChange {
 	return &clusterpb.AuditedChange{
-		Index: c.Index, InEntry: c.InEntry, AtMs: cluster.UnixMilli(c.At), ActorKind: c.ActorKind, Actor: c.Actor, Person: c.Person, Verb: fsm.VerbOf(&c.Cause),
+		Index: c.Index, InEntry: c.InEntry, AtMs: cluster.UnixMilli(c.At), ActorKind: c.ActorKind, Actor: c.Actor, Person: c.Person, Verb: fsm.CauseVerb(&c.Cause),
 		Reason: c.Reason, Cltrid: c.CLTRID, Kind: uint32(c.Kind), Name: c.Key, Roid: string(c.ROID), Deleted: c.Deleted, Proposal: c.Proposal, Node: c.Node,
 	}
 }

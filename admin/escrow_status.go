@@ -31,7 +31,7 @@ func (s *Service) EscrowStatus(ctx context.Context, req *clusterpb.EscrowStatusR
 			tlds = []*registry.TLD{tld}
 		}
 		for _, tld := range tlds {
-			for _, status := range escrow.Standings(tx, tld) {
+			for _, status := range escrow.Statuses(tx, tld) {
 				recipient := &clusterpb.EscrowStanding{Tld: string(tld.Name), To: status.Recipient.To, Type: string(status.Recipient.Type), NextMs: cluster.UnixMilli(status.Next)}
 				for _, d := range depositMessages(tx, tld.Name, &status, req) {
 					recipient.Deposits = append(recipient.Deposits, depositMessage(tx, d))
@@ -45,7 +45,7 @@ func (s *Service) EscrowStatus(ctx context.Context, req *clusterpb.EscrowStatusR
 }
 
 // depositMessages returns those of a recipient that the request is about, by day.
-func depositMessages(tx *store.ReadTx, tld registry.DomainName, status *escrow.Standing, req *clusterpb.EscrowStatusRequest) (messages []*registry.Deposit) {
+func depositMessages(tx *store.ReadTx, tld registry.DomainName, status *escrow.Status, req *clusterpb.EscrowStatusRequest) (messages []*registry.Deposit) {
 	if req.GetDayMs() != 0 {
 		if d, found := tx.Deposit(status.Recipient.Key(tld, time.UnixMilli(req.GetDayMs()))); found {
 			messages = append(messages, d)

@@ -105,7 +105,7 @@ func (h *sentHistory) addMessage(version *clusterpb.ObjectVersion) {
 func versionMessage(v *store.Version, roid registry.ROID) *clusterpb.ObjectVersion {
 	out := &clusterpb.ObjectVersion{
 		Kind: uint32(v.Kind), Name: v.Key, Roid: string(roid), Term: v.Term, Index: v.Index, InEntry: v.InEntry, AtMs: cluster.UnixMilli(v.At),
-		Verb: fsm.VerbOf(&v.Cause), ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, Cltrid: v.CLTRID, Reason: v.Reason, Deleted: v.Deleted, Approver: v.Approver,
+		Verb: fsm.CauseVerb(&v.Cause), ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, Cltrid: v.CLTRID, Reason: v.Reason, Deleted: v.Deleted, Approver: v.Approver,
 	}
 	if v.Report != nil && out.GetReason() == "" {
 		out.Reason = v.Report.Reason

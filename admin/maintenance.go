@@ -39,7 +39,7 @@ func (s *Service) MaintenanceShow(ctx context.Context, req *clusterpb.Maintenanc
 			}
 			out.Maintenance = maintenanceMessage(v.Maintenance())
 			out.Versions = append(out.Versions, &clusterpb.MaintenanceVersion{
-				AtMs: cluster.UnixMilli(v.At), Verb: fsm.VerbOf(&v.Cause), Actor: v.Actor, Reason: v.Reason, Maintenance: out.GetMaintenance(),
+				AtMs: cluster.UnixMilli(v.At), Verb: fsm.CauseVerb(&v.Cause), Actor: v.Actor, Reason: v.Reason, Maintenance: out.GetMaintenance(),
 			})
 			return true
 		})

@@ -19,8 +19,8 @@ const (
 	// surveyInterval is how often a node with a console asks the others unasked, so that it has the
 	// last figures of one that fails.
 	surveyInterval = 10 * time.Second
-	// surveyMaxAge is how long replies are reused, so that many viewers cost the other nodes no more
-	// than one.
+	// surveyMaxAge is how long replies are reused, so that many viewers cost the other nodes no
+	// more than one.
 	surveyMaxAge = time.Second
 	// surveyWait is how long a page waits for new answers while it has older ones. Far and dead
 	// nodes take longer.

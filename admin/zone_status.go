@@ -45,7 +45,7 @@ func (s *Service) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusReque
 	}
 	for i, input := range signed {
 		where.tell(&input)
-		out.Zones[i].KeyTroubles = dnssec.Troubles(&input)
+		out.Zones[i].KeyTroubles = dnssec.Problems(&input)
 	}
 	return out, nil
 }

@@ -16,7 +16,8 @@ import (
 )
 
 const (
-	// maxAddressOverrides bounds how many addresses one call may bring: more than a cluster has nodes.
+	// maxAddressOverrides bounds how many addresses one call may bring: more than a cluster has
+	// nodes.
 	maxAddressOverrides = 256
 	// findTimeout is how long a node is looked for where an operator says that it is: it may be
 	// starting, or busy.
@@ -24,9 +25,9 @@ const (
 	findPause   = 200 * time.Millisecond
 )
 
-// AddressOverrides holds node addresses that an operator supplied, for when no node is at the address
-// in the state. It ends with the process: once the nodes have found each other, the state learns
-// their addresses from themselves.
+// AddressOverrides holds node addresses that an operator supplied, for when no node is at the
+// address in the state. It ends with the process: once the nodes have found each other, the state
+// learns their addresses from themselves.
 type AddressOverrides struct {
 	mu     sync.Mutex
 	byNode map[string]gossip.Hint

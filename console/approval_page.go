@@ -41,7 +41,7 @@ func (req *request) readProposal() (*proposalView, error) {
 		verb, body := history.Proposed(p)
 		*view = proposalView{
 			Proposal: p, body: body, title: proposalTitle(verb, body), state: proposalState(tx, p).Text, isUndecided: isUndecided(tx, p), isOutdated: fsm.IsOutdated(tx, p),
-			isBeingMade: fsm.IsBeingMade(tx, p), mayDecide: fsm.MayDecide(tx, req.Name, p),
+			isBeingMade: fsm.IsExecuting(tx, p), mayDecide: fsm.MayDecide(tx, req.Name, p),
 		}
 		if view.isUndecided && p.State == registry.ProposalWaits {
 			view.effects = commandEffects(tx, body)
@@ -70,8 +70,8 @@ func secretText(field string) string {
 	return keyText(field)
 }
 
-// blockingReason returns the reason why the viewer cannot make this decision, or "". The same is judged
-// again where the decision is applied.
+// blockingReason returns the reason why the viewer cannot make this decision, or "". The same is
+// judged again where the decision is applied.
 func (p *proposalView) blockingReason(req *request, approves bool) string {
 	switch {
 	case !p.isUndecided:
@@ -91,8 +91,8 @@ func (p *proposalView) blockingReason(req *request, approves bool) string {
 	}
 }
 
-// resubmitURL returns the form that proposes the same again, filled in; where there is none, the page of
-// the object.
+// resubmitURL returns the form that proposes the same again, filled in; where there is none, the
+// page of the object.
 func (p *proposalView) resubmitURL() string {
 	form, query := "", url.Values{"reason": {p.Reason}, "preview": {"1"}}
 	switch c := p.body.(type) {

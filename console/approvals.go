@@ -89,7 +89,7 @@ func (p *recordPage) waitingProposals() (text phrase) {
 		return nil
 	}
 	eachUndecided(p.tx, maxCountedProposals, func(proposal *registry.Proposal) {
-		if fsm.IsAbout(proposal, p.r.ROID) && proposal.State != registry.ProposalDisputed && p.v.seesProposal(p.tx, proposal) && !fsm.IsOutdated(p.tx, proposal) {
+		if fsm.Concerns(proposal, p.r.ROID) && proposal.State != registry.ProposalDisputed && p.v.seesProposal(p.tx, proposal) && !fsm.IsOutdated(p.tx, proposal) {
 			text = append(text, link{Text: " "}, link{Text: fmt.Sprint("Proposal ", proposal.Number), URL: proposalAddress(proposal.Number)}, link{Text: " waits for a second person."})
 		}
 	})
@@ -205,7 +205,7 @@ func proposalState(tx *store.ReadTx, p *registry.Proposal) cell {
 		return cell{Text: "Lapsed on " + formatDay(fsm.LapsesAt(tx, p)), Class: "soft"}
 	case p.State == registry.ProposalFailed:
 		return cell{Text: "Failed when " + p.DecidedBy + " approved it: " + history.WhyEnded(p.State, p.Code), Class: "st stop"}
-	case fsm.IsBeingMade(tx, p):
+	case fsm.IsExecuting(tx, p):
 		return cell{Text: "Being done, with the approval of " + p.DecidedBy, Class: "st wait"}
 	case p.State == registry.ProposalRunning:
 		return cell{Text: "Its node did not report the outcome: check whether it was done before you approve it again", Class: "st warn"}

@@ -157,10 +157,10 @@ type auditReader struct {
 	registrar *registrarStep
 }
 
-// actionCell returns the cell that describes what was done or proposed. A registrar is not told that it
-// was for a case.
+// actionCell returns the cell that describes what was done or proposed. A registrar is not told
+// that it was for a case.
 func (a *auditReader) actionCell(c *store.Change) cell {
-	switch verb, step := fsm.VerbOf(&c.Cause), a.roleStepOf(c); {
+	switch verb, step := fsm.CauseVerb(&c.Cause), a.roleStepOf(c); {
 	case c.Proposal != 0 && verb == "approval_decide":
 		return cell{Text: fmt.Sprint("Decided on proposal ", c.Proposal), URL: proposalAddress(c.Proposal)}
 	case c.Proposal != 0 && verb == "call_end":
@@ -203,7 +203,7 @@ func (a *auditReader) sees(c *store.Change, isActorRequested bool) bool {
 		return isInformed && (isOwn || c.Employer == w.Registrar)
 	case !c.Deleted && w.seesRecord(newRecord(c.Content)):
 		return true
-	case c.IsFirst || c.Kind == 0 || !c.Deleted && !mayChangeSponsor(fsm.VerbOf(&c.Cause)):
+	case c.IsFirst || c.Kind == 0 || !c.Deleted && !mayChangeSponsor(fsm.CauseVerb(&c.Cause)):
 		return false
 	default:
 		return w.seesRecord(newRecord(history.Before(a.tx, c.ROID, c.Index, c.InEntry)))

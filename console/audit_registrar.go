@@ -106,8 +106,8 @@ func (s *registrarStep) action() string {
 	return strings.Join(actions, ". ")
 }
 
-// undoHint fills in the form with the values from before, unless that would take back a later change
-// too.
+// undoHint fills in the form with the values from before, unless that would take back a later
+// change too.
 func (s *registrarStep) undoHint(tx *store.ReadTx) undoHint {
 	r, changed, paid := s.registrar, s.changed, s.paidMinor
 	if s.isFirst {
@@ -154,8 +154,8 @@ func isChangedAgain(tx *store.ReadTx, c *store.Change, parts []registrarPart) (i
 	return isAgain, isKnown
 }
 
-// paymentAmounts returns what an entry of the log paid into the registrar's account; a correction is
-// negative.
+// paymentAmounts returns what an entry of the log paid into the registrar's account; a correction
+// is negative.
 func paymentAmounts(tx *store.ReadTx, r *registry.Registrar, index uint64) (amountsMinor []int64) {
 	for _, row := range tx.PostingsOf(index) {
 		switch account := store.RegistrarAccount(r.ID); {

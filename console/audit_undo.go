@@ -71,7 +71,7 @@ func (a *auditReader) hasLeft(c *store.Change) bool {
 
 // undoByCommand is for changes of what has no page with its own past.
 func undoByCommand(c *store.Change) undoHint {
-	switch verb := fsm.VerbOf(&c.Cause); verb {
+	switch verb := fsm.CauseVerb(&c.Cause); verb {
 	case "person_set", "passkey_add":
 		return byList(registry.KeeperRole, withQuery("/people", "q", c.Key), "/people/set")
 	case "premium_load", "premium_remove", "reserved_load", "reserved_remove":

@@ -22,8 +22,8 @@ type change struct {
 	Fields []field
 	// Back is the page to return to when the change is done or cancelled.
 	Back string
-	// Subject is the object that is changed, and BaseVersion any text that stands for the version of what
-	// has no history. Whoever opened the form before either changed is told so.
+	// Subject is the object that is changed, and BaseVersion any text that stands for the version
+	// of what has no history. Whoever opened the form before either changed is told so.
 	Subject     registry.ROID
 	BaseVersion string
 	// Plan reads the form and the state, and changes nothing. It is called for the preview and

@@ -207,8 +207,8 @@ func (req *request) executeAll(p *plan) (*outcome, error) {
 	return done, nil
 }
 
-// proposalFromError returns the number of the proposal, if the error says that one waits for a second
-// person.
+// proposalFromError returns the number of the proposal, if the error says that one waits for a
+// second person.
 func proposalFromError(err error) (number string, waits bool) {
 	if refused, isRefusal := errors.AsType[*registry.Error](err); isRefusal && refused.Code == registry.CodeSecondPerson {
 		return refused.Value, true

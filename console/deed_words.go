@@ -53,7 +53,7 @@ func (names actionNames) of(verb string, kind registry.ObjectKind) string {
 
 // ofCase words a step of a case itself. One command both opens and extends it.
 func (names actionNames) ofCase(tx *store.ReadTx, roid registry.ROID, step *store.Version) string {
-	switch verb := fsm.VerbOf(&step.Cause); {
+	switch verb := fsm.CauseVerb(&step.Cause); {
 	case verb != "case_open":
 		return names.of(verb, step.Kind)
 	case history.Before(tx, roid, step.Index, step.InEntry) == nil:

@@ -27,8 +27,8 @@ func (req *request) withEffects(body proto.Message, p *plan) (*plan, error) {
 	})
 }
 
-// commandEffects compares what a command or call says with the state. Of one that it does not know it
-// shows every field.
+// commandEffects compares what a command or call says with the state. Of one that it does not know
+// it shows every field.
 func commandEffects(tx *store.ReadTx, body proto.Message) []difference {
 	switch c := body.(type) {
 	case *fsmpb.DomainServerUpdate:

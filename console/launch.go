@@ -16,8 +16,8 @@ import (
 const (
 	// launchRowsRead is the number of applications that one page scans for matches.
 	launchRowsRead = 4000
-	// maxCompetitorsListed bounds the applications that stand side by side, and those that are decided at
-	// once.
+	// maxCompetitorsListed bounds the applications that stand side by side, and those that are
+	// decided at once.
 	maxCompetitorsListed = 50
 	// appliedNamesCounted bounds the number beside the menu's item.
 	appliedNamesCounted = 999
@@ -173,7 +173,7 @@ func allocatedBy(tx *store.ReadTx, name registry.DomainName) (message string) {
 	if d, found := tx.Domain(name); found {
 		message = "The name is registered."
 		tx.History(d.ROID, func(first *store.Version) bool {
-			if fsm.VerbOf(&first.Cause) == "launch_application_decide" {
+			if fsm.CauseVerb(&first.Cause) == "launch_application_decide" {
 				message = fmt.Sprintf("%s allocated this name to %s %s ago.", first.Actor, first.Domain().Sponsor, roughSpan(tx.Now().Sub(first.At)))
 			}
 			return false

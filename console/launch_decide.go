@@ -24,8 +24,8 @@ var launchDecisions = []launchDecision{
 	{"invalidate", "The proof is refused, and the price is given back. This is final.", registry.ApplicationInvalid},
 }
 
-// blockingReason returns the reason why this decision cannot be made on the application, or "" if none is
-// known.
+// blockingReason returns the reason why this decision cannot be made on the application, or "" if
+// none is known.
 func (d *launchDecision) blockingReason(tx *store.ReadTx, a *registry.Application) string {
 	if d.status == registry.ApplicationAllocated && tx.HasDomain(a.Domain.Name) {
 		return allocatedBy(tx, a.Domain.Name)

@@ -207,7 +207,7 @@ func (o *ordering) load(i *orderItem) {
 		}
 		return
 	}
-	name, err := listing.TypedName(i.name)
+	name, err := listing.ParseName(i.name)
 	if err != nil {
 		i.problem = "This is not a valid name"
 		return

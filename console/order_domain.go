@@ -211,7 +211,7 @@ func orderUnlock(req *request) (*change, error) {
 		},
 		Back: "/do",
 		Plan: func() (*plan, error) {
-			name, errName := listing.TypedName(req.value("name"))
+			name, errName := listing.ParseName(req.value("name"))
 			hours, errHours := strconv.ParseUint(req.value("hours"), 10, 16)
 			if errName != nil || errHours != nil {
 				return nil, invalid("name", "Give the name of a domain and a number of hours")

@@ -113,7 +113,7 @@ func (o *ordering) parseServers(fieldName string, tld *registry.TLD) (servers []
 			servers[len(servers)-1] += " " + addr.String()
 			continue
 		}
-		name, err := listing.TypedName(strings.TrimSuffix(word, "."))
+		name, err := listing.ParseName(strings.TrimSuffix(word, "."))
 		if err != nil {
 			return nil, invalid(fieldName, err.Error())
 		}
@@ -122,23 +122,23 @@ func (o *ordering) parseServers(fieldName string, tld *registry.TLD) (servers []
 	return servers, nil
 }
 
-func (o *ordering) parseParts(how string, tld *registry.TLD) (p domainParts, err error) {
-	p[partContacts], p[partStatuses] = splitWords(o.value(how+"contact")), o.values(how+"status")
+func (o *ordering) parseParts(subtitle string, tld *registry.TLD) (p domainParts, err error) {
+	p[partContacts], p[partStatuses] = splitWords(o.value(subtitle+"contact")), o.values(subtitle+"status")
 	for _, text := range p[partContacts] {
 		if role, id, _ := strings.Cut(text, ":"); id == "" || !slices.Contains([]string{"admin", "tech", "billing"}, role) {
-			return p, invalid(how+"contact", "A contact is written as admin:ID, tech:ID or billing:ID")
+			return p, invalid(subtitle+"contact", "A contact is written as admin:ID, tech:ID or billing:ID")
 		}
 	}
-	for _, line := range splitLines(o.value(how + "ds")) {
+	for _, line := range splitLines(o.value(subtitle + "ds")) {
 		if key, ok := eppxml.ParseKey(line); ok && tld.Policy.KeyDataInterface {
 			p[partSigners] = append(p[partSigners], eppxml.FormatKey(&key))
 		} else if ds, ok := eppxml.ParseDS(line); ok && !tld.Policy.KeyDataInterface {
 			p[partSigners] = append(p[partSigners], eppxml.FormatDS(&ds))
 		} else {
-			return p, invalid(how+"ds", "A record has three numbers and then its digest or key, unlike “"+line+"”")
+			return p, invalid(subtitle+"ds", "A record has three numbers and then its digest or key, unlike “"+line+"”")
 		}
 	}
-	p[partServers], err = o.parseServers(how+"ns", tld)
+	p[partServers], err = o.parseServers(subtitle+"ns", tld)
 	return p, err
 }
 
@@ -268,7 +268,7 @@ func composeReplacement(o *ordering, i *orderItem) error {
 }
 
 func findUsersOfServer(o *ordering) (names []listing.NamedDomain, err error) {
-	old, err := listing.TypedName(strings.TrimSuffix(o.value("old"), "."))
+	old, err := listing.ParseName(strings.TrimSuffix(o.value("old"), "."))
 	if err != nil {
 		return nil, invalid("old", err.Error())
 	}

@@ -84,7 +84,7 @@ func (o *ordering) changeLocks(i *orderItem) (add, remove []eppxml.Status) {
 }
 
 func composeHostUpdate(o *ordering, i *orderItem) error {
-	name, err := listing.TypedName(o.value("new"))
+	name, err := listing.ParseName(o.value("new"))
 	if err != nil {
 		return invalid("new", err.Error())
 	}

@@ -208,8 +208,8 @@ func (i *orderItem) rows(isAlone bool) []difference {
 	return []difference{{Subject: displayOrderName(i.name), Key: i.name, Before: strings.Join(before, "\n"), After: strings.Join(after, "\n")}}
 }
 
-// displayOrderName has both forms of an internationalised name, so that nobody pays for one that only
-// looks alike.
+// displayOrderName has both forms of an internationalised name, so that nobody pays for one that
+// only looks alike.
 func displayOrderName(name string) string { return objectCell(registry.KindDomain, name).Text }
 
 func (o *ordering) planOf(items []*orderItem, balanceMinor int64) *plan {

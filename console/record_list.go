@@ -86,7 +86,7 @@ func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 	if !req.isStaff() || req.value("registrar") != "" {
 		l.Filters = append(l.Filters, field{Name: "order", Label: "Order", Kind: fieldSelect, Options: []option{{"", "As they came"}, {"name", "By name"}}})
 	}
-	if filter, part, err := k.selection(req, req.value); err == nil && filter.IsAsTheyCame(tx, part) {
+	if filter, part, err := k.selection(req, req.value); err == nil && filter.IsCreationOrder(tx, part) {
 		l.Head.Subtitle = "In the order in which they were registered."
 	}
 	if req.value("status") == lockedWithoutCase {
@@ -130,7 +130,7 @@ func (k recordKind) selection(req *request, parameter func(name string) string) 
 	if err != nil {
 		return nil, nil, err
 	}
-	part := &listing.Part{Prefix: strings.ToLower(strings.TrimSuffix(parameter("q"), "*")), TLDs: req.TLDs, AsTheyCame: parameter("order") == "", MaxRead: maxScannedRows}
+	part := &listing.Part{Prefix: strings.ToLower(strings.TrimSuffix(parameter("q"), "*")), TLDs: req.TLDs, CreationOrder: parameter("order") == "", MaxRead: maxScannedRows}
 	if k.isNamed() {
 		part.Prefix = asciiPrefix(part.Prefix)
 	}
@@ -172,7 +172,7 @@ func (k recordKind) eachRow(req *request, tx *store.ReadTx, after string, yield 
 	switch {
 	case err != nil || stoppedAt == "":
 		return err
-	case filter.IsAsTheyCame(tx, part):
+	case filter.IsCreationOrder(tx, part):
 		return &scanStop{Cursor: stoppedAt, Message: "Read as many names as one search may."}
 	default:
 		return &scanStop{Cursor: stoppedAt, Message: fmt.Sprintf("Read as many %ss as one search may, as far as %s.", k.OneWord, stoppedAt)}

@@ -66,8 +66,8 @@ func (p *recordPage) objectAttributes() (attrs []recordAttribute) {
 	return attrs
 }
 
-// attributeLabels names the facts of history that pages show. The others are bookkeeping, or are for
-// staff's command line only.
+// attributeLabels names the facts of history that pages show. The others are bookkeeping, or are
+// for staff's command line only.
 var attributeLabels = map[string]string{
 	"sponsor": "Registrar", "statuses": "Locks", "expires_at": "Paid until", "registrant": "Registrant", "name_servers": "Name servers", "ds": "DS record", "key": "Key",
 	"contact_admin": "Administrative contact", "contact_tech": "Technical contact", "contact_billing": "Billing contact", "contact_abuse": "Abuse contact",

@@ -16,8 +16,8 @@ import (
 const (
 	// maxVersionsRead bounds how far one page looks into the past of an object.
 	maxVersionsRead = 300
-	// maxNotesRead is as many notes as the command line shows; a page has the latest maxNotesListed of
-	// them.
+	// maxNotesRead is as many notes as the command line shows; a page has the latest maxNotesListed
+	// of them.
 	maxNotesRead, maxNotesListed = 1000, 50
 	// maxUsersListed is the number of names that an object's page lists as its users.
 	maxUsersListed = 15
@@ -55,8 +55,8 @@ type recordPage struct {
 	// isPresent is set if the current version is shown, and isOpen if its personal data are.
 	isPresent, isOpen bool
 	cases             []*store.CaseFile
-	// listed are the rows of the ledger that the timeline has: one entry of the log may hold several
-	// versions.
+	// listed are the rows of the ledger that the timeline has: one entry of the log may hold
+	// several versions.
 	listed map[uint64]bool
 
 	head     head

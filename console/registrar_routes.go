@@ -12,8 +12,8 @@ import (
 	"cadastre/store"
 )
 
-// EPPService is the node's EPP server, through which the people of registrars act: with its checks, its
-// rates and its count of wrong transfer codes.
+// EPPService is the node's EPP server, through which the people of registrars act: with its checks,
+// its rates and its count of wrong transfer codes.
 type EPPService interface {
 	// Exchange answers an EPP frame in the name of a registrar's person.
 	Exchange(ctx context.Context, from *EPPSender, frame []byte) []byte

@@ -17,8 +17,8 @@ type head struct {
 	// Title is the headline; Tab is the window's title, where that differs.
 	Title, Tab string
 	Crumbs     []link
-	// Subtitle is the sentence that says how things are. For one with links, the page's file defines the
-	// template "FILE how", such as "domain.html how".
+	// Subtitle is the sentence that says how things are. For one with links, the page's file
+	// defines the template "FILE how", such as "domain.html how".
 	Subtitle string
 	// Actions are buttons; those that the viewer may not open are left out.
 	Actions []link

@@ -35,8 +35,8 @@ func (d *job) worry() int {
 	return slices.Index([]string{"soft", "st", "st wait", "st warn", "st stop"}, d.result.Class)
 }
 
-// recurringJobs returns backups, deposits and monthly reports, each kind by itself. c is nil for those who
-// do not see the cluster.
+// recurringJobs returns backups, deposits and monthly reports, each kind by itself. c is nil for
+// those who do not see the cluster.
 func recurringJobs(req *request, tx *store.ReadTx, c *clusterState) (kinds [3][]job) {
 	if c != nil {
 		kinds[0] = c.backupJobs()

@@ -18,7 +18,7 @@ const depositsListed = 366
 
 func escrowJobs(tx *store.ReadTx, tld *registry.TLD) (all []job) {
 	name := string(tld.Name)
-	for _, s := range escrow.Standings(tx, tld) {
+	for _, s := range escrow.Statuses(tx, tld) {
 		d := job{name: "Escrow", of: name, next: nearTime(s.Next, tx.Now()), result: cell{Text: "None was due yet", Class: "st wait"},
 			file: cell{Text: "Deposits for " + s.Recipient.To, Value: s.Recipient.To, URL: pathTo("reports", name, "deposits"), Class: "brk"}}
 		if s.Last != nil {

@@ -73,8 +73,8 @@ func listMonthlyReports(req *request) (*list, error) {
 	return l, err
 }
 
-// requestedReport returns the report that the address or the form names; without more, the transactions
-// of the last month.
+// requestedReport returns the report that the address or the form names; without more, the
+// transactions of the last month.
 func (req *request) requestedReport() (*report.Request, *clusterpb.ReportRequest, error) {
 	kind, err := report.ParseKind(cmp.Or(req.value("kind"), "transactions"))
 	if err != nil || !slices.Contains(monthlyKinds, kind) {

@@ -76,8 +76,8 @@ type Caller struct {
 
 // Config holds the dependencies and settings of a Server.
 type Config struct {
-	// EPPService is for the commands of registrars; Tests is nil on a node without test registries; PayIn
-	// says how registrars pay.
+	// EPPService is for the commands of registrars; Tests is nil on a node without test registries;
+	// PayIn says how registrars pay.
 	EPPService EPPService
 	Tests      TestRegistries
 	PayIn      string

@@ -112,7 +112,7 @@ func (p *recordPage) beginning(r *record, isFirst bool) moment {
 	if isFirst {
 		m.Message = newActionNames().of(r.Kind.String()+"_create", r.Kind) + "."
 	}
-	if strings.Contains(fsm.VerbOf(&r.Cause), "import") {
+	if strings.Contains(fsm.CauseVerb(&r.Cause), "import") {
 		m.Message = "Imported."
 	}
 	if p.addMoney(&m, r.Version); p.isPresent && isFirst {
@@ -162,7 +162,7 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 // changeText names the command where that says most, and else what became different. It never
 // tells of a case, which may be secret.
 func changeText(old, r *record, changed []string) string {
-	verb := fsm.VerbOf(&r.Cause)
+	verb := fsm.CauseVerb(&r.Cause)
 	if strings.HasPrefix(verb, r.Kind.String()+"_") && !strings.HasSuffix(verb, "_update") && !strings.HasSuffix(verb, "_set") && len(changed) > 0 {
 		return newActionNames().of(verb, r.Kind)
 	}

@@ -45,7 +45,7 @@ func (since changedSince) add(facts []history.Difference, labels map[string]stri
 // back a later change too.
 func (p *recordPage) undoing(old, r *record, isAgain bool) link {
 	undo := p.undoingAlone(old, r)
-	verb := fsm.VerbOf(&r.Cause)
+	verb := fsm.CauseVerb(&r.Cause)
 	switch {
 	case undo.Text == undoneSince || !strings.HasSuffix(verb, "_update") && verb != "domain_server_set":
 		return undo
@@ -61,7 +61,7 @@ func (p *recordPage) undoing(old, r *record, isAgain bool) link {
 const undoneSince = "Undone since."
 
 func (p *recordPage) undoingAlone(old, r *record) link {
-	staffCan, verb := "The support role can undo it.", fsm.VerbOf(&r.Cause)
+	staffCan, verb := "The support role can undo it.", fsm.CauseVerb(&r.Cause)
 	if !p.v.isStaff() {
 		staffCan = "The registry can undo it."
 	}

@@ -174,7 +174,7 @@ func (req *request) parseTLD() (*registry.TLD, error) {
 		return nil, invalid("servers", "A TLD has at least one name server")
 	}
 	price := req.value("create_price")
-	tld, err := document.WithEntries(document.Usual(name, servers), map[string]string{"currency": req.value("currency"), "create_price": price, "renew_price": price, "transfer_price": price})
+	tld, err := document.WithEntries(document.Default(name, servers), map[string]string{"currency": req.value("currency"), "create_price": price, "renew_price": price, "transfer_price": price})
 	if err != nil {
 		return nil, markInvalidSetting(err)
 	}

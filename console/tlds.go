@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// maxPolicyVersionsListed is the number of a policy's latest changes on its page; ?at= reaches all.
+	// maxPolicyVersionsListed is the number of a policy's latest changes on its page; ?at= reaches
+	// all.
 	maxPolicyVersionsListed = 8
 	// settingRunes bounds a value on a page: a policy may hold ten thousand labels. The document
 	// has all.

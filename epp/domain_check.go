@@ -73,9 +73,9 @@ func (c *call) domainUnavailable(tx *store.ReadTx, given string) string {
 	}
 	obstacle := c.obstacle(tx, tld, name)
 	switch {
-	case (obstacle == policy.NoObstacle || obstacle > policy.ObstacleRegistered) && !c.isOpen(tx, tld):
+	case (obstacle == policy.Available || obstacle > policy.UnavailableRegistered) && !c.isOpen(tx, tld):
 		return reasonNotOpen
-	case obstacle != policy.NoObstacle:
+	case obstacle != policy.Available:
 		return obstacleReason(obstacle)
 	default:
 		return c.registrarObstacle(tx, tld, name)
@@ -102,30 +102,30 @@ func (c *call) registrarObstacle(tx *store.ReadTx, tld *registry.TLD, name regis
 }
 
 // obstacle says what keeps the registrar from the name, with the token and in the phase that the command presents.
-func (c *call) obstacle(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) policy.Obstacle {
+func (c *call) obstacle(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) policy.UnavailableReason {
 	token, _ := c.checkedToken(tx, tld, name)
-	_, err := policy.CheckName(tx, &policy.Wish{
+	_, err := policy.CheckName(tx, &policy.NameRequest{
 		TLD: tld, Name: name, Registrar: c.registrar, OnlyAsks: true, OpensReserved: token != nil && token.UnlocksReserved, IsApplication: c.applies(tx, tld),
 	})
-	return policy.ObstacleOf(err)
+	return policy.ReasonOf(err)
 }
 
 // obstacleReason says in a few words why a name cannot be had, "" if it can.
-func obstacleReason(obstacle policy.Obstacle) string {
+func obstacleReason(obstacle policy.UnavailableReason) string {
 	switch obstacle {
-	case policy.NoObstacle:
+	case policy.Available:
 		return ""
-	case policy.ObstacleTLD:
+	case policy.UnavailableTLD:
 		return reasonIsTLD
-	case policy.ObstacleReserved, policy.ObstacleReservedVariant:
+	case policy.UnavailableReserved, policy.UnavailableReservedVariant:
 		return reasonReserved
-	case policy.ObstacleRegistered:
+	case policy.UnavailableRegistered:
 		return reasonInUse
-	case policy.ObstacleCharacters:
+	case policy.UnavailableCharacters:
 		return reasonCharacters
-	case policy.ObstacleVariant:
+	case policy.UnavailableVariant:
 		return reasonVariant
-	case policy.ObstacleApplication:
+	case policy.UnavailableApplication:
 		return reasonAppliedFor
 	default:
 		return reasonNotAvailable

@@ -109,7 +109,7 @@ func TestHistoryGivesWhatWas(t *testing.T) {
 				if !summary.Watermark.Equal(e.midnight) {
 					t.Errorf("the watermark is %v, not %v", summary.Watermark, e.midnight)
 				}
-				report := verify(t, again, escrow.NameOf(&e.request, e.midnight))
+				report := verify(t, again, escrow.NewFileName(&e.request, e.midnight))
 				for _, finding := range report.Findings {
 					if finding.Code != "REGISTRAR_HAS_MISSING_GURID" { // of "local", who may have the host of another's name
 						t.Fatalf("%v: %v", e.midnight, finding)
@@ -215,7 +215,7 @@ func TestDifferentialsLeadToTheWhole(t *testing.T) {
 			}
 			have[key] = object
 		}
-		if found := codes(verify(t, changes, escrow.NameOf(&usual, day))); len(found) > 0 && found[0] != "REGISTRAR_HAS_MISSING_GURID" {
+		if found := codes(verify(t, changes, escrow.NewFileName(&usual, day))); len(found) > 0 && found[0] != "REGISTRAR_HAS_MISSING_GURID" {
 			t.Errorf("%v: %v", day, found)
 		}
 		deposits = append(deposits, changes)

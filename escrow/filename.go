@@ -23,8 +23,8 @@ type FileName struct {
 	Registrar registry.RegistrarID
 }
 
-// NameOf returns the name of the file for a deposit.
-func NameOf(request *Request, watermark time.Time) FileName {
+// NewFileName returns the name of the file for a deposit.
+func NewFileName(request *Request, watermark time.Time) FileName {
 	return FileName{TLD: request.TLD, Date: watermark.UTC().Format(time.DateOnly), Type: request.Type, Part: 1, Resend: uint64(request.Resend), Registrar: request.Registrar}
 }
 

@@ -46,15 +46,15 @@ func (c *content) addRedirectServers(d *registry.Domain) {
 // eachHostOrStandIn calls fn for all hosts and for the stand-ins of names that no host has, by
 // name, until it returns false.
 func (c *content) eachHostOrStandIn(fn func(*registry.Host) bool) {
-	rest, goesOn := c.standIns, true
+	rest, canContinue := c.standIns, true
 	c.register.EachHost(func(h *registry.Host) bool {
-		for ; goesOn && len(rest) > 0 && rest[0].Name <= h.Name; rest = rest[1:] {
-			goesOn = rest[0].Name == h.Name || fn(rest[0])
+		for ; canContinue && len(rest) > 0 && rest[0].Name <= h.Name; rest = rest[1:] {
+			canContinue = rest[0].Name == h.Name || fn(rest[0])
 		}
-		goesOn = goesOn && fn(h)
-		return goesOn
+		canContinue = canContinue && fn(h)
+		return canContinue
 	})
-	for ; goesOn && len(rest) > 0; rest = rest[1:] {
-		goesOn = fn(rest[0])
+	for ; canContinue && len(rest) > 0; rest = rest[1:] {
+		canContinue = fn(rest[0])
 	}
 }

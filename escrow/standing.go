@@ -12,8 +12,8 @@ import (
 // maxLookBack bounds the deposits among which the last one that arrived is sought: those of a year.
 const maxLookBack = 366
 
-// Standing is the status of a recipient's deposits.
-type Standing struct {
+// Status is the status of a recipient's deposits.
+type Status struct {
 	Recipient *registry.EscrowRecipient
 	// Last is the one of the latest day that has arrived, nil if none has.
 	Last *registry.Deposit
@@ -23,11 +23,11 @@ type Standing struct {
 	Next time.Time
 }
 
-// Standings returns one for each recipient of the TLD.
-func Standings(tx *store.ReadTx, tld *registry.TLD) (all []Standing) {
+// Statuses returns one for each recipient of the TLD.
+func Statuses(tx *store.ReadTx, tld *registry.TLD) (all []Status) {
 	today, open := policy.Midnight(tx.Now()), tx.OpenDeposits(tld.Name)
 	for i := range tld.Policy.Escrow {
-		s, scanned := Standing{Recipient: &tld.Policy.Escrow[i]}, 0
+		s, scanned := Status{Recipient: &tld.Policy.Escrow[i]}, 0
 		for _, d := range open {
 			if d.Is(s.Recipient.Key(tld.Name, d.Day)) {
 				s.Open = append(s.Open, d)

@@ -56,8 +56,8 @@ func Verify(r io.Reader, name FileName, dir string) (*Report, error) {
 type Check struct {
 	Name FileName
 	Dir  string
-	// Folder has the files of the CSV model, unless the deposit is an archive.
-	Folder string
+	// FilesDir has the files of the CSV model, unless the deposit is an archive.
+	FilesDir string
 	// TLD has the policy to which the deposit is held, as ICANN's tests hold it to what the
 	// registry says of itself; nil: to none.
 	TLD *registry.TLD
@@ -71,7 +71,7 @@ func (c Check) Verify(r io.Reader) (*Report, error) {
 // VerifyArchive checks a deposit whose files unpack hands over, in any order.
 func (c Check) VerifyArchive(unpack func(member func(name string, content io.Reader) error) error) (*Report, error) {
 	v := &verifier{
-		Check: c, report: Report{Objects: map[string]uint64{}, Findings: []Finding{}}, grammar: grammar(), files: rdecsv.Files{Dir: c.Folder},
+		Check: c, report: Report{Objects: map[string]uint64{}, Findings: []Finding{}}, grammar: grammar(), files: rdecsv.Files{Dir: c.FilesDir},
 		names: linesort.Sorter{Dir: c.Dir, Run: verifySortBytes}, recent: map[string]bool{}, having: map[string]uint64{}, counted: map[string]uint64{}, tables: map[string]bool{},
 	}
 	defer v.names.Remove()

@@ -104,7 +104,7 @@ func TestVerifyTablesInAFolder(t *testing.T) {
 	}
 	missing := []string{"MISSING_FILES", "OBJECT_COUNT_MISMATCH"}
 	for name, want := range map[string][]string{"NNDN.csv": nil, "changed.csv": {"INVALID_CSV"}, "none.csv": missing, filepath.Join("..", filepath.Base(dir), "NNDN.csv"): missing} {
-		report, err := escrow.Check{Folder: dir}.Verify(strings.NewReader(strings.Replace(document, "NNDN.csv", name, 1)))
+		report, err := escrow.Check{FilesDir: dir}.Verify(strings.NewReader(strings.Replace(document, "NNDN.csv", name, 1)))
 		if err != nil || !slices.Equal(codes(report), want) {
 			t.Errorf("%s: not %v but %+v, %v", name, want, report, err)
 		}

@@ -59,7 +59,7 @@ func (r *applier) isCountable(c *fsmpb.ActivityCount) bool {
 
 func (k *checker) reportSent(c *fsmpb.ReportSent) {
 	k.name("tld", c.GetTld())
-	k.instant("month", c.GetMonthMs())
+	k.timeInRange("month", c.GetMonthMs())
 	k.require(c.GetKind() == uint32(registry.ReportTransactions) || c.GetKind() == uint32(registry.ReportActivity), "kind", "", "ICANN takes reports of transactions and of activity")
 	k.require(len(c.GetSha256()) == sha256.Size, "sha256", "", "a digest has %d octets", sha256.Size)
 }

@@ -85,8 +85,8 @@ func (k *checker) allocationTokenCreate(c *fsmpb.AllocationTokenCreate) {
 		k.name("tld", c.GetTld())
 	}
 	k.require(len(c.GetRegistrar()) <= maxTextChars, "registrar", "", "the id of a registrar is longer than %d characters", maxTextChars)
-	k.instant("valid_from", c.GetValidFromMs())
-	k.instant("valid_until", c.GetValidUntilMs())
+	k.timeInRange("valid_from", c.GetValidFromMs())
+	k.timeInRange("valid_until", c.GetValidUntilMs())
 	k.require(c.GetValidUntilMs() == 0 || c.GetValidFromMs() < c.GetValidUntilMs(), "valid_until", "", "a token expires after it becomes valid")
 	k.require(c.GetPriceMinor() >= 0 && c.GetPriceMinor() <= maxTokenPriceMinor, "price", fmt.Sprint(c.GetPriceMinor()), "a price is not negative, nor beyond all measure")
 	k.require(c.GetDiscountPercent() <= policy.MaxDiscountPercent, "discount", fmt.Sprint(c.GetDiscountPercent()), "a discount is at most 100 per cent")

@@ -26,13 +26,13 @@ type applier struct {
 	watched []watchedBalance
 	// extraWork is the work that a due item took beyond the usual amount.
 	extraWork int
-	// made counts the objects that the command created as a side effect, which keeps their
+	// createdCount counts the objects that the command created as a side effect, which keeps their
 	// identifiers distinct.
-	made uint64
+	createdCount uint64
 	// isApproved is set if staff has approved the change.
 	isApproved bool
-	// isHeldUp is set if a due item can only continue with the next tick.
-	isHeldUp bool
+	// isDeferred is set if a due item can only continue with the next tick.
+	isDeferred bool
 	// isSecret keeps change messages from registrars, because the command is about a secret case.
 	isSecret bool
 
@@ -68,7 +68,7 @@ func (r *applier) apply(command *fsmpb.Command) (*fsmpb.Result, error) {
 	if err := r.admit(command, known.from); err != nil {
 		return nil, err
 	}
-	if err := r.requireSeen(command.GetSeen()); err != nil {
+	if err := r.checkBaseVersion(command.GetSeen()); err != nil {
 		return nil, err
 	}
 	if rules, applies := r.approvalRulesFor(command); applies {
@@ -90,7 +90,7 @@ func (r *applier) run(known commandRow) (*fsmpb.Result, error) {
 // drop forgets all that the command has written so far.
 func (r *applier) drop() {
 	r.tx.Drop()
-	r.watched, r.made = nil, 0
+	r.watched, r.createdCount = nil, 0
 }
 
 // refusal turns an error of the rules into a result. Any other error is a defect and stops the

@@ -19,10 +19,10 @@ const (
 // approvalRules sets for what a second person is asked.
 func (r *applier) approvalRules(c *fsmpb.ApprovalRules) (*fsmpb.Result, error) {
 	rules := &registry.ApprovalRules{ListRows: c.GetListRows(), MoneyMinor: c.GetMoneyMinor(), LapseDays: c.GetLapseDays()}
-	for _, given := range c.GetGroups() {
-		group := registry.ApprovalGroup(min(given, 255))
+	for _, input := range c.GetGroups() {
+		group := registry.ApprovalGroup(min(input, 255))
 		if !slices.Contains(registry.ApprovalGroups(), group) {
-			return nil, refuse(registry.CodeParameterRange, "second_person", fmt.Sprint(given), "there is no such group of commands")
+			return nil, refuse(registry.CodeParameterRange, "second_person", fmt.Sprint(input), "there is no such group of commands")
 		}
 		if !rules.Asks(group) {
 			rules.Groups = append(rules.Groups, group)

@@ -12,8 +12,8 @@ import (
 // A call that does more than a command waits as its request. Once it is approved, the approver's
 // node makes it and reports how it ended.
 
-// maxCallOctets is far above the request of any call that changes the cluster.
-const maxCallOctets = 64 << 10
+// maxCallBytes is far above the request of any call that changes the cluster.
+const maxCallBytes = 64 << 10
 
 // callPropose keeps a call for a second person.
 func (r *applier) callPropose(c *fsmpb.CallPropose) (*fsmpb.Result, error) {
@@ -70,7 +70,7 @@ func (r *applier) endRunningRemoval(nodeID string) {
 
 func (k *checker) callPropose(c *fsmpb.CallPropose) {
 	k.text("method", c.GetMethod())
-	k.require(c.GetMethod() != "" && len(c.GetRequest()) <= maxCallOctets, "request", "", "a proposed call has a method and a request of at most %d octets", maxCallOctets)
+	k.require(c.GetMethod() != "" && len(c.GetRequest()) <= maxCallBytes, "request", "", "a proposed call has a method and a request of at most %d octets", maxCallBytes)
 	k.text("node", c.GetNodeId())
 	k.text("tld", c.GetTld())
 }

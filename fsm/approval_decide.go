@@ -59,7 +59,7 @@ func (r *applier) requireDecidable(p *registry.Proposal, c *fsmpb.ApprovalDecide
 		return refuse(registry.CodeStatusProhibits, "proposal", number, "it ended at %s (%s), and nothing was done", p.DecidedAt.Format(time.RFC3339), p.State)
 	case isAuthor && (c.GetApprove() || p.IsUnsettled()):
 		return refuse(registry.CodeAuthorization, "proposal", number, "it takes a second person: its author is %s", p.Author)
-	case IsBeingMade(tx, p):
+	case IsExecuting(tx, p):
 		return refuse(registry.CodeStatusProhibits, "proposal", number, "%s has approved it, and it is being done", p.DecidedBy)
 	case HasLapsed(tx, p):
 		return refuse(registry.CodeStatusProhibits, "proposal", number, "it lapsed at %s: send the command again", LapsesAt(tx, p).Format(time.RFC3339))

@@ -36,7 +36,7 @@ func (r *applier) isHoldInForce(p *registry.Proposal) (isInForce, isKnown bool) 
 	switch c := proposedCommand(p).GetBody().(type) {
 	case *fsmpb.Command_DomainServerUpdate:
 		d, found := r.tx.Domain(registry.DomainName(c.DomainServerUpdate.GetName()))
-		return found && IsAbout(p, d.ROID) && d.OwnStatuses().Has(registry.StatusServerHold), true
+		return found && Concerns(p, d.ROID) && d.OwnStatuses().Has(registry.StatusServerHold), true
 	case *fsmpb.Command_CaseAct:
 		file, found := r.tx.CaseFile(c.CaseAct.GetId())
 		return found && file.ClosedAt.IsZero() && (c.CaseAct.GetHold() && file.Holds || c.CaseAct.GetRedirect() != nil && file.Redirect != nil), true

@@ -10,10 +10,10 @@ import (
 	"cadastre/store"
 )
 
-// noteClusterChange has it found by time what operators and the people of registrars do beside
+// recordClusterChange has it found by time what operators and the people of registrars do beside
 // objects, and nodes that join, from registry.LevelAuditIndex on: nodes, roles, authorities and
 // revocations have no versions.
-func noteClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
+func recordClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
 	isOperator := command.GetActor().GetKind() == fsmpb.ActorKind_ACTOR_KIND_OPERATOR
 	switch command.GetBody().(type) {
 	case *fsmpb.Command_NodeJoin, *fsmpb.Command_NodeUpdate:
@@ -26,16 +26,16 @@ func noteClusterChange(tx *store.Tx, command *fsmpb.Command, proposal uint64) {
 		}
 	}
 	if proposal != 0 && isOperator {
-		tx.NoteProposal(subjectOf(command), proposal)
+		tx.RecordProposal(commandSubject(command), proposal)
 	} else if employer := cmp.Or(command.GetPersonSet().GetRegistrar(), command.GetPersonRemove().GetRegistrar()); employer != "" {
-		tx.NotePersonChange(registry.RegistrarID(employer), subjectOf(command))
+		tx.RecordPersonChange(registry.RegistrarID(employer), commandSubject(command))
 	} else if tx.FeatureLevel() >= registry.LevelAuditIndex {
-		tx.NoteClusterChange(subjectOf(command))
+		tx.RecordClusterChange(commandSubject(command))
 	}
 }
 
-// subjectOf returns the name or id that a command begins with, "" if it begins with none.
-func subjectOf(command *fsmpb.Command) string {
+// commandSubject returns the name or id that a command begins with, "" if it begins with none.
+func commandSubject(command *fsmpb.Command) string {
 	message := command.ProtoReflect()
 	body := message.WhichOneof(message.Descriptor().Oneofs().ByName("body"))
 	if body == nil {

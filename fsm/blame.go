@@ -10,10 +10,10 @@ import (
 	"cadastre/store"
 )
 
-// blame returns the value to panic with, after applying the entry panicked at the given command. A
-// defect names the entry, so that an operator can have it skipped; a failing disk and a Halt are no
-// such.
-func blame(reason any, e *Entry, place uint32) any {
+// annotatePanic returns the value to panic with, after applying the entry panicked at the given
+// command. A defect names the entry, so that an operator can have it skipped; a failing disk and a
+// Halt are no such.
+func annotatePanic(reason any, e *Entry, place uint32) any {
 	switch reason.(type) {
 	case *store.Fault, *Halt:
 		return reason

@@ -102,8 +102,8 @@ func (r *applier) redirectOf(file *store.CaseFile, c *fsmpb.CaseAct) (*registry.
 		redirect.NameServers = append(redirect.NameServers, registry.DomainName(name))
 	}
 	if !r.has(registry.LevelCaseRules) {
-		for _, given := range c.GetDs() {
-			redirect.DS = append(redirect.DS, delegationSignerFromProto(given))
+		for _, input := range c.GetDs() {
+			redirect.DS = append(redirect.DS, delegationSignerFromProto(input))
 		}
 		return redirect, nil
 	}
@@ -380,7 +380,7 @@ func (k *checker) caseOpen(c *fsmpb.CaseOpen) {
 	for _, name := range c.GetNames() {
 		k.name("name", name)
 	}
-	k.instant("review", c.GetReviewAtMs())
+	k.timeInRange("review", c.GetReviewAtMs())
 }
 
 func (k *checker) caseAct(c *fsmpb.CaseAct) {

@@ -15,9 +15,9 @@ import (
 // not even read it.
 
 const (
-	// maxAlikeContacts bounds the contacts of a name among which one with the same data is looked
+	// maxEqualContacts bounds the contacts of a name among which one with the same data is looked
 	// for: a holder has one or two.
-	maxAlikeContacts = 50
+	maxEqualContacts = 50
 	// maxTriedIDs is far above how many identifiers of copies somebody can have taken beforehand.
 	maxTriedIDs = 1000
 	// copyStep bounds the domains of a contact that one command rewrites, and copyWindow those of a
@@ -60,38 +60,38 @@ func (r *applier) ownContactFor(id registry.ContactID, sponsor registry.Registra
 	if !found || contact.Sponsor == sponsor {
 		return id
 	}
-	if alike := r.alikeContact(contact, sponsor); alike != "" {
-		return alike
+	if equal := r.findEqualContact(contact, sponsor); equal != "" {
+		return equal
 	}
 	return r.copyContact(contact, sponsor)
 }
 
-// alikeContact returns a contact of the registrar that says the same as the given one, "" if there
-// is none.
-func (r *applier) alikeContact(c *registry.Contact, sponsor registry.RegistrarID) registry.ContactID {
+// findEqualContact returns a contact of the registrar that says the same as the given one, "" if
+// there is none.
+func (r *applier) findEqualContact(c *registry.Contact, sponsor registry.RegistrarID) registry.ContactID {
 	names := c.SearchNames()
 	if len(names) == 0 {
 		return ""
 	}
-	var alike registry.ContactID
-	seen := 0
+	var equal registry.ContactID
+	examined := 0
 	r.tx.EachContactNamed(store.NamesSponsoredBy(sponsor), names[0].Name+"\x00", "", func(_ string, id registry.ContactID) bool {
-		seen++
-		if other, found := r.tx.Contact(id); found && saysTheSame(c, other) {
-			alike = other.ID
+		examined++
+		if other, found := r.tx.Contact(id); found && hasSameData(c, other) {
+			equal = other.ID
 		}
-		return alike == "" && seen < maxAlikeContacts
+		return equal == "" && examined < maxEqualContacts
 	})
-	return alike
+	return equal
 }
 
-// saysTheSame compares data, disclosure wishes and the statuses that the registry set.
-func saysTheSame(a, b *registry.Contact) bool {
+// hasSameData compares data, disclosure wishes and the statuses that the registry set.
+func hasSameData(a, b *registry.Contact) bool {
 	return slices.EqualFunc(a.Postal, b.Postal, func(x, y registry.PostalInfo) bool {
 		return slices.Equal(x.Street, y.Street) && x.Type == y.Type && x.Name == y.Name && x.Organization == y.Organization && x.City == y.City &&
 			x.StateProvince == y.StateProvince && x.PostalCode == y.PostalCode && x.CountryCode == y.CountryCode
 	}) && a.Voice == b.Voice && a.Fax == b.Fax && a.Email == b.Email && a.AdditionalEmail == b.AdditionalEmail &&
-		sameWishes(a.Disclose, b.Disclose) && slices.Equal(serverStatusesOf(a), serverStatusesOf(b))
+		sameWishes(a.Disclose, b.Disclose) && slices.Equal(contactServerStatuses(a), contactServerStatuses(b))
 }
 
 func sameWishes(a, b *registry.Disclose) bool {
@@ -101,7 +101,7 @@ func sameWishes(a, b *registry.Disclose) bool {
 	return a.Flag == b.Flag && slices.Equal(a.Fields, b.Fields)
 }
 
-func serverStatusesOf(c *registry.Contact) registry.Statuses {
+func contactServerStatuses(c *registry.Contact) registry.Statuses {
 	var own registry.Statuses
 	for _, status := range c.Statuses {
 		if registry.IsServerStatus(registry.KindContact, status) {
@@ -118,12 +118,12 @@ func (r *applier) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 	if id == "" {
 		return c.ID
 	}
-	made := registry.Contact{
+	created := registry.Contact{
 		Provenance: registry.Provenance{ROID: roid, Sponsor: sponsor, Creator: sponsor, CreatedAt: r.now}, ID: id,
 		Postal: c.Postal, Voice: c.Voice, Fax: c.Fax, Email: c.Email, AdditionalEmail: c.AdditionalEmail,
-		Disclose: c.Disclose, Statuses: serverStatusesOf(c), IsCopy: true, Verified: c.Verified,
+		Disclose: c.Disclose, Statuses: contactServerStatuses(c), IsCopy: true, Verified: c.Verified,
 	}
-	r.putContact(nil, &made)
+	r.putContact(nil, &created)
 	return id
 }
 
@@ -133,8 +133,8 @@ func (r *applier) furtherID(letter, suffix string) (registry.ROID, registry.Cont
 	at := r.tx.At()
 	place := unicode15.Upper(letter + strconv.FormatUint(at.Index, 36) + "_" + strconv.FormatUint(uint64(at.InEntry), 36) + "_")
 	for range maxTriedIDs {
-		r.made++
-		unique := place + unicode15.Upper(strconv.FormatUint(r.made, 36))
+		r.createdCount++
+		unique := place + unicode15.Upper(strconv.FormatUint(r.createdCount, 36))
 		id, err := registry.ParseContactID(unique)
 		if err == nil && !r.tx.HasContact(id) {
 			return registry.ROID(letter + r.tx.ROIDZeros() + unique[len(letter):] + "-" + suffix), id
@@ -175,11 +175,11 @@ func (r *applier) replaceLeftContact(c *registry.Contact) {
 		len(r.tx.ContactUsers(c.ID, 1)) == 0 {
 		return
 	}
-	stands := r.alikeContact(c, c.Sponsor)
-	if stands == "" || stands.Key() == c.ID.Key() {
-		stands = r.copyContact(c, c.Sponsor)
+	replacement := r.findEqualContact(c, c.Sponsor)
+	if replacement == "" || replacement.Key() == c.ID.Key() {
+		replacement = r.copyContact(c, c.Sponsor)
 	}
-	r.replaceInUsers(c.ID, c.Sponsor, stands, "")
+	r.replaceInUsers(c.ID, c.Sponsor, replacement, "")
 }
 
 // carryOnLeftContacts goes on with the names of one contact.
@@ -194,7 +194,7 @@ func (r *applier) carryOnLeftContacts() {
 
 // replaceInUsers puts one contact in the place of another in the names of a registrar, from the one
 // after the given on.
-func (r *applier) replaceInUsers(left registry.ContactID, sponsor registry.RegistrarID, stands registry.ContactID, after string) {
+func (r *applier) replaceInUsers(left registry.ContactID, sponsor registry.RegistrarID, replacement registry.ContactID, after string) {
 	var users []registry.DomainName
 	r.tx.EachContactUser(left, after, func(name registry.DomainName) bool {
 		users = append(users, name)
@@ -211,7 +211,7 @@ func (r *applier) replaceInUsers(left registry.ContactID, sponsor registry.Regis
 		next := *d
 		replaceContacts(&next, func(id registry.ContactID) registry.ContactID {
 			if id.Key() == left.Key() {
-				return stands
+				return replacement
 			}
 			return id
 		})
@@ -219,10 +219,10 @@ func (r *applier) replaceInUsers(left registry.ContactID, sponsor registry.Regis
 	}
 	if len(users) < copyStep {
 		r.tx.EndTask(store.TaskContactLeft, left.Key())
-		r.forgetUnusedCopy(stands)
+		r.forgetUnusedCopy(replacement)
 		return
 	}
-	r.tx.PutTask(store.TaskContactLeft, left.Key(), joinFields(string(sponsor), string(stands), string(users[len(users)-1])))
+	r.tx.PutTask(store.TaskContactLeft, left.Key(), joinFields(string(sponsor), string(replacement), string(users[len(users)-1])))
 }
 
 // carryOnContactCopies gives further names of a TLD that has contacts copied from now on those of
@@ -245,7 +245,7 @@ func (r *applier) carryOnContactCopies() {
 		if changed == copyStep || r.hasVersion(d.ROID) { // the next tick goes on with this one
 			return
 		}
-		if d.TLD == tld.Name && r.mendContacts(tld, d) {
+		if d.TLD == tld.Name && r.repairContacts(tld, d) {
 			changed++
 		}
 		r.tx.PutTask(store.TaskContactsCopy, task.Subject, string(d.Name))
@@ -255,9 +255,9 @@ func (r *applier) carryOnContactCopies() {
 	}
 }
 
-// mendContacts replaces contacts that an earlier transfer left with another registrar, and tells
+// repairContacts replaces contacts that an earlier transfer left with another registrar, and tells
 // the sponsor.
-func (r *applier) mendContacts(tld *registry.TLD, d *registry.Domain) bool {
+func (r *applier) repairContacts(tld *registry.TLD, d *registry.Domain) bool {
 	next := *d
 	r.takeContacts(tld, &next)
 	if next.Registrant == d.Registrant && slices.Equal(next.Contacts, d.Contacts) {

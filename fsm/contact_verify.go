@@ -28,7 +28,7 @@ func (r *applier) contactVerify(c *fsmpb.ContactVerify) (*fsmpb.Result, error) {
 func (k *checker) contactVerify(c *fsmpb.ContactVerify) {
 	k.contactID("id", c.GetId())
 	k.sha256("evidence", c.GetEvidenceSha256())
-	k.instant("until", c.GetUntilMs())
+	k.timeInRange("until", c.GetUntilMs())
 }
 
 // keepsIdentity reports whether a contact is still the same person or organisation, by its names.

@@ -53,7 +53,7 @@ func (k *checker) disclosureGrant(c *fsmpb.DisclosureGrant) {
 	k.requester(c)
 	k.require(isLine(c.GetRequester()) && len(c.GetRequester()) <= maxTextChars, "requester", "", "a requester has a name, one line of at most %d octets", maxTextChars)
 	k.require(isLine(c.GetPurpose()) && len(c.GetPurpose()) <= maxPurposeOctets, "purpose", "", "a grant says for what purpose, in one line of at most %d octets", maxPurposeOctets)
-	k.instant("expires", c.GetExpiresAtMs())
+	k.timeInRange("expires", c.GetExpiresAtMs())
 	k.count("tld", len(c.GetTlds()), maxGrantTLDs)
 	for _, tld := range c.GetTlds() {
 		k.name("tld", tld)

@@ -69,7 +69,7 @@ func (r *applier) offerOf(c *fsmpb.DomainCreate, isApplication bool) (*offer, er
 	if o.token, err = r.presentedToken(c.GetAllocationTokenSha256(), tld, name); err != nil {
 		return nil, err
 	}
-	named, err := policy.CheckName(r.tx, &policy.Wish{
+	named, err := policy.CheckName(r.tx, &policy.NameRequest{
 		TLD: tld, Name: name, Registrar: registrar.ID, PeriodYears: c.GetPeriodYears(), IDNTable: c.GetIdnTable(), UName: c.GetIdnUname(),
 		OpensReserved: o.token != nil && o.token.UnlocksReserved, IsApplication: isApplication,
 	})
@@ -98,7 +98,7 @@ func (r *applier) completeOffer(o *offer, c *fsmpb.DomainCreate) error {
 		return err
 	}
 	o.domain.Provenance, o.domain.PriceClass = r.created(r.objectROID("D", o.tld.Policy.ROIDSuffix)), prices.Class
-	r.noteAgreed(o.domain, &prices)
+	r.recordAgreedPrices(o.domain, &prices)
 	return nil
 }
 

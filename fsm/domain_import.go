@@ -78,7 +78,7 @@ func (r *applier) importedOffer(o *offer, create *fsmpb.DomainCreate, c *fsmpb.D
 	o.domain.Provenance = r.created(roid)
 	if c.GetPremium() || !r.has(registry.LevelAgreedPrices) { // since then who has agreed to no other prices pays the usual ones
 		o.domain.PriceClass = prices.Class
-		r.noteAgreed(o.domain, &prices)
+		r.recordAgreedPrices(o.domain, &prices)
 	}
 	return nil
 }

@@ -185,7 +185,7 @@ func (r *applier) replaceNameServers(tld *registry.TLD, domain *registry.Domain,
 	if tld.Policy.HostAttributes {
 		var attributes []*fsmpb.HostAttribute
 		for _, name := range names {
-			attributes = append(attributes, &fsmpb.HostAttribute{Name: name, Addresses: AddressesToProto(addressesOf(had, registry.DomainName(name)))})
+			attributes = append(attributes, &fsmpb.HostAttribute{Name: name, Addresses: AddressesToProto(attributeAddresses(had, registry.DomainName(name)))})
 		}
 		return r.addHostAttributes(tld, domain, attributes)
 	}
@@ -203,8 +203,8 @@ func (r *applier) replaceNameServers(tld *registry.TLD, domain *registry.Domain,
 	return r.addNameServers(tld, domain, names)
 }
 
-// addressesOf returns the glue that a name server had.
-func addressesOf(attributes []registry.HostAttribute, name registry.DomainName) []netip.Addr {
+// attributeAddresses returns the glue that a name server had.
+func attributeAddresses(attributes []registry.HostAttribute, name registry.DomainName) []netip.Addr {
 	at := slices.IndexFunc(attributes, func(a registry.HostAttribute) bool { return a.Name == name })
 	if at < 0 {
 		return nil
@@ -287,7 +287,7 @@ func (r *applier) decideTransfer(tld *registry.TLD, d *registry.Domain, to regis
 		replaceContacts(next, func(registry.ContactID) registry.ContactID { return registrant })
 		next.Registrant = registrant
 	})
-	r.tellOfTransfer(next, transfer)
+	r.notifyTransfer(next, transfer)
 	change.State = registry.ChangeBefore
 	r.notifyState(transfer.Losing, registry.KindDomain, next.ROID, string(next.Name), change)
 	change.State = registry.ChangeAfter

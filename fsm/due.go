@@ -40,7 +40,7 @@ func (r *applier) doDue(limit int) (done int, more bool, err error) {
 		}
 		done += 1 + r.extraWork
 		r.extraWork = 0
-		if r.isHeldUp {
+		if r.isDeferred {
 			return done, true, nil
 		}
 	}

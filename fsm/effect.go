@@ -105,7 +105,7 @@ func contactEffects(old, next *registry.Contact) effect {
 	return statusEffects(registry.KindContact, old.Statuses, next.Statuses) |
 		codeEffects(old.AuthInfo, next.AuthInfo) |
 		when(!keepsIdentity(old, next), effectRegistrant) |
-		when(!saysTheSame(old, next) || !slices.Equal(old.Orgs, next.Orgs), effectDetails)
+		when(!hasSameData(old, next) || !slices.Equal(old.Orgs, next.Orgs), effectDetails)
 }
 
 func statusEffects(kind registry.ObjectKind, old, next registry.Statuses) effect {

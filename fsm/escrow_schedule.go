@@ -49,10 +49,10 @@ func (r *applier) orderDepositsOf(tld *registry.TLD) {
 			r.giveUpDeposit(d)
 		}
 	}
-	last, hasBegun := r.tx.Task(store.TaskEscrowDay, string(tld.Name))
+	last, hasStarted := r.tx.Task(store.TaskEscrowDay, string(tld.Name))
 	for back := range escrowCatchUpDays {
 		day := today.AddDate(0, 0, -back)
-		if !tld.CreatedAt.Before(day) || back > 0 && (!hasBegun || day.Format(time.DateOnly) <= last) {
+		if !tld.CreatedAt.Before(day) || back > 0 && (!hasStarted || day.Format(time.DateOnly) <= last) {
 			break
 		}
 		for i := range tld.Policy.Escrow {

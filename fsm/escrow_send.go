@@ -14,7 +14,7 @@ const maxOpenDeposits = 200
 
 func (k *checker) escrowSend(c *fsmpb.EscrowSend) {
 	k.name("tld", c.GetTld())
-	k.instant("date", c.GetDayMs())
+	k.timeInRange("date", c.GetDayMs())
 	k.require(c.GetDayMs()%(24*time.Hour).Milliseconds() == 0, "date", "", "a deposit is of a midnight (UTC)")
 	k.text("to", c.GetTo())
 	k.require(!c.GetFull() || !c.GetGiveUp(), "full", "", "a deposit is either sent or given up")
@@ -41,8 +41,8 @@ func (r *applier) escrowSend(c *fsmpb.EscrowSend) (*fsmpb.Result, error) {
 		recipient := &tld.Policy.Escrow[i]
 		d := r.depositFor(tld, recipient, day)
 		_, isDue := policy.DepositOn(recipient, day)
-		isMeant := c.GetTo() == recipient.To || c.GetTo() == "" && (isDue || d.Stage != 0)
-		if !isMeant || c.GetGiveUp() && (d.Stage == 0 || !d.IsOpen()) {
+		matches := c.GetTo() == recipient.To || c.GetTo() == "" && (isDue || d.Stage != 0)
+		if !matches || c.GetGiveUp() && (d.Stage == 0 || !d.IsOpen()) {
 			continue
 		}
 		isAny = true
@@ -72,7 +72,7 @@ func (r *applier) sendDeposit(d *registry.Deposit, asFull bool) error {
 	}
 	switch {
 	case d.Stage == registry.DepositArrived, d.Stage == registry.DepositDone, d.Stage == registry.DepositUploaded && becomesFull:
-		if err := r.depositAnew(d); err != nil {
+		if err := r.restartDeposit(d); err != nil {
 			return err
 		}
 	case d.Stage != registry.DepositUploaded:
@@ -83,9 +83,9 @@ func (r *applier) sendDeposit(d *registry.Deposit, asFull bool) error {
 	return nil
 }
 
-// depositAnew begins again under the next names: the recipient has, or may have, files of the
+// restartDeposit begins again under the next names: the recipient has, or may have, files of the
 // present ones.
-func (r *applier) depositAnew(d *registry.Deposit) error {
+func (r *applier) restartDeposit(d *registry.Deposit) error {
 	if d.Resend >= policy.MaxResend {
 		return refuse(registry.CodeStatusProhibits, "date", d.Day.Format(time.DateOnly), "a deposit is sent anew at most %d times (RFC 8909)", policy.MaxResend)
 	}

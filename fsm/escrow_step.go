@@ -15,7 +15,7 @@ const maxDepositCounts = 16
 func (k *checker) escrowStep(c *fsmpb.EscrowStep) {
 	k.name("tld", c.GetTld())
 	k.text("to", c.GetTo())
-	k.instant("date", c.GetDayMs())
+	k.timeInRange("date", c.GetDayMs())
 	k.text("node", c.GetNode())
 	k.require(c.GetNode() != "", "node", "", "a step is that of a node")
 	k.count("counts", len(c.GetCounts()), maxDepositCounts)
@@ -75,7 +75,7 @@ func (r *applier) advanceDeposit(d *registry.Deposit, c *fsmpb.EscrowStep) error
 			d.Type = registry.DepositFull
 		}
 		if c.GetAnew() {
-			return r.depositAnew(d)
+			return r.restartDeposit(d)
 		}
 	default:
 		return refuse(registry.CodeStatusProhibits, "step", fmt.Sprint(int32(kind)), "this is not the deposit's next step")

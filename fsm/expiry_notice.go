@@ -16,14 +16,14 @@ const day = 24 * time.Hour
 // beginNotices has registrars told from the next midnight on which of their names expire soon, if
 // the TLD wants it.
 func (r *applier) beginNotices(tld *registry.TLD) {
-	if _, found := r.tx.NoticeLook(); !found && len(tld.Policy.ExpiryNoticeDays) > 0 {
-		r.tx.PutNoticeLook(&store.NoticeLook{Day: r.now.UTC().Truncate(day).Add(day)})
+	if _, found := r.tx.NoticeScan(); !found && len(tld.Policy.ExpiryNoticeDays) > 0 {
+		r.tx.PutNoticeScan(&store.NoticeScan{Day: r.now.UTC().Truncate(day).Add(day)})
 	}
 }
 
 // noticesDue returns the look that comes before the next thing that is due, nil if none does.
-func (r *applier) noticesDue(goal time.Time, next []store.Due) *store.NoticeLook {
-	look, found := r.tx.NoticeLook()
+func (r *applier) noticesDue(goal time.Time, next []store.Due) *store.NoticeScan {
+	look, found := r.tx.NoticeScan()
 	if !found || look.Day.After(goal) || len(next) > 0 && look.Day.After(next[0].At) {
 		return nil
 	}
@@ -32,7 +32,7 @@ func (r *applier) noticesDue(goal time.Time, next []store.Due) *store.NoticeLook
 
 // giveNotices goes on with a look. At midnight names are looked for that expire on the day that
 // lies as many days ahead as a TLD says. It returns how many it saw.
-func (r *applier) giveNotices(look *store.NoticeLook) int {
+func (r *applier) giveNotices(look *store.NoticeScan) int {
 	r.passTo(look.Day)
 	days := r.noticeDays()
 	at := slices.Index(days, look.Days)
@@ -57,9 +57,9 @@ func (r *applier) giveNotices(look *store.NoticeLook) int {
 	case at+1 < len(days):
 		look.Days, look.After = days[at+1], store.Due{}
 	default:
-		*look = store.NoticeLook{Day: look.Day.Add(day)}
+		*look = store.NoticeScan{Day: look.Day.Add(day)}
 	}
-	r.tx.PutNoticeLook(look)
+	r.tx.PutNoticeScan(look)
 	return len(due)
 }
 

@@ -47,7 +47,7 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 		r.beginRepair()
 	}
 	if isFirst {
-		r.mendZones()
+		r.repairZones()
 		r.keepAnnounced()
 	}
 	return ok(), nil

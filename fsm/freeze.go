@@ -106,7 +106,7 @@ func (r *applier) requireThawed(command *fsmpb.Command, from senders) error {
 	}
 	tld, _ := r.tldOfCommand(command)
 	if slices.Contains(frozen, "") || tld != "" && slices.Contains(frozen, tld) {
-		return errFrozen(subjectOf(command))
+		return errFrozen(commandSubject(command))
 	}
 	return nil
 }

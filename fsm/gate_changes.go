@@ -60,7 +60,7 @@ func (c *domainChange) reach(_ *applier, e effect) reach {
 	}
 	var servers []registry.DomainName
 	for _, attribute := range c.old.HostAttributes {
-		if len(attribute.Addresses) > 0 && !slices.Equal(attribute.Addresses, addressesOf(c.next.HostAttributes, attribute.Name)) {
+		if len(attribute.Addresses) > 0 && !slices.Equal(attribute.Addresses, attributeAddresses(c.next.HostAttributes, attribute.Name)) {
 			servers = append(servers, attribute.Name)
 		}
 	}

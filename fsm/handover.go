@@ -14,11 +14,11 @@ func (r *applier) handedOver(old *registry.Domain, to registry.RegistrarID) *reg
 	}
 }
 
-// tellOfTransfer notifies both registrars of a transfer, if they still read messages.
-func (r *applier) tellOfTransfer(d *registry.Domain, t *registry.Transfer) {
-	for _, told := range []registry.RegistrarID{t.Losing, t.Requester} {
-		if registrar, found := r.tx.Registrar(told); found && registrar.State != registry.RegistrarDisabled {
-			r.notifyDomain(told, d, registry.PollMessage{Kind: registry.PollTransfer, Transfer: t})
+// notifyTransfer notifies both registrars of a transfer, if they still read messages.
+func (r *applier) notifyTransfer(d *registry.Domain, t *registry.Transfer) {
+	for _, recipient := range []registry.RegistrarID{t.Losing, t.Requester} {
+		if registrar, found := r.tx.Registrar(recipient); found && registrar.State != registry.RegistrarDisabled {
+			r.notifyDomain(recipient, d, registry.PollMessage{Kind: registry.PollTransfer, Transfer: t})
 		}
 	}
 }
@@ -40,16 +40,16 @@ func (r *applier) actAs(cause *store.Cause) (end func()) {
 // registrar or that is long ago.
 func (r *applier) causeOfSponsor(d *registry.Domain) *store.Cause {
 	var cause *store.Cause
-	seen := 0
+	examined := 0
 	r.tx.HistoryBack(d.ROID, func(v *store.Version) bool {
-		seen++
-		if v.Domain().Sponsor != d.Sponsor || seen == maxLaterVersions {
+		examined++
+		if v.Domain().Sponsor != d.Sponsor || examined == maxLaterVersions {
 			return false
 		}
 		cause = &v.Cause
 		return true
 	})
-	if seen == maxLaterVersions {
+	if examined == maxLaterVersions {
 		return nil
 	}
 	return cause

@@ -20,16 +20,16 @@ const (
 	maxRenamedInWindow = 5 * maxRenameUsers
 )
 
-// requireRenameRoom refuses the rename of a host with so many users while others of the kind have
-// just been done, and counts it.
-func (r *applier) requireRenameRoom(host *registry.Host, users int) error {
+// requireRenameCapacity refuses the rename of a host with so many users while others of the kind
+// have just been done, and counts it.
+func (r *applier) requireRenameCapacity(host *registry.Host, users int) error {
 	if users <= fewRenameUsers || !r.has(registry.LevelRenameRules) {
 		return nil
 	}
 	window := r.tx.LeaderNow().Truncate(renameWindow).Unix()
-	begun, renamed := int64(0), 0
+	start, renamed := int64(0), 0
 	if note, found := r.tx.Task(store.TaskHostsRenamed, ""); found {
-		if _, err := fmt.Sscanf(note, "%d/%d", &begun, &renamed); err != nil || begun != window {
+		if _, err := fmt.Sscanf(note, "%d/%d", &start, &renamed); err != nil || start != window {
 			renamed = 0
 		}
 	}

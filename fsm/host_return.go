@@ -149,8 +149,8 @@ func returnOrder(domain registry.ROID, after registry.DomainName) string {
 // been. The domains whose updates the registry has forbidden keep their name servers, as with other
 // renames.
 func (r *applier) examineReturn(task store.Task, host *registry.Host, domain *registry.Domain) (done bool, err error) {
-	after, isMeant := strings.CutPrefix(task.Cursor, returnOrder(domain.ROID, ""))
-	if !isMeant {
+	after, matches := strings.CutPrefix(task.Cursor, returnOrder(domain.ROID, ""))
+	if !matches {
 		return false, refuse(registry.CodeAssociationForbids, "name", string(domain.Name), "the domain was registered anew since the return was ordered")
 	}
 	users := r.tx.HostUsersAfter(host.Name, registry.DomainName(after), examineStep)

@@ -105,7 +105,7 @@ func (r *applier) renameHost(old, next *registry.Host) (*fsmpb.Result, error) {
 	if len(users) > maxRenameUsers {
 		return nil, refuse(registry.CodeAssociationForbids, "name", string(old.Name), "more than %d domains use this host; make a new host and move them to it", maxRenameUsers)
 	}
-	if err := r.requireRenameRoom(old, len(users)); err != nil {
+	if err := r.requireRenameCapacity(old, len(users)); err != nil {
 		return nil, err
 	}
 	if old.FormerName != "" { // an operator has unlocked it

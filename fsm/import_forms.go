@@ -98,13 +98,13 @@ func importedAttributes(c *fsmpb.DomainImport) []*fsmpb.HostAttribute {
 // importAttributesAgain completes a domain whose name servers are attributes, or finds that it has
 // them already.
 func (r *applier) importAttributesAgain(tld *registry.TLD, domain *registry.Domain, c *fsmpb.DomainImport) (*fsmpb.Result, error) {
-	given := importedAttributes(c)
+	input := importedAttributes(c)
 	isGiven := func(have registry.HostAttribute) bool {
-		return slices.ContainsFunc(given, func(g *fsmpb.HostAttribute) bool {
+		return slices.ContainsFunc(input, func(g *fsmpb.HostAttribute) bool {
 			return g.GetName() == string(have.Name) && sameAddresses(have.Addresses, addressesFromProto(g.GetAddresses()))
 		})
 	}
-	missing, others := len(given), 0
+	missing, others := len(input), 0
 	for _, have := range domain.HostAttributes {
 		switch {
 		case isGiven(have):
@@ -113,7 +113,7 @@ func (r *applier) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 			others++
 		}
 	}
-	if missing == 0 && (!c.GetComplete() || len(given) == len(domain.HostAttributes)) {
+	if missing == 0 && (!c.GetComplete() || len(input) == len(domain.HostAttributes)) {
 		return ok(), nil
 	}
 	if !c.GetComplete() || others > 0 {
@@ -121,7 +121,7 @@ func (r *applier) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 	}
 	changed := *domain
 	changed.HostAttributes = nil
-	if err := r.addHostAttributes(tld, &changed, given); err != nil {
+	if err := r.addHostAttributes(tld, &changed, input); err != nil {
 		return nil, err
 	}
 	r.updated(&changed.Provenance)
@@ -131,9 +131,9 @@ func (r *applier) importAttributesAgain(tld *registry.TLD, domain *registry.Doma
 
 // isOtherRegistrant reports whether an import names another registrant than the domain has. Ids
 // have no case.
-func (r *applier) isOtherRegistrant(domain *registry.Domain, given string) bool {
+func (r *applier) isOtherRegistrant(domain *registry.Domain, input string) bool {
 	if !r.has(registry.LevelLenientImport) {
-		return string(domain.Registrant) != given
+		return string(domain.Registrant) != input
 	}
-	return domain.Registrant.Key() != registry.ContactID(given).Key()
+	return domain.Registrant.Key() != registry.ContactID(input).Key()
 }

@@ -21,13 +21,13 @@ import (
 
 // keepLog has the log of the world written when its test ends.
 func (w *world) keepLog() {
-	folder := keptlog.Folder()
-	if folder == "" {
+	dir := keptlog.Dir()
+	if dir == "" {
 		return
 	}
 	w.kept.Name = w.t.Name()
 	w.t.Cleanup(func() {
-		if err := w.kept.Append(folder); err != nil {
+		if err := w.kept.Append(dir); err != nil {
 			w.t.Error(err)
 		}
 	})
@@ -75,7 +75,7 @@ func TestPackKeptLog(t *testing.T) {
 	}
 	var histories []*keptlog.History
 	r := &replayer{seen: map[string]*outcomes{}}
-	err := keptlog.Each(filepath.Join(keptlog.Folder(), keptlog.FileName), func(h *keptlog.History) {
+	err := keptlog.Each(filepath.Join(keptlog.Dir(), keptlog.FileName), func(h *keptlog.History) {
 		equal, _ := r.replay(t, h)
 		h.Entries = h.Entries[:equal]
 		histories = append(histories, h)

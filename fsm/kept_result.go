@@ -8,25 +8,25 @@ import (
 	"cadastre/store"
 )
 
-// keepResult keeps what the command answered for a repeated request. From
+// storeResult keeps what the command answered for a repeated request. From
 // registry.LevelResultsWithoutText on the replicated part says how it ended and not in which words,
 // so that programs that word a refusal differently come to the same state.
-func keepResult(tx *store.Tx, id store.RequestID, result *fsmpb.Result) {
+func storeResult(tx *store.Tx, id store.RequestID, result *fsmpb.Result) {
 	if id.Origin == "" {
 		return
 	}
-	var words []byte
-	said := result.GetErrors()
-	if len(said) > 0 && tx.FeatureLevel() >= registry.LevelResultsWithoutText {
-		words = encodeResult(&fsmpb.Result{Errors: said})
+	var text []byte
+	details := result.GetErrors()
+	if len(details) > 0 && tx.FeatureLevel() >= registry.LevelResultsWithoutText {
+		text = encodeResult(&fsmpb.Result{Errors: details})
 		result.Errors = nil
 	}
-	tx.PutResult(id, encodeResult(result), words, tx.LeaderNow())
-	result.Errors = said
+	tx.PutResult(id, encodeResult(result), text, tx.LeaderNow())
+	result.Errors = details
 }
 
-// keptResult returns what the request was answered before, nil if it was not.
-func keptResult(tx *store.Tx, id store.RequestID) *fsmpb.Result {
+// storedResult returns what the request was answered before, nil if it was not.
+func storedResult(tx *store.Tx, id store.RequestID) *fsmpb.Result {
 	if id.Origin == "" {
 		return nil
 	}
@@ -34,11 +34,11 @@ func keptResult(tx *store.Tx, id store.RequestID) *fsmpb.Result {
 	if !found {
 		return nil
 	}
-	kept := &fsmpb.Result{}
-	if err := proto.Unmarshal(row, kept); err != nil {
+	stored := &fsmpb.Result{}
+	if err := proto.Unmarshal(row, stored); err != nil {
 		panic(&store.Fault{Op: "decode kept result", Err: err})
 	}
-	return kept
+	return stored
 }
 
 func encodeResult(result *fsmpb.Result) []byte {

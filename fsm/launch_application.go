@@ -94,7 +94,7 @@ func (r *applier) launchApplicationUpdate(c *fsmpb.LaunchApplicationUpdate) (*fs
 	if change.AuthInfo != nil {
 		next.Domain.AuthInfo = r.newAuthInfo(change.GetAuthInfo(), tld)
 	}
-	next.Links = r.linksOf(a, &next.Domain, givenBy(change))
+	next.Links = r.linksOf(a, &next.Domain, linksInUpdate(change))
 	r.updated(&next.Domain.Provenance)
 	r.tx.PutApplication(&next)
 	return r.accounted(ok(), tld, r.balance(tld)), nil
@@ -173,14 +173,14 @@ func (r *applier) requireStillFree(tld *registry.TLD, a *registry.Application, d
 	if !r.has(registry.LevelApplicationLinks) {
 		return r.requireNoOtherVariant(tld, domain)
 	}
-	named, err := policy.CheckName(r.tx, &policy.Wish{
+	named, err := policy.CheckName(r.tx, &policy.NameRequest{
 		TLD: tld, Name: domain.Name, Registrar: domain.Sponsor, IDNTable: domain.IDN.Table, OpensReserved: a.OpensReserved, IsApplication: true,
 	})
-	switch policy.ObstacleOf(err) {
-	case policy.NoObstacle:
+	switch policy.ReasonOf(err) {
+	case policy.Available:
 		domain.IDN = named
 		return err
-	case policy.ObstacleReserved, policy.ObstacleReservedVariant:
+	case policy.UnavailableReserved, policy.UnavailableReservedVariant:
 		return refuse(registry.CodeParameterPolicy, "name", string(domain.Name), "the label, or one of which it is a variant, was reserved since it was applied for; allocate it with --reserved, or reject the application")
 	default:
 		return err
@@ -200,13 +200,13 @@ func (r *applier) requireLinksOf(tld *registry.TLD, a *registry.Application, d *
 	}
 	for _, id := range contacts {
 		contact, found := r.tx.Contact(id)
-		if !found || contact.Sponsor != d.Sponsor || !r.isMeant(a, registry.ObjectLink{Kind: registry.KindContact, ID: id.Key()}, &contact.Provenance) {
+		if !found || contact.Sponsor != d.Sponsor || !r.isSameObject(a, registry.ObjectLink{Kind: registry.KindContact, ID: id.Key()}, &contact.Provenance) {
 			return refuse(registry.CodeAssociationForbids, "contact", string(id), "the applicant no longer has the contact that the application names; it must change the application")
 		}
 	}
 	for _, name := range d.NameServers {
 		host, found := r.tx.Host(name)
-		if !found || !r.isMeant(a, registry.ObjectLink{Kind: registry.KindHost, ID: string(name)}, &host.Provenance) {
+		if !found || !r.isSameObject(a, registry.ObjectLink{Kind: registry.KindHost, ID: string(name)}, &host.Provenance) {
 			return refuse(registry.CodeAssociationForbids, "ns", string(name), "the host that the application names is gone; the applicant must change the application")
 		}
 	}
@@ -220,7 +220,7 @@ func (r *applier) requireLinksOf(tld *registry.TLD, a *registry.Application, d *
 		if found {
 			_, found = org.Role(link.Role)
 		}
-		if !found || org.Sponsor != d.Sponsor || org.Statuses.Has(registry.StatusTerminated) || !r.isMeant(a, registry.ObjectLink{Kind: registry.KindOrg, ID: link.ID.Key()}, &org.Provenance) {
+		if !found || org.Sponsor != d.Sponsor || org.Statuses.Has(registry.StatusTerminated) || !r.isSameObject(a, registry.ObjectLink{Kind: registry.KindOrg, ID: link.ID.Key()}, &org.Provenance) {
 			return refuse(registry.CodeAssociationForbids, orgExtField, string(link.ID), "the organisation that the application names is gone, is terminated or has its role no more; the applicant must change the application")
 		}
 	}
@@ -250,17 +250,17 @@ func (r *applier) launchApplicationDelete(c *fsmpb.LaunchApplicationDelete) (*fs
 
 // linksOf returns the objects that the wish of an application names by now. The given ones are
 // those that have the names today; the others stay what they were.
-func (r *applier) linksOf(a *registry.Application, wish *registry.Domain, given []registry.ObjectLink) []registry.ObjectLink {
+func (r *applier) linksOf(a *registry.Application, wish *registry.Domain, input []registry.ObjectLink) []registry.ObjectLink {
 	if !r.has(registry.LevelApplicationLinks) {
 		return nil
 	}
 	links := namedBy(wish)
 	for i := range links {
 		link := &links[i]
-		if link.Kind == registry.KindContact && slices.Contains(given, *link) {
+		if link.Kind == registry.KindContact && slices.Contains(input, *link) {
 			r.keepCopy(registry.ContactID(link.ID))
 		}
-		if p, found := r.provenanceOf(*link); found && (slices.Contains(given, *link) || r.isMeant(a, *link, p)) {
+		if p, found := r.provenanceOf(*link); found && (slices.Contains(input, *link) || r.isSameObject(a, *link, p)) {
 			link.ROID = p.ROID
 		}
 	}
@@ -288,8 +288,8 @@ func namedBy(d *registry.Domain) []registry.ObjectLink {
 	return links
 }
 
-// givenBy returns the objects that an update names.
-func givenBy(c *fsmpb.DomainUpdate) []registry.ObjectLink {
+// linksInUpdate returns the objects that an update names.
+func linksInUpdate(c *fsmpb.DomainUpdate) []registry.ObjectLink {
 	d := registry.Domain{Registrant: registry.ContactID(c.GetRegistrant())}
 	for _, contact := range c.GetAddContacts() {
 		d.Contacts = append(d.Contacts, registry.DomainContact{ID: registry.ContactID(contact.GetId())})
@@ -322,10 +322,10 @@ func (r *applier) provenanceOf(link registry.ObjectLink) (*registry.Provenance, 
 	return nil, false
 }
 
-// isMeant reports whether an object is the one that the application names, and not another that has
-// taken over its name. Of an application from below registry.LevelApplicationLinks only the time
-// can tell.
-func (r *applier) isMeant(a *registry.Application, link registry.ObjectLink, p *registry.Provenance) bool {
+// isSameObject reports whether an object is the one that the application names, and not another
+// that has taken over its name. Of an application from below registry.LevelApplicationLinks only
+// the time can tell.
+func (r *applier) isSameObject(a *registry.Application, link registry.ObjectLink, p *registry.Provenance) bool {
 	if !r.has(registry.LevelApplicationLinks) {
 		return true
 	}

@@ -86,9 +86,9 @@ func (r *applier) requireNoOtherVariant(tld *registry.TLD, domain *registry.Doma
 	return nil
 }
 
-// mendPrices gives a premium name from before registry.LevelAgreedPrices the prices to which its
+// repairPrices gives a premium name from before registry.LevelAgreedPrices the prices to which its
 // registrar agreed, or the usual ones if it never agreed to any.
-func (r *applier) mendPrices(d *registry.Domain) {
+func (r *applier) repairPrices(d *registry.Domain) {
 	if d.PriceClass == "" || !d.Agreed.At.IsZero() {
 		return
 	}
@@ -137,10 +137,10 @@ func (r *applier) paidAtFirst(d *registry.Domain) *store.LedgerRow {
 	return paid
 }
 
-// mendZones has what programs before registry.LevelGlueOfOtherTLDs published wrongly recomputed:
+// repairZones has what programs before registry.LevelGlueOfOtherTLDs published wrongly recomputed:
 // addresses of hosts below domains that are not delegated, those that only names of other TLDs
 // need, and those of TLDs' own servers in other zones.
-func (r *applier) mendZones() {
+func (r *applier) repairZones() {
 	r.tx.PutTask(store.TaskHostsPublish, "", "")
 	for _, tld := range r.tx.TLDs() {
 		r.markApexDirty(tld)

@@ -36,8 +36,8 @@ func (r *applier) approvalDecideAtLevel5(c *fsmpb.ApprovalDecide) (*fsmpb.Result
 	}
 	isConfirmed := c.GetApprove() && p.State == registry.ProposalUrgent
 	if c.GetApprove() && p.State == registry.ProposalWaits && p.Method == "" && p.Group != registry.ApproveRegistration {
-		if command := proposedCommand(p); versionOf(&r.tx.ReadTx, command) != p.Seen {
-			return nil, refuse(registry.CodeConflict, "proposal", number, "%s has changed since it was proposed: refuse it, look again, and send the command anew", subjectOf(command))
+		if command := proposedCommand(p); baseVersion(&r.tx.ReadTx, command) != p.Seen {
+			return nil, refuse(registry.CodeConflict, "proposal", number, "%s has changed since it was proposed: refuse it, look again, and send the command anew", commandSubject(command))
 		}
 		var err error
 		if result, err = r.applyProposed(p); err != nil {
@@ -54,7 +54,8 @@ func (r *applier) approvalDecideAtLevel5(c *fsmpb.ApprovalDecide) (*fsmpb.Result
 	return result, nil
 }
 
-// versionAtLevel5 is versionOf below registry.LevelProposalLife, where only some commands had one.
+// versionAtLevel5 is baseVersion below registry.LevelProposalLife, where only some commands had
+// one.
 func versionAtLevel5(tx *store.ReadTx, command *fsmpb.Command) string {
 	switch command.GetBody().(type) {
 	case *fsmpb.Command_DomainServerUpdate, *fsmpb.Command_DomainServerTransfer, *fsmpb.Command_DomainServerDelete, *fsmpb.Command_DomainServerSet,

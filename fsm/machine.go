@@ -87,7 +87,7 @@ func (m *Machine) Apply(entries []Entry) ([][]*fsmpb.Result, Effects) {
 		var current *Entry
 		defer func() {
 			if reason := recover(); reason != nil {
-				panic(blame(reason, current, tx.At().InEntry))
+				panic(annotatePanic(reason, current, tx.At().InEntry))
 			}
 		}()
 		for i := range entries {
@@ -161,7 +161,7 @@ func advanceClock(tx *store.Tx, leaderTimeMs int64) time.Time {
 // before, whose result it then returns again.
 func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time, effects *Effects) *fsmpb.Result {
 	id := RequestID(command)
-	if kept := keptResult(tx, id); kept != nil {
+	if kept := storedResult(tx, id); kept != nil {
 		return kept
 	}
 	if m.Before != nil {
@@ -187,7 +187,7 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 	} else {
 		r.forgetCopies()
 		r.tellLowBalances()
-		noteClusterChange(tx, command, result.GetProposal())
+		recordClusterChange(tx, command, result.GetProposal())
 	}
 	result.Term, result.Index, result.Position = at.Term, at.Index, at.InEntry
 	result.TimeMs = tx.Now().UnixMilli()
@@ -195,7 +195,7 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 		queue := tx.PollQueue(r.registrarID())
 		result.QueueCount, result.QueueHead = queue.Count, queue.Head
 	}
-	keepResult(tx, id, result)
+	storeResult(tx, id, result)
 	tx.Keep()
 	return result
 }

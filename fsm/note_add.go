@@ -5,8 +5,8 @@ import (
 	"cadastre/registry"
 )
 
-// maxNoteOctets is a page.
-const maxNoteOctets = 4096
+// maxNoteBytes is a page.
+const maxNoteBytes = 4096
 
 // noteAdd keeps what staff wrote about a name or an id.
 func (r *applier) noteAdd(c *fsmpb.NoteAdd) (*fsmpb.Result, error) {
@@ -16,5 +16,5 @@ func (r *applier) noteAdd(c *fsmpb.NoteAdd) (*fsmpb.Result, error) {
 
 func (k *checker) noteAdd(c *fsmpb.NoteAdd) {
 	k.require(c.GetName() != "" && len(c.GetName()) <= maxTextChars && isLine(c.GetName()), "name", c.GetName(), "a note is about a name, an id or a ROID")
-	k.require(c.GetText() != "" && len(c.GetText()) <= maxNoteOctets, "text", "", "a note has 1 to %d octets", maxNoteOctets)
+	k.require(c.GetText() != "" && len(c.GetText()) <= maxNoteBytes, "text", "", "a note has 1 to %d octets", maxNoteBytes)
 }

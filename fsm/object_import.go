@@ -24,7 +24,7 @@ type ImportOutcome uint8
 const (
 	ImportCreated ImportOutcome = 1 // or completed
 	ImportPresent ImportOutcome = 2
-	ImportGone    ImportOutcome = 3 // it was imported before and deleted since
+	ImportDeleted ImportOutcome = 3 // it was imported before and deleted since
 	ImportRefused ImportOutcome = 4
 	// ImportOtherID is added for a contact that is here under OtherContactID.
 	ImportOtherID ImportOutcome = 0x80
@@ -63,7 +63,7 @@ func (m *importer) run(c *fsmpb.ObjectImport) *fsmpb.Result {
 		outcome, err := m.object(o)
 		if err != nil {
 			outcome, m.result.Errors = ImportRefused, m.result.GetErrors()[:remarks]
-			m.lose("%s", ruleOf(err))
+			m.lose("%s", errorRule(err))
 		}
 		m.result.Imported = append(m.result.Imported, byte(outcome))
 	}
@@ -104,11 +104,11 @@ func (m *importer) lose(format string, args ...any) { m.remark(format, args...).
 // tolerate notes a rule that a new object would have to keep.
 func (m *importer) tolerate(broken error) {
 	if broken != nil {
-		m.remark("taken over although %s", ruleOf(broken))
+		m.remark("taken over although %s", errorRule(broken))
 	}
 }
 
-func ruleOf(err error) string {
+func errorRule(err error) string {
 	refused, is := errors.AsType[*registry.Error](err)
 	switch {
 	case !is:
@@ -128,9 +128,9 @@ func (m *importer) present(isSame bool) ImportOutcome {
 	return ImportPresent
 }
 
-func (m *importer) gone() ImportOutcome {
+func (m *importer) deleted() ImportOutcome {
 	m.remark("it was here before and has been deleted or renamed since")
-	return ImportGone
+	return ImportDeleted
 }
 
 func importedTime(ms int64) time.Time {
@@ -152,14 +152,14 @@ func (m *importer) provenance(o *fsmpb.ImportedObject, roid registry.ROID) regis
 func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
 	var kept registry.Statuses
 	kind := registry.ObjectKind(o.GetKind())
-	isAsked := o.GetTransfer().GetStatus() == uint32(registry.TransferPending)
-	if kind != registry.KindHost && isAsked && !isTransferLocked(o) && !m.isTransferToSponsor(o) {
+	isRequested := o.GetTransfer().GetStatus() == uint32(registry.TransferPending)
+	if kind != registry.KindHost && isRequested && !isTransferLocked(o) && !m.isTransferToSponsor(o) {
 		kept = kept.With(registry.StatusPendingTransfer)
 	}
 	for _, s := range o.GetStatuses() {
 		switch status := registry.Status(s); {
-		case status == registry.StatusPendingTransfer && (kind == registry.KindHost || isAsked): // that of a host is its domain's
-		case status == registry.StatusPendingUpdate && kind == registry.KindDomain && !isAsked && !isComingOrGoing(o):
+		case status == registry.StatusPendingTransfer && (kind == registry.KindHost || isRequested): // that of a host is its domain's
+		case status == registry.StatusPendingUpdate && kind == registry.KindDomain && !isRequested && !isCreateOrDeletePending(o):
 			kept = kept.With(status)
 			m.remark("no file says what its pending update would change: it waits for staff and ends as refused, and its registrar sends it again")
 		case registry.IsClientStatus(kind, status), registry.IsServerStatus(kind, status),
@@ -172,9 +172,9 @@ func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
 	return kept
 }
 
-// isComingOrGoing reports whether the create or the deletion of a domain is pending.
-func isComingOrGoing(o *fsmpb.ImportedObject) bool {
-	isPhase := func(p *fsmpb.ImportedPeriod) bool { _, phase := periodOf(p); return phase != registry.PhaseNone }
+// isCreateOrDeletePending reports whether the create or the deletion of a domain is pending.
+func isCreateOrDeletePending(o *fsmpb.ImportedObject) bool {
+	isPhase := func(p *fsmpb.ImportedPeriod) bool { _, phase := importedPeriod(p); return phase != registry.PhaseNone }
 	return slices.Contains(o.GetStatuses(), string(registry.StatusPendingCreate)) || slices.ContainsFunc(o.GetPeriods(), isPhase)
 }
 
@@ -215,10 +215,10 @@ func (m *importer) isTransferToSponsor(o *fsmpb.ImportedObject) bool {
 }
 
 // ttls returns those that the TLD admits: rollovers and signatures count on its bounds.
-func (m *importer) ttls(tld *registry.TLD, kind registry.ObjectKind, given []*fsmpb.TTL) registry.TTLs {
-	ttls, err := changeTTLs(tld, kind, nil, given)
+func (m *importer) ttls(tld *registry.TLD, kind registry.ObjectKind, input []*fsmpb.TTL) registry.TTLs {
+	ttls, err := changeTTLs(tld, kind, nil, input)
 	if err != nil {
-		m.lose("without its TTLs: %s", ruleOf(err))
+		m.lose("without its TTLs: %s", errorRule(err))
 	}
 	return ttls
 }

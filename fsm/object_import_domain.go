@@ -113,7 +113,7 @@ func (m *importer) requireFree(tld *registry.TLD, d *registry.Domain) error {
 	return refuse(registry.CodeObjectExists, "name", string(d.Name), "%s", reason)
 }
 
-func periodOf(p *fsmpb.ImportedPeriod) (grace registry.GraceKind, phase registry.DeletionPhase) {
+func importedPeriod(p *fsmpb.ImportedPeriod) (grace registry.GraceKind, phase registry.DeletionPhase) {
 	switch registry.RGPStatus(p.GetStatus()) {
 	case registry.RGPAddPeriod:
 		grace = registry.GraceAdd
@@ -137,7 +137,7 @@ func periodOf(p *fsmpb.ImportedPeriod) (grace registry.GraceKind, phase registry
 func (m *importer) setPeriods(tld *registry.TLD, d *registry.Domain, o *fsmpb.ImportedObject) error {
 	before := d.ExpiresAt // a transfer undoes automatic renewals
 	for _, p := range o.GetPeriods() {
-		grace, phase := periodOf(p)
+		grace, phase := importedPeriod(p)
 		switch {
 		case grace != 0:
 			d.Graces = append(d.Graces, registry.Grace{Kind: grace, EndsAt: importedTime(p.GetEndsAtMs())})
@@ -148,9 +148,9 @@ func (m *importer) setPeriods(tld *registry.TLD, d *registry.Domain, o *fsmpb.Im
 			before = policy.WithdrawYears(before, autoRenewYears)
 		}
 	}
-	isDeleted, isAsked := d.Phase != registry.PhaseNone, d.Statuses.Has(registry.StatusPendingCreate)
+	isDeleted, isRequested := d.Phase != registry.PhaseNone, d.Statuses.Has(registry.StatusPendingCreate)
 	switch {
-	case isDeleted && isAsked, d.Transfer.IsPending() && (isDeleted || isAsked):
+	case isDeleted && isRequested, d.Transfer.IsPending() && (isDeleted || isRequested):
 		return refuse(registry.CodeStatusProhibits, "statuses", "", "only one of a create, a transfer and a deletion can be pending (RFC 5731 section 2.3)")
 	case isDeleted:
 		d.Statuses, d.Graces, d.ExpiryGraceEndsAt = d.Statuses.With(registry.StatusPendingDelete), nil, time.Time{}
@@ -175,17 +175,17 @@ func yearsBetween(from, to time.Time) uint32 {
 // secondaries would refuse the zone.
 func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
 	d.MaxSigLifeSeconds = c.GetMaxSigLifeSeconds()
-	for _, given := range c.GetDs() {
-		switch ds := delegationSignerFromProto(given); {
+	for _, input := range c.GetDs() {
+		switch ds := delegationSignerFromProto(input); {
 		case ds.DigestType == 0 || !ds.IsWellFormed(): // type 0 is reserved
 			m.lose("without the DS record of key tag %d, whose digest has not the length of type %d", ds.KeyTag, ds.DigestType)
-		case !hasSigner(d.DS, given):
+		case !hasSigner(d.DS, input):
 			m.tolerate(policy.CheckDelegationSigner(tld, &ds))
 			d.DS = append(d.DS, ds)
 		}
 	}
-	for _, given := range c.GetKeys() {
-		if key := publicKeyFromProto(given); !slices.ContainsFunc(d.Keys, func(have registry.PublicKey) bool { return have.SameAs(&key) }) {
+	for _, input := range c.GetKeys() {
+		if key := publicKeyFromProto(input); !slices.ContainsFunc(d.Keys, func(have registry.PublicKey) bool { return have.SameAs(&key) }) {
 			m.tolerate(policy.CheckPublicKey(tld, &key))
 			d.Keys = append(d.Keys, key)
 		}
@@ -195,9 +195,9 @@ func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.D
 // putImportedDomain writes a domain. What waited for the staff of the other registry waits for
 // ours.
 func (r *applier) putImportedDomain(tld *registry.TLD, d *registry.Domain) (err error) {
-	pend := func(need registry.StaffNeed, by registry.RegistrarID, asked *fsmpb.Command) {
-		r.behalf, asked.Actor = by, &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(by)}
-		d.Pending, err = r.pend(tld, need, asked)
+	pend := func(need registry.StaffNeed, by registry.RegistrarID, request *fsmpb.Command) {
+		r.behalf, request.Actor = by, &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(by)}
+		d.Pending, err = r.pend(tld, need, request)
 		r.behalf = ""
 	}
 	switch {
@@ -236,7 +236,7 @@ func (r *applier) putImportedDomain(tld *registry.TLD, d *registry.Domain) (err 
 func (m *importer) domainAgain(first *store.Version, d *registry.Domain) ImportOutcome {
 	have, found := m.tx.Domain(d.Name)
 	if !found || have.ROID != d.ROID {
-		return m.gone()
+		return m.deleted()
 	}
 	isSame := func(other *registry.Domain) bool { return isPartOf(other, d) && isPartOf(d, other) }
 	if isSame(have) || isSame(first.Domain()) {
@@ -246,7 +246,7 @@ func (m *importer) domainAgain(first *store.Version, d *registry.Domain) ImportO
 		return m.present(false)
 	}
 	if err := checkImportMayChange(m.tx, have); err != nil {
-		m.lose("%s", ruleOf(err))
+		m.lose("%s", errorRule(err))
 		return ImportPresent
 	}
 	if m.writer != nil {

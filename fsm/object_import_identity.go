@@ -38,7 +38,7 @@ func OtherContactID(o *fsmpb.ImportedObject) registry.ContactID {
 	return registry.ContactID(derivedID(o)[:registry.MaxClientIDChars])
 }
 
-func isROID(s string) bool {
+func isImportableROID(s string) bool {
 	const word = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
 	unique, suffix, _ := strings.Cut(s, "-")
 	return unique != "" && len(unique) <= maxROIDUniqueChars && suffix != "" && len(suffix) <= maxROIDSuffixChars &&
@@ -49,7 +49,7 @@ func isROID(s string) bool {
 // identify returns the ROID that the object has here, and its first version if it has been here
 // before. It keeps its own unless another object ever had that: two would share a history.
 func (m *importer) identify(o *fsmpb.ImportedObject, suffix string) (registry.ROID, *store.Version, error) {
-	if roid := registry.ROID(o.GetRoid()); isROID(o.GetRoid()) {
+	if roid := registry.ROID(o.GetRoid()); isImportableROID(o.GetRoid()) {
 		if first := m.firstVersion(roid); first == nil || isVersionOf(first, o) {
 			return roid, first, nil
 		}

@@ -40,7 +40,7 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	if first != nil {
 		have, found := m.tx.Contact(id)
 		if !found || have.ROID != roid {
-			return m.gone(), nil
+			return m.deleted(), nil
 		}
 		return other | m.present(sameImportedContact(have, contact) || sameImportedContact(first.Contact(), contact)), nil
 	}
@@ -88,7 +88,7 @@ func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	have, found := m.tx.Host(name)
 	switch {
 	case first != nil && !found:
-		return m.gone(), nil
+		return m.deleted(), nil
 	case first != nil && slices.Equal(first.Host().Addresses, host.Addresses):
 		return ImportPresent, nil
 	case found:
@@ -152,8 +152,8 @@ func (m *importer) putHost(old, host *registry.Host) {
 	}
 }
 
-func (m *importer) addresses(tld *registry.TLD, given [][]byte) []netip.Addr {
-	addresses := addressesFromProto(given)
+func (m *importer) addresses(tld *registry.TLD, input [][]byte) []netip.Addr {
+	addresses := addressesFromProto(input)
 	slices.SortFunc(addresses, netip.Addr.Compare)
 	addresses = slices.Compact(addresses)
 	for _, addr := range addresses {
@@ -181,8 +181,8 @@ func (m *importer) linkContacts(tld *registry.TLD, d *registry.Domain, c *fsmpb.
 		return ""
 	}
 	d.Registrant = find(c.GetRegistrant())
-	for _, given := range c.GetContacts() {
-		link := registry.DomainContact{Role: registry.ContactRole(given.GetRole()), ID: find(given.GetId())}
+	for _, input := range c.GetContacts() {
+		link := registry.DomainContact{Role: registry.ContactRole(input.GetRole()), ID: find(input.GetId())}
 		if link.ID != "" && !slices.Contains(d.Contacts, link) {
 			d.Contacts = append(d.Contacts, link)
 		}
@@ -199,13 +199,13 @@ func (m *importer) linkContacts(tld *registry.TLD, d *registry.Domain, c *fsmpb.
 
 // linkServers gives a domain its name servers, in the form that the TLD has.
 func (m *importer) linkServers(tld *registry.TLD, d *registry.Domain, c *fsmpb.DomainCreate) {
-	for _, given := range c.GetNameServers() {
-		switch name := registry.DomainName(given); {
+	for _, input := range c.GetNameServers() {
+		switch name := registry.DomainName(input); {
 		case slices.Contains(d.NameServerNames(), name):
 		case tld.Policy.HostAttributes:
 			attribute := registry.HostAttribute{Name: name}
 			for _, glue := range c.GetHostAttributes() {
-				if glue.GetName() == given && isInOrBelow(name, d.Name) {
+				if glue.GetName() == input && isInOrBelow(name, d.Name) {
 					attribute.Addresses = m.addresses(tld, glue.GetAddresses())
 				}
 			}

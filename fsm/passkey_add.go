@@ -8,9 +8,9 @@ import (
 const (
 	// maxPasskeys is more devices than a person has.
 	maxPasskeys = 8
-	// maxPasskeyOctets bounds the id of a passkey, as WebAuthn section 4 does, and has room for the
+	// maxPasskeyBytes bounds the id of a passkey, as WebAuthn section 4 does, and has room for the
 	// public half of an RSA key of 4096 bits.
-	maxPasskeyOctets = 1023
+	maxPasskeyBytes = 1023
 )
 
 // passkeyAdd gives the acting person one more passkey.
@@ -35,14 +35,14 @@ func (r *applier) passkeyAdd(c *fsmpb.PasskeyAdd) (*fsmpb.Result, error) {
 	if len(r.tx.ChallengeKey()) == 0 {
 		r.tx.PutChallengeKey(c.GetChallengeKey())
 	}
-	r.tx.NoteClusterChange(person.Name)
+	r.tx.RecordClusterChange(person.Name)
 	return ok(), nil
 }
 
 func (k *checker) passkeyAdd(c *fsmpb.PasskeyAdd) {
 	k.require(c.GetLabel() != "" && len(c.GetLabel()) <= 64 && isLine(c.GetLabel()), "label", "", "a passkey has a name of at most 64 octets")
 	for _, part := range [][]byte{c.GetId(), c.GetPublicKey()} {
-		k.require(len(part) > 0 && len(part) <= maxPasskeyOctets, "passkey", "", "its id and its key have 1 to %d octets", maxPasskeyOctets)
+		k.require(len(part) > 0 && len(part) <= maxPasskeyBytes, "passkey", "", "its id and its key have 1 to %d octets", maxPasskeyBytes)
 	}
 	k.sha256("token", c.GetTokenSha256())
 	k.sha256("challenge_key", c.GetChallengeKey())

@@ -32,7 +32,7 @@ func (r *applier) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 	}
 	isSame := func(p *registry.Person) bool { return p.Registrar == person.Registrar && p.Name == person.Name }
 	people = append(slices.DeleteFunc(people, isSame), person)
-	if err := requireRoom(people, person.Registrar); err != nil {
+	if err := requirePersonCapacity(people, person.Registrar); err != nil {
 		return nil, err
 	}
 	if err := r.requirePeople(people, c.GetName()); err != nil {
@@ -56,8 +56,8 @@ func (r *applier) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 			return nil, refuse(registry.CodeObjectDoesNotExist, "registrar", c.GetRegistrar(), "there is no such registrar")
 		}
 	}
-	for _, given := range c.GetRoles() {
-		role := registry.PersonRole(min(given, 255))
+	for _, input := range c.GetRoles() {
+		role := registry.PersonRole(min(input, 255))
 		if !slices.Contains(allowed, role) {
 			return nil, refuse(registry.CodeParameterPolicy, "role", role.String(), "staff is viewer, support, policy, finance or keeper, a registrar's people technical, billing or manager")
 		}

@@ -18,15 +18,15 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 	out := registry.TLDPolicy{
 		TTLBounds: ttlBoundsFromProto(p.GetTtlBounds()), LaunchPhases: launchPhasesFromProto(p.GetLaunchPhases()), PriceChanges: priceChangesFromProto(p.GetPriceChanges()),
 	}
-	copyAlike(&out, p)
+	copyMatchingFields(&out, p)
 	out.DataModel = registry.DataModel(min(p.GetDataModel(), math.MaxUint8))
 	out.ContactsAtTransfer = registry.ContactsAtTransfer(min(p.GetContactsAtTransfer(), math.MaxUint8))
 	out.Approval = staffApprovalFromProto(p.GetApproval())
 	if p.GetSigning() != nil {
-		copyAlike(&out.Signing, p.GetSigning())
+		copyMatchingFields(&out.Signing, p.GetSigning())
 	}
 	if p.GetRdds() != nil {
-		copyAlike(&out.RDDS, p.GetRdds())
+		copyMatchingFields(&out.RDDS, p.GetRdds())
 		out.RDDS.Disclosed = slices.Clone(out.RDDS.Disclosed)
 	}
 	for _, name := range p.GetPremiumNames() {
@@ -37,7 +37,7 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 	}
 	for i, recipient := range p.GetEscrow() {
 		out.Escrow = append(out.Escrow, registry.EscrowRecipient{})
-		copyAlike(&out.Escrow[i], recipient)
+		copyMatchingFields(&out.Escrow[i], recipient)
 	}
 	for _, server := range p.GetApexServers() {
 		out.ApexServers = append(out.ApexServers, registry.ApexServer{
@@ -50,15 +50,15 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 // PolicyToProto converts a policy to its form in the log.
 func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 	out := &fsmpb.TLDPolicy{TtlBounds: ttlBoundsToProto(p.TTLBounds), LaunchPhases: launchPhasesToProto(p.LaunchPhases), PriceChanges: priceChangesToProto(p.PriceChanges)}
-	copyAlike(out, p)
+	copyMatchingFields(out, p)
 	out.Approval = staffApprovalToProto(&p.Approval)
 	if p.Signing != (registry.SigningPolicy{}) {
 		out.Signing = &fsmpb.SigningPolicy{}
-		copyAlike(out.Signing, &p.Signing)
+		copyMatchingFields(out.Signing, &p.Signing)
 	}
 	if !p.RDDS.IsZero() {
 		out.Rdds = &fsmpb.RDDSPolicy{}
-		copyAlike(out.Rdds, &p.RDDS)
+		copyMatchingFields(out.Rdds, &p.RDDS)
 	}
 	for _, name := range p.PremiumNames {
 		out.PremiumNames = append(out.PremiumNames, &fsmpb.PremiumName{
@@ -68,7 +68,7 @@ func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 	}
 	for i := range p.Escrow {
 		out.Escrow = append(out.Escrow, &fsmpb.EscrowRecipient{})
-		copyAlike(out.Escrow[i], &p.Escrow[i])
+		copyMatchingFields(out.Escrow[i], &p.Escrow[i])
 	}
 	for _, server := range p.ApexServers {
 		out.ApexServers = append(out.ApexServers, &fsmpb.ApexServer{
@@ -78,18 +78,18 @@ func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 	return out
 }
 
-// copyAlike copies the fields of one struct to those of the other that have the same name, but for
-// capitals. It leaves out structs and lists of them, which differ between the registry and its
-// messages.
-func copyAlike(to, from any) {
+// copyMatchingFields copies the fields of one struct to those of the other that have the same name,
+// but for capitals. It leaves out structs and lists of them, which differ between the registry and
+// its messages.
+func copyMatchingFields(to, from any) {
 	target, source := reflect.ValueOf(to).Elem(), reflect.ValueOf(from).Elem()
-	places := make(map[string]int, source.NumField())
+	indexes := make(map[string]int, source.NumField())
 	for i := range source.NumField() {
-		places[unicode15.Lower(source.Type().Field(i).Name)] = i
+		indexes[unicode15.Lower(source.Type().Field(i).Name)] = i
 	}
 	for i := range target.NumField() {
 		f := target.Type().Field(i)
-		if at, has := places[unicode15.Lower(f.Name)]; has && isPlain(f.Type) {
+		if at, has := indexes[unicode15.Lower(f.Name)]; has && isPlain(f.Type) {
 			target.Field(i).Set(source.Field(at).Convert(f.Type))
 		}
 	}

@@ -44,9 +44,9 @@ func premiumNameFromProto(name *fsmpb.PremiumName) *registry.PremiumName {
 // tickNameLimit bounds the names that one tick looks at after the level was raised.
 const tickNameLimit = 1000
 
-// noteAgreed keeps with a new premium name what it costs from now on, whatever is on the list
-// later.
-func (r *applier) noteAgreed(d *registry.Domain, prices *policy.Prices) {
+// recordAgreedPrices keeps with a new premium name what it costs from now on, whatever is on the
+// list later.
+func (r *applier) recordAgreedPrices(d *registry.Domain, prices *policy.Prices) {
 	if d.PriceClass != "" && r.has(registry.LevelAgreedPrices) {
 		d.Agreed = prices.Agreed(r.now)
 	}

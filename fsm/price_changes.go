@@ -12,7 +12,7 @@ import (
 func (k *checker) priceChanges(changes []*fsmpb.PriceChange) {
 	k.count("price_changes", len(changes), policy.MaxPriceChanges)
 	for _, c := range changes {
-		k.instant("from", c.GetFromMs())
+		k.timeInRange("from", c.GetFromMs())
 	}
 }
 

@@ -29,8 +29,8 @@ func HasLapsed(tx *store.ReadTx, p *registry.Proposal) bool {
 // the call can be approved again.
 const CallTimeout = 10 * time.Minute
 
-// IsBeingMade reports whether a node may still be making an approved call.
-func IsBeingMade(tx *store.ReadTx, p *registry.Proposal) bool {
+// IsExecuting reports whether a node may still be making an approved call.
+func IsExecuting(tx *store.ReadTx, p *registry.Proposal) bool {
 	return p.State == registry.ProposalRunning && tx.LeaderNow().Before(p.DecidedAt.Add(CallTimeout))
 }
 
@@ -38,12 +38,12 @@ func IsBeingMade(tx *store.ReadTx, p *registry.Proposal) bool {
 // since, so that it cannot be approved.
 func IsOutdated(tx *store.ReadTx, p *registry.Proposal) bool {
 	switch {
-	case !p.IsOpen() || p.IsUnsettled() || p.Group == registry.ApproveRegistration || IsBeingMade(tx, p):
+	case !p.IsOpen() || p.IsUnsettled() || p.Group == registry.ApproveRegistration || IsExecuting(tx, p):
 		return false
 	case p.Method != "":
 		return versionOfCall(tx, p) != p.Seen
 	default:
-		return versionOf(tx, proposedCommand(p)) != p.Seen
+		return baseVersion(tx, proposedCommand(p)) != p.Seen
 	}
 }
 
@@ -93,10 +93,10 @@ func RolesToDecide(p *registry.Proposal) []registry.PersonRole {
 	return rolesFor(command, allCommands.rowOf(command).from)
 }
 
-// IsAbout reports whether a proposal was made for some version of the object.
-func IsAbout(p *registry.Proposal, roid registry.ROID) bool {
-	seen, _, _ := strings.Cut(p.Seen, " ")
-	return seen == string(roid)
+// Concerns reports whether a proposal was made for some version of the object.
+func Concerns(p *registry.Proposal, roid registry.ROID) bool {
+	base, _, _ := strings.Cut(p.Seen, " ")
+	return base == string(roid)
 }
 
 func proposedCommand(p *registry.Proposal) *fsmpb.Command {

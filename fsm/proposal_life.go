@@ -57,7 +57,7 @@ func (r *applier) lapseProposals() bool {
 		if !HasLapsed(&r.tx.ReadTx, p) {
 			return false
 		}
-		if !IsBeingMade(&r.tx.ReadTx, p) {
+		if !IsExecuting(&r.tx.ReadTx, p) {
 			lapsed = append(lapsed, p)
 		}
 		return len(lapsed) < tickLapseLimit
@@ -75,7 +75,7 @@ func (r *applier) voidProposalsOf(operator string) {
 		return
 	}
 	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
-		if p.Author == operator && !IsBeingMade(&r.tx.ReadTx, p) {
+		if p.Author == operator && !IsExecuting(&r.tx.ReadTx, p) {
 			r.moveProposal(p, registry.ProposalVoid, registry.CodeAuthentication)
 		}
 		return true
@@ -88,7 +88,7 @@ func (r *applier) beginProposalLife() {
 	tx := &r.tx.ReadTx
 	r.tx.BeginProposalQueues()
 	r.tx.EachOpenProposal(store.QueueOfRegistrars, 0, func(p *registry.Proposal) bool {
-		d, found := r.tx.Domain(registry.DomainName(subjectOf(proposedCommand(p))))
+		d, found := r.tx.Domain(registry.DomainName(commandSubject(proposedCommand(p))))
 		if !found || d.Pending == nil || d.Pending.Proposal != p.Number {
 			r.moveProposal(p, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
 		}
@@ -99,7 +99,7 @@ func (r *applier) beginProposalLife() {
 			return true
 		}
 		if command := proposedCommand(p); versionAtLevel5(tx, command) == p.Seen {
-			p.Seen = versionOf(tx, command)
+			p.Seen = baseVersion(tx, command)
 			r.tx.PutProposal(p)
 		}
 		return true

@@ -15,12 +15,12 @@ import (
 // noObject is the version of what does not exist.
 const noObject = "none"
 
-// versionOf names the version of what a command is about, "" for a command that is never held.
-func versionOf(tx *store.ReadTx, command *fsmpb.Command) string {
+// baseVersion names the version of what a command is about, "" for a command that is never held.
+func baseVersion(tx *store.ReadTx, command *fsmpb.Command) string {
 	if tx.FeatureLevel() < registry.LevelProposalLife {
 		return versionAtLevel5(tx, command)
 	}
-	subject := subjectOf(command)
+	subject := commandSubject(command)
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_PersonSet:
 		return tx.PersonDigest(registry.RegistrarID(c.PersonSet.GetRegistrar()), subject)
@@ -44,7 +44,7 @@ func versionOf(tx *store.ReadTx, command *fsmpb.Command) string {
 // roidOfSubject returns the object that a command names, "" if there is none of the name. It
 // reports false if the command is not about one object that has a history.
 func roidOfSubject(tx *store.ReadTx, command *fsmpb.Command) (roid registry.ROID, hasHistory bool) {
-	name := subjectOf(command)
+	name := commandSubject(command)
 	if strings.HasSuffix(Verb(command), "_import") {
 		return "", false
 	}

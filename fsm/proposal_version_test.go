@@ -35,9 +35,9 @@ func TestEveryCommandThatCanWaitHasAVersion(t *testing.T) {
 			command.ProtoReflect().Set(bodies.Get(i), command.ProtoReflect().NewField(bodies.Get(i)))
 			switch isListed := slices.Contains(neverHeld, Verb(command)); {
 			case allCommands.rowOf(command).from&fromOperatorCall == 0:
-			case isListed && len(groupsOf(command, rules)) > 0:
+			case isListed && len(approvalGroups(command, rules)) > 0:
 				t.Errorf("%s is listed as never held, and a rule names it", Verb(command))
-			case !isListed && versionOf(&tx.ReadTx, command) == "":
+			case !isListed && baseVersion(&tx.ReadTx, command) == "":
 				t.Errorf("%s has no version: give it one in versionOf, or say here why it never waits", Verb(command))
 			}
 		}

@@ -81,7 +81,7 @@ func (r *applier) releaseHosts(tld *registry.TLD, d *registry.Domain) bool {
 	}
 	for _, user := range users {
 		if domain, found := r.tx.Domain(user); found && r.hasVersion(domain.ROID) {
-			r.isHeldUp = true
+			r.isDeferred = true
 			return false
 		}
 		r.releaseUser(tld, d, user)

@@ -98,15 +98,15 @@ func (r *applier) moveDomain(move *store.RegistrarMove, d *registry.Domain) bool
 	next := r.changeSponsor(d, move.To, r.now, func(next *registry.Domain) {
 		next.Transfer = transfer
 		if d.Transfer.IsPending() {
-			asked := *d.Transfer
-			asked.Losing = move.To
-			next.Transfer = &asked
+			request := *d.Transfer
+			request.Losing = move.To
+			next.Transfer = &request
 		}
 		next.Orgs = r.orgsOf(d.Orgs, move.To)
 		replaceContacts(next, func(id registry.ContactID) registry.ContactID { return r.movedContact(move, id) })
 		r.takeContacts(tld, next)
 	})
-	r.tellOfTransfer(next, transfer)
+	r.notifyTransfer(next, transfer)
 	if next.Transfer.IsPending() {
 		r.notifyDomain(move.To, next, registry.PollMessage{Kind: registry.PollTransfer, Transfer: next.Transfer})
 	}
@@ -129,10 +129,10 @@ func (r *applier) movedContact(move *store.RegistrarMove, id registry.ContactID)
 
 // contactServesOthers reports whether names that stay, or an organisation, need the contact.
 func (r *applier) contactServesOthers(move *store.RegistrarMove, c *registry.Contact) bool {
-	seen, others := 0, false
+	examined, others := 0, false
 	r.tx.EachContactUser(c.ID, "", func(name registry.DomainName) bool {
-		seen++
-		others = !r.isUnder(name, move.TLD) || seen == maxMoveUsers
+		examined++
+		others = !r.isUnder(name, move.TLD) || examined == maxMoveUsers
 		return !others
 	})
 	return others || r.tx.ContactIsOfOrg(c.ID)
@@ -152,9 +152,9 @@ func (r *applier) handContact(move *store.RegistrarMove, c *registry.Contact) {
 	next.Sponsor, next.TransferredAt, next.AuthInfo = move.To, r.now, registry.AuthInfo{}
 	next.Orgs = r.orgsOf(c.Orgs, move.To)
 	if c.Transfer.IsPending() {
-		asked := *c.Transfer
-		asked.Losing = move.To
-		next.Transfer = &asked
+		request := *c.Transfer
+		request.Losing = move.To
+		next.Transfer = &request
 	}
 	r.touched(&next.Provenance, r.now)
 	r.putContact(c, &next)
@@ -194,13 +194,13 @@ func (r *applier) moveHost(move *store.RegistrarMove, h *registry.Host) bool {
 
 // hostServesOnly reports whether the host is delegated to, and by names alone that go.
 func (r *applier) hostServesOnly(move *store.RegistrarMove, h *registry.Host) bool {
-	seen, others := 0, false
+	examined, others := 0, false
 	r.tx.EachHostUser(h.Name, func(name registry.DomainName) bool {
-		seen++
-		others = !r.isUnder(name, move.TLD) || seen == maxMoveUsers
+		examined++
+		others = !r.isUnder(name, move.TLD) || examined == maxMoveUsers
 		return !others
 	})
-	return seen > 0 && !others
+	return examined > 0 && !others
 }
 
 // moveOrg hands over an organisation. Of those of one TLD's names the others stay, and the names
@@ -225,13 +225,13 @@ func (r *applier) moveOrg(move *store.RegistrarMove, o *registry.Org) bool {
 }
 
 func (r *applier) orgServesOnly(move *store.RegistrarMove, o *registry.Org) bool {
-	seen, others := 0, false
+	examined, others := 0, false
 	r.tx.EachOrgUser(o.ID, func(kind registry.ObjectKind, key string) bool {
-		seen++
-		others = kind != registry.KindDomain || !r.isUnder(registry.DomainName(key), move.TLD) || seen == maxMoveUsers
+		examined++
+		others = kind != registry.KindDomain || !r.isUnder(registry.DomainName(key), move.TLD) || examined == maxMoveUsers
 		return !others
 	})
-	return seen > 0 && !others
+	return examined > 0 && !others
 }
 
 // orgsOf returns the links to organisations of the registrar: nobody else's have a part in its

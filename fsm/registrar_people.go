@@ -78,8 +78,8 @@ func maySetOwn(p *registry.Person, c *fsmpb.RegistrarUpdate) bool {
 	return may
 }
 
-// requireRoom bounds the people of one registrar.
-func requireRoom(people []*registry.Person, registrar registry.RegistrarID) error {
+// requirePersonCapacity bounds the people of one registrar.
+func requirePersonCapacity(people []*registry.Person, registrar registry.RegistrarID) error {
 	count := 0
 	for _, p := range people {
 		if registrar != "" && p.Registrar == registrar {
@@ -101,13 +101,13 @@ func (r *applier) unlockByTwo(old *registry.Domain, c *fsmpb.DomainUnlock) (*fsm
 	if c.GetSeconds() == 0 {
 		return nil, refuse(registry.CodeParameterPolicy, "for", "", "say for how long; only the registry takes a registry lock away for good")
 	}
-	able, asked, person := r.unlockersOf(old.Sponsor), old.UnlockAsk, r.actor.GetPerson()
+	able, request, person := r.unlockersOf(old.Sponsor), old.UnlockAsk, r.actor.GetPerson()
 	if len(able) < 2 || !slices.Contains(able, person) {
 		return nil, refuse(registry.CodeAuthorization, "person", person,
 			"it takes two people of the registrar, each of whom the registry named, or a manager %d days ago; the registry can do it", int(newPersonWait.Hours()/24))
 	}
-	isSecond := asked != nil && asked.Registrar == old.Sponsor && asked.Seconds == c.GetSeconds() && r.now.Before(asked.At.Add(unlockAskTime)) &&
-		asked.Person != person && slices.Contains(able, asked.Person)
+	isSecond := request != nil && request.Registrar == old.Sponsor && request.Seconds == c.GetSeconds() && r.now.Before(request.At.Add(unlockAskTime)) &&
+		request.Person != person && slices.Contains(able, request.Person)
 	if !isSecond {
 		next := *old
 		next.UnlockAsk = &registry.UnlockAsk{Registrar: old.Sponsor, Person: person, Seconds: c.GetSeconds(), At: r.now}
@@ -117,7 +117,7 @@ func (r *applier) unlockByTwo(old *registry.Domain, c *fsmpb.DomainUnlock) (*fsm
 		return result, nil
 	}
 	cause := r.tx.Cause()
-	cause.Approver = asked.Person + ", " + person
+	cause.Approver = request.Person + ", " + person
 	r.tx.SetCause(cause)
 	return ok(), r.setLock(old, true, r.now.Add(time.Duration(c.GetSeconds())*time.Second))
 }

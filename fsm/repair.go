@@ -157,25 +157,25 @@ func (r *applier) requesterOf(d *registry.Domain) registry.RegistrarID {
 // proposeAgain gives a request a new proposal, since nobody can decide on one that has none. The
 // bound on open proposals is for new requests, and does not apply.
 func (r *applier) proposeAgain(d *registry.Domain, requester registry.RegistrarID) {
-	asked := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(requester)}}
+	request := &fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(requester)}}
 	switch name := string(d.Name); d.Pending.Need {
 	case registry.NeedCreate:
 		create := &fsmpb.DomainCreate{Name: name, Registrant: string(d.Registrant), PeriodYears: d.Pending.Years}
 		for _, server := range d.NameServerNames() {
 			create.NameServers = append(create.NameServers, string(server))
 		}
-		asked.Body = &fsmpb.Command_DomainCreate{DomainCreate: create}
+		request.Body = &fsmpb.Command_DomainCreate{DomainCreate: create}
 	case registry.NeedTransfer:
-		asked.Body = &fsmpb.Command_DomainTransferRequest{DomainTransferRequest: &fsmpb.DomainTransferRequest{Name: name, PeriodYears: d.Transfer.PeriodYears}}
+		request.Body = &fsmpb.Command_DomainTransferRequest{DomainTransferRequest: &fsmpb.DomainTransferRequest{Name: name, PeriodYears: d.Transfer.PeriodYears}}
 	default:
 		update := &fsmpb.DomainUpdate{}
 		if err := proto.Unmarshal(d.Pending.Update, update); err != nil {
 			panic(&store.Fault{Op: "read a pending update", Err: err})
 		}
 		update.Name = name // an import does not bring what was asked for
-		asked.Body = &fsmpb.Command_DomainUpdate{DomainUpdate: update}
+		request.Body = &fsmpb.Command_DomainUpdate{DomainUpdate: update}
 	}
-	p := &registry.Proposal{Group: registry.ApproveRegistration, State: registry.ProposalWaits, Author: string(requester), At: r.tx.LeaderNow(), Command: marshal(asked)}
+	p := &registry.Proposal{Group: registry.ApproveRegistration, State: registry.ProposalWaits, Author: string(requester), At: r.tx.LeaderNow(), Command: marshal(request)}
 	r.tx.AddProposal(p, maxProposals)
 	next, pending := *d, *d.Pending
 	pending.Proposal, next.Pending = p.Number, &pending

@@ -19,7 +19,7 @@ import (
 // decideRegistration takes one voice of staff about a registrar's change. It happens once enough
 // agree, and is refused by the first who does not.
 func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDecided bool, err error) {
-	d, found := r.tx.Domain(registry.DomainName(subjectOf(proposedCommand(p))))
+	d, found := r.tx.Domain(registry.DomainName(commandSubject(proposedCommand(p))))
 	if !found || d.Pending == nil || d.Pending.Proposal != p.Number {
 		r.endProposal(p.Number, registry.ProposalVoid, registry.CodeObjectDoesNotExist)
 		return true, nil
@@ -61,10 +61,10 @@ func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 
 // grantRequest does what the registrar asked for, in its name, or ends the request if that has
 // become impossible.
-func (r *applier) grantRequest(tld *registry.TLD, d *registry.Domain, asked *fsmpb.Command) {
+func (r *applier) grantRequest(tld *registry.TLD, d *registry.Domain, request *fsmpb.Command) {
 	end := r.as(byRegistrar)
 	r.behalf, r.isApproved = d.Sponsor, true
-	err := r.requireStillEntitled(d, asked)
+	err := r.requireStillEntitled(d, request)
 	if err == nil {
 		switch d.Pending.Need {
 		case registry.NeedCreate:
@@ -84,11 +84,11 @@ func (r *applier) grantRequest(tld *registry.TLD, d *registry.Domain, asked *fsm
 
 // requireStillEntitled refuses a request whose registrar, or the person who sent it, could not send
 // it now. The receiver of a transfer is judged by grantTransfer.
-func (r *applier) requireStillEntitled(d *registry.Domain, asked *fsmpb.Command) error {
+func (r *applier) requireStillEntitled(d *registry.Domain, request *fsmpb.Command) error {
 	if !r.has(registry.LevelRequestLife) {
 		return nil
 	}
-	if actor := asked.GetActor(); actor.GetPerson() != "" {
+	if actor := request.GetActor(); actor.GetPerson() != "" {
 		if person, found := r.tx.Person(registry.RegistrarID(actor.GetId()), actor.GetPerson()); !found || !keepsNames(person) {
 			return refuse(registry.CodeAuthorization, "person", actor.GetPerson(), "the person who asked for it may not change names any more")
 		}
@@ -96,13 +96,13 @@ func (r *applier) requireStillEntitled(d *registry.Domain, asked *fsmpb.Command)
 	switch {
 	case d.Phase != registry.PhaseNone:
 		return refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingDelete), "the name is being deleted")
-	case len(d.Pending.Links) > 0 && !bytes.Equal(d.Pending.Links, r.digestOfLinks(asked)):
+	case len(d.Pending.Links) > 0 && !bytes.Equal(d.Pending.Links, r.digestOfLinks(request)):
 		return refuse(registry.CodeConflict, "name", string(d.Name), "the registrant or a name server that the request names has changed since")
 	case d.Pending.Need == registry.NeedCreate:
 		return r.requireReceiver(d.Sponsor, d.TLD)
 	case d.Pending.Need == registry.NeedTransfer:
 		return nil
-	case asked.GetActor().GetId() != string(d.Sponsor):
+	case request.GetActor().GetId() != string(d.Sponsor):
 		return refuse(registry.CodeAuthorization, "name", string(d.Name), "the name is with another registrar by now")
 	default:
 		return r.requireActiveRegistrar(fromRegistrar)

@@ -42,7 +42,7 @@ func requireRoleOf(tx *store.ReadTx, operator string, command *fsmpb.Command, fr
 // staysWithin reports whether all that an operator's command reaches lies in the TLDs.
 func staysWithin(tx *store.ReadTx, operator string, tlds []registry.DomainName, command *fsmpb.Command) bool {
 	if tx.FeatureLevel() >= registry.LevelOwnTLD {
-		switch subject := subjectOf(command); {
+		switch subject := commandSubject(command); {
 		case command.GetNoteAdd() != nil:
 			tld, found := tx.TLDOf(registry.DomainName(subject))
 			return slices.Contains(tlds, registry.DomainName(subject)) || found && slices.Contains(tlds, tld.Name)
@@ -151,7 +151,7 @@ func tldOf(tx *store.ReadTx, command *fsmpb.Command) (registry.DomainName, bool)
 	if !strings.HasPrefix(Verb(command), "domain_") && !strings.HasPrefix(Verb(command), "host_") {
 		return "", false
 	}
-	tld, found := tx.TLDOf(registry.DomainName(subjectOf(command)))
+	tld, found := tx.TLDOf(registry.DomainName(commandSubject(command)))
 	if !found {
 		return "", false
 	}

@@ -188,7 +188,7 @@ func (w *world) apply(commands ...*fsmpb.Command) *fsmpb.Result {
 	e := fsm.Entry{Index: w.index, Term: 1, Data: data}
 	w.log = append(w.log, e)
 	results, _ := w.machine.Apply([]fsm.Entry{e})
-	if keptlog.Folder() != "" {
+	if keptlog.Dir() != "" {
 		w.view(func(tx *store.ReadTx) {
 			w.kept.Entries = append(w.kept.Entries, keptlog.Entry{Index: e.Index, Data: e.Data, Hash: tx.StateHash()[:keptlog.HashBytes]})
 		})
@@ -328,7 +328,7 @@ func (w *world) show(what string) string {
 			fmt.Fprint(&out, tx.Dirty(registry.DomainName(name), 99))
 		case "history":
 			tx.History(registry.ROID(name), func(v *store.Version) bool {
-				fmt.Fprintf(&out, "%d %s by %s deleted=%v", v.Index, fsm.VerbOf(&v.Cause), v.Actor, v.Deleted)
+				fmt.Fprintf(&out, "%d %s by %s deleted=%v", v.Index, fsm.CauseVerb(&v.Cause), v.Actor, v.Deleted)
 				if r := v.Report; r != nil {
 					fmt.Fprintf(&out, " report=%q", []string{r.PreData, r.PostData, r.DeletedAt.Format(time.RFC3339), r.RestoredAt.Format(time.RFC3339), r.Reason, fmt.Sprint(r.Statements), r.Other})
 				}

@@ -24,23 +24,23 @@ func (r *applier) approvalRulesFor(command *fsmpb.Command) (rules registry.Appro
 // under a rule. What would be refused is refused at once. An urgent one is done all the same, where
 // that is allowed, and is to be confirmed.
 func (r *applier) runOrHold(command *fsmpb.Command, known commandRow, rules *registry.ApprovalRules) (*fsmpb.Result, error) {
-	groups, later := groupsOf(command, rules), r.laterEffects(command)
+	groups, later := approvalGroups(command, rules), r.laterEffects(command)
 	if !r.has(registry.LevelGate) && r.widensHold(command.GetCaseOpen()) {
 		groups = []registry.ApprovalGroup{registry.ApproveHold}
 	}
-	seen := versionOf(&r.tx.ReadTx, command)
+	seen := baseVersion(&r.tx.ReadTx, command)
 	result, err := r.run(known)
 	if err != nil {
 		return nil, err
 	}
 	effects := r.staffEffects | later
-	asked := slices.DeleteFunc(append(groupsOfEffects(effects), groups...), func(g registry.ApprovalGroup) bool { return !rules.Asks(g) })
-	if len(asked) == 0 {
+	request := slices.DeleteFunc(append(groupsOfEffects(effects), groups...), func(g registry.ApprovalGroup) bool { return !rules.Asks(g) })
+	if len(request) == 0 {
 		return result, nil
 	}
 	kept := &fsmpb.Command{Actor: command.GetActor(), Reason: command.GetReason(), Body: command.GetBody()}
 	p := &registry.Proposal{
-		Group: asked[0], State: registry.ProposalUrgent, Author: r.actor.GetId(), Reason: r.reason, At: r.tx.LeaderNow(), Command: marshal(kept), Seen: seen,
+		Group: request[0], State: registry.ProposalUrgent, Author: r.actor.GetId(), Reason: r.reason, At: r.tx.LeaderNow(), Command: marshal(kept), Seen: seen,
 	}
 	if !command.GetUrgent() || !slices.Contains(urgentGroups, p.Group) || effects.has(decisionEffects) {
 		r.drop()
@@ -119,8 +119,8 @@ type statusChanges interface {
 	GetRemoveStatuses() []string
 }
 
-// groupsOf returns the rules under which a command comes whatever its effects are.
-func groupsOf(command *fsmpb.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
+// approvalGroups returns the rules under which a command comes whatever its effects are.
+func approvalGroups(command *fsmpb.Command, rules *registry.ApprovalRules) []registry.ApprovalGroup {
 	var c statusChanges
 	switch body := command.GetBody().(type) {
 	case *fsmpb.Command_DomainServerUpdate:
@@ -132,7 +132,7 @@ func groupsOf(command *fsmpb.Command, rules *registry.ApprovalRules) []registry.
 	case *fsmpb.Command_OrgServerUpdate:
 		c = body.OrgServerUpdate
 	default:
-		if group := otherGroupOf(command, rules); group != 0 {
+		if group := otherApprovalGroup(command, rules); group != 0 {
 			return []registry.ApprovalGroup{group}
 		}
 		return nil
@@ -151,7 +151,7 @@ func groupsOf(command *fsmpb.Command, rules *registry.ApprovalRules) []registry.
 // have at least so many labels.
 const maxListRows = 250
 
-func otherGroupOf(command *fsmpb.Command, rules *registry.ApprovalRules) registry.ApprovalGroup {
+func otherApprovalGroup(command *fsmpb.Command, rules *registry.ApprovalRules) registry.ApprovalGroup {
 	rows := 0
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_DomainServerTransfer, *fsmpb.Command_DomainServerDelete, *fsmpb.Command_DomainServerSet,

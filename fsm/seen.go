@@ -6,17 +6,17 @@ import (
 	"cadastre/store"
 )
 
-// requireSeen refuses a command whose sender has looked at another version of an object than the
-// present one.
-func (r *applier) requireSeen(seen *fsmpb.Seen) (err error) {
-	if seen == nil {
+// checkBaseVersion refuses a command whose sender has looked at another version of an object than
+// the present one.
+func (r *applier) checkBaseVersion(base *fsmpb.Seen) (err error) {
+	if base == nil {
 		return nil
 	}
-	if len(seen.GetRoid()) > maxTextChars || !isLine(seen.GetRoid()) {
+	if len(base.GetRoid()) > maxTextChars || !isLine(base.GetRoid()) {
 		return refuse(registry.CodeParameterSyntax, "seen", "", "want the ROID of an object")
 	}
-	r.tx.HistoryBack(registry.ROID(seen.GetRoid()), func(last *store.Version) bool {
-		if last.Index != seen.GetIndex() || last.InEntry != seen.GetInEntry() {
+	r.tx.HistoryBack(registry.ROID(base.GetRoid()), func(last *store.Version) bool {
+		if last.Index != base.GetIndex() || last.InEntry != base.GetInEntry() {
 			err = refuse(registry.CodeConflict, "seen", "", "not changed: somebody else has changed this a moment ago; compare, then try again")
 		}
 		return false

@@ -41,14 +41,14 @@ func (r *applier) sessionOpen(c *fsmpb.SessionOpen) (*fsmpb.Result, error) {
 
 // takeProof reports whether the proof is the person's, and uses up one that holds once.
 func (r *applier) takeProof(c *fsmpb.SessionOpen, person *registry.Person, logins *registry.Logins) bool {
-	madeAt := time.UnixMilli(c.GetProofAtMs()).UTC()
+	createdAt := time.UnixMilli(c.GetProofAtMs()).UTC()
 	switch registry.LoginWay(c.GetWay()) {
 	case registry.LoginByCertificate:
 		if person.Registrar != "" {
 			return bytes.Equal(person.CertificateSHA256, c.GetProof())
 		}
 		revokedAt, isRevoked := r.tx.OperatorRevokedAt(person.Name)
-		return !r.tx.CertificateRevoked(person.Name, c.GetProof()) && (!isRevoked || madeAt.After(revokedAt))
+		return !r.tx.CertificateRevoked(person.Name, c.GetProof()) && (!isRevoked || createdAt.After(revokedAt))
 	case registry.LoginByOpenID:
 		return !logins.IsRevoked && person.OpenID.Subject != "" && bytes.Equal(person.OpenID.Key(), c.GetProof())
 	case registry.LoginByTicket:
@@ -57,10 +57,10 @@ func (r *applier) takeProof(c *fsmpb.SessionOpen, person *registry.Person, login
 	case registry.LoginByPasskey:
 		key := logins.Passkey(c.GetProof())
 		// A counter that does not rise tells of a copied key (WebAuthn section 6.1.1); keys that are meant to be copied have none.
-		if key == nil || !madeAt.After(key.ChallengedAt) || key.SignCount > 0 && c.GetSignCount() <= key.SignCount {
+		if key == nil || !createdAt.After(key.ChallengedAt) || key.SignCount > 0 && c.GetSignCount() <= key.SignCount {
 			return false
 		}
-		key.ChallengedAt, key.SignCount = madeAt, c.GetSignCount()
+		key.ChallengedAt, key.SignCount = createdAt, c.GetSignCount()
 		return true
 	}
 	return false
@@ -100,7 +100,7 @@ func (r *applier) loginEnd(c *fsmpb.LoginEnd) (*fsmpb.Result, error) {
 		logins.Sessions = slices.DeleteFunc(logins.Sessions, func(s registry.Session) bool { return bytes.Equal(s.PasskeyID, id) })
 	}
 	r.tx.PutLogins(logins)
-	r.tx.NoteClusterChange(c.GetName())
+	r.tx.RecordClusterChange(c.GetName())
 	return ok(), nil
 }
 
@@ -142,18 +142,18 @@ func (k *checker) loginOwner(registrar, name string) {
 	k.require(name != "" && len(name) <= 64 && len(registrar) <= 64 && isLine(registrar+name), "name", "", "a person has a name of at most 64 octets")
 }
 
-func (k *checker) loginWay(way uint32) {
-	k.require(way >= uint32(registry.LoginByCertificate) && way <= uint32(registry.LoginByPasskey), "way", "", "there is no such way to log in")
+func (k *checker) loginMethod(method uint32) {
+	k.require(method >= uint32(registry.LoginByCertificate) && method <= uint32(registry.LoginByPasskey), "way", "", "there is no such way to log in")
 }
 
 func (k *checker) sessionOpen(c *fsmpb.SessionOpen) {
 	k.loginOwner(c.GetRegistrar(), c.GetName())
-	k.loginWay(c.GetWay())
+	k.loginMethod(c.GetWay())
 	k.sha256("token", c.GetTokenSha256())
 	k.text("address", c.GetAddress())
-	k.require(len(c.GetProof()) > 0 && len(c.GetProof()) <= maxPasskeyOctets, "proof", "", "a proof has 1 to %d octets", maxPasskeyOctets)
+	k.require(len(c.GetProof()) > 0 && len(c.GetProof()) <= maxPasskeyBytes, "proof", "", "a proof has 1 to %d octets", maxPasskeyBytes)
 	if c.GetProofAtMs() != 0 {
-		k.instant("proof_at", c.GetProofAtMs())
+		k.timeInRange("proof_at", c.GetProofAtMs())
 	}
 }
 
@@ -164,11 +164,11 @@ func (k *checker) sessionUse(c *fsmpb.SessionUse) {
 
 func (k *checker) loginEnd(c *fsmpb.LoginEnd) {
 	k.loginOwner(c.GetRegistrar(), c.GetName())
-	k.require(len(c.GetTokenSha256()) <= sha256Octets && len(c.GetPasskeyId()) <= maxPasskeyOctets, "id", "", "no session or passkey has so long an id")
+	k.require(len(c.GetTokenSha256()) <= sha256Octets && len(c.GetPasskeyId()) <= maxPasskeyBytes, "id", "", "no session or passkey has so long an id")
 }
 
 func (k *checker) loginRefuse(c *fsmpb.LoginRefuse) {
-	k.loginWay(c.GetWay())
+	k.loginMethod(c.GetWay())
 	k.text("who", c.GetWho())
 	k.text("address", c.GetAddress())
 	k.text("node", c.GetNode())

@@ -18,8 +18,8 @@ import (
 // skippedField is the number of Envelope.skipped.
 const skippedField protowire.Number = 4
 
-// digestOctets are enough to tell a mistyped index; nobody has a reason to forge one.
-const digestOctets = 8
+// digestLen are enough to tell a mistyped index; nobody has a reason to forge one.
+const digestLen = 8
 
 // EntryDigest names the data of an entry, whether it is skipped or not.
 func EntryDigest(data []byte) string {
@@ -27,7 +27,7 @@ func EntryDigest(data []byte) string {
 		data = skipped
 	}
 	sum := sha256.Sum256(data)
-	return hex.EncodeToString(sum[:digestOctets])
+	return hex.EncodeToString(sum[:digestLen])
 }
 
 // SkippedEntry returns what is applied in the place of an entry with the data.
@@ -52,7 +52,7 @@ func skippedData(data []byte) []byte {
 // request does not bring it back. Nothing else of it takes effect; the note makes the state differ
 // from one in which it was applied.
 func skip(tx *store.Tx, data []byte) []*fsmpb.Result {
-	tx.NoteSkipped(EntryDigest(data))
+	tx.RecordSkipped(EntryDigest(data))
 	tx.Keep()
 	envelope := &fsmpb.Envelope{}
 	if proto.Unmarshal(data, envelope) != nil {
@@ -62,12 +62,12 @@ func skip(tx *store.Tx, data []byte) []*fsmpb.Result {
 	for i, command := range envelope.GetCommands() {
 		tx.BeginCommand(uint32(i))
 		id := RequestID(command)
-		if results[i] = keptResult(tx, id); results[i] != nil {
+		if results[i] = storedResult(tx, id); results[i] != nil {
 			continue
 		}
 		at := tx.At()
 		results[i] = &fsmpb.Result{Code: uint32(registry.CodeEntrySkipped), Term: at.Term, Index: at.Index, Position: at.InEntry, TimeMs: tx.Now().UnixMilli()}
-		keepResult(tx, id, results[i])
+		storeResult(tx, id, results[i])
 		tx.Keep()
 	}
 	return results

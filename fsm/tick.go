@@ -76,7 +76,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	r.carryOnRepair()
 	more = r.lapseProposals() || more
 	more = r.forget() || more
-	more = r.tx.CarryOnNameCounts(tickNameLimit, r.mendPrices) || more
+	more = r.tx.CarryOnNameCounts(tickNameLimit, r.repairPrices) || more
 	purged := r.tx.PurgeResults(r.tx.LeaderNow().Add(-resultWindow), tickPurgeLimit)
 	r.tx.PurgeJoinTokens(r.tx.LeaderNow().Add(-24*time.Hour), tickTokensLimit)
 	failures := r.tx.PurgeAuthFailures(r.tx.LeaderNow().Add(-policy.AuthFailureWindow), tickPurgeLimit)

@@ -124,19 +124,19 @@ func (k *checker) sha256(field string, value []byte) {
 	k.require(len(value) == sha256Octets, field, "", "a SHA-256 has 32 octets")
 }
 
-// instant bounds times to what a four-digit year can say.
-func (k *checker) instant(field string, ms int64) {
+// timeInRange bounds times to what a four-digit year can say.
+func (k *checker) timeInRange(field string, ms int64) {
 	t := time.UnixMilli(ms).UTC()
 	k.require(t.Year() >= 1970 && t.Year() <= 9000, field, "", "the time lies outside the years 1970 to 9000")
 }
 
-func (k *checker) clockSet(c *fsmpb.ClockSet) { k.instant("time", c.GetTimeMs()) }
+func (k *checker) clockSet(c *fsmpb.ClockSet) { k.timeInRange("time", c.GetTimeMs()) }
 
 func (k *checker) clusterInit(c *fsmpb.ClusterInit) {
 	k.require(len(c.GetClusterId()) >= 8 && len(c.GetClusterId()) <= 64, "cluster_id", c.GetClusterId(), "a cluster id has 8 to 64 characters")
 	mode := registry.ClockMode(c.GetClockMode())
 	k.require(mode == registry.ClockSystem || mode == registry.ClockManual, "clock_mode", fmt.Sprint(c.GetClockMode()), "the clock is the system's or manual")
-	k.instant("clock_start", c.GetClockStartMs())
+	k.timeInRange("clock_start", c.GetClockStartMs())
 	k.node(c.GetFirstNode())
 }
 

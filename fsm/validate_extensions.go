@@ -74,8 +74,8 @@ func (k *checker) domainRestoreReport(c *fsmpb.DomainRestoreReport) {
 	for _, s := range c.GetStatements() {
 		k.require(len(s) <= maxReportReasonOctets, "statement", "", "the text is longer than %d octets", maxReportReasonOctets)
 	}
-	k.instant("delTime", c.GetDeletedAtMs())
-	k.instant("resTime", c.GetRestoredAtMs())
+	k.timeInRange("delTime", c.GetDeletedAtMs())
+	k.timeInRange("resTime", c.GetRestoredAtMs())
 }
 
 func (k *checker) registrarPassword(c *fsmpb.RegistrarPassword) {

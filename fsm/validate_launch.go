@@ -58,8 +58,8 @@ func (k *checker) launchPhases(phases []*fsmpb.LaunchPhase) {
 	k.count("launch_phases", len(phases), policy.MaxLaunchPhases)
 	for _, p := range phases {
 		k.launchPhase(p.GetPhase())
-		k.instant("starts_at", p.GetStartsAtMs())
-		k.instant("ends_at", p.GetEndsAtMs())
+		k.timeInRange("starts_at", p.GetStartsAtMs())
+		k.timeInRange("ends_at", p.GetEndsAtMs())
 	}
 }
 
@@ -77,7 +77,7 @@ func (k *checker) claimsNotices(notices []*fsmpb.ClaimsNotice) {
 	for _, n := range notices {
 		k.require(n.GetId() != "" && len(n.GetId()) <= maxLaunchIDOctets && len(n.GetValidatorId()) <= maxLaunchIDOctets,
 			"noticeID", "", "the identifier of a notice has 1 to %d octets", maxLaunchIDOctets)
-		k.instant("notAfter", n.GetNotAfterMs())
-		k.instant("acceptedDate", n.GetAcceptedAtMs())
+		k.timeInRange("notAfter", n.GetNotAfterMs())
+		k.timeInRange("acceptedDate", n.GetAcceptedAtMs())
 	}
 }

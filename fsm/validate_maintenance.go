@@ -53,8 +53,8 @@ func (k *checker) maintenanceItem(item *fsmpb.MaintenanceItem) {
 	}
 	k.require(slices.Contains(registry.MaintenanceEnvironments(), item.GetEnvironment()), "environment", item.GetEnvironment(), "an environment is production, ote, staging, dev or custom")
 	k.token("environment", item.GetEnvironmentName(), item.GetEnvironment() == "custom")
-	k.instant("start", item.GetStartMs())
-	k.instant("end", item.GetEndMs())
+	k.timeInRange("start", item.GetStartMs())
+	k.timeInRange("end", item.GetEndMs())
 	length := item.GetEndMs() - item.GetStartMs()
 	k.require(length > 0 && length <= maxMaintenanceLength.Milliseconds(), "end", "", "a maintenance ends after it starts, within a year")
 	k.token("detail", item.GetDetail(), false)

@@ -58,7 +58,7 @@ func (k *checker) importedObject(o *fsmpb.ImportedObject) {
 		o.GetPausedAtMs(),
 		o.GetRedemptionEndsAtMs(), t.GetRequestedAtMs(), t.GetActAtMs(), t.GetExpiresAtMs(),
 	} {
-		k.instant("date", ms)
+		k.timeInRange("date", ms)
 	}
 	k.count("statuses", len(o.GetStatuses()), maxImportedStatuses)
 	k.lines("statuses", o.GetStatuses()...)
@@ -136,9 +136,9 @@ func (k *checker) importedDomain(o *fsmpb.ImportedObject) {
 	k.require(len(c.GetDs()) == 0 || len(c.GetKeys()) == 0, "ds", "", "a domain has DS records or keys, not both (RFC 5910 section 4)")
 	k.count("grace", len(o.GetPeriods()), maxImportedPeriods)
 	for _, p := range o.GetPeriods() {
-		grace, phase := periodOf(p)
+		grace, phase := importedPeriod(p)
 		k.require(grace != 0 || phase != registry.PhaseNone, "grace", p.GetStatus(), "RFC 3915 has no such period")
 		k.require(p.GetEndsAtMs() != 0, "grace", p.GetStatus(), "a period has an end")
-		k.instant("grace", p.GetEndsAtMs())
+		k.timeInRange("grace", p.GetEndsAtMs())
 	}
 }

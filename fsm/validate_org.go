@@ -135,7 +135,7 @@ func (k *checker) keyrelayCreate(c *fsmpb.KeyrelayCreate) {
 	for _, relayed := range c.GetKeys() {
 		k.publicKey(relayed.GetKey())
 		if relayed.UntilMs != nil {
-			k.instant("expiry", relayed.GetUntilMs())
+			k.timeInRange("expiry", relayed.GetUntilMs())
 		}
 		k.require(relayed.UntilMs == nil || relayed.GetFor() == "", "expiry", "", "an expiry is absolute or relative")
 		if d := relayed.GetFor(); d != "" {

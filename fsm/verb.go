@@ -37,8 +37,8 @@ func verbNumber(command *fsmpb.Command) uint32 {
 	return uint32(body.Number())
 }
 
-// VerbOf returns the name of the command that caused a version, as Verb has it.
-func VerbOf(cause *store.Cause) string {
+// CauseVerb returns the name of the command that caused a version, as Verb has it.
+func CauseVerb(cause *store.Cause) string {
 	if cause.VerbNumber == 0 {
 		return cause.Verb
 	}

@@ -24,14 +24,14 @@ import (
 const (
 	// defaultKeptBackups keeps the backups of two weeks.
 	defaultKeptBackups = 14
-	// backupRetry is the wait after one that failed; backupCheckInterval bounds the sleep until the next, so
-	// that a clock that was set is noticed.
+	// backupRetry is the wait after one that failed; backupCheckInterval bounds the sleep until the
+	// next, so that a clock that was set is noticed.
 	backupRetry         = 15 * time.Minute
 	backupCheckInterval = 10 * time.Minute
 	// backupDirRetry is the wait for a directory that is not there, or not mounted yet.
 	backupDirRetry = time.Minute
-	// backupSpaceFactor is the number of times the state must fit into the free space: it is written, and
-	// unpacked to be checked.
+	// backupSpaceFactor is the number of times the state must fit into the free space: it is
+	// written, and unpacked to be checked.
 	backupSpaceFactor = 2
 
 	backupSuffix = ".backup"
@@ -97,7 +97,8 @@ func (b *backups) Run(ctx context.Context) error {
 	return nil
 }
 
-// runOnce saves a backup if one is due, removes old ones, and returns after what time to look again.
+// runOnce saves a backup if one is due, removes old ones, and returns after what time to look
+// again.
 func (b *backups) runOnce(ctx context.Context) (wait time.Duration, err error) {
 	files, err := b.list()
 	if err != nil {

@@ -33,7 +33,7 @@ func (n *node) packer() *courier.Packer {
 	dir := filepath.Join(cmp.Or(n.cfg.Escrow.Dir, n.cfg.DataDir), "deposits-of-"+n.cfg.NodeID) // its own, since it is emptied
 	return &courier.Packer{
 		Store: n.store, Services: escrowServices(), Dir: dir, PGPKeyFile: n.cfg.Escrow.PGPKeyFile,
-		Room: func() (uint64, error) {
+		FreeBytes: func() (uint64, error) {
 			free, err := raftnode.FreeBytes(dir)
 			return free - min(free, n.raft.Disk().LowWaterBytes), err
 		},

@@ -78,5 +78,5 @@ func writeNote(path, note string) error {
 		return err
 	}
 	_, err = f.WriteString(note)
-	return errors.Join(err, f.Sync(), f.Close(), durable.SyncFolder(filepath.Dir(path)))
+	return errors.Join(err, f.Sync(), f.Close(), durable.SyncDir(filepath.Dir(path)))
 }

@@ -14,8 +14,8 @@ func (e *StayDownError) Error() string { return e.Reason.Error() }
 // Unwrap returns the reason.
 func (e *StayDownError) Unwrap() error { return e.Reason }
 
-// notifySystemd sends the node's state to the service manager. One that does not listen is no reason
-// to stop.
+// notifySystemd sends the node's state to the service manager. One that does not listen is no
+// reason to stop.
 func (n *node) notifySystemd(state string) {
 	if err := sdnotify.Send(state); err != nil {
 		n.logger.Warn("could not report the node's status to the service manager", "error", err)

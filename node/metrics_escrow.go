@@ -31,7 +31,7 @@ func (d *escrowDescs) collect(out chan<- prometheus.Metric, n *node) {
 	gauges(out)(d.sender, boolValue(n.cfg.Escrow.PGPKeyFile != ""))
 	_ = n.store.View(func(tx *store.ReadTx) error { // it fails while the state is replaced
 		for _, tld := range tx.TLDs() {
-			for _, s := range escrow.Standings(tx, tld) {
+			for _, s := range escrow.Statuses(tx, tld) {
 				d.collectStatus(out, &s, tx.Now(), string(tld.Name), s.Recipient.To, string(s.Recipient.Type))
 			}
 		}
@@ -39,7 +39,7 @@ func (d *escrowDescs) collect(out chan<- prometheus.Metric, n *node) {
 	})
 }
 
-func (d *escrowDescs) collectStatus(out chan<- prometheus.Metric, s *escrow.Standing, now time.Time, labels ...string) {
+func (d *escrowDescs) collectStatus(out chan<- prometheus.Metric, s *escrow.Status, now time.Time, labels ...string) {
 	gauge := gauges(out)
 	var failures uint32
 	var due time.Time

@@ -66,7 +66,7 @@ func (j *RebuildJournal) SetAside(cfg *Config) error {
 			return fmt.Errorf("set the damaged data aside: %w", err)
 		}
 	}
-	return errors.Join(durable.SyncFolder(aside), durable.SyncFolder(cfg.DataDir))
+	return errors.Join(durable.SyncDir(aside), durable.SyncDir(cfg.DataDir))
 }
 
 // Rejoin joins with the token and fetches the state.
@@ -132,7 +132,7 @@ func (j *RebuildJournal) Finish(cfg *Config, keep bool) error {
 	if err := os.Remove(cfg.rebuildFile()); err != nil {
 		return fmt.Errorf("end the rebuild: %w", err)
 	}
-	return durable.SyncFolder(cfg.DataDir)
+	return durable.SyncDir(cfg.DataDir)
 }
 
 // requireStopped sees that nothing listens where the node would: a program without the lock on the

@@ -41,8 +41,8 @@ func (n *node) registrarActivity(id registry.RegistrarID) *clusterpb.RegistrarAc
 	return out
 }
 
-// openEPPService gives the console the node's EPP server, or one without a port where that service is
-// off.
+// openEPPService gives the console the node's EPP server, or one without a port where that service
+// is off.
 func (n *node) openEPPService() (err error) {
 	if n.desk = n.epp; n.desk == nil {
 		n.desk, err = epp.NewWithoutPort(n.eppConfig())

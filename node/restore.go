@@ -111,7 +111,7 @@ func putInPlace(cfg, making *Config) error {
 		if err := os.Rename(move[0], move[1]); err != nil {
 			return fmt.Errorf("put the restored node in place: %w", err)
 		}
-		if err := durable.SyncFolder(cfg.DataDir); err != nil {
+		if err := durable.SyncDir(cfg.DataDir); err != nil {
 			return fmt.Errorf("put the restored node in place: %w", err)
 		}
 	}

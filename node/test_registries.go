@@ -43,8 +43,8 @@ func (n *node) openTestRegistries() (console.TestRegistries, error) {
 		return nil, fmt.Errorf("find the program for test registries: %w", err)
 	}
 	host, _, _ := net.SplitHostPort(c.Listen) // it was checked
-	n.tests = sandbox.NewKeeper(sandbox.Config{
-		Dir: filepath.Join(n.cfg.DataDir, "test"), Most: c.TestRegistries, Host: host, FirstPort: c.TestPort,
+	n.tests = sandbox.NewSupervisor(sandbox.Config{
+		Dir: filepath.Join(n.cfg.DataDir, "test"), MaxRunning: c.TestRegistries, Host: host, FirstPort: c.TestPort,
 		TLS: cmp.Or(n.eppTLS, n.creds.RegistrarServerTLS(nil)), Identify: identifyRegistrar, State: n.store, Logger: n.logger.With("part", "test registries"),
 		Command: func(dir string) *exec.Cmd { // it ends when its input does
 			return exec.CommandContext(context.Background(), program, "server", "--"+TestRegistryFlag, dir)
@@ -55,9 +55,9 @@ func (n *node) openTestRegistries() (console.TestRegistries, error) {
 }
 
 // consoleTests are the test registries as the console sees them.
-type consoleTests struct{ *sandbox.Keeper }
+type consoleTests struct{ *sandbox.Supervisor }
 
 func (t consoleTests) Overview(ctx context.Context, id registry.RegistrarID) (*console.TestRegistry, error) {
-	overview, err := t.Keeper.Look(ctx, id)
+	overview, err := t.Supervisor.Status(ctx, id)
 	return (*console.TestRegistry)(overview), err
 }

@@ -78,7 +78,7 @@ type node struct {
 	consolePorts []console.Port
 	// desk takes the commands of registrars' people; tests, nil if there are none, use the TLS of EPP.
 	desk   *epp.Server
-	tests  *sandbox.Keeper
+	tests  *sandbox.Supervisor
 	eppTLS *tls.Config
 	// published wakes the DNS edge; it lives as long as the node.
 	published *raftnode.Subscription

@@ -255,7 +255,7 @@ func unpackFiles(r io.Reader, dir string, m manifest) error {
 	case !errors.Is(err, io.EOF):
 		return fmt.Errorf("%w: no proper end: %w", ErrBadCheckpoint, err)
 	}
-	return errors.Join(durable.SyncFolder(dir), durable.SyncFolder(filepath.Dir(dir)))
+	return errors.Join(durable.SyncDir(dir), durable.SyncDir(filepath.Dir(dir)))
 }
 
 func unpackFile(r io.Reader, dir string, f manifestFile, h hash.Hash, buf []byte) error {

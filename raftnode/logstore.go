@@ -114,7 +114,7 @@ func (l *logStore) openEntries(readOnly bool) error {
 		return err
 	}
 	if !exists {
-		if err := errors.Join(os.Mkdir(dir, 0o700), durable.SyncFolder(filepath.Dir(dir))); err != nil {
+		if err := errors.Join(os.Mkdir(dir, 0o700), durable.SyncDir(filepath.Dir(dir))); err != nil {
 			return fmt.Errorf("begin the log: %w", err)
 		}
 	}

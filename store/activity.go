@@ -14,19 +14,19 @@ const (
 )
 
 // AddActivity adds to a count of the month. TLD and registrar may be empty.
-func (tx *Tx) AddActivity(tld registry.DomainName, month time.Time, what registry.Activity, by registry.RegistrarID, count uint64) {
-	const most = math.MaxUint64 >> 16 // so that no sum of rows wraps
-	k := tableActivity.key().str(string(tld)).month(month).bytes([]byte{byte(what)}).tail(string(by))
-	count = min(count, most)
+func (tx *Tx) AddActivity(tld registry.DomainName, month time.Time, activity registry.Activity, by registry.RegistrarID, count uint64) {
+	const limit = math.MaxUint64 >> 16 // so that no sum of rows wraps
+	k := tableActivity.key().str(string(tld)).month(month).bytes([]byte{byte(activity)}).tail(string(by))
+	count = min(count, limit)
 	if value, found := tx.get(k); found {
 		count += decodeUint("activity", value)
 	}
-	tx.set(k, uintRow(min(count, most)))
+	tx.set(k, uintRow(min(count, limit)))
 }
 
 // EachActivity calls fn for the counts of the month that belong to the TLD, and then for those that
 // all TLDs share.
-func (tx *ReadTx) EachActivity(tld registry.DomainName, month time.Time, fn func(what registry.Activity, by registry.RegistrarID, count uint64)) {
+func (tx *ReadTx) EachActivity(tld registry.DomainName, month time.Time, fn func(activity registry.Activity, by registry.RegistrarID, count uint64)) {
 	for _, owner := range []string{string(tld), ""} {
 		tx.scan(tableActivity.key().str(owner).month(month), nil, func(rest, value []byte) bool {
 			if len(rest) == 0 {
@@ -81,5 +81,5 @@ func (tx *Tx) PutReportDelivery(tld registry.DomainName, month time.Time, kind r
 func reportDeliveryFields(f *fields, d *ReportDelivery) {
 	f.time(1, &d.At)
 	text(f, 2, &d.By)
-	f.octets(3, &d.SHA256)
+	f.bytes(3, &d.SHA256)
 }

@@ -60,7 +60,7 @@ func applicationFields(f *fields, a *registry.Application) {
 	messages(f, 8, &a.Codes, func(f *fields, c *registry.LaunchCode) {
 		text(f, 1, &c.Code)
 		text(f, 2, &c.ValidatorID)
-		f.octets(3, &c.Mark)
+		f.bytes(3, &c.Mark)
 	})
 	actionFields(f, 9, &a.Action)
 	f.flag(13, &a.OpensReserved)

@@ -76,7 +76,7 @@ func proposalFields(f *fields, p *registry.Proposal) {
 	text(f, 3, &p.Author)
 	text(f, 4, &p.Reason)
 	f.time(5, &p.At)
-	f.octets(6, &p.Command)
+	f.bytes(6, &p.Command)
 	text(f, 7, &p.Method)
 	text(f, 8, &p.Seen)
 	text(f, 9, &p.DecidedBy)

@@ -65,13 +65,13 @@ func entryChangeFields(f *fields, c *Change) {
 	text(f, 351, &c.Employer)
 }
 
-// NoteClusterChange keeps what the present command did to something that has no versions, unless it
-// changed an object.
-func (tx *Tx) NoteClusterChange(what string) { tx.NotePersonChange("", what) }
+// RecordClusterChange keeps what the present command did to something that has no versions, unless
+// it changed an object.
+func (tx *Tx) RecordClusterChange(what string) { tx.RecordPersonChange("", what) }
 
-// NotePersonChange is NoteClusterChange for a person, whose name is unique only within a registrar
-// or the staff.
-func (tx *Tx) NotePersonChange(employer registry.RegistrarID, name string) {
+// RecordPersonChange is RecordClusterChange for a person, whose name is unique only within a
+// registrar or the staff.
+func (tx *Tx) RecordPersonChange(employer registry.RegistrarID, name string) {
 	p := &tx.cache.packed
 	if len(p.stagedVersions) > 0 || len(p.stagedChanges) > 0 {
 		return
@@ -79,9 +79,9 @@ func (tx *Tx) NotePersonChange(employer registry.RegistrarID, name string) {
 	p.stagedChanges = append(p.stagedChanges, Change{Cause: tx.cause, InEntry: tx.at.InEntry, Key: name, Employer: employer})
 }
 
-// NoteProposal keeps that the present command made or decided a proposal, whatever else it did: no
-// version has the number, or the reason of the second person.
-func (tx *Tx) NoteProposal(what string, number uint64) {
+// RecordProposal keeps that the present command made or decided a proposal, whatever else it did:
+// no version has the number, or the reason of the second person.
+func (tx *Tx) RecordProposal(what string, number uint64) {
 	p := &tx.cache.packed
 	p.stagedChanges = append(p.stagedChanges, Change{Cause: tx.cause, InEntry: tx.at.InEntry, Key: what, Proposal: number})
 }
@@ -146,10 +146,10 @@ func (tx *Tx) CarryOnAudit() {
 // cutVersionKey parts the key of a version, without its table, into the object and the place in the
 // log.
 func cutVersionKey(rest []byte) (roid registry.ROID, place []byte) {
-	if len(rest) < placeOctets+1 || rest[len(rest)-placeOctets-1] != separator {
+	if len(rest) < placeBytes+1 || rest[len(rest)-placeBytes-1] != separator {
 		corrupt("history", errRow)
 	}
-	at := len(rest) - placeOctets
+	at := len(rest) - placeBytes
 	return registry.ROID(rest[:at-1]), rest[at:]
 }
 
@@ -236,24 +236,24 @@ type entriesBack struct {
 	ahead int
 }
 
-// entriesAtOnce and octetsAtOnce bound what is read ahead.
-const entriesAtOnce, octetsAtOnce = 256, 256 << 10
+// entriesAtOnce and bytesAtOnce bound what is read ahead.
+const entriesAtOnce, bytesAtOnce = 256, 256 << 10
 
 func (e *entriesBack) fill() {
 	if len(e.rows) > 0 || e.ended {
 		return
 	}
-	last, octets := uint64(0), 0
+	last, size := uint64(0), 0
 	e.ahead = min(max(2, 8*e.ahead), entriesAtOnce)
 	e.tx.scanBack(e.table.key(), e.table.key().uint(e.before), func(rest, value []byte) bool {
 		if len(rest) < 8 {
 			corrupt("changes", errRow)
 		}
 		index := binary.BigEndian.Uint64(rest)
-		if (len(e.rows) >= e.ahead || octets >= octetsAtOnce) && index != last {
+		if (len(e.rows) >= e.ahead || size >= bytesAtOnce) && index != last {
 			return false // an entry is read as a whole
 		}
-		last, octets = index, octets+len(value)
+		last, size = index, size+len(value)
 		e.rows = append(e.rows, entryRow{index: index, rest: append([]byte(nil), rest[8:]...), value: append([]byte(nil), value...)})
 		return true
 	})

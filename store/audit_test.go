@@ -48,9 +48,9 @@ func TestChangesAreFoundByTime(t *testing.T) {
 	})
 	entry(raised+1, func(tx *Tx) {
 		tx.PutRegistrar(registrar("a", "later"))
-		tx.NoteClusterChange("not told: the command changed an object")
+		tx.RecordClusterChange("not told: the command changed an object")
 	})
-	entry(raised+2, func(tx *Tx) { tx.NoteClusterChange("n4") })
+	entry(raised+2, func(tx *Tx) { tx.RecordClusterChange("n4") })
 	steps := 0
 	for ; !s.isAuditComplete(t); steps++ {
 		entry(raised+3+uint64(steps), func(tx *Tx) { tx.CarryOnAudit() })

@@ -97,7 +97,7 @@ func contactFields(f *fields, c *registry.Contact) {
 	messages(f, 120, &c.Orgs, orgLinkFields)
 	f.flag(121, &c.IsCopy)
 	f.time(122, &c.Verified.Until)
-	f.octets(123, &c.Verified.EvidenceSHA256)
+	f.bytes(123, &c.Verified.EvidenceSHA256)
 }
 
 func postalFields(f *fields, p *registry.PostalInfo) {

@@ -81,7 +81,7 @@ func grantFields(f *fields, g *registry.DisclosureGrant) {
 	text(f, 1, &g.ID)
 	text(f, 2, &g.Requester)
 	if f.in != nil {
-		f.octets(3, &g.CertificateSHA256)
+		f.bytes(3, &g.CertificateSHA256)
 	} else {
 		f.out.elem(3, g.CertificateSHA256) // also where it is empty
 	}

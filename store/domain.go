@@ -58,7 +58,7 @@ func (tx *Tx) moveDomainIndexes(old, d *registry.Domain) {
 	for _, k := range before {
 		if !contains(after, k) {
 			tx.del(k)
-			tx.noteLeftContact(k)
+			tx.recordLeftContact(k)
 		}
 	}
 	for _, k := range after {
@@ -173,10 +173,10 @@ func pendingFields(f *fields, p *registry.PendingAction) {
 	actionFields(f, 4, &p.Action)
 	number(f, 8, &p.Years)
 	number(f, 9, &p.ReservedRow)
-	f.octets(10, &p.Update)
+	f.bytes(10, &p.Update)
 	f.flag(11, &p.IsDue)
 	texts(f, 12, &p.ApprovedBy)
-	f.octets(13, &p.Links)
+	f.bytes(13, &p.Links)
 }
 
 func decodeDomain(value []byte) *registry.Domain {
@@ -221,7 +221,7 @@ func delegationSignerFields(f *fields, ds *registry.DelegationSigner) {
 	number(f, 1, &ds.KeyTag)
 	number(f, 2, &ds.Algorithm)
 	number(f, 3, &ds.DigestType)
-	f.octets(4, &ds.Digest)
+	f.bytes(4, &ds.Digest)
 	optional(f, 5, &ds.Key, publicKeyFields)
 }
 
@@ -229,5 +229,5 @@ func publicKeyFields(f *fields, key *registry.PublicKey) {
 	number(f, 1, &key.Flags)
 	number(f, 2, &key.Protocol)
 	number(f, 3, &key.Algorithm)
-	f.octets(4, &key.Data)
+	f.bytes(4, &key.Data)
 }

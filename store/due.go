@@ -75,7 +75,7 @@ func (tx *ReadTx) scanDue(t table, until time.Time, limit int, fn func(at time.T
 // DueNow says whether a tick has something to do at registry time, or to bring that on its way.
 func (tx *ReadTx) DueNow() bool {
 	goal := tx.ClockGoal()
-	if look, found := tx.NoticeLook(); found && !look.Day.After(goal) {
+	if look, found := tx.NoticeScan(); found && !look.Day.After(goal) {
 		return true
 	}
 	if _, _, due := tx.NextRelock(goal); due {

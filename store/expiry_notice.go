@@ -6,8 +6,8 @@ import (
 	"cadastre/registry"
 )
 
-// NoticeLook is the progress of the daily scan for names that expire soon.
-type NoticeLook struct {
+// NoticeScan is the progress of the daily scan for names that expire soon.
+type NoticeScan struct {
 	Day time.Time // midnight (UTC) of the look that is under way or comes next
 	// Days is, of a look that is under way, the notice that it gives, and After the last name that
 	// it has seen.
@@ -15,26 +15,26 @@ type NoticeLook struct {
 	After Due
 }
 
-// NoticeLook returns the daily look, and whether any TLD wants it.
-func (tx *ReadTx) NoticeLook() (look NoticeLook, found bool) {
+// NoticeScan returns the daily look, and whether any TLD wants it.
+func (tx *ReadTx) NoticeScan() (scan NoticeScan, found bool) {
 	value, found := tx.get(taskKey(TaskExpiryNotices, ""))
 	if !found {
-		return look, false
+		return scan, false
 	}
-	readRow("expiry notices", value, &look, noticeLookFields)
-	return look, true
+	readRow("expiry notices", value, &scan, noticeScanFields)
+	return scan, true
 }
 
-// PutNoticeLook notes how far the look has come.
-func (tx *Tx) PutNoticeLook(look *NoticeLook) {
-	tx.set(taskKey(TaskExpiryNotices, ""), writeRow(look, noticeLookFields))
+// PutNoticeScan notes how far the look has come.
+func (tx *Tx) PutNoticeScan(scan *NoticeScan) {
+	tx.set(taskKey(TaskExpiryNotices, ""), writeRow(scan, noticeScanFields))
 }
 
-func noticeLookFields(f *fields, look *NoticeLook) {
-	f.time(1, &look.Day)
-	number(f, 2, &look.Days)
-	f.time(3, &look.After.At)
-	text(f, 4, &look.After.Domain)
+func noticeScanFields(f *fields, scan *NoticeScan) {
+	f.time(1, &scan.Day)
+	number(f, 2, &scan.Days)
+	f.time(3, &scan.After.At)
+	text(f, 4, &scan.After.Domain)
 }
 
 // DomainsDueBetween returns up to limit domains for which something is due from the one time until

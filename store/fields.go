@@ -160,7 +160,7 @@ func (f *fields) time(num protowire.Number, v *time.Time) {
 	}
 }
 
-func (f *fields) octets(num protowire.Number, v *[]byte) {
+func (f *fields) bytes(num protowire.Number, v *[]byte) {
 	if f.in == nil {
 		f.out.bytes(num, *v)
 	} else if f.in.num == num {
@@ -169,8 +169,8 @@ func (f *fields) octets(num protowire.Number, v *[]byte) {
 	}
 }
 
-// octetLists is a list of byte strings, which may be empty.
-func (f *fields) octetLists(num protowire.Number, v *[][]byte) {
+// byteLists is a list of byte strings, which may be empty.
+func (f *fields) byteLists(num protowire.Number, v *[][]byte) {
 	if f.in == nil {
 		for _, b := range *v {
 			f.out.elem(num, b)

@@ -128,7 +128,7 @@ func versionFields(f *fields, v *Version) {
 	number(f, 8, &v.Kind)
 	text(f, 9, &v.Key)
 	f.flag(10, &v.Deleted)
-	f.octets(11, &v.row)
+	f.bytes(11, &v.row)
 	optional(f, 12, &v.Report, restoreReportFields)
 	number(f, 15, &v.VerbNumber) // 13 and 14 are those of packed versions
 	text(f, 16, &v.Approver)

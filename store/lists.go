@@ -51,13 +51,13 @@ func (tx *ReadTx) EachReserved(tld registry.DomainName, after string, fn func(la
 
 // PutReserved puts a label on the list of reserved ones of the TLD.
 func (tx *Tx) PutReserved(tld registry.DomainName, label string) {
-	tx.noteReserved(tld, label, true)
+	tx.recordReserved(tld, label, true)
 	tx.set(tableReserved.key().str(string(tld)).tail(label), nil)
 }
 
 // DeleteReserved takes a label off the list of reserved ones of the TLD.
 func (tx *Tx) DeleteReserved(tld registry.DomainName, label string) {
-	tx.noteReserved(tld, label, false)
+	tx.recordReserved(tld, label, false)
 	tx.del(tableReserved.key().str(string(tld)).tail(label))
 }
 

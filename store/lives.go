@@ -11,32 +11,32 @@ import (
 // nil is its purge. What fell due holds from then on, even if it was done later.
 type Life = iter.Seq2[time.Time, *registry.Domain]
 
-// EachLife calls fn, until it returns false, for every domain of the TLD that was there at the
-// instant or at any time since.
-func (p *Past) EachLife(tld registry.DomainName, fn func(Life) bool) {
-	goesOn := true
+// EachDomainVersions calls fn, until it returns false, for every domain of the TLD that was there
+// at the instant or at any time since.
+func (p *Past) EachDomainVersions(tld registry.DomainName, fn func(Life) bool) {
+	more := true
 	p.tx.EachDomain(func(d *registry.Domain) bool {
 		if d.TLD != tld {
 			return true
 		}
 		if v, isPresent := p.version(d.ROID); v == nil && isPresent { // it never changed, and first versions are slow to find
-			goesOn = fn(func(yield func(time.Time, *registry.Domain) bool) { yield(time.Time{}, d) })
+			more = fn(func(yield func(time.Time, *registry.Domain) bool) { yield(time.Time{}, d) })
 		} else {
-			goesOn = fn(p.tx.life(d.ROID))
+			more = fn(p.tx.domainVersions(d.ROID))
 		}
-		return goesOn
+		return more
 	})
 	for name, roid := range p.deletedDomains {
-		if !goesOn {
+		if !more {
 			return
 		}
 		if name.Parent() == tld {
-			goesOn = fn(p.tx.life(roid))
+			more = fn(p.tx.domainVersions(roid))
 		}
 	}
 }
 
-func (tx *ReadTx) life(roid registry.ROID) Life {
+func (tx *ReadTx) domainVersions(roid registry.ROID) Life {
 	return func(yield func(time.Time, *registry.Domain) bool) {
 		var since, due time.Time
 		tx.History(roid, func(v *Version) bool {

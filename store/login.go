@@ -84,15 +84,15 @@ func (tx *ReadTx) EachRefusedLogin(below uint64, fn func(*registry.RefusedLogin)
 }
 
 // AddRefusedLogin numbers and keeps one more, and forgets the oldest beyond so many.
-func (tx *Tx) AddRefusedLogin(r *registry.RefusedLogin, most uint64) {
+func (tx *Tx) AddRefusedLogin(r *registry.RefusedLogin, limit uint64) {
 	r.Number = 1
 	tx.EachRefusedLogin(0, func(last *registry.RefusedLogin) bool {
 		r.Number += last.Number
 		return false
 	})
 	tx.set(tableRefusedLogin.key().uint(^r.Number), writeRow(r, refusedLoginFields))
-	if r.Number > most {
-		tx.del(tableRefusedLogin.key().uint(^(r.Number - most)))
+	if r.Number > limit {
+		tx.del(tableRefusedLogin.key().uint(^(r.Number - limit)))
 	}
 }
 
@@ -105,18 +105,18 @@ func loginsFields(f *fields, l *registry.Logins) {
 }
 
 func sessionFields(f *fields, s *registry.Session) {
-	f.octets(1, &s.TokenSHA256)
+	f.bytes(1, &s.TokenSHA256)
 	f.flag(2, &s.IsTicket)
 	number(f, 3, &s.Way)
-	f.octets(4, &s.PasskeyID)
+	f.bytes(4, &s.PasskeyID)
 	text(f, 5, &s.Address)
 	f.time(6, &s.BeganAt)
 	f.time(7, &s.UsedAt)
 }
 
 func passkeyFields(f *fields, p *registry.Passkey) {
-	f.octets(1, &p.ID)
-	f.octets(2, &p.PublicKey)
+	f.bytes(1, &p.ID)
+	f.bytes(2, &p.PublicKey)
 	text(f, 3, &p.Label)
 	f.flag(4, &p.IsBackupEligible)
 	number(f, 5, &p.SignCount)

@@ -190,31 +190,31 @@ func (tx *Tx) SetClockMode(mode registry.ClockMode) {
 }
 
 // Now returns registry time as of the applied state, UTC, in whole milliseconds.
-func (tx *ReadTx) Now() time.Time { return tx.instant(metaNow) }
+func (tx *ReadTx) Now() time.Time { return tx.metaTime(metaNow) }
 
 // SetNow moves registry time.
-func (tx *Tx) SetNow(t time.Time) { tx.setInstant(metaNow, t) }
+func (tx *Tx) SetNow(t time.Time) { tx.setMetaTime(metaNow, t) }
 
 // ClockGoal returns the time to which registry time is on its way: later than Now while a manual
 // clock that was moved passes what fell due on the way.
 func (tx *ReadTx) ClockGoal() time.Time {
-	if goal := tx.instant(metaClockGoal); goal.After(tx.Now()) {
+	if goal := tx.metaTime(metaClockGoal); goal.After(tx.Now()) {
 		return goal
 	}
 	return tx.Now()
 }
 
 // SetClockGoal sends registry time on its way.
-func (tx *Tx) SetClockGoal(t time.Time) { tx.setInstant(metaClockGoal, t) }
+func (tx *Tx) SetClockGoal(t time.Time) { tx.setMetaTime(metaClockGoal, t) }
 
 // LeaderNow returns the highest time that a leader has stamped. It differs from Now only
 // under a manual clock, and serves waits that concern machines rather than registrations.
-func (tx *ReadTx) LeaderNow() time.Time { return tx.instant(metaLeaderNow) }
+func (tx *ReadTx) LeaderNow() time.Time { return tx.metaTime(metaLeaderNow) }
 
 // SetLeaderNow moves the leaders' time.
-func (tx *Tx) SetLeaderNow(t time.Time) { tx.setInstant(metaLeaderNow, t) }
+func (tx *Tx) SetLeaderNow(t time.Time) { tx.setMetaTime(metaLeaderNow, t) }
 
-func (tx *ReadTx) instant(name string) time.Time {
+func (tx *ReadTx) metaTime(name string) time.Time {
 	value, ok := tx.get(tableMeta.key().tail(name))
 	if !ok {
 		return time.Time{}
@@ -222,7 +222,7 @@ func (tx *ReadTx) instant(name string) time.Time {
 	return time.UnixMilli(int64(decodeUint(name, value))).UTC()
 }
 
-func (tx *Tx) setInstant(name string, t time.Time) {
+func (tx *Tx) setMetaTime(name string, t time.Time) {
 	tx.set(tableMeta.key().tail(name), uintRow(uint64(t.UnixMilli())))
 }
 

@@ -118,7 +118,7 @@ func (tx *Tx) BeginNameCounts() {
 
 // CarryOnNameCounts counts up to limit further domains and applications, and calls fix for each of
 // the domains, which may change what it costs. It reports whether there are more.
-func (tx *Tx) CarryOnNameCounts(limit int, mend func(*registry.Domain)) (more bool) {
+func (tx *Tx) CarryOnNameCounts(limit int, repair func(*registry.Domain)) (more bool) {
 	cursor, found := tx.Task(TaskNameCounts, "")
 	if !found {
 		return false
@@ -156,7 +156,7 @@ func (tx *Tx) CarryOnNameCounts(limit int, mend func(*registry.Domain)) (more bo
 			tx.PutTask(TaskNameCounts, "", string(r.key))
 			return true
 		}
-		mend(d)
+		repair(d)
 		tx.count(nameCountKey(d.TLD, d.Sponsor), 1)
 	}
 	if more {

@@ -14,8 +14,8 @@ import (
 // for the next row go past all that ever was there. So a scan that has passed many has them merged
 // away.
 const (
-	// maxPassed is how many deleted rows a scan may pass before that: a tenth of a millisecond.
-	maxPassed = 1000
+	// maxTombstones is how many deleted rows a scan may pass before that: a tenth of a millisecond.
+	maxTombstones = 1000
 	// mergeRest is how much longer than a merge the pause after it is at least, so that they never
 	// take much of the disk: rows that an open view still shows cannot be merged away.
 	mergeRest = 10
@@ -38,7 +38,7 @@ func (s *Store) passed(iter *pebble.Iterator, from, to []byte) {
 		return stats.ForwardStepCount[kind] + stats.ReverseStepCount[kind]
 	}
 	rows := steps(pebble.InterfaceCall)
-	if deleted := steps(pebble.InternalIterCall) - rows; deleted < maxPassed || deleted < rows {
+	if deleted := steps(pebble.InternalIterCall) - rows; deleted < maxTombstones || deleted < rows {
 		return
 	}
 	switch isBackwards := stats.ReverseStepCount[pebble.InternalIterCall] > 0; {
@@ -62,11 +62,11 @@ func (s *Store) passed(iter *pebble.Iterator, from, to []byte) {
 	from, to = bytes.Clone(from), bytes.Clone(to)
 	m.done.Go(func() {
 		defer cancel()
-		began := time.Now()
+		start := time.Now()
 		s.merge(ctx, from, to)
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		m.isBusy, m.rests = false, time.Now().Add(mergeRest*time.Since(began))
+		m.isBusy, m.rests = false, time.Now().Add(mergeRest*time.Since(start))
 	})
 }
 

@@ -39,7 +39,7 @@ func TestScansPassFewDeletedRows(t *testing.T) {
 	}
 	defer func() { _ = s.Close() }()
 	const names = 20_000
-	began := time.UnixMilli(1_000_000).UTC()
+	start := time.UnixMilli(1_000_000).UTC()
 	serial := uint32(0)
 	publish := func(owner func(i int) OwnerRecords) {
 		t.Helper()
@@ -62,12 +62,12 @@ func TestScansPassFewDeletedRows(t *testing.T) {
 	}
 	key := func(i int) []byte { return []byte(fmt.Sprintf("%c%08d", byte(registry.DenialNSEC3), i)) }
 	publish(func(i int) OwnerRecords {
-		return OwnerRecords{Owner: registry.DomainName(fmt.Sprintf("h%d.example", i)), RRs: []byte{1}, NSEC3: true, ChainKey: key(i), ResignAt: began.Add(time.Duration(i) * time.Millisecond)}
+		return OwnerRecords{Owner: registry.DomainName(fmt.Sprintf("h%d.example", i)), RRs: []byte{1}, NSEC3: true, ChainKey: key(i), ResignAt: start.Add(time.Duration(i) * time.Millisecond)}
 	})
 	publish(func(i int) OwnerRecords { // all but the last leave
 		o := OwnerRecords{Owner: registry.DomainName(fmt.Sprintf("h%d.example", i)), NSEC3: true, ChainKey: key(i)}
 		if i == names-1 {
-			o.RRs, o.ResignAt = []byte{1}, began.Add(time.Hour)
+			o.RRs, o.ResignAt = []byte{1}, start.Add(time.Hour)
 		}
 		return o
 	})
@@ -80,7 +80,7 @@ func TestScansPassFewDeletedRows(t *testing.T) {
 		"the next renewal":          func(tx *ReadTx) { tx.NextResign("example") },
 	} {
 		first := stepsOf(t, s, look)
-		for steps := first; steps >= maxPassed; steps = stepsOf(t, s, look) {
+		for steps := first; steps >= maxTombstones; steps = stepsOf(t, s, look) {
 			select {
 			case <-deadline:
 				t.Fatalf("%s: %d steps at first, and still %d", what, first, steps)

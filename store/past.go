@@ -26,12 +26,12 @@ type Past struct {
 }
 
 // Before returns the past just before the instant.
-func (tx *ReadTx) Before(instant time.Time) *Past {
-	p := &Past{tx: tx, before: instant}
+func (tx *ReadTx) Before(at time.Time) *Past {
+	p := &Past{tx: tx, before: at}
 	applied, _ := tx.Applied()
 	for from, to := uint64(1), applied+1; from <= to; {
 		middle := from + (to-from)/2
-		if p.madeBefore(middle) {
+		if p.createdBefore(middle) {
 			p.sure, from = middle, middle+1
 		} else {
 			to = middle - 1
@@ -46,9 +46,9 @@ func (tx *ReadTx) Before(instant time.Time) *Past {
 	return p
 }
 
-// madeBefore reports whether an entry at or after the index made objects, and that the first such
-// entry did so before the instant.
-func (p *Past) madeBefore(index uint64) bool {
+// createdBefore reports whether an entry at or after the index made objects, and that the first
+// such entry did so before the instant.
+func (p *Past) createdBefore(index uint64) bool {
 	isBefore := false
 	p.tx.scan(tableVersions.key(), tableVersions.key().uint(index), func(_, value []byte) bool {
 		isBefore = true
@@ -104,31 +104,31 @@ func (p *Past) EachDomain(fn func(*registry.Domain) bool) {
 	next, stop := iter.Pull2(p.deletedDomains)
 	defer stop()
 	name, roid, more := next()
-	goesOn := true
+	keepGoing := true
 	// until emits what was there of the deleted ones up to a name.
 	until := func(last registry.DomainName) {
-		for ; goesOn && more && (last == "" || name <= last); name, roid, more = next() {
+		for ; keepGoing && more && (last == "" || name <= last); name, roid, more = next() {
 			if v, _ := p.version(roid); v != nil {
-				goesOn = fn(v.Domain())
+				keepGoing = fn(v.Domain())
 			}
 		}
 	}
 	p.tx.EachDomain(func(d *registry.Domain) bool {
-		if until(d.Name); !goesOn {
+		if until(d.Name); !keepGoing {
 			return false
 		}
 		if p.isUnchanged(d.ROID) {
-			goesOn = fn(d)
-			return goesOn
+			keepGoing = fn(d)
+			return keepGoing
 		}
 		v, isPresent := p.version(d.ROID)
 		switch {
 		case isPresent:
-			goesOn = fn(d)
+			keepGoing = fn(d)
 		case v != nil:
-			goesOn = fn(v.Domain())
+			keepGoing = fn(v.Domain())
 		}
-		return goesOn
+		return keepGoing
 	})
 	until("")
 }

@@ -43,13 +43,13 @@ func (tx *ReadTx) People() []*registry.Person {
 
 // PutPerson writes somebody's roles.
 func (tx *Tx) PutPerson(p *registry.Person) {
-	tx.noteRoles(p, false)
+	tx.recordRoles(p, false)
 	tx.set(personKey(p.Registrar, p.Name), writeRow(p, personFields))
 }
 
 // DeletePerson forgets somebody.
 func (tx *Tx) DeletePerson(p *registry.Person) {
-	tx.noteRoles(p, true)
+	tx.recordRoles(p, true)
 	tx.del(personKey(p.Registrar, p.Name))
 }
 
@@ -64,7 +64,7 @@ func personFields(f *fields, p *registry.Person) {
 	text(f, 2, &p.Registrar)
 	numbers(f, 3, &p.Roles)
 	texts(f, 4, &p.TLDs)
-	f.octets(5, &p.CertificateSHA256)
+	f.bytes(5, &p.CertificateSHA256)
 	text(f, 6, &p.OpenID.Issuer)
 	text(f, 7, &p.OpenID.Subject)
 	text(f, 8, &p.OpenID.Email)

@@ -33,8 +33,8 @@ const (
 	QueueOfUnsettled ProposalQueue = 3
 )
 
-// queueOf returns the queue that a proposal is in, 0 for one that has ended or is nil.
-func queueOf(p *registry.Proposal) ProposalQueue {
+// proposalQueue returns the queue that a proposal is in, 0 for one that has ended or is nil.
+func proposalQueue(p *registry.Proposal) ProposalQueue {
 	switch {
 	case p == nil || !p.IsOpen():
 		return 0
@@ -57,7 +57,7 @@ func (tx *ReadTx) hasProposalQueues() bool {
 // until it returns false.
 func (tx *ReadTx) EachOpenProposal(queue ProposalQueue, after uint64, fn func(*registry.Proposal) bool) {
 	if !tx.hasProposalQueues() {
-		tx.ProposalsAfter(after, func(p *registry.Proposal) bool { return queueOf(p) != queue || fn(p) })
+		tx.ProposalsAfter(after, func(p *registry.Proposal) bool { return proposalQueue(p) != queue || fn(p) })
 		return
 	}
 	tx.scan(queue.key(), queue.key().uint(after+1), func(rest, _ []byte) bool {
@@ -129,7 +129,7 @@ func (tx *ReadTx) OpenProposalsOfAuthor(p *registry.Proposal) uint64 {
 
 // requeueProposal follows a change of state. old is nil for a proposal that is in no index yet.
 func (tx *Tx) requeueProposal(old, next *registry.Proposal) {
-	from, to := queueOf(old), queueOf(next)
+	from, to := proposalQueue(old), proposalQueue(next)
 	if old != nil && from == to {
 		return
 	}

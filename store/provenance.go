@@ -16,8 +16,8 @@ func objectFields(f *fields, p *registry.Provenance, statuses *registry.Statuses
 
 func authInfo(f *fields, a *registry.AuthInfo) {
 	message(f, 11, a, len(a.Hash) > 0, func(f *fields, a *registry.AuthInfo) {
-		f.octets(1, &a.Salt)
-		f.octets(2, &a.Hash)
+		f.bytes(1, &a.Salt)
+		f.bytes(2, &a.Hash)
 		f.time(140, &a.ExpiresAt)
 	})
 }

@@ -53,7 +53,7 @@ func registrarFields(f *fields, r *registry.Registrar) {
 	number(f, 6, &r.IANAID)
 	number(f, 7, &r.State)
 	text(f, 8, &r.PasswordHash)
-	f.octetLists(9, &r.CertificateSHA256)
+	f.byteLists(9, &r.CertificateSHA256)
 	texts(f, 10, &r.TLDs)
 	text(f, 11, &r.Currency)
 	f.signed(12, &r.CreditLimit)
@@ -67,7 +67,7 @@ func registrarFields(f *fields, r *registry.Registrar) {
 	f.flag(144, &r.PinsCertificates)
 	number(f, 145, &r.ChangeLimit)
 	f.flag(146, &r.AwaitsActivation)
-	f.octetLists(147, &r.BarredCertificates)
+	f.byteLists(147, &r.BarredCertificates)
 	message(f, 170, &r.Public, !r.Public.IsZero(), registrarPublicFields)
 }
 

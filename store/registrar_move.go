@@ -105,14 +105,14 @@ func (tx *ReadTx) EachOrgUser(id registry.OrgID, fn func(kind registry.ObjectKin
 	})
 }
 
-// noteLeftContact notes that a domain no longer names a contact, where the row says so.
-func (tx *Tx) noteLeftContact(row key) {
+// recordLeftContact notes that a domain no longer names a contact, where the row says so.
+func (tx *Tx) recordLeftContact(row key) {
 	if table(row[0]) != tableContactUse {
 		return
 	}
 	rest := row[1:]
-	for at, octet := range rest {
-		if octet == separator {
+	for at, b := range rest {
+		if b == separator {
 			tx.leftContacts = append(tx.leftContacts, registry.ContactID(rest[:at]))
 			return
 		}

@@ -17,7 +17,7 @@ type RequestID struct {
 type keptResult struct {
 	id     RequestID
 	result []byte
-	words  []byte // see tableWords
+	words  []byte // see tableRefusalText
 }
 
 // whole returns the result with its words: one protobuf message behind the other is both in one.
@@ -32,7 +32,7 @@ func (tx *ReadTx) Result(id RequestID) ([]byte, bool) {
 	row, _ := tx.get(tableResults.key().uint(index)) // absent if the view is not as new as the index
 	for place, kept := range decodeResults(row).results {
 		if kept.id == id {
-			kept.words = tx.words(index, place)
+			kept.words = tx.refusalText(index, place)
 			return kept.whole(), true
 		}
 	}
@@ -75,7 +75,7 @@ func (tx *Tx) writeResults() {
 		return
 	}
 	tx.insert(tableResults.key().uint(tx.at.Index), encodeResults(&entryResults{at: tx.resultsAt, results: tx.results}))
-	tx.writeWords()
+	tx.writeRefusalTexts()
 	clear(tx.results)
 	tx.results = tx.results[:0]
 }
@@ -102,7 +102,7 @@ func (tx *Tx) PurgeResults(before time.Time, limit int) (purged int) {
 		tx.requests.oldest = index + 1
 	}
 	if len(indexes) > 0 {
-		tx.purgeWords(first)
+		tx.purgeRefusalTexts(first)
 	}
 	return purged
 }
@@ -182,5 +182,5 @@ type packedResult struct {
 func packedResultFields(f *fields, r *packedResult) {
 	number(f, 1, &r.origin)
 	number(f, 2, &r.counter)
-	f.octets(3, &r.result)
+	f.bytes(3, &r.result)
 }

@@ -12,9 +12,9 @@ import (
 // reserved ones at that midnight.
 const tableReservedWas table = 0xc3
 
-// noteReserved keeps what held for a label when the day began, before it becomes reserved or not,
+// recordReserved keeps what held for a label when the day began, before it becomes reserved or not,
 // from registry.LevelReservedHistory on.
-func (tx *Tx) noteReserved(tld registry.DomainName, label string, becomes bool) {
+func (tx *Tx) recordReserved(tld registry.DomainName, label string, becomes bool) {
 	if tx.FeatureLevel() < registry.LevelReservedHistory || tx.IsReserved(tld, label) == becomes {
 		return
 	}

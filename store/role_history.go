@@ -23,8 +23,8 @@ type RoleChange struct {
 	By, Approver, Reason string
 }
 
-// noteRoles keeps the roles that somebody is about to get, unless they stay the same.
-func (tx *Tx) noteRoles(p *registry.Person, isRemoved bool) {
+// recordRoles keeps the roles that somebody is about to get, unless they stay the same.
+func (tx *Tx) recordRoles(p *registry.Person, isRemoved bool) {
 	old, found := tx.Person(p.Registrar, p.Name)
 	if found && !isRemoved && slices.Equal(old.Roles, p.Roles) && slices.Equal(old.TLDs, p.TLDs) {
 		return
@@ -33,27 +33,27 @@ func (tx *Tx) noteRoles(p *registry.Person, isRemoved bool) {
 		Name: p.Name, Registrar: p.Registrar, Roles: p.Roles, TLDs: p.TLDs, IsRemoved: isRemoved,
 		At: tx.cause.At, By: cmp.Or(tx.cause.Person, tx.cause.Actor), Approver: tx.cause.Approver, Reason: tx.cause.Reason,
 	}
-	tx.set(roleChangesOf(p.Registrar, p.Name).uint(tx.at.Index).uint32(tx.at.InEntry), writeRow(c, roleChangeFields))
+	tx.set(roleChangesKey(p.Registrar, p.Name).uint(tx.at.Index).uint32(tx.at.InEntry), writeRow(c, roleChangeFields))
 }
 
-func roleChangesOf(registrar registry.RegistrarID, name string) key {
+func roleChangesKey(registrar registry.RegistrarID, name string) key {
 	return tableRoleChange.key().str(string(registrar)).str(name)
 }
 
 // RoleChangeAt returns what the command at a place of the log did to somebody's roles, nil for
 // nothing, with the change before it, if there is one, and whether none came later.
 func (tx *ReadTx) RoleChangeAt(registrar registry.RegistrarID, name string, index uint64, inEntry uint32) (before, at *RoleChange, isLatest bool) {
-	place := roleChangesOf(registrar, name).uint(index).uint32(inEntry)
+	place := roleChangesKey(registrar, name).uint(index).uint32(inEntry)
 	value, found := tx.get(place)
 	if !found {
 		return nil, nil, false
 	}
 	at, isLatest = new(readValue("roles", value, roleChangeFields)), true
-	tx.scanBack(roleChangesOf(registrar, name), place, func(_, value []byte) bool {
+	tx.scanBack(roleChangesKey(registrar, name), place, func(_, value []byte) bool {
 		before = new(readValue("roles", value, roleChangeFields))
 		return false
 	})
-	tx.scan(roleChangesOf(registrar, name), append(place, 0), func(_, _ []byte) bool {
+	tx.scan(roleChangesKey(registrar, name), append(place, 0), func(_, _ []byte) bool {
 		isLatest = false
 		return false
 	})
@@ -61,11 +61,11 @@ func (tx *ReadTx) RoleChangeAt(registrar registry.RegistrarID, name string, inde
 }
 
 // RolesAt returns who had which roles at the instant: staff first, by registrar and name.
-func (tx *ReadTx) RolesAt(instant time.Time) []RoleChange {
+func (tx *ReadTx) RolesAt(at time.Time) []RoleChange {
 	var all []RoleChange
 	tx.scan(tableRoleChange.key(), nil, func(_, value []byte) bool {
 		var c RoleChange
-		if readRow("roles", value, &c, roleChangeFields); c.At.After(instant) {
+		if readRow("roles", value, &c, roleChangeFields); c.At.After(at) {
 			return true
 		}
 		if last := len(all) - 1; last >= 0 && all[last].Registrar == c.Registrar && all[last].Name == c.Name {

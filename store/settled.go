@@ -7,9 +7,9 @@ import "sync/atomic"
 // leader. A zone that resolvers and secondaries have seen must be there then: they never follow a
 // serial that goes back (RFC 1034 section 4.3.5).
 type settled struct {
-	// begun and committed count the commits that changed a zone, synced how many of them are on
+	// started and committed count the commits that changed a zone, synced how many of them are on
 	// disk.
-	begun, committed, synced atomic.Uint64
+	started, committed, synced atomic.Uint64
 }
 
 // commit runs the commit of a transaction that changes a zone or does not.
@@ -17,11 +17,11 @@ func (s *settled) commit(m *txCache, commit func() error) error {
 	if len(m.byTable[tableZoneState]) == 0 {
 		return commit()
 	}
-	begun := s.begun.Add(1) // first: a view may show the zone before the commit has returned
+	started := s.started.Add(1) // first: a view may show the zone before the commit has returned
 	if err := commit(); err != nil {
 		return err
 	}
-	s.committed.Store(begun)
+	s.committed.Store(started)
 	return nil
 }
 
@@ -35,7 +35,7 @@ func (s *Store) SettleZones() error {
 
 // settleZones is SettleZones for those who hold dbMu.
 func (s *Store) settleZones() error {
-	if s.settled.synced.Load() >= s.settled.begun.Load() {
+	if s.settled.synced.Load() >= s.settled.started.Load() {
 		return nil
 	}
 	committed := s.settled.committed.Load()

@@ -5,8 +5,8 @@ const metaSkipped = "skipped/"
 
 func skippedKey(index uint64) key { return tableMeta.key().tail(metaSkipped).uint(index) }
 
-// NoteSkipped notes that the present entry is skipped.
-func (tx *Tx) NoteSkipped(digest string) { tx.set(skippedKey(tx.at.Index), []byte(digest)) }
+// RecordSkipped notes that the present entry is skipped.
+func (tx *Tx) RecordSkipped(digest string) { tx.set(skippedKey(tx.at.Index), []byte(digest)) }
 
 // Skipped returns the digest of an entry that was skipped, "" if it was not.
 func (tx *ReadTx) Skipped(index uint64) string {

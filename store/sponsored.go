@@ -16,10 +16,10 @@ const (
 	// sponsoredStep bounds the domains from before that one tick adds. With five ticks a second a
 	// million take seven minutes.
 	sponsoredStep = 500
-	// placeOctets is the length of a place in the log in a key: the entry, and the command in it.
-	placeOctets = 12
+	// placeBytes is the length of a place in the log in a key: the entry, and the command in it.
+	placeBytes = 12
 	// PlaceDigits is the length of the part of an EachNameOf position that comes before the name.
-	PlaceDigits = 2 * placeOctets
+	PlaceDigits = 2 * placeBytes
 )
 
 func sponsoredKey(d *registry.Domain) key {
@@ -92,10 +92,10 @@ func (tx *ReadTx) EachNameOf(id registry.RegistrarID, after string, fn func(plac
 		}
 	}
 	tx.scan(tableSponsored.key().str(string(id)), start, func(rest, _ []byte) bool {
-		if len(rest) <= placeOctets {
+		if len(rest) <= placeBytes {
 			corrupt("domain of a registrar", errRow)
 		}
-		name := string(rest[placeOctets:])
-		return fn(hex.EncodeToString(rest[:placeOctets])+name, registry.DomainName(name))
+		name := string(rest[placeBytes:])
+		return fn(hex.EncodeToString(rest[:placeBytes])+name, registry.DomainName(name))
 	})
 }

@@ -23,7 +23,7 @@ func (s *Store) Restore(dir string) error {
 	if err := os.Rename(dir, filepath.Join(s.baseDir, stateNewDirName)); err != nil {
 		return fmt.Errorf("stage the restored state: %w", err)
 	}
-	if err := durable.SyncFolder(s.baseDir); err != nil {
+	if err := durable.SyncDir(s.baseDir); err != nil {
 		return err
 	}
 	if s.db != nil {
@@ -60,7 +60,7 @@ func finishSwap(baseDir string) error {
 		if err := os.Rename(stateNew, state); err != nil {
 			return err
 		}
-		if err := durable.SyncFolder(baseDir); err != nil {
+		if err := durable.SyncDir(baseDir); err != nil {
 			return err
 		}
 	}

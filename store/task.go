@@ -26,7 +26,7 @@ const (
 	TaskAudit          TaskKind = 90  // has versions from before registry.LevelAuditIndex found by time
 	TaskContactsCopy   TaskKind = 91  // gives the names of a TLD contacts of their own registrar
 	TaskContactLeft    TaskKind = 92  // does so for the names of a contact that went to another registrar
-	TaskExpiryNotices  TaskKind = 93  // a NoticeLook
+	TaskExpiryNotices  TaskKind = 93  // a NoticeScan
 	TaskCase           TaskKind = 95  // lays a case over its names, or takes it away
 	TaskRelock         TaskKind = 96  // brings back a registry lock
 	TaskForgetLists    TaskKind = 94  // deletes the lists of labels of a TLD that is gone

@@ -21,7 +21,7 @@ type trust struct {
 
 func trustFields(f *fields, t *trust) {
 	number(f, 1, &t.version)
-	f.octetLists(2, &t.authorities)
+	f.byteLists(2, &t.authorities)
 }
 
 // PutTrust writes the set.

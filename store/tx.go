@@ -62,7 +62,7 @@ func newReadTx(src source) *ReadTx { return &ReadTx{source: src} }
 
 // get returns the row's value, which must not be changed, and whether the row is there.
 func (tx *ReadTx) get(k key) ([]byte, bool) {
-	tx.noteRead()
+	tx.recordRead()
 	if w := tx.staged.find(k); w != nil {
 		return w.value, !w.deleted
 	}
@@ -141,7 +141,7 @@ func (tx *ReadTx) scanBack(prefix, end key, fn func(rest, value []byte) bool) {
 		}
 	}
 	for valid := iter.Last(); valid; valid = iter.Prev() {
-		tx.noteRead()
+		tx.recordRead()
 		if !fn(iter.Key()[len(prefix):], iter.Value()) {
 			return
 		}
@@ -174,7 +174,7 @@ func (tx *ReadTx) scan(prefix, start key, fn func(rest, value []byte) bool) {
 	unwritten := tx.unwrittenIn(lower, prefix)
 	valid := iter.First()
 	for valid || len(unwritten) > 0 {
-		tx.noteRead()
+		tx.recordRead()
 		var k, v []byte
 		switch {
 		case len(unwritten) > 0 && (!valid || unwritten[0] <= string(iter.Key())):

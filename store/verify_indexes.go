@@ -77,7 +77,7 @@ func indexes() []index {
 		{tableDueContact, "due contacts", afterTime(registry.KindContact)},
 		{tableDueMaint, "due maintenance", afterTime(registry.KindMaintenance)},
 		{tableSponsored, "domains by registrar", func(rest []byte) (registry.ObjectKind, string) {
-			return registry.KindDomain, string(skipBytes(afterSeparator(rest), placeOctets))
+			return registry.KindDomain, string(skipBytes(afterSeparator(rest), placeBytes))
 		}},
 		{tableRedirectServer, "name servers of redirects", last(registry.KindCase)},
 		{tableOpenProposal, "open proposals", func(rest []byte) (registry.ObjectKind, string) { return kindProposal, string(skipBytes(rest, 1)) }},
@@ -152,7 +152,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 		{tableCase, registry.KindCase, func(id, value []byte) []key { return redirectServerKeys(decodeCase(string(id), value)) }},
 		{tableProposal, kindProposal, func(number, value []byte) []key {
 			p := decodeProposal(decodeUint("proposal", number), value)
-			if queue := queueOf(p); queue != 0 {
+			if queue := proposalQueue(p); queue != 0 {
 				return []key{queue.key().uint(p.Number)}
 			}
 			return nil

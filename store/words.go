@@ -1,56 +1,56 @@
 package store
 
-// tableWords has this node's texts for the commands that an entry refused: entry → Words. Other
-// programs may put it in other words, so that no rule reads it and no hash covers it. A row goes
-// with that of the entry in tableResults.
-const tableWords table = 0x02
+// tableRefusalText has this node's texts for the commands that an entry refused: entry → Words.
+// Other programs may put it in other words, so that no rule reads it and no hash covers it. A row
+// goes with that of the entry in tableResults.
+const tableRefusalText table = 0x02
 
 // isLocal reports whether the table's rows are a node's own and not part of the state hash.
 func isLocal(t table) bool { return t < tableMeta }
 
-// writeWords writes the refusal texts of the entry's results, if there are any.
-func (tx *Tx) writeWords() {
-	var all []placedWords
+// writeRefusalTexts writes the refusal texts of the entry's results, if there are any.
+func (tx *Tx) writeRefusalTexts() {
+	var all []refusalText
 	for i := range tx.results {
-		if words := tx.results[i].words; len(words) > 0 {
-			all = append(all, placedWords{place: uint64(i), words: words})
+		if text := tx.results[i].words; len(text) > 0 {
+			all = append(all, refusalText{place: uint64(i), text: text})
 		}
 	}
 	if len(all) > 0 {
-		tx.insert(tableWords.key().uint(tx.at.Index), writeRow(&all, wordsFields))
+		tx.insert(tableRefusalText.key().uint(tx.at.Index), writeRow(&all, refusalTextFields))
 	}
 }
 
-// placedWords is the refusal text for the result at a position in its entry.
-type placedWords struct {
+// refusalText is the refusal text for the result at a position in its entry.
+type refusalText struct {
 	place uint64
-	words []byte
+	text  []byte
 }
 
-func wordsFields(f *fields, all *[]placedWords) {
-	messages(f, 1, all, func(f *fields, w *placedWords) {
+func refusalTextFields(f *fields, all *[]refusalText) {
+	messages(f, 1, all, func(f *fields, w *refusalText) {
 		number(f, 1, &w.place)
-		f.octets(2, &w.words)
+		f.bytes(2, &w.text)
 	})
 }
 
-// words returns the refusal text for the result at a position in its entry, or nil.
-func (tx *ReadTx) words(index uint64, place int) []byte {
-	row, _ := tx.get(tableWords.key().uint(index))
-	var all []placedWords
-	readRow("words for an entry", row, &all, wordsFields)
+// refusalText returns the refusal text for the result at a position in its entry, or nil.
+func (tx *ReadTx) refusalText(index uint64, place int) []byte {
+	row, _ := tx.get(tableRefusalText.key().uint(index))
+	var all []refusalText
+	readRow("words for an entry", row, &all, refusalTextFields)
 	for _, w := range all {
 		if w.place == uint64(place) {
-			return w.words
+			return w.text
 		}
 	}
 	return nil
 }
 
-// purgeWords removes the words for entries from the first on whose results are gone.
-func (tx *Tx) purgeWords(first uint64) {
+// purgeRefusalTexts removes the words for entries from the first on whose results are gone.
+func (tx *Tx) purgeRefusalTexts(first uint64) {
 	var indexes []uint64
-	tx.scan(tableWords.key(), tableWords.key().uint(first), func(rest, _ []byte) bool {
+	tx.scan(tableRefusalText.key(), tableRefusalText.key().uint(first), func(rest, _ []byte) bool {
 		index := decodeUint("words for an entry", rest)
 		if index >= tx.requests.oldest {
 			return false
@@ -59,6 +59,6 @@ func (tx *Tx) purgeWords(first uint64) {
 		return true
 	})
 	for _, index := range indexes {
-		tx.del(tableWords.key().uint(index))
+		tx.del(tableRefusalText.key().uint(index))
 	}
 }

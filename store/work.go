@@ -14,8 +14,8 @@ func (s *Store) Work() Work {
 	return s.txCache.work
 }
 
-// noteRead counts a row that a transaction reads.
-func (tx *ReadTx) noteRead() {
+// recordRead counts a row that a transaction reads.
+func (tx *ReadTx) recordRead() {
 	if tx.cache != nil {
 		tx.cache.work.Read++
 	}

@@ -153,11 +153,11 @@ func (tx *Tx) Publish(tld registry.DomainName, serial uint32, signedAs string, o
 
 func ownerRecordsFields(f *fields, o *OwnerRecords) {
 	text(f, 1, &o.Owner)
-	f.octets(2, &o.RRs)
-	f.octets(3, &o.Before)
+	f.bytes(2, &o.RRs)
+	f.bytes(3, &o.Before)
 	f.flag(4, &o.NSEC3)
 	if o.NSEC3 {
-		f.octets(5, &o.ChainKey)
+		f.bytes(5, &o.ChainKey)
 	}
 }
 

@@ -63,7 +63,7 @@ func zoneKeyFields(f *fields, k *registry.ZoneKey) {
 	text(f, 2, &k.ID)
 	number(f, 3, &k.Role)
 	number(f, 4, &k.Algorithm)
-	f.octets(5, &k.PublicKey)
+	f.bytes(5, &k.PublicKey)
 	number(f, 6, &k.Tag)
 	number(f, 7, &k.State)
 	f.flag(8, &k.Rolling)

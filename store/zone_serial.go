@@ -70,13 +70,13 @@ func (tx *ReadTx) PublicationOf(tld registry.DomainName, serial uint32) (number 
 			return z.Publications - behind, true
 		}
 	}
-	kept := min(z.Publications, journalWindow)
-	first := z.Publications - kept + 1
-	at := sort.Search(int(kept), func(i int) bool {
+	stored := min(z.Publications, journalWindow)
+	first := z.Publications - stored + 1
+	at := sort.Search(int(stored), func(i int) bool {
 		known, _ := serialOf(first + uint64(i))
 		return uint64(z.Serial-known) <= behind
 	})
-	if at == int(kept) {
+	if at == int(stored) {
 		return 0, false
 	}
 	known, ok := serialOf(first + uint64(at))

@@ -30,8 +30,8 @@ func (e *Explanation) Text() string {
 }
 
 // Because gives the reason, and the command that tells more.
-func (e *Explanation) Because(reason, sentence, command string) *Explanation {
-	e.Reason, e.Sentence, e.Command = reason, sentence, command
+func (e *Explanation) Because(reason, message, command string) *Explanation {
+	e.Reason, e.Sentence, e.Command = reason, message, command
 	return e
 }
 

@@ -30,7 +30,7 @@ func explainDomain(tx *store.ReadTx, tld *registry.TLD, out *clusterpb.ExplainNa
 	name := registry.DomainName(out.GetDomain())
 	domain, found := tx.Domain(name)
 	if !found {
-		if _, err := policy.CheckName(tx, &policy.Wish{TLD: tld, Name: name, OnlyAsks: true}); err != nil {
+		if _, err := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, OnlyAsks: true}); err != nil {
 			out.Obstacle = err.Error()
 		}
 		return

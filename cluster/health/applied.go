@@ -61,8 +61,8 @@ func (r *Recorder) publish(c *fsmpb.ZonePublish, at time.Time) {
 	}
 }
 
-// registryAction picks the commands that change how the registry as a whole behaves. What is done to single
-// objects is in the audit log.
+// registryAction picks the commands that change how the registry as a whole behaves. What is done
+// to single objects is in the audit log.
 func registryAction(command *fsmpb.Command) (subject string, count int, is bool) {
 	switch c := command.GetBody().(type) {
 	case *fsmpb.Command_PremiumLoad:

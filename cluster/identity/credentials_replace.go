@@ -62,5 +62,5 @@ func finishReplace(paths Paths) error {
 	if err := os.Rename(next, paths.Certificate); err != nil {
 		return err
 	}
-	return durable.SyncFolder(filepath.Dir(paths.Certificate))
+	return durable.SyncDir(filepath.Dir(paths.Certificate))
 }

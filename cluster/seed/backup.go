@@ -102,7 +102,7 @@ func SaveBackup(cfg SaveBackupConfig) (_ *BackupInfo, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(os.Rename(partial, cfg.Path), durable.SyncFolder(filepath.Dir(cfg.Path))); err != nil {
+	if err := errors.Join(os.Rename(partial, cfg.Path), durable.SyncDir(filepath.Dir(cfg.Path))); err != nil {
 		return nil, fmt.Errorf("name the finished backup: %w", err)
 	}
 	return info, nil

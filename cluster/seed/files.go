@@ -84,7 +84,7 @@ func (p *Puller) fetchFiles(ctx context.Context, s *Source, held *raftnode.HeldC
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	return durable.SyncFolder(filepath.Join(p.cfg.Dir, pullBlobDir))
+	return durable.SyncDir(filepath.Join(p.cfg.Dir, pullBlobDir))
 }
 
 func (p *Puller) blob(f raftnode.CheckpointFile) string {
@@ -305,7 +305,7 @@ func (p *Puller) assemble(held *raftnode.HeldCheckpoint) error {
 			return fmt.Errorf("put file %s in its place: %w", f.Name, err)
 		}
 	}
-	if err := durable.SyncFolder(assembly); err != nil {
+	if err := durable.SyncDir(assembly); err != nil {
 		return err
 	}
 	if err := checkState(assembly, p.cfg.ClusterID, held); err != nil {
@@ -315,7 +315,7 @@ func (p *Puller) assemble(held *raftnode.HeldCheckpoint) error {
 	if err := os.Rename(assembly, state); err != nil {
 		return err
 	}
-	if err := durable.SyncFolder(p.cfg.Dir); err != nil {
+	if err := durable.SyncDir(p.cfg.Dir); err != nil {
 		return err
 	}
 	return os.RemoveAll(filepath.Join(p.cfg.Dir, pullBlobDir))

@@ -180,14 +180,15 @@ func isLanguage(s string) bool {
 // roid reads eppcom:roidType.
 func (d *decoder) roid(n int32, raw string) string {
 	s := collapse(raw)
-	if d.err == nil && !isROID(s) {
+	if d.err == nil && !matchesROIDPattern(s) {
 		d.fail(n, s, "value is not a repository object identifier")
 	}
 	return s
 }
 
-// isROID is the pattern (\w|_){1,80}-\w{1,8}. The hyphen is no \w, so there is exactly one.
-func isROID(s string) bool {
+// matchesROIDPattern is the pattern (\w|_){1,80}-\w{1,8}. The hyphen is no \w, so there is exactly
+// one.
+func matchesROIDPattern(s string) bool {
 	name, repository, ok := strings.Cut(s, "-")
 	if !ok {
 		return false

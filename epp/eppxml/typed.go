@@ -22,7 +22,7 @@ func ParseKey(text string) (KeyData, bool) {
 }
 
 // recordFields reads three numbers, and bytes that white space may divide.
-func recordFields(text string, decode func(string) ([]byte, error)) (numbers [3]uint64, octets []byte, ok bool) {
+func recordFields(text string, decode func(string) ([]byte, error)) (numbers [3]uint64, raw []byte, ok bool) {
 	parts := strings.Fields(text)
 	if len(parts) < 4 {
 		return numbers, nil, false
@@ -33,8 +33,8 @@ func recordFields(text string, decode func(string) ([]byte, error)) (numbers [3]
 			return numbers, nil, false
 		}
 	}
-	octets, err := decode(strings.Join(parts[3:], ""))
-	return numbers, octets, err == nil
+	raw, err := decode(strings.Join(parts[3:], ""))
+	return numbers, raw, err == nil
 }
 
 // HostAddrOf returns the element for an address.

@@ -41,10 +41,10 @@ const (
 type Config struct {
 	// Dir gets a directory for each.
 	Dir string
-	// Most limits how many run at once. As many ports are opened at Host, from FirstPort on.
-	Most      int
-	Host      string
-	FirstPort int
+	// MaxRunning limits how many run at once. As many ports are opened at Host, from FirstPort on.
+	MaxRunning int
+	Host       string
+	FirstPort  int
 	// TLS and Identify are the real EPP server's, and State is the real registry.
 	TLS      *tls.Config
 	Identify func(tls.ConnectionState) (registrarID string, fingerprintSHA256 []byte, err error)
@@ -54,8 +54,8 @@ type Config struct {
 	Logger  *slog.Logger
 }
 
-// Keeper starts, stops and reaches the test registries of a node.
-type Keeper struct {
+// Supervisor starts, stops and reaches the test registries of a node.
+type Supervisor struct {
 	cfg       Config
 	listeners []net.Listener
 	// running and connections hold a place for each process and client.
@@ -77,16 +77,16 @@ type instance struct {
 	usedAt time.Time
 }
 
-// NewKeeper opens and starts nothing.
-func NewKeeper(cfg Config) *Keeper {
-	return &Keeper{
+// NewSupervisor opens and starts nothing.
+func NewSupervisor(cfg Config) *Supervisor {
+	return &Supervisor{
 		cfg: cfg, instances: map[registry.RegistrarID]*instance{}, shares: prefixlimit.NewConnections(maxConnectionsOfClient),
-		running: make(chan struct{}, cfg.Most), connections: make(chan struct{}, maxHandshakes+cfg.Most*maxSessions),
+		running: make(chan struct{}, cfg.MaxRunning), connections: make(chan struct{}, maxHandshakes+cfg.MaxRunning*maxSessions),
 	}
 }
 
 // Run serves the ports and stops unused registries until ctx ends, and then stops all.
-func (sup *Keeper) Run(ctx context.Context) error {
+func (sup *Supervisor) Run(ctx context.Context) error {
 	var work sync.WaitGroup
 	for _, listener := range sup.listeners {
 		work.Go(func() { sup.accept(ctx, listener, &work) })
@@ -100,7 +100,7 @@ func (sup *Keeper) Run(ctx context.Context) error {
 	return nil
 }
 
-func (sup *Keeper) stopUnused(idle time.Duration) {
+func (sup *Supervisor) stopUnused(idle time.Duration) {
 	sup.mu.Lock()
 	all := slices.Collect(maps.Values(sup.instances))
 	sup.mu.Unlock()
@@ -116,7 +116,7 @@ func (sup *Keeper) stopUnused(idle time.Duration) {
 	}
 }
 
-func (sup *Keeper) stop(t *instance) {
+func (sup *Supervisor) stop(t *instance) {
 	if t.child == nil {
 		return
 	}
@@ -127,7 +127,7 @@ func (sup *Keeper) stop(t *instance) {
 	<-sup.running
 }
 
-func (sup *Keeper) of(id registry.RegistrarID) *instance {
+func (sup *Supervisor) of(id registry.RegistrarID) *instance {
 	sup.mu.Lock()
 	defer sup.mu.Unlock()
 	if sup.instances[id] == nil { // an id may hold what a file name must not
@@ -149,11 +149,11 @@ func (t *instance) use(ctx context.Context, fn func() error) error {
 
 // wake starts the process of one that is stopped, with isFresh in an emptied directory. Without
 // room for it, the directory stays as it is.
-func (sup *Keeper) wake(t *instance, isFresh bool) (err error) {
+func (sup *Supervisor) wake(t *instance, isFresh bool) (err error) {
 	select {
 	case sup.running <- struct{}{}:
 	default:
-		return refuse(registry.CodeOverloaded, "this node runs %d test registries, which is its limit; each stops after an hour without use", sup.cfg.Most)
+		return refuse(registry.CodeOverloaded, "this node runs %d test registries, which is its limit; each stops after an hour without use", sup.cfg.MaxRunning)
 	}
 	if isFresh {
 		err = errors.Join(os.RemoveAll(t.dir), os.MkdirAll(t.dir, 0o700))
@@ -168,7 +168,7 @@ func (sup *Keeper) wake(t *instance, isFresh bool) (err error) {
 }
 
 // ask starts the process if it is stopped. The caller has the turn.
-func (sup *Keeper) ask(t *instance, req *request) (answer *reply, err error) {
+func (sup *Supervisor) ask(t *instance, req *request) (answer *reply, err error) {
 	if t.child == nil {
 		if err := sup.wake(t, false); err != nil {
 			return nil, err
@@ -186,7 +186,7 @@ func (sup *Keeper) ask(t *instance, req *request) (answer *reply, err error) {
 }
 
 // call is ask for a registry that must exist and have room.
-func (sup *Keeper) call(ctx context.Context, id registry.RegistrarID, req *request) (answer *reply, err error) {
+func (sup *Supervisor) call(ctx context.Context, id registry.RegistrarID, req *request) (answer *reply, err error) {
 	t := sup.of(id)
 	err = t.use(ctx, func() error {
 		login, err := os.ReadFile(filepath.Join(t.dir, loginFile))
@@ -224,7 +224,7 @@ func dirBytes(dir string) (sum int64) {
 
 // Start makes a new test registry for the registrar, in the place of the one that it has. Port and
 // password stay.
-func (sup *Keeper) Start(ctx context.Context, id registry.RegistrarID) error {
+func (sup *Supervisor) Start(ctx context.Context, id registry.RegistrarID) error {
 	t := sup.of(id)
 	return t.use(ctx, func() error {
 		others, _ := os.ReadDir(sup.cfg.Dir) // there is none at first
@@ -256,9 +256,9 @@ func (sup *Keeper) Start(ctx context.Context, id registry.RegistrarID) error {
 	})
 }
 
-// Look returns the status of the registrar's test registry, or registry.CodeObjectDoesNotExist if
+// Status returns the status of the registrar's test registry, or registry.CodeObjectDoesNotExist if
 // it has none.
-func (sup *Keeper) Look(ctx context.Context, id registry.RegistrarID) (*Overview, error) {
+func (sup *Supervisor) Status(ctx context.Context, id registry.RegistrarID) (*Overview, error) {
 	answer, err := sup.call(ctx, id, &request{Overview: id})
 	if err != nil {
 		return nil, err
@@ -267,7 +267,7 @@ func (sup *Keeper) Look(ctx context.Context, id registry.RegistrarID) (*Overview
 }
 
 // Pass moves its clock to a time, unless it is there already, and does what falls due.
-func (sup *Keeper) Pass(ctx context.Context, id registry.RegistrarID, until time.Time) error {
+func (sup *Supervisor) Pass(ctx context.Context, id registry.RegistrarID, until time.Time) error {
 	_, err := sup.call(ctx, id, &request{Until: until})
 	return err
 }

@@ -48,7 +48,7 @@ func must(t *testing.T, err error) {
 }
 
 // keeperOfOne runs one test registry at a time, for the registrars reg-a and partner.
-func keeperOfOne(t *testing.T) *Keeper {
+func keeperOfOne(t *testing.T) *Supervisor {
 	state, err := store.Open(t.TempDir())
 	must(t, err)
 	t.Cleanup(func() { _ = state.Close() })
@@ -63,8 +63,8 @@ func keeperOfOne(t *testing.T) *Keeper {
 		return err
 	}))
 	must(t, (&process{store: state, machine: fsm.New(state)}).answer(t.Context(), first, &reply{}))
-	k := NewKeeper(Config{
-		Dir: t.TempDir(), Most: 1, Host: "127.0.0.1", State: state, Logger: slog.New(slog.DiscardHandler),
+	k := NewSupervisor(Config{
+		Dir: t.TempDir(), MaxRunning: 1, Host: "127.0.0.1", State: state, Logger: slog.New(slog.DiscardHandler),
 		Command: func(dir string) *exec.Cmd { return exec.CommandContext(t.Context(), os.Args[0], "serve", dir) },
 	})
 	must(t, k.Listen(t.Context()))
@@ -76,7 +76,7 @@ func TestRegistriesTakeTurnsAndComeBack(t *testing.T) {
 	k, ctx, later := keeperOfOne(t), t.Context(), time.Date(2028, 1, 1, 0, 0, 0, 0, time.UTC)
 	look := func(id registry.RegistrarID, want error) {
 		t.Helper()
-		if o, err := k.Look(ctx, id); !errors.Is(err, want) || err == nil && !o.Now.Equal(later) {
+		if o, err := k.Status(ctx, id); !errors.Is(err, want) || err == nil && !o.Now.Equal(later) {
 			t.Fatalf("%s: %+v, %v; want %v", id, o, err, want)
 		}
 	}
@@ -116,17 +116,17 @@ func TestRegistryEndsAtItsMemoryBoundAndLosesNothing(t *testing.T) {
 	must(t, k.Start(ctx, "reg-a"))
 	must(t, k.Pass(ctx, "reg-a", later))
 	_ = k.Pass(ctx, "reg-a", later) // with 300 MiB it is beyond the bound, if it was not with 200 and its own
-	_, _ = k.Look(ctx, "reg-a")
+	_, _ = k.Status(ctx, "reg-a")
 	if !bytes.Contains(logged.Bytes(), []byte("used up its memory")) {
 		t.Fatalf("it has not ended for its memory: %s", logged)
 	}
-	if o, err := k.Look(ctx, "reg-a"); err != nil || !o.Now.Equal(later) {
+	if o, err := k.Status(ctx, "reg-a"); err != nil || !o.Now.Equal(later) {
 		t.Errorf("the next process: %+v, %v", o, err)
 	}
 }
 
 func TestOneNetworkLeavesRoomForOthers(t *testing.T) {
-	k := NewKeeper(Config{Most: 1})
+	k := NewSupervisor(Config{MaxRunning: 1})
 	var taken []func()
 	for i := range 1000 {
 		if leave, hasRoom := k.enter(netip.AddrFrom4([4]byte{192, 0, 2, byte(i)})); hasRoom {
@@ -143,7 +143,7 @@ func TestOneNetworkLeavesRoomForOthers(t *testing.T) {
 }
 
 func TestRecipientsOfDepositsStayBehind(t *testing.T) {
-	tld := document.Usual("example", []registry.ApexServer{{Name: "a.nic.example"}})
+	tld := document.Default("example", []registry.ApexServer{{Name: "a.nic.example"}})
 	tld.ROID, tld.Policy.Escrow = "T1-TEST", []registry.EscrowRecipient{{To: "file:///agent/"}}
 	must(t, keeperOfOne(t).cfg.State.Update(func(tx *store.Tx) error {
 		tx.BeginEntry(100, 1)

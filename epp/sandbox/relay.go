@@ -29,8 +29,8 @@ const (
 
 // Listen opens the ports, before Run. The certificate says whose registry a client reaches, so no
 // port leads to another's.
-func (sup *Keeper) Listen(ctx context.Context) error {
-	for i := range sup.cfg.Most {
+func (sup *Supervisor) Listen(ctx context.Context) error {
+	for i := range sup.cfg.MaxRunning {
 		listener, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(sup.cfg.Host, strconv.Itoa(sup.cfg.FirstPort+i)))
 		if err != nil {
 			sup.Close()
@@ -42,13 +42,13 @@ func (sup *Keeper) Listen(ctx context.Context) error {
 }
 
 // Close closes the ports.
-func (sup *Keeper) Close() {
+func (sup *Supervisor) Close() {
 	for _, listener := range sup.listeners {
 		_ = listener.Close() // nothing to lose on a listener
 	}
 }
 
-func (sup *Keeper) accept(ctx context.Context, listener net.Listener, work *sync.WaitGroup) {
+func (sup *Supervisor) accept(ctx context.Context, listener net.Listener, work *sync.WaitGroup) {
 	for ctx.Err() == nil {
 		raw, err := listener.Accept()
 		if err != nil {
@@ -74,7 +74,7 @@ func (sup *Keeper) accept(ctx context.Context, listener net.Listener, work *sync
 }
 
 // enter takes a place for a connection, unless all are taken or the client has its share.
-func (sup *Keeper) enter(client netip.Addr) (leave func(), hasCapacity bool) {
+func (sup *Supervisor) enter(client netip.Addr) (leave func(), hasCapacity bool) {
 	if !sup.shares.Enter(client) {
 		return nil, false
 	}
@@ -92,7 +92,7 @@ func sourceAddr(conn net.Conn) netip.Addr {
 }
 
 // serve passes frames between a client and its test registry.
-func (sup *Keeper) serve(ctx context.Context, conn *tls.Conn) error {
+func (sup *Supervisor) serve(ctx context.Context, conn *tls.Conn) error {
 	if err := errors.Join(conn.SetDeadline(time.Now().Add(handshakeTimeout)), conn.HandshakeContext(ctx)); err != nil {
 		return err
 	}
@@ -124,7 +124,7 @@ func (sup *Keeper) serve(ctx context.Context, conn *tls.Conn) error {
 	}
 }
 
-func (sup *Keeper) endSession(ctx context.Context, t *instance, session uint64) {
+func (sup *Supervisor) endSession(ctx context.Context, t *instance, session uint64) {
 	_ = t.use(ctx, func() (err error) { // a process that fails takes its sessions along
 		if t.child != nil {
 			_, err = sup.ask(t, &request{Session: session, Ends: true})
@@ -134,7 +134,7 @@ func (sup *Keeper) endSession(ctx context.Context, t *instance, session uint64) 
 }
 
 // admit returns the registrar of a client whom the real registry would let log in now.
-func (sup *Keeper) admit(conn *tls.Conn) (registry.RegistrarID, error) {
+func (sup *Supervisor) admit(conn *tls.Conn) (registry.RegistrarID, error) {
 	name, fingerprint, err := sup.cfg.Identify(conn.ConnectionState())
 	if err != nil {
 		return "", err

@@ -76,7 +76,7 @@ func (a *attempt) deliver(ctx context.Context) error {
 	ctx, leave := context.WithCancel(ctx)
 	defer leave()
 	address, _ := policy.ParseEscrowAddress(a.key.To) // the policy was checked
-	u := &uploader{attempt: a, dest: localDir(address.Folder), watchdog: a.watch(registry.ProblemStall)}
+	u := &uploader{attempt: a, dest: localDir(address.Dir), watchdog: a.watch(registry.ProblemStall)}
 	defer u.watchdog.Stop()
 	if address.HostPort != "" {
 		var err error
@@ -104,7 +104,7 @@ func (a *attempt) request() *escrow.Request {
 	return &escrow.Request{TLD: d.TLD, Type: d.Type, At: d.Day, AllRegistrars: d.AllRegistrars, Resend: d.Resend}
 }
 
-func (a *attempt) fileName() escrow.FileName { return escrow.NameOf(a.request(), a.key.Day) }
+func (a *attempt) fileName() escrow.FileName { return escrow.NewFileName(a.request(), a.key.Day) }
 
 func provisional(name string, attempt uint64) string {
 	return fmt.Sprintf("%s.%d%s", name, attempt, provisionalEnding)

@@ -107,7 +107,7 @@ func TestFaultsAreNamed(t *testing.T) {
 		{func() { w.n1.ICANN.PasswordDir = t.TempDir() }, registry.ProblemICANNLogin},
 		{func() { w.n1.SSHKeyFile = w.key("other") }, registry.ProblemLogin},
 		{func() { w.n1.PGPKeyFile = w.key("old.asc") }, registry.ProblemOwnKey},
-		{func() { w.n1.Room = func() (uint64, error) { return 1 << 20, nil } }, registry.ProblemRoom},
+		{func() { w.n1.FreeBytes = func() (uint64, error) { return 1 << 20, nil } }, registry.ProblemRoom},
 		{func() { w.n1.Services = escrow.Services{} }, registry.ProblemCheck}, // the schema wants an objURI
 		{func() { check(w.policy("example", otherHost)) }, registry.ProblemHostKey},
 		{func() { check(w.policy("example", expired)) }, registry.ProblemRecipientKey},

@@ -30,14 +30,14 @@ func (l localDir) put(name string, content io.Reader) error {
 	}
 	_ = f.Chmod(depositMode) // against the umask; not every file system has modes
 	_, err = io.Copy(evenwrite.New(f, 0), content)
-	return errors.Join(err, f.Sync(), f.Close(), durable.SyncFolder(string(l)))
+	return errors.Join(err, f.Sync(), f.Close(), durable.SyncDir(string(l)))
 }
 
 func (l localDir) rename(from, to string) error {
 	if err := os.Rename(l.path(from), l.path(to)); err != nil {
 		return err
 	}
-	return durable.SyncFolder(string(l))
+	return durable.SyncDir(string(l))
 }
 
 func (l localDir) list(context.Context) ([]string, error) {

@@ -23,9 +23,9 @@ type Packer struct {
 	Store *store.Store
 	// Services describes the services of the EPP server.
 	Services escrow.Services
-	// Dir holds a deposit while it is made, and Room returns how many more bytes fit there.
-	Dir  string
-	Room func() (uint64, error)
+	// Dir holds a deposit while it is made, and FreeBytes returns how many more bytes fit there.
+	Dir       string
+	FreeBytes func() (uint64, error)
 	// PGPKeyFile has the key that signs.
 	PGPKeyFile string
 }
@@ -68,7 +68,7 @@ func (p *Packer) Pack(ctx context.Context, request *escrow.Request, to sealed.Ke
 	}); err != nil {
 		return nil, err
 	}
-	name := escrow.NameOf(request, archive.Watermark)
+	name := escrow.NewFileName(request, archive.Watermark)
 	report, err := escrow.Verify(endingReader{ctx, io.NewSectionReader(plain.file, 0, plain.written)}, name, p.Dir)
 	if err != nil {
 		return nil, err
@@ -122,7 +122,7 @@ func (s *scratch) Write(p []byte) (int, error) {
 		return 0, err
 	}
 	if s.written >= s.allowed {
-		free, err := s.packer.Room()
+		free, err := s.packer.FreeBytes()
 		if err != nil {
 			return 0, err
 		}

@@ -53,7 +53,7 @@ func dialSFTP(ctx context.Context, address policy.EscrowAddress, hostKeys, keyFi
 	if err != nil {
 		return nil, failed(registry.ProblemConnect, fmt.Errorf("begin SFTP with %s: %w", address.HostPort, err))
 	}
-	return &remoteDir{client: client, dir: address.Folder}, nil
+	return &remoteDir{client: client, dir: address.Dir}, nil
 }
 
 func handshakeProblem(err error) registry.DepositProblem {

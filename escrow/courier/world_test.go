@@ -52,7 +52,7 @@ func (w *world) courier(node string) *courier.Courier {
 		Log: slog.New(slog.NewTextHandler(w.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 		Packer: courier.Packer{
 			Store: w.store, Dir: w.t.TempDir(), PGPKeyFile: w.key("registry.asc"), Services: escrow.Services{Objects: []string{"urn:ietf:params:xml:ns:domain-1.0"}},
-			Room: func() (uint64, error) { return 1 << 30, w.event("disk") },
+			FreeBytes: func() (uint64, error) { return 1 << 30, w.event("disk") },
 		},
 	}
 }

@@ -66,7 +66,7 @@ func newPair(t *testing.T, seed uint64, of variety) *pair {
 	p.NoSacrificialDomain = p.SacrificialDomain == ""
 	m := model.New(modelPolicy(p), time.Date(2024, 2, 29, 12, 0, 0, 0, time.UTC))
 	out := &pair{t: t, random: rand.New(rand.NewPCG(seed, 7)), nextRow: 1, store: st, machine: fsm.New(st), model: m, of: of, policy: p}
-	if folder := keptlog.Folder(); folder != "" {
+	if folder := keptlog.Dir(); folder != "" {
 		out.kept.Name = t.Name()
 		t.Cleanup(func() {
 			if err := out.kept.Append(folder); err != nil {
@@ -110,7 +110,7 @@ func (p *pair) apply(c *fsmpb.Command) *fsmpb.Result {
 	}
 	p.index++
 	results, _ := p.machine.Apply([]fsm.Entry{{Index: p.index, Term: 1, Data: data}})
-	if keptlog.Folder() != "" {
+	if keptlog.Dir() != "" {
 		p.kept.Entries = append(p.kept.Entries, keptlog.Entry{Index: p.index, Data: data, Hash: p.hash()[:keptlog.HashBytes]})
 	}
 	return results[0][0]

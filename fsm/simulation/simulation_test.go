@@ -112,13 +112,13 @@ func (r *run) world(number uint64, steps int, kept *keptlog.History) (script, []
 // TestSimulation sends random commands and checks the invariants. See the comment of the package.
 func TestSimulation(t *testing.T) {
 	r, commands := newRun(flagOf[uint64]("seed"), uint32(flagOf[uint]("level"))), flagOf[int]("commands")
-	r.thorough, r.goesOn = flagOf[bool]("thorough"), flagOf[string]("breaches") != "" || keptlog.Folder() != ""
+	r.thorough, r.goesOn = flagOf[bool]("thorough"), flagOf[string]("breaches") != "" || keptlog.Dir() != ""
 	wanted, seen := regexp.MustCompile(flagOf[string]("breaches")), map[[2]string]int{}
 	for number := flagOf[uint64]("world"); r.ended.total() < commands && (r.goesOn || !t.Failed()); number++ {
-		if folder := keptlog.Folder(); folder != "" {
+		if dir := keptlog.Dir(); dir != "" {
 			kept := &keptlog.History{Name: fmt.Sprintf("%s/seed %d, world %d", t.Name(), r.seed, number)}
 			r.world(number, stepsOfWorld, kept)
-			must(0, kept.Append(folder))
+			must(0, kept.Append(dir))
 			continue
 		}
 		played, breaches := r.world(number, stepsOfWorld, nil)

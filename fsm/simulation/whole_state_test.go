@@ -102,7 +102,7 @@ func (w *world) checkDeposit(tx *store.ReadTx, tld *registry.TLD) {
 		w.books.fail(deposits, "", "the deposit of %s cannot be written: %v", tld.Name, err)
 		return
 	}
-	report := must(escrow.Verify(&deposit, escrow.NameOf(request, tx.Now()), ""))
+	report := must(escrow.Verify(&deposit, escrow.NewFileName(request, tx.Now()), ""))
 	for _, finding := range report.Findings {
 		// A name in its grace after expiry, or whose expiry has to wait, is deposited as it is.
 		if finding.Code == "DOMAIN_HAS_INVALID_EXDATE" && slices.ContainsFunc(w.is.domains.rows, func(d *registry.Domain) bool {

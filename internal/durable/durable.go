@@ -21,7 +21,7 @@ func WriteFiles(dir string, files []File) error {
 			return err
 		}
 	}
-	return SyncFolder(dir)
+	return SyncDir(dir)
 }
 
 // WriteFile replaces one file atomically and makes it durable.
@@ -45,8 +45,8 @@ func replaceFile(dir string, f File) error {
 	return nil
 }
 
-// SyncFolder makes durable which files a directory has.
-func SyncFolder(dir string) error {
+// SyncDir makes durable which files a directory has.
+func SyncDir(dir string) error {
 	f, err := os.Open(dir)
 	if err != nil {
 		return err

@@ -15,21 +15,21 @@ import (
 )
 
 const (
-	// defaultRunOctets is the amount sorted in memory before it is written to a file.
-	defaultRunOctets = 64 << 20
-	// An entry is the lengths of key and line, in headOctets, and then both. In memory its place
-	// takes startOctets more.
-	headOctets, startOctets = 8, 4
-	// mergeOctets is the read-ahead of all files together, so that memory does not grow with their
-	// number; each has at least minReadOctets.
-	mergeOctets   = 1 << 20
-	minReadOctets = 4 << 10
+	// defaultRunBytes is the amount sorted in memory before it is written to a file.
+	defaultRunBytes = 64 << 20
+	// An entry is the lengths of key and line, in headBytes, and then both. In memory its place
+	// takes startBytes more.
+	headBytes, startBytes = 8, 4
+	// mergeBytes is the read-ahead of all files together, so that memory does not grow with their
+	// number; each has at least minReadBytes.
+	mergeBytes   = 1 << 20
+	minReadBytes = 4 << 10
 )
 
 // Sorter sorts lines by keys.
 type Sorter struct {
 	Dir string // for what does not fit into memory; "": that of the system
-	Run int    // bytes that are kept in memory; 0: defaultRunOctets
+	Run int    // bytes that are kept in memory; 0: defaultRunBytes
 	// entries holds the entries in memory, in the format of a run, and starts their offsets.
 	entries []byte
 	starts  []uint32
@@ -41,7 +41,7 @@ func (s *Sorter) Add(key []byte, line string) error {
 	s.starts = append(s.starts, uint32(len(s.entries)))
 	s.entries = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(s.entries, uint32(len(key))), uint32(len(line)))
 	s.entries = append(append(s.entries, key...), line...)
-	if len(s.entries)+startOctets*len(s.starts) < cmp.Or(s.Run, defaultRunOctets) {
+	if len(s.entries)+startBytes*len(s.starts) < cmp.Or(s.Run, defaultRunBytes) {
 		return nil
 	}
 	return s.spill()
@@ -50,9 +50,9 @@ func (s *Sorter) Add(key []byte, line string) error {
 // entryAt returns the entry that begins at start, and its parts.
 func entryAt(entries []byte, start uint32) (whole, key, line []byte) {
 	rest := entries[start:]
-	keyEnd := headOctets + binary.BigEndian.Uint32(rest)
+	keyEnd := headBytes + binary.BigEndian.Uint32(rest)
 	end := keyEnd + binary.BigEndian.Uint32(rest[4:])
-	return rest[:end], rest[headOctets:keyEnd:keyEnd], rest[keyEnd:end]
+	return rest[:end], rest[headBytes:keyEnd:keyEnd], rest[keyEnd:end]
 }
 
 func (s *Sorter) sort() {
@@ -95,7 +95,7 @@ func (s *Sorter) Each(fn func(key []byte, line string) error) error {
 	s.sort()
 	merge := &runHeap{}
 	for _, f := range s.runs {
-		if err := merge.open(&sortedRun{r: bufio.NewReaderSize(f, max(minReadOctets, mergeOctets/len(s.runs)))}); err != nil {
+		if err := merge.open(&sortedRun{r: bufio.NewReaderSize(f, max(minReadBytes, mergeBytes/len(s.runs)))}); err != nil {
 			return err
 		}
 	}
@@ -147,7 +147,7 @@ func (r *sortedRun) next() (bool, error) {
 		r.key, r.line, r.starts = key, string(line), r.starts[1:]
 		return true, nil
 	}
-	var head [headOctets]byte
+	var head [headBytes]byte
 	if _, err := io.ReadFull(r.r, head[:]); err != nil {
 		if errors.Is(err, io.EOF) {
 			return false, nil

@@ -33,6 +33,6 @@ func Return(err *error) {
 // Report logs and counts the panic in an error, if there is one.
 func (g *Guard) Report(err error, attributes ...any) {
 	if fault, is := errors.AsType[*Fault](err); is {
-		g.note(fault, attributes)
+		g.record(fault, attributes)
 	}
 }

@@ -42,13 +42,13 @@ func (g *Guard) Catch(err *error, attributes ...any) {
 		panic(failed)
 	}
 	fault := &Fault{value: failed, stack: debug.Stack()}
-	g.note(fault, attributes)
+	g.record(fault, attributes)
 	if err != nil {
 		*err = errors.New(fault.Error()) // it is reported
 	}
 }
 
-func (g *Guard) note(fault *Fault, attributes []any) {
+func (g *Guard) record(fault *Fault, attributes []any) {
 	count := g.count.Add(1)
 	now, last := time.Now().UnixNano(), g.loggedAt.Load()
 	if now-last < int64(logInterval) || !g.loggedAt.CompareAndSwap(last, now) {

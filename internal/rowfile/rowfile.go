@@ -30,7 +30,7 @@ type Reader struct {
 	rows    *csv.Reader
 	columns []Column
 	place   []int // of each column in the file
-	begun   bool
+	started bool
 	named   bool // by headings: there may be more columns
 }
 
@@ -42,16 +42,16 @@ func NewReader(in io.Reader, columns []Column) (*Reader, error) {
 		return nil, err
 	}
 	r := &Reader{rows: csv.NewReader(buffered), columns: columns}
-	r.rows.Comma, r.rows.Comment, r.rows.TrimLeadingSpace, r.rows.FieldsPerRecord = dividerOf(string(start), len(columns)), '#', true, -1
+	r.rows.Comma, r.rows.Comment, r.rows.TrimLeadingSpace, r.rows.FieldsPerRecord = detectSeparator(string(start), len(columns)), '#', true, -1
 	for i := range columns {
 		r.place = append(r.place, i)
 	}
 	return r, nil
 }
 
-// dividerOf finds what divides the columns in the first line that has them. Excel may name it in a
-// line of its own: sep=;
-func dividerOf(start string, columns int) rune {
+// detectSeparator finds what divides the columns in the first line that has them. Excel may name it
+// in a line of its own: sep=;
+func detectSeparator(start string, columns int) rune {
 	for line := range strings.Lines(start) {
 		line = strings.TrimSpace(line)
 		if named, is := strings.CutPrefix(line, "sep="); is && len(named) == 1 {
@@ -87,8 +87,8 @@ func (r *Reader) Next() ([]string, int, error) {
 		if len(fields) == 0 || strings.HasPrefix(fields[0], "sep=") {
 			continue
 		}
-		isFirst := !r.begun
-		r.begun = true
+		isFirst := !r.started
+		r.started = true
 		if isFirst {
 			isHeading, err := r.heading(fields)
 			if err != nil {

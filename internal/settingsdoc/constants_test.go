@@ -35,7 +35,7 @@ func TestConstantsReference(t *testing.T) {
 				t.Errorf("%s names %s.%s, which is not a numeric constant", name, part[3], part[4])
 				return line
 			}
-			return part[1] + " " + inWords(value, part[5]) + " " + part[2]
+			return part[1] + " " + text(value, part[5]) + " " + part[2]
 		})
 		if current != string(page) && !*rewrite {
 			t.Errorf("%s is out of date: run make reference", name)
@@ -94,7 +94,7 @@ func evaluate(constants map[string]ast.Expr, expr ast.Expr) constant.Value {
 	return constant.MakeUnknown()
 }
 
-func inWords(n int64, unit string) string {
+func text(n int64, unit string) string {
 	type step struct {
 		size int64
 		name string

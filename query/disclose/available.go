@@ -15,7 +15,7 @@ func IsAvailable(tx *store.ReadTx, name registry.DomainName) (available, offered
 	if _, err := policy.OpenPhase(tld, tx.Now()); err != nil {
 		return false, true
 	}
-	_, err := policy.CheckName(tx, &policy.Wish{TLD: tld, Name: name, OnlyAsks: true})
+	_, err := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, OnlyAsks: true})
 	return err == nil, true
 }
 

@@ -87,7 +87,7 @@ func (q *Query) candidates(tx *store.ReadTx) iter.Seq[*store.Change] {
 		before = q.After.Index + 1
 	}
 	if q.Object != "" {
-		return changesOf(tx, Objects(tx, q.Object), before)
+		return objectChanges(tx, Objects(tx, q.Object), before)
 	}
 	if !q.Since.IsZero() {
 		since = tx.EntryAfter(q.Since)
@@ -100,8 +100,8 @@ func (q *Query) candidates(tx *store.ReadTx) iter.Seq[*store.Change] {
 	}
 }
 
-// changesOf merges the changes of objects before an entry, holding one of each at a time.
-func changesOf(tx *store.ReadTx, objects []Object, before uint64) iter.Seq[*store.Change] {
+// objectChanges merges the changes of objects before an entry, holding one of each at a time.
+func objectChanges(tx *store.ReadTx, objects []Object, before uint64) iter.Seq[*store.Change] {
 	return func(yield func(*store.Change) bool) {
 		var next []*store.Change
 		add := func(roid registry.ROID, index uint64, inEntry uint32) {

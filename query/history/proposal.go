@@ -15,7 +15,7 @@ import (
 
 // Proposed returns what somebody proposed: the name of the command or call, and what it says
 // without secrets. That is nil where this program does not know it.
-func Proposed(p *registry.Proposal) (verb string, says proto.Message) {
+func Proposed(p *registry.Proposal) (verb string, body proto.Message) {
 	verb, message := proposedMessage(p)
 	if message == nil {
 		return verb, nil
@@ -37,7 +37,7 @@ func ProposedSecrets(p *registry.Proposal) (names []string) {
 	return names
 }
 
-func proposedMessage(p *registry.Proposal) (verb string, says protoreflect.Message) {
+func proposedMessage(p *registry.Proposal) (verb string, body protoreflect.Message) {
 	if p.Method != "" {
 		return strings.ToLower(path.Base(p.Method)), proposedCall(p)
 	}

@@ -35,7 +35,8 @@ func (a *Account) ClosingMinor(day time.Time) int64 {
 	return a.BalanceMinor
 }
 
-// DailySpendMinor returns the average spending per day; for a younger account, since its first entry.
+// DailySpendMinor returns the average spending per day; for a younger account, since its first
+// entry.
 func (a *Account) DailySpendMinor(now time.Time) int64 {
 	if len(a.Days) == 0 {
 		return 0

@@ -116,9 +116,9 @@ func (b *Ledger) followTransfer(tx *store.ReadTx, row *store.LedgerRow) {
 	}
 }
 
-// TransfersRequestedFrom returns the names whose transfer other registrars have requested from this one, in no
-// order. It is a hint for pages that cannot scan: the ledger does not show a request that came with
-// an import, or that has followed its domain in the move of a registrar.
+// TransfersRequestedFrom returns the names whose transfer other registrars have requested from this
+// one, in no order. It is a hint for pages that cannot scan: the ledger does not show a request
+// that came with an import, or that has followed its domain in the move of a registrar.
 func (b *Ledger) TransfersRequestedFrom(id registry.RegistrarID) (names []registry.DomainName) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

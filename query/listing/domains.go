@@ -30,7 +30,7 @@ func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domai
 		eachDelegatedTo(tx, f.nameServer, w.Start(), named)
 	case f.contact != "":
 		tx.EachContactUser(f.contact, w.Start(), named)
-	case f.IsAsTheyCame(tx, w.Part):
+	case f.IsCreationOrder(tx, w.Part):
 		tx.EachNameOf(f.registrar, w.After, func(place string, name registry.DomainName) bool {
 			return w.comesTo(place) && (f.tld != "" && name.Parent() != f.tld || lookUp(name))
 		})
@@ -39,10 +39,10 @@ func (f *Filter) eachDomain(tx *store.ReadTx, w *walk, fn func(d *registry.Domai
 	}
 }
 
-// IsAsTheyCame reports whether the part has a registrar's domains in the order of their creation,
-// not by name.
-func (f *Filter) IsAsTheyCame(tx *store.ReadTx, part *Part) bool {
-	return part.AsTheyCame && f.kind == registry.KindDomain && f.registrar != "" && f.nameServer == "" && f.contact == "" && part.Prefix == "" && tx.HasNamesByRegistrar()
+// IsCreationOrder reports whether the part has a registrar's domains in the order of their
+// creation, not by name.
+func (f *Filter) IsCreationOrder(tx *store.ReadTx, part *Part) bool {
+	return part.CreationOrder && f.kind == registry.KindDomain && f.registrar != "" && f.nameServer == "" && f.contact == "" && part.Prefix == "" && tx.HasNamesByRegistrar()
 }
 
 // eachDelegatedTo calls fn for the domains that are delegated to the name server, by name, until it

@@ -26,9 +26,9 @@ type Part struct {
 	After string
 	// TLDs confine it to the domains and hosts in them; none: it is not confined.
 	TLDs []registry.DomainName
-	// AsTheyCame asks for a registrar's domains in the order of their creation, which needs no
+	// CreationOrder asks for a registrar's domains in the order of their creation, which needs no
 	// scan.
-	AsTheyCame bool
+	CreationOrder bool
 	// Keeps is a further condition for domains.
 	Keeps func(*registry.Domain) bool
 	// MaxRead is after how many rows the walk stops; 0: never.
@@ -90,7 +90,7 @@ func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn fu
 	if !w.isStopped {
 		return "", w.err
 	}
-	return max(row.Place, w.vaguePlace(f.IsAsTheyCame(tx, part))), w.err
+	return max(row.Place, w.vaguePlace(f.IsCreationOrder(tx, part))), w.err
 }
 
 // walk is a way through many objects that ends with its context, or when it has read enough.

@@ -24,7 +24,7 @@ func TestPartsMakeTheWhole(t *testing.T) {
 			if err := errors.Join(filter.Set(condition[0], condition[1]), filter.Each(t.Context(), tx, func(cells []string) bool { whole = append(whole, cells[0]); return true })); err != nil {
 				t.Fatal(err)
 			}
-			for _, part := range []listing.Part{{MaxRead: 1}, {MaxRead: 3}, {MaxRead: 21, AsTheyCame: true}, {MaxRead: 1, Prefix: "a"}, {Prefix: "alpha.example"}} {
+			for _, part := range []listing.Part{{MaxRead: 1}, {MaxRead: 3}, {MaxRead: 21, CreationOrder: true}, {MaxRead: 1, Prefix: "a"}, {Prefix: "alpha.example"}} {
 				var got []string
 				for range 100 {
 					if part.After, err = filter.EachIn(t.Context(), tx, &part, func(r *listing.Row) bool { got = append(got, r.Cells[0]); return true }); part.After == "" {

@@ -59,7 +59,7 @@ func readNames(in io.Reader, file string, limit int, second rowfile.Column, take
 			continue
 		}
 		var d NamedDomain
-		if d.Name, err = TypedName(row[0]); err == nil && row[1] != "" {
+		if d.Name, err = ParseName(row[0]); err == nil && row[1] != "" {
 			err = take(&d, row[1])
 		}
 		if err != nil {
@@ -79,8 +79,8 @@ func readNames(in io.Reader, file string, limit int, second rowfile.Column, take
 	return names, nil
 }
 
-// TypedName reads the name of a domain or host as people type it, in Unicode too.
-func TypedName(text string) (registry.DomainName, error) {
+// ParseName reads the name of a domain or host as people type it, in Unicode too.
+func ParseName(text string) (registry.DomainName, error) {
 	ascii, err := idn.ASCII(text)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", text, err)

@@ -77,7 +77,7 @@ func writeTransactions(ctx context.Context, tx *store.ReadTx, r *Request, end ti
 	t := &tally{tx: tx, begin: r.Month.Begin(), end: end, lines: map[registry.RegistrarID]*[columnCount]uint64{}}
 	servers := newNameServers(r.Dir)
 	defer servers.sorter.Remove()
-	tx.Before(t.begin).EachLife(r.TLD, func(versions store.Life) bool {
+	tx.Before(t.begin).EachDomainVersions(r.TLD, func(versions store.Life) bool {
 		if d := t.follow(versions); d != nil && !d.Statuses.Has(registry.StatusPendingCreate) {
 			t.line(d.Sponsor)[totalDomains]++
 			err = servers.add(d)

@@ -28,7 +28,7 @@ func (l *Log) DeleteRange(first, last uint64) error {
 	for _, s := range gone {
 		errs = append(errs, s.file.Close())
 	}
-	return errors.Join(append(errs, durable.SyncFolder(l.dir))...)
+	return errors.Join(append(errs, durable.SyncDir(l.dir))...)
 }
 
 // cut does what DeleteRange says. The segments that it returns have no names any more and are
@@ -66,7 +66,7 @@ func (l *Log) removeFrom(segments []*segment, place int) error {
 			return err
 		}
 	}
-	return durable.SyncFolder(l.dir)
+	return durable.SyncDir(l.dir)
 }
 
 // cutSuffix removes the entries from the index on, which is not the first. It runs under writing.

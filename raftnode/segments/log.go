@@ -140,7 +140,7 @@ func (l *Log) load(base uint64, newest, readOnly bool) (err error) {
 		if readOnly { // begun and never written to
 			return file.Close()
 		}
-		return errors.Join(file.Close(), os.Remove(path), durable.SyncFolder(l.dir))
+		return errors.Join(file.Close(), os.Remove(path), durable.SyncDir(l.dir))
 	}
 	if err := checkSegmentHead(content, base); err != nil {
 		return Damage(base, path, err)
@@ -155,7 +155,7 @@ func (l *Log) load(base uint64, newest, readOnly bool) (err error) {
 		if found.torn {
 			err, s.size = file.Truncate(s.end), s.end
 		}
-		if err := errors.Join(err, WriteAgain(file, content[:s.end]), durable.SyncFolder(l.dir)); err != nil {
+		if err := errors.Join(err, WriteAgain(file, content[:s.end]), durable.SyncDir(l.dir)); err != nil {
 			return fmt.Errorf("bring the log %s in order: %w", path, err)
 		}
 	}
@@ -328,7 +328,7 @@ func (l *Log) writable(begin uint64, octets int) (*segment, error) {
 	}
 	head := appendSegmentHead(nil, begin)
 	_, err = file.Write(head)
-	if err = errors.Join(err, file.Sync(), durable.SyncFolder(l.dir)); err != nil {
+	if err = errors.Join(err, file.Sync(), durable.SyncDir(l.dir)); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
 	s := &segment{base: begin, file: file, end: int64(len(head)), size: int64(len(head))}

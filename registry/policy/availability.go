@@ -23,8 +23,8 @@ type Names interface {
 	FeatureLevel() uint32
 }
 
-// Wish is a name that somebody wants to have.
-type Wish struct {
+// NameRequest is a name that somebody wants to have.
+type NameRequest struct {
 	TLD  *registry.TLD
 	Name registry.DomainName
 	// Registrar is the requesting registrar; "" for none in particular.
@@ -42,101 +42,101 @@ type Wish struct {
 	IsApplication bool
 }
 
-// Obstacle is the reason why a domain name cannot be registered.
-type Obstacle uint8
+// UnavailableReason is the reason why a domain name cannot be registered.
+type UnavailableReason uint8
 
 // The obstacles, in the order in which they are looked for.
 const (
-	NoObstacle Obstacle = iota
-	ObstacleTLD
-	ObstacleForm
-	ObstacleReserved
-	ObstacleRegistered
-	ObstacleCharacters
-	ObstacleReservedVariant
-	ObstaclePeriod
-	ObstacleVariant
-	ObstacleApplication
+	Available UnavailableReason = iota
+	UnavailableTLD
+	UnavailableForm
+	UnavailableReserved
+	UnavailableRegistered
+	UnavailableCharacters
+	UnavailableReservedVariant
+	UnavailablePeriod
+	UnavailableVariant
+	UnavailableApplication
 )
 
 // unavailable is a refusal that carries its UnavailableReason.
 type unavailable struct {
-	obstacle Obstacle
-	err      error
+	reason UnavailableReason
+	err    error
 }
 
 func (u *unavailable) Error() string { return u.err.Error() }
 func (u *unavailable) Unwrap() error { return u.err }
 
-// ObstacleOf returns what CheckName found, NoObstacle for nil.
-func ObstacleOf(err error) Obstacle {
+// ReasonOf returns what CheckName found, Available for nil.
+func ReasonOf(err error) UnavailableReason {
 	if u, found := errors.AsType[*unavailable](err); found {
-		return u.obstacle
+		return u.reason
 	}
-	return NoObstacle
+	return Available
 }
 
 // CheckName reports whether the name can be had, and what it is registered as. Registrations,
 // applications, allocations, imports and all who only ask come here. When the phases of the TLD's
 // launch give out names is another question.
-func CheckName(names Names, w *Wish) (registry.IDN, error) {
-	hinder := func(obstacle Obstacle, err error) (registry.IDN, error) {
-		return registry.IDN{}, &unavailable{obstacle: obstacle, err: err}
+func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
+	hinder := func(reason UnavailableReason, err error) (registry.IDN, error) {
+		return registry.IDN{}, &unavailable{reason: reason, err: err}
 	}
-	if _, isTLD := names.TLD(w.Name); isTLD {
-		return hinder(ObstacleTLD, &registry.Error{Code: registry.CodeObjectExists, Field: "name", Value: string(w.Name),
+	if _, isTLD := names.TLD(req.Name); isTLD {
+		return hinder(UnavailableTLD, &registry.Error{Code: registry.CodeObjectExists, Field: "name", Value: string(req.Name),
 			Reason: "the name is a TLD of its own here, and names below it can be registered"})
 	}
-	if err := checkLabelOffered(names, w); err != nil {
-		if IsReserved(names, w.TLD, w.Name.FirstLabel()) {
-			return hinder(ObstacleReserved, err)
+	if err := checkLabelOffered(names, req); err != nil {
+		if IsReserved(names, req.TLD, req.Name.FirstLabel()) {
+			return hinder(UnavailableReserved, err)
 		}
-		return hinder(ObstacleForm, err)
+		return hinder(UnavailableForm, err)
 	}
-	if err := checkOwnName(names, w); err != nil {
-		return hinder(ObstacleReserved, err)
+	if err := checkOwnName(names, req); err != nil {
+		return hinder(UnavailableReserved, err)
 	}
-	if _, found := names.Domain(w.Name); found {
-		return hinder(ObstacleRegistered, &registry.Error{Code: registry.CodeObjectExists, Field: "name", Value: string(w.Name), Reason: "the name is registered"})
+	if _, found := names.Domain(req.Name); found {
+		return hinder(UnavailableRegistered, &registry.Error{Code: registry.CodeObjectExists, Field: "name", Value: string(req.Name), Reason: "the name is registered"})
 	}
-	if names.IsInCase(w.Name) {
-		return hinder(ObstacleReserved, &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(w.Name), Reason: "the name is reserved"})
+	if names.IsInCase(req.Name) {
+		return hinder(UnavailableReserved, &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(req.Name), Reason: "the name is reserved"})
 	}
-	tld := w.TLD
-	if w.OnlyAsks && tld.Policy.IDNTableRequired {
+	tld := req.TLD
+	if req.OnlyAsks && tld.Policy.IDNTableRequired {
 		lenient := *tld
 		lenient.Policy.IDNTableRequired = false
 		tld = &lenient
 	}
-	named, err := IDNOf(tld, w.Name, w.IDNTable, w.UName)
+	named, err := IDNOf(tld, req.Name, req.IDNTable, req.UName)
 	if err != nil {
-		return hinder(ObstacleCharacters, err)
+		return hinder(UnavailableCharacters, err)
 	}
-	if !w.OpensReserved {
-		if err := CheckReservedVariant(names, tld, w.Name, named); err != nil {
-			return hinder(ObstacleReservedVariant, err)
+	if !req.OpensReserved {
+		if err := CheckReservedVariant(names, tld, req.Name, named); err != nil {
+			return hinder(UnavailableReservedVariant, err)
 		}
 	}
-	if _, err := PeriodYears(tld, w.PeriodYears); err != nil {
-		return hinder(ObstaclePeriod, err)
+	if _, err := PeriodYears(tld, req.PeriodYears); err != nil {
+		return hinder(UnavailablePeriod, err)
 	}
-	if variants := VariantsOf(names, tld, w.Name, named); len(variants) > 0 {
-		if err := CheckVariant(tld, w.Name, w.Registrar, variants); err != nil {
-			return hinder(ObstacleVariant, err)
+	if variants := VariantsOf(names, tld, req.Name, named); len(variants) > 0 {
+		if err := CheckVariant(tld, req.Name, req.Registrar, variants); err != nil {
+			return hinder(UnavailableVariant, err)
 		}
 	}
-	if !w.IsApplication && names.IsAppliedFor(tld.Name, VariantKey(w.Name, named)) {
-		return hinder(ObstacleApplication, &registry.Error{Code: registry.CodeStatusProhibits, Field: "name", Value: string(w.Name),
+	if !req.IsApplication && names.IsAppliedFor(tld.Name, VariantKey(req.Name, named)) {
+		return hinder(UnavailableApplication, &registry.Error{Code: registry.CodeStatusProhibits, Field: "name", Value: string(req.Name),
 			Reason: "somebody applied for the name, or a variant of it, in an earlier phase of the launch, and the registry has not decided yet (RFC 8334 section 2.4)"})
 	}
 	return named, nil
 }
 
-func checkLabelOffered(names Names, w *Wish) error {
-	if w.OpensReserved {
-		return checkOffered(w.TLD, w.Name)
+func checkLabelOffered(names Names, req *NameRequest) error {
+	if req.OpensReserved {
+		return checkOffered(req.TLD, req.Name)
 	}
-	return CheckRegistrable(names, w.TLD, w.Name)
+	return CheckRegistrable(names, req.TLD, req.Name)
 }
 
 // maxVariants bounds how many variants are looked at: one that is not the registrar's own

@@ -17,7 +17,7 @@ const (
 	// maxEscrowRecipients is an agent, its successor, ICANN, and some more.
 	maxEscrowRecipients = 8
 	// Bounds of what a recipient has: keys with many signatures fit.
-	maxEscrowAddressOctets, maxHostKeyOctets, maxPGPKeyOctets = 400, 8 << 10, 64 << 10
+	maxEscrowAddressBytes, maxHostKeyBytes, maxPGPKeyBytes = 400, 8 << 10, 64 << 10
 	// MaxDepositParts bounds the files of a deposit: ten million names fit in parts of one
 	// megabyte.
 	MaxDepositParts = 10_000
@@ -35,8 +35,8 @@ const (
 type EscrowAddress struct {
 	// User and HostPort are empty for a directory of the node.
 	User, HostPort string
-	// Folder is absolute, or relative to the user's home.
-	Folder string
+	// Dir is absolute, or relative to the user's home.
+	Dir string
 }
 
 // ParseEscrowAddress reads the address of a recipient. It does without net/url, whose verdicts
@@ -44,21 +44,21 @@ type EscrowAddress struct {
 func ParseEscrowAddress(to string) (address EscrowAddress, ok bool) {
 	form := regexp.MustCompile(`^(?:file://|sftp://([\w.+@-]+)@([\w.-]+|\[[\w:.]+\])(?::(\d{1,5}))?)(/[^\x00-\x1f\x7f%?#]*)?$`)
 	match := form.FindStringSubmatch(to)
-	if match == nil || len(to) > maxEscrowAddressOctets {
+	if match == nil || len(to) > maxEscrowAddressBytes {
 		return address, false
 	}
-	user, host, port, folder := match[1], match[2], cmp.Or(match[3], "22"), match[4]
+	user, host, port, dir := match[1], match[2], cmp.Or(match[3], "22"), match[4]
 	if host == "" {
-		return EscrowAddress{Folder: folder}, folder != ""
+		return EscrowAddress{Dir: dir}, dir != ""
 	}
-	if folder == "" || strings.HasPrefix(folder+"/", "/~/") {
-		folder = "." + strings.TrimPrefix(folder, "/~")
+	if dir == "" || strings.HasPrefix(dir+"/", "/~/") {
+		dir = "." + strings.TrimPrefix(dir, "/~")
 	}
 	number, err := strconv.ParseUint(port, 10, 16)
 	if err == nil && host[0] == '[' {
 		_, err = netip.ParseAddrPort(host + ":" + port)
 	}
-	return EscrowAddress{User: user, HostPort: host + ":" + port, Folder: folder}, err == nil && number != 0
+	return EscrowAddress{User: user, HostPort: host + ":" + port, Dir: dir}, err == nil && number != 0
 }
 
 // checkEscrow checks the recipients but for what is in their keys. Errors repeat no value: a
@@ -66,7 +66,7 @@ func ParseEscrowAddress(to string) (address EscrowAddress, ok bool) {
 func checkEscrow(name registry.DomainName, recipients []registry.EscrowRecipient) error {
 	for i := range recipients {
 		r := &recipients[i]
-		key, reason := wrongInRecipient(r)
+		key, reason := invalidRecipientKey(r)
 		if slices.ContainsFunc(recipients[:i], func(other registry.EscrowRecipient) bool {
 			return strings.TrimRight(other.To, "/") == strings.TrimRight(r.To, "/") && (other.Type == registry.DepositThin) == (r.Type == registry.DepositThin)
 		}) {
@@ -82,21 +82,21 @@ func checkEscrow(name registry.DomainName, recipients []registry.EscrowRecipient
 	return nil
 }
 
-func wrongInRecipient(r *registry.EscrowRecipient) (key, reason string) {
+func invalidRecipientKey(r *registry.EscrowRecipient) (key, reason string) {
 	address, isAddress := ParseEscrowAddress(r.To)
 	switch {
 	case !slices.Contains([]registry.DepositType{registry.DepositFull, registry.DepositDiff, registry.DepositThin}, r.Type):
 		return "type", "the types of deposits are full, diff and thin"
 	case !isAddress:
 		return "to", "want sftp://user@host:22/folder/ or file:///folder/, without a password and without escapes such as %20"
-	case address.HostPort != "" && r.HostKey == "", len(r.HostKey) > maxHostKeyOctets, strings.Contains(r.HostKey, "PRIVATE KEY"):
+	case address.HostPort != "" && r.HostKey == "", len(r.HostKey) > maxHostKeyBytes, strings.Contains(r.HostKey, "PRIVATE KEY"):
 		return "host_key", "want the public key of the SFTP server, such as 'ssh-ed25519 AAAA...': ask the recipient for it"
 	case thinDay(r) < 0:
 		return "day", "want a day of the week in lower case, such as tuesday"
 	case strings.Contains(r.PGPKey, "PRIVATE KEY"):
 		return "pgp_key", "this is a private key, which all staff could read in the policy: want the recipient's public one"
-	case !strings.Contains(r.PGPKey, "-----BEGIN PGP PUBLIC KEY BLOCK-----") || len(r.PGPKey) > maxPGPKeyOctets:
-		return "pgp_key", fmt.Sprintf("want the recipient's public key as gpg --armor --export writes it, of at most %d octets", maxPGPKeyOctets)
+	case !strings.Contains(r.PGPKey, "-----BEGIN PGP PUBLIC KEY BLOCK-----") || len(r.PGPKey) > maxPGPKeyBytes:
+		return "pgp_key", fmt.Sprintf("want the recipient's public key as gpg --armor --export writes it, of at most %d octets", maxPGPKeyBytes)
 	default:
 		return "", ""
 	}

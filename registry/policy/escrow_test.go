@@ -14,7 +14,7 @@ func TestEscrowAddresses(t *testing.T) {
 		"sftp://ry@tld@[2001:db8::1]:2222/~": {"ry@tld", "[2001:db8::1]:2222", "."},
 		"sftp://ry@agent.example/~/in":       {"ry", "agent.example:22", "./in"},
 		"sftp://ry@agent.example":            {"ry", "agent.example:22", "."},
-		"file:///srv/for agents/":            {Folder: "/srv/for agents/"},
+		"file:///srv/for agents/":            {Dir: "/srv/for agents/"},
 	} {
 		if got, ok := ParseEscrowAddress(to); !ok || got != want {
 			t.Errorf("%s: %+v, %t", to, got, ok)

@@ -24,16 +24,16 @@ func OwnName(p *registry.TLDPolicy, name registry.DomainName) registry.DomainNam
 
 // checkOwnName refuses a name that this TLD or another one here depends on, from
 // registry.LevelOwnNames on, unless reserved labels are open to who wants it.
-func checkOwnName(names Names, w *Wish) error {
-	if names.FeatureLevel() < registry.LevelOwnNames || w.OpensReserved {
+func checkOwnName(names Names, req *NameRequest) error {
+	if names.FeatureLevel() < registry.LevelOwnNames || req.OpensReserved {
 		return nil
 	}
-	if own := OwnName(&w.TLD.Policy, w.Name); own != "" {
-		return refuseName(w.Name, fmt.Sprintf("the label is reserved under this TLD, whose own zone needs %s", own))
+	if own := OwnName(&req.TLD.Policy, req.Name); own != "" {
+		return refuseName(req.Name, fmt.Sprintf("the label is reserved under this TLD, whose own zone needs %s", own))
 	}
 	for _, other := range names.TLDs() {
-		if own := OwnName(&other.Policy, w.Name); own != "" {
-			return refuseName(w.Name, fmt.Sprintf("the label is reserved under this TLD: the TLD %s needs %s", other.Name, own))
+		if own := OwnName(&other.Policy, req.Name); own != "" {
+			return refuseName(req.Name, fmt.Sprintf("the label is reserved under this TLD: the TLD %s needs %s", other.Name, own))
 		}
 	}
 	return nil

@@ -17,8 +17,8 @@ type rules struct {
 }
 
 func rulesOf(tld *registry.TLD) *rules {
-	made, _ := tld.Rules.Get(func() any { return newRules(&tld.Policy) }).(*rules) // nobody else keeps anything there
-	return made
+	built, _ := tld.Rules.Get(func() any { return newRules(&tld.Policy) }).(*rules) // nobody else keeps anything there
+	return built
 }
 
 func newRules(p *registry.TLDPolicy) *rules {

@@ -30,12 +30,12 @@ func TestTreeOfTheArchitecture(t *testing.T) {
 	var listed []string
 	parent := ""
 	for _, line := range regexp.MustCompile(`(?m)^( *)(\S+)/ `).FindAllStringSubmatch(tree, -1) {
-		folder := parent + "/" + line[2]
+		dir := parent + "/" + line[2]
 		if line[1] == "" {
-			parent, folder = line[2], line[2]
+			parent, dir = line[2], line[2]
 		}
-		if listed = append(listed, folder); !exists(folder) {
-			t.Errorf("ARCHITECTURE.md shows the folder %s, which is not there", folder)
+		if listed = append(listed, dir); !exists(dir) {
+			t.Errorf("ARCHITECTURE.md shows the folder %s, which is not there", dir)
 		}
 	}
 	for _, s := range sources(t) {

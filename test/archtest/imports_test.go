@@ -100,9 +100,9 @@ func rules() []rule {
 
 func within(pkg, parent string) bool { return pkg == parent || strings.HasPrefix(pkg, parent+"/") }
 
-func topFolder(pkg string) string {
-	folder, _, _ := strings.Cut(pkg, "/")
-	return folder
+func topDir(pkg string) string {
+	dir, _, _ := strings.Cut(pkg, "/")
+	return dir
 }
 
 // ruleFor returns the rule with the longest path that contains the package, or one without a path.
@@ -129,7 +129,7 @@ func eachImport(t *testing.T, check func(s source, imported string)) {
 
 func TestFoldersImportDownwards(t *testing.T) {
 	layerOf := func(pkg string) int {
-		return slices.IndexFunc(layers, func(l []string) bool { return slices.Contains(l, topFolder(pkg)) })
+		return slices.IndexFunc(layers, func(l []string) bool { return slices.Contains(l, topDir(pkg)) })
 	}
 	for _, s := range sources(t) {
 		if layerOf(s.pkg) < 0 {
@@ -137,7 +137,7 @@ func TestFoldersImportDownwards(t *testing.T) {
 		}
 	}
 	eachImport(t, func(s source, imported string) {
-		if topFolder(imported) == topFolder(s.pkg) || layerOf(imported) < layerOf(s.pkg) {
+		if topDir(imported) == topDir(s.pkg) || layerOf(imported) < layerOf(s.pkg) {
 			return
 		}
 		if !s.test || within(imported, "cmd") || within(imported, "test/bench") || within(imported, "test/faults") {
@@ -161,7 +161,7 @@ func TestCommandPackagesImportDownwards(t *testing.T) {
 func TestImportsGoDownwards(t *testing.T) {
 	eachImport(t, func(s source, imported string) {
 		// These put all parts together.
-		if s.test || slices.Contains([]string{"node", "cmd", "test"}, topFolder(s.pkg)) {
+		if s.test || slices.Contains([]string{"node", "cmd", "test"}, topDir(s.pkg)) {
 			return
 		}
 		own, other := ruleFor(s.pkg), ruleFor(imported)

@@ -44,9 +44,9 @@ type History struct {
 	Entries []Entry `json:"-"`
 }
 
-// Folder names the directory into which tests write the logs that they apply; `make upgrade-data`
+// Dir names the directory into which tests write the logs that they apply; `make upgrade-data`
 // sets it.
-func Folder() string { return os.Getenv("CADASTRE_KEEP_LOG") }
+func Dir() string { return os.Getenv("CADASTRE_KEEP_LOG") }
 
 // line is one line of the file: the name of the next history, or an entry.
 type line struct {
@@ -56,7 +56,7 @@ type line struct {
 
 // Append adds the history to the log in the directory. Each is a gzip member of its own, written at
 // once, so that tests may append side by side.
-func (h *History) Append(folder string) error {
+func (h *History) Append(dir string) error {
 	if len(h.Entries) < 2 { // a state that only raised its level
 		return nil
 	}
@@ -68,7 +68,7 @@ func (h *History) Append(folder string) error {
 	if err := errors.Join(h.write(zip), zip.Close()); err != nil {
 		return err
 	}
-	file, err := os.OpenFile(filepath.Join(folder, FileName), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	file, err := os.OpenFile(filepath.Join(dir, FileName), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err
 	}

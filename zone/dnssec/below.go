@@ -135,9 +135,9 @@ func (b *builder) loadBelow(owner registry.DomainName, servers *set) error {
 	return nil
 }
 
-// standsAbove reports whether authoritative records lie below a name that has none and is not below
+// isAbove reports whether authoritative records lie below a name that has none and is not below
 // a cut.
-func (b *builder) standsAbove(owner registry.DomainName) bool {
+func (b *builder) isAbove(owner registry.DomainName) bool {
 	if b.above == nil {
 		b.above = make(map[registry.DomainName]bool)
 		for _, n := range b.nodes {

@@ -308,7 +308,7 @@ func (p *planner) held(k *registry.ZoneKey) bool {
 	if p.Held == nil || p.Held(k.ID) {
 		return true
 	}
-	p.wait(k, time.Time{}, fmt.Sprintf("its private half to be on a majority of the voters; if it is gone for good: %s", WayOut(p.TLD, p.Keys, k)))
+	p.wait(k, time.Time{}, fmt.Sprintf("its private half to be on a majority of the voters; if it is gone for good: %s", RecoveryAdvice(p.TLD, p.Keys, k)))
 	return false
 }
 

@@ -34,27 +34,27 @@ func BeginRollover(s *Situation, role registry.KeyRole, algorithm uint8, emergen
 		if algorithm != 0 {
 			next.Algorithm = algorithm
 		}
-		coming := p.find(func(o *registry.ZoneKey) bool { return o.IsSuccessor() && o.Role == k.Role })
+		successor := p.find(func(o *registry.ZoneKey) bool { return o.IsSuccessor() && o.Role == k.Role })
 		switch {
-		case coming == nil:
+		case successor == nil:
 			next.Takes = p.find(func(o *registry.ZoneKey) bool {
 				return o.State == registry.KeyStandby && !o.Rolling && o.Role == k.Role && o.Algorithm == next.Algorithm && !p.isLost(o)
 			})
 		case !emergency || s.Level < registry.LevelEmergencyRollover:
-			return nil, refuse(registry.CodeStatusProhibits, "id", coming.ID,
-				fmt.Sprintf("key %d is on its way to replace key %d; wait for it, or give it up: %s", coming.Tag, k.Tag, WayOut(s.TLD, s.Keys, coming)))
-		case !p.isLost(coming) && (coming.Algorithm == next.Algorithm || isSeen(p.gate(coming)) || algorithm == 0 && p.isLost(&k) && p.isOffered(coming.Algorithm)):
-			next.Takes, next.Algorithm = coming, coming.Algorithm
-		case isSeen(p.gate(coming)) && !p.isLost(&k):
-			return nil, refuse(registry.CodeStatusProhibits, "id", coming.ID,
-				fmt.Sprintf("the parent points to key %d, and the private half of key %d is gone: %s", p.gate(coming).Tag, coming.Tag, WayOut(s.TLD, s.Keys, p.gate(coming))))
-		case !p.isLost(coming) && p.gate(coming) != nil && p.gate(coming).State == registry.KeyReady:
-			tag := p.gate(coming).Tag
-			return nil, refuse(registry.CodeStatusProhibits, "id", coming.ID,
+			return nil, refuse(registry.CodeStatusProhibits, "id", successor.ID,
+				fmt.Sprintf("key %d is on its way to replace key %d; wait for it, or give it up: %s", successor.Tag, k.Tag, RecoveryAdvice(s.TLD, s.Keys, successor)))
+		case !p.isLost(successor) && (successor.Algorithm == next.Algorithm || isDSSeen(p.gate(successor)) || algorithm == 0 && p.isLost(&k) && p.isOffered(successor.Algorithm)):
+			next.Takes, next.Algorithm = successor, successor.Algorithm
+		case isDSSeen(p.gate(successor)) && !p.isLost(&k):
+			return nil, refuse(registry.CodeStatusProhibits, "id", successor.ID,
+				fmt.Sprintf("the parent points to key %d, and the private half of key %d is gone: %s", p.gate(successor).Tag, successor.Tag, RecoveryAdvice(s.TLD, s.Keys, p.gate(successor))))
+		case !p.isLost(successor) && p.gate(successor) != nil && p.gate(successor).State == registry.KeyReady:
+			tag := p.gate(successor).Tag
+			return nil, refuse(registry.CodeStatusProhibits, "id", successor.ID,
 				fmt.Sprintf("the parent was given the DS record of key %d and may point to it by now: if it does, say so (cadastre key ds-seen %s %d), else give the key up (cadastre key retire %s %d); then roll again",
 					tag, s.TLD.Name, tag, s.TLD.Name, tag))
 		default:
-			next.GivesUp = coming
+			next.GivesUp = successor
 		}
 		out = append(out, next)
 	}
@@ -72,7 +72,7 @@ func (p *planner) gate(k *registry.ZoneKey) *registry.ZoneKey {
 	})
 }
 
-func isSeen(k *registry.ZoneKey) bool { return k != nil && !k.DSSeenAt.IsZero() }
+func isDSSeen(k *registry.ZoneKey) bool { return k != nil && !k.DSSeenAt.IsZero() }
 
 // isOffered reports whether the parent was given a key of the algorithm that is on its way, and may
 // point to it by now. With the old key gone that one is the quickest way, for its signatures are in
@@ -103,7 +103,7 @@ func (p *planner) toReplace(role registry.KeyRole, algorithm uint8, emergency bo
 		}
 		if len(lost) > 0 {
 			return nil, refuse(registry.CodeStatusProhibits, "algorithm", fmt.Sprint(algorithm),
-				fmt.Sprintf("the private half of key %d is gone: first replace it by a key of its own algorithm: %s", lost[0].Tag, WayOut(p.TLD, p.Keys, &lost[0])))
+				fmt.Sprintf("the private half of key %d is gone: first replace it by a key of its own algorithm: %s", lost[0].Tag, RecoveryAdvice(p.TLD, p.Keys, &lost[0])))
 		}
 		return active, nil
 	}

@@ -9,8 +9,8 @@ import (
 	"cadastre/registry/policy"
 )
 
-// WayOut returns the advice for an operator who has lost a private key.
-func WayOut(tld *registry.TLD, keys []registry.ZoneKey, k *registry.ZoneKey) string {
+// RecoveryAdvice returns the advice for an operator who has lost a private key.
+func RecoveryAdvice(tld *registry.TLD, keys []registry.ZoneKey, k *registry.ZoneKey) string {
 	if k.State == registry.KeyActive {
 		return fmt.Sprintf("cadastre key roll %s --emergency", tld.Name)
 	}
@@ -24,28 +24,28 @@ func WayOut(tld *registry.TLD, keys []registry.ZoneKey, k *registry.ZoneKey) str
 // other.
 const takeOverTime = time.Minute
 
-// Troubles returns the problems with a zone's keys that need an operator; each line names the
+// Problems returns the problems with a zone's keys that need an operator; each line names the
 // command.
-func Troubles(s *Situation) (troubles []string) {
+func Problems(s *Situation) (problems []string) {
 	for i := range s.Keys {
 		k := &s.Keys[i]
 		switch {
 		case k.State > registry.KeyActive || k.State == registry.KeyStandby && !k.Rolling:
 		case s.isAway(k):
 			if !s.followsAway(k) {
-				troubles = append(troubles, s.awayTrouble(k))
+				problems = append(problems, s.missingKeyProblem(k))
 			}
 		case !k.DSMissingAt.IsZero() && s.Parent != "":
 			if k.State == registry.KeyReady { // an active one gets there by itself
-				troubles = append(troubles, fmt.Sprintf("the zone %s points to the key that %s key %d is to replace, as an operator said: go on with cadastre key ds-seen %s %d, or give the key up: cadastre key retire %s %d",
+				problems = append(problems, fmt.Sprintf("the zone %s points to the key that %s key %d is to replace, as an operator said: go on with cadastre key ds-seen %s %d, or give the key up: cadastre key retire %s %d",
 					s.Parent, k.State, k.Tag, s.TLD.Name, k.Tag, s.TLD.Name, k.Tag))
 			}
 		case !k.DSMissingAt.IsZero():
-			troubles = append(troubles, fmt.Sprintf("since %s the parent does not point to %s key %d, as it should: give it the DS record (cadastre key ds %s)",
+			problems = append(problems, fmt.Sprintf("since %s the parent does not point to %s key %d, as it should: give it the DS record (cadastre key ds %s)",
 				k.DSMissingAt.UTC().Format(time.RFC3339), k.State, k.Tag, s.TLD.Name))
 		}
 	}
-	return troubles
+	return problems
 }
 
 // CannotSign returns what an operator must do for the zone to be signed at all, or "" if it is
@@ -53,15 +53,15 @@ func Troubles(s *Situation) (troubles []string) {
 func CannotSign(s *Situation) string {
 	for i := range s.Keys {
 		if k := &s.Keys[i]; k.State == registry.KeyActive && k.Role.SignsZone() && s.AtHand != nil && !s.AtHand(k.ID) {
-			return s.awayTrouble(k)
+			return s.missingKeyProblem(k)
 		}
 	}
 	return ""
 }
 
-func (s *Situation) awayTrouble(k *registry.ZoneKey) string {
+func (s *Situation) missingKeyProblem(k *registry.ZoneKey) string {
 	return fmt.Sprintf("the private half of %s key %d is not on the leader: bring it back (cadastre key list %s), or if it is gone for good: %s",
-		k.State, k.Tag, s.TLD.Name, WayOut(s.TLD, s.Keys, k))
+		k.State, k.Tag, s.TLD.Name, RecoveryAdvice(s.TLD, s.Keys, k))
 }
 
 func (s *Situation) isAway(k *registry.ZoneKey) bool {

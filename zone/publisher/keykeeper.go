@@ -179,7 +179,7 @@ func (k *Keeper) look(ctx context.Context, zone *dnssec.Situation) {
 
 // report raises or lowers the alarm about the keys of a zone.
 func (k *Keeper) report(zone *dnssec.Situation, err error) {
-	troubles := dnssec.Troubles(zone)
+	troubles := dnssec.Problems(zone)
 	if err != nil {
 		troubles = append(troubles, err.Error())
 	}

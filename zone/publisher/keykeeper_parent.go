@@ -24,15 +24,15 @@ const (
 
 // parentAnswer is the parent's latest answer about a zone.
 type parentAnswer struct {
-	asked, at time.Time // by this node's clock and by the cluster's, which may be set by hand
-	ids       []string  // of the keys that it points to; "" stands for others
-	known     bool      // it answered
-	pending   bool      // it is served here, and its next publication may say something else
+	queriedAt, at time.Time // by this node's clock and by the cluster's, which may be set by hand
+	ids           []string  // of the keys that it points to; "" stands for others
+	known         bool      // it answered
+	pending       bool      // it is served here, and its next publication may say something else
 }
 
 // isOlder reports whether the parent was asked longer ago, by either clock.
 func (a *parentAnswer) isOlder(span time.Duration, now time.Time) bool {
-	return time.Since(a.asked) >= span || now.Sub(a.at) >= span
+	return time.Since(a.queriedAt) >= span || now.Sub(a.at) >= span
 }
 
 // asksParent reports whether the parent can be asked.
@@ -51,7 +51,7 @@ func (k *Keeper) readParent(tx *store.ReadTx, of *dnssec.Situation) error {
 		return fmt.Errorf("published records at %s in the zone %s: %w", of.TLD.Name, of.Parent, err)
 	}
 	k.parents[of.TLD.Name] = parentAnswer{
-		asked: time.Now(), at: of.Now, ids: dnssec.PointedTo(of.TLD, of.Keys, rrs), known: true, pending: tx.IsDirty(of.Parent, of.TLD.Name),
+		queriedAt: time.Now(), at: of.Now, ids: dnssec.PointedTo(of.TLD, of.Keys, rrs), known: true, pending: tx.IsDirty(of.Parent, of.TLD.Name),
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func (k *Keeper) askParent(ctx context.Context, zone *dnssec.Situation, plan *dn
 		if answer.pending || !zone.Guard.DSGoneAt.IsZero() {
 			return false, nil
 		}
-		return k.noteParent(ctx, zone, answer.ids)
+		return k.recordParent(ctx, zone, answer.ids)
 	}
 	interval := parentRoutine
 	if len(plan.AskParent) > 0 || !zone.Guard.DSGoneAt.IsZero() {
@@ -88,16 +88,16 @@ func (k *Keeper) askParent(ctx context.Context, zone *dnssec.Situation, plan *dn
 	}
 	server := zone.TLD.Policy.Signing.ParentServer
 	ids, err := k.ParentTags(ctx, server, zone.TLD, zone.Keys)
-	k.parents[zone.TLD.Name] = parentAnswer{asked: time.Now(), at: zone.Now, ids: ids, known: err == nil}
+	k.parents[zone.TLD.Name] = parentAnswer{queriedAt: time.Now(), at: zone.Now, ids: ids, known: err == nil}
 	if err != nil {
 		return false, fmt.Errorf("ask %s for the DS set: %w", server, err)
 	}
-	noted, err := k.noteParent(ctx, zone, ids)
-	return noted || plan.Confirm, err
+	recorded, err := k.recordParent(ctx, zone, ids)
+	return recorded || plan.Confirm, err
 }
 
-// noteParent has the state note where the parent points to other keys than it says.
-func (k *Keeper) noteParent(ctx context.Context, zone *dnssec.Situation, seen []string) (noted bool, err error) {
+// recordParent has the state note where the parent points to other keys than it says.
+func (k *Keeper) recordParent(ctx context.Context, zone *dnssec.Situation, seen []string) (recorded bool, err error) {
 	isGone := !zone.Guard.DSGoneAt.IsZero()
 	if isGone && len(seen) == 0 && zone.Level >= registry.LevelDSMissing {
 		return false, k.proposeForKeys(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneDsMissing{ZoneDsMissing: &fsmpb.ZoneDSMissing{Tld: string(zone.TLD.Name)}}})
@@ -124,11 +124,11 @@ func (k *Keeper) noteParent(ctx context.Context, zone *dnssec.Situation, seen []
 			continue
 		}
 		if err != nil {
-			return noted, err
+			return recorded, err
 		}
-		noted = true
+		recorded = true
 	}
-	return noted, nil
+	return recorded, nil
 }
 
 // isMissed reports whether the parent pointed to the key and ought to still: it does not point to

@@ -38,7 +38,7 @@ func (r *Keyring) Keys(tx *store.ReadTx, tld *registry.TLD) (*dnssec.KeySet, err
 	set, err := dnssec.Assemble(tld, keys, func(k *registry.ZoneKey) (crypto.Signer, error) {
 		signer, err := r.signers.Signer(k)
 		if err != nil {
-			return nil, fmt.Errorf("key %d of %s cannot be reached on this node (if it is gone for good: %s): %w", k.Tag, tld.Name, dnssec.WayOut(tld, keys, k), err)
+			return nil, fmt.Errorf("key %d of %s cannot be reached on this node (if it is gone for good: %s): %w", k.Tag, tld.Name, dnssec.RecoveryAdvice(tld, keys, k), err)
 		}
 		return signer, nil
 	})

@@ -19,7 +19,7 @@ import (
 // ParseName returns the canonical form of a domain or host name that somebody typed: labels
 // that are not ASCII become A-labels.
 func ParseName(text string) (string, error) {
-	name, err := listing.TypedName(text)
+	name, err := listing.ParseName(text)
 	return string(name), err
 }
 

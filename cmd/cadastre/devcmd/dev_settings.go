@@ -72,7 +72,7 @@ func devTLD(name registry.DomainName, nodes int) *registry.TLD {
 			Addresses: documentationAddresses(i + 1),
 		})
 	}
-	tld := document.Usual(name, servers)
+	tld := document.Default(name, servers)
 	tld.Policy.AllowPrivateAddresses, tld.Policy.MinNameServers, tld.Policy.ReservedLabels = true, 0, []string{"nic"}
 	return tld
 }

@@ -160,7 +160,7 @@ func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error
 	case filepath.Ext(parts[0]) == ".tar":
 		report, err = check.VerifyArchive(func(member func(string, io.Reader) error) error { return sealed.EachFile(in, member) })
 	default:
-		check.Folder = filepath.Dir(parts[0])
+		check.FilesDir = filepath.Dir(parts[0])
 		report, err = check.Verify(in)
 	}
 	if errors.Is(err, sealed.ErrDecryption) {

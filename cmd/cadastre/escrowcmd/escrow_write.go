@@ -167,7 +167,7 @@ func (w *depositWrite) run(ctx context.Context, client *cli.Client) (*WrittenDep
 		return nil, err
 	}
 	watermark := time.UnixMilli(summary.GetWatermarkMs()).UTC()
-	name := escrow.NameOf(&escrow.Request{
+	name := escrow.NewFileName(&escrow.Request{
 		TLD: registry.DomainName(w.request.GetTld()), Type: escrow.Type(w.request.GetType()), Registrar: registry.RegistrarID(w.request.GetRegistrar()), Resend: w.request.GetResend(),
 	}, watermark)
 	done, parts := documentOfDeposit(summary, watermark), len(files.open)/2

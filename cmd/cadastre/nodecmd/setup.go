@@ -205,7 +205,7 @@ func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--tld: %w", err)
 	}
-	return document.Usual(name, []registry.ApexServer{{Name: "a.nic." + name, Addresses: []netip.Addr{address}}}), nil
+	return document.Default(name, []registry.ApexServer{{Name: "a.nic." + name, Addresses: []netip.Addr{address}}}), nil
 }
 
 // leftovers names what is in the way of a new node.

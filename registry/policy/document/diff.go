@@ -78,7 +78,7 @@ func appendPairs(out, a, b []string) []string {
 // commonOnce returns the places in a and b of lines that are there once in each, as many of them as
 // come in the same order.
 func commonOnce(a, b []string) [][2]int {
-	inA, inB := placesOnce(a), placesOnce(b)
+	inA, inB := uniqueLineIndexes(a), uniqueLineIndexes(b)
 	var pairs [][2]int
 	for i, line := range a {
 		if j, found := inB[line]; found && j >= 0 && inA[line] >= 0 {
@@ -110,8 +110,8 @@ func commonOnce(a, b []string) [][2]int {
 	return rising
 }
 
-// placesOnce returns where each line is, -1 for one that is there several times.
-func placesOnce(lines []string) map[string]int {
+// uniqueLineIndexes returns where each line is, -1 for one that is there several times.
+func uniqueLineIndexes(lines []string) map[string]int {
 	places := make(map[string]int, len(lines))
 	for i, line := range lines {
 		if _, again := places[line]; again {

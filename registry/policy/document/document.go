@@ -26,11 +26,11 @@ func Read(r io.Reader, name string) (*registry.TLD, error) {
 	if err := setDefaults(doc); err != nil {
 		return nil, err
 	}
-	given, err := io.ReadAll(textfile.Reader(io.LimitReader(r, MaxBytes)))
+	input, err := io.ReadAll(textfile.Reader(io.LimitReader(r, MaxBytes)))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	text := dropExtendedLists(string(given))
+	text := dropExtendedLists(string(input))
 	if err := tomlfile.Decode(strings.NewReader(text), name, doc.Addr().Interface()); err != nil {
 		return nil, err
 	}
@@ -42,7 +42,7 @@ func Read(r io.Reader, name string) (*registry.TLD, error) {
 	if err := tomlfile.Decode(strings.NewReader(text), name, &keys); err != nil {
 		return nil, err
 	}
-	noteEmpty(keys, &tld.Policy)
+	recordEmpty(keys, &tld.Policy)
 	return tld, nil
 }
 
@@ -62,10 +62,10 @@ func dropExtendedLists(text string) string {
 	return text
 }
 
-// noteEmpty distinguishes the settings that a document sets to empty from those that it leaves out,
-// where the latter keep their value.
-func noteEmpty(keys map[string]any, p *registry.TLDPolicy) {
-	if _, given := keys["sacrificial_domain"]; given && p.SacrificialDomain == "" {
+// recordEmpty distinguishes the settings that a document sets to empty from those that it leaves
+// out, where the latter keep their value.
+func recordEmpty(keys map[string]any, p *registry.TLDPolicy) {
+	if _, isSet := keys["sacrificial_domain"]; isSet && p.SacrificialDomain == "" {
 		p.NoSacrificialDomain = true
 	}
 	_, p.Approval.IsGiven = keys["approval"]
@@ -100,9 +100,9 @@ func parse(doc reflect.Value) (*registry.TLD, error) {
 }
 
 // parseReservedLabels reads the labels as ParseLabel does, each once.
-func parseReservedLabels(given []string, tld registry.DomainName) ([]string, error) {
+func parseReservedLabels(input []string, tld registry.DomainName) ([]string, error) {
 	var labels []string
-	for _, text := range given {
+	for _, text := range input {
 		label, err := ParseLabel(text, tld)
 		if err != nil {
 			return nil, fmt.Errorf("key %q: %w", "reserved_labels", err)

@@ -37,16 +37,16 @@ func Entries(tld *registry.TLD) (entries []Entry) {
 // WithEntries returns the policy with other values, by key, checked as a document is.
 func WithEntries(tld *registry.TLD, values map[string]string) (*registry.TLD, error) {
 	doc := Of(tld)[0]
-	var wrong error
+	var errs error
 	eachEntry(reflect.ValueOf(doc).Elem(), "", func(e Entry, place reflect.Value) {
-		if text, given := values[e.Key]; given && text != e.Value && wrong == nil {
+		if text, isSet := values[e.Key]; isSet && text != e.Value && errs == nil {
 			if err := setEntry(place, text); err != nil {
-				wrong = fmt.Errorf("key %q: %w", e.Key, err)
+				errs = fmt.Errorf("key %q: %w", e.Key, err)
 			}
 		}
 	})
-	if wrong != nil {
-		return nil, wrong
+	if errs != nil {
+		return nil, errs
 	}
 	text, err := toml.Marshal(doc)
 	if err != nil {

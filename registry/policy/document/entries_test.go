@@ -9,7 +9,7 @@ import (
 )
 
 func TestEntriesOfAForm(t *testing.T) {
-	tld := Usual("example", []registry.ApexServer{{Name: "ns.other.test"}})
+	tld := Default("example", []registry.ApexServer{{Name: "ns.other.test"}})
 	next, err := WithEntries(tld, map[string]string{"create_price": "12.50", "auto_renew": "false", "expiry_notices": "30, 7", "soa.retry_seconds": "600", "reserved_labels": ""})
 	if err != nil {
 		t.Fatal(err)

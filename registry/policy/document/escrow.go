@@ -9,8 +9,8 @@ import (
 
 // parseEscrow takes recipients as people paste them: keys may be indented, and have the line ends
 // of Windows.
-func parseEscrow(_ string, given []registry.EscrowRecipient) (recipients []registry.EscrowRecipient, _ error) {
-	for _, r := range given {
+func parseEscrow(_ string, input []registry.EscrowRecipient) (recipients []registry.EscrowRecipient, _ error) {
+	for _, r := range input {
 		r.Type, r.Day = cmp.Or(r.Type, registry.DepositFull), strings.ToLower(r.Day)
 		r.HostKey, r.PGPKey = trimLines(r.HostKey), trimLines(r.PGPKey)
 		recipients = append(recipients, r)

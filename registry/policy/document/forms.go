@@ -12,9 +12,9 @@ import (
 // form is the representation of a registry type in documents. Types without one are shown as they
 // are.
 type form struct {
-	shown reflect.Type
-	write func(kept reflect.Value) reflect.Value
-	read  func(key string, shown reflect.Value) (reflect.Value, error)
+	displayType reflect.Type
+	write       func(stored reflect.Value) reflect.Value
+	read        func(key string, displayType reflect.Value) (reflect.Value, error)
 }
 
 // formsUnder returns the forms for the documents of a TLD.
@@ -36,19 +36,19 @@ func formsUnder(tld registry.DomainName) map[reflect.Type]form {
 	})
 	add(forms, PriceChanges, parsePriceChanges)
 	add(forms, launchPhases, parseLaunchPhases)
-	add(forms, ttlBoundsOf, parseTTLBounds)
+	add(forms, newTTLBounds, parseTTLBounds)
 	add(forms, apexServers, parseApexServers)
 	add(forms, present[registry.EscrowRecipient], parseEscrow)
 	return forms
 }
 
-func add[K, S any](forms map[reflect.Type]form, write func(K) S, read func(key string, shown S) (K, error)) {
+func add[K, S any](forms map[reflect.Type]form, write func(K) S, read func(key string, display S) (K, error)) {
 	forms[reflect.TypeFor[K]()] = form{
-		shown: reflect.TypeFor[S](),
-		write: func(kept reflect.Value) reflect.Value { return reflect.ValueOf(write(kept.Interface().(K))) },
-		read: func(key string, shown reflect.Value) (reflect.Value, error) {
-			kept, err := read(key, shown.Interface().(S))
-			return reflect.ValueOf(kept), err
+		displayType: reflect.TypeFor[S](),
+		write:       func(stored reflect.Value) reflect.Value { return reflect.ValueOf(write(stored.Interface().(K))) },
+		read: func(key string, display reflect.Value) (reflect.Value, error) {
+			stored, err := read(key, display.Interface().(S))
+			return reflect.ValueOf(stored), err
 		},
 	}
 }
@@ -60,12 +60,12 @@ func sameList[T any](_ string, list []T) ([]T, error) { return list, nil }
 
 // keyed lets errors name the key.
 func keyed[S, K any](parse func(S) (K, error)) func(string, S) (K, error) {
-	return func(key string, shown S) (K, error) {
-		kept, err := parse(shown)
+	return func(key string, display S) (K, error) {
+		stored, err := parse(display)
 		if err != nil {
-			return kept, fmt.Errorf("key %q: %w", key, err)
+			return stored, fmt.Errorf("key %q: %w", key, err)
 		}
-		return kept, nil
+		return stored, nil
 	}
 }
 
@@ -130,9 +130,9 @@ func apexServers(servers []registry.ApexServer) (documents []apexServer) {
 	return documents
 }
 
-func parseApexServers(key string, given []apexServer) ([]registry.ApexServer, error) {
+func parseApexServers(key string, input []apexServer) ([]registry.ApexServer, error) {
 	var servers []registry.ApexServer
-	for _, s := range given {
+	for _, s := range input {
 		name, err := registry.ParseDomainName(s.Name)
 		if err != nil {
 			return nil, fmt.Errorf("key %q: %w", key+".name", err)
@@ -158,7 +158,7 @@ type ttlBounds struct {
 	DefaultSeconds uint32 `toml:"default_seconds" json:"default_seconds" doc:"Records have this TTL if the registrar sets none. With 0, they use delegation_ttl_seconds."`
 }
 
-func ttlBoundsOf(all []registry.TTLBounds) []ttlBounds {
+func newTTLBounds(all []registry.TTLBounds) []ttlBounds {
 	documents := []ttlBounds{}
 	for _, b := range all {
 		documents = append(documents, ttlBounds{Type: string(b.Type), MinSeconds: b.Min, MaxSeconds: b.Max, DefaultSeconds: b.Default})
@@ -166,9 +166,9 @@ func ttlBoundsOf(all []registry.TTLBounds) []ttlBounds {
 	return documents
 }
 
-func parseTTLBounds(_ string, given []ttlBounds) ([]registry.TTLBounds, error) {
+func parseTTLBounds(_ string, input []ttlBounds) ([]registry.TTLBounds, error) {
 	var all []registry.TTLBounds
-	for _, b := range given {
+	for _, b := range input {
 		all = append(all, registry.TTLBounds{Type: registry.RecordType(b.Type), Min: b.MinSeconds, Max: b.MaxSeconds, Default: b.DefaultSeconds})
 	}
 	return all, nil

@@ -40,15 +40,15 @@ func optionalTime(t time.Time) string {
 func parseLaunchPhases(key string, documents []launchPhase) ([]registry.LaunchPhase, error) {
 	var phases []registry.LaunchPhase
 	for i := range documents {
-		given := &documents[i]
+		input := &documents[i]
 		phase := registry.LaunchPhase{
-			Phase: registry.Phase{Type: given.Type, Name: given.Name}, Applications: given.Applications, NoticeRequired: given.NoticeRequired,
+			Phase: registry.Phase{Type: input.Type, Name: input.Name}, Applications: input.Applications, NoticeRequired: input.NoticeRequired,
 		}
 		for _, bound := range []struct {
 			key  string
 			text timetext.Value
 			into *time.Time
-		}{{"starts_at", given.StartsAt, &phase.StartsAt}, {"ends_at", given.EndsAt, &phase.EndsAt}} {
+		}{{"starts_at", input.StartsAt, &phase.StartsAt}, {"ends_at", input.EndsAt, &phase.EndsAt}} {
 			if bound.text == "" {
 				continue
 			}

@@ -31,21 +31,21 @@ func premiumNames(names []registry.PremiumName) (documents []PremiumName) {
 func parsePremiumNames(key string, documents []PremiumName, tld registry.DomainName) ([]registry.PremiumName, error) {
 	var names []registry.PremiumName
 	for i := range documents {
-		given := &documents[i]
-		label, err := ParseLabel(given.Label, tld)
+		input := &documents[i]
+		label, err := ParseLabel(input.Label, tld)
 		if err != nil {
 			return nil, fmt.Errorf("key %q: %w", key+".label", err)
 		}
-		name := registry.PremiumName{Label: label, Class: given.Class}
+		name := registry.PremiumName{Label: label, Class: input.Class}
 		for _, price := range []struct {
 			key, text string
 			minor     *int64
 		}{
-			{"create_price", given.CreatePrice, &name.CreatePriceMinor}, {"renew_price", given.RenewPrice, &name.RenewPriceMinor},
-			{"restore_price", given.RestorePrice, &name.RestorePriceMinor},
+			{"create_price", input.CreatePrice, &name.CreatePriceMinor}, {"renew_price", input.RenewPrice, &name.RenewPriceMinor},
+			{"restore_price", input.RestorePrice, &name.RestorePriceMinor},
 		} {
 			if *price.minor, err = ParseAmount(price.text); err != nil {
-				return nil, fmt.Errorf("key \"%s.%s\" of %q: %w", key, price.key, given.Label, err)
+				return nil, fmt.Errorf("key \"%s.%s\" of %q: %w", key, price.key, input.Label, err)
 			}
 		}
 		names = append(names, name)
@@ -85,25 +85,25 @@ func PriceChanges(changes []registry.PriceChange) []PriceChange {
 func parsePriceChanges(key string, documents []PriceChange) ([]registry.PriceChange, error) {
 	var changes []registry.PriceChange
 	for i := range documents {
-		given := &documents[i]
-		at, err := timetext.Parse(string(given.From))
+		input := &documents[i]
+		at, err := timetext.Parse(string(input.From))
 		if err != nil {
 			return nil, fmt.Errorf("key %q: %w", key+".from", err)
 		}
-		change := registry.PriceChange{From: at.UTC().Truncate(time.Millisecond), Class: given.Class}
+		change := registry.PriceChange{From: at.UTC().Truncate(time.Millisecond), Class: input.Class}
 		prices := []struct {
 			key, text string
 			minor     *int64
 		}{
-			{"create_price", given.CreatePrice, &change.CreatePriceMinor}, {"renew_price", given.RenewPrice, &change.RenewPriceMinor},
-			{"restore_price", given.RestorePrice, &change.RestorePriceMinor}, {"transfer_price", given.TransferPrice, &change.TransferPriceMinor},
+			{"create_price", input.CreatePrice, &change.CreatePriceMinor}, {"renew_price", input.RenewPrice, &change.RenewPriceMinor},
+			{"restore_price", input.RestorePrice, &change.RestorePriceMinor}, {"transfer_price", input.TransferPrice, &change.TransferPriceMinor},
 		}
-		if given.Class != "" && given.TransferPrice == "" {
+		if input.Class != "" && input.TransferPrice == "" {
 			prices = prices[:len(prices)-1]
 		}
 		for _, price := range prices {
 			if *price.minor, err = ParseAmount(price.text); err != nil {
-				return nil, fmt.Errorf("key \"%s.%s\" from %s: %w", key, price.key, given.From, err)
+				return nil, fmt.Errorf("key \"%s.%s\" from %s: %w", key, price.key, input.From, err)
 			}
 		}
 		changes = append(changes, change)

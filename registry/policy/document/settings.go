@@ -23,32 +23,32 @@ func Type() reflect.Type {
 	return reflect.StructOf(append([]reflect.StructField{name}, settings(reflect.TypeFor[registry.TLDPolicy]())...))
 }
 
-func settings(kept reflect.Type) []reflect.StructField {
+func settings(stored reflect.Type) []reflect.StructField {
 	forms := formsUnder("")
 	var fields []reflect.StructField
-	for i := range kept.NumField() {
-		f := kept.Field(i)
+	for i := range stored.NumField() {
+		f := stored.Field(i)
 		key := f.Tag.Get("toml")
 		if key == "-" {
 			continue
 		}
-		shown := reflect.StructField{Name: f.Name, Type: f.Type, Tag: tag(key, f.Tag)}
+		display := reflect.StructField{Name: f.Name, Type: f.Type, Tag: tag(key, f.Tag)}
 		if form, has := forms[f.Type]; has {
-			shown.Type = form.shown
+			display.Type = form.displayType
 		} else if f.Type.Kind() == reflect.Struct {
-			shown.Type = reflect.StructOf(settings(f.Type))
+			display.Type = reflect.StructOf(settings(f.Type))
 		}
 		table, inner, isInTable := strings.Cut(key, ".")
 		if !isInTable {
-			fields = append(fields, shown)
+			fields = append(fields, display)
 			continue
 		}
-		shown.Tag = tag(inner, f.Tag)
+		display.Tag = tag(inner, f.Tag)
 		if len(fields) == 0 || fields[len(fields)-1].Name != tableField(table) {
 			fields = append(fields, reflect.StructField{Name: tableField(table), Type: reflect.TypeFor[struct{}](), Tag: tag(table, reflect.StructTag(fmt.Sprintf("doc:%q", f.Tag.Get("table"))))})
 		}
 		last := &fields[len(fields)-1]
-		last.Type = reflect.StructOf(append(reflect.VisibleFields(last.Type), shown))
+		last.Type = reflect.StructOf(append(reflect.VisibleFields(last.Type), display))
 	}
 	return fields
 }
@@ -69,8 +69,8 @@ func describe(setting reflect.StructTag) string {
 	if values := settingsdoc.Range(setting); values != "" {
 		text += " Values: " + values + "."
 	}
-	if usual := cmp.Or(setting.Get("default"), setting.Get("zero"), setting.Get("omitted")); usual != "" {
-		text += " Default: " + usual + "."
+	if defaultValue := cmp.Or(setting.Get("default"), setting.Get("zero"), setting.Get("omitted")); defaultValue != "" {
+		text += " Default: " + defaultValue + "."
 	}
 	return text
 }
@@ -120,46 +120,46 @@ func setDefaults(doc reflect.Value) error {
 	return nil
 }
 
-func showSettings(doc, kept reflect.Value, forms map[reflect.Type]form) {
-	for i := range kept.NumField() {
-		value, shown := kept.Field(i), place(doc, kept.Type().Field(i))
-		if !shown.IsValid() {
+func showSettings(doc, stored reflect.Value, forms map[reflect.Type]form) {
+	for i := range stored.NumField() {
+		value, display := stored.Field(i), place(doc, stored.Type().Field(i))
+		if !display.IsValid() {
 			continue
 		} else if form, has := forms[value.Type()]; has {
-			shown.Set(form.write(value))
+			display.Set(form.write(value))
 		} else if value.Kind() == reflect.Struct {
-			showSettings(shown, value, forms)
-		} else if number, has := numberForZero(kept.Type().Field(i)); has && value.IsZero() {
-			shown.SetUint(number)
+			showSettings(display, value, forms)
+		} else if number, has := numberForZero(stored.Type().Field(i)); has && value.IsZero() {
+			display.SetUint(number)
 		} else {
-			shown.Set(value)
+			display.Set(value)
 		}
 	}
 }
 
 // readSettings is the inverse of showSettings. The prefix is that of the keys.
-func readSettings(doc, kept reflect.Value, prefix string, forms map[reflect.Type]form) error {
-	for i := range kept.NumField() {
-		f, value := kept.Type().Field(i), kept.Field(i)
-		shown, key := place(doc, f), prefix+f.Tag.Get("toml")
-		if !shown.IsValid() {
+func readSettings(doc, stored reflect.Value, prefix string, forms map[reflect.Type]form) error {
+	for i := range stored.NumField() {
+		f, value := stored.Type().Field(i), stored.Field(i)
+		display, key := place(doc, f), prefix+f.Tag.Get("toml")
+		if !display.IsValid() {
 			continue
 		} else if form, has := forms[f.Type]; has {
-			read, err := form.read(key, shown)
+			read, err := form.read(key, display)
 			if err != nil {
 				return err
 			}
 			value.Set(read)
 		} else if f.Type.Kind() == reflect.Struct {
-			if err := readSettings(shown, value, key+".", forms); err != nil {
+			if err := readSettings(display, value, key+".", forms); err != nil {
 				return err
 			}
-		} else if number, has := numberForZero(f); has && shown.Uint() == number {
+		} else if number, has := numberForZero(f); has && display.Uint() == number {
 			// A default stays 0, so that a document that was only shown changes nothing, and is
 			// accepted at feature levels that do not have the setting yet.
 			value.SetZero()
 		} else {
-			value.Set(shown)
+			value.Set(display)
 		}
 	}
 	return nil

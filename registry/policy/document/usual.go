@@ -4,9 +4,9 @@ import (
 	"cadastre/registry"
 )
 
-// Usual returns a TLD with the rules of generic ones and a signed zone, on at least one name
+// Default returns a TLD with the rules of generic ones and a signed zone, on at least one name
 // server.
-func Usual(name registry.DomainName, servers []registry.ApexServer) *registry.TLD {
+func Default(name registry.DomainName, servers []registry.ApexServer) *registry.TLD {
 	return &registry.TLD{Name: name, Policy: registry.TLDPolicy{
 		ROIDSuffix: roidSuffix(name), Currency: "EUR",
 		CreatePriceMinor: 1000, RenewPriceMinor: 1000, TransferPriceMinor: 1000, RestorePriceMinor: 4000,

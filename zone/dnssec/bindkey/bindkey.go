@@ -25,10 +25,10 @@ import (
 )
 
 const (
-	// maxFileOctets is many times a key of RSA-4096, or a DNSKEY set with its signatures.
-	maxFileOctets = 64 << 10
-	// maxPublicOctets has room for RSA-4096.
-	maxPublicOctets = 600
+	// maxFileBytes is many times a key of RSA-4096, or a DNSKEY set with its signatures.
+	maxFileBytes = 64 << 10
+	// maxPublicBytes has room for RSA-4096.
+	maxPublicBytes = 600
 	// maxRecords bounds those of a file, which $GENERATE multiplies.
 	maxRecords = 1000
 )
@@ -124,7 +124,7 @@ func readPair(zone registry.DomainName, base string, now time.Time) (k Key, isPu
 		return k, false, fmt.Errorf("%s.key: there are %d keys in it, not one", base, len(public))
 	}
 	if k = public[0]; signs {
-		if k.Private, err = private.privateHalf(&k); err != nil {
+		if k.Private, err = private.privateKey(&k); err != nil {
 			return k, false, fmt.Errorf("%s.private: %w", base, err)
 		}
 	}
@@ -137,12 +137,12 @@ func readFile(path string) (string, error) {
 		return "", err
 	}
 	defer func() { _ = f.Close() }() // only read
-	text, err := io.ReadAll(io.LimitReader(textfile.Reader(f), maxFileOctets+1))
+	text, err := io.ReadAll(io.LimitReader(textfile.Reader(f), maxFileBytes+1))
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", path, err)
 	}
-	if len(text) > maxFileOctets {
-		return "", fmt.Errorf("%s: a file of keys has at most %d octets", path, maxFileOctets)
+	if len(text) > maxFileBytes {
+		return "", fmt.Errorf("%s: a file of keys has at most %d octets", path, maxFileBytes)
 	}
 	return string(text), nil
 }
@@ -168,7 +168,7 @@ func parsePublic(zone registry.DomainName, text string) (keys []Key, err error) 
 			return nil, fmt.Errorf("the key is of algorithm %d, and zones are signed with 8, 13 or 15 here: have the old signer roll to one of them first", record.Algorithm)
 		case record.Flags != dnssec.FlagsZoneKey && record.Flags != dnssec.FlagsEntryPoint || record.Protocol != 3:
 			return nil, fmt.Errorf("the key has flags %d and protocol %d: that of a zone has 256 or 257, and 3 (RFC 4034 section 2.1)", record.Flags, record.Protocol)
-		case err != nil || len(public) > maxPublicOctets || dnssec.CheckPublicKey(record) != nil:
+		case err != nil || len(public) > maxPublicBytes || dnssec.CheckPublicKey(record) != nil:
 			return nil, fmt.Errorf("record %d holds no public key of algorithm %d; is it cut off?", records, record.Algorithm)
 		}
 		keys = append(keys, Key{IsEntryPoint: record.Flags == dnssec.FlagsEntryPoint, Algorithm: record.Algorithm, Public: public})

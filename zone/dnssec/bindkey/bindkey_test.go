@@ -37,7 +37,7 @@ func TestFiles(t *testing.T) {
 		"no RSA numbers": {strings.Replace(publicFile, "15 (", "8 ( AwEAAbbb", 1), privateFile, "", "no usable private key"},
 		"in a token":     {publicFile, "Private-key-format: v1.3\nLabel: a2V5", "", "in a token"},
 		"swapped":        {"PrivateKey: " + secret, publicFile, "", "want whole DNSKEY records"},
-		"too long":       {publicFile, strings.Repeat("a\n", maxFileOctets), "", "at most"},
+		"too long":       {publicFile, strings.Repeat("a\n", maxFileBytes), "", "at most"},
 	} {
 		base := filepath.Join(t.TempDir(), "K")
 		for suffix, content := range map[string]string{".key": test.public, ".private": test.private, ".state": test.state} {
@@ -83,7 +83,7 @@ func FuzzKeyFiles(f *testing.F) {
 		keys, _ := parsePublic("example.com", public)
 		_, _, _ = parseFields(private).use(time.Time{})
 		for _, k := range keys {
-			_, _ = parseFields(private).privateHalf(&k)
+			_, _ = parseFields(private).privateKey(&k)
 		}
 	})
 }

@@ -24,7 +24,7 @@ const (
 	timeLayout = "20060102150405"
 	// minRSABits is the least that crypto/rsa signs with.
 	minRSABits = 1024
-	p256Octets = 32
+	p256Size   = 32
 )
 
 // fields are the lines "Name: value" of a .private or .state file, by their names in lower case.
@@ -64,19 +64,19 @@ func (f fields) managedUse() (isPublished, signs bool) {
 	return isOut("dnskeystate"), isOut("zrrsigstate") || isOut("krrsigstate")
 }
 
-// octets returns a field in base 64, nil if it is missing, damaged or too long.
-func (f fields) octets(name string) []byte {
+// bytes returns a field in base 64, nil if it is missing, damaged or too long.
+func (f fields) bytes(name string) []byte {
 	value, err := base64.StdEncoding.DecodeString(f[name])
-	if err != nil || len(value) > maxPublicOctets {
+	if err != nil || len(value) > maxPublicBytes {
 		return nil
 	}
 	return value
 }
 
-func (f fields) number(name string) *big.Int { return new(big.Int).SetBytes(f.octets(name)) }
+func (f fields) number(name string) *big.Int { return new(big.Int).SetBytes(f.bytes(name)) }
 
-// privateHalf returns that of the key in PKCS #8.
-func (f fields) privateHalf(k *Key) ([]byte, error) {
+// privateKey returns that of the key in PKCS #8.
+func (f fields) privateKey(k *Key) ([]byte, error) {
 	if !strings.HasPrefix(f["private-key-format"], "v1.") {
 		return nil, errors.New(`it is not a private key of BIND, which begins with "Private-key-format: v1."`)
 	}
@@ -97,12 +97,12 @@ func (f fields) privateHalf(k *Key) ([]byte, error) {
 // not taken from the DNSKEY record as the reader of package dns does, so that files that do not
 // belong together are found out.
 func (f fields) signer(algorithm uint8) crypto.Signer {
-	secret := f.octets("privatekey")
+	secret := f.bytes("privatekey")
 	switch {
 	case algorithm == dns.ED25519 && len(secret) == ed25519.SeedSize:
 		return ed25519.NewKeyFromSeed(secret)
-	case algorithm == dns.ECDSAP256SHA256 && len(secret) <= p256Octets: // BIND leaves out leading zeros
-		if key, err := ecdsa.ParseRawPrivateKey(elliptic.P256(), f.number("privatekey").FillBytes(make([]byte, p256Octets))); err == nil {
+	case algorithm == dns.ECDSAP256SHA256 && len(secret) <= p256Size: // BIND leaves out leading zeros
+		if key, err := ecdsa.ParseRawPrivateKey(elliptic.P256(), f.number("privatekey").FillBytes(make([]byte, p256Size))); err == nil {
 			return key
 		}
 	case algorithm == dns.RSASHA256:

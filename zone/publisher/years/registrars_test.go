@@ -81,7 +81,7 @@ func (z *zone) signers() []*fsmpb.DelegationSigner {
 	if z.w.chance(2) {
 		return nil
 	}
-	return []*fsmpb.DelegationSigner{{KeyTag: uint32(z.w.random.IntN(60000)), Algorithm: 13, DigestType: 2, Digest: z.w.vault.octets(32)}}
+	return []*fsmpb.DelegationSigner{{KeyTag: uint32(z.w.random.IntN(60000)), Algorithm: 13, DigestType: 2, Digest: z.w.vault.bytes(32)}}
 }
 
 // servers returns one or two hosts that the registrar can use.
@@ -113,7 +113,7 @@ func (z *zone) create() {
 func (w *world) addresses() [][]byte {
 	list := [][]byte{{192, 0, 2, byte(w.random.IntN(256))}}
 	if w.chance(2) {
-		list = append(list, append([]byte{0x20, 1, 0xd, 0xb8}, w.vault.octets(12)...))
+		list = append(list, append([]byte{0x20, 1, 0xd, 0xb8}, w.vault.bytes(12)...))
 	}
 	return list
 }

@@ -56,7 +56,7 @@ func (w *world) resolve() {
 // ask waits for an answer while the resolver starts.
 func ask(query *dns.Msg, resolver string) (reply *dns.Msg, err error) {
 	client := &dns.Client{Net: "tcp", Timeout: 10 * time.Second}
-	for deadline := time.Now().Add(toolPatience); time.Now().Before(deadline); {
+	for deadline := time.Now().Add(toolTimeout); time.Now().Before(deadline); {
 		if reply, _, err = client.Exchange(query, resolver); err == nil {
 			return reply, nil
 		}

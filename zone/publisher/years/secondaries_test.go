@@ -186,7 +186,7 @@ func (w *world) follow(servers []string) {
 	}
 	for _, z := range w.zones {
 		for _, server := range servers {
-			for deadline := time.Now().Add(toolPatience); ; time.Sleep(20 * time.Millisecond) {
+			for deadline := time.Now().Add(toolTimeout); ; time.Sleep(20 * time.Millisecond) {
 				reply, err := ask(new(dns.Msg).SetQuestion(z.apex(), dns.TypeSOA), server)
 				if err == nil && len(reply.Answer) == 1 && reply.Answer[0].(*dns.SOA).Serial == z.served.Serial() {
 					break

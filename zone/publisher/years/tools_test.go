@@ -13,8 +13,8 @@ import (
 	"github.com/miekg/dns"
 )
 
-// toolPatience bounds how long one tool looks at a zone.
-const toolPatience = 30 * time.Second
+// toolTimeout bounds how long one tool looks at a zone.
+const toolTimeout = 30 * time.Second
 
 // file writes the published zone as a master file.
 func (z *zone) file() string {

@@ -25,7 +25,7 @@ func newVault(w *world) *vault { return &vault{w: w, keys: make(map[string]crypt
 
 func (v *vault) Enabled() bool { return true }
 
-func (v *vault) octets(n int) []byte {
+func (v *vault) bytes(n int) []byte {
 	out := make([]byte, n)
 	for i := range out {
 		out[i] = byte(v.w.random.Uint32())
@@ -35,13 +35,13 @@ func (v *vault) octets(n int) []byte {
 
 // Generate makes a key.
 func (v *vault) Generate(tld registry.DomainName, role registry.KeyRole, algorithm uint8) (*registry.ZoneKey, error) {
-	k := &registry.ZoneKey{TLD: tld, ID: hex.EncodeToString(v.octets(16)), Role: role, Algorithm: algorithm, State: registry.KeyStandby}
+	k := &registry.ZoneKey{TLD: tld, ID: hex.EncodeToString(v.bytes(16)), Role: role, Algorithm: algorithm, State: registry.KeyStandby}
 	switch algorithm {
 	case 15:
-		private := ed25519.NewKeyFromSeed(v.octets(ed25519.SeedSize))
+		private := ed25519.NewKeyFromSeed(v.bytes(ed25519.SeedSize))
 		k.PublicKey, v.keys[k.ID] = private.Public().(ed25519.PublicKey), private
 	case 13:
-		private, err := ecdsa.ParseRawPrivateKey(elliptic.P256(), v.octets(32))
+		private, err := ecdsa.ParseRawPrivateKey(elliptic.P256(), v.bytes(32))
 		if err != nil {
 			return nil, err
 		}

@@ -61,13 +61,13 @@ func newWorld(t testing.TB, seed uint64) *world {
 	return newWorldAt(t, seed, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))
 }
 
-func newWorldAt(t testing.TB, seed uint64, began time.Time) *world {
+func newWorldAt(t testing.TB, seed uint64, start time.Time) *world {
 	state, err := store.Open(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = state.Close() })
-	w := &world{t: t, seed: seed, random: rand.New(rand.NewPCG(seed, 7583)), at: began, state: state, machine: fsm.New(state), hashes: make(map[string]string), news: make(chan struct{}, 1)}
+	w := &world{t: t, seed: seed, random: rand.New(rand.NewPCG(seed, 7583)), at: start, state: state, machine: fsm.New(state), hashes: make(map[string]string), news: make(chan struct{}, 1)}
 	if w.responder, err = dnsedge.NewResponder(dnsedge.Identity{}, nil); err != nil {
 		t.Fatal(err)
 	}

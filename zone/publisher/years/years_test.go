@@ -24,9 +24,9 @@ func TestYears(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t, seed)
-			began, start := w.at, time.Now()
-			w.run(began.AddDate(*years, 0, 0))
-			t.Logf("%s simulated in %s: %d steps, %d entries", w.at.Sub(began).Round(24*time.Hour), time.Since(start).Round(time.Millisecond), w.step, w.index)
+			startedAt, start := w.at, time.Now()
+			w.run(startedAt.AddDate(*years, 0, 0))
+			t.Logf("%s simulated in %s: %d steps, %d entries", w.at.Sub(startedAt).Round(24*time.Hour), time.Since(start).Round(time.Millisecond), w.step, w.index)
 		})
 	}
 }
@@ -39,7 +39,7 @@ const maxStepsADay = 10
 
 // run lets the world go on until a time.
 func (w *world) run(until time.Time) {
-	began := w.at
+	start := w.at
 	for _, z := range w.zones {
 		w.every(120*day, z.operate)
 		w.every(80*day, z.register)
@@ -47,7 +47,7 @@ func (w *world) run(until time.Time) {
 	w.every(250*day, w.move)
 	w.every(900*day, w.outage)
 	for w.at.Before(until) {
-		if w.step++; w.step > maxStepsADay*int(w.at.Sub(began)/day+10) {
+		if w.step++; w.step > maxStepsADay*int(w.at.Sub(start)/day+10) {
 			w.fail("there is always something to do at once")
 		}
 		w.catchUp()
