@@ -4,5 +4,5 @@
 // node's [Keeper] speaks to it over its standard input and output, one request at a time, so that it takes one processor at most and ends with
 // the node. The keeper holds the EPP ports: it admits clients by the registrar's real record, and wakes a registry that has stopped.
 //
-// Start with keeper.go.
+// Start with supervisor.go.
 package sandbox
