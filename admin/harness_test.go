@@ -95,16 +95,16 @@ func (c *servingCluster) serve(t *testing.T, raft *idleRaft, st *store.Store, l 
 	forwarder := cluster.NewForwarder(cluster.ForwarderConfig{
 		NodeID: id, BootEpoch: 1, Raft: raft, Peers: peers, Store: st, Hold: 10 * time.Second, Panics: panics.New(log),
 	})
-	custodian := cluster.NewKeyCustodian(cluster.KeyCustodianConfig{
+	replicator := cluster.NewKeyReplicator(cluster.KeyReplicatorConfig{
 		NodeID: id, Store: st, Keys: n.keys, Peers: peers, Newest: forwarder.Linearizable, Log: log,
 	})
 	server := cluster.NewServer(cluster.ServerConfig{
 		NodeID: id, Credentials: creds, Raft: raft, Store: st, Forwarder: forwarder, Peers: peers,
-		Custodian: custodian, Recorder: recorder, Removed: func(string) {}, Log: log,
+		KeyReplicator: replicator, Recorder: recorder, Removed: func(string) {}, Log: log,
 	})
 	n.service = New(server, Config{
 		NodeID: id, Raft: raft, Store: st, Forwarder: forwarder, Peers: peers,
-		Custodian: custodian, Recorder: recorder, Log: log,
+		KeyReplicator: replicator, Recorder: recorder, Log: log,
 	})
 	server.SetAdmin(n.service, n.service.InvalidateSurvey)
 	stopForwarder := clustertest.Background(t, "forwarder of "+id, forwarder.Run)

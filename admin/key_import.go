@@ -44,7 +44,7 @@ func (s *Service) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest
 	}
 	if err != nil {
 		for _, k := range sealed {
-			err = errors.Join(err, s.custodian.Keys().Discard(k))
+			err = errors.Join(err, s.replicator.Keys().Discard(k))
 		}
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (s *Service) KeyImport(ctx context.Context, req *clusterpb.KeyImportRequest
 
 // importedKeys gives the keys of a request their roles and ids. One that the zone has stays as it
 // is, so that a private key that was lost comes back to it.
-func importedKeys(zone *dnssec.Situation, req *clusterpb.KeyImportRequest) ([]registry.ZoneKey, *fsmpb.ZoneKeyImport) {
+func importedKeys(zone *dnssec.RolloverInput, req *clusterpb.KeyImportRequest) ([]registry.ZoneKey, *fsmpb.ZoneKeyImport) {
 	var keys []registry.ZoneKey
 	body := &fsmpb.ZoneKeyImport{Tld: string(zone.TLD.Name), Replace: req.GetReplace()}
 	isSplit := slices.ContainsFunc(req.GetKeys(), func(p *clusterpb.KeyPair) bool { return !p.GetIsEntryPoint() && len(p.GetPrivateKey()) > 0 })
@@ -101,10 +101,10 @@ func (s *Service) sealImported(keys []registry.ZoneKey, pairs []*clusterpb.KeyPa
 		if len(private) > cluster.MaxPrivateKeyBytes {
 			return sealed, cluster.Refuse(registry.CodeParameterRange, "private_key", "", "it is longer than any key")
 		}
-		if err := s.requireCustody(); err != nil {
+		if err := s.requireKeyHolder(); err != nil {
 			return sealed, err
 		}
-		if err := s.custodian.Keys().Put(&keys[i], private); err != nil {
+		if err := s.replicator.Keys().Put(&keys[i], private); err != nil {
 			return sealed, cluster.Refuse(registry.CodeStatusProhibits, "node", s.nodeID, err.Error())
 		}
 		if keys[i].State == 0 {

@@ -21,7 +21,7 @@ import (
 const keyAttempts = 20
 
 // zoneOf returns a TLD with its keys, by the newest state.
-func (s *Service) zoneOf(ctx context.Context, name string) (input dnssec.Situation, err error) {
+func (s *Service) zoneOf(ctx context.Context, name string) (input dnssec.RolloverInput, err error) {
 	parsed, err := registry.ParseDomainName(name)
 	if err != nil {
 		return input, err
@@ -32,7 +32,7 @@ func (s *Service) zoneOf(ctx context.Context, name string) (input dnssec.Situati
 			return cluster.Refuse(registry.CodeObjectDoesNotExist, "tld", name, "there is no such TLD here")
 		}
 		var err error
-		input, err = dnssec.ReadSituation(tx, tld)
+		input, err = dnssec.ReadRolloverInput(tx, tld)
 		return err
 	})
 	return input, err
@@ -61,7 +61,7 @@ func (s *Service) makeKey(ctx context.Context, tld *registry.TLD, role registry.
 	if err := cluster.CheckReason(reason); err != nil {
 		return nil, err
 	}
-	err := s.requireCustody()
+	err := s.requireKeyHolder()
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (s *Service) makeKey(ctx context.Context, tld *registry.TLD, role registry.
 	}
 	for range keyAttempts {
 		var k *registry.ZoneKey
-		if k, err = s.custodian.Keys().Generate(tld.Name, role, algorithm); err != nil {
+		if k, err = s.replicator.Keys().Generate(tld.Name, role, algorithm); err != nil {
 			return nil, err
 		}
 		add.Tld, add.Id, add.Role, add.Algorithm, add.PublicKey = string(tld.Name), k.ID, uint32(role), uint32(algorithm), k.PublicKey
@@ -82,7 +82,7 @@ func (s *Service) makeKey(ctx context.Context, tld *registry.TLD, role registry.
 			return k, nil
 		}
 		if !errors.Is(err, registry.CodeUnavailable) && !errors.Is(err, registry.CodeOutcomeUnknown) { // it is certain that it is not used
-			err = errors.Join(err, s.custodian.Keys().Delete(k))
+			err = errors.Join(err, s.replicator.Keys().Delete(k))
 		}
 		if !errors.Is(err, registry.CodeKeyTagTaken) {
 			return nil, err
@@ -91,15 +91,15 @@ func (s *Service) makeKey(ctx context.Context, tld *registry.TLD, role registry.
 	return nil, err
 }
 
-// requireCustody reports whether this node may keep private keys.
-func (s *Service) requireCustody() error {
-	now, err := s.custodian.ReadCustody()
+// requireKeyHolder reports whether this node may keep private keys.
+func (s *Service) requireKeyHolder() error {
+	now, err := s.replicator.ReadKeyState()
 	switch {
 	case err != nil:
 		return err
 	case !now.IsVoter:
 		return cluster.Refuse(registry.CodeStatusProhibits, "node", s.nodeID, "keys of zones are made and kept on voters: ask one of "+strings.Join(now.Voters, ", "))
-	case !s.custodian.Enabled():
+	case !s.replicator.Enabled():
 		return cluster.Refuse(registry.CodeStatusProhibits, "node", s.nodeID, `this node keeps no keys: set "keys.seal_file" in its configuration`)
 	}
 	return nil
@@ -129,7 +129,7 @@ func (s *Service) KeyList(ctx context.Context, req *clusterpb.KeyListRequest) (*
 	return keyList(&zone, &where), nil
 }
 
-func keyList(zone *dnssec.Situation, where *whereabouts) *clusterpb.KeyListResponse {
+func keyList(zone *dnssec.RolloverInput, where *keyLocations) *clusterpb.KeyListResponse {
 	where.tell(zone)
 	plan := dnssec.PlanKeys(zone)
 	out := &clusterpb.KeyListResponse{SignedAs: zone.Shown.SignedAs}
@@ -197,16 +197,16 @@ func (s *Service) KeyRoll(ctx context.Context, req *clusterpb.KeyRollRequest) (*
 	return out, nil
 }
 
-// whereabouts says which voters have which private halves.
-type whereabouts struct {
+// keyLocations says which voters have which private halves.
+type keyLocations struct {
 	holders          map[string][]string // as far as they answered
 	answered, voters int
 	leader           string // "" if none is known
 }
 
 // lookForKeys asks the voters.
-func (s *Service) lookForKeys(ctx context.Context) (w whereabouts, err error) {
-	now, err := s.custodian.ReadCustody()
+func (s *Service) lookForKeys(ctx context.Context) (w keyLocations, err error) {
+	now, err := s.replicator.ReadKeyState()
 	if err != nil {
 		return w, err
 	}
@@ -214,18 +214,18 @@ func (s *Service) lookForKeys(ctx context.Context) (w whereabouts, err error) {
 		w.leader = status.LeaderID
 	}
 	w.voters = len(now.Voters)
-	w.holders, w.answered = s.custodian.AskHolders(ctx, &now, now.Voters)
+	w.holders, w.answered = s.replicator.AskHolders(ctx, &now, now.Voters)
 	return w, nil
 }
 
-func (w *whereabouts) tell(zone *dnssec.Situation) {
+func (w *keyLocations) tell(zone *dnssec.RolloverInput) {
 	zone.Held = func(id string) bool { return len(w.holders[id]) > w.voters/2 }
 	zone.Lost = func(id string) bool { return w.answered > w.voters/2 && len(w.holders[id]) == 0 }
 	zone.AtHand = func(id string) bool { return w.leader == "" || slices.Contains(w.holders[id], w.leader) }
 }
 
 // successor has a key that is known replace another, or makes one.
-func (s *Service) successor(ctx context.Context, zone *dnssec.Situation, next *dnssec.Succession, req *clusterpb.KeyRollRequest) (*registry.ZoneKey, error) {
+func (s *Service) successor(ctx context.Context, zone *dnssec.RolloverInput, next *dnssec.Succession, req *clusterpb.KeyRollRequest) (*registry.ZoneKey, error) {
 	add := &fsmpb.ZoneKeyAdd{Rolling: true, Replaces: next.Old.ID, Emergency: req.GetEmergency()}
 	if next.Takes == nil {
 		return s.makeKey(ctx, zone.TLD, next.Old.Role, next.Algorithm, add, req.GetReason())
@@ -249,25 +249,25 @@ func keyMessage(tld *registry.TLD, k *registry.ZoneKey) *clusterpb.ZoneKey {
 
 // zonesSettled says whether all signatures that are due are renewed, and all keys where they should be, but for waits. The
 // error names a zone that cannot be signed, if it is known where the keys are.
-func zonesSettled(tx *store.ReadTx, where *whereabouts) (settled bool, err error) {
+func zonesSettled(tx *store.ReadTx, where *keyLocations) (settled bool, err error) {
 	settled = true
 	for _, tld := range tx.TLDs() {
 		if tld.Policy.Signing.Denial == registry.DenialNone {
 			continue
 		}
-		situation, err := dnssec.ReadSituation(tx, tld)
+		input, err := dnssec.ReadRolloverInput(tx, tld)
 		if err != nil {
 			return false, err
 		}
 		if where != nil {
-			where.tell(&situation)
-			if trouble := dnssec.CannotSign(&situation); trouble != "" {
+			where.tell(&input)
+			if trouble := dnssec.CannotSign(&input); trouble != "" {
 				return false, cluster.Refuse(registry.CodeStatusProhibits, "tld", string(tld.Name), "the zone cannot be signed: "+trouble)
 			}
 		}
 		owners, chainKeys := tx.ResignDue(tld.Name, tx.Now(), 1)
-		hasKeys := slices.ContainsFunc(situation.Keys, func(k registry.ZoneKey) bool { return k.State == registry.KeyActive })
-		settled = settled && hasKeys && len(owners)+len(chainKeys) == 0 && len(dnssec.PlanKeys(&situation).Moves) == 0 && situation.Shown.Is(tld, situation.Keys)
+		hasKeys := slices.ContainsFunc(input.Keys, func(k registry.ZoneKey) bool { return k.State == registry.KeyActive })
+		settled = settled && hasKeys && len(owners)+len(chainKeys) == 0 && len(dnssec.PlanKeys(&input).Moves) == 0 && input.Shown.Is(tld, input.Keys)
 	}
 	return settled, nil
 }

@@ -44,7 +44,7 @@ func (s *Service) Overview(ctx context.Context, req *clusterpb.OverviewRequest) 
 			if tld.Policy.Signing.Denial == registry.DenialNone {
 				continue
 			}
-			input, err := dnssec.ReadSituation(tx, tld)
+			input, err := dnssec.ReadRolloverInput(tx, tld)
 			if err != nil {
 				return err
 			}

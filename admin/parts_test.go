@@ -194,7 +194,7 @@ func dialAs(t *testing.T, c *servingCluster, kind identity.Kind, name string) *g
 
 func TestNoListHasToFitOneMessage(t *testing.T) {
 	c := startServing(t, "n1", "n1")
-	defer clustertest.Background(t, "surveys", func(ctx context.Context) error { return c.nodes["n1"].service.KeepSurveying(ctx, false) })()
+	defer clustertest.Background(t, "surveys", func(ctx context.Context) error { return c.nodes["n1"].service.RunSurveys(ctx, false) })()
 	clustertest.Update(t, c.nodes["n1"].store, func(tx *store.Tx) {
 		tx.SetFeatureLevel(registry.MaxFeatureLevel)
 		fillTables(tx)

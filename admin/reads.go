@@ -101,7 +101,7 @@ func (s *Service) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledReq
 	}
 	ticker := time.NewTicker(settlePollInterval)
 	defer ticker.Stop()
-	var where *whereabouts // of the keys, asked for when it takes long
+	var where *keyLocations // of the keys, asked for when it takes long
 	for asked := time.Now(); ; {
 		out := &clusterpb.WaitSettledResponse{}
 		settled := false

@@ -17,8 +17,8 @@ type Config struct {
 	Store     *store.Store
 	Forwarder *cluster.Forwarder
 	Peers     *cluster.Peers
-	// Custodian keeps the private keys of zones.
-	Custodian *cluster.KeyCustodian
+	// KeyReplicator keeps the private keys of zones.
+	KeyReplicator *cluster.KeyReplicator
 	// Recorder has this node's statistics and events of the last hour.
 	Recorder *health.Recorder
 	// Secondaries returns what the name server knows of its secondaries; nil without a name server.
@@ -38,7 +38,7 @@ type Service struct {
 	store       *store.Store
 	forwarder   *cluster.Forwarder
 	peers       *cluster.Peers
-	custodian   *cluster.KeyCustodian
+	replicator  *cluster.KeyReplicator
 	recorder    *health.Recorder
 	secondaries func() []*clusterpb.ZoneSecondary
 	escrow      EscrowConfig
@@ -60,7 +60,7 @@ func New(server *cluster.Server, cfg Config) *Service {
 		store:        cfg.Store,
 		forwarder:    cfg.Forwarder,
 		peers:        cfg.Peers,
-		custodian:    cfg.Custodian,
+		replicator:   cfg.KeyReplicator,
 		recorder:     cfg.Recorder,
 		secondaries:  cfg.Secondaries,
 		escrow:       cfg.Escrow,

@@ -34,13 +34,13 @@ type survey struct {
 	at      time.Time
 	members *clusterpb.MembersResponse
 	hours   []*clusterpb.NodeHour
-	keys    whereabouts
+	keys    keyLocations
 }
 
 // surveys holds the latest survey and lets one at a time be made.
 type surveys struct {
 	latest atomic.Pointer[survey]
-	wanted chan struct{} // of capacity one: wakes KeepSurveying
+	wanted chan struct{} // of capacity one: wakes RunSurveys
 
 	mu   sync.Mutex
 	next chan struct{} // closed when a survey that has not begun yet is done
@@ -84,9 +84,9 @@ func (v *surveys) current(ctx context.Context, leaderID string) (*survey, error)
 	return last, nil
 }
 
-// KeepSurveying asks all nodes whenever Overview wants it, and with regularly also unasked, until
+// RunSurveys asks all nodes whenever Overview wants it, and with regularly also unasked, until
 // ctx ends.
-func (s *Service) KeepSurveying(ctx context.Context, regularly bool) error {
+func (s *Service) RunSurveys(ctx context.Context, regularly bool) error {
 	var due <-chan time.Time
 	if regularly {
 		due = time.Tick(surveyInterval)

@@ -12,7 +12,7 @@ import (
 func TestOverviewKeepsWhatALostNodeSaid(t *testing.T) {
 	c := startServing(t, "", "n1", "n2")
 	service, admin := c.nodes["n1"].service, c.dial(t, "n1")
-	defer clustertest.Background(t, "surveys", func(ctx context.Context) error { return service.KeepSurveying(ctx, false) })()
+	defer clustertest.Background(t, "surveys", func(ctx context.Context) error { return service.RunSurveys(ctx, false) })()
 	c.nodes["n2"].service.recorder.Record(&clusterpb.Event{Kind: clusterpb.Event_STARTED, About: "n2"})
 	for _, isUp := range []bool{true, false} {
 		service.surveys.outdate()

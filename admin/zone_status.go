@@ -15,7 +15,7 @@ import (
 // ZoneStatus tells how far zones are published.
 func (s *Service) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusRequest) (*clusterpb.ZoneStatusResponse, error) {
 	out := &clusterpb.ZoneStatusResponse{}
-	signed := make(map[int]dnssec.Situation) // by place in the answer
+	signed := make(map[int]dnssec.RolloverInput) // by place in the answer
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		leftOut := dnssec.LeftOut(tx)
 		for _, tld := range tx.TLDs() {
@@ -23,7 +23,7 @@ func (s *Service) ZoneStatus(ctx context.Context, req *clusterpb.ZoneStatusReque
 				continue
 			}
 			if tld.Policy.Signing.Denial != registry.DenialNone {
-				input, err := dnssec.ReadSituation(tx, tld)
+				input, err := dnssec.ReadRolloverInput(tx, tld)
 				if err != nil {
 					return err
 				}

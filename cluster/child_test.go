@@ -68,7 +68,7 @@ func runChild(settings string) int {
 	return 0
 }
 
-// runNode wires a node as cmd/cadastre does, without the edges.
+// runNode wires a node as package node does, without the edges.
 func runNode(ctx context.Context, cfg childSettings) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)

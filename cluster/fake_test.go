@@ -213,18 +213,18 @@ func (r *fakeRaft) WriteCheckpoint(_ context.Context, w io.Writer) (uint64, erro
 
 // testNode is one node with real TLS, gRPC and store around a fake or real Raft node.
 type testNode struct {
-	id        string
-	creds     *identity.Credentials
-	store     *store.Store
-	peers     *Peers
-	forwarder *Forwarder
-	server    *Server
-	survey    func(context.Context) error
-	address   string
-	removed   chan string
-	keys      *fakeKeys
-	custodian *KeyCustodian
-	stop      func() // stops serving; the Raft node is apart
+	id         string
+	creds      *identity.Credentials
+	store      *store.Store
+	peers      *Peers
+	forwarder  *Forwarder
+	server     *Server
+	survey     func(context.Context) error
+	address    string
+	removed    chan string
+	keys       *fakeKeys
+	replicator *KeyReplicator
+	stop       func() // stops serving; the Raft node is apart
 }
 
 // startNode serves a node on the listener.
@@ -233,11 +233,11 @@ func startNode(t *testing.T, creds *identity.Credentials, st *store.Store, raft 
 	n := &testNode{id: creds.Identity().Name, creds: creds, store: st, peers: peers, address: l.Addr().String(), removed: make(chan string, 8)}
 	n.forwarder = NewForwarder(ForwarderConfig{NodeID: n.id, BootEpoch: uint64(time.Now().UnixNano()), Raft: raft, Peers: peers, Store: st, Hold: 10 * time.Second, Panics: panics.New(clustertest.Logger(t))})
 	n.keys = &fakeKeys{has: map[string]bool{}}
-	n.custodian = NewKeyCustodian(KeyCustodianConfig{
+	n.replicator = NewKeyReplicator(KeyReplicatorConfig{
 		NodeID: n.id, Store: st, Keys: n.keys, Peers: peers, Newest: n.forwarder.Linearizable, Log: clustertest.Logger(t),
 	})
 	n.server, n.survey = newTestServer(ServerConfig{
-		NodeID: n.id, Credentials: creds, Raft: raft, Store: st, Forwarder: n.forwarder, Peers: peers, Custodian: n.custodian,
+		NodeID: n.id, Credentials: creds, Raft: raft, Store: st, Forwarder: n.forwarder, Peers: peers, KeyReplicator: n.replicator,
 		Removed: func(reason string) { n.removed <- reason }, Log: clustertest.Logger(t),
 	})
 	stopForwarder := clustertest.Background(t, "forwarder of "+n.id, n.forwarder.Run)

@@ -17,12 +17,12 @@ const (
 	// keys that it holds; until they do, its copies may be the last.
 	surrenderInterval = 10 * time.Second
 	// keyCopyTimeout bounds the wait for voters that are still taking a key over, which they look
-	// for every custodyInterval.
+	// for every keyReplicationInterval.
 	keyCopyTimeout = 3 * time.Second
 )
 
 // ownCopies returns the keys in use of which this node has a copy of its own.
-func (c *KeyCustodian) ownCopies(keys []registry.ZoneKey) (own []registry.ZoneKey) {
+func (c *KeyReplicator) ownCopies(keys []registry.ZoneKey) (own []registry.ZoneKey) {
 	for i := range keys {
 		if k := &keys[i]; k.State != registry.KeyRemoved && !c.cfg.Keys.IsShared(k) && c.cfg.Keys.Has(k) {
 			own = append(own, *k)
@@ -34,15 +34,15 @@ func (c *KeyCustodian) ownCopies(keys []registry.ZoneKey) (own []registry.ZoneKe
 // surrender deletes this node's copies of those keys that a majority of the voters says it has. A
 // copy that is gone cannot be brought back, so that neither the role of this node nor what its
 // state says of the others is enough.
-func (c *KeyCustodian) surrender(ctx context.Context) error {
-	now, err := c.ReadCustody()
+func (c *KeyReplicator) surrender(ctx context.Context) error {
+	now, err := c.ReadKeyState()
 	if err != nil || len(c.ownCopies(now.keys)) == 0 {
 		return err
 	}
 	if err := c.cfg.Newest(ctx); err != nil {
 		return err
 	}
-	if now, err = c.ReadCustody(); err != nil || now.IsVoter {
+	if now, err = c.ReadKeyState(); err != nil || now.IsVoter {
 		return err
 	}
 	holders, _ := c.AskHolders(ctx, &now, now.Voters)
@@ -67,7 +67,7 @@ func (c *KeyCustodian) surrender(ctx context.Context) error {
 func (s *Server) keysWithout(ctx context.Context, node *registry.Node) error {
 	until := time.Now().Add(keyCopyTimeout)
 	for {
-		missing, err := s.custodian.missingWithout(ctx, node)
+		missing, err := s.replicator.missingWithout(ctx, node)
 		if err != nil || len(missing) == 0 {
 			return err
 		}
@@ -83,8 +83,8 @@ func (s *Server) keysWithout(ctx context.Context, node *registry.Node) error {
 
 // missingWithout names the keys that too few voters would have without the node. A voter that
 // does not answer may have them all. A retiring key signs nothing more.
-func (c *KeyCustodian) missingWithout(ctx context.Context, node *registry.Node) (missing []string, err error) {
-	now, err := c.ReadCustody()
+func (c *KeyReplicator) missingWithout(ctx context.Context, node *registry.Node) (missing []string, err error) {
+	now, err := c.ReadKeyState()
 	if err != nil || len(now.keys) == 0 {
 		return nil, err
 	}

@@ -76,8 +76,8 @@ func TestReplicaKeepsTheLastKey(t *testing.T) {
 	n3 := c.nodes["n3"]
 	n3.keys.set(key.ID, true)
 	round := func() bool {
-		n3.custodian.askedAt = time.Time{}
-		n3.custodian.round(clustertest.Context(t), map[string]bool{})
+		n3.replicator.askedAt = time.Time{}
+		n3.replicator.round(clustertest.Context(t), map[string]bool{})
 		return n3.keys.Has(key)
 	}
 	if !round() {

@@ -14,7 +14,7 @@ var attachAdmin func(*Server, ServerConfig) (survey func(context.Context) error)
 // newTestServer returns a server with the whole Admin service.
 func newTestServer(cfg ServerConfig) (server *Server, survey func(context.Context) error) {
 	server = NewServer(cfg)
-	cfg.Custodian, cfg.Recorder = server.custodian, server.recorder
+	cfg.KeyReplicator, cfg.Recorder = server.replicator, server.recorder
 	return server, attachAdmin(server, cfg)
 }
 

@@ -171,7 +171,7 @@ func (s *Server) statusAbout(nodeID string) (*clusterpb.StatusResponse, error) {
 	leaderID, _ := s.raft.Leader()
 	resp := &clusterpb.StatusResponse{NodeId: s.nodeID, LeaderId: leaderID, IsLeader: s.raft.IsLeader(),
 		Version: s.version, MinFeatureLevel: registry.MinFeatureLevel, MaxFeatureLevel: s.maxLevel, ClockMs: time.Now().UnixMilli()}
-	resp.GossipAddress, resp.KeepsKeys = s.gossip.Address(), new(s.custodian.keepsKeys())
+	resp.GossipAddress, resp.KeepsKeys = s.gossip.Address(), new(s.replicator.keepsKeys())
 	resp.Unreached = s.peers.unreached()
 	s.tell(resp)
 	resp.RaftSilent = s.raftSilent()

@@ -76,36 +76,36 @@ type ServerConfig struct {
 	Seed SeedConfig
 	// Meter has the node's counts for the monthly reports; nil: it has none.
 	Meter *meter.Meter
-	// Custodian keeps private keys of zones; nil: none are kept.
-	Custodian *KeyCustodian
+	// KeyReplicator keeps private keys of zones; nil: none are kept.
+	KeyReplicator *KeyReplicator
 	// Told learns where nodes are by an operator's word; nil: nobody asks it.
 	Told *AddressOverrides
 }
 
 // Server offers the Peer and Admin services of one node.
 type Server struct {
-	nodeID    string
-	creds     *identity.Credentials
-	raft      Raft
-	store     *store.Store
-	forwarder *Forwarder
-	peers     *Peers
-	hints     func() []gossip.Hint
-	onRemoved func(reason string)
-	log       *slog.Logger
-	gossip    *gossip.Gossip
-	version   string
-	tell      func(*clusterpb.StatusResponse)
-	maxLevel  uint32
-	gate      *gatekeeper
-	calls     *callStats
-	panics    *panics.Guard
-	requested *requestedKey
-	custodian *KeyCustodian
-	recorder  *health.Recorder
-	seeds     *seeder
-	refused   *refusedClones
-	told      *AddressOverrides
+	nodeID     string
+	creds      *identity.Credentials
+	raft       Raft
+	store      *store.Store
+	forwarder  *Forwarder
+	peers      *Peers
+	hints      func() []gossip.Hint
+	onRemoved  func(reason string)
+	log        *slog.Logger
+	gossip     *gossip.Gossip
+	version    string
+	tell       func(*clusterpb.StatusResponse)
+	maxLevel   uint32
+	gate       *gatekeeper
+	calls      *callStats
+	panics     *panics.Guard
+	requested  *requestedKey
+	replicator *KeyReplicator
+	recorder   *health.Recorder
+	seeds      *seeder
+	refused    *refusedClones
+	told       *AddressOverrides
 	// checkpoints holds a place for each checkpoint being sent.
 	checkpoints chan struct{}
 
@@ -146,8 +146,8 @@ func NewServer(cfg ServerConfig) *Server {
 		leaderless:   leaderlessBeforeAsking,
 		consoleURL:   cfg.ConsoleURL,
 	}
-	if s.custodian = cfg.Custodian; s.custodian == nil {
-		s.custodian = NewKeyCustodian(KeyCustodianConfig{NodeID: cfg.NodeID, Store: cfg.Store, Peers: cfg.Peers, Log: cfg.Log})
+	if s.replicator = cfg.KeyReplicator; s.replicator == nil {
+		s.replicator = NewKeyReplicator(KeyReplicatorConfig{NodeID: cfg.NodeID, Store: cfg.Store, Peers: cfg.Peers, Log: cfg.Log})
 	}
 	if s.told = cfg.Told; s.told == nil {
 		s.told = &AddressOverrides{}

@@ -14,9 +14,9 @@ func TestMain(m *testing.M) {
 	cluster.RunTests(m, func(server *cluster.Server, cfg cluster.ServerConfig) func(context.Context) error {
 		service := admin.New(server, admin.Config{
 			NodeID: cfg.NodeID, Raft: cfg.Raft, Store: cfg.Store, Forwarder: cfg.Forwarder, Peers: cfg.Peers,
-			Custodian: cfg.Custodian, Recorder: cfg.Recorder, Log: cfg.Log,
+			KeyReplicator: cfg.KeyReplicator, Recorder: cfg.Recorder, Log: cfg.Log,
 		})
 		server.SetAdmin(service, service.InvalidateSurvey)
-		return func(ctx context.Context) error { return service.KeepSurveying(ctx, false) }
+		return func(ctx context.Context) error { return service.RunSurveys(ctx, false) }
 	})
 }

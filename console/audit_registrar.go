@@ -66,8 +66,8 @@ type registrarStep struct {
 	paidMinor []int64
 }
 
-// registrarStepOf reads the step once for both its deed and its way back: finding a payment in the
-// ledger takes twenty look-ups.
+// registrarStepOf reads the step once for both its action and its way back: finding a payment in
+// the ledger takes twenty look-ups.
 func (a *auditReader) registrarStepOf(c *store.Change) *registrarStep {
 	if c.Kind != registry.KindRegistrar || c.Deleted {
 		return nil

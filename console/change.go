@@ -34,7 +34,7 @@ type change struct {
 
 // plan describes the effects of a change before it is made.
 type plan struct {
-	// Button names the deed: "Lock 214 names". Without one there is nothing to do.
+	// Button names the action: "Lock 214 names". Without one there is nothing to do.
 	Button string
 	Rows   []difference
 	// Notes describe who is affected, from when, and what it costs.
@@ -141,7 +141,7 @@ func (req *request) serveChange(describe func(*request) (*change, error)) error 
 	}
 	done, err := req.carryOut(page.Plan)
 	if errors.Is(err, registry.CodeOutcomeUnknown) {
-		page.Once = req.value("_once") // another click asks for the same deed
+		page.Once = req.value("_once") // another click asks for the same action
 	}
 	if err != nil {
 		return req.showChange(c, page, err)

@@ -24,45 +24,41 @@ type menuItem struct {
 	IsCurrent bool
 }
 
-func registerMenu() menuGroup {
-	return menuGroup{"Objects", []menuItem{
-		{Text: "Domains", URL: "/domains"},
-		{Text: "Hosts", URL: "/hosts"},
-		{Text: "Contacts", URL: "/contacts"},
-		{Text: "Organisations", URL: "/orgs"},
-	}}
+var objectItems = []menuItem{
+	{Text: "Domains", URL: "/domains"},
+	{Text: "Hosts", URL: "/hosts"},
+	{Text: "Contacts", URL: "/contacts"},
+	{Text: "Organisations", URL: "/orgs"},
 }
 
-func staffMenu() []menuGroup {
-	return []menuGroup{
-		{"", []menuItem{{Text: "Cluster", URL: "/cluster"}}},
-		registerMenu(),
-		{"Accounts", []menuItem{
-			{Text: "Registrars", URL: "/registrars"},
-			{Text: "People", URL: "/people"},
-		}},
-		{"To decide", []menuItem{
-			{Text: "Approvals", URL: "/approvals", count: countProposals},
-			{Text: "Cases", URL: "/cases", count: countOpenCases},
-			{Text: "Launch", URL: "/launch", count: countAppliedNames},
-		}},
-		{"Rules", []menuItem{
-			{Text: "TLDs", URL: "/tlds"},
-			{Text: "Allocation tokens", URL: "/tokens"},
-		}},
-		{"Records", []menuItem{
-			{Text: "Audit log", URL: "/audit"},
-			{Text: "Reports, escrow", URL: "/reports"},
-			{Text: "Maintenance", URL: "/maintenance"},
-		}},
-	}
+var staffMenu = []menuGroup{
+	{"", []menuItem{{Text: "Cluster", URL: "/cluster"}}},
+	{"Objects", objectItems},
+	{"Accounts", []menuItem{
+		{Text: "Registrars", URL: "/registrars"},
+		{Text: "People", URL: "/people"},
+	}},
+	{"To decide", []menuItem{
+		{Text: "Approvals", URL: "/approvals", count: countProposals},
+		{Text: "Cases", URL: "/cases", count: countOpenCases},
+		{Text: "Launch", URL: "/launch", count: countAppliedNames},
+	}},
+	{"Rules", []menuItem{
+		{Text: "TLDs", URL: "/tlds"},
+		{Text: "Allocation tokens", URL: "/tokens"},
+	}},
+	{"Records", []menuItem{
+		{Text: "Audit log", URL: "/audit"},
+		{Text: "Reports, escrow", URL: "/reports"},
+		{Text: "Maintenance", URL: "/maintenance"},
+	}},
 }
 
 // registrarMenu returns the menu of the registrar whose first page is at home.
 func registrarMenu(home string) []menuGroup {
 	return []menuGroup{
 		{"", []menuItem{{Text: "Account", URL: home}, {Text: "Orders", URL: "/do"}}},
-		registerMenu(),
+		{"Objects", objectItems},
 		{"To do", []menuItem{
 			{Text: "Messages", URL: home + "/messages", count: waitingMessages},
 			{Text: "Transfers", URL: home + "/transfers", count: waitingTransfers},
@@ -87,14 +83,14 @@ func registrarMenu(home string) []menuGroup {
 
 // menu returns what the viewer may open, with the item marked that is nearest to the page.
 func (req *request) menu(tx *store.ReadTx) (visible []menuGroup) {
-	groups := staffMenu()
+	groups := staffMenu
 	if !req.isStaff() {
 		groups = registrarMenu(pathTo("registrars", string(req.Registrar)))
 	}
 	current := &menuItem{}
 	for _, group := range groups {
 		items := make([]menuItem, 0, len(group.Items))
-		for _, item := range group.Items {
+		for _, item := range group.Items { // a copy: the tables are shared
 			if !req.may(item.URL) {
 				continue
 			}

@@ -22,7 +22,7 @@ const maxOrderNames = 1000
 // EPP command.
 type order struct {
 	kind registry.ObjectKind
-	// verb ends the address. deed and done stand before the name, or the number of names.
+	// verb ends the address. action and done stand before the name, or the number of names.
 	verb, title, subtitle, action, done string
 	// line is the start of the equivalent command line, after "cadastre epp".
 	line string

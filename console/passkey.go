@@ -174,7 +174,7 @@ func (req *request) needsPasskey(p *plan) bool {
 	return p != nil && p.Dangerous && len(req.logins.Passkeys) > 0 && !req.showsCertificate && req.server.hasPasskeys()
 }
 
-// actionPurpose has an answer hold for one attempt at one deed.
+// actionPurpose has an answer hold for one attempt at one action.
 func actionPurpose(page *changePage, once string) string {
 	return "deed " + digest(page.Action, page.Entries, page.Rows, once)
 }

@@ -74,7 +74,7 @@ func showZoneKeys(req *request) error {
 		if tld.Policy.Signing.Denial == registry.DenialNone {
 			return nil
 		}
-		input, err := dnssec.ReadSituation(tx, tld)
+		input, err := dnssec.ReadRolloverInput(tx, tld)
 		if err != nil {
 			return err
 		}

@@ -70,7 +70,7 @@ func TestTheSessionDecidesOnAuthInfo(t *testing.T) {
 	}
 	usual, secure := h.login(t, registrarA, passwordA), h.dial(t, registrarA)
 	secure.want(codeOK, loginCommand(&eppxml.Login{
-		ClID: registrarA, Password: passwordA, Version: "1.0", Lang: "en", ObjURIs: objectURIs(), ExtURIs: []string{eppxml.NSSecureAuthInfo},
+		ClID: registrarA, Password: passwordA, Version: "1.0", Lang: "en", ObjURIs: objectURIs, ExtURIs: []string{eppxml.NSSecureAuthInfo},
 	}, "L-1"))
 	for i, c := range []struct {
 		client   *client
@@ -140,7 +140,7 @@ func TestLogHoldsNoPasswordsOfTheExtension(t *testing.T) {
 	var log syncBuffer
 	h := newHarness(t, Limits{}, &log)
 	login := func(l *eppxml.Login, sec *eppxml.LoginSec) []byte {
-		l.ClID, l.Version, l.Lang, l.ObjURIs, l.ExtURIs = registrarA, "1.0", "en", objectURIs(), extensionURIs()
+		l.ClID, l.Version, l.Lang, l.ObjURIs, l.ExtURIs = registrarA, "1.0", "en", objectURIs, extensionURIs()
 		part := func(name, content string) string {
 			if content == "" {
 				return ""
@@ -181,7 +181,7 @@ func TestPasswordChangeFailsWithTheLogin(t *testing.T) {
 	suspended := uint32(2)
 	h.registry.operator(t, &fsmpb.Command{Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: &fsmpb.RegistrarUpdate{Id: registrarA, State: &suspended}}})
 	c := h.dial(t, registrarA)
-	frame := loginCommand(&eppxml.Login{ClID: registrarA, Password: passwordA, NewPassword: "another-secret", Version: "1.0", Lang: "en", ObjURIs: objectURIs()}, "L-1")
+	frame := loginCommand(&eppxml.Login{ClID: registrarA, Password: passwordA, NewPassword: "another-secret", Version: "1.0", Lang: "en", ObjURIs: objectURIs}, "L-1")
 	c.want(codeAuthorization, frame)
 	c.want(codeUseError, checkFrame("a.example"))
 	c.want(codeOK, loginFrame(registrarA, passwordA)) // the place of the session was given back

@@ -23,7 +23,7 @@ const benchedCreate = `<?xml version="1.0" encoding="UTF-8"?><epp xmlns="urn:iet
 // BenchmarkCreate is what a create costs beside the log and the state: its frame decoded, the command made
 // and validated, the answer encoded.
 func BenchmarkCreate(b *testing.B) {
-	all := services{objects: objectURIs(), extensions: extensionURIs()}
+	all := services{objects: objectURIs, extensions: extensionURIs()}
 	var decoder eppxml.Decoder
 	frame, at := []byte(benchedCreate), time.Date(2026, 1, 15, 10, 0, 0, 0, time.UTC)
 	b.ReportAllocs()

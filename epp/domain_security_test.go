@@ -18,7 +18,7 @@ func TestKeyDataInterface(t *testing.T) {
 	h.registry.operator(t, &fsmpb.Command{Body: &fsmpb.Command_TldPut{TldPut: &fsmpb.TLDPut{Name: "example", Roid: "Texample", Policy: policy}}})
 	c := h.dial(t, registrarA)
 	c.want(codeOK, loginCommand(&eppxml.Login{ClID: registrarA, Password: passwordA, Version: "1.0", Lang: "en",
-		ObjURIs: objectURIs(), ExtURIs: extensionURIs()}, "L-1"))
+		ObjURIs: objectURIs, ExtURIs: extensionURIs()}, "L-1"))
 	c.want(codeOK, contactFrame("con-1", ""))
 	extended := func(body eppxml.Body, extension []byte) []byte {
 		t.Helper()

@@ -1,6 +1,7 @@
 package epp
 
 import (
+	"slices"
 	"strings"
 
 	"cadastre/epp/eppxml"
@@ -13,12 +14,10 @@ const language = "en"
 const protocolVersion = "1.0"
 
 // objectURIs are the object services on offer.
-func objectURIs() []string {
-	return []string{eppxml.NSDomain, eppxml.NSHost, eppxml.NSContact, eppxml.NSOrg, eppxml.NSKeyRelay, eppxml.NSMaintenance}
-}
+var objectURIs = []string{eppxml.NSDomain, eppxml.NSHost, eppxml.NSContact, eppxml.NSOrg, eppxml.NSKeyRelay, eppxml.NSMaintenance}
 
 // Services returns the namespaces of the objects and extensions on offer, as greetings list them.
-func Services() (objects, extensions []string) { return objectURIs(), extensionURIs() }
+func Services() (objects, extensions []string) { return slices.Clone(objectURIs), extensionURIs() }
 
 // isLanguage compares as RFC 5646 section 2.1.1 has it: without regard to case.
 func isLanguage(lang string) bool { return strings.EqualFold(lang, language) }
@@ -30,7 +29,7 @@ func (s *Server) greeting() []byte {
 		Date:     s.cfg.Now().UTC(),
 		Versions: []string{protocolVersion},
 		Langs:    []string{language},
-		ObjURIs:  objectURIs(),
+		ObjURIs:  objectURIs,
 		ExtURIs:  extensionURIs(),
 	})
 }

@@ -13,7 +13,7 @@ import (
 func TestSessionsBeforeTheLevelIsRaised(t *testing.T) {
 	h := newHarnessOver(t, newLocalRegistryAt(t, 4), Limits{}, io.Discard)
 	h.dial(t, registrarA).want(codeOK, loginCommand(&eppxml.Login{
-		ClID: registrarA, Password: passwordA, NewPassword: "another-secret", Version: "1.0", Lang: "en", ObjURIs: objectURIs(), ExtURIs: extensionURIs(),
+		ClID: registrarA, Password: passwordA, NewPassword: "another-secret", Version: "1.0", Lang: "en", ObjURIs: objectURIs, ExtURIs: extensionURIs(),
 	}, "L-1"))
 	a := h.login(t, registrarA, "another-secret")
 	a.want(codeOK, contactFrame("con-1", "contact-pw-1"))

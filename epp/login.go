@@ -62,14 +62,14 @@ func (s *session) login(ctx context.Context, c *call, l *eppxml.Login) (*command
 		}
 	}
 	s.registrar = registrar
-	s.services = services{objects: own(objectURIs(), l.ObjURIs), extensions: own(extensionURIs(), l.ExtURIs)}
+	s.services = services{objects: own(objectURIs, l.ObjURIs), extensions: own(extensionURIs(), l.ExtURIs)}
 	return &commandResult{code: codeOK, svTRID: c.svTRID}, nil
 }
 
 // own returns the server's own texts of those that were given: those of a frame would keep all of it in memory for as long as
 // the session lasts.
 func own(offered, given []string) []string {
-	return slices.DeleteFunc(offered, func(uri string) bool { return !slices.Contains(given, uri) })
+	return slices.DeleteFunc(slices.Clone(offered), func(uri string) bool { return !slices.Contains(given, uri) })
 }
 
 // checkServices refuses a login that asks for what the greeting does not offer.
@@ -81,7 +81,7 @@ func checkServices(l *eppxml.Login) error {
 		return wrong(codeUnimplementedOption, "lang", l.Lang, "the server speaks en only")
 	}
 	for _, uri := range l.ObjURIs {
-		if !slices.Contains(objectURIs(), uri) {
+		if !slices.Contains(objectURIs, uri) {
 			return wrong(codeUnimplementedObject, "objURI", uri, "the greeting does not offer this object service")
 		}
 	}

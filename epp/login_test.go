@@ -16,7 +16,7 @@ import (
 // offline returns a session of the server that has no connection.
 func offline(s *Server, client, certRegistrar string) *session {
 	return &session{server: s, log: s.log, client: netip.MustParseAddr(client), certRegistrar: certRegistrar,
-		services: services{objects: objectURIs(), extensions: extensionURIs()}}
+		services: services{objects: objectURIs, extensions: extensionURIs()}}
 }
 
 func TestRegistrarsWithoutAUsablePasswordCannotLogIn(t *testing.T) {

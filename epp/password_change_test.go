@@ -18,7 +18,7 @@ func TestOfTwoPasswordChangesTheLaterOneFails(t *testing.T) {
 	h := newHarness(t, Limits{}, io.Discard)
 	login := func(password, next string) int {
 		frame, _ := offline(h.server, "127.0.0.1", registrarA).answer(t.Context(), loginCommand(&eppxml.Login{
-			ClID: registrarA, Password: password, NewPassword: next, Version: "1.0", Lang: "en", ObjURIs: objectURIs(),
+			ClID: registrarA, Password: password, NewPassword: next, Version: "1.0", Lang: "en", ObjURIs: objectURIs,
 		}, "ROTATE-1"))
 		r, err := eppxml.ParseResponse(frame)
 		if err != nil {

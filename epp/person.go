@@ -51,6 +51,6 @@ func (s *Server) Message(tx *store.ReadTx, m *registry.PollMessage) (text string
 func (s *Server) sessionOf(p *Person) *session {
 	return &session{
 		server: s, log: s.log.With("person", p.Name), person: p, registrar: p.Registrar,
-		services: services{objects: objectURIs(), extensions: extensionURIs()},
+		services: services{objects: objectURIs, extensions: extensionURIs()},
 	}
 }

@@ -144,7 +144,7 @@ func commandKeys(t *testing.T) []string {
 	keys := []string{
 		commandKey(&eppxml.Login{}), commandKey(&eppxml.Logout{}), commandKey(&eppxml.Poll{Op: eppxml.PollRequest}), commandKey(&eppxml.Poll{Op: eppxml.PollAck}),
 	}
-	for _, uri := range objectURIs() {
+	for _, uri := range objectURIs {
 		for _, verb := range []eppxml.Verb{eppxml.VerbCheck, eppxml.VerbInfo, eppxml.VerbCreate, eppxml.VerbUpdate, eppxml.VerbDelete, eppxml.VerbRenew, eppxml.VerbTransfer} {
 			ops := []string{""}
 			if verb == eppxml.VerbTransfer {

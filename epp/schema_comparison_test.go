@@ -75,7 +75,7 @@ func serverCode(frame []byte, extended bool) int {
 	if !extended {
 		return 0
 	}
-	all := services{objects: objectURIs(), extensions: extensionURIs()}
+	all := services{objects: objectURIs, extensions: extensionURIs()}
 	if _, err := all.readExtensions(request.Command); err != nil {
 		if refused, is := errors.AsType[*refusal](err); is {
 			return refused.code
@@ -129,7 +129,7 @@ func subjects(t *testing.T, schemas *schemaSet) []subject {
 	t.Helper()
 	var out []subject
 	for name := range schemas.elements {
-		if slices.Contains(objectURIs(), name.ns) && !strings.HasSuffix(name.local, "Data") {
+		if slices.Contains(objectURIs, name.ns) && !strings.HasSuffix(name.local, "Data") {
 			out = append(out, subject{name, commandFrameOf})
 		}
 	}
@@ -148,7 +148,7 @@ func subjects(t *testing.T, schemas *schemaSet) []subject {
 			}})
 		}
 	}
-	for _, uri := range append(objectURIs(), extensionURIs()...) {
+	for _, uri := range slices.Concat(objectURIs, extensionURIs()) {
 		commands := slices.ContainsFunc(out, func(s subject) bool { return s.name.ns == uri })
 		// One extension only adds to messages; two name practices and have no schema.
 		without := []string{eppxml.NSChangePoll, eppxml.NSUnhandledNamespaces, eppxml.NSSecureAuthInfo}

@@ -13,7 +13,7 @@ func responseRoots(schemas *schemaSet) []schemaName {
 	roots := []schemaName{
 		{eppxml.NSEPP, "epp"}, {eppxml.NSIDN, "data"}, {eppxml.NSAddlEmail, "addlEmail"}, {eppxml.NSAllocationToken, "allocationToken"},
 	}
-	offered := append(objectURIs(), extensionURIs()...)
+	offered := slices.Concat(objectURIs, extensionURIs())
 	for name := range schemas.elements {
 		part := name == schemaName{eppxml.NSKeyRelay, "keyRelayData"} // of an answer, and of a command
 		if slices.Contains(offered, name.ns) && strings.HasSuffix(name.local, "Data") && !part {

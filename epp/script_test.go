@@ -130,7 +130,7 @@ func (s *script) client(key, who string) *client {
 	id := map[string]string{"a": registrarA, "b": registrarB, "c": registrarC}[who[:1]]
 	c := s.h.dial(s.t, id)
 	if key == who {
-		l := &eppxml.Login{ClID: id, Password: map[string]string{"a": passwordA, "b": passwordB, "c": passwordC}[who[:1]], Version: "1.0", Lang: "en", ObjURIs: objectURIs()}
+		l := &eppxml.Login{ClID: id, Password: map[string]string{"a": passwordA, "b": passwordB, "c": passwordC}[who[:1]], Version: "1.0", Lang: "en", ObjURIs: objectURIs}
 		switch who[1:] {
 		case "+":
 			l.ExtURIs = extensionURIs()

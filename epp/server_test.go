@@ -237,7 +237,7 @@ func loginCommand(login *eppxml.Login, clTRID string) []byte {
 }
 
 func loginFrame(id, password string) []byte {
-	return loginCommand(&eppxml.Login{ClID: id, Password: password, Version: "1.0", Lang: "en", ObjURIs: objectURIs()}, "LOGIN-1")
+	return loginCommand(&eppxml.Login{ClID: id, Password: password, Version: "1.0", Lang: "en", ObjURIs: objectURIs}, "LOGIN-1")
 }
 
 func checkFrame(names ...string) []byte {

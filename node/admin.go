@@ -5,16 +5,16 @@ import "cadastre/admin"
 // newAdminService returns the operators' API, from the same parts as n.server.
 func (n *node) newAdminService() *admin.Service {
 	return admin.New(n.server, admin.Config{
-		NodeID:      n.cfg.NodeID,
-		Raft:        n.raft,
-		Store:       n.store,
-		Forwarder:   n.forwarder,
-		Peers:       n.peers,
-		Custodian:   n.custodian,
-		Recorder:    &n.recorder,
-		Secondaries: n.secondaries,
-		Escrow:      n.escrowConfig(),
-		Reports:     n.reportConfig(),
-		Log:         n.logger.With("service", "grpc"),
+		NodeID:        n.cfg.NodeID,
+		Raft:          n.raft,
+		Store:         n.store,
+		Forwarder:     n.forwarder,
+		Peers:         n.peers,
+		KeyReplicator: n.replicator,
+		Recorder:      &n.recorder,
+		Secondaries:   n.secondaries,
+		Escrow:        n.escrowConfig(),
+		Reports:       n.reportConfig(),
+		Log:           n.logger.With("service", "grpc"),
 	})
 }

@@ -38,15 +38,15 @@ func (n *node) run(ctx context.Context) error {
 	n.server = cluster.NewServer(cluster.ServerConfig{
 		NodeID: n.cfg.NodeID, Credentials: n.creds, Raft: n.raft, Store: n.store, Forwarder: n.forwarder, ConsoleURL: n.cfg.Console.baseURL(), Meter: n.meter, Activity: n.registrarActivity,
 		Recorder: &n.recorder, Peers: n.peers, Hints: n.hints(), Removed: n.markRemoved, Log: n.logger.With("service", "grpc"),
-		Version: BuildVersion(), Tell: n.fillStatus, Gossip: n.gossip, Custodian: n.custodian, Told: &n.told,
+		Version: BuildVersion(), Tell: n.fillStatus, Gossip: n.gossip, KeyReplicator: n.replicator, Told: &n.told,
 		Seed: cluster.SeedConfig{Holder: n.raft, Refuse: n.refuseToSeed, BytesPerSecond: n.cfg.Seed.sendBytes()},
 	})
 	service := n.newAdminService()
 	n.server.SetAdmin(service, service.InvalidateSurvey)
-	base.start(n.custodian.Run)
+	base.start(n.replicator.Run)
 	inbound.start(func(ctx context.Context) error { return n.server.Serve(ctx, n.grpc) })
 	base.start(n.recordStats)
-	base.start(func(ctx context.Context) error { return service.KeepSurveying(ctx, n.console != nil) })
+	base.start(func(ctx context.Context) error { return service.RunSurveys(ctx, n.console != nil) })
 	base.start(n.server.FollowGossipKeys)
 	base.start(func(ctx context.Context) error { return cluster.FollowTrust(ctx, n.store, n.creds) })
 	base.start(func(ctx context.Context) error {

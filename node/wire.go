@@ -58,11 +58,11 @@ type node struct {
 	grpc      net.Listener
 	// keys are the private halves of the zones' keys on this node; alarms say which zones it cannot publish, keyAlarms what is
 	// wrong with their keys.
-	keys      *keystore.Keys
-	token     *keystore.Token // nil: none
-	custodian *cluster.KeyCustodian
-	alarms    publisher.Alarms
-	keyAlarms publisher.Alarms
+	keys       *keystore.Keys
+	token      *keystore.Token // nil: none
+	replicator *cluster.KeyReplicator
+	alarms     publisher.Alarms
+	keyAlarms  publisher.Alarms
 	// meter counts what the edges answer.
 	meter *meter.Meter
 	// panics guards the leader's loops.

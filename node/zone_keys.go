@@ -61,7 +61,7 @@ func (n *node) openKeys() (err error) {
 		return fmt.Errorf("key \"keys.pkcs11\": %w", err)
 	}
 	n.keys = keystore.NewKeys(files, n.token)
-	n.custodian = cluster.NewKeyCustodian(cluster.KeyCustodianConfig{
+	n.replicator = cluster.NewKeyReplicator(cluster.KeyReplicatorConfig{
 		NodeID: n.cfg.NodeID, Store: n.store, Keys: n.keys, Peers: n.peers, Log: n.logger.With("part", "keys"),
 		Newest: func(ctx context.Context) error { return n.forwarder.Linearizable(ctx) },
 	})
@@ -89,7 +89,7 @@ func (n *node) openToken() (err error) {
 
 func (n *node) newKeeper() *publisher.Keeper {
 	return publisher.NewKeeper(publisher.KeeperConfig{
-		Proposer: n.raft, Viewer: n.store, Custody: n.keys, Held: n.custodian.HeldByMajority, Lost: n.custodian.IsLost, ParentTags: parentKeys,
+		Proposer: n.raft, Viewer: n.store, Custody: n.keys, Held: n.replicator.HeldByMajority, Lost: n.replicator.IsLost, ParentTags: parentKeys,
 		Logger: n.logger.With("part", "keys"), Panics: n.panics, Alarms: &n.keyAlarms,
 	})
 }

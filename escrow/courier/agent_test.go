@@ -304,7 +304,7 @@ func lint(t *testing.T, documents ...string) {
 	const schema = "../../../shared/reference/vectors/xsd/all-rde.xsd"
 	_, noSchema := os.Stat(schema)
 	if _, noTool := exec.LookPath("xmllint"); noSchema != nil || noTool != nil {
-		t.Logf("SKIPPED the check by xmllint: %v", errors.Join(noSchema, noTool))
+		t.Logf("SKIPPED: the check by xmllint: %v", errors.Join(noSchema, noTool))
 		return
 	}
 	args, dir := []string{"--noout", "--schema", schema}, t.TempDir()

@@ -102,7 +102,7 @@ func (s *site) await(states ...string) string {
 // withGnuPG has gpg verify and decrypt a deposit, which is to be the XML.
 func (s *site) withGnuPG(name, want string) {
 	if _, err := exec.LookPath("gpg"); err != nil {
-		s.t.Log("SKIPPED the check by gpg: it is not installed")
+		s.t.Log("SKIPPED: the check by gpg: it is not installed")
 		return
 	}
 	home := must(os.MkdirTemp("", "gpg")) // short, for the name of its agent's socket
@@ -243,7 +243,7 @@ func TestEscrowAlarms(t *testing.T) {
 func (s *site) alerts(firing ...string) {
 	s.t.Helper()
 	if _, err := exec.LookPath("promtool"); err != nil {
-		s.t.Log("SKIPPED the alerts: promtool is not installed")
+		s.t.Log("SKIPPED: the alerts: promtool is not installed")
 		return
 	}
 	s.run("escrow", "status", "--node", "n2") // it has caught up then

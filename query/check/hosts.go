@@ -33,7 +33,7 @@ func (o *objectCheck) host(h *registry.Host) {
 // unplacedHost checks a host that names no parent domain. Ticks give it one some time after its TLD
 // is added.
 func (o *objectCheck) unplacedHost(object string, h *registry.Host) {
-	if o.level < registry.Level5 || o.hasTask(store.TaskHostsAdopt, "") || o.tlds[h.Name] != nil {
+	if o.level < registry.LevelHostAdoption || o.hasTask(store.TaskHostsAdopt, "") || o.tlds[h.Name] != nil {
 		return
 	}
 	if tld, inside := o.tx.TLDOf(h.Name); inside && !tld.Policy.HostAttributes {

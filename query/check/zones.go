@@ -29,7 +29,7 @@ type zoneCheck struct {
 func (c *checker) zones() {
 	z := &zoneCheck{
 		checker: c, awaitsPublication: c.tx.AwaitingPublication(),
-		skipsAddresses: c.level < registry.Level5 || c.hasTask(store.TaskHostsPublish, ""),
+		skipsAddresses: c.level < registry.LevelGlueOfOtherTLDs || c.hasTask(store.TaskHostsPublish, ""),
 	}
 	for _, tld := range c.tx.TLDs() {
 		z.published(tld)

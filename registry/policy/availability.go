@@ -77,8 +77,8 @@ func ReasonOf(err error) UnavailableReason {
 }
 
 // CheckName reports whether the name can be had, and what it is registered as. Registrations,
-// applications, allocations, imports and all who only ask come here. When the phases of the TLD's
-// launch give out names is another question.
+// applications, allocations and all who only ask come here; imports of objects call only
+// CheckRegistrable. When the phases of the TLD's launch give out names is another question.
 func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 	hinder := func(reason UnavailableReason, err error) (registry.IDN, error) {
 		return registry.IDN{}, &unavailable{reason: reason, err: err}

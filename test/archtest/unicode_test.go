@@ -24,14 +24,14 @@ func TestNoUnicodeOfTheToolchain(t *testing.T) {
 		}
 		for _, name := range s.imports {
 			if slices.ContainsFunc(libraries, func(l string) bool { return name == l || l != "unicode" && within(name, l) }) {
-				t.Errorf("%s imports %s, whose tables change with the toolchain: use idn/unicode15", s.path, name)
+				t.Errorf("%s imports %s, whose tables change with the toolchain: use registry/idn/unicode15", s.path, name)
 			}
 		}
 		ast.Inspect(s.file, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.SelectorExpr:
 				if x, ok := n.X.(*ast.Ident); ok && slices.Contains(functions[x.Name], n.Sel.Name) {
-					t.Errorf("%s:%d: %s.%s looks into tables that change with the toolchain: use idn/unicode15", s.path, s.fset.Position(n.Pos()).Line, x.Name, n.Sel.Name)
+					t.Errorf("%s:%d: %s.%s looks into tables that change with the toolchain: use registry/idn/unicode15", s.path, s.fset.Position(n.Pos()).Line, x.Name, n.Sel.Name)
 				}
 			case *ast.BasicLit: // refusals and rules; what zone says is read by people alone, as is registry.Error
 				if n.Kind == token.STRING && strings.Contains(n.Value, "%q") && !within(s.pkg, "zone") && s.path != "registry/errors.go" {

@@ -52,7 +52,7 @@ func TestStoryLostKeyIsReplaced(t *testing.T) {
 	if err := json.Unmarshal([]byte(c.MustCLI("zone", "status", "--json")), &zones); err != nil {
 		t.Fatal(err)
 	}
-	if len(zones) != 1 || len(zones[0].KeyTroubles) != 1 || !strings.Contains(zones[0].KeyTroubles[0], "cadastre key ds example") {
+	if len(zones) != 1 || len(zones[0].KeyProblems) != 1 || !strings.Contains(zones[0].KeyProblems[0], "cadastre key ds example") {
 		t.Errorf("the parent is behind, but the troubles are %+v", zones)
 	}
 	c.MustCLI("key", "ds-seen", "example", fmt.Sprint(answer.Keys[len(answer.Keys)-1].Tag))

@@ -70,7 +70,7 @@ func TestReleasedKeys(t *testing.T) {
 	for verb, document := range map[string]reflect.Type{
 		"approval list [].":          reflect.TypeFor[staffcmd.ProposalDocument](),
 		"approval rules ":            reflect.TypeFor[staffcmd.ApprovalRulesDocument](),
-		"audit changes[].":           reflect.TypeFor[staffcmd.AuditedDocument](),
+		"audit changes[].":           reflect.TypeFor[staffcmd.AuditEntryDocument](),
 		"case show ":                 reflect.TypeFor[staffcmd.CaseDocument](),
 		"person list [].":            reflect.TypeFor[staffcmd.PersonDocument](),
 		"cluster members members[].": reflect.TypeFor[clustercmd.MemberDocument](),

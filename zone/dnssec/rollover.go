@@ -39,8 +39,8 @@ type Plan struct {
 	Confirm bool
 }
 
-// Situation is what a plan is made from.
-type Situation struct {
+// RolloverInput is what a plan is made from.
+type RolloverInput struct {
 	TLD   *registry.TLD
 	Keys  []registry.ZoneKey
 	Shown Shown
@@ -64,10 +64,10 @@ type Situation struct {
 	Confirmed func(id string) bool
 }
 
-// ReadSituation reads it from the state.
-func ReadSituation(tx *store.ReadTx, tld *registry.TLD) (Situation, error) {
+// ReadRolloverInput reads it from the state.
+func ReadRolloverInput(tx *store.ReadTx, tld *registry.TLD) (RolloverInput, error) {
 	shown, err := ReadShown(tx, tld.Name, tx.ZoneState(tld.Name).SignedAs)
-	s := Situation{TLD: tld, Keys: tx.ZoneKeys(tld.Name), Shown: shown, Now: tx.Now(), Guard: tx.ZoneGuard(tld.Name), Level: tx.FeatureLevel()}
+	s := RolloverInput{TLD: tld, Keys: tx.ZoneKeys(tld.Name), Shown: shown, Now: tx.Now(), Guard: tx.ZoneGuard(tld.Name), Level: tx.FeatureLevel()}
 	s.Foreign = tx.ForeignKeys(tld.Name)
 	if parent, found := tx.TLDOf(tld.Name); found {
 		s.Parent = parent.Name
@@ -76,7 +76,7 @@ func ReadSituation(tx *store.ReadTx, tld *registry.TLD) (Situation, error) {
 }
 
 // toPointTo says what a key waits for that its parent does not point to yet.
-func (s *Situation) toPointTo(key string) string {
+func (s *RolloverInput) toPointTo(key string) string {
 	if s.Parent != "" {
 		return fmt.Sprintf("the zone %s to be published with the DS record of %s", s.Parent, key)
 	}
@@ -86,8 +86,8 @@ func (s *Situation) toPointTo(key string) string {
 // PlanKeys says what is to happen to the keys of a zone, after RFC 7583: a ZSK is published before it signs, a KSK or
 // CSK signs the DNSKEY set beside the old one until the parent points to it, and a new algorithm signs all of the zone
 // before its keys are published (RFC 6781 section 4.1.4).
-func PlanKeys(s *Situation) Plan {
-	p := &planner{Situation: s}
+func PlanKeys(s *RolloverInput) Plan {
+	p := &planner{RolloverInput: s}
 	for i := range s.Keys {
 		before := len(p.plan.Moves)
 		p.key(&s.Keys[i])
@@ -99,7 +99,7 @@ func PlanKeys(s *Situation) Plan {
 }
 
 type planner struct {
-	*Situation
+	*RolloverInput
 	plan Plan
 }
 

@@ -22,8 +22,8 @@ type Succession struct {
 // BeginRollover plans the replacement of the keys of a role. Role 0 means the keys that sign the
 // zone or, in an emergency, those whose private keys are lost; a different algorithm means all
 // keys. It refuses before anything is made.
-func BeginRollover(s *Situation, role registry.KeyRole, algorithm uint8, emergency bool) ([]Succession, error) {
-	p := &planner{Situation: s}
+func BeginRollover(s *RolloverInput, role registry.KeyRole, algorithm uint8, emergency bool) ([]Succession, error) {
+	p := &planner{RolloverInput: s}
 	old, err := p.toReplace(role, algorithm, emergency)
 	if err != nil {
 		return nil, err

@@ -26,7 +26,7 @@ const takeOverTime = time.Minute
 
 // Problems returns the problems with a zone's keys that need an operator; each line names the
 // command.
-func Problems(s *Situation) (problems []string) {
+func Problems(s *RolloverInput) (problems []string) {
 	for i := range s.Keys {
 		k := &s.Keys[i]
 		switch {
@@ -50,7 +50,7 @@ func Problems(s *Situation) (problems []string) {
 
 // CannotSign returns what an operator must do for the zone to be signed at all, or "" if it is
 // signed.
-func CannotSign(s *Situation) string {
+func CannotSign(s *RolloverInput) string {
 	for i := range s.Keys {
 		if k := &s.Keys[i]; k.State == registry.KeyActive && k.Role.SignsZone() && s.AtHand != nil && !s.AtHand(k.ID) {
 			return s.missingKeyProblem(k)
@@ -59,18 +59,18 @@ func CannotSign(s *Situation) string {
 	return ""
 }
 
-func (s *Situation) missingKeyProblem(k *registry.ZoneKey) string {
+func (s *RolloverInput) missingKeyProblem(k *registry.ZoneKey) string {
 	return fmt.Sprintf("the private half of %s key %d is not on the leader: bring it back (cadastre key list %s), or if it is gone for good: %s",
 		k.State, k.Tag, s.TLD.Name, RecoveryAdvice(s.TLD, s.Keys, k))
 }
 
-func (s *Situation) isAway(k *registry.ZoneKey) bool {
+func (s *RolloverInput) isAway(k *registry.ZoneKey) bool {
 	return s.AtHand != nil && !s.AtHand(k.ID) && s.Now.Sub(k.CreatedAt) >= takeOverTime
 }
 
 // followsAway reports whether the key is of no use without another of a new algorithm that is out
 // of reach too and that the parent points to: what to do about that one comes first.
-func (s *Situation) followsAway(k *registry.ZoneKey) bool {
+func (s *RolloverInput) followsAway(k *registry.ZoneKey) bool {
 	return slices.ContainsFunc(s.Keys, func(o registry.ZoneKey) bool {
 		return o.ID != k.ID && k.IsSuccessor() && o.IsSuccessor() && o.Algorithm == k.Algorithm && policy.IsNewAlgorithm(s.Keys, k.Algorithm) &&
 			!o.DSSeenAt.IsZero() && s.isAway(&o)

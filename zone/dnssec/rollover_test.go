@@ -20,7 +20,7 @@ type snapshot struct {
 
 // history follows a zone through a rollover.
 type history struct {
-	*Situation
+	*RolloverInput
 	ds        []string
 	snapshots []snapshot
 }
@@ -48,16 +48,16 @@ func (h *history) record() {
 func (h *history) run(t *testing.T) {
 	t.Helper()
 	for range 1000 {
-		h.Shown = simulated(h.Situation)
-		plan := PlanKeys(h.Situation)
+		h.Shown = simulated(h.RolloverInput)
+		plan := PlanKeys(h.RolloverInput)
 		for _, m := range plan.Moves {
-			apply(h.Situation, m)
+			apply(h.RolloverInput, m)
 		}
 		h.record()
 		if len(plan.Moves) > 0 {
 			continue
 		}
-		if k := wanting(h.Situation); k != nil { // the parent takes a day to follow
+		if k := wanting(h.RolloverInput); k != nil { // the parent takes a day to follow
 			h.ds = []string{h.name(k)}
 			for range 4 {
 				h.Now = h.Now.Add(6 * time.Hour)
@@ -128,7 +128,7 @@ func newHistory(layout registry.KeyLayout) *history {
 	tld := &registry.TLD{Name: "example", Policy: registry.TLDPolicy{
 		ApexTTLSeconds: 86400, DelegationTTLSeconds: 3600, SOAMinimumSeconds: 900, Signing: registry.SigningPolicy{Denial: registry.DenialNSEC3, Layout: layout},
 	}}
-	h := &history{Situation: &Situation{TLD: tld, Now: time.Date(2026, 11, 21, 0, 0, 0, 0, time.UTC)}}
+	h := &history{RolloverInput: &RolloverInput{TLD: tld, Now: time.Date(2026, 11, 21, 0, 0, 0, 0, time.UTC)}}
 	for i, role := range layout.Roles() {
 		k := registry.ZoneKey{TLD: "example", ID: fmt.Sprintf("old%d", i), Role: role, Algorithm: 13, Tag: uint16(i + 1), State: registry.KeyActive, PublicKey: []byte{1, byte(i)}}
 		h.add(&k)
@@ -190,7 +190,7 @@ func TestTimeline(t *testing.T) {
 	h.add(&registry.ZoneKey{TLD: "example", ID: "new", Role: registry.KeyCSK, Algorithm: 13, State: registry.KeyStandby, Rolling: true, Replaces: "old0", PublicKey: []byte{2}})
 	before := fmt.Sprint(h.Keys)
 	var events []string
-	for _, e := range Timeline(h.Situation) {
+	for _, e := range Timeline(h.RolloverInput) {
 		events = append(events, e.At.Sub(h.Now).String()+" "+e.Text)
 	}
 	if fmt.Sprint(h.Keys) != before {

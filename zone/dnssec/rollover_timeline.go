@@ -19,8 +19,8 @@ type Event struct {
 const maxEvents = 200
 
 // Timeline returns the future events of the keys, assuming that publishing takes no time and the
-// parent points to a key as soon as it should. The situation is not changed.
-func Timeline(s *Situation) []Event {
+// parent points to a key as soon as it should. The input is not changed.
+func Timeline(s *RolloverInput) []Event {
 	sim := *s
 	sim.Keys, sim.Held, sim.Confirmed = slices.Clone(s.Keys), nil, nil
 	var events []Event
@@ -60,7 +60,7 @@ func Timeline(s *Situation) []Event {
 }
 
 // wanting returns a key that waits for the parent.
-func wanting(s *Situation) *registry.ZoneKey {
+func wanting(s *RolloverInput) *registry.ZoneKey {
 	for i := range s.Keys {
 		if k := &s.Keys[i]; k.State == registry.KeyReady && k.DSSeenAt.IsZero() || k.State == registry.KeyActive && !k.DSMissingAt.IsZero() {
 			return k
@@ -70,7 +70,7 @@ func wanting(s *Situation) *registry.ZoneKey {
 }
 
 // simulated returns the state of the zone once everything is published.
-func simulated(s *Situation) Shown {
+func simulated(s *RolloverInput) Shown {
 	shown := Shown{}
 	parts := []string{"simulated"}
 	for i := range s.Keys {
@@ -86,7 +86,7 @@ func simulated(s *Situation) Shown {
 	return shown
 }
 
-func apply(s *Situation, m Move) {
+func apply(s *RolloverInput, m Move) {
 	for i := range s.Keys {
 		k := &s.Keys[i]
 		switch {

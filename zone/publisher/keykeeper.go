@@ -98,21 +98,21 @@ func (k *Keeper) Run(ctx context.Context) error {
 
 // Step does what can be done now and says whether anything was.
 func (k *Keeper) Step(ctx context.Context) (moved bool, err error) {
-	var zones []dnssec.Situation
+	var zones []dnssec.RolloverInput
 	err = k.Viewer.View(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
 			if tld.Policy.Signing.Denial == registry.DenialNone {
 				k.Alarms.clear(tld.Name)
 				continue
 			}
-			situation, err := dnssec.ReadSituation(tx, tld)
+			input, err := dnssec.ReadRolloverInput(tx, tld)
 			if err != nil {
 				return err
 			}
-			if err := k.readParent(tx, &situation); err != nil {
+			if err := k.readParent(tx, &input); err != nil {
 				return err
 			}
-			zones = append(zones, situation)
+			zones = append(zones, input)
 		}
 		return nil
 	})
@@ -131,7 +131,7 @@ func (k *Keeper) Step(ctx context.Context) (moved bool, err error) {
 }
 
 // zone looks after the keys of one zone. A fault of the program that it meets there leaves the other zones their turn.
-func (k *Keeper) zone(ctx context.Context, zone *dnssec.Situation) (moved bool, err error) {
+func (k *Keeper) zone(ctx context.Context, zone *dnssec.RolloverInput) (moved bool, err error) {
 	defer k.Panics.Catch(&err, "tld", zone.TLD.Name)
 	made, err := k.generate(ctx, zone)
 	k.look(ctx, zone)
@@ -162,8 +162,8 @@ func (k *Keeper) zone(ctx context.Context, zone *dnssec.Situation) (moved bool, 
 	return true, nil
 }
 
-// look tells the situation who has the private halves and what the parent said.
-func (k *Keeper) look(ctx context.Context, zone *dnssec.Situation) {
+// look tells the input who has the private halves and what the parent said.
+func (k *Keeper) look(ctx context.Context, zone *dnssec.RolloverInput) {
 	zone.Held = func(id string) bool { return k.Held == nil || k.Held(ctx, id) }
 	if k.AtHand != nil {
 		zone.AtHand = func(id string) bool {
@@ -178,7 +178,7 @@ func (k *Keeper) look(ctx context.Context, zone *dnssec.Situation) {
 }
 
 // report raises or lowers the alarm about the keys of a zone.
-func (k *Keeper) report(zone *dnssec.Situation, err error) {
+func (k *Keeper) report(zone *dnssec.RolloverInput, err error) {
 	troubles := dnssec.Problems(zone)
 	if err != nil {
 		troubles = append(troubles, err.Error())
@@ -203,7 +203,7 @@ func (k *Keeper) report(zone *dnssec.Situation, err error) {
 }
 
 // generate makes the first keys of a zone and successors of ZSKs that have served their time.
-func (k *Keeper) generate(ctx context.Context, zone *dnssec.Situation) (made bool, err error) {
+func (k *Keeper) generate(ctx context.Context, zone *dnssec.RolloverInput) (made bool, err error) {
 	for _, need := range needed(zone) {
 		if !k.Custody.Enabled() {
 			return made, errors.New(`the zone needs a key, but this node keeps none: set key "keys.seal_file" of its configuration`)
@@ -216,7 +216,7 @@ func (k *Keeper) generate(ctx context.Context, zone *dnssec.Situation) (made boo
 	return made, nil
 }
 
-func (k *Keeper) makeKey(ctx context.Context, zone *dnssec.Situation, need keyNeed) (err error) {
+func (k *Keeper) makeKey(ctx context.Context, zone *dnssec.RolloverInput, need keyNeed) (err error) {
 	for range keyAttempts {
 		var key *registry.ZoneKey
 		if key, err = k.Custody.Generate(zone.TLD.Name, need.role, need.algorithm); err != nil {

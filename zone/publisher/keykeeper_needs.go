@@ -18,7 +18,7 @@ type keyNeed struct {
 
 // needed lists the keys that are to be made. Each follows from what the zone has now, so that it
 // does not matter which leader made the others, and when.
-func needed(zone *dnssec.Situation) []keyNeed {
+func needed(zone *dnssec.RolloverInput) []keyNeed {
 	needs := firstKeys(zone)
 	if len(needs) == 0 {
 		needs = companions(zone.Keys)
@@ -30,7 +30,7 @@ func needed(zone *dnssec.Situation) []keyNeed {
 }
 
 // firstKeys lists the roles of the layout without a key that is in use or on its way there.
-func firstKeys(zone *dnssec.Situation) (needs []keyNeed) {
+func firstKeys(zone *dnssec.RolloverInput) (needs []keyNeed) {
 	algorithm := policy.ZoneAlgorithm(zone.TLD)
 	for i := range zone.Keys {
 		if k := &zone.Keys[i]; isLive(k) && k.Replaces == "" || k.State == registry.KeyActive {
@@ -71,7 +71,7 @@ func companions(keys []registry.ZoneKey) (needs []keyNeed) {
 
 // agedZSKs lists successors of ZSKs that have served their time. A KSK that waits for the parent
 // does not keep them.
-func agedZSKs(zone *dnssec.Situation) (needs []keyNeed) {
+func agedZSKs(zone *dnssec.RolloverInput) (needs []keyNeed) {
 	days := zone.TLD.Policy.Signing.ZSKLifetimeDays
 	if days == 0 || slices.ContainsFunc(zone.Keys, func(k registry.ZoneKey) bool { return k.Role == registry.KeyZSK && rolls(&k) }) {
 		return nil

@@ -36,12 +36,12 @@ func (a *parentAnswer) isOlder(span time.Duration, now time.Time) bool {
 }
 
 // asksParent reports whether the parent can be asked.
-func (k *Keeper) asksParent(zone *dnssec.Situation) bool {
+func (k *Keeper) asksParent(zone *dnssec.RolloverInput) bool {
 	return zone.Parent != "" || zone.TLD.Policy.Signing.ParentServer != "" && k.ParentTags != nil
 }
 
 // readParent looks at the DS set in the parent's zone if that is served here too.
-func (k *Keeper) readParent(tx *store.ReadTx, of *dnssec.Situation) error {
+func (k *Keeper) readParent(tx *store.ReadTx, of *dnssec.RolloverInput) error {
 	if of.Parent == "" {
 		return nil
 	}
@@ -57,14 +57,14 @@ func (k *Keeper) readParent(tx *store.ReadTx, of *dnssec.Situation) error {
 }
 
 // confirmed reports whether the parent said just now that it points to the key.
-func (k *Keeper) confirmed(zone *dnssec.Situation, id string) bool {
+func (k *Keeper) confirmed(zone *dnssec.RolloverInput, id string) bool {
 	answer := k.parents[zone.TLD.Name]
 	return answer.known && !answer.isOlder(parentFresh, zone.Now) && slices.Contains(answer.ids, id) && !keepsAlgorithm(zone.Keys, id, answer.ids)
 }
 
 // askParent asks the parent for the DS set when it is time to, has the state note what is news, and
 // reports whether the plan may be another now.
-func (k *Keeper) askParent(ctx context.Context, zone *dnssec.Situation, plan *dnssec.Plan) (news bool, err error) {
+func (k *Keeper) askParent(ctx context.Context, zone *dnssec.RolloverInput, plan *dnssec.Plan) (news bool, err error) {
 	if !k.asksParent(zone) {
 		return false, nil
 	}
@@ -97,7 +97,7 @@ func (k *Keeper) askParent(ctx context.Context, zone *dnssec.Situation, plan *dn
 }
 
 // recordParent has the state note where the parent points to other keys than it says.
-func (k *Keeper) recordParent(ctx context.Context, zone *dnssec.Situation, seen []string) (recorded bool, err error) {
+func (k *Keeper) recordParent(ctx context.Context, zone *dnssec.RolloverInput, seen []string) (recorded bool, err error) {
 	isGone := !zone.Guard.DSGoneAt.IsZero()
 	if isGone && len(seen) == 0 && zone.Level >= registry.LevelDSMissing {
 		return false, k.proposeForKeys(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneDsMissing{ZoneDsMissing: &fsmpb.ZoneDSMissing{Tld: string(zone.TLD.Name)}}})
@@ -133,7 +133,7 @@ func (k *Keeper) recordParent(ctx context.Context, zone *dnssec.Situation, seen 
 
 // isMissed reports whether the parent pointed to the key and ought to still: it does not point to
 // its successor instead.
-func isMissed(zone *dnssec.Situation, key *registry.ZoneKey, seen []string) bool {
+func isMissed(zone *dnssec.RolloverInput, key *registry.ZoneKey, seen []string) bool {
 	return !key.DSSeenAt.IsZero() && !slices.ContainsFunc(zone.Keys, func(k registry.ZoneKey) bool {
 		return k.IsSuccessor() && k.Replaces == key.ID && slices.Contains(seen, k.ID)
 	})

@@ -93,17 +93,17 @@ func (w *trial) pass(t *testing.T, hours int) {
 // replace begins a rollover as the command does.
 func (w *trial) replace(t *testing.T, role registry.KeyRole, algorithm uint8, emergency bool) {
 	t.Helper()
-	var situation dnssec.Situation
+	var input dnssec.RolloverInput
 	err := w.View(func(tx *store.ReadTx) (err error) {
 		tld, _ := tx.TLD("example")
-		situation, err = dnssec.ReadSituation(tx, tld)
+		input, err = dnssec.ReadRolloverInput(tx, tld)
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	situation.Lost = func(id string) bool { return !w.has(t, id) }
-	successions, err := dnssec.BeginRollover(&situation, role, algorithm, emergency)
+	input.Lost = func(id string) bool { return !w.has(t, id) }
+	successions, err := dnssec.BeginRollover(&input, role, algorithm, emergency)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -198,7 +198,7 @@ func (d *devCluster) fillCluster(ctx context.Context, client *cli.Client, tlds [
 			_, err := registrarcmd.CreateRegistrar(ctx, client, &registrarcmd.RegistrarSpec{
 				ID: id, Name: "Registrar " + id, Email: id + "@registrar.invalid", Password: password,
 				Certificates: []string{identity.PathsIn(d.path(devCertsDir), id).Certificate},
-				Tlds:         d.settings.TLDs, Currency: tlds[0].Policy.Currency, Credit: devCredit, Amount: devCredit, Reason: "cadastre dev",
+				TLDs:         d.settings.TLDs, Currency: tlds[0].Policy.Currency, Credit: devCredit, Amount: devCredit, Reason: "cadastre dev",
 			})
 			if err != nil {
 				return fmt.Errorf("create %s: %w", id, err)

@@ -1,5 +1,5 @@
 // Package objectcmd has the commands with which staff inspect and change domains, hosts and
 // contacts.
 //
-// Start with status.go.
+// Start with object.go.
 package objectcmd

@@ -52,37 +52,6 @@ var statusObjects = []statusObject{
 	}},
 }
 
-// NewObjectCommands returns the groups of verbs by which operators act on registrars' objects.
-func NewObjectCommands(a *cli.App) []*cobra.Command {
-	var groups []*cobra.Command
-	for _, object := range statusObjects {
-		flags := &cli.ConnFlags{}
-		group := &cobra.Command{
-			Use:     object.kind.String(),
-			Short:   "Set and remove server statuses of " + object.phrase(),
-			Long:    fmt.Sprintf("Shows %s, and sets and removes the statuses that only the registry can set. The registrar gets a message.", object.phrase()),
-			Example: statusExample(object),
-		}
-		flags.AddFlags(group)
-		group.AddCommand(newStatusCommand(a, flags, object), newObjectListCommand(a, flags, object.kind))
-		if object.kind == registry.KindDomain {
-			group.Short = "List, diagnose, lock, transfer, change and delete domains"
-			group.Long = "Shows domains, and makes the changes that only the registry can make: server statuses, and transfers, deletions and updates that override all locks. The registrar gets a message about each change."
-			group.AddCommand(newDomainWhyCommand(a, flags), newDomainTransferCommand(a, flags), newDomainDeleteCommand(a, flags), newDomainSetCommand(a, flags), newDomainLockCommand(a, flags), newDomainUnlockCommand(a, flags),
-				newDomainRestoreCommand(a, flags), newDomainRenewCommand(a, flags), newDomainCountCommand(a, flags))
-		}
-		if object.kind == registry.KindContact {
-			group.AddCommand(newContactVerifyCommand(a, flags))
-		}
-		if object.kind == registry.KindHost {
-			group.Short = "Show who uses a host, and set its server statuses"
-			group.AddCommand(newHostUsersCommand(a, flags), newHostReturnCommand(a, flags))
-		}
-		groups = append(groups, group)
-	}
-	return groups
-}
-
 // phrase is the kind as sentences name it.
 func (o *statusObject) phrase() string {
 	if o.kind == registry.KindOrg {

@@ -18,7 +18,7 @@ type RegistrarSpec struct {
 	ID, Name, Email, url     string
 	ianaID                   uint32
 	Password                 string
-	Certificates, Tlds       []string
+	Certificates, TLDs       []string
 	Currency, Credit, Amount string
 	lowBalance               string
 	sources, thinTLDs        []string
@@ -66,7 +66,7 @@ file, or it is asked for.`,
 	f.Uint32Var(&spec.ianaID, "iana-id", 0, "number in IANA's registrar list")
 	f.StringVar(&passwordFile, "password-file", "", "file whose first line is the EPP password (default: ask)")
 	f.StringSliceVar(&spec.Certificates, "epp-cert", nil, "EPP client certificate, PEM (repeatable)")
-	f.StringSliceVar(&spec.Tlds, "tld", nil, "TLD that it may register in (repeatable)")
+	f.StringSliceVar(&spec.TLDs, "tld", nil, "TLD that it may register in (repeatable)")
 	f.StringSliceVar(&spec.thinTLDs, "thin-tld", nil, "TLD with data_model 'per-registrar' in which this registrar's domains have no contacts (repeatable)")
 	f.StringSliceVar(&spec.sources, "source", nil, "network that it may log in from, such as 192.0.2.0/24 (repeatable; default: any)")
 	f.Uint32Var(&spec.queryRate, "query-rate", 0, "queries a second on one node; 0 selects the default of 1000")
@@ -102,7 +102,7 @@ func CreateRegistrar(ctx context.Context, client *cli.Client, spec *RegistrarSpe
 	}
 	return client.Commit(ctx, &fsmpb.Command{Reason: spec.Reason, Body: &fsmpb.Command_RegistrarCreate{RegistrarCreate: &fsmpb.RegistrarCreate{
 		Id: spec.ID, Name: cmp.Or(spec.Name, spec.ID), Email: spec.Email, Url: spec.url, IanaId: spec.ianaID,
-		PasswordHash: argon2id.New(spec.Password), CertificateSha256: fingerprints, Tlds: spec.Tlds,
+		PasswordHash: argon2id.New(spec.Password), CertificateSha256: fingerprints, Tlds: spec.TLDs,
 		Currency: spec.Currency, CreditLimitMinor: credit, OpeningDepositMinor: deposit, LowBalanceMinor: lowBalance, Roid: cli.RandomID(),
 		Sources: spec.sources, ThinTlds: spec.thinTLDs, QueryRate: spec.queryRate, TransformRate: spec.transformRate, Public: spec.publicMessage,
 	}}})

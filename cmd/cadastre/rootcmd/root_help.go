@@ -10,26 +10,23 @@ import (
 // commandGroup is a heading of "cadastre --help" and of the command reference.
 type commandGroup struct{ title, commands string }
 
-func commandGroups() []commandGroup {
-	return []commandGroup{
-		{"Try Cadastre", "dev demo"},
-		{"Set up and run a node", "setup server backup restore node"},
-		{"Operate the cluster", "status doctor check cluster ca operator gossip clock"},
-		{"TLDs, prices and launches", "tld premium reserved launch token"},
-		{"Registrars", "registrar maintenance"},
-		{"Domains, hosts and contacts", "domain host contact org history show note freeze disclosure"},
-		{"Staff, approvals and cases", "person approval audit case console"},
-		{"Zones and DNSSEC", "zone key"},
-		{"Escrow, reports and imports", "escrow report import"},
-		{"Act as a registrar", "epp"},
-		{"Help and version", "version help completion"},
-	}
+var commandGroups = []commandGroup{
+	{"Try Cadastre", "dev demo"},
+	{"Set up and run a node", "setup server backup restore node"},
+	{"Operate the cluster", "status doctor check cluster ca operator gossip clock"},
+	{"TLDs, prices and launches", "tld premium reserved launch token"},
+	{"Registrars", "registrar maintenance"},
+	{"Domains, hosts and contacts", "domain host contact org history show note freeze disclosure"},
+	{"Staff, approvals and cases", "person approval audit case console"},
+	{"Zones and DNSSEC", "zone key"},
+	{"Escrow, reports and imports", "escrow report import"},
+	{"Act as a registrar", "epp"},
+	{"Help and version", "version help completion"},
 }
 
 // groupCommands sorts the top-level commands under the headings of commandGroups.
 func groupCommands(root *cobra.Command) {
-	groups := commandGroups()
-	for _, group := range groups {
+	for _, group := range commandGroups {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title + ":"})
 		for _, cmd := range root.Commands() {
 			if slices.Contains(strings.Fields(group.commands), cmd.Name()) {
@@ -37,17 +34,16 @@ func groupCommands(root *cobra.Command) {
 			}
 		}
 	}
-	root.SetHelpCommandGroupID(groups[len(groups)-1].title)
-	root.SetCompletionCommandGroupID(groups[len(groups)-1].title)
+	last := commandGroups[len(commandGroups)-1].title
+	root.SetHelpCommandGroupID(last)
+	root.SetCompletionCommandGroupID(last)
 }
 
 // urgentCommands are those for which --urgent has an effect: holds, and changes of keys and nodes.
-func urgentCommands() []string {
-	return []string{
-		"domain status", "case open", "case act", "operator revoke", "gossip rotate", "ca rotate", "node rebuild",
-		"cluster remove", "cluster promote", "cluster demote", "cluster raise-level",
-		"key roll", "key retire", "key ds-seen", "key ds-gone", "key import",
-	}
+var urgentCommands = []string{
+	"domain status", "case open", "case act", "operator revoke", "gossip rotate", "ca rotate", "node rebuild",
+	"cluster remove", "cluster promote", "cluster demote", "cluster raise-level",
+	"key roll", "key retire", "key ds-seen", "key ds-gone", "key import",
 }
 
 // unusedFlags lists, by command, the other flags that the command inherits but ignores.
@@ -68,7 +64,7 @@ func hideUnusedFlags(cmd *cobra.Command) {
 	}
 	path := strings.TrimPrefix(cmd.CommandPath(), "cadastre ")
 	unused := strings.Fields(unusedFlags()[path])
-	if !slices.Contains(urgentCommands(), path) {
+	if !slices.Contains(urgentCommands, path) {
 		unused = append(unused, "urgent")
 	}
 	for _, name := range unused {

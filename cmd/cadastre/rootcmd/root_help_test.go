@@ -48,7 +48,7 @@ func TestHelpShowsOnlyFlagsThatAreUsed(t *testing.T) {
 			shown = append(shown, strings.Join(path, " "))
 		}
 	}
-	if want := slices.Sorted(slices.Values(urgentCommands())); !slices.Equal(slices.Sorted(slices.Values(shown)), want) {
+	if want := slices.Sorted(slices.Values(urgentCommands)); !slices.Equal(slices.Sorted(slices.Values(shown)), want) {
 		t.Errorf("--urgent is in the help of %q, want %q", shown, want)
 	}
 	for _, path := range slices.Sorted(maps.Keys(unusedFlags())) {

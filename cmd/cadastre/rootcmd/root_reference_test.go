@@ -21,7 +21,7 @@ var rewriteReference = flag.Bool("rewrite", false, "write the command reference 
 func TestCommandReference(t *testing.T) {
 	root := New(&cli.App{})
 	var contents, sections strings.Builder
-	for _, group := range commandGroups() {
+	for _, group := range commandGroups {
 		var links []string
 		fmt.Fprintf(&sections, "\n## %s\n", group.title)
 		for _, name := range strings.Fields(group.commands) {

@@ -87,8 +87,8 @@ func auditTime(flag, text string) (int64, error) {
 	return at.UnixMilli(), nil
 }
 
-// AuditedDocument is an entry of the audit log as --json prints it.
-type AuditedDocument struct {
+// AuditEntryDocument is an entry of the audit log as --json prints it.
+type AuditEntryDocument struct {
 	At        string `json:"at"`
 	ActorKind string `json:"actor_kind"`
 	Actor     string `json:"actor"`
@@ -106,9 +106,9 @@ type AuditedDocument struct {
 }
 
 func auditDocument(r *clusterpb.AuditResponse) any {
-	changes := []AuditedDocument{}
+	changes := []AuditEntryDocument{}
 	for _, c := range r.GetChanges() {
-		changes = append(changes, AuditedDocument{
+		changes = append(changes, AuditEntryDocument{
 			At: cli.FormatTime(c.GetAtMs()), ActorKind: strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(c.GetActorKind()).String(), "ACTOR_KIND_")), Actor: c.GetActor(), Person: c.GetPerson(), Verb: c.GetVerb(),
 			Node: c.GetNode(), Proposal: c.GetProposal(),
 			Kind: changeKind(c), Name: c.GetName(), ROID: c.GetRoid(), Deleted: c.GetDeleted(), Reason: c.GetReason(), ClTRID: c.GetCltrid(), RaftIndex: c.GetIndex(),

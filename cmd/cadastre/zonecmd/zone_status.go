@@ -26,8 +26,8 @@ type ZoneStatusDocument struct {
 	Limit         string  `json:"limit,omitempty"`
 	ReleasedUntil string  `json:"released_until,omitempty"`
 	DSGoneSince   string  `json:"ds_gone_since,omitempty"`
-	// KeyTroubles say what is to be done about the keys.
-	KeyTroubles []string `json:"key_troubles,omitempty"`
+	// KeyProblems say what is to be done about the keys.
+	KeyProblems []string `json:"key_troubles,omitempty"`
 	// LeftOut names the records that are not published because other name servers cannot read them.
 	LeftOut []string `json:"left_out,omitempty"`
 }
@@ -65,8 +65,8 @@ follow the table, each with the command that fixes it.`,
 				}
 				text := cli.FormatTable(rows)
 				for i := range documents {
-					for _, trouble := range slices.Concat(documents[i].KeyTroubles, documents[i].LeftOut) {
-						text += fmt.Sprintf("\n%s: %s", documents[i].TLD, trouble)
+					for _, problem := range slices.Concat(documents[i].KeyProblems, documents[i].LeftOut) {
+						text += fmt.Sprintf("\n%s: %s", documents[i].TLD, problem)
 					}
 				}
 				return a.PrintResult(documents, text)
@@ -80,7 +80,7 @@ func NewZoneStatusDocument(z *clusterpb.ZoneStatus) ZoneStatusDocument {
 	d := ZoneStatusDocument{
 		TLD: z.GetTld(), Serial: z.GetSerial(), Publications: z.GetPublications(), SignedAs: z.GetSignedAs(), Removed: z.GetRemoved(), MaxRemoved: z.GetMaxRemoved(),
 		HeldSince: cli.FormatTime(z.GetHeldAtMs()), Limit: z.GetLimit(), ReleasedUntil: cli.FormatTime(z.GetReleasedUntilMs()), DSGoneSince: cli.FormatTime(z.GetDsGoneAtMs()),
-		KeyTroubles: z.GetKeyTroubles(), LeftOut: z.GetLeftOut(),
+		KeyProblems: z.GetKeyTroubles(), LeftOut: z.GetLeftOut(),
 	}
 	if z.GetCounted() {
 		count := z.GetDelegations()

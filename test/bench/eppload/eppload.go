@@ -62,7 +62,7 @@ func parseOptions(args []string) (*options, error) {
 	flags := flag.NewFlagSet("epp", flag.ExitOnError)
 	flags.StringVar(&o.bin, "bin", "bin/cadastre", "the program")
 	flags.StringVar(&o.etcd, "etcd", "etcd", "the etcd server to compare with; empty: none")
-	flags.StringVar(&o.etcdLoad, "etcdload", "bench/etcdload", "the folder of the load generator for etcd")
+	flags.StringVar(&o.etcdLoad, "etcdload", "test/bench/etcdload", "the folder of the load generator for etcd")
 	flags.IntVar(&o.runs, "runs", 3, "how many times each is measured, in turns; medians are reported")
 	flags.IntVar(&o.reads, "reads", 64, "sessions on the followers that check and ask for domains; 0: no reads")
 	flags.BoolVar(&o.asJSON, "json", false, "print JSON")

@@ -65,11 +65,11 @@ func (w *world) next() time.Time {
 			if at := tx.NextResign(tld.Name); !at.IsZero() && !w.zone(string(tld.Name)).isStopped() {
 				sooner(at.Add(renewalsTogether))
 			}
-			situation, err := dnssec.ReadSituation(tx, tld)
+			input, err := dnssec.ReadRolloverInput(tx, tld)
 			if err != nil {
 				w.fail("read the keys of %s: %v", tld.Name, err)
 			}
-			for _, wait := range dnssec.PlanKeys(&situation).Waits {
+			for _, wait := range dnssec.PlanKeys(&input).Waits {
 				if wait.Until.After(w.at) {
 					sooner(wait.Until)
 				}

@@ -128,17 +128,17 @@ func (z *zone) roll(role registry.KeyRole, algorithm uint8, emergency bool) {
 
 // successions asks how the active keys are to be replaced.
 func (z *zone) successions(role registry.KeyRole, algorithm uint8, emergency bool) ([]dnssec.Succession, error) {
-	var situation dnssec.Situation
+	var input dnssec.RolloverInput
 	var err error
 	z.w.view(func(tx *store.ReadTx) {
 		tld, _ := tx.TLD(z.name)
-		situation, err = dnssec.ReadSituation(tx, tld)
+		input, err = dnssec.ReadRolloverInput(tx, tld)
 	})
 	if err != nil {
 		return nil, err
 	}
-	situation.Lost = z.w.vault.isLost
-	return dnssec.BeginRollover(&situation, role, algorithm, emergency)
+	input.Lost = z.w.vault.isLost
+	return dnssec.BeginRollover(&input, role, algorithm, emergency)
 }
 
 // tellOfReady looks at the parent and says which successors it points to; the others that it was

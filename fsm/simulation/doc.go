@@ -1,4 +1,4 @@
-// Package simulation_test sends every command of the log to the real state machine, from every kind
+// Package simulation sends every command of the log to the real state machine, from every kind
 // of sender, with the clock moving, and checks invariants that are written from the manual's promises.
 //
 // A run is a series of small worlds, each made from the seed and its number. A world switches on a
@@ -23,4 +23,4 @@
 //
 // A new command needs a row in a table of generators, and a new setting a line in policyChanges.
 // The worlds are too small for bounds that take thousands of objects.
-package simulation_test
+package simulation

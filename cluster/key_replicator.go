@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// custodyInterval is how often a voter looks for keys that it lacks.
-	custodyInterval = time.Second
+	// keyReplicationInterval is how often a voter looks for keys that it lacks.
+	keyReplicationInterval = time.Second
 	// keyCallTimeout bounds one question to one voter.
 	keyCallTimeout = 2 * time.Second
 	// MaxPrivateKeyBytes bounds what is taken from another voter; RSA-4096 has some 2400.
@@ -37,8 +37,8 @@ type KeyStore interface {
 	IsShared(k *registry.ZoneKey) bool
 }
 
-// KeyCustodianConfig says what a KeyCustodian works with. Without Keys it does nothing.
-type KeyCustodianConfig struct {
+// KeyReplicatorConfig says what a KeyReplicator works with. Without Keys it does nothing.
+type KeyReplicatorConfig struct {
 	// Newest waits until the local state holds everything acknowledged before the call.
 	Newest func(ctx context.Context) error
 	NodeID string
@@ -48,20 +48,20 @@ type KeyCustodianConfig struct {
 	Log    *slog.Logger
 }
 
-// KeyCustodian sees that every voter has the private halves of the keys of the state, and no other
+// KeyReplicator sees that every voter has the private halves of the keys of the state, and no other
 // node once they have them.
-type KeyCustodian struct {
-	cfg KeyCustodianConfig
+type KeyReplicator struct {
+	cfg KeyReplicatorConfig
 	// queriedAt is when surrender last asked the voters; owned by Run.
 	askedAt time.Time
 }
 
-// NewKeyCustodian returns a custodian that does not run yet.
-func NewKeyCustodian(cfg KeyCustodianConfig) *KeyCustodian { return &KeyCustodian{cfg: cfg} }
+// NewKeyReplicator returns a replicator that does not run yet.
+func NewKeyReplicator(cfg KeyReplicatorConfig) *KeyReplicator { return &KeyReplicator{cfg: cfg} }
 
 // Run fetches and deletes keys until ctx is done.
-func (c *KeyCustodian) Run(ctx context.Context) error {
-	ticker := time.NewTicker(custodyInterval)
+func (c *KeyReplicator) Run(ctx context.Context) error {
+	ticker := time.NewTicker(keyReplicationInterval)
 	defer ticker.Stop()
 	said := make(map[string]bool) // what was warned of, so that it is said once
 	for {
@@ -77,13 +77,13 @@ func (c *KeyCustodian) Run(ctx context.Context) error {
 }
 
 // Enabled reports whether this node can keep private keys.
-func (c *KeyCustodian) Enabled() bool { return c.cfg.Keys != nil && c.cfg.Keys.Enabled() }
+func (c *KeyReplicator) Enabled() bool { return c.cfg.Keys != nil && c.cfg.Keys.Enabled() }
 
 // Keys returns the store of private keys, which may be used only if Enabled.
-func (c *KeyCustodian) Keys() KeyStore { return c.cfg.Keys }
+func (c *KeyReplicator) Keys() KeyStore { return c.cfg.Keys }
 
-// Custody is what the state says of keys and voters.
-type Custody struct {
+// KeyState is what the state says of keys and voters.
+type KeyState struct {
 	keys    []registry.ZoneKey
 	Voters  []string // all
 	IsVoter bool     // this node
@@ -91,9 +91,9 @@ type Custody struct {
 	replicas []string
 }
 
-// ReadCustody reads the zone keys and the voters from the local state.
-func (c *KeyCustodian) ReadCustody() (Custody, error) {
-	var out Custody
+// ReadKeyState reads the zone keys and the voters from the local state.
+func (c *KeyReplicator) ReadKeyState() (KeyState, error) {
+	var out KeyState
 	err := c.cfg.Store.View(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
 			out.keys = append(out.keys, tx.ZoneKeys(tld.Name)...)
@@ -111,8 +111,8 @@ func (c *KeyCustodian) ReadCustody() (Custody, error) {
 	return out, err
 }
 
-func (c *KeyCustodian) round(ctx context.Context, said map[string]bool) {
-	now, err := c.ReadCustody()
+func (c *KeyReplicator) round(ctx context.Context, said map[string]bool) {
+	now, err := c.ReadKeyState()
 	if err != nil {
 		c.cfg.Log.Warn("could not look for keys of zones", "error", err)
 		return
@@ -152,7 +152,7 @@ func (c *KeyCustodian) round(ctx context.Context, said map[string]bool) {
 }
 
 // fetch asks the other voters in turn, and then the nodes that may have been voters.
-func (c *KeyCustodian) fetch(ctx context.Context, now *Custody, k *registry.ZoneKey) error {
+func (c *KeyReplicator) fetch(ctx context.Context, now *KeyState, k *registry.ZoneKey) error {
 	err := Refuse(registry.CodeObjectDoesNotExist, "key", k.ID, "there is no other node to ask")
 	for _, id := range slices.Concat(now.Voters, now.replicas) {
 		if id == c.cfg.NodeID {
@@ -170,8 +170,8 @@ func (c *KeyCustodian) fetch(ctx context.Context, now *Custody, k *registry.Zone
 }
 
 // holders returns which voters have which keys, as far as they answer.
-func (c *KeyCustodian) holders(ctx context.Context) (map[string][]string, int, error) {
-	now, err := c.ReadCustody()
+func (c *KeyReplicator) holders(ctx context.Context) (map[string][]string, int, error) {
+	now, err := c.ReadKeyState()
 	if err != nil {
 		return nil, 0, err
 	}
@@ -181,7 +181,7 @@ func (c *KeyCustodian) holders(ctx context.Context) (map[string][]string, int, e
 
 // AskHolders returns which of the nodes have which keys, by the key's id, and how many answered.
 // One that does not answer counts as having none.
-func (c *KeyCustodian) AskHolders(ctx context.Context, now *Custody, nodes []string) (holders map[string][]string, answered int) {
+func (c *KeyReplicator) AskHolders(ctx context.Context, now *KeyState, nodes []string) (holders map[string][]string, answered int) {
 	answers, errs := make([][]string, len(nodes)), make([]error, len(nodes))
 	var asking sync.WaitGroup
 	for i, id := range nodes {
@@ -205,7 +205,7 @@ func (c *KeyCustodian) AskHolders(ctx context.Context, now *Custody, nodes []str
 }
 
 // held lists the keys that are here.
-func (c *KeyCustodian) held(keys []registry.ZoneKey) (ids []string) {
+func (c *KeyReplicator) held(keys []registry.ZoneKey) (ids []string) {
 	if !c.Enabled() {
 		return nil
 	}
@@ -218,14 +218,14 @@ func (c *KeyCustodian) held(keys []registry.ZoneKey) (ids []string) {
 }
 
 // HeldByMajority says of a key whether so many voters have it that each majority of them has one that does.
-func (c *KeyCustodian) HeldByMajority(ctx context.Context, id string) bool {
+func (c *KeyReplicator) HeldByMajority(ctx context.Context, id string) bool {
 	holders, voters, err := c.holders(ctx)
 	return err == nil && len(holders[id]) > voters/2
 }
 
 // IsLost says of a key whether no voter has it, as a majority of them says.
-func (c *KeyCustodian) IsLost(ctx context.Context, id string) bool {
-	now, err := c.ReadCustody()
+func (c *KeyReplicator) IsLost(ctx context.Context, id string) bool {
+	now, err := c.ReadKeyState()
 	if err != nil {
 		return false
 	}
@@ -280,20 +280,20 @@ func (s *peerService) KeyFetch(ctx context.Context, req *clusterpb.KeyFetchReque
 	if err := s.requireVoter(ctx); err != nil {
 		return nil, err
 	}
-	if !s.custodian.Enabled() {
+	if !s.replicator.Enabled() {
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "key", req.GetId(), "this node keeps no keys")
 	}
-	now, err := s.custodian.ReadCustody()
+	now, err := s.replicator.ReadKeyState()
 	if err != nil {
 		return nil, err
 	}
 	at := slices.IndexFunc(now.keys, func(k registry.ZoneKey) bool {
 		return k.ID == req.GetId() && string(k.TLD) == req.GetTld() && k.State != registry.KeyRemoved
 	})
-	if at < 0 || !s.custodian.cfg.Keys.Has(&now.keys[at]) {
+	if at < 0 || !s.replicator.cfg.Keys.Has(&now.keys[at]) {
 		return nil, Refuse(registry.CodeObjectDoesNotExist, "key", req.GetId(), "the key is not on this node")
 	}
-	private, err := s.custodian.cfg.Keys.Private(&now.keys[at])
+	private, err := s.replicator.cfg.Keys.Private(&now.keys[at])
 	if err != nil {
 		return nil, err
 	}
@@ -304,12 +304,12 @@ func (s *peerService) KeyFetch(ctx context.Context, req *clusterpb.KeyFetchReque
 // KeyHeld lists the keys that are here, for any member: their ids are in the state, and a node that
 // votes no more deletes its own only when the voters have them.
 func (s *peerService) KeyHeld(context.Context, *clusterpb.KeyHeldRequest) (*clusterpb.KeyHeldResponse, error) {
-	now, err := s.custodian.ReadCustody()
+	now, err := s.replicator.ReadKeyState()
 	if err != nil {
 		return nil, err
 	}
-	return &clusterpb.KeyHeldResponse{Ids: s.custodian.held(now.keys)}, nil
+	return &clusterpb.KeyHeldResponse{Ids: s.replicator.held(now.keys)}, nil
 }
 
 // keepsKeys reports whether this node can keep private keys of zones.
-func (c *KeyCustodian) keepsKeys() bool { return c.cfg.Keys != nil && c.cfg.Keys.Enabled() }
+func (c *KeyReplicator) keepsKeys() bool { return c.cfg.Keys != nil && c.cfg.Keys.Enabled() }
