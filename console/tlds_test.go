@@ -169,7 +169,7 @@ func testMaintenancePages(t *testing.T, s *site) {
 func testKeyPages(t *testing.T, s *site) {
 	c := s.as(t, "keeper")
 	s.run(t, "clock", "advance", "3d")
-	c.get("/tlds/example/keys").has("No rollover is under way").follow("Roll a key").has("The new CSK: published becomes ready").submit("Start the rollover", "reason", "yearly").has("The roll has begun")
+	c.get("/tlds/example/keys").has("No rollover is under way").follow("Roll a key").has("The new CSK: published becomes ready").submit("Start the rollover", "reason", "yearly").has("The rollover has started")
 	s.run(t, "clock", "advance", "1s")
 	s.run(t, "clock", "advance", "2d")
 	record := strings.Join(strings.Fields(s.run(t, "key", "ds", "example")), " ")
