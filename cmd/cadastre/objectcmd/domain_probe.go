@@ -2,6 +2,7 @@ package objectcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -14,6 +15,7 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/registry"
 )
 
 const (
@@ -25,10 +27,10 @@ const (
 // for the domain.
 func probeDelegation(ctx context.Context, client *cli.Client, f *clusterpb.ExplainNameResponse) (*probeResult, error) {
 	members, err := client.Members(ctx, &clusterpb.MembersRequest{Local: true})
-	if err != nil {
+	out := &probeResult{isNodeHidden: err != nil && errors.Is(cli.UserError(err), registry.CodeAuthorization)}
+	if err != nil && !out.isNodeHidden {
 		return nil, cli.UserError(err)
 	}
-	out := &probeResult{}
 	for _, m := range members.GetMembers() {
 		if m.GetReachable() && m.GetDnsAddress() != "" {
 			out.node = m.GetId()

@@ -57,7 +57,9 @@ type probeResult struct {
 	// node is a node's name server that was asked, and registryError what was wrong with its
 	// answer, "" if nothing.
 	node, registryError string
-	servers             []serverAnswer
+	// isNodeHidden says that the user may not know the nodes, so that none was asked.
+	isNodeHidden bool
+	servers      []serverAnswer
 }
 
 // serverAnswer is the answer for the domain from one address of a name server.
@@ -76,6 +78,9 @@ func judgeOutside(e *diagnose.Explanation, o *probeResult) {
 		e.Evidence = append(e.Evidence, fmt.Sprintf("node %s: %s", o.node, o.registryError))
 		e.Because("not_served", "The zone has "+e.Domain+", but a node does not serve its delegation.", "cadastre status")
 		return
+	}
+	if o.isNodeHidden {
+		e.Evidence = append(e.Evidence, "no node of the registry was asked: your roles are for some TLDs only")
 	}
 	good, broken := 0, 0
 	for _, s := range o.servers {

@@ -1,6 +1,7 @@
 package objectcmd
 
 import (
+	"context"
 	"crypto"
 	"net"
 	"strings"
@@ -8,8 +9,12 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
+	"google.golang.org/grpc"
 
 	"cadastre/admin/diagnose"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/registry"
 	"cadastre/test/clitest"
 )
 
@@ -60,5 +65,27 @@ func TestProbes(t *testing.T) {
 		if e.Reason != c.want || e.Resolves != (c.want == "") || len(e.Evidence) != len(c.servers) {
 			t.Errorf("%s: %+v, want the reason %q", c.name, e, c.want)
 		}
+	}
+}
+
+// refusedMembers is a node that refuses to list the members.
+type refusedMembers struct {
+	clusterpb.AdminClient
+	code registry.Code
+}
+
+func (r refusedMembers) Members(context.Context, *clusterpb.MembersRequest, ...grpc.CallOption) (*clusterpb.MembersResponse, error) {
+	return nil, &registry.Error{Code: r.code}
+}
+
+func TestProbeGoesOnForStaffWhoCannotSeeNodes(t *testing.T) {
+	probe := func(code registry.Code) (*probeResult, error) {
+		return probeDelegation(t.Context(), &cli.Client{AdminClient: refusedMembers{code: code}}, &clusterpb.ExplainNameResponse{Domain: "shop.example"})
+	}
+	if found, err := probe(registry.CodeAuthorization); err != nil || !found.isNodeHidden {
+		t.Errorf("without the right to list members: %+v, %v", found, err)
+	}
+	if _, err := probe(registry.CodeUnavailable); err == nil {
+		t.Error("another failure was passed over")
 	}
 }
