@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"google.golang.org/protobuf/proto"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/store"
@@ -36,9 +38,18 @@ func baseVersion(tx *store.ReadTx, command *fsmpb.Command) string {
 		}
 	}
 	if roid, hasHistory := roidOfSubject(tx, command); hasHistory {
+		if roid != "" && isPureDeposit(command.GetRegistrarUpdate()) {
+			return string(roid)
+		}
 		return lastVersionOf(tx, roid)
 	}
 	return versionInTLD(tx, command)
+}
+
+// isPureDeposit reports whether the update only books money. That depends on who the registrar is,
+// and on nothing else about it.
+func isPureDeposit(c *fsmpb.RegistrarUpdate) bool {
+	return c.GetDepositMinor() != 0 && proto.Equal(c, &fsmpb.RegistrarUpdate{Id: c.GetId(), DepositMinor: c.DepositMinor})
 }
 
 // roidOfSubject returns the object that a command names, "" if there is none of the name. It

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/fsm/fsmpb"
@@ -135,6 +136,9 @@ func subjectOf(c *fsmpb.Command, verb string) object {
 	}
 	if release := c.GetCaseRelease(); len(release.GetNames()) > 0 {
 		return measuresOf(release.GetId())
+	}
+	if u := c.GetRegistrarUpdate(); u.GetDepositMinor() != 0 && proto.Equal(u, &fsmpb.RegistrarUpdate{Id: u.GetId(), DepositMinor: u.DepositMinor}) {
+		return object{key: "a payment"} // it holds whatever else becomes of the registrar
 	}
 	first, _, _ := strings.Cut(verb, "_")
 	kind := map[string]registry.ObjectKind{
