@@ -22,6 +22,7 @@ func (s *Service) History(req *clusterpb.HistoryRequest, stream grpc.ServerStrea
 	defer cancel()
 	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		h := &sentHistory{rowSender: newRowSender(ctx, stream), at: req.GetAtMs()}
+		h.seesSecret = func(id string) bool { return fsm.SeesSecret(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), id) }
 		objects := history.Objects(tx, req.GetName())
 		switch {
 		case len(objects) == 0 && !isHistoryName(req.GetName()):
@@ -52,6 +53,8 @@ func isHistoryName(name string) bool {
 type sentHistory struct {
 	*rowSender[clusterpb.HistoryChunk]
 	at int64 // Unix milliseconds; 0: all versions
+	// seesSecret reports whether the caller may read the reasons of a secret case.
+	seesSecret func(id string) bool
 }
 
 // maxShownNotes bounds the notes that come with a history.
@@ -92,6 +95,9 @@ func (h *sentHistory) send(tx *store.ReadTx, o history.Object) error {
 
 func (h *sentHistory) add(v *store.Version, roid registry.ROID, of ...*clusterpb.ObjectFact) error {
 	version := versionMessage(v, roid)
+	if !h.seesSecret(v.SecretCase) {
+		version.Reason = ""
+	}
 	version.Facts = append(version.Facts, of...)
 	h.addMessage(version)
 	return h.err

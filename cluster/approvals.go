@@ -32,7 +32,7 @@ type approvedKey struct{}
 
 func isApproved(ctx context.Context) bool { return ctx.Value(approvedKey{}) != nil }
 
-// callEndTimeout bounds the recording of how an approved call ended; it covers an election.
+// callEndTimeout bounds the recording of how a call ended; it covers an election.
 const callEndTimeout = 30 * time.Second
 
 // groupsOfCalls are the calls for which a second person can be asked.
@@ -43,6 +43,7 @@ var groupsOfCalls = map[string]registry.ApprovalGroup{
 	clusterpb.Admin_PutTrust_FullMethodName:       registry.ApproveNodes,
 	clusterpb.Admin_RotateGossip_FullMethodName:   registry.ApproveNodes,
 	clusterpb.Admin_RaiseLevel_FullMethodName:     registry.ApproveNodes,
+	clusterpb.Admin_KeyGenerate_FullMethodName:    registry.ApproveKeys,
 	clusterpb.Admin_KeyRoll_FullMethodName:        registry.ApproveKeys,
 }
 
@@ -52,29 +53,30 @@ func IsUrgent(ctx context.Context) bool {
 }
 
 // requireSecond keeps a call for a second person, if one is asked for it, and refuses it for now.
-func (s *Server) requireSecond(ctx context.Context, method string, request any) error {
+// An urgent call may go on, and gets the number of its proposal.
+func (s *Server) requireSecond(ctx context.Context, method string, request any) (urgent uint64, err error) {
 	group := groupsOfCalls[method]
 	if roll, is := request.(*clusterpb.KeyRollRequest); is && roll.GetDryRun() {
-		return nil // it only tells what would follow
+		return 0, nil // it only tells what would follow
 	}
 	if group == 0 || isApproved(ctx) {
-		return nil
+		return 0, nil
 	}
 	asks, level := false, uint32(0)
-	err := s.store.View(func(tx *store.ReadTx) error {
+	err = s.store.View(func(tx *store.ReadTx) error {
 		rules := tx.ApprovalRules()
 		asks, level = rules.Asks(group), tx.FeatureLevel()
 		return nil
 	})
 	if err != nil || !asks {
-		return err
+		return 0, err
 	}
 	if err := s.requireNoLockout(ctx, request); err != nil {
-		return err
+		return 0, err
 	}
 	call, err := proposedCall(method, request, level)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	call.Group, call.Urgent = uint32(group), IsUrgent(ctx)
 	command := &fsmpb.Command{Actor: CallerActor(ctx), Body: &fsmpb.Command_CallPropose{CallPropose: call}}
@@ -86,9 +88,48 @@ func (s *Server) requireSecond(ctx context.Context, method string, request any) 
 		err = fsm.ResultError(result)
 	}
 	if err != nil || IsUrgent(ctx) {
-		return err
+		return result.GetProposal(), err
 	}
-	return waitsForSecond(result.GetProposal())
+	return 0, waitsForSecond(result.GetProposal())
+}
+
+// endFailedUrgent records that an urgent call was refused. If the call may have done something, or
+// the record fails, the proposal stays for a second person to confirm.
+func (s *Server) endFailedUrgent(ctx context.Context, number uint64, failure error) {
+	code, isCertain := certainRefusal(failure)
+	if !isCertain || ctx.Err() != nil {
+		return
+	}
+	var level uint32
+	err := s.store.View(func(tx *store.ReadTx) error {
+		level = tx.FeatureLevel()
+		return nil
+	})
+	if err == nil && level >= registry.LevelProposalLife {
+		err = s.reportCallEnd(ctx, &fsmpb.CallEnd{Number: number, Code: uint32(code)})
+	}
+	if err != nil {
+		s.log.Warn("the failure of an urgent call could not be recorded", "proposal", number, "error", err)
+	}
+}
+
+// certainRefusal returns the code of a failure, and whether a rule refused the call. A call that
+// was interrupted by another error may have done a part of its work.
+func certainRefusal(failure error) (code registry.Code, isCertain bool) {
+	refused, isRefusal := errors.AsType[*registry.Error](failure)
+	if !isRefusal || refused.Err != nil {
+		return 0, false
+	}
+	code = refused.Code
+	return code, code != registry.CodeOutcomeUnknown && code != registry.CodeUnavailable && code != registry.CodeInternal
+}
+
+// reportCallEnd records how a call ended, also if the caller has hung up.
+func (s *Server) reportCallEnd(ctx context.Context, end *fsmpb.CallEnd) error {
+	endCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callEndTimeout)
+	defer cancel()
+	_, err := s.forwarder.Propose(endCtx, &fsmpb.Command{Actor: CallerActor(ctx), Body: &fsmpb.Command_CallEnd{CallEnd: end}})
+	return err
 }
 
 // requireNoLockout refuses to propose a call that would shut its author out. Only now is the
@@ -195,9 +236,7 @@ func (s *AdminService) runApproved(ctx context.Context, p *registry.Proposal) er
 	if failure == nil && p.Method == clusterpb.Admin_Remove_FullMethodName && p.NodeID == s.nodeID {
 		return nil // the removal has recorded it, and this node can propose nothing any more
 	}
-	endCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callEndTimeout)
-	defer cancel()
-	if _, err := s.forwarder.Propose(endCtx, &fsmpb.Command{Actor: CallerActor(ctx), Body: &fsmpb.Command_CallEnd{CallEnd: end}}); err != nil && failure == nil {
+	if err := s.reportCallEnd(ctx, end); err != nil && failure == nil {
 		return &registry.Error{
 			Code: registry.CodeOutcomeUnknown, Field: "proposal", Value: fmt.Sprint(p.Number), Err: err,
 			Reason: "it was done, but that could not be recorded: do not approve it again",

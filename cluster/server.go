@@ -232,8 +232,12 @@ func (s *Server) unary(ctx context.Context, req any, info *grpc.UnaryServerInfo,
 		if err = s.requireWithin(ctx, req); err != nil {
 			return err
 		}
-		if err = s.requireSecond(ctx, info.FullMethod, req); err == nil {
-			resp, err = handler(ctx, req)
+		urgent, err := s.requireSecond(ctx, info.FullMethod, req)
+		if err != nil {
+			return err
+		}
+		if resp, err = handler(ctx, req); err != nil && urgent != 0 {
+			s.endFailedUrgent(ctx, urgent, err)
 		}
 		return err
 	}

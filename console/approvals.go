@@ -170,6 +170,7 @@ func proposalTitle(verb string, body proto.Message) string {
 		"premium_load": "Set premium prices in", "premium_remove": "Remove premium names of", "reserved_load": "Reserve names in", "reserved_remove": "Release reserved names of",
 		"approval_rules": "Set the rules for approvals", "remove": "Remove the node", "setrole": "Change the role of node", "revokeoperator": "Revoke certificates of",
 		"puttrust": "Change the trusted CAs", "rotategossip": "Replace the gossip key", "raiselevel": "Raise the feature level", "keyroll": "Roll a key of",
+		"keygenerate": "Create a standby key for",
 	}
 	if addsHold(body) {
 		return "Take " + subjectIn(body) + " out of the DNS"
@@ -203,6 +204,8 @@ func proposalState(tx *store.ReadTx, p *registry.Proposal) cell {
 		return cell{Text: "Lapsed on " + formatDay(p.DecidedAt), Class: "soft"}
 	case fsm.HasLapsed(tx, p):
 		return cell{Text: "Lapsed on " + formatDay(fsm.LapsesAt(tx, p)), Class: "soft"}
+	case p.FailedAtOnce():
+		return cell{Text: "Urgent, and failed: " + history.WhyEnded(p.State, p.Code), Class: "soft"}
 	case p.State == registry.ProposalFailed:
 		return cell{Text: "Failed when " + p.DecidedBy + " approved it: " + history.WhyEnded(p.State, p.Code), Class: "st stop"}
 	case fsm.IsExecuting(tx, p):

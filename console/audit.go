@@ -127,7 +127,7 @@ func (req *request) eachChange(after string, yield func(row) bool) error {
 			if !a.sees(c, q.Actor != "") {
 				return true
 			}
-			action, reason := a.actionCell(c), req.reasonOf(&c.Cause)
+			action, reason := a.actionCell(c), req.reasonOf(tx, &c.Cause)
 			action.Class = "wide"
 			if search != "" && !strings.Contains(strings.ToLower(action.Text+" "+c.Key+" "+reason), search) {
 				return true

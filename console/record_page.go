@@ -216,7 +216,7 @@ func (p *recordPage) addLocks() {
 		}
 		if set := p.since(func(r *record) bool { return r.Statuses.Has(status) }); set != nil {
 			by = cell{Text: strings.TrimSuffix(p.v.doerOf(p.tx, &set.Cause), " over EPP") + ", " + formatDay(set.At)}
-			if said := p.v.reasonOf(&set.Cause); said != "" {
+			if said := p.v.reasonOf(p.tx, &set.Cause); said != "" {
 				reason = cell{Text: said}
 			}
 		}

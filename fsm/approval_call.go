@@ -37,10 +37,15 @@ func (r *applier) callPropose(c *fsmpb.CallPropose) (*fsmpb.Result, error) {
 	return result, nil
 }
 
-// callEnd records how an approved call ended. One that failed can be approved again.
+// callEnd records how an approved call ended. One that failed can be approved again. For an urgent
+// call it records that nothing was done.
 func (r *applier) callEnd(c *fsmpb.CallEnd) (*fsmpb.Result, error) {
 	p, found := r.tx.Proposal(c.GetNumber())
 	switch number := fmt.Sprint(c.GetNumber()); {
+	case found && p.State == registry.ProposalUrgent && p.Method != "":
+		if err := r.requireUrgentFailure(p, registry.Code(c.GetCode())); err != nil {
+			return nil, err
+		}
 	case !found || p.State != registry.ProposalRunning:
 		return nil, refuse(registry.CodeStatusProhibits, "proposal", number, "no call is being made for it")
 	case p.DecidedBy != r.actor.GetId():
@@ -54,6 +59,19 @@ func (r *applier) callEnd(c *fsmpb.CallEnd) (*fsmpb.Result, error) {
 	result := ok()
 	result.Proposal = p.Number
 	return result, nil
+}
+
+// requireUrgentFailure refuses to end an urgent call unless the node that made it for its author
+// reports a refusal. All else is left to a second person. Operators cannot send such a report
+// themselves: see MayExecute.
+func (r *applier) requireUrgentFailure(p *registry.Proposal, code registry.Code) error {
+	switch number := fmt.Sprint(p.Number); {
+	case p.Author != r.actor.GetId():
+		return refuse(registry.CodeAuthorization, "proposal", number, "the call is being made for %s", p.Author)
+	case code.IsSuccess(), code == registry.CodeOutcomeUnknown, versionOfCall(&r.tx.ReadTx, p) != p.Seen:
+		return refuse(registry.CodeStatusProhibits, "proposal", number, "the call may have taken effect, so a second person has to confirm it")
+	}
+	return nil
 }
 
 // endRunningRemoval records the success of an approved removal of the node. If the node makes that

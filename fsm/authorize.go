@@ -28,7 +28,10 @@ func (r *applier) admit(command *fsmpb.Command, from senders) error {
 		return refuse(registry.CodeAuthorization, "command", Verb(command), "this kind of actor may not send this command")
 	}
 	if kind == fsmpb.ActorKind_ACTOR_KIND_OPERATOR {
-		return r.requireRole(command, from)
+		if err := r.requireRole(command, from); err != nil {
+			return err
+		}
+		return r.requireCitedCase(command)
 	}
 	if kind != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
 		return nil

@@ -225,6 +225,9 @@ func (r *applier) carryOnCases() {
 		r.tx.EndTask(store.TaskCase, task.Subject)
 		return
 	}
+	if file.IsSecret && r.has(registry.LevelSecretReason) {
+		file.Cause.SecretCase = file.ID
+	}
 	defer r.actAs(&file.Cause)()
 	r.followCase(file, registry.DomainName(task.Cursor))
 }

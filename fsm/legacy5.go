@@ -58,3 +58,15 @@ func withPending(d *registry.Domain, pending *registry.PendingAction) *registry.
 	held.Pending = pending
 	return &held
 }
+
+// requireCase refuses a command that names an unknown case by its id alone. From
+// registry.LevelCitedCase on, requireCitedCase has done so before.
+func (r *applier) requireCase(about *fsmpb.Case) error {
+	if about == nil || about.GetType() != "" {
+		return nil
+	}
+	if _, found := r.tx.CaseFile(about.GetId()); !found {
+		return noSuchCase(about.GetId())
+	}
+	return nil
+}

@@ -178,7 +178,7 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 	if level >= registry.LevelCauseDetails {
 		cause.Node = cmp.Or(command.GetRequestId().GetViaNode(), id.Origin)
 	}
-	cause.IsSecret = isForSecretCase(&tx.ReadTx, command)
+	cause.SecretCase = secretCaseOf(&tx.ReadTx, command)
 	tx.SetCause(cause)
 	result, err := r.apply(command)
 	if err != nil {

@@ -53,9 +53,17 @@ func IsAuthor(p *registry.Proposal, operator string) bool {
 }
 
 // SeesProposal reports whether a member of staff may see a proposal. Those whose roles are limited
-// to some TLDs see their own, and those that stay within these TLDs.
+// to some TLDs see their own, and those that stay within these TLDs and cite no secret case that is
+// hidden from them.
 func SeesProposal(tx *store.ReadTx, operator string, tlds []registry.DomainName, p *registry.Proposal) bool {
-	return len(tlds) == 0 || IsAuthor(p, operator) || p.Method == "" && staysWithin(tx, operator, tlds, proposedCommand(p))
+	if len(tlds) == 0 || IsAuthor(p, operator) {
+		return true
+	}
+	if p.Method != "" {
+		return false
+	}
+	command := proposedCommand(p)
+	return staysWithin(tx, operator, tlds, command) && SeesSecret(tx, operator, tlds, secretCaseOf(tx, command))
 }
 
 // MayDecide reports whether the roles of an operator allow a decision on the proposal.

@@ -84,6 +84,8 @@ func (r *applier) voidProposalsOf(operator string) {
 
 // beginProposalLife indexes the proposals of earlier levels. It ends those of registrars for which
 // nothing waits any more, and ties those of staff that had no version to the present one.
+// Calls that wait are void: what they were about when they were proposed is not known. The call that
+// raises the level is approved or urgent by now, so it is not among them.
 func (r *applier) beginProposalLife() {
 	tx := &r.tx.ReadTx
 	r.tx.BeginProposalQueues()
@@ -96,6 +98,7 @@ func (r *applier) beginProposalLife() {
 	})
 	r.tx.EachOpenProposal(store.QueueOfStaff, 0, func(p *registry.Proposal) bool {
 		if p.Method != "" {
+			r.moveProposal(p, registry.ProposalVoid, registry.CodeConflict)
 			return true
 		}
 		if command := proposedCommand(p); versionAtLevel5(tx, command) == p.Seen {

@@ -223,12 +223,18 @@ func TestOpenProposalsOutlastTheRaiseOfTheLevel(t *testing.T) {
 	w.must(`as-bob approval_decide {"number": 2, "approve": true}`)
 	w.must(`as-dee call_propose {"method": "x", "group": 9}`)
 	w.now = w.now.Add(time.Second)
+	w.must(`as-ann call_propose {"method": "/x/RaiseLevel", "group": 9, "urgent": true}`)
+	w.must(`as-dee person_set {"name": "eve", "roles": [1]}`)
+	w.now = w.now.Add(time.Second)
 	w.must(`operator operator_revoke {"name": "dee"}`)
 	w.must(fmt.Sprintf(`operator feature_level_raise {"level": %d}`, registry.LevelProposalLife))
 	w.must("as-bob" + approves1)
 	w.requireState(1, registry.ProposalApproved)
 	w.requireAnswer(`as-bob approval_decide {"number": 2, "approve": true}`, "has decided on it already")
-	w.requireAnswer(`as-bob approval_decide {"number": 3, "approve": true}`, "has been revoked since")
+	w.requireState(2, registry.ProposalApproved)
+	w.requireState(3, registry.ProposalVoid) // a call of level 5 has no version
+	w.requireState(4, registry.ProposalUrgent)
+	w.requireAnswer(`as-bob approval_decide {"number": 5, "approve": true}`, "has been revoked since")
 }
 
 func TestApprovedRemovalOfANodeEndsItsProposal(t *testing.T) {
@@ -259,4 +265,39 @@ func TestApproverIsToldWhatBecameOfARegistrarsChange(t *testing.T) {
 	w.view(func(tx *store.ReadTx) {
 		tx.OpenProposalsAfter(0, func(p *registry.Proposal) bool { t.Errorf("proposal %d is open", p.Number); return true })
 	})
+}
+
+func TestUrgentCallEndsOnlyIfItCertainlyFailed(t *testing.T) {
+	w := worldWithPeople(t)
+	w.must(allRules)
+	const end = `%s call_end {"number": 1, "code": %d}`
+	w.must(`as-ann call_propose {"method": "/x/Remove", "group": 9, "node_id": "n9", "urgent": true}`)
+	w.requireAnswer(fmt.Sprintf(end, "as-ann", registry.CodeOK), "a second person has to confirm")
+	w.requireAnswer(fmt.Sprintf(end, "as-ann", registry.CodeOutcomeUnknown), "a second person has to confirm")
+	w.requireAnswer(fmt.Sprintf(end, "as-bob", registry.CodeObjectDoesNotExist), "authorization error")
+	w.requireState(1, registry.ProposalUrgent)
+	w.must(fmt.Sprintf(end, "as-ann", registry.CodeObjectDoesNotExist))
+	w.requireState(1, registry.ProposalFailed)
+	w.requireAnswer("as-bob"+approves1, "nothing was done")
+
+	w.urgently("as-ann!", "domain_server_update", `{"name": "one.example", "add_statuses": ["serverHold"]}`)
+	w.requireAnswer(fmt.Sprintf(`as-ann call_end {"number": 2, "code": %d}`, registry.CodeConflict), "no call is being made")
+	w.requireState(2, registry.ProposalUrgent)
+	if fsm.MayExecute(w.command("as-ann", "call_end", `{"number": 1}`)) {
+		t.Error("an operator can report the end of a call without a node")
+	}
+}
+
+func TestPaymentsDoNotVoidEachOther(t *testing.T) {
+	s := newScenario(t, "")
+	s.do(`operator approval_rules {"groups": [6]}`)
+	before := s.balance("reg-a")
+	s.do(`as-ann registrar_update {"id": "reg-a", "deposit_minor": 100}`)
+	s.do(`as-ann registrar_update {"id": "reg-a", "deposit_minor": 20}`)
+	s.do(`as-ann registrar_update {"id": "reg-a", "deposit_minor": 3, "credit_limit_minor": 5}`)
+	for number := range uint64(3) {
+		s.approve(number + 1)
+	}
+	want(s, "paid in", s.balance("reg-a")-before, 120)
+	want(s, "the proposal that also sets the credit", s.proposal(3).State, registry.ProposalVoid)
 }

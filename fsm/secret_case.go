@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"strings"
+
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"cadastre/fsm/fsmpb"
@@ -8,25 +10,78 @@ import (
 	"cadastre/store"
 )
 
-// isForSecretCase reports whether an operator's decision names a secret case as the one that it
-// belongs to.
-func isForSecretCase(tx *store.ReadTx, command *fsmpb.Command) bool {
-	if command.GetActor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || tx.FeatureLevel() < registry.LevelSecretReason {
-		return false
-	}
-	var id string
+// citedCase returns the case that a decision names as the one that it belongs to, nil for none.
+func citedCase(command *fsmpb.Command) (cited *fsmpb.Case) {
 	command.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		if field.ContainingOneof() == nil || field.Message() == nil {
 			return true
 		}
 		if decision, is := value.Message().Interface().(interface{ GetCase() *fsmpb.Case }); is {
-			id = decision.GetCase().GetId()
+			cited = decision.GetCase()
 		}
 		return true
 	})
+	return cited
+}
+
+// secretCaseOf returns the id of the secret case that an operator's command cites or works on, ""
+// for none. The cause of the command keeps it, and messages and history go by that alone.
+func secretCaseOf(tx *store.ReadTx, command *fsmpb.Command) string {
+	if command.GetActor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_OPERATOR || tx.FeatureLevel() < registry.LevelSecretReason {
+		return ""
+	}
+	id := citedCase(command).GetId()
+	if strings.HasPrefix(Verb(command), "case_") {
+		id = commandSubject(command)
+	}
 	if id == "" {
-		return false
+		return ""
+	}
+	if file, found := tx.CaseFile(id); found && file.IsSecret || !found && command.GetCaseOpen().GetSecret() {
+		return id
+	}
+	return ""
+}
+
+// requireCitedCase refuses a decision that cites a case which the operator cannot see, or a secret
+// case that does not cover it. Otherwise any decision could be kept from its registrar.
+func (r *applier) requireCitedCase(command *fsmpb.Command) error {
+	cited := citedCase(command)
+	if cited == nil || r.tx.FeatureLevel() < registry.LevelCitedCase {
+		return nil
+	}
+	var tlds []registry.DomainName
+	if person, found := r.tx.StaffPerson(r.actor.GetId()); found {
+		tlds = person.TLDs
+	}
+	file, found := r.tx.CaseFile(cited.GetId())
+	switch name := commandSubject(command); {
+	case !found && cited.GetType() != "": // it is kept elsewhere
+		return nil
+	case !found || !SeesCase(&r.tx.ReadTx, r.actor.GetId(), tlds, file):
+		return noSuchCase(cited.GetId())
+	case !file.IsSecret:
+		return nil
+	case !file.ClosedAt.IsZero():
+		return refuse(registry.CodeStatusProhibits, "case", file.ID,
+			"the secret case is closed: cite an open one, or none, and the registrar is told of the change and its reason")
+	case strings.HasPrefix(Verb(command), "domain_") && !r.tx.HasCaseName(file.ID, registry.DomainName(name)):
+		return refuse(registry.CodeStatusProhibits, "case", file.ID,
+			"%s is not in the secret case: add it with \"cadastre case open\", or cite no case, and the registrar is told of the change and its reason", name)
+	}
+	return nil
+}
+
+func noSuchCase(id string) error {
+	return refuse(registry.CodeObjectDoesNotExist, "case", id, "there is no such case; see: cadastre case list. For one that is kept elsewhere, say its type too")
+}
+
+// SeesSecret reports whether a member of staff may read the reasons of the secret case with the id.
+// Everybody may if the id is empty.
+func SeesSecret(tx *store.ReadTx, operator string, tlds []registry.DomainName, id string) bool {
+	if id == "" || len(tlds) == 0 {
+		return true
 	}
 	file, found := tx.CaseFile(id)
-	return found && file.IsSecret
+	return !found || SeesCase(tx, operator, tlds, file)
 }

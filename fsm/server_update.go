@@ -59,23 +59,12 @@ func (r *applier) changeBy(operation registry.ChangeOperation, about *fsmpb.Case
 		Case: registry.Case{Type: about.GetType(), Name: about.GetName(), ID: about.GetId()},
 	}
 	if file, found := r.tx.CaseFile(about.GetId()); found && about.GetId() != "" {
-		r.isSecret = file.IsSecret && r.has(registry.LevelCaseRules)
+		r.isSecret = r.tx.Cause().SecretCase != ""
 		if about.GetType() == "" {
 			change.Case = file.Reference()
 		}
 	}
 	return change
-}
-
-// requireCase says whether there is the case to which a command refers by its id alone.
-func (r *applier) requireCase(about *fsmpb.Case) error {
-	if about == nil || about.GetType() != "" {
-		return nil
-	}
-	if _, found := r.tx.CaseFile(about.GetId()); !found {
-		return refuse(registry.CodeObjectDoesNotExist, "case", about.GetId(), "there is no such case; see: cadastre case list. For one that is kept elsewhere, say its type too")
-	}
-	return nil
 }
 
 // notifyRegistryChange tells the sponsor of a change that follows from what became of another

@@ -89,7 +89,8 @@ const (
 	ProposalLapsed ProposalState = 5
 	// ProposalVoid means that its object changed or went, or that its author lost the right to it.
 	ProposalVoid ProposalState = 6
-	// ProposalFailed means that it was approved and could not be done. A call can be tried again.
+	// ProposalFailed means that it was approved or urgent, and could not be done. An approved call
+	// can be tried again.
 	ProposalFailed ProposalState = 7
 	// ProposalRunning means that a call was approved and a node is making it.
 	ProposalRunning ProposalState = 8
@@ -133,7 +134,13 @@ type Proposal struct {
 
 // IsOpen reports whether somebody still has to do something about the proposal.
 func (p *Proposal) IsOpen() bool {
-	return p.State == ProposalWaits || p.State == ProposalRunning || p.IsUnsettled() || p.State == ProposalFailed && p.Method != ""
+	canBeRetried := p.State == ProposalFailed && p.Method != "" && !p.FailedAtOnce()
+	return p.State == ProposalWaits || p.State == ProposalRunning || p.IsUnsettled() || canBeRetried
+}
+
+// FailedAtOnce reports whether it is an urgent call that failed, so that nobody has approved it.
+func (p *Proposal) FailedAtOnce() bool {
+	return p.State == ProposalFailed && p.Method != "" && p.DecidedBy == p.Author
 }
 
 // IsUnsettled reports whether it was done at once, and is neither confirmed nor undone.

@@ -51,6 +51,9 @@ const (
 	// LevelSecretReason marks the versions that a decision for a secret case makes, so that its
 	// reason is kept from registrars.
 	LevelSecretReason uint32 = 6
+	// LevelCitedCase refuses a decision that cites a case which its author cannot see, or a secret
+	// case that is closed or does not hold the name.
+	LevelCitedCase uint32 = 6
 	// LevelOwnTLD lets staff whose roles are limited to some TLDs review registrations, work on
 	// cases and write notes there.
 	LevelOwnTLD uint32 = 6

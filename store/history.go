@@ -23,8 +23,9 @@ type Cause struct {
 	Node string
 	// Approver is the second person, where one was asked.
 	Approver string
-	// IsSecret says that Reason belongs to a secret case, and is for staff only.
-	IsSecret bool
+	// SecretCase is the id of the secret case that Reason belongs to, "" for none. Such a reason is
+	// only for staff who see the case.
+	SecretCase string
 	// Report is what the registrar said to explain a restore, nil for all else.
 	Report *registry.RestoreReport
 }
@@ -134,7 +135,7 @@ func versionFields(f *fields, v *Version) {
 	text(f, 16, &v.Approver)
 	text(f, 17, &v.Node)
 	text(f, 350, &v.Person)
-	f.flag(470, &v.IsSecret)
+	text(f, 471, &v.SecretCase)
 }
 
 // restoreReportFields are those of the report that a version of a domain came with.

@@ -185,7 +185,7 @@ func encodeVersions(versions []packedVersion) []byte {
 			message(&f, fieldPackedCommon, &Version{Cause: common.Cause, Term: common.term}, true, versionFields)
 		}
 		own = *v // without what is common
-		own.Cause, own.Term = Cause{CLTRID: v.CLTRID, Reason: v.Reason, Report: v.Report}, 0
+		own.Cause, own.Term = Cause{CLTRID: v.CLTRID, Reason: v.Reason, SecretCase: v.SecretCase, Report: v.Report}, 0
 		message(&f, fieldPackedItem, &own, true, packedVersionFields)
 	}
 	return f.out.b

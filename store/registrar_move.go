@@ -61,6 +61,7 @@ func moveFields(f *fields, m *RegistrarMove) {
 	text(f, 6, &m.Cause.Actor)
 	text(f, 7, &m.Cause.Reason)
 	number(f, 8, &m.Cause.VerbNumber)
+	text(f, 471, &m.Cause.SecretCase)
 }
 
 // The walks below call fn for what comes after the given name or key, in its order, until it
