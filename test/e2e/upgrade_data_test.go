@@ -311,6 +311,11 @@ func workOn(t *testing.T, config string, connection []string, m *upgradeManifest
 	}
 	first, second := as("op"), as("op2")
 	await.True(t, 30*time.Second, "the node leads", func() bool { return first("zone", "status").Code == cli.ExitOK })
+	const badRecord = "a DS record of case C-1 is left out"
+	if strings.Contains(first("cluster", "features", "--json").Stdout, fmt.Sprintf(`"level": %d`, registry.Level5)) { // a restore has raised it
+		requireLines(t, "zone status", first("zone", "status").Stdout, badRecord)
+		requireLines(t, "status", first("status").Stdout, badRecord)
+	}
 	commands := [][]string{{"cluster", "raise-level"}, {"history", m.Domains[0]}, {"registrar", "set", "registrar-a", "--name", "Kept and renamed"}, {"registrar", "list"}}
 	for _, args := range commands {
 		if r := withSecondPerson(t, first, second, args...); r.Code != cli.ExitOK {
@@ -320,10 +325,10 @@ func workOn(t *testing.T, config string, connection []string, m *upgradeManifest
 	if r := first("cluster", "features", "--json"); !strings.Contains(r.Stdout, fmt.Sprintf(`"level": %d`, registry.MaxFeatureLevel)) {
 		t.Errorf("features: %s%s", r.Stdout, r.Stderr)
 	}
-	if m.Level == registry.Level5 {
-		requireLines(t, "zone status", first("zone", "status").Stdout, "a DS record of case C-1 is left out")
-		requireLines(t, "status", first("status").Stdout, "a DS record of case C-1 is left out")
-	}
+	await.True(t, 30*time.Second, "the repair drops the record", func() bool {
+		r := first("zone", "status")
+		return r.Code == cli.ExitOK && !strings.Contains(r.Stdout, badRecord)
+	})
 }
 
 // keptNode writes a configuration for the data folder, with certificates of a new authority
