@@ -53,7 +53,7 @@ func (s *session) denial(registrar *registry.Registrar) string {
 	case s.person != nil: // certificates and networks are those of its software
 		return ""
 	case s.certRegistrar != string(registrar.ID):
-		return "the client certificate is of another registrar"
+		return "the client certificate belongs to another registrar"
 	case !s.isPinned(registrar):
 		return "the client certificate is not one of the registrar's"
 	case !registrar.Admits(s.source):

@@ -55,9 +55,9 @@ func (c *call) newAuthInfo(domain string, given *eppxml.AuthInfo) (*fsmpb.AuthIn
 	case given == nil || given.Null:
 		return &fsmpb.AuthInfo{}, nil
 	case given.Ext != nil:
-		return nil, refuse(registry.CodeUnimplementedOption, "authInfo", "", "authorisation information is a password here")
+		return nil, refuse(registry.CodeUnimplementedOption, "authInfo", "", "the transfer code (authInfo) must be a password; use the pw element")
 	case given.ROID != "":
-		return nil, refuse(registry.CodeUnimplementedOption, "authInfo", "", "authorisation information of another object cannot be set")
+		return nil, refuse(registry.CodeUnimplementedOption, "authInfo", "", "you cannot set the transfer code (authInfo) of another object; leave out the roid attribute")
 	case given.Password == "":
 		return &fsmpb.AuthInfo{}, nil
 	}
@@ -131,7 +131,7 @@ type authTarget struct {
 func (c *call) checkAuthInfo(tx *store.ReadTx, given *eppxml.AuthInfo, target *authTarget) error {
 	switch {
 	case given.Ext != nil:
-		return refuse(registry.CodeUnimplementedOption, "authInfo", "", "authorisation information is a password here")
+		return refuse(registry.CodeUnimplementedOption, "authInfo", "", "the transfer code (authInfo) must be a password; use the pw element")
 	case target.sponsor == c.registrar && given.Password == "" && !target.stored.IsSet(tx.Now()):
 		return nil
 	default:

@@ -42,7 +42,7 @@ func (c *call) contactInfo(ctx context.Context, q *eppxml.ContactInfo) (*command
 
 func (c *call) checkContactAuthInfo(tx *store.ReadTx, contact *registry.Contact, given *eppxml.AuthInfo) error {
 	if given.ROID != "" && registry.ROID(given.ROID) != contact.ROID {
-		return refuse(registry.CodeInvalidAuthInfo, "authInfo", "", "the object identifier is not that of the contact")
+		return refuse(registry.CodeInvalidAuthInfo, "authInfo", "", "the roid does not belong to this contact")
 	}
 	return c.checkAuthInfo(tx, given, contactTarget(contact))
 }

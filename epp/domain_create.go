@@ -72,7 +72,7 @@ func (c *call) createDomain(ctx context.Context, command *fsmpb.DomainCreate) (*
 // periodYears returns a period in years, 0 if none was given.
 func periodYears(p eppxml.Period) (uint32, error) {
 	if p.Unit == eppxml.UnitMonth {
-		return 0, refuse(registry.CodeParameterPolicy, "period", "", "periods are in years here")
+		return 0, refuse(registry.CodeParameterPolicy, "period", "", "give the period in years")
 	}
 	return uint32(p.Count), nil
 }

@@ -76,7 +76,7 @@ func (c *call) checkDomainAuthInfo(tx *store.ReadTx, domain *registry.Domain, gi
 	target := targetBehind(tx, domain, given)
 	isOwn := given.ROID == "" || registry.ROID(given.ROID) == domain.ROID
 	if !isOwn && !target.stored.IsSet(tx.Now()) {
-		return refuse(registry.CodeInvalidAuthInfo, "authInfo", "", "the authorisation information is not that of a contact of the domain")
+		return refuse(registry.CodeInvalidAuthInfo, "authInfo", "", "the transfer code (authInfo) does not belong to a contact of the domain")
 	}
 	return c.checkAuthInfo(tx, given, target)
 }

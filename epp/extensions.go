@@ -120,7 +120,7 @@ func (s *services) checkObject(body eppxml.Body) error {
 	if object.NS == eppxml.NSEPP || s.hasObject(object.NS) {
 		return nil
 	}
-	return &refusal{code: codeUnimplementedObject, value: object, reason: "the login did not ask for this object service"}
+	return &refusal{code: codeUnimplementedObject, value: object, reason: "this object service was not listed at login; log in again with its objURI"}
 }
 
 // readExtensions decodes the extension elements of a command. Each must be of an extension

@@ -57,7 +57,7 @@ func (c *call) launchApplicationInfo(ctx context.Context, q *eppxml.DomainInfo) 
 				return err
 			}
 		} else if !isApplicant {
-			return refuse(registry.CodeAuthorization, "applicationID", *asked.ApplicationID, "the application is of another registrar")
+			return refuse(registry.CodeAuthorization, "applicationID", *asked.ApplicationID, "the application belongs to another registrar")
 		}
 		if application.Phase != registry.Phase(asked.Phase) {
 			return refuse(registry.CodeParameterPolicy, "phase", asked.Phase.Type, "the application is of the phase %s", application.Phase)

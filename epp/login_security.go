@@ -31,7 +31,7 @@ func credentials(l *eppxml.Login, sec *eppxml.LoginSec) (password, newPassword s
 		return "", "", err
 	}
 	if newPassword != "" && newPassword == password {
-		return "", "", refuse(registry.CodeParameterPolicy, "newPW", "", "the new password is the old one")
+		return "", "", refuse(registry.CodeParameterPolicy, "newPW", "", "the new password must differ from the old one")
 	}
 	return password, newPassword, nil
 }

@@ -36,9 +36,9 @@ func isUnicode(name string) bool {
 // unicodeReason tells how a name in Unicode is to be written, if it is one.
 func unicodeReason(name string) string {
 	if ascii, err := idn.ASCII(name); err == nil && ascii != name {
-		return "names are in ASCII here; send this one as an A-label: " + ascii
+		return "names must be in ASCII; send this one as an A-label: " + ascii
 	}
-	return "names are in ASCII here; send an A-label, which begins with xn-- (RFC 5891)"
+	return "names must be in ASCII; send an A-label, which begins with xn-- (RFC 5891)"
 }
 
 // hostName is canonicalName for a new host. Its last label is not a number: what looks like an IPv4 address is
@@ -115,7 +115,7 @@ func addressOctets(given []eppxml.HostAddr) ([][]byte, error) {
 		case err != nil || addr.Zone() != "":
 			return nil, refuse(registry.CodeParameterSyntax, "addr", a.Addr, "the value is not an IP address")
 		case addr.Is4() != (a.IP == "v4"):
-			return nil, refuse(registry.CodeParameterSyntax, "addr", a.Addr, "the address is not of the version that its ip attribute says (RFC 5732 section 2.5)")
+			return nil, refuse(registry.CodeParameterSyntax, "addr", a.Addr, "the address does not match its ip attribute, v4 or v6 (RFC 5732 section 2.5)")
 		}
 		octets = append(octets, addr.AsSlice())
 	}

@@ -201,7 +201,7 @@ func (s *session) execute(ctx context.Context, c *call, command *eppxml.Command)
 	value := commandValue(command.Body.Verb())
 	switch {
 	case isLogin && s.registrar != "":
-		return nil, &refusal{code: codeUseError, value: value, reason: "the session is logged in already"}
+		return nil, &refusal{code: codeUseError, value: value, reason: "the session is already logged in"}
 	case !isLogin && s.registrar == "":
 		return nil, &refusal{code: codeUseError, value: value, reason: "log in first"}
 	}

@@ -15,9 +15,9 @@ import (
 func requirePresented(given *eppxml.AuthInfo) error {
 	switch {
 	case given == nil:
-		return refuse(registry.CodeParameterMissing, "authInfo", "", "a request for transfer needs the authorisation information (RFC 5730 section 2.9.3.4)")
+		return refuse(registry.CodeParameterMissing, "authInfo", "", "a transfer request needs the transfer code (authInfo) (RFC 5730 section 2.9.3.4)")
 	case given.Ext != nil:
-		return refuse(registry.CodeUnimplementedOption, "authInfo", "", "authorisation information is a password here")
+		return refuse(registry.CodeUnimplementedOption, "authInfo", "", "the transfer code (authInfo) must be a password; use the pw element")
 	default:
 		return nil
 	}
@@ -39,7 +39,7 @@ func (c *call) requireTransferReader(sponsor registry.RegistrarID, t *registry.T
 	isParty := t != nil && (t.Requester == c.registrar || t.Losing == c.registrar)
 	switch {
 	case !authorized && !isParty && sponsor != c.registrar:
-		return refuse(registry.CodeAuthorization, field, value, "the object is sponsored by another registrar; give its authorisation information")
+		return refuse(registry.CodeAuthorization, field, value, "the object belongs to another registrar; send its transfer code (authInfo)")
 	case t == nil:
 		return refuse(registry.CodeNotPendingTransfer, field, value, "no transfer of the object was ever requested")
 	default:

@@ -62,7 +62,7 @@ func (r *applier) apply(command *fsmpb.Command) (*fsmpb.Result, error) {
 		panic(&Halt{Index: r.tx.At().Index, Reason: "it holds a command that this program does not know"})
 	}
 	known := r.commands.rowOf(command)
-	if err := known.validate(command); err != nil {
+	if err := known.validate(command, r.tx.FeatureLevel()); err != nil {
 		return nil, err
 	}
 	if err := r.admit(command, known.from); err != nil {

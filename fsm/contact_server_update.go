@@ -7,6 +7,9 @@ import (
 
 // contactServerUpdate sets and removes server statuses of a contact on behalf of an operator.
 func (r *applier) contactServerUpdate(c *fsmpb.ContactServerUpdate) (*fsmpb.Result, error) {
+	if err := r.requireCase(c.GetCase()); err != nil {
+		return nil, err
+	}
 	old, err := r.pendingContact(c.GetId())
 	if err != nil {
 		return nil, err

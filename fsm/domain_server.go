@@ -12,6 +12,9 @@ import (
 
 // domainServerUpdate sets and removes server statuses of a domain on behalf of an operator.
 func (r *applier) domainServerUpdate(c *fsmpb.DomainServerUpdate) (*fsmpb.Result, error) {
+	if err := r.requireCase(c.GetCase()); err != nil {
+		return nil, err
+	}
 	old, _, err := r.pendingDomain(c.GetName())
 	if err != nil {
 		return nil, err

@@ -7,6 +7,9 @@ import (
 
 // hostServerUpdate sets and removes server statuses of a host on behalf of an operator.
 func (r *applier) hostServerUpdate(c *fsmpb.HostServerUpdate) (*fsmpb.Result, error) {
+	if err := r.requireCase(c.GetCase()); err != nil {
+		return nil, err
+	}
 	old, found := r.tx.Host(registry.DomainName(c.GetName()))
 	if !found {
 		return nil, refuse(registry.CodeObjectDoesNotExist, "name", c.GetName(), "there is no such host")

@@ -57,7 +57,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 // label returns what the name is registered as. One that fits no table still keeps others from its
 // variants.
 func (m *importer) label(tld *registry.TLD, name registry.DomainName, table string) registry.IDN {
-	m.tolerate(policy.CheckRegistrable(m.tx, tld, name))
+	m.tolerate(policy.CheckRegistrable(m.tx, m.tx.FeatureLevel(), tld, name))
 	for _, other := range m.tx.TLDs() {
 		if own := policy.OwnName(&other.Policy, name); own != "" {
 			m.remark("taken over although the zone of .%s needs %s: see that the name is the registry's own", other.Name, own)

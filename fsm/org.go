@@ -392,6 +392,9 @@ func (r *applier) linkableOrg(field, id string) (*registry.Org, error) {
 // orgServerUpdate sets and removes server statuses of an organisation, and hold and
 // terminated, on behalf of an operator.
 func (r *applier) orgServerUpdate(c *fsmpb.OrgServerUpdate) (*fsmpb.Result, error) {
+	if err := r.requireCase(c.GetCase()); err != nil {
+		return nil, err
+	}
 	old, err := r.existingOrg("id", c.GetId())
 	if err != nil {
 		return nil, err

@@ -32,6 +32,8 @@ type checker struct {
 	err error
 	// reason is why an operator sends the command.
 	reason string
+	// level is the feature level by whose rules the command is checked.
+	level uint32
 }
 
 func (k *checker) fail(code registry.Code, field, value, reason string, args ...any) {
@@ -98,10 +100,12 @@ func (k *checker) authInfo(a *fsmpb.AuthInfo) {
 
 // Validate checks the shape of a command: everything that can be said without the state.
 // The edges call it before they propose, Apply calls it again.
-func Validate(command *fsmpb.Command) error { return allCommands.rowOf(command).validate(command) }
+func Validate(command *fsmpb.Command) error {
+	return allCommands.rowOf(command).validate(command, registry.MaxFeatureLevel)
+}
 
-func (row commandRow) validate(command *fsmpb.Command) error {
-	k := &checker{reason: command.GetReason()}
+func (row commandRow) validate(command *fsmpb.Command, level uint32) error {
+	k := &checker{reason: command.GetReason(), level: level}
 	k.require(len(command.GetActor().GetId()) <= 64, "actor", "", "an actor's id has at most 64 characters")
 	k.require(len(command.GetCltrid()) <= 64*4, "clTRID", "", "a client transaction id has at most 64 characters")
 	k.require(len(command.GetReason()) <= 1024, "reason", "", "a reason has at most 1024 octets")

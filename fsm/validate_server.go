@@ -87,7 +87,11 @@ func (k *checker) domainServerSet(c *fsmpb.DomainServerSet) {
 
 func (k *checker) serverStatuses(add, remove []string, about *fsmpb.Case) {
 	k.statuses(add, remove)
-	k.decision(about)
+	if k.level < registry.LevelStatusInCase {
+		k.decision(about)
+		return
+	}
+	k.decisionInCase(about)
 }
 
 // decisionInCase is decision where a case that is kept here is named by its id alone.

@@ -59,6 +59,11 @@ const (
 	LevelOwnTLD uint32 = 6
 	// LevelSuspendedRemoval lets the manager of a suspended registrar remove its people.
 	LevelSuspendedRemoval uint32 = 6
+	// LevelStatusInCase lets a change of server statuses refer to a case by its id alone.
+	LevelStatusInCase uint32 = 6
+	// LevelIDNRefusal refuses an internationalised name in a TLD without IDN tables for that reason,
+	// and not for the hyphens of its ASCII form.
+	LevelIDNRefusal uint32 = 6
 )
 
 // CheckFeatureLevel says whether this program can take part in a cluster of the level.

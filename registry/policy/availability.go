@@ -134,9 +134,9 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 
 func checkLabelOffered(names Names, req *NameRequest) error {
 	if req.OpensReserved {
-		return checkOffered(req.TLD, req.Name)
+		return checkOffered(names.FeatureLevel(), req.TLD, req.Name)
 	}
-	return CheckRegistrable(names, req.TLD, req.Name)
+	return CheckRegistrable(names, names.FeatureLevel(), req.TLD, req.Name)
 }
 
 // maxVariants bounds how many variants are looked at: one that is not the registrar's own

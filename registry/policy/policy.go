@@ -24,8 +24,8 @@ const MaxTermYears = 10
 // CheckRegistrable says whether name can be registered under the TLD: exactly one label
 // below it, letters, digits and inner hyphens, no reserved label. Of an A-label IDNOf
 // says the rest.
-func CheckRegistrable(lists Lists, tld *registry.TLD, name registry.DomainName) error {
-	if err := checkOffered(tld, name); err != nil {
+func CheckRegistrable(lists Lists, level uint32, tld *registry.TLD, name registry.DomainName) error {
+	if err := checkOffered(level, tld, name); err != nil {
 		return err
 	}
 	if IsReserved(lists, tld, name.FirstLabel()) {
@@ -35,7 +35,7 @@ func CheckRegistrable(lists Lists, tld *registry.TLD, name registry.DomainName) 
 }
 
 // checkOffered is CheckRegistrable but for reserved labels.
-func checkOffered(tld *registry.TLD, name registry.DomainName) error {
+func checkOffered(level uint32, tld *registry.TLD, name registry.DomainName) error {
 	if name.Parent() != tld.Name {
 		return refuseName(name, fmt.Sprintf("only names with exactly one label before .%s can be registered", tld.Name))
 	}
@@ -43,6 +43,9 @@ func checkOffered(tld *registry.TLD, name registry.DomainName) error {
 	isIDN := idn.HasPrefix(label) && OffersIDNs(tld)
 	if tld.Policy.IDNOnly && !isIDN {
 		return refuseName(name, "only internationalised names are registered under this TLD")
+	}
+	if idn.HasPrefix(label) && !isIDN && level >= registry.LevelIDNRefusal {
+		return refuseName(name, "this TLD does not offer internationalised names")
 	}
 	if len(label) >= 4 && label[2:4] == "--" && !isIDN {
 		return refuseName(name, "labels with hyphens as third and fourth characters are not offered under this TLD (RFC 5891 section 4.2.3.1)")

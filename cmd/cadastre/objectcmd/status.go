@@ -137,8 +137,5 @@ func (c *statusChange) check(kind registry.ObjectKind) error {
 			return &cli.UsageError{Reason: fmt.Sprintf("%s: want one of %s", s, strings.Join(serverStatuses(kind), ", "))}
 		}
 	}
-	if c.caseID != "" && c.caseType == "" {
-		return &cli.UsageError{Reason: "--case-id and --case-type go together"}
-	}
 	return c.decision.check()
 }

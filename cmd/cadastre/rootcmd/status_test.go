@@ -18,7 +18,7 @@ func TestStatusFlags(t *testing.T) {
 		"hold of a host":    {[]string{"host", "status", "ns.a.example", "--add", "serverHold", "--reason", "x"}, "serverHold: want one of serverUpdateProhibited"},
 		"renewal":           {[]string{"contact", "status", "c-1", "--remove", "serverRenewProhibited", "--reason", "x"}, "want one of serverUpdateProhibited"},
 		"client of an org":  {[]string{"org", "status", "res1523", "--add", "clientLinkProhibited", "--reason", "x"}, "want one of serverUpdateProhibited, serverDeleteProhibited, serverLinkProhibited, hold, terminated"},
-		"case without type": {[]string{"domain", "status", "a.example", "--add", "serverHold", "--reason", "x", "--case-id", "1"}, "go together"},
+		"type without case": {[]string{"domain", "status", "a.example", "--add", "serverHold", "--reason", "x", "--case-type", "urs"}, "--case-id is missing"},
 		"unknown case":      {[]string{"domain", "status", "a.example", "--add", "serverHold", "--reason", "x", "--case-id", "1", "--case-type", "court"}, "want urs, udrp or custom"},
 		"named URS":         {[]string{"domain", "status", "a.example", "--add", "serverHold", "--reason", "x", "--case-id", "1", "--case-type", "urs", "--case-name", "y"}, "--case-name is for"},
 	} {

@@ -120,6 +120,10 @@ func TestDocumentAsSaved(t *testing.T) {
 	if _, err := Read(strings.NewReader(good+fmt.Sprintf(change, "2040-07-01T00:00:00")), "doc.toml"); err == nil || !strings.Contains(err.Error(), "want a time such as") {
 		t.Errorf("a time without a zone: %v", err)
 	}
+	lacking := strings.Replace(fmt.Sprintf(change, "2040-07-01"), "renew_price = '12'\n", "", 1)
+	if _, err := Read(strings.NewReader(good+lacking), "doc.toml"); err == nil || !strings.Contains(err.Error(), `"price_changes.renew_price" is missing`) {
+		t.Errorf("a change without one of its prices: %v", err)
+	}
 }
 
 func TestRefusals(t *testing.T) {

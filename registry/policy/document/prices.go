@@ -102,6 +102,9 @@ func parsePriceChanges(key string, documents []PriceChange) ([]registry.PriceCha
 			prices = prices[:len(prices)-1]
 		}
 		for _, price := range prices {
+			if price.text == "" {
+				return nil, fmt.Errorf("key \"%s.%s\" is missing in the change from %s: list every price, also those that stay the same", key, price.key, input.From)
+			}
 			if *price.minor, err = ParseAmount(price.text); err != nil {
 				return nil, fmt.Errorf("key \"%s.%s\" from %s: %w", key, price.key, input.From, err)
 			}
