@@ -85,6 +85,7 @@ func (r *Reading) Findings(now time.Time) []Finding {
 		add(Now, "cluster", fmt.Sprintf("registrations are refused: only %d of %d voters answer and have room on their disks", fit, voters), "make room on a disk, or bring a voter back")
 	}
 	r.nodeFindings(now, on)
+	r.callerFindings(now, on(TopicOther))
 	r.backupFindings(now, on(TopicBackup))
 	r.zoneFindings(now, on)
 	r.escrowFindings(on)
@@ -173,19 +174,28 @@ func (r *Reading) nodeFindings(now time.Time, on func(Topic) addFinding) {
 }
 
 func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertificate, add addFinding) {
-	expires := time.UnixMilli(c.GetExpiresAtMs())
-	days := WholeDays(expires.Sub(now))
 	command := fmt.Sprintf("cadastre ca node %s --dir CA --out %s, with the directories of your CA and of the node's files", node, node)
 	if c.GetService() != "node" {
 		command = "renew the files that the configuration names; they are read again automatically"
 	}
-	switch {
+	expiryFinding(now, time.UnixMilli(c.GetExpiresAtMs()), node, fmt.Sprintf("the certificate of its service %q", c.GetService()), command, add)
+}
+
+func (r *Reading) callerFindings(now time.Time, add addFinding) {
+	if c := r.Caller; c != nil {
+		expiryFinding(now, c.ExpiresAt, c.Name, "your certificate", c.Renewal, add)
+	}
+}
+
+// expiryFinding adds a finding if the certificate has expired or is about to.
+func expiryFinding(now, expires time.Time, about, certificate, command string, add addFinding) {
+	switch days := WholeDays(expires.Sub(now)); {
 	case !expires.After(now):
-		add(Now, node, fmt.Sprintf("the certificate of its service %q has expired", c.GetService()), command)
+		add(Now, about, certificate+" has expired", command)
 	case days < certificateNow:
-		add(Now, node, fmt.Sprintf("the certificate of its service %q expires within %d days", c.GetService(), days+1), command)
+		add(Now, about, fmt.Sprintf("%s expires within %d days", certificate, days+1), command)
 	case days < CertificateSoonDays:
-		add(Soon, node, fmt.Sprintf("the certificate of its service %q expires within %d days", c.GetService(), days+1), command)
+		add(Soon, about, fmt.Sprintf("%s expires within %d days", certificate, days+1), command)
 	}
 }
 

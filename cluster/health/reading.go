@@ -21,6 +21,16 @@ type Reading struct {
 	// Unread is the reason why zones and keys are unknown: they are read where a majority confirms
 	// them.
 	Unread error
+	// Caller is the certificate with which the command line asked, nil in the console.
+	Caller *CallerCertificate
+}
+
+// CallerCertificate is the certificate of whoever asks.
+type CallerCertificate struct {
+	Name      string
+	ExpiresAt time.Time
+	// Renewal is the command that issues a new one.
+	Renewal string
 }
 
 // Voters counts those that answer, and all.

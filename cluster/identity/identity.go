@@ -150,3 +150,9 @@ func Fingerprint(cert *x509.Certificate) []byte {
 	sum := sha256.Sum256(cert.Raw)
 	return sum[:]
 }
+
+// IssueCommand returns the command that issues a new certificate for the identity, with
+// placeholders for the directories.
+func (id Identity) IssueCommand() string {
+	return fmt.Sprintf("cadastre ca %s %s --dir CA --out DIR", id.Kind, id.Name)
+}

@@ -23,7 +23,8 @@ func NewOverviewCommand(a *cli.App) *cobra.Command {
 		Short: "Show the health of the registry and what needs attention",
 		Long: `Shows the nodes with their disks, certificates and backups, the zones with their keys and
 secondaries, and how many voters the cluster can lose. Problems come first, the most urgent on top,
-each with the command that fixes it.
+each with the command that fixes it. Your own certificate is among them from 30 days before it
+expires.
 
 Exits with status 0 if all is well, 3 if something needs attention, 4 if it is urgent, and 1 if no
 node answers.`,
@@ -53,6 +54,8 @@ func gather(ctx context.Context, client *cli.Client) (*health.Reading, error) {
 		return nil, cli.UserError(err)
 	}
 	found := &health.Reading{Members: members, Keys: make(map[string][]*clusterpb.ZoneKey)}
+	caller := client.Credentials.Identity()
+	found.Caller = &health.CallerCertificate{Name: caller.Name, ExpiresAt: client.Credentials.Certificate().NotAfter, Renewal: caller.IssueCommand()}
 	if secondaries, err := client.ZoneSecondaries(ctx, &clusterpb.ZoneSecondariesRequest{}); err == nil { // a node without a name server has none
 		found.Secondaries = secondaries.GetSecondaries()
 	}

@@ -55,6 +55,12 @@ func TestFindings(t *testing.T) {
 		{name: "certificates", change: func(m []*clusterpb.Member, _ *health.Reading) {
 			m[0].Certificates[0].ExpiresAtMs, m[1].Certificates[0].ExpiresAtMs, m[2].Certificates[0].ExpiresAtMs = in(29*day), in(2*day), in(-1)
 		}, want: []string{"now n2", "now n3", "soon n1"}, wantStatus: "urgent", wantLose: 1},
+		{name: "the caller's certificate lasts", change: func(_ []*clusterpb.Member, g *health.Reading) {
+			g.Caller = &health.CallerCertificate{Name: "ann", ExpiresAt: now.Add(31 * day)}
+		}, wantStatus: "ok", wantLose: 1},
+		{name: "the caller's certificate expires", change: func(_ []*clusterpb.Member, g *health.Reading) {
+			g.Caller = &health.CallerCertificate{Name: "ann", ExpiresAt: now.Add(29 * day)}
+		}, want: []string{"soon ann"}, wantStatus: "attention", wantLose: 1},
 		{name: "a clock is wrong", change: func(m []*clusterpb.Member, _ *health.Reading) { m[1].ClockMs = in(-7 * time.Second) }, want: []string{"soon clocks"}, wantStatus: "attention", wantLose: 1},
 		{name: "backups", change: func(m []*clusterpb.Member, _ *health.Reading) {
 			m[0].Backup.LastAtMs, m[1].Backup.Problem, m[2].Backup = in(-27*time.Hour), "no space", nil

@@ -23,7 +23,8 @@ func DialEPP(ctx context.Context, address string, paths identity.Paths) (*eppcli
 	}
 	ctx, cancel := context.WithTimeout(ctx, eppDialTimeout)
 	defer cancel()
-	return eppclient.Dial(ctx, eppclient.Config{Address: address, TLS: config, Timeout: eppAnswerTimeout})
+	client, err := eppclient.Dial(ctx, eppclient.Config{Address: address, TLS: config, Timeout: eppAnswerTimeout})
+	return client, cli.BlameExpired(config.Certificates[0].Leaf, err)
 }
 
 // LoginEPP opens a session.
