@@ -94,7 +94,11 @@ func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, body proto.Message) (
 			rows[0].After = "Deleted and free; nobody can restore it"
 		}
 	case *fsmpb.DomainServerRestore:
-		add("Registration", domainState(tx, d, tx.Now()).Text, "Restored; paid until "+formatDay(d.ExpiresAt))
+		after := "Restored; paid until " + formatDay(d.ExpiresAt)
+		if !d.ExpiresAt.After(tx.Now()) {
+			after = "Restored, but it expired on " + formatDay(d.ExpiresAt) + " and needs a renewal"
+		}
+		add("Registration", domainState(tx, d, tx.Now()).Text, after)
 	case *fsmpb.DomainServerRenew:
 		return effectsOfRenewal(tx, d, c)
 	case *fsmpb.DomainServerSet:

@@ -39,18 +39,15 @@ func (e *Explanation) Because(reason, message, command string) *Explanation {
 // further out.
 func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	e := &Explanation{Name: name, Domain: f.GetDomain(), Evidence: []string{}}
-	domain := f.GetDomain()
+	domain, deletion := f.GetDomain(), f.GetDeletion()
+	history := "cadastre history " + domain
 	switch {
 	case f.GetTld() == "":
-		return e.Because("not_here", name+" is below no TLD of this registry.", "")
-	case !f.GetRegistered() && f.GetObstacle() != "":
-		e.Evidence = append(e.Evidence, f.GetObstacle())
-		return e.Because("not_available", domain+" is not registered, and nobody can register it now.", "")
+		return e.Because("not_here", name+" is not under any TLD of this registry.", "")
 	case !f.GetRegistered():
-		return e.Because("absent", domain+" is not registered.", "")
+		return e.unregistered(f, history)
 	}
-	e.Evidence = append(e.Evidence, "sponsor: "+f.GetSponsor(), "statuses: "+strings.Join(f.GetStatuses(), ", "))
-	history := "cadastre history " + domain
+	e.Evidence = append(e.Evidence, "registrar: "+f.GetSponsor(), "statuses: "+strings.Join(f.GetStatuses(), ", "))
 	has := func(statuses ...string) string {
 		for _, s := range statuses {
 			if slices.Contains(f.GetStatuses(), s) {
@@ -61,11 +58,16 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	}
 	switch hold := has("serverHold", "clientHold"); {
 	case hold != "":
-		return e.Because("hold", fmt.Sprintf("%s is on hold (%s), which takes it out of the zone.", domain, hold), history)
+		if deletion != nil {
+			e.Evidence = append(e.Evidence, "It also "+deletionText(deletion))
+			e.addDeadlines(f)
+		}
+		return e.Because("hold", fmt.Sprintf("%s is on hold (%s), which takes it out of the DNS.", domain, hold), history)
 	case has("pendingCreate") != "":
-		return e.Because("pending_create", domain+" is not allocated yet.", history)
+		return e.Because("pending_create", domain+" is waiting for the registry to approve its registration.", history)
 	case has("pendingRestore") == "" && has("redemptionPeriod", "pendingDelete") != "":
-		return e.Because("deleted", domain+" was deleted, and has left the zone.", history)
+		e.addDeadlines(f)
+		return e.Because("deleted", domain+" "+deletionText(deletion), history)
 	case len(f.GetServers()) == 0:
 		return e.Because("no_name_servers", domain+" has no name servers.", history)
 	}
@@ -75,9 +77,31 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	if !slices.Equal(f.GetWanted(), f.GetPublished()) {
 		e.Evidence = append(e.Evidence, fmt.Sprintf("the zone has at serial %d: %s", f.GetSerial(), strings.Join(f.GetPublished(), "; ")), "it should have: "+strings.Join(f.GetWanted(), "; "))
 		if f.GetZoneHeldAtMs() != 0 {
-			return e.Because("zone_held", "The zone "+f.GetTld()+" is held, so that the last change of "+domain+" is not published.", "cadastre zone status "+f.GetTld())
+			return e.Because("zone_held", "Publication of the zone "+f.GetTld()+" is paused, so the last change of "+domain+" is not in the DNS.", "cadastre zone status "+f.GetTld())
 		}
 		return e.Because("not_published", "The last change of "+domain+" is not published yet, which takes less than a second when all is well.", "cadastre zone status "+f.GetTld())
 	}
 	return e
+}
+
+// unregistered explains a name that is not registered, and what became of it if it once was.
+func (e *Explanation) unregistered(f *clusterpb.ExplainNameResponse, history string) *Explanation {
+	command := ""
+	if f.GetDeletion() != nil {
+		e.Evidence = append(e.Evidence, "It "+deletionText(f.GetDeletion()))
+		e.addDeadlines(f)
+		command = history
+	}
+	if f.GetObstacle() != "" {
+		e.Evidence = append(e.Evidence, f.GetObstacle())
+		return e.Because("not_available", e.Domain+" is not registered, and nobody can register it now.", command)
+	}
+	return e.Because("absent", e.Domain+" is not registered.", command)
+}
+
+// addDeadlines adds nothing if the node is of a release that does not report deletions.
+func (e *Explanation) addDeadlines(f *clusterpb.ExplainNameResponse) {
+	if d := f.GetDeletion(); d != nil {
+		e.Evidence = append(e.Evidence, deadlines(d, f.GetRegistered())...)
+	}
 }

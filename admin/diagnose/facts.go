@@ -23,6 +23,7 @@ func Facts(tx *store.ReadTx, name registry.DomainName) (*clusterpb.ExplainNameRe
 	}
 	out.Tld, out.Domain = string(tld.Name), string(name.AncestorWithLabels(tld.Name.Labels()+1))
 	explainDomain(tx, tld, out)
+	out.Deletion = deletionOf(tx, tld, registry.DomainName(out.GetDomain()))
 	return out, explainZone(tx, tld, out)
 }
 

@@ -91,7 +91,7 @@ func rules() []rule {
 			[]string{"registry", "store", "fsm", "raftnode", "query/meter", "cluster/clusterpb", "cluster/identity", "cluster/gossip", "cluster/health", "cluster/seed"},
 			"calls about registry data belong in admin",
 		},
-		{"admin/diagnose", with(state, "zone", "cluster/clusterpb"), "a name has the same explanation on the command line and in the console"},
+		{"admin/diagnose", with(state, "zone", "cluster/clusterpb", "fsm/fsmpb", "query/disclose"), "a name has the same explanation on the command line and in the console"},
 		{"admin/labellist", with(state, "registry/policy/document", "fsm/fsmpb"), "a file of labels means the same wherever it is handed in"},
 		{"admin", with(operators, "cluster", "escrow/courier"), "the operators' API reaches Raft through cluster and knows no other service"},
 		{"console", with(operators, "epp/eppxml"), "of the cluster and of other services the console knows only the messages"},

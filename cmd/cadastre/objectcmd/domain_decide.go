@@ -233,6 +233,9 @@ func decide(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, why *decision,
 			document["expires_at"] = cli.FormatTime(result.GetExpiresAtMs())
 			text += fmt.Sprintf(" Its term ends at %s.", document["expires_at"])
 		}
+		if wanted.GetDomainServerRestore() != nil && result.GetExpiresAtMs() <= result.GetTimeMs() {
+			text += "\nIt has expired and needs a renewal. Unless its TLD renews names automatically, run: cadastre domain renew " + name + " --reason TEXT"
+		}
 		if wanted.GetDomainServerRenew() != nil {
 			document["charged"], document["currency"] = registry.FormatMinorUnits(result.GetChargedMinor()), result.GetCurrency()
 			text += fmt.Sprintf(" Its registrar was charged %s %s.", document["charged"], result.GetCurrency())

@@ -19,8 +19,10 @@ func newDomainWhyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Short: "Explain why a name does not resolve",
 		Long: `Looks at a name from the registry to its own name servers: whether it is registered, delegated and
 published, whether a node answers for it, whether its name servers answer, and whether its DS
-records fit their keys. It prints the cause in one sentence, followed by its observations. This
+records match their keys. It prints the cause in one sentence, followed by its observations. This
 machine asks the name servers over UDP and TCP.
+
+For a name that is deleted or purged, it says who deleted it, when, and until when it can be restored.
 
 Exits with status 0 if the name resolves, 3 if it does not.`,
 		Example: "  cadastre domain why shop.example",
@@ -99,7 +101,7 @@ func judgeOutside(e *diagnose.Explanation, o *probeResult) {
 	case good == len(o.servers) && good > 0:
 		e.Resolves, e.Sentence = true, e.Domain+" resolves: all its name servers answer."
 	case broken > 0:
-		e.Because("ds_mismatch", "The DS records of "+e.Domain+" do not fit the keys of its name servers: validating resolvers answer SERVFAIL.", "tell its registrar")
+		e.Because("ds_mismatch", "The DS records of "+e.Domain+" do not match the keys of its name servers, so validating resolvers answer SERVFAIL.", "tell its registrar")
 	case good == 0:
 		e.Because("servers_silent", "The name servers of "+e.Domain+" do not answer for it.", "tell its registrar")
 	default:
