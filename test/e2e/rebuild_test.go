@@ -114,6 +114,9 @@ func TestStoryNodeRebuild(t *testing.T) {
 	before := folderListing(t, data)
 	dry := o.rebuild("n3", "n1", "--dry-run")
 	requireLines(t, "dry run", dry.Stdout, "Node n3 is to be rebuilt as a voter, from the nearest of n1, n2", "Nothing was changed.")
+	if strings.Contains(dry.Stdout, "[done]") {
+		t.Errorf("a step is done before the rebuild has begun: %s", dry.Stdout)
+	}
 	o.stop("n2")
 	if r := o.rebuild("n3", "n1"); r.Code != cli.ExitError || !strings.Contains(r.Stderr, "of the 2 other voters only 1 answer, and 2 are needed") {
 		t.Errorf("without a quorum: %d %s", r.Code, r.Stderr)

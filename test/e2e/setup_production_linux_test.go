@@ -36,9 +36,16 @@ func TestStoryProductionPage(t *testing.T) {
 	steps := productionSteps(t, strings.ReplaceAll(string(page), "192.0.2.", "10.53.0."))
 	steps = append(steps, productionStep{
 		machines: []string{"1", "2", "3"},
-		commands: `curl -sSk -o /dev/null -w 'console %{http_code}\n' --resolve console.registry.test:8443:127.0.0.1 https://console.registry.test:8443/login
+		commands: `curl -sS --cacert /var/lib/cadastre/tls/ca.crt -o /dev/null -w 'console %{http_code}\n' --resolve console.registry.test:8443:127.0.0.1 https://console.registry.test:8443/login
 until ls /var/lib/cadastre/backups/*.backup; do sleep 0.1; done`,
 		shown: "console 200",
+	}, productionStep{
+		machines: []string{"1"},
+		commands: `cd /etc/cadastre/operator
+for i in 1 2 3; do
+  curl -sS --cacert ca.crt --cert admin.crt --key admin.key --resolve console.registry.test:8444:10.53.0.$i \
+    https://console.registry.test:8444/domains.json | grep first.example
+done`,
 	})
 	dir, script := t.TempDir(), ""
 	for i, step := range steps {

@@ -164,7 +164,7 @@ func (r *rebuild) explain(found *rebuildFindings) string {
 		fmt.Sprintf("  3. %s its state and log in %s are moved to the subdirectory %s", marks(node.RebuildAside), r.cfg.DataDir, r.Journal.Aside),
 		fmt.Sprintf("  4. %s it joins under its id and fetches the state; what arrives is checked against its hash", marks(node.RebuildFetched)),
 		fmt.Sprintf("  5. %s the new state is read back from the disk and verified row by row", marks(node.RebuildVerified)),
-		fmt.Sprintf("  6. %s %s is removed", marks("end"), r.Journal.Aside),
+		fmt.Sprintf("  6. [    ] %s is removed", r.Journal.Aside),
 		"Nothing was changed.",
 	}
 	return strings.Join(lines, "\n")

@@ -68,7 +68,7 @@ interrupted, run it again with the same options and it continues.`,
 	f.StringVar(&o.tldFile, "tld-file", "", "policy file of the TLD, instead of --tld")
 	f.StringVar(&o.join, "join", "", "join the cluster of the node at this host or host:port")
 	f.StringVar(&o.from, "from", "", "with --join: directory with this node's certificate files and the join token")
-	f.StringVar(&o.consoleURL, "console-url", "", "serve the web console at this URL, such as https://console.nic.example:8443/")
+	f.StringVar(&o.consoleURL, "console-url", "", "serve the web console at this URL, such as https://console.nic.example:8443/, and for logins with a certificate on the next port")
 	f.StringVar(&o.backupDir, "backup-dir", "", "save a backup in this directory every day")
 	f.StringVar(&o.dir, "dir", SetupConfigDir, "directory for the configuration, the CA and the staff user's certificate")
 	f.StringVar(&o.data, "data", SetupDataDir, "directory for the node's data; with another --dir, its subdirectory data")
@@ -125,15 +125,22 @@ func parseConsoleURL(text string) (*url.URL, error) {
 		return nil, nil
 	}
 	u, err := url.Parse(text)
-	if err == nil && u.Hostname() != "" && strings.TrimSuffix(text, "/") == "https://"+u.Host {
+	if err == nil && isHost(u.Hostname()) && strings.TrimSuffix(text, "/") == "https://"+u.Host {
 		port, err := strconv.ParseUint(u.Port(), 10, 16)
-		if err == nil && !slices.Contains([]uint64{0, 43, 53, 443, 700, 7946, 7947, 7948, 9153}, port) {
+		taken := []uint64{0, 43, 53, 443, 700, 7946, 7947, 7948, 9153, 1 << 16}
+		if err == nil && !slices.Contains(taken, port) && !slices.Contains(taken, port+1) {
 			u.Path = "/"
 			return u, nil
 		}
 	}
 	return nil, &cli.UsageError{Reason: fmt.Sprintf("--console-url %s: use an https URL without a path, with a port that no other service of the node uses, "+
-		"such as https://console.nic.example:8443/", text)}
+		"and whose next port is free too, such as https://console.nic.example:8443/", text)}
+}
+
+// isHost reports whether a certificate can be issued for the address or host name.
+func isHost(text string) bool {
+	_, err := registry.ParseDomainName(text)
+	return err == nil || net.ParseIP(text) != nil
 }
 
 // ownAddress returns the given address, or that of this machine if there is but one that others
@@ -221,4 +228,19 @@ func (s *setup) leftovers() (list []string) {
 	}
 	slices.Sort(list)
 	return list
+}
+
+// consoleCertificatePort is where people log in with a certificate: the port after the console's.
+func (s *setup) consoleCertificatePort() int {
+	port, _ := strconv.Atoi(s.console.Port()) // parseConsoleURL has checked it
+	return port + 1
+}
+
+// nodeHosts returns the addresses and host names of the first node's certificate.
+func (s *setup) nodeHosts() []string {
+	hosts := []string{s.address.String(), "127.0.0.1", "localhost"}
+	if s.console != nil && !slices.Contains(hosts, s.console.Hostname()) {
+		hosts = append(hosts, s.console.Hostname())
+	}
+	return hosts
 }

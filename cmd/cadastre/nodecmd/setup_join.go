@@ -2,6 +2,7 @@ package nodecmd
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -29,6 +30,7 @@ type setupJoin struct {
 	from      string // the directory of --from
 	peer      string // host:port of a member's admin service
 	token     string
+	leaf      *x509.Certificate
 	files     []durable.File // as "cadastre ca node" wrote them
 }
 
@@ -55,7 +57,7 @@ func (o *setupOptions) planJoin(s *setup, isNodeGiven bool) (err error) {
 	if s.address, err = o.ownAddress(); err != nil {
 		return err
 	}
-	s.join = &setupJoin{clusterID: creds.ClusterID(), from: o.from, peer: o.join}
+	s.join = &setupJoin{clusterID: creds.ClusterID(), from: o.from, peer: o.join, leaf: creds.Certificate()}
 	if _, _, err := net.SplitHostPort(o.join); err != nil {
 		s.join.peer = net.JoinHostPort(strings.Trim(o.join, "[]"), "7947")
 	}
@@ -112,6 +114,9 @@ func (s *setup) installCertificate(context.Context) error {
 		return err
 	}
 	s.app.Printf("Installed the certificate of node %s and created its seal key.\n", s.node)
+	if option := s.consoleHostOption(); option != "" && s.join.leaf.VerifyHostname(s.console.Hostname()) != nil {
+		s.app.Printf("Warning: the certificate lacks the console's host name. Issue it again with%s as well, or set tls_cert under [console].\n", option)
+	}
 	return nil
 }
 

@@ -155,7 +155,7 @@ func (s *setup) makeKeys(context.Context) error {
 		lifetime time.Duration
 		dir      string
 	}{
-		{identity.KindNode, s.node, []string{s.address.String(), "127.0.0.1", "localhost"}, identity.DefaultNodeLifetime, s.tlsDir()},
+		{identity.KindNode, s.node, s.nodeHosts(), identity.DefaultNodeLifetime, s.tlsDir()},
 		{identity.KindOperator, setupOperatorName, nil, identity.DefaultOperatorLifetime, s.path(setupOperatorDir)},
 	} {
 		bundle, err := s.ca.Issue(holder.kind, holder.name, holder.hosts, holder.lifetime)

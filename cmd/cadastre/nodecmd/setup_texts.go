@@ -29,7 +29,7 @@ func (s *setup) config(seeds []string) string {
 	})
 	if s.console != nil {
 		text += fmt.Sprintf("\n# Browsers warn about the node's own certificate. Set tls_cert and tls_key to use a public one.\n"+
-			"[console]\nlisten = %q\nbase_url = %q\n", ":"+s.console.Port(), s.console)
+			"[console]\nlisten = %q\ncert_listen = \":%d\" # for logins with a certificate\nbase_url = %q\n", ":"+s.console.Port(), s.consoleCertificatePort(), s.console)
 	}
 	if s.backupDir != "" {
 		text += fmt.Sprintf("\n[backup]\nfolder = %q\nhour = 0 # UTC\nkeep = 14\n", s.backupDir)
@@ -114,6 +114,15 @@ func (s *setup) sharedOptions() (text string) {
 	return text
 }
 
+// consoleHostOption puts the console's host name into the certificate of a further node. An IP
+// address is left out, since it leads to one node only.
+func (s *setup) consoleHostOption() string {
+	if s.console == nil || net.ParseIP(s.console.Hostname()) != nil {
+		return ""
+	}
+	return " --host " + s.console.Hostname()
+}
+
 // backupNote warns that the service cannot write to a backup directory outside its own.
 func (s *setup) backupNote() string {
 	if s.backupDir == "" || s.dir != SetupConfigDir || strings.HasPrefix(s.backupDir+"/", SetupDataDir+"/") {
@@ -154,7 +163,7 @@ The prices and periods in %[6]s are examples. Edit them, then apply the file:
 
 To add a node, for example n2 at 192.0.2.2, prepare a directory for it:
 
-  cadastre ca node n2 --dir %[7]s --host 192.0.2.2 --out n2
+  cadastre ca node n2 --dir %[7]s --host 192.0.2.2%[10]s --out n2
   cadastre cluster token > n2/token
 
 Copy the directory to that machine, install Cadastre there, and run:
@@ -163,7 +172,7 @@ Copy the directory to that machine, install Cadastre there, and run:
   %[4]s
 
 To make that node a name server of %[3]s, add it to [[apex_servers]] in %[6]s and apply the file.
-`, s.node, s.ca.ClusterID(), s.tld.Name, s.startCommand(), find, s.tldFile(), ca, s.address, s.sharedOptions())
+`, s.node, s.ca.ClusterID(), s.tld.Name, s.startCommand(), find, s.tldFile(), ca, s.address, s.sharedOptions(), s.consoleHostOption())
 	if s.address.IsLoopback() {
 		text += fmt.Sprintf("\nThis node has only the address %s, so other machines cannot reach it. Change the addresses in %s first.\n", s.address, s.path(setupConfigFile))
 	}

@@ -25,6 +25,8 @@ func TestSetupJoinRefusals(t *testing.T) {
 		"--join 127.0.0.1 --from " + in("acme"):               "a certificate of the registrar acme",
 		"--join 127.0.0.1 --from " + in("n2"):                 "create it with: cadastre cluster token",
 		"--tld example --console-url https://nic.example/":    "a port that no other service",
+		"--tld example --console-url https://nic.example:442": "whose next port is free",
+		"--tld example --console-url https://n_c.example:844": "use an https URL",
 		"--tld example --console-url http://nic.example:8443": "use an https URL",
 	} {
 		status, out := runQuietly(t, strings.Fields("setup "+options+" --dir "+in("machine"))...)
