@@ -118,7 +118,7 @@ func newEPPCreateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 	f.StringVar(&info.Type, "type", "", postalTypeHelp)
 	f.StringVar(&info.Name, "name", "", "name")
 	f.StringVar(&info.Org, "org", "", "organisation")
-	f.StringSliceVar(&info.Addr.Street, "street", nil, "street, up to three lines")
+	f.StringArrayVar(&info.Addr.Street, "street", nil, "line of the street address (repeatable, up to three times)")
 	f.StringVar(&info.Addr.City, "city", "", "city")
 	f.StringVar(&info.Addr.SP, "sp", "", "state or province")
 	f.StringVar(&info.Addr.PC, "pc", "", "postal code")

@@ -62,12 +62,12 @@ func newEPPRestoreReportCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 		},
 	}
 	f := domain.Flags()
-	f.StringVar(&deleted, "deleted", "", "when the domain was deleted, such as 2027-03-01T12:00:00Z or a date")
-	f.StringVar(&restored, "restored", "", "when the restore was requested")
-	f.StringVar(&report.ResReason, "reason", "", "why it is restored")
-	f.StringVar(&report.PreData, "pre", "", "registration data before the deletion")
-	f.StringVar(&report.PostData, "post", "", "registration data after the restore")
-	f.StringArrayVar(&report.Statements, "statement", nil, "what you state to the registry (repeatable)")
+	f.StringVar(&deleted, "deleted", "", "when the domain was deleted, such as 2027-03-01T12:00:00Z or a date (required)")
+	f.StringVar(&restored, "restored", "", "when the restore was requested (required)")
+	f.StringVar(&report.ResReason, "reason", "", "why it is restored (required)")
+	f.StringVar(&report.PreData, "pre", "", "registration data before the deletion (required)")
+	f.StringVar(&report.PostData, "post", "", "registration data after the restore (required)")
+	f.StringArrayVar(&report.Statements, "statement", nil, "what you state to the registry (required, repeatable)")
 	f.StringVar(&report.Other, "other", "", "anything else")
 	group.AddCommand(domain)
 	return group
