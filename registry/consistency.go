@@ -22,8 +22,8 @@ func CheckDigest(digestType uint8, digestBytes int) error {
 
 // IsWellFormed reports whether other name servers can parse the record. Whether the registry
 // accepts its algorithm is another question.
-func (ds *DelegationSigner) IsWellFormed() bool {
-	return CheckDigest(ds.DigestType, len(ds.Digest)) == nil
+func (d *DelegationSigner) IsWellFormed() bool {
+	return CheckDigest(d.DigestType, len(d.Digest)) == nil
 }
 
 // HasStaleExpiry reports whether the domain counts as expired although its term is still running.

@@ -107,7 +107,7 @@ func (o *objectCheck) org(org *registry.Org) {
 		o.problem(MissingReference, object, "its parent %s does not exist", org.Parent)
 	}
 	for _, contact := range org.Contacts {
-		o.requireContact(object, string(contact.Type), contact.ID)
+		o.requireContact(object, contact.Type, contact.ID)
 	}
 }
 

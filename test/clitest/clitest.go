@@ -26,7 +26,7 @@ func TempFile(t *testing.T, name, content string) string {
 // ServeDNS answers over UDP on a port of its own.
 func ServeDNS(t *testing.T, answer func(question uint16, m *dns.Msg)) (address string) {
 	t.Helper()
-	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
+	conn, err := new(net.ListenConfig).ListenPacket(t.Context(), "udp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
