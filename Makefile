@@ -127,7 +127,7 @@ generate: ## Make the protobuf code anew (needs protoc, protoc-gen-go, protoc-ge
 
 .PHONY: reference
 reference: ## Write the generated pages of docs/reference anew.
-	$(GO) test ./node ./registry/policy/document ./internal/settingsdoc ./cmd/cadastre/rootcmd -run 'Reference$$' -count 1 -rewrite
+	$(GO) test ./node ./registry/policy/document ./test/reference ./cmd/cadastre/rootcmd -run 'Reference$$' -count 1 -rewrite
 
 .PHONY: console-files
 console-files: ## Copy the console's fonts and axe-core anew (needs npm), and check their sums.

@@ -11,8 +11,8 @@ import (
 
 	"cadastre/cluster"
 	"cadastre/epp"
-	"cadastre/internal/settingsdoc"
 	"cadastre/raftnode"
+	"cadastre/test/reference"
 )
 
 // TestMetricsReference checks that the reference lists every metric with its labels and help.
@@ -41,7 +41,7 @@ func TestMetricsReference(t *testing.T) {
 			return fits
 		})
 	}
-	if err := settingsdoc.Section("../docs/reference/metrics.md", "metrics", text+"\n", *writeSettings); err != nil {
+	if err := reference.Section("../docs/reference/metrics.md", "metrics", text+"\n", *writeSettings); err != nil {
 		t.Error(err)
 	}
 }
@@ -64,6 +64,6 @@ func metricRows(value reflect.Value) (rows []string) {
 	for _, pair := range value.FieldByName("constLabelPairs").Seq2() {
 		labels = append(labels, "`"+pair.Elem().FieldByName("Name").Elem().String()+"`")
 	}
-	help := settingsdoc.Markdown(value.FieldByName("help").String())
+	help := reference.Markdown(value.FieldByName("help").String())
 	return []string{fmt.Sprintf("| `%s` | %s | %s |\n", value.FieldByName("fqName"), strings.Join(labels, ", "), help)}
 }

@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"cadastre/internal/settingsdoc"
+	"cadastre/test/reference"
 )
 
 var writeSettings = flag.Bool("rewrite", false, "write the reference of a node's settings anew")
@@ -12,9 +12,9 @@ var writeSettings = flag.Bool("rewrite", false, "write the reference of a node's
 // TestSettingsReference checks that the reference has every setting of a node, each described in
 // whole sentences.
 func TestSettingsReference(t *testing.T) {
-	tables, err := settingsdoc.Tables(defaultConfig(), settingsdoc.WithReload)
+	tables, err := reference.Tables(defaultConfig(), reference.WithReload)
 	if err == nil {
-		err = settingsdoc.Section("../docs/reference/node-settings.md", "settings", tables, *writeSettings)
+		err = reference.Section("../docs/reference/node-settings.md", "settings", tables, *writeSettings)
 	}
 	if err != nil {
 		t.Error(err)

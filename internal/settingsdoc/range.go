@@ -1,5 +1,5 @@
-// Package settingsdoc makes the reference of settings from the structs that hold them, so that the
-// manual has every setting and none that is gone. A field describes itself with these tags:
+// Package settingsdoc defines the tags with which a setting describes itself in the struct that
+// holds it. Package test/reference makes the reference of settings from them:
 //
 //	toml      its key
 //	doc       its description, in whole sentences

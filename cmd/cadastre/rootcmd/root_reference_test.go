@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/internal/settingsdoc"
+	"cadastre/test/reference"
 )
 
 var rewriteReference = flag.Bool("rewrite", false, "write the command reference anew")
@@ -44,7 +44,7 @@ func TestCommandReference(t *testing.T) {
 		{"connection", flagTable(sharedFlags(root, "tld"), nil)},
 		{"commands", sections.String()},
 	} {
-		if err := settingsdoc.Section("../../../docs/reference/commands.md", part[0], part[1]+"\n", *rewriteReference); err != nil {
+		if err := reference.Section("../../../docs/reference/commands.md", part[0], part[1]+"\n", *rewriteReference); err != nil {
 			t.Error(err)
 		}
 	}
@@ -134,7 +134,7 @@ func flagTable(flags, shared []*pflag.Flag) (table string) {
 }
 
 func escapeMarkdown(text string) string {
-	parts := strings.Split(settingsdoc.Markdown(text), "`")
+	parts := strings.Split(reference.Markdown(text), "`")
 	for i := 0; i < len(parts); i += 2 { // outside code
 		parts[i] = strings.NewReplacer("<", `\<`, "*", `\*`, "\n#", "\n\\#").Replace(parts[i])
 	}

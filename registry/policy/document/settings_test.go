@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"cadastre/internal/settingsdoc"
 	"cadastre/registry"
 	"cadastre/registry/policy"
+	"cadastre/test/reference"
 )
 
 var writeSettings = flag.Bool("rewrite", false, "write the reference of a TLD's settings anew")
@@ -19,9 +19,9 @@ var writeSettings = flag.Bool("rewrite", false, "write the reference of a TLD's 
 // TestSettingsReference checks that the reference has every setting of a TLD, each described in
 // whole sentences.
 func TestSettingsReference(t *testing.T) {
-	tables, err := settingsdoc.Tables(Of(&registry.TLD{})[0], settingsdoc.WithoutReload)
+	tables, err := reference.Tables(Of(&registry.TLD{})[0], reference.WithoutReload)
 	if err == nil {
-		err = settingsdoc.Section("../../../docs/reference/tld-policy.md", "settings", tables, *writeSettings)
+		err = reference.Section("../../../docs/reference/tld-policy.md", "settings", tables, *writeSettings)
 	}
 	if err != nil {
 		t.Error(err)

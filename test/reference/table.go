@@ -1,4 +1,4 @@
-package settingsdoc
+package reference
 
 import (
 	"cmp"
@@ -10,6 +10,8 @@ import (
 	"reflect"
 	"regexp"
 	"strings"
+
+	"cadastre/internal/settingsdoc"
 )
 
 // Columns reports whether tables state if a reload applies a setting.
@@ -72,7 +74,7 @@ func (w *writer) table(v reflect.Value, path string, reloads bool) {
 }
 
 func (w *writer) row(key string, tag reflect.StructTag, value reflect.Value, reloads bool) {
-	cells := []string{"`" + key + "`", Markdown(tag.Get("doc")), typeName(value.Type(), tag.Get("is")), defaultOf(tag, value), Markdown(Range(tag))}
+	cells := []string{"`" + key + "`", Markdown(tag.Get("doc")), typeName(value.Type(), tag.Get("is")), defaultOf(tag, value), Markdown(settingsdoc.Range(tag))}
 	if w.columns == WithReload {
 		cells = append(cells, map[bool]string{true: "reload", false: "restart"}[reloads])
 	}
