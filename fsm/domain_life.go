@@ -47,6 +47,18 @@ func (r *applier) extendTerm(tld *registry.TLD, next *registry.Domain, by extens
 		return // it had expired for longer, under a lock, and still has
 	}
 	next.ExpiryGraceEndsAt, next.ExpiryWaits = time.Time{}, false
+	if by.grace == registry.GraceTransfer && !by.until.After(r.now) && r.has(registry.LevelPausedPeriods) {
+		r.giveTimeToRenew(tld, next)
+	}
+}
+
+// giveTimeToRenew is for a name that is back, or with a new registrar, although its term has ended.
+func (r *applier) giveTimeToRenew(tld *registry.TLD, next *registry.Domain) {
+	if tld.Policy.AutoRenew {
+		next.PeriodsAsOf = r.now // the grace period of the next tick's renewal begins now
+		return
+	}
+	next.ExpiryGraceEndsAt = later(policy.AddDays(r.now, tld.Policy.ExpiryGraceDays), r.now.Add(timeToRenew))
 }
 
 func graceDays(tld *registry.TLD, kind registry.GraceKind) uint32 {
@@ -182,12 +194,8 @@ func (r *applier) restored(tld *registry.TLD, d *registry.Domain, renewal *exten
 	if renewal != nil {
 		r.extendTerm(tld, &next, *renewal)
 	}
-	switch {
-	case !r.has(registry.LevelAgreedRestore) || next.ExpiresAt.After(r.now):
-	case tld.Policy.AutoRenew:
-		next.PeriodsAsOf = r.now // the grace period of that renewal begins now
-	default:
-		next.ExpiryGraceEndsAt = later(policy.AddDays(r.now, tld.Policy.ExpiryGraceDays), r.now.Add(timeToRenew))
+	if r.has(registry.LevelAgreedRestore) && !next.ExpiresAt.After(r.now) {
+		r.giveTimeToRenew(tld, &next)
 	}
 	return &next
 }

@@ -71,10 +71,10 @@ func personFields(f *fields, p *registry.Person) {
 	f.time(9, &p.UnlocksFrom)
 }
 
-// IsRevokedAfter reports whether any certificate of the operator was revoked after the instant.
+// IsRevokedAfter reports whether any certificate of the operator was revoked at or after the instant.
 func (tx *ReadTx) IsRevokedAfter(operator string, at time.Time) (isRevoked bool) {
 	tx.scan(tableRevocation.key().str(operator), nil, func(_, value []byte) bool {
-		isRevoked = int64(decodeUint("revocation", value)) > at.UnixMilli()
+		isRevoked = int64(decodeUint("revocation", value)) >= at.UnixMilli()
 		return !isRevoked
 	})
 	return isRevoked

@@ -218,8 +218,8 @@ func (b *books) enter(e *event) {
 		b.names[e.was.domain(registry.DomainName(c.GetName())).ROID].isPurgeOrdered = true
 	}
 	for _, t := range e.touched {
-		if e.does == "domain_delete" && t.next != nil && t.effects.has(ends) && t.next.Phase == registry.PhasePendingDelete {
-			b.names[t.old.ROID].isPurgeOrdered = true // in its add grace period; only its hosts keep it for a tick
+		if t.old != nil && t.next != nil && t.old.Phase == registry.PhaseNone && t.next.Phase == registry.PhasePendingDelete {
+			b.names[t.old.ROID].isPurgeOrdered = true // in its add grace period, or never granted; only its hosts keep it for a tick
 		}
 		if t.effects.has(returns) {
 			b.names[t.old.ROID].isPurgeOrdered = false

@@ -3,9 +3,13 @@ package simulation_test
 import (
 	"bytes"
 	"context"
+	"net/netip"
 	"reflect"
 	"slices"
 	"strings"
+
+	gocmp "github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/miekg/dns"
 
@@ -45,15 +49,16 @@ func (w *world) checkHistory(tx *store.ReadTx) {
 	var hosts []*registry.Host
 	var contacts []*registry.Contact
 	tx.EachDomain(func(d *registry.Domain) bool { domains = append(domains, d); return true })
-	tx.EachHost(func(h *registry.Host) bool {
-		if _, name, _ := tx.ROID(h.ROID); name == string(h.Name) { // a host that is moving also stands under its former name
-			hosts = append(hosts, h)
-		}
-		return true
-	})
+	tx.EachHost(func(h *registry.Host) bool { hosts = append(hosts, h); return true })
+	isFormerName := func(h *registry.Host) bool { // a host that is moving stands under both names for some ticks
+		_, name, _ := tx.ROID(h.ROID)
+		return name != string(h.Name)
+	}
+	hosts, followed := slices.DeleteFunc(hosts, isFormerName), slices.DeleteFunc(slices.Clone(w.is.hosts.rows), isFormerName)
 	tx.EachContactFrom("", "", func(c *registry.Contact) bool { contacts = append(contacts, c); return true })
-	if !sameRows(domains, w.is.domains.rows) || !sameRows(hosts, w.is.hosts.rows) || !sameRows(contacts, w.is.contacts.rows) {
-		w.books.fail(history, "", "a domain, host or contact has changed without a version")
+	if !sameRows(domains, w.is.domains.rows) || !sameRows(hosts, followed) || !sameRows(contacts, w.is.contacts.rows) {
+		w.books.fail(history, "", "a domain, host or contact has changed without a version: %s",
+			gocmp.Diff([]any{w.is.domains.rows, followed, w.is.contacts.rows}, []any{domains, hosts, contacts}, cmpopts.EquateComparable(netip.Addr{})))
 	}
 }
 
