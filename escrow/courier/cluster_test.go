@@ -138,7 +138,7 @@ func TestStoryOfTheSenderThatWasDownAtMidnight(t *testing.T) {
 	s.run("epp", "delete", "domain", "one.example")
 	s.run("clock", "set", date+"T17:00:00Z")
 	s.await("waiting")
-	has(t, s.try("status").Stdout, "now    example: the escrow deposit", "has not arrived, due by 2026-01-03T00:00:00Z", "no node that answers sends any", "open deposits 1")
+	has(t, s.try("status").Stdout, "critical example: the escrow deposit", "has not arrived, due by 2026-01-03T00:00:00Z", "no node that answers sends any", "open deposits 1")
 
 	check(s.cluster.StartNode(t.Context(), "n3"))
 	s.await("reported")
@@ -220,7 +220,7 @@ func TestEscrowAlarms(t *testing.T) {
 		date := s.midnight()
 		s.await("failed")
 		s.at("connect", func() error { return errors.New("down") })
-		has(t, s.try("status").Stdout, "soon   example: the escrow deposit", c.says)
+		has(t, s.try("status").Stdout, "warning  example: the escrow deposit", c.says)
 		s.alerts("CadastreEscrowFailing")
 		s.run("clock", "set", date+"T16:01:00Z")
 		s.alerts("CadastreEscrowFailing", "CadastreEscrowDeadline")

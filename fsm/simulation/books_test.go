@@ -75,6 +75,8 @@ type books struct {
 	changedAt  map[object]uint64
 	proposedAt map[uint64]uint64
 	revokedAt  map[string]uint64
+	// proposedFor has the cases as they were when a proposal was made.
+	proposedFor map[uint64]*state
 
 	step     int
 	breaches []breach // the first of each kind
@@ -113,6 +115,7 @@ func newBooks() *books {
 		names: map[registry.ROID]*registration{}, applied: map[string]*registration{}, charges: map[uint64]*charge{}, returns: map[registry.ROID]registry.ROID{},
 		changes: map[registry.RegistrarID][]counted{}, secret: map[string]bool{}, senders: map[string]sender{},
 		changedAt: map[object]uint64{}, proposedAt: map[uint64]uint64{}, revokedAt: map[string]uint64{},
+		proposedFor: map[uint64]*state{},
 	}
 	for _, row := range generators() {
 		b.senders[row.verb] = row.from
@@ -186,7 +189,7 @@ func (b *books) judge(e *event) {
 // enter writes down what the command allows or announces for later.
 func (b *books) enter(e *event) {
 	for _, p := range e.made {
-		b.proposedAt[p.Number] = e.result.GetIndex()
+		b.proposedAt[p.Number], b.proposedFor[p.Number] = e.result.GetIndex(), e.is
 	}
 	if !e.isDone() {
 		return

@@ -117,7 +117,9 @@ func (b *books) approvals(e *event) {
 		b.require(e, e.was.hasRole(p.Author, p.Group.Role(), "") && !isRevoked, rights, "%s has lost the right to the call", p.Author)
 	} else if e.approver != "" {
 		subject := subjectOf(e.deed, e.does)
-		b.require(e, b.changedAt[subject] <= b.proposedAt[p.Number], versions, "%s has changed since it was proposed", subject.key)
+		id := cmp.Or(e.deed.GetCaseOpen().GetId(), e.deed.GetCaseRelease().GetId())
+		isAsSeen := subject == measuresOf(id) && sameMeasures(b.proposedFor[p.Number].cases.get(id), e.was.cases.get(id)) // taken back and taken again
+		b.require(e, b.changedAt[subject] <= b.proposedAt[p.Number] || isAsSeen, versions, "%s has changed since it was proposed", subject.key)
 	}
 }
 

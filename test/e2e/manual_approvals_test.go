@@ -39,7 +39,10 @@ cadastre() {
 const keyProcedures = `
 first_tag() { sed -n 's/.*"tag": \([0-9]*\).*/\1/p' | sed -n 1p; }
 cadastre key ds-seen example $(cadastre key list example --json | first_tag)
-cadastre key retire example $(cadastre key generate example --json | first_tag)
+tags() { cadastre key list example --json | sed -n 's/.*"tag": \([0-9]*\).*/\1/p' | sort; }
+tags > tags.before
+cadastre key generate example
+cadastre key retire example $(tags | comm -13 tags.before -)
 cadastre key roll example
 `
 
@@ -53,7 +56,7 @@ func TestStoryOperationsWithTwoPeople(t *testing.T) {
 	}})
 	for _, command := range []string{
 		"cluster demote", "cluster promote", "cluster remove", "operator revoke", "ca rotate", "gossip rotate", "tld apply",
-		"key ds-seen", "key retire", "key roll",
+		"key ds-seen", "key generate", "key retire", "key roll",
 	} {
 		if !strings.Contains(printed, "carol approved: "+command) {
 			t.Errorf("%s did not wait for the second person", command)
