@@ -75,6 +75,9 @@ func (b *books) periods(e *event, t *touch) {
 	b.follow(e, t, toAnswer, isAskedFor(d), t.effects.has(sponsor) && b.isRequested(e, t.old, d) && !r.request.isAnswered, func() (time.Time, uint32) {
 		return d.Transfer.ActAt, cmp.Or(policy.TransferPendingDays, 5)
 	})
+	if t.effects.has(sponsor) && t.effects.has(term) { // the new registrar of a name that is still expired gets its own time
+		r.periods[toRenew].runs = false
+	}
 	b.follow(e, t, toRenew, !d.ExpiryGraceEndsAt.IsZero(), e.verb == "tick" && t.effects.has(ends), func() (time.Time, uint32) {
 		return d.ExpiryGraceEndsAt, 0
 	})
