@@ -353,7 +353,8 @@ func keptNode(t *testing.T, dir, clusterID, id string) (config string, connectio
 		}
 	}
 	base := devtest.FreeBasePort(t)
-	address := func(service int) string { return devcluster.Address(base, 1, service) }
+	// The data was made on the ports of a first node, which those of a second never equal, whatever block is free.
+	address := func(service int) string { return devcluster.Address(base, 2, service) }
 	config = filepath.Join(dir, "node.toml")
 	text := fmt.Sprintf(`node_id = %q
 data_dir = "data"
