@@ -215,6 +215,12 @@ func (r *applier) requireLinksOf(tld *registry.TLD, a *registry.Application, d *
 			return refuse(registry.CodeAssociationForbids, "hostAttr", string(d.HostAttributes[i].Name), "the name server that the application names is no longer possible: %v; the applicant must change the application", err)
 		}
 	}
+	for _, server := range d.NameServerNames() {
+		known, isKnown := linkAbove(a, server)
+		if above, found := r.registrationAbove(d, server); found && isKnown && above.ROID != known.ROID {
+			return refuse(registry.CodeAssociationForbids, "ns", string(server), "%s was registered anew since the applicant chose this name server; the applicant must remove it from the application, and may then add it again", above.Name)
+		}
+	}
 	for _, link := range d.Orgs {
 		org, found := r.tx.Org(link.ID)
 		if found {
@@ -264,7 +270,41 @@ func (r *applier) linksOf(a *registry.Application, wish *registry.Domain, input 
 			link.ROID = p.ROID
 		}
 	}
+	if r.has(registry.LevelGate) {
+		links = append(links, r.linksAbove(a, wish)...)
+	}
 	return links
+}
+
+// linksAbove returns the registrations above the name servers of an application, as they were when
+// the applicant chose each. The ID of such a link is the name of the server.
+func (r *applier) linksAbove(a *registry.Application, wish *registry.Domain) (links []registry.ObjectLink) {
+	for _, server := range wish.NameServerNames() {
+		if known, found := linkAbove(a, server); found {
+			links = append(links, known)
+		} else if above, found := r.registrationAbove(wish, server); found {
+			links = append(links, registry.ObjectLink{Kind: registry.KindDomain, ID: string(server), ROID: above.ROID})
+		}
+	}
+	return links
+}
+
+func linkAbove(a *registry.Application, server registry.DomainName) (registry.ObjectLink, bool) {
+	for _, link := range a.Links {
+		if link.Kind == registry.KindDomain && link.ID == string(server) {
+			return link, true
+		}
+	}
+	return registry.ObjectLink{}, false
+}
+
+// registrationAbove returns the other domain of this registry below which a name server of d is.
+func (r *applier) registrationAbove(d *registry.Domain, server registry.DomainName) (*registry.Domain, bool) {
+	tld, inside := r.tx.TLDOf(server)
+	if !inside || server == tld.Name || isInOrBelow(server, d.Name) {
+		return nil, false
+	}
+	return r.tx.Domain(server.AncestorWithLabels(tld.Name.Labels() + 1))
 }
 
 // namedBy returns what a domain names, without ROIDs.

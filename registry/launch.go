@@ -100,6 +100,7 @@ type Application struct {
 	// OpensReserved says that an allocation token opened a reserved label to it.
 	OpensReserved bool
 	// Links are the contacts, hosts and organisations that Domain names, as they were when it named them.
+	// A link to a domain has the name of a name server as its ID, and the ROID of the registration above that server.
 	Links []ObjectLink
 }
 

@@ -76,6 +76,9 @@ func (b *books) serversOfApplications(e *event) {
 		})
 		for _, name := range a.Domain.NameServers {
 			key, above := serverKey(name, e.is.host(name)), e.is.ruler(name)
+			if old := e.was.applications.get(a.ID); old != nil && !slices.Contains(old.Domain.NameServers, name) { // chosen again under a new name
+				r.servers = slices.DeleteFunc(r.servers, func(p power) bool { return p.server == key })
+			}
 			if _, isKnown := r.power(key); !isKnown {
 				r.servers = append(r.servers, power{key, above, above != ""})
 			}
