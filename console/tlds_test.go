@@ -171,7 +171,11 @@ func testKeyPages(t *testing.T, s *site) {
 	s.run(t, "clock", "advance", "3d")
 	c.get("/tlds/example/keys").has("No rollover is under way").follow("Roll a key").has("The new CSK: published becomes ready").submit("Start the rollover", "reason", "yearly").has("The rollover has started")
 	s.run(t, "clock", "advance", "1s")
+	eventually(t, "the zone shows the new key, from when its wait counts", func() bool {
+		return strings.Contains(s.run(t, "key", "list", "example"), "the DNSKEY set without it to leave caches")
+	})
 	s.run(t, "clock", "advance", "2d")
+	eventually(t, "the new key is ready", func() bool { return strings.Contains(c.get("/tlds/example/keys").Body, "A new key is ready") })
 	record := strings.Join(strings.Fields(s.run(t, "key", "ds", "example")), " ")
 	c.get("/cluster").has("DS wanted at the parent").follow("Show the record").has("A new key is ready", record).
 		follow("Confirm that the DS record").submit("Confirm the DS record", "reason", "seen at the root").has("a rollover is under way")
