@@ -47,18 +47,18 @@ func (r *applier) extendTerm(tld *registry.TLD, next *registry.Domain, by extens
 		return // it had expired for longer, under a lock, and still has
 	}
 	next.ExpiryGraceEndsAt, next.ExpiryWaits = time.Time{}, false
-	if by.grace == registry.GraceTransfer && !by.until.After(r.now) && r.has(registry.LevelPausedPeriods) {
-		r.giveTimeToRenew(tld, next)
+	if by.grace == registry.GraceTransfer && !by.until.After(by.at) && r.has(registry.LevelPausedPeriods) {
+		r.giveTimeToRenew(tld, next, by.at)
 	}
 }
 
 // giveTimeToRenew is for a name that is back, or with a new registrar, although its term has ended.
-func (r *applier) giveTimeToRenew(tld *registry.TLD, next *registry.Domain) {
+func (r *applier) giveTimeToRenew(tld *registry.TLD, next *registry.Domain, at time.Time) {
 	if tld.Policy.AutoRenew {
-		next.PeriodsAsOf = r.now // the grace period of the next tick's renewal begins now
+		next.PeriodsAsOf = at // the grace period of the next tick's renewal begins then
 		return
 	}
-	next.ExpiryGraceEndsAt = later(policy.AddDays(r.now, tld.Policy.ExpiryGraceDays), r.now.Add(timeToRenew))
+	next.ExpiryGraceEndsAt = later(policy.AddDays(at, tld.Policy.ExpiryGraceDays), at.Add(timeToRenew))
 }
 
 func graceDays(tld *registry.TLD, kind registry.GraceKind) uint32 {
@@ -195,7 +195,7 @@ func (r *applier) restored(tld *registry.TLD, d *registry.Domain, renewal *exten
 		r.extendTerm(tld, &next, *renewal)
 	}
 	if r.has(registry.LevelAgreedRestore) && !next.ExpiresAt.After(r.now) {
-		r.giveTimeToRenew(tld, &next)
+		r.giveTimeToRenew(tld, &next, r.now)
 	}
 	return &next
 }
