@@ -195,6 +195,7 @@ func TestRefusedCertificatesAreLogged(t *testing.T) {
 		}})
 		if err == nil { // with TLS 1.3 the client hears of it when it reads
 			_, _ = io.ReadAll(conn)
+			_, _ = io.ReadAll(conn.NetConn()) // the server sends the alert, then logs, then closes
 			_ = conn.Close()
 		}
 		cancel()
