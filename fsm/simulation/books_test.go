@@ -194,30 +194,30 @@ func (b *books) enter(e *event) {
 	if !e.isDone() {
 		return
 	}
-	if c := e.deed.GetHostReturn(); c != nil {
+	if c := e.executed.GetHostReturn(); c != nil {
 		host := e.was.host(registry.DomainName(c.GetName()))
 		if d := e.was.above(host.FormerName); d != nil {
 			b.returns[host.ROID] = d.ROID
 		}
 	}
-	if c := e.deed.GetRegistrarMove(); c != nil && !c.GetCheck() {
+	if c := e.executed.GetRegistrarMove(); c != nil && !c.GetCheck() {
 		b.moves = append(b.moves, move{registry.RegistrarID(c.GetId()), registry.RegistrarID(c.GetTo()), registry.DomainName(c.GetTld())})
 	}
-	if c := e.deed.GetOperatorRevoke(); c != nil && len(c.GetSha256()) == 0 {
+	if c := e.executed.GetOperatorRevoke(); c != nil && len(c.GetSha256()) == 0 {
 		b.revokedAt[c.GetName()] = e.result.GetIndex()
 	}
-	if c := e.deed.GetCaseOpen(); c.GetSecret() && !c.GetCheck() {
+	if c := e.executed.GetCaseOpen(); c.GetSecret() && !c.GetCheck() {
 		b.secret[c.GetId()] = true
 	}
-	if c := e.deed.GetRegistrarUpdate(); c != nil && c.ChangeLimit != nil {
+	if c := e.executed.GetRegistrarUpdate(); c != nil && c.ChangeLimit != nil {
 		delete(b.changes, registry.RegistrarID(c.GetId()))
 	}
-	if c := e.deed.GetLaunchApplicationCreate(); c != nil {
+	if c := e.executed.GetLaunchApplicationCreate(); c != nil {
 		r := &registration{}
 		r.agree(e.is, registry.DomainName(c.GetDomain().GetName()))
 		b.applied[e.result.GetApplicationId()] = r
 	}
-	if c := e.deed.GetDomainServerDelete(); c != nil {
+	if c := e.executed.GetDomainServerDelete(); c != nil {
 		b.names[e.was.domain(registry.DomainName(c.GetName())).ROID].isPurgeOrdered = true
 	}
 	for _, t := range e.touched {

@@ -136,7 +136,7 @@ func (b *books) secrets(e *event) {
 			b.require(e, !b.secret[id] && !b.secret[m.Change.Case.ID], secrets, "%s is told about %s: %+v", m.Registrar, m.Key, *m.Change)
 		}
 	}
-	if c := e.deed.GetCaseAct(); b.secret[c.GetId()] && c.GetRenew() {
+	if c := e.executed.GetCaseAct(); b.secret[c.GetId()] && c.GetRenew() {
 		isTold := slices.ContainsFunc(e.messages, func(m *registry.PollMessage) bool { return m.Kind == registry.PollAutoRenew })
 		b.require(e, !isTold, secrets, "a registrar is told of a renewal for %s", c.GetId())
 	}

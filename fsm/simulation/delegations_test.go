@@ -112,13 +112,13 @@ func (b *books) ruled(e *event, d *registry.Domain, name registry.DomainName, ho
 	case !isChosen:
 		b.require(e, e.by == d.Sponsor || e.staff != "", servers, "%s of %s got the name server %s from %q", d.Name, d.Sponsor, name, e.by)
 	case now == before.above || now == "" || !before.wasRuled: // the first registration above an older host rules it
-	case host != nil && e.deed.GetHostUpdate().GetNewName() == string(name): // it follows the rename of its sponsor
+	case host != nil && e.executed.GetHostUpdate().GetNewName() == string(name): // it follows the rename of its sponsor
 	case host != nil && b.returns[host.ROID] == now:
 		b.require(e, !d.Statuses.Has(registry.StatusServerUpdateProhibited), locks, "%s is locked and got the host %s back", d.Name, name)
 	default:
 		b.require(e, false, servers, "%s of %s came into the power of whoever registered the name above %s", d.Name, d.Sponsor, name)
 	}
-	if host != nil && e.deed.GetHostUpdate().GetNewName() == string(name) { // under its new name it starts over
+	if host != nil && e.executed.GetHostUpdate().GetNewName() == string(name) { // under its new name it starts over
 		before.wasRuled = false
 	}
 	return power{key, now, before.wasRuled || now != ""}

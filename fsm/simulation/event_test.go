@@ -20,13 +20,13 @@ type event struct {
 	// afterwards.
 	proposal, decided *registry.Proposal
 	made              []*registry.Proposal
-	// deed is the command that takes effect: the proposed one at an approval, and none if the
+	// executed is the command that takes effect: the proposed one at an approval, and none if the
 	// command waits for a second person. does is its verb, by its registrar and staff its operator.
-	deed  *fsmpb.Command
-	does  string
-	by    registry.RegistrarID
-	staff string
-	// approver is who agreed to the deed.
+	executed *fsmpb.Command
+	does     string
+	by       registry.RegistrarID
+	staff    string
+	// approver is who agreed to the executed command.
 	approver string
 
 	tx       *store.ReadTx // only while it is judged
@@ -135,16 +135,16 @@ func (w *world) readMessages(tx *store.ReadTx, e *event) {
 }
 
 func (e *event) findDeed() {
-	e.deed = e.command
+	e.executed = e.command
 	switch p := e.proposal; {
 	case e.command.GetApprovalDecide().GetApprove() && p.State == registry.ProposalWaits && p.Method == "":
-		e.deed, e.approver = proposedCommand(p), e.sender()
+		e.executed, e.approver = proposedCommand(p), e.sender()
 	case p == nil && e.sender() != "" && e.result.GetProposal() != 0 && e.result.GetCode() == uint32(registry.CodeOKPending):
-		e.deed = nil
+		e.executed = nil
 		return
 	}
-	e.does = fsm.Verb(e.deed)
-	switch actor := e.deed.GetActor(); actor.GetKind() {
+	e.does = fsm.Verb(e.executed)
+	switch actor := e.executed.GetActor(); actor.GetKind() {
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR:
 		e.by = registry.RegistrarID(actor.GetId())
 	case fsmpb.ActorKind_ACTOR_KIND_OPERATOR:

@@ -53,7 +53,7 @@ func (b *books) holders(e *event, t *touch) {
 func (b *books) begun(e *event, d *registry.Domain) {
 	r := &registration{paidUntil: d.ExpiresAt}
 	isOpened := false
-	switch body := e.deed.GetBody().(type) {
+	switch body := e.executed.GetBody().(type) {
 	case *fsmpb.Command_DomainCreate:
 		b.require(e, e.by == d.Sponsor && body.DomainCreate.GetName() == string(d.Name), holders, "%s came to %s by a command of %s", d.Name, d.Sponsor, e.by)
 		isAppliedFor := slices.ContainsFunc(e.was.applications.rows, func(a *registry.Application) bool { return a.Domain.Name == d.Name })
@@ -98,7 +98,7 @@ func (b *books) changed(e *event, t *touch) {
 	old, d := t.old, t.next
 	if t.effects.has(code) {
 		days := cmp.Or(e.is.policyOf(d.Name).AuthInfoDays, 30)
-		isGiven := e.by == old.Sponsor && bytes.Equal(e.deed.GetDomainUpdate().GetAuthInfo().GetHash(), d.AuthInfo.Hash)
+		isGiven := e.by == old.Sponsor && bytes.Equal(e.executed.GetDomainUpdate().GetAuthInfo().GetHash(), d.AuthInfo.Hash)
 		b.require(e, isGiven, codes, "%s of %s has a code from %q", d.Name, old.Sponsor, e.by)
 		b.require(e, d.AuthInfo.ExpiresAt.Equal(e.is.now.Add(time.Duration(days)*day)), codes, "the code of %s lasts until %s", d.Name, d.AuthInfo.ExpiresAt)
 	}
@@ -121,7 +121,7 @@ func isProven(stored registry.AuthInfo, proof *fsmpb.AuthProof, now time.Time) b
 
 // askedFor writes down that a registrar asked for a name, if it could.
 func (b *books) askedFor(e *event, old, d *registry.Domain) {
-	proof, stored := e.deed.GetDomainTransferRequest().GetAuthProof(), old.AuthInfo
+	proof, stored := e.executed.GetDomainTransferRequest().GetAuthProof(), old.AuthInfo
 	for _, c := range e.was.contacts.rows {
 		if string(c.ROID) == proof.GetRoid() && namesContact(old, c.ID) && c.Sponsor == old.Sponsor {
 			stored = c.AuthInfo
@@ -155,7 +155,7 @@ func (b *books) isRequested(e *event, old, d *registry.Domain) bool {
 func (b *books) handedOver(e *event, old, d *registry.Domain) {
 	b.require(e, len(d.AuthInfo.Hash) == 0, codes, "%s went to %s and kept its code", d.Name, d.Sponsor)
 	if !b.isRequested(e, old, d) {
-		isGiven := e.deed.GetDomainServerTransfer().GetTo() == string(d.Sponsor)
+		isGiven := e.executed.GetDomainServerTransfer().GetTo() == string(d.Sponsor)
 		b.require(e, isGiven || e.verb == "tick" && b.isMoved(old.Sponsor, d.Sponsor, d.TLD), holders, "%s went from %s to %s, which had not asked for it", d.Name, old.Sponsor, d.Sponsor)
 		b.require(e, !isGiven || e.is.mayHold(d.Sponsor, d.TLD), rights, "%s went to %s, which may not register there", d.Name, d.Sponsor)
 		return
@@ -194,7 +194,7 @@ func (b *books) owners(e *event) {
 		case next.Sponsor != old.Sponsor:
 			b.contactHandedOver(e, old, next)
 		case !old.Transfer.IsPending() && next.Transfer.IsPending():
-			isProven := isProven(old.AuthInfo, e.deed.GetContactTransferRequest().GetAuthProof(), e.is.now)
+			isProven := isProven(old.AuthInfo, e.executed.GetContactTransferRequest().GetAuthProof(), e.is.now)
 			b.require(e, isProven && next.Transfer.Requester == e.by, codes, "%s asks for the contact %s without its code", e.by, old.ID)
 		case next.Email != old.Email || next.Postal[0].Name != old.Postal[0].Name || isNewCode(old.AuthInfo, next.AuthInfo):
 			b.require(e, e.does == "contact_update" && e.by == old.Sponsor, holders, "%q changed the contact %s of %s", e.by, old.ID, old.Sponsor)

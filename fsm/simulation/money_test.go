@@ -121,10 +121,10 @@ func agreedFee(c *fsmpb.Command) *fsmpb.Fee {
 	return nil
 }
 
-// priceOfCreate returns what the deed was told for a new name, with its allocation token.
+// priceOfCreate returns what the executed command was told for a new name, with its allocation token.
 func (b *books) priceOfCreate(e *event, name registry.DomainName, years int64) int64 {
-	c := createOf(e.deed)
-	b.require(e, e.was.listed(name) == nil || c.GetFee() != nil || e.deed.GetDomainImport().GetPremium(), prices, "%s is a premium name, to which nobody agreed", name)
+	c := createOf(e.executed)
+	b.require(e, e.was.listed(name) == nil || c.GetFee() != nil || e.executed.GetDomainImport().GetPremium(), prices, "%s is a premium name, to which nobody agreed", name)
 	price := e.is.priceOfNew(name).create * years
 	token, found := e.tx.AllocationToken(c.GetAllocationTokenSha256())
 	switch {
@@ -177,7 +177,7 @@ func (b *books) paid(e *event, row *store.LedgerRow) {
 		r := b.names[d.ROID]
 		owes(e.by, r.restoreRenewal)
 		b.require(e, row.AmountMinor <= r.restoreFee, prices, "the fee for restoring %s left %d, and its renewal cost %d", name, r.restoreFee, row.AmountMinor)
-	case kind == store.LedgerRenew && e.deed.GetDomainServerRenew().GetFree():
+	case kind == store.LedgerRenew && e.executed.GetDomainServerRenew().GetFree():
 		owes(d.Sponsor, 0)
 	case kind == store.LedgerRenew:
 		owes(d.Sponsor, b.owed(e.is, d).renew*years)

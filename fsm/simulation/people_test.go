@@ -14,9 +14,9 @@ import (
 	"cadastre/registry"
 )
 
-// isDone reports whether the deed took effect: an approval can also end it as failed or void.
+// isDone reports whether the executed command took effect: an approval can also end it as failed or void.
 func (e *event) isDone() bool {
-	return e.deed != nil && (e.approver == "" || e.decided.State == registry.ProposalApproved)
+	return e.executed != nil && (e.approver == "" || e.decided.State == registry.ProposalApproved)
 }
 
 // rights sees that whoever acts, and whoever agrees, may do so at that moment.
@@ -25,7 +25,7 @@ func (b *books) rights(e *event) {
 		return
 	}
 	from := b.senders[e.does]
-	b.require(e, from.kind != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR || e.by != "", rights, "it is for registrars, and %v sent it", e.deed.GetActor())
+	b.require(e, from.kind != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR || e.by != "", rights, "it is for registrars, and %v sent it", e.executed.GetActor())
 	if e.by != "" {
 		b.rightsOfRegistrar(e, from)
 	}
@@ -49,7 +49,7 @@ func (b *books) rights(e *event) {
 }
 
 func rolesFor(e *event, from sender) []registry.PersonRole {
-	c := e.deed.GetRegistrarUpdate()
+	c := e.executed.GetRegistrarUpdate()
 	switch {
 	case e.by != "":
 		return []registry.PersonRole{registry.SupportRole}
@@ -75,13 +75,13 @@ func (b *books) rightsOfRegistrar(e *event, from sender) {
 	state := e.was.registrar(e.by).State
 	isForSuspended := slices.Contains([]string{"poll_ack", "auth_info_failure", "login_end", "passkey_add", "person_remove"}, e.does)
 	b.require(e, state == registry.RegistrarActive || state == registry.RegistrarSuspended && isForSuspended, rights, "%s is %v", e.by, state)
-	name := e.deed.GetActor().GetPerson()
+	name := e.executed.GetActor().GetPerson()
 	person := e.was.person(e.by, name)
 	switch {
 	case from.kind == fsmpb.ActorKind_ACTOR_KIND_REGISTRAR:
 		b.require(e, name == "" || keepsNames(person), rights, "%s of %s has no role for this", name, e.by)
 	case strings.HasPrefix(e.does, "person_"):
-		of := cmp.Or(e.deed.GetPersonSet().GetRegistrar(), e.deed.GetPersonRemove().GetRegistrar())
+		of := cmp.Or(e.executed.GetPersonSet().GetRegistrar(), e.executed.GetPersonRemove().GetRegistrar())
 		b.require(e, person != nil && person.Has(registry.ManagerRole) && of == string(e.by), rights, "%q of %s changed a person of %q", name, e.by, of)
 	default:
 		isForPeople := slices.Contains([]string{"domain_unlock", "registrar_update", "login_end", "passkey_add"}, e.does)
@@ -116,8 +116,8 @@ func (b *books) approvals(e *event) {
 		isRevoked := b.revokedAt[p.Author] > b.proposedAt[p.Number]
 		b.require(e, e.was.hasRole(p.Author, p.Group.Role(), "") && !isRevoked, rights, "%s has lost the right to the call", p.Author)
 	} else if e.approver != "" {
-		subject := subjectOf(e.deed, e.does)
-		id := cmp.Or(e.deed.GetCaseOpen().GetId(), e.deed.GetCaseRelease().GetId())
+		subject := subjectOf(e.executed, e.does)
+		id := cmp.Or(e.executed.GetCaseOpen().GetId(), e.executed.GetCaseRelease().GetId())
 		isAsSeen := subject == measuresOf(id) && sameMeasures(b.proposedFor[p.Number].cases.get(id), e.was.cases.get(id)) // taken back and taken again
 		b.require(e, b.changedAt[subject] <= b.proposedAt[p.Number] || isAsSeen, versions, "%s has changed since it was proposed", subject.key)
 	}
@@ -208,7 +208,7 @@ func (b *books) groupsOfEffects(e *event) (groups []registry.ApprovalGroup) {
 
 // groupOfCommand returns the rule for a command whose effects are not on domains, or come later.
 func groupOfCommand(e *event) registry.ApprovalGroup {
-	rules, c := &e.was.rules, e.deed
+	rules, c := &e.was.rules, e.executed
 	rows := len(c.GetPremiumLoad().GetNames()) + len(c.GetPremiumRemove().GetLabels()) + len(c.GetReservedLoad().GetLabels()) + len(c.GetReservedRemove().GetLabels())
 	minor := c.GetRegistrarCreate().GetOpeningDepositMinor() + c.GetRegistrarUpdate().GetDepositMinor()
 	switch {
@@ -235,7 +235,7 @@ func (b *books) unlockedByRegistrar(e *event) {
 		if t.old == nil || t.next == nil || !e.was.hasRegistryLock(t.old) || e.is.hasRegistryLock(t.next) {
 			continue
 		}
-		first, second := t.old.UnlockAsk, e.deed.GetActor().GetPerson()
+		first, second := t.old.UnlockAsk, e.executed.GetActor().GetPerson()
 		areTwo := first != nil && first.Person != second && first.Registrar == e.by && e.is.now.Sub(first.At) <= day &&
 			keepsNames(e.was.person(e.by, first.Person)) && keepsNames(e.was.person(e.by, second))
 		b.require(e, areTwo && e.by == t.old.Sponsor && t.next.HasRegistryLock, twoPeople, "%q of %s has lifted the lock of %s", second, e.by, t.old.Name)
