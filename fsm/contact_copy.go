@@ -91,7 +91,7 @@ func hasSameData(a, b *registry.Contact) bool {
 		return slices.Equal(x.Street, y.Street) && x.Type == y.Type && x.Name == y.Name && x.Organization == y.Organization && x.City == y.City &&
 			x.StateProvince == y.StateProvince && x.PostalCode == y.PostalCode && x.CountryCode == y.CountryCode
 	}) && a.Voice == b.Voice && a.Fax == b.Fax && a.Email == b.Email && a.AdditionalEmail == b.AdditionalEmail &&
-		sameWishes(a.Disclose, b.Disclose) && slices.Equal(contactServerStatuses(a), contactServerStatuses(b))
+		a.Kind == b.Kind && a.Identity == b.Identity && sameWishes(a.Disclose, b.Disclose) && slices.Equal(contactServerStatuses(a), contactServerStatuses(b))
 }
 
 func sameWishes(a, b *registry.Disclose) bool {
@@ -120,7 +120,7 @@ func (r *applier) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 	}
 	created := registry.Contact{
 		Provenance: registry.Provenance{ROID: roid, Sponsor: sponsor, Creator: sponsor, CreatedAt: r.now}, ID: id,
-		Postal: c.Postal, Voice: c.Voice, Fax: c.Fax, Email: c.Email, AdditionalEmail: c.AdditionalEmail,
+		Postal: c.Postal, Voice: c.Voice, Fax: c.Fax, Email: c.Email, AdditionalEmail: c.AdditionalEmail, Kind: c.Kind, Identity: c.Identity,
 		Disclose: c.Disclose, Statuses: contactServerStatuses(c), IsCopy: true, Verified: c.Verified,
 	}
 	r.putContact(nil, &created)

@@ -26,6 +26,7 @@ func (r *applier) contactCreate(c *fsmpb.ContactCreate) (*fsmpb.Result, error) {
 		Provenance: r.created(roid), ID: id, Voice: phoneFromProto(c.GetVoice()), Fax: phoneFromProto(c.GetFax()),
 		Email: c.GetEmail(), AuthInfo: r.newContactAuthInfo(c.GetAuthInfo()), Disclose: discloseFromProto(c.GetDisclose()),
 		AdditionalEmail: additionalEmailFromProto(c.GetAdditionalEmail()), Orgs: orgs,
+		Kind: registry.ContactKind(c.GetKind()), Identity: identityFromProto(c.GetIdentity()),
 	}
 	for _, p := range c.GetPostal() {
 		contact.Postal = append(contact.Postal, postalFromProto(p))

@@ -12,7 +12,8 @@ func (r *applier) contactUpdate(c *fsmpb.ContactUpdate) (*fsmpb.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	onlyStatuses := len(c.GetPostal()) == 0 && c.Voice == nil && c.Fax == nil && c.Email == nil && c.AuthInfo == nil && c.Disclose == nil && c.AdditionalEmail == nil && !changesOrgs(c)
+	onlyStatuses := len(c.GetPostal()) == 0 && c.Voice == nil && c.Fax == nil && c.Email == nil && c.AuthInfo == nil && c.Disclose == nil && c.AdditionalEmail == nil &&
+		c.Kind == nil && c.Identity == nil && !changesOrgs(c)
 	if err := r.requireUpdatable(old.Statuses, onlyStatuses, c.GetAddStatuses(), c.GetRemoveStatuses()); err != nil {
 		return nil, err
 	}
@@ -45,6 +46,12 @@ func (r *applier) contactUpdate(c *fsmpb.ContactUpdate) (*fsmpb.Result, error) {
 	}
 	if c.AdditionalEmail != nil {
 		next.AdditionalEmail = additionalEmailFromProto(c.GetAdditionalEmail())
+	}
+	if c.Kind != nil {
+		next.Kind = registry.ContactKind(c.GetKind())
+	}
+	if c.Identity != nil {
+		next.Identity = identityFromProto(c.GetIdentity())
 	}
 	if c.Disclose != nil {
 		next.Disclose = discloseFromProto(c.GetDisclose())

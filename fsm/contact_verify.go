@@ -31,7 +31,8 @@ func (k *checker) contactVerify(c *fsmpb.ContactVerify) {
 	k.timeInRange("until", c.GetUntilMs())
 }
 
-// keepsIdentity reports whether a contact is still the same person or organisation, by its names.
+// keepsIdentity reports whether a contact is still the same person or organisation, by its names,
+// its kind and its number.
 func keepsIdentity(old, next *registry.Contact) bool {
-	return slices.EqualFunc(old.Postal, next.Postal, func(a, b registry.PostalInfo) bool { return a.Name == b.Name && a.Organization == b.Organization })
+	return keepsKindAndNumber(old, next) && slices.EqualFunc(old.Postal, next.Postal, func(a, b registry.PostalInfo) bool { return a.Name == b.Name && a.Organization == b.Organization })
 }

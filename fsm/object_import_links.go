@@ -33,6 +33,7 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	contact := &registry.Contact{
 		Provenance: m.provenance(o, roid), ID: id, Statuses: m.statuses(o), Transfer: m.transfer(o), Voice: phoneFromProto(c.GetVoice()),
 		Fax: phoneFromProto(c.GetFax()), Email: c.GetEmail(), AdditionalEmail: additionalEmailFromProto(c.GetAdditionalEmail()), Disclose: discloseFromProto(c.GetDisclose()),
+		Kind: registry.ContactKind(c.GetKind()), Identity: identityFromProto(c.GetIdentity()),
 	}
 	for _, p := range c.GetPostal() {
 		contact.Postal = append(contact.Postal, postalFromProto(p))
@@ -57,7 +58,8 @@ func sameImportedContact(a, b *registry.Contact) bool {
 			p.StateProvince == q.StateProvince && p.PostalCode == q.PostalCode && p.CountryCode == q.CountryCode
 	}
 	return a.Sponsor == b.Sponsor && a.UpdatedAt.Equal(b.UpdatedAt) && slices.Equal(a.Statuses, b.Statuses) &&
-		a.Email == b.Email && a.Voice == b.Voice && a.Fax == b.Fax && slices.EqualFunc(a.Postal, b.Postal, samePostal)
+		a.Email == b.Email && a.Voice == b.Voice && a.Fax == b.Fax && a.Kind == b.Kind && a.Identity == b.Identity &&
+		slices.EqualFunc(a.Postal, b.Postal, samePostal)
 }
 
 // host comes before the domain above it, which may be delegated to it, and waits for that like one

@@ -35,6 +35,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 		}
 		tld.ROID, tld.CreatedAt = old.ROID, old.CreatedAt
 		tld.HasPremiumList, tld.HasReservedList = old.HasPremiumList, old.HasReservedList
+		tld.ReservedPatterns = old.ReservedPatterns
 		if tld.Policy.HostAttributes != old.Policy.HostAttributes {
 			return nil, refuse(registry.CodeParameterPolicy, "host_attributes", c.GetName(), "whether name servers are objects or attributes is chosen when a TLD is made (RFC 5731 section 1.1)")
 		}

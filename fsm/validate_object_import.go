@@ -107,6 +107,7 @@ func (k *checker) chars(field, text string, limit int) {
 func (k *checker) importedContact(c *fsmpb.ContactCreate) {
 	k.contactCreate(&fsmpb.ContactCreate{Id: unusedID, Roid: unusedID, Postal: c.GetPostal(), Voice: c.GetVoice(), Fax: c.GetFax(), Email: c.GetEmail()})
 	k.lines("email", c.GetEmail(), c.GetAdditionalEmail().GetAddress())
+	k.contactIdentity(c.GetKind(), c.GetIdentity())
 	for _, phone := range []*fsmpb.Phone{c.GetVoice(), c.GetFax()} {
 		k.lines("voice", phone.GetExtension())
 		k.require(phone.GetNumber() == "" || isPhoneNumber(phone.GetNumber()), "voice", phone.GetNumber(), "a telephone number is +, country code, dot, number")

@@ -25,6 +25,7 @@ func (k *checker) contactCreate(c *fsmpb.ContactCreate) {
 	k.require(c.GetEmail() != "", "email", "", "a contact has an e-mail address")
 	k.text("email", c.GetEmail())
 	k.text("email", c.GetAdditionalEmail().GetAddress())
+	k.contactIdentity(c.GetKind(), c.GetIdentity())
 	k.authInfo(c.GetAuthInfo())
 	k.orgLinks(c.GetOrgs(), nil, nil)
 }
@@ -47,6 +48,7 @@ func (k *checker) contactUpdate(c *fsmpb.ContactUpdate) {
 	k.phone("fax", c.GetFax())
 	k.require(c.Email == nil || c.GetEmail() != "", "email", "", "a contact has an e-mail address")
 	k.text("email", c.GetAdditionalEmail().GetAddress())
+	k.contactIdentity(c.GetKind(), c.GetIdentity())
 	k.text("email", c.GetEmail())
 	k.authInfo(c.GetAuthInfo())
 	k.orgLinks(c.GetAddOrgs(), c.GetChangeOrgs(), c.GetRemoveOrgs())

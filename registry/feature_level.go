@@ -64,6 +64,8 @@ const (
 	// LevelIDNRefusal refuses an internationalised name in a TLD without IDN tables for that reason,
 	// and not for the hyphens of its ASCII form.
 	LevelIDNRefusal uint32 = 6
+	// LevelLabelPatterns takes reserved labels with wildcards as patterns.
+	LevelLabelPatterns uint32 = 6
 )
 
 // CheckFeatureLevel says whether this program can take part in a cluster of the level.

@@ -298,6 +298,8 @@ type Contact struct {
 	Disclose *Disclose
 	// AdditionalEmail is a second e-mail address.
 	AdditionalEmail AdditionalEmail
+	Kind            ContactKind
+	Identity        IdentityNumber
 	Transfer        *Transfer // the latest one, nil if there never was one
 	Orgs            []OrgLink // as those of a domain
 	// IsCopy says that the registry made it at a transfer and its registrar never changed it since: it goes with the last
@@ -400,6 +402,11 @@ type TLD struct {
 	// own beside the names in Policy, so that nobody looks for one in vain.
 	HasPremiumList  bool
 	HasReservedList bool
+	// ReservedPatterns repeats the patterns of the TLD's reserved list, in order, so that they are
+	// compiled once for each version of the TLD.
+	ReservedPatterns []ReservedLabel
+	// CountsRegistrants is set from the first policy with MaxDomainsPerRegistrant on.
+	CountsRegistrants bool
 	// Revision grows with each change of the policy, from Level5 on.
 	Revision uint64
 	// Rules is what package policy has made of the lists and tables in Policy. A copy that gets

@@ -43,7 +43,20 @@ type TLDPolicy struct {
 	DataModel             DataModel `toml:"data_model" range:"thick, thin, per-registrar" label:"Data model" doc:"With thick, domains have contacts. With thin, they have none. With per-registrar, each registrar's record decides."`
 	// ContactsAtTransfer is, where a policy does not say it, what it was.
 	ContactsAtTransfer ContactsAtTransfer `toml:"contacts_at_transfer" range:"copy, stay" omitted:"unchanged; stay for a new TLD" label:"Contacts at a transfer" doc:"With copy (recommended), the new registrar gets its own copies of a transferred domain's contacts. With stay, the domain keeps the old registrar's contacts, which that registrar can still edit. An empty value keeps the current setting."`
-	ReservedLabels     []string           `toml:"reserved_labels" label:"Reserved labels in the policy" doc:"These labels can be registered only with an allocation token. Load long lists with \"cadastre reserved\" instead."`
+	ReservedLabels     []string           `toml:"reserved_labels" label:"Reserved labels in the policy" doc:"These labels can be registered only with an allocation token. In a pattern such as bank* or ??, * stands for any number of characters of the ASCII form and ? for one. Load long lists with \"cadastre reserved\" instead."`
+
+	MinLabelLength   uint32 `toml:"min_label_length" max:"63" off:"No limit" label:"Shortest label" doc:"The label of a new name must have at least this many characters, counted in its Unicode form. With 0, there is no limit."`
+	MaxLabelLength   uint32 `toml:"max_label_length" max:"63" off:"No limit" label:"Longest label" doc:"The label of a new name may have at most this many characters, counted in its Unicode form. With 0, only the limit of the DNS applies."`
+	RefuseDigitsOnly bool   `toml:"refuse_digits_only" label:"Refuse labels of digits only" doc:"If true, a label that consists only of the digits 0 to 9 cannot be registered."`
+
+	RequiredContacts        []string `toml:"required_contacts" range:"registrant, admin, tech, billing" label:"Required contacts" doc:"A domain must have a contact in each of these roles."`
+	RequiredFields          []string `toml:"required_fields" range:"voice, fax, org, street, state, postal_code" label:"Required fields of the registrant" doc:"The registrant's contact must have these fields, which EPP leaves optional."`
+	RegistrantCountries     []string `toml:"registrant_countries" range:"ISO 3166-1 codes, such as CH" label:"Countries of registrants" doc:"The registrant's address must be in one of these countries. If the list is empty, any country is allowed."`
+	LocalContact            string   `toml:"local_contact" range:"admin, tech, billing" label:"Local contact that is enough" doc:"A registrant outside registrant_countries may hold a name that has a contact in this role whose address is in one of them. If it is empty, there is no such exception."`
+	RegistrantKinds         []string `toml:"registrant_kinds" range:"person, organisation" label:"Kinds of registrants" doc:"The registrant's contact must state its kind, which must be one of these. If the list is empty, no kind is needed."`
+	RequireRegistrantID     bool     `toml:"require_registrant_id" label:"Registrant needs an identity number" doc:"If true, the registrant's contact must have an identity number."`
+	MaxDomainsPerRegistrant uint32   `toml:"max_domains_per_registrant" off:"No limit" label:"Most names per registrant" doc:"A registrant may hold at most this many names under the TLD. They are counted by identity number, and by contact where there is none. With 0, there is no limit."`
+	RequireDS               bool     `toml:"require_ds" label:"Delegations need DNSSEC" doc:"If true, a domain that has name servers must also have a DS record or a key."`
 
 	AllowWeakAuthInfo    bool   `toml:"allow_weak_auth_info" label:"Allow weak transfer codes" doc:"If true, registrars may set transfer codes (authInfo) that are easy to guess, contrary to RFC 9154 section 4.1."`
 	AuthInfoCharacters   uint32 `toml:"auth_info_characters" zero:"8" range:"8 to 64" label:"Minimum length of a transfer code" doc:"A transfer code (authInfo) must have at least this many characters. Clients that use RFC 9154 always need at least 20."`

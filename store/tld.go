@@ -94,11 +94,17 @@ func tldFields(f *fields, t *registry.TLD) {
 	f.flag(130, &t.HasPremiumList)
 	f.flag(131, &t.HasReservedList)
 	number(f, 132, &t.Revision)
+	messages(f, 560, &t.ReservedPatterns, func(f *fields, p *registry.ReservedLabel) {
+		text(f, 1, &p.Label)
+		number(f, 2, &p.Class)
+	})
+	f.flag(561, &t.CountsRegistrants)
 }
 
 func policyFields(f *fields, p *registry.TLDPolicy) {
 	policyMoneyFields(f, p)
 	policyNamesFields(f, p)
+	policyEligibilityFields(f, p)
 	message(f, 200, &p.Signing, p.Signing != registry.SigningPolicy{}, signingFields)
 	message(f, 240, &p.RDDS, !p.RDDS.IsZero(), rddsFields)
 	messages(f, 300, &p.Escrow, escrowRecipientFields)
@@ -171,6 +177,20 @@ func policyNamesFields(f *fields, p *registry.TLDPolicy) {
 	messages(f, 110, &p.LaunchPhases, launchPhaseFields)
 	number(f, 210, &p.KeepApplicationDays)
 	number(f, 211, &p.KeepTokenDays)
+}
+
+func policyEligibilityFields(f *fields, p *registry.TLDPolicy) {
+	number(f, 560, &p.MinLabelLength)
+	number(f, 561, &p.MaxLabelLength)
+	f.flag(562, &p.RefuseDigitsOnly)
+	texts(f, 563, &p.RequiredContacts)
+	texts(f, 564, &p.RequiredFields)
+	texts(f, 565, &p.RegistrantCountries)
+	text(f, 566, &p.LocalContact)
+	texts(f, 567, &p.RegistrantKinds)
+	f.flag(568, &p.RequireRegistrantID)
+	number(f, 569, &p.MaxDomainsPerRegistrant)
+	f.flag(570, &p.RequireDS)
 }
 
 func decodeTLD(value []byte) *registry.TLD {

@@ -1,0 +1,93 @@
+package registry
+
+import (
+	"slices"
+	"strings"
+)
+
+// ContactKind says whether a contact is a natural person or an organisation. It is empty where the
+// registrar has not said; such a contact is protected like a person.
+type ContactKind string
+
+// The kinds of contacts.
+const (
+	ContactPerson       ContactKind = "person"
+	ContactOrganisation ContactKind = "organisation"
+)
+
+// Check refuses a kind that is neither empty nor known.
+func (k ContactKind) Check() error {
+	if k == "" || k == ContactPerson || k == ContactOrganisation {
+		return nil
+	}
+	return &Error{Code: CodeParameterSyntax, Field: "kind", Value: string(k), Reason: "the kind of a contact is person or organisation"}
+}
+
+// IdentityNumber is the number under which a country knows a person or an organisation. The zero
+// value is none. Unless the contact is an organisation, it must never be public or logged.
+type IdentityNumber struct {
+	// Type is one of IdentityTypes.
+	Type string
+	// Country is the ISO 3166-1 alpha-2 code of the country that issued the number.
+	Country string
+	// Number is as the registrar wrote it.
+	Number string
+}
+
+// MaxIdentityNumberLength is about twice the length of the longest numbers in use.
+const MaxIdentityNumberLength = 64
+
+// identitySeparators may stand between the characters of a number, and do not change it.
+const identitySeparators = " .-/+"
+
+// IdentityTypes returns the types of identity numbers: a personal number or identity card, a
+// passport, an entry in a register of companies or associations, a tax or VAT number, any other.
+func IdentityTypes() []string { return []string{"national", "passport", "company", "tax", "other"} }
+
+// IsZero reports whether there is no number.
+func (n IdentityNumber) IsZero() bool { return n == IdentityNumber{} }
+
+// Key is the same for all spellings of a number, and "" for none.
+func (n IdentityNumber) Key() string {
+	if n.IsZero() {
+		return ""
+	}
+	return n.Country + ":" + n.Type + ":" + n.significant()
+}
+
+// significant returns the number in capitals and without separators.
+func (n IdentityNumber) significant() string {
+	return strings.Map(func(c rune) rune {
+		switch {
+		case strings.ContainsRune(identitySeparators, c):
+			return -1
+		case c >= 'a' && c <= 'z':
+			return c - 'a' + 'A'
+		default:
+			return c
+		}
+	}, n.Number)
+}
+
+// Check refuses a number that is neither zero nor complete. The error never holds the number.
+func (n IdentityNumber) Check() error {
+	bad := func(value, reason string) error {
+		return &Error{Code: CodeParameterSyntax, Field: "identity", Value: value, Reason: reason}
+	}
+	switch characters := n.significant(); {
+	case n.IsZero():
+		return nil
+	case !slices.Contains(IdentityTypes(), n.Type):
+		return bad("", "the type of an identity number is one of "+strings.Join(IdentityTypes(), ", "))
+	case !IsCountryCode(n.Country):
+		return bad("", "the country of an identity number is two capital letters (ISO 3166-1)")
+	case characters == "" || len(n.Number) > MaxIdentityNumberLength || strings.Trim(characters, capitals+"0123456789") != "":
+		return bad("", "an identity number has 1 to 64 ASCII letters and digits, which spaces, dots, hyphens, slashes and plus signs may separate")
+	}
+	return nil
+}
+
+const capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+
+// IsCountryCode reports whether the text has the form of an ISO 3166-1 alpha-2 code.
+func IsCountryCode(text string) bool { return len(text) == 2 && strings.Trim(text, capitals) == "" }
