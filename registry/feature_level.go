@@ -64,6 +64,15 @@ const (
 	// LevelIDNRefusal refuses an internationalised name in a TLD without IDN tables for that reason,
 	// and not for the hyphens of its ASCII form.
 	LevelIDNRefusal uint32 = 6
+	// LevelImportedPeriods lets what is overdue for an imported name begin at the import, so that no
+	// name leaves the zone or is purged by being imported.
+	LevelImportedPeriods uint32 = 6
+	// LevelImportCorrection gives objects that only imports have touched the values of a corrected
+	// file, and imported names their price classes.
+	LevelImportCorrection uint32 = 6
+	// LevelWholeDeposits records which names cases kept at each midnight, for deposits of past days,
+	// and knows the failure of a deposit that would have no names.
+	LevelWholeDeposits uint32 = 6
 	// LevelLabelPatterns takes reserved labels with wildcards as patterns.
 	LevelLabelPatterns uint32 = 6
 )

@@ -11061,10 +11061,12 @@ type DomainServerSet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	// Empty: none.
-	Registrant    *string              `protobuf:"bytes,2,opt,name=registrant,proto3,oneof" json:"registrant,omitempty"`
-	NameServers   *NameServerSet       `protobuf:"bytes,3,opt,name=name_servers,json=nameServers,proto3" json:"name_servers,omitempty"`
-	Ds            *DelegationSignerSet `protobuf:"bytes,4,opt,name=ds,proto3" json:"ds,omitempty"`
-	Case          *Case                `protobuf:"bytes,5,opt,name=case,proto3" json:"case,omitempty"`
+	Registrant  *string              `protobuf:"bytes,2,opt,name=registrant,proto3,oneof" json:"registrant,omitempty"`
+	NameServers *NameServerSet       `protobuf:"bytes,3,opt,name=name_servers,json=nameServers,proto3" json:"name_servers,omitempty"`
+	Ds          *DelegationSignerSet `protobuf:"bytes,4,opt,name=ds,proto3" json:"ds,omitempty"`
+	Case        *Case                `protobuf:"bytes,5,opt,name=case,proto3" json:"case,omitempty"`
+	// The class under which the name is on the list of premium names. Empty: the usual prices.
+	PriceClass    *string `protobuf:"bytes,520,opt,name=price_class,json=priceClass,proto3,oneof" json:"price_class,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11132,6 +11134,13 @@ func (x *DomainServerSet) GetCase() *Case {
 		return x.Case
 	}
 	return nil
+}
+
+func (x *DomainServerSet) GetPriceClass() string {
+	if x != nil && x.PriceClass != nil {
+		return *x.PriceClass
+	}
+	return ""
 }
 
 type NameServerSet struct {
@@ -14390,7 +14399,15 @@ type ImportedObject struct {
 	// Since when a lock has kept its periods from running. Their ends are as they were then.
 	PausedAtMs int64 `protobuf:"varint,23,opt,name=paused_at_ms,json=pausedAtMs,proto3" json:"paused_at_ms,omitempty"`
 	// Of a host under a sacrificial domain.
-	FormerName    string `protobuf:"bytes,22,opt,name=former_name,json=formerName,proto3" json:"former_name,omitempty"`
+	FormerName string `protobuf:"bytes,22,opt,name=former_name,json=formerName,proto3" json:"former_name,omitempty"`
+	// Of a domain: its class of premium names, and the prices that were agreed to for it. Without
+	// them it gets those of the list.
+	PriceClass   string          `protobuf:"bytes,520,opt,name=price_class,json=priceClass,proto3" json:"price_class,omitempty"`
+	AgreedPrices *ImportedPrices `protobuf:"bytes,521,opt,name=agreed_prices,json=agreedPrices,proto3" json:"agreed_prices,omitempty"`
+	// If the name is on the list of premium names, it gets that class.
+	Premium bool `protobuf:"varint,522,opt,name=premium,proto3" json:"premium,omitempty"`
+	// A set of fsm.ImportFacts about which the source says nothing. A correction leaves them alone.
+	Untold        uint32 `protobuf:"varint,523,opt,name=untold,proto3" json:"untold,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -14586,6 +14603,34 @@ func (x *ImportedObject) GetFormerName() string {
 	return ""
 }
 
+func (x *ImportedObject) GetPriceClass() string {
+	if x != nil {
+		return x.PriceClass
+	}
+	return ""
+}
+
+func (x *ImportedObject) GetAgreedPrices() *ImportedPrices {
+	if x != nil {
+		return x.AgreedPrices
+	}
+	return nil
+}
+
+func (x *ImportedObject) GetPremium() bool {
+	if x != nil {
+		return x.Premium
+	}
+	return false
+}
+
+func (x *ImportedObject) GetUntold() uint32 {
+	if x != nil {
+		return x.Untold
+	}
+	return 0
+}
+
 // ImportedPeriod is a grace period or a phase of deletion.
 type ImportedPeriod struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -14640,6 +14685,67 @@ func (x *ImportedPeriod) GetEndsAtMs() int64 {
 	return 0
 }
 
+// ImportedPrices is a registry.AgreedPrices.
+type ImportedPrices struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	RenewMinor    int64                  `protobuf:"varint,1,opt,name=renew_minor,json=renewMinor,proto3" json:"renew_minor,omitempty"`
+	RestoreMinor  int64                  `protobuf:"varint,2,opt,name=restore_minor,json=restoreMinor,proto3" json:"restore_minor,omitempty"`
+	AtMs          int64                  `protobuf:"varint,3,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ImportedPrices) Reset() {
+	*x = ImportedPrices{}
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportedPrices) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportedPrices) ProtoMessage() {}
+
+func (x *ImportedPrices) ProtoReflect() protoreflect.Message {
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ImportedPrices.ProtoReflect.Descriptor instead.
+func (*ImportedPrices) Descriptor() ([]byte, []int) {
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
+}
+
+func (x *ImportedPrices) GetRenewMinor() int64 {
+	if x != nil {
+		return x.RenewMinor
+	}
+	return 0
+}
+
+func (x *ImportedPrices) GetRestoreMinor() int64 {
+	if x != nil {
+		return x.RestoreMinor
+	}
+	return 0
+}
+
+func (x *ImportedPrices) GetAtMs() int64 {
+	if x != nil {
+		return x.AtMs
+	}
+	return 0
+}
+
 // DomainImport registers a delegation of an existing zone for a registrar, with the hosts below it. What is there
 // already, with the same content, stays.
 type DomainImport struct {
@@ -14659,14 +14765,17 @@ type DomainImport struct {
 	Complete bool `protobuf:"varint,10,opt,name=complete,proto3" json:"complete,omitempty"`
 	// A name on the list of premium names gets its class and prices, to which the registrar has agreed elsewhere; else it
 	// costs what other names do.
-	Premium       bool `protobuf:"varint,120,opt,name=premium,proto3" json:"premium,omitempty"`
+	Premium bool `protobuf:"varint,120,opt,name=premium,proto3" json:"premium,omitempty"`
+	// With complete: a domain that only imports have touched gets exactly these DS records and addresses, and these name
+	// servers if there are any.
+	Corrects      bool `protobuf:"varint,520,opt,name=corrects,proto3" json:"corrects,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *DomainImport) Reset() {
 	*x = DomainImport{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14678,7 +14787,7 @@ func (x *DomainImport) String() string {
 func (*DomainImport) ProtoMessage() {}
 
 func (x *DomainImport) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[165]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14691,7 +14800,7 @@ func (x *DomainImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainImport.ProtoReflect.Descriptor instead.
 func (*DomainImport) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{165}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *DomainImport) GetRegistrar() string {
@@ -14771,6 +14880,13 @@ func (x *DomainImport) GetPremium() bool {
 	return false
 }
 
+func (x *DomainImport) GetCorrects() bool {
+	if x != nil {
+		return x.Corrects
+	}
+	return false
+}
+
 type ImportedHost struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -14782,7 +14898,7 @@ type ImportedHost struct {
 
 func (x *ImportedHost) Reset() {
 	*x = ImportedHost{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14794,7 +14910,7 @@ func (x *ImportedHost) String() string {
 func (*ImportedHost) ProtoMessage() {}
 
 func (x *ImportedHost) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[166]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14807,7 +14923,7 @@ func (x *ImportedHost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedHost.ProtoReflect.Descriptor instead.
 func (*ImportedHost) Descriptor() ([]byte, []int) {
-	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{166}
+	return file_fsm_fsmpb_command_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *ImportedHost) GetName() string {
@@ -14841,7 +14957,7 @@ type EscrowStep_Count struct {
 
 func (x *EscrowStep_Count) Reset() {
 	*x = EscrowStep_Count{}
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14853,7 +14969,7 @@ func (x *EscrowStep_Count) String() string {
 func (*EscrowStep_Count) ProtoMessage() {}
 
 func (x *EscrowStep_Count) ProtoReflect() protoreflect.Message {
-	mi := &file_fsm_fsmpb_command_proto_msgTypes[167]
+	mi := &file_fsm_fsmpb_command_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15856,7 +15972,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12!\n" +
 	"\fperiod_years\x18\x02 \x01(\rR\vperiodYears\x12\x12\n" +
 	"\x04free\x18\x03 \x01(\bR\x04free\x12)\n" +
-	"\x04case\x18\x04 \x01(\v2\x15.cadastre.fsm.v1.CaseR\x04case\"\xfd\x01\n" +
+	"\x04case\x18\x04 \x01(\v2\x15.cadastre.fsm.v1.CaseR\x04case\"\xb4\x02\n" +
 	"\x0fDomainServerSet\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12#\n" +
 	"\n" +
@@ -15864,8 +15980,11 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"registrant\x88\x01\x01\x12A\n" +
 	"\fname_servers\x18\x03 \x01(\v2\x1e.cadastre.fsm.v1.NameServerSetR\vnameServers\x124\n" +
 	"\x02ds\x18\x04 \x01(\v2$.cadastre.fsm.v1.DelegationSignerSetR\x02ds\x12)\n" +
-	"\x04case\x18\x05 \x01(\v2\x15.cadastre.fsm.v1.CaseR\x04caseB\r\n" +
-	"\v_registrant\"%\n" +
+	"\x04case\x18\x05 \x01(\v2\x15.cadastre.fsm.v1.CaseR\x04case\x12%\n" +
+	"\vprice_class\x18\x88\x04 \x01(\tH\x01R\n" +
+	"priceClass\x88\x01\x01B\r\n" +
+	"\v_registrantB\x0e\n" +
+	"\f_price_class\"%\n" +
 	"\rNameServerSet\x12\x14\n" +
 	"\x05names\x18\x01 \x03(\tR\x05names\"R\n" +
 	"\x13DelegationSignerSet\x12;\n" +
@@ -16118,7 +16237,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
 	"\x04roid\x18\x03 \x01(\tR\x04roid\"I\n" +
 	"\fObjectImport\x129\n" +
-	"\aobjects\x18\x01 \x03(\v2\x1f.cadastre.fsm.v1.ImportedObjectR\aobjects\"\xaf\a\n" +
+	"\aobjects\x18\x01 \x03(\v2\x1f.cadastre.fsm.v1.ImportedObjectR\aobjects\"\xcc\b\n" +
 	"\x0eImportedObject\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\rR\x04kind\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x12\n" +
@@ -16145,11 +16264,21 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\fpaused_at_ms\x18\x17 \x01(\x03R\n" +
 	"pausedAtMs\x12\x1f\n" +
 	"\vformer_name\x18\x16 \x01(\tR\n" +
-	"formerName\"F\n" +
+	"formerName\x12 \n" +
+	"\vprice_class\x18\x88\x04 \x01(\tR\n" +
+	"priceClass\x12E\n" +
+	"\ragreed_prices\x18\x89\x04 \x01(\v2\x1f.cadastre.fsm.v1.ImportedPricesR\fagreedPrices\x12\x19\n" +
+	"\apremium\x18\x8a\x04 \x01(\bR\apremium\x12\x17\n" +
+	"\x06untold\x18\x8b\x04 \x01(\rR\x06untold\"F\n" +
 	"\x0eImportedPeriod\x12\x16\n" +
 	"\x06status\x18\x01 \x01(\tR\x06status\x12\x1c\n" +
 	"\n" +
-	"ends_at_ms\x18\x02 \x01(\x03R\bendsAtMs\"\xf2\x02\n" +
+	"ends_at_ms\x18\x02 \x01(\x03R\bendsAtMs\"k\n" +
+	"\x0eImportedPrices\x12\x1f\n" +
+	"\vrenew_minor\x18\x01 \x01(\x03R\n" +
+	"renewMinor\x12#\n" +
+	"\rrestore_minor\x18\x02 \x01(\x03R\frestoreMinor\x12\x13\n" +
+	"\x05at_ms\x18\x03 \x01(\x03R\x04atMs\"\x8f\x03\n" +
 	"\fDomainImport\x12\x1c\n" +
 	"\tregistrar\x18\x01 \x01(\tR\tregistrar\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -16164,7 +16293,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\acharged\x18\t \x01(\bR\acharged\x12\x1a\n" +
 	"\bcomplete\x18\n" +
 	" \x01(\bR\bcomplete\x12\x18\n" +
-	"\apremium\x18x \x01(\bR\apremium\"T\n" +
+	"\apremium\x18x \x01(\bR\apremium\x12\x1b\n" +
+	"\bcorrects\x18\x88\x04 \x01(\bR\bcorrects\"T\n" +
 	"\fImportedHost\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04roid\x18\x02 \x01(\tR\x04roid\x12\x1c\n" +
@@ -16189,7 +16319,7 @@ func file_fsm_fsmpb_command_proto_rawDescGZIP() []byte {
 }
 
 var file_fsm_fsmpb_command_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 168)
+var file_fsm_fsmpb_command_proto_msgTypes = make([]protoimpl.MessageInfo, 169)
 var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(ActorKind)(0),                  // 0: cadastre.fsm.v1.ActorKind
 	(EscrowStep_Kind)(0),            // 1: cadastre.fsm.v1.EscrowStep.Kind
@@ -16358,9 +16488,10 @@ var file_fsm_fsmpb_command_proto_goTypes = []any{
 	(*ObjectImport)(nil),            // 164: cadastre.fsm.v1.ObjectImport
 	(*ImportedObject)(nil),          // 165: cadastre.fsm.v1.ImportedObject
 	(*ImportedPeriod)(nil),          // 166: cadastre.fsm.v1.ImportedPeriod
-	(*DomainImport)(nil),            // 167: cadastre.fsm.v1.DomainImport
-	(*ImportedHost)(nil),            // 168: cadastre.fsm.v1.ImportedHost
-	(*EscrowStep_Count)(nil),        // 169: cadastre.fsm.v1.EscrowStep.Count
+	(*ImportedPrices)(nil),          // 167: cadastre.fsm.v1.ImportedPrices
+	(*DomainImport)(nil),            // 168: cadastre.fsm.v1.DomainImport
+	(*ImportedHost)(nil),            // 169: cadastre.fsm.v1.ImportedHost
+	(*EscrowStep_Count)(nil),        // 170: cadastre.fsm.v1.EscrowStep.Count
 }
 var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	5,   // 0: cadastre.fsm.v1.Envelope.commands:type_name -> cadastre.fsm.v1.Command
@@ -16447,7 +16578,7 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	55,  // 81: cadastre.fsm.v1.Command.escrow_send:type_name -> cadastre.fsm.v1.EscrowSend
 	56,  // 82: cadastre.fsm.v1.Command.escrow_step:type_name -> cadastre.fsm.v1.EscrowStep
 	163, // 83: cadastre.fsm.v1.Command.host_import:type_name -> cadastre.fsm.v1.HostImport
-	167, // 84: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
+	168, // 84: cadastre.fsm.v1.Command.domain_import:type_name -> cadastre.fsm.v1.DomainImport
 	164, // 85: cadastre.fsm.v1.Command.object_import:type_name -> cadastre.fsm.v1.ObjectImport
 	111, // 86: cadastre.fsm.v1.Command.domain_server_transfer:type_name -> cadastre.fsm.v1.DomainServerTransfer
 	112, // 87: cadastre.fsm.v1.Command.domain_server_delete:type_name -> cadastre.fsm.v1.DomainServerDelete
@@ -16499,7 +16630,7 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	57,  // 133: cadastre.fsm.v1.TLDPolicy.approval:type_name -> cadastre.fsm.v1.StaffApproval
 	54,  // 134: cadastre.fsm.v1.TLDPolicy.escrow:type_name -> cadastre.fsm.v1.EscrowRecipient
 	1,   // 135: cadastre.fsm.v1.EscrowStep.kind:type_name -> cadastre.fsm.v1.EscrowStep.Kind
-	169, // 136: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
+	170, // 136: cadastre.fsm.v1.EscrowStep.counts:type_name -> cadastre.fsm.v1.EscrowStep.Count
 	61,  // 137: cadastre.fsm.v1.DisclosureGrant.openid:type_name -> cadastre.fsm.v1.OpenIDRequester
 	67,  // 138: cadastre.fsm.v1.ZoneKeyImport.keys:type_name -> cadastre.fsm.v1.ImportedKey
 	67,  // 139: cadastre.fsm.v1.ZoneKeyImport.foreign:type_name -> cadastre.fsm.v1.ImportedKey
@@ -16606,13 +16737,14 @@ var file_fsm_fsmpb_command_proto_depIdxs = []int32{
 	89,  // 240: cadastre.fsm.v1.ImportedObject.contact:type_name -> cadastre.fsm.v1.ContactCreate
 	31,  // 241: cadastre.fsm.v1.ImportedObject.registrar:type_name -> cadastre.fsm.v1.RegistrarCreate
 	166, // 242: cadastre.fsm.v1.ImportedObject.periods:type_name -> cadastre.fsm.v1.ImportedPeriod
-	168, // 243: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
-	99,  // 244: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	245, // [245:245] is the sub-list for method output_type
-	245, // [245:245] is the sub-list for method input_type
-	245, // [245:245] is the sub-list for extension type_name
-	245, // [245:245] is the sub-list for extension extendee
-	0,   // [0:245] is the sub-list for field type_name
+	167, // 243: cadastre.fsm.v1.ImportedObject.agreed_prices:type_name -> cadastre.fsm.v1.ImportedPrices
+	169, // 244: cadastre.fsm.v1.DomainImport.hosts:type_name -> cadastre.fsm.v1.ImportedHost
+	99,  // 245: cadastre.fsm.v1.DomainImport.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	246, // [246:246] is the sub-list for method output_type
+	246, // [246:246] is the sub-list for method input_type
+	246, // [246:246] is the sub-list for extension type_name
+	246, // [246:246] is the sub-list for extension extendee
+	0,   // [0:246] is the sub-list for field type_name
 }
 
 func init() { file_fsm_fsmpb_command_proto_init() }
@@ -16750,7 +16882,7 @@ func file_fsm_fsmpb_command_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_fsm_fsmpb_command_proto_rawDesc), len(file_fsm_fsmpb_command_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   168,
+			NumMessages:   169,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
