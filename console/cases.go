@@ -31,7 +31,7 @@ func caseRoutes() []route {
 	}
 }
 
-var caseTypes = []option{{registry.CaseUDRP, "UDRP"}, {registry.CaseURS, "URS"}, {registry.CaseCourt, "Court order"}, {registry.CaseAbuse, "Abuse report"}}
+var caseTypes = []option{{registry.CaseUDRP, "UDRP"}, {registry.CaseURS, "URS"}, {registry.CaseDispute, "Dispute under local rules"}, {registry.CaseCourt, "Court order"}, {registry.CaseAbuse, "Abuse report"}}
 
 func caseTypeText(kind string) string {
 	for _, o := range caseTypes {

@@ -122,7 +122,7 @@ func policyParts(tld *registry.TLD) []policyPart {
 		{"Launch", "launch_", "keep_"},
 		{"Manual review", "approval."},
 		{"RDAP and WHOIS", "rdds."},
-		{"Zone", "ttl_", "soa.", "apex_", "publication.", "first_serial"},
+		{"Zone", "ttl_", "soa.", "apex_", "publication.", "first_serial", "records", "parking."},
 		{"Signing", "signing."},
 		{"Escrow", "escrow"},
 	}

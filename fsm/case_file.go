@@ -375,8 +375,10 @@ func (k *checker) caseOpen(c *fsmpb.CaseOpen) {
 	k.caseID(c.GetId())
 	switch c.GetType() {
 	case "", registry.CaseUDRP, registry.CaseURS, registry.CaseCourt, registry.CaseAbuse:
+	case registry.CaseDispute:
+		k.require(k.level >= registry.LevelDisputeCase, "type", c.GetType(), "this type needs feature level %d: run cadastre cluster raise-level", registry.LevelDisputeCase)
 	default:
-		k.fail(registry.CodeParameterSyntax, "type", c.GetType(), "a case is of type udrp, urs, court or abuse")
+		k.fail(registry.CodeParameterSyntax, "type", c.GetType(), "a case is of type udrp, urs, dispute, court or abuse")
 	}
 	k.require(c.GetType() == "" || k.reason != "", "reason", "", "a case needs a reason")
 	k.count("name", len(c.GetNames()), maxCaseNames)

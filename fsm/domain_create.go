@@ -205,21 +205,3 @@ func (r *applier) addNameServers(tld *registry.TLD, domain *registry.Domain, add
 	}
 	return policy.CheckNameServerCount(tld, len(domain.NameServers))
 }
-
-// markDelegationDirty asks for the domain and the glue of its name servers, those it has
-// and those it had, to be published anew.
-func (r *applier) markDelegationDirty(domain, old *registry.Domain) {
-	r.markDirty(domain.TLD, domain.Name)
-	for _, d := range []*registry.Domain{domain, old} {
-		if d == nil {
-			continue
-		}
-		for _, host := range d.NameServerNames() {
-			if r.has(registry.LevelGlueOfOtherTLDs) {
-				r.markHostDirty(host)
-			} else if host.IsBelow(d.TLD) {
-				r.markDirty(d.TLD, host)
-			}
-		}
-	}
-}

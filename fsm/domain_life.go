@@ -11,17 +11,6 @@ import (
 // The steps in the life of a name. Registrars, staff, cases, ticks and imports all take them
 // through these functions.
 
-// setDelegation writes a domain and has it published again, with the glue of its present and former
-// name servers. old is nil for a new domain, and next is nil for one that is purged.
-func (r *applier) setDelegation(old, next *registry.Domain) {
-	r.putDomain(old, next)
-	if next == nil {
-		r.markDelegationDirty(old, nil)
-		return
-	}
-	r.markDelegationDirty(next, old)
-}
-
 // extension is a further term of a registration.
 type extension struct {
 	until time.Time

@@ -19,8 +19,8 @@ func (r *applier) putDomain(old, next *registry.Domain) {
 		r.endProposal(old.Pending.Proposal, registry.ProposalVoid, registry.CodeConflict) // unless it has ended
 	}
 	r.gate(&domainChange{old: old, next: next})
-	if r.has(registry.LevelGate) && old != nil && next != nil && old.IsDelegated() != next.IsDelegated() {
-		r.markDelegationDirty(next, old) // whatever the change was about
+	if r.has(registry.LevelDerivedPublication) {
+		r.markChangedDomain(old, next)
 	}
 }
 

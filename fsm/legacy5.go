@@ -70,3 +70,16 @@ func (r *applier) requireCase(about *fsmpb.Case) error {
 	}
 	return nil
 }
+
+// setDelegation is putDomain for the commands that, below registry.LevelDerivedPublication, had the
+// domain published again themselves. New commands call putDomain.
+func (r *applier) setDelegation(old, next *registry.Domain) {
+	r.putDomain(old, next)
+	switch {
+	case r.has(registry.LevelDerivedPublication):
+	case next == nil:
+		r.markDelegationDirty(old, nil)
+	default:
+		r.markDelegationDirty(next, old)
+	}
+}

@@ -22,6 +22,8 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 	out.DataModel = registry.DataModel(min(p.GetDataModel(), math.MaxUint8))
 	out.ContactsAtTransfer = registry.ContactsAtTransfer(min(p.GetContactsAtTransfer(), math.MaxUint8))
 	out.Approval = staffApprovalFromProto(p.GetApproval())
+	out.Records = ownRecordsFromProto(p.GetRecords())
+	out.Parking = registry.ParkingPolicy{Addresses: addressesFromProto(p.GetParking().GetAddresses()), TTLSeconds: p.GetParking().GetTtlSeconds()}
 	if p.GetSigning() != nil {
 		copyMatchingFields(&out.Signing, p.GetSigning())
 	}
@@ -52,6 +54,10 @@ func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 	out := &fsmpb.TLDPolicy{TtlBounds: ttlBoundsToProto(p.TTLBounds), LaunchPhases: launchPhasesToProto(p.LaunchPhases), PriceChanges: priceChangesToProto(p.PriceChanges)}
 	copyMatchingFields(out, p)
 	out.Approval = staffApprovalToProto(&p.Approval)
+	out.Records = ownRecordsToProto(p.Records)
+	if p.Parking.IsOn() || p.Parking.TTLSeconds != 0 {
+		out.Parking = &fsmpb.ParkingPolicy{Addresses: AddressesToProto(p.Parking.Addresses), TtlSeconds: p.Parking.TTLSeconds}
+	}
 	if p.Signing != (registry.SigningPolicy{}) {
 		out.Signing = &fsmpb.SigningPolicy{}
 		copyMatchingFields(out.Signing, &p.Signing)

@@ -48,6 +48,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	r.republish()
+	r.carryOnParking()
 	if !more { // hosts return once all that fell due before is done, and the settlement of a month needs its counts
 		r.carryOnReturn()
 		r.tx.PurgeAddGraceMonths(r.now, tickAddGraceLimit)

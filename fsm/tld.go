@@ -55,7 +55,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	if err := r.checkSacrificialDomain(old, tld); err != nil {
 		return nil, err
 	}
-	if err := r.checkOwnNames(old, tld); err != nil {
+	if err := cmp.Or(r.checkOwnNames(old, tld), r.checkOwnRecords(old, tld)); err != nil {
 		return nil, err
 	}
 	if err := r.followEscrow(old, tld); err != nil {
@@ -64,6 +64,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	neighbours := r.neighbours(tld)
 	r.tx.PutTLD(tld)
 	r.markApexDirty(tld)
+	r.markOwnRecordsDirty(old, tld)
 	r.beginNotices(tld)
 	if first := tld.Policy.FirstSerial; first != 0 && (!exists || old.Policy.FirstSerial != first) { // from registry.LevelSerialRaise on
 		r.tx.RaiseSerial(tld.Name, first)
@@ -73,6 +74,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	} else {
 		r.followContacts(old, tld)
 		r.followSigning(old, tld)
+		r.followParking(old, tld)
 		r.markApexDirty(old)
 		r.noteShorterTTLs(old, tld)
 		if policy.ChangesTTLs(old, tld) || r.has(registry.LevelRepublishFairly) && policy.ChangesSigned(old, tld) {
@@ -225,6 +227,8 @@ func (r *applier) checkBelow(parent *registry.TLD, name registry.DomainName) err
 		return refuse(registry.CodeParameterPolicy, "name", string(name), "a TLD lies directly below the one that delegates it, which is .%s: first make .%s a TLD", parent.Name, above)
 	case parent.Policy.SacrificialDomain == name:
 		return refuse(registry.CodeObjectExists, "name", string(name), "it is the sacrificial domain of .%s: give that TLD another one first", parent.Name)
+	case policy.OwnRecordUnder(&parent.Policy, name) != "":
+		return refuse(registry.CodeObjectExists, "name", string(name), "the policy of .%s has records there: remove them first", parent.Name)
 	}
 	var open *registry.Application
 	r.tx.EachApplicationFor(name, func(a *registry.Application) bool {
@@ -331,6 +335,9 @@ func (r *applier) tldRemove(c *fsmpb.TLDRemove) (*fsmpb.Result, error) {
 	r.tx.RemoveTLD(tld)
 	r.redirectDeposits(&registry.TLD{Name: tld.Name})
 	r.tx.EndTask(store.TaskRepublish, string(tld.Name))
+	if _, found := r.tx.Task(store.TaskParking, string(tld.Name)); found {
+		r.tx.EndTask(store.TaskParking, string(tld.Name))
+	}
 	r.tx.PutTask(store.TaskForgetLists, string(tld.Name), "")
 	for _, other := range neighbours {
 		if other.Name != tld.Name {

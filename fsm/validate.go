@@ -249,6 +249,7 @@ func (k *checker) tldPut(c *fsmpb.TLDPut) {
 	if p.GetSoaRname() != "" {
 		k.name("soa_rname", p.GetSoaRname())
 	}
+	k.addresses("parking.addresses", p.GetParking().GetAddresses())
 	k.count("reserved_labels", len(p.GetReservedLabels()), 10000)
 	k.count("idn_tables", len(p.GetIdnTables())+len(p.GetIdnCustomTables()), policy.MaxIDNTables)
 	k.count("premium_names", len(p.GetPremiumNames()), policy.MaxPremiumNames)
@@ -263,7 +264,7 @@ func (k *checker) zonePublish(c *fsmpb.ZonePublish) {
 	k.name("tld", c.GetTld())
 	k.count("changes", len(c.GetChanges()), maxPublicationOwners)
 	for _, change := range c.GetChanges() {
-		k.name("owner", change.GetOwner())
+		k.owner("owner", change.GetOwner())
 		k.count("chain_key", len(change.GetChainKey()), maxChainKeyOctets)
 	}
 }

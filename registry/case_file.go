@@ -5,17 +5,19 @@ import (
 	"time"
 )
 
-// Types of case files. Those of RFC 8590 are beside them; to registrars these two are custom cases.
+// Types of case files. Those of RFC 8590 are beside them; to registrars these are custom cases.
 const (
 	CaseCourt = "court"
 	CaseAbuse = "abuse"
+	// CaseDispute is a country's own dispute procedure.
+	CaseDispute = "dispute"
 )
 
 // CaseFile is a dispute, an order or a report, with what was done for it. What it does lies over
 // the names and goes when it closes.
 type CaseFile struct {
 	ID   string
-	Type string // CaseUDRP, CaseURS, CaseCourt or CaseAbuse
+	Type string // CaseUDRP, CaseURS, CaseDispute, CaseCourt or CaseAbuse
 	// IsSecret keeps messages from registrars.
 	IsSecret                     bool
 	Reason                       string

@@ -64,6 +64,11 @@ const (
 	// LevelIDNRefusal refuses an internationalised name in a TLD without IDN tables for that reason,
 	// and not for the hyphens of its ASCII form.
 	LevelIDNRefusal uint32 = 6
+	// LevelDerivedPublication has a domain published again whenever its old and new version differ
+	// in what the zone shows, and only then.
+	LevelDerivedPublication uint32 = 6
+	// LevelDisputeCase has the type of case for a country's own dispute procedure.
+	LevelDisputeCase uint32 = 6
 	// LevelImportedPeriods lets what is overdue for an imported name begin at the import, so that no
 	// name leaves the zone or is purged by being imported.
 	LevelImportedPeriods uint32 = 6

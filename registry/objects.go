@@ -195,6 +195,11 @@ func (d *Domain) IsDelegated() bool {
 	if d.Redirect != nil {
 		return d.Shown().IsDelegated()
 	}
+	return d.HasNameServers() && d.mayResolve()
+}
+
+// mayResolve reports whether neither a status nor a deletion keeps the domain out of the zone.
+func (d *Domain) mayResolve() bool {
 	leaving := d.Statuses.Has(StatusPendingDelete)
 	switch d.Phase {
 	case PhaseNone:
@@ -203,7 +208,7 @@ func (d *Domain) IsDelegated() bool {
 	default:
 		leaving = true
 	}
-	return d.HasNameServers() && !leaving && !d.Statuses.Has(StatusClientHold, StatusServerHold, StatusPendingCreate)
+	return !leaving && !d.Statuses.Has(StatusClientHold, StatusServerHold, StatusPendingCreate)
 }
 
 // HasNameServers says whether the domain has name servers of either kind.

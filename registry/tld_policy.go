@@ -107,5 +107,8 @@ type TLDPolicy struct {
 
 	ApexServers []ApexServer `toml:"apex_servers" label:"Name servers of the TLD" doc:"Each entry is a name server of the TLD itself. A TLD needs 1 to 13."`
 
+	Records []OwnRecord   `toml:"records" label:"The zone's own records" doc:"Each entry is a record at the TLD itself or under a reserved label, with the TTL apex_ttl_seconds. A TLD may have up to 100."`
+	Parking ParkingPolicy `toml:"parking" doc:"With parking, the registry's own name servers answer for domains that have no name servers. ICANN does not allow this in gTLDs."`
+
 	Escrow []EscrowRecipient `toml:"escrow,omitempty" label:"Escrow recipients" doc:"Each entry is a recipient of escrow deposits. A TLD may have up to 8."`
 }

@@ -33,6 +33,7 @@ const (
 	TaskThaw           TaskKind = 100 // makes due again what was parked during a freeze
 	TaskLockedNames    TaskKind = 101 // adds the indexes of registry.LevelGate, and pauses the names that were locked before it
 	TaskStoppedTime    TaskKind = 102 // writes the periods that a freeze has extended
+	TaskParking        TaskKind = 106 // has the names without name servers of a TLD computed anew
 	// The daily walks over what is done with.
 	TaskOldApplications TaskKind = 61
 	TaskOldTokens       TaskKind = 62
@@ -75,7 +76,7 @@ func (tx *ReadTx) Tasks(kind TaskKind, limit int) []Task {
 
 // HasWork says whether there is a task that the next tick carries on.
 func (tx *ReadTx) HasWork() bool {
-	for _, kind := range []TaskKind{TaskRepublish, TaskHostReturn, TaskNameCounts, TaskSponsored, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase, TaskThaw, TaskStoppedTime, TaskLockedNames, TaskRepair} {
+	for _, kind := range []TaskKind{TaskRepublish, TaskParking, TaskHostReturn, TaskNameCounts, TaskSponsored, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase, TaskThaw, TaskStoppedTime, TaskLockedNames, TaskRepair} {
 		if _, found := tx.FirstTask(kind); found {
 			return true
 		}

@@ -108,6 +108,13 @@ func policyFields(f *fields, p *registry.TLDPolicy) {
 	message(f, 200, &p.Signing, p.Signing != registry.SigningPolicy{}, signingFields)
 	message(f, 240, &p.RDDS, !p.RDDS.IsZero(), rddsFields)
 	messages(f, 300, &p.Escrow, escrowRecipientFields)
+	messages(f, 590, &p.Records, func(f *fields, r *registry.OwnRecord) {
+		text(f, 1, &r.Name)
+		text(f, 2, &r.Type)
+		text(f, 3, &r.Data)
+	})
+	f.addresses(591, &p.Parking.Addresses)
+	number(f, 592, &p.Parking.TTLSeconds)
 }
 
 func policyMoneyFields(f *fields, p *registry.TLDPolicy) {

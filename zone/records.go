@@ -32,7 +32,7 @@ type Objects interface {
 
 // Records returns what the zone of tld publishes at owner under the serial: complete
 // uncompressed resource records one after another (RFC 1035 section 3.2.1), none when the
-// owner has no place in the zone. The order is SOA, NS, DS, A, AAAA, and by content within.
+// owner has no place in the zone. The order is SOA, NS, DS, A, AAAA, the others by number, and by content within.
 func Records(objects Objects, tld *registry.TLD, owner registry.DomainName, serial uint32) ([]byte, error) {
 	return Pack(Content(objects, tld, owner, serial))
 }
@@ -40,9 +40,16 @@ func Records(objects Objects, tld *registry.TLD, owner registry.DomainName, seri
 // Content is Records before they are packed.
 func Content(objects Objects, tld *registry.TLD, owner registry.DomainName, serial uint32) []dns.RR {
 	if owner == tld.Name {
-		return apexRecords(tld, serial)
+		return append(apexRecords(tld, serial), ownRecords(tld, owner, false)...)
 	}
-	return append(delegation(objects, tld, owner), addresses(objects, tld, owner)...)
+	if rrs := delegation(objects, tld, owner); len(rrs) > 0 {
+		return append(rrs, addresses(objects, tld, owner)...)
+	}
+	rrs := addresses(objects, tld, owner)
+	if len(rrs) == 0 { // a name server keeps its own addresses
+		rrs = parkedRecords(objects, tld, owner)
+	}
+	return append(rrs, ownRecords(tld, owner, len(rrs) > 0)...)
 }
 
 // apexRecords returns the SOA and NS records of the zone itself.

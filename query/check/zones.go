@@ -6,6 +6,7 @@ import (
 
 	"cadastre/internal/dnswire"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 	"cadastre/zone"
 )
@@ -14,7 +15,10 @@ import (
 const (
 	typeA    = 1
 	typeNS   = 2
+	typeMX   = 15
+	typeTXT  = 16
 	typeAAAA = 28
+	typeSRV  = 33
 	typeDS   = 43
 )
 
@@ -24,24 +28,34 @@ type zoneCheck struct {
 	awaitsPublication func(tld, owner registry.DomainName) bool
 	// skipsAddresses is set while address records may be as an earlier feature level left them.
 	skipsAddresses bool
+	// isParking holds the TLDs whose names are being parked, or parked in another way.
+	isParking map[registry.DomainName]bool
 }
 
 func (c *checker) zones() {
 	z := &zoneCheck{
-		checker: c, awaitsPublication: c.tx.AwaitingPublication(),
+		checker: c, isParking: map[registry.DomainName]bool{}, awaitsPublication: c.tx.AwaitingPublication(),
 		skipsAddresses: c.level < registry.LevelGlueOfOtherTLDs || c.hasTask(store.TaskHostsPublish, ""),
 	}
 	for _, tld := range c.tx.TLDs() {
+		z.isParking[tld.Name] = c.hasTask(store.TaskParking, tld.Name)
 		z.published(tld)
 		z.requirePublished(tld, tld.Name)
 		z.requirePublishedAbove(tld.Name)
 		for _, server := range tld.Policy.ApexServers {
 			z.requirePublishedAbove(server.Name)
 		}
+		for _, name := range zone.OwnNames(tld) {
+			z.requirePublished(tld, name)
+		}
 	}
 	c.tx.EachDomain(func(d *registry.Domain) bool {
 		if d.IsDelegated() {
 			z.requirePublishedAbove(d.Name)
+		}
+		if tld, found := c.tx.TLD(d.TLD); found && policy.IsParked(tld, d) {
+			z.requirePublished(tld, d.Name)
+			z.requirePublished(tld, registry.ParkedWWW(d.Name))
 		}
 		for i := range d.HostAttributes {
 			if server := &d.HostAttributes[i]; len(server.Addresses) > 0 && (server.Name != d.Name || !d.IsDelegated()) {
@@ -91,7 +105,7 @@ func (z *zoneCheck) requirePublished(tld *registry.TLD, owner registry.DomainNam
 }
 
 func (z *zoneCheck) compare(tld *registry.TLD, owner registry.DomainName, published []byte) {
-	if z.awaitsPublication(tld.Name, owner) {
+	if z.awaitsPublication(tld.Name, owner) || z.awaitsParking(tld, owner) {
 		return
 	}
 	object := string(owner) + " in the zone ." + string(tld.Name)
@@ -115,6 +129,15 @@ func (z *zoneCheck) compare(tld *registry.TLD, owner registry.DomainName, publis
 	}
 }
 
+// awaitsParking reports whether a change of the TLD's parking has yet to reach the name.
+func (z *zoneCheck) awaitsParking(tld *registry.TLD, owner registry.DomainName) bool {
+	if !z.isParking[tld.Name] {
+		return false
+	}
+	d, found := z.tx.Domain(owner.AncestorWithLabels(tld.Name.Labels() + 1))
+	return found && d.IsParkable()
+}
+
 // outdated reports wrong records. The repair publishes all hosts again, and the names whose
 // redirect has a malformed DS record.
 func (z *zoneCheck) outdated(object string, owner registry.DomainName, message string) {
@@ -136,8 +159,12 @@ func (z *zoneCheck) content(rrs []byte) ([][]byte, error) {
 			return nil, err
 		}
 		rrs = rest
-		isAddress := record.Type == typeA || record.Type == typeAAAA
-		if record.Type == typeNS || record.Type == typeDS || isAddress && !z.skipsAddresses {
+		switch record.Type {
+		case typeA, typeAAAA:
+			if !z.skipsAddresses {
+				records = append(records, record.Octets)
+			}
+		case typeNS, typeDS, typeMX, typeTXT, typeSRV:
 			records = append(records, record.Octets)
 		}
 	}

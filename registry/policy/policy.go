@@ -53,6 +53,9 @@ func checkOffered(level uint32, tld *registry.TLD, name registry.DomainName) err
 	if name == tld.Policy.SacrificialDomain {
 		return refuseName(name, "the registry keeps the name for hosts of purged domains")
 	}
+	if err := checkNoOwnRecord(tld, name); err != nil {
+		return err
+	}
 	return nil
 }
 
@@ -266,7 +269,7 @@ func CheckPolicy(name registry.DomainName, p *registry.TLDPolicy) error {
 	case p.ApexTTLSeconds == 0 || p.DelegationTTLSeconds == 0:
 		return bad("apex_ttl_seconds", "the TTLs are above zero")
 	}
-	if err := cmp.Or(checkDeletionPolicy(name, p), checkEscrow(name, p.Escrow)); err != nil {
+	if err := cmp.Or(checkDeletionPolicy(name, p), checkEscrow(name, p.Escrow), checkOwnRecords(name, p), checkParking(name, &p.Parking)); err != nil {
 		return err
 	}
 	if reason := checkPremiumNames(p.PremiumNames); reason != "" {

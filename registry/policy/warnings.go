@@ -2,6 +2,7 @@ package policy
 
 import (
 	"fmt"
+	"net/netip"
 	"strings"
 
 	"cadastre/registry"
@@ -21,6 +22,8 @@ func Warnings(tld *registry.TLD) []string {
 		"contacts_at_transfer is not 'copy': after a transfer the former registrar can go on changing the holder's contact")
 	warn(strings.Contains(p.ROIDSuffix, "_"), "roid_suffix has an underscore: clients and escrow agents that check the schema refuse its ROIDs")
 	warn(len(p.ApexServers) == 1, "there is a single name server in apex_servers: if it fails, the TLD is gone")
+	warn(len(p.ApexServers) > 1 && shareOneNetwork(p.ApexServers), "all name servers in apex_servers are in one network: if it fails, the TLD is gone (RFC 2182 section 3.1)")
+	warn(p.Parking.IsOn() && len(tld.Name.AncestorWithLabels(1)) != countryCodeLetters, "parking is on: ICANN's registry agreement does not allow a gTLD to publish addresses for its domains")
 	warn(p.RedemptionDays+p.PendingDeleteDays == 0, "redemption_days and pending_delete_days are zero: a domain that is deleted or expires is free at once, for anybody")
 	for _, price := range []struct {
 		key   string
@@ -37,6 +40,32 @@ func Warnings(tld *registry.TLD) []string {
 		}
 	}
 	return all
+}
+
+// countryCodeLetters is the length of a country's TLD in ASCII.
+const countryCodeLetters = 2
+
+// shareOneNetwork reports whether the servers are in one IPv4 /24 and one IPv6 /48, the smallest
+// networks that are routed separately. A server whose addresses are not known may be anywhere.
+func shareOneNetwork(servers []registry.ApexServer) bool {
+	var first [2]netip.Prefix
+	for _, server := range servers {
+		if len(server.Addresses) == 0 {
+			return false
+		}
+		for _, addr := range server.Addresses {
+			family, bits := 0, 24
+			if addr.Is6() {
+				family, bits = 1, 48
+			}
+			if !first[family].IsValid() {
+				first[family] = netip.PrefixFrom(addr, bits)
+			} else if !first[family].Contains(addr) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 func overlaps(a, b *registry.LaunchPhase) bool {

@@ -18,7 +18,7 @@ import (
 // belowPage is the number of a domain's hosts read at a time; few domains have more than four.
 const belowPage = 1000
 
-// belowDomains lists, for each registered domain, the names below it that may have addresses in the
+// belowDomains lists, for each registered domain, the names below it that may have records in the
 // zone.
 type belowDomains struct {
 	view  View
@@ -41,9 +41,6 @@ func (d *belowDomains) names(owner registry.DomainName) []registry.DomainName {
 		}
 		d.known[top] = all
 	}
-	if len(all) == 0 {
-		return nil
-	}
 	var names []registry.DomainName
 	for _, name := range all {
 		if name.IsBelow(owner) {
@@ -54,6 +51,12 @@ func (d *belowDomains) names(owner registry.DomainName) []registry.DomainName {
 }
 
 func (d *belowDomains) list(top registry.DomainName) (names []registry.DomainName) {
+	names = append(names, registry.ParkedWWW(top)) // whatever the policy says now
+	for _, name := range zone.OwnNames(d.tld) {
+		if name.IsBelow(top) {
+			names = append(names, name)
+		}
+	}
 	for _, tld := range append([]*registry.TLD{d.tld}, d.view.TLDs()...) {
 		for i := range tld.Policy.ApexServers {
 			if name := tld.Policy.ApexServers[i].Name; name.IsBelow(top) {

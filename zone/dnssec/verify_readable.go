@@ -61,6 +61,12 @@ func (r *wireRecord) checkReadable() error {
 		return namesThenBytes(data, 1, 0)
 	case wireSOA:
 		return namesThenBytes(data, 2, 20)
+	case dns.TypeMX:
+		return bytesThenName(data, 2)
+	case dns.TypeSRV:
+		return bytesThenName(data, 6)
+	case dns.TypeTXT:
+		return checkStrings(data)
 	case wireDS, dns.TypeCDS:
 		if len(data) < 4 {
 			return errWire
@@ -103,6 +109,26 @@ func namesThenBytes(data []byte, names, fixed int) error {
 		data = data[n:]
 	}
 	return requireBytes(data, fixed)
+}
+
+// bytesThenName checks data that consists of a fixed number of bytes and a domain name.
+func bytesThenName(data []byte, fixed int) error {
+	if len(data) < fixed {
+		return errWire
+	}
+	return namesThenBytes(data[fixed:], 1, 0)
+}
+
+// checkStrings follows RFC 1035 section 3.3.14: there is at least one string.
+func checkStrings(data []byte) error {
+	for {
+		if len(data) == 0 || len(data) < 1+int(data[0]) {
+			return errWire
+		}
+		if data = data[1+int(data[0]):]; len(data) == 0 {
+			return nil
+		}
+	}
 }
 
 // checkNSEC follows RFC 4034 section 4.1.

@@ -5,6 +5,7 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 	"cadastre/store"
 	"cadastre/zone/dnssec"
 )
@@ -125,7 +126,7 @@ func (c *computation) expectedOctets(domain *registry.Domain) int {
 		return typicalRecordOctets
 	}
 	if signing := &c.tld.Policy.Signing; signing.Denial == registry.DenialNSEC3 && signing.OptOut {
-		if domain != nil && len(domain.DS) == 0 {
+		if domain != nil && len(domain.DS) == 0 && !policy.IsParked(c.tld, domain) {
 			return typicalRecordOctets
 		}
 	}

@@ -84,7 +84,7 @@ are added to it and --type is not needed. With --secret, registrars get no messa
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&open.Type, "type", "", "udrp, urs, court or abuse")
+	f.StringVar(&open.Type, "type", "", "udrp, urs, dispute, court or abuse")
 	f.StringSliceVar(&names, "name", nil, "domain that it is about (repeatable)")
 	f.StringVarP(&file, "file", "f", "", "file with a domain on each line, or the CSV of \"cadastre domain list\"")
 	f.StringVar(&review, "review", "", "date by which the case should be reviewed")

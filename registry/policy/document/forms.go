@@ -3,7 +3,6 @@ package document
 import (
 	"cmp"
 	"fmt"
-	"net/netip"
 	"reflect"
 
 	"cadastre/registry"
@@ -38,6 +37,10 @@ func formsUnder(tld registry.DomainName) map[reflect.Type]form {
 	add(forms, launchPhases, parseLaunchPhases)
 	add(forms, newTTLBounds, parseTTLBounds)
 	add(forms, apexServers, parseApexServers)
+	add(forms, addressTexts, parseAddresses)
+	add(forms, ownRecords, func(key string, records []ownRecord) ([]registry.OwnRecord, error) {
+		return parseOwnRecords(key, records, tld)
+	})
 	add(forms, present[registry.EscrowRecipient], parseEscrow)
 	return forms
 }
@@ -121,11 +124,7 @@ type apexServer struct {
 
 func apexServers(servers []registry.ApexServer) (documents []apexServer) {
 	for _, s := range servers {
-		server := apexServer{Name: string(s.Name), Addresses: []string{}}
-		for _, addr := range s.Addresses {
-			server.Addresses = append(server.Addresses, addr.String())
-		}
-		documents = append(documents, server)
+		documents = append(documents, apexServer{Name: string(s.Name), Addresses: addressTexts(s.Addresses)})
 	}
 	return documents
 }
@@ -137,15 +136,11 @@ func parseApexServers(key string, input []apexServer) ([]registry.ApexServer, er
 		if err != nil {
 			return nil, fmt.Errorf("key %q: %w", key+".name", err)
 		}
-		server := registry.ApexServer{Name: name}
-		for _, text := range s.Addresses {
-			addr, err := netip.ParseAddr(text)
-			if err != nil || addr.Zone() != "" {
-				return nil, fmt.Errorf("key %q: %q is not an IP address", key+".addresses", text)
-			}
-			server.Addresses = append(server.Addresses, addr.Unmap())
+		addresses, err := parseAddresses(key+".addresses", s.Addresses)
+		if err != nil {
+			return nil, err
 		}
-		servers = append(servers, server)
+		servers = append(servers, registry.ApexServer{Name: name, Addresses: addresses})
 	}
 	return servers, nil
 }
