@@ -53,6 +53,8 @@ type ordering struct {
 	// newHosts are name servers elsewhere that are created first.
 	newHosts []string
 	notes    []string
+	// listNotes are about the file of names.
+	listNotes []string
 	// next is the page to go to afterwards, if not the object's.
 	next string
 }
@@ -244,9 +246,10 @@ func (o *ordering) parseNames() ([]listing.NamedDomain, error) {
 	if o.fee == eppxml.FeeTransfer {
 		read = listing.ReadTransfers
 	}
-	names, err := read(in, from, maxOrderNames)
+	names, notes, err := read(in, from, maxOrderNames)
 	if err != nil {
 		return nil, invalid("name", err.Error())
 	}
+	o.listNotes = notes
 	return names, nil
 }

@@ -213,7 +213,7 @@ func (i *orderItem) rows(isAlone bool) []difference {
 func displayOrderName(name string) string { return objectCell(registry.KindDomain, name).Text }
 
 func (o *ordering) planOf(items []*orderItem, balanceMinor int64) *plan {
-	p, possible, sum := &plan{Notes: o.notes, Dangerous: o.isDangerous}, possibleItems(items), int64(0)
+	p, possible, sum := &plan{Notes: append(o.listNotes, o.notes...), Dangerous: o.isDangerous}, possibleItems(items), int64(0)
 	for _, i := range items {
 		p.Rows = append(p.Rows, i.rows(len(items) == 1)...)
 	}

@@ -44,7 +44,7 @@ func (req *request) pastedNamesField() field {
 }
 
 func (req *request) pastedNames() (names []string, err error) {
-	read, err := listing.ReadNames(strings.NewReader(req.value("names")), "The list", maxBulkNames)
+	read, _, err := listing.ReadNames(strings.NewReader(req.value("names")), "The list", maxBulkNames) // these forms ask for names alone
 	if err != nil {
 		return nil, invalid("names", err.Error())
 	}

@@ -62,24 +62,28 @@ func (k labelKind) load(req *request) (*change, error) {
 		} else if req.value("lines") != "" {
 			return nil, invalid("lines", "Give a file or type the names, not both")
 		}
-		entries, err := k.read(textfile.Reader(bytes.NewReader(content)), tld.Name)
+		entries, notes, err := k.read(textfile.Reader(bytes.NewReader(content)), tld.Name)
 		if err != nil {
 			return nil, invalid(from, err.Error()+". Nothing was changed")
 		}
-		err = req.view(func(tx *store.ReadTx) error { p = k.planLoad(tx, tld, entries); return nil })
+		err = req.view(func(tx *store.ReadTx) error {
+			p = k.planLoad(tx, tld, entries)
+			p.Notes = append(p.Notes, notes...)
+			return nil
+		})
 		return p, err
 	}}, nil
 }
 
-func (k labelKind) read(in io.Reader, tld registry.DomainName) (entries []*fsmpb.PremiumName, err error) {
+func (k labelKind) read(in io.Reader, tld registry.DomainName) (entries []*fsmpb.PremiumName, notes []string, err error) {
 	if k == premiumLabels {
 		return labellist.ReadPremium(in, "the list", tld)
 	}
-	labels, err := labellist.ReadReserved(in, "the list", tld)
+	labels, notes, err := labellist.ReadReserved(in, "the list", tld)
 	for _, label := range labels {
 		entries = append(entries, &fsmpb.PremiumName{Label: label})
 	}
-	return entries, err
+	return entries, notes, err
 }
 
 func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmpb.PremiumName) *plan {

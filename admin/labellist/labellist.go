@@ -43,11 +43,11 @@ var premiumColumns = []rowfile.Column{
 	{Name: "restore", Others: []string{"restoreprice"}, IsAmount: true},
 }
 
-// ReadPremium reads labels with their prices; file is for messages.
-func ReadPremium(in io.Reader, file string, tld registry.DomainName) ([]*fsmpb.PremiumName, error) {
+// ReadPremium reads labels with their prices, and returns notes for the user; file is for messages.
+func ReadPremium(in io.Reader, file string, tld registry.DomainName) ([]*fsmpb.PremiumName, []string, error) {
 	rows, err := rowfile.NewReader(in, premiumColumns)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
+		return nil, nil, fmt.Errorf("%s: %w", file, err)
 	}
 	var names []*fsmpb.PremiumName
 	lines := map[string]int{}
@@ -57,24 +57,24 @@ func ReadPremium(in io.Reader, file string, tld registry.DomainName) ([]*fsmpb.P
 			break
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w; a line is: label,class,create,renew,restore", file, err)
+			return nil, nil, fmt.Errorf("%s: %w; a line is: label,class,create,renew,restore", file, err)
 		}
 		name, err := premiumOfRow(row, tld)
 		if err != nil {
-			return nil, fmt.Errorf("%s, line %d: %w", file, line, err)
+			return nil, nil, fmt.Errorf("%s, line %d: %w", file, line, err)
 		}
 		if first, twice := lines[name.GetLabel()]; twice {
-			return nil, fmt.Errorf("%s names %q in line %d and in line %d: leave one of them", file, name.GetLabel(), first, line)
+			return nil, nil, fmt.Errorf("%s names %q in line %d and in line %d: leave one of them", file, name.GetLabel(), first, line)
 		}
 		if len(names) == MaxNames {
-			return nil, fmt.Errorf("%s: more than %d names; divide the file", file, MaxNames)
+			return nil, nil, fmt.Errorf("%s: more than %d names; divide the file", file, MaxNames)
 		}
 		lines[name.GetLabel()], names = line, append(names, name)
 	}
 	if len(names) == 0 {
-		return nil, fmt.Errorf("%s names no label", file)
+		return nil, nil, fmt.Errorf("%s names no label", file)
 	}
-	return names, nil
+	return names, rows.Notes(file), nil
 }
 
 func premiumOfRow(row []string, tld registry.DomainName) (*fsmpb.PremiumName, error) {
@@ -94,11 +94,11 @@ func premiumOfRow(row []string, tld registry.DomainName) (*fsmpb.PremiumName, er
 	return &fsmpb.PremiumName{Label: name.Label, Class: name.Class, CreatePriceMinor: name.CreatePriceMinor, RenewPriceMinor: name.RenewPriceMinor, RestorePriceMinor: name.RestorePriceMinor}, nil
 }
 
-// ReadReserved reads labels, each once; file is for messages.
-func ReadReserved(in io.Reader, file string, tld registry.DomainName) ([]string, error) {
-	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "label", Others: []string{"name", "domain", "domainname"}}})
+// ReadReserved reads labels, each once, and returns notes for the user; file is for messages.
+func ReadReserved(in io.Reader, file string, tld registry.DomainName) ([]string, []string, error) {
+	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "label", Others: []string{"name", "domain", "domainname"}, IsWord: true}})
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
+		return nil, nil, fmt.Errorf("%s: %w", file, err)
 	}
 	var labels []string
 	seen := map[string]bool{}
@@ -108,22 +108,22 @@ func ReadReserved(in io.Reader, file string, tld registry.DomainName) ([]string,
 			break
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
+			return nil, nil, fmt.Errorf("%s: %w", file, err)
 		}
 		label, err := document.ParseLabel(row[0], tld)
 		if err != nil {
-			return nil, fmt.Errorf("%s, line %d: %w", file, line, err)
+			return nil, nil, fmt.Errorf("%s, line %d: %w", file, line, err)
 		}
 		if seen[label] {
 			continue
 		}
 		if len(labels) == MaxNames {
-			return nil, fmt.Errorf("%s: more than %d labels; divide the file", file, MaxNames)
+			return nil, nil, fmt.Errorf("%s: more than %d labels; divide the file", file, MaxNames)
 		}
 		seen[label], labels = true, append(labels, label)
 	}
 	if len(labels) == 0 {
-		return nil, fmt.Errorf("%s names no label", file)
+		return nil, nil, fmt.Errorf("%s names no label", file)
 	}
-	return labels, nil
+	return labels, rows.Notes(file), nil
 }

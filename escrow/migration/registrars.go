@@ -2,19 +2,13 @@ package migration
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
-	"cadastre/escrow/rdecsv"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
-	"cadastre/internal/rowfile"
-	"cadastre/internal/textfile"
 	"cadastre/registry"
 )
 
@@ -24,34 +18,6 @@ const (
 	// byIANAID begins the id of a registrar that the CSV model names by its number.
 	byIANAID = "iana-"
 )
-
-// readRegistrarIDs reads rows old,new.
-func (m *importer) readRegistrarIDs(file string) error {
-	if file == "" {
-		return nil
-	}
-	f, err := os.Open(file)
-	if err != nil {
-		return fmt.Errorf("read the ids of registrars: %w", err)
-	}
-	defer func() { _ = f.Close() }() // only read
-	rows, err := rowfile.NewReader(textfile.Reader(&rdecsv.Bounded{From: f}), []rowfile.Column{{Name: "old"}, {Name: "new"}})
-	for err == nil {
-		var row []string
-		var line int
-		if row, line, err = rows.Next(); err != nil {
-			break
-		}
-		if other, found := m.registrarIDs[row[0]]; found && other != row[1] {
-			return fmt.Errorf("%s: line %d: %q is mapped to %q already", file, line, row[0], other)
-		}
-		m.registrarIDs[row[0]] = row[1]
-	}
-	if !errors.Is(err, io.EOF) {
-		return fmt.Errorf("%s: %w", file, err)
-	}
-	return nil
-}
 
 // registrarFields returns the places at which an object names registrars.
 func registrarFields(r *record) []*string {

@@ -1,6 +1,7 @@
 package migration
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -11,8 +12,16 @@ import (
 	"unicode"
 
 	"cadastre/escrow/rdecsv"
+	"cadastre/internal/textfile"
 	"cadastre/internal/tomlfile"
 	"cadastre/registry"
+)
+
+const (
+	// ignoreKey stands in the map, like a field, for the columns that are left out.
+	ignoreKey = "ignore"
+	// What a backslash in a value means.
+	backslashEscapes, backslashText = "escapes", "text"
 )
 
 // tableMap maps the names in another registry's tables to those of the import.
@@ -20,6 +29,7 @@ type tableMap struct {
 	columns                   []*mappedColumn
 	statusNames, registrarIDs map[string]string
 	dateLayout, encoding      string
+	backslashes               string
 	place                     *time.Location
 }
 
@@ -91,7 +101,12 @@ func (w *tableMap) take(section, key, value string) (err error) {
 		w.place, err = time.LoadLocation(value)
 	case section == "" && key == "encoding":
 		w.encoding = value
-	case slices.ContainsFunc(kinds, func(k registry.ObjectKind) bool { return (kind == 0 || k == kind) && hasField(k, key) }):
+		_, err = textfile.Legacy(value)
+	case section == "" && key == "backslashes":
+		if w.backslashes = value; value != backslashEscapes && value != backslashText {
+			return fmt.Errorf("want %q or %q", backslashEscapes, backslashText)
+		}
+	case key == ignoreKey, slices.ContainsFunc(kinds, func(k registry.ObjectKind) bool { return (kind == 0 || k == kind) && hasField(k, key) }):
 		w.columns = append(w.columns, &mappedColumn{kind: kind, field: key, heading: value})
 	default:
 		return errors.New("there is no such fact; see: cadastre import csv --help")
@@ -113,6 +128,31 @@ func dateLayout(format string) (string, error) {
 	return layout, nil
 }
 
+// timestamp returns a date of the tables in the form of RFC 3339, or as it is if it cannot be read.
+func (w *tableMap) timestamp(value string) string {
+	if strings.HasPrefix(value, "0000-00-00") { // as MySQL writes that there is none
+		return ""
+	}
+	for _, layout := range [...]string{w.dateLayout, "2006-1-2", "2006/1/2", "20060102", "2-Jan-2006", "2 Jan 2006", "Jan 2, 2006", "2 January 2006", "January 2, 2006"} {
+		if at, ok := parseTime(value, cmp.Or(layout, time.DateOnly), w.place); ok {
+			return at.UTC().Format(time.RFC3339Nano)
+		}
+	}
+	return value
+}
+
+// ignores reports whether the map leaves the column out.
+func (w *tableMap) ignores(kind registry.ObjectKind, heading string) bool {
+	return slices.ContainsFunc(w.columns, func(c *mappedColumn) bool {
+		return c.field == ignoreKey && (c.kind == 0 || c.kind == kind) && c.isCalled(heading)
+	})
+}
+
+func (c *mappedColumn) isCalled(heading string) bool {
+	spaced := func(s string) string { return strings.ReplaceAll(printable(s), "\u00a0", " ") }
+	return normalizeWord(spaced(heading)) == normalizeWord(spaced(c.heading))
+}
+
 func hasField(kind registry.ObjectKind, field string) bool {
 	return (&record{}).sibling(kind, "", roleObject).set(field, "any")
 }
@@ -125,7 +165,7 @@ func (w *tableMap) columnFields(kind registry.ObjectKind, headings []string) [][
 		before := maps.Clone(isMapped)
 		for _, c := range w.columns {
 			for i, heading := range headings {
-				if c.kind == of && !before[c.field] && normalizeWord(printable(heading)) == normalizeWord(c.heading) && hasField(kind, c.field) {
+				if c.kind == of && !before[c.field] && c.isCalled(heading) && hasField(kind, c.field) {
 					fields[i], isMapped[c.field], c.isFound = append(fields[i], c.field), true, true
 				}
 			}
@@ -133,7 +173,7 @@ func (w *tableMap) columnFields(kind registry.ObjectKind, headings []string) [][
 	}
 	for i, heading := range headings {
 		field := strings.Join(strings.FieldsFunc(strings.ToLower(heading), func(c rune) bool { return unicode.IsSpace(c) && c != '\t' || c == '-' }), "_")
-		if len(fields[i]) == 0 && !isMapped[field] && hasField(kind, field) {
+		if len(fields[i]) == 0 && !isMapped[field] && hasField(kind, field) && !w.ignores(kind, heading) {
 			fields[i] = []string{field}
 		}
 	}

@@ -1,30 +1,26 @@
 package migration
 
 import (
-	"bufio"
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"slices"
 	"strings"
-	"time"
 
-	"cadastre/escrow/rdecsv"
+	"cadastre/internal/rowfile"
 	"cadastre/internal/textfile"
 	"cadastre/registry"
 )
-
-// maxTitleLines is the number of lines searched for the headings.
-const maxTitleLines = 20
 
 // Tables are CSV files with a row for each object, under headings. Each may be "".
 type Tables struct {
 	Domains, Contacts, Hosts, Registrars string
 	// Map is the TOML that maps the names in the files.
 	Map string
+	// Encoding is that of the tables; "" leaves it to the map.
+	Encoding string
 }
 
 // table is one of the files while it is read.
@@ -32,7 +28,8 @@ type table struct {
 	kind    registry.ObjectKind
 	mapping *tableMap
 	// fields has those that each column gives.
-	fields [][]string
+	fields  [][]string
+	hasTabs bool
 }
 
 func (s *Tables) read(m *importer) error {
@@ -40,6 +37,7 @@ func (s *Tables) read(m *importer) error {
 	if err != nil {
 		return err
 	}
+	mapping.encoding = cmp.Or(s.Encoding, mapping.encoding)
 	m.ranks, m.registrarIDs = []int{1}, mapping.registrarIDs
 	for i, file := range []string{s.Registrars, s.Contacts, s.Hosts, s.Domains} {
 		if file == "" {
@@ -50,7 +48,7 @@ func (s *Tables) read(m *importer) error {
 		}
 	}
 	for _, c := range mapping.columns {
-		if !c.isFound && (c.kind == 0 || []string{s.Registrars, s.Contacts, s.Hosts, s.Domains}[slices.Index(kinds, c.kind)] != "") {
+		if !c.isFound && c.field != ignoreKey && (c.kind == 0 || []string{s.Registrars, s.Contacts, s.Hosts, s.Domains}[slices.Index(kinds, c.kind)] != "") {
 			m.obstruct("%s gives %q for %s, and there is no such column", s.Map, c.heading, c.field)
 		}
 	}
@@ -63,28 +61,90 @@ func (m *importer) readTable(file string, t *table) error {
 		return err
 	}
 	defer func() { _ = f.Close() }() // only read
-	in, err := rdecsv.Decoded(t.mapping.encoding, f)
+	text, err := textfile.NamedReader(f, t.mapping.encoding)
 	if err != nil {
 		return err
 	}
-	text := bufio.NewReaderSize(textfile.Reader(in), readBytes)
-	headings, separator, lines, err := t.findHeadings(text)
+	rows, err := rowfile.NewTable(text, t.keyColumn)
+	if errors.Is(err, rowfile.ErrNoHeadings) {
+		return fmt.Errorf("none of the first lines has the heading %q; the map says what the column is called: %s = 'Theirs' under [%ss]", t.key(), t.key(), t.kind)
+	}
 	if err != nil {
 		return err
 	}
-	if t.isOfIDs(headings) {
-		return m.readRegistrarIDs(file)
+	if t.nameColumns(rows.Headings); t.columnsOf(t.key()) == 0 { // it is a list of old and new ids
+		if _, err := f.Seek(0, io.SeekStart); err != nil {
+			return err
+		}
+		if text, err = textfile.NamedReader(f, t.mapping.encoding); err != nil {
+			return err
+		}
+		return m.readIDs(file, text)
 	}
-	m.checkColumns(file, t, headings)
-	at := m.place(file, 0)
-	// Empty lines stand for those that were read, so that all are counted as the file has them.
-	return rdecsv.EachRow(io.MultiReader(strings.NewReader(strings.Repeat("\n", lines)), text), separator, func(values []string, line int) error {
+	t.hasTabs = rows.HasTabs()
+	m.checkColumns(file, t, rows.Headings)
+	filledCells, err := m.readRows(file, t, rows)
+	for i, heading := range rows.Headings {
+		if len(t.fields[i]) == 0 && !t.mapping.ignores(t.kind, heading) && filledCells[i] > 0 {
+			m.unusedColumn(file, rows.ColumnName(i), filledCells[i])
+		}
+	}
+	return err
+}
+
+// readRows returns how many values each column has.
+func (m *importer) readRows(file string, t *table, rows *rowfile.Table) ([]int, error) {
+	at, filledCells, key := m.place(file, 0), make([]int, len(rows.Headings)), t.keyColumn(rows.Headings)
+	for m.failed() == nil {
+		values, line, err := rows.Next()
 		at.line = line
-		if slices.ContainsFunc(values, isFilled) && !slices.Equal(values, headings) && !strings.HasPrefix(values[0], "# ") {
+		broken, isBroken := errors.AsType[*rowfile.RowError](err)
+		switch {
+		case isBroken:
+			m.brokenRow(t, at.sibling(t.kind, "", roleObject), values[min(key, len(values)):], broken.Reason)
+		case errors.Is(err, io.EOF):
+			return filledCells, nil
+		case err != nil:
+			return filledCells, err
+		case slices.ContainsFunc(values, isFilled):
+			for i, value := range values {
+				if isFilled(value) {
+					filledCells[i]++
+				}
+			}
 			m.found(t.row(at.sibling(t.kind, "", roleObject), values))
 		}
-		return m.failed()
-	})
+	}
+	return filledCells, m.failed()
+}
+
+// brokenRow refuses a row whose cells do not match the headings. fromKey is its cells from the key
+// column on. The row still counts for its object, so that no empty host is made in its place.
+func (m *importer) brokenRow(t *table, r *record, fromKey []string, reason string) {
+	if len(fromKey) > 0 {
+		r.set(t.key(), fromKey[0])
+	}
+	if r.problem = reason; r.GetKey() == "" {
+		m.refuse(r, reason)
+		return
+	}
+	m.found(r)
+}
+
+// unescaped returns a value without the escapes of PostgreSQL's COPY and of mysql. A spreadsheet
+// saves the same characters as text, so only the map can tell which they are.
+func (t *table) unescaped(r *record, field, value string) string {
+	if !strings.Contains(value, `\`) || t.mapping.backslashes == backslashText {
+		return value
+	}
+	plain := strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\r`, "\r", `\t`, "\t").Replace(value)
+	if t.mapping.backslashes == backslashEscapes {
+		return plain
+	}
+	if plain != value && t.hasTabs {
+		r.fail(field, value, "to know what the backslash means: write backslashes = 'escapes' or 'text' in the map")
+	}
+	return value
 }
 
 func isFilled(value string) bool {
@@ -99,29 +159,15 @@ func (t *table) key() string {
 	return "name"
 }
 
-// isOfIDs reports whether the file maps the ids of registrars, as it does for deposits.
-func (t *table) isOfIDs(headings []string) bool {
-	return t.kind == registry.KindRegistrar && len(headings) == 2 && normalizeWord(headings[0]) == "old" && normalizeWord(headings[1]) == "new"
-}
-
-// findHeadings reads up to the line that names the column of the objects' names, which also shows
-// what divides columns.
-func (t *table) findHeadings(text *bufio.Reader) (headings []string, separator rune, lines int, err error) {
-	for lines = 1; lines <= maxTitleLines; lines++ {
-		line, err := text.ReadSlice('\n')
-		if err != nil && !errors.Is(err, io.EOF) {
-			return nil, 0, 0, fmt.Errorf("look for the headings: %w", err)
-		}
-		for _, separator := range ",;\t|" {
-			row := csv.NewReader(strings.NewReader(string(line)))
-			row.Comma, row.TrimLeadingSpace = separator, separator > ' '
-			headings, _ := row.Read() // with another separator it need not be a row
-			if t.nameColumns(headings); t.columnsOf(t.key()) > 0 || t.isOfIDs(headings) {
-				return headings, separator, lines, nil
-			}
-		}
+// keyColumn returns the column of the objects' names, or -1 if these are not the headings. A table
+// of registrars may instead map their ids.
+func (t *table) keyColumn(headings []string) int {
+	t.nameColumns(headings)
+	at := slices.IndexFunc(t.fields, func(fields []string) bool { return slices.Contains(fields, t.key()) })
+	if from, to := idColumns(headings); at < 0 && t.kind == registry.KindRegistrar && to >= 0 {
+		return from
 	}
-	return nil, 0, 0, fmt.Errorf("none of the first lines has the heading %q; the map says what the column is called: %s = 'Theirs' under [%ss]", t.key(), t.key(), t.kind)
+	return at
 }
 
 func (t *table) nameColumns(headings []string) {
@@ -139,79 +185,4 @@ func (t *table) columnsOf(field string) (n int) {
 		}
 	}
 	return n
-}
-
-func (m *importer) checkColumns(file string, t *table, headings []string) {
-	for i, fields := range t.fields {
-		if len(fields) == 0 && isFilled(headings[i]) {
-			m.note(nil, "%s: the column %q is not taken over; the map can say which fact it is", file, headings[i])
-		}
-		for _, field := range fields {
-			if !isList(field) && t.columnsOf(field) > 1 {
-				m.obstruct("%s: %q is one of several columns for %s, which has one value", file, headings[i], field)
-			}
-			if field == "address" || strings.HasPrefix(field, "address_") {
-				m.note(nil, "%s: city, province and postal code are guessed from the commas in %q; columns of their own are exact", file, headings[i])
-			}
-		}
-	}
-	needed := map[registry.ObjectKind][]string{registry.KindDomain: {"sponsor", "expires_at"}, registry.KindHost: {"sponsor"}, registry.KindContact: {"sponsor", "email"}}
-	for _, field := range needed[t.kind] {
-		if t.columnsOf(field) == 0 {
-			m.obstruct("%s has no column %s; the map says what it is called: %s = 'Theirs' under [%ss]", file, field, field, t.kind)
-		}
-	}
-	if t.kind == registry.KindDomain && t.columnsOf("name_servers")+t.columnsOf("host_attributes") == 0 {
-		m.note(nil, "%s has no column name_servers: none of the domains will be in the zone", file)
-	}
-	if t.kind == registry.KindDomain && t.columnsOf("created_at") == 0 {
-		m.note(nil, "%s has no column created_at: the domains count as registered now", file)
-	}
-}
-
-// isList reports whether several columns can give the fact.
-func isList(field string) bool {
-	return slices.Contains([]string{"statuses", "name_servers", "host_attributes", "addresses", "ds", "key", "grace"}, field) ||
-		strings.HasPrefix(field, "street") || strings.HasPrefix(field, "contact_")
-}
-
-func (t *table) row(r *record, values []string) *record {
-	for i, value := range values {
-		switch {
-		case !isFilled(value):
-		case i >= len(t.fields):
-			r.problem = fmt.Sprintf("the row has %d values under %d headings: one that holds the separator needs quotes", len(values), len(t.fields))
-		default:
-			for _, field := range t.fields[i] {
-				t.cell(r, field, strings.TrimSpace(value))
-			}
-		}
-	}
-	return r
-}
-
-func (t *table) cell(r *record, field, value string) {
-	dividers := ""
-	switch {
-	case strings.HasSuffix(field, "_at"):
-		for _, layout := range [...]string{t.mapping.dateLayout, "2006-1-2", "2006/1/2", "20060102", "2-Jan-2006", "2 Jan 2006", "Jan 2, 2006", "2 January 2006", "January 2, 2006"} {
-			if at, ok := parseTime(value, cmp.Or(layout, time.DateOnly), t.mapping.place); ok {
-				value = at.UTC().Format(time.RFC3339Nano)
-				break
-			}
-		}
-	case field == "statuses":
-		value = t.mapping.translate(value)
-	case field == "ds" || field == "key":
-		dividers = "\n;|,"
-	case field == "grace" || field == "host_attributes":
-		dividers = "\n;|"
-	case strings.HasPrefix(field, "contact_"):
-		dividers = "\n;|, "
-	case strings.HasPrefix(field, "street"):
-		dividers = "\n"
-	}
-	for part := range strings.FieldsFuncSeq(value, func(c rune) bool { return strings.ContainsRune(dividers, c) }) {
-		r.set(field, part)
-	}
 }

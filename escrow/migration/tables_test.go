@@ -13,10 +13,19 @@ const (
 	contactHeadings = "id,sponsor,email,name_int,city_int,country_code_int\n"
 )
 
+// padded returns a table whose rows have their last, empty cells filled in.
+func padded(headings, rows string) string {
+	text, separator := headings, headings[strings.IndexAny(headings, ",;"):][:1]
+	for row := range strings.Lines(rows) {
+		text += strings.TrimSuffix(row, "\n") + strings.Repeat(separator, max(0, strings.Count(headings, separator)-strings.Count(row, separator))) + "\n"
+	}
+	return text
+}
+
 func tables(t *testing.T, domains, contacts, hosts string) *migration.Tables {
 	return &migration.Tables{
-		Domains: writeFile(t, "domains.csv", domainHeadings+domains), Contacts: writeFile(t, "contacts.csv", contactHeadings+contacts),
-		Hosts: writeFile(t, "hosts.csv", "name,sponsor,addresses\n"+hosts),
+		Domains: writeFile(t, "domains.csv", padded(domainHeadings, domains)), Contacts: writeFile(t, "contacts.csv", padded(contactHeadings, contacts)),
+		Hosts: writeFile(t, "hosts.csv", padded("name,sponsor,addresses\n", hosts)),
 	}
 }
 
@@ -100,9 +109,9 @@ func TestWhatWouldHarmLaterIsKeptOut(t *testing.T) {
 	w.take(&migration.Tables{
 		Domains: writeFile(t, "d.csv", "name;sponsor;expires_at;name_servers;ds;key;statuses;transfer;transfer_requested_at;transfer_act_at\n"+
 			"a.example;acme;2028-01-01;ns.b.test;7 13 2 ABCD;;serverTransferProhibited;pending, acme to thief;2027-02-28;2027-03-02\n"+
-			"b.example;acme;2028-01-01;ns.b.test;;257 3 1 AQ==\nc.example;acme;2028-01-01;ns.b.test;;257 3 1 AQI=\n"),
-		Contacts: writeFile(t, "c.csv", "id,sponsor,email,name,city,country_code,postal_code,voice\nlong,acme,a@b.test,Jo,Town,US,12345678901234567\n"+
-			"wordy,acme,a@b.test,"+strings.Repeat("J", 256)+",Town,US\nlocal,acme,a@b.test,Jo,Town,US,,555 1234\n"),
+			"b.example;acme;2028-01-01;ns.b.test;;257 3 1 AQ==;;;;\nc.example;acme;2028-01-01;ns.b.test;;257 3 1 AQI=;;;;\n"),
+		Contacts: writeFile(t, "c.csv", "id,sponsor,email,name,city,country_code,postal_code,voice\nlong,acme,a@b.test,Jo,Town,US,12345678901234567,\n"+
+			"wordy,acme,a@b.test,"+strings.Repeat("J", 256)+",Town,US,,\nlocal,acme,a@b.test,Jo,Town,US,,555 1234\n"),
 	}, migration.Options{}, "without the DS record", "transfer is cancelled", "longer than 16", "longer than 255", `without the number "555 1234"`)
 	w.enable("thief")
 	w.pass(date("2027-03-05"))

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"compress/gzip"
 	"crypto/sha256"
-	"encoding/csv"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"hash"
 	"hash/crc32"
@@ -15,8 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/charmap"
-
+	"cadastre/internal/rowfile"
 	"cadastre/internal/textfile"
 )
 
@@ -49,12 +46,7 @@ func (f *File) Rows(content io.Reader, separator string, columns int, fn func(va
 		return err
 	}
 	comma, _ := utf8.DecodeRuneInString(cmp.Or(separator, ","))
-	err = EachRow(textfile.Reader(in), comma, func(values []string, line int) error {
-		if len(values) != columns {
-			return fmt.Errorf("line %d has %d values, and the deposit defines %d", line, len(values), columns)
-		}
-		return fn(values, line)
-	})
+	err = rowfile.EachRow(textfile.Reader(in), comma, columns, fn)
 	matches := func(sum hash.Hash) bool {
 		return strings.EqualFold(strings.TrimLeft(hex.EncodeToString(sum.Sum(nil)), "0"), strings.TrimLeft(f.Checksum, "0"))
 	}
@@ -64,39 +56,16 @@ func (f *File) Rows(content io.Reader, separator string, columns int, fn func(va
 	return err
 }
 
-// EachRow calls fn for the rows of a text; the values are good until the next.
-func EachRow(text io.Reader, separator rune, fn func(values []string, line int) error) error {
-	in := &Bounded{From: text}
-	rows := csv.NewReader(in)
-	rows.Comma, rows.FieldsPerRecord, rows.ReuseRecord, rows.TrimLeadingSpace = separator, -1, true, separator > ' '
-	for ; ; in.Taken = 0 {
-		values, err := rows.Read()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		line, _ := rows.FieldPos(0)
-		if err := fn(values, line); err != nil {
-			return err
-		}
-	}
-}
-
 // Decoded returns a text of the encoding in UTF-8; one in UTF-16 is known by its first bytes.
 func Decoded(name string, in io.Reader) (io.Reader, error) {
-	switch label(name) {
-	case "", "utf8", "utf16", "usascii":
-		return in, nil
-	case "iso88591", "latin1", "windows1252":
-		return charmap.Windows1252.NewDecoder().Reader(in), nil
-	default:
-		return nil, fmt.Errorf("the encoding %q is none of UTF-8, UTF-16, ISO-8859-1 and Windows-1252", name)
+	legacy, err := textfile.Legacy(name)
+	if legacy == nil {
+		return in, err
 	}
+	return legacy.NewDecoder().Reader(in), nil
 }
 
-// label is the name of an encoding or algorithm, however it is spelled.
+// label is the name of an algorithm, however it is spelled.
 func label(name string) string {
 	return strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToLower(name))
 }

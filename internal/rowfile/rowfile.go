@@ -1,18 +1,18 @@
-// Package rowfile reads lists as people and spreadsheets save them.
+// Package rowfile reads all tables and lists that users bring, as people, spreadsheets and databases
+// save them. Reader is for lists with known columns, Table for tables with any columns, and EachRow
+// for files whose form a specification gives.
+//
+// Start with table.go.
 package rowfile
 
 import (
 	"bufio"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 )
-
-// rowSniffBytes is the number of bytes examined to detect the column separator.
-const rowSniffBytes = 64 << 10
 
 // Column is a column of a list.
 type Column struct {
@@ -21,131 +21,160 @@ type Column struct {
 	IsAmount bool
 	// IsOptional is set if a file, or a row without headings, may lack the last columns.
 	IsOptional bool
+	// IsWord is set if a value can be a word such as "domain", which could also be a heading.
+	IsWord bool
 }
 
-// Reader reads a list as people and spreadsheets save it: values that commas, semicolons or tabs
-// divide, quoted or not, with or without a row of headings, in the order of which they may then be.
-// Comments begin with #.
+// isCalled reports whether the heading names the column. A unit in brackets does not count.
+func (c *Column) isCalled(heading string) bool {
+	heading, _, _ = strings.Cut(strings.ToLower(heading), "(")
+	name := strings.Map(func(c rune) rune {
+		if isBlank(c) && c != '\t' || c == '_' || c == '-' {
+			return -1
+		}
+		return c
+	}, heading)
+	return name == c.Name || slices.Contains(c.Others, name)
+}
+
+// Reader reads a list. With headings its columns may be in any order, and there may be others;
+// without, they are in the order given. The first column identifies a row. Comments begin with #.
 type Reader struct {
-	rows    *csv.Reader
+	table   Table
 	columns []Column
-	place   []int // of each column in the file
-	started bool
-	named   bool // by headings: there may be more columns
+	place   []int // of each column in the file, -1 if it has none
+	// hasValues tells for each heading whether a row had a value under it.
+	hasValues []bool
+	// firstWord says how a word was read that could be the heading or a value.
+	firstWord string
 }
 
-// NewReader returns a reader of the columns.
-func NewReader(in io.Reader, columns []Column) (*Reader, error) {
-	buffered := bufio.NewReaderSize(in, rowSniffBytes)
-	start, err := buffered.Peek(rowSniffBytes)
-	if err != nil && !errors.Is(err, io.EOF) {
+// NewReader reads up to the first row. The text must be in UTF-8, as textfile.Reader returns it.
+func NewReader(text io.Reader, columns []Column) (*Reader, error) {
+	r := &Reader{table: Table{text: scanner{in: bufio.NewReader(text)}}, columns: columns}
+	t := &r.table
+	h, err := t.findHeadings(func(cells []string) int {
+		if place, missing := r.places(cells); missing == "" {
+			return place[0]
+		}
+		return -1
+	})
+	if err != nil && !errors.Is(err, ErrNoHeadings) {
 		return nil, err
 	}
-	r := &Reader{rows: csv.NewReader(buffered), columns: columns}
-	r.rows.Comma, r.rows.Comment, r.rows.TrimLeadingSpace, r.rows.FieldsPerRecord = detectSeparator(string(start), len(columns)), '#', true, -1
-	for i := range columns {
-		r.place = append(r.place, i)
+	if err != nil || t.checkTitle(h) != nil && filled(h.cells) == 1 || r.isValue(h) {
+		return r, r.beginWithoutHeadings()
+	}
+	if err := t.checkTitle(h); err != nil {
+		return nil, err
+	}
+	line := t.text.used + h.at + 1
+	t.begin(h)
+	r.place, _ = r.places(t.Headings)
+	r.hasValues = make([]bool, len(t.Headings))
+	t.hashIsComment = r.place[0] == 0 // another column may hold a value such as #17
+	for _, at := range r.place {
+		if at >= 0 && slices.ContainsFunc(t.Headings[at+1:], func(other string) bool { return strings.EqualFold(other, t.Headings[at]) }) {
+			return nil, fmt.Errorf("line %d: two columns have the heading %q: rename one", line, t.Headings[at])
+		}
 	}
 	return r, nil
 }
 
-// detectSeparator finds what divides the columns in the first line that has them. Excel may name it
-// in a line of its own: sep=;
-func detectSeparator(start string, columns int) rune {
-	for line := range strings.Lines(start) {
-		line = strings.TrimSpace(line)
-		if named, is := strings.CutPrefix(line, "sep="); is && len(named) == 1 {
-			return rune(named[0])
+// places returns where the headings have each column, and the first required one that they lack.
+func (r *Reader) places(headings []string) (place []int, missing string) {
+	for i := range r.columns {
+		c := &r.columns[i]
+		at := slices.IndexFunc(headings, c.isCalled)
+		if at < 0 && missing == "" && !c.IsOptional {
+			missing = c.Name
 		}
-		if line == "" || line[0] == '#' {
-			continue
-		}
-		for _, divider := range ";\t" {
-			if strings.Count(line, string(divider)) >= max(1, columns-1) {
-				return divider
-			}
-		}
-		break
+		place = append(place, at)
 	}
-	return ','
+	return place, missing
+}
+
+// isValue decides whether a single word that could be the heading is the first value, and notes the
+// decision. It is one if it is written like a value: in lower case, above other plain words.
+func (r *Reader) isValue(h headings) bool {
+	c, word := &r.columns[0], h.cells[h.key]
+	if !c.IsWord || filled(h.cells) > 1 || strings.ContainsAny(word, " _(") {
+		return false
+	}
+	line, next := r.table.text.used+h.at+1, r.table.sample(h.at+h.lines, h.separator)
+	if h.at == 0 && word != c.Name && word == strings.ToLower(word) && (len(next) == 0 || !strings.Contains(next[0][0], ".")) {
+		r.firstWord = fmt.Sprintf("%q in line %d is taken as a %s; if it is the heading, write %q there", word, line, c.Name, c.Name)
+		return true
+	}
+	r.firstWord = fmt.Sprintf("%q in line %d is taken as the heading; if it is a %s too, repeat it below", word, line, c.Name)
+	return false
+}
+
+// beginWithoutHeadings takes the first separator that occurs, since no value of the first column
+// holds one. Excel may name it in a line of its own: sep=;
+func (r *Reader) beginWithoutHeadings() error {
+	t := &r.table
+	t.hashIsComment = true
+	for i := range r.columns {
+		r.place = append(r.place, i)
+	}
+	first, _ := t.text.peek(0)
+	if named, is := strings.CutPrefix(strings.Trim(first, `" `), "sep="); is && len(named) == 1 && named != `"` {
+		t.separator = named
+		t.text.skip(1)
+	} else {
+		t.separator = t.firstSeparator()
+	}
+	rows := t.sample(0, t.separator)
+	if len(rows) == 0 {
+		return nil
+	}
+	isText := func(at int) bool { // where an amount should be
+		return r.columns[at].IsAmount && at < len(rows[0]) && rows[0][at] != "" && !strings.ContainsAny(rows[0][at], "0123456789")
+	}
+	if _, missing := r.places(rows[0]); missing != "" && slices.ContainsFunc(r.place, isText) {
+		return fmt.Errorf("line %d: the headings name no column %q", t.text.used+1, missing)
+	}
+	return nil
 }
 
 // Next returns the values of the next row by column, and its line; io.EOF after the last.
 func (r *Reader) Next() ([]string, int, error) {
-	for {
-		fields, err := r.rows.Read()
-		if err != nil {
-			return nil, 0, err
-		}
-		line, _ := r.rows.FieldPos(0)
-		for i := range fields {
-			fields[i] = strings.TrimSpace(fields[i])
-		}
-		for len(fields) > 0 && fields[len(fields)-1] == "" { // spreadsheets fill rows up
-			fields = fields[:len(fields)-1]
-		}
-		if len(fields) == 0 || strings.HasPrefix(fields[0], "sep=") {
-			continue
-		}
-		isFirst := !r.started
-		r.started = true
-		if isFirst {
-			isHeading, err := r.heading(fields)
-			if err != nil {
-				return nil, line, fmt.Errorf("line %d: %w", line, err)
-			}
-			if isHeading {
-				continue
-			}
-		}
-		row, err := r.row(fields)
-		if err != nil {
-			return nil, line, fmt.Errorf("line %d: %w", line, err)
-		}
-		return row, line, nil
+	cells, line, err := r.table.Next()
+	if err != nil {
+		return nil, line, err
 	}
-}
-
-func (r *Reader) row(fields []string) ([]string, error) {
-	row := make([]string, len(r.columns))
+	if r.table.Headings == nil && len(cells) > len(r.columns) {
+		return nil, line, &RowError{line, fmt.Sprintf("the row has %d values, not %d; further columns need a row of headings", len(cells), len(r.columns))}
+	}
+	for i := range r.hasValues {
+		r.hasValues[i] = r.hasValues[i] || cells[i] != ""
+	}
+	values := make([]string, len(r.columns))
 	for i, at := range r.place {
-		if r.columns[i].IsOptional && (at < 0 || at >= len(fields)) {
-			continue
+		if at >= 0 && at < len(cells) {
+			values[i] = cells[at]
+		} else if !r.columns[i].IsOptional {
+			return nil, line, &RowError{line, fmt.Sprintf("the row has %d values and none for %q", len(cells), r.columns[i].Name)}
 		}
-		if at >= len(fields) {
-			return nil, fmt.Errorf("the row has %d values and none for %q", len(fields), r.columns[i].Name)
-		}
-		row[i] = fields[at]
 	}
-	if len(fields) > len(r.columns) && !r.named {
-		return nil, fmt.Errorf("the row has %d values, not %d", len(fields), len(r.columns))
-	}
-	return row, nil
+	return values, line, nil
 }
 
-// heading takes a first row that names all columns for their headings. One without a digit where an
-// amount should be is one too, but nobody can tell the order of its columns.
-func (r *Reader) heading(fields []string) (bool, error) {
-	place := make([]int, 0, len(r.columns))
-	unnamed, isText := "", false
-	for i := range r.columns {
-		c := &r.columns[i]
-		at := slices.IndexFunc(fields, func(field string) bool {
-			name := strings.NewReplacer(" ", "", "_", "", "-", "").Replace(strings.ToLower(field))
-			return name == c.Name || slices.Contains(c.Others, name)
-		})
-		if at < 0 && unnamed == "" && !c.IsOptional {
-			unnamed = c.Name
+// Notes says what the user should know about the rows that were read, such as the columns whose
+// values were not used. Each note begins with file.
+func (r *Reader) Notes(file string) (notes []string) {
+	if r.firstWord != "" {
+		notes = append(notes, file+": "+r.firstWord+".")
+	}
+	var unused []string
+	for i, hasValues := range r.hasValues {
+		if hasValues && !slices.Contains(r.place, i) {
+			unused = append(unused, r.table.ColumnName(i))
 		}
-		place = append(place, at)
-		isText = isText || c.IsAmount && i < len(fields) && !strings.ContainsAny(fields[i], "0123456789")
 	}
-	if unnamed == "" && len(fields) > 1 { // the single word "name" is a label like others
-		r.place, r.named = place, true
-		return true, nil
+	if len(unused) > 0 {
+		notes = append(notes, file+": these columns are not used: "+strings.Join(unused, ", ")+".")
 	}
-	if isText {
-		return false, fmt.Errorf("the headings name no column %q", unnamed)
-	}
-	return false, nil
+	return notes
 }

@@ -5,6 +5,7 @@ package textfile
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -16,10 +17,19 @@ import (
 )
 
 // EncodingError reports the position at which a file is not valid text.
-type EncodingError struct{ Line int }
+type EncodingError struct {
+	Line int
+	// named is the encoding that the user gave; canName is set if the user could have given one.
+	named   string
+	canName bool
+}
 
 func (e *EncodingError) Error() string {
-	return fmt.Sprintf("line %d is not text in UTF-8 or UTF-16: save the file as UTF-8", e.Line)
+	text := fmt.Sprintf("line %d is not text in %s: save the file as UTF-8", e.Line, cmp.Or(e.named, "UTF-8 or UTF-16"))
+	if e.canName {
+		text += ", or give its encoding, as in --encoding windows-1252"
+	}
+	return text
 }
 
 // Reader returns the text of r in UTF-8, without a byte-order mark and with lines that end in \n.
@@ -65,11 +75,12 @@ func guess(r *bufio.Reader) transform.Transformer {
 // plainText lets UTF-8 through with the line ends made one.
 type plainText struct {
 	line  int
-	endCR bool // the byte before was a carriage return, written as a line end
+	wrong EncodingError // all but its line
+	endCR bool          // the byte before was a carriage return, written as a line end
 }
 
 // Reset begins a new text.
-func (p *plainText) Reset() { *p = plainText{line: 1} }
+func (p *plainText) Reset() { *p = plainText{line: 1, wrong: p.wrong} }
 
 // Transform is of transform.Transformer.
 func (p *plainText) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
@@ -87,7 +98,8 @@ func (p *plainText) Transform(dst, src []byte, atEOF bool) (written, read int, e
 			}
 			var r rune
 			if r, size = utf8.DecodeRune(src[read:]); r == 0 || r == utf8.RuneError { // decoders write RuneError for what they cannot read
-				return written, read, &EncodingError{Line: p.line}
+				p.wrong.Line = p.line
+				return written, read, &p.wrong
 			}
 		}
 		if written+size > len(dst) {

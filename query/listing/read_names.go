@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"cadastre/internal/rowfile"
@@ -21,8 +20,8 @@ type NamedDomain struct {
 }
 
 // ReadNames reads at most so many names, one a line or in the column "name" of a CSV, which may
-// have their expiry. Errors begin with file.
-func ReadNames(in io.Reader, file string, limit int) ([]NamedDomain, error) {
+// have their expiry. It also returns notes for the user. Errors and notes begin with file.
+func ReadNames(in io.Reader, file string, limit int) ([]NamedDomain, []string, error) {
 	return readNames(in, file, limit, rowfile.Column{Name: "expiresat", IsOptional: true}, func(d *NamedDomain, text string) (err error) {
 		if d.ExpiresAt, err = timetext.Parse(text); err != nil {
 			return fmt.Errorf("expires_at: %w", err)
@@ -32,7 +31,7 @@ func ReadNames(in io.Reader, file string, limit int) ([]NamedDomain, error) {
 }
 
 // ReadTransfers is ReadNames for names that may have their authorisation information beside them.
-func ReadTransfers(in io.Reader, file string, limit int) ([]NamedDomain, error) {
+func ReadTransfers(in io.Reader, file string, limit int) ([]NamedDomain, []string, error) {
 	column := rowfile.Column{Name: "auth", Others: []string{"authinfo", "authcode", "code", "transfercode"}, IsOptional: true}
 	return readNames(in, file, limit, column, func(d *NamedDomain, text string) error {
 		d.AuthInfo = text
@@ -40,10 +39,10 @@ func ReadTransfers(in io.Reader, file string, limit int) ([]NamedDomain, error) 
 	})
 }
 
-func readNames(in io.Reader, file string, limit int, second rowfile.Column, take func(*NamedDomain, string) error) ([]NamedDomain, error) {
+func readNames(in io.Reader, file string, limit int, second rowfile.Column, take func(*NamedDomain, string) error) ([]NamedDomain, []string, error) {
 	rows, err := rowfile.NewReader(in, []rowfile.Column{{Name: "name", Others: []string{"domain", "domainname"}}, second})
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
+		return nil, nil, fmt.Errorf("%s: %w", file, err)
 	}
 	var names []NamedDomain
 	lines := map[registry.DomainName]int{}
@@ -53,30 +52,27 @@ func readNames(in io.Reader, file string, limit int, second rowfile.Column, take
 			break
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
-		}
-		if len(lines) == 0 && strings.EqualFold(row[0], "name") { // the heading of a single column
-			continue
+			return nil, nil, fmt.Errorf("%s: %w", file, err)
 		}
 		var d NamedDomain
 		if d.Name, err = ParseName(row[0]); err == nil && row[1] != "" {
 			err = take(&d, row[1])
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s, line %d: %w", file, line, err)
+			return nil, nil, fmt.Errorf("%s, line %d: %w", file, line, err)
 		}
 		if first, twice := lines[d.Name]; twice {
-			return nil, fmt.Errorf("%s names %s in line %d and in line %d: leave one of them", file, d.Name, first, line)
+			return nil, nil, fmt.Errorf("%s names %s in line %d and in line %d: leave one of them", file, d.Name, first, line)
 		}
 		if len(names) == limit {
-			return nil, fmt.Errorf("%s: more than %d names; divide the file", file, limit)
+			return nil, nil, fmt.Errorf("%s: more than %d names; divide the file", file, limit)
 		}
 		lines[d.Name], names = line, append(names, d)
 	}
 	if len(names) == 0 {
-		return nil, fmt.Errorf("%s names no domain", file)
+		return nil, nil, fmt.Errorf("%s names no domain", file)
 	}
-	return names, nil
+	return names, rows.Notes(file), nil
 }
 
 // ParseName reads the name of a domain or host as people type it, in Unicode too.

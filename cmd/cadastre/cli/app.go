@@ -31,6 +31,8 @@ type App struct {
 	Stdout, Stderr io.Writer
 	// JSON asks for output for machines.
 	JSON bool
+	// Encoding is that of tables and lists, "" for UTF-8 or UTF-16.
+	Encoding string
 	// Started says that the command line was right and the verb runs.
 	Started bool
 	// BeforeCommand is nil but in tests, which plant faults with it.

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/spf13/pflag"
+
 	"cadastre/admin/labellist"
 	"cadastre/cluster/identity"
 	"cadastre/internal/durable"
@@ -19,16 +21,50 @@ const (
 	maxListBytes = 100 * MaxListNames
 )
 
+// AddEncodingFlag adds --encoding to a command that reads tables or lists.
+func (a *App) AddEncodingFlag(f *pflag.FlagSet) {
+	f.StringVar(&a.Encoding, "encoding", "", "the encoding of tables and lists, such as windows-1250 (default: UTF-8 or UTF-16)")
+}
+
 // OpenList opens a list; the function that comes with it closes it.
 func (a *App) OpenList(file string) (io.Reader, func(), error) {
-	if file == "-" {
-		return textfile.Reader(io.LimitReader(a.Stdin, maxListBytes)), func() {}, nil
+	in, closeFile := a.Stdin, func() {}
+	if file != "-" {
+		f, err := os.Open(file)
+		if err != nil {
+			return nil, nil, fmt.Errorf("read the list: %w", err)
+		}
+		in, closeFile = f, func() { _ = f.Close() } // only read
 	}
-	f, err := os.Open(file)
+	text, err := textfile.NamedReader(&boundedList{from: in}, a.Encoding)
 	if err != nil {
-		return nil, nil, fmt.Errorf("read the list: %w", err)
+		closeFile()
+		return nil, nil, fmt.Errorf("%s: %w", file, err)
 	}
-	return textfile.Reader(io.LimitReader(f, maxListBytes)), func() { _ = f.Close() }, nil // only read
+	return text, closeFile, nil
+}
+
+// boundedList fails where io.LimitReader would let a list end early.
+type boundedList struct {
+	from io.Reader
+	read int
+}
+
+// Read implements io.Reader.
+func (b *boundedList) Read(p []byte) (int, error) {
+	if b.read > maxListBytes {
+		return 0, fmt.Errorf("the list has more than %d bytes; divide the file", maxListBytes)
+	}
+	n, err := b.from.Read(p)
+	b.read += n
+	return n, err
+}
+
+// PrintNotes prints what the reader of a list has to say about it.
+func (a *App) PrintNotes(notes []string) {
+	for _, note := range notes {
+		a.Printf("%s\n", note)
+	}
 }
 
 // ReadFingerprints returns the fingerprints of certificates in PEM files. One of another authority than a cluster's would

@@ -30,7 +30,8 @@ With -f, the command is sent for every domain of a file: a name a line, or the C
 would do. The file of --results gets a line for each name: name,code,message. If you run it again with the same files,
 it skips the names that are done and retries those that were refused.`
 
-func (m *eppMany) register(f *pflag.FlagSet) {
+func (m *eppMany) register(a *cli.App, f *pflag.FlagSet) {
+	a.AddEncodingFlag(f)
 	f.StringVarP(&m.file, "file", "f", "", "file with the names of many domains, - for standard input")
 	f.StringVar(&m.results, "results", "", "with -f: file for the results; a rerun skips the names that it lists as done")
 	f.BoolVar(&m.yes, "yes", false, "with -f: do not ask for confirmation")
@@ -122,7 +123,7 @@ func manyPreview(cmd *cobra.Command, verb string, open []manyItem, done int) str
 	fmt.Fprintf(&b, "%s %d domains", verb, len(open))
 	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
 		switch {
-		case !f.Changed || slices.Contains([]string{"file", "results", "yes", "dry-run"}, f.Name):
+		case !f.Changed || slices.Contains([]string{"file", "encoding", "results", "yes", "dry-run"}, f.Name):
 		case f.Name == "auth" || f.Name == "token":
 			b.WriteString(" --" + f.Name + " …")
 		default:
@@ -150,7 +151,8 @@ func readManyFile(a *cli.App, file string) ([]manyItem, error) {
 		return nil, err
 	}
 	defer closeFile()
-	names, err := listing.ReadNames(in, file, cli.MaxListNames)
+	names, notes, err := listing.ReadNames(in, file, cli.MaxListNames)
+	a.PrintNotes(notes)
 	items := make([]manyItem, len(names))
 	for i, n := range names {
 		items[i] = manyItem{name: string(n.Name), expires: n.ExpiresAt}

@@ -55,7 +55,7 @@ the present one is looked up, and shown.` + manyHelp,
 	extras.registerFee(cmd.Flags())
 	cmd.Flags().StringVar(&expires, "expires", "", "present expiry date, YYYY-MM-DD (default: looked up)")
 	cmd.Flags().StringVar(&period, "period", "", "by how long, such as 1y (default: the TLD's)")
-	many.register(cmd.Flags())
+	many.register(a, cmd.Flags())
 	group.AddCommand(cmd)
 	return group
 }

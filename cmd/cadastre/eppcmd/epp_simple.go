@@ -53,7 +53,7 @@ func newEPPObjectsCommand(a *cli.App, flags *eppFlags, o eppObjects) *cobra.Comm
 			o.register(cmd)
 			if o.forMany != nil {
 				cmd.Args, cmd.Long = o.forMany.args, o.long+manyHelp
-				o.forMany.register(cmd.Flags())
+				o.forMany.register(a, cmd.Flags())
 			}
 		}
 		group.AddCommand(cmd)

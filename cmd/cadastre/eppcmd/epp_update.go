@@ -72,7 +72,7 @@ or of an application that is named by --phase and --application.` + manyHelp,
 		},
 	}
 	f := cmd.Flags()
-	many.register(f)
+	many.register(a, f)
 	f.StringArrayVar(&addDS, "add-ds", nil, "DS record to add, as "+cli.DSFormat+" (repeatable)")
 	f.StringArrayVar(&remDS, "rem-ds", nil, "DS record to remove (repeatable)")
 	f.BoolVar(&remAllDS, "rem-all-ds", false, "remove all DS records and keys")

@@ -31,8 +31,10 @@ the other registry's words:
   created_at = 'Reg. Date'       # in every file that has this column
   date_format = 'DD.MM.YYYY'     # needed where day and month could be confused
   time_zone = 'Europe/Berlin'    # of times that name none; default UTC
-  encoding = 'windows-1252'      # default UTF-8 or UTF-16
+  encoding = 'windows-1252'      # default UTF-8 or UTF-16; --encoding overrules it
+  backslashes = 'escapes'        # \n, \t and \\ as COPY and mysql write them; or 'text'
   [domains]                      # also [hosts], [contacts], [registrars]
+  ignore = ['Remark']            # columns that are left out
   name_servers = ['NS1', 'NS2']
   [status_names]
   blocked = 'serverHold'
@@ -54,6 +56,7 @@ func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if first == "" {
 				return &cli.UsageError{Reason: "--domains FILE is required, or one of --contacts, --hosts and --registrars"}
 			}
+			source.Encoding = a.Encoding
 			return o.run(cmd.Context(), a, flags, source, first)
 		},
 	}
@@ -64,5 +67,6 @@ func newImportCSVCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringVar(&source.Hosts, "hosts", "", "the table of hosts")
 	f.StringVar(&source.Registrars, "registrars", "", "the table of registrars, or their ids under the headings old,new")
 	f.StringVar(&source.Map, "map", "", "TOML file that maps the tables' headings and values to Cadastre's")
+	a.AddEncodingFlag(f)
 	return cmd
 }

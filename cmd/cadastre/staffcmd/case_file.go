@@ -86,6 +86,7 @@ are added to it and --type is not needed. With --secret, registrars get no messa
 	f := cmd.Flags()
 	f.StringVar(&open.Type, "type", "", "udrp, urs, dispute, court or abuse")
 	f.StringSliceVar(&names, "name", nil, "domain that it is about (repeatable)")
+	a.AddEncodingFlag(f)
 	f.StringVarP(&file, "file", "f", "", "file with a domain on each line, or the CSV of \"cadastre domain list\"")
 	f.StringVar(&review, "review", "", "date by which the case should be reviewed")
 	f.BoolVar(&open.Secret, "secret", false, "send registrars no messages")
@@ -107,18 +108,18 @@ func readCaseNames(a *cli.App, file string) (names []string, err error) {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	for {
-		row, _, err := rows.Next()
+		row, line, err := rows.Next()
 		if errors.Is(err, io.EOF) {
+			a.PrintNotes(rows.Notes(file))
 			return names, nil
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
-		name := strings.TrimSpace(row[0])
-		if name == "" || strings.HasPrefix(name, "#") || len(names) == 0 && strings.EqualFold(name, "name") {
-			continue
+		if row[0] == "" {
+			return nil, fmt.Errorf("%s: line %d: the row has no name", file, line)
 		}
-		names = append(names, name)
+		names = append(names, row[0])
 	}
 }
 

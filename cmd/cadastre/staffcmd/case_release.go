@@ -56,6 +56,7 @@ names of the case. A renewal cannot be undone.`,
 	}
 	f := cmd.Flags()
 	f.StringSliceVar(&names, "name", nil, "domain to take out of the case (repeatable)")
+	a.AddEncodingFlag(f)
 	f.StringVarP(&file, "file", "f", "", "file with a domain on each line, or the CSV of \"cadastre domain list\"")
 	f.StringVar(&reason, "reason", "", "reason, which registrars see unless the case is secret")
 	return cmd

@@ -1,6 +1,7 @@
 package tldcmd
 
 import (
+	"io"
 	"strings"
 	"testing"
 
@@ -20,7 +21,7 @@ func TestPremiumFiles(t *testing.T) {
 		"other order":          "restore price,name,class,renewal,registration\n80,gold,tier-1,500,500\n80,silver,tier-2,1500,1500\n",
 		"whole names":          "Gold.Example.,tier-1,500,500,80,,\nSILVER.EXAMPLE,tier-2,1500,1500,80,,\n",
 	} {
-		a := &cli.App{Stdin: strings.NewReader(text)}
+		a := &cli.App{Stderr: io.Discard, Stdin: strings.NewReader(text)}
 		names, err := readPremiumFile(a, "-", "example")
 		if err != nil || len(names) != 2 {
 			t.Errorf("%s: %v, %v", name, names, err)
@@ -47,7 +48,7 @@ func TestPremiumFiles(t *testing.T) {
 		"unknown headings": {"name,class,price,price,price\ngold,a,1,1,1\n", `line 1: the headings name no column "create"`},
 		"Latin 1":          {"b\xfccher,a,1,1,1\n", "line 1 is not text in UTF-8"},
 	} {
-		a := &cli.App{Stdin: strings.NewReader(test.text)}
+		a := &cli.App{Stderr: io.Discard, Stdin: strings.NewReader(test.text)}
 		if names, err := readPremiumFile(a, "-", "example"); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%s: %v, %v; want %q", name, names, err, test.want)
 		}
@@ -62,17 +63,17 @@ func TestLabelFiles(t *testing.T) {
 		"twice":       "city\nmayor\nBÜCHER\nMayor\nxn--bcher-kva\n",
 		"spreadsheet": "\xef\xbb\xbfLabel;Why\ncity;town\nmayor;\nbücher;books\n;;\n",
 	} {
-		a := &cli.App{Stdin: strings.NewReader(text)}
+		a := &cli.App{Stderr: io.Discard, Stdin: strings.NewReader(text)}
 		if labels, err := readLabelFile(a, "-", "example"); err != nil || strings.Join(labels, " ") != "city mayor xn--bcher-kva" {
 			t.Errorf("%s: %q, %v", name, labels, err)
 		}
 	}
-	a := &cli.App{Stdin: strings.NewReader("name\nlabel\n")}
+	a := &cli.App{Stderr: io.Discard, Stdin: strings.NewReader("name\nlabel\n")}
 	if labels, err := readLabelFile(a, "-", "example"); err != nil || strings.Join(labels, " ") != "name label" {
 		t.Errorf("words that could be headings: %q, %v", labels, err)
 	}
 	for text, want := range map[string]string{"": "names no label", "city\na b\n": "line 2", "city, mayor\n": "line 1: the row has 2 values", "city\nmayor.other\n": "line 2"} {
-		a := &cli.App{Stdin: strings.NewReader(text)}
+		a := &cli.App{Stderr: io.Discard, Stdin: strings.NewReader(text)}
 		if labels, err := readLabelFile(a, "-", "example"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %q, %v; want %q", text, labels, err, want)
 		}

@@ -54,6 +54,7 @@ be repeated. Labels that the file does not name stay as they are.`,
 		},
 	}
 	list.register(cmd, true)
+	a.AddEncodingFlag(cmd.Flags())
 	return cmd
 }
 
@@ -63,5 +64,7 @@ func readPremiumFile(a *cli.App, file string, tld registry.DomainName) ([]*fsmpb
 		return nil, err
 	}
 	defer closeFile()
-	return labellist.ReadPremium(in, file, tld)
+	names, notes, err := labellist.ReadPremium(in, file, tld)
+	a.PrintNotes(notes)
+	return names, err
 }

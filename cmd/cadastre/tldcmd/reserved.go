@@ -52,6 +52,7 @@ Names that are registered stay so.`,
 		},
 	}
 	list.register(cmd, true)
+	a.AddEncodingFlag(cmd.Flags())
 	return cmd
 }
 
@@ -61,5 +62,7 @@ func readLabelFile(a *cli.App, file string, tld registry.DomainName) ([]string, 
 		return nil, err
 	}
 	defer closeFile()
-	return labellist.ReadReserved(in, file, tld)
+	labels, notes, err := labellist.ReadReserved(in, file, tld)
+	a.PrintNotes(notes)
+	return labels, err
 }

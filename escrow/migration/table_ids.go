@@ -1,0 +1,66 @@
+package migration
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"cadastre/internal/rowfile"
+	"cadastre/internal/textfile"
+)
+
+// idColumns returns where the headings have the old and the new ids of registrars, or -1.
+func idColumns(headings []string) (from, to int) {
+	column := func(name string) int {
+		return slices.IndexFunc(headings, func(heading string) bool { return strings.TrimSuffix(normalizeWord(heading), "id") == name })
+	}
+	return column("old"), column("new")
+}
+
+// readRegistrarIDs reads a list with rows old,new, which needs no headings.
+func (m *importer) readRegistrarIDs(file string) error {
+	if file == "" {
+		return nil
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return fmt.Errorf("read the ids of registrars: %w", err)
+	}
+	defer func() { _ = f.Close() }() // only read
+	if err := m.readIDs(file, textfile.Reader(f)); err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	return nil
+}
+
+func (m *importer) readIDs(file string, text io.Reader) error {
+	rows, err := rowfile.NewReader(text, []rowfile.Column{{Name: "old", Others: []string{"oldid"}}, {Name: "new", Others: []string{"newid"}}})
+	if err != nil {
+		return err
+	}
+	for {
+		row, line, err := rows.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			return err
+		}
+		switch other, found := m.registrarIDs[row[0]]; {
+		case row[0] == "" || row[1] == "":
+			return fmt.Errorf("line %d: a row needs both the old and the new id", line)
+		case found && other != row[1]:
+			return fmt.Errorf("line %d: %q is mapped to %q already", line, row[0], other)
+		case len(m.registrarIDs) == maxRegistrars:
+			return fmt.Errorf("more than %d registrars are mapped", maxRegistrars)
+		}
+		m.registrarIDs[row[0]] = row[1]
+	}
+	for _, note := range rows.Notes(file) {
+		m.note(nil, "%s", note)
+	}
+	return nil
+}

@@ -1,0 +1,79 @@
+package migration
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/registry"
+)
+
+// unusedColumn reports a column that has values in so many rows, gives no field, and is not left
+// out by the map. column is ready for a message.
+func (m *importer) unusedColumn(file, column string, filledCells int) {
+	m.note(nil, "%s: the column %s is not taken over, and has %d values; the map can say which field it is, or ignore it", file, column, filledCells)
+}
+
+func (m *importer) checkColumns(file string, t *table, headings []string) {
+	for i, fields := range t.fields {
+		for _, field := range fields {
+			if !isList(field) && t.columnsOf(field) > 1 {
+				m.obstruct("%s: %q is one of several columns for %s, which has one value", file, headings[i], field)
+			}
+			if field == "address" || strings.HasPrefix(field, "address_") {
+				m.note(nil, "%s: city, province and postal code are guessed from the commas in %q; columns of their own are exact", file, headings[i])
+			}
+		}
+	}
+	needed := map[registry.ObjectKind][]string{registry.KindDomain: {"sponsor", "expires_at"}, registry.KindHost: {"sponsor"}, registry.KindContact: {"sponsor", "email"}}
+	for _, field := range needed[t.kind] {
+		if t.columnsOf(field) == 0 {
+			m.obstruct("%s has no column %s; the map says what it is called: %s = 'Theirs' under [%ss]", file, field, field, t.kind)
+		}
+	}
+	if t.kind == registry.KindDomain && t.columnsOf("name_servers")+t.columnsOf("host_attributes") == 0 {
+		m.note(nil, "%s has no column name_servers: none of the domains will be in the zone", file)
+	}
+	if t.kind == registry.KindDomain && t.columnsOf("created_at") == 0 {
+		m.note(nil, "%s has no column created_at: the domains count as registered now", file)
+	}
+}
+
+// isList reports whether several columns can give the fact.
+func isList(field string) bool {
+	return slices.Contains([]string{"statuses", "name_servers", "host_attributes", "addresses", "ds", "key", "grace"}, field) ||
+		strings.HasPrefix(field, "street") || strings.HasPrefix(field, "contact_")
+}
+
+// row fills the record from a row that has a value for each heading.
+func (t *table) row(r *record, values []string) *record {
+	for i, value := range values {
+		if !isFilled(value) {
+			continue
+		}
+		for _, field := range t.fields[i] {
+			t.cell(r, field, t.unescaped(r, field, value))
+		}
+	}
+	return r
+}
+
+func (t *table) cell(r *record, field, value string) {
+	dividers := ""
+	switch {
+	case strings.HasSuffix(field, "_at"):
+		value = t.mapping.timestamp(value)
+	case field == "statuses":
+		value = t.mapping.translate(value)
+	case field == "ds" || field == "key":
+		dividers = "\n;|,"
+	case field == "grace" || field == "host_attributes":
+		dividers = "\n;|"
+	case strings.HasPrefix(field, "contact_"):
+		dividers = "\n;|, "
+	case strings.HasPrefix(field, "street"):
+		dividers = "\n"
+	}
+	for part := range strings.FieldsFuncSeq(value, func(c rune) bool { return strings.ContainsRune(dividers, c) }) {
+		r.set(field, part)
+	}
+}

@@ -1,0 +1,38 @@
+package textfile_test
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"cadastre/internal/textfile"
+)
+
+func TestNamedEncodings(t *testing.T) {
+	for _, tt := range []struct{ name, saved, want string }{
+		{"windows-1250", "Plze\xf2\r\n", "Plzeň\n"},
+		{"WIN1250", "\x8akoda", "Škoda"},
+		{"ISO_8859-2", "\xa9koda", "Škoda"},
+		{"latin1", "\x80 \xfc", "€ ü"},
+		{"cp850", "K\x94ln", "Köln"},
+		{"koi8-r", "\xd2\xc6", "рф"},
+		{"Shift_JIS", "\x93\xfa\x96\x7b", "日本"},
+		{"windows-1250", "\ufeffŠkoda", "Škoda"},
+		{"UTF-8", "Škoda", "Škoda"},
+		{"windows-1250", "Škoda", "the text is in UTF-8, and would be garbled if it were read as windows-1250: name no encoding for it"},
+		{"", "a\n\x8akoda", "line 2 is not text in UTF-8 or UTF-16: save the file as UTF-8, or give its encoding, as in --encoding windows-1252"},
+		{"ansi", "", `the encoding "ansi" is not known; examples are utf-8, windows-1250, iso-8859-2, koi8-r, cp850 and shift_jis`},
+	} {
+		var got []byte
+		text, err := textfile.NamedReader(strings.NewReader(tt.saved), tt.name)
+		if err == nil {
+			got, err = io.ReadAll(text)
+		}
+		if err != nil {
+			got = []byte(err.Error())
+		}
+		if string(got) != tt.want {
+			t.Errorf("%q in %s: %q, want %q", tt.saved, tt.name, got, tt.want)
+		}
+	}
+}
