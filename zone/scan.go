@@ -55,7 +55,7 @@ type SyntaxError struct {
 
 func (e *SyntaxError) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e.Reason) }
 
-// Scanner reads a master file (RFC 1035 section 5), but for $INCLUDE.
+// Scanner reads a master file (RFC 1035 section 5), but for $INCLUDE, and what dig and kdig print of a transfer.
 type Scanner struct {
 	lines  *lineReader
 	parser *dns.ZoneParser
@@ -67,10 +67,14 @@ type lineReader struct {
 	ended int // lines
 	isMid bool
 	err   error
+	transfer
 }
 
 // ReadByte returns the next octet.
 func (l *lineReader) ReadByte() (byte, error) {
+	if !l.isMid {
+		l.beginLine()
+	}
 	c, err := l.from.ReadByte()
 	switch {
 	case err != nil:
@@ -107,11 +111,14 @@ func (s *Scanner) Next() (*Record, error) {
 	rr, ok := s.parser.Next()
 	switch {
 	case ok:
+		s.lines.noteRecord(rr)
 		return s.record(rr)
 	case s.lines.err != nil && !errors.Is(s.lines.err, io.EOF):
 		return nil, fmt.Errorf("read the zone file after line %d: %w", s.lines.ended, s.lines.err)
 	case s.parser.Err() != nil:
 		return nil, s.wrong("%s", reasonOf(s.parser.Err()))
+	case s.lines.isCutOff():
+		return nil, s.wrong("the file is the output of a zone transfer that did not finish: transfer the zone again, or, if you shortened the file yourself, remove the comments at its top")
 	}
 	return nil, io.EOF
 }

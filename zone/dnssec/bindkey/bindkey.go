@@ -46,6 +46,9 @@ type Key struct {
 // types.
 func ReadPublic(zone registry.DomainName, paths []string) (keys []Key, err error) {
 	for _, path := range paths {
+		if ext := filepath.Ext(path); isCompanion(ext) && slices.Contains(paths, strings.TrimSuffix(path, ext)+".key") {
+			continue // a pattern of the shell brought the key's other files along
+		}
 		text, err := readFile(path)
 		if err != nil {
 			return nil, err
@@ -66,7 +69,7 @@ func ReadPublic(zone registry.DomainName, paths []string) (keys []Key, err error
 func ReadPairs(zone registry.DomainName, paths []string, now time.Time) (keys []Key, unused []string, err error) {
 	var seen []string
 	for _, base := range paths {
-		if ext := filepath.Ext(base); ext == ".key" || ext == ".private" || ext == ".state" {
+		if ext := filepath.Ext(base); ext == ".key" || isCompanion(ext) {
 			base = strings.TrimSuffix(base, ext)
 		}
 		if slices.Contains(seen, base) {
@@ -88,6 +91,9 @@ func ReadPairs(zone registry.DomainName, paths []string, now time.Time) (keys []
 	}
 	return keys, unused, nil
 }
+
+// isCompanion reports whether BIND or ldns writes a file with that ending beside a .key file.
+func isCompanion(ext string) bool { return ext == ".private" || ext == ".state" || ext == ".ds" }
 
 func with(keys []Key, k Key) []Key {
 	if slices.ContainsFunc(keys, func(o Key) bool { return o.IsEntryPoint == k.IsEntryPoint && bytes.Equal(o.Public, k.Public) }) {

@@ -87,3 +87,19 @@ func FuzzKeyFiles(f *testing.F) {
 		}
 	})
 }
+
+func TestAllFilesOfLDNSAreNamed(t *testing.T) {
+	base, files := filepath.Join(t.TempDir(), "Kexample.com.+015+03613"), []string{}
+	for _, file := range [][2]string{{".ds", "example.com.\tIN\tDS\t3613 15 2 3aa5\n"}, {".key", publicFile}, {".private", privateFile}} {
+		files = append(files, base+file[0])
+		if err := os.WriteFile(base+file[0], []byte(file[1]), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if keys, _, err := ReadPairs("example.com", files, time.Now()); err != nil || len(keys) != 1 || keys[0].Private == nil {
+		t.Errorf("%d pairs, %v", len(keys), err)
+	}
+	if keys, err := ReadPublic("example.com", files); err != nil || len(keys) != 1 {
+		t.Errorf("%d public keys, %v", len(keys), err)
+	}
+}

@@ -1,0 +1,63 @@
+package zone
+
+import (
+	"bytes"
+
+	"github.com/miekg/dns"
+)
+
+// lineStartBytes has room for the longest name, a TTL, a class and a type.
+const lineStartBytes = 320
+
+// transfer is what is known about a file that dig or kdig printed.
+type transfer struct {
+	isTransfer, isComplete bool
+	// isCut is set if the file ends within the brackets of a TSIG record.
+	isCut   bool
+	records int
+}
+
+// beginLine looks at the next line before the parser does. It passes over the TSIG record that dig
+// prints after each message of a signed transfer, which has no form in master files.
+func (l *lineReader) beginLine() {
+	start, _ := l.from.Peek(lineStartBytes) // a failure shows when it is read
+	start, _, _ = bytes.Cut(start, []byte("\n"))
+	switch {
+	case bytes.HasPrefix(start, []byte("; <<>> DiG")), bytes.HasPrefix(start, []byte(";; AXFR for")):
+		l.isTransfer = l.isTransfer || bytes.Contains(bytes.ToUpper(start), []byte("AXFR"))
+	case bytes.HasPrefix(start, []byte(";; XFR size:")): // with +onesoa the last record is left out
+		l.isComplete = true
+	case bytes.Contains(start, []byte("TSIG")):
+		if words := bytes.Fields(start); len(words) > 3 && string(words[2]) == "ANY" && string(words[3]) == "TSIG" && start[0] != ';' {
+			l.skipRecord()
+		}
+	}
+}
+
+// skipRecord reads up to the end of a record, which may continue over lines within brackets.
+func (l *lineReader) skipRecord() {
+	for isOpen := false; ; {
+		c, err := l.from.ReadByte()
+		switch {
+		case err != nil:
+			l.err = err
+			l.isCut = isOpen
+			return
+		case c == '(' || c == ')':
+			isOpen = c == '('
+		case c == '\n' && isOpen:
+			l.ended++
+		case c == '\n':
+			_ = l.from.UnreadByte() // cannot fail after ReadByte
+			return
+		}
+	}
+}
+
+// noteRecord follows the records: a transfer ends with the SOA record with which it began.
+func (t *transfer) noteRecord(rr dns.RR) {
+	t.records++
+	t.isComplete = t.records > 1 && rr.Header().Rrtype == dns.TypeSOA
+}
+
+func (t *transfer) isCutOff() bool { return t.isCut || t.isTransfer && !t.isComplete }
