@@ -1,7 +1,6 @@
 package migration
 
 import (
-	"bufio"
 	"cmp"
 	"errors"
 	"fmt"
@@ -68,7 +67,8 @@ func (s *Deposits) read(m *importer) error {
 
 func (s *Deposits) readOne(m *importer, d *deposit, parts []string) error {
 	var pieces []io.Reader
-	for _, part := range parts {
+	var packing sealed.Packing
+	for i, part := range parts {
 		f, err := os.Open(part)
 		if err != nil {
 			return err
@@ -77,19 +77,22 @@ func (s *Deposits) readOne(m *importer, d *deposit, parts []string) error {
 		if err := s.checkSignature(f); err != nil {
 			return err
 		}
-		pieces = append(pieces, f)
+		if pieces = append(pieces, f); i == 0 {
+			packing = sealed.PackingOf(f)
+		}
 	}
 	defer d.files.Close()
 	var err error
 	member := func(name string, file io.Reader) error { return m.readMember(d, name, file) }
-	switch in := io.MultiReader(pieces...); filepath.Ext(d.file) {
-	case ".ryde", ".gpg", ".pgp":
-		if len(s.Key) == 0 {
-			return errors.New("it is encrypted: --pgp-key FILE names the private key")
-		}
+	switch in := io.MultiReader(pieces...); {
+	case packing == sealed.Encrypted && len(s.Key) == 0:
+		return errors.New("it is encrypted: --pgp-key FILE names the private key")
+	case packing == sealed.Encrypted && len(s.Signer) > 0:
+		err = sealed.UnpackSigned(in, s.Key, member)
+	case packing == sealed.Encrypted:
 		err = sealed.Unpack(in, s.Key, member)
-	case ".tar":
-		err = sealed.EachFile(bufio.NewReader(in), member)
+	case packing == sealed.Archive:
+		err = sealed.EachFile(in, member)
 	default:
 		d.files.Dir = filepath.Dir(d.file)
 		err = m.readXML(d, in)

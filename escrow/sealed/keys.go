@@ -4,15 +4,18 @@ package sealed
 
 import (
 	"bytes"
-	"cmp"
 	"crypto"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/ProtonMail/go-crypto/openpgp"
+	"github.com/ProtonMail/go-crypto/openpgp/armor"
 	"github.com/ProtonMail/go-crypto/openpgp/packet"
 
 	"cadastre/internal/textfile"
@@ -20,6 +23,8 @@ import (
 
 // maxKeyFileBytes is far more than a file with some keys has.
 const maxKeyFileBytes = 1 << 20
+
+var errMixed = errors.New("binary and armoured data are mixed; export all keys in one form")
 
 // config has what every agent's program reads: no AEAD packets (RFC 9580), and an
 // integrity-protected packet of version 1.
@@ -43,16 +48,56 @@ func ReadKeys(file string) (Keys, error) {
 	return parseKeys(data, file)
 }
 
-func parseKeys(data []byte, source string) (Keys, error) {
-	read := openpgp.ReadKeyRing
-	if text, err := textfile.Text(data); err == nil && strings.Contains(text, "-----BEGIN PGP") {
-		read, data = openpgp.ReadArmoredKeyRing, []byte(text)
+// withoutArmour returns the packets of all armoured blocks, or of a binary file. The library reads
+// only the first block.
+func withoutArmour(data []byte) ([]byte, error) {
+	if !isArmoured(data) { // perhaps it is in UTF-16
+		text, _ := textfile.Text(data)
+		if !isArmoured([]byte(text)) {
+			return data, nil
+		}
+		data = []byte(text)
+	} else if data[0] >= 0x80 && data[0] < 0xe0 && !utf8.Valid(data) {
+		return nil, errMixed
 	}
-	keys, err := read(bytes.NewReader(data))
-	if err != nil || len(keys) == 0 {
-		return nil, fmt.Errorf("%s has no OpenPGP key: %w", source, cmp.Or(err, io.ErrUnexpectedEOF))
+	var packets bytes.Buffer
+	for i, text := range strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(data)), armorStart)[1:] {
+		block, err := armor.Decode(strings.NewReader(armorStart + text))
+		if err == nil {
+			_, err = packets.ReadFrom(block.Body)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("block %d is damaged: %w", i+1, err)
+		}
+		if _, after, _ := strings.Cut(text, "-----END PGP"); strings.ContainsRune(after, 0) {
+			return nil, errMixed
+		}
 	}
-	return keys, nil
+	return packets.Bytes(), nil
+}
+
+// parseKeys fails at a key that it cannot read, which openpgp.ReadKeyRing would leave out.
+func parseKeys(data []byte, source string) (keys Keys, err error) {
+	if data, err = withoutArmour(data); err != nil {
+		return nil, fmt.Errorf("%s has no OpenPGP key: %w", source, err)
+	}
+	for packets := packet.NewReader(bytes.NewReader(data)); ; {
+		key, err := openpgp.ReadEntity(packets)
+		switch {
+		case err != nil && len(keys) == 0:
+			return nil, fmt.Errorf("%s has no OpenPGP key: %w", source, err)
+		case errors.Is(err, io.EOF):
+			return keys, nil
+		case err != nil:
+			return nil, fmt.Errorf("key %d in %s cannot be read; export it again, or remove it: %w", len(keys)+1, source, err)
+		}
+		// Deposits must be compressed (Specification 2 of ICANN's agreement), and the library
+		// compresses only for keys that list the algorithm.
+		if preferences, _ := key.PrimarySelfSignature(); preferences != nil {
+			preferences.PreferredCompression = append(slices.Clip(preferences.PreferredCompression), uint8(packet.CompressionZIP))
+		}
+		keys = append(keys, key)
+	}
 }
 
 // ParseRecipient reads keys to which deposits can be encrypted now; source is for messages.
@@ -96,13 +141,12 @@ func ReadPrivateKeys(file string) (Keys, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, key := range keys {
-		switch {
-		case key.PrivateKey == nil:
-			return nil, fmt.Errorf("%s has a public key, and the private one is needed (gpg --export-secret-keys)", file)
-		case key.PrivateKey.Encrypted:
-			return nil, fmt.Errorf("the key in %s has a passphrase: take it off (gpg --edit-key, passwd) and guard the file", file)
-		}
+	// A file may have the public block beside the private one.
+	if keys = slices.DeleteFunc(keys, func(key *openpgp.Entity) bool { return key.PrivateKey == nil }); len(keys) == 0 {
+		return nil, fmt.Errorf("%s has a public key, and the private one is needed (gpg --export-secret-keys)", file)
+	}
+	if slices.ContainsFunc(keys, func(key *openpgp.Entity) bool { return key.PrivateKey.Encrypted }) {
+		return nil, fmt.Errorf("the key in %s has a passphrase: take it off (gpg --edit-key, passwd) and guard the file", file)
 	}
 	return keys, nil
 }

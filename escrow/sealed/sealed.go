@@ -3,6 +3,7 @@ package sealed
 import (
 	"archive/tar"
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -54,48 +55,18 @@ func Sign(out io.Writer, sealed io.Reader, by Keys) error {
 	return nil
 }
 
-// CheckSignature reports whether one of the keys made the signature, which may be armoured, over
-// the sealed deposit.
+// CheckSignature reports whether one of the keys made one of the signatures, which may be armoured,
+// over the sealed deposit.
 func CheckSignature(sealed, signature io.Reader, by Keys) error {
-	buffered := bufio.NewReader(signature)
-	check := openpgp.CheckDetachedSignature
-	if start, _ := buffered.Peek(len("-----")); string(start) == "-----" {
-		check = openpgp.CheckArmoredDetachedSignature
+	data, err := io.ReadAll(io.LimitReader(signature, maxKeyFileBytes))
+	if err == nil {
+		data, err = withoutArmour(data)
 	}
-	if _, err := check(by, sealed, buffered, config()); err != nil {
+	if err == nil {
+		_, err = openpgp.CheckDetachedSignature(by, sealed, bytes.NewReader(data), config())
+	}
+	if err != nil {
 		return fmt.Errorf("%w: %w", ErrSignature, err)
 	}
 	return nil
-}
-
-// Unpack decrypts a sealed deposit with one of the keys and calls fn with each file in it. What fn
-// has seen counts only if Unpack returns nil.
-func Unpack(sealed io.Reader, with Keys, fn func(name string, file io.Reader) error) error {
-	message, err := openpgp.ReadMessage(bufio.NewReaderSize(sealed, 1<<16), with, nil, config())
-	if err != nil {
-		return fmt.Errorf("%w: %w", ErrDecryption, err)
-	}
-	if err := EachFile(message.UnverifiedBody, fn); err != nil {
-		return err
-	}
-	if _, err := io.Copy(io.Discard, message.UnverifiedBody); err != nil { // at the end it is seen whether anything was changed
-		return fmt.Errorf("%w: %w", ErrDecryption, err)
-	}
-	return nil
-}
-
-// EachFile is Unpack for a deposit that has been decrypted.
-func EachFile(decrypted io.Reader, fn func(name string, file io.Reader) error) error {
-	for archive := tar.NewReader(decrypted); ; {
-		header, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return fmt.Errorf("%w: %w", ErrDecryption, err)
-		}
-		if err := fn(header.Name, archive); err != nil {
-			return err
-		}
-	}
 }

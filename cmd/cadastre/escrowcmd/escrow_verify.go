@@ -138,33 +138,40 @@ func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error
 	}
 	name, err := escrow.ParseFileName(filepath.Base(parts[0]))
 	note("INVALID_FILENAME", err)
-	isPacked := filepath.Ext(parts[0]) == ".ryde"
-	if isPacked && len(c.key) == 0 {
-		return nil, &cli.UsageError{Reason: parts[0] + " is encrypted: --pgp-key FILE is required"}
-	}
 	var pieces []io.Reader
-	for _, file := range parts {
+	packing, isSigned := sealed.Plain, len(c.signer) > 0
+	for i, file := range parts {
 		f, err := os.Open(file)
 		if err != nil {
 			return nil, fmt.Errorf("check the deposit: %w", err)
 		}
 		defer func() { _ = f.Close() }() // only read
-		if pieces = append(pieces, f); isPacked {
-			note("INVALID_SIGNATURE", c.signature(file, f))
+		if i == 0 {
+			packing = sealed.PackingOf(f)
+		}
+		if filepath.Ext(file) == ".ryde" { // recipients take nothing else under that name
+			packing = sealed.Encrypted
+		}
+		if pieces = append(pieces, f); packing == sealed.Encrypted {
+			err := c.signature(file, f)
+			isSigned = isSigned && err == nil
+			note("INVALID_SIGNATURE", err)
 		}
 	}
 	check, in := escrow.Check{Name: name, TLD: c.tld}, io.MultiReader(pieces...)
 	switch {
-	case isPacked:
-		report, err = check.VerifyArchive(func(member func(string, io.Reader) error) error { return sealed.Unpack(in, c.key, member) })
-	case filepath.Ext(parts[0]) == ".tar":
+	case packing == sealed.Encrypted && len(c.key) == 0:
+		return nil, &cli.UsageError{Reason: parts[0] + " is encrypted: --pgp-key FILE is required"}
+	case packing == sealed.Encrypted:
+		report, err = c.encrypted(check, in, isSigned)
+	case packing == sealed.Archive:
 		report, err = check.VerifyArchive(func(member func(string, io.Reader) error) error { return sealed.EachFile(in, member) })
 	default:
 		check.FilesDir = filepath.Dir(parts[0])
 		report, err = check.Verify(in)
 	}
 	if errors.Is(err, sealed.ErrDecryption) {
-		note(sealed.ErrDecryption.Error(), fmt.Errorf("%w; it takes the recipient's private key, and all parts unchanged", err))
+		note(sealed.ErrDecryption.Error(), err)
 		report, err = &escrow.Report{}, nil
 	}
 	if err != nil {
@@ -174,12 +181,30 @@ func (c *depositCheck) deposit(parts []string) (report *escrow.Report, err error
 	return report, nil
 }
 
+// encrypted checks an OpenPGP message.
+func (c *depositCheck) encrypted(check escrow.Check, in io.Reader, isSigned bool) (*escrow.Report, error) {
+	unpack, isBare := sealed.Unpack, false
+	if isSigned {
+		unpack = sealed.UnpackSigned
+	}
+	report, err := check.VerifyArchive(func(member func(string, io.Reader) error) error {
+		return unpack(in, c.key, func(name string, file io.Reader) error {
+			isBare = name == sealed.BareName
+			return member(name, file)
+		})
+	})
+	if err == nil && isBare {
+		report.Findings = append(report.Findings, escrow.Finding{Code: "MISSING_FILES", Text: "the message holds the document itself, and agents expect a tar archive with it"})
+	}
+	return report, err
+}
+
 // signature checks the signature beside a file, if it is known whose it should be.
 func (c *depositCheck) signature(file string, f *os.File) error {
 	if len(c.signer) == 0 {
 		return nil
 	}
-	signature, err := os.Open(strings.TrimSuffix(file, ".ryde") + ".sig")
+	signature, err := os.Open(strings.TrimSuffix(file, filepath.Ext(file)) + ".sig")
 	if err != nil {
 		return err
 	}
