@@ -60,6 +60,13 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 	case "zone_held", "not_published":
 		p.Subtitle = phrase{{Text: "Registered. " + e.Sentence}}
 		inDNS.Text = phrase{{Text: "The zone still has: " + cmp.Or(strings.Join(facts.GetPublished(), "; "), "nothing")}}
+	case "parked":
+		p.Subtitle = phrase{{Text: "Registered and parked: it has no name servers, so it leads to the registry's own page."}}
+		inDNS.Title = "Parked"
+		inDNS.Text = phrase{{Text: "The name and www have " + strings.Join(facts.GetPublished(), " and ") + ". "}, p.action("Give it name servers", p.registrarForm("update"), "Its registrar can give it name servers.")}
+		if d.Transfer.IsPending() {
+			p.Subtitle[0].Text += " " + state + "."
+		}
 	case "no_name_servers":
 		p.Subtitle = phrase{{Text: "Registered, but it does not resolve: it has no name servers."}}
 		inDNS.Text = phrase{p.action("Give it name servers", p.registrarForm("update"), "Its registrar can give it name servers.")}

@@ -213,7 +213,10 @@ func findLeavingNames(tx *store.ReadTx, tld *registry.TLD) leavingNames {
 	waiting := tx.Dirty(tld.Name, waitingNamesRead)
 	leaving := leavingNames{MayBeMore: len(waiting) == waitingNamesRead}
 	for _, name := range waiting {
-		if _, isPublished := tx.Published(tld.Name, name); isPublished && len(zone.Content(tx, tld, name, 0)) == 0 {
+		published, isPublished := tx.Published(tld.Name, name)
+		d, found := tx.Domain(name)
+		losesDelegation := found && store.IsDelegation(published) && !d.IsDelegated() // it may be parked instead
+		if losesDelegation || isPublished && len(zone.Content(tx, tld, name, 0)) == 0 {
 			if leaving.Count++; leaving.Count <= maxLeavingNamesListed {
 				leaving.First = append(leaving.First, name)
 			}

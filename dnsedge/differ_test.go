@@ -166,7 +166,17 @@ func (s *otherServer) answersOf(t testing.TB, queries [][]byte) [][]byte {
 	return replies
 }
 
-// diffZone makes records of a random zone: delegations of every kind, some deep, glue, hosts.
+// ownRecords are those that a policy can put into a zone.
+const ownRecords = `APEX 3600 IN TXT "v=spf1 -all"
+nic.APEX 3600 IN MX 10 mail.nic.APEX
+nic.APEX 3600 IN MX 20 mail.elsewhere.
+mail.nic.APEX 3600 IN A 192.0.2.25
+_dmarc.nic.APEX 3600 IN TXT "v=DMARC1;" " p=reject"
+_nicname._tcp.APEX 3600 IN SRV 0 0 43 whois.nic.APEX
+whois.nic.APEX 3600 IN AAAA 2001:db8::43
+`
+
+// diffZone makes records of a random zone: delegations of every kind, some deep, glue, hosts, parked names.
 func diffZone(t testing.TB, r *rand.Rand, apex string) []dns.RR {
 	text := fmt.Sprintf("%[1]s 900 IN SOA a.nic.%[1]s h.nic.%[1]s 7 1800 900 604800 300\n%[1]s 3600 IN NS a.nic.%[1]s\n%[1]s 3600 IN NS b.x.y.%[1]s\n%[1]s 3600 IN NS ns.other.\n"+
 		"a.nic.%[1]s 3600 IN A 192.0.2.1\na.nic.%[1]s 3600 IN AAAA 2001:db8::1\nb.x.y.%[1]s 3600 IN A 192.0.2.2\ntext.%[1]s 60 IN TXT hello\n", apex)
@@ -202,6 +212,12 @@ func diffZone(t testing.TB, r *rand.Rand, apex string) []dns.RR {
 			text += fmt.Sprintf("ns.d%d.%s 7200 IN A 192.0.2.%d\n", i, apex, i+1)
 		}
 	}
+	for i := range 10 { // parked names
+		for _, name := range []string{fmt.Sprintf("p%d.%s", i, apex), fmt.Sprintf("www.p%d.%s", i, apex)} {
+			text += fmt.Sprintf("%[1]s 300 IN A 198.51.100.7\n%[1]s 300 IN AAAA 2001:db8::7\n", name)
+		}
+	}
+	text += strings.ReplaceAll(ownRecords, "APEX", apex)
 	// A server below an ordinary name is authoritative; drop duplicates, which are no zone.
 	var rrs []dns.RR
 	seen := map[string]bool{}
@@ -243,7 +259,7 @@ func diffQuery(r *rand.Rand, names []string, apex string) *dns.Msg {
 			mixed[i] = c - 32
 		}
 	}
-	qtypes := []uint16{dns.TypeA, dns.TypeAAAA, dns.TypeNS, dns.TypeDS, dns.TypeSOA, dns.TypeTXT, dns.TypeDNSKEY, dns.TypeNSEC3PARAM, dns.TypeMX, 65280, dns.TypeCNAME, dns.TypeNSEC3, dns.TypeNSEC}
+	qtypes := []uint16{dns.TypeA, dns.TypeAAAA, dns.TypeNS, dns.TypeDS, dns.TypeSOA, dns.TypeTXT, dns.TypeDNSKEY, dns.TypeNSEC3PARAM, dns.TypeMX, dns.TypeSRV, 65280, dns.TypeCNAME, dns.TypeNSEC3, dns.TypeNSEC}
 	q := newQuery(string(mixed), qtypes[r.IntN(len(qtypes))])
 	q.Id = uint16(r.Uint32())
 	q.RecursionDesired = r.IntN(2) == 0

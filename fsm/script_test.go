@@ -324,6 +324,8 @@ func (w *world) show(what string) string {
 		case "release":
 			d, _ := tx.Domain(registry.DomainName(name))
 			fmt.Fprintf(&out, "%s expires=%s phase=%d due=%s delegated=%v", d.Name, d.ExpiresAt.Format(time.DateOnly), d.Phase, d.NextDueAt().Format(time.RFC3339), d.IsDelegated())
+		case "dns":
+			showDNS(&out, tx, name)
 		case "dirty":
 			fmt.Fprint(&out, tx.Dirty(registry.DomainName(name), 99))
 		case "history":

@@ -45,9 +45,14 @@ type Contents struct {
 	Delegations []*Delegation
 	// Undelegated names have no NS records, but hosts that other delegations use.
 	Undelegated []*Delegation
-	Skipped     []Skipped
+	// Parked names have only the parking addresses of the TLD. MatchPolicy finds them.
+	Parked  []*Delegation
+	Skipped []Skipped
 	// Records counts all, Own those that are the registry's own business: the apex, keys, signatures, denial records.
 	Records, Own int
+	// others and addressed, which are names with nothing but addresses, wait for MatchPolicy.
+	others    []otherRecord
+	addressed []*Delegation
 }
 
 // ReadDelegations reads the whole zone file of a TLD. With an empty TLD the owner of the SOA, which must come first, names it, and
@@ -87,6 +92,9 @@ func (g *gathering) add(r *Record) error {
 		c.TLD = r.Owner
 	}
 	c.Records++
+	if r.Data != "" && (r.Owner == c.TLD || !r.Address.IsValid()) {
+		c.others = append(c.others, otherRecord{r.Line, registry.OwnRecord{Name: r.Owner, Type: registry.RecordType(r.TypeName()), Data: r.Data}})
+	}
 	if r.Owner == c.TLD {
 		c.Own++
 		switch r.Type {
@@ -186,6 +194,9 @@ func (g *gathering) finish() (*Contents, error) {
 		case slices.ContainsFunc(d.Hosts, isUsed):
 			c.Undelegated = append(c.Undelegated, d)
 		default:
+			if len(d.DS) == 0 {
+				c.addressed = append(c.addressed, d)
+			}
 			c.Skipped = append(c.Skipped, Skipped{Line: d.Line, Name: d.Name, Reason: "the name has no NS records: it is not delegated"})
 		}
 	}

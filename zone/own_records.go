@@ -68,6 +68,19 @@ func ownRecord(head dns.RR_Header, data policy.RecordData) dns.RR {
 	return txt
 }
 
+// textOf joins the strings of a TXT record, without the escapes of a zone file.
+func textOf(rr *dns.TXT) string {
+	packed, err := Pack([]dns.RR{rr})
+	if err != nil {
+		return strings.Join(rr.Txt, "")
+	}
+	var text []byte
+	for data := packed[len(packed)-int(rr.Hdr.Rdlength):]; len(data) > 0; data = data[1+int(data[0]):] {
+		text = append(text, data[1:1+int(data[0])]...)
+	}
+	return string(text)
+}
+
 // parkedRecords returns the parking addresses if owner is a parked domain, or www below one.
 func parkedRecords(objects Objects, tld *registry.TLD, owner registry.DomainName) []dns.RR {
 	if !tld.Policy.Parking.IsOn() {

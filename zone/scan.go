@@ -13,12 +13,13 @@ import (
 
 	"cadastre/registry"
 	"cadastre/registry/idn/unicode15"
+	"cadastre/registry/policy"
 )
 
 // defaultTTL is that of records before which the file names none. Nothing rests on it: an imported zone gets the TTLs of its policy.
 const defaultTTL = 3600
 
-// Record is a record of a zone file. Only those of delegations, and the serial, are read to the end.
+// Record is a record of a zone file. Only those that a TLD can publish, and the serial, are read to the end.
 type Record struct {
 	Line  int // the last one of the record
 	Owner registry.DomainName
@@ -29,6 +30,8 @@ type Record struct {
 	Address netip.Addr
 	DS      registry.DelegationSigner
 	Serial  uint32
+	// Data is that of an A, AAAA, MX, SRV or TXT record, as registry.OwnRecord has it.
+	Data string
 }
 
 // IsSOA says whether the record begins a zone.
@@ -149,11 +152,19 @@ func (s *Scanner) record(rr dns.RR) (*Record, error) {
 		r.Server = nameOf(rr.Ns)
 	case *dns.A:
 		r.Address, _ = netip.AddrFromSlice(rr.A.To4())
+		r.Data = r.Address.String()
 	case *dns.AAAA:
 		r.Address, _ = netip.AddrFromSlice(rr.AAAA.To16())
 		if r.Address.Is4In6() {
 			return nil, s.wrong("%s is no address for a record of type AAAA", r.Address)
 		}
+		r.Data = r.Address.String()
+	case *dns.MX:
+		r.Data = policy.RecordData{Numbers: []uint16{rr.Preference}, Target: nameOf(rr.Mx)}.String()
+	case *dns.SRV:
+		r.Data = policy.RecordData{Numbers: []uint16{rr.Priority, rr.Weight, rr.Port}, Target: nameOf(rr.Target)}.String()
+	case *dns.TXT:
+		r.Data = textOf(rr)
 	case *dns.DS:
 		digest, err := hex.DecodeString(rr.Digest)
 		if err != nil || len(digest) == 0 {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
 )
 
 // Explanation is the output of "cadastre domain why --json".
@@ -44,6 +45,9 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	switch {
 	case f.GetTld() == "":
 		return e.Because("not_here", name+" is not under any TLD of this registry.", "")
+	case len(f.GetOwnRecords()) > 0:
+		e.Resolves, e.Evidence = true, f.GetOwnRecords()
+		return e.Because("own_records", name+" is not a registered domain: the policy of the TLD gives it records.", "cadastre tld show "+f.GetTld())
 	case !f.GetRegistered():
 		return e.unregistered(f, history)
 	}
@@ -68,7 +72,7 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	case has("pendingRestore") == "" && has("redemptionPeriod", "pendingDelete") != "":
 		e.addDeadlines(f)
 		return e.Because("deleted", domain+" "+deletionText(deletion), history)
-	case len(f.GetServers()) == 0:
+	case len(f.GetServers()) == 0 && !f.GetParked():
 		return e.Because("no_name_servers", domain+" has no name servers.", history)
 	}
 	for _, s := range f.GetServers() {
@@ -81,7 +85,17 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 		}
 		return e.Because("not_published", "The last change of "+domain+" is not published yet, which takes less than a second when all is well.", "cadastre zone status "+f.GetTld())
 	}
+	if f.GetParked() {
+		return e.parked(f, history)
+	}
 	return e
+}
+
+// parked explains a name at or below a parked domain.
+func (e *Explanation) parked(f *clusterpb.ExplainNameResponse, history string) *Explanation {
+	e.Evidence = append(e.Evidence, "the zone has: "+strings.Join(f.GetPublished(), "; "))
+	e.Resolves = e.Name == e.Domain || e.Name == string(registry.ParkedWWW(registry.DomainName(e.Domain)))
+	return e.Because("parked", e.Domain+" has no name servers and is parked: only the name itself and www resolve, to the registry's addresses.", history)
 }
 
 // unregistered explains a name that is not registered, and what became of it if it once was.

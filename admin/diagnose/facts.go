@@ -22,6 +22,11 @@ func Facts(tx *store.ReadTx, name registry.DomainName) (*clusterpb.ExplainNameRe
 		return nil, &registry.Error{Code: registry.CodeParameterPolicy, Field: "name", Value: string(name), Reason: "this is a TLD: see cadastre zone status"}
 	}
 	out.Tld, out.Domain = string(tld.Name), string(name.AncestorWithLabels(tld.Name.Labels()+1))
+	for _, r := range tld.Policy.Records {
+		if r.Name == name {
+			out.OwnRecords = append(out.OwnRecords, string(r.Type)+" "+r.Data)
+		}
+	}
 	explainDomain(tx, tld, out)
 	out.Deletion = deletionOf(tx, tld, registry.DomainName(out.GetDomain()))
 	return out, explainZone(tx, tld, out)
@@ -36,6 +41,7 @@ func explainDomain(tx *store.ReadTx, tld *registry.TLD, out *clusterpb.ExplainNa
 		}
 		return
 	}
+	out.Parked = policy.IsParked(tld, domain)
 	domain = domain.Shown()
 	out.Registered, out.Sponsor, out.Delegated = true, string(domain.Sponsor), domain.IsDelegated()
 	for _, status := range domain.Statuses {

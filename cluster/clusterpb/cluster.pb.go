@@ -12704,7 +12704,11 @@ type ExplainNameResponse struct {
 	// Since when the zone's content is held back by its limits, 0: it is not.
 	ZoneHeldAtMs int64 `protobuf:"varint,12,opt,name=zone_held_at_ms,json=zoneHeldAtMs,proto3" json:"zone_held_at_ms,omitempty"`
 	// Set if the domain is deleted, or if it is not registered and once was.
-	Deletion      *DomainDeletion `protobuf:"bytes,13,opt,name=deletion,proto3" json:"deletion,omitempty"`
+	Deletion *DomainDeletion `protobuf:"bytes,13,opt,name=deletion,proto3" json:"deletion,omitempty"`
+	// The domain has no name servers, and resolves to the parking addresses of its TLD.
+	Parked bool `protobuf:"varint,590,opt,name=parked,proto3" json:"parked,omitempty"`
+	// The records that the policy of the TLD has at the name itself.
+	OwnRecords    []string `protobuf:"bytes,591,rep,name=own_records,json=ownRecords,proto3" json:"own_records,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12826,6 +12830,20 @@ func (x *ExplainNameResponse) GetZoneHeldAtMs() int64 {
 func (x *ExplainNameResponse) GetDeletion() *DomainDeletion {
 	if x != nil {
 		return x.Deletion
+	}
+	return nil
+}
+
+func (x *ExplainNameResponse) GetParked() bool {
+	if x != nil {
+		return x.Parked
+	}
+	return false
+}
+
+func (x *ExplainNameResponse) GetOwnRecords() []string {
+	if x != nil {
+		return x.OwnRecords
 	}
 	return nil
 }
@@ -15565,7 +15583,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x14ClockConfirmResponse\x12\x19\n" +
 	"\bmoved_ms\x18\x01 \x01(\x03R\amovedMs\"(\n" +
 	"\x12ExplainNameRequest\x12\x12\n" +
-	"\x04name\x18\x01 \x01(\tR\x04name\"\xc5\x03\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\"\x80\x04\n" +
 	"\x13ExplainNameResponse\x12\x10\n" +
 	"\x03tld\x18\x01 \x01(\tR\x03tld\x12\x16\n" +
 	"\x06domain\x18\x02 \x01(\tR\x06domain\x12\x1a\n" +
@@ -15582,7 +15600,10 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	" \x03(\tR\tpublished\x12\x16\n" +
 	"\x06serial\x18\v \x01(\rR\x06serial\x12%\n" +
 	"\x0fzone_held_at_ms\x18\f \x01(\x03R\fzoneHeldAtMs\x12?\n" +
-	"\bdeletion\x18\r \x01(\v2#.cadastre.cluster.v1.DomainDeletionR\bdeletion\"\xe4\x01\n" +
+	"\bdeletion\x18\r \x01(\v2#.cadastre.cluster.v1.DomainDeletionR\bdeletion\x12\x17\n" +
+	"\x06parked\x18\xce\x04 \x01(\bR\x06parked\x12 \n" +
+	"\vown_records\x18\xcf\x04 \x03(\tR\n" +
+	"ownRecords\"\xe4\x01\n" +
 	"\x0eDomainDeletion\x12\"\n" +
 	"\rdeleted_at_ms\x18\x01 \x01(\x03R\vdeletedAtMs\x12\x1c\n" +
 	"\tregistrar\x18\x02 \x01(\tR\tregistrar\x12\"\n" +

@@ -84,6 +84,8 @@ func (m *importer) noteOldRecord(r *zone.Record) {
 		m.noteRecord(r.Owner, addressText(r.Address), inOldZone)
 	case len(r.DS.Digest) > 0:
 		m.noteRecord(r.Owner, signerText(&r.DS), inOldZone)
+	case r.Data != "":
+		m.noteRecord(r.Owner, r.TypeName()+" "+r.Data, inOldZone)
 	case !r.IsOfSigner():
 		m.noteRecord(r.Owner, r.TypeName(), inOldZone)
 	}
@@ -95,6 +97,9 @@ const ofApex = "apex"
 
 // noteServers notes what the zone has by the policies of its TLD and of those below it.
 func (m *importer) noteServers(tld *registry.TLD) {
+	for _, r := range tld.Policy.Records {
+		m.noteRecord(r.Name, string(r.Type)+" "+r.Data, inNewZone)
+	}
 	for _, other := range m.TLDs {
 		if other != tld && other.Name.Parent() != tld.Name {
 			continue
@@ -140,6 +145,12 @@ func (m *importer) noteDelegation(r *record) {
 	}
 	tld := m.TLDs[registry.DomainName(r.GetKey()).Parent()]
 	d := fsm.ImportedDelegation(tld, r.ImportedObject)
+	if tld.Name == m.summary.Zone.TLD && d.IsParkable() {
+		for _, addr := range tld.Policy.Parking.Addresses {
+			m.noteRecord(d.Name, addressText(addr), inNewZone)
+			m.noteRecord(registry.ParkedWWW(d.Name), addressText(addr), inNewZone)
+		}
+	}
 	if !d.IsDelegated() {
 		return
 	}

@@ -18,6 +18,7 @@ const (
 	servers     invariant = "name servers" // no later registration gains power over a delegation
 	redirects   invariant = "redirects"    // nor over a name that a case redirects
 	darkness    invariant = "darkness"     // a name that works goes on working, whatever others do with theirs
+	parking     invariant = "parking"      // exactly the names without servers are parked, and nobody has a name above the zone's own records
 	prices      invariant = "prices"       // nobody is charged more than they were told and agreed to
 	terms       invariant = "terms"        // the years that were paid for are had, and no others
 	locks       invariant = "locks"        // neither a registrar nor an import changes a locked name

@@ -74,6 +74,7 @@ func digestBytes(digestType uint8) int { return map[uint8]int{1: 20, 2: 32, 4: 4
 func (w *world) checkZones() {
 	w.view(func(tx *store.ReadTx) {
 		for _, tld := range tx.TLDs() {
+			w.checkParking(tx, tld)
 			var text strings.Builder
 			tx.EachPublished(tld.Name, func(owner store.OwnerRecords) bool {
 				records, err := zone.Unpack(owner.RRs)

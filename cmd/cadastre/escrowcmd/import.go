@@ -131,6 +131,7 @@ func importZone(ctx context.Context, a *cli.App, client *cli.Client, path string
 	if err != nil {
 		return err
 	}
+	contents.MatchPolicy(&tld.Policy)
 	plan := planImport(contents, tld, tlds)
 	if state.Done >= len(plan.jobs) && state.Refused+state.Incomplete > 0 { // what was in the way may have been outside the file
 		state = &importState{SHA256: sum, Registrar: o.registrar, Corrected: true}

@@ -66,6 +66,9 @@ func planImport(c *zone.Contents, tld *registry.TLD, tlds servedTLDs) *importPla
 		p.notes = append(p.notes, zone.Skipped{Line: d.Line, Name: d.Name, Reason: "registered without name servers, as in the file, since others use its hosts"})
 		domains = append(domains, importJob{line: d.Line, wave: 1, delegation: d, bare: true})
 	}
+	for _, d := range c.Parked {
+		domains = append(domains, importJob{line: d.Line, wave: 1, delegation: d, bare: true})
+	}
 	for _, d := range c.Delegations {
 		if slices.Contains(tlds, d.Name) {
 			p.notes = append(p.notes, zone.Skipped{Line: d.Line, Name: d.Name, Reason: "it is a TLD of its own here, which the zone delegates automatically"})
