@@ -56,18 +56,11 @@ func TestStoryParking(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if out := c.CLI("tld", "apply", "-f", policyFile, "--yes"); out.Status != 0 || !strings.Contains(out.Stdout+out.Stderr, "does not allow a gTLD") {
+	if out := c.CLI("tld", "apply", "-f", policyFile, "--yes"); out.Code != 0 || !strings.Contains(out.Stdout+out.Stderr, "does not allow a gTLD") {
 		t.Fatalf("tld apply: %+v", out)
 	}
 
-	// The name's own servers are stood in for by the resolver itself, which must not leave this machine.
-	config := strings.Replace(unboundConfig, "ANCHOR", anchor, 1)
-	config = strings.Replace(config, `local-zone: "invalid." nodefault`, `local-zone: "." refuse
-  local-zone: "example." transparent
-  do-not-query-address: 192.0.2.0/24
-  do-ip6: no`, 1)
-	config = strings.Replace(config, "  local-zone: \"example.\" nodefault\n", "", 1)
-	resolver := newSecondary(t, "unbound", config, strings.Replace(c.Node("n2").DNS, ":", "@", 1), "unbound", "-d", "-c")
+	resolver := newSecondary(t, "unbound", strings.Replace(unboundConfig, "ANCHOR", anchor, 1), strings.Replace(c.Node("n2").DNS, ":", "@", 1), "unbound", "-d", "-c")
 	resolver.start()
 	sees := func(name string, rrtype uint16, want string) {
 		t.Helper()
@@ -94,4 +87,24 @@ func TestStoryParking(t *testing.T) {
 		}
 	}
 	isParked()
+	sees("example.", dns.TypeTXT, `"v=spf1 -all"`)
+	sees("_nicname._tcp.example.", dns.TypeSRV, "0 0 43 whois.nic.example.")
+	sees("_tcp.example.", dns.TypeSRV, "[]")
+	sees("whois.nic.example.", dns.TypeA, "192.0.2.43")
+	if why := c.MustCLI("domain", "why", "whois.nic.example"); !strings.Contains(why, "A 192.0.2.43") {
+		t.Errorf("domain why: %s", why)
+	}
+
+	epp("update", "domain", "shop.example", "--add-ns", "ns1.host.invalid", "--add-ns", "ns2.host.invalid", "--add-ds", "12345 13 2 "+strings.Repeat("ab", 32))
+	sees("shop.example.", dns.TypeDS, "12345 13 2")
+	if zone := c.MustCLI("zone", "export", "example"); strings.Contains(zone, "www.shop.example.") {
+		t.Errorf("www is still in the zone:\n%s", zone)
+	} else {
+		requireValidZone(t, "the export", parseZone(t, zone))
+	}
+
+	epp("update", "domain", "shop.example", "--rem-ns", "ns1.host.invalid", "--rem-ns", "ns2.host.invalid")
+	sees("shop.example.", dns.TypeDS, "[]")
+	isParked()
+	c.MustCLI("check")
 }
