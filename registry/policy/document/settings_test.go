@@ -45,6 +45,7 @@ func TestShownDefaults(t *testing.T) {
 		"keep_token_days":                     policy.DefaultKeepDays,
 		"publication.max_removed_delegations": policy.MaxRemoved(tld, 0),
 		"publication.max_removed_percent":     policy.MaxRemoved(tld, 1_000_000) / 10_000,
+		"parking.ttl_seconds":                 policy.ParkingTTLSeconds(tld),
 		"signing.algorithm":                   policy.DefaultZoneAlgorithm,
 		"signing.validity_days":               int(policy.SignatureValidity(tld) / day),
 		"signing.refresh_days":                int(policy.SignatureRefresh(tld) / day),
