@@ -49,6 +49,7 @@ func TestParkingAndOwnRecords(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(1, uint64(len(name))))
 			n := newSigningNode(t, registry.SigningPolicy{})
+			n.raiseLevel(t)
 			n.addDelegation(t, "first")
 			servers, hold := []string{"ns.first.net"}, []string{"clientHold"}
 			var isDelegated, isHeld [6]bool
