@@ -111,6 +111,9 @@ func (s *setup) sharedOptions() (text string) {
 	if s.console != nil {
 		text += " --console-url " + s.console.String()
 	}
+	if s.backupDir != "" {
+		text += " --backup-dir " + s.backupDir
+	}
 	return text
 }
 
