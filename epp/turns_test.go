@@ -9,16 +9,13 @@ import (
 	"time"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/test/await"
 )
 
 // waitFor polls a condition of the test.
 func waitFor(t *testing.T, what string, isSo func() bool) {
 	t.Helper()
-	for end := time.Now().Add(testPatience); !isSo(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("waited in vain until %s", what)
-		}
-	}
+	await.True(t, testPatience, what, isSo)
 }
 
 func (t *turns) waiters() int {

@@ -9,6 +9,7 @@ import (
 
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/await"
 )
 
 // TestFilter writes and deletes domains while the filter is filled, replaces the state
@@ -55,15 +56,7 @@ func TestFilter(t *testing.T) {
 	defer filling.Wait()
 	defer cancel()
 	put(2, 25_000, 26_000)
-	await := func() {
-		t.Helper()
-		for deadline := time.Now().Add(10 * time.Second); !st.IsFilterFull(); time.Sleep(time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatal("the filter is not full")
-			}
-		}
-	}
-	await()
+	await.True(t, 10*time.Second, "the filter is full", st.IsFilterFull)
 	put(3, 26_000, 27_000)
 	write(t, st, 4, func(tx *store.Tx) { tx.DeleteDomain(&registry.Domain{Name: name(7)}) })
 	wanted(0, 7, true)
@@ -77,7 +70,7 @@ func TestFilter(t *testing.T) {
 		t.Fatal(err)
 	}
 	put(2, 30_000, 30_100)
-	await()
+	await.True(t, 10*time.Second, "the filter is full", st.IsFilterFull)
 	wanted(0, 25_000, true)
 	wanted(25_000, 27_000, false)
 	wanted(30_000, 30_100, true)
