@@ -121,7 +121,7 @@ func (s *Service) WaitSettled(ctx context.Context, req *clusterpb.WaitSettledReq
 		if settled {
 			return out, nil
 		}
-		if time.Since(asked) > settlePatience {
+		if time.Since(asked) > settleCheckDelay {
 			now, err := s.lookForKeys(ctx)
 			if err != nil {
 				return nil, err
@@ -170,8 +170,8 @@ func names(list []registry.DomainName) []string {
 // maxSettleWait bounds WaitSettled; moving a large registry by a year takes a while.
 const maxSettleWait = 10 * time.Minute
 
-// settlePatience is after how long WaitSettled looks whether keys are missing.
-const settlePatience = 2 * time.Second
+// settleCheckDelay is how long WaitSettled waits before it checks for missing keys.
+const settleCheckDelay = 2 * time.Second
 
 // settlePollInterval is how often WaitSettled looks at the state.
 const settlePollInterval = 10 * time.Millisecond

@@ -119,7 +119,7 @@ func (r *ChunkReader) Read(p []byte) (int, error) {
 func (r *ChunkReader) next() error {
 	chunk, err := r.receive()
 	if errors.Is(err, io.EOF) {
-		return fmt.Errorf("receive checkpoint: it ends after %d octets without its checksum: %w", r.total, io.ErrUnexpectedEOF)
+		return fmt.Errorf("receive checkpoint: it ends after %d bytes without its checksum: %w", r.total, io.ErrUnexpectedEOF)
 	}
 	if err != nil {
 		return fmt.Errorf("receive checkpoint: %w", clusterpb.ErrorFromStatus(err))
@@ -131,7 +131,7 @@ func (r *ChunkReader) next() error {
 		return nil
 	}
 	if chunk.TotalBytes != r.total || !bytes.Equal(chunk.Sha256, r.sum.Sum(nil)) {
-		return fmt.Errorf("receive checkpoint: %d octets arrived of %d, or their SHA-256 is wrong", r.total, chunk.TotalBytes)
+		return fmt.Errorf("receive checkpoint: %d bytes arrived of %d, or their SHA-256 is wrong", r.total, chunk.TotalBytes)
 	}
 	r.done, r.Index = true, chunk.Index
 	return nil

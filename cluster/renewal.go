@@ -64,7 +64,7 @@ func (s *peerService) RenewCertificate(ctx context.Context, req *clusterpb.Renew
 	return &clusterpb.RenewCertificateResponse{}, nil
 }
 
-// putOnRecord has the audit log keep what an operator did beside the log. The deed is done and may
+// putOnRecord has the audit log keep what an operator did beside the log. The action is done and may
 // be what brings a leader back, so a failure here is only logged.
 func (s *Server) putOnRecord(ctx context.Context, command *fsmpb.Command) {
 	s.onAdminAction()

@@ -58,7 +58,7 @@ type Identity struct {
 func NewResponder(identity Identity, secrets []CookieSecret) (*Responder, error) {
 	for _, s := range []string{identity.NSID, identity.Version} {
 		if len(s) > maxIdentity {
-			return nil, fmt.Errorf("dns: the identity %q has more than %d octets", s, maxIdentity)
+			return nil, fmt.Errorf("dns: the identity %q has more than %d bytes", s, maxIdentity)
 		}
 	}
 	if len(secrets) > maxCookieSecrets {

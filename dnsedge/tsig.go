@@ -63,7 +63,7 @@ func newTSIGKeys(list []TSIGKey) (tsigKeys, error) {
 			return nil, fmt.Errorf("dns: TSIG key %q: algorithm %q is none of hmac-sha256, hmac-sha384 and hmac-sha512", k.Name, k.Algorithm)
 		}
 		if len(k.Secret) < minTSIGSecretOctets {
-			return nil, fmt.Errorf("dns: TSIG key %q: the secret has %d octets, want at least %d", k.Name, len(k.Secret), minTSIGSecretOctets)
+			return nil, fmt.Errorf("dns: TSIG key %q: the secret has %d bytes, want at least %d", k.Name, len(k.Secret), minTSIGSecretOctets)
 		}
 		name := dns.CanonicalName(k.Name)
 		if keys[name] != nil {

@@ -41,7 +41,7 @@ func (c *call) launchApplicationInfo(ctx context.Context, q *eppxml.DomainInfo) 
 	}
 	asked := c.extensions.launchInfo
 	if len(*asked.ApplicationID) > maxShownOctets {
-		return nil, refuse(registry.CodeObjectDoesNotExist, "applicationID", "", "no application has an identifier of more than %d octets", maxShownOctets)
+		return nil, refuse(registry.CodeObjectDoesNotExist, "applicationID", "", "no application has an identifier of more than %d bytes", maxShownOctets)
 	}
 	a := ok(nil)
 	err = c.view(ctx, func(tx *store.ReadTx) error {

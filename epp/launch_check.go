@@ -46,7 +46,7 @@ func (c *call) launchClaimsCheck(ctx context.Context, q *eppxml.DomainCheck) (*c
 // are left to the answer.
 func requirePhaseOfAll(tx *store.ReadTx, names []string, phase eppxml.LaunchPhase) error {
 	if len(phase.Name) > maxShownOctets {
-		return refuse(registry.CodeParameterPolicy, "phase", phase.Type, "no phase has a name of more than %d octets", maxShownOctets)
+		return refuse(registry.CodeParameterPolicy, "phase", phase.Type, "no phase has a name of more than %d bytes", maxShownOctets)
 	}
 	for _, given := range names {
 		name, err := registry.ParseDomainName(given)

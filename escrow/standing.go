@@ -83,7 +83,7 @@ func Problem(d *registry.Deposit) string {
 		registry.ProblemConnect:      "the recipient cannot be reached",
 		registry.ProblemHostKey:      "the server does not have the policy's host_key",
 		registry.ProblemLogin:        "the server refuses the user with the key in escrow.ssh_key_file",
-		registry.ProblemUpload:       "the recipient's folder did not take the files; it may be full or missing",
+		registry.ProblemUpload:       "the recipient's directory did not accept the files; it may be full or missing",
 		registry.ProblemStall:        "the recipient stopped answering, or the attempt took too long",
 		registry.ProblemICANN:        "ICANN did not answer the report",
 		registry.ProblemICANNLogin:   "the password in escrow.icann_password_dir is missing, or ICANN refuses it",

@@ -60,8 +60,8 @@ func (r *applier) isCountable(c *fsmpb.ActivityCount) bool {
 func (k *checker) reportSent(c *fsmpb.ReportSent) {
 	k.name("tld", c.GetTld())
 	k.timeInRange("month", c.GetMonthMs())
-	k.require(c.GetKind() == uint32(registry.ReportTransactions) || c.GetKind() == uint32(registry.ReportActivity), "kind", "", "ICANN takes reports of transactions and of activity")
-	k.require(len(c.GetSha256()) == sha256.Size, "sha256", "", "a digest has %d octets", sha256.Size)
+	k.require(c.GetKind() == uint32(registry.ReportTransactions) || c.GetKind() == uint32(registry.ReportActivity), "kind", "", "ICANN accepts only the transactions report and the activity report")
+	k.require(len(c.GetSha256()) == sha256.Size, "sha256", "", "a digest must have %d bytes", sha256.Size)
 }
 
 // reportSent notes that ICANN has accepted a monthly report.

@@ -51,7 +51,7 @@ func requireSecond(people []*registry.Person, rules *registry.ApprovalRules) err
 			}
 		}
 		if able < 2 && !staff[others].Has(group.Role()) {
-			return refuse(registry.CodeStatusProhibits, "second_person", group.String(), "fewer than two people have the role %s, which this takes: give it to another one first", group.Role())
+			return refuse(registry.CodeStatusProhibits, "second_person", group.String(), "fewer than two people have the role %s, which this rule requires: give the role to a second person first", group.Role())
 		}
 	}
 	return nil
@@ -59,6 +59,6 @@ func requireSecond(people []*registry.Person, rules *registry.ApprovalRules) err
 
 func (k *checker) approvalRules(c *fsmpb.ApprovalRules) {
 	k.count("second_person", len(c.GetGroups()), len(registry.ApprovalGroups()))
-	k.require(c.GetMoneyMinor() >= 0, "money", "", "an amount is not negative")
+	k.require(c.GetMoneyMinor() >= 0, "money", "", "the amount must not be negative")
 	k.require(c.GetLapseDays() <= maxLapseDays, "lapse_days", fmt.Sprint(c.GetLapseDays()), "a proposal waits for at most %d days", maxLapseDays)
 }

@@ -19,7 +19,7 @@ const maxCallBytes = 64 << 10
 func (r *applier) callPropose(c *fsmpb.CallPropose) (*fsmpb.Result, error) {
 	rules, group := r.tx.ApprovalRules(), registry.ApprovalGroup(min(c.GetGroup(), 255))
 	if !rules.Asks(group) {
-		return nil, refuse(registry.CodeConflict, "group", group.String(), "no second person is asked for this any more: send it again")
+		return nil, refuse(registry.CodeConflict, "group", group.String(), "this no longer needs a second person's approval: send the command again")
 	}
 	p := &registry.Proposal{
 		Group: group, State: registry.ProposalWaits, Author: r.actor.GetId(), Reason: r.reason, At: r.tx.LeaderNow(), Command: c.GetRequest(), Method: c.GetMethod(),
@@ -47,9 +47,9 @@ func (r *applier) callEnd(c *fsmpb.CallEnd) (*fsmpb.Result, error) {
 			return nil, err
 		}
 	case !found || p.State != registry.ProposalRunning:
-		return nil, refuse(registry.CodeStatusProhibits, "proposal", number, "no call is being made for it")
+		return nil, refuse(registry.CodeStatusProhibits, "proposal", number, "the proposal is not running")
 	case p.DecidedBy != r.actor.GetId():
-		return nil, refuse(registry.CodeAuthorization, "proposal", number, "the call is being made for %s", p.DecidedBy)
+		return nil, refuse(registry.CodeAuthorization, "proposal", number, "the proposal is already running for %s", p.DecidedBy)
 	}
 	if code := registry.Code(c.GetCode()); code.IsSuccess() {
 		r.moveProposal(p, registry.ProposalApproved, registry.CodeOK)
@@ -67,7 +67,7 @@ func (r *applier) callEnd(c *fsmpb.CallEnd) (*fsmpb.Result, error) {
 func (r *applier) requireUrgentFailure(p *registry.Proposal, code registry.Code) error {
 	switch number := fmt.Sprint(p.Number); {
 	case p.Author != r.actor.GetId():
-		return refuse(registry.CodeAuthorization, "proposal", number, "the call is being made for %s", p.Author)
+		return refuse(registry.CodeAuthorization, "proposal", number, "the proposal is already running for %s", p.Author)
 	case code.IsSuccess(), code == registry.CodeOutcomeUnknown, versionOfCall(&r.tx.ReadTx, p) != p.Seen:
 		return refuse(registry.CodeStatusProhibits, "proposal", number, "the call may have taken effect, so a second person has to confirm it")
 	}
@@ -88,7 +88,7 @@ func (r *applier) endRunningRemoval(nodeID string) {
 
 func (k *checker) callPropose(c *fsmpb.CallPropose) {
 	k.text("method", c.GetMethod())
-	k.require(c.GetMethod() != "" && len(c.GetRequest()) <= maxCallBytes, "request", "", "a proposed call has a method and a request of at most %d octets", maxCallBytes)
+	k.require(c.GetMethod() != "" && len(c.GetRequest()) <= maxCallBytes, "request", "", "a proposed call needs a method and a request of at most %d bytes", maxCallBytes)
 	k.text("node", c.GetNodeId())
 	k.text("tld", c.GetTld())
 }

@@ -54,17 +54,17 @@ func (r *applier) requireDecidable(p *registry.Proposal, c *fsmpb.ApprovalDecide
 	}
 	switch {
 	case p.State == registry.ProposalApproved, p.State == registry.ProposalRefused:
-		return refuse(registry.CodeStatusProhibits, "proposal", number, "%s has decided on it already", p.DecidedBy)
+		return refuse(registry.CodeStatusProhibits, "proposal", number, "%s has already decided on this proposal", p.DecidedBy)
 	case !p.IsOpen():
 		return refuse(registry.CodeStatusProhibits, "proposal", number, "it ended at %s (%s), and nothing was done", p.DecidedAt.Format(time.RFC3339), p.State)
 	case isAuthor && (c.GetApprove() || p.IsUnsettled()):
-		return refuse(registry.CodeAuthorization, "proposal", number, "it takes a second person: its author is %s", p.Author)
+		return refuse(registry.CodeAuthorization, "proposal", number, "a second person must decide, because the proposal's author is %s", p.Author)
 	case IsExecuting(tx, p):
-		return refuse(registry.CodeStatusProhibits, "proposal", number, "%s has approved it, and it is being done", p.DecidedBy)
+		return refuse(registry.CodeStatusProhibits, "proposal", number, "%s has approved the proposal, and it is running", p.DecidedBy)
 	case HasLapsed(tx, p):
-		return refuse(registry.CodeStatusProhibits, "proposal", number, "it lapsed at %s: send the command again", LapsesAt(tx, p).Format(time.RFC3339))
+		return refuse(registry.CodeStatusProhibits, "proposal", number, "the proposal expired at %s: send the command again", LapsesAt(tx, p).Format(time.RFC3339))
 	case c.GetUndone() && (c.GetApprove() || !p.IsUnsettled()):
-		return refuse(registry.CodeParameterPolicy, "undone", "", "only the refusal of an urgent command can say that it is undone")
+		return refuse(registry.CodeParameterPolicy, "undone", "", "--undone applies only when an urgent command is refused")
 	}
 	return nil
 }
@@ -77,7 +77,7 @@ func (t commandTable) requireRoleToDecide(tx *store.ReadTx, operator string, p *
 		case found && !person.Has(p.Group.Role()):
 			return refuse(registry.CodeAuthorization, "role", p.Group.Role().String(), "this needs the role %s, which %s does not have", p.Group.Role(), operator)
 		case found && len(person.TLDs) > 0: // calls are about the whole cluster
-			return refuse(registry.CodeAuthorization, "role", p.Group.Role().String(), "the roles of %s are for %s only, and this reaches further", operator, joinTLDs(person.TLDs))
+			return refuse(registry.CodeAuthorization, "role", p.Group.Role().String(), "the roles of %s are for %s only, but this command affects more than that", operator, joinTLDs(person.TLDs))
 		}
 		return nil
 	}
@@ -135,7 +135,7 @@ func (r *applier) requireStillValid(p *registry.Proposal) error {
 	case r.tx.IsRevokedAfter(p.Author, p.At):
 		return refuse(registry.CodeAuthentication, "author", p.Author, "a certificate of its author has been revoked since")
 	case IsOutdated(tx, p):
-		return refuse(registry.CodeConflict, "proposal", fmt.Sprint(p.Number), "what it is about has changed since it was proposed: look again, and send the command anew")
+		return refuse(registry.CodeConflict, "proposal", fmt.Sprint(p.Number), "the object has changed since the proposal was made: review it and send the command again")
 	default:
 		return r.commands.requireRoleToDecide(tx, p.Author, p)
 	}

@@ -29,11 +29,11 @@ func (r *applier) caseOpen(c *fsmpb.CaseOpen) (*fsmpb.Result, error) {
 	case found && !file.ClosedAt.IsZero():
 		return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the case is closed")
 	case found && c.GetType() != "" && c.GetType() != file.Type:
-		return nil, refuse(registry.CodeObjectExists, "id", c.GetId(), "there is a case of this id of the type %s", file.Type)
+		return nil, refuse(registry.CodeObjectExists, "id", c.GetId(), "a case with this id already exists and has the type %s", file.Type)
 	case found && c.GetSecret() && !file.IsSecret && r.has(registry.LevelCaseRules):
 		return nil, refuse(registry.CodeStatusProhibits, "secret", c.GetId(), "the case is open and not secret, and registrars may know of it: open another case")
 	case !found && c.GetType() == "":
-		return nil, refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "there is no such case yet: say of which type it is (--type)")
+		return nil, refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "the case does not exist yet: give its type with --type to open it")
 	case !found:
 		file = &store.CaseFile{CaseFile: registry.CaseFile{
 			ID: c.GetId(), Type: c.GetType(), IsSecret: c.GetSecret(), Reason: r.reason, OpenedBy: r.actor.GetId(), OpenedAt: r.now,
@@ -82,7 +82,7 @@ func (r *applier) caseAct(c *fsmpb.CaseAct) (*fsmpb.Result, error) {
 		file.Holds = true
 	case c.GetRenew():
 		if file.Renews {
-			return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "its names have got the further year already")
+			return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the case's names have already been renewed for a year")
 		}
 		file.Renews = true
 	default:
@@ -155,7 +155,7 @@ func (r *applier) caseRelease(c *fsmpb.CaseRelease) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	if c.GetLock() && !file.Locks || c.GetHold() && !file.Holds || c.GetRedirect() && file.Redirect == nil {
-		return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the case has not taken this measure; see: cadastre case show")
+		return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "the case has not taken this action; see: cadastre case show")
 	}
 	file.Locks, file.Holds = file.Locks && !c.GetLock(), file.Holds && !c.GetHold()
 	if c.GetRedirect() {
@@ -368,7 +368,7 @@ func (r *applier) isRenewableByCase(d *registry.Domain) bool {
 }
 
 func (k *checker) caseID(id string) {
-	k.require(isLine(id) && len(id) <= maxCaseOctets, "id", id, "a case has an identifier, one line of at most %d octets", maxCaseOctets)
+	k.require(isLine(id) && len(id) <= maxCaseOctets, "id", id, "a case needs an identifier: one line of at most %d bytes", maxCaseOctets)
 }
 
 func (k *checker) caseOpen(c *fsmpb.CaseOpen) {
@@ -396,10 +396,10 @@ func (k *checker) caseAct(c *fsmpb.CaseAct) {
 			acts++
 		}
 	}
-	k.require(acts == 1, "id", c.GetId(), "say one thing to do: lock, hold, redirect or renew")
+	k.require(acts == 1, "id", c.GetId(), "give exactly one action: lock, hold, redirect or renew")
 	k.require(k.reason != "", "reason", "", "a change by the registry needs a reason, which the registrar is told")
 	if servers := c.GetRedirect(); servers != nil {
-		k.require(len(servers.GetNames()) > 0, "ns", "", "name the servers to which the names are redirected")
+		k.require(len(servers.GetNames()) > 0, "ns", "", "give the name servers to which the names are redirected")
 		k.count("ns", len(servers.GetNames()), maxRedirectServers)
 		for _, name := range servers.GetNames() {
 			k.name("ns", name)
@@ -410,12 +410,12 @@ func (k *checker) caseAct(c *fsmpb.CaseAct) {
 
 func (k *checker) caseClose(c *fsmpb.CaseClose) {
 	k.caseID(c.GetId())
-	k.require(k.reason != "", "reason", fmt.Sprint(c.GetId()), "say why the case closes")
+	k.require(k.reason != "", "reason", fmt.Sprint(c.GetId()), "give a reason for closing the case")
 }
 
 func (k *checker) caseRelease(c *fsmpb.CaseRelease) {
 	k.caseID(c.GetId())
-	k.require(len(c.GetNames()) > 0 || c.GetLock() || c.GetHold() || c.GetRedirect(), "id", c.GetId(), "say which names to take out of the case, or which measure to take back")
+	k.require(len(c.GetNames()) > 0 || c.GetLock() || c.GetHold() || c.GetRedirect(), "id", c.GetId(), "give the names to remove from the case, or the action to undo")
 	k.require(k.reason != "", "reason", "", "a change by the registry needs a reason, which the registrar is told")
 	k.count("name", len(c.GetNames()), maxCaseNames)
 	for _, name := range c.GetNames() {

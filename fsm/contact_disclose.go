@@ -18,5 +18,5 @@ func (r *applier) contactDisclose(c *fsmpb.ContactDisclose) (*fsmpb.Result, erro
 
 func (k *checker) contactDisclose(c *fsmpb.ContactDisclose) {
 	checkContactID(k, c)
-	k.require(k.reason != "", "reason", "", "say what the data are needed for")
+	k.require(k.reason != "", "reason", "", "give the purpose for which the data is needed")
 }

@@ -107,7 +107,7 @@ func removePostal(forms []registry.PostalInfo, at int, kind string) ([]registry.
 	case at < 0:
 		return nil, refuse(registry.CodeParameterPolicy, "postalInfo", kind, "the contact has no address of this type to remove")
 	case len(forms) == 1:
-		return nil, refuse(registry.CodeParameterPolicy, "postalInfo", kind, "it is the only address of the contact, which has one at least (RFC 5733 section 3.2.1)")
+		return nil, refuse(registry.CodeParameterPolicy, "postalInfo", kind, "it is the only address of the contact, and a contact needs at least one (RFC 5733 section 3.2.1)")
 	default:
 		return slices.Delete(forms, at, at+1), nil
 	}

@@ -21,7 +21,7 @@ func (r *applier) domainServerUpdate(c *fsmpb.DomainServerUpdate) (*fsmpb.Result
 	}
 	for _, s := range c.GetRemoveStatuses() {
 		if status := registry.Status(s); old.CaseStatuses.Has(status) && !old.OwnStatuses().Has(status) {
-			return nil, refuse(registry.CodeStatusProhibits, "status", s, "a case or the registry lock has set it, and takes it away: see \"cadastre domain status\"")
+			return nil, refuse(registry.CodeStatusProhibits, "status", s, "a case or the registry lock set this status, and only they can remove it: see \"cadastre domain status\"")
 		}
 	}
 	own, err := changeServerStatuses(registry.KindDomain, old.OwnStatuses(), c.GetAddStatuses(), c.GetRemoveStatuses())
@@ -81,7 +81,7 @@ func (r *applier) domainServerRestore(c *fsmpb.DomainServerRestore) (*fsmpb.Resu
 	case old.Phase == registry.PhaseNone:
 		return nil, refuse(registry.CodeStatusProhibits, "name", c.GetName(), "the name is not being deleted")
 	case old.Phase == registry.PhasePendingDelete && !due.IsZero() && !due.After(r.now):
-		return nil, refuse(registry.CodeStatusProhibits, "name", c.GetName(), "its purge has begun; a registrar can register the name anew afterwards")
+		return nil, refuse(registry.CodeStatusProhibits, "name", c.GetName(), "its purge has begun; a registrar can register the name again afterwards")
 	}
 	next := r.restored(tld, old, nil)
 	r.serverUpdated(&next.Provenance)
@@ -227,7 +227,7 @@ func (r *applier) domainServerTransfer(c *fsmpb.DomainServerTransfer) (*fsmpb.Re
 	}
 	to := registry.RegistrarID(c.GetTo())
 	if domain.Sponsor == to {
-		return nil, refuse(registry.CodeNotTransferable, "to", c.GetTo(), "the registrar sponsors the domain already")
+		return nil, refuse(registry.CodeNotTransferable, "to", c.GetTo(), "the domain already belongs to this registrar")
 	}
 	if err := r.requireDecided(domain); err != nil {
 		return nil, err
@@ -301,7 +301,7 @@ func (r *applier) decideTransfer(tld *registry.TLD, d *registry.Domain, to regis
 // requireDecided refuses a decision about a name whose registration still waits for staff.
 func (r *applier) requireDecided(d *registry.Domain) error {
 	if isUngranted(d) && r.has(registry.LevelRequestLife) {
-		return refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingCreate), "the registration waits for the registry: approve or refuse it first; see: cadastre approval list")
+		return refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingCreate), "the registration is waiting for manual review: approve or refuse it first; see: cadastre approval list")
 	}
 	return nil
 }

@@ -15,7 +15,7 @@ const maxOpenDeposits = 200
 func (k *checker) escrowSend(c *fsmpb.EscrowSend) {
 	k.name("tld", c.GetTld())
 	k.timeInRange("date", c.GetDayMs())
-	k.require(c.GetDayMs()%(24*time.Hour).Milliseconds() == 0, "date", "", "a deposit is of a midnight (UTC)")
+	k.require(c.GetDayMs()%(24*time.Hour).Milliseconds() == 0, "date", "", "the time of a deposit must be midnight (UTC)")
 	k.text("to", c.GetTo())
 	k.require(!c.GetFull() || !c.GetGiveUp(), "full", "", "a deposit is either sent or given up")
 }
@@ -34,7 +34,7 @@ func (r *applier) escrowSend(c *fsmpb.EscrowSend) (*fsmpb.Result, error) {
 	case day.After(r.now):
 		return nil, refuse(registry.CodeParameterRange, "date", date, "that day has not begun")
 	case !tld.CreatedAt.Before(day):
-		return nil, refuse(registry.CodeParameterRange, "date", date, "the TLD was not here when that day began")
+		return nil, refuse(registry.CodeParameterRange, "date", date, "the TLD did not exist in this registry when that day began")
 	}
 	isAny := false
 	for i := range tld.Policy.Escrow {
@@ -61,7 +61,7 @@ func (r *applier) escrowSend(c *fsmpb.EscrowSend) (*fsmpb.Result, error) {
 func (r *applier) sendDeposit(d *registry.Deposit, asFull bool) error {
 	if d.Stage == 0 || !d.IsOpen() {
 		if len(r.tx.OpenDeposits(d.TLD)) >= maxOpenDeposits {
-			return refuse(registry.CodeStatusProhibits, "tld", string(d.TLD), "%d deposits wait already; see: cadastre escrow status %s", maxOpenDeposits, d.TLD)
+			return refuse(registry.CodeStatusProhibits, "tld", string(d.TLD), "%d deposits are already waiting; see: cadastre escrow status %s", maxOpenDeposits, d.TLD)
 		}
 		d.DueAt = policy.AddDays(r.now, 1)
 	}
@@ -87,7 +87,7 @@ func (r *applier) sendDeposit(d *registry.Deposit, asFull bool) error {
 // present ones.
 func (r *applier) restartDeposit(d *registry.Deposit) error {
 	if d.Resend >= policy.MaxResend {
-		return refuse(registry.CodeStatusProhibits, "date", d.Day.Format(time.DateOnly), "a deposit is sent anew at most %d times (RFC 8909)", policy.MaxResend)
+		return refuse(registry.CodeStatusProhibits, "date", d.Day.Format(time.DateOnly), "a deposit can be resent at most %d times (RFC 8909)", policy.MaxResend)
 	}
 	r.endLeaseOf(d)
 	d.Stage, d.Resend, d.Upload, d.ReportedAt = registry.DepositWaiting, d.Resend+1, registry.DepositUpload{}, time.Time{}

@@ -17,7 +17,7 @@ func (k *checker) escrowStep(c *fsmpb.EscrowStep) {
 	k.text("to", c.GetTo())
 	k.timeInRange("date", c.GetDayMs())
 	k.text("node", c.GetNode())
-	k.require(c.GetNode() != "", "node", "", "a step is that of a node")
+	k.require(c.GetNode() != "", "node", "", "only a node can report a step of a delivery")
 	k.count("counts", len(c.GetCounts()), maxDepositCounts)
 	for _, count := range c.GetCounts() {
 		k.text("counts", count.GetUri())
@@ -33,14 +33,14 @@ func (k *checker) escrowStep(c *fsmpb.EscrowStep) {
 func (r *applier) escrowStep(c *fsmpb.EscrowStep) (*fsmpb.Result, error) {
 	d, found := r.tx.Deposit(registry.DepositKey{TLD: registry.DomainName(c.GetTld()), To: c.GetTo(), IsThin: c.GetThin(), Day: time.UnixMilli(c.GetDayMs())})
 	if !found || !d.IsOpen() {
-		return nil, refuse(registry.CodeObjectDoesNotExist, "tld", c.GetTld(), "no such deposit waits")
+		return nil, refuse(registry.CodeObjectDoesNotExist, "tld", c.GetTld(), "no such deposit is waiting to be sent")
 	}
 	if c.GetKind() == fsmpb.EscrowStep_CLAIM {
 		return r.claimDeposit(d, c.GetNode())
 	}
 	lease, found := r.tx.EscrowLease()
 	if !found || !lease.Is(d.DepositKey) || lease.Node != c.GetNode() || lease.Attempt != c.GetAttempt() {
-		return nil, refuse(registry.CodeStatusProhibits, "node", c.GetNode(), "the deposit is no longer this attempt's")
+		return nil, refuse(registry.CodeStatusProhibits, "node", c.GetNode(), "another attempt has taken over the deposit")
 	}
 	lease.Until = r.tx.LeaderNow().Add(policy.EscrowLease)
 	r.tx.PutEscrowLease(&lease)

@@ -28,9 +28,9 @@ func (r *applier) freeze(c *fsmpb.Freeze) (*fsmpb.Result, error) {
 	case !c.GetOn() && at >= 0:
 		frozen = slices.Delete(slices.Clone(frozen), at, at+1)
 	case c.GetOn():
-		return nil, refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "it is frozen already")
+		return nil, refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "the freeze is already in effect")
 	default:
-		return nil, refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "it is not frozen")
+		return nil, refuse(registry.CodeStatusProhibits, "tld", c.GetTld(), "there is no freeze to lift")
 	}
 	r.tx.PutFrozen(frozen)
 	switch {
@@ -115,5 +115,5 @@ func (k *checker) freeze(c *fsmpb.Freeze) {
 	if c.GetTld() != "" {
 		k.name("tld", c.GetTld())
 	}
-	k.require(k.reason != "", "reason", "", "say why; the history keeps it")
+	k.require(k.reason != "", "reason", "", "give a reason; it is recorded in the history")
 }

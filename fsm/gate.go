@@ -121,7 +121,7 @@ func checkImportMayChange(tx *store.ReadTx, d *registry.Domain) error {
 	case d.Statuses.Has(registry.StatusServerUpdateProhibited) && !isBeingImported(tx, d):
 		return refusal("the registry has forbidden updates of the name")
 	case rules.Asks(registry.ApproveNames) && !isBeingImported(tx, d):
-		return refusal("a change of the name takes a second person")
+		return refusal("a change of the name needs a second person's approval")
 	}
 	return nil
 }

@@ -118,7 +118,7 @@ func (r *applier) requireGranted(field string, name registry.DomainName) error {
 		return nil
 	}
 	if d, found := r.tx.Domain(name); found && isUngranted(d) {
-		return refuse(registry.CodeStatusProhibits, field, string(name), "the registration waits for the registry; name servers can lie below it once it is approved")
+		return refuse(registry.CodeStatusProhibits, field, string(name), "the registration is waiting for manual review; you can create name servers under it once it is approved")
 	}
 	return nil
 }

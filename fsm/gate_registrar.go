@@ -33,7 +33,7 @@ func (r *applier) judgeRegistrar(reached reach) error {
 	switch {
 	case found.need != 0:
 		return refuse(registry.CodeStatusProhibits, "name", "",
-			"this would change the %s of names for which the registry has to agree: create another host or contact, and update the names", found.need)
+			"this would change the %s of names whose changes need manual review: create another host or contact, and update the names", found.need)
 	case found.isOverLimit:
 		return refuse(registry.CodeDataPolicy, "clID", string(r.registrarID()),
 			"this would change more names than the registrar may change within an hour: send it later, change the names one by one, or ask the registry")

@@ -145,5 +145,5 @@ func (r *applier) requireResolvable(tld *registry.TLD, host *registry.Host) erro
 			return nil
 		}
 	}
-	return refuse(registry.CodeAssociationForbids, "ns", string(host.Name), "the host has no address yet, which it needs inside a TLD of this registry; the sponsor of the domain above it gives it one")
+	return refuse(registry.CodeAssociationForbids, "ns", string(host.Name), "the host has no address yet, which it needs inside a TLD of this registry; the registrar of its parent domain must add one")
 }

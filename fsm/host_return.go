@@ -151,7 +151,7 @@ func returnOrder(domain registry.ROID, after registry.DomainName) string {
 func (r *applier) examineReturn(task store.Task, host *registry.Host, domain *registry.Domain) (done bool, err error) {
 	after, matches := strings.CutPrefix(task.Cursor, returnOrder(domain.ROID, ""))
 	if !matches {
-		return false, refuse(registry.CodeAssociationForbids, "name", string(domain.Name), "the domain was registered anew since the return was ordered")
+		return false, refuse(registry.CodeAssociationForbids, "name", string(domain.Name), "the domain has been registered again since the return was ordered")
 	}
 	users := r.tx.HostUsersAfter(host.Name, registry.DomainName(after), examineStep)
 	for _, user := range users {

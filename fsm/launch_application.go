@@ -218,7 +218,7 @@ func (r *applier) requireLinksOf(tld *registry.TLD, a *registry.Application, d *
 	for _, server := range d.NameServerNames() {
 		known, isKnown := linkAbove(a, server)
 		if above, found := r.registrationAbove(d, server); found && isKnown && above.ROID != known.ROID {
-			return refuse(registry.CodeAssociationForbids, "ns", string(server), "%s was registered anew since the applicant chose this name server; the applicant must remove it from the application, and may then add it again", above.Name)
+			return refuse(registry.CodeAssociationForbids, "ns", string(server), "%s has been registered again since the applicant chose this name server; the applicant must remove it from the application, and may then add it again", above.Name)
 		}
 	}
 	for _, link := range d.Orgs {

@@ -19,11 +19,11 @@ func (r *applier) approvalDecideAtLevel5(c *fsmpb.ApprovalDecide) (*fsmpb.Result
 	lapsesAt := LapsesAt(&r.tx.ReadTx, p)
 	switch {
 	case p.State == registry.ProposalRefused, p.State == registry.ProposalApproved && (p.Method == "" || !c.GetApprove()): // a call can fail, and be approved again
-		return nil, refuse(registry.CodeStatusProhibits, "proposal", number, "%s has decided on it already", p.DecidedBy)
+		return nil, refuse(registry.CodeStatusProhibits, "proposal", number, "%s has already decided on this proposal", p.DecidedBy)
 	case c.GetApprove() && p.Author == r.actor.GetId():
-		return nil, refuse(registry.CodeAuthorization, "proposal", number, "it takes a second person: its author is %s", p.Author)
+		return nil, refuse(registry.CodeAuthorization, "proposal", number, "a second person must decide, because the proposal's author is %s", p.Author)
 	case p.State == registry.ProposalWaits && p.Group != registry.ApproveRegistration && !r.tx.LeaderNow().Before(lapsesAt):
-		return nil, refuse(registry.CodeStatusProhibits, "proposal", number, "it lapsed at %s: send the command again", lapsesAt.Format(time.RFC3339))
+		return nil, refuse(registry.CodeStatusProhibits, "proposal", number, "the proposal expired at %s: send the command again", lapsesAt.Format(time.RFC3339))
 	}
 	if err := r.commands.requireRoleToDecide(&r.tx.ReadTx, r.actor.GetId(), p); err != nil {
 		return nil, err
@@ -37,7 +37,7 @@ func (r *applier) approvalDecideAtLevel5(c *fsmpb.ApprovalDecide) (*fsmpb.Result
 	isConfirmed := c.GetApprove() && p.State == registry.ProposalUrgent
 	if c.GetApprove() && p.State == registry.ProposalWaits && p.Method == "" && p.Group != registry.ApproveRegistration {
 		if command := proposedCommand(p); baseVersion(&r.tx.ReadTx, command) != p.Seen {
-			return nil, refuse(registry.CodeConflict, "proposal", number, "%s has changed since it was proposed: refuse it, look again, and send the command anew", commandSubject(command))
+			return nil, refuse(registry.CodeConflict, "proposal", number, "%s has changed since it was proposed: refuse the proposal, review the object and send the command again", commandSubject(command))
 		}
 		var err error
 		if result, err = r.applyProposed(p); err != nil {

@@ -8,5 +8,5 @@ func (r *applier) requireListBound(field string, before, after, limit int) error
 	if after <= max(before, limit) || !r.has(registry.LevelListBounds) {
 		return nil
 	}
-	return refuse(registry.CodeParameterPolicy, field, "", "there would be %d of them, at most %d are allowed: remove those that are of no use any more", after, limit)
+	return refuse(registry.CodeParameterPolicy, field, "", "there would be %d of them, at most %d are allowed: remove those that are no longer needed", after, limit)
 }

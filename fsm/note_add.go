@@ -15,6 +15,6 @@ func (r *applier) noteAdd(c *fsmpb.NoteAdd) (*fsmpb.Result, error) {
 }
 
 func (k *checker) noteAdd(c *fsmpb.NoteAdd) {
-	k.require(c.GetName() != "" && len(c.GetName()) <= maxTextChars && isLine(c.GetName()), "name", c.GetName(), "a note is about a name, an id or a ROID")
-	k.require(c.GetText() != "" && len(c.GetText()) <= maxNoteBytes, "text", "", "a note has 1 to %d octets", maxNoteBytes)
+	k.require(c.GetName() != "" && len(c.GetName()) <= maxTextChars && isLine(c.GetName()), "name", c.GetName(), "give the name, id or ROID that the note is about")
+	k.require(c.GetText() != "" && len(c.GetText()) <= maxNoteBytes, "text", "", "a note must have 1 to %d bytes", maxNoteBytes)
 }

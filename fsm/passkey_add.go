@@ -40,9 +40,9 @@ func (r *applier) passkeyAdd(c *fsmpb.PasskeyAdd) (*fsmpb.Result, error) {
 }
 
 func (k *checker) passkeyAdd(c *fsmpb.PasskeyAdd) {
-	k.require(c.GetLabel() != "" && len(c.GetLabel()) <= 64 && isLine(c.GetLabel()), "label", "", "a passkey has a name of at most 64 octets")
+	k.require(c.GetLabel() != "" && len(c.GetLabel()) <= 64 && isLine(c.GetLabel()), "label", "", "a passkey needs a name of at most 64 bytes")
 	for _, part := range [][]byte{c.GetId(), c.GetPublicKey()} {
-		k.require(len(part) > 0 && len(part) <= maxPasskeyBytes, "passkey", "", "its id and its key have 1 to %d octets", maxPasskeyBytes)
+		k.require(len(part) > 0 && len(part) <= maxPasskeyBytes, "passkey", "", "the id and the key of a passkey must have 1 to %d bytes", maxPasskeyBytes)
 	}
 	k.sha256("token", c.GetTokenSha256())
 	k.sha256("challenge_key", c.GetChallengeKey())

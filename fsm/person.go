@@ -22,13 +22,13 @@ func (r *applier) personSet(c *fsmpb.PersonSet) (*fsmpb.Result, error) {
 	}
 	people := r.tx.People()
 	if len(people) >= maxPeople {
-		return nil, refuse(registry.CodeParameterPolicy, "name", c.GetName(), "%d people are kept, which is the most", maxPeople)
+		return nil, refuse(registry.CodeParameterPolicy, "name", c.GetName(), "the limit of %d people is reached: remove one first", maxPeople)
 	}
 	if other := sameIdentity(people, person); other != nil {
 		if r.actor.GetPerson() != "" && other.Registrar != person.Registrar {
-			return nil, refuse(registry.CodeObjectExists, "name", c.GetName(), "the certificate or OpenID identity is somebody else's")
+			return nil, refuse(registry.CodeObjectExists, "name", c.GetName(), "the certificate or OpenID identity belongs to another person")
 		}
-		return nil, refuse(registry.CodeObjectExists, "name", c.GetName(), "the certificate or OpenID identity is that of %s", other.Name)
+		return nil, refuse(registry.CodeObjectExists, "name", c.GetName(), "the certificate or OpenID identity belongs to %s", other.Name)
 	}
 	isSame := func(p *registry.Person) bool { return p.Registrar == person.Registrar && p.Name == person.Name }
 	people = append(slices.DeleteFunc(people, isSame), person)
@@ -59,7 +59,7 @@ func (r *applier) personOf(c *fsmpb.PersonSet) (*registry.Person, error) {
 	for _, input := range c.GetRoles() {
 		role := registry.PersonRole(min(input, 255))
 		if !slices.Contains(allowed, role) {
-			return nil, refuse(registry.CodeParameterPolicy, "role", role.String(), "staff is viewer, support, policy, finance or keeper, a registrar's people technical, billing or manager")
+			return nil, refuse(registry.CodeParameterPolicy, "role", role.String(), "the roles of staff are viewer, support, policy, finance and keeper; those of a registrar's people are technical, billing and manager")
 		}
 		if !person.Has(role) {
 			person.Roles = append(person.Roles, role)
@@ -141,10 +141,10 @@ func requireKeeper(people []*registry.Person, name string) error {
 }
 
 func (k *checker) personSet(c *fsmpb.PersonSet) {
-	k.require((c.GetName() == registry.Others || isLine(c.GetName())) && len(c.GetName()) <= 64, "name", c.GetName(), "a person has a name of at most 64 octets")
-	k.require(c.GetName() != registry.Others || c.GetRegistrar() == "", "name", "", "name the person")
+	k.require((c.GetName() == registry.Others || isLine(c.GetName())) && len(c.GetName()) <= 64, "name", c.GetName(), "a person needs a name of at most 64 bytes")
+	k.require(c.GetName() != registry.Others || c.GetRegistrar() == "", "name", "", "give the person's name")
 	k.count("role", len(c.GetRoles()), len(registry.StaffRoles()))
-	k.require(len(c.GetRoles()) > 0, "role", "", "a person has a role")
+	k.require(len(c.GetRoles()) > 0, "role", "", "give the person at least one role")
 	k.count("tld", len(c.GetTlds()), maxGrantTLDs)
 	for _, tld := range c.GetTlds() {
 		k.name("tld", tld)
@@ -152,9 +152,9 @@ func (k *checker) personSet(c *fsmpb.PersonSet) {
 	k.require(len(c.GetCertificateSha256()) == 0 || len(c.GetCertificateSha256()) == sha256Octets, "certificate", "", "a SHA-256 has 32 octets")
 	k.text("openid", c.GetOpenidIssuer())
 	k.text("openid", c.GetOpenidSubject())
-	k.require((c.GetOpenidIssuer() == "") == (c.GetOpenidSubject() == ""), "openid", c.GetOpenidIssuer(), "an OpenID identity has an issuer and a subject")
+	k.require((c.GetOpenidIssuer() == "") == (c.GetOpenidSubject() == ""), "openid", c.GetOpenidIssuer(), "an OpenID identity needs an issuer and a subject")
 }
 
 func (k *checker) personRemove(c *fsmpb.PersonRemove) {
-	k.require(len(c.GetName()) <= 64 && len(c.GetRegistrar()) <= 64, "name", "", "a name has at most 64 octets")
+	k.require(len(c.GetName()) <= 64 && len(c.GetRegistrar()) <= 64, "name", "", "the name must have at most 64 bytes")
 }

@@ -8,7 +8,7 @@ func TestStaffOfOneTLDWorkOnItsCasesOnly(t *testing.T) {
 	w.must(`operator person_set {"name": "lea", "roles": [2], "tlds": ["example"]}`)
 	w.must(`operator! case_open {"id": "WIDE", "type": "court", "names": ["one.example", "a.spare"]}`)
 	w.must(`operator! case_open {"id": "EMPTY", "type": "court"}`)
-	const further = "this reaches further"
+	const further = "affects more than that"
 	for _, step := range [][2]string{
 		{`note_add {"name": "one.example", "text": "called"}`, "ok"},
 		{`note_add {"name": "a.spare", "text": "called"}`, further},

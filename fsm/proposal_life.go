@@ -19,7 +19,7 @@ const (
 func (r *applier) addProposal(p *registry.Proposal) error {
 	if r.tx.OpenProposalsOfAuthor(p) >= maxOpenProposals {
 		return refuse(registry.CodeParameterPolicy, "author", p.Author,
-			"%d requests of yours wait for a decision already, which is the most: send this one again when some are decided", maxOpenProposals)
+			"%d of your requests are already waiting for a decision, which is the limit: send this one again when some are decided", maxOpenProposals)
 	}
 	r.tx.AddProposal(p, maxProposals)
 	return nil

@@ -127,7 +127,7 @@ func TestApprovedCallIsGoodForOneSuccess(t *testing.T) {
 	w.must(allRules)
 	w.must(removeN2)
 	w.must("as-bob" + approves1)
-	w.requireAnswer("as-cy"+approves1, "it is being done")
+	w.requireAnswer("as-cy"+approves1, "it is running")
 	w.requireAnswer(`as-cy call_end {"number": 1}`, "authorization error")
 	w.must(fmt.Sprintf(`as-bob call_end {"number": 1, "code": %d}`, registry.CodeUnavailable))
 	w.requireState(1, registry.ProposalFailed)
@@ -136,7 +136,7 @@ func TestApprovedCallIsGoodForOneSuccess(t *testing.T) {
 	w.must("as-bob" + approves1)
 	w.must(`as-bob call_end {"number": 1}`)
 	w.requireState(1, registry.ProposalApproved)
-	w.requireAnswer("as-bob"+approves1, "has decided on it already")
+	w.requireAnswer("as-bob"+approves1, "has already decided on this proposal")
 }
 
 func TestProposalsLapseOnRecord(t *testing.T) {
@@ -151,7 +151,7 @@ func TestProposalsLapseOnRecord(t *testing.T) {
 	w.tickAll()
 	w.requireState(2, registry.ProposalWaits)
 	w.now = w.now.Add(time.Second)
-	w.requireAnswer("as-bob"+approves1, "it lapsed at")
+	w.requireAnswer("as-bob"+approves1, "the proposal expired at")
 	w.tickAll()
 	w.requireState(1, registry.ProposalLapsed)
 	w.requireState(2, registry.ProposalLapsed)
@@ -163,7 +163,7 @@ func TestRefusedUrgentHoldStaysOpenUntilItIsLifted(t *testing.T) {
 	w.must(`operator approval_rules {"groups": [2]}`)
 	w.must(`as-ann! case_open {"id": "C1", "type": "abuse", "names": ["one.example"], "secret": true}`)
 	w.urgently("as-ann!", "case_act", `{"id": "C1", "hold": true}`)
-	w.requireAnswer("as-ann"+refuses1, "it takes a second person")
+	w.requireAnswer("as-ann"+refuses1, "a second person must decide")
 	w.must("as-bob" + refuses1)
 	w.requireAnswer(`as-bob approval_decide {"number": 1, "undone": true}`, "still in force")
 	w.tickAll()
@@ -178,7 +178,7 @@ func TestRefusedUrgentCallStaysOpenUntilAnotherSaysItIsUndone(t *testing.T) {
 	w.must(allRules)
 	w.must(`as-ann call_propose {"method": "/x/KeyRoll", "group": 8, "urgent": true}`)
 	w.must("as-bob" + refuses1)
-	w.requireAnswer(`as-ann approval_decide {"number": 1, "undone": true}`, "it takes a second person")
+	w.requireAnswer(`as-ann approval_decide {"number": 1, "undone": true}`, "a second person must decide")
 	w.tickAll()
 	w.requireState(1, registry.ProposalDisputed)
 	w.must(`as-bob approval_decide {"number": 1, "undone": true}`)
@@ -198,7 +198,7 @@ func TestOnlyEndedProposalsMakeRoom(t *testing.T) {
 	if result := w.apply(flood...); result.GetProposal() != bound+1 {
 		t.Fatalf("the last within the bound: %s", describe(result))
 	}
-	w.requireAnswer(`as-bob call_propose {"method": "x", "group": 9}`, "which is the most")
+	w.requireAnswer(`as-bob call_propose {"method": "x", "group": 9}`, "which is the limit")
 	w.must(`operator operator_revoke {"name": "bob"}`)
 	w.must(`as-bob call_propose {"method": "x", "group": 9}`)
 	w.must(fmt.Sprintf(`as-bob approval_decide {"number": %d}`, bound+2))
@@ -230,7 +230,7 @@ func TestOpenProposalsOutlastTheRaiseOfTheLevel(t *testing.T) {
 	w.must(fmt.Sprintf(`operator feature_level_raise {"level": %d}`, registry.LevelProposalLife))
 	w.must("as-bob" + approves1)
 	w.requireState(1, registry.ProposalApproved)
-	w.requireAnswer(`as-bob approval_decide {"number": 2, "approve": true}`, "has decided on it already")
+	w.requireAnswer(`as-bob approval_decide {"number": 2, "approve": true}`, "has already decided on this proposal")
 	w.requireState(2, registry.ProposalApproved)
 	w.requireState(3, registry.ProposalVoid) // a call of level 5 has no version
 	w.requireState(4, registry.ProposalUrgent)
@@ -281,7 +281,7 @@ func TestUrgentCallEndsOnlyIfItCertainlyFailed(t *testing.T) {
 	w.requireAnswer("as-bob"+approves1, "nothing was done")
 
 	w.urgently("as-ann!", "domain_server_update", `{"name": "one.example", "add_statuses": ["serverHold"]}`)
-	w.requireAnswer(fmt.Sprintf(`as-ann call_end {"number": 2, "code": %d}`, registry.CodeConflict), "no call is being made")
+	w.requireAnswer(fmt.Sprintf(`as-ann call_end {"number": 2, "code": %d}`, registry.CodeConflict), "the proposal is not running")
 	w.requireState(2, registry.ProposalUrgent)
 	if fsm.MayExecute(w.command("as-ann", "call_end", `{"number": 1}`)) {
 		t.Error("an operator can report the end of a call without a node")

@@ -87,7 +87,7 @@ func requirePersonCapacity(people []*registry.Person, registrar registry.Registr
 		}
 	}
 	if count > maxPeopleOfRegistrar {
-		return refuse(registry.CodeParameterPolicy, "registrar", string(registrar), "it has %d people, which is the most", maxPeopleOfRegistrar)
+		return refuse(registry.CodeParameterPolicy, "registrar", string(registrar), "the registrar has reached the limit of %d people: remove one first", maxPeopleOfRegistrar)
 	}
 	return nil
 }
@@ -99,12 +99,12 @@ func (r *applier) unlockByTwo(old *registry.Domain, c *fsmpb.DomainUnlock) (*fsm
 		return nil, err
 	}
 	if c.GetSeconds() == 0 {
-		return nil, refuse(registry.CodeParameterPolicy, "for", "", "say for how long; only the registry takes a registry lock away for good")
+		return nil, refuse(registry.CodeParameterPolicy, "for", "", "give a duration; only the registry can remove a registry lock permanently")
 	}
 	able, request, person := r.unlockersOf(old.Sponsor), old.UnlockAsk, r.actor.GetPerson()
 	if len(able) < 2 || !slices.Contains(able, person) {
 		return nil, refuse(registry.CodeAuthorization, "person", person,
-			"it takes two people of the registrar, each of whom the registry named, or a manager %d days ago; the registry can do it", int(newPersonWait.Hours()/24))
+			"this needs two of the registrar's people, each added by the registry, or by a manager at least %d days ago; otherwise ask the registry", int(newPersonWait.Hours()/24))
 	}
 	isSecond := request != nil && request.Registrar == old.Sponsor && request.Seconds == c.GetSeconds() && r.now.Before(request.At.Add(unlockAskTime)) &&
 		request.Person != person && slices.Contains(able, request.Person)

@@ -93,7 +93,7 @@ func (r *applier) pinCertificates(registrar *registry.Registrar, add, remove [][
 		return nil
 	}
 	if slices.ContainsFunc(add, func(fp []byte) bool { return hasFingerprint(registrar.BarredCertificates, fp) }) {
-		return refuse(registry.CodeAuthorization, "certificate", "", "the registry has taken this certificate away: ask its staff for a new one")
+		return refuse(registry.CodeAuthorization, "certificate", "", "the registry has withdrawn this certificate: ask its staff for a new one")
 	}
 	return nil
 }

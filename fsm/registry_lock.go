@@ -98,6 +98,6 @@ func (k *checker) domainLock(c *fsmpb.DomainLock) {
 
 func (k *checker) domainUnlock(c *fsmpb.DomainUnlock) {
 	k.name("name", c.GetName())
-	k.require(c.GetSeconds() <= maxUnlockSeconds, "for", fmt.Sprint(c.GetSeconds()), "a lock comes back within %d days, or not at all", maxUnlockSeconds/86400)
+	k.require(c.GetSeconds() <= maxUnlockSeconds, "for", fmt.Sprint(c.GetSeconds()), "a temporary unlock can last at most %d days", maxUnlockSeconds/86400)
 	k.decision(nil)
 }

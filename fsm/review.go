@@ -79,7 +79,7 @@ func (r *applier) createPending(o *offer, c *fsmpb.DomainCreate) (*fsmpb.Result,
 // updatePending keeps an update that could be done until staff has decided.
 func (r *applier) updatePending(old *registry.Domain, tld *registry.TLD, c *fsmpb.DomainUpdate, need registry.StaffNeed) (*fsmpb.Result, error) {
 	if old.Pending != nil {
-		return nil, refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingUpdate), "another change waits for the registry")
+		return nil, refuse(registry.CodeStatusProhibits, "status", string(registry.StatusPendingUpdate), "another change of this name is waiting for manual review")
 	}
 	pending, err := r.pend(tld, need, &fsmpb.Command{Actor: r.actor, Body: &fsmpb.Command_DomainUpdate{DomainUpdate: c}})
 	if err != nil {

@@ -34,7 +34,7 @@ func (r *applier) decideRegistration(p *registry.Proposal, approve bool) (isDeci
 		return true, nil
 	}
 	if slices.Contains(d.Pending.ApprovedBy, r.actor.GetId()) {
-		return false, refuse(registry.CodeStatusProhibits, "proposal", "", "you have agreed already: it takes another person too")
+		return false, refuse(registry.CodeStatusProhibits, "proposal", "", "you have already approved this: a second person must approve it too")
 	}
 	voices := slices.Clone(d.Pending.ApprovedBy)
 	if r.has(registry.LevelRequestLife) {
@@ -103,7 +103,7 @@ func (r *applier) requireStillEntitled(d *registry.Domain, request *fsmpb.Comman
 	case d.Pending.Need == registry.NeedTransfer:
 		return nil
 	case request.GetActor().GetId() != string(d.Sponsor):
-		return refuse(registry.CodeAuthorization, "name", string(d.Name), "the name is with another registrar by now")
+		return refuse(registry.CodeAuthorization, "name", string(d.Name), "the name now belongs to another registrar")
 	default:
 		return r.requireActiveRegistrar(fromRegistrar)
 	}
@@ -137,7 +137,7 @@ func (r *applier) grantTransfer(tld *registry.TLD, d *registry.Domain) error {
 			receiver = move.To
 		}
 		if receiver == d.Sponsor {
-			return refuse(registry.CodeNotTransferable, "clID", string(receiver), "the registrar sponsors the domain already")
+			return refuse(registry.CodeNotTransferable, "clID", string(receiver), "the domain already belongs to this registrar")
 		}
 		if err := r.requireReceiver(receiver, d.TLD); err != nil {
 			return err
@@ -161,7 +161,7 @@ func (r *applier) grantTransfer(tld *registry.TLD, d *registry.Domain) error {
 // grantUpdate does an update as if its registrar sent it now.
 func (r *applier) grantUpdate(tld *registry.TLD, d *registry.Domain) error {
 	if len(d.Pending.Update) == 0 {
-		return refuse(registry.CodeParameterMissing, "name", string(d.Name), "an import does not bring what the registrar asked for")
+		return refuse(registry.CodeParameterMissing, "name", string(d.Name), "the request was imported without its details: refuse it, so that the registrar can send it again")
 	}
 	update := &fsmpb.DomainUpdate{}
 	if err := proto.Unmarshal(d.Pending.Update, update); err != nil {

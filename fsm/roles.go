@@ -36,7 +36,7 @@ func requireRoleOf(tx *store.ReadTx, operator string, command *fsmpb.Command, fr
 		return nil
 	}
 	tld, _ := tldOf(tx, command)
-	return refuse(registry.CodeAuthorization, "tld", string(tld), "the roles of %s are for %s only, and this reaches further", operator, joinTLDs(person.TLDs))
+	return refuse(registry.CodeAuthorization, "tld", string(tld), "the roles of %s are for %s only, but this command affects more than that", operator, joinTLDs(person.TLDs))
 }
 
 // staysWithin reports whether all that an operator's command reaches lies in the TLDs.

@@ -73,7 +73,7 @@ func (r *applier) requireCitedCase(command *fsmpb.Command) error {
 }
 
 func noSuchCase(id string) error {
-	return refuse(registry.CodeObjectDoesNotExist, "case", id, "there is no such case; see: cadastre case list. For one that is kept elsewhere, say its type too")
+	return refuse(registry.CodeObjectDoesNotExist, "case", id, "there is no such case; see: cadastre case list. For a case that is tracked elsewhere, give its type too")
 }
 
 // SeesSecret reports whether a member of staff may read the reasons of the secret case with the id.

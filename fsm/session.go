@@ -26,7 +26,7 @@ func (r *applier) sessionOpen(c *fsmpb.SessionOpen) (*fsmpb.Result, error) {
 	}
 	logins, now := r.tx.LoginsOf(person.Registrar, person.Name), r.tx.LeaderNow()
 	if !r.takeProof(c, person, logins) {
-		return nil, refuse(registry.CodeAuthentication, "name", c.GetName(), "this way in was used before, has run out or was taken away")
+		return nil, refuse(registry.CodeAuthentication, "name", c.GetName(), "this login link or credential has been used, has expired or was revoked")
 	}
 	session := registry.Session{TokenSHA256: c.GetTokenSha256(), IsTicket: c.GetIsTicket(), Way: registry.LoginWay(c.GetWay()), Address: c.GetAddress(), BeganAt: now, UsedAt: now}
 	if session.Way == registry.LoginByPasskey {
@@ -91,7 +91,7 @@ func (r *applier) loginEnd(c *fsmpb.LoginEnd) (*fsmpb.Result, error) {
 	isAllowed := found && (actor.Registrar == registrar && (actor.Name == c.GetName() || actor.Has(registry.ManagerRole)) ||
 		actor.Has(registry.KeeperRole) && len(actor.TLDs) == 0)
 	if !isAllowed {
-		return nil, refuse(registry.CodeAuthorization, "name", c.GetName(), "the logins of others are ended by a keeper, or by their registrar's manager")
+		return nil, refuse(registry.CodeAuthorization, "name", c.GetName(), "only an administrator (role keeper) or the registrar's manager can end another person's logins")
 	}
 	logins := r.tx.LoginsOf(registrar, c.GetName())
 	dropSession(logins, c.GetTokenSha256())
@@ -139,7 +139,7 @@ func (r *applier) loginRefuse(c *fsmpb.LoginRefuse) (*fsmpb.Result, error) {
 }
 
 func (k *checker) loginOwner(registrar, name string) {
-	k.require(name != "" && len(name) <= 64 && len(registrar) <= 64 && isLine(registrar+name), "name", "", "a person has a name of at most 64 octets")
+	k.require(name != "" && len(name) <= 64 && len(registrar) <= 64 && isLine(registrar+name), "name", "", "a person needs a name of at most 64 bytes")
 }
 
 func (k *checker) loginMethod(method uint32) {
@@ -151,7 +151,7 @@ func (k *checker) sessionOpen(c *fsmpb.SessionOpen) {
 	k.loginMethod(c.GetWay())
 	k.sha256("token", c.GetTokenSha256())
 	k.text("address", c.GetAddress())
-	k.require(len(c.GetProof()) > 0 && len(c.GetProof()) <= maxPasskeyBytes, "proof", "", "a proof has 1 to %d octets", maxPasskeyBytes)
+	k.require(len(c.GetProof()) > 0 && len(c.GetProof()) <= maxPasskeyBytes, "proof", "", "a login proof must have 1 to %d bytes", maxPasskeyBytes)
 	if c.GetProofAtMs() != 0 {
 		k.timeInRange("proof_at", c.GetProofAtMs())
 	}
@@ -164,7 +164,7 @@ func (k *checker) sessionUse(c *fsmpb.SessionUse) {
 
 func (k *checker) loginEnd(c *fsmpb.LoginEnd) {
 	k.loginOwner(c.GetRegistrar(), c.GetName())
-	k.require(len(c.GetTokenSha256()) <= sha256Octets && len(c.GetPasskeyId()) <= maxPasskeyBytes, "id", "", "no session or passkey has so long an id")
+	k.require(len(c.GetTokenSha256()) <= sha256Octets && len(c.GetPasskeyId()) <= maxPasskeyBytes, "id", "", "the id is too long for a session or passkey")
 }
 
 func (k *checker) loginRefuse(c *fsmpb.LoginRefuse) {

@@ -205,7 +205,7 @@ func (r *applier) checkNesting(tld *registry.TLD) error {
 	}
 	for _, other := range below {
 		if _, found := r.tx.TLDOf(other.Name); !found && other.Name.Parent() != tld.Name {
-			return refuse(registry.CodeParameterPolicy, "name", name, "it cannot delegate .%s, which is served here and lies deeper: first make .%s a TLD",
+			return refuse(registry.CodeParameterPolicy, "name", name, "it cannot delegate .%s, which is served here and is more than one label below it: first make .%s a TLD",
 				other.Name, other.Name.AncestorWithLabels(tld.Name.Labels()+1))
 		}
 	}
@@ -224,7 +224,7 @@ func (r *applier) checkBelow(parent *registry.TLD, name registry.DomainName) err
 	}
 	switch {
 	case above != name:
-		return refuse(registry.CodeParameterPolicy, "name", string(name), "a TLD lies directly below the one that delegates it, which is .%s: first make .%s a TLD", parent.Name, above)
+		return refuse(registry.CodeParameterPolicy, "name", string(name), "a TLD must be directly under the one that delegates it, which is .%s: first make .%s a TLD", parent.Name, above)
 	case parent.Policy.SacrificialDomain == name:
 		return refuse(registry.CodeObjectExists, "name", string(name), "it is the sacrificial domain of .%s: give that TLD another one first", parent.Name)
 	case policy.OwnRecordUnder(&parent.Policy, name) != "":
@@ -360,7 +360,7 @@ func (r *applier) requireUnused(tld *registry.TLD) error {
 	case r.tx.HasNames(tld.Name):
 		return refuse(registry.CodeAssociationForbids, "tld", name, "there are names or open applications under it; see: cadastre domain list --tld %s", name)
 	case tld.Policy.SacrificialDomain != "" && len(r.tx.SubordinateHosts(tld.Policy.SacrificialDomain, 1)) > 0:
-		return refuse(registry.CodeAssociationForbids, "tld", name, "hosts that other domains use live on under %s", tld.Policy.SacrificialDomain)
+		return refuse(registry.CodeAssociationForbids, "tld", name, "hosts that other domains use still exist under %s", tld.Policy.SacrificialDomain)
 	case r.tx.CountPublished(tld.Name, maxRemovedOwners) == maxRemovedOwners:
 		return refuse(registry.CodeStatusProhibits, "tld", name, "names are still leaving its zone: try again in a minute")
 	}
@@ -373,7 +373,7 @@ func (r *applier) requireUnsignedAbove(tld *registry.TLD) error {
 	for _, k := range r.tx.ZoneKeys(tld.Name) {
 		if !k.DSSeenAt.IsZero() || !k.DSMissingAt.IsZero() {
 			return refuse(registry.CodeStatusProhibits, "tld", string(tld.Name),
-				"the parent has a DS record of the zone: have it removed there, then say so with cadastre key ds-gone %s", tld.Name)
+				"the parent has a DS record of the zone: have it removed there, then run cadastre key ds-gone %s", tld.Name)
 		}
 	}
 	if guard.DSGoneAt.IsZero() {

@@ -78,7 +78,7 @@ func (k *checker) zoneRelease(c *fsmpb.ZoneRelease) {
 
 func (k *checker) zoneSerialRaise(c *fsmpb.ZoneSerialRaise) {
 	k.name("tld", c.GetTld())
-	k.require(c.GetBeyond() != 0, "beyond", "0", "serials go on behind one that was published, which is not 0")
+	k.require(c.GetBeyond() != 0, "beyond", "0", "give the last serial that was published; it must not be 0")
 }
 
 func (k *checker) zoneKeyID(field, value string) {

@@ -373,14 +373,14 @@ func (r *applier) giveUp(tld *registry.TLD, k *registry.ZoneKey) (*fsmpb.Result,
 		return ok(), nil // it is on its way out, or gone
 	case k.State == registry.KeyActive:
 		return nil, refuse(registry.CodeStatusProhibits, "id", k.ID,
-			"the zone rests on the key; roll it: cadastre key roll %s, with --emergency if its private half is gone", tld.Name)
+			"the zone depends on the key; roll it: cadastre key roll %s, with --emergency if its private half is gone", tld.Name)
 	case !k.DSSeenAt.IsZero() && r.tx.ZoneGuard(tld.Name).DSGoneAt.IsZero():
 		old := keyWithID(keys, k.Replaces)
 		if old == nil {
 			break
 		}
 		return nil, refuse(registry.CodeStatusProhibits, "id", k.ID,
-			"the parent points to the key: have it point to key %d again, then say so with cadastre key ds-seen %s %d", old.Tag, tld.Name, old.Tag)
+			"the parent points to the key: have it point to key %d again, then run cadastre key ds-seen %s %d", old.Tag, tld.Name, old.Tag)
 	}
 	r.abandon(tld, k)
 	return ok(), nil

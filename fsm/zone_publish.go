@@ -29,7 +29,7 @@ func (r *applier) zonePublish(c *fsmpb.ZonePublish) (*fsmpb.Result, error) {
 		return nil, refuse(registry.CodeParameterRange, "serial", fmt.Sprint(c.GetSerial()), "the serial grows by one per publication, from %d", current.Serial)
 	}
 	if current.Beyond != 0 && c.GetSerial() != current.NextSerial(c.GetSerial()) { // from level 5 on
-		return nil, refuse(registry.CodeParameterRange, "serial", fmt.Sprint(c.GetSerial()), "the next serial lies behind %d", current.Beyond)
+		return nil, refuse(registry.CodeParameterRange, "serial", fmt.Sprint(c.GetSerial()), "the next serial must be greater than %d", current.Beyond)
 	}
 	owners := make([]store.OwnerRecords, 0, len(c.GetChanges()))
 	for _, change := range c.GetChanges() {

@@ -171,6 +171,6 @@ func (c *Checked) checkAddresses(cfg *Config) {
 		c.note("key %q: anyone who can reach %s can run profiles, which slow this node down", "metrics.profiles", cfg.Metrics.Listen)
 	}
 	if filepath.Dir(cfg.Keys.SealFile) == cfg.DataDir || filepath.Dir(cfg.Keys.SealFile) == cfg.KeysDir() {
-		c.note("key %q: the seal key lies beside the keys that it seals; move it out of the data directory", "keys.seal_file")
+		c.note("key %q: the key-encryption key is stored beside the keys that it encrypts; move it out of the data directory", "keys.seal_file")
 	}
 }

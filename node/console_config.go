@@ -46,7 +46,7 @@ func (c *ConsoleConfig) validate() error {
 		return errors.New(`key "console.test_url": give the base_url of the node with the test registries, such as https://test.nic.example:8443/`)
 	}
 	if !isSiteAddress(c.baseURL()) {
-		return errors.New(`key "console.base_url": say where people reach the console, without a path, such as https://console.nic.example:8443/`)
+		return errors.New(`key "console.base_url": give the address at which people reach the console, without a path, such as https://console.nic.example:8443/`)
 	}
 	return validateOpenID("console", c.OpenID, c.baseURL())
 }

@@ -30,7 +30,7 @@ func (s *stage) start(part func(ctx context.Context) error) {
 		err := part(s.ctx)
 		if s.ctx.Err() == nil {
 			if err == nil {
-				err = fmt.Errorf("a part of %s ended by itself", s.name)
+				err = fmt.Errorf("a part of %s stopped unexpectedly", s.name)
 			}
 			select {
 			case s.failed <- err:

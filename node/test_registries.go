@@ -26,7 +26,7 @@ func (c *ConsoleConfig) validateTests() error {
 	case c.TestRegistries < 0 || c.TestRegistries > maxTestRegistries:
 		return fmt.Errorf(`key "console.test_registries": want 0 to %d`, maxTestRegistries)
 	case c.TestRegistries > 0 && (c.TestPort < 1 || c.TestPort > math.MaxUint16+1-c.TestRegistries):
-		return fmt.Errorf(`key "console.test_port": say where the %d EPP ports of the test registries begin`, c.TestRegistries)
+		return fmt.Errorf(`key "console.test_port": give the first of the %d EPP ports of the test registries`, c.TestRegistries)
 	}
 	return nil
 }

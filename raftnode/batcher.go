@@ -170,7 +170,7 @@ func (b *batcher) submit(command *fsmpb.Command) (*proposal, error) {
 	p := &proposal{command: command, bytes: proto.Size(command), done: make(chan struct{})}
 	if p.bytes > maxCommandBytes {
 		return nil, &registry.Error{Code: registry.CodeParameterRange, Field: "command",
-			Reason: fmt.Sprintf("a command has at most %d octets, this one %d", maxCommandBytes, p.bytes)}
+			Reason: fmt.Sprintf("a command may have at most %d bytes, but this one has %d", maxCommandBytes, p.bytes)}
 	}
 	if b.refusing.Load() {
 		return nil, unavailable("the node is stopping", ErrNotRunning)

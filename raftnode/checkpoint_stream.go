@@ -131,10 +131,10 @@ func (m *manifest) validate() error {
 			return fmt.Errorf("%w: file %q has no SHA-256", ErrBadCheckpoint, f.Name)
 		}
 		if f.Bytes < 0 || f.Bytes > maxStreamFileBytes {
-			return fmt.Errorf("%w: file %q has %d octets", ErrBadCheckpoint, f.Name, f.Bytes)
+			return fmt.Errorf("%w: file %q has %d bytes", ErrBadCheckpoint, f.Name, f.Bytes)
 		}
 		if total += f.Bytes; total > maxStreamBytes {
-			return fmt.Errorf("%w: more than %d octets in all", ErrBadCheckpoint, int64(maxStreamBytes))
+			return fmt.Errorf("%w: more than %d bytes in all", ErrBadCheckpoint, int64(maxStreamBytes))
 		}
 	}
 	return nil
@@ -159,7 +159,7 @@ func newStreamReader(dir string, m manifest) (*streamReader, error) {
 		return nil, fmt.Errorf("encode manifest: %w", err)
 	}
 	if len(body) > maxManifestBytes {
-		return nil, fmt.Errorf("the manifest has %d octets, more than %d", len(body), maxManifestBytes)
+		return nil, fmt.Errorf("the manifest has %d bytes, more than %d", len(body), maxManifestBytes)
 	}
 	sum := sha256.Sum256(body)
 	head := append([]byte(streamMagic), binary.BigEndian.AppendUint32(nil, uint32(len(body)))...)
@@ -251,7 +251,7 @@ func unpackFiles(r io.Reader, dir string, m manifest) error {
 	}
 	switch n, err := io.ReadFull(r, buf[:1]); {
 	case n != 0:
-		return fmt.Errorf("%w: octets after the end", ErrBadCheckpoint)
+		return fmt.Errorf("%w: bytes after the end", ErrBadCheckpoint)
 	case !errors.Is(err, io.EOF):
 		return fmt.Errorf("%w: no proper end: %w", ErrBadCheckpoint, err)
 	}
@@ -291,7 +291,7 @@ func readManifest(r io.Reader) (manifest, error) {
 	}
 	length := binary.BigEndian.Uint32(head[len(streamMagic):])
 	if length > maxManifestBytes {
-		return m, fmt.Errorf("%w: manifest of %d octets, allowed are %d", ErrBadCheckpoint, length, maxManifestBytes)
+		return m, fmt.Errorf("%w: manifest of %d bytes, allowed are %d", ErrBadCheckpoint, length, maxManifestBytes)
 	}
 	// Grown while it arrives, so that a stranger's length alone costs nothing.
 	body, err := io.ReadAll(io.LimitReader(r, int64(length)))

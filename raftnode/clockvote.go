@@ -130,7 +130,7 @@ func (n *Node) askClock(ctx context.Context, nodeID string) clockAnswer {
 	start, sentAt := time.Now(), n.cfg.Now().Round(0)
 	at, err := n.cfg.AskClock(ctx, nodeID)
 	if err != nil {
-		n.cfg.Logger.Debug("a voter did not tell its clock", "node_id", nodeID, "error", err)
+		n.cfg.Logger.Debug("a voter did not report its time", "node_id", nodeID, "error", err)
 	}
 	// It was read half-way, as far as one can know.
 	return clockAnswer{offset: at.Round(0).Sub(sentAt.Add(time.Since(start) / 2)), err: err}
@@ -174,7 +174,7 @@ func (c *leaderClock) settle(offset time.Duration, isMajority bool) {
 			c.logger.Warn("registry time follows the clocks of a majority", "moved_seconds", leap.Seconds())
 			return
 		}
-		c.logger.Warn("registry time follows this machine's clock alone: no majority of the voters tells theirs", "moved_seconds", leap.Seconds())
+		c.logger.Warn("registry time follows this machine's clock alone: fewer than a majority of the voters report their time", "moved_seconds", leap.Seconds())
 	case (leap - c.refused).Abs() > maxClockStep:
 		c.refused = leap
 		c.logger.Error("registry time does not follow the clocks, which are too far from it: compare the clocks of all nodes, start the voters that are down, or run `cadastre clock confirm` if this machine's clock is right",

@@ -156,7 +156,7 @@ func (c *Config) validate() error {
 	}
 	switch {
 	case c.Dir == "":
-		return errors.New("raft: the data folder is not set")
+		return errors.New("raft: the data directory is not set")
 	case c.Store == nil || c.Machine == nil:
 		return errors.New("raft: the store and the state machine are required")
 	case c.ServerTLS == nil || c.ClientTLS == nil:
@@ -184,7 +184,7 @@ func (c *Config) validate() error {
 
 func checkNodeID(id string) error {
 	if id == "" || len(id) > maxNodeIDOctets {
-		return fmt.Errorf("raft: node id %q must have 1 to %d octets", id, maxNodeIDOctets)
+		return fmt.Errorf("raft: node id %q must have 1 to %d bytes", id, maxNodeIDOctets)
 	}
 	const allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_."
 	if strings.Trim(id, allowed) != "" {

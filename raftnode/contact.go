@@ -61,7 +61,7 @@ func (n *Node) lookNow(r *raft.Raft) {
 	longer.ElectionTimeout++
 	for _, c := range []raft.ReloadableConfig{longer, usual} {
 		if err := r.ReloadConfig(c); err != nil { // raft's own timer fires all the same
-			n.cfg.Logger.Warn("the election could not be hastened", "error", err)
+			n.cfg.Logger.Warn("an early election could not be started", "error", err)
 			return
 		}
 	}

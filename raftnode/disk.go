@@ -109,11 +109,11 @@ func (d *diskSpace) sample() {
 	attrs := []any{"dir", d.dir, "free_bytes", free, "low_water_bytes", mark}
 	switch now {
 	case diskAmple:
-		d.logger.Warn("there is free space again: commands are taken", attrs...)
+		d.logger.Warn("there is free space again: commands are accepted", attrs...)
 	case diskLow:
-		d.logger.Error("free space is low: this node takes no new commands as a leader", attrs...)
+		d.logger.Error("free space is low: as leader, this node accepts no new commands", attrs...)
 	case diskCritical:
-		d.logger.Error("free space is nearly gone: this node takes no commands at all as a leader, and exits if a write fails", attrs...)
+		d.logger.Error("free space is nearly gone: as leader, this node accepts no commands at all, and it exits if a write fails", attrs...)
 	}
 }
 

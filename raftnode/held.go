@@ -210,7 +210,7 @@ func (h *holder) read(id, name string, offset int64) (io.ReadCloser, error) {
 			continue
 		}
 		if offset < 0 || offset > f.Bytes {
-			return nil, fmt.Errorf("offset %d is not in file %q of %d octets", offset, name, f.Bytes)
+			return nil, fmt.Errorf("offset %d is not in file %q of %d bytes", offset, name, f.Bytes)
 		}
 		file, err := os.Open(filepath.Join(c.checkpoint.dir, name))
 		if err != nil {

@@ -59,7 +59,7 @@ func segmentDir(path string) string { return filepath.Join(filepath.Dir(path), "
 // openLogStore opens the log at path, or begins it.
 func openLogStore(path string, dog *watchdog) (*logStore, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return nil, fmt.Errorf("create the log's folder: %w", err)
+		return nil, fmt.Errorf("create the log's directory: %w", err)
 	}
 	if err := writeVariablesAgain(path); err != nil {
 		return nil, err
@@ -137,7 +137,7 @@ func (l *logStore) requireNoEntries(dir string) error {
 		return fmt.Errorf("read the bounds of the log %s: %w", l.path, err)
 	}
 	if last > 0 {
-		return fmt.Errorf("%s belongs to a log whose folder %s is missing: rebuild the node from its peers with `cadastre node rebuild`; if it never was in service, remove its data folder and repeat `cadastre cluster init`", l.path, dir)
+		return fmt.Errorf("%s belongs to a log whose directory %s is missing: rebuild the node from its peers with `cadastre node rebuild`; if it never was in service, remove its data directory and repeat `cadastre cluster init`", l.path, dir)
 	}
 	return nil
 }
@@ -262,7 +262,7 @@ func (l *logStore) GetUint64(key []byte) (uint64, error) {
 		return 0, err
 	}
 	if len(value) != 8 {
-		err = l.variableDamage(key, fmt.Errorf("%w: it has %d octets, not 8", errDamagedVariable, len(value)))
+		err = l.variableDamage(key, fmt.Errorf("%w: it has %d bytes, not 8", errDamagedVariable, len(value)))
 		l.dog.fail(err)
 		return 0, err
 	}

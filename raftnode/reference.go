@@ -121,7 +121,7 @@ func readReference(r io.Reader) (ref Reference, err error) {
 	}
 	n := binary.BigEndian.Uint32(length[:])
 	if n > maxReferenceOctets {
-		return ref, fmt.Errorf("%w: reference of %d octets, allowed are %d", ErrBadCheckpoint, n, maxReferenceOctets)
+		return ref, fmt.Errorf("%w: reference of %d bytes, allowed are %d", ErrBadCheckpoint, n, maxReferenceOctets)
 	}
 	body := make([]byte, n)
 	if _, err := io.ReadFull(r, body); err != nil {
@@ -131,7 +131,7 @@ func readReference(r io.Reader) (ref Reference, err error) {
 		return ref, fmt.Errorf("%w: reference: %w", ErrBadCheckpoint, err)
 	}
 	if ref.Index == 0 || ref.Term == 0 || checkNodeID(ref.NodeID) != nil {
-		return ref, fmt.Errorf("%w: reference without a place", ErrBadCheckpoint)
+		return ref, fmt.Errorf("%w: reference without an address", ErrBadCheckpoint)
 	}
 	return ref, nil
 }
@@ -287,7 +287,7 @@ func (f *fetcher) run(ref Reference) {
 // done removes what a fetch has left once its state is in place.
 func (f *fetcher) done() {
 	if err := os.RemoveAll(f.dir); err != nil {
-		f.logger.Warn("what a fetch has left could not be removed", "error", err)
+		f.logger.Warn("the leftover files of a state download could not be removed", "error", err)
 	}
 }
 

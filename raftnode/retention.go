@@ -63,7 +63,7 @@ func (n *Node) cutLog(r *raft.Raft) {
 	switch {
 	case err == nil, errors.Is(err, raft.ErrNothingNewToSnapshot), errors.Is(err, raft.ErrRaftShutdown):
 	default: // tried again at the next look
-		n.cfg.Logger.Warn("the log is above its bound and could not be cut yet", "bytes", n.log.sizes.bytes(), "error", err)
+		n.cfg.Logger.Warn("the log is above its size limit and could not be truncated yet", "bytes", n.log.sizes.bytes(), "error", err)
 	}
 }
 

@@ -52,7 +52,7 @@ func (s *Server) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if len(r.RequestURI) > maxURLOctets {
-		s.answerFailure(rw, r, fail(http.StatusBadRequest, "the address is longer than %d octets", maxURLOctets))
+		s.answerFailure(rw, r, fail(http.StatusBadRequest, "the address is longer than %d bytes", maxURLOctets))
 		return
 	}
 	path, err := segments(s.pathOf(r))

@@ -115,7 +115,7 @@ func TestPageTakesWhatPeopleType(t *testing.T) {
 		"bücher。example":                         {200, "<h2>bücher.example</h2>"},
 		"http://b%C3%BCcher.example":             {200, "<h2>bücher.example</h2>"},
 		"Zürich.Example":                         {404, "Zürich.Example is not registered here. It can be had: ask a registrar for it."},
-		"zürich.thin":                            {404, "zürich.thin is not registered here. A registrar can say whether it can be had."},
+		"zürich.thin":                            {404, "zürich.thin is not registered here. A registrar can tell you whether it is available."},
 		"жук.example":                            {404, "жук.example is not registered here. It cannot be had now."},
 		"www.free.example":                       {404, `Names are registered directly below .example: <a href="/lookup?name=free.example">look that up</a>.`},
 		"www.b\u00fccher.example":                {404, `belongs to bücher.example: <a href="/lookup?name=xn--bcher-kva.example">look that up</a>.`},

@@ -95,7 +95,7 @@ func notFound(tx *store.ReadTx, name, above registry.DomainName, input string) p
 	}
 	switch available, isTold := disclose.IsAvailable(tx, name); {
 	case !isTold:
-		return problem{Text: input + " is not registered here. A registrar can say whether it can be had."}
+		return problem{Text: input + " is not registered here. A registrar can tell you whether it is available."}
 	case available:
 		return problem{Text: input + " is not registered here. It can be had: ask a registrar for it."}
 	default:

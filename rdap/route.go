@@ -173,7 +173,7 @@ func (c *call) host() error {
 func (c *call) entity() error {
 	handle := c.path[1]
 	if handle == "" || len(handle) > maxHandleOctets {
-		return fail(http.StatusBadRequest, "a handle has 1 to %d octets", maxHandleOctets)
+		return fail(http.StatusBadRequest, "a handle has 1 to %d bytes", maxHandleOctets)
 	}
 	if r, found := disclose.RegistrarKnownAs(c.tx, handle); found {
 		c.w.registrar(c.rq, r, c.fresh)

@@ -42,7 +42,7 @@ func parsePattern(text string, isName bool) (pattern, error) {
 		return pattern{}, fail(http.StatusUnprocessableEntity, "%s", reason)
 	}
 	if text == "" || len(text) > 255 || !isText(text) {
-		return bad("a pattern has 1 to 255 octets")
+		return bad("a pattern has 1 to 255 bytes")
 	}
 	head, tail, wild := strings.Cut(text, "*")
 	switch {

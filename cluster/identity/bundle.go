@@ -27,7 +27,7 @@ type Bundle struct {
 // the authority made it and, for a node, gossip.key. Files of the same names are replaced, each as a whole.
 func (b *Bundle) Write(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return fmt.Errorf("create bundle folder: %w", err)
+		return fmt.Errorf("create the bundle's directory: %w", err)
 	}
 	files := []durable.File{
 		{Name: CACertFile, Content: b.caPEM, Mode: 0o644},

@@ -245,7 +245,7 @@ func (f *fileFetch) take(ctx context.Context, chunk *clusterpb.SeedChunk) error 
 	f.puller.wire.Add(int64(len(data)))
 	if raw := chunk.GetRawBytes(); raw > 0 {
 		if raw > decoderMemory {
-			return fmt.Errorf("%w: a chunk of %d octets", ErrBadSource, raw)
+			return fmt.Errorf("%w: a chunk of %d bytes", ErrBadSource, raw)
 		}
 		var err error
 		if data, err = f.decoder.DecodeAll(data, make([]byte, 0, raw)); err != nil || len(data) != int(raw) {
@@ -255,7 +255,7 @@ func (f *fileFetch) take(ctx context.Context, chunk *clusterpb.SeedChunk) error 
 	}
 	if f.have+int64(len(data)) > f.want.Bytes {
 		f.discard()
-		return fmt.Errorf("%w: more than the %d octets of the file", ErrBadSource, f.want.Bytes)
+		return fmt.Errorf("%w: more than the %d bytes of the file", ErrBadSource, f.want.Bytes)
 	}
 	if _, err := f.to.Write(data); err != nil {
 		return fmt.Errorf("write what arrives: %w", err)

@@ -135,7 +135,7 @@ func TestRefusedOrders(t *testing.T) {
 	before := w.today()
 	w.midnight()
 	for says, order := range map[string]*fsmpb.EscrowSend{
-		"was not here": {DayMs: before.UnixMilli()}, "has not begun": {DayMs: before.AddDate(0, 0, 2).UnixMilli()},
+		"did not exist": {DayMs: before.UnixMilli()}, "has not begun": {DayMs: before.AddDate(0, 0, 2).UnixMilli()},
 		"midnight": {DayMs: w.today().UnixMilli() - 1}, "no such recipient": {To: "file:///elsewhere/"},
 	} {
 		has(t, fmt.Sprint(w.send(order)), says)

@@ -145,7 +145,7 @@ func (u *uploader) put(ctx context.Context, file sealed.File) error {
 	}
 	info, err := u.dest.stat(name)
 	if err == nil && info.Size() != file.Size() {
-		return fmt.Errorf("the recipient has %d of %d octets", info.Size(), file.Size())
+		return fmt.Errorf("the recipient has %d of %d bytes", info.Size(), file.Size())
 	}
 	return err
 }

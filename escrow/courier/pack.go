@@ -103,7 +103,7 @@ type scratch struct {
 
 func (p *Packer) newScratch(ctx context.Context) (*scratch, error) {
 	if err := os.MkdirAll(p.Dir, 0o700); err != nil {
-		return nil, fmt.Errorf("make the folder for deposits: %w", err)
+		return nil, fmt.Errorf("create the directory for deposits: %w", err)
 	}
 	file, err := os.CreateTemp(p.Dir, ".deposit-*")
 	if err != nil {

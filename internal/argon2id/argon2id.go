@@ -83,10 +83,10 @@ func parse(phc string) (*parsed, error) {
 	}
 	var err error
 	if h.salt, err = base64.RawStdEncoding.DecodeString(parts[4]); err != nil || len(h.salt) < 8 {
-		return nil, fmt.Errorf("%w: the salt is not 8 octets or more in base64", ErrFormat)
+		return nil, fmt.Errorf("%w: the salt is not 8 bytes or more in base64", ErrFormat)
 	}
 	if h.key, err = base64.RawStdEncoding.DecodeString(parts[5]); err != nil || len(h.key) < 16 || len(h.key) > maxHashBytes {
-		return nil, fmt.Errorf("%w: the hash is not 16 to %d octets in base64", ErrFormat, maxHashBytes)
+		return nil, fmt.Errorf("%w: the hash is not 16 to %d bytes in base64", ErrFormat, maxHashBytes)
 	}
 	return h, nil
 }

@@ -14,7 +14,7 @@ type Fault struct {
 
 // Error reports only that there was a panic; the stack is for the log.
 func (f *Fault) Error() string {
-	return fmt.Sprintf("the program has a fault, see the log: %v", f.value)
+	return fmt.Sprintf("internal error, see the log: %v", f.value)
 }
 
 // Return has a goroutine that defers it return a panic as an error, to whoever waits for it and

@@ -54,6 +54,6 @@ func (g *Guard) record(fault *Fault, attributes []any) {
 	if now-last < int64(logInterval) || !g.loggedAt.CompareAndSwap(last, now) {
 		return
 	}
-	g.log.With(attributes...).Error("a fault of the program ended what it was doing; the node goes on",
+	g.log.With(attributes...).Error("an internal error ended one operation; the node keeps running",
 		"panic", fmt.Sprint(fault.value), "count", count, "stack", string(fault.stack))
 }

@@ -37,6 +37,6 @@ func (o *objectCheck) unplacedHost(object string, h *registry.Host) {
 		return
 	}
 	if tld, inside := o.tx.TLDOf(h.Name); inside && !tld.Policy.HostAttributes {
-		o.repairable(OrphanedHost, object, "it lies in .%s, but has no parent domain", tld.Name)
+		o.repairable(OrphanedHost, object, "it is under .%s, but has no parent domain", tld.Name)
 	}
 }

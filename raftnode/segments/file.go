@@ -14,7 +14,7 @@ func ReadAll(file *os.File) ([]byte, error) {
 		return nil, err
 	}
 	if info.Size() > math.MaxUint32 {
-		return nil, fmt.Errorf("%d octets are too many", info.Size())
+		return nil, fmt.Errorf("%d bytes are too many", info.Size())
 	}
 	content := make([]byte, info.Size())
 	_, err = io.ReadFull(file, content)

@@ -106,7 +106,7 @@ func listSegments(dir string) (bases []uint64, err error) {
 		}
 		base, err := strconv.ParseUint(digits, 10, 64)
 		if err != nil || base == 0 || segmentPath(dir, base) != filepath.Join(dir, f.Name()) {
-			return nil, fmt.Errorf("open the log: %s is no file of a log", filepath.Join(dir, f.Name()))
+			return nil, fmt.Errorf("open the log: %s is not a log file", filepath.Join(dir, f.Name()))
 		}
 		bases = append(bases, base)
 	}
@@ -156,7 +156,7 @@ func (l *Log) load(base uint64, newest, readOnly bool) (err error) {
 			err, s.size = file.Truncate(s.end), s.end
 		}
 		if err := errors.Join(err, WriteAgain(file, content[:s.end]), durable.SyncDir(l.dir)); err != nil {
-			return fmt.Errorf("bring the log %s in order: %w", path, err)
+			return fmt.Errorf("repair the log %s: %w", path, err)
 		}
 	}
 	l.segments = append(l.segments, s)
@@ -269,7 +269,7 @@ func (l *Log) Append(entries []*raft.Log) error {
 	for i, entry := range entries {
 		octets := len(entry.Data) + len(entry.Extensions)
 		if entry.Index != begin+uint64(i) || octets > maxRecordBytes {
-			return fmt.Errorf("entry %d of %d octets cannot be number %d of those from %d on", entry.Index, octets, i, begin)
+			return fmt.Errorf("entry %d of %d bytes cannot be number %d of those from %d on", entry.Index, octets, i, begin)
 		}
 		size += recordHead + octets
 	}

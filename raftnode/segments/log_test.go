@@ -213,7 +213,7 @@ func TestMissingSegmentIsDamage(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "4.log"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := readAll(dir); err == nil || !strings.Contains(err.Error(), "no file of a log") {
+	if _, err := readAll(dir); err == nil || !strings.Contains(err.Error(), "not a log file") {
 		t.Error(err)
 	}
 }

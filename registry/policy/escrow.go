@@ -96,7 +96,7 @@ func invalidRecipientKey(r *registry.EscrowRecipient) (key, reason string) {
 	case strings.Contains(r.PGPKey, "PRIVATE KEY"):
 		return "pgp_key", "this is a private key, which all staff could read in the policy: want the recipient's public one"
 	case !strings.Contains(r.PGPKey, "-----BEGIN PGP PUBLIC KEY BLOCK-----") || len(r.PGPKey) > maxPGPKeyBytes:
-		return "pgp_key", fmt.Sprintf("want the recipient's public key as gpg --armor --export writes it, of at most %d octets", maxPGPKeyBytes)
+		return "pgp_key", fmt.Sprintf("want the recipient's public key as gpg --armor --export writes it, of at most %d bytes", maxPGPKeyBytes)
 	default:
 		return "", ""
 	}

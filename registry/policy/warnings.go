@@ -19,7 +19,7 @@ func Warnings(tld *registry.TLD) []string {
 	}
 	warn(p.SacrificialDomain == "" && !p.HostAttributes, "sacrificial_domain is empty: when a domain is purged, domains of others lose the name servers below it")
 	warn(p.ContactsAtTransfer != registry.ContactsCopied && p.DataModel != registry.DataModelThin,
-		"contacts_at_transfer is not 'copy': after a transfer the former registrar can go on changing the holder's contact")
+		"contacts_at_transfer is not 'copy': after a transfer the former registrar can still change the registrant's contact")
 	warn(strings.Contains(p.ROIDSuffix, "_"), "roid_suffix has an underscore: clients and escrow agents that check the schema refuse its ROIDs")
 	warn(len(p.ApexServers) == 1, "there is a single name server in apex_servers: if it fails, the TLD is gone")
 	warn(len(p.ApexServers) > 1 && shareOneNetwork(p.ApexServers), "all name servers in apex_servers are in one network: if it fails, the TLD is gone (RFC 2182 section 3.1)")

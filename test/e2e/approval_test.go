@@ -31,7 +31,7 @@ func operateApprovals(t *testing.T, c *devtest.Cluster) {
 	defer as(first, "approval rules -f "+clitest.TempFile(t, "none.toml", "second_person = []\n"), cli.ExitOK, "second_person = []")
 
 	as(first, "domain status approved.example --add serverHold --reason test", cli.ExitPending, "cadastre approval approve 1")
-	as(first, "approval approve 1", cli.ExitError, "it takes a second person")
+	as(first, "approval approve 1", cli.ExitError, "a second person must decide")
 	as(second, "approval list", cli.ExitOK, "domain server update approved.example; add statuses: serverHold")
 	as(second, "approval approve 1", cli.ExitOK, "Approved proposal 1.")
 	as(first, "domain status approved.example", cli.ExitOK, "serverHold")
@@ -64,7 +64,7 @@ func operateApprovals(t *testing.T, c *devtest.Cluster) {
 	as(first, "approval refuse 5", cli.ExitOK, "5")
 	as(second, "approval list", cli.ExitOK, "Nothing waits")
 
-	as(second, "approval approve 2", cli.ExitError, "has decided on it already")
+	as(second, "approval approve 2", cli.ExitError, "has already decided on this proposal")
 	as(first, "approval rules -f "+clitest.TempFile(t, "empty.toml", ""), cli.ExitError, "has no second_person")
 	as(first, "domain set urgent.example --ns ns1.a.invalid,ns2.a.invalid --reason test --urgent", cli.ExitPending, "this cannot be urgent")
 	as(second, "approval list", cli.ExitOK, "name servers: (names: ns1.a.invalid ns2.a.invalid)")
@@ -89,7 +89,7 @@ func TestStaffVerbs(t *testing.T) {
 	do("person set lea --role support --tld example"+identity, cli.ExitOK, "The roles are for .example only.")
 	do("person set lea --role support,policy", cli.ExitOK, "lea is support and policy now. The roles are for .example only. The OpenID subject 7")
 	do("person set lea --all-tlds", cli.ExitOK, "lea is support and policy now. The OpenID subject 7")
-	do("person set nobody --all-tlds", cli.ExitError, "a person has a role")
+	do("person set nobody --all-tlds", cli.ExitError, "give the person at least one role")
 	do("operator revoke lea --reason left", cli.ExitOK, "")
 	do("person set lea"+identity, cli.ExitOK, "stays revoked")
 	do("person set lea --role viewer", cli.ExitOK, "was revoked with the certificates, and is removed")
@@ -107,7 +107,7 @@ func TestStaffVerbs(t *testing.T) {
 
 	do("case open C1 --type abuse --name kept.example,free.example --reason report", cli.ExitOK, "names added: 2")
 	do("case act C1 lock --reason report", cli.ExitOK, "2 names locked")
-	do("case release C1 hold --reason cleaned", cli.ExitError, "has not taken this measure")
+	do("case release C1 hold --reason cleaned", cli.ExitError, "has not taken this action")
 	do("case release C1 lock --name kept.example --reason cleaned", cli.ExitUsage, "give either names")
 	do("case release C1 --name kept.example,other.example --reason innocent", cli.ExitError, "no name was taken out")
 	do("case release C1 --name kept.example --reason innocent", cli.ExitOK, "Names taken out of the case C1: 1.")

@@ -34,7 +34,7 @@ func operateBank(t *testing.T, c *devtest.Cluster) {
 	requireLines(t, "info", c.MustCLI("epp", "-r", "registrar-a", "info", "domain", "bank.example"), "pendingCreate")
 	number := proposalAbout(t, c, "bank.example")
 	approve(ann, number)
-	if out := approve(ann, number); !strings.Contains(out, "it takes another person too") {
+	if out := approve(ann, number); !strings.Contains(out, "a second person must approve it too") {
 		t.Errorf("ann agrees twice: %s", out)
 	}
 	requireNameServer(t, c, "bank.example.", "")

@@ -259,7 +259,7 @@ func (s *Soak) recovered(ctx context.Context) (time.Duration, error) {
 	defer cancel()
 	for _, n := range s.Cluster.Info().Nodes {
 		if s.Cluster.IsDown(n.ID) {
-			return 0, fmt.Errorf("node %s has ended by itself", n.ID)
+			return 0, fmt.Errorf("node %s has stopped unexpectedly", n.ID)
 		}
 		if err := s.Cluster.WaitReady(ctx, n.ID); err != nil {
 			return 0, err

@@ -324,7 +324,7 @@ func (p *planner) confirmed(waiting, k *registry.ZoneKey) bool {
 		return false
 	}
 	p.plan.Confirm = true
-	p.wait(waiting, time.Time{}, fmt.Sprintf("%s to say once more that the parent points to key %d", p.TLD.Policy.Signing.ParentServer, k.Tag))
+	p.wait(waiting, time.Time{}, fmt.Sprintf("%s to confirm once more that the parent points to key %d", p.TLD.Policy.Signing.ParentServer, k.Tag))
 	return false
 }
 

@@ -51,7 +51,7 @@ func BeginRollover(s *RolloverInput, role registry.KeyRole, algorithm uint8, eme
 		case !p.isLost(successor) && p.gate(successor) != nil && p.gate(successor).State == registry.KeyReady:
 			tag := p.gate(successor).Tag
 			return nil, refuse(registry.CodeStatusProhibits, "id", successor.ID,
-				fmt.Sprintf("the parent was given the DS record of key %d and may point to it by now: if it does, say so (cadastre key ds-seen %s %d), else give the key up (cadastre key retire %s %d); then roll again",
+				fmt.Sprintf("the parent was given the DS record of key %d and may point to it by now: if it does, confirm that (cadastre key ds-seen %s %d), else give the key up (cadastre key retire %s %d); then roll again",
 					tag, s.TLD.Name, tag, s.TLD.Name, tag))
 		default:
 			next.GivesUp = successor
@@ -94,7 +94,7 @@ func (p *planner) isOffered(algorithm uint8) bool {
 func (p *planner) toReplace(role registry.KeyRole, algorithm uint8, emergency bool) ([]registry.ZoneKey, error) {
 	active := slices.DeleteFunc(slices.Clone(p.Keys), func(k registry.ZoneKey) bool { return k.State != registry.KeyActive })
 	if len(active) == 0 {
-		return nil, refuse(registry.CodeStatusProhibits, "tld", string(p.TLD.Name), "the zone has no active keys: say in its policy that it is to be signed")
+		return nil, refuse(registry.CodeStatusProhibits, "tld", string(p.TLD.Name), "the zone has no active keys: switch on DNSSEC in its policy")
 	}
 	lost := slices.DeleteFunc(slices.Clone(active), func(k registry.ZoneKey) bool { return !p.isLost(&k) })
 	if algorithm != 0 && policy.IsNewAlgorithm(p.Keys, algorithm) {

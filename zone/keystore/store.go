@@ -77,7 +77,7 @@ func (s *Store) Put(k *registry.ZoneKey, private []byte) error {
 		return err
 	}
 	if err := os.MkdirAll(filepath.Dir(s.path(k)), 0o700); err != nil {
-		return fmt.Errorf("make the folder of keys: %w", err)
+		return fmt.Errorf("create the key directory: %w", err)
 	}
 	if err := durable.WriteFile(s.path(k), seal(s.aead, private, bound(k)), 0o600); err != nil {
 		return fmt.Errorf("keep key %s of %s: %w", k.ID, k.TLD, err)

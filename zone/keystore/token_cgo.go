@@ -103,7 +103,7 @@ func (t *Token) relink(done chan struct{}) {
 // noteBar tells the operator once that nothing is tried any more until he acts.
 func (t *Token) noteBar(err error) {
 	if barred, ok := errors.AsType[*barredError](err); ok && t.cfg.Logger != nil && !isBarred(t.lastErr) {
-		t.cfg.Logger.Error("no login to the token of zone keys is tried until somebody acts", "token", t.cfg.Label, "error", barred)
+		t.cfg.Logger.Error("no further login to the HSM is tried until an operator acts", "token", t.cfg.Label, "error", barred)
 	}
 }
 

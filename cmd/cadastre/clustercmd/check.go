@@ -100,7 +100,7 @@ func checkBackup(ctx context.Context, file, temp string, printer *checkPrinter) 
 	}
 	dir, err := os.MkdirTemp(cmp.Or(temp, filepath.Dir(file)), "cadastre-check-")
 	if err != nil {
-		return fmt.Errorf("make a temporary folder (see --temp-dir): %w", err)
+		return fmt.Errorf("create a temporary directory (see --temp-dir): %w", err)
 	}
 	defer func() { err = errors.Join(err, evenwrite.RemoveAll(dir)) }()
 	printer.progress("unpacking", 0)

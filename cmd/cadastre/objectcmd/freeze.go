@@ -69,14 +69,14 @@ func NewNoteCommand(a *cli.App) *cobra.Command {
 		Use:     "note",
 		Short:   "Add internal notes that only staff can see",
 		Long:    "Notes about a domain, host, contact or registrar, for staff. \"cadastre history\" shows them.",
-		Example: "  cadastre note add example.example 'called the holder'",
+		Example: "  cadastre note add example.example 'called the registrant'",
 	}
 	flags.AddFlags(cmd)
 	cmd.AddCommand(&cobra.Command{
 		Use:     "add NAME TEXT",
 		Short:   "Add a note",
 		Long:    "Adds a note about a name, an id or a ROID. It cannot be changed or removed.",
-		Example: "  cadastre note add example.example 'called the holder'",
+		Example: "  cadastre note add example.example 'called the registrant'",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := cli.ParseKey(args[0])

@@ -194,7 +194,7 @@ func decisionText(number uint64, approve bool, state registry.ProposalState) str
 	case state == registry.ProposalDisputed:
 		return fmt.Sprintf("Refused proposal %d. What it did is still in force, and it stays on the list until that is undone.", number)
 	case state == registry.ProposalWaits:
-		return fmt.Sprintf("Approved proposal %d. It takes the consent of another person too.", number)
+		return fmt.Sprintf("Approved proposal %d. Another person must approve it too.", number)
 	case approve:
 		return fmt.Sprintf("Approved proposal %d.", number)
 	default:
