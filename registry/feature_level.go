@@ -51,6 +51,9 @@ const (
 	// LevelSecretReason marks the versions that a decision for a secret case makes, so that its
 	// reason is kept from registrars.
 	LevelSecretReason uint32 = 6
+	// LevelFirstApprover records the second person also in the first version of an object that an
+	// approved command creates.
+	LevelFirstApprover uint32 = 6
 	// LevelCitedCase refuses a decision that cites a case which its author cannot see, or a secret
 	// case that is closed or does not hold the name.
 	LevelCitedCase uint32 = 6

@@ -69,6 +69,9 @@ func (v *Version) TLD() *registry.TLD { return decodeTLD(v.row) }
 func (tx *Tx) addHistory(kind registry.ObjectKind, roid registry.ROID, objectKey string, row []byte) {
 	v := Version{Cause: tx.cause, Index: tx.at.Index, Term: tx.at.Term, InEntry: tx.at.InEntry, Kind: kind, Key: objectKey, Deleted: row == nil, row: row}
 	if index, inEntry, ok := placeOf(roid); ok && index == tx.at.Index && inEntry == tx.at.InEntry {
+		if v.Approver != "" && tx.FeatureLevel() < registry.LevelFirstApprover {
+			v.Approver = ""
+		}
 		tx.cache.packed.putVersion(&packedVersion{roid: roid, Version: v})
 		return
 	}

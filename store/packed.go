@@ -3,6 +3,7 @@ package store
 import (
 	"strconv"
 	"strings"
+	"time"
 
 	"cadastre/registry"
 )
@@ -159,6 +160,15 @@ func (v *packedVersion) common() versionCause {
 	return versionCause{Cause: Cause{Verb: v.Verb, VerbNumber: v.VerbNumber, ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, Node: v.Node, At: v.At}, term: v.Term}
 }
 
+// withoutCommon returns the version without the fields of common. All other fields stay, so a new
+// field of Cause cannot get lost.
+func (v *packedVersion) withoutCommon() packedVersion {
+	own := *v
+	own.Verb, own.VerbNumber, own.ActorKind, own.Actor, own.Person, own.Node = "", 0, 0, "", "", ""
+	own.At, own.Term = time.Time{}, 0
+	return own
+}
+
 func packedVersionFields(f *fields, v *packedVersion) {
 	text(f, fieldPackedROID, &v.roid)
 	number(f, 14, &v.InEntry)
@@ -184,8 +194,7 @@ func encodeVersions(versions []packedVersion) []byte {
 		if common := v.common(); i == 0 || common != versions[i-1].common() {
 			message(&f, fieldPackedCommon, &Version{Cause: common.Cause, Term: common.term}, true, versionFields)
 		}
-		own = *v // without what is common
-		own.Cause, own.Term = Cause{CLTRID: v.CLTRID, Reason: v.Reason, SecretCase: v.SecretCase, Report: v.Report}, 0
+		own = v.withoutCommon()
 		message(&f, fieldPackedItem, &own, true, packedVersionFields)
 	}
 	return f.out.b

@@ -236,3 +236,25 @@ func TestPostingsInOneRow(t *testing.T) {
 	st = open(t, dir)
 	view(t, st, func(tx *store.ReadTx) { check("after a start", tx) })
 }
+
+// Below its level the second person is left out, as the released programs leave it out.
+func TestFirstVersionKeepsItsCause(t *testing.T) {
+	for level, approver := range map[uint32]string{registry.Level5: "", registry.LevelFirstApprover: "bob"} {
+		st, roid := open(t, t.TempDir()), packedROID("D", 1, 0)
+		cause := store.Cause{VerbNumber: 263, ActorKind: 2, Actor: "ann", Person: "cy", Node: "n1", CLTRID: "A-1", Reason: "court order", Approver: "bob", At: now()}
+		write(t, st, 1, func(tx *store.Tx) {
+			tx.SetFeatureLevel(level)
+			tx.SetCause(cause)
+			tx.PutDomain(nil, packedDomain("one.example", roid))
+			tx.Keep()
+		})
+		var got []store.Cause
+		view(t, st, func(tx *store.ReadTx) {
+			tx.History(roid, func(v *store.Version) bool { got = append(got, v.Cause); return true })
+		})
+		cause.Approver = approver
+		if diff := cmp.Diff([]store.Cause{cause}, got); diff != "" {
+			t.Errorf("level %d (-want +got):\n%s", level, diff)
+		}
+	}
+}
