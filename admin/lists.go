@@ -32,7 +32,9 @@ func (s *Service) ListLabels(ctx context.Context, req *clusterpb.ListLabelsReque
 			return cluster.Refuse(registry.CodeObjectDoesNotExist, "tld", string(name), "there is no such TLD here")
 		}
 		if req.GetReserved() {
-			tx.EachReserved(name, req.GetAfter(), func(label string) bool { return add(&fsmpb.PremiumName{Label: label}) })
+			tx.EachReserved(name, req.GetAfter(), func(e registry.ReservedLabel) bool {
+				return add(&fsmpb.PremiumName{Label: e.Label, Class: e.Class.String()})
+			})
 			return nil
 		}
 		tx.EachPremiumName(name, req.GetAfter(), func(p registry.PremiumName) bool {

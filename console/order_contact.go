@@ -3,6 +3,7 @@ package console
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -18,12 +19,14 @@ func contactOrders() []order {
 	return []order{{
 		kind: kind, verb: "create", title: "Create a contact", subtitle: "You choose its id, of 3 to 16 characters, by which names refer to it.",
 		action: "Create", done: "Created", line: "create", isForeign: true, compose: composeNewContact,
-		fields: func(*ordering, *orderItem) []field { return contactFormFields(blankContact()) },
+		fields: func(*ordering, *orderItem) []field {
+			return append(contactFormFields(blankContact()), identityFields(blankContact())...)
+		},
 	}, {
 		kind: kind, verb: "update", title: "Change a contact", subtitle: "It changes for every name that uses it.",
 		action: "Change", done: "Changed", line: "update", isEdit: true, compose: composeContactUpdate,
 		fields: func(_ *ordering, i *orderItem) []field {
-			return append(contactFormFields(i.contact), clientStatusField(kind, i.statuses))
+			return slices.Concat(contactFormFields(i.contact), identityFields(i.contact), []field{clientStatusField(kind, i.statuses)})
 		},
 	}, {
 		kind: kind, verb: "delete", title: "Delete a contact", subtitle: "It can be deleted only when no name uses it.", action: "Delete", done: "Deleted", line: "delete",
@@ -118,7 +121,7 @@ func composeNewContact(o *ordering, i *orderItem) error {
 		i.shows(f.Label, "", input)
 		i.flags = append(i.flags, flagEach("--"+strings.Replace(f.Name, "person", "name", 1), splitLines(input))...)
 	}
-	return nil
+	return o.composeIdentity(i, "create", blankContact())
 }
 
 func composeContactUpdate(o *ordering, i *orderItem) error {
@@ -147,5 +150,5 @@ func composeContactUpdate(o *ordering, i *orderItem) error {
 	}
 	update.Add, update.Rem = o.changeLocks(i)
 	i.body = update
-	return nil
+	return o.composeIdentity(i, "update", i.contact)
 }

@@ -74,7 +74,7 @@ var attributeLabels = map[string]string{
 	"contact_custom": "Contact", "host_attributes": "Glue", "ttls": "TTL", "price_class": "Price class", "redirect": "Redirect", "superordinate": "Parent domain",
 	"addresses": "Addresses", "former_name": "Former name", "name_int": "Name", "name_loc": "Local name", "organization_int": "Organisation",
 	"organization_loc": "Local organisation", "address_int": "Address", "address_loc": "Local address", "voice": "Telephone", "voice_extension": "Extension",
-	"fax": "Fax", "fax_extension": "Fax extension", "email": "E-mail", "additional_email": "Second e-mail", "disclosed": "Public by consent",
+	"fax": "Fax", "fax_extension": "Fax extension", "email": "E-mail", "additional_email": "Second e-mail", "identity": "Identity number", "disclosed": "Public by consent",
 	"not_disclosed": "Never public", "verified": "Identity checked", "role": "Role", "parent": "Part of", "url": "Web site", "org_reseller": "Reseller",
 	"org_registrar": "Registrar's organisation", "org_privacyproxy": "Privacy service", "org_dns-operator": "DNS operator",
 }

@@ -55,7 +55,7 @@ func (k labelKind) each(tx *store.ReadTx, tld *registry.TLD, after string, fn fu
 	if k == premiumLabels {
 		tx.EachPremiumName(tld.Name, after, listed)
 	} else {
-		tx.EachReserved(tld.Name, after, func(label string) bool { return listed(registry.PremiumName{Label: label}) })
+		tx.EachReserved(tld.Name, after, func(e registry.ReservedLabel) bool { return listed(registry.PremiumName{Label: e.Label}) })
 	}
 	for ; more && len(own) > 0; own = own[1:] {
 		more = fn(&own[0], false)
@@ -69,7 +69,7 @@ func (k labelKind) list(req *request) (*list, error) {
 	}
 	load := link{Text: "Add names", URL: tldPath(tld, string(k), "load"), Main: true}
 	l := &list{
-		Head: head{Title: upperFirst(string(k)) + " names of " + string(tld.Name), Crumbs: tldCrumbs(tld), Actions: []link{load}, Subtitle: "These can be registered only with an allocation token."},
+		Head: head{Title: upperFirst(string(k)) + " names of " + string(tld.Name), Crumbs: tldCrumbs(tld), Actions: []link{load}, Subtitle: "A reserved name can be registered only with an allocation token, and a blocked one not at all."},
 		Tabs: req.tldTabs(tld), Filters: []field{{Name: "q", Label: "Begins with"}}, Empty: "No name is reserved.", First: load,
 		Columns: []column{{Name: "label", Label: "Label"}}, Bulk: []link{{Text: "Take off the list", URL: tldPath(tld, string(k), "remove")}},
 	}
@@ -78,6 +78,8 @@ func (k labelKind) list(req *request) (*list, error) {
 		price := formatAmount(usual.CreateMinor(1)) + " " + tld.Policy.Currency
 		l.Head.Subtitle, l.Empty = "These have prices of their own. Any other name costs "+price+" a year.", "Every name costs "+price+"."
 		l.Columns = append(l.Columns, []column{{"class", "Class", false}, {"create_price", "Registration", true}, {"renew_price", "Renewal", true}, {"restore_price", "Restore", true}}...)
+	} else {
+		l.Columns = append(l.Columns, column{Name: "class", Label: "Class"})
 	}
 	l.Columns = append(l.Columns, column{Name: "source", Label: "Listed in"}, column{Name: "sponsor", Label: "Registered by"})
 	if !req.may(load.URL) {
@@ -107,12 +109,18 @@ func (k labelKind) row(tx *store.ReadTx, tld *registry.TLD, label string, isList
 	if k == premiumLabels {
 		prices := policy.PricesOfNew(tx, tld, name, tx.Now())
 		r.Cells = append(r.Cells, cell{Text: prices.Class}, priceCell(prices.CreateMinor(1)), priceCell(prices.RenewMinor(1)), priceCell(prices.RestoreMinor()))
+	} else {
+		class := max(tx.ReservedClass(tld.Name, label), registry.ClassReserved)
+		r.Cells = append(r.Cells, cell{Text: describeClass(class), Value: class.String()})
 	}
 	if isListed {
 		r.Key, source = label, cell{Text: "The list", Value: "list"}
 	}
 	if d, found := tx.Domain(name); found {
 		sponsor = cell{Text: string(d.Sponsor), URL: pathTo("domains", string(name))}
+	}
+	if registry.IsLabelPattern(label) {
+		sponsor = cell{Text: "A pattern", Class: "soft", Blank: true}
 	}
 	r.Cells = append(r.Cells, source, sponsor)
 	return r

@@ -3,6 +3,7 @@ package console
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -28,10 +29,14 @@ func (k labelKind) describe(tx *store.ReadTx, tld *registry.TLD, label string) s
 		p := policy.PricesOfNew(tx, tld, registry.DomainName(label)+"."+tld.Name, tx.Now())
 		return formatPrices(p.Class, p.CreateMinor(1), p.RenewMinor(1), p.RestoreMinor())
 	}
-	if policy.IsReserved(tx, tld, label) {
-		return "Reserved"
+	return describeClass(policy.ReservedClassOf(tx, tx.FeatureLevel(), tld, label))
+}
+
+func describeClass(class registry.ReservedClass) string {
+	if class == registry.NotReserved {
+		return "Open to all"
 	}
-	return "Open to all"
+	return upperFirst(class.String())
 }
 
 func (k labelKind) isListed(tx *store.ReadTx, tld *registry.TLD, label string) bool {
@@ -47,15 +52,25 @@ func (k labelKind) load(req *request) (*change, error) {
 	if err != nil {
 		return nil, err
 	}
-	form := "A label a line, or a table with the column label"
+	form := "A label or a pattern a line, or a table with the column label. In a pattern such as bank* or ??, * stands for any number of characters and ? for one"
 	if k == premiumLabels {
 		form = "label,class,create,renew,restore, such as gold,tier-1,500.00,500.00,80.00"
 	}
 	h := head{Title: "Add " + string(k) + " names", Crumbs: tldCrumbs(tld), Subtitle: "Labels that you do not name stay as they are: nothing is removed."}
-	return &change{Head: h, Back: tldPath(tld, string(k)), Fields: []field{
+	fields := []field{
 		{Name: "file", Label: "A file", Hint: "Text or CSV, as a spreadsheet saves it", Kind: fieldFile},
 		{Name: "lines", Label: "Or type them", Hint: form, Kind: fieldLines, Mono: true},
-	}, Plan: func() (p *plan, err error) {
+	}
+	if k == reservedLabels {
+		fields = append(fields, field{Name: "class", Label: "Class", Kind: fieldSelect, Options: []option{
+			{"", "Reserved, unless the label is blocked already"}, {"blocked", "Blocked: no allocation token opens it"}, {"reserved", "Reserved, even if it is blocked now"},
+		}})
+	}
+	return &change{Head: h, Back: tldPath(tld, string(k)), Fields: fields, Plan: func() (p *plan, err error) {
+		class, err := registry.ParseReservedClass(req.value("class"))
+		if err != nil {
+			return nil, invalid("class", "Choose a class from the list")
+		}
 		from, content := "file", req.file("file")
 		if len(content) == 0 {
 			from, content = "lines", []byte(req.value("lines"))
@@ -67,8 +82,11 @@ func (k labelKind) load(req *request) (*change, error) {
 			return nil, invalid(from, err.Error()+". Nothing was changed")
 		}
 		err = req.view(func(tx *store.ReadTx) error {
-			p = k.planLoad(tx, tld, entries)
+			p = k.planLoad(tx, tld, entries, class)
 			p.Notes = append(p.Notes, notes...)
+			if refused, is := errors.AsType[*registry.Error](labellist.CheckRoom(tld, labelsOf(entries))); is && k == reservedLabels {
+				return invalid(from, upperFirst(refused.Reason)+". Nothing was changed")
+			}
 			return nil
 		})
 		return p, err
@@ -86,13 +104,18 @@ func (k labelKind) read(in io.Reader, tld registry.DomainName) (entries []*fsmpb
 	return entries, notes, err
 }
 
-func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmpb.PremiumName) *plan {
+func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmpb.PremiumName, class registry.ReservedClass) *plan {
 	var sent []*fsmpb.PremiumName
 	counts, rows := map[string]int{}, map[string][]difference{}
 	for _, e := range entries {
-		kind, before, after := "new", k.describe(tx, tld, e.GetLabel()), "Reserved"
+		kind, before, after := "new", k.describe(tx, tld, e.GetLabel()), ""
 		if k == premiumLabels {
 			after = formatPrices(e.GetClass(), e.GetCreatePriceMinor(), e.GetRenewPriceMinor(), e.GetRestorePriceMinor())
+		} else {
+			listed := tx.ReservedClass(tld.Name, e.GetLabel())
+			if after = describeClass(cmp.Or(class, listed, registry.ClassReserved)); listed != registry.NotReserved {
+				before = describeClass(listed)
+			}
 		}
 		if k.isListed(tx, tld, e.GetLabel()) {
 			if kind = "changed"; before == after {
@@ -113,22 +136,29 @@ func (k labelKind) planLoad(tx *store.ReadTx, tld *registry.TLD, entries []*fsmp
 		p.Rows = append(p.Rows, difference{Subject: formatCount(more) + " more", After: "As in your list"})
 	}
 	p.Button, p.Done = "Put "+counted(len(sent), "name", "names")+" on the list", counted(len(sent), "name was", "names were")+" put on the list."
-	p.Lines = []string{commandLine(string(k), "load", "--tld", string(tld.Name), "-f", "FILE")}
+	words := []string{string(k), "load", "--tld", string(tld.Name), "-f", "FILE"}
+	if class != registry.NotReserved {
+		words = append(words, "--class", class.String())
+	}
+	p.Lines = []string{commandLine(words...)}
 	for from, to := range labellist.Batches(len(sent)) {
-		p.Commands = append(p.Commands, k.loadCommand(string(tld.Name), sent[from:to]))
+		p.Commands = append(p.Commands, k.loadCommand(string(tld.Name), sent[from:to], class))
 	}
 	return p
 }
 
-func (k labelKind) loadCommand(tld string, entries []*fsmpb.PremiumName) *fsmpb.Command {
+func (k labelKind) loadCommand(tld string, entries []*fsmpb.PremiumName, class registry.ReservedClass) *fsmpb.Command {
 	if k == premiumLabels {
 		return &fsmpb.Command{Body: &fsmpb.Command_PremiumLoad{PremiumLoad: &fsmpb.PremiumLoad{Tld: tld, Names: entries}}}
 	}
-	load := &fsmpb.ReservedLoad{Tld: tld}
+	return &fsmpb.Command{Body: &fsmpb.Command_ReservedLoad{ReservedLoad: &fsmpb.ReservedLoad{Tld: tld, Labels: labelsOf(entries), Class: uint32(class)}}}
+}
+
+func labelsOf(entries []*fsmpb.PremiumName) (labels []string) {
 	for _, e := range entries {
-		load.Labels = append(load.Labels, e.GetLabel())
+		labels = append(labels, e.GetLabel())
 	}
-	return &fsmpb.Command{Body: &fsmpb.Command_ReservedLoad{ReservedLoad: load}}
+	return labels
 }
 
 func (k labelKind) remove(req *request) (*change, error) {
@@ -148,7 +178,8 @@ func (k labelKind) remove(req *request) (*change, error) {
 		}
 		p := &plan{Button: "Take " + counted(len(labels), "name", "names") + " off the list", Done: counted(len(labels), "name is", "names are") + " off the list.",
 			Commands: []*fsmpb.Command{command}, Lines: []string{req.reasoned(append([]string{string(k), "remove", "--tld", name}, labels...)...)}}
-		withoutLists := &registry.TLD{Name: tld.Name, Policy: tld.Policy}
+		withoutLists := &registry.TLD{Name: tld.Name, Policy: tld.Policy, Rules: &registry.WorkedOut{}}
+		withoutLists.ReservedPatterns = slices.DeleteFunc(slices.Clone(tld.ReservedPatterns), func(p registry.ReservedLabel) bool { return slices.Contains(labels, p.Label) })
 		return p, req.view(func(tx *store.ReadTx) error {
 			for _, label := range labels {
 				if !k.isListed(tx, tld, label) {

@@ -117,6 +117,8 @@ func policyParts(tld *registry.TLD) []policyPart {
 		{"Prices", "currency", "price", "premium_"},
 		{"Life of a name", "_days", "_years", "auto_renew", "purge_", "expiry_"},
 		{"Names, hosts and contacts"},
+		{"Rules for labels", "_label_length", "refuse_digits_only", "reserved_labels"},
+		{"Who may hold a name", "registrant", "required_", "local_contact", "require_ds"},
 		{"Transfer codes", "auth_info"},
 		{"Internationalised names", "idn_"},
 		{"Launch", "launch_", "keep_"},

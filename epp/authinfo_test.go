@@ -193,8 +193,8 @@ func TestGreetingOffersTheTableOfExtensions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if fmt.Sprint(g.ExtURIs) != fmt.Sprint(extensionURIs()) || len(g.ExtURIs) == 0 {
-		t.Errorf("the greeting offers %v, the table holds %v", g.ExtURIs, extensionURIs())
+	if fmt.Sprint(g.ExtURIs) != fmt.Sprint(standardExtensionURIs()) || len(g.ExtURIs) == 0 {
+		t.Errorf("the greeting offers %v, the table holds %v", g.ExtURIs, standardExtensionURIs())
 	}
 	seen := map[string]bool{}
 	for _, uri := range g.ExtURIs {

@@ -33,7 +33,7 @@ func (c *call) changeMessage(tx *store.ReadTx, m *registry.PollMessage) (data []
 		info := shownContact(contact)
 		info.Statuses = shownStatuses(contact.Statuses, tx.ContactIsLinked(contact.ID), false)
 		data = eppxml.AppendContactInfData(nil, info)
-		extensions = append(c.shownAdditionalEmail(contact), c.shownOrgs(contact.Orgs)...)
+		extensions = c.shownContactExtensions(contact)
 	case registry.KindOrg:
 		org := version.Org()
 		info := publicOrg(tx, org)

@@ -3,6 +3,8 @@ package epp
 import (
 	"context"
 
+	"google.golang.org/protobuf/proto"
+
 	"cadastre/epp/eppxml"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -23,6 +25,13 @@ func (c *call) contactCreate(ctx context.Context, q *eppxml.ContactCreate) (*com
 			Type: p.Type, Name: p.Name, Organization: p.Org, Street: p.Addr.Street, City: p.Addr.City,
 			StateProvince: p.Addr.SP, PostalCode: p.Addr.PC, CountryCode: p.Addr.CC,
 		})
+	}
+	kind, number := kindAndIdentity(c.extensions.registrant)
+	if kind != nil {
+		command.Kind = *kind
+	}
+	if proto.Size(number) > 0 {
+		command.Identity = number
 	}
 	var err error
 	if command.AuthInfo, err = c.newAuthInfo("", q.AuthInfo); err != nil {

@@ -28,7 +28,7 @@ func (c *call) contactInfo(ctx context.Context, q *eppxml.ContactInfo) (*command
 		case !isSponsor:
 			return refuse(registry.CodeAuthorization, "id", q.ID, "the contact is sponsored by another registrar")
 		}
-		info, extensions = shownContact(contact), append(c.shownAdditionalEmail(contact), c.shownOrgs(contact.Orgs)...)
+		info, extensions = shownContact(contact), c.shownContactExtensions(contact)
 		info.Statuses = shownStatuses(contact.Statuses, tx.ContactIsLinked(contact.ID), false)
 		return nil
 	})
@@ -38,6 +38,10 @@ func (c *call) contactInfo(ctx context.Context, q *eppxml.ContactInfo) (*command
 	a := ok(eppxml.AppendContactInfData(nil, info))
 	a.extensions = extensions
 	return a, nil
+}
+
+func (c *call) shownContactExtensions(contact *registry.Contact) []extensionData {
+	return slices.Concat(c.shownAdditionalEmail(contact), c.shownOrgs(contact.Orgs), c.shownRegistrant(contact))
 }
 
 func (c *call) checkContactAuthInfo(tx *store.ReadTx, contact *registry.Contact, given *eppxml.AuthInfo) error {

@@ -23,6 +23,7 @@ func (c *call) contactUpdate(ctx context.Context, q *eppxml.ContactUpdate) (*com
 	if command.AdditionalEmail, err = additionalEmail(c.extensions.addlEmail); err != nil {
 		return nil, err
 	}
+	command.Kind, command.Identity = kindAndIdentity(c.extensions.registrant)
 	command.AddOrgs, command.RemoveOrgs, command.ChangeOrgs = c.changedOrgs()
 	if changesNoContact(command) {
 		return nil, errEmptyUpdate()
@@ -94,6 +95,6 @@ func postalChange(p *eppxml.PostalInfoChg) (*fsmpb.PostalInfoChange, error) {
 func changesNoContact(u *fsmpb.ContactUpdate) bool {
 	lists := len(u.GetAddStatuses()) + len(u.GetRemoveStatuses()) + len(u.GetPostal()) +
 		len(u.GetAddOrgs()) + len(u.GetRemoveOrgs()) + len(u.GetChangeOrgs())
-	return lists == 0 &&
+	return lists == 0 && u.Kind == nil && u.Identity == nil &&
 		u.Voice == nil && u.Fax == nil && u.Email == nil && u.AuthInfo == nil && u.Disclose == nil && u.AdditionalEmail == nil
 }

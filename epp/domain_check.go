@@ -119,6 +119,14 @@ func obstacleReason(obstacle policy.UnavailableReason) string {
 		return reasonIsTLD
 	case policy.UnavailableReserved, policy.UnavailableReservedVariant:
 		return reasonReserved
+	case policy.UnavailableBlocked:
+		return reasonBlocked
+	case policy.UnavailableShort:
+		return reasonShort
+	case policy.UnavailableLong:
+		return reasonLong
+	case policy.UnavailableDigits:
+		return reasonDigits
 	case policy.UnavailableRegistered:
 		return reasonInUse
 	case policy.UnavailableCharacters:

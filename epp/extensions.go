@@ -37,6 +37,7 @@ type commandExtensions struct {
 	orgCreate    []eppxml.OrgLink
 	orgUpdate    *eppxml.OrgExtUpdate
 	idn          *eppxml.IDNData
+	registrant   *eppxml.Registrant
 
 	allocationToken *eppxml.AllocationToken
 	tokenInfo       *eppxml.AllocationTokenInfo
@@ -48,7 +49,7 @@ type commandExtensions struct {
 }
 
 // supportedExtensions is the table of all that the server implements: what is not here is refused,
-// and all that is here is offered.
+// and all that is here is offered, but see offeredExtensionURIs.
 var supportedExtensions = []extension{
 	{uri: eppxml.NSSecDNS, elements: []extensionElement{
 		{"create", isBody[*eppxml.DomainCreate], func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
@@ -85,6 +86,7 @@ var supportedExtensions = []extension{
 			return err
 		}},
 	}},
+	{uri: eppxml.NSRegistrant, elements: registrantElements()},
 }
 
 func isBody[B eppxml.Body](body eppxml.Body) bool {
@@ -97,7 +99,7 @@ func isContactChange(body eppxml.Body) bool {
 	return isBody[*eppxml.ContactCreate](body) || isBody[*eppxml.ContactUpdate](body)
 }
 
-// extensionURIs are the service extensions on offer.
+// extensionURIs are the service extensions that a login may name.
 func extensionURIs() []string {
 	var uris []string
 	for _, x := range supportedExtensions {
@@ -135,6 +137,9 @@ func (s *services) readExtensions(command *eppxml.Command) (commandExtensions, e
 		at := slices.IndexFunc(supportedExtensions, func(x extension) bool { return x.uri == e.NS })
 		if at < 0 {
 			return read, refuseExtension(codeUnimplementedExtension, e, "the server implements no extension of this namespace")
+		}
+		if !s.hasExtension(e.NS) && e.NS == eppxml.NSRegistrant {
+			return read, refuseExtension(codeUnimplementedExtension, e, "the login did not ask for this extension; the greeting lists it if a TLD's policy has offer_registrant_extension or a rule that uses it")
 		}
 		if !s.hasExtension(e.NS) {
 			return read, refuseExtension(codeUnimplementedExtension, e, "the login did not ask for this extension")
@@ -202,6 +207,8 @@ func extensionOf(element string) string {
 		return eppxml.NSFee
 	case "phase", "applicationID", "codeMark", "notice", "noticeID", "notAfter", "acceptedDate":
 		return eppxml.NSLaunch
+	case "kind", "identity":
+		return eppxml.NSRegistrant
 	case "allocationToken":
 		return eppxml.NSAllocationToken
 	case "restore", "report", "preData", "postData", "delTime", "resTime", "resReason", "statement", "other":

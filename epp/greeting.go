@@ -16,8 +16,10 @@ const protocolVersion = "1.0"
 // objectURIs are the object services on offer.
 var objectURIs = []string{eppxml.NSDomain, eppxml.NSHost, eppxml.NSContact, eppxml.NSOrg, eppxml.NSKeyRelay, eppxml.NSMaintenance}
 
-// Services returns the namespaces of the objects and extensions on offer, as greetings list them.
-func Services() (objects, extensions []string) { return slices.Clone(objectURIs), extensionURIs() }
+// Services returns the namespaces of the objects and extensions that every greeting lists.
+func Services() (objects, extensions []string) {
+	return slices.Clone(objectURIs), standardExtensionURIs()
+}
 
 // isLanguage compares as RFC 5646 section 2.1.1 has it: without regard to case.
 func isLanguage(lang string) bool { return strings.EqualFold(lang, language) }
@@ -30,6 +32,6 @@ func (s *Server) greeting() []byte {
 		Versions: []string{protocolVersion},
 		Langs:    []string{language},
 		ObjURIs:  objectURIs,
-		ExtURIs:  extensionURIs(),
+		ExtURIs:  s.offeredExtensionURIs(),
 	})
 }

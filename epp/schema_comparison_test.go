@@ -112,6 +112,8 @@ func carriers(t *testing.T) []eppxml.Element {
 		`<renew><renew xmlns="` + eppxml.NSDomain + `"><name>a.example</name><curExpDate>2026-01-15</curExpDate></renew></renew>`,
 		`<transfer op="request"><transfer xmlns="` + eppxml.NSDomain + `"><name>a.example</name></transfer></transfer>`,
 		`<update><update xmlns="` + eppxml.NSContact + `"><id>abc</id></update></update>`,
+		`<create><create xmlns="` + eppxml.NSContact + `"><id>abc</id><postalInfo type="int"><name>A</name><addr><city>B</city><cc>CH</cc></addr></postalInfo>` +
+			`<email>a@b.example</email><authInfo><pw/></authInfo></create></create>`,
 		`<login><clID>abc</clID><pw>secret</pw><options><version>1.0</version><lang>en</lang></options><svcs><objURI>` + eppxml.NSDomain + `</objURI></svcs></login>`,
 	} {
 		root, err := eppxml.ParseElement([]byte(`<command xmlns="` + eppxml.NSEPP + `">` + command + `</command>`))

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"cadastre/epp/eppxml"
 )
 
 // schemaName is the name of an element or a type.
@@ -47,7 +49,32 @@ func schemaFolder(t *testing.T) string {
 	if _, err := os.Stat(filepath.Join(dir, "all.xsd")); err != nil {
 		t.Skipf("SKIPPED: the schemas are not there (set CADASTRE_XSD to their folder): %v", err)
 	}
-	return dir
+	return withOwnSchema(t, dir)
+}
+
+// withOwnSchema returns a copy of the folder whose all.xsd also imports the registrant extension.
+func withOwnSchema(t *testing.T, dir string) string {
+	t.Helper()
+	const own = "registrant-1.0.xsd"
+	paths, err := filepath.Glob(filepath.Join(dir, "*.xsd"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	copies := t.TempDir()
+	for _, path := range append(paths, filepath.Join("..", "docs", "schemas", own)) {
+		data, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := string(data)
+		if filepath.Base(path) == "all.xsd" {
+			text = strings.Replace(text, "</schema>", `<import namespace="`+eppxml.NSRegistrant+`" schemaLocation="`+own+`"/></schema>`, 1)
+		}
+		if err := os.WriteFile(filepath.Join(copies, filepath.Base(path)), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return copies
 }
 
 func readSchemas(t *testing.T) *schemaSet {

@@ -167,8 +167,8 @@ func (s *script) withApplications(text string) string {
 }
 
 func commandFrame(body string, number int) string {
-	return fmt.Sprintf(`<?xml version="1.0" encoding="UTF-8"?><epp xmlns="%s" xmlns:domain="%s" xmlns:host="%s" xmlns:contact="%s" xmlns:secDNS="%s" xmlns:rgp="%s" xmlns:fee="%s" xmlns:loginSec="%s" xmlns:ttl="%s" xmlns:addlEmail="%s" xmlns:org="%s" xmlns:orgext="%s" xmlns:keyrelay="%s" xmlns:idn="%s" xmlns:maint="%s" xmlns:allocationToken="%s" xmlns:launch="%s">`+
-		`<command>%s<clTRID>C-%03d</clTRID></command></epp>`, eppxml.NSEPP, eppxml.NSDomain, eppxml.NSHost, eppxml.NSContact, eppxml.NSSecDNS, eppxml.NSRGP, eppxml.NSFee, eppxml.NSLoginSec, eppxml.NSTTL, eppxml.NSAddlEmail, eppxml.NSOrg, eppxml.NSOrgExt, eppxml.NSKeyRelay, eppxml.NSIDN, eppxml.NSMaintenance, eppxml.NSAllocationToken, eppxml.NSLaunch, body, number)
+	return fmt.Sprintf(`<?xml version="1.0" encoding="UTF-8"?><epp xmlns="%s" xmlns:domain="%s" xmlns:host="%s" xmlns:contact="%s" xmlns:secDNS="%s" xmlns:rgp="%s" xmlns:fee="%s" xmlns:loginSec="%s" xmlns:ttl="%s" xmlns:addlEmail="%s" xmlns:org="%s" xmlns:orgext="%s" xmlns:keyrelay="%s" xmlns:idn="%s" xmlns:maint="%s" xmlns:allocationToken="%s" xmlns:launch="%s" xmlns:registrant="%s">`+
+		`<command>%s<clTRID>C-%03d</clTRID></command></epp>`, eppxml.NSEPP, eppxml.NSDomain, eppxml.NSHost, eppxml.NSContact, eppxml.NSSecDNS, eppxml.NSRGP, eppxml.NSFee, eppxml.NSLoginSec, eppxml.NSTTL, eppxml.NSAddlEmail, eppxml.NSOrg, eppxml.NSOrgExt, eppxml.NSKeyRelay, eppxml.NSIDN, eppxml.NSMaintenance, eppxml.NSAllocationToken, eppxml.NSLaunch, eppxml.NSRegistrant, body, number)
 }
 
 // mask takes out what differs from run to run and puts tags on lines of their own.
@@ -198,14 +198,7 @@ func (f *frameCollector) add(name string, frame []byte) {
 
 // validate checks every frame against the XML schemas of the RFCs.
 func (f *frameCollector) validate(t *testing.T) {
-	xsd := os.Getenv("CADASTRE_XSD")
-	if xsd == "" {
-		xsd = filepath.Join("..", "..", "shared", "xsd")
-	}
-	schema := filepath.Join(xsd, "all.xsd")
-	if _, err := os.Stat(schema); err != nil {
-		t.Skipf("SKIPPED: %d frames were not checked, because the schemas are not there: %v", len(f.list), err)
-	}
+	schema := filepath.Join(schemaFolder(t), "all.xsd")
 	if _, err := exec.LookPath("xmllint"); err != nil {
 		t.Skipf("SKIPPED: %d frames were not checked, because xmllint is not installed: %v", len(f.list), err)
 	}

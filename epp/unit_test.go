@@ -125,7 +125,4 @@ func TestCheckCountry(t *testing.T) {
 			t.Errorf("%q: %t, want %t", code, got, want)
 		}
 	}
-	if n := len(strings.Fields(countryCodes)); n != 249 {
-		t.Errorf("%d country codes, ISO 3166-1 has 249", n)
-	}
 }

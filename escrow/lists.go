@@ -55,23 +55,22 @@ func (c *content) eachReserved(emit func(key string) bool) {
 		return
 	}
 	own := c.ownReserved()
-	next, stop := iter.Pull(func(yield func(string) bool) { c.register.EachReserved(c.tld.Name, "", yield) })
+	next, stop := iter.Pull(func(yield func(registry.ReservedLabel) bool) { c.register.EachReserved(c.tld.Name, "", yield) })
 	defer stop()
 	listed, more := next()
 	for more || len(own) > 0 {
-		var label string
-		if !more || len(own) > 0 && own[0] <= listed {
-			label, own = own[0], own[1:]
-			if more && label == listed {
-				listed, more = next()
-			}
+		label, class := listed.Label, listed.Class
+		if len(own) > 0 && (!more || own[0] < label) {
+			label, class = own[0], registry.ClassReserved
 		} else {
-			label = listed
 			listed, more = next()
+		}
+		if len(own) > 0 && own[0] == label {
+			own = own[1:]
 		}
 		name := registry.DomainName(label) + "." + c.tld.Name
 		_, isRegistered := c.register.Domain(name)
-		if _, isTLD := c.register.TLD(name); isTLD || isRegistered {
+		if _, isTLD := c.register.TLD(name); isTLD || isRegistered || registry.IsLabelPattern(label) {
 			continue
 		}
 		c.w.open("NNDN")
@@ -80,6 +79,9 @@ func (c *content) eachReserved(emit func(key string) bool) {
 			c.w.leaf("uName", display)
 		}
 		c.w.leaf("nameState", "blocked")
+		if class == registry.ClassBlocked {
+			c.w.extra("class", class.String())
+		}
 		c.w.close("NNDN")
 		if !emit(label) {
 			return

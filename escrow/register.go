@@ -12,7 +12,7 @@ type register interface {
 	EachDomain(fn func(*registry.Domain) bool)
 	EachHost(fn func(*registry.Host) bool)
 	EachContact(fn func(*registry.Contact) bool)
-	EachReserved(tld registry.DomainName, after string, fn func(label string) bool)
+	EachReserved(tld registry.DomainName, after string, fn func(registry.ReservedLabel) bool)
 	Domain(name registry.DomainName) (*registry.Domain, bool)
 	TLD(name registry.DomainName) (*registry.TLD, bool)
 	TLDs() []*registry.TLD

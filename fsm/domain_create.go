@@ -71,7 +71,7 @@ func (r *applier) offerOf(c *fsmpb.DomainCreate, isApplication bool) (*offer, er
 	}
 	named, err := policy.CheckName(r.tx, &policy.NameRequest{
 		TLD: tld, Name: name, Registrar: registrar.ID, PeriodYears: c.GetPeriodYears(), IDNTable: c.GetIdnTable(), UName: c.GetIdnUname(),
-		OpensReserved: o.token != nil && o.token.UnlocksReserved, IsApplication: isApplication,
+		OpensReserved: o.token != nil && o.token.UnlocksReserved, IsApplication: isApplication, IsImport: r.party == byImport,
 	})
 	if err != nil {
 		return nil, err

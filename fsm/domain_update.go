@@ -56,7 +56,7 @@ func (r *applier) updatedDomain(tld *registry.TLD, old *registry.Domain, c *fsmp
 	if c.AuthInfo != nil {
 		next.AuthInfo = r.newAuthInfo(c.GetAuthInfo(), tld)
 	}
-	return &next, nil
+	return &next, r.requireEligible(old, &next) // before it may wait for staff, and so before the gate
 }
 
 // putUpdate writes a domain that its registrar has updated.

@@ -28,7 +28,7 @@ type domainChange struct{ old, next *registry.Domain }
 
 func (c *domainChange) effects() effect { return domainEffects(c.old, c.next) }
 
-func (c *domainChange) validate(*applier) error {
+func (c *domainChange) validate(r *applier) error {
 	if c.next == nil {
 		return nil
 	}
@@ -41,7 +41,7 @@ func (c *domainChange) validate(*applier) error {
 			return refuse(registry.CodeParameterSyntax, "digest", "", "the digest of the DS record with key tag %d does not have the length of its type", ds.KeyTag)
 		}
 	}
-	return nil
+	return r.requireEligible(c.old, c.next)
 }
 
 func signersOf(d *registry.Domain) []registry.DelegationSigner {
@@ -174,7 +174,7 @@ type contactChange struct{ old, next *registry.Contact }
 
 func (c *contactChange) effects() effect { return contactEffects(c.old, c.next) }
 
-func (c *contactChange) validate(*applier) error { return nil }
+func (c *contactChange) validate(r *applier) error { return r.requireEligibleUsers(c.old, c.next) }
 
 // reach counts a new identity for the names that the contact holds, and a new code for those that
 // it opens (requireDomainProof).

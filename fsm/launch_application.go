@@ -33,6 +33,9 @@ func (r *applier) launchApplicationCreate(c *fsmpb.LaunchApplicationCreate) (*fs
 	if err := r.completeOffer(o, c.GetDomain()); err != nil {
 		return nil, err
 	}
+	if err := r.requireEligible(nil, o.domain); err != nil { // the gate sees it only when it is allocated
+		return nil, err
+	}
 	id, err := r.newROID(c.GetApplicationRoid(), o.tld.Policy.ROIDSuffix)
 	if err != nil {
 		return nil, err
@@ -93,6 +96,9 @@ func (r *applier) launchApplicationUpdate(c *fsmpb.LaunchApplicationUpdate) (*fs
 	}
 	if change.AuthInfo != nil {
 		next.Domain.AuthInfo = r.newAuthInfo(change.GetAuthInfo(), tld)
+	}
+	if err := r.requireEligible(&a.Domain, &next.Domain); err != nil {
+		return nil, err
 	}
 	next.Links = r.linksOf(a, &next.Domain, linksInUpdate(change))
 	r.updated(&next.Domain.Provenance)

@@ -70,6 +70,9 @@ func commandDescriptor(data []byte) (protoreflect.MessageDescriptor, error) {
 // Required returns the lowest level at which the command may be in the log.
 func (l *Levels) Required(command *fsmpb.Command) uint32 {
 	since := allCommands.rowOf(command).since
+	if hasPatterns(command) {
+		since = max(since, registry.LevelLabelPatterns)
+	}
 	for i, language := range l.frozen {
 		if level := registry.MinFeatureLevel + uint32(i); level >= since && speaks(language, command.ProtoReflect()) {
 			return level

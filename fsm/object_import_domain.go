@@ -39,6 +39,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	m.linkContacts(tld, d, c)
 	m.linkServers(tld, d, c)
 	m.setSecurity(tld, d, c)
+	m.remarkOnEligibility(tld, d)
 	if first != nil {
 		return m.domainAgain(first, d), nil
 	}

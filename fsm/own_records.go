@@ -26,7 +26,7 @@ func (r *applier) checkOwnRecords(old, next *registry.TLD) error {
 		case name == next.Policy.SacrificialDomain:
 			return refuse(registry.CodeParameterPolicy, "records", string(record.Name), "%s is the sacrificial domain, which holds only the hosts of purged domains", name)
 		case old != nil && policy.OwnRecordUnder(&old.Policy, name) != "":
-		case policy.OwnName(&next.Policy, name) == "" && !policy.IsReserved(r.tx, next, name.FirstLabel()):
+		case policy.OwnName(&next.Policy, name) == "" && policy.ReservedClassOf(r.tx, r.level, next, name.FirstLabel()) == registry.NotReserved:
 			return refuse(registry.CodeParameterPolicy, "records", string(record.Name), "the zone's own records lie under reserved labels: add '%s' to reserved_labels", name.FirstLabel())
 		}
 	}

@@ -1,38 +1,75 @@
 package fsm
 
 import (
+	"cmp"
+	"slices"
+
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/registry/policy"
 )
 
-// reservedLoad puts labels on the list of reserved ones of a TLD. Names that are registered stay so.
+// reservedLoad puts labels and patterns on the list of reserved ones of a TLD. Names that are
+// registered stay so.
 func (r *applier) reservedLoad(c *fsmpb.ReservedLoad) (*fsmpb.Result, error) {
 	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
 		return nil, err
 	}
+	next := *tld
+	next.HasReservedList, next.ReservedPatterns = true, slices.Clone(tld.ReservedPatterns)
 	for _, label := range c.GetLabels() {
-		r.tx.PutReserved(tld.Name, label)
+		r.putReserved(&next, label, cmp.Or(registry.ReservedClass(c.GetClass()), r.tx.ReservedClass(tld.Name, label), registry.ClassReserved))
 	}
-	if !tld.HasReservedList {
-		next := *tld
-		next.HasReservedList = true
+	if len(next.ReservedPatterns) > len(tld.ReservedPatterns) {
+		if err := policy.CheckPatterns(&next); err != nil {
+			return nil, err
+		}
+	}
+	if !tld.HasReservedList || !slices.Equal(tld.ReservedPatterns, next.ReservedPatterns) {
 		r.tx.PutTLD(&next)
 	}
 	return ok(), nil
 }
 
-// reservedRemove takes labels off the list of reserved ones of a TLD.
+// reservedRemove takes labels and patterns off the list of reserved ones of a TLD.
 func (r *applier) reservedRemove(c *fsmpb.ReservedRemove) (*fsmpb.Result, error) {
 	tld, err := r.requireTLD(registry.DomainName(c.GetTld()))
 	if err != nil {
 		return nil, err
 	}
+	next := *tld
+	next.ReservedPatterns = slices.Clone(tld.ReservedPatterns)
 	for _, label := range c.GetLabels() {
 		if !r.tx.IsReserved(tld.Name, label) {
 			return nil, refuse(registry.CodeObjectDoesNotExist, "label", label, "the label is not on the list of reserved ones; those of the policy document are changed with it")
 		}
-		r.tx.DeleteReserved(tld.Name, label)
+		r.putReserved(&next, label, registry.NotReserved)
+	}
+	if !slices.Equal(tld.ReservedPatterns, next.ReservedPatterns) {
+		r.tx.PutTLD(&next)
 	}
 	return ok(), nil
+}
+
+// putReserved writes an entry of the list. A pattern also goes into next, which the caller writes.
+func (r *applier) putReserved(next *registry.TLD, label string, class registry.ReservedClass) {
+	r.tx.PutReserved(next.Name, label, class)
+	if !registry.IsLabelPattern(label) {
+		return
+	}
+	at, found := slices.BinarySearchFunc(next.ReservedPatterns, label, func(p registry.ReservedLabel, label string) int { return cmp.Compare(p.Label, label) })
+	if found {
+		next.ReservedPatterns = slices.Delete(next.ReservedPatterns, at, at+1)
+	}
+	if class != registry.NotReserved {
+		next.ReservedPatterns = slices.Insert(next.ReservedPatterns, at, registry.ReservedLabel{Label: label, Class: class})
+	}
+}
+
+// hasPatterns reports whether a command brings patterns. Older programs know its fields, but would
+// take the patterns for labels.
+func hasPatterns(c *fsmpb.Command) bool {
+	return slices.ContainsFunc(c.GetTldPut().GetPolicy().GetReservedLabels(), registry.IsLabelPattern) ||
+		slices.ContainsFunc(c.GetReservedLoad().GetLabels(), registry.IsLabelPattern)
 }

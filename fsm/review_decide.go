@@ -99,7 +99,7 @@ func (r *applier) requireStillEntitled(d *registry.Domain, request *fsmpb.Comman
 	case len(d.Pending.Links) > 0 && !bytes.Equal(d.Pending.Links, r.digestOfLinks(request)):
 		return refuse(registry.CodeConflict, "name", string(d.Name), "the registrant or a name server that the request names has changed since")
 	case d.Pending.Need == registry.NeedCreate:
-		return r.requireReceiver(d.Sponsor, d.TLD)
+		return cmp.Or(r.requireReceiver(d.Sponsor, d.TLD), r.requireStillEligible(d))
 	case d.Pending.Need == registry.NeedTransfer:
 		return nil
 	case request.GetActor().GetId() != string(d.Sponsor):

@@ -75,6 +75,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	r.carryOnLockedNames()
 	r.carryOnStoppedTime()
 	r.carryOnRepair()
+	r.continueRegistrantCounts()
 	more = r.lapseProposals() || more
 	more = r.forget() || more
 	more = r.tx.CarryOnNameCounts(tickNameLimit, r.repairPrices) || more

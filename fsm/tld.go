@@ -20,6 +20,9 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	tld.Policy = PolicyFromProto(c.GetPolicy())
 	old, exists := r.tx.TLD(tld.Name)
 	r.fillLeftOut(old, tld)
+	if err := r.takeEligibility(old, tld); err != nil {
+		return nil, err
+	}
 	if err := policy.CheckPolicy(tld.Name, &tld.Policy); err != nil {
 		return nil, err
 	}
@@ -35,7 +38,6 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 		}
 		tld.ROID, tld.CreatedAt = old.ROID, old.CreatedAt
 		tld.HasPremiumList, tld.HasReservedList = old.HasPremiumList, old.HasReservedList
-		tld.ReservedPatterns = old.ReservedPatterns
 		if tld.Policy.HostAttributes != old.Policy.HostAttributes {
 			return nil, refuse(registry.CodeParameterPolicy, "host_attributes", c.GetName(), "whether name servers are objects or attributes is chosen when a TLD is made (RFC 5731 section 1.1)")
 		}
@@ -66,6 +68,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	r.markApexDirty(tld)
 	r.markOwnRecordsDirty(old, tld)
 	r.beginNotices(tld)
+	r.beginRegistrantCounts(old, tld)
 	if first := tld.Policy.FirstSerial; first != 0 && (!exists || old.Policy.FirstSerial != first) { // from registry.LevelSerialRaise on
 		r.tx.RaiseSerial(tld.Name, first)
 	}

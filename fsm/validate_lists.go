@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
 	"cadastre/registry/policy"
 )
 
@@ -15,14 +16,28 @@ func (k *checker) premiumLoad(c *fsmpb.PremiumLoad) {
 	}
 }
 
-func checkLabels[C interface {
-	GetTld() string
-	GetLabels() []string
-}](k *checker, c C) {
-	k.name("tld", c.GetTld())
-	k.listLength(len(c.GetLabels()))
-	for _, label := range c.GetLabels() {
-		if err := policy.CheckLabel(label); err != nil && k.err == nil {
+func (k *checker) premiumRemove(c *fsmpb.PremiumRemove) {
+	k.labels(c.GetTld(), c.GetLabels(), false)
+}
+
+func (k *checker) reservedLoad(c *fsmpb.ReservedLoad) {
+	k.labels(c.GetTld(), c.GetLabels(), k.level >= registry.LevelLabelPatterns)
+	k.require(c.GetClass() <= uint32(registry.ClassBlocked), "class", "", "the class is reserved or blocked")
+}
+
+func (k *checker) reservedRemove(c *fsmpb.ReservedRemove) {
+	k.labels(c.GetTld(), c.GetLabels(), k.level >= registry.LevelLabelPatterns)
+}
+
+func (k *checker) labels(tld string, labels []string, takesPatterns bool) {
+	k.name("tld", tld)
+	k.listLength(len(labels))
+	check := policy.CheckLabel
+	if takesPatterns {
+		check = policy.CheckReservedLabel
+	}
+	for _, label := range labels {
+		if err := check(label); err != nil && k.err == nil {
 			k.err = err
 		}
 	}

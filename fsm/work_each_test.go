@@ -75,7 +75,7 @@ func (w *world) crowd(around int) {
 		tx.PutHost(linkedHost, linkedHost)
 		tx.PutContact(linked, linked)
 		tx.PutPremiumName("example", &registry.PremiumName{Label: fmt.Sprint("listed", n), Class: "b", CreatePriceMinor: 1})
-		tx.PutReserved("example", fmt.Sprint("kept", n))
+		tx.PutReserved("example", fmt.Sprint("kept", n), registry.ClassReserved)
 		tx.PutAllocationToken(&registry.AllocationToken{SHA256: fmt.Appendf(nil, "%032d", n), TLD: "example", CreatedAt: w.now})
 		tx.PutPollMessage(&registry.PollMessage{Registrar: "sponsor", At: w.now, Kind: registry.PollPurge, Object: registry.KindDomain, Key: "plain.example"})
 	})

@@ -47,6 +47,34 @@ func IdentityTypes() []string { return []string{"national", "passport", "company
 // IsZero reports whether there is no number.
 func (n IdentityNumber) IsZero() bool { return n == IdentityNumber{} }
 
+// String returns TYPE:COUNTRY:NUMBER, and "" for none.
+func (n IdentityNumber) String() string {
+	if n.IsZero() {
+		return ""
+	}
+	return n.Type + ":" + n.Country + ":" + n.Number
+}
+
+// ParseIdentityNumber is the inverse of String. It takes the country in either case.
+func ParseIdentityNumber(text string) (IdentityNumber, error) {
+	if text == "" {
+		return IdentityNumber{}, nil
+	}
+	parts := strings.SplitN(text, ":", 3)
+	if len(parts) != 3 || parts[2] == "" {
+		return IdentityNumber{}, &Error{Code: CodeParameterSyntax, Field: "identity", Reason: "write an identity number as TYPE:COUNTRY:NUMBER, such as company:CH:CHE-123.456.789"}
+	}
+	n := IdentityNumber{Type: parts[0], Country: strings.Map(toCapital, parts[1]), Number: parts[2]}
+	return n, n.Check()
+}
+
+func toCapital(c rune) rune {
+	if c >= 'a' && c <= 'z' {
+		return c - 'a' + 'A'
+	}
+	return c
+}
+
 // Key is the same for all spellings of a number, and "" for none.
 func (n IdentityNumber) Key() string {
 	if n.IsZero() {
@@ -58,36 +86,27 @@ func (n IdentityNumber) Key() string {
 // significant returns the number in capitals and without separators.
 func (n IdentityNumber) significant() string {
 	return strings.Map(func(c rune) rune {
-		switch {
-		case strings.ContainsRune(identitySeparators, c):
+		if strings.ContainsRune(identitySeparators, c) {
 			return -1
-		case c >= 'a' && c <= 'z':
-			return c - 'a' + 'A'
-		default:
-			return c
 		}
+		return toCapital(c)
 	}, n.Number)
 }
 
 // Check refuses a number that is neither zero nor complete. The error never holds the number.
 func (n IdentityNumber) Check() error {
-	bad := func(value, reason string) error {
-		return &Error{Code: CodeParameterSyntax, Field: "identity", Value: value, Reason: reason}
+	bad := func(reason string) error {
+		return &Error{Code: CodeParameterSyntax, Field: "identity", Reason: reason}
 	}
 	switch characters := n.significant(); {
 	case n.IsZero():
 		return nil
 	case !slices.Contains(IdentityTypes(), n.Type):
-		return bad("", "the type of an identity number is one of "+strings.Join(IdentityTypes(), ", "))
-	case !IsCountryCode(n.Country):
-		return bad("", "the country of an identity number is two capital letters (ISO 3166-1)")
-	case characters == "" || len(n.Number) > MaxIdentityNumberLength || strings.Trim(characters, capitals+"0123456789") != "":
-		return bad("", "an identity number has 1 to 64 ASCII letters and digits, which spaces, dots, hyphens, slashes and plus signs may separate")
+		return bad("the type of an identity number is one of " + strings.Join(IdentityTypes(), ", "))
+	case !IsAssignedCountry(n.Country):
+		return bad("the country of an identity number is a code of ISO 3166-1 in capitals, such as CH")
+	case characters == "" || len(n.Number) > MaxIdentityNumberLength || strings.Trim(characters, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789") != "":
+		return bad("an identity number has 1 to 64 ASCII letters and digits, which spaces, dots, hyphens, slashes and plus signs may separate")
 	}
 	return nil
 }
-
-const capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-
-// IsCountryCode reports whether the text has the form of an ISO 3166-1 alpha-2 code.
-func IsCountryCode(text string) bool { return len(text) == 2 && strings.Trim(text, capitals) == "" }

@@ -45,6 +45,7 @@ func (tx *Tx) PutContact(old, c *registry.Contact) {
 		tx.noteName(registry.KindContact, c.ID.Key(), c.ROID)
 	}
 	tx.moveContactDue(old, c)
+	tx.moveIdentityCounts(old, c)
 	tx.moveIndexes(contactOrgKeys(old), contactOrgKeys(c))
 	tx.moveSearchRows(tx.contactSearchKeys(old), tx.contactSearchKeys(c))
 	tx.addHistory(registry.KindContact, c.ROID, string(c.ID), row)

@@ -51,12 +51,13 @@ func newFilterPart(keys int) *filterPart {
 }
 
 // filteredTables are those whose keys the filter knows: rows that are looked for when they
-// are about to be made, and tasks, since every create asks whether hosts wait for its name.
-var filteredTables = [...]table{tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask}
+// are about to be made, and tasks and reserved labels, since every create asks whether hosts wait
+// for its name and whether it is reserved.
+var filteredTables = [...]table{tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask, tableReserved}
 
 func isFiltered(t table) bool {
 	switch t {
-	case tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask:
+	case tableVariant, tableAppliedFor, tableDomain, tableHost, tableZone, tableZoneChain, tableResignOf, tableTask, tableReserved:
 		return true
 	}
 	return false

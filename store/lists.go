@@ -43,22 +43,43 @@ func (tx *ReadTx) IsReserved(tld registry.DomainName, label string) bool {
 	return tx.has(tableReserved.key().str(string(tld)).tail(label))
 }
 
-// EachReserved calls fn for the reserved labels on the TLD's list after the given one, in
+// ReservedClass returns the class of a label, or of a pattern, on the TLD's list.
+func (tx *ReadTx) ReservedClass(tld registry.DomainName, label string) registry.ReservedClass {
+	value, found := tx.get(tableReserved.key().str(string(tld)).tail(label))
+	if !found {
+		return registry.NotReserved
+	}
+	return decodeReservedClass(value)
+}
+
+// decodeReservedClass reads a row of the list, which is empty for registry.ClassReserved.
+func decodeReservedClass(value []byte) registry.ReservedClass {
+	if len(value) == 0 {
+		return registry.ClassReserved
+	}
+	return registry.ReservedClass(value[0])
+}
+
+// EachReserved calls fn for the labels and patterns on the TLD's list after the given one, in
 // order, until it returns false.
-func (tx *ReadTx) EachReserved(tld registry.DomainName, after string, fn func(label string) bool) {
-	tx.scan(tableReserved.key().str(string(tld)), afterLabel(tableReserved, tld, after), func(rest, _ []byte) bool { return fn(string(rest)) })
+func (tx *ReadTx) EachReserved(tld registry.DomainName, after string, fn func(registry.ReservedLabel) bool) {
+	tx.scan(tableReserved.key().str(string(tld)), afterLabel(tableReserved, tld, after), func(rest, value []byte) bool {
+		return fn(registry.ReservedLabel{Label: string(rest), Class: decodeReservedClass(value)})
+	})
 }
 
-// PutReserved puts a label on the list of reserved ones of the TLD.
-func (tx *Tx) PutReserved(tld registry.DomainName, label string) {
-	tx.recordReserved(tld, label, true)
-	tx.set(tableReserved.key().str(string(tld)).tail(label), nil)
-}
-
-// DeleteReserved takes a label off the list of reserved ones of the TLD.
-func (tx *Tx) DeleteReserved(tld registry.DomainName, label string) {
-	tx.recordReserved(tld, label, false)
-	tx.del(tableReserved.key().str(string(tld)).tail(label))
+// PutReserved puts a label on the list of reserved ones of the TLD, or takes it off with
+// registry.NotReserved.
+func (tx *Tx) PutReserved(tld registry.DomainName, label string, class registry.ReservedClass) {
+	tx.recordReserved(tld, label, class)
+	switch k := tableReserved.key().str(string(tld)).tail(label); class {
+	case registry.NotReserved:
+		tx.del(k)
+	case registry.ClassReserved:
+		tx.set(k, nil)
+	default:
+		tx.set(k, []byte{byte(class)})
+	}
 }
 
 // afterLabel is where the rows after a label begin, nil for all.

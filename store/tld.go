@@ -198,6 +198,7 @@ func policyEligibilityFields(f *fields, p *registry.TLDPolicy) {
 	f.flag(568, &p.RequireRegistrantID)
 	number(f, 569, &p.MaxDomainsPerRegistrant)
 	f.flag(570, &p.RequireDS)
+	f.flag(571, &p.OfferRegistrantExtension)
 }
 
 func decodeTLD(value []byte) *registry.TLD {

@@ -39,13 +39,14 @@ func (c *counterCheck) countRows(prefix key) (rows uint64) {
 }
 
 // VerifyCounters counts again what the state keeps counts of. It calls next for each row that it
-// reads, and stops when that returns false. It keeps one number for each registrar in each TLD, and
-// one for each name with an open application.
+// reads, and stops when that returns false. It keeps one number for each registrar in each TLD, one
+// for each name with an open application, and one for each registrant in a TLD that limits their names.
 func (tx *ReadTx) VerifyCounters(next func() bool, report func(CounterMismatch)) {
 	c := &counterCheck{tx: tx, next: next, report: report}
 	if tx.HasNameCounts() {
 		c.names()
 	}
+	c.registrants()
 	var openCases uint64
 	tx.EachCaseFile(func(file *CaseFile) bool {
 		if file.ClosedAt.IsZero() {

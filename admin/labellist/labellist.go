@@ -110,7 +110,7 @@ func ReadReserved(in io.Reader, file string, tld registry.DomainName) ([]string,
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s: %w", file, err)
 		}
-		label, err := document.ParseLabel(row[0], tld)
+		label, err := document.ParseReservedLabel(row[0], tld)
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s, line %d: %w", file, line, err)
 		}

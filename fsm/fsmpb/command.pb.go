@@ -5870,19 +5870,20 @@ type TLDPolicy struct {
 	Records  []*OwnRecord       `protobuf:"bytes,590,rep,name=records,proto3" json:"records,omitempty"`
 	Parking  *ParkingPolicy     `protobuf:"bytes,591,opt,name=parking,proto3" json:"parking,omitempty"`
 	// Rules for labels and registrants, as registry.TLDPolicy describes them.
-	MinLabelLength          uint32   `protobuf:"varint,560,opt,name=min_label_length,json=minLabelLength,proto3" json:"min_label_length,omitempty"`
-	MaxLabelLength          uint32   `protobuf:"varint,561,opt,name=max_label_length,json=maxLabelLength,proto3" json:"max_label_length,omitempty"`
-	RefuseDigitsOnly        bool     `protobuf:"varint,562,opt,name=refuse_digits_only,json=refuseDigitsOnly,proto3" json:"refuse_digits_only,omitempty"`
-	RequiredContacts        []string `protobuf:"bytes,563,rep,name=required_contacts,json=requiredContacts,proto3" json:"required_contacts,omitempty"`
-	RequiredFields          []string `protobuf:"bytes,564,rep,name=required_fields,json=requiredFields,proto3" json:"required_fields,omitempty"`
-	RegistrantCountries     []string `protobuf:"bytes,565,rep,name=registrant_countries,json=registrantCountries,proto3" json:"registrant_countries,omitempty"`
-	LocalContact            string   `protobuf:"bytes,566,opt,name=local_contact,json=localContact,proto3" json:"local_contact,omitempty"`
-	RegistrantKinds         []string `protobuf:"bytes,567,rep,name=registrant_kinds,json=registrantKinds,proto3" json:"registrant_kinds,omitempty"`
-	RequireRegistrantId     bool     `protobuf:"varint,568,opt,name=require_registrant_id,json=requireRegistrantId,proto3" json:"require_registrant_id,omitempty"`
-	MaxDomainsPerRegistrant uint32   `protobuf:"varint,569,opt,name=max_domains_per_registrant,json=maxDomainsPerRegistrant,proto3" json:"max_domains_per_registrant,omitempty"`
-	RequireDs               bool     `protobuf:"varint,570,opt,name=require_ds,json=requireDs,proto3" json:"require_ds,omitempty"`
-	unknownFields           protoimpl.UnknownFields
-	sizeCache               protoimpl.SizeCache
+	MinLabelLength           uint32   `protobuf:"varint,560,opt,name=min_label_length,json=minLabelLength,proto3" json:"min_label_length,omitempty"`
+	MaxLabelLength           uint32   `protobuf:"varint,561,opt,name=max_label_length,json=maxLabelLength,proto3" json:"max_label_length,omitempty"`
+	RefuseDigitsOnly         bool     `protobuf:"varint,562,opt,name=refuse_digits_only,json=refuseDigitsOnly,proto3" json:"refuse_digits_only,omitempty"`
+	RequiredContacts         []string `protobuf:"bytes,563,rep,name=required_contacts,json=requiredContacts,proto3" json:"required_contacts,omitempty"`
+	RequiredFields           []string `protobuf:"bytes,564,rep,name=required_fields,json=requiredFields,proto3" json:"required_fields,omitempty"`
+	RegistrantCountries      []string `protobuf:"bytes,565,rep,name=registrant_countries,json=registrantCountries,proto3" json:"registrant_countries,omitempty"`
+	LocalContact             string   `protobuf:"bytes,566,opt,name=local_contact,json=localContact,proto3" json:"local_contact,omitempty"`
+	RegistrantKinds          []string `protobuf:"bytes,567,rep,name=registrant_kinds,json=registrantKinds,proto3" json:"registrant_kinds,omitempty"`
+	RequireRegistrantId      bool     `protobuf:"varint,568,opt,name=require_registrant_id,json=requireRegistrantId,proto3" json:"require_registrant_id,omitempty"`
+	MaxDomainsPerRegistrant  uint32   `protobuf:"varint,569,opt,name=max_domains_per_registrant,json=maxDomainsPerRegistrant,proto3" json:"max_domains_per_registrant,omitempty"`
+	RequireDs                bool     `protobuf:"varint,570,opt,name=require_ds,json=requireDs,proto3" json:"require_ds,omitempty"`
+	OfferRegistrantExtension bool     `protobuf:"varint,571,opt,name=offer_registrant_extension,json=offerRegistrantExtension,proto3" json:"offer_registrant_extension,omitempty"`
+	unknownFields            protoimpl.UnknownFields
+	sizeCache                protoimpl.SizeCache
 }
 
 func (x *TLDPolicy) Reset() {
@@ -6443,6 +6444,13 @@ func (x *TLDPolicy) GetMaxDomainsPerRegistrant() uint32 {
 func (x *TLDPolicy) GetRequireDs() bool {
 	if x != nil {
 		return x.RequireDs
+	}
+	return false
+}
+
+func (x *TLDPolicy) GetOfferRegistrantExtension() bool {
+	if x != nil {
+		return x.OfferRegistrantExtension
 	}
 	return false
 }
@@ -15620,7 +15628,7 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1c\n" +
 	"\tregistrar\x18\x02 \x01(\tR\tregistrar\"\x1d\n" +
 	"\tTLDRemove\x12\x10\n" +
-	"\x03tld\x18\x01 \x01(\tR\x03tld\"\xed\x1b\n" +
+	"\x03tld\x18\x01 \x01(\tR\x03tld\"\xac\x1c\n" +
 	"\tTLDPolicy\x12\x1f\n" +
 	"\vroid_suffix\x18\x01 \x01(\tR\n" +
 	"roidSuffix\x12\x1a\n" +
@@ -15704,7 +15712,8 @@ const file_fsm_fsmpb_command_proto_rawDesc = "" +
 	"\x15require_registrant_id\x18\xb8\x04 \x01(\bR\x13requireRegistrantId\x12<\n" +
 	"\x1amax_domains_per_registrant\x18\xb9\x04 \x01(\rR\x17maxDomainsPerRegistrant\x12\x1e\n" +
 	"\n" +
-	"require_ds\x18\xba\x04 \x01(\bR\trequireDs\"\xbb\x01\n" +
+	"require_ds\x18\xba\x04 \x01(\bR\trequireDs\x12=\n" +
+	"\x1aoffer_registrant_extension\x18\xbb\x04 \x01(\bR\x18offerRegistrantExtension\"\xbb\x01\n" +
 	"\x0fEscrowRecipient\x12\x12\n" +
 	"\x04type\x18\x01 \x01(\tR\x04type\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\tR\x02to\x12\x19\n" +

@@ -118,7 +118,8 @@ func (s *state) readSettings(tx *store.ReadTx, verb string) {
 				s.premium = s.premium.with(p.Label+"."+string(tld.Name), &p)
 				return true
 			})
-			tx.EachReserved(tld.Name, "", func(label string) bool {
+			tx.EachReserved(tld.Name, "", func(entry registry.ReservedLabel) bool {
+				label := entry.Label
 				s.reserved = append(s.reserved, registry.DomainName(label+".")+tld.Name)
 				return true
 			})

@@ -40,6 +40,9 @@ type NameRequest struct {
 	// IsApplication is set if the name is applied for, or such an application is allocated: others
 	// may have applied too.
 	IsApplication bool
+	// IsImport is set if the name is registered already, in the registry that it comes from. The
+	// rules of CheckLabelRules are for new names only.
+	IsImport bool
 }
 
 // UnavailableReason is the reason why a domain name cannot be registered.
@@ -51,8 +54,12 @@ const (
 	UnavailableTLD
 	UnavailableForm
 	UnavailableReserved
+	UnavailableBlocked
 	UnavailableRegistered
 	UnavailableCharacters
+	UnavailableShort
+	UnavailableLong
+	UnavailableDigits
 	UnavailableReservedVariant
 	UnavailablePeriod
 	UnavailableVariant
@@ -88,10 +95,7 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 			Reason: "the name is a TLD of its own here, and names below it can be registered"})
 	}
 	if err := checkLabelOffered(names, req); err != nil {
-		if IsReserved(names, req.TLD, req.Name.FirstLabel()) {
-			return hinder(UnavailableReserved, err)
-		}
-		return hinder(UnavailableForm, err)
+		return registry.IDN{}, err
 	}
 	if err := checkOwnName(names, req); err != nil {
 		return hinder(UnavailableReserved, err)
@@ -112,10 +116,11 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 	if err != nil {
 		return hinder(UnavailableCharacters, err)
 	}
-	if !req.OpensReserved {
-		if err := CheckReservedVariant(names, tld, req.Name, named); err != nil {
-			return hinder(UnavailableReservedVariant, err)
-		}
+	if err := CheckLabelRules(tld, req.Name); err != nil && !req.IsImport {
+		return registry.IDN{}, err
+	}
+	if err := CheckReservedVariant(names, names.FeatureLevel(), tld, req.Name, named, req.OpensReserved); err != nil {
+		return registry.IDN{}, err
 	}
 	if _, err := PeriodYears(tld, req.PeriodYears); err != nil {
 		return hinder(UnavailablePeriod, err)
@@ -133,10 +138,15 @@ func CheckName(names Names, req *NameRequest) (registry.IDN, error) {
 }
 
 func checkLabelOffered(names Names, req *NameRequest) error {
-	if req.OpensReserved {
-		return checkOffered(names.FeatureLevel(), req.TLD, req.Name)
+	class := ReservedClassOf(names, names.FeatureLevel(), req.TLD, req.Name.FirstLabel())
+	switch err := checkOffered(names.FeatureLevel(), req.TLD, req.Name); {
+	case err == nil:
+		return checkNotWithheld(req.Name, class, req.OpensReserved)
+	case class != registry.NotReserved:
+		return &unavailable{reason: UnavailableReserved, err: err}
+	default:
+		return &unavailable{reason: UnavailableForm, err: err}
 	}
-	return CheckRegistrable(names, names.FeatureLevel(), req.TLD, req.Name)
 }
 
 // maxVariants bounds how many variants are looked at: one that is not the registrar's own

@@ -130,18 +130,24 @@ func IDNOf(tld *registry.TLD, name registry.DomainName, tag, uName string) (regi
 }
 
 // CheckReservedVariant says whether the name, which is not reserved itself, is a variant of a
-// reserved label. Of the list beside the policy only labels in ASCII have variants.
-func CheckReservedVariant(lists Lists, tld *registry.TLD, name registry.DomainName, of registry.IDN) error {
+// blocked label, or of a reserved one unless those are open. Of the list beside the policy only
+// labels in ASCII have variants.
+func CheckReservedVariant(lists Lists, level uint32, tld *registry.TLD, name registry.DomainName, of registry.IDN, opensReserved bool) error {
 	if !OffersIDNs(tld) {
 		return nil
 	}
-	made := rulesOf(tld)
-	if made.idnErr != nil {
-		return fmt.Errorf("read the IDN tables of .%s: %w", tld.Name, made.idnErr)
+	class := registry.NotReserved
+	if of.Key != "" {
+		class = ReservedClassOf(lists, level, tld, of.Key)
 	}
-	key := VariantKey(name, of)
-	if of.Key != "" && IsReserved(lists, tld, key) || made.reservedKeys[key] {
-		return refuseName(name, "the label is a variant of one that is reserved under this TLD")
+	switch made := rulesOf(tld); {
+	case class == registry.ClassBlocked:
+		return &unavailable{reason: UnavailableBlocked, err: refuseName(name, "the label is a variant of one that is blocked under this TLD")}
+	case opensReserved:
+	case made.idnErr != nil:
+		return &unavailable{reason: UnavailableReservedVariant, err: fmt.Errorf("read the IDN tables of .%s: %w", tld.Name, made.idnErr)}
+	case class == registry.ClassReserved || made.reservedKeys[VariantKey(name, of)]:
+		return &unavailable{reason: UnavailableReservedVariant, err: refuseName(name, "the label is a variant of one that is reserved under this TLD")}
 	}
 	return nil
 }

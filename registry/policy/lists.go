@@ -12,13 +12,8 @@ import (
 type Lists interface {
 	// PremiumName returns the entry of a label on the list of the TLD.
 	PremiumName(tld registry.DomainName, label string) (*registry.PremiumName, bool)
-	// IsReserved says whether the label is on the list of reserved ones of the TLD.
-	IsReserved(tld registry.DomainName, label string) bool
-}
-
-// IsReserved says whether the TLD reserves the label, by its policy or by its list.
-func IsReserved(lists Lists, tld *registry.TLD, label string) bool {
-	return rulesOf(tld).reserved[label] || tld.HasReservedList && lists.IsReserved(tld.Name, label)
+	// ReservedClass returns the class of a label on the reserved list of the TLD.
+	ReservedClass(tld registry.DomainName, label string) registry.ReservedClass
 }
 
 // premiumName returns the prices of a label: those of the list or else of the policy.

@@ -28,13 +28,10 @@ func CheckRegistrable(lists Lists, level uint32, tld *registry.TLD, name registr
 	if err := checkOffered(level, tld, name); err != nil {
 		return err
 	}
-	if IsReserved(lists, tld, name.FirstLabel()) {
-		return refuseName(name, "the label is reserved under this TLD")
-	}
-	return nil
+	return cmp.Or(checkNotWithheld(name, ReservedClassOf(lists, level, tld, name.FirstLabel()), false), CheckLabelRules(tld, name))
 }
 
-// checkOffered is CheckRegistrable but for reserved labels.
+// checkOffered is CheckRegistrable but for reserved labels and CheckLabelRules.
 func checkOffered(level uint32, tld *registry.TLD, name registry.DomainName) error {
 	if name.Parent() != tld.Name {
 		return refuseName(name, fmt.Sprintf("only names with exactly one label before .%s can be registered", tld.Name))
@@ -269,7 +266,7 @@ func CheckPolicy(name registry.DomainName, p *registry.TLDPolicy) error {
 	case p.ApexTTLSeconds == 0 || p.DelegationTTLSeconds == 0:
 		return bad("apex_ttl_seconds", "the TTLs are above zero")
 	}
-	if err := cmp.Or(checkDeletionPolicy(name, p), checkEscrow(name, p.Escrow), checkOwnRecords(name, p), checkParking(name, &p.Parking)); err != nil {
+	if err := cmp.Or(checkDeletionPolicy(name, p), checkEligibility(p), checkEscrow(name, p.Escrow), checkOwnRecords(name, p), checkParking(name, &p.Parking)); err != nil {
 		return err
 	}
 	if reason := checkPremiumNames(p.PremiumNames); reason != "" {

@@ -9,6 +9,7 @@ import (
 // are made once for each version of a TLD, so that a command costs the same beside long lists.
 type rules struct {
 	reserved map[string]bool
+	patterns patternSet
 	premium  map[string]*registry.PremiumName
 	idns     *idn.Set
 	idnErr   error // of the tables
@@ -17,14 +18,21 @@ type rules struct {
 }
 
 func rulesOf(tld *registry.TLD) *rules {
-	built, _ := tld.Rules.Get(func() any { return newRules(&tld.Policy) }).(*rules) // nobody else keeps anything there
+	built, _ := tld.Rules.Get(func() any { return newRules(tld) }).(*rules) // nobody else keeps anything there
 	return built
 }
 
-func newRules(p *registry.TLDPolicy) *rules {
+func newRules(tld *registry.TLD) *rules {
+	p := &tld.Policy
 	r := &rules{reserved: make(map[string]bool, len(p.ReservedLabels)), premium: make(map[string]*registry.PremiumName, len(p.PremiumNames)), reservedKeys: map[string]bool{}}
 	for _, label := range p.ReservedLabels {
 		r.reserved[label] = true
+		if registry.IsLabelPattern(label) {
+			r.patterns.add(registry.ReservedLabel{Label: label, Class: registry.ClassReserved})
+		}
+	}
+	for _, pattern := range tld.ReservedPatterns {
+		r.patterns.add(pattern)
 	}
 	for i := range p.PremiumNames {
 		r.premium[p.PremiumNames[i].Label] = &p.PremiumNames[i]

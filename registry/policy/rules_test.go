@@ -26,7 +26,7 @@ func TestNamesCostTheSameBesideLongLists(t *testing.T) {
 		return testing.AllocsPerRun(10, func() {
 			name := registry.DomainName("plain.example")
 			named, err := policy.IDNOf(tld, name, "", "")
-			if err != nil || policy.CheckRegistrable(nil, registry.MaxFeatureLevel, tld, name) != nil || policy.CheckReservedVariant(nil, tld, name, named) != nil {
+			if err != nil || policy.CheckRegistrable(nil, registry.MaxFeatureLevel, tld, name) != nil || policy.CheckReservedVariant(nil, registry.MaxFeatureLevel, tld, name, named, false) != nil {
 				t.Fatal("the name is refused")
 			}
 			if prices := policy.PricesOfNew(nil, tld, name, tld.CreatedAt); prices.IsPremium() {

@@ -95,6 +95,7 @@ func newEPPCreateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 	var (
 		info               eppxml.PostalInfo
 		voice, email, auth string
+		registrant         registrantFlags
 	)
 	cmd := &cobra.Command{
 		Use:     "contact ID",
@@ -106,15 +107,20 @@ func newEPPCreateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 			if err := requireFlags(cmd, "name", "city", "cc", "email"); err != nil {
 				return err
 			}
+			extensions, err := registrant.elements(cmd.Flags(), "create")
+			if err != nil {
+				return err
+			}
 			info.Type = postalType(info.Type, append([]string{info.Name, info.Org, info.Addr.City, info.Addr.SP, info.Addr.PC}, info.Addr.Street...)...)
 			return withAuthInfo(a, auth, func(auth *eppxml.AuthInfo) error {
 				return eppSend(cmd.Context(), a, flags, &eppxml.ContactCreate{
 					ID: args[0], PostalInfos: []eppxml.PostalInfo{info}, Voice: optionalPhone(voice), Email: email, AuthInfo: auth,
-				})
+				}, extensions...)
 			})
 		},
 	}
 	f := cmd.Flags()
+	registrant.register(f)
 	f.StringVar(&info.Type, "type", "", postalTypeHelp)
 	f.StringVar(&info.Name, "name", "", "name")
 	f.StringVar(&info.Org, "org", "", "organisation")

@@ -171,11 +171,12 @@ func newEPPUpdateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 	var (
 		addStatus, remStatus []string
 		voice, email, auth   string
+		registrant           registrantFlags
 	)
 	cmd := &cobra.Command{
 		Use:     "contact ID",
 		Short:   "Change a contact",
-		Long:    "Changes statuses, telephone, e-mail address or transfer code (authInfo) of a contact.",
+		Long:    "Changes statuses, telephone, e-mail address, kind, identity number or transfer code (authInfo) of a\ncontact. An empty --kind or --identity removes the value.",
 		Example: "  cadastre epp update contact jd1 --email new@host.invalid",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -183,10 +184,15 @@ func newEPPUpdateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 			if voice+email+auth != "" {
 				update.Chg = &eppxml.ContactChg{Voice: optionalPhone(voice), Email: email, AuthInfo: optionalAuthInfo(auth)}
 			}
-			return eppSend(cmd.Context(), a, flags, update)
+			extensions, err := registrant.elements(cmd.Flags(), "update")
+			if err != nil {
+				return err
+			}
+			return eppSend(cmd.Context(), a, flags, update, extensions...)
 		},
 	}
 	f := cmd.Flags()
+	registrant.register(f)
 	f.StringSliceVar(&addStatus, "add-status", nil, "statuses to add")
 	f.StringSliceVar(&remStatus, "rem-status", nil, "statuses to remove")
 	f.StringVar(&voice, "voice", "", "new telephone, such as +49.301234567")

@@ -1,8 +1,10 @@
 package tldcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -61,7 +63,7 @@ func sendBatches(ctx context.Context, a *cli.App, client *cli.Client, list *list
 }
 
 func newListLabelsCommand(a *cli.App, flags *cli.ConnFlags, reserved bool) *cobra.Command {
-	var tld string
+	var tld, class string
 	name, short := "premium", "List the premium names"
 	if reserved {
 		name, short = "reserved", "List the reserved labels"
@@ -76,12 +78,16 @@ func newListLabelsCommand(a *cli.App, flags *cli.ConnFlags, reserved bool) *cobr
 			if tld == "" {
 				return &cli.UsageError{Reason: "--tld TLD is required"}
 			}
+			if _, err := registry.ParseReservedClass(class); err != nil {
+				return &cli.UsageError{Reason: "--class " + class + ": want reserved or blocked"}
+			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 				names, err := readLabels(ctx, client, tld, reserved)
 				if err != nil {
 					return err
 				}
 				if reserved {
+					names = slices.DeleteFunc(names, func(n document.PremiumName) bool { return class != "" && n.Class != class })
 					labels := make([]string, 0, len(names))
 					for _, n := range names {
 						labels = append(labels, n.Label)
@@ -93,6 +99,9 @@ func newListLabelsCommand(a *cli.App, flags *cli.ConnFlags, reserved bool) *cobr
 		},
 	}
 	cmd.Flags().StringVar(&tld, "tld", "", "the TLD")
+	if reserved {
+		cmd.Flags().StringVar(&class, "class", "", "list only this class: reserved or blocked")
+	}
 	return cmd
 }
 
@@ -107,7 +116,7 @@ func readLabels(ctx context.Context, client *cli.Client, tld string, reserved bo
 		for _, p := range page.GetNames() {
 			request.After = p.GetLabel()
 			if reserved {
-				names = append(names, document.PremiumName{Label: p.GetLabel()})
+				names = append(names, document.PremiumName{Label: p.GetLabel(), Class: cmp.Or(p.GetClass(), registry.ClassReserved.String())})
 				continue
 			}
 			names = append(names, document.PremiumName{Label: p.GetLabel(), Class: p.GetClass(), CreatePrice: registry.FormatMinorUnits(p.GetCreatePriceMinor()),
@@ -122,7 +131,7 @@ func readLabels(ctx context.Context, client *cli.Client, tld string, reserved bo
 func labelsTable(names []document.PremiumName, reserved bool) string {
 	rows := [][]string{{"LABEL", "CLASS", "CREATE", "RENEW", "RESTORE"}}
 	if reserved {
-		rows = [][]string{{"LABEL"}}
+		rows = [][]string{{"LABEL", "CLASS"}}
 	}
 	for _, n := range names {
 		row := []string{n.Label, n.Class, n.CreatePrice, n.RenewPrice, n.RestorePrice}
@@ -147,8 +156,12 @@ func newRemoveLabelsCommand(a *cli.App, flags *cli.ConnFlags, reserved bool) *co
 			if err := list.require(false); err != nil {
 				return err
 			}
+			parse := document.ParseLabel
+			if reserved {
+				parse = document.ParseReservedLabel
+			}
 			for i := range args {
-				label, err := document.ParseLabel(args[i], registry.DomainName(list.tld))
+				label, err := parse(args[i], registry.DomainName(list.tld))
 				if err != nil {
 					return err
 				}

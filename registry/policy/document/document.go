@@ -2,6 +2,7 @@ package document
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"reflect"
@@ -93,17 +94,17 @@ func parse(doc reflect.Value) (*registry.TLD, error) {
 			return nil, fmt.Errorf("key %q: %w", host.key, err)
 		}
 	}
-	if err := policy.CheckBounds(p); err != nil {
+	if err := cmp.Or(policy.CheckBounds(p), policy.CheckPatterns(tld)); err != nil {
 		return nil, err
 	}
 	return tld, policy.CheckPolicy(tld.Name, p)
 }
 
-// parseReservedLabels reads the labels as ParseLabel does, each once.
+// parseReservedLabels reads the labels as ParseReservedLabel does, each once.
 func parseReservedLabels(input []string, tld registry.DomainName) ([]string, error) {
 	var labels []string
 	for _, text := range input {
-		label, err := ParseLabel(text, tld)
+		label, err := ParseReservedLabel(text, tld)
 		if err != nil {
 			return nil, fmt.Errorf("key %q: %w", "reserved_labels", err)
 		}

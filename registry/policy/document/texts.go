@@ -6,6 +6,7 @@ import (
 
 	"cadastre/registry"
 	"cadastre/registry/idn"
+	"cadastre/registry/idn/unicode15"
 	"cadastre/registry/policy"
 )
 
@@ -27,6 +28,15 @@ func ParseLabel(text string, tld registry.DomainName) (string, error) {
 	}
 	label := strings.TrimSuffix(string(name), "."+string(tld))
 	return label, policy.CheckLabel(label)
+}
+
+// ParseReservedLabel is ParseLabel for reserved labels, which may also be patterns.
+func ParseReservedLabel(text string, tld registry.DomainName) (string, error) {
+	if !registry.IsLabelPattern(text) {
+		return ParseLabel(text, tld)
+	}
+	pattern := strings.TrimSuffix(unicode15.Lower(strings.TrimSpace(text)), "."+string(tld))
+	return pattern, policy.CheckReservedLabel(pattern)
 }
 
 // ParseAmount reads an amount of money as people and spreadsheets write it: 1500, 1500.00, 1.500,00

@@ -1,0 +1,49 @@
+package console
+
+import (
+	"errors"
+	"strings"
+
+	"cadastre/epp/eppxml"
+	"cadastre/registry"
+)
+
+// identityFields are the fields for the kind and the identity number of a contact.
+func identityFields(c *registry.Contact) []field {
+	return []field{
+		{Name: "contact_kind", Label: "Kind", Kind: fieldSelect, Value: string(c.Kind), Hint: "Some TLDs need the kind and the identity number of a registrant.",
+			Options: []option{{"", "Not stated"}, {string(registry.ContactPerson), "Person"}, {string(registry.ContactOrganisation), "Organisation"}}},
+		{Name: "identity", Label: "Identity number", Value: c.Identity.Number, Hint: "It is not shown in WHOIS or RDAP for a person. Leave it empty for none."},
+		{Name: "identity_type", Label: "Type of the number", Kind: fieldSelect, Value: c.Identity.Type, Options: []option{
+			{"", "No number"}, {"national", "Personal number or identity card"}, {"passport", "Passport"},
+			{"company", "Register of companies or associations"}, {"tax", "Tax or VAT number"}, {"other", "Other"},
+		}},
+		{Name: "identity_country", Label: "Country that issued it", Value: c.Identity.Country, Hint: "Two letters, such as DE."},
+	}
+}
+
+// composeIdentity adds what the form changes of a contact's kind and number to a create or update.
+func (o *ordering) composeIdentity(i *orderItem, verb string, old *registry.Contact) error {
+	var given eppxml.Registrant
+	if kind := o.value("contact_kind"); kind != string(old.Kind) {
+		given.Kind, i.flags = &kind, append(i.flags, "--kind", kind)
+		i.shows("Kind", string(old.Kind), kind)
+	}
+	var number registry.IdentityNumber
+	if text := o.value("identity"); text != "" {
+		number = registry.IdentityNumber{Type: o.value("identity_type"), Country: strings.ToUpper(o.value("identity_country")), Number: text}
+	} else if old.Identity.IsZero() && o.value("identity_type")+o.value("identity_country") != "" {
+		return invalid("identity", "Enter the identity number, or leave its type and country empty")
+	}
+	if number != old.Identity {
+		if refused, is := errors.AsType[*registry.Error](number.Check()); is {
+			return invalid("identity", upperFirst(refused.Reason))
+		}
+		given.Identity, i.flags = new(eppxml.RegistrantIdentity(number)), append(i.flags, "--identity", number.String())
+		i.shows("Identity number", old.Identity.String(), number.String())
+	}
+	if given.Kind != nil || given.Identity != nil {
+		i.extensions = append(i.extensions, eppxml.AppendRegistrant(nil, verb, &given))
+	}
+	return nil
+}

@@ -1,0 +1,68 @@
+package epp
+
+import (
+	"slices"
+
+	"cadastre/epp/eppxml"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// registrantElements are those of Cadastre's own extension of contacts.
+func registrantElements() []extensionElement {
+	decode := func(e *eppxml.Element, x *commandExtensions) (err *eppxml.Error) {
+		x.registrant, err = eppxml.DecodeRegistrant(e, e.Name)
+		return err
+	}
+	return []extensionElement{{"create", isBody[*eppxml.ContactCreate], decode}, {"update", isBody[*eppxml.ContactUpdate], decode}}
+}
+
+// standardExtensionURIs are the extensions in IANA's registry, which are the only ones that ICANN's
+// tests allow in a greeting.
+func standardExtensionURIs() []string {
+	return slices.DeleteFunc(extensionURIs(), func(uri string) bool { return uri == eppxml.NSRegistrant })
+}
+
+// offeredExtensionURIs returns the extensions of the greeting: the registrant extension is among
+// them only if a TLD uses it. A login may name it in any case.
+func (s *Server) offeredExtensionURIs() []string {
+	isUsed := false
+	if err := s.cfg.Viewer.View(func(tx *store.ReadTx) error {
+		isUsed = slices.ContainsFunc(tx.TLDs(), policy.UsesRegistrantExtension)
+		return nil
+	}); err != nil {
+		s.log.Warn("the greeting offers only standard extensions, because the state cannot be read", "error", err)
+	}
+	if isUsed {
+		return extensionURIs()
+	}
+	return standardExtensionURIs()
+}
+
+// kindAndIdentity returns what a create or update says of them; nil is not given.
+func kindAndIdentity(given *eppxml.Registrant) (kind *string, number *fsmpb.IdentityNumber) {
+	if given == nil {
+		return nil, nil
+	}
+	if n := given.Identity; n != nil {
+		number = &fsmpb.IdentityNumber{Type: n.Type, Country: n.Country, Number: n.Number}
+	}
+	return given.Kind, number
+}
+
+// shownRegistrant is what an info says of the contact's kind and, to its sponsor only, of its number.
+func (c *call) shownRegistrant(contact *registry.Contact) []extensionData {
+	var shown eppxml.Registrant
+	if contact.Kind != "" {
+		shown.Kind = new(string(contact.Kind))
+	}
+	if !contact.Identity.IsZero() && contact.Sponsor == c.registrar {
+		shown.Identity = new(eppxml.RegistrantIdentity(contact.Identity))
+	}
+	if shown.Kind == nil && shown.Identity == nil {
+		return nil
+	}
+	return []extensionData{{uri: eppxml.NSRegistrant, xml: eppxml.AppendRegistrant(nil, "infData", &shown)}}
+}

@@ -1,0 +1,136 @@
+package store
+
+import (
+	"crypto/sha256"
+	"strings"
+
+	"cadastre/registry"
+)
+
+// Counts of names by registrant, for the TLDs with registry.TLD.CountsRegistrants.
+const (
+	tableNamesOfContact  table = 0x64 // TLD, contact → how many names it holds
+	tableNamesOfIdentity table = 0x65 // TLD, SHA-256 of an identity number → how many names its contacts hold
+)
+
+// TaskRegistrantCounts counts the names that a TLD had before its first limit for registrants. Its
+// cursor is the last name that it has looked at.
+const TaskRegistrantCounts TaskKind = 160
+
+func contactCountKey(tld registry.DomainName, id registry.ContactID) key {
+	return tableNamesOfContact.key().str(string(tld)).tail(id.Key())
+}
+
+func identityCountKey(tld registry.DomainName, number registry.IdentityNumber) key {
+	sum := sha256.Sum256([]byte(number.Key()))
+	return tableNamesOfIdentity.key().str(string(tld)).bytes(sum[:])
+}
+
+// NamesOfContact returns how many names under the TLD have the contact as their registrant.
+func (tx *ReadTx) NamesOfContact(tld registry.DomainName, id registry.ContactID) uint64 {
+	return tx.counted(contactCountKey(tld, id))
+}
+
+// NamesOfRegistrant returns how many names under the TLD belong to the contacts that have this
+// one's identity number, or to the contact itself if it has none.
+func (tx *ReadTx) NamesOfRegistrant(tld registry.DomainName, c *registry.Contact) uint64 {
+	if c.Identity.IsZero() {
+		return tx.NamesOfContact(tld, c.ID)
+	}
+	return tx.counted(identityCountKey(tld, c.Identity))
+}
+
+// countsRegistrantOf reports whether the domain is part of the counts.
+func (tx *ReadTx) countsRegistrantOf(d *registry.Domain) bool {
+	if tld, found := tx.TLD(d.TLD); !found || !tld.CountsRegistrants {
+		return false
+	}
+	cursor, isUnderway := tx.Task(TaskRegistrantCounts, string(d.TLD))
+	return !isUnderway || string(d.Name) <= cursor
+}
+
+// registrantCountKeys returns the counts of which a domain is part.
+func (tx *ReadTx) registrantCountKeys(d *registry.Domain) []key {
+	if d == nil || d.Registrant == "" || !tx.countsRegistrantOf(d) {
+		return nil
+	}
+	keys := []key{contactCountKey(d.TLD, d.Registrant)}
+	if c, found := tx.Contact(d.Registrant); found && !c.Identity.IsZero() {
+		keys = append(keys, identityCountKey(d.TLD, c.Identity))
+	}
+	return keys
+}
+
+// countRegistrant counts a domain with its registrant; old or d is nil where there is none.
+func (tx *Tx) countRegistrant(old, d *registry.Domain) {
+	if old != nil && d != nil && old.Registrant == d.Registrant {
+		return
+	}
+	for _, k := range tx.registrantCountKeys(old) {
+		tx.count(k, -1)
+	}
+	for _, k := range tx.registrantCountKeys(d) {
+		tx.count(k, 1)
+	}
+}
+
+// moveIdentityCounts counts the names of a contact with its new identity number.
+func (tx *Tx) moveIdentityCounts(old, c *registry.Contact) {
+	if old == nil || old.Identity == c.Identity {
+		return
+	}
+	for _, tld := range tx.TLDs() {
+		if !tld.CountsRegistrants {
+			continue
+		}
+		names := int64(tx.NamesOfContact(tld.Name, c.ID))
+		if names > 0 && !old.Identity.IsZero() {
+			tx.count(identityCountKey(tld.Name, old.Identity), -names)
+		}
+		if names > 0 && !c.Identity.IsZero() {
+			tx.count(identityCountKey(tld.Name, c.Identity), names)
+		}
+	}
+}
+
+// CountRegistrants continues a TaskRegistrantCounts with up to limit further domains.
+func (tx *Tx) CountRegistrants(task Task, limit int) {
+	var domains []*registry.Domain
+	tx.EachDomainAfter(task.Cursor, func(d *registry.Domain) bool {
+		domains = append(domains, d)
+		return len(domains) < limit
+	})
+	if len(domains) < limit {
+		tx.EndTask(TaskRegistrantCounts, task.Subject)
+	} else {
+		tx.PutTask(TaskRegistrantCounts, task.Subject, string(domains[limit-1].Name))
+	}
+	for _, d := range domains {
+		if string(d.TLD) == task.Subject {
+			tx.countRegistrant(nil, d)
+		}
+	}
+}
+
+// registrants counts the names of each registrant again.
+func (c *counterCheck) registrants() {
+	actual := map[string]uint64{}
+	for _, tld := range c.tx.TLDs() {
+		if tld.CountsRegistrants {
+			c.tx.EachDomain(func(d *registry.Domain) bool {
+				for _, k := range c.tx.registrantCountKeys(d) {
+					actual[string(k)]++
+				}
+				return c.next()
+			})
+			break
+		}
+	}
+	c.compareTables(actual, func(k string) string {
+		tld, contact, _ := strings.Cut(k[1:], string(rune(separator)))
+		if table(k[0]) == tableNamesOfIdentity {
+			return "names of an identity number under ." + tld
+		}
+		return "names of the registrant " + contact + " under ." + tld
+	}, tableNamesOfContact, tableNamesOfIdentity)
+}
