@@ -20,6 +20,7 @@ func registrarsDocuments() [][]string {
 	return [][]string{
 		{"sessions", "contacts", "domains", "transfers", "deletion", "prices", "messages", "contact-transfers"},
 		{"extensions"},
+		{"registrant"},
 	}
 }
 

@@ -67,7 +67,11 @@ func (r *textRule) samples(t *testing.T) []textSample {
 		for _, value := range r.enumerations {
 			out = append(out, textSample{value: value})
 		}
-		return append(out, textSample{r.enumerations[0] + "x", "enumeration"}, textSample{strings.ToUpper(r.enumerations[0]) + "-", "enumeration"}, textSample{"", "enumeration"})
+		out = append(out, textSample{r.enumerations[0] + "x", "enumeration"}, textSample{strings.ToUpper(r.enumerations[0]) + "-", "enumeration"})
+		if !slices.Contains(r.enumerations, "") {
+			out = append(out, textSample{"", "enumeration"})
+		}
+		return out
 	case len(r.patterns) > 0:
 		known := patternSamples()[r.patterns[0]]
 		if known == nil {
