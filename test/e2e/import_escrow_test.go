@@ -26,7 +26,7 @@ func TestStoryMoveInAndOn(t *testing.T) {
 	}
 	const table = "name,roid,sponsor,Reg. Date,expires_at,name_servers\nmoved.example,D7-OLD,acme,1999-04-03,2028-04-03,ns.provider.test\n"
 	first, words := start(), clitest.TempFile(t, "map.toml", "created_at = 'Reg. Date'\n")
-	tried := first.CLI("import", "csv", "--domains", clitest.TempFile(t, "d.csv", table+"bad.example,,acme,,soon\n"), "--map", words, "--dry-run")
+	tried := first.CLI("import", "csv", "--domains", clitest.TempFile(t, "d.csv", table+"bad.example,,acme,,soon,\n"), "--map", words, "--dry-run")
 	says(tried.Stdout, "nothing was changed", `domain bad.example: expires_at is "soon"`)
 	says(tried.Stderr, "Not everything fits")
 	if tried.Code != cli.ExitError || strings.Contains(first.MustCLI("registrar", "list"), "acme") {
