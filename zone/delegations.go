@@ -43,6 +43,9 @@ type Contents struct {
 	// Serial is that of the file's SOA, 0 without one.
 	Serial      uint32
 	Delegations []*Delegation
+	// Inner are the zones such as co.xx whose names the file delegates itself, and which were skipped
+	// because ReadDelegations was not given them.
+	Inner []registry.DomainName
 	// Undelegated names have no NS records, but hosts that other delegations use.
 	Undelegated []*Delegation
 	// Parked names have only the parking addresses of the TLD. MatchPolicy finds them.
@@ -57,8 +60,10 @@ type Contents struct {
 
 // ReadDelegations reads the whole zone file of a TLD. With an empty TLD the owner of the SOA, which must come first, names it, and
 // relative names need an $ORIGIN. Memory is taken for each delegation, some 300 octets.
-func ReadDelegations(r io.Reader, tld registry.DomainName) (*Contents, error) {
-	g := &gathering{contents: &Contents{TLD: tld}, byName: make(map[registry.DomainName]*Delegation), names: make(map[registry.DomainName]registry.DomainName)}
+//
+// The names directly below the inner zones are delegations too.
+func ReadDelegations(r io.Reader, tld registry.DomainName, inner ...registry.DomainName) (*Contents, error) {
+	g := &gathering{inner: inner, deeper: map[registry.DomainName][]int{}, contents: &Contents{TLD: tld}, byName: make(map[registry.DomainName]*Delegation), names: make(map[registry.DomainName]registry.DomainName)}
 	scanner := NewScanner(r, tld)
 	for {
 		record, err := scanner.Next()
@@ -81,6 +86,8 @@ type gathering struct {
 	byName   map[registry.DomainName]*Delegation
 	names    map[registry.DomainName]registry.DomainName // each name is kept once
 	apex     []registry.DomainName                       // the TLD's own name servers
+	inner    []registry.DomainName
+	deeper   map[registry.DomainName][]int // where Skipped has the delegations below each parent
 }
 
 func (g *gathering) add(r *Record) error {
@@ -108,10 +115,17 @@ func (g *gathering) add(r *Record) error {
 	if !r.Owner.IsBelow(c.TLD) {
 		return &SyntaxError{Line: r.Line, Reason: fmt.Sprintf("the name %s does not lie in .%s", r.Owner, c.TLD)}
 	}
-	top := r.Owner.AncestorWithLabels(c.TLD.Labels() + 1)
+	labels := c.TLD.Labels()
+	for _, inner := range g.inner {
+		if r.Owner.IsBelow(inner) {
+			labels = max(labels, inner.Labels())
+		}
+	}
+	top := r.Owner.AncestorWithLabels(labels + 1)
 	switch r.Type {
 	case dns.TypeNS, dns.TypeDS:
 		if top != r.Owner {
+			g.deeper[r.Owner.Parent()] = append(g.deeper[r.Owner.Parent()], len(c.Skipped))
 			g.skip(r, "only names directly below the TLD are registered")
 			return nil
 		}
@@ -176,6 +190,15 @@ func (g *gathering) finish() (*Contents, error) {
 	c := g.contents
 	if c.TLD == "" {
 		return nil, errors.New("the file has no records")
+	}
+	for _, parent := range slices.Sorted(maps.Keys(g.deeper)) {
+		if d := g.byName[parent.AncestorWithLabels(c.TLD.Labels()+1)]; d == nil || len(d.Servers) == 0 {
+			c.Inner = append(c.Inner, parent)
+			advice := fmt.Sprintf("%s: create %s as a TLD first", c.Skipped[g.deeper[parent][0]].Reason, parent)
+			for _, at := range g.deeper[parent] {
+				c.Skipped[at].Reason = advice
+			}
+		}
 	}
 	used := g.usedHosts()
 	for _, name := range slices.Sorted(maps.Keys(g.byName)) {

@@ -123,7 +123,7 @@ example. 900 in soa a.nic.example. h.nic.example. 1 2 3 4 5
 		t.Error(diff)
 	}
 	wantSkipped := []zone.Skipped{
-		{14, "deep.three.example", "only names directly below the TLD are registered"},
+		{14, "deep.three.example", "only names directly below the TLD are registered: create three.example as a TLD first"},
 		{15, "bare.example", "the name has no NS records: it is not delegated"},
 		{16, "text.example", "a record of type TXT is no part of a delegation"},
 	}

@@ -85,7 +85,7 @@ func (m *importer) prepareDomain(r *record) {
 		return
 	}
 	if tld == nil {
-		m.refuse(r, "it is not directly below a TLD of this registry")
+		m.refuse(r, "it is not directly below a TLD of this registry: create "+string(registry.DomainName(r.GetKey()).Parent())+" as one first")
 		return
 	}
 	m.preparePeriods(r, tld)

@@ -100,7 +100,7 @@ func TestCompareZone(t *testing.T) {
 			"ns.a.example,acme,192.0.2.1\nns.held.example,acme,192.0.2.3\n"), migration.Options{Zone: zone},
 			"ns.a.example A 192.0.2.2 is in the zone file", "ns.a.example A 192.0.2.1 is published here", "held.example NS ns.held.example is in", "lost.example NS",
 			"new.example NS ns.a.example is published", "a.example DS 7 13 2 ABAB", "news.example TXT", "note\t-\t-\texample NS old.example")
-		want(t, "&{example 2027030101 7}", s.Zone)
+		want(t, "example 2027030101 7", s.Zone.TLD, s.Zone.Serial, s.Zone.Differences)
 	}
 }
 

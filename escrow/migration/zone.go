@@ -20,6 +20,8 @@ type ZoneComparison struct {
 	TLD         registry.DomainName `json:"tld"`
 	Serial      uint32              `json:"serial"`
 	Differences int                 `json:"differences"`
+	// delegated are the TLDs of this registry for which the zone has NS records.
+	delegated []registry.DomainName
 }
 
 // The records of both zones are sorted by owner and text, each with where it is.
@@ -48,15 +50,9 @@ func (m *importer) readZone() error {
 		return fmt.Errorf("read the zone file: %w", err)
 	}
 	defer func() { _ = f.Close() }() // only read
-	var origin registry.DomainName
-	if len(m.tlds) == 1 {
-		for origin = range m.tlds {
-			break
-		}
-	}
-	scanner := zone.NewScanner(textfile.Reader(f), origin)
+	scanner := zone.NewScanner(textfile.Reader(f), m.commonTLD())
 	record, err := scanner.Next()
-	if errors.Is(err, io.EOF) || err == nil && (!record.IsSOA() || !m.tlds[record.Owner]) {
+	if errors.Is(err, io.EOF) || err == nil && (!record.IsSOA() || !m.coversImported(record.Owner)) {
 		m.obstruct("%s does not begin with the SOA record of a TLD that is imported", m.Zone)
 		return nil
 	}
@@ -79,6 +75,8 @@ func (m *importer) noteOldRecord(r *zone.Record) {
 		m.noteRecord(r.Owner, "NS "+string(r.Server), inOldZone)
 		if r.Owner == m.summary.Zone.TLD {
 			m.noteRecord(r.Server, "", ofApex)
+		} else if m.TLDs[r.Owner] != nil {
+			m.summary.Zone.delegated = append(m.summary.Zone.delegated, r.Owner)
 		}
 	case r.Address.IsValid():
 		m.noteRecord(r.Owner, addressText(r.Address), inOldZone)
@@ -145,7 +143,7 @@ func (m *importer) noteDelegation(r *record) {
 	}
 	tld := m.TLDs[registry.DomainName(r.GetKey()).Parent()]
 	d := fsm.ImportedDelegation(tld, r.ImportedObject)
-	if tld.Name == m.summary.Zone.TLD && d.IsParkable() {
+	if m.summary.Zone.holds(tld.Name) && d.IsParkable() {
 		for _, addr := range tld.Policy.Parking.Addresses {
 			m.noteRecord(d.Name, addressText(addr), inNewZone)
 			m.noteRecord(registry.ParkedWWW(d.Name), addressText(addr), inNewZone)
@@ -159,7 +157,7 @@ func (m *importer) noteDelegation(r *record) {
 			m.noteRecord(server, "", asGlue)
 		}
 	}
-	if tld.Name != m.summary.Zone.TLD {
+	if !m.summary.Zone.holds(tld.Name) {
 		return
 	}
 	for _, server := range d.NameServerNames() {

@@ -127,6 +127,12 @@ func importZone(ctx context.Context, a *cli.App, client *cli.Client, path string
 	if err != nil {
 		return err
 	}
+	// A file of xx may delegate shop.co.xx itself. That name belongs to co.xx if that is a TLD here.
+	if inner := slices.DeleteFunc(contents.Inner, func(name registry.DomainName) bool { return !slices.Contains(tlds, name) }); len(inner) > 0 {
+		if contents, sum, err = readZoneFile(path, contents.TLD, inner...); err != nil {
+			return err
+		}
+	}
 	state, err := loadImportState(o.state, sum, o.registrar)
 	if err != nil {
 		return err
@@ -172,14 +178,17 @@ func (r *importRun) begin(c *zone.Contents, plan *importPlan) {
 }
 
 // readZoneFile reads the delegations of a file and its digest.
-func readZoneFile(path string, tld registry.DomainName) (*zone.Contents, string, error) {
+func readZoneFile(path string, tld registry.DomainName, inner ...registry.DomainName) (*zone.Contents, string, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, "", fmt.Errorf("read the zone file: %w", err)
 	}
 	defer func() { _ = f.Close() }() // only read
 	hash := sha256.New()
-	contents, err := zone.ReadDelegations(textfile.Reader(io.TeeReader(f, hash)), tld)
+	for _, name := range inner { // with other zones there are other jobs, and an earlier import cannot be resumed
+		hash.Write([]byte(name + "\n"))
+	}
+	contents, err := zone.ReadDelegations(textfile.Reader(io.TeeReader(f, hash)), tld, inner...)
 	if err != nil {
 		return nil, "", fmt.Errorf("%s: %w", path, err)
 	}

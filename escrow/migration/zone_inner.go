@@ -1,0 +1,41 @@
+package migration
+
+import (
+	"slices"
+
+	"cadastre/registry"
+)
+
+// Here xx and co.xx are two zones. Another registry may have had the names of both in one.
+
+func isWithin(name, zone registry.DomainName) bool { return name == zone || name.IsBelow(zone) }
+
+// holds reports whether the old zone had the delegations of the TLD's names.
+func (c *ZoneComparison) holds(tld registry.DomainName) bool {
+	return isWithin(tld, c.TLD) && !slices.ContainsFunc(c.delegated, func(cut registry.DomainName) bool { return isWithin(tld, cut) })
+}
+
+// coversImported reports whether the name is a TLD here, and names in it or below it are imported.
+func (m *importer) coversImported(name registry.DomainName) bool {
+	for tld := range m.tlds {
+		if m.TLDs[name] != nil && isWithin(tld, name) {
+			return true
+		}
+	}
+	return false
+}
+
+// commonTLD returns the imported TLD in which all others lie, "" if there is none.
+func (m *importer) commonTLD() (top registry.DomainName) {
+	for tld := range m.tlds {
+		if top == "" || tld.Labels() < top.Labels() {
+			top = tld
+		}
+	}
+	for tld := range m.tlds {
+		if !isWithin(tld, top) {
+			return ""
+		}
+	}
+	return top
+}
