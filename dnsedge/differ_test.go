@@ -425,6 +425,8 @@ func explained(server, what string) bool {
 		},
 		"knotd": {
 			"TC false, theirs true, in referral",
+			"additional of answer MX",
+			"additional of answer SRV",
 		},
 	}[server], what)
 }

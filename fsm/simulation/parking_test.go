@@ -15,7 +15,7 @@ const parkingPrefix = "198.51.100."
 
 func changeParking(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 	p.Parking = registry.ParkingPolicy{}
-	if g.oneIn(2) {
+	if g.oneIn(2) && g.level >= registry.LevelDerivedPublication {
 		p.Parking.Addresses = []netip.Addr{netip.MustParseAddr(parkingPrefix + pick(g, "7", "8"))}
 		p.Parking.TTLSeconds = pick[uint32](g, 0, 60)
 	}
@@ -23,6 +23,9 @@ func changeParking(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 
 // changeOwnRecords seldom asks for a label that registrars want too, which may be refused.
 func changeOwnRecords(g *dice, tld registry.DomainName, p *registry.TLDPolicy) {
+	if g.level < registry.LevelDerivedPublication {
+		return
+	}
 	p.Records = some(g, 2,
 		registry.OwnRecord{Name: tld, Type: registry.RecordTXT, Data: pick(g, "one", "two")},
 		registry.OwnRecord{Name: "_nicname._tcp." + tld, Type: registry.RecordSRV, Data: "0 0 43 whois.example.net"})
