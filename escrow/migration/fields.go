@@ -38,7 +38,7 @@ func (r *record) set(field, value string) bool {
 	case registry.KindHost:
 		return r.setCommon(field, value) || r.setHost(field, value)
 	case registry.KindContact:
-		return r.setContact(field, value) || r.setCommon(field, value) || r.setTransfer(field, value)
+		return r.setContact(field, value) || r.setIdentity(field, value) || r.setCommon(field, value) || r.setTransfer(field, value)
 	case registry.KindRegistrar:
 		return r.setRegistrar(field, value)
 	default:
