@@ -62,6 +62,10 @@ func shownChange(m *registry.PollMessage) *eppxml.ChangeData {
 		shown.Op = "approve"
 	case registry.ChangeRestore:
 		shown.Op = "report"
+	case registry.ChangeDelete:
+		if m.Object == registry.KindContact { // it is gone at once (RFC 8590 section 2.1)
+			shown.Op = "purge"
+		}
 	default:
 	}
 	if about := change.Case; about != (registry.Case{}) {

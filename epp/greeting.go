@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"cadastre/epp/eppxml"
+	"cadastre/store"
 )
 
 // language is the only language of messages.
@@ -26,7 +27,15 @@ func isLanguage(lang string) bool { return strings.EqualFold(lang, language) }
 
 // greeting returns a greeting frame (RFC 5730 section 2.4).
 func (s *Server) greeting() []byte {
+	isBounded := false
+	_ = s.cfg.Viewer.View(func(tx *store.ReadTx) error { // a node that cannot read its state promises nothing
+		periods := tx.Retention()
+		isBounded = periods.IsBounded()
+		return nil
+	})
 	return eppxml.AppendGreeting(nil, &eppxml.Greeting{
+		KeepsIndefinitely: !isBounded,
+
 		ServerID: s.cfg.ServerID,
 		Date:     s.cfg.Now().UTC(),
 		Versions: []string{protocolVersion},

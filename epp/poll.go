@@ -149,6 +149,8 @@ func messageValues(m *registry.PollMessage) []eppxml.MessageValue {
 	switch m.Kind {
 	case registry.PollLowBalance:
 		return []eppxml.MessageValue{{Name: "threshold", Value: registry.FormatMinorUnits(m.LowBalance.ThresholdMinor)}}
+	case registry.PollUnusedContact:
+		return []eppxml.MessageValue{{Name: "contact", Value: m.Key}, {Name: "deletedAt", Value: eppxml.FormatTime(m.ActAt)}}
 	case registry.PollExpired:
 		return []eppxml.MessageValue{{Name: "deletedAt", Value: eppxml.FormatTime(m.ActAt)}}
 	default:
@@ -169,6 +171,8 @@ func messageText(m *registry.PollMessage) string {
 		return fmt.Sprintf("The %s expired and was renewed automatically; it now expires at %s", object, instantText(m.ExpiresAt))
 	case registry.PollExpired:
 		return fmt.Sprintf("The %s expired; without a renewal it is deleted at %s", object, instantText(m.ActAt))
+	case registry.PollUnusedContact:
+		return fmt.Sprintf("The %s is unused; unless it is used or updated, it is deleted from %s on", object, instantText(m.ActAt))
 	case registry.PollDecision:
 		if m.IsRefused {
 			return "The registry refused what you asked for with the " + object

@@ -62,6 +62,7 @@ const (
 	rightMemberProver       // the same, accredited for the TLD
 	rightRequester          // the active registrar that asked for the transfer
 	rightAutomatic          // operators, and the cluster itself by a policy
+	rightOffline            // whoever restores a data directory, who is none of the senders here
 )
 
 func (r right) String() string {
@@ -71,6 +72,7 @@ func (r right) String() string {
 		rightMember: "active registrars accredited for the TLD", rightSponsor: "the sponsor",
 		rightProver: "a registrar with the authorisation information", rightMemberProver: "an accredited registrar with the authorisation information",
 		rightRequester: "the registrar that asked for the transfer", rightAutomatic: "operators, and the cluster itself",
+		rightOffline: "whoever restores or recovers the cluster",
 	}[r]
 }
 
@@ -237,8 +239,9 @@ func TestAuthorization(t *testing.T) {
 func everyRightIsUsed(t *testing.T, attempts []attempt, cells [][]string) {
 	t.Helper()
 	succeeded := map[string]bool{
-		"cluster_init": true, // in court, once in the life of a cluster
-		"host_return":  true, // in testdata/sacrificial.txt, years after a purge
+		"cluster_init":   true, // in court, once in the life of a cluster
+		"erasure_repeat": true, // in TestErasureRepeatedInAnOlderState
+		"host_return":    true, // in testdata/sacrificial.txt, years after a purge
 	}
 	for i := range attempts {
 		for _, cell := range cells[i] {

@@ -124,6 +124,7 @@ func (r *applier) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 		Disclose: c.Disclose, Statuses: contactServerStatuses(c), IsCopy: true, Verified: c.Verified,
 	}
 	r.putContact(nil, &created)
+	r.tx.NoteCopy(c.ROID, roid)
 	return id
 }
 

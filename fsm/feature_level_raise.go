@@ -35,6 +35,7 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 	beginsProposalLife := r.tx.FeatureLevel() < registry.LevelProposalLife && c.GetLevel() >= registry.LevelProposalLife
 	beginsGate := !r.has(registry.LevelGate) && c.GetLevel() >= registry.LevelGate
 	beginsRepair := !r.has(registry.LevelRepair) && c.GetLevel() >= registry.LevelRepair
+	beginsErasure := !r.has(registry.LevelErasure) && c.GetLevel() >= registry.LevelErasure
 	r.party = byRegistry
 	r.setLevel(c.GetLevel())
 	if beginsGate {
@@ -42,6 +43,9 @@ func (r *applier) featureLevelRaise(c *fsmpb.FeatureLevelRaise) (*fsmpb.Result, 
 	}
 	if beginsProposalLife {
 		r.beginProposalLife()
+	}
+	if beginsErasure {
+		r.tx.BeginFormerUses()
 	}
 	if beginsRepair {
 		r.beginRepair()

@@ -30,6 +30,11 @@ func baseVersion(tx *store.ReadTx, command *fsmpb.Command) string {
 		return tx.PersonDigest(registry.RegistrarID(c.PersonRemove.GetRegistrar()), subject)
 	case *fsmpb.Command_ApprovalRules:
 		return tx.ApprovalRulesDigest()
+	case *fsmpb.Command_RetentionSet:
+		return versionOfRetention(tx)
+	case *fsmpb.Command_ContactErase:
+		roid, _ := contactToErase(tx, c.ContactErase) // none is a version too
+		return lastVersionOf(tx, roid)
 	case *fsmpb.Command_CaseOpen:
 		return versionOfMeasures(tx, subject)
 	case *fsmpb.Command_CaseRelease:

@@ -131,6 +131,10 @@ func approvalGroups(command *fsmpb.Command, rules *registry.ApprovalRules) []reg
 		c = body.ContactServerUpdate
 	case *fsmpb.Command_OrgServerUpdate:
 		c = body.OrgServerUpdate
+	case *fsmpb.Command_ContactErase:
+		return []registry.ApprovalGroup{registry.ApproveNames}
+	case *fsmpb.Command_RetentionSet: // a short period erases as well
+		return []registry.ApprovalGroup{registry.ApproveTLD, registry.ApproveNames}
 	default:
 		if group := otherApprovalGroup(command, rules); group != 0 {
 			return []registry.ApprovalGroup{group}

@@ -75,6 +75,8 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	r.carryOnLockedNames()
 	r.carryOnStoppedTime()
 	r.carryOnRepair()
+	r.carryOnErasures()
+	r.carryOnRetention()
 	r.continueRegistrantCounts()
 	more = r.lapseProposals() || more
 	more = r.forget() || more

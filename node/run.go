@@ -31,6 +31,8 @@ func (n *node) run(ctx context.Context) error {
 	raft.start(n.raft.Run)
 	base.start(n.forwarder.Run)
 	base.start(n.fillFilter)
+	base.start(n.scrubStore)
+	base.start(n.scrubLog)
 	base.start(n.meter.Run)
 	if n.gossip != nil {
 		base.start(n.gossip.Run)
@@ -62,6 +64,7 @@ func (n *node) run(ctx context.Context) error {
 	}
 	if n.backups != nil {
 		base.start(n.backups.Run)
+		base.start(n.keepErasureList)
 	}
 	n.logger.Info("node started", "cluster", n.creds.ClusterID(), "applied_index", n.raft.AppliedIndex(), "version", BuildVersion())
 

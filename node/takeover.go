@@ -31,6 +31,8 @@ type takeover struct {
 	// nil if those will do. They come from caFile.
 	fittingTrust func(trusted [][]byte) [][]byte
 	caFile       string
+	// erasures are repeated where the state lacks them.
+	erasures []registry.Erasure
 }
 
 func (n *node) newTakeover(reason string, st *store.Store, propose proposeFunc) *takeover {

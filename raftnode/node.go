@@ -32,6 +32,8 @@ type Node struct {
 	holds       logHolds
 	// settingsMu is held while raft's settings are read, changed and set again.
 	settingsMu sync.Mutex
+	// cutMu is held from when the log's bound is lowered for a cut until it is raised again.
+	cutMu      sync.Mutex
 	batcher    *batcher
 	applied    *appliedIndex
 	signals    *subscribers

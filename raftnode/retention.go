@@ -43,11 +43,13 @@ func (n *Node) boundLog(r *raft.Raft) {
 			return
 		case <-ticker.C:
 		}
+		n.cutMu.Lock()
 		if n.log.sizes.bytes() > n.cfg.RetainBytes {
 			n.cutLog(r)
 		}
 		// Grows with the log while that is held.
 		n.setTrailing(r, n.cfg.TrailingEntries)
+		n.cutMu.Unlock()
 		if err := n.holder.expire(false); err != nil {
 			n.cfg.Logger.Warn("an old checkpoint could not be removed", "error", err)
 		}

@@ -19,6 +19,10 @@ const (
 	CauseContactsCopied ChangeCause = 7
 	// CauseLockReturned: the time is over for which a registry lock was lifted.
 	CauseLockReturned ChangeCause = 8
+	// CauseErased, CauseErasedAgain and CauseUnused are for contacts and come without names.
+	CauseErased      ChangeCause = 114
+	CauseErasedAgain ChangeCause = 115
+	CauseUnused      ChangeCause = 116
 )
 
 // registryName stands for the registry in messages about what it did by itself.
@@ -56,6 +60,12 @@ func (c *Change) Why() string {
 		return fmt.Sprintf("its name server %s is %s now, renamed by its sponsor", name(0), name(1))
 	case CauseContactsCopied:
 		return "contacts that another registrar holds are replaced by copies of your own"
+	case CauseErased:
+		return "its personal data was erased"
+	case CauseErasedAgain:
+		return "erased data came back with a backup and was erased again; send the present data, or delete the contact"
+	case CauseUnused:
+		return "it was unused for longer than the retention period"
 	case CauseLockReturned:
 		return "the time is over for which its registry lock was lifted"
 	default:

@@ -64,6 +64,8 @@ const (
 	LevelSuspendedRemoval uint32 = 6
 	// LevelStatusInCase lets a change of server statuses refer to a case by its id alone.
 	LevelStatusInCase uint32 = 6
+	// LevelErasure indexes what named or copied a contact, and lets ticks erase personal data.
+	LevelErasure uint32 = 6
 	// LevelIDNRefusal refuses an internationalised name in a TLD without IDN tables for that reason,
 	// and not for the hyphens of its ASCII form.
 	LevelIDNRefusal uint32 = 6

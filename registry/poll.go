@@ -26,6 +26,8 @@ const (
 	// PollDecision: staff decided on what Action asked for, or the time for it is over; IsRefused says how.
 	PollDecision   PollKind = 132
 	PollLowBalance PollKind = 20 // the registrar's balance fell below its threshold; LowBalance says how it stood
+	// PollUnusedContact: nothing uses the contact, and the registry deletes it from ActAt on.
+	PollUnusedContact PollKind = 114
 	// Of a maintenance: Action is the place of the version that the message tells of.
 	PollMaintenanceCreate   PollKind = 100
 	PollMaintenanceUpdate   PollKind = 101
@@ -85,9 +87,9 @@ type PollQueue struct {
 	Head  uint64 // its Sequence, 0 if none waits
 }
 
-// Bounds of the poll queues. No message is ever dropped and none expires: a registrar must
-// learn of every transfer, and the registry cannot tell which of its messages it could do
-// without. So the length of a queue is bounded by what happens to the registrar's objects,
+// Bounds of the poll queues. No message is dropped, unless a retention period for messages is set: a
+// registrar must learn of every transfer, and the registry cannot tell which of its messages it
+// could do without. So the length of a queue is bounded by what happens to the registrar's objects,
 // and by operators: a queue beyond PollQueueAlarm raises an alarm, because nobody reads it.
 const (
 	// PollQueueAlarm is a tenth of the portfolio of a large registrar; at 200 octets a message

@@ -32,6 +32,7 @@ func (tx *ReadTx) EachApplicationFor(name registry.DomainName, fn func(*registry
 // PutApplication writes an application with its index and history.
 func (tx *Tx) PutApplication(a *registry.Application) {
 	tx.countApplication(a.ID, a)
+	tx.noteApplied(a, tx.cause.At)
 	row := writeRow(a, applicationFields)
 	tx.set(tableApplication.key().tail(a.ID), row)
 	tx.set(tableApplicationName.key().str(string(a.Domain.Name)).tail(a.ID), nil)

@@ -103,6 +103,7 @@ func (tx *Tx) writeChanges() {
 		return
 	}
 	tx.insert(tableChanges.key().uint(tx.at.Index), writeRow(&entryChanges{at: tx.Now(), changes: p.changes}, entryChangesFields))
+	tx.noteReasons(tx.at.Index, p.changes)
 }
 
 // BeginAudit has the versions from before the present entry found by time too.

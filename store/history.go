@@ -47,7 +47,9 @@ type Version struct {
 	Kind        registry.ObjectKind
 	Key         string // name or id
 	Deleted     bool
-	row         []byte
+	// IsErased is set if personal data was erased from the version or from its reason.
+	IsErased bool
+	row      []byte
 }
 
 // Domain returns the domain as of this version.
@@ -139,6 +141,7 @@ func versionFields(f *fields, v *Version) {
 	text(f, 17, &v.Node)
 	text(f, 350, &v.Person)
 	text(f, 471, &v.SecretCase)
+	f.flag(620, &v.IsErased)
 }
 
 // restoreReportFields are those of the report that a version of a domain came with.

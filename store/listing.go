@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -43,6 +44,8 @@ type notedFS struct {
 	vfs.FS
 	dir    string
 	faults *faultReporter
+	// isScrubbing is that of the store.
+	isScrubbing *atomic.Bool
 }
 
 func (n *notedFS) isManifest(name string) bool {

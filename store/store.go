@@ -15,6 +15,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
@@ -96,6 +97,8 @@ type Store struct {
 	long longViews
 	// merger works on db, and rests while that is replaced or closed.
 	merger merger
+	// isScrubbing keeps old write-ahead logs from being used again.
+	isScrubbing atomic.Bool
 
 	// updateMu serialises Update and Restore.
 	updateMu sync.Mutex
@@ -147,7 +150,7 @@ func (s *Store) openDB() error {
 	cache := pebble.NewCache(blockCacheBytes + 2*memTableBytes)
 	defer cache.Unref()
 	opts := &pebble.Options{
-		FS:                          &notedFS{FS: vfs.Default, dir: dir, faults: &s.faults},
+		FS:                          &notedFS{FS: vfs.Default, dir: dir, faults: &s.faults, isScrubbing: &s.isScrubbing},
 		Cache:                       cache,
 		MemTableSize:                memTableBytes,
 		MemTableStopWritesThreshold: memTableStopWrites,
@@ -156,6 +159,7 @@ func (s *Store) openDB() error {
 		L0StopWritesThreshold:       l0StopWrites,
 		LBaseMaxBytes:               lBaseMaxBytes,
 		TargetByteDeletionRate:      deletedBytesPerSecond,
+		MaxManifestFileSize:         1, // a new one whenever it lists more former files than present ones; see replaceLogs
 		FormatMajorVersion:          diskFormat,
 		Logger:                      quietLogger{faults: &s.faults},
 		EventListener:               s.faults.listener(),

@@ -34,6 +34,9 @@ const (
 	TaskLockedNames    TaskKind = 101 // adds the indexes of registry.LevelGate, and pauses the names that were locked before it
 	TaskStoppedTime    TaskKind = 102 // writes the periods that a freeze has extended
 	TaskParking        TaskKind = 106 // has the names without name servers of a TLD computed anew
+	TaskFormerUses     TaskKind = 114 // fills the indexes of registry.LevelErasure
+	TaskErase          TaskKind = 115 // an erasureJob
+	TaskRetention      TaskKind = 116 // a retentionWalk
 	// The daily walks over what is done with.
 	TaskOldApplications TaskKind = 61
 	TaskOldTokens       TaskKind = 62
@@ -76,10 +79,13 @@ func (tx *ReadTx) Tasks(kind TaskKind, limit int) []Task {
 
 // HasWork says whether there is a task that the next tick carries on.
 func (tx *ReadTx) HasWork() bool {
-	for _, kind := range []TaskKind{TaskRepublish, TaskParking, TaskHostReturn, TaskNameCounts, TaskSponsored, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase, TaskThaw, TaskStoppedTime, TaskLockedNames, TaskRegistrantCounts, TaskRepair} {
+	for _, kind := range []TaskKind{TaskRepublish, TaskParking, TaskHostReturn, TaskNameCounts, TaskSponsored, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase, TaskThaw, TaskStoppedTime, TaskLockedNames, TaskRegistrantCounts, TaskFormerUses, TaskErase, TaskRepair} {
 		if _, found := tx.FirstTask(kind); found {
 			return true
 		}
+	}
+	if _, isDue := tx.dueRetentionWalk(); isDue {
+		return true
 	}
 	if _, found := tx.FirstRegistrarMove(); found {
 		return true

@@ -116,8 +116,7 @@ func (tx *ReadTx) has(k key) bool {
 	return ok
 }
 
-// scanBack is scan from the last row to the first, for those whose keys come before end, or all if it is nil. New rows come after
-// all that are written.
+// scanBack is scan from the last row to the first, for those whose keys come before end, or all if it is nil.
 func (tx *ReadTx) scanBack(prefix, end key, fn func(rest, value []byte) bool) {
 	upper := prefixEnd(prefix)
 	if end != nil {
@@ -132,15 +131,25 @@ func (tx *ReadTx) scanBack(prefix, end key, fn func(rest, value []byte) bool) {
 			panic(fault("scan", err))
 		}
 	}()
+	valid := iter.Last()
 	for _, k := range slices.Backward(tx.unwrittenIn(prefix, prefix)) {
 		if k >= string(upper) {
 			continue
+		}
+		for ; valid && string(iter.Key()) >= k; valid = iter.Prev() {
+			if string(iter.Key()) == k {
+				continue // the unwritten row replaces it
+			}
+			tx.recordRead()
+			if !fn(iter.Key()[len(prefix):], iter.Value()) {
+				return
+			}
 		}
 		if value, found := tx.get(key(k)); found && !fn([]byte(k)[len(prefix):], value) {
 			return
 		}
 	}
-	for valid := iter.Last(); valid; valid = iter.Prev() {
+	for ; valid; valid = iter.Prev() {
 		tx.recordRead()
 		if !fn(iter.Key()[len(prefix):], iter.Value()) {
 			return

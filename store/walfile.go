@@ -22,8 +22,15 @@ func (n *notedFS) isWAL(name string) bool {
 	return filepath.Dir(name) == n.dir && strings.HasSuffix(name, walSuffix)
 }
 
-// ReuseForWrite makes a file out of an old one.
+// ReuseForWrite makes a file out of an old one, which keeps what is not overwritten. During a scrub
+// it deletes the old one instead.
 func (n *notedFS) ReuseForWrite(from, to string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if n.isScrubbing.Load() {
+		if err := n.FS.Remove(from); err != nil {
+			return n.asWAL(to, nil, err)
+		}
+		return n.Create(to, category)
+	}
 	file, err := n.FS.ReuseForWrite(from, to, category)
 	return n.asWAL(to, file, err)
 }

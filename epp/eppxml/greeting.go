@@ -11,11 +11,13 @@ type Greeting struct {
 	// Versions, Langs and ObjURIs must not be empty.
 	Versions, Langs, ObjURIs []string
 	ExtURIs                  []string
+	// KeepsIndefinitely says that no retention period ends the data of contacts.
+	KeepsIndefinitely bool
 }
 
-// dataPolicy is the <dcp> of every greeting.
+// dataPolicy begins the <dcp> of every greeting, up to the content of <retention>.
 const dataPolicy = `<dcp><access><all/></access><statement><purpose><admin/><prov/></purpose>` +
-	`<recipient><ours/><public/></recipient><retention><stated/></retention></statement></dcp>`
+	`<recipient><ours/><public/></recipient><retention>`
 
 // AppendGreeting appends a greeting frame, without the length header.
 func AppendGreeting(dst []byte, g *Greeting) []byte {
@@ -30,7 +32,12 @@ func AppendGreeting(dst []byte, g *Greeting) []byte {
 		dst = appendLeaf(dst, "lang", l)
 	}
 	dst = appendURIs(dst, g.ObjURIs, g.ExtURIs)
-	return append(dst, "</svcMenu>"+dataPolicy+"</greeting>"+frameClose...)
+	retention := "<stated/>"
+	if g.KeepsIndefinitely {
+		retention = "<indefinite/>"
+	}
+	dst = append(append(dst, "</svcMenu>"+dataPolicy...), retention...)
+	return append(dst, "</retention></statement></dcp></greeting>"+frameClose...)
 }
 
 // appendURIs appends the namespaces of objects and extensions, as greeting and login list them.

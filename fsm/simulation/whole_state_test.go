@@ -37,6 +37,7 @@ func (w *world) checkEverything() {
 	w.checkZones()
 	w.view(func(tx *store.ReadTx) {
 		w.checkHistory(tx)
+		w.checkErasures(tx)
 		for _, tld := range tx.TLDs() {
 			w.checkDeposit(tx, tld)
 		}

@@ -44,6 +44,7 @@ func (c *checker) objects() {
 	c.tx.EachCaseLink(func(name registry.DomainName, id string) bool { o.caseLink(name, id); return c.next() })
 	c.tx.EachProposal(func(p *registry.Proposal) bool { o.proposal(p); return c.next() })
 	o.reservedMoney()
+	c.erasures()
 }
 
 func (o *objectCheck) requireTLD(object string, name registry.DomainName) {

@@ -27,6 +27,7 @@ const (
 	WrongCounter        Kind = "wrong-counter"
 	WrongZone           Kind = "wrong-zone"
 	WrongStateHash      Kind = "wrong-state-hash"
+	UnerasedData        Kind = "unerased-data"
 	UnreadableRow       Kind = "unreadable-row"
 )
 

@@ -57,6 +57,9 @@ func FactsOf(v *store.Version, roid registry.ROID) Facts {
 	case registry.KindApplication:
 		f.application(v.Application(string(roid)))
 	}
+	if v.IsErased && v.Kind == registry.KindContact {
+		f.add("erased", "personal data")
+	}
 	return f
 }
 

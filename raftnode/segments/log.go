@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 
@@ -44,6 +45,8 @@ type Log struct {
 	// writing is held while the files are changed.
 	writing sync.Mutex
 	buffer  []byte
+	// sealed is an entry whose segment takes no further ones.
+	sealed atomic.Uint64
 
 	// mu guards what follows; it is not held while the disk is waited for, except by reads.
 	mu       sync.RWMutex
@@ -318,7 +321,7 @@ func (l *Log) encode(entries []*raft.Log, offset int64) (buffer []byte, lengths 
 func (l *Log) writable(begin uint64, octets int) (*segment, error) {
 	if n := len(l.segments); n > 0 {
 		s := l.segments[n-1]
-		if s.next() == begin && (s.end < l.limit && s.end+int64(octets) < math.MaxUint32 || len(s.offsets) == 0) {
+		if s.next() == begin && (s.end < l.limit && s.base > l.sealed.Load() && s.end+int64(octets) < math.MaxUint32 || len(s.offsets) == 0) {
 			return s, nil
 		}
 	}

@@ -1,0 +1,81 @@
+package seed
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"cadastre/internal/durable"
+	"cadastre/registry"
+)
+
+// erasureList is the file beside the backups that tells a restore which erasures to repeat. It holds
+// no personal data, and only ever grows.
+type erasureList struct {
+	ClusterID string             `json:"cluster_id"`
+	Erasures  []registry.Erasure `json:"erasures"`
+}
+
+// ErasureListPath returns where the list of a cluster lies in a directory of backups.
+func ErasureListPath(dir, clusterID string) string {
+	return filepath.Join(dir, "cadastre-"+clusterID+".erasures")
+}
+
+// ReadErasureList reads a list of the cluster. The error wraps fs.ErrNotExist if there is no file.
+func ReadErasureList(path, clusterID string) ([]registry.Erasure, error) {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("read the list of erasures: %w", err)
+	}
+	var list erasureList
+	decoder := json.NewDecoder(bytes.NewReader(content))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(&list); err != nil {
+		return nil, fmt.Errorf("%s is not a list of erasures, or is damaged (%w): replace it with a copy, or move it away", path, err)
+	}
+	if list.ClusterID != clusterID {
+		return nil, fmt.Errorf("%s lists the erasures of cluster %q, not of %s", path, list.ClusterID, clusterID)
+	}
+	return list.Erasures, nil
+}
+
+// MissingErasures returns those of wanted that are not among have, each once.
+func MissingErasures(have, wanted []registry.Erasure) (missing []registry.Erasure) {
+	known := map[registry.ROID][]registry.Erasure{}
+	for _, e := range have {
+		known[e.ROID] = append(known[e.ROID], e)
+	}
+	for _, e := range wanted {
+		if !slices.ContainsFunc(known[e.ROID], func(other registry.Erasure) bool { return e.Equal(&other) }) {
+			known[e.ROID], missing = append(known[e.ROID], e), append(missing, e)
+		}
+	}
+	return missing
+}
+
+// SaveErasureList adds the erasures to the cluster's list in the directory, or begins that list. A
+// state that lacks some, such as one restored without the list, takes none of them away.
+func SaveErasureList(dir, clusterID string, erasures []registry.Erasure) (path string, err error) {
+	path = ErasureListPath(dir, clusterID)
+	have, err := ReadErasureList(path, clusterID)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return path, err
+	}
+	missing := MissingErasures(have, erasures)
+	if err == nil && len(missing) == 0 {
+		return path, nil
+	}
+	content, err := json.MarshalIndent(erasureList{ClusterID: clusterID, Erasures: append(append([]registry.Erasure{}, have...), missing...)}, "", " ")
+	if err == nil {
+		err = durable.WriteFile(path, append(content, '\n'), 0o600)
+	}
+	if err != nil {
+		return path, fmt.Errorf("save the list of erasures: %w", err)
+	}
+	return path, nil
+}

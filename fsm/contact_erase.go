@@ -1,0 +1,274 @@
+package fsm
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// tickErasureBudget bounds the work that one tick does for erasures, in rows read: some
+// milliseconds. With five ticks a second, a million messages are searched in two minutes.
+const tickErasureBudget = 2000
+
+// PlannedErasure is what an erasure does to one contact.
+type PlannedErasure struct {
+	ID      registry.ContactID
+	ROID    registry.ROID
+	Sponsor registry.RegistrarID
+	// IsDeleted is set if the contact still exists and is deleted, and Stays if it keeps its present
+	// values. If neither is, it was deleted before.
+	IsDeleted, Stays bool
+	// fields is what is erased of a contact that is not deleted now.
+	fields []registry.ErasedField
+}
+
+// PlanErasure returns what the command would do, first to the contact that it names and then to its
+// copies and originals, or why it would be refused.
+func PlanErasure(tx *store.ReadTx, c *fsmpb.ContactErase) ([]PlannedErasure, error) {
+	refusal := func(code registry.Code, why string, args ...any) error {
+		return refuse(code, "id", c.GetId(), why, args...)
+	}
+	if !tx.KnowsFormerUses() {
+		if tx.FeatureLevel() < registry.LevelErasure {
+			return nil, refusal(registry.CodeFeatureLevel, "erasure needs feature level %d: run cadastre cluster raise-level", registry.LevelErasure)
+		}
+		return nil, refusal(registry.CodeConflict, "the history is still being indexed since the feature level was raised: try again later")
+	}
+	named, err := contactToErase(tx, c)
+	if err != nil {
+		return nil, err
+	}
+	related, isComplete := tx.RelatedContacts(named)
+	if !isComplete {
+		return nil, refusal(registry.CodeParameterPolicy, "the contact has more than %d copies, which is more than one erasure covers: set a retention period instead", len(related))
+	}
+	var plan []PlannedErasure
+	for _, roid := range append([]registry.ROID{named}, related...) {
+		if tx.IsErased(roid) {
+			continue
+		}
+		planned, obstacle := planErasureOf(tx, roid, c.GetFormer())
+		if obstacle != "" && roid == named {
+			return nil, refusal(registry.CodeAssociationForbids, "%s; to erase only its former values, use --former", obstacle)
+		}
+		if name, isHeld := tx.NameInOpenCase(planned.ID); isHeld {
+			return nil, refusal(registry.CodeStatusProhibits, "%s uses or used the contact %s and is in an open case: close the case first", name, planned.ID)
+		}
+		plan = append(plan, planned)
+	}
+	if !slices.ContainsFunc(plan, func(p PlannedErasure) bool { return p.IsDeleted || len(p.fields) > 0 }) {
+		return nil, refusal(registry.CodeParameterPolicy, "there is nothing to erase: the contact has no former values, or is erased already")
+	}
+	return plan, nil
+}
+
+// contactToErase returns the contact that a command means. An id that several contacts have had is
+// not enough, since they may be different people.
+func contactToErase(tx *store.ReadTx, c *fsmpb.ContactErase) (registry.ROID, error) {
+	if v := tx.LastVersionOf(registry.ROID(c.GetId())); v != nil && v.Kind == registry.KindContact {
+		return registry.ROID(c.GetId()), nil
+	}
+	if present, found := tx.Contact(registry.ContactID(c.GetId())); found && c.GetFormer() {
+		return present.ROID, nil
+	}
+	all := tx.ROIDsOf(registry.KindContact, registry.ContactID(c.GetId()).Key())
+	if len(all) == 0 {
+		return "", refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "no contact ever had this id or ROID")
+	}
+	left := slices.DeleteFunc(slices.Clone(all), tx.IsErased)
+	switch len(left) {
+	case 0:
+		return all[len(all)-1], nil
+	case 1:
+		return left[0], nil
+	default:
+		return "", refuse(registry.CodeConflict, "id", c.GetId(),
+			"%d contacts have had this id, the latest being %s: name one by its ROID; see: cadastre history", len(left), left[len(left)-1])
+	}
+}
+
+// planErasureOf also returns what keeps the contact from being deleted, if it was to be.
+func planErasureOf(tx *store.ReadTx, roid registry.ROID, onlyFormer bool) (planned PlannedErasure, obstacle string) {
+	last := tx.LastVersionOf(roid)
+	planned = PlannedErasure{ID: registry.ContactID(last.Key), ROID: roid}
+	if !last.Deleted {
+		contact := last.Contact()
+		if !onlyFormer {
+			obstacle = obstacleToDeletion(tx, contact)
+		}
+		planned.Sponsor, planned.Stays = contact.Sponsor, onlyFormer || obstacle != ""
+		planned.IsDeleted = !planned.Stays
+	}
+	if !planned.IsDeleted {
+		planned.fields = tx.FormerFields(roid, last)
+	}
+	return planned, obstacle
+}
+
+// obstacleToDeletion says why the registry cannot delete a contact, "" if it can.
+func obstacleToDeletion(tx *store.ReadTx, c *registry.Contact) string {
+	if users := tx.ContactUsers(c.ID, 1); len(users) > 0 {
+		return "the domain " + string(users[0]) + " uses the contact"
+	}
+	switch a, isApplicant := tx.OpenApplicationOf(c.ID); {
+	case isApplicant:
+		return "the undecided application " + a.ID + " names the contact"
+	case tx.ContactIsOfOrg(c.ID):
+		return "an organisation names the contact"
+	case c.Transfer.IsPending():
+		return "a transfer of the contact is pending"
+	case c.Statuses.Has(registry.StatusServerDeleteProhibited):
+		return "the contact has the status " + string(registry.StatusServerDeleteProhibited)
+	default:
+		return ""
+	}
+}
+
+// contactErase deletes the contacts of the plan at once. The following ticks erase their history
+// and what quotes them.
+func (r *applier) contactErase(c *fsmpb.ContactErase) (*fsmpb.Result, error) {
+	plan, err := PlanErasure(&r.tx.ReadTx, c)
+	if err != nil {
+		return nil, err
+	}
+	for _, planned := range plan {
+		if contact, found := r.tx.Contact(planned.ID); found && planned.IsDeleted {
+			r.deleteContactFor(contact, registry.CauseErased)
+			planned.fields = []registry.ErasedField{{Field: registry.AllFields, Before: r.tx.Place()}}
+		}
+		if len(planned.fields) > 0 {
+			r.tx.BeginErasure(&registry.Erasure{ROID: planned.ROID, At: r.now, Fields: planned.fields}, r.actor.GetId())
+		}
+	}
+	result := ok()
+	result.Roid = string(plan[0].ROID)
+	return result, nil
+}
+
+func (k *checker) contactErase(c *fsmpb.ContactErase) {
+	k.require(c.GetId() != "" && len(c.GetId()) <= maxTextChars && isLine(c.GetId()), "id", c.GetId(), "name a contact by its id or its ROID")
+	k.require(strings.TrimSpace(k.reason) != "", "reason", "", "say why the data are erased")
+}
+
+// deleteContactFor deletes a contact that nothing uses, and tells its registrar.
+func (r *applier) deleteContactFor(c *registry.Contact, cause registry.ChangeCause) {
+	r.putContact(c, nil)
+	r.notifyState(c.Sponsor, registry.KindContact, c.ROID, string(c.ID), registry.Change{State: registry.ChangeBefore, Operation: registry.ChangeDelete, Cause: cause})
+}
+
+// erasureRepeat does again what a backup does not know of. The contact may still be in use in this
+// state, or have the erased values as its present ones. It then gets placeholders, and its registrar
+// is asked for the data. Cases are no obstacle, since they were none when it was ordered.
+func (r *applier) erasureRepeat(c *fsmpb.ErasureRepeat) (*fsmpb.Result, error) {
+	if c.GetErasure() == nil {
+		r.carryOnErasures()
+		result := ok()
+		result.MoreDue = r.tx.IsErasing()
+		return result, nil
+	}
+	e := ErasureFromProto(c.GetErasure())
+	if last := r.tx.LastVersionOf(e.ROID); last != nil && last.Kind == registry.KindContact && !last.Deleted {
+		contact, fields := last.Contact(), e.FieldsAt(last.Place())
+		switch {
+		case slices.Contains(fields, registry.AllFields) && obstacleToDeletion(&r.tx.ReadTx, contact) == "":
+			r.deleteContactFor(contact, registry.CauseErased)
+		case contact.HasValuesIn(fields...):
+			next := contact.Without(fields...)
+			r.serverUpdated(&next.Provenance)
+			r.putContact(contact, next)
+			r.notifyState(next.Sponsor, registry.KindContact, next.ROID, string(next.ID),
+				registry.Change{State: registry.ChangeAfter, Operation: registry.ChangeUpdate, Cause: registry.CauseErasedAgain})
+		}
+	}
+	r.tx.BeginErasure(e, r.actor.GetId())
+	r.tx.NoteErased(time.Time{})
+	return ok(), nil
+}
+
+func (k *checker) erasureRepeat(c *fsmpb.ErasureRepeat) {
+	e := c.GetErasure()
+	if e == nil {
+		return
+	}
+	known := append(registry.PersonalFields(), registry.AllFields)
+	k.require(e.GetRoid() != "" && len(e.GetRoid()) <= maxTextChars && isLine(e.GetRoid()), "roid", e.GetRoid(), "an erasure names a contact by its ROID")
+	k.count("fields", len(e.GetFields()), len(known))
+	for _, f := range e.GetFields() {
+		k.require(slices.Contains(known, registry.PersonalField(f.GetField())), "field", f.GetField(), "this program knows no such field of a contact: use the program that wrote the list")
+	}
+}
+
+// carryOnErasures does a step of the erasures that are under way.
+func (r *applier) carryOnErasures() {
+	if r.has(registry.LevelErasure) {
+		r.tx.CarryOnFormerUses()
+		r.tx.CarryOnErasures(tickErasureBudget, redactProposal)
+	}
+}
+
+// EachQuote calls fn for the records that quote a contact, until it returns false.
+func EachQuote(tx *store.ReadTx, roid registry.ROID, fn func(*store.Quote) bool) {
+	tx.EachQuote(roid, redactProposal, fn)
+}
+
+// redactProposal is a store.RedactProposal. Calls are about nodes and keys, and have no free text.
+func redactProposal(p *registry.Proposal, r *store.Redaction) (subject string) {
+	if p.Method != "" {
+		return ""
+	}
+	command := proposedCommand(p)
+	redactMessage(command.ProtoReflect(), r)
+	p.Command = marshal(command)
+	return commandSubject(command)
+}
+
+// redactMessage redacts the reasons, transaction ids and marks anywhere in a message.
+func redactMessage(m protoreflect.Message, r *store.Redaction) {
+	fields := m.Descriptor().Fields()
+	for i := range fields.Len() {
+		field := fields.Get(i)
+		switch {
+		case !m.Has(field):
+		case field.Message() != nil && field.IsList():
+			for list, j := m.Get(field).List(), 0; j < list.Len(); j++ {
+				redactMessage(list.Get(j).Message(), r)
+			}
+		case field.Message() != nil:
+			redactMessage(m.Get(field).Message(), r)
+		case field.Name() == "mark":
+			mark := m.Get(field).Bytes()
+			r.Document(&mark)
+			m.Set(field, protoreflect.ValueOfBytes(mark))
+		case field.Name() == "reason", field.Name() == "cltrid":
+			text := m.Get(field).String()
+			r.Words(&text)
+			m.Set(field, protoreflect.ValueOfString(text))
+		}
+	}
+}
+
+// ErasureToProto returns an erasure as commands and calls carry it.
+func ErasureToProto(e *registry.Erasure) *fsmpb.Erasure {
+	out := &fsmpb.Erasure{Roid: string(e.ROID), AtMs: e.At.UnixMilli()}
+	for _, f := range e.Fields {
+		out.Fields = append(out.Fields, &fsmpb.ErasedField{Field: string(f.Field), Index: f.Before.Index, InEntry: f.Before.InEntry})
+	}
+	return out
+}
+
+// ErasureFromProto is the inverse of ErasureToProto.
+func ErasureFromProto(e *fsmpb.Erasure) *registry.Erasure {
+	out := &registry.Erasure{ROID: registry.ROID(e.GetRoid()), At: time.UnixMilli(e.GetAtMs()).UTC()}
+	for _, f := range e.GetFields() {
+		out.Fields = append(out.Fields, registry.ErasedField{
+			Field: registry.PersonalField(f.GetField()), Before: registry.LogPlace{Index: f.GetIndex(), InEntry: f.GetInEntry()},
+		})
+	}
+	return out
+}

@@ -1,0 +1,82 @@
+package simulation_test
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const erasures invariant = "erasures"
+
+func erasureGenerators() []generator {
+	return []generator{
+		{"contact_erase", "erasure", 4, byStaff(registry.SupportRole), func(g *dice) proto.Message {
+			contact := g.ownContact(false)
+			return &fsmpb.ContactErase{Id: pick(g, string(contact.ID), string(contact.ROID)), Former: g.oneIn(3)}
+		}},
+		{"erasure_repeat", "erasure", 1, byOffline(), (*dice).erasureRepeat},
+		{"retention_set", "erasure", 2, byStaff(registry.PolicyRole), func(g *dice) proto.Message {
+			period := func() string { return pick(g, "", "off", "2d", "40d", "1y") }
+			return &fsmpb.RetentionSet{UnusedContacts: period(), History: period(), DisclosureLog: period(), Messages: period()}
+		}},
+	}
+}
+
+// erasureRepeat repeats the erasure of an unused contact. One of a used contact changes the holder
+// of names past their locks, which only a restore may do and which the invariants would report.
+func (g *dice) erasureRepeat() proto.Message {
+	contact := find(g, g.contacts.rows, func(c *registry.Contact) bool {
+		return !slices.ContainsFunc(g.domains.rows, func(d *registry.Domain) bool { return slices.Contains(contactKeysOf(d), c.ID.Key()) })
+	})
+	if contact == nil || g.oneIn(4) {
+		return &fsmpb.ErasureRepeat{}
+	}
+	field := registry.ErasedField{Field: pick(g, append(registry.PersonalFields(), registry.AllFields)...), Before: registry.LogPlace{Index: g.w.index + 1}}
+	return &fsmpb.ErasureRepeat{Erasure: fsm.ErasureToProto(&registry.Erasure{ROID: contact.ROID, At: g.now, Fields: []registry.ErasedField{field}})}
+}
+
+func contactKeysOf(d *registry.Domain) (keys []string) {
+	if d.Registrant != "" {
+		keys = append(keys, d.Registrant.Key())
+	}
+	for _, link := range d.Contacts {
+		keys = append(keys, link.ID.Key())
+	}
+	return keys
+}
+
+// checkErasures reads all of history. An erasure must find every domain that ever named a contact,
+// and must leave the present values of a contact alone. `cadastre check` shows that the others go.
+func (w *world) checkErasures(tx *store.ReadTx) {
+	if !tx.KnowsFormerUses() {
+		return
+	}
+	tx.ChangesBack(w.index+1, func(c *store.Change) bool {
+		if c.Kind != registry.KindDomain || c.Deleted {
+			return true
+		}
+		present, found := tx.Domain(registry.DomainName(c.Key))
+		for _, key := range contactKeysOf(c.Content.Domain()) {
+			isFound := found && present.ROID == c.ROID && slices.Contains(contactKeysOf(present), key)
+			tx.EachFormerUse(registry.ContactID(key), func(use store.FormerUse) bool {
+				isFound = isFound || use.ROID == c.ROID
+				return !isFound
+			})
+			if !isFound {
+				w.books.fail(erasures, "", "%s named the contact %s in entry %d, but no index says so", c.Key, key, c.Index)
+			}
+		}
+		return true
+	})
+	tx.EachContactFrom("", "", func(c *registry.Contact) bool {
+		if last := tx.LastVersionOf(c.ROID); tx.IsErased(c.ROID) || !last.Contact().SameValuesIn(c, registry.AllFields) {
+			w.books.fail(erasures, "", "the contact %s exists, but its present version is erased", c.ID)
+		}
+		return true
+	})
+}

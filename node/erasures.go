@@ -1,0 +1,108 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"time"
+
+	"cadastre/cluster/seed"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/pause"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const (
+	// erasureListInterval is how soon an erasure is in the list beside the backups, and
+	// erasureListRefresh how soon a list that was lost is there again.
+	erasureListInterval, erasureListRefresh = time.Second, 10 * time.Minute
+	// maxOfflineErasing bounds how long repeated erasures delay a restore. The node does the rest
+	// once it runs.
+	maxOfflineErasing = time.Minute
+)
+
+// keepErasureList keeps the list of erasures in the directory of backups up to date.
+func (n *node) keepErasureList(ctx context.Context) error {
+	var listed uint64
+	var next time.Time // of the next attempt, even without a new erasure
+	for pause.For(ctx, erasureListInterval) == nil {
+		var erasures []registry.Erasure
+		isDue := false
+		err := n.store.View(func(tx *store.ReadTx) error {
+			if count := tx.CountErasures(); count != listed || time.Now().After(next) {
+				erasures, listed, isDue = tx.Erasures(), count, true
+			}
+			return nil
+		})
+		if err != nil || !isDue {
+			continue
+		}
+		next = time.Now().Add(erasureListRefresh)
+		if _, err := seed.SaveErasureList(n.cfg.Backup.Folder, n.creds.ClusterID(), erasures); err != nil {
+			n.logger.Error("the list of erasures could not be saved beside the backups", "error", err, "again_in", backupDirRetry)
+			next = time.Now().Add(backupDirRetry)
+		}
+	}
+	return nil
+}
+
+// erasureLists are the erasures that a state must have, and the files that say so.
+type erasureLists struct {
+	erasures []registry.Erasure
+	files    []string
+}
+
+// readErasureLists reads the named file, which must exist unless the name is empty, and the lists in
+// those of the directories that have one.
+func readErasureLists(clusterID, named string, dirs ...string) (lists erasureLists, err error) {
+	paths := []string{named}
+	for _, dir := range dirs {
+		if dir != "" {
+			paths = append(paths, seed.ErasureListPath(dir, clusterID))
+		}
+	}
+	seen := map[string]bool{"": true}
+	for _, path := range paths {
+		if seen[path] {
+			continue
+		}
+		seen[path] = true
+		erasures, err := seed.ReadErasureList(path, clusterID)
+		if errors.Is(err, fs.ErrNotExist) && path != named {
+			continue
+		}
+		if err != nil {
+			return lists, err
+		}
+		lists.erasures, lists.files = append(lists.erasures, erasures...), append(lists.files, path)
+	}
+	return lists, nil
+}
+
+// repeatErasures repeats those of the lists that the state does not have, and returns their number.
+func (t *takeover) repeatErasures(ctx context.Context) (repeated int, err error) {
+	var missing []registry.Erasure
+	err = t.store.View(func(tx *store.ReadTx) error {
+		missing = seed.MissingErasures(tx.Erasures(), t.erasures)
+		return nil
+	})
+	repeat := func(e *fsmpb.Erasure) error {
+		return t.commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_ErasureRepeat{ErasureRepeat: &fsmpb.ErasureRepeat{Erasure: e}}})
+	}
+	for i := 0; err == nil && i < len(missing); i++ {
+		if err = repeat(fsm.ErasureToProto(&missing[i])); err != nil {
+			err = fmt.Errorf("repeat the erasure of %s: %w", missing[i].ROID, err)
+		}
+	}
+	isErasing := len(missing) > 0
+	for began := time.Now(); err == nil && isErasing && time.Since(began) < maxOfflineErasing; {
+		err = errors.Join(repeat(nil), t.store.View(func(tx *store.ReadTx) error {
+			isErasing = tx.IsErasing()
+			return nil
+		}))
+	}
+	return len(missing), err
+}

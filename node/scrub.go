@@ -1,0 +1,74 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"cadastre/internal/pause"
+	"cadastre/store"
+)
+
+const (
+	// scrubCheckInterval is how often a node looks whether erased data is to leave its files. It is
+	// also the least time that peers get to read the log before it is cut.
+	scrubCheckInterval = 2 * time.Second
+	// scrubRetry is the wait after a scrub that failed.
+	scrubRetry = 10 * time.Minute
+)
+
+// scrubStore removes erased data from the files of the database, whenever that is due.
+func (n *node) scrubStore(ctx context.Context) error {
+	for wait := scrubCheckInterval; pause.For(ctx, wait) == nil; {
+		wait = scrubCheckInterval
+		if n.raft.Disk().IsLow {
+			continue // merges need room; if this lasts, the scrub is reported as overdue
+		}
+		began := time.Now()
+		switch isDone, err := n.store.Scrub(ctx); {
+		case isDone:
+			n.logger.Info("erased data has left the files of the database", "took", time.Since(began).Round(time.Millisecond))
+		case err != nil && !errors.Is(err, context.Canceled):
+			n.logger.Warn("erased data could not be removed from the files of the database", "error", err, "again_in", scrubRetry)
+			wait = scrubRetry
+		}
+	}
+	return nil
+}
+
+// scrubLog removes the entries that brought erased data from the files of the log.
+func (n *node) scrubLog(ctx context.Context) error {
+	var sealed uint64 // the files up to this entry were complete at the last look
+	for pause.For(ctx, scrubCheckInterval) == nil {
+		_, need, err := n.scrubNeeds()
+		switch {
+		case err != nil || need.Through == 0:
+		case need.IsDue && need.Through == sealed:
+			err = n.raft.ScrubLog(need.Through)
+		case n.raft.SealLog(need.Through):
+			sealed = need.Through
+		}
+		if err != nil && ctx.Err() == nil {
+			n.logger.Warn("erased data could not be removed from the log yet", "error", err)
+		}
+	}
+	return nil
+}
+
+// scrubNeeds returns what the files of the database and those of the log need.
+func (n *node) scrubNeeds() (database, log store.ScrubNeed, err error) {
+	err = n.store.View(func(tx *store.ReadTx) error {
+		database = tx.ScrubNeed(tx.Scrubbed())
+		if oldest := n.raft.OldestStoredEntry(); oldest > 0 {
+			log = tx.ScrubNeed(oldest - 1)
+		}
+		return nil
+	})
+	return database, log, err
+}
+
+// isScrubOverdue reports whether data may still be in this node's files that should have left them.
+func (n *node) isScrubOverdue() bool {
+	database, log, err := n.scrubNeeds()
+	return err == nil && (database.IsOverdue || log.IsOverdue)
+}

@@ -1,0 +1,120 @@
+package registry
+
+import (
+	"encoding/hex"
+	"slices"
+)
+
+// What stands in the place of erased data, where the protocols require a value. Deposits and
+// messages that show an erased version thus stay valid.
+const (
+	ErasedText  = "[erased]"
+	ErasedEmail = "erased@erased.invalid"
+)
+
+// PersonalField names a part of a contact that is personal data. The names are stored.
+type PersonalField string
+
+// The fields with a meaning outside the table below.
+const (
+	// AllFields stands for every personal field.
+	AllFields PersonalField = "all"
+
+	fieldName            PersonalField = "name"
+	fieldVoice           PersonalField = "voice"
+	fieldFax             PersonalField = "fax"
+	fieldEmail           PersonalField = "email"
+	fieldAdditionalEmail PersonalField = "additional-email"
+	fieldIdentity        PersonalField = "identity"
+)
+
+type personalField struct {
+	name PersonalField
+	// values returns what the contact has in the field.
+	values func(*Contact) []string
+	// erase removes the values. It may change Postal in place, but no other slice.
+	erase func(*Contact)
+}
+
+// personalFields is all that an erasure removes from a contact. The country stays: deposits need
+// one, and the public sees it anyway.
+var personalFields = []personalField{
+	{fieldName, namesOf, eraseNames},
+	{"address", addressesOf, eraseAddresses},
+	{fieldVoice, func(c *Contact) []string { return []string{c.Voice.Number, c.Voice.Extension} }, func(c *Contact) { c.Voice = Phone{} }},
+	{fieldFax, func(c *Contact) []string { return []string{c.Fax.Number, c.Fax.Extension} }, func(c *Contact) { c.Fax = Phone{} }},
+	{fieldEmail, func(c *Contact) []string { return []string{c.Email} }, func(c *Contact) { c.Email = ErasedEmail }},
+	{fieldAdditionalEmail, func(c *Contact) []string { return []string{c.AdditionalEmail.Address} }, func(c *Contact) { c.AdditionalEmail = AdditionalEmail{} }},
+	{fieldIdentity, func(c *Contact) []string { return []string{c.Identity.Number, c.Identity.significant()} }, func(c *Contact) { c.Identity = IdentityNumber{} }},
+	{"evidence", func(c *Contact) []string { return []string{hex.EncodeToString(c.Verified.EvidenceSHA256)} }, func(c *Contact) { c.Verified = Verification{} }},
+}
+
+func namesOf(c *Contact) (values []string) {
+	for i := range c.Postal {
+		values = append(values, c.Postal[i].Name, c.Postal[i].Organization)
+	}
+	return values
+}
+
+func eraseNames(c *Contact) {
+	for i := range c.Postal {
+		c.Postal[i].Name, c.Postal[i].Organization = ErasedText, ""
+	}
+}
+
+func addressesOf(c *Contact) (values []string) {
+	for i := range c.Postal {
+		p := &c.Postal[i]
+		values = append(append(values, p.Street...), p.City, p.StateProvince, p.PostalCode)
+	}
+	return values
+}
+
+func eraseAddresses(c *Contact) {
+	for i := range c.Postal {
+		p := &c.Postal[i]
+		p.Street, p.City, p.StateProvince, p.PostalCode = nil, ErasedText, "", ""
+	}
+}
+
+func (f *personalField) isAmong(fields []PersonalField) bool {
+	return slices.Contains(fields, f.name) || slices.Contains(fields, AllFields)
+}
+
+// realValues leaves out what is empty or stands for erased data.
+func (f *personalField) realValues(c *Contact) []string {
+	return slices.DeleteFunc(f.values(c), func(v string) bool { return v == "" || v == ErasedText || v == ErasedEmail })
+}
+
+// PersonalFields lists the personal fields of a contact.
+func PersonalFields() []PersonalField {
+	names := make([]PersonalField, len(personalFields))
+	for i := range personalFields {
+		names[i] = personalFields[i].name
+	}
+	return names
+}
+
+// Without returns a copy of the contact in which the fields are erased.
+func (c *Contact) Without(fields ...PersonalField) *Contact {
+	erased := *c
+	erased.Postal = slices.Clone(c.Postal)
+	for i := range personalFields {
+		if f := &personalFields[i]; f.isAmong(fields) {
+			f.erase(&erased)
+		}
+	}
+	return &erased
+}
+
+// HasValuesIn reports whether any of the fields holds personal data.
+func (c *Contact) HasValuesIn(fields ...PersonalField) bool {
+	return slices.ContainsFunc(personalFields, func(f personalField) bool { return f.isAmong(fields) && len(f.realValues(c)) > 0 })
+}
+
+// SameValuesIn reports whether two contacts have the same personal data in the field.
+func (c *Contact) SameValuesIn(other *Contact, field PersonalField) bool {
+	return !slices.ContainsFunc(personalFields, func(f personalField) bool {
+		return f.isAmong([]PersonalField{field}) && !slices.Equal(f.realValues(c), f.realValues(other))
+	})
+}

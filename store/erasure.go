@@ -1,0 +1,277 @@
+package store
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/registry"
+)
+
+// Erasures of personal data.
+const (
+	tableErasure table = 0x76 // number → erasure that staff ordered
+	tableErased  table = 0x77 // ROID of a contact → erasedMark
+)
+
+const counterErasures = "erasures"
+
+const (
+	// maxComparedVersions bounds the versions of a contact that one command compares. Values in
+	// older ones count as former, whatever they are.
+	maxComparedVersions = 1000
+	// erasedAtOnce is how many versions of a contact share one search for their values.
+	erasedAtOnce = 100
+)
+
+// ErasureRecord is an erasure that staff ordered. Records are kept for ever.
+type ErasureRecord struct {
+	registry.Erasure
+	Number uint64
+	By     string
+	// DoneAt is zero while ticks carry it on.
+	DoneAt time.Time
+}
+
+// erasedMark says how far the history of a contact has been dealt with.
+type erasedMark struct {
+	// through is the latest version before which the former values are erased.
+	through registry.LogPlace
+	isWhole bool
+}
+
+// erasureJob is the cursor of a TaskErase. It holds no personal data: each step reads the values
+// from the versions, which are therefore erased last.
+type erasureJob struct {
+	registry.Erasure
+	// number is that of the record, 0 for an erasure by retention.
+	number uint64
+	// ordered is the command that began it, and from the first version that is still to be erased.
+	ordered, from registry.LogPlace
+	search        searchProgress
+}
+
+func placeFields(f *fields, p *registry.LogPlace) {
+	number(f, 1, &p.Index)
+	number(f, 2, &p.InEntry)
+}
+
+func erasureFields(f *fields, e *registry.Erasure) {
+	text(f, 1, &e.ROID)
+	f.time(2, &e.At)
+	messages(f, 3, &e.Fields, func(f *fields, field *registry.ErasedField) {
+		text(f, 1, &field.Field)
+		message(f, 2, &field.Before, true, placeFields)
+	})
+}
+
+func erasureRecordFields(f *fields, r *ErasureRecord) {
+	erasureFields(f, &r.Erasure)
+	text(f, 10, &r.By)
+	f.time(11, &r.DoneAt)
+}
+
+func erasureJobFields(f *fields, job *erasureJob) {
+	erasureFields(f, &job.Erasure)
+	number(f, 10, &job.number)
+	message(f, 11, &job.ordered, true, placeFields)
+	message(f, 12, &job.from, true, placeFields)
+	number(f, 13, &job.search.stage)
+	text(f, 14, &job.search.subject)
+	number(f, 15, &job.search.part)
+	text(f, 16, &job.search.row)
+}
+
+func erasedMarkFields(f *fields, m *erasedMark) {
+	message(f, 1, &m.through, true, placeFields)
+	f.flag(2, &m.isWhole)
+}
+
+func (tx *ReadTx) erasedMark(roid registry.ROID) erasedMark {
+	value, _ := tx.get(tableErased.key().tail(string(roid)))
+	return readValue("erased contact", value, erasedMarkFields)
+}
+
+func (tx *Tx) putErasedMark(roid registry.ROID, mark erasedMark) {
+	tx.set(tableErased.key().tail(string(roid)), writeRow(&mark, erasedMarkFields))
+}
+
+// IsErased reports whether a contact is deleted and staff has had all of it erased.
+func (tx *ReadTx) IsErased(roid registry.ROID) bool { return tx.erasedMark(roid).isWhole }
+
+// EachErasure calls fn for the records after the number, the oldest first, until it returns false.
+func (tx *ReadTx) EachErasure(after uint64, fn func(*ErasureRecord) bool) {
+	tx.scan(tableErasure.key(), tableErasure.key().uint(after+1), func(rest, value []byte) bool {
+		record := &ErasureRecord{Number: decodeUint("erasure", rest)}
+		readRow("erasure", value, record, erasureRecordFields)
+		return fn(record)
+	})
+}
+
+// Erasures returns all erasures that staff has ordered, the oldest first.
+func (tx *ReadTx) Erasures() (all []registry.Erasure) {
+	tx.EachErasure(0, func(r *ErasureRecord) bool {
+		all = append(all, r.Erasure)
+		return true
+	})
+	return all
+}
+
+// CountErasures returns how many those are.
+func (tx *ReadTx) CountErasures() uint64 { return tx.lastNumber(counterErasures) }
+
+// IsErasing reports whether an erasure is under way.
+func (tx *ReadTx) IsErasing() bool {
+	_, found := tx.FirstTask(TaskErase)
+	return found
+}
+
+// FormerFields returns what has to be erased so that no version before the kept one has other
+// values than it: everything, if that is the deletion.
+func (tx *ReadTx) FormerFields(roid registry.ROID, kept *Version) (former []registry.ErasedField) {
+	since := kept.Place()
+	if kept.Deleted {
+		return []registry.ErasedField{{Field: registry.AllFields, Before: since}}
+	}
+	present, unchanged, seen := kept.Contact(), registry.PersonalFields(), 0
+	tx.VersionsBack(roid, kept.Index, kept.InEntry, func(v *Version) bool {
+		seen++
+		older := v.Contact()
+		unchanged = slices.DeleteFunc(unchanged, func(field registry.PersonalField) bool {
+			isFormer := seen == maxComparedVersions || older.HasValuesIn(field) && !older.SameValuesIn(present, field)
+			if isFormer {
+				former = append(former, registry.ErasedField{Field: field, Before: since})
+			}
+			return isFormer
+		})
+		since = v.Place()
+		return len(unchanged) > 0
+	})
+	return former
+}
+
+// BeginErasure records an erasure that staff has ordered, and has the following ticks do it.
+func (tx *Tx) BeginErasure(e *registry.Erasure, by string) {
+	record := &ErasureRecord{Erasure: *e, Number: tx.nextNumber(counterErasures), By: by}
+	tx.set(tableErasure.key().uint(record.Number), writeRow(record, erasureRecordFields))
+	if last := tx.LastVersionOf(e.ROID); last != nil && last.Deleted && e.IsWhole() {
+		tx.putErasedMark(e.ROID, erasedMark{through: last.Place(), isWhole: true})
+	}
+	tx.putErasureJob(&erasureJob{Erasure: *e, number: record.Number, ordered: tx.Place()})
+}
+
+// Place returns where the present command stands in the log.
+func (tx *Tx) Place() registry.LogPlace {
+	return registry.LogPlace{Index: tx.at.Index, InEntry: tx.at.InEntry}
+}
+
+func (job *erasureJob) subject() string { return string(uintRow(job.number)) }
+
+func (tx *Tx) putErasureJob(job *erasureJob) {
+	tx.PutTask(TaskErase, job.subject(), string(writeRow(job, erasureJobFields)))
+}
+
+// CarryOnErasures does about as much work as reading budget rows.
+func (tx *Tx) CarryOnErasures(budget int, proposals RedactProposal) {
+	for budget > 0 && tx.KnowsFormerUses() {
+		task, found := tx.FirstTask(TaskErase)
+		if !found {
+			return
+		}
+		job := readValue("erasure under way", []byte(task.Cursor), erasureJobFields)
+		if job.ordered.Index == tx.at.Index {
+			return // what its entry records, with the reason for the erasure, is not written yet
+		}
+		budget -= costScan
+		if !tx.erase(&job, &budget, proposals) {
+			tx.putErasureJob(&job)
+			return
+		}
+		tx.EndTask(TaskErase, task.Subject)
+		tx.endErasure(job.number)
+	}
+}
+
+func (tx *Tx) endErasure(number uint64) {
+	k := tableErasure.key().uint(number)
+	if value, found := tx.get(k); found {
+		record := readValue("erasure", value, erasureRecordFields)
+		record.DoneAt = tx.Now()
+		tx.set(k, writeRow(&record, erasureRecordFields))
+	}
+}
+
+// erase goes on with a job until the budget ends, and reports whether it is complete.
+func (tx *Tx) erase(job *erasureJob, budget *int, proposals RedactProposal) bool {
+	for *budget > 0 {
+		versions, isLast := tx.versionsToErase(job)
+		if len(versions) == 0 {
+			return true
+		}
+		s := &search{
+			tx: &tx.ReadTx, write: tx, id: registry.ContactID(versions[0].Key), roid: job.ROID, values: tx.valuesToErase(job, versions),
+			isWide: job.number != 0, isWhole: job.IsWhole(), proposals: proposals, budget: budget,
+		}
+		isComplete := s.values.Len() == 0 && !s.isWhole || s.run(&job.search)
+		*budget -= 2*costScan + len(versions)
+		if !isComplete {
+			return false
+		}
+		versions, _ = tx.versionsToErase(job) // the search may have rewritten their reasons
+		for _, v := range versions {
+			if contact, erased := v.Contact(), job.FieldsAt(v.Place()); contact.HasValuesIn(erased...) {
+				v.row = writeRow(contact.Without(erased...), contactFields)
+				*budget -= costWrite + tx.rewriteVersion(job.ROID, v)/bytesPerCost
+			}
+		}
+		if isLast {
+			return true
+		}
+		job.from, job.search = versions[len(versions)-1].Place(), searchProgress{}
+		job.from.InEntry++
+	}
+	return false
+}
+
+// versionsToErase returns the next versions of the job, and whether they are its last.
+func (tx *ReadTx) versionsToErase(job *erasureJob) (versions []*Version, isLast bool) {
+	isLast = true
+	tx.versionsFrom(job.ROID, job.from, func(v *Version) bool {
+		if v.Kind != registry.KindContact || v.Deleted || !v.Place().Precedes(job.ordered) || len(job.FieldsAt(v.Place())) == 0 {
+			return false
+		}
+		if isLast = len(versions) < erasedAtOnce; isLast {
+			versions = append(versions, v)
+		}
+		return isLast
+	})
+	return versions, isLast
+}
+
+// valuesToErase returns the values that leave the versions, without those that the contact still
+// has.
+func (tx *ReadTx) valuesToErase(job *erasureJob, versions []*Version) *registry.PersonalValues {
+	values := &registry.PersonalValues{}
+	for _, v := range versions {
+		values.Add(v.Contact(), job.FieldsAt(v.Place())...)
+	}
+	if present, found := tx.Contact(registry.ContactID(versions[0].Key)); found && present.ROID == job.ROID {
+		values.Remove(present)
+	}
+	return values
+}
+
+// EachFailedErasure calls fn for each finished erasure that has left a value in a version of its
+// contact. It calls next for each row that it reads, and stops when that returns false.
+func (tx *ReadTx) EachFailedErasure(next func() bool, fn func(*ErasureRecord)) {
+	tx.EachErasure(0, func(record *ErasureRecord) bool {
+		hasFailed := false
+		tx.History(record.ROID, func(v *Version) bool {
+			hasFailed = v.Kind == registry.KindContact && v.Contact().HasValuesIn(record.FieldsAt(v.Place())...)
+			return !hasFailed && next()
+		})
+		if hasFailed && !record.DoneAt.IsZero() {
+			fn(record)
+		}
+		return next()
+	})
+}

@@ -1,0 +1,219 @@
+package store
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
+)
+
+// From registry.LevelErasure on, these indexes lead from a contact to the records that may quote it.
+const (
+	// tableFormerUse has the domains and organisations that named a contact, and the applications
+	// that name or named it.
+	tableFormerUse   table = 0x72 // contact, kind, name, ROID → when it last did
+	tableLastUse     table = 0x73 // contact → the latest of those times
+	tableContactCopy table = 0x74 // ROID, ROID of its copy or of its original
+	tableReasonOf    table = 0x75 // subject in lower case, entry whose row in tableChanges has a reason
+)
+
+// maxRelatedContacts is far above how often a holder changes registrars.
+const maxRelatedContacts = 200
+
+// FormerUse is a domain, organisation or application that named a contact id.
+type FormerUse struct {
+	Kind registry.ObjectKind
+	Name string
+	ROID registry.ROID
+	// Until is when it stopped, or when an application was last changed. If that is before a contact
+	// was created, it named an earlier contact with the same id.
+	Until time.Time
+}
+
+func (tx *ReadTx) indexesFormerUses() bool { return tx.FeatureLevel() >= registry.LevelErasure }
+
+func formerUsePrefix(id registry.ContactID, kind registry.ObjectKind) key {
+	return append(tableFormerUse.key().str(id.Key()), byte(kind))
+}
+
+// decodeFormerUse reads a row whose key begins after the contact.
+func decodeFormerUse(rest, value []byte) FormerUse {
+	name, roid := cutKey("former use of a contact", skipBytes(rest, 1))
+	return FormerUse{Kind: registry.ObjectKind(rest[0]), Name: name, ROID: registry.ROID(roid), Until: decodeTime("former use of a contact", value)}
+}
+
+func timeRow(at time.Time) []byte { return uintRow(uint64(at.UnixMilli())) }
+
+func decodeTime(what string, value []byte) time.Time {
+	return time.UnixMilli(int64(decodeUint(what, value))).UTC()
+}
+
+// EachFormerUse calls fn for what named the contact id, until it returns false.
+func (tx *ReadTx) EachFormerUse(id registry.ContactID, fn func(FormerUse) bool) {
+	tx.scan(tableFormerUse.key().str(id.Key()), nil, func(rest, value []byte) bool { return fn(decodeFormerUse(rest, value)) })
+}
+
+// LastUse returns when anything last stopped naming the contact id, zero if nothing did.
+func (tx *ReadTx) LastUse(id registry.ContactID) time.Time {
+	value, found := tx.get(tableLastUse.key().tail(id.Key()))
+	if !found {
+		return time.Time{}
+	}
+	return decodeTime("last use of a contact", value)
+}
+
+func contactsOfDomain(d *registry.Domain) (ids []registry.ContactID) {
+	if d == nil {
+		return nil
+	}
+	if d.Registrant != "" {
+		ids = append(ids, d.Registrant)
+	}
+	for _, link := range d.Contacts {
+		ids = append(ids, link.ID)
+	}
+	return ids
+}
+
+func contactsOfOrg(o *registry.Org) (ids []registry.ContactID) {
+	if o == nil {
+		return nil
+	}
+	for _, link := range o.Contacts {
+		ids = append(ids, link.ID)
+	}
+	return ids
+}
+
+// missingContacts returns those of before that are not in after.
+func missingContacts(before, after []registry.ContactID) (missing []registry.ContactID) {
+	for _, id := range before {
+		if !slices.ContainsFunc(after, func(other registry.ContactID) bool { return other == id || other.Key() == id.Key() }) {
+			missing = append(missing, id)
+		}
+	}
+	return missing
+}
+
+// noteDomainLeft indexes the contacts that a domain no longer names. Either version may be nil.
+func (tx *Tx) noteDomainLeft(old, next *registry.Domain) {
+	if old != nil {
+		use := FormerUse{Kind: registry.KindDomain, Name: string(old.Name), ROID: old.ROID, Until: tx.cause.At}
+		tx.noteFormerUse(use, missingContacts(contactsOfDomain(old), contactsOfDomain(next)))
+	}
+}
+
+// noteOrgLeft is noteDomainLeft for an organisation.
+func (tx *Tx) noteOrgLeft(old, next *registry.Org) {
+	if old != nil {
+		use := FormerUse{Kind: registry.KindOrg, Name: old.ID.Key(), ROID: old.ROID, Until: tx.cause.At}
+		tx.noteFormerUse(use, missingContacts(contactsOfOrg(old), contactsOfOrg(next)))
+	}
+}
+
+// noteApplied indexes all contacts of an application, which no other index has.
+func (tx *Tx) noteApplied(a *registry.Application, at time.Time) {
+	use := FormerUse{Kind: registry.KindApplication, Name: string(a.Domain.Name), ROID: registry.ROID(a.ID), Until: at}
+	tx.noteFormerUse(use, contactsOfDomain(&a.Domain))
+}
+
+func (tx *Tx) noteFormerUse(use FormerUse, ids []registry.ContactID) {
+	if len(ids) == 0 || !tx.indexesFormerUses() {
+		return
+	}
+	for _, id := range ids {
+		tx.setLater(formerUsePrefix(id, use.Kind).str(use.Name).tail(string(use.ROID)), use.Until)
+		tx.setLater(tableLastUse.key().tail(id.Key()), use.Until)
+	}
+}
+
+// setLater writes a time unless the row has a later one.
+func (tx *Tx) setLater(k key, at time.Time) {
+	if value, found := tx.get(k); !found || decodeTime("former use of a contact", value).Before(at) {
+		tx.set(k, timeRow(at))
+	}
+}
+
+// noteReasons indexes the changes of an entry that have a reason and no version.
+func (tx *Tx) noteReasons(index uint64, changes []Change) {
+	for i := range changes {
+		if c := &changes[i]; c.Reason != "" && tx.indexesFormerUses() {
+			tx.set(tableReasonOf.key().str(unicode15.Lower(c.Key)).uint(index), nil)
+		}
+	}
+}
+
+// NoteCopy records that one contact was made as a copy of another.
+func (tx *Tx) NoteCopy(original, copied registry.ROID) {
+	if tx.indexesFormerUses() {
+		tx.set(tableContactCopy.key().str(string(original)).tail(string(copied)), nil)
+		tx.set(tableContactCopy.key().str(string(copied)).tail(string(original)), nil)
+	}
+}
+
+// RelatedContacts returns the copies and originals of a contact, and theirs in turn, the nearest
+// first. It reports false if there are more than it returns.
+func (tx *ReadTx) RelatedContacts(roid registry.ROID) (related []registry.ROID, isComplete bool) {
+	all, isComplete := []registry.ROID{roid}, true
+	for i := 0; i < len(all) && isComplete; i++ {
+		tx.scan(tableContactCopy.key().str(string(all[i])), nil, func(rest, _ []byte) bool {
+			if other := registry.ROID(rest); !slices.Contains(all, other) {
+				if isComplete = len(all) <= maxRelatedContacts; isComplete {
+					all = append(all, other)
+				}
+			}
+			return isComplete
+		})
+	}
+	return all[1:], isComplete
+}
+
+// OpenApplicationOf returns an undecided application that names the contact.
+func (tx *ReadTx) OpenApplicationOf(id registry.ContactID) (open *registry.Application, found bool) {
+	tx.scan(formerUsePrefix(id, registry.KindApplication), nil, func(rest, _ []byte) bool {
+		_, applicationID := cutKey("former use of a contact", rest)
+		a, exists := tx.Application(applicationID)
+		if exists && !a.Status.IsFinal() && missingContacts([]registry.ContactID{id}, contactsOfDomain(&a.Domain)) == nil {
+			open, found = a, true
+		}
+		return !found
+	})
+	return open, found
+}
+
+// NameInOpenCase returns a name in an open case that uses or used the contact id.
+func (tx *ReadTx) NameInOpenCase(id registry.ContactID) (registry.DomainName, bool) {
+	if !tx.HasOpenCases() {
+		return "", false
+	}
+	return tx.nameOfContactIn(tableNameCase.key(), id)
+}
+
+// nameOfContactIn returns a name that follows the prefix in a key and uses or used the contact id.
+func (tx *ReadTx) nameOfContactIn(names key, id registry.ContactID) (registry.DomainName, bool) {
+	for _, users := range []key{tableContactUse.key().str(id.Key()), formerUsePrefix(id, registry.KindDomain)} {
+		// Each list skips to the next name of the other, so that the shorter one bounds the work.
+		name, found := tx.firstNameFrom(users, "")
+		for other := ""; found; name, found = tx.firstNameFrom(users, other) {
+			if other, found = tx.firstNameFrom(names, name); !found {
+				break
+			}
+			if other == name {
+				return registry.DomainName(name), true
+			}
+		}
+	}
+	return "", false
+}
+
+// firstNameFrom returns the first name that follows the prefix in a key, from the given one on.
+func (tx *ReadTx) firstNameFrom(prefix key, from string) (name string, found bool) {
+	tx.scan(prefix, slices.Clone(prefix).tail(from), func(rest, _ []byte) bool {
+		head, _, _ := bytes.Cut(rest, []byte{separator})
+		name, found = string(head), true
+		return false
+	})
+	return name, found
+}

@@ -1,0 +1,311 @@
+package store
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
+)
+
+// QuoteKind says what kind of record quotes a contact.
+type QuoteKind string
+
+// The kinds.
+const (
+	QuoteNote          QuoteKind = "note"
+	QuoteReason        QuoteKind = "reason"
+	QuoteRestoreReport QuoteKind = "restore_report"
+	QuoteApplication   QuoteKind = "application"
+	QuoteMessage       QuoteKind = "message"
+	QuoteProposal      QuoteKind = "proposal"
+	QuoteCase          QuoteKind = "case"
+	QuoteDisclosure    QuoteKind = "disclosure"
+)
+
+// Quote is a record whose free text holds personal data of a contact, or a note about the contact.
+type Quote struct {
+	Kind QuoteKind
+	// Subject is the name or id that the record is about.
+	Subject string
+	At      time.Time
+	By      string
+	// Texts are those of the record that quote the contact.
+	Texts []string
+}
+
+// Redaction removes personal data from the texts of one record, and remembers what they were.
+type Redaction struct {
+	values *registry.PersonalValues
+	texts  []string
+}
+
+// Words replaces each personal value in a text.
+func (r *Redaction) Words(text *string) {
+	if redacted := r.values.Redact(*text); redacted != *text {
+		r.texts, *text = append(r.texts, *text), redacted
+	}
+}
+
+// Whole replaces all of a text that has a personal value. It is for copies of registration data,
+// which may hold more in other spellings, and for texts that must not grow.
+func (r *Redaction) Whole(text *string) {
+	if r.values.Redact(*text) != *text {
+		r.texts, *text = append(r.texts, *text), registry.ErasedText
+	}
+}
+
+// Document removes a document that has a personal value.
+func (r *Redaction) Document(document *[]byte) {
+	if text := string(*document); r.values.Redact(text) != text {
+		r.texts, *document = append(r.texts, text), nil
+	}
+}
+
+// RedactProposal redacts the command of a proposal, which only package fsm can read, and returns
+// the name or id that it is about.
+type RedactProposal func(p *registry.Proposal, r *Redaction) (subject string)
+
+// The cost of work, in rows read, against the budget of a tick.
+const (
+	costScan     = 4
+	costWrite    = 8
+	bytesPerCost = 1024
+	termsPerCost = 32
+)
+
+// search finds the records that quote one contact, and rewrites or reports them.
+type search struct {
+	tx     *ReadTx
+	id     registry.ContactID
+	roid   registry.ROID
+	values *registry.PersonalValues
+	// isWide adds the cases and textTables, which are read from end to end.
+	isWide bool
+	// isWhole has the notes about the contact count whatever they say.
+	isWhole   bool
+	proposals RedactProposal
+	// Either write or report is set.
+	write  *Tx
+	report func(*Quote) bool
+	budget *int
+}
+
+// searchProgress is where a search goes on: at a row of a part of a subject of a stage. Stored.
+type searchProgress struct {
+	stage, part  uint8
+	subject, row string
+}
+
+// The stages of a search, by where their subjects come from. A name that stops using the contact
+// meanwhile moves to a later stage.
+const (
+	stageContact = iota
+	stageUsers
+	stageFormerUsers
+	stageCases
+	stageTables
+	stageEnd
+)
+
+// searchPart searches some rows from a position on. If the budget ends first, it returns false and
+// the position at which to go on.
+type searchPart func(from string) (next string, isDone bool)
+
+// EachQuote calls fn for the records that quote a contact, until it returns false. They are those
+// that an erasure of the contact would change.
+func (tx *ReadTx) EachQuote(roid registry.ROID, proposals RedactProposal, fn func(*Quote) bool) {
+	budget := int(^uint(0) >> 1)
+	s := &search{tx: tx, roid: roid, values: &registry.PersonalValues{}, isWide: true, isWhole: true, proposals: proposals, budget: &budget}
+	tx.History(roid, func(v *Version) bool {
+		if v.Kind == registry.KindContact {
+			s.id = registry.ContactID(v.Key)
+			s.values.Add(v.Contact(), registry.AllFields)
+		}
+		return true
+	})
+	type identity struct {
+		kind              QuoteKind
+		subject, by, text string
+		at                time.Time
+	}
+	seen := map[identity]bool{} // several ways lead to some records
+	s.report = func(q *Quote) bool {
+		id := identity{kind: q.Kind, subject: unicode15.Lower(q.Subject), by: q.By, text: q.Texts[0], at: q.At}
+		wasSeen := seen[id]
+		seen[id] = true
+		return wasSeen || fn(q)
+	}
+	if s.id != "" {
+		s.run(&searchProgress{})
+	}
+}
+
+// run goes on until the budget ends, and reports whether the search is complete.
+func (s *search) run(p *searchProgress) bool {
+	for ; p.stage < stageEnd; p.stage, p.subject = p.stage+1, "" {
+		for {
+			if *s.budget <= 0 {
+				return false
+			}
+			at, parts, found := s.subjectFrom(p.stage, p.subject)
+			if !found || at != p.subject {
+				p.subject, p.part, p.row = at, 0, ""
+			}
+			if !found {
+				break
+			}
+			for ; int(p.part) < len(parts); p.part++ {
+				var isDone bool
+				if p.row, isDone = parts[p.part](p.row); !isDone {
+					return false
+				}
+			}
+			p.subject, p.part = at+"\x00", 0
+		}
+	}
+	return true
+}
+
+// subjectFrom returns the first subject of a stage from a position on: its position, and what is to
+// be searched for it.
+func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searchPart, found bool) {
+	first := func(prefix key, partsOf func(rest, value []byte) []searchPart) {
+		*s.budget -= costScan
+		s.tx.scan(prefix, slices.Clone(prefix).tail(from), func(rest, value []byte) bool {
+			at, parts, found = string(rest), partsOf(rest, value), true
+			return false
+		})
+	}
+	switch {
+	case stage == stageContact && from == "":
+		parts, found = s.partsOfObject(string(s.id), s.roid), true
+	case stage == stageUsers:
+		first(tableContactUse.key().str(s.id.Key()), func(rest, _ []byte) []searchPart {
+			if d, exists := s.tx.Domain(registry.DomainName(rest)); exists {
+				return s.partsOfObject(string(d.Name), d.ROID)
+			}
+			return nil
+		})
+	case stage == stageFormerUsers:
+		first(tableFormerUse.key().str(s.id.Key()), func(rest, value []byte) []searchPart {
+			use := decodeFormerUse(rest, value)
+			if use.Kind == registry.KindApplication {
+				return append(s.partsOfObject(use.Name, use.ROID), once(func() { s.application(string(use.ROID)) }))
+			}
+			return s.partsOfObject(use.Name, use.ROID)
+		})
+	case stage == stageCases && s.isWide:
+		first(tableCase.key(), func(rest, value []byte) []searchPart { return s.partsOfCase(decodeCase(string(rest), value)) })
+	case stage == stageTables && s.isWide && from == "":
+		for _, t := range textTables {
+			parts, found = append(parts, s.rows(t.table.key(), func(k key, value []byte) { t.search(s, k, value) })), true
+		}
+	}
+	return at, parts, found
+}
+
+// partsOfObject covers the versions of an object that is related to the contact, and the reasons
+// and notes under its name and its ROID.
+func (s *search) partsOfObject(name string, roid registry.ROID) []searchPart {
+	parts := s.partsOfVersions(roid, func() bool { return true })
+	for _, subject := range []string{name, string(roid)} {
+		parts = append(parts,
+			s.rows(tableReasonOf.key().str(unicode15.Lower(subject)), s.indexedReasons),
+			s.rows(tableNote.key().str(subject), s.note))
+	}
+	if lower := unicode15.Lower(name); lower != name {
+		parts = append(parts, s.rows(tableNote.key().str(lower), s.note))
+	}
+	return parts
+}
+
+func (s *search) partsOfVersions(roid registry.ROID, isRelated func() bool) []searchPart {
+	return []searchPart{
+		once(func() {
+			*s.budget -= costWrite // the row has all that its entry made
+			if first := s.tx.firstVersion(roid); first != nil {
+				s.version(roid, first, isRelated)
+			}
+		}),
+		s.rows(tableHistory.key().str(string(roid)), func(k key, value []byte) {
+			s.version(roid, placedVersion(k[len(k)-placeBytes:], value), isRelated)
+		}),
+	}
+}
+
+func (s *search) partsOfCase(file *CaseFile) []searchPart {
+	if s.write != nil && file.ClosedAt.IsZero() { // an open case keeps its records
+		return nil
+	}
+	isRelated := func() bool {
+		*s.budget -= 4 * costScan
+		_, found := s.tx.nameOfContactIn(tableCaseName.key().str(file.ID), s.id)
+		return found
+	}
+	return append(s.partsOfVersions(CaseROID(file.ID), isRelated), once(func() { s.caseFile(file, isRelated) }))
+}
+
+// once makes a part of what takes one step.
+func once(fn func()) searchPart {
+	return func(string) (string, bool) {
+		fn()
+		return "", true
+	}
+}
+
+// rows makes a part of the rows whose keys begin with the prefix.
+func (s *search) rows(prefix key, fn func(k key, value []byte)) searchPart {
+	return func(from string) (next string, isDone bool) {
+		isDone, isFirst := true, true
+		*s.budget -= costScan
+		s.tx.scan(prefix, slices.Clone(prefix).tail(from), func(rest, value []byte) bool {
+			if *s.budget <= 0 && !isFirst {
+				next, isDone = string(rest), false
+				return false
+			}
+			isFirst = false
+			*s.budget -= 1 + len(value)/bytesPerCost + s.values.Len()/termsPerCost
+			fn(slices.Concat(prefix, key(rest)), value)
+			return true
+		})
+		return next, isDone
+	}
+}
+
+func (s *search) redaction() *Redaction { return &Redaction{values: s.values} }
+
+// takes reports whether the caller is to write the redacted record. It counts if it is related to
+// the contact, or if it says by itself whom it is about.
+func (s *search) takes(r *Redaction, q Quote, isRelated func() bool) bool {
+	if len(r.texts) == 0 || !slices.ContainsFunc(r.texts, s.values.Identify) && !isRelated() {
+		return false
+	}
+	if s.write == nil {
+		if q.Texts = r.texts; *s.budget > 0 && !s.report(&q) {
+			*s.budget = 0
+		}
+		return false
+	}
+	*s.budget -= costWrite
+	s.write.NoteErased(s.tx.Now())
+	return true
+}
+
+// about returns a function that reports whether a name, an id or a ROID stands for the contact, or
+// for something that names or named it.
+func (s *search) about(subject string) func() bool {
+	return func() bool {
+		*s.budget -= 3 * costScan
+		if registry.ROID(subject) == s.roid {
+			return true
+		}
+		name := unicode15.Lower(subject)
+		if v := s.tx.LastVersionOf(registry.ROID(subject)); v != nil {
+			name = unicode15.Lower(v.Key)
+		}
+		wasUser := func(kind registry.ObjectKind) bool { return s.tx.anyRow(formerUsePrefix(s.id, kind).str(name)) }
+		return name == s.id.Key() || s.tx.has(tableContactUse.key().str(s.id.Key()).tail(name)) ||
+			wasUser(registry.KindDomain) || wasUser(registry.KindApplication) || wasUser(registry.KindOrg)
+	}
+}

@@ -1,0 +1,240 @@
+package store
+
+import (
+	"slices"
+
+	"cadastre/registry"
+)
+
+// textTables are the tables with free text that no index leads to from a contact. An erasure that
+// staff orders reads all of their rows. A search in progress stores its place in this list, so new
+// tables go at the end.
+var textTables = []struct {
+	table  table
+	search func(s *search, k key, value []byte)
+}{
+	{tableNote, (*search).note},
+	{tablePollMessage, (*search).message},
+	{tableProposal, (*search).proposal},
+	{tableDisclosure, (*search).disclosure},
+	{tableReasonOf, (*search).indexedReasons},
+}
+
+func (s *search) note(k key, value []byte) {
+	var note registry.Note
+	readRow("note", value, &note, noteFields)
+	note.Name, _ = cutKey("note", k[1:])
+	r := s.redaction()
+	if s.isWhole && note.Text != registry.ErasedText && s.isAboutContact(&note) {
+		r.texts, note.Text = []string{note.Text}, registry.ErasedText
+	} else {
+		r.Words(&note.Text)
+	}
+	if s.takes(r, Quote{Kind: QuoteNote, Subject: note.Name, At: note.At, By: note.By}, s.about(note.Name)) {
+		s.write.set(k, writeRow(&note, noteFields))
+	}
+}
+
+// isAboutContact reports whether a note can only be about this contact. Notes are kept by name,
+// which another kind of object or another contact may have had too.
+func (s *search) isAboutContact(note *registry.Note) bool {
+	name := registry.ContactID(note.Name).Key()
+	if name != s.id.Key() {
+		return registry.ROID(note.Name) == s.roid
+	}
+	hadName := func(kind registry.ObjectKind) bool { return len(s.tx.ROIDsOf(kind, name)) > 0 }
+	_, isTLD := s.tx.TLD(registry.DomainName(name))
+	_, isRegistrar := s.tx.Registrar(registry.RegistrarID(note.Name))
+	_, isCase := s.tx.CaseFile(note.Name)
+	if isTLD || isRegistrar || isCase || hadName(registry.KindDomain) || hadName(registry.KindHost) || hadName(registry.KindOrg) {
+		return false
+	}
+	for _, roid := range slices.Backward(s.tx.ROIDsOf(registry.KindContact, name)) {
+		if first := s.tx.FirstVersionOf(roid); first != nil && !first.At.After(note.At) {
+			return roid == s.roid
+		}
+	}
+	return false
+}
+
+func (s *search) message(k key, value []byte) {
+	var m registry.PollMessage
+	readRow("poll message", value, &m, pollMessageFields)
+	r, by := s.redaction(), ""
+	r.Whole(&m.Action.CLTRID)
+	if m.Change != nil {
+		by = m.Change.By()
+		r.Words(&m.Change.Reason)
+	}
+	if m.Application != nil {
+		r.Words(&m.Application.Reason)
+	}
+	if s.takes(r, Quote{Kind: QuoteMessage, Subject: m.Key, At: m.At, By: by}, s.about(m.Key)) {
+		s.write.set(k, writeRow(&m, pollMessageFields))
+	}
+}
+
+func (s *search) proposal(k key, value []byte) {
+	p, r := decodeProposal(0, value), s.redaction()
+	r.Words(&p.Reason)
+	subject := s.proposals(p, r)
+	if s.takes(r, Quote{Kind: QuoteProposal, Subject: subject, At: p.At, By: p.Author}, s.about(subject)) {
+		s.write.set(k, writeRow(p, proposalFields))
+	}
+}
+
+func (s *search) disclosure(k key, value []byte) {
+	entry, r := decodeDisclosure(0, value), s.redaction()
+	r.Words(&entry.Purpose)
+	r.Words(&entry.QueryPurpose)
+	subject := entry.Key
+	if s.values.Identify(subject) && !s.about(subject)() { // what was searched for, and no name or id
+		r.Whole(&entry.Key)
+	}
+	if s.takes(r, Quote{Kind: QuoteDisclosure, Subject: subject, At: entry.At, By: entry.Requester}, s.about(subject)) {
+		s.write.set(k, writeRow(&entry, disclosureFields))
+	}
+}
+
+func (s *search) indexedReasons(k key, _ []byte) { s.reasons(decodeUint("reason", k[len(k)-8:])) }
+
+// reasons covers what an entry recorded beside its versions, such as the decision on a proposal.
+func (s *search) reasons(index uint64) {
+	k, entry := tableChanges.key().uint(index), s.tx.changesOfEntry(index)
+	*s.budget -= costScan + len(entry.changes)
+	for i := range entry.changes {
+		c, r := entry.changes[i], s.redaction()
+		if r.Words(&c.Reason); len(r.texts) == 0 {
+			continue
+		}
+		subject := s.subjectOf(&c, entry.changes)
+		if s.takes(r, Quote{Kind: QuoteReason, Subject: subject, At: entry.at, By: c.Actor}, s.about(subject)) {
+			entry.changes[i] = c
+			s.write.set(k, writeRow(&entry, entryChangesFields))
+		}
+	}
+}
+
+// subjectOf returns what a change is about. A decision names only its proposal, which may be
+// forgotten by now; then the objects that it changed have to tell.
+func (s *search) subjectOf(c *Change, ofEntry []Change) string {
+	if c.Key != "" {
+		return c.Key
+	}
+	if p, found := s.tx.Proposal(c.Proposal); found && s.proposals != nil {
+		return s.proposals(p, s.redaction())
+	}
+	for i := range ofEntry {
+		if roid := string(ofEntry[i].ROID); roid != "" && ofEntry[i].InEntry == c.InEntry && s.about(roid)() {
+			return roid
+		}
+	}
+	return ""
+}
+
+func (tx *ReadTx) changesOfEntry(index uint64) (entry entryChanges) {
+	value, _ := tx.get(tableChanges.key().uint(index))
+	readRow("changes", value, &entry, entryChangesFields)
+	return entry
+}
+
+func (s *search) version(roid registry.ROID, v *Version, isRelated func() bool) {
+	if s.write != nil && v.Index == s.write.at.Index {
+		return // its entry is not written yet
+	}
+	if v.Approver != "" {
+		s.reasons(v.Index)
+	}
+	r, kind, reason := s.redaction(), QuoteReason, v.Reason
+	r.Words(&v.Reason)
+	r.Whole(&v.CLTRID)
+	switch {
+	case v.Report != nil:
+		kind = QuoteRestoreReport
+		r.report(v.Report)
+	case v.Deleted:
+	case v.Kind == registry.KindApplication:
+		a := v.Application(string(roid))
+		r.application(a)
+		kind, v.row = QuoteApplication, writeRow(a, applicationFields)
+	case v.Kind == registry.KindCase:
+		file := v.CaseFile()
+		r.caseFile(file)
+		kind, v.row = QuoteCase, writeRow(file, caseFields)
+	case v.Kind == registry.KindDomain:
+		if d := v.Domain(); d.Pending != nil {
+			r.Whole(&d.Pending.Action.CLTRID)
+			v.row = encodeDomain(d)
+		}
+	}
+	if s.takes(r, Quote{Kind: kind, Subject: v.Key, At: v.At, By: v.Actor}, isRelated) {
+		*s.budget -= s.write.rewriteVersion(roid, v) / bytesPerCost
+		if v.Reason != reason {
+			s.replaceReason(v.Index, reason, v.Reason)
+		}
+	}
+}
+
+// replaceReason gives the other versions that an entry made for the same reason the redacted one:
+// those of hosts that followed a domain, for example.
+func (s *search) replaceReason(index uint64, reason, redacted string) {
+	replace := func(roid registry.ROID, v *Version) bool {
+		if *s.budget--; v.Reason == reason {
+			v.Index, v.Reason = index, redacted
+			*s.budget -= costWrite + s.write.rewriteVersion(roid, v)/bytesPerCost
+		}
+		return true
+	}
+	made, _ := s.tx.get(tableVersions.key().uint(index))
+	eachFirstVersion(made, replace)
+	s.tx.scan(tableChanges.key().uint(index), nil, func(rest, value []byte) bool {
+		for _, c := range s.tx.laterChanges(index, entryRow{rest: rest, value: value}) {
+			if c.Content != nil {
+				replace(c.ROID, c.Content)
+			}
+		}
+		return true
+	})
+}
+
+func (s *search) application(id string) {
+	a, found := s.tx.Application(id)
+	if !found {
+		return
+	}
+	r := s.redaction()
+	r.application(a)
+	if s.takes(r, Quote{Kind: QuoteApplication, Subject: string(a.Domain.Name), At: a.StatusAt, By: string(a.Domain.Sponsor)}, s.about(id)) {
+		s.write.set(tableApplication.key().tail(id), writeRow(a, applicationFields))
+	}
+}
+
+func (s *search) caseFile(file *CaseFile, isRelated func() bool) {
+	r := s.redaction()
+	r.caseFile(file)
+	if s.takes(r, Quote{Kind: QuoteCase, Subject: file.ID, At: file.OpenedAt, By: file.OpenedBy}, isRelated) {
+		s.write.set(tableCase.key().tail(file.ID), writeRow(file, caseFields))
+	}
+}
+
+func (r *Redaction) report(report *registry.RestoreReport) {
+	r.Whole(&report.PreData)
+	r.Whole(&report.PostData)
+	r.Words(&report.Reason)
+	r.Words(&report.Other)
+	for i := range report.Statements {
+		r.Words(&report.Statements[i])
+	}
+}
+
+func (r *Redaction) application(a *registry.Application) {
+	r.Whole(&a.Action.CLTRID)
+	for i := range a.Codes {
+		r.Document(&a.Codes[i].Mark)
+	}
+}
+
+func (r *Redaction) caseFile(file *CaseFile) {
+	r.Words(&file.Reason)
+	r.Words(&file.Cause.Reason)
+}

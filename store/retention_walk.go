@@ -1,0 +1,237 @@
+package store
+
+import (
+	"time"
+
+	"cadastre/registry"
+)
+
+// tableUnusedNotice has the contacts whose registrars were told that they will be deleted.
+const tableUnusedNotice table = 0x78 // contact → the time that the message gave
+
+const metaRetention = "retention"
+
+// Retention returns how long personal data is kept.
+func (tx *ReadTx) Retention() registry.Retention {
+	value, _ := tx.get(tableMeta.key().tail(metaRetention))
+	return readValue("retention", value, retentionFields)
+}
+
+// PutRetention replaces the periods. The next tick begins a walk under them.
+func (tx *Tx) PutRetention(r *registry.Retention) {
+	tx.set(tableMeta.key().tail(metaRetention), writeRow(r, retentionFields))
+	tx.EndTask(TaskRetention, "")
+}
+
+func retentionFields(f *fields, r *registry.Retention) {
+	period := func(f *fields, p *registry.RetentionPeriod) {
+		number(f, 1, &p.Years)
+		number(f, 2, &p.Days)
+	}
+	message(f, 1, &r.UnusedContacts, r.UnusedContacts.IsSet(), period)
+	message(f, 2, &r.History, r.History.IsSet(), period)
+	message(f, 3, &r.DisclosureLog, r.DisclosureLog.IsSet(), period)
+	message(f, 4, &r.Messages, r.Messages.IsSet(), period)
+}
+
+// retentionWalk is the cursor of TaskRetention: the walk that began on a day, and how far it is.
+type retentionWalk struct {
+	day   time.Time
+	stage uint8
+	row   string
+}
+
+// The stages of a walk.
+const (
+	walkMessages = iota
+	walkDisclosures
+	walkUnused
+	walkHistory
+	walkEnd
+)
+
+func retentionWalkFields(f *fields, w *retentionWalk) {
+	f.time(1, &w.day)
+	number(f, 2, &w.stage)
+	text(f, 3, &w.row)
+}
+
+// dueRetentionWalk returns the walk that is to go on or to begin. One begins each day, unless the
+// last one is still under way.
+func (tx *ReadTx) dueRetentionWalk() (walk retentionWalk, isDue bool) {
+	if tx.Retention() == (registry.Retention{}) {
+		return walk, false
+	}
+	today := tx.Now().UTC().Truncate(24 * time.Hour)
+	if cursor, found := tx.Task(TaskRetention, ""); found {
+		if walk = readValue("retention walk", []byte(cursor), retentionWalkFields); walk.stage < walkEnd || !walk.day.Before(today) {
+			return walk, walk.stage < walkEnd
+		}
+	}
+	return retentionWalk{day: today}, true
+}
+
+// CarryOnRetention does about as much of today's walk as reading budget rows. It calls unused for
+// each contact, which returns the cost of what it did.
+func (tx *Tx) CarryOnRetention(budget int, unused func(*registry.Contact) (cost int)) {
+	walk, isDue := tx.dueRetentionWalk()
+	if !isDue || !tx.KnowsFormerUses() || tx.IsErasing() {
+		return
+	}
+	periods := tx.Retention()
+	for ; walk.stage < walkEnd; walk.stage++ {
+		isDone := true
+		switch {
+		case walk.stage == walkMessages && periods.Messages.IsSet():
+			walk.row, isDone = tx.walkRows(tablePollQueue.key(), walk.row, &budget, func(rest, _ []byte) bool {
+				return tx.dropOldMessages(registry.RegistrarID(rest), periods.Messages, &budget)
+			})
+		case walk.stage == walkDisclosures && periods.DisclosureLog.IsSet():
+			isDone = tx.dropOldDisclosures(periods.DisclosureLog, &budget)
+		case walk.stage == walkUnused && periods.UnusedContacts.IsSet():
+			walk.row, isDone = tx.walkRows(tableContact.key(), walk.row, &budget, func(_, value []byte) bool {
+				budget -= unused(decodeContact(value))
+				return true
+			})
+		case walk.stage == walkHistory && periods.History.IsSet():
+			walk.row, isDone = tx.walkRows(contactROIDsPrefix(), walk.row, &budget, func(_, value []byte) bool {
+				return tx.eraseOldVersions(registry.ROID(value), periods.History, &budget)
+			})
+		}
+		if !isDone {
+			break
+		}
+	}
+	tx.PutTask(TaskRetention, "", string(writeRow(&walk, retentionWalkFields)))
+}
+
+// contactROIDsPrefix begins a row for each contact that there ever was, whose value is its ROID.
+func contactROIDsPrefix() key { return append(tableNameROID.key(), byte(registry.KindContact)) }
+
+// walkRows calls fn for the rows from a position on, until the budget ends or fn reports that it
+// has not finished a row. It then returns false and the position of that row.
+func (tx *Tx) walkRows(prefix key, from string, budget *int, fn func(rest, value []byte) bool) (next string, isDone bool) {
+	isDone = true
+	tx.scan(prefix, append(prefix[:len(prefix):len(prefix)], from...), func(rest, value []byte) bool {
+		if *budget--; *budget < 0 || !fn(rest, value) {
+			next, isDone = string(rest), false
+		}
+		return isDone
+	})
+	return next, isDone
+}
+
+func (tx *Tx) dropOldMessages(id registry.RegistrarID, period registry.RetentionPeriod, budget *int) (isDone bool) {
+	for ; *budget > 0; *budget -= costScan {
+		m, found := tx.PollMessage(id, tx.PollQueue(id).Head)
+		if !found || !period.IsOver(m.At, tx.Now()) {
+			return true
+		}
+		tx.DeletePollHead(id)
+		tx.NoteErased(tx.Now())
+	}
+	return false
+}
+
+func (tx *Tx) dropOldDisclosures(period registry.RetentionPeriod, budget *int) (isDone bool) {
+	isDone = true
+	tx.scan(tableDisclosure.key(), nil, func(rest, value []byte) bool {
+		if !period.IsOver(decodeDisclosure(0, value).At, tx.Now()) {
+			return false
+		}
+		if isDone = *budget > 0; isDone {
+			*budget -= costScan
+			tx.del(tableDisclosure.key().bytes(rest))
+			tx.NoteErased(tx.Now())
+		}
+		return isDone
+	})
+	return isDone
+}
+
+// oldVersion returns the latest version of a contact that has stood for the whole period, among the
+// next ones that have not been dealt with. What came before it is due. It returns nil if there is
+// none, or an open case keeps the history.
+func (tx *ReadTx) oldVersion(roid registry.ROID, period registry.RetentionPeriod, now time.Time) (old *Version, seen int) {
+	from := tx.erasedMark(roid).through
+	from.InEntry++
+	tx.scan(tableHistory.key().str(string(roid)), historyKey(roid, from), func(rest, value []byte) bool {
+		v := placedVersion(rest, value)
+		if !period.IsOver(v.At, now) {
+			return false
+		}
+		old, seen = v, seen+1
+		return seen < maxComparedVersions
+	})
+	if old != nil {
+		if _, isHeld := tx.NameInOpenCase(registry.ContactID(old.Key)); isHeld {
+			return nil, seen
+		}
+	}
+	return old, seen
+}
+
+// eraseOldVersions reports false if the contact has to be looked at again.
+func (tx *Tx) eraseOldVersions(roid registry.ROID, period registry.RetentionPeriod, budget *int) (isDone bool) {
+	old, seen := tx.oldVersion(roid, period, tx.Now())
+	if *budget -= 1 + costScan + seen; old == nil {
+		return true
+	}
+	*budget -= 2 * costWrite
+	tx.putErasedMark(roid, erasedMark{through: old.Place()})
+	job := &erasureJob{Erasure: registry.Erasure{ROID: roid, At: tx.Now(), Fields: tx.FormerFields(roid, old)}, ordered: old.Place()}
+	if len(job.Fields) > 0 && !tx.erase(job, budget, nil) {
+		tx.putErasureJob(job)
+		return false
+	}
+	return seen < maxComparedVersions
+}
+
+// UnusedNotice returns when the registrar of a contact was told that it would be deleted.
+func (tx *ReadTx) UnusedNotice(id registry.ContactID) (deletedAt time.Time, found bool) {
+	value, found := tx.get(tableUnusedNotice.key().tail(id.Key()))
+	if !found {
+		return time.Time{}, false
+	}
+	return decodeTime("notice about an unused contact", value), true
+}
+
+// PutUnusedNotice records that time. The row goes with the contact.
+func (tx *Tx) PutUnusedNotice(id registry.ContactID, deletedAt time.Time) {
+	tx.set(tableUnusedNotice.key().tail(id.Key()), timeRow(deletedAt))
+}
+
+// OldData counts what is older than the retention periods allow, but for unused contacts.
+type OldData struct{ ContactsWithOldVersions, Disclosures, Messages uint64 }
+
+// CountOldData counts what a walk under the periods would remove now. It calls next for each row
+// that it reads, and stops when that returns false.
+func (tx *ReadTx) CountOldData(periods *registry.Retention, next func() bool) (old OldData) {
+	now := tx.Now()
+	count := func(n *uint64, period registry.RetentionPeriod, at time.Time) bool {
+		isOver := period.IsOver(at, now)
+		if isOver {
+			*n++
+		}
+		return isOver && next()
+	}
+	tx.PollQueues(func(id registry.RegistrarID, _ registry.PollQueue) {
+		tx.scan(tablePollMessage.key().str(string(id)), nil, func(_, value []byte) bool {
+			return count(&old.Messages, periods.Messages, readValue("poll message", value, pollMessageFields).At)
+		})
+	})
+	tx.scan(tableDisclosure.key(), nil, func(_, value []byte) bool {
+		return count(&old.Disclosures, periods.DisclosureLog, decodeDisclosure(0, value).At)
+	})
+	if !periods.History.IsSet() {
+		return old
+	}
+	tx.scan(contactROIDsPrefix(), nil, func(_, value []byte) bool {
+		roid := registry.ROID(value)
+		if v, _ := tx.oldVersion(roid, periods.History, now); v != nil && len(tx.FormerFields(roid, v)) > 0 {
+			old.ContactsWithOldVersions++
+		}
+		return next()
+	})
+	return old
+}

@@ -1,0 +1,249 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"cadastre/internal/pause"
+	"cadastre/registry"
+)
+
+// A row that is deleted or rewritten stays in the database's files until they happen to be merged,
+// which for old rows may be never. A scrub writes all files anew.
+
+// tableErasureDay tells each node what it has to scrub, however long it was down.
+const tableErasureDay table = 0x79 // day → last entry that removed personal data on it
+
+// localScrubbed is the entry up to which removed data has left the files. It is a row, so that it
+// goes with the files into checkpoints.
+const localScrubbed = "scrubbed"
+
+// The times count from the beginning of the day of an erasure, in registry time.
+const (
+	// scrubSettle lets kept results end, and lets nodes that were down catch up from the log.
+	scrubSettle = 2 * 24 * time.Hour
+	// scrubWait gathers the erasures of several days for one scrub, and leaves it two days until
+	// registry.ScrubDeadline.
+	scrubWait = 5 * 24 * time.Hour
+)
+
+const (
+	// scrubSliceBytes is about how much is merged at once, which takes as much free space.
+	scrubSliceBytes = 256 << 20
+	// scrubPoll is how often a scrub looks whether readers have let go of old files.
+	scrubPoll = 20 * time.Millisecond
+	// maxScrubRounds bounds the merges of all files. One is enough unless a merge in the background
+	// moves a file out of its way.
+	maxScrubRounds = 3
+)
+
+// NoteErased records that personal data was removed at the time. The zero time has it scrubbed at
+// once.
+func (tx *Tx) NoteErased(at time.Time) {
+	tx.set(tableErasureDay.key().uint(uint64(max(0, at.Truncate(24*time.Hour).UnixMilli()))), uintRow(tx.at.Index))
+}
+
+// ScrubNeed says whether files have to be scrubbed.
+type ScrubNeed struct {
+	// Through is the entry up to which a scrub that begins now removes everything.
+	Through uint64
+	// IsDue is set once it should begin, and IsOverdue once registry.ScrubDeadline may have passed.
+	IsDue, IsOverdue bool
+}
+
+// ScrubNeed returns what files need that hold nothing which was removed up to the given entry.
+func (tx *ReadTx) ScrubNeed(scrubbed uint64) (need ScrubNeed) {
+	now := tx.Now()
+	tx.scan(tableErasureDay.key(), nil, func(rest, value []byte) bool {
+		age, index := now.Sub(decodeTime("day of erasures", rest)), decodeUint("day of erasures", value)
+		if age >= scrubSettle && index > scrubbed {
+			need.Through = max(need.Through, index)
+			need.IsDue = need.IsDue || age >= scrubWait
+			need.IsOverdue = need.IsOverdue || age >= registry.ScrubDeadline
+		}
+		return true
+	})
+	return need
+}
+
+// Scrubbed returns the entry up to which removed data has left the files of this state.
+func (tx *ReadTx) Scrubbed() uint64 {
+	value, found := tx.get(tableLocal.key().tail(localScrubbed))
+	if !found {
+		return 0
+	}
+	return decodeUint("scrubbed entry", value)
+}
+
+// Scrub writes all files anew if that is due, so that nothing is left in them of removed rows, and
+// reports whether it did. Entries are applied meanwhile. It ends early when ctx does or the state is
+// replaced, and then has to be repeated.
+func (s *Store) Scrub(ctx context.Context) (isDone bool, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer s.long.add(cancel)()
+	s.dbMu.RLock()
+	defer s.dbMu.RUnlock()
+	if s.db == nil {
+		return false, fault("scrub", errClosed)
+	}
+	var need ScrubNeed
+	tx := newReadTx(s.db) // no snapshot, which would keep old rows alive
+	if err := catchFault(func() error { need = tx.ScrubNeed(tx.Scrubbed()); return nil }); err != nil || !need.IsDue {
+		return false, s.faults.noted(err)
+	}
+	s.isScrubbing.Store(true)
+	defer s.isScrubbing.Store(false)
+	for _, step := range []func(context.Context) error{s.awaitOlderViews, s.rewriteTables, s.replaceLogs} {
+		if err := step(ctx); err != nil {
+			return false, fmt.Errorf("scrub the database's files: %w", err)
+		}
+	}
+	if err := s.db.Set(tableLocal.key().tail(localScrubbed), uintRow(need.Through), pebble.Sync); err != nil {
+		return false, s.faults.noted(fault("scrub", err))
+	}
+	s.snapshots.pass()
+	return true, nil
+}
+
+// touch writes something that changes no row but covers the keys between the two, so that a merge
+// of that range rewrites all of its files. The store has no range keys.
+func (s *Store) touch(from, to []byte) (pebble.SeqNum, error) {
+	batch := s.db.NewBatch()
+	err := batch.RangeKeyDelete(from, to, nil)
+	if err == nil {
+		err = batch.Commit(pebble.NoSync)
+	}
+	written := batch.SeqNum()
+	return written, errors.Join(err, batch.Close())
+}
+
+// touchNothing is touch for keys behind all tables.
+func (s *Store) touchNothing() (pebble.SeqNum, error) {
+	return s.touch((lastTable + 1).key(), (lastTable + 2).key())
+}
+
+// awaitOlderViews waits for the views that are open: merges keep the rows that they show.
+func (s *Store) awaitOlderViews(ctx context.Context) error {
+	now, err := s.touchNothing()
+	s.snapshots.pass()
+	for ; err == nil; err = pause.For(ctx, scrubPoll) {
+		if open := s.db.Metrics().Snapshots; open.Count == 0 || open.EarliestSeqNum > now {
+			return nil
+		}
+	}
+	return err
+}
+
+// rewriteTables returns when all table files that were there at its beginning are deleted.
+func (s *Store) rewriteTables(ctx context.Context) error {
+	if err := s.db.Flush(); err != nil {
+		return err
+	}
+	old, err := s.tableFiles()
+	if err != nil {
+		return err
+	}
+	names := map[string]bool{}
+	for i := range old {
+		names[old[i].BackingSSTNum.String()+".sst"] = true
+	}
+	isOld := func(f pebble.SSTableInfo) bool { return names[f.BackingSSTNum.String()+".sst"] }
+	for round := 0; len(old) > 0; round++ {
+		if round == maxScrubRounds {
+			return fmt.Errorf("%d files were not rewritten", len(old))
+		}
+		if err := s.mergeAll(ctx, old); err != nil {
+			return err
+		}
+		if old, err = s.tableFiles(); err != nil {
+			return err
+		}
+		old = slices.DeleteFunc(old, func(f pebble.SSTableInfo) bool { return !isOld(f) })
+	}
+	return s.awaitDeletion(ctx, func(name string) bool { return names[name] }, func() error { return nil })
+}
+
+// tableFiles returns those of all levels, by their first keys.
+func (s *Store) tableFiles() ([]pebble.SSTableInfo, error) {
+	levels, err := s.db.SSTables()
+	files := slices.Concat(levels...)
+	slices.SortFunc(files, func(a, b pebble.SSTableInfo) int { return bytes.Compare(a.Smallest.UserKey, b.Smallest.UserKey) })
+	return files, err
+}
+
+// mergeAll merges all keys, a slice at a time, and rests after each as long as it took.
+func (s *Store) mergeAll(ctx context.Context, files []pebble.SSTableInfo) error {
+	bounds := append(sliceBounds(files), (lastTable + 2).key())
+	for i := 1; i < len(bounds); i++ {
+		began := time.Now()
+		if _, err := s.touch(bounds[i-1], bounds[i]); err != nil {
+			return err
+		}
+		if err := s.db.Compact(ctx, bounds[i-1], bounds[i], false); err != nil {
+			return err
+		}
+		if err := pause.For(ctx, time.Since(began)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sliceBounds returns where the slices of the files begin. These keys are written to new files, so
+// only those of history, which hold no personal data, may be whole.
+func sliceBounds(files []pebble.SSTableInfo) []key {
+	bounds, size := []key{tableLocal.key()}, uint64(0)
+	for i := range files {
+		first := files[i].Smallest.UserKey
+		if t := table(first[0]); t != tableHistory && t != tableVersions {
+			first = first[:1]
+		}
+		if size >= scrubSliceBytes && bytes.Compare(first, bounds[len(bounds)-1]) > 0 {
+			bounds, size = append(bounds, first), 0
+		}
+		size += files[i].Size
+	}
+	return bounds
+}
+
+// replaceLogs returns when the present write-ahead logs and manifests are deleted. The former have
+// rows, and the latter the first and last key of each former file. Flushes bring new ones of both.
+func (s *Store) replaceLogs(ctx context.Context) error {
+	entries, err := os.ReadDir(filepath.Join(s.baseDir, stateDirName))
+	if err != nil {
+		return err
+	}
+	names := map[string]bool{}
+	for _, e := range entries {
+		names[e.Name()] = strings.HasSuffix(e.Name(), walSuffix) || strings.HasPrefix(e.Name(), manifestPrefix)
+	}
+	return s.awaitDeletion(ctx, func(name string) bool { return names[name] }, func() error {
+		if _, err := s.touchNothing(); err != nil {
+			return err
+		}
+		return s.db.Compact(ctx, (lastTable + 1).key(), (lastTable + 2).key(), false)
+	})
+}
+
+// awaitDeletion calls hasten from time to time, until no old file is left.
+func (s *Store) awaitDeletion(ctx context.Context, isOld func(name string) bool, hasten func() error) error {
+	for {
+		entries, err := os.ReadDir(filepath.Join(s.baseDir, stateDirName))
+		if err != nil || !slices.ContainsFunc(entries, func(e os.DirEntry) bool { return isOld(e.Name()) }) {
+			return err
+		}
+		if err := errors.Join(hasten(), pause.For(ctx, scrubPoll)); err != nil {
+			return err
+		}
+	}
+}
