@@ -37,6 +37,7 @@ func changeOwnRecords(g *dice, tld registry.DomainName, p *registry.TLDPolicy) {
 
 // checkParking compares the published zone with the rules, wherever nothing awaits publication.
 func (w *world) checkParking(tx *store.ReadTx, tld *registry.TLD) {
+	awaits := tx.AwaitingPublication()
 	published := func(owner registry.DomainName) []string {
 		packed, _ := tx.Published(tld.Name, owner)
 		return zone.Texts(must(zone.Unpack(packed)))
@@ -46,7 +47,7 @@ func (w *world) checkParking(tx *store.ReadTx, tld *registry.TLD) {
 			w.books.fail(parking, "", "%s is registered above the record at %s", d.Name, r.Name)
 		}
 		has := slices.ContainsFunc(published(r.Name), func(text string) bool { return strings.HasPrefix(text, string(r.Type)+" ") })
-		if !has && !tx.IsDirty(tld.Name, r.Name) {
+		if !has && !awaits(tld.Name, r.Name) {
 			w.books.fail(parking, "", "the %s record at %s is not published", r.Type, r.Name)
 		}
 	}
@@ -63,7 +64,7 @@ func (w *world) checkParking(tx *store.ReadTx, tld *registry.TLD) {
 			want = []string{"A " + tld.Policy.Parking.Addresses[0].String()}
 		}
 		for _, owner := range []registry.DomainName{name, "www." + name} {
-			if name.Parent() != tld.Name || tx.IsDirty(tld.Name, owner) || w.is.host(owner) != nil {
+			if name.Parent() != tld.Name || awaits(tld.Name, owner) || w.is.host(owner) != nil {
 				continue
 			}
 			got := slices.DeleteFunc(published(owner), func(text string) bool { return !strings.Contains(text, parkingPrefix) })
