@@ -40,6 +40,21 @@ func (g *dice) erasureRepeat() proto.Message {
 	return &fsmpb.ErasureRepeat{Erasure: fsm.ErasureToProto(&registry.Erasure{ROID: contact.ROID, At: g.now, Fields: []registry.ErasedField{field}})}
 }
 
+// retires reports whether the registry may delete the contact: nothing uses or protects it, its
+// registrar is told, and it is erased or has been unchanged for the retention period.
+func (e *event) retires(c *registry.Contact) bool {
+	isTold := slices.ContainsFunc(e.messages, func(m *registry.PollMessage) bool { return m.ROID == c.ROID && m.Registrar == c.Sponsor })
+	if !isTold || e.tx.ContactIsLinked(c.ID) || c.Transfer.IsPending() || c.Statuses.Has(registry.StatusServerDeleteProhibited) {
+		return false
+	}
+	if e.does == "erasure_repeat" {
+		return true
+	}
+	period := e.tx.Retention().UnusedContacts
+	isOld := period.IsOver(c.CreatedAt, e.is.now) && period.IsOver(c.UpdatedAt, e.is.now) && !c.Statuses.Has(registry.StatusClientDeleteProhibited)
+	return e.does == "contact_erase" && !e.executed.GetContactErase().GetFormer() || e.verb == "tick" && isOld
+}
+
 func contactKeysOf(d *registry.Domain) (keys []string) {
 	if d.Registrant != "" {
 		keys = append(keys, d.Registrant.Key())

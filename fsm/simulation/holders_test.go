@@ -190,7 +190,9 @@ func (b *books) owners(e *event) {
 		switch old, next := c.old, c.next; {
 		case old == nil:
 		case next == nil:
-			b.require(e, e.does == "contact_delete" && e.by == old.Sponsor || old.IsCopy, holders, "the contact %s is gone", old.ID)
+			b.require(e, e.does == "contact_delete" && e.by == old.Sponsor || old.IsCopy || e.retires(old), holders, "the contact %s is gone", old.ID)
+		case e.does == "erasure_repeat":
+			b.require(e, string(old.ROID) == e.executed.GetErasureRepeat().GetErasure().GetRoid(), erasures, "the contact %s was erased in place of another", old.ID)
 		case next.Sponsor != old.Sponsor:
 			b.contactHandedOver(e, old, next)
 		case !old.Transfer.IsPending() && next.Transfer.IsPending():

@@ -212,9 +212,9 @@ func groupOfCommand(e *event) registry.ApprovalGroup {
 	rows := len(c.GetPremiumLoad().GetNames()) + len(c.GetPremiumRemove().GetLabels()) + len(c.GetReservedLoad().GetLabels()) + len(c.GetReservedRemove().GetLabels())
 	minor := c.GetRegistrarCreate().GetOpeningDepositMinor() + c.GetRegistrarUpdate().GetDepositMinor()
 	switch {
-	case e.does == "registrar_move" && !c.GetRegistrarMove().GetCheck(), e.does == "host_return":
+	case e.does == "registrar_move" && !c.GetRegistrarMove().GetCheck(), e.does == "host_return", e.does == "contact_erase":
 		return registry.ApproveNames
-	case e.does == "tld_put", e.does == "tld_remove":
+	case e.does == "tld_put", e.does == "tld_remove", e.does == "retention_set":
 		return registry.ApproveTLD
 	case rows > 0 && rows >= int(rules.ListRows):
 		return registry.ApproveLists
