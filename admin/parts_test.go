@@ -124,6 +124,8 @@ func smallLists() map[protoreflect.Name]string {
 		"ZoneSecondaries": "the secondaries in the node's configuration file",
 		"ReadObject":      "the facts of one object",
 		"ExplainName":     "the name servers of one name",
+		"TestDelegation":  "the name servers of one name",
+		"ZoneHealth":      "a page of 200 rows, each of a bounded size",
 		"EscrowWrite":     "a count for each kind of object",
 		"Check":           "nothing; TestCheckSendsAnyNumberOfProblems has a state of its own",
 		"GetRegistrar":    "one registrar",

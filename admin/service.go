@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"log/slog"
 
 	"cadastre/cluster"
@@ -17,6 +18,7 @@ type Config struct {
 	Store     *store.Store
 	Forwarder *cluster.Forwarder
 	Peers     *cluster.Peers
+	Probers   *cluster.Probers
 	// KeyReplicator keeps the private keys of zones.
 	KeyReplicator *cluster.KeyReplicator
 	// Recorder has this node's statistics and events of the last hour.
@@ -38,6 +40,7 @@ type Service struct {
 	store       *store.Store
 	forwarder   *cluster.Forwarder
 	peers       *cluster.Peers
+	probers     *cluster.Probers
 	replicator  *cluster.KeyReplicator
 	recorder    *health.Recorder
 	secondaries func() []*clusterpb.ZoneSecondary
@@ -60,6 +63,7 @@ func New(server *cluster.Server, cfg Config) *Service {
 		store:        cfg.Store,
 		forwarder:    cfg.Forwarder,
 		peers:        cfg.Peers,
+		probers:      cmp.Or(cfg.Probers, &cluster.Probers{NodeID: cfg.NodeID, Store: cfg.Store, Peers: cfg.Peers}),
 		replicator:   cfg.KeyReplicator,
 		recorder:     cfg.Recorder,
 		secondaries:  cfg.Secondaries,

@@ -64,6 +64,7 @@ func methodAccess() map[string]access {
 		clusterpb.Peer_KeyHeld_FullMethodName:  member,
 		clusterpb.Peer_Meet_FullMethodName:     member,
 		clusterpb.Peer_HasCopy_FullMethodName:  member,
+		clusterpb.Peer_Probe_FullMethodName:    member,
 		clusterpb.Peer_Reach_FullMethodName:    member,
 	}
 	for _, method := range operatorMethods {
@@ -126,6 +127,8 @@ var operatorMethods = []string{
 	clusterpb.Admin_ZoneStatus_FullMethodName,
 	clusterpb.Admin_EscrowStatus_FullMethodName,
 	clusterpb.Admin_ExplainName_FullMethodName,
+	clusterpb.Admin_TestDelegation_FullMethodName,
+	clusterpb.Admin_ZoneHealth_FullMethodName,
 	clusterpb.Admin_Audit_FullMethodName,
 	clusterpb.Admin_ZoneExport_FullMethodName,
 	clusterpb.Admin_MaintenanceList_FullMethodName,
@@ -271,7 +274,7 @@ func mayPropose(command *fsmpb.Command) error {
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
 		return nil
 	case fsmpb.ActorKind_ACTOR_KIND_SYSTEM:
-		if command.GetNodeJoin() != nil || command.GetDisclosureRecord() != nil || command.GetEscrowStep() != nil || concernsLogins(command) {
+		if command.GetNodeJoin() != nil || command.GetDisclosureRecord() != nil || command.GetEscrowStep() != nil || command.GetDelegationReport() != nil || concernsLogins(command) {
 			return nil
 		}
 	}

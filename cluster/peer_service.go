@@ -198,9 +198,12 @@ func (s *Server) statusAbout(nodeID string) (*clusterpb.StatusResponse, error) {
 	return resp, err
 }
 
-// requireOwnSteps refuses what a node says of deposits in the name of another.
+// requireOwnSteps refuses what a node says of deposits or delegations in the name of another.
 func requireOwnSteps(nodeID string, commands []*fsmpb.Command) error {
 	for _, command := range commands {
+		if nodes := command.GetDelegationReport().GetNodes(); len(nodes) > 0 && nodes[0] != nodeID {
+			return Refuse(registry.CodeAuthorization, "node", nodes[0], "a node can speak for itself only")
+		}
 		if step := command.GetEscrowStep(); step != nil && step.GetNode() != nodeID {
 			return Refuse(registry.CodeAuthorization, "node", step.GetNode(), "a node can speak for itself only")
 		}

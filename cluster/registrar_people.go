@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/x509"
@@ -18,13 +19,15 @@ import (
 func peopleMethods() map[string][]registry.PersonRole {
 	names := []registry.PersonRole{registry.TechnicalRole, registry.ManagerRole}
 	return map[string][]registry.PersonRole{
-		clusterpb.Admin_Execute_FullMethodName:       nil,
-		clusterpb.Admin_ConsoleTicket_FullMethodName: nil,
-		clusterpb.Admin_StateHash_FullMethodName:     nil, // by which programs see that a node answers
-		clusterpb.Admin_ListObjects_FullMethodName:   names,
-		clusterpb.Admin_CountDomains_FullMethodName:  names,
-		clusterpb.Admin_Ledger_FullMethodName:        {registry.BillingRole, registry.ManagerRole},
-		clusterpb.Admin_ReportShow_FullMethodName:    {registry.BillingRole, registry.ManagerRole},
+		clusterpb.Admin_Execute_FullMethodName:        nil,
+		clusterpb.Admin_ConsoleTicket_FullMethodName:  nil,
+		clusterpb.Admin_StateHash_FullMethodName:      nil, // by which programs see that a node answers
+		clusterpb.Admin_ListObjects_FullMethodName:    names,
+		clusterpb.Admin_CountDomains_FullMethodName:   names,
+		clusterpb.Admin_TestDelegation_FullMethodName: names,
+		clusterpb.Admin_ZoneHealth_FullMethodName:     names,
+		clusterpb.Admin_Ledger_FullMethodName:         {registry.BillingRole, registry.ManagerRole},
+		clusterpb.Admin_ReportShow_FullMethodName:     {registry.BillingRole, registry.ManagerRole},
 	}
 }
 
@@ -89,6 +92,9 @@ func confine(registrar registry.RegistrarID, request any) error {
 	case *clusterpb.CountDomainsRequest:
 		r.Parameters, requested = withRegistrar(r.GetParameters(), requested)
 	case *clusterpb.ReportRequest: // only statements may name a registrar
+		requested = r.GetRegistrarId()
+	case *clusterpb.ZoneHealthRequest:
+		r.RegistrarId = cmp.Or(r.GetRegistrarId(), requested)
 		requested = r.GetRegistrarId()
 	case *clusterpb.LedgerRequest:
 		requested = r.GetRegistrarId()

@@ -80,6 +80,8 @@ type ServerConfig struct {
 	KeyReplicator *KeyReplicator
 	// Told learns where nodes are by an operator's word; nil: nobody asks it.
 	Told *AddressOverrides
+	// Probers has the node's prober, if there is one; nil: there is none.
+	Probers *Probers
 }
 
 // Server offers the Peer and Admin services of one node.
@@ -106,6 +108,7 @@ type Server struct {
 	seeds      *seeder
 	refused    *refusedClones
 	told       *AddressOverrides
+	probers    *Probers
 	// checkpoints holds a place for each checkpoint being sent.
 	checkpoints chan struct{}
 
@@ -129,6 +132,7 @@ func NewServer(cfg ServerConfig) *Server {
 		store:        cfg.Store,
 		forwarder:    cfg.Forwarder,
 		peers:        cfg.Peers,
+		probers:      cfg.Probers,
 		hints:        cfg.Hints,
 		onRemoved:    cfg.Removed,
 		log:          cfg.Log,

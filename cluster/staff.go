@@ -66,6 +66,8 @@ var methodsOfOneTLD = []string{
 	clusterpb.Admin_History_FullMethodName,
 	clusterpb.Admin_Applications_FullMethodName,
 	clusterpb.Admin_ExplainName_FullMethodName,
+	clusterpb.Admin_TestDelegation_FullMethodName,
+	clusterpb.Admin_ZoneHealth_FullMethodName,
 	clusterpb.Admin_ZoneStatus_FullMethodName,
 	clusterpb.Admin_EscrowStatus_FullMethodName,
 	clusterpb.Admin_Overview_FullMethodName,

@@ -126,6 +126,7 @@ func policyParts(tld *registry.TLD) []policyPart {
 		{"RDAP and WHOIS", "rdds."},
 		{"Zone", "ttl_", "soa.", "apex_", "publication.", "first_serial", "records", "parking."},
 		{"Signing", "signing."},
+		{"Name server tests and automation", "automation."},
 		{"Escrow", "escrow"},
 	}
 	const rest = 2
@@ -167,6 +168,7 @@ func (s policySetting) choices() []option {
 	}
 	values := map[string][]string{
 		"data_model": {"thick", "thin", "per-registrar"}, "contacts_at_transfer": {"stay", "copy"}, "signing.denial": {"none", "nsec3", "nsec"}, "signing.layout": {"csk", "ksk-zsk"},
+		"automation.before": {"off", "warn", "refuse"},
 	}[s.Key]
 	var options []option
 	if values != nil && !slices.Contains(values, s.Value) {

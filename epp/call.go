@@ -65,6 +65,9 @@ func (c *call) carryOut(ctx context.Context, command *fsmpb.Command) (*fsmpb.Res
 	if err := fsm.Validate(command); err != nil {
 		return nil, err
 	}
+	if err := c.checkDelegation(ctx, command); err != nil {
+		return nil, err
+	}
 	result, err := c.server.cfg.Proposer.Propose(ctx, command)
 	if err != nil {
 		return nil, fmt.Errorf("propose %s: %w", fsm.Verb(command), err)

@@ -122,6 +122,8 @@ func messageData(m *registry.PollMessage) []byte {
 		return eppxml.AppendDomainPanData(nil, &eppxml.PanData{
 			Name: m.Key, Result: !m.IsRefused, ClTRID: m.Action.CLTRID, SvTRID: placeTRID(m.Action.Term, m.Action.Index, m.Action.InEntry), Date: m.ActAt,
 		})
+	case len(m.Findings) > 0:
+		return eppxml.AppendDomainInfData(nil, &eppxml.DomainInfData{Name: m.Key, ROID: string(m.ROID), ClID: string(m.Registrar)})
 	case m.Kind == registry.PollExpired, m.Kind == registry.PollExpiryNotice:
 		return eppxml.AppendDomainInfData(nil, &eppxml.DomainInfData{Name: m.Key, ROID: string(m.ROID), ClID: string(m.Registrar), ExDate: m.ExpiresAt})
 	case m.Kind == registry.PollApplication && m.Application.Status.IsFinal():
@@ -147,6 +149,8 @@ func messageData(m *registry.PollMessage) []byte {
 // extension.
 func messageValues(m *registry.PollMessage) []eppxml.MessageValue {
 	switch m.Kind {
+	case registry.PollDelegationWarning, registry.PollDelegationFailing:
+		return []eppxml.MessageValue{{Name: "faults", Value: registry.FaultCodes(m.Findings)}}
 	case registry.PollLowBalance:
 		return []eppxml.MessageValue{{Name: "threshold", Value: registry.FormatMinorUnits(m.LowBalance.ThresholdMinor)}}
 	case registry.PollUnusedContact:
@@ -186,6 +190,10 @@ func messageText(m *registry.PollMessage) string {
 		return fmt.Sprintf("The report on the restore of the %s did not come in time; it can be restored again until %s", object, instantText(m.ActAt))
 	case registry.PollPurge:
 		return fmt.Sprintf("The deletion of the %s is complete; the name is free", object)
+	case registry.PollDelegationWarning:
+		return fmt.Sprintf("Your command was accepted, but the %s failed the test of its name servers: %s", object, registry.FindingsText(m.Findings))
+	case registry.PollDelegationFailing:
+		return fmt.Sprintf("The %s has failed the test of its name servers since %s: %s", object, instantText(m.ActAt), registry.FindingsText(m.Findings))
 	case registry.PollKeyRelay:
 		return fmt.Sprintf("%s relays keys for the %s, to be added to its zone", m.KeyRelay.From, object)
 	case registry.PollChange:

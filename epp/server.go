@@ -62,6 +62,10 @@ type Config struct {
 	Logger    *slog.Logger
 	// Meter counts for the monthly reports; nil: nothing does.
 	Meter *meter.Meter
+	// Prober tests delegations before commands, and Delegations counts those. Both are nil where
+	// nothing is ever tested, as in a test registry.
+	Prober      prober
+	Delegations *DelegationCounts
 	// Now is the time that greetings show.
 	Now    func() time.Time
 	Limits Limits

@@ -9,6 +9,7 @@ func listAttempts() []attempt {
 		{"reserved_load", "a TLD", rightOperator, `{"tld": "example", "labels": ["city"]}`},
 		{"reserved_remove", "a TLD", rightOperator, `{"tld": "example", "labels": ["town"]}`},
 		{"escrow_send", "a TLD", rightOperator, `{"tld": "kept", "day_ms": 949363200000}`},
+		{"delegation_report", "a domain", rightSystem, `{"name": "user.example", "nodes": ["n1"]}`},
 		{"escrow_step", "a deposit", rightSystem, `{"tld": "kept", "to": "file:///in/", "day_ms": 949363200000, "node": "n1", "kind": "CLAIM"}`},
 		{"disclosure_grant", "a requester", rightOperator, `{"id": "G2", "requester": "police", "certificate_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAE=", "purpose": "case 1", "expires_at_ms": 951782400000}`},
 		{"disclosure_revoke", "a grant", rightOperator, `{"id": "GKNOWN"}`},

@@ -188,6 +188,7 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"note_add":                row(5, fromOperator|forSupport, (*checker).noteAdd, (*applier).noteAdd),
 	"domain_import":           row(4, fromOperatorCall, (*checker).domainImport, (*applier).domainImport),
 	"object_import":           row(5, fromOperatorCall, (*checker).objectImport, (*applier).objectImport),
+	"delegation_report":       row(6, fromCluster, (*checker).delegationReport, (*applier).delegationReport),
 	"keyrelay_create":         row(4, fromRegistrar, (*checker).keyrelayCreate, (*applier).keyrelayCreate),
 
 	// Hosts.

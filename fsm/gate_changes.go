@@ -19,6 +19,7 @@ func (r *applier) putDomain(old, next *registry.Domain) {
 		r.endProposal(old.Pending.Proposal, registry.ProposalVoid, registry.CodeConflict) // unless it has ended
 	}
 	r.gate(&domainChange{old: old, next: next})
+	r.followFailing(old, next)
 	if r.has(registry.LevelDerivedPublication) {
 		r.markChangedDomain(old, next)
 	}

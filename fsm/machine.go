@@ -186,6 +186,7 @@ func (m *Machine) applyOnce(tx *store.Tx, command *fsmpb.Command, now time.Time,
 		result = refusal(err)
 	} else {
 		r.forgetCopies()
+		r.warnOfDelegation(command.GetDelegationWarning())
 		r.tellLowBalances()
 		recordClusterChange(tx, command, result.GetProposal())
 	}

@@ -24,6 +24,7 @@ func PolicyFromProto(p *fsmpb.TLDPolicy) registry.TLDPolicy {
 	out.Approval = staffApprovalFromProto(p.GetApproval())
 	out.Records = ownRecordsFromProto(p.GetRecords())
 	out.Parking = registry.ParkingPolicy{Addresses: addressesFromProto(p.GetParking().GetAddresses()), TTLSeconds: p.GetParking().GetTtlSeconds()}
+	out.Automation = automationFromProto(p.GetAutomation())
 	if p.GetSigning() != nil {
 		copyMatchingFields(&out.Signing, p.GetSigning())
 	}
@@ -58,6 +59,7 @@ func PolicyToProto(p *registry.TLDPolicy) *fsmpb.TLDPolicy {
 	if p.Parking.IsOn() || p.Parking.TTLSeconds != 0 {
 		out.Parking = &fsmpb.ParkingPolicy{Addresses: AddressesToProto(p.Parking.Addresses), TtlSeconds: p.Parking.TTLSeconds}
 	}
+	out.Automation = automationToProto(&p.Automation)
 	if p.Signing != (registry.SigningPolicy{}) {
 		out.Signing = &fsmpb.SigningPolicy{}
 		copyMatchingFields(out.Signing, &p.Signing)

@@ -373,8 +373,9 @@ func showPoll(out *strings.Builder, tx *store.ReadTx, id registry.RegistrarID) {
 	kinds := map[registry.PollKind]string{
 		registry.PollTransfer: "transfer", registry.PollAutoRenew: "auto-renewal", registry.PollRedemption: "redemption", registry.PollPurge: "purge",
 		registry.PollRestoreLapsed: "restore lapsed", registry.PollChange: "change", registry.PollLowBalance: "low balance",
-		registry.PollKeyRelay:     "key relay",
-		registry.PollExpired:      "expired",
+		registry.PollKeyRelay:          "key relay",
+		registry.PollExpired:           "expired",
+		registry.PollDelegationWarning: "delegation warning", registry.PollDelegationFailing: "delegation failing",
 		registry.PollExpiryNotice: "expiry notice",
 		registry.PollDecision:     "decision",
 		registry.PollApplication:  "application",

@@ -111,6 +111,7 @@ func (row commandRow) validate(command *fsmpb.Command, level uint32) error {
 	k.require(len(command.GetReason()) <= 1024, "reason", "", "a reason has at most 1024 octets")
 	id := command.GetRequestId()
 	k.require(max(len(id.GetOriginNode()), len(id.GetViaNode())) <= 64, "request_id", "", "a node id has at most 64 characters")
+	k.delegationWarning(command.GetDelegationWarning())
 	if row.check != nil {
 		row.check(k, row.body)
 	}

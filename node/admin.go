@@ -10,6 +10,7 @@ func (n *node) newAdminService() *admin.Service {
 		Store:         n.store,
 		Forwarder:     n.forwarder,
 		Peers:         n.peers,
+		Probers:       n.probers,
 		KeyReplicator: n.replicator,
 		Recorder:      &n.recorder,
 		Secondaries:   n.secondaries,

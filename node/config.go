@@ -42,6 +42,7 @@ type Config struct {
 	WHOIS     WHOISConfig     `toml:"whois" doc:"The WHOIS service answers public queries on port 43."`
 	RDAP      RDAPConfig      `toml:"rdap" doc:"The RDAP service answers queries for registration data over HTTPS."`
 	Console   ConsoleConfig   `toml:"console,omitempty" doc:"The web console is for staff and registrars."`
+	Prober    ProberConfig    `toml:"prober,omitempty" doc:"A node with a prober asks the name servers of registered domains, as far as the policies of their TLDs say under [automation]."`
 	Metrics   MetricsConfig   `toml:"metrics" doc:"The metrics port serves Prometheus metrics and health checks over plain HTTP, without authentication."`
 	Log       LogConfig       `toml:"log" doc:"The node writes its log to standard error."`
 
@@ -223,7 +224,7 @@ func (c *Config) validate() error {
 	if c.Gossip.Listen != "" && c.Gossip.KeyFile == "" {
 		return errors.New(`key "gossip.key_file" is required while "gossip.listen" is set`)
 	}
-	if err := errors.Join(c.Keys.PKCS11.validate(), c.Backup.validate(), c.Escrow.validate()); err != nil {
+	if err := errors.Join(c.Keys.PKCS11.validate(), c.Prober.validate(), c.Backup.validate(), c.Escrow.validate()); err != nil {
 		return err
 	}
 	for _, a := range []addressKey{{"raft.advertise", c.advertisedRaft()}, {"grpc.advertise", c.advertisedGRPC()}} {

@@ -40,7 +40,7 @@ func (n *node) run(ctx context.Context) error {
 	n.server = cluster.NewServer(cluster.ServerConfig{
 		NodeID: n.cfg.NodeID, Credentials: n.creds, Raft: n.raft, Store: n.store, Forwarder: n.forwarder, ConsoleURL: n.cfg.Console.baseURL(), Meter: n.meter, Activity: n.registrarActivity,
 		Recorder: &n.recorder, Peers: n.peers, Hints: n.hints(), Removed: n.markRemoved, Log: n.logger.With("service", "grpc"),
-		Version: BuildVersion(), Tell: n.fillStatus, Gossip: n.gossip, KeyReplicator: n.replicator, Told: &n.told,
+		Version: BuildVersion(), Tell: n.fillStatus, Gossip: n.gossip, KeyReplicator: n.replicator, Told: &n.told, Probers: n.probers,
 		Seed: cluster.SeedConfig{Holder: n.raft, Refuse: n.refuseToSeed, BytesPerSecond: n.cfg.Seed.sendBytes()},
 	})
 	service := n.newAdminService()
@@ -82,6 +82,7 @@ func (n *node) run(ctx context.Context) error {
 // startEdges starts the services for the world.
 func (n *node) startEdges(edges *stage) {
 	n.startCourier(edges)
+	n.startProber(edges)
 	if n.epp != nil {
 		edges.start(n.epp.Run)
 	}

@@ -32,6 +32,7 @@ import (
 	"cadastre/store"
 	"cadastre/whois"
 	"cadastre/zone/keystore"
+	"cadastre/zone/probe"
 	"cadastre/zone/publisher"
 )
 
@@ -41,21 +42,24 @@ const openingTimeout = 3 * time.Second
 // node is one running node: everything that Run builds, in the order in which it is
 // built.
 type node struct {
-	cfg       *Config
-	logger    *slog.Logger
-	level     slog.LevelVar
-	hangups   chan os.Signal // SIGHUP: read the configuration again; caught from the begin, because it would end the process
-	bootEpoch uint64
-	creds     *identity.Credentials
-	store     *store.Store
-	raft      *raftnode.Node
-	peers     *cluster.Peers
-	told      cluster.AddressOverrides
-	fetcher   *cluster.Fetcher
-	server    *cluster.Server
-	gossip    *gossip.Gossip // nil if switched off
-	forwarder *cluster.Forwarder
-	grpc      net.Listener
+	cfg         *Config
+	logger      *slog.Logger
+	level       slog.LevelVar
+	hangups     chan os.Signal // SIGHUP: read the configuration again; caught from the begin, because it would end the process
+	bootEpoch   uint64
+	creds       *identity.Credentials
+	store       *store.Store
+	raft        *raftnode.Node
+	peers       *cluster.Peers
+	told        cluster.AddressOverrides
+	fetcher     *cluster.Fetcher
+	server      *cluster.Server
+	gossip      *gossip.Gossip // nil if switched off
+	forwarder   *cluster.Forwarder
+	probers     *cluster.Probers
+	delegations epp.DelegationCounts
+	prober      *probe.Prober // nil: this node asks nothing
+	grpc        net.Listener
 	// keys are the private halves of the zones' keys on this node; alarms say which zones it cannot publish, keyAlarms what is
 	// wrong with their keys.
 	keys       *keystore.Keys
@@ -213,6 +217,7 @@ func (n *node) openAll(ctx context.Context) error {
 		return err
 	}
 	n.openMeter()
+	n.openProber()
 	return n.openEdges(ctx)
 }
 
@@ -269,6 +274,7 @@ func (n *node) eppConfig() epp.Config {
 		Addr: n.cfg.EPP.Listen, TLS: n.eppTLS, Identify: identifyRegistrar,
 		ServerID: eppServerID(n.cfg.NodeID), NodeID: n.cfg.NodeID, BootEpoch: n.bootEpoch,
 		Proposer: n.forwarder, Reader: n.forwarder, Viewer: n.store, Meter: n.meter,
+		Prober: n.probers, Delegations: &n.delegations,
 		Logger: n.logger.With("service", "epp"), Now: time.Now,
 	}
 }

@@ -26,6 +26,8 @@ const (
 	// LevelRequestLife judges a registrar's request again when staff approves it, and ends it when
 	// its name ends or goes to another registrar.
 	LevelRequestLife uint32 = 6
+	// LevelDelegationChecks keeps records of delegations that fail the prober's tests.
+	LevelDelegationChecks uint32 = 6
 	// LevelPausedPeriods keeps periods from running during a freeze or under a lock, and a frozen
 	// TLD from delaying others.
 	LevelPausedPeriods uint32 = 6

@@ -19,6 +19,10 @@ const (
 	PollChange PollKind = 30
 	// PollKeyRelay: another registrar relays keys for a domain of this one; KeyRelay holds them.
 	PollKeyRelay PollKind = 120
+	// PollDelegationWarning: a command was accepted although the test before it had Findings.
+	PollDelegationWarning PollKind = 180
+	// PollDelegationFailing: the domain's delegation has had Findings since ActAt.
+	PollDelegationFailing PollKind = 181
 	// PollExpired: the domain expired; it can be renewed until ActAt and is deleted then.
 	PollExpired PollKind = 130
 	// PollExpiryNotice: the domain expires at ExpiresAt.
@@ -70,6 +74,7 @@ type PollMessage struct {
 	LowBalance  *LowBalance
 	KeyRelay    *KeyRelay        // nil but for PollKeyRelay
 	Application *ApplicationStep // nil but for PollApplication
+	Findings    []Finding
 }
 
 // LowBalance is how the money of a registrar stood when it fell below the registrar's

@@ -84,6 +84,7 @@ type TLDPolicy struct {
 	Approval     StaffApproval `toml:"approval" doc:"With manual review, the listed commands of registrars wait until a staff user approves them. If the whole table is omitted, the current settings are kept."`
 	RDDS         RDDSPolicy    `toml:"rdds" doc:"These settings control what RDAP and WHOIS show."`
 	Signing      SigningPolicy `toml:"signing" doc:"These settings control DNSSEC for the TLD's zone. If the table is omitted, DNSSEC is off."`
+	Automation   Automation    `toml:"automation" doc:"These settings have the registry ask the name servers of domains. They need a node with a prober. If the table is omitted, all are off."`
 
 	KeepApplicationDays   uint32 `toml:"keep_application_days" zero:"90" range:"1 to 3660" label:"Keep launch applications for" doc:"A launch application is kept for this many days after it was decided."`
 	KeepTokenDays         uint32 `toml:"keep_token_days" zero:"90" range:"1 to 3660" label:"Keep allocation tokens for" doc:"An allocation token is kept for this many days after it was used up, expired or was revoked."`

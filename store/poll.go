@@ -100,6 +100,7 @@ func pollMessageFields(f *fields, m *registry.PollMessage) {
 	optional(f, 20, &m.LowBalance, lowBalanceFields)
 	optional(f, 120, &m.KeyRelay, keyRelayFields)
 	optional(f, 110, &m.Application, applicationStepFields)
+	messages(f, 680, &m.Findings, findingFields)
 }
 
 func changeFields(f *fields, c *registry.Change) {

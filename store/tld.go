@@ -108,6 +108,7 @@ func policyFields(f *fields, p *registry.TLDPolicy) {
 	message(f, 200, &p.Signing, p.Signing != registry.SigningPolicy{}, signingFields)
 	message(f, 240, &p.RDDS, !p.RDDS.IsZero(), rddsFields)
 	messages(f, 300, &p.Escrow, escrowRecipientFields)
+	message(f, 680, &p.Automation, !p.Automation.IsOff(), automationFields)
 	messages(f, 590, &p.Records, func(f *fields, r *registry.OwnRecord) {
 		text(f, 1, &r.Name)
 		text(f, 2, &r.Type)

@@ -78,6 +78,7 @@ func Explain(name string, f *clusterpb.ExplainNameResponse) *Explanation {
 	for _, s := range f.GetServers() {
 		e.Evidence = append(e.Evidence, strings.TrimSpace("name server "+s.GetName()+" "+strings.Join(s.GetAddresses(), " ")))
 	}
+	e.Evidence = append(e.Evidence, failingEvidence(f.GetFailing())...)
 	if !slices.Equal(f.GetWanted(), f.GetPublished()) {
 		e.Evidence = append(e.Evidence, fmt.Sprintf("the zone has at serial %d: %s", f.GetSerial(), strings.Join(f.GetPublished(), "; ")), "it should have: "+strings.Join(f.GetWanted(), "; "))
 		if f.GetZoneHeldAtMs() != 0 {

@@ -29,6 +29,7 @@ func Facts(tx *store.ReadTx, name registry.DomainName) (*clusterpb.ExplainNameRe
 	}
 	explainDomain(tx, tld, out)
 	out.Deletion = deletionOf(tx, tld, registry.DomainName(out.GetDomain()))
+	out.Failing = failingOf(tx, tld, registry.DomainName(out.GetDomain()))
 	return out, explainZone(tx, tld, out)
 }
 

@@ -52,6 +52,7 @@ const (
 	Peer_Meet_FullMethodName              = "/cadastre.cluster.v1.Peer/Meet"
 	Peer_HasCopy_FullMethodName           = "/cadastre.cluster.v1.Peer/HasCopy"
 	Peer_Reach_FullMethodName             = "/cadastre.cluster.v1.Peer/Reach"
+	Peer_Probe_FullMethodName             = "/cadastre.cluster.v1.Peer/Probe"
 )
 
 // PeerClient is the client API for Peer service.
@@ -122,6 +123,8 @@ type PeerClient interface {
 	HasCopy(ctx context.Context, in *HasCopyRequest, opts ...grpc.CallOption) (*HasCopyResponse, error)
 	// Reach has another node try the addresses that the calling leader is to have.
 	Reach(ctx context.Context, in *ReachRequest, opts ...grpc.CallOption) (*ReachResponse, error)
+	// Probe asks whether the node has a prober, and gives it work.
+	Probe(ctx context.Context, in *ProbeRequest, opts ...grpc.CallOption) (*ProbeResponse, error)
 }
 
 type peerClient struct {
@@ -440,6 +443,16 @@ func (c *peerClient) Reach(ctx context.Context, in *ReachRequest, opts ...grpc.C
 	return out, nil
 }
 
+func (c *peerClient) Probe(ctx context.Context, in *ProbeRequest, opts ...grpc.CallOption) (*ProbeResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ProbeResponse)
+	err := c.cc.Invoke(ctx, Peer_Probe_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // PeerServer is the server API for Peer service.
 // All implementations must embed UnimplementedPeerServer
 // for forward compatibility.
@@ -508,6 +521,8 @@ type PeerServer interface {
 	HasCopy(context.Context, *HasCopyRequest) (*HasCopyResponse, error)
 	// Reach has another node try the addresses that the calling leader is to have.
 	Reach(context.Context, *ReachRequest) (*ReachResponse, error)
+	// Probe asks whether the node has a prober, and gives it work.
+	Probe(context.Context, *ProbeRequest) (*ProbeResponse, error)
 	mustEmbedUnimplementedPeerServer()
 }
 
@@ -604,6 +619,9 @@ func (UnimplementedPeerServer) HasCopy(context.Context, *HasCopyRequest) (*HasCo
 }
 func (UnimplementedPeerServer) Reach(context.Context, *ReachRequest) (*ReachResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Reach not implemented")
+}
+func (UnimplementedPeerServer) Probe(context.Context, *ProbeRequest) (*ProbeResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Probe not implemented")
 }
 func (UnimplementedPeerServer) mustEmbedUnimplementedPeerServer() {}
 func (UnimplementedPeerServer) testEmbeddedByValue()              {}
@@ -1134,6 +1152,24 @@ func _Peer_Reach_Handler(srv interface{}, ctx context.Context, dec func(interfac
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Peer_Probe_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ProbeRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(PeerServer).Probe(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Peer_Probe_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(PeerServer).Probe(ctx, req.(*ProbeRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Peer_ServiceDesc is the grpc.ServiceDesc for Peer service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -1249,6 +1285,10 @@ var Peer_ServiceDesc = grpc.ServiceDesc{
 			MethodName: "Reach",
 			Handler:    _Peer_Reach_Handler,
 		},
+		{
+			MethodName: "Probe",
+			Handler:    _Peer_Probe_Handler,
+		},
 	},
 	Streams: []grpc.StreamDesc{
 		{
@@ -1324,6 +1364,8 @@ const (
 	Admin_FindPeers_FullMethodName          = "/cadastre.cluster.v1.Admin/FindPeers"
 	Admin_ListObjects_FullMethodName        = "/cadastre.cluster.v1.Admin/ListObjects"
 	Admin_CountDomains_FullMethodName       = "/cadastre.cluster.v1.Admin/CountDomains"
+	Admin_TestDelegation_FullMethodName     = "/cadastre.cluster.v1.Admin/TestDelegation"
+	Admin_ZoneHealth_FullMethodName         = "/cadastre.cluster.v1.Admin/ZoneHealth"
 	Admin_EscrowStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/EscrowStatus"
 	Admin_EscrowWrite_FullMethodName        = "/cadastre.cluster.v1.Admin/EscrowWrite"
 	Admin_Check_FullMethodName              = "/cadastre.cluster.v1.Admin/Check"
@@ -1449,6 +1491,10 @@ type AdminClient interface {
 	ListObjects(ctx context.Context, in *ListObjectsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ListObjectsChunk], error)
 	// CountDomains counts the domains that pass a filter by TLD, registrar and status.
 	CountDomains(ctx context.Context, in *CountDomainsRequest, opts ...grpc.CallOption) (*CountDomainsResponse, error)
+	// TestDelegation has a node ask the name servers that a domain has or is to have.
+	TestDelegation(ctx context.Context, in *TestDelegationRequest, opts ...grpc.CallOption) (*TestDelegationResponse, error)
+	// ZoneHealth lists the delegations of a TLD that keep failing, a page at a time.
+	ZoneHealth(ctx context.Context, in *ZoneHealthRequest, opts ...grpc.CallOption) (*ZoneHealthResponse, error)
 	// EscrowStatus says how the deposits for the recipients go.
 	EscrowStatus(ctx context.Context, in *EscrowStatusRequest, opts ...grpc.CallOption) (*EscrowStatusResponse, error)
 	// EscrowWrite sends a deposit of a TLD.
@@ -2120,6 +2166,26 @@ func (c *adminClient) CountDomains(ctx context.Context, in *CountDomainsRequest,
 	return out, nil
 }
 
+func (c *adminClient) TestDelegation(ctx context.Context, in *TestDelegationRequest, opts ...grpc.CallOption) (*TestDelegationResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TestDelegationResponse)
+	err := c.cc.Invoke(ctx, Admin_TestDelegation_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) ZoneHealth(ctx context.Context, in *ZoneHealthRequest, opts ...grpc.CallOption) (*ZoneHealthResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ZoneHealthResponse)
+	err := c.cc.Invoke(ctx, Admin_ZoneHealth_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *adminClient) EscrowStatus(ctx context.Context, in *EscrowStatusRequest, opts ...grpc.CallOption) (*EscrowStatusResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(EscrowStatusResponse)
@@ -2306,6 +2372,10 @@ type AdminServer interface {
 	ListObjects(*ListObjectsRequest, grpc.ServerStreamingServer[ListObjectsChunk]) error
 	// CountDomains counts the domains that pass a filter by TLD, registrar and status.
 	CountDomains(context.Context, *CountDomainsRequest) (*CountDomainsResponse, error)
+	// TestDelegation has a node ask the name servers that a domain has or is to have.
+	TestDelegation(context.Context, *TestDelegationRequest) (*TestDelegationResponse, error)
+	// ZoneHealth lists the delegations of a TLD that keep failing, a page at a time.
+	ZoneHealth(context.Context, *ZoneHealthRequest) (*ZoneHealthResponse, error)
 	// EscrowStatus says how the deposits for the recipients go.
 	EscrowStatus(context.Context, *EscrowStatusRequest) (*EscrowStatusResponse, error)
 	// EscrowWrite sends a deposit of a TLD.
@@ -2498,6 +2568,12 @@ func (UnimplementedAdminServer) ListObjects(*ListObjectsRequest, grpc.ServerStre
 }
 func (UnimplementedAdminServer) CountDomains(context.Context, *CountDomainsRequest) (*CountDomainsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method CountDomains not implemented")
+}
+func (UnimplementedAdminServer) TestDelegation(context.Context, *TestDelegationRequest) (*TestDelegationResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method TestDelegation not implemented")
+}
+func (UnimplementedAdminServer) ZoneHealth(context.Context, *ZoneHealthRequest) (*ZoneHealthResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ZoneHealth not implemented")
 }
 func (UnimplementedAdminServer) EscrowStatus(context.Context, *EscrowStatusRequest) (*EscrowStatusResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method EscrowStatus not implemented")
@@ -3520,6 +3596,42 @@ func _Admin_CountDomains_Handler(srv interface{}, ctx context.Context, dec func(
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Admin_TestDelegation_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TestDelegationRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).TestDelegation(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_TestDelegation_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).TestDelegation(ctx, req.(*TestDelegationRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_ZoneHealth_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ZoneHealthRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).ZoneHealth(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_ZoneHealth_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).ZoneHealth(ctx, req.(*ZoneHealthRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Admin_EscrowStatus_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(EscrowStatusRequest)
 	if err := dec(in); err != nil {
@@ -3777,6 +3889,14 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "CountDomains",
 			Handler:    _Admin_CountDomains_Handler,
+		},
+		{
+			MethodName: "TestDelegation",
+			Handler:    _Admin_TestDelegation_Handler,
+		},
+		{
+			MethodName: "ZoneHealth",
+			Handler:    _Admin_ZoneHealth_Handler,
 		},
 		{
 			MethodName: "EscrowStatus",

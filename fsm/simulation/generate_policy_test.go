@@ -175,6 +175,7 @@ type policyChange func(g *dice, tld registry.DomainName, p *registry.TLDPolicy)
 func policyChanges() []policyChange {
 	return []policyChange{
 		changeExpiry, changeExpiry, changePrices, changePremiumNames, changePeriods, changeLimits, changeContacts, changeSacrificialDomain,
+		changeAutomation, changeAutomation,
 		changeApproval, changeApproval, changeLaunch, changeIDNs, changeZone, changeParking, changeOwnRecords, changeSigning, changeEscrow, changeRDDS,
 	}
 }

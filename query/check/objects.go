@@ -43,6 +43,7 @@ func (c *checker) objects() {
 	c.tx.EachCaseFile(func(file *store.CaseFile) bool { o.caseFile(file); return c.next() })
 	c.tx.EachCaseLink(func(name registry.DomainName, id string) bool { o.caseLink(name, id); return c.next() })
 	c.tx.EachProposal(func(p *registry.Proposal) bool { o.proposal(p); return c.next() })
+	o.failingDelegations()
 	o.reservedMoney()
 	c.erasures()
 }

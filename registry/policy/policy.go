@@ -281,6 +281,9 @@ func CheckPolicy(name registry.DomainName, p *registry.TLDPolicy) error {
 	if reason := checkSigning(&p.Signing); reason != "" {
 		return bad("signing", "%s", reason)
 	}
+	if reason := checkAutomation(&p.Automation); reason != "" {
+		return bad("automation", "%s", reason)
+	}
 	if reason := checkRDDS(&p.RDDS); reason != "" {
 		return bad("rdds", "%s", reason)
 	}

@@ -25,7 +25,7 @@ func NewObjectCommands(a *cli.App) []*cobra.Command {
 		if object.kind == registry.KindDomain {
 			group.Short = "List, diagnose, lock, transfer, change and delete domains"
 			group.Long = "Shows domains, and makes the changes that only the registry can make: server statuses, and transfers, deletions and updates that override all locks. The registrar gets a message about each change."
-			group.AddCommand(newDomainWhyCommand(a, flags), newDomainTransferCommand(a, flags), newDomainDeleteCommand(a, flags), newDomainSetCommand(a, flags), newDomainLockCommand(a, flags), newDomainUnlockCommand(a, flags),
+			group.AddCommand(newDomainWhyCommand(a, flags), newDomainTestCommand(a, flags), newDomainTransferCommand(a, flags), newDomainDeleteCommand(a, flags), newDomainSetCommand(a, flags), newDomainLockCommand(a, flags), newDomainUnlockCommand(a, flags),
 				newDomainRestoreCommand(a, flags), newDomainRenewCommand(a, flags), newDomainCountCommand(a, flags))
 		}
 		if object.kind == registry.KindContact {

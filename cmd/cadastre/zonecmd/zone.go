@@ -20,7 +20,7 @@ func NewZoneCommand(a *cli.App) *cobra.Command {
 		Example: "  cadastre zone export example -o example.zone\n  cadastre zone secondaries",
 	}
 	flags.AddFlags(cmd)
-	cmd.AddCommand(newZoneExportCommand(a, flags), newZoneSecondariesCommand(a, flags), newZoneStatusCommand(a, flags), newZoneReleaseCommand(a, flags))
+	cmd.AddCommand(newZoneExportCommand(a, flags), newZoneSecondariesCommand(a, flags), newZoneStatusCommand(a, flags), newZoneHealthCommand(a, flags), newZoneReleaseCommand(a, flags))
 	return cmd
 }
 

@@ -28,6 +28,7 @@ func formsUnder(tld registry.DomainName) map[reflect.Type]form {
 	}))
 	add(forms, registry.ContactsAtTransfer.String, keyed(registry.ParseContactsAtTransfer))
 	add(forms, staffNeeds, keyed(parseStaffNeeds))
+	add(forms, registry.BeforeChange.String, keyed(registry.ParseBeforeChange))
 	add(forms, registry.Denial.String, keyed(parseDenial))
 	add(forms, registry.KeyLayout.String, keyed(parseLayout))
 	add(forms, premiumNames, func(key string, names []PremiumName) ([]registry.PremiumName, error) {

@@ -1,0 +1,121 @@
+package admin
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"cadastre/admin/diagnose"
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/zone"
+)
+
+const (
+	// delegationTestTimeout leaves time for servers that are silent, and for the prober's limits.
+	delegationTestTimeout = 8 * time.Second
+	// failingPage is how many failing delegations one answer has: at most 0.7 MB.
+	failingPage = 200
+)
+
+// TestDelegation has a prober ask the name servers of a domain, or those that the request names.
+func (s *Service) TestDelegation(ctx context.Context, req *clusterpb.TestDelegationRequest) (*clusterpb.TestDelegationResponse, error) {
+	d, err := cluster.DelegationFromProto(&clusterpb.Delegation{Name: req.GetName(), Servers: req.GetServers(), Ds: req.GetDs()})
+	if err != nil {
+		return nil, err
+	}
+	if req.GetUnsigned() && len(d.DS) > 0 {
+		return nil, cluster.Refuse(registry.CodeParameterPolicy, "ds", "", "a test is either with DS records or without")
+	}
+	isAsItIs, isListed := len(d.Servers)+len(d.DS) == 0 && !req.GetUnsigned(), false
+	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		domain, found := tx.Domain(d.Name)
+		if person := cluster.CallerPerson(ctx); found && person != nil && person.Registrar != domain.Sponsor {
+			domain, found = nil, false // as for any name that the registrar may get one day
+		}
+		if found {
+			_, isListed = tx.Failing(domain)
+		}
+		return completeDelegation(tx, d, domain, req.GetUnsigned())
+	})
+	if err != nil {
+		return nil, err
+	}
+	testing, cancel := context.WithTimeout(ctx, delegationTestTimeout)
+	defer cancel()
+	test, err := s.probers.Test(testing, d)
+	if err != nil {
+		return nil, err
+	}
+	if isAsItIs && isListed && len(test.Failures()) == 0 {
+		_ = s.probers.Request(ctx, d.Name) // if there is no room, the daily test takes it off the list
+	}
+	return &clusterpb.TestDelegationResponse{Delegation: cluster.DelegationToProto(d), Test: cluster.TestToProto(test)}, nil
+}
+
+// completeDelegation adds from the registry what a request leaves out. domain may be nil.
+func completeDelegation(tx *store.ReadTx, d *registry.Delegation, domain *registry.Domain, isUnsigned bool) error {
+	if tld, found := tx.TLDOf(d.Name); !found || d.Name.Parent() != tld.Name {
+		return cluster.Refuse(registry.CodeParameterPolicy, "name", string(d.Name), "only names directly under a TLD of this registry can be tested")
+	}
+	for i := range d.Servers {
+		server := &d.Servers[i]
+		if slices.ContainsFunc(d.Servers[:i], func(other registry.HostAttribute) bool { return other.Name == server.Name }) {
+			return cluster.Refuse(registry.CodeParameterPolicy, "ns", string(server.Name), "the name server is given twice")
+		}
+		if len(server.Addresses) == 0 {
+			server.Addresses = zone.Glue(tx, server.Name)
+		}
+	}
+	if domain != nil {
+		present := zone.DelegationOf(tx, domain)
+		if len(d.Servers) == 0 {
+			d.Servers = present.Servers
+		}
+		if len(d.DS) == 0 && !isUnsigned {
+			d.DS = present.DS
+		}
+	}
+	if len(d.Servers) == 0 {
+		return cluster.Refuse(registry.CodeParameterMissing, "name", string(d.Name), "there are no name servers to test: name the ones that the domain is to have")
+	}
+	return nil
+}
+
+// ZoneHealth returns a page of the delegations of a TLD that keep failing.
+func (s *Service) ZoneHealth(ctx context.Context, req *clusterpb.ZoneHealthRequest) (*clusterpb.ZoneHealthResponse, error) {
+	name, err := registry.ParseDomainName(req.GetTld())
+	if err != nil {
+		return nil, err
+	}
+	out := &clusterpb.ZoneHealthResponse{}
+	err = s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		tld, found := tx.TLD(name)
+		if !found {
+			return cluster.Refuse(registry.CodeObjectDoesNotExist, "tld", string(name), "there is no such TLD; see: cadastre tld list")
+		}
+		sponsor := registry.RegistrarID(req.GetRegistrarId())
+		if _, found := tx.Registrar(sponsor); sponsor != "" && !found {
+			return cluster.Refuse(registry.CodeObjectDoesNotExist, "registrar", string(sponsor), "there is no such registrar; see: cadastre registrar list")
+		}
+		if out.Checks = tld.Policy.Automation.Checks; !out.Checks {
+			return nil
+		}
+		tx.EachFailing(sponsor, registry.RegistrarID(req.GetAfterRegistrarId()), registry.DomainName(req.GetAfterName()), func(f *registry.FailingDelegation) bool {
+			if f.Name.Parent() != name {
+				return true
+			}
+			if out.More = len(out.Failing) == failingPage; !out.More {
+				out.Failing = append(out.Failing, diagnose.FailingToProto(f))
+			}
+			return !out.More
+		})
+		return nil
+	})
+	if err == nil && req.GetAfterName() == "" {
+		out.Probers = s.probers.Live(ctx)
+	}
+	return out, err
+}

@@ -1,0 +1,109 @@
+package zonecmd
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/admin/diagnose"
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/registry/policy/document"
+)
+
+// healthDocument is the output of "cadastre zone health --json".
+type healthDocument struct {
+	TLD     string            `json:"tld"`
+	Checks  bool              `json:"checks"`
+	Probers []string          `json:"probers"`
+	Failing []failingDocument `json:"failing"`
+}
+
+type failingDocument struct {
+	Name      string             `json:"name"`
+	Registrar string             `json:"registrar"`
+	Since     string             `json:"since"`
+	TestedAt  string             `json:"tested_at"`
+	Nodes     []string           `json:"nodes"`
+	Findings  []diagnose.Finding `json:"findings"`
+	codes     string
+}
+
+func newZoneHealthCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var registrar string
+	cmd := &cobra.Command{
+		Use:   "health TLD",
+		Short: "List the delegations that keep failing their tests",
+		Long: `Lists the domains whose name servers have failed at least three tests over three days, by registrar.
+This needs "checks = true" under [automation] in the TLD's policy, and a node with a prober. Listed
+domains stay in the zone. They are tested every day, and leave the list when they pass.
+
+With --json each finding has its sentence and evidence. "cadastre domain test" tests one name now.
+
+Exits with status 3 if the policy asks for tests and no running node has a prober.`,
+		Example: "  cadastre zone health example\n  cadastre zone health example --registrar registrar-a --json",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			tld, err := document.ParseDomainName(strings.TrimPrefix(args[0], "."))
+			if err != nil {
+				return err
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				out, err := readHealth(ctx, client, &clusterpb.ZoneHealthRequest{Tld: string(tld), RegistrarId: registrar})
+				if err != nil {
+					return err
+				}
+				if err := a.PrintResult(out, out.text()); err != nil || !out.Checks || len(out.Probers) > 0 {
+					return err
+				}
+				return &cli.ExitStatusError{Status: cli.ExitAttention}
+			})
+		},
+	}
+	cmd.Flags().StringVar(&registrar, "registrar", "", "list only the domains of this registrar")
+	return cmd
+}
+
+func readHealth(ctx context.Context, client *cli.Client, req *clusterpb.ZoneHealthRequest) (*healthDocument, error) {
+	out := &healthDocument{TLD: req.GetTld(), Probers: []string{}, Failing: []failingDocument{}}
+	for {
+		page, err := client.ZoneHealth(ctx, req)
+		if err != nil {
+			return nil, cli.UserError(err)
+		}
+		out.Checks, out.Probers = page.GetChecks(), append(out.Probers, page.GetProbers()...)
+		for _, f := range page.GetFailing() {
+			out.Failing = append(out.Failing, failingDocument{
+				Name: f.GetName(), Registrar: f.GetRegistrarId(), Since: cli.FormatTime(f.GetSinceMs()), TestedAt: cli.FormatTime(f.GetTestedAtMs()),
+				Nodes: f.GetNodes(), Findings: diagnose.Findings(f.GetFindings()), codes: registry.FaultCodes(fsm.FindingsFromProto(f.GetFindings())),
+			})
+			req.AfterRegistrarId, req.AfterName = f.GetRegistrarId(), f.GetName()
+		}
+		if !page.GetMore() {
+			return out, nil
+		}
+	}
+}
+
+func (d *healthDocument) text() string {
+	if !d.Checks {
+		return fmt.Sprintf("The delegations of .%s are not tested. To test them, set checks = true under [automation] in its policy.", d.TLD)
+	}
+	probers := "They are tested every week from " + strings.Join(d.Probers, ", ") + "."
+	if len(d.Probers) == 0 {
+		probers = `No running node has a prober, so nothing is tested now. Set "resolver" under [prober] in the configuration of a node.`
+	}
+	summary := fmt.Sprintf("Delegations of .%s that keep failing: %d. %s", d.TLD, len(d.Failing), probers)
+	if len(d.Failing) == 0 {
+		return summary
+	}
+	rows := [][]string{{"NAME", "REGISTRAR", "FAILING SINCE", "SEEN FROM", "FAULTS"}}
+	for _, f := range d.Failing {
+		rows = append(rows, []string{f.Name, f.Registrar, f.Since, strings.Join(f.Nodes, ", "), f.codes})
+	}
+	return cli.FormatTable(rows) + "\n\n" + summary
+}

@@ -1,0 +1,52 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+
+	"cadastre/cluster"
+	"cadastre/zone/probe"
+)
+
+// maxProberQueries is more than a registry of a hundred million domains needs.
+const maxProberQueries = 100_000
+
+// ProberConfig is about the part of a node that asks the name servers of registered domains.
+type ProberConfig struct {
+	Resolver         string `toml:"resolver" is:"address" doc:"This is the IP address and port of a validating resolver, such as 127.0.0.1:53. The node trusts its answers, so it should run on the same machine. If it is empty, the node has no prober and asks nothing."`
+	QueriesPerSecond uint32 `toml:"queries_per_second" zero:"100" range:"10 to 100000" doc:"The prober sends at most this many queries in any second, including those to the resolver. The tests in the background use at most half of them."`
+}
+
+func (c *ProberConfig) validate() error {
+	if _, err := netip.ParseAddrPort(c.Resolver); c.Resolver != "" && err != nil {
+		return fmt.Errorf(`key "prober.resolver": %q is not an IP address with a port, such as 127.0.0.1:53`, c.Resolver)
+	}
+	if n := c.QueriesPerSecond; n != 0 && (n < probe.MinQueriesPerSecond || n > maxProberQueries) {
+		return fmt.Errorf(`key "prober.queries_per_second": %d is not between %d and %d`, n, probe.MinQueriesPerSecond, maxProberQueries)
+	}
+	return nil
+}
+
+// openProber gives the node its way to the cluster's probers, and its own if it is to have one.
+func (n *node) openProber() {
+	n.probers = &cluster.Probers{NodeID: n.cfg.NodeID, Store: n.store, Peers: n.peers}
+	if n.cfg.Prober.Resolver == "" {
+		return
+	}
+	options := probe.Options{
+		NodeID: n.cfg.NodeID, State: n.store, Proposer: n.forwarder, Peers: n.probers, Dir: n.cfg.DataDir, Log: n.logger.With("part", "prober"), Panics: n.panics,
+		Client: probe.NewClient(probe.Config{Resolver: n.cfg.Prober.Resolver, QueriesPerSecond: int(n.cfg.Prober.QueriesPerSecond)}),
+	}
+	n.prober = probe.New(options)
+	n.probers.Local = n.prober
+}
+
+func (n *node) startProber(s *stage) {
+	if n.prober != nil {
+		s.start(n.afterCatchingUp("prober", func(ctx context.Context) error {
+			n.keepAt(ctx, "prober", n.prober.Run)
+			return nil
+		}))
+	}
+}

@@ -1,0 +1,153 @@
+package probe
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/miekg/dns"
+)
+
+const (
+	// udpBytes is the size of the answers that a query asks for, which no common path fragments.
+	udpBytes = 1232
+	// maxUDPBytes is what is read of a datagram, for servers that send more than they were asked to.
+	maxUDPBytes = 4096
+	// maxTCPBytes bounds an answer. The keys of a zone in the middle of an algorithm rollover with
+	// the largest RSA keys take half of it.
+	maxTCPBytes = 16 << 10
+	// maxStrayDatagrams bounds the datagrams that are read in search of the answer.
+	maxStrayDatagrams = 8
+)
+
+// errMalformed stands for bytes that are not an answer to the question, errTooLarge for too many.
+var (
+	errMalformed = errors.New("malformed answer")
+	errTooLarge  = errors.New("answer too large")
+)
+
+// exchangeUDP sends the query and waits for its answer until the deadline. After a third of that
+// time it sends the query again if mayRepeat agrees, and then takes the answer to either.
+func exchangeUDP(conn net.Conn, query *dns.Msg, deadline time.Time, mayRepeat func() bool) (*dns.Msg, error) {
+	packed, err := query.Pack()
+	if err != nil {
+		return nil, err
+	}
+	buffer := make([]byte, maxUDPBytes)
+	attempt := func(isSent bool, until time.Time) (*dns.Msg, error) {
+		if err := conn.SetDeadline(until); err != nil {
+			return nil, err
+		}
+		if isSent {
+			if _, err := conn.Write(packed); err != nil {
+				return nil, err
+			}
+		}
+		return readDatagrams(conn, query, buffer)
+	}
+	answer, err := attempt(true, time.Now().Add(time.Until(deadline)/3))
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return attempt(mayRepeat(), deadline)
+	}
+	return answer, err
+}
+
+func readDatagrams(conn net.Conn, query *dns.Msg, buffer []byte) (*dns.Msg, error) {
+	for range maxStrayDatagrams {
+		n, err := conn.Read(buffer)
+		if err != nil {
+			return nil, err
+		}
+		if n >= 2 && binary.BigEndian.Uint16(buffer) == query.Id {
+			return parseAnswer(query, buffer[:n])
+		}
+	}
+	return nil, errMalformed
+}
+
+// exchangeTCP sends the query and reads one message.
+func exchangeTCP(conn net.Conn, query *dns.Msg, deadline time.Time) (*dns.Msg, error) {
+	packed, err := query.Pack()
+	if err != nil {
+		return nil, err
+	}
+	if err := conn.SetDeadline(deadline); err != nil {
+		return nil, err
+	}
+	if _, err := conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(packed))), packed...)); err != nil {
+		return nil, err
+	}
+	var length [2]byte
+	if _, err := io.ReadFull(conn, length[:]); err != nil {
+		return nil, err
+	}
+	size := binary.BigEndian.Uint16(length[:])
+	if size > maxTCPBytes {
+		return nil, errTooLarge
+	}
+	message := make([]byte, size)
+	if _, err := io.ReadFull(conn, message); err != nil {
+		return nil, err
+	}
+	return parseAnswer(query, message)
+}
+
+// parseAnswer decodes a message and checks that it answers the query. A truncated answer and a
+// refusal may lack the question.
+func parseAnswer(query *dns.Msg, message []byte) (*dns.Msg, error) {
+	answer := new(dns.Msg)
+	if err := answer.Unpack(message); err != nil && !answer.Truncated || !answer.Response || answer.Id != query.Id {
+		return nil, errMalformed
+	}
+	if len(answer.Question) == 0 && (answer.Truncated || answer.Rcode != dns.RcodeSuccess && answer.Rcode != dns.RcodeNameError) {
+		return answer, nil
+	}
+	asked := query.Question[0]
+	if len(answer.Question) != 1 || answer.Question[0].Qtype != asked.Qtype || !strings.EqualFold(answer.Question[0].Name, asked.Name) {
+		return nil, errMalformed
+	}
+	return answer, nil
+}
+
+// cause returns in a few words why an exchange failed. It leaves out this node's address and port.
+func cause(err error) string {
+	timeout, isNetwork := errors.AsType[net.Error](err)
+	switch {
+	case errors.Is(err, errMalformed), errors.Is(err, errTooLarge), errors.Is(err, errBackingOff):
+		return err.Error()
+	case errors.Is(err, context.DeadlineExceeded), isNetwork && timeout.Timeout():
+		return "timeout"
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return "connection refused"
+	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH):
+		return "unreachable"
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE):
+		return "connection closed"
+	default:
+		return "network error"
+	}
+}
+
+// Records returns the records of an answer that have the name and type, and their signatures.
+// Whatever else a server has put there is left out.
+func Records(answer *dns.Msg, name string, rrtype uint16) (records []dns.RR, signatures []*dns.RRSIG) {
+	name = dns.Fqdn(name)
+	for _, rr := range answer.Answer {
+		header := rr.Header()
+		if header.Class != dns.ClassINET || !strings.EqualFold(header.Name, name) {
+			continue
+		}
+		if header.Rrtype == rrtype {
+			records = append(records, rr)
+		} else if sig, isSignature := rr.(*dns.RRSIG); isSignature && sig.TypeCovered == rrtype {
+			signatures = append(signatures, sig)
+		}
+	}
+	return records, signatures
+}
