@@ -50,6 +50,7 @@ var staffMenu = []menuGroup{
 	{"Records", []menuItem{
 		{Text: "Audit log", URL: "/audit"},
 		{Text: "Reports, escrow", URL: "/reports"},
+		{Text: "Erasure", URL: erasuresPath},
 		{Text: "Maintenance", URL: "/maintenance"},
 	}},
 }

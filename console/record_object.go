@@ -39,6 +39,9 @@ func (p *recordPage) describeObject() error {
 			return err
 		}
 	}
+	if p.r.Kind == registry.KindContact {
+		p.head.Actions = append(p.head.Actions, erasureLink(p.r.ROID))
+	}
 	p.addLocks()
 	p.addNotes()
 	return nil

@@ -1369,6 +1369,9 @@ const (
 	Admin_EscrowStatus_FullMethodName       = "/cadastre.cluster.v1.Admin/EscrowStatus"
 	Admin_EscrowWrite_FullMethodName        = "/cadastre.cluster.v1.Admin/EscrowWrite"
 	Admin_Check_FullMethodName              = "/cadastre.cluster.v1.Admin/Check"
+	Admin_ErasurePlan_FullMethodName        = "/cadastre.cluster.v1.Admin/ErasurePlan"
+	Admin_Erasures_FullMethodName           = "/cadastre.cluster.v1.Admin/Erasures"
+	Admin_Retention_FullMethodName          = "/cadastre.cluster.v1.Admin/Retention"
 	Admin_InParts_FullMethodName            = "/cadastre.cluster.v1.Admin/InParts"
 )
 
@@ -1501,6 +1504,12 @@ type AdminClient interface {
 	EscrowWrite(ctx context.Context, in *EscrowWriteRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[EscrowWriteChunk], error)
 	// Check checks one state of this node, and sends its progress and the problems that it finds.
 	Check(ctx context.Context, in *CheckRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[CheckChunk], error)
+	// ErasurePlan says what an erasure would do, or why it would be refused.
+	ErasurePlan(ctx context.Context, in *ErasurePlanRequest, opts ...grpc.CallOption) (*ErasurePlanResponse, error)
+	// Erasures lists the erasures that staff has ordered, the oldest first.
+	Erasures(ctx context.Context, in *ErasuresRequest, opts ...grpc.CallOption) (*ErasuresResponse, error)
+	// Retention returns how long personal data is kept, and counts what is older.
+	Retention(ctx context.Context, in *RetentionRequest, opts ...grpc.CallOption) (*RetentionResponse, error)
 	// InParts makes one of the calls that only read and answer with rows, and sends the answer in
 	// parts, so that it may be larger than a message. Other calls are answered with UNIMPLEMENTED.
 	InParts(ctx context.Context, in *InPartsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[AnswerPart], error)
@@ -2234,6 +2243,36 @@ func (c *adminClient) Check(ctx context.Context, in *CheckRequest, opts ...grpc.
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_CheckClient = grpc.ServerStreamingClient[CheckChunk]
 
+func (c *adminClient) ErasurePlan(ctx context.Context, in *ErasurePlanRequest, opts ...grpc.CallOption) (*ErasurePlanResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ErasurePlanResponse)
+	err := c.cc.Invoke(ctx, Admin_ErasurePlan_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) Erasures(ctx context.Context, in *ErasuresRequest, opts ...grpc.CallOption) (*ErasuresResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ErasuresResponse)
+	err := c.cc.Invoke(ctx, Admin_Erasures_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) Retention(ctx context.Context, in *RetentionRequest, opts ...grpc.CallOption) (*RetentionResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(RetentionResponse)
+	err := c.cc.Invoke(ctx, Admin_Retention_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *adminClient) InParts(ctx context.Context, in *InPartsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[AnswerPart], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	stream, err := c.cc.NewStream(ctx, &Admin_ServiceDesc.Streams[10], Admin_InParts_FullMethodName, cOpts...)
@@ -2382,6 +2421,12 @@ type AdminServer interface {
 	EscrowWrite(*EscrowWriteRequest, grpc.ServerStreamingServer[EscrowWriteChunk]) error
 	// Check checks one state of this node, and sends its progress and the problems that it finds.
 	Check(*CheckRequest, grpc.ServerStreamingServer[CheckChunk]) error
+	// ErasurePlan says what an erasure would do, or why it would be refused.
+	ErasurePlan(context.Context, *ErasurePlanRequest) (*ErasurePlanResponse, error)
+	// Erasures lists the erasures that staff has ordered, the oldest first.
+	Erasures(context.Context, *ErasuresRequest) (*ErasuresResponse, error)
+	// Retention returns how long personal data is kept, and counts what is older.
+	Retention(context.Context, *RetentionRequest) (*RetentionResponse, error)
 	// InParts makes one of the calls that only read and answer with rows, and sends the answer in
 	// parts, so that it may be larger than a message. Other calls are answered with UNIMPLEMENTED.
 	InParts(*InPartsRequest, grpc.ServerStreamingServer[AnswerPart]) error
@@ -2583,6 +2628,15 @@ func (UnimplementedAdminServer) EscrowWrite(*EscrowWriteRequest, grpc.ServerStre
 }
 func (UnimplementedAdminServer) Check(*CheckRequest, grpc.ServerStreamingServer[CheckChunk]) error {
 	return status.Error(codes.Unimplemented, "method Check not implemented")
+}
+func (UnimplementedAdminServer) ErasurePlan(context.Context, *ErasurePlanRequest) (*ErasurePlanResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ErasurePlan not implemented")
+}
+func (UnimplementedAdminServer) Erasures(context.Context, *ErasuresRequest) (*ErasuresResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Erasures not implemented")
+}
+func (UnimplementedAdminServer) Retention(context.Context, *RetentionRequest) (*RetentionResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Retention not implemented")
 }
 func (UnimplementedAdminServer) InParts(*InPartsRequest, grpc.ServerStreamingServer[AnswerPart]) error {
 	return status.Error(codes.Unimplemented, "method InParts not implemented")
@@ -3672,6 +3726,60 @@ func _Admin_Check_Handler(srv interface{}, stream grpc.ServerStream) error {
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Admin_CheckServer = grpc.ServerStreamingServer[CheckChunk]
 
+func _Admin_ErasurePlan_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ErasurePlanRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).ErasurePlan(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_ErasurePlan_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).ErasurePlan(ctx, req.(*ErasurePlanRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_Erasures_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ErasuresRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).Erasures(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_Erasures_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).Erasures(ctx, req.(*ErasuresRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_Retention_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RetentionRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).Retention(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_Retention_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).Retention(ctx, req.(*RetentionRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Admin_InParts_Handler(srv interface{}, stream grpc.ServerStream) error {
 	m := new(InPartsRequest)
 	if err := stream.RecvMsg(m); err != nil {
@@ -3901,6 +4009,18 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "EscrowStatus",
 			Handler:    _Admin_EscrowStatus_Handler,
+		},
+		{
+			MethodName: "ErasurePlan",
+			Handler:    _Admin_ErasurePlan_Handler,
+		},
+		{
+			MethodName: "Erasures",
+			Handler:    _Admin_Erasures_Handler,
+		},
+		{
+			MethodName: "Retention",
+			Handler:    _Admin_Retention_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

@@ -18,6 +18,7 @@ import (
 	"cadastre/test/bench/join"
 	"cadastre/test/bench/list"
 	"cadastre/test/bench/publish"
+	"cadastre/test/bench/retention"
 	"cadastre/test/bench/sign"
 )
 
@@ -39,6 +40,7 @@ var subcommands = []subcommand{
 	{"list", list.Run, "time and memory of listing all names, on a filled cluster"},
 	{"night", runNight, "operational failures on the manual's cluster; needs root"},
 	{"publish", publish.Run, "time from a create until all nodes serve it"},
+	{"retention", retention.Run, "latency of creates while retention walks over a million contacts"},
 	{"sign", sign.Run, "the first signing of a large zone, then single publications"},
 	{"soak", runSoak, "random faults under load; needs root"},
 }

@@ -135,6 +135,7 @@ func addCommands(a *cli.App, root *cobra.Command) {
 		objectcmd.NewHistoryCommand(a),
 		objectcmd.NewShowCommand(a),
 		objectcmd.NewDisclosureCommand(a),
+		objectcmd.NewRetentionCommand(a),
 		objectcmd.NewFreezeCommand(a),
 		objectcmd.NewNoteCommand(a),
 		registrarcmd.NewRegistrarCommand(a),

@@ -16,7 +16,7 @@ var commandGroups = []commandGroup{
 	{"Operate the cluster", "status doctor check cluster ca operator gossip clock"},
 	{"TLDs, prices and launches", "tld premium reserved launch token"},
 	{"Registrars", "registrar maintenance"},
-	{"Domains, hosts and contacts", "domain host contact org history show note freeze disclosure"},
+	{"Domains, hosts and contacts", "domain host contact org history show note freeze retention disclosure"},
 	{"Staff, approvals and cases", "person approval audit case console"},
 	{"Zones and DNSSEC", "zone key"},
 	{"Escrow, reports and imports", "escrow report import"},

@@ -16,7 +16,13 @@ const HostName = "ns.load.test"
 // WithCluster runs fn on a fresh three-node cluster in a temporary folder, where HostName
 // exists, and removes both afterwards. When fn fails, the ends of the logs go to standard
 // error.
-func WithCluster(ctx context.Context, bin string, fn func(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info) error) (err error) {
+func WithCluster(ctx context.Context, bin string, fn func(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info) error) error {
+	return WithClusterOf(ctx, devcluster.Config{Binary: bin}, fn)
+}
+
+// WithClusterOf is WithCluster for a cluster with further arguments. It chooses the directory and the
+// ports.
+func WithClusterOf(ctx context.Context, cfg devcluster.Config, fn func(ctx context.Context, c *devcluster.Cluster, info *devcluster.Info) error) (err error) {
 	dir, err := os.MkdirTemp("", "cadastre-bench-")
 	if err != nil {
 		return err
@@ -26,7 +32,8 @@ func WithCluster(ctx context.Context, bin string, fn func(ctx context.Context, c
 	if err != nil {
 		return err
 	}
-	c, err := devcluster.Start(ctx, devcluster.Config{Binary: bin, Dir: dir, BasePort: base})
+	cfg.Dir, cfg.BasePort = dir, base
+	c, err := devcluster.Start(ctx, cfg)
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,87 @@
+package admin
+
+import (
+	"context"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// ErasurePlan says what an erasure would do, or why it would be refused.
+func (s *Service) ErasurePlan(ctx context.Context, req *clusterpb.ErasurePlanRequest) (*clusterpb.ErasurePlanResponse, error) {
+	if err := requireAllTLDs(ctx); err != nil {
+		return nil, err
+	}
+	out := &clusterpb.ErasurePlanResponse{}
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		plan, err := fsm.PlanErasure(tx, req.GetErase())
+		for _, p := range plan {
+			out.Contacts = append(out.Contacts, &clusterpb.PlannedErasure{
+				Id: string(p.ID), Roid: string(p.ROID), Sponsor: string(p.Sponsor), IsDeleted: p.IsDeleted, Stays: p.Stays,
+			})
+		}
+		out.LastNumber = tx.CountErasures()
+		return err
+	})
+	return out, err
+}
+
+// requireAllTLDs refuses staff whose roles are limited to some TLDs: contacts belong to none.
+func requireAllTLDs(ctx context.Context) error {
+	if len(cluster.CallerTLDs(ctx)) > 0 {
+		return cluster.Refuse(registry.CodeAuthorization, "tld", "", "your roles are for some TLDs only, and contacts belong to all of them")
+	}
+	return nil
+}
+
+// Erasures lists the erasures that staff has ordered, the oldest first.
+func (s *Service) Erasures(ctx context.Context, req *clusterpb.ErasuresRequest) (*clusterpb.ErasuresResponse, error) {
+	if err := requireAllTLDs(ctx); err != nil {
+		return nil, err
+	}
+	out := &clusterpb.ErasuresResponse{}
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		out.ClusterId = tx.ClusterID()
+		tx.EachErasure(req.GetAfter(), func(r *store.ErasureRecord) bool {
+			out.Erasures = append(out.Erasures, &clusterpb.ErasureRecord{
+				Number: r.Number, Erasure: fsm.ErasureToProto(&r.Erasure), By: r.By, DoneAtMs: cluster.UnixMilli(r.DoneAt),
+			})
+			return true
+		})
+		return nil
+	})
+	return out, err
+}
+
+// Retention returns how long personal data is kept. For a dry run it counts what is older than the
+// proposed periods, which reads all contacts.
+func (s *Service) Retention(ctx context.Context, req *clusterpb.RetentionRequest) (*clusterpb.RetentionResponse, error) {
+	out := &clusterpb.RetentionResponse{}
+	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		periods, err := fsm.ChangedRetention(tx.Retention(), req.GetDryRun())
+		if out.Periods = fsm.RetentionToProto(periods); err != nil || req.GetDryRun() == nil {
+			return err
+		}
+		if err := requireAllTLDs(ctx); err != nil {
+			return err
+		}
+		if !tx.KnowsFormerUses() {
+			return cluster.Refuse(registry.CodeConflict, "dry_run", "", "counting needs the latest feature level, and the indexing of history that follows cadastre cluster raise-level")
+		}
+		goesOn := func() bool { return ctx.Err() == nil }
+		old := tx.CountOldData(&periods, goesOn)
+		out.ContactsWithOldVersions, out.Disclosures, out.Messages = old.ContactsWithOldVersions, old.Disclosures, old.Messages
+		now := tx.Now()
+		tx.EachContactFrom("", "", func(c *registry.Contact) bool {
+			if _, isDue := fsm.UnusedUntil(tx, c, periods.UnusedContacts, now); isDue {
+				out.UnusedContacts++
+			}
+			return periods.UnusedContacts.IsSet() && goesOn()
+		})
+		return ctx.Err()
+	})
+	return out, err
+}

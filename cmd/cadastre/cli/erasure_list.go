@@ -1,0 +1,24 @@
+package cli
+
+import (
+	"context"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/seed"
+	"cadastre/fsm"
+	"cadastre/registry"
+)
+
+// SaveErasureList brings the cluster's list of erasures in a directory of backups up to date, and
+// returns its path.
+func SaveErasureList(ctx context.Context, client *Client, dir string) (path string, err error) {
+	listed, err := client.Erasures(ctx, &clusterpb.ErasuresRequest{})
+	if err != nil {
+		return "", err
+	}
+	var erasures []registry.Erasure
+	for _, record := range listed.GetErasures() {
+		erasures = append(erasures, *fsm.ErasureFromProto(record.GetErasure()))
+	}
+	return seed.SaveErasureList(dir, listed.GetClusterId(), erasures)
+}

@@ -1,0 +1,185 @@
+package objectcmd
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/cmd/cadastre/cli"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/pause"
+)
+
+// erasurePoll is how often the command line asks whether an erasure has finished.
+const erasurePoll = 200 * time.Millisecond
+
+// erasedContact is a row of the answer to "contact erase".
+type erasedContact struct {
+	ID     string `json:"id"`
+	ROID   string `json:"roid"`
+	Erased string `json:"erased"` // "all" or "former"
+}
+
+func newContactEraseCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var (
+		reason string
+		yes    bool
+	)
+	erase := &fsmpb.ContactErase{}
+	cmd := &cobra.Command{
+		Use:   "erase ID --reason TEXT",
+		Short: "Erase the personal data of a contact for good",
+		Long: `Deletes a contact that nothing uses, and removes its personal data from all its versions, from its
+copies, and from the notes, reasons, reports and messages that quote it. Who changed what and when
+remains. With --former the contact stays, and only the values that it no longer has are erased.
+
+ID is the contact's id or its ROID. The command shows what it will do and asks first. An open case
+about a name that uses or used the contact prevents it. The data leaves the files of all nodes
+within a week. This cannot be undone, not even by restoring a backup.`,
+		Example: "  cadastre contact erase sh8013 --reason 'request 2027-114'\n  cadastre contact erase sh8013 --former --reason 'request 2027-115' --yes",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if strings.TrimSpace(reason) == "" {
+				return &cli.UsageError{Reason: "--reason is missing; the history keeps it"}
+			}
+			erase.Id = args[0]
+			var plan *clusterpb.ErasurePlanResponse
+			err := flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) (err error) {
+				plan, err = client.ErasurePlan(ctx, &clusterpb.ErasurePlanRequest{Erase: erase})
+				return cli.UserError(err)
+			})
+			if err == nil && !yes {
+				a.Printf("%s\n", erasurePlanText(plan))
+				err = a.Confirm("Erase this for good?")
+			}
+			if err != nil {
+				return err
+			}
+			erase.Id = plan.GetContacts()[0].GetRoid() // the id may go to another contact while the user reads
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ContactErase{ContactErase: erase}})
+				if err != nil {
+					return err
+				}
+				return printErasure(a, plan, result.GetIndex(), awaitErasures(ctx, client, plan.GetLastNumber()))
+			})
+		},
+	}
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
+	cmd.Flags().BoolVar(&erase.Former, "former", false, "keep the contact, and erase only its former values")
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	return cmd
+}
+
+func erasurePlanText(plan *clusterpb.ErasurePlanResponse) string {
+	rows := [][]string{{"CONTACT", "ROID", "REGISTRAR", "ERASURE"}}
+	for _, c := range plan.GetContacts() {
+		what := "all versions; it was deleted before"
+		if c.GetIsDeleted() {
+			what = "all versions; it is deleted"
+		} else if c.GetStays() {
+			what = "former values only; it keeps its present ones"
+		}
+		rows = append(rows, []string{cli.Printable(c.GetId()), c.GetRoid(), c.GetSponsor(), what})
+	}
+	return cli.FormatTable(rows)
+}
+
+// awaitErasures reports whether the erasures after the number have finished before ctx ends. They go
+// on either way.
+func awaitErasures(ctx context.Context, client *cli.Client, after uint64) bool {
+	for {
+		listed, err := client.Erasures(ctx, &clusterpb.ErasuresRequest{After: after})
+		if err == nil && !slices.ContainsFunc(listed.GetErasures(), func(r *clusterpb.ErasureRecord) bool { return r.GetDoneAtMs() == 0 }) {
+			return true
+		}
+		if errors.Join(err, pause.For(ctx, erasurePoll)) != nil {
+			return false
+		}
+	}
+}
+
+func printErasure(a *cli.App, plan *clusterpb.ErasurePlanResponse, index uint64, isDone bool) error {
+	var contacts []erasedContact
+	for _, c := range plan.GetContacts() {
+		contacts = append(contacts, erasedContact{ID: c.GetId(), ROID: c.GetRoid(), Erased: map[bool]string{true: "former", false: "all"}[c.GetStays()]})
+	}
+	text := "Erased. The data leaves the files of all nodes within a week."
+	if !isDone {
+		text = "The erasure has begun and continues by itself. To see when it is done: cadastre contact erasures"
+	}
+	return a.PrintResult(map[string]any{"contacts": contacts, "done": isDone, "raft_index": index}, erasurePlanText(plan)+"\n"+text)
+}
+
+// erasureRow is a row of "contact erasures".
+type erasureRow struct {
+	Number uint64   `json:"number"`
+	ROID   string   `json:"roid"`
+	Fields []string `json:"fields"`
+	By     string   `json:"by"`
+	At     string   `json:"at"`
+	DoneAt string   `json:"done_at,omitempty"`
+}
+
+func newContactErasuresCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var dir string
+	cmd := &cobra.Command{
+		Use:   "erasures",
+		Short: "List the erasures that staff has ordered",
+		Long: `Lists each erasure with the contact's ROID, the fields, who ordered it and when it was done. The
+list holds no personal data of contacts.
+
+With --save it is also written to a directory of backups, where "cadastre restore" finds it and
+repeats the erasures that a backup does not have. Nodes that save backups do this by themselves.`,
+		Example: "  cadastre contact erasures\n  cadastre contact erasures --save /mnt/backups",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				listed, err := client.Erasures(ctx, &clusterpb.ErasuresRequest{})
+				if err != nil {
+					return cli.UserError(err)
+				}
+				rows, text := erasureRows(listed.GetErasures())
+				document := map[string]any{"erasures": rows}
+				if dir != "" {
+					path, err := cli.SaveErasureList(ctx, client, dir)
+					if err != nil {
+						return cli.UserError(err)
+					}
+					document["saved"], text = path, text+"\nSaved the list as "+path+"."
+				}
+				return a.PrintResult(document, text)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&dir, "save", "", "directory of backups in which to save the list")
+	return cmd
+}
+
+func erasureRows(records []*clusterpb.ErasureRecord) (rows []erasureRow, text string) {
+	if len(records) == 0 {
+		return []erasureRow{}, "Staff has not ordered any erasure."
+	}
+	table := [][]string{{"NUMBER", "ROID", "FIELDS", "BY", "ORDERED", "DONE"}}
+	for _, r := range records {
+		row := erasureRow{Number: r.GetNumber(), ROID: r.GetErasure().GetRoid(), By: r.GetBy(), At: cli.FormatTime(r.GetErasure().GetAtMs())}
+		for _, f := range fsm.ErasureFromProto(r.GetErasure()).Fields {
+			row.Fields = append(row.Fields, string(f.Field))
+		}
+		done := "under way"
+		if r.GetDoneAtMs() != 0 {
+			row.DoneAt = cli.FormatTime(r.GetDoneAtMs())
+			done = row.DoneAt
+		}
+		rows = append(rows, row)
+		table = append(table, []string{strconv.FormatUint(row.Number, 10), row.ROID, strings.Join(row.Fields, ","), row.By, row.At, done})
+	}
+	return rows, cli.FormatTable(table)
+}

@@ -1,0 +1,219 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+const erasuresPath = "/erasures"
+
+func erasureRoutes() []route {
+	return []route{
+		{Path: erasuresPath, Access: access{Staff: registry.ViewerRole}, List: listErasures},
+		{Path: erasuresPath + "/new", Access: access{Staff: registry.SupportRole}, Change: eraseContact},
+		{Path: erasuresPath + "/retention", Access: access{Staff: registry.PolicyRole}, Change: changeRetention},
+	}
+}
+
+func erasureCrumbs() []link { return []link{{Text: "Erasure", URL: erasuresPath}} }
+
+// erasureLink leads from the page of a contact to its erasure.
+func erasureLink(roid registry.ROID) link {
+	return link{Text: "Erase personal data", URL: withQuery(erasuresPath+"/new", "contact", string(roid))}
+}
+
+// retentionSetting is one of the retention periods, as forms and the command line name it.
+type retentionSetting struct {
+	name, label, hint string
+	period            func(*fsmpb.RetentionSet) *string
+	older             func(*clusterpb.RetentionResponse) uint64
+	// one and many say what happens to what is older.
+	one, many string
+}
+
+var retentionSettings = []retentionSetting{
+	{"unused_contacts", "Unused contacts", "Counted from when a contact was last used or changed. Its registrar is told first.",
+		func(s *fsmpb.RetentionSet) *string { return &s.UnusedContacts }, (*clusterpb.RetentionResponse).GetUnusedContacts,
+		"unused contact is deleted after notice", "unused contacts are deleted after notice"},
+	{"history", "Former personal data", "Counted from when a value was replaced or its contact was deleted.",
+		func(s *fsmpb.RetentionSet) *string { return &s.History }, (*clusterpb.RetentionResponse).GetContactsWithOldVersions,
+		"contact loses former values now", "contacts lose former values now"},
+	{"disclosure_log", "Records of who saw personal data", "",
+		func(s *fsmpb.RetentionSet) *string { return &s.DisclosureLog }, (*clusterpb.RetentionResponse).GetDisclosures,
+		"record is deleted now", "records are deleted now"},
+	{"messages", "Unread messages of registrars", "",
+		func(s *fsmpb.RetentionSet) *string { return &s.Messages }, (*clusterpb.RetentionResponse).GetMessages,
+		"message is deleted now", "messages are deleted now"},
+}
+
+// retentionText puts a period into words.
+func retentionText(text string) string {
+	switch period, _ := registry.ParseRetentionPeriod("", text); { // it comes from the state
+	case period.Years > 0:
+		return counted(int(period.Years), "year", "years")
+	case period.Days > 0:
+		return counted(int(period.Days), "day", "days")
+	default:
+		return "for ever"
+	}
+}
+
+func (req *request) retention() (periods *fsmpb.RetentionSet, err error) {
+	err = req.view(func(tx *store.ReadTx) error {
+		periods = fsm.RetentionToProto(tx.Retention())
+		return nil
+	})
+	return periods, err
+}
+
+func listErasures(req *request) (*list, error) {
+	periods, err := req.retention()
+	if err != nil {
+		return nil, err
+	}
+	var kept []string
+	for _, s := range retentionSettings {
+		kept = append(kept, strings.ToLower(s.label)+": "+retentionText(*s.period(periods)))
+	}
+	first := link{Text: "Erase a contact", URL: erasuresPath + "/new", Main: true}
+	return &list{
+		Head:  head{Title: "Erasure", Subtitle: "What is kept: " + strings.Join(kept, "; ") + ".", Actions: []link{first, {Text: "Change the retention periods", URL: erasuresPath + "/retention"}}},
+		Empty: "Staff has not ordered any erasure.", First: first,
+		Columns: []column{{Name: "number", Label: "Number", Right: true}, {Name: "roid", Label: "Contact"}, {Name: "fields", Label: "What"},
+			{Name: "by", Label: "By"}, {Name: "at", Label: "Ordered"}, {Name: "done_at", Label: "Done"}},
+		Each: func(after string, yield func(row) bool) error {
+			number, err := strconv.ParseUint(cmp.Or(after, "0"), 10, 63)
+			if err != nil {
+				return invalid("after", "The address names no place in this list")
+			}
+			return req.view(func(tx *store.ReadTx) error {
+				tx.EachErasure(number, func(r *store.ErasureRecord) bool { return yield(erasureRow(r)) })
+				return nil
+			})
+		},
+	}, nil
+}
+
+func erasureRow(r *store.ErasureRecord) row {
+	var fields []string
+	for _, f := range r.Fields {
+		fields = append(fields, string(f.Field))
+	}
+	what := cell{Text: "Former values: " + strings.Join(fields, ", "), Value: strings.Join(fields, " ")}
+	if r.IsWhole() {
+		what.Text = "All personal data"
+	}
+	done := cell{Text: "Under way", Class: "st wait", Blank: true}
+	if !r.DoneAt.IsZero() {
+		done = minuteCell(r.DoneAt)
+	}
+	number := strconv.FormatUint(r.Number, 10)
+	return row{Cursor: number, Cells: []cell{{Text: number}, {Text: string(r.ROID), Class: "m"}, what, {Text: r.By}, minuteCell(r.At), done}}
+}
+
+func eraseContact(req *request) (*change, error) {
+	return &change{
+		Head: head{Title: "Erase personal data", Crumbs: erasureCrumbs()}, Back: erasuresPath,
+		Fields: []field{
+			{Name: "contact", Label: "Contact", Hint: "Its id or its ROID. It may be deleted already.", Required: true, Mono: true},
+			{Name: "what", Label: "What to erase", Kind: fieldSelect, Options: []option{
+				{"all", "All personal data, and delete the contact"}, {"former", "Only former values, and keep the contact"},
+			}},
+		},
+		Plan: func() (p *plan, err error) {
+			err = req.view(func(tx *store.ReadTx) error {
+				erase := &fsmpb.ContactErase{Id: req.value("contact"), Former: req.value("what") == "former"}
+				planned, err := fsm.PlanErasure(tx, erase)
+				if err == nil {
+					p = req.planErasure(erase, planned)
+				}
+				return err
+			})
+			return p, err
+		},
+	}, nil
+}
+
+func (req *request) planErasure(erase *fsmpb.ContactErase, planned []fsm.PlannedErasure) *plan {
+	erase.Id = string(planned[0].ROID)
+	var flags []string
+	if erase.GetFormer() {
+		flags = []string{"--former"}
+	}
+	p := &plan{
+		Button: "Erase for good", Done: "The erasure has begun. The data leaves the files of all nodes within a week.", Dangerous: true,
+		Warnings: []string{"Nobody can undo this, not even by restoring a backup."},
+		Notes: []string{"The values are also removed from the notes, reasons, reports and messages that quote them. Who changed what and when remains.",
+			"The registrar of a contact that is deleted gets a message, without your name and reason."},
+		Lines:    []string{req.lineAbout([]string{"contact", "erase"}, flags, erase.GetId())},
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactErase{ContactErase: erase}}},
+	}
+	for _, c := range planned {
+		change := difference{Subject: fmt.Sprintf("Contact %s (%s)", c.ID, c.ROID), Before: "Deleted, with its history", After: "All versions erased"}
+		if c.IsDeleted {
+			change.Before, change.After = "Held by "+string(c.Sponsor), "Deleted, and all versions erased"
+		} else if c.Stays {
+			change.Before, change.After = "Held by "+string(c.Sponsor), "Keeps its present values; former ones erased"
+		}
+		p.Rows = append(p.Rows, change)
+	}
+	return p
+}
+
+func changeRetention(req *request) (*change, error) {
+	periods, err := req.retention()
+	if err != nil {
+		return nil, err
+	}
+	c := &change{
+		Head: head{Title: "Change the retention periods", Subtitle: "Write days or years, such as 180d or 7y, or off to keep the data for ever.", Crumbs: erasureCrumbs()},
+		Back: erasuresPath, Plan: func() (*plan, error) { return req.planRetention(periods) },
+	}
+	for _, s := range retentionSettings {
+		c.Fields = append(c.Fields, field{Name: s.name, Label: s.label, Hint: s.hint, Value: *s.period(periods), Required: true})
+		c.BaseVersion += *s.period(periods) + " "
+	}
+	return c, nil
+}
+
+func (req *request) planRetention(periods *fsmpb.RetentionSet) (*plan, error) {
+	set, line := &fsmpb.RetentionSet{}, []string{"retention", "set"}
+	p := &plan{Button: "Change the periods", Done: "The retention periods are changed.", Dangerous: true,
+		Commands: []*fsmpb.Command{{Body: &fsmpb.Command_RetentionSet{RetentionSet: set}}}}
+	for _, s := range retentionSettings {
+		period, err := registry.ParseRetentionPeriod(s.name, req.value(s.name))
+		if err != nil {
+			return nil, err
+		}
+		if before := *s.period(periods); period.String() != before {
+			*s.period(set) = period.String()
+			line = append(line, "--"+strings.ReplaceAll(s.name, "_", "-"), period.String())
+			p.Rows = append(p.Rows, difference{Subject: s.label, Before: retentionText(before), After: retentionText(period.String())})
+		}
+	}
+	if len(p.Rows) == 0 {
+		return &plan{Notes: []string{"Nothing: the periods are so already."}}, nil
+	}
+	p.Lines = []string{req.reasoned(line...)}
+	if req.isConfirmed() { // counting reads all contacts, and the preview has done that
+		return p, nil
+	}
+	counts, err := req.admin.Retention(req.ctx, &clusterpb.RetentionRequest{DryRun: set})
+	if err != nil {
+		p.Warnings = []string{"What is older could not be counted here. To count it, add --dry-run to the command below."}
+	}
+	for _, s := range retentionSettings {
+		if older := s.older(counts); older > 0 {
+			p.Warnings = append(p.Warnings, counted(int(older), s.one, s.many)+". Nobody can undo that.")
+		}
+	}
+	return p, nil
+}
