@@ -12,7 +12,7 @@ import (
 type storageDescs struct {
 	free, lowWater, isLow, refused                      *prometheus.Desc
 	logFirst, logEntryBytes, logFileBytes, logOldestAge *prometheus.Desc
-	level, levelSupported                               *prometheus.Desc
+	level, levelSupported, scrubOverdue                 *prometheus.Desc
 }
 
 func newStorageDescs(desc func(name, help string, labels ...string) *prometheus.Desc) *storageDescs {
@@ -25,6 +25,7 @@ func newStorageDescs(desc func(name, help string, labels ...string) *prometheus.
 		logEntryBytes: desc("raft_log_entry_bytes", "Total size of the entries in the log."),
 		logFileBytes:  desc("raft_log_file_bytes", "Size of the log's file, which never shrinks."),
 		logOldestAge:  desc("raft_log_oldest_entry_seconds", "Age of the oldest entry in the log."),
+		scrubOverdue:  desc("scrub_overdue", "1 while this node's files may still hold personal data that was erased more than a week ago, else 0."),
 
 		level:          desc("feature_level", "Feature level of the cluster, according to this node."),
 		levelSupported: desc("feature_level_supported", "Highest feature level that this node's binary supports."),
@@ -50,6 +51,7 @@ func (d *storageDescs) collect(out chan<- prometheus.Metric, n *node) {
 	if err != nil {
 		return // it is starting or stopping
 	}
+	gauge(d.scrubOverdue, boolValue(n.isScrubOverdue()))
 	gauge(d.logFirst, float64(log.FirstIndex))
 	gauge(d.logEntryBytes, float64(log.EntryBytes))
 	gauge(d.logFileBytes, float64(log.FileBytes))

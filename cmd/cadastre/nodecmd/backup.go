@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
@@ -34,7 +36,7 @@ and verified before it gets its final name, so the directory needs free space fo
 database. An existing file is never overwritten.
 
 A backup holds all data, including the hashes of passwords and transfer codes. Protect it as you
-would a private key.`,
+would a private key. The list of erasures is saved in the same directory: keep it with the backups.`,
 		Example: "  cadastre backup --dev /tmp/cadastre --node n3 --out monday.backup\n  cadastre backup verify monday.backup",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -72,11 +74,19 @@ func saveBackup(ctx context.Context, a *cli.App, flags *cli.ConnFlags, out strin
 	}
 	bar := a.NewProgressBar()
 	defer bar.End()
-	return seed.SaveBackup(seed.SaveBackupConfig{
+	info, err := seed.SaveBackup(seed.SaveBackupConfig{
 		Archive: cluster.NewChunkReader(stream.Recv), Path: out, ProgramVersion: node.BuildVersion(), TakenAt: time.Now(),
 		Progress:  func(done, total int64) { bar.Show("receiving", done, total) },
 		Verifying: func() { bar.Println("received; reading it back") },
 	})
+	if err != nil {
+		return nil, err
+	}
+	// A node of an earlier release has no erasures, and does not know the call.
+	if _, err := cli.SaveErasureList(ctx, client, filepath.Dir(out)); err != nil && status.Code(err) != codes.Unimplemented {
+		return nil, fmt.Errorf("%s is saved, but the list of erasures beside it is not: %w", out, cli.UserError(err))
+	}
+	return info, nil
 }
 
 func newBackupVerifyCommand(a *cli.App) *cobra.Command {
