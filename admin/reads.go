@@ -40,6 +40,7 @@ func (s *Service) GetTLD(ctx context.Context, req *clusterpb.GetTLDRequest) (*cl
 func (s *Service) ListTLDs(ctx context.Context, _ *clusterpb.ListTLDsRequest) (*clusterpb.ListTLDsResponse, error) {
 	out := &clusterpb.ListTLDsResponse{}
 	err := s.ReadNewest(ctx, func(tx *store.ReadTx) error {
+		out.FeatureLevel = tx.FeatureLevel()
 		for _, tld := range tx.TLDs() {
 			if own := cluster.CallerTLDs(ctx); len(own) > 0 && !slices.Contains(own, tld.Name) {
 				continue

@@ -56,8 +56,9 @@ func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterp
 		Tld: string(tld.Name), Serial: state.Serial, Publications: state.Publications, SignedAs: state.SignedAs,
 		Delegations: guard.Delegations, Counted: guard.IsCounted, Limit: guard.Limit, MaxRemoved: policy.MaxRemoved(tld, guard.Delegations),
 		HeldAtMs: milliseconds(guard.HeldAt), DsGoneAtMs: milliseconds(guard.DSGoneAt),
-		FirstExpiryMs: milliseconds(tx.FirstExpiry(tld.Name)), HasWaiting: len(tx.Dirty(tld.Name, 1)) > 0, LeftOut: leftOut,
+		FirstExpiryMs: milliseconds(tx.FirstExpiry(tld.Name)), Waiting: tx.CountDirty(tld.Name), LeftOut: leftOut,
 	}
+	out.HasWaiting = out.GetWaiting() > 0
 	if tx.Now().Sub(guard.WindowAt) < policy.PublicationWindow {
 		out.Removed, out.MaxRemoved = guard.Removed, policy.MaxRemoved(tld, guard.WindowBase)
 	}

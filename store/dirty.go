@@ -50,6 +50,18 @@ func (d *dirtyNames) list(prefix string, limit int) []string {
 	return keys
 }
 
+// count returns how many keys begin with prefix.
+func (d *dirtyNames) count(prefix string) (n uint64) {
+	d.mu.RLock()
+	defer d.mu.RUnlock()
+	for k := range d.since {
+		if strings.HasPrefix(k, prefix) {
+			n++
+		}
+	}
+	return n
+}
+
 // committed notes what a transaction has written.
 func (d *dirtyNames) committed(rows []keptRow) {
 	d.mu.Lock()

@@ -71,6 +71,11 @@ func (tx *ReadTx) Dirty(tld registry.DomainName, limit int) []registry.DomainNam
 	return owners
 }
 
+// CountDirty returns how many owners of the zone wait for their publication.
+func (tx *ReadTx) CountDirty(tld registry.DomainName) uint64 {
+	return tx.dirty.count(string(tableDirty.key().str(string(tld))))
+}
+
 // HasDirty says whether any zone has something to publish.
 func (tx *ReadTx) HasDirty() bool {
 	return slices.ContainsFunc(tx.TLDs(), func(tld *registry.TLD) bool { return len(tx.Dirty(tld.Name, 1)) > 0 })

@@ -5579,8 +5579,10 @@ func (x *HostUser) GetSponsor() string {
 }
 
 type ListTLDsResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Tlds          []*TLD                 `protobuf:"bytes,1,rep,name=tlds,proto3" json:"tlds,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Tlds  []*TLD                 `protobuf:"bytes,1,rep,name=tlds,proto3" json:"tlds,omitempty"`
+	// Of the cluster; 0 from a node that does not say it.
+	FeatureLevel  uint32 `protobuf:"varint,520,opt,name=feature_level,json=featureLevel,proto3" json:"feature_level,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5620,6 +5622,13 @@ func (x *ListTLDsResponse) GetTlds() []*TLD {
 		return x.Tlds
 	}
 	return nil
+}
+
+func (x *ListTLDsResponse) GetFeatureLevel() uint32 {
+	if x != nil {
+		return x.FeatureLevel
+	}
+	return 0
 }
 
 type Registrar struct {
@@ -16174,9 +16183,10 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04more\x18\x04 \x01(\bR\x04more\"<\n" +
 	"\bHostUser\x12\x16\n" +
 	"\x06domain\x18\x01 \x01(\tR\x06domain\x12\x18\n" +
-	"\asponsor\x18\x02 \x01(\tR\asponsor\"@\n" +
+	"\asponsor\x18\x02 \x01(\tR\asponsor\"f\n" +
 	"\x10ListTLDsResponse\x12,\n" +
-	"\x04tlds\x18\x01 \x03(\v2\x18.cadastre.cluster.v1.TLDR\x04tlds\"\xce\x05\n" +
+	"\x04tlds\x18\x01 \x03(\v2\x18.cadastre.cluster.v1.TLDR\x04tlds\x12$\n" +
+	"\rfeature_level\x18\x88\x04 \x01(\rR\ffeatureLevel\"\xce\x05\n" +
 	"\tRegistrar\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04roid\x18\x02 \x01(\tR\x04roid\x12\x12\n" +
