@@ -39,7 +39,7 @@ func (s *Service) ReportShow(req *clusterpb.ReportRequest, stream grpc.ServerStr
 	if err != nil {
 		return err
 	}
-	if summary.SilentNodes, err = s.writeReport(stream.Context(), r, reportStream{stream}); err != nil {
+	if err := s.writeReport(stream.Context(), r, summary, reportStream{stream}); err != nil {
 		return err
 	}
 	return stream.Send(&clusterpb.ReportChunk{Summary: summary})
@@ -59,7 +59,7 @@ func (s *Service) ReportSend(ctx context.Context, req *clusterpb.ReportRequest) 
 		return nil, cluster.Refuse(registry.CodeStatusProhibits, "node", s.nodeID, `this node sends no reports: ask one that has "escrow.icann_url" in its configuration`)
 	}
 	var content bytes.Buffer // a line for each registrar
-	if summary.SilentNodes, err = s.writeReport(ctx, r, &content); err != nil {
+	if err := s.writeReport(ctx, r, summary, &content); err != nil {
 		return nil, err
 	}
 	if err := s.reports.Deliver(ctx, r, content.Bytes()); err != nil {
@@ -106,9 +106,8 @@ func (s *Service) reportRequest(ctx context.Context, req *clusterpb.ReportReques
 	return r, summary, err
 }
 
-// writeReport writes a report with the latest counts, and returns the nodes that did not give
-// theirs.
-func (s *Service) writeReport(ctx context.Context, r *report.Request, w io.Writer) (silent []string, err error) {
+// writeReport writes a report with the latest counts, and adds to the summary what it lacks.
+func (s *Service) writeReport(ctx context.Context, r *report.Request, summary *clusterpb.ReportSummary, w io.Writer) (err error) {
 	limit := maxReportTime
 	if r.Kind == report.AccountStatement {
 		limit = maxStatementTime
@@ -120,16 +119,22 @@ func (s *Service) writeReport(ctx context.Context, r *report.Request, w io.Write
 		case s.reporting <- struct{}{}:
 			defer func() { <-s.reporting }()
 		case <-ctx.Done():
-			return nil, ctx.Err()
+			return ctx.Err()
 		}
-		if silent, err = s.GatherActivity(ctx); err != nil {
-			return nil, err
+		if summary.SilentNodes, err = s.GatherActivity(ctx); err != nil {
+			return err
 		}
 		if err := s.forwarder.Linearizable(ctx); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return silent, s.store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error { return report.Write(ctx, tx, r, w) })
+	var transactions bytes.Buffer // a line for each registrar
+	if r.Kind == report.Transactions {
+		w = io.MultiWriter(w, &transactions)
+	}
+	err = s.store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) error { return report.Write(ctx, tx, r, w) })
+	summary.UnnumberedRegistrars = report.Unnumbered(transactions.Bytes())
+	return err
 }
 
 // reportStream sends what is written to it.

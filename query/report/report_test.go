@@ -39,7 +39,7 @@ func TestOctets(t *testing.T) {
 	w.requireLast(report.Transactions, "2026-01-01", "net-adds-2-yr", 0)
 	february, zeros := report.MonthOf(w.now), strings.Repeat(",0", 33)+"\r\n"
 	text, _ := w.write(report.Request{Kind: report.Transactions, TLD: "example", Month: february})
-	want := "attempted-adds\r\n" + `"Smith, ""Jones"" & Söhne",1,1,0,0,1` + zeros + `"'=1+1",2,0,0,0,0` + zeros + `"Third",3,0,0,0,0` + zeros + "Totals,,1,0,0,1" + zeros
+	want := "attempted-adds\r\n" + `"Smith, ""Jones"" & Söhne",1,1,0,0,1` + zeros + `"=1+1",2,0,0,0,0` + zeros + `"Third",3,0,0,0,0` + zeros + "Totals,,1,0,0,1" + zeros
 	if !strings.HasSuffix(text, want) {
 		t.Errorf("got\n%s\nwant at its end\n%s", text, want)
 	}

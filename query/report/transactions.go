@@ -1,14 +1,15 @@
 package report
 
 import (
+	"bytes"
 	"context"
+	"encoding/csv"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"time"
 
-	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -104,6 +105,7 @@ func writeTransactions(ctx context.Context, tx *store.ReadTx, r *Request, end ti
 }
 
 // csv has a line for each registrar that is allowed in the TLD or has something to report there.
+// ICANN compares the names with IANA's, so that none is changed for the sake of spreadsheets.
 func (t *tally) csv(tld registry.DomainName, registrars []*registry.Registrar) []byte {
 	out := transactionsHeader()
 	var totals [columnCount]uint64
@@ -116,8 +118,20 @@ func (t *tally) csv(tld registry.DomainName, registrars []*registry.Registrar) [
 			totals[i] += count
 		}
 		present, _ := t.tx.Registrar(registrar.ID) // so that a number for which ICANN refuses the report can be put right
-		out = fmt.Appendf(out, `"%s",%s`, strings.ReplaceAll(listing.Inert(registrar.Name), `"`, `""`), unlessZero(uint64(present.IANAID)))
+		out = fmt.Appendf(out, `"%s",%s`, strings.ReplaceAll(registrar.Name, `"`, `""`), unlessZero(uint64(present.IANAID)))
 		out = appendCounts(out, line[:])
 	}
 	return appendCounts(append(out, "Totals,"...), totals[:])
+}
+
+// Unnumbered returns the names of the registrars that a report of transactions has without an IANA
+// number.
+func Unnumbered(transactions []byte) (names []string) {
+	rows, _ := csv.NewReader(bytes.NewReader(transactions)).ReadAll() // it was written above
+	for i, row := range rows {
+		if isTotal := i == len(rows)-1; row[1] == "" && !isTotal {
+			names = append(names, row[0])
+		}
+	}
+	return names
 }

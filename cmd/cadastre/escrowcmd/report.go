@@ -85,6 +85,7 @@ func newReportShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			}
 			return a.PrintResult(map[string]any{
 				"file": summary.GetFileName(), "csv": content.String(), "partial": summary.GetIsPartial(), "silent_nodes": cli.NonNil(summary.GetSilentNodes()),
+				"unnumbered_registrars": cli.NonNil(summary.GetUnnumberedRegistrars()),
 			}, "")
 		},
 	}
@@ -128,13 +129,17 @@ func copyReport(ctx context.Context, client *cli.Client, request *clusterpb.Repo
 	}
 }
 
-// printGaps prints the periods that a report may be missing.
+// printGaps prints what a report may be missing.
 func printGaps(a *cli.App, summary *clusterpb.ReportSummary) {
 	if summary.GetIsPartial() {
 		a.Printf("The month is not over: %s reaches up to now.\n", summary.GetFileName())
 	}
 	if silent := summary.GetSilentNodes(); len(silent) > 0 {
 		a.Printf("No answer from %s: %s may lack the latest counts from there.\n", strings.Join(silent, ", "), summary.GetFileName())
+	}
+	if names := summary.GetUnnumberedRegistrars(); len(names) > 0 {
+		a.Printf("Warning: %s has no IANA number for %q. Deposits without all_registrars leave their names out, so that ICANN gets two "+
+			"different totals. Set the numbers (cadastre registrar set ID --iana-id N) before you send it, or send it again then.\n", summary.GetFileName(), names)
 	}
 }
 
@@ -185,6 +190,7 @@ func sendReports(ctx context.Context, a *cli.App, client *cli.Client, request *c
 		printGaps(a, summary)
 		documents = append(documents, map[string]any{
 			"file": summary.GetFileName(), "sha256": hex.EncodeToString(sent.GetSha256()), "silent_nodes": cli.NonNil(summary.GetSilentNodes()),
+			"unnumbered_registrars": cli.NonNil(summary.GetUnnumberedRegistrars()),
 		})
 		text += fmt.Sprintf("ICANN has accepted %s.\n", summary.GetFileName())
 	}
