@@ -110,6 +110,9 @@ func (p *proposalView) resubmitURL() string {
 		if c.GetDs() != nil {
 			query.Set("ds", strings.Join(signerLines(signersIn(c.GetDs().GetRecords())), "\n"))
 		}
+		if c.PriceClass != nil {
+			query.Set("price-class", c.GetPriceClass())
+		}
 	case interface {
 		GetAddStatuses() []string
 		GetRemoveStatuses() []string

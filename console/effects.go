@@ -111,6 +111,9 @@ func effectsOnDomain(tx *store.ReadTx, d *registry.Domain, body proto.Message) (
 		if c.GetDs() != nil {
 			add("DS records", strings.Join(signerLines(d.DS), ", "), strings.Join(signerLines(signersIn(c.GetDs().GetRecords())), ", "))
 		}
+		if c.PriceClass != nil {
+			add("Price class", d.PriceClass, c.GetPriceClass())
+		}
 	}
 	return rows
 }

@@ -171,6 +171,7 @@ func replaceableFields(d *registry.Domain) []field {
 		{Name: "registrant", Label: "Registrant", Hint: "A contact of its registrar.", Value: string(d.Registrant)},
 		{Name: "ns", Label: "Name servers", Hint: "One on each line.", Kind: fieldLines, Mono: true, Value: strings.Join(asTexts(d.NameServerNames()), "\n")},
 		{Name: "ds", Label: "DS records", Hint: "On each line: key tag, algorithm, digest type, digest.", Kind: fieldLines, Mono: true, Value: strings.Join(signerLines(d.DS), "\n")},
+		{Name: "price-class", Label: "Price class", Hint: "Its class on the list of premium names. Empty: the usual prices.", Value: d.PriceClass},
 	}
 }
 
@@ -186,6 +187,8 @@ func decideSet(req *request, r *record) *change {
 					continue
 				case f.Name == "registrant":
 					c.Registrant = &value
+				case f.Name == "price-class":
+					c.PriceClass = &value
 				case f.Name == "ns":
 					c.NameServers, err = req.serverSet()
 				default:

@@ -125,6 +125,8 @@ func (r *applier) importAgain(domain *registry.Domain, c *fsmpb.DomainImport) (*
 		return nil, exists("the name is registered and being deleted")
 	case r.isOtherRegistrant(domain, c.GetRegistrant()):
 		return nil, exists("the name is registered with another registrant")
+	case c.GetCorrects() && r.isFromZoneFile(domain.ROID):
+		return r.correctImport(lenientForm(tld), domain, c)
 	case completes:
 		return r.completeImport(lenientForm(tld), domain, c)
 	case !sameSigners(domain.DS, c.GetDs()):

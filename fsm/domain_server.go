@@ -140,8 +140,8 @@ func (k *checker) domainServerRenew(c *fsmpb.DomainServerRenew) {
 	k.decisionInCase(c.GetCase())
 }
 
-// domainServerSet replaces the registrant, name servers or DS records of a domain because an
-// operator decided so, past all locks.
+// domainServerSet replaces the registrant, name servers, DS records or price class of a domain
+// because an operator decided so, past all locks.
 func (r *applier) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, error) {
 	old, tld, err := r.pendingDomain(c.GetName())
 	if err != nil {
@@ -166,6 +166,11 @@ func (r *applier) domainServerSet(c *fsmpb.DomainServerSet) (*fsmpb.Result, erro
 	if signers := c.GetDs(); signers != nil {
 		next.DS, next.Keys = nil, nil
 		if err := r.addSecurity(tld, &next, signers.GetRecords(), nil); err != nil {
+			return nil, err
+		}
+	}
+	if c.PriceClass != nil {
+		if err := r.setPriceClass(tld, &next, c.GetPriceClass()); err != nil {
 			return nil, err
 		}
 	}

@@ -24,7 +24,7 @@ func (k *checker) escrowStep(c *fsmpb.EscrowStep) {
 	}
 	k.require(c.GetKind() != fsmpb.EscrowStep_UPLOADED || c.GetParts() >= 1 && c.GetParts() <= policy.MaxDepositParts,
 		"parts", fmt.Sprint(c.GetParts()), "a deposit has 1 to %d parts", policy.MaxDepositParts)
-	k.require(c.GetKind() != fsmpb.EscrowStep_FAILED || c.GetProblem() >= 1 && c.GetProblem() < uint32(registry.ProblemNodeLost),
+	k.require(c.GetKind() != fsmpb.EscrowStep_FAILED || c.GetProblem() >= 1 && c.GetProblem() < uint32(registry.ProblemNodeLost) || c.GetProblem() == uint32(registry.ProblemNoNames),
 		"problem", fmt.Sprint(c.GetProblem()), "there is no such problem")
 }
 
@@ -37,6 +37,9 @@ func (r *applier) escrowStep(c *fsmpb.EscrowStep) (*fsmpb.Result, error) {
 	}
 	if c.GetKind() == fsmpb.EscrowStep_CLAIM {
 		return r.claimDeposit(d, c.GetNode())
+	}
+	if c.GetKind() == fsmpb.EscrowStep_FAILED && c.GetProblem() == uint32(registry.ProblemNoNames) && !r.has(registry.LevelWholeDeposits) {
+		return nil, refuse(registry.CodeParameterSyntax, "problem", fmt.Sprint(c.GetProblem()), "there is no such problem")
 	}
 	lease, found := r.tx.EscrowLease()
 	if !found || !lease.Is(d.DepositKey) || lease.Node != c.GetNode() || lease.Attempt != c.GetAttempt() {

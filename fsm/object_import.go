@@ -14,8 +14,8 @@ import (
 )
 
 // What exists in another registry is taken over as it is: a rule for new objects gives a remark and
-// refuses nothing. What exists here is never replaced. Nothing is charged and nobody gets a
-// message.
+// refuses nothing. What anything but an import has changed here is never replaced. Nothing is
+// charged and nobody gets a message.
 
 // ImportOutcome is the outcome of importing one object. The numbers are stored.
 type ImportOutcome uint8
@@ -26,6 +26,8 @@ const (
 	ImportPresent ImportOutcome = 2
 	ImportDeleted ImportOutcome = 3 // it was imported before and deleted since
 	ImportRefused ImportOutcome = 4
+	// ImportCorrected is for an object that took other values of the file.
+	ImportCorrected ImportOutcome = 5
 	// ImportOtherID is added for a contact that is here under OtherContactID.
 	ImportOtherID ImportOutcome = 0x80
 )
@@ -63,7 +65,7 @@ func (m *importer) run(c *fsmpb.ObjectImport) *fsmpb.Result {
 		outcome, err := m.object(o)
 		if err != nil {
 			outcome, m.result.Errors = ImportRefused, m.result.GetErrors()[:remarks]
-			m.lose("%s", errorRule(err))
+			m.lose("", "%s", errorRule(err))
 		}
 		m.result.Imported = append(m.result.Imported, byte(outcome))
 	}
@@ -98,8 +100,14 @@ func (m *importer) remark(format string, args ...any) *fsmpb.FieldError {
 	return remark
 }
 
-// lose records a part of the current object that is not imported.
-func (m *importer) lose(format string, args ...any) { m.remark(format, args...).IsLoss = true }
+// lose records a way in which the current object is not here as it was there.
+func (m *importer) lose(loss ImportLoss, format string, args ...any) *fsmpb.FieldError {
+	finding := m.remark(format, args...)
+	finding.Field, finding.IsLoss = string(loss), true
+	return finding
+}
+
+func (m *importer) has(level uint32) bool { return m.tx.FeatureLevel() >= level }
 
 // tolerate notes a rule that a new object would have to keep.
 func (m *importer) tolerate(broken error) {
@@ -123,7 +131,7 @@ func errorRule(err error) string {
 // present is the outcome for an object that is here already.
 func (m *importer) present(isSame bool) ImportOutcome {
 	if !isSame {
-		m.lose("it is here already with other data, which stays")
+		m.lose(LossOtherData, "it is here already with other data, which stays")
 	}
 	return ImportPresent
 }
@@ -166,7 +174,7 @@ func (m *importer) statuses(o *fsmpb.ImportedObject) registry.Statuses {
 			kind == registry.KindDomain && (status == registry.StatusPendingCreate || status == registry.StatusPendingDelete):
 			kept = kept.With(status)
 		default:
-			m.lose("without the status %s: it is none of a %s here, or what waits is not told", s, kind)
+			m.lose(LossStatuses, "without the status %s: it is none of a %s here, or what waits is not told", s, kind)
 		}
 	}
 	return kept
@@ -198,11 +206,11 @@ func (m *importer) transfer(o *fsmpb.ImportedObject) *registry.Transfer {
 		transfer.Losing = registry.RegistrarID(o.GetSponsor())
 	}
 	if transfer.IsPending() && isTransferLocked(o) {
-		m.lose("its pending transfer is cancelled: the registry forbids it (RFC 5731 section 2.3)")
+		m.lose(LossTransfer, "its pending transfer is cancelled: the registry forbids it (RFC 5731 section 2.3)")
 		return ended(transfer, registry.TransferServerCancelled, m.now, time.Time{})
 	}
 	if transfer.IsPending() && m.isTransferToSponsor(o) {
-		m.lose("its pending transfer is cancelled: the registrar that asks for it sponsors it already")
+		m.lose(LossTransfer, "its pending transfer is cancelled: the registrar that asks for it sponsors it already")
 		return ended(transfer, registry.TransferServerCancelled, m.now, time.Time{})
 	}
 	return transfer
@@ -218,7 +226,7 @@ func (m *importer) isTransferToSponsor(o *fsmpb.ImportedObject) bool {
 func (m *importer) ttls(tld *registry.TLD, kind registry.ObjectKind, input []*fsmpb.TTL) registry.TTLs {
 	ttls, err := changeTTLs(tld, kind, nil, input)
 	if err != nil {
-		m.lose("without its TTLs: %s", errorRule(err))
+		m.lose(LossTTLs, "without its TTLs: %s", errorRule(err))
 	}
 	return ttls
 }
@@ -227,8 +235,8 @@ func (m *importer) ttls(tld *registry.TLD, kind registry.ObjectKind, input []*fs
 // it.
 func (m *importer) registrar(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	id, c := registry.RegistrarID(o.GetKey()), o.GetRegistrar()
-	if _, found := m.tx.Registrar(id); found {
-		return ImportPresent, nil
+	if have, found := m.tx.Registrar(id); found {
+		return m.correctRegistrar(have, c), nil
 	}
 	roid, _, err := m.identify(o, operatorROIDSuffix)
 	if err := cmp.Or(err, policy.CheckCurrency(c.GetCurrency())); err != nil || m.writer == nil {

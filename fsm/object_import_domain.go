@@ -40,17 +40,23 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	m.linkServers(tld, d, c)
 	m.setSecurity(tld, d, c)
 	m.remarkOnEligibility(tld, d)
-	if first != nil {
-		return m.domainAgain(first, d), nil
+	m.setPrices(tld, d, o)
+	have, found := m.tx.Domain(name)
+	switch {
+	case found && m.has(registry.LevelImportCorrection) && (have.ROID == roid || m.isImportedObject(have.ROID)):
+		return m.correctDomain(tld, o, have, d)
+	case first != nil && (!found || have.ROID != roid):
+		return m.deleted(), nil
+	case first != nil:
+		return m.domainAgainAtLevel5(first, have, d), nil
 	}
 	if err := cmp.Or(m.requireFree(tld, d), m.requireCurrency(tld, d.Sponsor)); err != nil {
 		return 0, err
 	}
-	if due := d.NextDueAt(); !due.IsZero() && !due.After(m.now) {
-		m.remark("its term, transfer or deletion fell due at %s: the registry acts on that at once, with the usual charges and messages", due.Format(time.RFC3339))
-	}
+	m.reportUnpriced(tld, o, d)
+	m.beginOverdue(tld, d)
 	if m.writer != nil {
-		return ImportCreated, m.writer.putImportedDomain(tld, d)
+		return ImportCreated, m.writer.putImportedDomain(tld, nil, d)
 	}
 	return ImportCreated, nil
 }
@@ -179,7 +185,7 @@ func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.D
 	for _, input := range c.GetDs() {
 		switch ds := delegationSignerFromProto(input); {
 		case ds.DigestType == 0 || !ds.IsWellFormed(): // type 0 is reserved
-			m.lose("without the DS record of key tag %d, whose digest has not the length of type %d", ds.KeyTag, ds.DigestType)
+			m.lose(LossDS, "without the DS record of key tag %d, whose digest has not the length of type %d", ds.KeyTag, ds.DigestType)
 		case !hasSigner(d.DS, input):
 			m.tolerate(policy.CheckDelegationSigner(tld, &ds))
 			d.DS = append(d.DS, ds)
@@ -193,9 +199,9 @@ func (m *importer) setSecurity(tld *registry.TLD, d *registry.Domain, c *fsmpb.D
 	}
 }
 
-// putImportedDomain writes a domain. What waited for the staff of the other registry waits for
-// ours.
-func (r *applier) putImportedDomain(tld *registry.TLD, d *registry.Domain) (err error) {
+// putImportedDomain writes a domain; old is nil for a new one. What waited for the staff of the
+// other registry waits for ours.
+func (r *applier) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) (err error) {
 	pend := func(need registry.StaffNeed, by registry.RegistrarID, request *fsmpb.Command) {
 		r.behalf, request.Actor = by, &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, Id: string(by)}
 		d.Pending, err = r.pend(tld, need, request)
@@ -221,7 +227,10 @@ func (r *applier) putImportedDomain(tld *registry.TLD, d *registry.Domain) (err 
 		d.PeriodsAsOf = r.now
 	}
 	r.tx.AvoidROID(d.ROID)
-	r.setDelegation(nil, d)
+	r.setDelegation(old, d)
+	if old != nil && old.Sponsor != d.Sponsor {
+		r.haveHostsFollow(d, "")
+	}
 	if _, waited := r.tx.Task(store.TaskHostsWait, string(d.Name)); !waited {
 		return nil
 	}
@@ -230,45 +239,6 @@ func (r *applier) putImportedDomain(tld *registry.TLD, d *registry.Domain) (err 
 		r.markDirty(d.TLD, host)
 	}
 	return nil
-}
-
-// domainAgain finds that a domain is here, or gives one that nobody has touched since the contacts
-// and name servers that it came without.
-func (m *importer) domainAgain(first *store.Version, d *registry.Domain) ImportOutcome {
-	have, found := m.tx.Domain(d.Name)
-	if !found || have.ROID != d.ROID {
-		return m.deleted()
-	}
-	isSame := func(other *registry.Domain) bool { return isPartOf(other, d) && isPartOf(d, other) }
-	if isSame(have) || isSame(first.Domain()) {
-		return ImportPresent
-	}
-	if !isPartOf(have, d) || have.IsLocked() || !m.isUntouched(d.ROID) {
-		return m.present(false)
-	}
-	if err := checkImportMayChange(m.tx, have); err != nil {
-		m.lose("%s", errorRule(err))
-		return ImportPresent
-	}
-	if m.writer != nil {
-		next := *have
-		next.Registrant, next.Contacts, next.NameServers, next.HostAttributes = d.Registrant, d.Contacts, d.NameServers, d.HostAttributes
-		m.writer.setDelegation(have, &next)
-	}
-	return ImportCreated
-}
-
-// isPartOf reports whether whole is the same domain with at most more contacts, name servers and
-// glue.
-func isPartOf(part, whole *registry.Domain) bool {
-	lacksGlue := func(a registry.HostAttribute) bool {
-		at := slices.IndexFunc(whole.HostAttributes, isHostAttribute(a.Name))
-		return at < 0 || len(a.Addresses) > 0 && !slices.Equal(a.Addresses, whole.HostAttributes[at].Addresses)
-	}
-	return part.Sponsor == whole.Sponsor && part.ExpiresAt.Equal(whole.ExpiresAt) && part.UpdatedAt.Equal(whole.UpdatedAt) && part.Phase == whole.Phase &&
-		slices.Equal(part.Statuses, whole.Statuses) && sameSecurity(part, whole) && (part.Registrant == "" || part.Registrant == whole.Registrant) &&
-		!slices.ContainsFunc(part.Contacts, func(link registry.DomainContact) bool { return !slices.Contains(whole.Contacts, link) }) &&
-		containsAll(whole.NameServers, part.NameServers) && !slices.ContainsFunc(part.HostAttributes, lacksGlue)
 }
 
 // ImportedDelegation returns as much of a domain that is taken over as decides what the zone has of

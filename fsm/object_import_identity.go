@@ -60,7 +60,7 @@ func (m *importer) identify(o *fsmpb.ImportedObject, suffix string) (registry.RO
 		return "", nil, refuse(registry.CodeConflict, "roid", string(roid), "the object identifier is taken")
 	}
 	if o.GetRoid() != "" {
-		m.lose("its ROID is %s here: %s is that of another object, or not of the form of RFC 5730 section 2.8", roid, o.GetRoid())
+		m.lose(LossROID, "its ROID is %s here: %s is that of another object, or not of the form of RFC 5730 section 2.8", roid, o.GetRoid())
 	}
 	return roid, first, nil
 }
@@ -86,9 +86,11 @@ func isVersionOf(v *store.Version, o *fsmpb.ImportedObject) bool {
 }
 
 // isUntouched reports whether nothing but imports made the object what it is.
-func (m *importer) isUntouched(roid registry.ROID) bool {
+func (m *importer) isUntouched(roid registry.ROID) bool { return isUntouched(m.tx, roid) }
+
+func isUntouched(tx *store.ReadTx, roid registry.ROID) bool {
 	untouched := false
-	m.tx.History(roid, func(v *store.Version) bool {
+	tx.History(roid, func(v *store.Version) bool {
 		untouched = isImported(v)
 		return untouched
 	})

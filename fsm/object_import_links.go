@@ -11,9 +11,13 @@ import (
 )
 
 func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
+	remarks := len(m.result.GetErrors())
 	roid, first, err := m.identify(o, repositorySuffixOf(m.tx))
 	if err != nil {
 		return 0, err
+	}
+	if earlier, found := m.earlierContact(o); found && first == nil {
+		roid, first, m.result.Errors = earlier.ROID, m.firstVersion(earlier.ROID), m.result.GetErrors()[:remarks]
 	}
 	id, err := registry.ParseContactID(o.GetKey())
 	switch {
@@ -27,7 +31,7 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	var other ImportOutcome
 	if string(id) != o.GetKey() {
 		other = ImportOtherID
-		m.remark("its id is %s here: its own is taken, or not 3 to 16 printable ASCII characters", id)
+		m.lose(LossContactID, "its id is %s here: its own is taken, or not 3 to 16 printable ASCII characters", id)
 	}
 	c := o.GetContact()
 	contact := &registry.Contact{
@@ -43,23 +47,17 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		if !found || have.ROID != roid {
 			return m.deleted(), nil
 		}
+		if m.has(registry.LevelImportCorrection) {
+			return other | m.correctContact(o, have, contact), nil
+		}
 		return other | m.present(sameImportedContact(have, contact) || sameImportedContact(first.Contact(), contact)), nil
 	}
+	m.reportDueTransfer(contact.Transfer)
 	if m.writer != nil {
 		m.writer.tx.AvoidROID(roid)
 		m.writer.putContact(nil, contact)
 	}
 	return other | ImportCreated, nil
-}
-
-func sameImportedContact(a, b *registry.Contact) bool {
-	samePostal := func(p, q registry.PostalInfo) bool {
-		return p.Name == q.Name && p.Organization == q.Organization && slices.Equal(p.Street, q.Street) && p.City == q.City &&
-			p.StateProvince == q.StateProvince && p.PostalCode == q.PostalCode && p.CountryCode == q.CountryCode
-	}
-	return a.Sponsor == b.Sponsor && a.UpdatedAt.Equal(b.UpdatedAt) && slices.Equal(a.Statuses, b.Statuses) &&
-		a.Email == b.Email && a.Voice == b.Voice && a.Fax == b.Fax && a.Kind == b.Kind && a.Identity == b.Identity &&
-		slices.EqualFunc(a.Postal, b.Postal, samePostal)
 }
 
 // host comes before the domain above it, which may be delegated to it, and waits for that like one
@@ -91,6 +89,8 @@ func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	switch {
 	case first != nil && !found:
 		return m.deleted(), nil
+	case found && m.isCorrectionOf(have, host):
+		return m.correctHost(o, have, host), nil
 	case first != nil && slices.Equal(first.Host().Addresses, host.Addresses):
 		return ImportPresent, nil
 	case found:
@@ -133,8 +133,12 @@ func (m *importer) yieldToDomain(host *registry.Host) {
 	if !found || above.Sponsor == host.Sponsor && !above.IsLocked() && checkImportMayChange(m.tx, above) == nil {
 		return
 	}
+	if m.has(registry.LevelImportCorrection) && checkImportMayChange(m.tx, above) == nil && m.isUntouched(above.ROID) {
+		host.Sponsor = above.Sponsor // the file may be about to correct the domain's
+		return
+	}
 	if len(host.Addresses) > 0 {
-		m.lose("without its addresses: %s is registered here for another registrar, or locked", above.Name)
+		m.lose(LossAddresses, "without its addresses: %s is registered here for another registrar, or locked", above.Name)
 	}
 	host.Sponsor, host.Addresses, host.TTLs, host.Statuses = above.Sponsor, nil, nil, nil
 }
@@ -179,7 +183,7 @@ func (m *importer) linkContacts(tld *registry.TLD, d *registry.Domain, c *fsmpb.
 				return contact.ID
 			}
 		}
-		m.lose("without its contact %s, which is not here", id)
+		m.lose(LossContacts, "without its contact %s, which is not here", id)
 		return ""
 	}
 	d.Registrant = find(c.GetRegistrant())
@@ -215,7 +219,7 @@ func (m *importer) linkServers(tld *registry.TLD, d *registry.Domain, c *fsmpb.D
 		case m.writer == nil || m.tx.HasHost(name):
 			d.NameServers = append(d.NameServers, name)
 		default:
-			m.lose("without its name server %s, which is not here", name)
+			m.lose(LossNameServers, "without its name server %s, which is not here", name)
 		}
 	}
 	if d.HasNameServers() {

@@ -89,6 +89,10 @@ func rolesFor(command *fsmpb.Command, from senders) []registry.PersonRole {
 		}
 	case *fsmpb.Command_RegistrarUpdate:
 		return rolesForUpdate(c.RegistrarUpdate)
+	case *fsmpb.Command_DomainServerSet:
+		if c.DomainServerSet.PriceClass != nil { // prices are a matter of policy
+			return []registry.PersonRole{registry.SupportRole, registry.PolicyRole}
+		}
 	}
 	switch {
 	case from&forAnyStaff != 0:

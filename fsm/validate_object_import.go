@@ -131,6 +131,7 @@ func (k *checker) importedDomain(o *fsmpb.ImportedObject) {
 		Name: o.GetKey(), Roid: unusedID, Registrant: c.GetRegistrant(), Contacts: c.GetContacts(), NameServers: c.GetNameServers(),
 		HostAttributes: c.GetHostAttributes(), Ds: c.GetDs(), Keys: c.GetKeys(), Ttls: c.GetTtls(), IdnTable: c.GetIdnTable(),
 	})
+	k.importedPrices(o)
 	k.chars("idn", c.GetIdnTable(), maxTableIDChars)
 	k.require(c.GetMaxSigLifeSeconds() <= math.MaxInt32, "max_sig_life_seconds", "", "the life of a signature has 31 bits (RFC 5910 section 6)")
 	k.require(o.GetExpiresAtMs() != 0, "expires_at", "", "a domain has a date of expiry")

@@ -73,7 +73,9 @@ func (k *checker) domainServerDelete(c *fsmpb.DomainServerDelete) {
 
 func (k *checker) domainServerSet(c *fsmpb.DomainServerSet) {
 	k.name("name", c.GetName())
-	k.require(c.Registrant != nil || c.GetNameServers() != nil || c.GetDs() != nil, "name", c.GetName(), "give a registrant, name servers or DS records to set")
+	k.require(c.Registrant != nil || c.GetNameServers() != nil || c.GetDs() != nil || c.PriceClass != nil,
+		"name", c.GetName(), "give a registrant, name servers, DS records or a price class to set")
+	k.lines("price_class", c.GetPriceClass())
 	if c.GetRegistrant() != "" {
 		k.contactID("registrant", c.GetRegistrant())
 	}

@@ -74,8 +74,10 @@ const (
 	ProblemICANNRefusal
 	// ProblemName: the recipient has, or may have, files of these names.
 	ProblemName
-	// ProblemNodeLost: the node ended or fell silent in the middle. It is the last one.
+	// ProblemNodeLost: the node ended or fell silent in the middle. No node reports it.
 	ProblemNodeLost
+	// ProblemNoNames: every name would be left out. From LevelWholeDeposits on.
+	ProblemNoNames
 )
 
 // Deposit is the task of bringing the deposit of a day to a recipient, and afterwards the record of

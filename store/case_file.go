@@ -110,6 +110,7 @@ func (tx *ReadTx) HasCaseName(id string, name registry.DomainName) bool {
 // PutCaseName adds a name to an open case, or notes what was done for it.
 func (tx *Tx) PutCaseName(id string, n CaseName) {
 	tx.noteCaseTLD(id, n.Name.Parent())
+	tx.recordInCase(n.Name)
 	var value []byte
 	if n.IsRenewed {
 		value = []byte{1}
@@ -135,6 +136,7 @@ func (tx *ReadTx) WasRenewedInCase(id string, name registry.DomainName) bool {
 
 // LeaveCase ends that a case counts for a name. The case goes on naming it.
 func (tx *Tx) LeaveCase(id string, name registry.DomainName) {
+	tx.recordInCase(name)
 	tx.del(tableNameCase.key().str(string(name)).tail(id))
 }
 

@@ -161,6 +161,8 @@ func (tx *ReadTx) servesRedirect(name registry.DomainName) bool {
 // MoveRedirectServers replaces the rows of a case's name servers. old is nil if it had none.
 func (tx *Tx) MoveRedirectServers(old, c *CaseFile) {
 	if tx.FeatureLevel() >= registry.LevelCaseRules {
+		tx.recordRedirectServers(old)
+		tx.recordRedirectServers(c)
 		tx.moveIndexes(redirectServerKeys(old), redirectServerKeys(c))
 	}
 }

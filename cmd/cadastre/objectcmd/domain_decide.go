@@ -79,27 +79,34 @@ TLD has none, those domains lose these name servers.`,
 
 func newDomainSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var (
-		why         decision
-		registrant  string
-		servers, ds []string
+		why               decision
+		registrant, class string
+		servers, ds       []string
 	)
 	cmd := &cobra.Command{
 		Use:   "set NAME",
-		Short: "Replace the registrant, name servers or DS records of a domain",
+		Short: "Replace the registrant, name servers, DS records or price class of a domain",
 		Long: `Changes a domain, overriding all locks. Each flag replaces all current values of its kind; an empty
 one, such as --ds '', removes them. The registrant is a contact of the domain's registrar. Name
-servers outside the TLDs of this registry need no host object; it is created for you.`,
-		Example: "  cadastre domain set example.example --ns ns1.provider.net,ns2.provider.net --ds '' --reason 'court order'",
-		Args:    cobra.ExactArgs(1),
+servers outside the TLDs of this registry need no host object; it is created for you.
+
+--price-class gives the name the present prices of its entry on the list of premium names, to which
+its registrar should have agreed; with '' it costs the usual prices. That also needs the role policy.`,
+		Example: "  cadastre domain set example.example --ns ns1.provider.net,ns2.provider.net --ds '' --reason 'court order'\n" +
+			"  cadastre domain set gold.example --price-class A --reason 'contract of 2019'",
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			changed := cmd.Flags().Changed
-			if !changed("registrant") && !changed("ns") && !changed("ds") {
-				return &cli.UsageError{Reason: "give --registrant, --ns or --ds"}
+			if !changed("registrant") && !changed("ns") && !changed("ds") && !changed("price-class") {
+				return &cli.UsageError{Reason: "give --registrant, --ns, --ds or --price-class"}
 			}
 			return decide(a, cmd, flags, &why, args[0], func(name string) (*fsmpb.Command, string, error) {
 				c := &fsmpb.DomainServerSet{Name: name, Case: why.about()}
 				if changed("registrant") {
 					c.Registrant = &registrant
+				}
+				if changed("price-class") {
+					c.PriceClass = &class
 				}
 				var err error
 				if changed("ns") {
@@ -117,6 +124,7 @@ servers outside the TLDs of this registry need no host object; it is created for
 		},
 	}
 	cmd.Flags().StringVar(&registrant, "registrant", "", "contact of the domain's registrar")
+	cmd.Flags().StringVar(&class, "price-class", "", "the class with which the name is on the list of premium names")
 	cmd.Flags().StringSliceVar(&servers, "ns", nil, "name servers, separated by commas")
 	cmd.Flags().StringArrayVar(&ds, "ds", nil, "DS record as "+cli.DSFormat+" (repeatable)")
 	why.register(cmd.Flags())

@@ -1,0 +1,101 @@
+package fsm
+
+import (
+	"net/netip"
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// isFromZoneFile reports whether nothing but imports of zone files made the object what it is.
+func (r *applier) isFromZoneFile(roid registry.ROID) (is bool) {
+	r.tx.History(roid, func(v *store.Version) bool {
+		is = CauseVerb(&v.Cause) == "domain_import"
+		return is
+	})
+	return is
+}
+
+// correctImport gives a domain the delegation of a corrected zone file. Without name servers in the
+// command it keeps its own: those below other domains come with a later command. The result has
+// ImportCorrected if anything was replaced.
+func (r *applier) correctImport(tld *registry.TLD, domain *registry.Domain, c *fsmpb.DomainImport) (*fsmpb.Result, error) {
+	isCorrected, err := r.correctImportedHosts(tld, domain.Name, c.GetHosts())
+	if err != nil {
+		return nil, err
+	}
+	next := *domain
+	switch {
+	case len(c.GetNameServers()) == 0:
+	case tld.Policy.HostAttributes:
+		next.HostAttributes = nil
+		err = r.addHostAttributes(tld, &next, importedAttributes(c))
+	default:
+		next.NameServers = nil
+		err = r.addNameServers(tld, &next, c.GetNameServers())
+	}
+	if err == nil && !sameSigners(domain.DS, c.GetDs()) {
+		next.DS, isCorrected = nil, true
+		err = r.addSecurity(tld, &next, c.GetDs(), nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if hasSameServers(domain, &next) {
+		next.NameServers, next.HostAttributes = domain.NameServers, domain.HostAttributes
+	} else if isCorrected = isCorrected || domain.HasNameServers(); tld.Policy.HostAttributes {
+		if err := checkGlueMayChange(&r.tx.ReadTx, domain, &next); err != nil {
+			return nil, err
+		}
+	}
+	if !sameNameServers(domain, &next) || !sameSecurity(domain, &next) {
+		r.updated(&next.Provenance)
+		r.setDelegation(domain, &next)
+	}
+	result := ok()
+	if isCorrected {
+		result.Imported = []byte{byte(ImportCorrected)}
+	}
+	return result, nil
+}
+
+// hasSameServers is sameNameServers in any order.
+func hasSameServers(a, b *registry.Domain) bool {
+	names := a.NameServerNames()
+	return len(names) == len(b.NameServerNames()) && containsAll(b.NameServerNames(), names) && !slices.ContainsFunc(names, func(name registry.DomainName) bool {
+		return !slices.Equal(attributeAddresses(a.HostAttributes, name), attributeAddresses(b.HostAttributes, name))
+	})
+}
+
+// correctImportedHosts makes the hosts below a domain that are missing, and reports whether others
+// got other addresses.
+func (r *applier) correctImportedHosts(tld *registry.TLD, domain registry.DomainName, hosts []*fsmpb.ImportedHost) (isCorrected bool, _ error) {
+	var missing []*fsmpb.ImportedHost
+	for _, h := range hosts {
+		host, found := r.tx.Host(registry.DomainName(h.GetName()))
+		addresses := addressesFromProto(h.GetAddresses())
+		switch {
+		case !found || len(host.Addresses) == 0:
+			missing = append(missing, h)
+			continue
+		case sameAddresses(host.Addresses, addresses):
+			continue
+		case !r.isFromZoneFile(host.ROID):
+			return false, refuse(registry.CodeObjectExists, "name", string(domain), "the name is registered, and its host %s has been given other addresses here", host.Name)
+		}
+		if err := r.checkAddresses(tld, addresses); err != nil {
+			return false, err
+		}
+		if err := checkUsersMayChange(&r.tx.ReadTx, registry.ObjectLink{Kind: registry.KindHost, ID: h.GetName()}); err != nil {
+			return false, err
+		}
+		next := *host
+		next.Addresses, isCorrected = slices.SortedFunc(slices.Values(addresses), netip.Addr.Compare), true
+		r.updated(&next.Provenance)
+		r.putHost(host, &next)
+		r.markHostDirty(host.Name)
+	}
+	return isCorrected, r.importHosts(tld, domain, missing)
+}
