@@ -134,6 +134,9 @@ func (s depositStream) end(summary *escrow.Summary) error {
 	for _, count := range summary.Counts {
 		out.Counts = append(out.Counts, &clusterpb.EscrowCount{Uri: count.URI, Objects: count.Objects})
 	}
+	for _, n := range summary.NotHeld {
+		out.NotHeld = append(out.NotHeld, &clusterpb.EscrowCount{Uri: n.What, Objects: n.Number})
+	}
 	return s.stream.Send(&clusterpb.EscrowWriteChunk{Summary: out})
 }
 

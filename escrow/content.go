@@ -43,6 +43,9 @@ type content struct {
 	// standIns are hosts for the servers of redirects, by name. A case has 13 at most.
 	standIns []*registry.Host
 	omitted  uint64
+	// notHeld counts what the objects have and the deposit has not, and notHeldNow what is known
+	// only of the present.
+	notHeld, notHeldNow tally
 	// lacksRegistrant is set if a written domain has none.
 	lacksRegistrant bool
 	scanned         int
@@ -62,6 +65,7 @@ func newContent(ctx context.Context, tx *store.ReadTx, request *Request, at time
 	c := &content{
 		ctx: ctx, tx: tx, register: reg, request: request, watermark: watermarkAt(tx, at), tld: tld, isOnly: len(reg.TLDs()) == 1 && request.Registrar == "",
 		registrars: map[registry.RegistrarID]*registry.Registrar{}, named: map[registry.RegistrarID]bool{}, tables: map[string]bool{},
+		notHeld: tally{}, notHeldNow: tally{},
 	}
 	for _, r := range reg.Registrars() {
 		c.registrars[r.ID] = r
@@ -184,6 +188,7 @@ func (c *content) provenance(p *registry.Provenance, expires time.Time) {
 // transfer writes the latest transfer, if both registrars are in the deposit.
 func (c *content) transfer(t *registry.Transfer) {
 	if t == nil || !c.takesPart(t.Requester) || !c.takesPart(t.Actor()) {
+		c.notHeld.count("transfers with a registrar that is left out", t != nil)
 		return
 	}
 	c.w.open("trnData")

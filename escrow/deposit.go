@@ -2,6 +2,7 @@ package escrow
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -71,7 +72,7 @@ func (d *deposit) flush() {
 // differential one builds on.
 func (d *deposit) open(since string) {
 	_, _ = d.out.WriteString(xmlOpen)
-	attributes := []string{"type", "FULL", "id", depositID(d.content.watermark), "prevId", since}
+	attributes := []string{"type", "FULL", "id", d.request.idOf(d.content.watermark), "prevId", since}
 	if since != "" {
 		attributes[1] = "DIFF"
 	}
@@ -103,18 +104,25 @@ func (d *deposit) open(since string) {
 
 // end writes the header, which is last because it counts what came before, and ends the deposit.
 func (d *deposit) end() (*Summary, error) {
-	summary := &Summary{ID: depositID(d.content.watermark), Type: d.request.Type, Watermark: d.content.watermark, Omitted: d.content.omitted}
+	summary := &Summary{ID: d.request.idOf(d.content.watermark), Type: d.request.Type, Watermark: d.content.watermark, Omitted: d.content.omitted}
 	for _, k := range d.content.kinds() {
 		summary.Counts = append(summary.Counts, Count{URI: k.uri(), Objects: d.counts[k]})
 	}
-	d.w.header(d.content.tld.Name, summary.Counts)
+	summary.NotHeld = d.content.allNotHeld()
+	var only uint32 // the header can name a registrar by its IANA number alone
+	if r, found := d.content.registrars[d.request.Registrar]; found {
+		only = r.IANAID
+	}
+	d.w.scope(d.content)
+	d.flush()
+	d.w.header(d.content.tld.Name, summary.Counts, only)
 	d.flush()
 	d.w.prefix = "rde"
 	d.w.close("contents")
 	d.w.close("deposit")
 	d.flush()
-	if d.content.err != nil {
-		return nil, d.content.err
+	if err := cmp.Or(d.content.err, d.content.requireNames(d.counts[kindDomain])); err != nil {
+		return nil, err
 	}
 	if err := d.out.Flush(); err != nil {
 		return nil, fmt.Errorf("write the deposit: %w", err)

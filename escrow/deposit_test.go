@@ -79,7 +79,7 @@ func TestHistoryGivesWhatWas(t *testing.T) {
 			var states []string
 			for i := range 30 {
 				w.day(30)
-				request := escrow.Request{TLD: "example", Type: escrow.Full, AllRegistrars: i%2 == 0}
+				request := escrow.Request{TLD: "example", Type: escrow.Full, AllRegistrars: i%2 == 0 || i < 4} // at first only "local" may have names
 				if i%5 == 4 {
 					request.Type = escrow.Thin
 				}

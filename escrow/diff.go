@@ -21,7 +21,7 @@ func (d *deposit) writeDiff(before *content) (*Summary, error) {
 		return nil, fmt.Errorf("write the deposit: %w", err)
 	}
 	changed := bufio.NewWriterSize(rest, bufferBytes)
-	d.open(depositID(before.watermark))
+	d.open(d.request.idOf(before.watermark))
 	d.w.open("deletes")
 	d.flush()
 	for k := range kindHeader { // a kind may have come or gone with the policy

@@ -26,6 +26,7 @@ func (c *content) eachDomain(emit func(key string) bool) {
 			return emit(string(d.Name))
 		}
 		c.domain(d)
+		c.countDomain(d)
 		c.addRedirectServers(d)
 		if c.err = cmp.Or(c.err, c.recordUse(c.shown(d))); c.err != nil {
 			return false

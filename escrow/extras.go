@@ -49,6 +49,10 @@ func (w *writer) domainExtras(d *registry.Domain) {
 	if d.HasRegistryLock {
 		w.extra("has_registry_lock", "true")
 	}
+	w.extra("price_class", d.PriceClass)
+	if p := d.Agreed; d.PriceClass != "" && !p.At.IsZero() {
+		w.extra("agreed_prices", registry.FormatMinorUnits(p.RenewMinor)+" "+registry.FormatMinorUnits(p.RestoreMinor)+" "+p.At.UTC().Format(timeLayout))
+	}
 	shown := d.Statuses.Shown()
 	for _, status := range d.Statuses {
 		if !shown.Has(status) {

@@ -24,8 +24,12 @@ func (c *content) eachHost(emit func(key string) bool) {
 		isUsed := c.used.has(usedHost + string(h.Name))
 		isBelow := c.request.Registrar == "" && h.Superordinate.Parent() == c.tld.Name && c.takesPart(h.Sponsor)
 		if !isBelow && !c.isWanted(isUsed, h.Sponsor) {
+			if h.Superordinate == "" {
+				c.countUnused(registry.KindHost, string(h.Name))
+			}
 			return true
 		}
+		c.notHeld.count(organisationLinks, len(h.Orgs) > 0)
 		w := &c.w
 		w.open("host")
 		w.leaf("name", string(h.Name))
@@ -50,8 +54,10 @@ func (c *content) eachContact(emit func(key string) bool) {
 		}
 		isUsed := c.used.has(usedContact + contact.ID.Key())
 		if !c.isWanted(isUsed, contact.Sponsor) {
+			c.countUnused(registry.KindContact, contact.ID.Key())
 			return true
 		}
+		c.countContact(contact)
 		c.contact(contact, isUsed)
 		return emit(contact.ID.Key())
 	})

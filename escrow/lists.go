@@ -54,14 +54,17 @@ func (c *content) eachReserved(emit func(key string) bool) {
 	if c.request.Registrar != "" {
 		return
 	}
-	own := c.ownReserved()
+	own, inPolicy := c.ownReserved(), map[string]bool{}
+	for _, label := range c.tld.Policy.ReservedLabels {
+		inPolicy[label] = true
+	}
 	next, stop := iter.Pull(func(yield func(registry.ReservedLabel) bool) { c.register.EachReserved(c.tld.Name, "", yield) })
 	defer stop()
 	listed, more := next()
 	for more || len(own) > 0 {
-		label, class := listed.Label, listed.Class
+		label, class, isListed := listed.Label, listed.Class, true
 		if len(own) > 0 && (!more || own[0] < label) {
-			label, class = own[0], registry.ClassReserved
+			label, class, isListed = own[0], registry.ClassReserved, inPolicy[own[0]]
 		} else {
 			listed, more = next()
 		}
@@ -70,6 +73,8 @@ func (c *content) eachReserved(emit func(key string) bool) {
 		}
 		name := registry.DomainName(label) + "." + c.tld.Name
 		_, isRegistered := c.register.Domain(name)
+		c.notHeld.count("reservations of labels that are registered", isListed && isRegistered)
+		c.notHeld.count("patterns of reserved labels", registry.IsLabelPattern(label))
 		if _, isTLD := c.register.TLD(name); isTLD || isRegistered || registry.IsLabelPattern(label) {
 			continue
 		}
@@ -89,11 +94,11 @@ func (c *content) eachReserved(emit func(key string) bool) {
 	}
 }
 
-// ownReserved returns the labels that the policy of the TLD reserves, and those that its own zone
-// needs, sorted.
+// ownReserved returns the labels that the policy of the TLD reserves, those that its own zone
+// needs, and those that cases keep from being registered, sorted.
 func (c *content) ownReserved() []string {
 	p := &c.tld.Policy
-	labels := slices.Clone(p.ReservedLabels)
+	labels := slices.Concat(p.ReservedLabels, c.register.LabelsInCases(c.tld.Name))
 	needed := []registry.DomainName{p.SacrificialDomain, p.SOAMName}
 	for _, server := range p.ApexServers {
 		needed = append(needed, server.Name)

@@ -13,6 +13,7 @@ type register interface {
 	EachHost(fn func(*registry.Host) bool)
 	EachContact(fn func(*registry.Contact) bool)
 	EachReserved(tld registry.DomainName, after string, fn func(registry.ReservedLabel) bool)
+	LabelsInCases(tld registry.DomainName) []string
 	Domain(name registry.DomainName) (*registry.Domain, bool)
 	TLD(name registry.DomainName) (*registry.TLD, bool)
 	TLDs() []*registry.TLD

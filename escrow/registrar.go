@@ -74,6 +74,12 @@ func (c *content) registrar(r *registry.Registrar) {
 	if r.UpdatedAt.After(r.CreatedAt) {
 		w.time("upDate", r.UpdatedAt)
 	}
+	if c.request.Type != Thin {
+		w.extra("abuse_email", p.AbuseEmail)
+		w.extra("abuse_phone", p.AbusePhone)
+		w.extra("rdap_base_url", p.RDAPBaseURL)
+		w.extra("currency", r.Currency)
+	}
 	w.close("registrar")
 }
 

@@ -24,18 +24,23 @@ func ICANNReport(d *registry.Deposit) (id string, report []byte) {
 		w.leaf("kind", "FULL")
 	}
 	w.time("watermark", d.Day)
-	w.header(d.TLD, d.Upload.Counts)
+	w.header(d.TLD, d.Upload.Counts, 0)
 	w.close("rdeReport:report")
 	return id, append(w.b, '\n')
 }
 
-// header writes the counts, as a deposit and its report have them.
-func (w *writer) header(tld registry.DomainName, counts []Count) {
+// header writes the counts, as a deposit and its report have them. registrar is the IANA number of
+// the only one whose names are counted, or 0.
+func (w *writer) header(tld registry.DomainName, counts []Count, registrar uint32) {
 	w.prefix = kindHeader.prefix()
 	w.open("header")
 	w.leaf("tld", string(tld))
 	for _, count := range counts {
-		w.leaf("count", strconv.FormatUint(count.Objects, 10), "uri", count.URI)
+		only := ""
+		if registrar != 0 && count.URI == kindDomain.uri() {
+			only = strconv.FormatUint(uint64(registrar), 10)
+		}
+		w.leaf("count", strconv.FormatUint(count.Objects, 10), "uri", count.URI, "registrarId", only)
 	}
 	w.close("header")
 }

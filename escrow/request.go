@@ -1,6 +1,8 @@
 package escrow
 
 import (
+	"crypto/sha256"
+	"encoding/base32"
 	"fmt"
 	"time"
 
@@ -62,6 +64,8 @@ type Summary struct {
 	Counts    []Count
 	// Omitted are the names left out because their registrars have no number of IANA.
 	Omitted uint64
+	// NotHeld counts what else the registry has and the deposit has not.
+	NotHeld []NotHeld
 }
 
 const secondsOfDayDigits = 5
@@ -71,6 +75,16 @@ const secondsOfDayDigits = 5
 func depositID(at time.Time) string {
 	at = at.UTC()
 	return fmt.Sprintf("%s%0*d", at.Format("20060102"), secondsOfDayDigits, at.Hour()*3600+at.Minute()*60+at.Second())
+}
+
+// idOf returns the id of the requested deposit of an instant. Ids are unique (RFC 8909 section
+// 5.1) and have 13 characters at most, so that a part of the registry has a digest of the whole's.
+func (r *Request) idOf(at time.Time) string {
+	if r.scope() == ScopeWhole {
+		return depositID(at)
+	}
+	sum := sha256.Sum256([]byte(depositID(at) + r.scope() + " " + string(r.Registrar)))
+	return "P" + base32.StdEncoding.EncodeToString(sum[:])[:12]
 }
 
 // previous returns of when the deposit before that of the instant is: the midnight before.

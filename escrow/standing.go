@@ -89,6 +89,7 @@ func Problem(d *registry.Deposit) string {
 		registry.ProblemICANNLogin:   "the password in escrow.icann_password_dir is missing, or ICANN refuses it",
 		registry.ProblemICANNRefusal: fmt.Sprintf("ICANN refuses the report with code %d", d.ICANNCode),
 		registry.ProblemName:         "the recipient has, or may have had, files of these names, so it is sent anew",
+		registry.ProblemNoNames:      "it would hold no name, because no registrar has an IANA number: set all_registrars = true in the policy",
 		registry.ProblemNodeLost:     "a node stopped while sending it",
 	}[d.Problem]
 }

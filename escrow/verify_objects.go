@@ -142,23 +142,25 @@ func (v *verifier) contact(e *element, what string) {
 			v.find("CONTACT_HAS_MULTIPLE_POSTALINFO_TYPES", "%s has two addresses of one type", what)
 		}
 		for _, address := range form.all("addr") {
-			if cc := address.one("cc"); !isCountry(cc) {
+			if cc := address.one("cc"); !IsCountry(cc) {
 				v.find("CONTACT_HAS_INVALID_CC", "%s has the country %q", what, cc)
 			}
 		}
 	}
-	if email := e.one("email"); !isEmail(email) {
+	if email := e.one("email"); !IsEmail(email) {
 		v.find("CONTACT_HAS_INVALID_EMAIL", "%s has the e-mail address %q", what, email)
 	}
 	v.registrars(e, what, "CONTACT_HAS_UNKNOWN_")
 }
 
-func isCountry(code string) bool {
+// IsCountry reports whether a deposit may have the code as that of a country.
+func IsCountry(code string) bool {
 	region, err := language.ParseRegion(code)
 	return err == nil && region.IsCountry() && region.Canonicalize().String() == code
 }
 
-func isEmail(text string) bool {
+// IsEmail reports whether a deposit may have the text as an e-mail address.
+func IsEmail(text string) bool {
 	_, err := mail.ParseAddress("<" + text + ">")
 	return err == nil
 }

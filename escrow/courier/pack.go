@@ -64,6 +64,9 @@ func (p *Packer) Pack(ctx context.Context, request *escrow.Request, to sealed.Ke
 	request.EPP, request.Dir = p.Services, p.Dir
 	if err := p.Store.LongView(ctx, func(ctx context.Context, tx *store.ReadTx) (err error) {
 		archive.Summary, err = escrow.Write(ctx, tx, request, plain)
+		if errors.Is(err, escrow.ErrNoNames) && tx.FeatureLevel() >= registry.LevelWholeDeposits {
+			return failed(registry.ProblemNoNames, err)
+		}
 		return err
 	}); err != nil {
 		return nil, err

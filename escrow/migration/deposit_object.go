@@ -3,7 +3,6 @@ package migration
 import (
 	"encoding/xml"
 	"fmt"
-	"net/url"
 	"strings"
 	"time"
 
@@ -55,9 +54,8 @@ func (x *document) element(o *xmlObject, e *xml.StartElement, parent string, dep
 		case xml.CharData:
 			x.text = append(x.text, token...)
 		case xml.ProcInst:
-			field, escaped, _ := strings.Cut(string(token.Inst), " ")
-			if value, err := url.PathUnescape(escaped); err == nil && token.Target == escrow.ExtraTarget {
-				o.set(strings.ToLower(field), value)
+			if field, value, found := extra(token); found {
+				o.set(field, value)
 			}
 		case xml.EndElement:
 			o.end(e, parent, string(x.text))

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"cadastre/escrow"
 	"cadastre/escrow/rdecsv"
 	"cadastre/registry"
 )
@@ -62,6 +63,8 @@ func (x *document) children(fn func(*xml.StartElement) error) error {
 			if err := fn(&token); err != nil {
 				return err
 			}
+		case xml.ProcInst:
+			x.deposit.takeExtra(token)
 		case xml.EndElement:
 			return nil
 		}
@@ -162,7 +165,7 @@ func (x *document) item(e *xml.StartElement, as role) error {
 func (x *document) passOver(e *xml.StartElement) error {
 	if name := "<" + e.Name.Local + "> of " + e.Name.Space; !x.unknown[name] && len(x.unknown) < maxUnknownKinds {
 		x.unknown[name] = true
-		x.lose(nil, "%s, from line %d on: the elements %s are not taken over", x.deposit.file, x.at.line, name)
+		x.loseNamed(lossElements, nil, "%s, from line %d on: the elements %s are not taken over", x.deposit.file, x.at.line, name)
 	}
 	return x.decoder.Skip()
 }
@@ -181,13 +184,21 @@ func (x *document) header(e *xml.StartElement) error {
 		return err
 	}
 	x.deposit.tld = canonicalName(strings.TrimPrefix(printable(header.TLD), "."))
-	isTotal := map[registry.ObjectKind]bool{}
+	isTotal, registrars := map[registry.ObjectKind]bool{}, map[string]bool{}
 	for _, count := range header.Counts {
+		if schemaKind(schemaName(strings.TrimSpace(count.URI))) == registry.KindDomain {
+			registrars[printable(count.Registrar)] = true
+		}
 		switch kind := schemaKind(schemaName(strings.TrimSpace(count.URI))); {
 		case count.RCDN == "" && count.Registrar == "":
 			x.deposit.counted[kind], isTotal[kind] = count.Objects, true
 		case !isTotal[kind]:
 			x.deposit.counted[kind] += count.Objects
+		}
+	}
+	for id := range registrars {
+		if len(registrars) == 1 && id != "" && !x.deposit.isOurs { // all its names are counted for one (RFC 9022 section 5.9)
+			x.deposit.scope = escrow.ScopeRegistrar + byIANAID + id
 		}
 	}
 	return nil

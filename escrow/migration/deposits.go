@@ -37,6 +37,13 @@ type deposit struct {
 	counted                     map[registry.ObjectKind]int
 	tables                      []*csvTable
 	files                       rdecsv.Files
+	// scope is how much of the registry it holds, in the words of package escrow.
+	scope string
+	// isOurs says that this program wrote it, and with that the number of omitted names, "" for
+	// none, and what else it lacks.
+	isOurs  bool
+	omitted string
+	notHeld []string
 }
 
 func (s *Deposits) read(m *importer) error {
@@ -53,15 +60,14 @@ func (s *Deposits) read(m *importer) error {
 		if err := s.readOne(m, d, parts); err != nil {
 			return fmt.Errorf("%s: %w", d.file, err)
 		}
-		if name, err := escrow.ParseFileName(filepath.Base(d.file)); err == nil && name.Type == escrow.Thin {
-			m.obstruct("%s is a thin deposit, which has no contacts, glue or DS records: take a full one", d.file)
-		}
+		d.scopeByName()
 		all = append(all, d)
 	}
 	if len(all) == 0 {
 		return errors.New("none of the files is a deposit: name its .xml, .tar or .ryde file")
 	}
-	m.order(all)
+	m.ranks = make([]int, len(all))
+	m.order(m.wholest(all))
 	return nil
 }
 
@@ -134,7 +140,6 @@ func (m *importer) readMember(d *deposit, name string, file io.Reader) error {
 // order finds the deposits that count: the last full one, the last incremental one after it, and
 // the differential ones after those.
 func (m *importer) order(all []*deposit) {
-	m.ranks = make([]int, len(all))
 	slices.SortStableFunc(all, func(a, b *deposit) int {
 		return cmp.Or(a.watermark.Compare(b.watermark), a.after(b)-b.after(a), cmp.Compare(a.resend, b.resend))
 	})
@@ -163,6 +168,7 @@ func (m *importer) order(all []*deposit) {
 		m.ranks[d.number], m.asOf, m.counted = i+1, d.watermark, d.counted
 		m.summary.Deposits = append(m.summary.Deposits, printable(fmt.Sprintf("%s of .%s, %s, %s", d.id, d.tld, d.kind, d.watermark.Format(time.RFC3339))))
 	}
+	m.reportScope(chain[len(chain)-1])
 	for _, d := range all {
 		if m.ranks[d.number] == 0 && d.tld == all[0].tld {
 			m.note(nil, "%s is not used: a later deposit supersedes it", d.file)

@@ -32,14 +32,14 @@ func TestExamplesOfTheRFC(t *testing.T) {
 	w, example := newWorld(t, date("2019-10-18")), vectors+"rde/rfc9022-"
 	misfits := []string{"without its registrant contact jd1234", "host ns1.example.com\tdomains name it"}
 	s := w.take(deposits(example+"full-xml.xml"), migration.Options{DryRun: true}, misfits...)
-	want(t, "{2 2 0 0} {1 2 0 0} {1 1 0 0} {1 1 0 0} {1 1 0 0} 0", s.Domains, s.Hosts, s.Contacts, s.Registrars, s.Reserved, w.calls)
+	want(t, "{2 2 0 0 0} {1 2 0 0 0} {1 1 0 0 0} {1 1 0 0 0} {1 1 0 0 0} 0", s.Domains, s.Hosts, s.Contacts, s.Registrars, s.Reserved, w.calls)
 	for _, file := range []string{"full-csv.xml", "diff-csv.xml"} { // they come without their tables
 		_, report, err := w.try(deposits(example+file), migration.Options{DryRun: true})
 		wantAll(t, fmt.Sprint(report, err), "its file domain-YYYYMMDD.csv", "its file NNDN-YYYYMMDD.csv", "domains, and there are 0", "<nil>")
 	}
 	source := deposits(example+"diff-xml.xml", example+"full-xml.xml")
 	source.RegistrarIDs = writeFile(t, "ids.csv", "old,new\r\nRegistrarX,acme\r\n")
-	want(t, "{1 1 0 0}", w.take(source, migration.Options{}, misfits...).Domains)
+	want(t, "{1 1 0 0 0}", w.take(source, migration.Options{}, misfits...).Domains)
 	d, c := w.domain("example1.example"), w.contact("sh8013")
 	want(t, "Dexample1-TEST acme 1999-04-03 22:00:00 2025-04-03 22:00:00 [{admin sh8013} {tech sh8013}] [ns1.example.com ns1.example1.example]",
 		d.ROID, d.Sponsor, d.CreatedAt, d.ExpiresAt, d.Contacts, d.NameServers)
@@ -54,14 +54,14 @@ func TestDepositsOfAnotherRegistry(t *testing.T) {
 	w := newWorld(t, date("2019-10-18"))
 	misfits := []string{"without its registrant contact nobody", "host ns.elsewhere.test\tdomains name it"}
 	s := w.take(deposits("testdata/full-xml.xml"), migration.Options{DryRun: true}, misfits...)
-	want(t, "{2 2 0 0} {1 2 0 0} {1 1 0 0} {1 1 0 0} {1 1 0 0} 0", s.Domains, s.Hosts, s.Contacts, s.Registrars, s.Reserved, w.calls)
+	want(t, "{2 2 0 0 0} {1 2 0 0 0} {1 1 0 0 0} {1 1 0 0 0} {1 1 0 0 0} 0", s.Domains, s.Hosts, s.Contacts, s.Registrars, s.Reserved, w.calls)
 	for _, file := range []string{"testdata/full-csv.xml", "testdata/diff-csv.xml"} { // without their tables
 		_, report, err := w.try(deposits(file), migration.Options{DryRun: true})
 		wantAll(t, fmt.Sprint(report, err), "its file domain-YYYYMMDD.csv", "its file host-YYYYMMDD.csv", "domains, and there are 0", "<nil>")
 	}
 	source := deposits("testdata/diff-xml.xml", "testdata/full-xml.xml")
 	source.RegistrarIDs = writeFile(t, "ids.csv", "old,new\r\noldreg,acme\r\n")
-	want(t, "{1 1 0 0}", w.take(source, migration.Options{}, misfits...).Domains)
+	want(t, "{1 1 0 0 0}", w.take(source, migration.Options{}, misfits...).Domains)
 	d, c := w.domain("birch.example"), w.contact("mara")
 	want(t, "D1-OLD acme 2012-06-01 08:30:00 2022-06-01 08:30:00 [{admin mara} {tech mara}] [ns.birch.example ns.elsewhere.test]",
 		d.ROID, d.Sponsor, d.CreatedAt, d.ExpiresAt, d.Contacts, d.NameServers)
@@ -158,7 +158,7 @@ func testCSVModel(t *testing.T, prefix string) {
 	}
 	want(t, "4 0", w.take(&migration.Deposits{Files: parts, Key: keys, Signer: keys}, migration.Options{DryRun: true}, "the header").Domains.Created, w.calls)
 	s := w.take(&migration.Deposits{Files: append(parts, diff), Key: keys}, migration.Options{}, "the header", "although SHA-1 digests")
-	want(t, "{3 3 0 0} {1 1 0 0} {1 1 0 0} {1 2 0 0}", s.Domains, s.Hosts, s.Reserved, s.Registrars)
+	want(t, "{3 3 0 0 0} {1 1 0 0 0} {1 1 0 0 0} {1 2 0 0 0}", s.Domains, s.Hosts, s.Reserved, s.Registrars)
 	a, d, c := w.domain("a.example"), w.domain("d.example"), w.contact("holder")
 	want(t, "[ns2.a.example] [{tech holder}] [{autoRenewPeriod 2019-11-15 00:00:00}] 2020-10-01 00:00:00 7 604800", a.NameServers, a.Contacts, a.RGPPeriods(w.now()),
 		a.ExpiresAt, a.DS[0].KeyTag, a.MaxSigLifeSeconds)

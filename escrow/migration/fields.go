@@ -50,6 +50,14 @@ func (r *record) fail(field, value, want string) {
 	r.problem = cmp.Or(r.problem, fmt.Sprintf("%s is %.*q; want %s", field, maxQuotedChars, value, want))
 }
 
+// assign sets a value that several facts can give. Of two that differ, neither is preferred.
+func (r *record) assign(field string, into *string, value string) {
+	if *into != "" && value != "" && *into != value {
+		r.fail(field, value, fmt.Sprintf("one value, and another column gives %.*q", maxQuotedChars, *into))
+	}
+	*into = cmp.Or(value, *into)
+}
+
 func (r *record) timeField(field string) *int64 {
 	switch field {
 	case "created_at":
@@ -216,20 +224,24 @@ func (r *record) setTransfer(field, value string) bool {
 			break
 		}
 		r.setTransfer("transfer_status", words[0])
-		r.Transfer.Losing, r.Transfer.Requester = words[1], words[3]
+		r.setTransfer("transfer_losing", words[1])
+		r.setTransfer("transfer_requester", words[3])
 	case "transfer_status":
 		transfer := ensure(&r.Transfer)
 		for status := registry.TransferPending; status <= registry.TransferServerCancelled; status++ {
 			if _, is := spelled(value, status.String()); is {
+				if transfer.GetStatus() != 0 && transfer.GetStatus() != uint32(status) {
+					r.fail(field, value, "one value, and another column gives another")
+				}
 				transfer.Status = uint32(status)
 				return true
 			}
 		}
 		r.fail(field, value, "a status of a transfer in EPP, such as pending")
 	case "transfer_requester":
-		ensure(&r.Transfer).Requester = value
+		r.assign(field, &ensure(&r.Transfer).Requester, value)
 	case "transfer_losing":
-		ensure(&r.Transfer).Losing = value
+		r.assign(field, &ensure(&r.Transfer).Losing, value)
 	default:
 		return false
 	}

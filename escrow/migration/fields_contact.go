@@ -1,6 +1,7 @@
 package migration
 
 import (
+	"slices"
 	"strings"
 
 	"cadastre/fsm/fsmpb"
@@ -18,7 +19,8 @@ func (r *record) setContact(field, value string) bool {
 		c.Email = value
 	case "additional_email", "primary_email":
 		address, isPrimary := strings.CutSuffix(strings.TrimPrefix(value, "address="), " primary=true")
-		c.AdditionalEmail = &fsmpb.AdditionalEmail{Address: address, Primary: isPrimary || field == "primary_email"}
+		r.assign(field, &ensure(&c.AdditionalEmail).Address, address)
+		c.AdditionalEmail.Primary = c.AdditionalEmail.GetPrimary() || isPrimary || field == "primary_email"
 	case "voice":
 		ensure(&c.Voice).Number = value
 	case "voice_extension":
@@ -28,8 +30,7 @@ func (r *record) setContact(field, value string) bool {
 	case "fax_extension":
 		ensure(&c.Fax).Extension = value
 	case "disclosed", "not_disclosed":
-		ensure(&c.Disclose).Flag = field == "disclosed"
-		c.Disclose.Fields = append(c.Disclose.Fields, items(value)...)
+		r.setDisclosure(field == "disclosed", items(value))
 	default:
 		if field, isLocal := strings.CutSuffix(field, "_loc"); isLocal {
 			return r.setPostal(field, "loc", value)
@@ -37,6 +38,31 @@ func (r *record) setContact(field, value string) bool {
 		return r.setPostal(strings.TrimSuffix(field, "_int"), "int", value)
 	}
 	return true
+}
+
+// setDisclosure takes a list of fields that are shown, or one of fields that are withheld. A
+// contact has one list (RFC 5733 section 2.9), so that of both it keeps what is withheld.
+func (r *record) setDisclosure(isShown bool, words []string) {
+	if len(words) == 0 {
+		return
+	}
+	d := ensure(&r.Contact.Disclose)
+	if len(d.GetFields()) > 0 && d.GetFlag() != isShown {
+		r.addLoss(lossDisclosure, "it has fields that are disclosed and others that are not, and can keep one list: "+
+			"what is withheld stays so, and the rest is shown as the TLD's policy says")
+		if isShown {
+			return
+		}
+		d.Fields = nil
+	}
+	d.Flag = isShown
+	for _, word := range words {
+		fields := []string{strings.ToLower(word)}
+		if slices.Contains([]string{"name", "org", "addr"}, fields[0]) {
+			fields = []string{fields[0] + ".int", fields[0] + ".loc"}
+		}
+		d.Fields = append(d.Fields, slices.DeleteFunc(fields, func(f string) bool { return slices.Contains(d.GetFields(), f) })...)
+	}
 }
 
 // postal returns the address of the form, which it adds if there is none.
@@ -54,22 +80,28 @@ func (r *record) postal(form string) *fsmpb.PostalInfo {
 func (r *record) setPostal(field, form, value string) bool {
 	switch field {
 	case "name":
-		r.postal(form).Name = value
+		r.assign(field, &r.postal(form).Name, value)
 	case "organization":
-		r.postal(form).Organization = value
+		r.assign(field, &r.postal(form).Organization, value)
 	case "street":
 		p := r.postal(form)
 		p.Street = append(p.Street, value)
 	case "city":
-		r.postal(form).City = value
+		r.assign(field, &r.postal(form).City, value)
 	case "state_province":
-		r.postal(form).StateProvince = value
+		r.assign(field, &r.postal(form).StateProvince, value)
 	case "postal_code":
-		r.postal(form).PostalCode = value
+		r.assign(field, &r.postal(form).PostalCode, value)
 	case "country_code":
-		r.postal(form).CountryCode = strings.ToUpper(value)
+		r.assign(field, &r.postal(form).CountryCode, strings.ToUpper(value))
 	case "address":
-		divideAddress(r.postal(form), strings.Split(value, ", "))
+		p, whole := r.postal(form), &fsmpb.PostalInfo{}
+		divideAddress(whole, strings.Split(value, ", "))
+		p.Street = append(p.Street, whole.GetStreet()...)
+		r.assign(field, &p.City, whole.GetCity())
+		r.assign(field, &p.StateProvince, whole.GetStateProvince())
+		r.assign(field, &p.PostalCode, whole.GetPostalCode())
+		r.assign(field, &p.CountryCode, strings.ToUpper(whole.GetCountryCode()))
 	default:
 		return false
 	}

@@ -7,10 +7,15 @@ import (
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	policydoc "cadastre/registry/policy/document"
 )
 
-// keyMark stands between a DS record and the key that it was made of.
-const keyMark = "key"
+const (
+	// keyMark stands between a DS record and the key that it was made of.
+	keyMark = "key"
+	// standardClass is what RFC 8748 calls the class of the usual prices.
+	standardClass = "standard"
+)
 
 func (r *record) setDomain(field, value string) bool {
 	d := r.Domain
@@ -42,7 +47,13 @@ func (r *record) setDomain(field, value string) bool {
 	case "has_registry_lock":
 		r.HasRegistryLock = r.flag(field, value)
 	case "own_delegation":
-		r.loss = "a case had redirected it, and it comes so; when the case ends, give it back its own delegation: " + value
+		r.addLoss(lossRedirect, "a case had redirected it, and it comes so; when the case ends, give it back its own delegation: "+value)
+	case "price_class":
+		if !strings.EqualFold(value, standardClass) {
+			r.PriceClass = value
+		}
+	case "agreed_prices":
+		r.setAgreedPrices(field, value)
 	case "grace", "deletion_phase":
 		r.setPeriod(field, value)
 	case "phase_ends_at": // the phase may be in a later column
@@ -51,6 +62,19 @@ func (r *record) setDomain(field, value string) bool {
 		return false
 	}
 	return true
+}
+
+// setAgreedPrices reads "500.00 80.00 2027-03-01": the yearly price, that of a restore, and since
+// when they hold.
+func (r *record) setAgreedPrices(field, value string) {
+	words := append(strings.SplitN(value, " ", 3), "", "")
+	renew, renewErr := policydoc.ParseAmount(words[0])
+	restore, err := policydoc.ParseAmount(words[1])
+	if renewErr != nil || err != nil {
+		r.fail(field, value, `the prices of a year and of a restore, and their date, such as "500.00 80.00 2027-03-01"`)
+		return
+	}
+	r.AgreedPrices = &fsmpb.ImportedPrices{RenewMinor: renew, RestoreMinor: restore, AtMs: r.millis(field, words[2])}
 }
 
 // setPeriod reads "add", "addPeriod" or "add until 2027-03-01T00:00:00Z".

@@ -61,10 +61,10 @@ func (m *importer) amendLinks() error {
 		case mark == linkROID && holder == "":
 			holder = line
 		case mark == linkROID:
-			m.lose(nil, "the %s and the %s have the same ROID, %s: one gets another", holder, line, group)
+			m.loseNamed(fsm.LossROID, nil, "the %s and the %s have the same ROID, %s: one gets another", holder, line, group)
 		case mark == linkArrived:
 			if arrived[id] = rest; m.DryRun && len(arrived) > 1 {
-				m.note(nil, "the id of the contact %s differs from another by case alone: one gets another id", id)
+				m.loseNamed(fsm.LossContactID, nil, "the id of the contact %s differs from another by case alone: one gets another id", id)
 			}
 		case arrived[id] != id:
 			local := arrived[id]
@@ -80,17 +80,18 @@ func (m *importer) amendLinks() error {
 // relink replaces the ids of a domain's contacts; "" takes one out.
 func (m *importer) relink(domain *record, ids map[string]string) {
 	d := domain.GetDomain()
-	replace := func(id *string, as string) {
+	replace := func(id *string, as string, fact fsm.ImportFacts) {
 		if local, found := ids[*id]; found {
 			if local == "" {
-				m.lose(domain, "without its %s contact %.*s, which is not in the files or was not taken", as, maxQuotedChars, *id)
+				domain.Untold |= uint32(fact) // one that an earlier import brought stays
+				m.loseNamed(fsm.LossContacts, domain, "without its %s contact %.*s, which is not in the files or was not taken", as, maxQuotedChars, *id)
 			}
 			*id = local
 		}
 	}
-	replace(&d.Registrant, "registrant")
+	replace(&d.Registrant, "registrant", fsm.FactRegistrant)
 	for _, c := range d.GetContacts() {
-		replace(&c.Id, c.GetRole())
+		replace(&c.Id, c.GetRole(), fsm.FactContacts)
 	}
 	d.Contacts = slices.DeleteFunc(d.Contacts, func(c *fsmpb.DomainContact) bool { return c.GetId() == "" })
 }

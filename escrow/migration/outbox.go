@@ -8,6 +8,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
 )
 
 const (
@@ -34,6 +35,7 @@ func (o *outbox) add(r *record) error {
 	for _, id := range registrarFields(r) {
 		*id = o.localID(*id)
 	}
+	o.prepareCorrection(r)
 	if err := fsm.ValidateImported(r.ImportedObject); err != nil {
 		o.refuse(r, err.Error())
 	} else {
@@ -43,6 +45,24 @@ func (o *outbox) add(r *record) error {
 		return nil
 	}
 	return o.send(maxCallsInFlight - 1)
+}
+
+// prepareCorrection says what a correction is to leave alone, in a command that the cluster takes.
+func (o *outbox) prepareCorrection(r *record) {
+	r.Untold, r.Premium = r.GetUntold()|uint32(o.untold[r.kind()]), o.Premium && r.kind() == registry.KindDomain
+	switch r.role {
+	case roleMention:
+		r.Untold = uint32(fsm.AllFacts)
+	case roleAttribute:
+		r.Untold = uint32(fsm.AllFacts &^ fsm.FactAddresses)
+	}
+	if !o.IsBelowLevel6 {
+		return
+	}
+	if r.GetPriceClass() != "" {
+		o.loseNamed(fsm.LossPremium, r, "without its class %s: run cadastre cluster raise-level, and import again", r.GetPriceClass())
+	}
+	r.Untold, r.PriceClass, r.AgreedPrices = 0, "", nil
 }
 
 // flush returns when all that was added has been answered.
@@ -105,7 +125,10 @@ func (o *outbox) send(left int) error {
 }
 
 func hasNew(result *fsmpb.Result) bool {
-	return slices.ContainsFunc(result.GetImported(), func(b byte) bool { return fsm.ImportOutcome(b)&^fsm.ImportOtherID == fsm.ImportCreated })
+	return slices.ContainsFunc(result.GetImported(), func(b byte) bool {
+		outcome := fsm.ImportOutcome(b) &^ fsm.ImportOtherID
+		return outcome == fsm.ImportCreated || outcome == fsm.ImportCorrected
+	})
 }
 
 // settle counts and reports what became of the objects of a command.
@@ -123,7 +146,8 @@ func (o *outbox) settle(records []*record, result *fsmpb.Result) error {
 			switch reason = remarks[0].GetReason(); {
 			case outcome == fsm.ImportRefused:
 			case remarks[0].GetIsLoss():
-				o.report(findingLoss, r, reason)
+				o.summary.Due.add(remarks[0])
+				o.loseNamed(fsm.ImportLoss(remarks[0].GetField()), r, "%s", reason)
 			default:
 				o.report(findingNote, r, reason)
 			}
@@ -134,6 +158,9 @@ func (o *outbox) settle(records []*record, result *fsmpb.Result) error {
 			o.after(r, outcome)
 		case fsm.ImportPresent:
 			count.Present++
+			o.after(r, outcome)
+		case fsm.ImportCorrected:
+			count.Corrected++
 			o.after(r, outcome)
 		case fsm.ImportRefused:
 			o.refuse(r, reason)

@@ -67,7 +67,7 @@ func TestRedirectedNameBringsItsOwnDelegation(t *testing.T) {
 	wantSchema(t, file)
 	report := must(escrow.Verify(strings.NewReader(string(must(os.ReadFile(file)))), escrow.FileName{}, t.TempDir()))
 	want(t, "false", strings.Contains(codesOf(report), "NAMESERVER"))
-	w := rebuilt(old, "its own delegation: NS ns1.provider.test, DS 7 13 2 "+strings.Repeat("0", 63)+"1, clientHold\n")
+	w := rebuilt(old, "its own delegation: NS ns1.provider.test, DS 7 13 2 "+strings.Repeat("0", 63)+"1, clientHold [redirect]\n")
 	want(t, "[ns1.urs.test]", w.domain("a.example").NameServers)
 }
 

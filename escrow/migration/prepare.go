@@ -3,12 +3,11 @@ package migration
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
-	"cadastre/registry/idn/unicode15"
 	"cadastre/registry/policy"
 )
 
@@ -24,9 +23,8 @@ func (m *importer) prepare(r *record) {
 		}
 		return
 	}
-	if r.loss != "" {
-		m.lose(r, "%s", r.loss)
-	}
+	m.reportLosses(r)
+	m.prepareDates(r)
 	m.recordRegistrars(r)
 	m.recordROID(r)
 	switch r.kind() {
@@ -38,44 +36,11 @@ func (m *importer) prepare(r *record) {
 		m.prepareDomain(r)
 		return
 	case registry.KindContact:
-		m.prepareContact(r)
+		if !m.prepareContact(r) {
+			return
+		}
 	}
 	m.keep(m.named.add(r.group(), r))
-}
-
-func (m *importer) prepareContact(r *record) {
-	c := r.GetContact()
-	if len(c.GetPostal()) == 1 { // the international form is ASCII (RFC 5733 section 2.4)
-		p := c.GetPostal()[0]
-		if !unicode15.IsASCII(p.GetName() + p.GetOrganization() + strings.Join(p.GetStreet(), "") + p.GetCity() + p.GetStateProvince() + p.GetPostalCode()) {
-			p.Type = "loc"
-		}
-	}
-	for _, phone := range []*fsmpb.Phone{c.GetVoice(), c.GetFax()} {
-		if phone != nil {
-			m.preparePhones(r, &phone.Number)
-		}
-	}
-}
-
-// preparePhones writes +49 221 1234-5 as EPP has it. A number whose country cannot be told is not
-// worth its object.
-func (m *importer) preparePhones(r *record, numbers ...*string) {
-	const maxCountryDigits, maxDigits = 3, 15 // of E.164
-	for _, number := range numbers {
-		if number == nil || *number == "" {
-			continue
-		}
-		rest, hasCountry := strings.CutPrefix(strings.TrimPrefix(*number, "'"), "+") // spreadsheets keep texts from being formulas so
-		groups := strings.FieldsFunc(strings.Replace(rest, "(0)", " ", 1), func(c rune) bool { return strings.ContainsRune(" .-/()", c) })
-		digits := strings.Join(groups, "")
-		if !hasCountry || len(groups) < 2 || len(groups[0]) > maxCountryDigits || len(digits) > maxDigits || strings.Trim(digits, "0123456789") != "" {
-			m.lose(r, "without the number %.*q, which is not of the form +49.2211234 (RFC 5733 section 2.5)", maxQuotedChars, *number)
-			*number = ""
-			continue
-		}
-		*number = "+" + groups[0] + "." + digits[len(groups[0]):]
-	}
 }
 
 func (m *importer) prepareDomain(r *record) {
@@ -86,6 +51,9 @@ func (m *importer) prepareDomain(r *record) {
 	}
 	if tld == nil {
 		m.refuse(r, "it is not directly below a TLD of this registry: create "+string(registry.DomainName(r.GetKey()).Parent())+" as one first")
+		return
+	}
+	if !m.prepareExpiry(r) {
 		return
 	}
 	m.preparePeriods(r, tld)
@@ -111,7 +79,7 @@ func (m *importer) prepareServers(r *record) {
 			}
 		}
 		if server, err := registry.ParseDomainName(name); err != nil || server.Labels() == 1 { // such as "none"
-			m.lose(r, "without its name server %.*s, which names no host", maxQuotedChars, name)
+			m.loseNamed(fsm.LossNameServers, r, "without its name server %.*s, which names no host", maxQuotedChars, name)
 		} else if !slices.Contains(servers, name) {
 			servers = append(servers, name)
 		}

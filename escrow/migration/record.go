@@ -40,6 +40,7 @@ const (
 	rolePart           // a row that adds to it
 	roleRelink         // a contact of the domain, in Key, has another id here, in Roid, or is not here
 	roleAttribute      // a host that a domain has as an attribute with addresses
+	roleBelow          // a host below the domain, with its registrar
 	roleMention        // the object is only named by another one
 )
 
@@ -50,7 +51,7 @@ type record struct {
 	deposit, file, line int
 	// problem is the first thing that could not be read.
 	problem string
-	// loss describes data that were read and cannot be imported.
+	// loss describes data that were read and cannot be imported, as addLoss writes it.
 	loss string
 }
 

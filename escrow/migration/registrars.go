@@ -103,7 +103,7 @@ func (m *importer) sendRegistrars() error {
 		}
 		if err := fsm.ValidateImported(r.ImportedObject); err != nil { // all its objects depend on it
 			if c.Public = (&fsmpb.RegistrarPublic{}); fsm.ValidateImported(r.ImportedObject) == nil {
-				m.lose(r, "without its address and numbers: %v", err)
+				m.loseNamed(lossPostal, r, "without its address and numbers: %v", err)
 			}
 		}
 		if err := out.add(r); err != nil {

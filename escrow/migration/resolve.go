@@ -60,7 +60,7 @@ func (m *importer) latest(records []*record) (wholes []*record) {
 			m.lose(r, "the row belongs to no object of its deposit %s", r.GetRoid())
 		default:
 			proto.Merge(wholes[0].ImportedObject, r.ImportedObject)
-			wholes[0].problem = cmp.Or(wholes[0].problem, r.problem)
+			wholes[0].problem, wholes[0].loss = cmp.Or(wholes[0].problem, r.problem), wholes[0].loss+r.loss
 		}
 	}
 	return wholes

@@ -33,9 +33,9 @@ func sameLines(t testing.TB, what, a, b string) {
 }
 
 // depositText is a deposit without the dates of its registrars, which were made or enabled at other
-// times.
+// times, and without its counts of what it does not hold.
 func depositText(file string) string {
-	return regexp.MustCompile(`<rdeRegistrar:(cr|up)Date>[^>]*>`).ReplaceAllString(string(must(os.ReadFile(file))), "")
+	return regexp.MustCompile(`<rdeRegistrar:(cr|up)Date>[^>]*>|<\?cadastre not_held [^>]*>`).ReplaceAllString(string(must(os.ReadFile(file))), "")
 }
 
 func wantEveryState(t testing.TB, deposit string) {

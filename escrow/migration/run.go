@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/linesort"
 	"cadastre/registry"
@@ -43,6 +44,12 @@ type Options struct {
 	Registrars map[registry.RegistrarID]*registry.Registrar
 	Now        time.Time
 	DryRun     bool
+	// Accept has the names of the losses that do not make the import fail, beside those of the map.
+	Accept []string
+	// Premium gives the names on the list of premium names its classes and prices.
+	Premium bool
+	// IsBelowLevel6 says that the cluster cannot correct objects or take price classes yet.
+	IsBelowLevel6 bool
 	// Zone is the file with the last zone of the other registry, "" for none.
 	Zone string
 	// Dir is the directory for temporary files.
@@ -80,9 +87,14 @@ type importer struct {
 	registrarIDs map[string]string
 	registrars   map[string]*record
 	tlds         map[registry.DomainName]bool
-	callers      sync.WaitGroup
-	isWriting    bool
-	done         int
+	// accepted has the names of the accepted losses, and defaults the map's stand-ins, by fact.
+	accepted []string
+	defaults map[string]string
+	// untold has the facts about which the source says nothing, by the kind of object.
+	untold    map[registry.ObjectKind]fsm.ImportFacts
+	callers   sync.WaitGroup
+	isWriting bool
+	done      int
 }
 
 // Run imports the source. What stands against the import as a whole is an error before anything is
@@ -90,9 +102,9 @@ type importer struct {
 func Run(ctx context.Context, source Source, options *Options) (*Summary, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	m := &importer{
-		Options: options, ctx: ctx, asOf: options.Now, summary: Summary{DryRun: options.DryRun, NeverHeld: neverHeld, First: []string{}},
+		Options: options, ctx: ctx, asOf: options.Now, summary: newSummary(options.DryRun), accepted: options.Accept,
 		renamed: map[string][]renaming{}, recentHosts: map[string]bool{}, registrarIDs: map[string]string{}, registrars: map[string]*record{},
-		tlds: map[registry.DomainName]bool{},
+		tlds: map[registry.DomainName]bool{}, untold: map[registry.ObjectKind]fsm.ImportFacts{},
 	}
 	defer m.callers.Wait()
 	defer cancel()

@@ -24,7 +24,7 @@ func (m *importer) sendNamed() error {
 		m.noteGlue(r.GetKey(), r.GetHost().GetAddresses())
 		if r.role == roleMention && outcome == fsm.ImportCreated {
 			if m.tlds[registry.DomainName(m.superordinate(r.GetKey())).Parent()] {
-				m.lose(r, "domains name it and the files do not have it: made without addresses, so that the zone has no glue for it")
+				m.loseNamed(fsm.LossAddresses, r, "domains name it and the files do not have it: made without addresses, so that the zone has no glue for it")
 			} else {
 				m.note(r, "domains name it and the files do not have it: made for %s", r.GetSponsor())
 			}
@@ -40,6 +40,7 @@ func (m *importer) sendNamed() error {
 		case records[0].kind() == registry.KindHost && m.becomesAttribute(records[0]):
 			return nil
 		default:
+			m.recordHostSponsor(records[0])
 			return out.add(records[0])
 		}
 	}, func(host *record) error {
@@ -60,11 +61,24 @@ func (m *importer) sendNamed() error {
 	return err
 }
 
+// recordHostSponsor sorts a host in with the domain above it, whose registrar gets it (RFC 5732
+// section 2).
+func (m *importer) recordHostSponsor(r *record) {
+	if r.kind() != registry.KindHost || r.role != roleObject {
+		return
+	}
+	if above := m.superordinate(r.GetKey()); above != "" {
+		below := r.sibling(registry.KindHost, r.GetKey(), roleBelow)
+		below.Sponsor = r.GetSponsor()
+		m.keep(m.domains.add(above, below))
+	}
+}
+
 // becomesAttribute gives the addresses of a host to its domain where the TLD has no host objects,
 // and reports whether no TLD wants it as one.
 func (m *importer) becomesAttribute(host *record) bool {
 	above := m.superordinate(host.GetKey())
-	if tld := m.TLDs[registry.DomainName(above).Parent()]; tld != nil && tld.Policy.HostAttributes {
+	if tld := m.TLDs[registry.DomainName(above).Parent()]; tld != nil && tld.Policy.HostAttributes && len(host.GetHost().GetAddresses()) > 0 {
 		glue := *host
 		glue.role = roleAttribute
 		m.keep(m.domains.add(above, &glue))
@@ -82,7 +96,7 @@ func (m *importer) reserve(waiting map[registry.DomainName][]*record, r *record)
 	name := registry.DomainName(r.GetKey())
 	tld := m.TLDs[name.Parent()]
 	if slices.Contains(r.GetStatuses(), "mirrored") {
-		m.lose(r, "it mirrored another name; here it is only reserved, and not in the zone")
+		m.loseNamed(lossMirrored, r, "it mirrored another name; here it is only reserved, and not in the zone")
 	}
 	switch flaw := policy.CheckLabel(name.FirstLabel()); {
 	case tld == nil:
@@ -127,6 +141,9 @@ func (m *importer) sendDomains() error {
 			switch {
 			case r.role == roleRelink:
 				ids[r.GetKey()] = r.GetRoid()
+			case r.role == roleBelow && domain.role == roleObject && m.localID(r.GetSponsor()) != m.localID(domain.GetSponsor()):
+				m.loseNamed(lossHostSponsor, r, "its registrar is %s in the files, and here it is %s, which has %s (RFC 5732 section 2)",
+					m.localID(r.GetSponsor()), m.localID(domain.GetSponsor()), domain.GetKey())
 			case r.role != roleAttribute:
 			case slices.Contains(domain.GetDomain().GetNameServers(), r.GetKey()):
 				domain.Domain.HostAttributes = append(domain.Domain.HostAttributes, &fsmpb.HostAttribute{Name: r.GetKey(), Addresses: r.GetHost().GetAddresses()})

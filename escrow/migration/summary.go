@@ -17,6 +17,7 @@ const (
 	findingObstacle = "obstacle"
 	findingRefused  = "refused"
 	findingLoss     = "incomplete"
+	findingAccepted = "accepted"
 	findingZone     = "zone"
 	findingNote     = "note"
 )
@@ -28,6 +29,8 @@ type Count struct {
 	Created int `json:"created"`
 	Present int `json:"present"`
 	Refused int `json:"refused"`
+	// Corrected are those that were here and took other values.
+	Corrected int `json:"corrected"`
 }
 
 // Summary is the result of an import.
@@ -47,6 +50,18 @@ type Summary struct {
 	// First are the first findings, misfits before notes.
 	First     []string `json:"first_findings"`
 	NeverHeld []string `json:"never_held"`
+	// NotHeld is what the last deposit says that it lacks, with counts.
+	NotHeld []string `json:"not_held,omitempty"`
+	// Losses counts the misfits that have a name, and Accepted those that count as notes for it.
+	Losses   map[string]int `json:"losses,omitempty"`
+	Accepted map[string]int `json:"accepted,omitempty"`
+	Due      Due            `json:"due"`
+}
+
+func newSummary(isDryRun bool) Summary {
+	return Summary{
+		DryRun: isDryRun, NeverHeld: neverHeld, First: []string{}, Losses: map[string]int{}, Accepted: map[string]int{}, Due: Due{ChargedMinor: map[string]int64{}},
+	}
 }
 
 func (s *Summary) count(kind registry.ObjectKind) *Count {
@@ -68,10 +83,10 @@ var neverHeld = []string{
 	"certificates and passwords of registrars: those that were made stay disabled until you have set them (cadastre registrar set)",
 	"authInfo: none is set; a registrar sets one before a transfer",
 	"balances: nothing was charged, and a deletion in a grace period that came along refunds nothing",
-	"prices: those of the TLD's policy hold, for premium names too",
+	"the policy and the list of premium names: an imported name renews at the usual price unless it came with a class, or with --premium",
 	"keys of the zone: take them over, or go on with those made here (cadastre key list)",
 	"the DS at the parent: it must match a key here before resolvers are sent to this registry",
-	"history, messages, organisations, launch applications, checks of contacts and cases; statuses that a case had set are plain server statuses now",
+	"history, messages, organisations, launch applications, checks of contacts and cases; statuses that a case had set are plain server statuses now, and names that it kept free are reserved",
 }
 
 // Text is the summary for people; report is the file with all findings.
@@ -83,16 +98,26 @@ func (s *Summary) Text(report string) string {
 	for _, deposit := range s.Deposits {
 		fmt.Fprintf(&b, "Deposit %s\n", deposit)
 	}
-	fmt.Fprintf(&b, "%-14s %9s %9s %9s %9s\n", "", "found", "new", "here", "refused")
+	fmt.Fprintf(&b, "%-14s %9s %9s %9s %9s %9s\n", "", "found", "new", "here", "refused", "corrected")
 	for _, kind := range kinds {
 		c := s.count(kind)
-		fmt.Fprintf(&b, "%-14s %9d %9d %9d %9d\n", kindName(kind)+"s", c.Found, c.Created, c.Present, c.Refused)
+		fmt.Fprintf(&b, "%-14s %9d %9d %9d %9d %9d\n", kindName(kind)+"s", c.Found, c.Created, c.Present, c.Refused, c.Corrected)
 	}
 	if s.Zone != nil {
 		fmt.Fprintf(&b, "Differences to the zone of %s with serial %d: %d\n", s.Zone.TLD, s.Zone.Serial, s.Zone.Differences)
 	}
+	b.WriteString(s.Due.text())
 	if len(s.First) > 0 {
 		fmt.Fprintf(&b, "\nWhat does not fit: %d. Notes: %d. All are in %s.\n  %s\n", s.Misfits, s.Notes, report, strings.Join(s.First, "\n  "))
+	}
+	if len(s.Losses) > 0 {
+		fmt.Fprintf(&b, "\nLosses by name: %s. Correct the files, or accept a loss with --accept NAME.\n", countsText(s.Losses))
+	}
+	if len(s.Accepted) > 0 {
+		fmt.Fprintf(&b, "\nAccepted losses: %s.\n", countsText(s.Accepted))
+	}
+	if len(s.NotHeld) > 0 {
+		fmt.Fprintf(&b, "\nWhat the old registry had, and its deposit says that it lacks:\n  %s\n", strings.Join(s.NotHeld, "\n  "))
 	}
 	fmt.Fprintf(&b, "\nWhat deposits and tables never hold:\n  %s\n", strings.Join(s.NeverHeld, "\n  "))
 	return b.String()
@@ -111,7 +136,7 @@ func (m *importer) report(finding string, of *record, text string) {
 	_, err := fmt.Fprintf(m.Report, "%s\t%s\t%s\t%s\n", finding, place, object, text)
 	m.keep(err)
 	s, at := &m.summary, len(m.summary.First)
-	if finding == findingNote {
+	if finding == findingNote || finding == findingAccepted {
 		s.Notes++
 	} else {
 		at = min(at, s.Misfits)

@@ -31,6 +31,9 @@ type tableMap struct {
 	dateLayout, encoding      string
 	backslashes               string
 	place                     *time.Location
+	// accepted has names of losses, and defaults the stand-ins for missing values.
+	accepted []string
+	defaults map[string]string
 }
 
 type mappedColumn struct {
@@ -40,7 +43,7 @@ type mappedColumn struct {
 }
 
 func readTableMap(file string) (*tableMap, error) {
-	w := &tableMap{statusNames: map[string]string{}, registrarIDs: map[string]string{}, place: time.UTC}
+	w := &tableMap{statusNames: map[string]string{}, registrarIDs: map[string]string{}, defaults: map[string]string{}, place: time.UTC}
 	if file == "" {
 		return w, nil
 	}
@@ -93,8 +96,12 @@ func (w *tableMap) take(section, key, value string) (err error) {
 		w.statusNames[normalizeWord(key)] += " " + value
 	case section == "registrar_ids":
 		w.registrarIDs[key] = value
+	case section == "defaults":
+		err = w.takeDefault(key, value)
+	case section == "" && key == "accept":
+		w.accepted, err = append(w.accepted, value), CheckLossName(value)
 	case !isOfFile:
-		return errors.New("the sections are domains, hosts, contacts, registrars, status_names and registrar_ids")
+		return errors.New("the sections are domains, hosts, contacts, registrars, defaults, status_names and registrar_ids")
 	case section == "" && key == "date_format":
 		w.dateLayout, err = dateLayout(value)
 	case section == "" && key == "time_zone":

@@ -7,13 +7,14 @@ import (
 	"cadastre/registry"
 )
 
-// unusedColumn reports a column that has values in so many rows, gives no field, and is not left
+// unusedColumn stops the import at a column that has values in so many rows, gives no field, and is not left
 // out by the map. column is ready for a message.
 func (m *importer) unusedColumn(file, column string, filledCells int) {
-	m.note(nil, "%s: the column %s is not taken over, and has %d values; the map can say which field it is, or ignore it", file, column, filledCells)
+	m.obstruct("%s: the column %s is not taken over, and has %d values; say in the map which field it is, or list it under ignore", file, column, filledCells)
 }
 
 func (m *importer) checkColumns(file string, t *table, headings []string) {
+	m.untold[t.kind] = t.untold()
 	for i, fields := range t.fields {
 		for _, field := range fields {
 			if !isList(field) && t.columnsOf(field) > 1 {
@@ -26,7 +27,7 @@ func (m *importer) checkColumns(file string, t *table, headings []string) {
 	}
 	needed := map[registry.ObjectKind][]string{registry.KindDomain: {"sponsor", "expires_at"}, registry.KindHost: {"sponsor"}, registry.KindContact: {"sponsor", "email"}}
 	for _, field := range needed[t.kind] {
-		if t.columnsOf(field) == 0 {
+		if t.columnsOf(field) == 0 && m.defaults[field] == "" {
 			m.obstruct("%s has no column %s; the map says what it is called: %s = 'Theirs' under [%ss]", file, field, field, t.kind)
 		}
 	}

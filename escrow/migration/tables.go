@@ -39,6 +39,7 @@ func (s *Tables) read(m *importer) error {
 	}
 	mapping.encoding = cmp.Or(s.Encoding, mapping.encoding)
 	m.ranks, m.registrarIDs = []int{1}, mapping.registrarIDs
+	m.accepted, m.defaults = slices.Concat(m.accepted, mapping.accepted), mapping.defaults
 	for i, file := range []string{s.Registrars, s.Contacts, s.Hosts, s.Domains} {
 		if file == "" {
 			continue

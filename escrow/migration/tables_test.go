@@ -37,17 +37,17 @@ func TestTablesInTheWordsOfAnotherRegistry(t *testing.T) {
 			"auto-renew until 2027-03-18;7 13 2 "+strings.Repeat("ab", 32)+";VIP\r\n;;;\r\nwww.example;17;NULL;1.7.2027;5;;;active;;;\r\n"),
 		Contacts:   writeFile(t, "c.csv", "id\tsponsor\tfax\temail\tname_int\taddress_int\tvoice\n5\t17\t\ta@b.test\t\"Jürgen\nGroß\"\tWeg 1, Köln, 50667, DE\t+49 (0)221 12-34\n"),
 		Registrars: writeFile(t, "r.csv", "id,name,iana_id\n17,\"Acme, Inc.\",99\n"),
-		Map: writeFile(t, "map.toml", "created_at = 'Reg. Date'\ndate_format = 'DD.MM.YYYY'\ntime_zone = 'Europe/Berlin'\n[domains]\nname = 'Domain'\n"+
+		Map: writeFile(t, "map.toml", "accept = ['contact_id']\nignore = ['Remark']\ncreated_at = 'Reg. Date'\ndate_format = 'DD.MM.YYYY'\ntime_zone = 'Europe/Berlin'\n[domains]\nname = 'Domain'\n"+
 			"name_servers = ['NS1', 'NS2']\nstatuses = 'State'\n[status_names]\nblocked = 'serverHold'\n[registrar_ids]\n17 = 'acme'\n"),
 	}
-	w.take(source, migration.Options{}, `the column "Remark" is not taken over`, "d.csv:6\tdomain www.example\ttaken over although the label is reserved", "contact 5\tits id is I")
+	w.take(source, migration.Options{}, "d.csv:6\tdomain www.example\ttaken over although the label is reserved", "contact 5\tits id is I")
 	d := w.domain("xn--grn-ioa.example")
 	want(t, "acme 2003-02-01 11:30:00 2028-02-01 11:30:00 [ns1.provider.test ns2.provider.test] [clientTransferProhibited serverHold] [{autoRenewPeriod 2027-03-18 00:00:00}] de 1",
 		d.Sponsor, d.CreatedAt, d.ExpiresAt, d.NameServers, d.Statuses, d.RGPPeriods(w.now()), d.IDN.Table, len(d.DS))
 	c := w.contact(d.Registrant)
 	want(t, "[{loc Jürgen Groß  [Weg 1] Köln  50667 DE}] +49.2211234 2027-06-30 22:00:00", c.Postal, c.Voice.Number, w.domain("www.example").ExpiresAt)
 	s := w.take(source, migration.Options{})
-	want(t, "{2 0 2 0} {1 0 1 0}", s.Domains, s.Contacts)
+	want(t, "{2 0 2 0 0} {1 0 1 0 0}", s.Domains, s.Contacts)
 	for text, words := range map[string]string{"no such fact": "born = 'x'", "no such column": "roid = 'x'", "want the date alone": "date_format = 'DD.MM'"} {
 		source := tables(t, "", "", "")
 		source.Map = writeFile(t, "map.toml", words)
@@ -64,8 +64,8 @@ func TestCorrectedTablesAddWhatWasMissing(t *testing.T) {
 		"it is there twice", `domains.csv:4	domain b.example	expires_at is "01/02/2028"`, `a status is "parked"`, "without the status pendingRenew", "not directly below",
 		"has an e-mail address", "without its registrant", `"192.0.2.300"`, "without its name server ns1.a.example", "made without addresses", "name server none,")
 	w.take(tables(t, good+"b.example,acme,2028-02-01\nd.example,acme,2029-01-01\n", "holder,acme,a@b.test,Jo,Town,US\n", "ns1.a.example,acme,192.0.2.1\nns2.a.example,acme,192.0.2.2\n"),
-		migration.Options{}, "d.example\tit is here already with other data")
-	want(t, "holder 2028 2028", w.domain("a.example").Registrant, w.domain("b.example").ExpiresAt.Year(), w.domain("d.example").ExpiresAt.Year())
+		migration.Options{}, "d.example\tcorrected: expiry, name servers")
+	want(t, "holder 2028 2029", w.domain("a.example").Registrant, w.domain("b.example").ExpiresAt.Year(), w.domain("d.example").ExpiresAt.Year())
 	wantAll(t, w.zone(), "192.0.2.1", "192.0.2.2")
 }
 

@@ -201,7 +201,7 @@ func (w *world) take(source migration.Source, options migration.Options, texts .
 		w.t.Fatal(err)
 	}
 	for line := range strings.Lines(report) {
-		isExpected := strings.HasPrefix(line, "note\t")
+		isExpected := strings.HasPrefix(line, "note\t") || strings.HasPrefix(line, "accepted\t")
 		for _, text := range texts {
 			isExpected = isExpected || strings.Contains(line, text)
 		}

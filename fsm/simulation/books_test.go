@@ -35,6 +35,8 @@ const (
 	periods     invariant = "periods"      // a period runs while its owner can act, and only then
 	zones       invariant = "zones"        // every zone is published, and parses
 	deposits    invariant = "deposits"     // every deposit verifies
+	rebuilt     invariant = "rebuilt"      // the registry that is rebuilt from them gives the same answers
+	imports     invariant = "imports"      // an import corrects only what imports made, and leaves nothing to be lost at once
 	history     invariant = "history"      // every change of an object is in the history
 	refusals    invariant = "refusals"     // a refused command changes nothing
 	ticks       invariant = "ticks"        // ticks succeed and come to rest
@@ -96,6 +98,7 @@ type registration struct {
 	restoreFee, restoreRenewal int64
 	request                    *request
 	isPurgeOrdered             bool
+	isOnlyImported             bool
 	servers                    []power
 	periods                    [periodKinds]period
 }
@@ -160,6 +163,9 @@ func (b *books) judge(e *event) {
 	b.secondPerson(e)
 	for i := range e.touched {
 		t := &e.touched[i]
+		if b.importedPeriods(e, t); b.corrects(e, t) {
+			continue
+		}
 		b.holders(e, t)
 		b.locks(e, t)
 		b.freezes(e, t)

@@ -12,7 +12,8 @@
 //   - Every 200 steps: the real publisher brings the zones up to date, without signatures; they are
 //     parsed, and `cadastre check` tests references, reserved money, indexes, counters and zones.
 //   - At the end of a world, after 1000 steps: also the whole ledger, the state hash, the history,
-//     and a full deposit of each TLD.
+//     and a full deposit of each TLD. A registry that is rebuilt from these must give the same answers
+//     to check, info and DNS.
 //   - With -thorough, in TestEveryCommandStrictly, and to find the command at which a failure
 //     begins: `cadastre check` after every command.
 //

@@ -117,7 +117,9 @@ func (g *dice) domainServerSet() proto.Message {
 	d := g.busyDomain()
 	return about(d, func(name string) proto.Message {
 		c := &fsmpb.DomainServerSet{Name: name, Case: g.caseReference()}
-		switch g.IntN(4) {
+		switch g.IntN(5) {
+		case 4:
+			c.PriceClass = g.priceClass(d.Name)
 		case 0:
 			g.by = d.Sponsor
 			c.Registrant = new(g.registrantFor(d.Name))
@@ -237,7 +239,7 @@ func (g *dice) freeze() proto.Message {
 
 // domainImport brings a new name, or a stale file is run again over one that is there.
 func (g *dice) domainImport() proto.Message {
-	c := &fsmpb.DomainImport{Roid: g.unique("D"), Charged: g.oneIn(3), Premium: g.oneIn(2)}
+	c := &fsmpb.DomainImport{Roid: g.unique("D"), Charged: g.oneIn(3), Premium: g.oneIn(2), Corrects: g.oneIn(2)}
 	if d := g.busyDomain(); d != nil && g.oneIn(2) {
 		hosts, _ := g.servers(d.Name)
 		c.Name, c.Registrar, c.Registrant, c.Complete = string(d.Name), string(d.Sponsor), string(d.Registrant), !g.oneIn(4)
@@ -269,6 +271,8 @@ func (g *dice) objectImport() proto.Message {
 		if g.tldOf(registry.DomainName(o.Key)) != nil {
 			o.Host.Addresses = [][]byte{g.address()}
 		}
+	case 2, 3:
+		return g.correctedFile()
 	default:
 		if !g.importedDomain(o) {
 			return nil
@@ -286,7 +290,12 @@ func (g *dice) importedDomain(o *fsmpb.ImportedObject) bool {
 	if name == "" {
 		return false
 	}
-	o.Kind, o.Key, o.ExpiresAtMs = uint32(registry.KindDomain), string(name), g.inDays(pick(g, 1, 3, 10, 30, 200))
+	g.describeImported(o, name)
+	return true
+}
+
+func (g *dice) describeImported(o *fsmpb.ImportedObject, name registry.DomainName) {
+	o.Kind, o.Key, o.ExpiresAtMs, o.Premium = uint32(registry.KindDomain), string(name), g.inDays(pick(g, -390, -2, 1, 3, 10, 30, 200)), g.oneIn(2)
 	o.Domain = &fsmpb.DomainCreate{Registrant: g.registrantFor(name)}
 	o.Domain.NameServers, _ = g.servers(name)
 	switch g.IntN(10) {
@@ -294,7 +303,7 @@ func (g *dice) importedDomain(o *fsmpb.ImportedObject) bool {
 		o.HasRegistryLock = true
 	case 1:
 		o.Statuses = []string{string(registry.StatusPendingDelete)}
-		o.Periods = []*fsmpb.ImportedPeriod{{Status: string(registry.RGPRedemptionPeriod), EndsAtMs: g.inDays(10)}}
+		o.Periods = []*fsmpb.ImportedPeriod{{Status: string(registry.RGPRedemptionPeriod), EndsAtMs: g.inDays(pick(g, 10, 10, -50))}}
 	case 2:
 		o.Statuses = []string{string(registry.StatusPendingTransfer)}
 		o.Transfer = &fsmpb.Transfer{
@@ -303,5 +312,4 @@ func (g *dice) importedDomain(o *fsmpb.ImportedObject) bool {
 	case 3:
 		o.Domain.Ds = g.dsRecords()
 	}
-	return true
 }

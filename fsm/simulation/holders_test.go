@@ -69,6 +69,7 @@ func (b *books) begun(e *event, d *registry.Domain) {
 		r.paidUntil = e.is.now
 	case *fsmpb.Command_DomainImport, *fsmpb.Command_ObjectImport:
 		r.importedAt, isOpened = e.is.now, e.does == "object_import"
+		r.isOnlyImported = isOpened
 		if d.PriceClass != "" {
 			r.agree(e.is, d.Name)
 		}

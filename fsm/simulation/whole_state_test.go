@@ -42,6 +42,7 @@ func (w *world) checkEverything() {
 			w.checkDeposit(tx, tld)
 		}
 	})
+	w.checkRebuilt()
 }
 
 // checkHistory compares the store with the copy that was made by following the history.

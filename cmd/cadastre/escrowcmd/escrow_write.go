@@ -41,9 +41,9 @@ current data or, with --date, the data at 00:00 UTC on that day; every node writ
 Types: full; diff, what changed since the midnight before; thin, names and registrars alone, as for
 ICANN's bulk access. The file is compressed and encrypted for the recipient (.ryde), with a
 signature beside it (.sig). Registrars without an IANA number and their domains are left out, unless
---all-registrars is given. --pgp-key, --part-mb and --all-registrars default to those of the
-policy's first [[escrow]] for such deposits. Without --sign-key the node signs, with its
-escrow.pgp_key_file.`,
+--all-registrars is given; a deposit that would leave out every name is refused. --pgp-key,
+--part-mb and --all-registrars default to those of the policy's first [[escrow]] for such deposits.
+Without --sign-key the node signs, with its escrow.pgp_key_file.`,
 		Example: "  cadastre escrow write example --out /tmp --plain --all-registrars\n  cadastre escrow write example --date 2027-03-01 --type diff --out /srv/escrow --pgp-key agent.asc --sign-key registry.asc",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -144,7 +144,9 @@ type WrittenDeposit struct {
 	Watermark string            `json:"watermark"`
 	Objects   map[string]uint64 `json:"objects"`
 	Omitted   uint64            `json:"omitted_names"`
-	counts    []string
+	// NotHeld counts what the registry has and no deposit holds.
+	NotHeld         map[string]uint64 `json:"not_held,omitempty"`
+	counts, notHeld []string
 }
 
 func (d *WrittenDeposit) text() string {
@@ -154,6 +156,9 @@ func (d *WrittenDeposit) text() string {
 	}
 	if d.Omitted > 0 {
 		text += fmt.Sprintf("Left out %d names of registrars without an IANA number; --all-registrars includes them.\n", d.Omitted)
+	}
+	if len(d.notHeld) > 0 {
+		text += "A registry that is rebuilt from it would lack:\n  " + strings.Join(d.notHeld, "\n  ") + "\n"
 	}
 	return text
 }
@@ -192,7 +197,11 @@ func (w *depositWrite) run(ctx context.Context, client *cli.Client) (*WrittenDep
 }
 
 func documentOfDeposit(summary *clusterpb.EscrowSummary, watermark time.Time) *WrittenDeposit {
-	done := &WrittenDeposit{ID: summary.GetId(), Watermark: watermark.Format(time.RFC3339), Omitted: summary.GetOmitted(), Objects: map[string]uint64{}}
+	done := &WrittenDeposit{ID: summary.GetId(), Watermark: watermark.Format(time.RFC3339), Omitted: summary.GetOmitted(), Objects: map[string]uint64{}, NotHeld: map[string]uint64{}}
+	for _, count := range summary.GetNotHeld() {
+		done.NotHeld[count.GetUri()] = count.GetObjects()
+		done.notHeld = append(done.notHeld, fmt.Sprintf("%d %s", count.GetObjects(), count.GetUri()))
+	}
 	for _, count := range summary.GetCounts() {
 		done.Objects[count.GetUri()] = count.GetObjects()
 		name := strings.TrimSuffix(count.GetUri()[strings.LastIndexByte(count.GetUri(), ':')+1:], "-1.0")

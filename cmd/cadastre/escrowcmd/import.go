@@ -43,6 +43,8 @@ type importOptions struct {
 	registrar, registrant, tld, reason, state, report string
 	period                                            uint32
 	charged, premium                                  bool
+	// corrects says that the cluster can replace what an earlier file brought.
+	corrects bool
 }
 
 // NewImportCommand returns the command "import".
@@ -72,8 +74,8 @@ renewed at the usual prices, unless --premium is given.
 
 The file may be any master file without $INCLUDE. If one record of a name cannot be taken, the name
 is registered without it. Names that are missing or incomplete are reported, and the exit status is 1.
-Correct the file and import it again: that adds what was missing. An import that was interrupted goes
-on where it was when you start it again.`,
+Correct the file and import it again: names that nothing else has changed take its name servers,
+addresses and DS records. An import that was interrupted goes on where it was when you start it again.`,
 		Example: "  cadastre import zone example.zone --registrar registrar-a --registrant c-100",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -123,7 +125,7 @@ func importZone(ctx context.Context, a *cli.App, client *cli.Client, path string
 	if err != nil {
 		return err
 	}
-	tld, tlds, err := importedTLD(ctx, client, contents.TLD)
+	tld, tlds, err := importedTLD(ctx, client, contents.TLD, o)
 	if err != nil {
 		return err
 	}
@@ -195,14 +197,16 @@ func readZoneFile(path string, tld registry.DomainName, inner ...registry.Domain
 	return contents, hex.EncodeToString(hash.Sum(nil)), nil
 }
 
-// importedTLD returns the TLD, which must be one of the registry, and all of them.
-func importedTLD(ctx context.Context, client *cli.Client, tld registry.DomainName) (*registry.TLD, servedTLDs, error) {
+// importedTLD returns the TLD, which must be one of the registry, and all of them. It notes in
+// the options what the cluster can do.
+func importedTLD(ctx context.Context, client *cli.Client, tld registry.DomainName, o *importOptions) (*registry.TLD, servedTLDs, error) {
 	ctx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 	defer cancel()
 	response, err := client.ListTLDs(ctx, &clusterpb.ListTLDsRequest{})
 	if err != nil {
 		return nil, nil, cli.UserError(err)
 	}
+	o.corrects = response.GetFeatureLevel() >= registry.LevelImportCorrection
 	var tlds servedTLDs
 	for _, t := range response.GetTlds() {
 		tlds = append(tlds, registry.DomainName(t.GetName()))

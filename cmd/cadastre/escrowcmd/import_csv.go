@@ -16,7 +16,7 @@ The headings are the names of facts in "cadastre show --json"; * marks those tha
               host_attributes ("ns1.a.example 192.0.2.1") ds ("7 13 2 AB12...") key idn ttl_ns ttl_ds
               max_sig_life_seconds grace ("auto-renew until 2027-03-01") deletion_phase phase_ends_at
               transfer ("pending, LOSING to GAINING") transfer_requested_at transfer_act_at
-              transfer_expires_at expiry_grace_ends_at has_registry_lock
+              transfer_expires_at expiry_grace_ends_at has_registry_lock price_class
   hosts       name* addresses ttl_a ttl_aaaa; hosts that appear only in domains are created automatically
   contacts    id* email* voice voice_extension fax fax_extension disclosed not_disclosed transfer...,
               and with _int or _loc: name* organization street city* state_province postal_code
@@ -33,9 +33,12 @@ the other registry's words:
   time_zone = 'Europe/Berlin'    # of times that name none; default UTC
   encoding = 'windows-1252'      # default UTF-8 or UTF-16; --encoding overrules it
   backslashes = 'escapes'        # \n, \t and \\ as COPY and mysql write them; or 'text'
+  accept = ['phone']             # losses that do not make the exit status 1, as with --accept
   [domains]                      # also [hosts], [contacts], [registrars]
-  ignore = ['Remark']            # columns that are left out
+  ignore = ['Remark']            # columns that are left out; any other unknown one stops the import
   name_servers = ['NS1', 'NS2']
+  [defaults]                     # stand-ins for an empty name, city, country_code, email, expires_at
+  city = 'unknown'
   [status_names]
   blocked = 'serverHold'
   [registrar_ids]

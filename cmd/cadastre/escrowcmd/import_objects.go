@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,16 +26,19 @@ import (
 const objectImportHelp = `The TLD must be here, with its policy. ROIDs, dates, statuses, grace periods, transfers, contacts
 and DS records are kept. What the rules would refuse of a new object, such as a reserved name, is
 taken over and listed. Nothing is charged and no message is sent. Registrars that are not here are
-made, disabled. What is here is never replaced or deleted: rehearse on an empty cluster.
+made, disabled. No name is purged by being imported: what is overdue begins at the import, and is
+listed with all that will be charged. Nothing is ever deleted: rehearse on an empty cluster.
 
 All files are read before anything changes; sorting takes about their size in the directory of the
-report. Started again, an import continues where it stopped, and adds what a corrected file brings. The
-exit status is 1 if something does not fit; the report names it with file and line.`
+report. Started again, an import continues where it stopped. Objects that only imports have touched
+take the values of a corrected file. The exit status is 1 if something does not fit; the report names
+it with file and line, and a loss with a name in brackets, by which --accept takes it.`
 
 // objectImport is an import of deposits or tables, and the cluster as its migration.Registry.
 type objectImport struct {
 	client               *cli.Client
-	dryRun               bool
+	dryRun, premium      bool
+	accept               []string
 	zone, reason, report string
 }
 
@@ -42,6 +46,8 @@ func (o *objectImport) register(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.BoolVar(&o.dryRun, "dry-run", false, "show what was found and what will not fit, and change nothing")
 	f.StringVar(&o.zone, "compare-zone", "", "the old registry's last zone file: list the records that differ (ignoring TTLs and signatures) and continue above its serial")
+	f.BoolVar(&o.premium, "premium", false, "names on the list of premium names get its prices, to which their registrars have agreed")
+	f.StringSliceVar(&o.accept, "accept", nil, "losses that do not make the exit status 1: "+strings.Join(migration.LossNames(), ", "))
 	f.StringVar(&o.reason, "reason", "import", "what the history gives as the reason")
 	f.StringVar(&o.report, "report", "", "where all findings are listed (default: FILE.skipped)")
 }
@@ -77,7 +83,11 @@ func (o *objectImport) options(ctx context.Context) (*migration.Options, error) 
 	}
 	options := &migration.Options{
 		Registry: o, Now: time.UnixMilli(clock.GetTimeMs()).UTC(), DryRun: o.dryRun, Zone: o.zone, Dir: filepath.Dir(o.report),
+		Accept: o.accept, Premium: o.premium, IsBelowLevel6: tlds.GetFeatureLevel() < registry.LevelImportCorrection,
 		TLDs: map[registry.DomainName]*registry.TLD{}, Registrars: map[registry.RegistrarID]*registry.Registrar{},
+	}
+	if o.premium && options.IsBelowLevel6 {
+		return nil, errors.New("--premium needs feature level 6: see cadastre cluster raise-level")
 	}
 	for _, listed := range tlds.GetTlds() {
 		tld, err := o.client.GetTLD(ctx, &clusterpb.GetTLDRequest{Name: listed.GetName()})
@@ -99,6 +109,11 @@ func (o *objectImport) options(ctx context.Context) (*migration.Options, error) 
 
 // run imports a source whose first file is named.
 func (o *objectImport) run(ctx context.Context, a *cli.App, flags *cli.ConnFlags, source migration.Source, first string) (err error) {
+	for _, name := range o.accept {
+		if err := migration.CheckLossName(name); err != nil {
+			return &cli.UsageError{Reason: "--accept: " + err.Error()}
+		}
+	}
 	if _, err := os.Stat(first); err != nil {
 		return err
 	}

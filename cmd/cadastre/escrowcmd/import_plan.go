@@ -148,6 +148,7 @@ func (j *importJob) command(o *importOptions) *fsmpb.Command {
 	}
 	d := j.delegation
 	c := &fsmpb.DomainImport{Registrar: o.registrar, Name: string(d.Name), PeriodYears: o.period, Registrant: o.registrant, Charged: o.charged, Premium: o.premium, Complete: j.complete}
+	c.Corrects = o.corrects
 	if !j.bare {
 		for _, ns := range d.Servers {
 			c.NameServers = append(c.NameServers, string(ns))

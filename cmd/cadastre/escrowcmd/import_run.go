@@ -126,7 +126,10 @@ func (r *importRun) count(job *importJob, result *fsmpb.Result) {
 	case result.GetRoid() != "":
 		r.state.Created++
 	default:
-		r.state.Present++
+		if r.state.Present++; len(result.GetImported()) > 0 {
+			r.state.Noted++
+			r.skip(job.line, job.name(), "corrected: it has the name servers, addresses and DS records of this file now")
+		}
 	}
 }
 

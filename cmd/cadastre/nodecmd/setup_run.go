@@ -253,7 +253,7 @@ func (s *setup) applyAndSign(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := cli.WriteAtomic(s.tldFile(), inForce.Document, 0o644); err != nil {
+	if err := cli.WriteAtomic(s.tldFile(), inForce.Document+escrowExample(s.tld), 0o644); err != nil {
 		return err
 	}
 	denial := s.tld.Policy.Signing.Denial

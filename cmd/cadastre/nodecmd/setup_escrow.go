@@ -1,0 +1,24 @@
+package nodecmd
+
+import (
+	"fmt"
+
+	"cadastre/registry"
+)
+
+// escrowExample returns a recipient of deposits as a comment for the end of a policy that has none.
+// Registrars of a country's TLD have no IANA numbers, so that its deposits need all_registrars.
+func escrowExample(tld *registry.TLD) string {
+	if len(tld.Policy.Escrow) > 0 {
+		return ""
+	}
+	const countryCodeChars = 2
+	return fmt.Sprintf(`
+# To send daily deposits, complete this block and remove each "# "; see docs/operators/escrow.md.
+# [[escrow]]
+# to = 'sftp://user@host:22/folder/'
+# host_key = 'ssh-ed25519 ...'
+# pgp_key = '''the recipient's public key'''
+# all_registrars = %t
+`, len(tld.Name.AncestorWithLabels(1)) == countryCodeChars)
+}

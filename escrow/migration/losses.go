@@ -1,0 +1,127 @@
+package migration
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// The losses that are found in the files; those that the registry finds are in package fsm.
+const (
+	lossDates       fsm.ImportLoss = "dates"
+	lossDisclosure  fsm.ImportLoss = "disclosure"
+	lossElements    fsm.ImportLoss = "elements"
+	lossEmail       fsm.ImportLoss = "email"
+	lossHostSponsor fsm.ImportLoss = "host_sponsor"
+	lossMirrored    fsm.ImportLoss = "mirrored"
+	lossPartial     fsm.ImportLoss = "partial"
+	lossPhone       fsm.ImportLoss = "phone"
+	lossPostal      fsm.ImportLoss = "postal"
+	lossRedirect    fsm.ImportLoss = "redirect"
+)
+
+// LossNames returns the names by which losses can be accepted, sorted.
+func LossNames() (names []string) {
+	for _, loss := range []fsm.ImportLoss{
+		fsm.LossAddresses, fsm.LossContactID, fsm.LossContacts, fsm.LossDeletion, fsm.LossDS, fsm.LossDueTransfer, fsm.LossExpired, fsm.LossNameServers,
+		fsm.LossOtherData, fsm.LossPremium, fsm.LossRenewal, fsm.LossROID, fsm.LossStatuses, fsm.LossTransfer, fsm.LossTTLs,
+		lossDates, lossDisclosure, lossElements, lossEmail, lossHostSponsor, lossMirrored, lossPartial, lossPhone, lossPostal, lossRedirect,
+	} {
+		names = append(names, string(loss))
+	}
+	slices.Sort(names)
+	return names
+}
+
+// CheckLossName refuses a name that no loss has.
+func CheckLossName(name string) error {
+	if !slices.Contains(LossNames(), name) {
+		return fmt.Errorf("no loss is called %q; the names are %s", name, strings.Join(LossNames(), ", "))
+	}
+	return nil
+}
+
+// Due totals what time does to the imported objects, because their dates have passed.
+type Due struct {
+	// Expired are the names that leave the zone unless they are renewed.
+	Expired int `json:"expired"`
+	// Deleted are those whose purge, or the step before it, was put off.
+	Deleted int `json:"deleted"`
+	// Transferred are the objects that go to another registrar at once.
+	Transferred int `json:"transferred"`
+	// Renewed are the names that are renewed at once, and ChargedMinor what that costs, by currency.
+	Renewed      int              `json:"renewed"`
+	ChargedMinor map[string]int64 `json:"charged_minor,omitempty"`
+}
+
+func (d *Due) add(finding *fsmpb.FieldError) {
+	switch fsm.ImportLoss(finding.GetField()) {
+	case fsm.LossExpired:
+		d.Expired++
+	case fsm.LossDeletion:
+		d.Deleted++
+	case fsm.LossDueTransfer:
+		d.Transferred++
+	case fsm.LossRenewal:
+		d.Renewed++
+		var amount int64
+		var currency string
+		if _, err := fmt.Sscan(finding.GetValue(), &amount, &currency); err == nil {
+			d.ChargedMinor[currency] += amount
+		}
+	}
+}
+
+func (d *Due) text() string {
+	if d.Expired+d.Deleted+d.Transferred+d.Renewed == 0 {
+		return ""
+	}
+	charged := ""
+	for _, currency := range slices.Sorted(maps.Keys(d.ChargedMinor)) {
+		charged += ", " + registry.FormatMinorUnits(d.ChargedMinor[currency]) + " " + currency
+	}
+	return fmt.Sprintf("\nPast their dates:\n%9d leave the zone unless they are renewed in time\n%9d are purged later than was due\n"+
+		"%9d go to another registrar at once\n%9d are renewed and charged at once%s\n", d.Expired, d.Deleted, d.Transferred, d.Renewed, charged)
+}
+
+// loseNamed reports a loss that makes the import fail unless it is accepted by its name.
+func (m *importer) loseNamed(loss fsm.ImportLoss, of *record, format string, args ...any) {
+	text, name := fmt.Sprintf(format, args...), string(loss)
+	switch {
+	case name == "":
+		m.report(findingLoss, of, text)
+	case slices.Contains(m.accepted, name):
+		m.summary.Accepted[name]++
+		m.report(findingAccepted, of, text+" ["+name+"]")
+	default:
+		m.summary.Losses[name]++
+		m.report(findingLoss, of, text+" ["+name+"]")
+	}
+}
+
+// addLoss keeps a loss with a record, which may yet be superseded.
+func (r *record) addLoss(loss fsm.ImportLoss, text string) {
+	if line := string(loss) + "\t" + printable(text) + "\n"; !strings.Contains(r.loss, line) {
+		r.loss += line
+	}
+}
+
+func (m *importer) reportLosses(r *record) {
+	for line := range strings.Lines(r.loss) {
+		name, text, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
+		m.loseNamed(fsm.ImportLoss(name), r, "%s", text)
+	}
+}
+
+func countsText(counts map[string]int) string {
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		parts = append(parts, fmt.Sprint(name, " ", counts[name]))
+	}
+	return strings.Join(parts, ", ")
+}

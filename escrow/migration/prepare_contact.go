@@ -1,0 +1,132 @@
+package migration
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"cadastre/escrow"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry/idn/unicode15"
+)
+
+// prepareContact gives a contact the form of EPP, and names what every later deposit would be
+// faulted for. It reports whether the contact can be imported.
+func (m *importer) prepareContact(r *record) bool {
+	c := r.GetContact()
+	if len(c.GetPostal()) == 0 {
+		r.postal("int")
+	}
+	m.prepareEmail(r)
+	missing := m.standIn(r, "email", &c.Email)
+	for _, p := range c.GetPostal() {
+		if p.GetName() == "" && p.GetOrganization() != "" {
+			p.Name = p.GetOrganization()
+			m.note(r, "it has no name, and takes that of its organisation")
+		}
+		missing = cmp.Or(missing, m.standIn(r, "name", &p.Name), m.standIn(r, "city", &p.City), m.standIn(r, "country_code", &p.CountryCode))
+	}
+	if missing != "" {
+		m.refuse(r, "a contact has an e-mail address, a name, a city and a country (RFC 5733), and this one has no "+missing+
+			"; for tables the map can give a stand-in: "+missing+" = '...' under [defaults]")
+		return false
+	}
+	for _, p := range c.GetPostal() {
+		if len(p.GetCountryCode()) == 2 && !escrow.IsCountry(p.GetCountryCode()) {
+			m.loseNamed(lossPostal, r, "%q is no country of ISO 3166-1, which escrow agents object to (CONTACT_HAS_INVALID_CC)", p.GetCountryCode())
+		}
+	}
+	if !escrow.IsEmail(c.GetEmail()) {
+		m.loseNamed(lossEmail, r, "%.*q is no e-mail address, which escrow agents object to (CONTACT_HAS_INVALID_EMAIL)", maxQuotedChars, c.GetEmail())
+	}
+	if p := c.GetPostal()[0]; len(c.GetPostal()) == 1 && // the international form is ASCII (RFC 5733 section 2.4)
+		!unicode15.IsASCII(p.GetName()+p.GetOrganization()+strings.Join(p.GetStreet(), "")+p.GetCity()+p.GetStateProvince()+p.GetPostalCode()) {
+		p.Type = "loc"
+	}
+	for _, phone := range []*fsmpb.Phone{c.GetVoice(), c.GetFax()} {
+		if phone != nil {
+			m.preparePhones(r, &phone.Number)
+		}
+	}
+	return true
+}
+
+// standIn gives an empty value what the map has for it. It returns the field if there is nothing.
+func (m *importer) standIn(r *record, field string, value *string) (missing string) {
+	if *value != "" {
+		return ""
+	}
+	if *value = m.defaults[field]; *value == "" {
+		return field
+	}
+	m.note(r, "it has no %s, and gets %q from the map", field, *value)
+	return ""
+}
+
+// prepareEmail divides a list of addresses, which some registries allow. A contact has room for
+// two (RFC 9873).
+func (m *importer) prepareEmail(r *record) {
+	c := r.GetContact()
+	addresses := strings.FieldsFunc(c.GetEmail(), func(c rune) bool { return c == ',' || c == ';' || unicode.IsSpace(c) })
+	if len(addresses) == 0 || escrow.IsEmail(c.GetEmail()) || slices.ContainsFunc(addresses, func(a string) bool { return !escrow.IsEmail(a) }) {
+		return
+	}
+	c.Email, addresses = addresses[0], addresses[1:]
+	if len(addresses) > 0 && c.GetAdditionalEmail() == nil {
+		c.AdditionalEmail, addresses = &fsmpb.AdditionalEmail{Address: addresses[0]}, addresses[1:]
+		m.note(r, "it has a list of e-mail addresses: the first is its address, and the second its additional one")
+	}
+	if len(addresses) > 0 {
+		m.loseNamed(lossEmail, r, "without the e-mail addresses %.*q: a contact has two at most", maxQuotedChars, strings.Join(addresses, ", "))
+	}
+}
+
+// preparePhones writes +49 221 1234-5 and +492211234 as EPP has them. A number whose country
+// cannot be told is not worth its object.
+func (m *importer) preparePhones(r *record, numbers ...*string) {
+	for _, number := range numbers {
+		if number == nil || *number == "" {
+			continue
+		}
+		written := eppPhone(*number)
+		if written == "" {
+			m.loseNamed(lossPhone, r, "without the number %.*q, which is not of the form +49.2211234 (RFC 5733 section 2.5)", maxQuotedChars, *number)
+		}
+		*number = written
+	}
+}
+
+// eppPhone returns "" for what is no international number.
+func eppPhone(number string) string {
+	const maxCountryDigits, minDigits, maxDigits = 3, 7, 15                     // of E.164; the shortest are those of small islands
+	rest, hasCountry := strings.CutPrefix(strings.TrimPrefix(number, "'"), "+") // spreadsheets keep texts from being formulas so
+	groups := strings.FieldsFunc(strings.Replace(rest, "(0)", " ", 1), func(c rune) bool { return strings.ContainsRune(" .-/()", c) })
+	digits := strings.Join(groups, "")
+	if !hasCountry || len(digits) > maxDigits || strings.Trim(digits, "0123456789") != "" {
+		return ""
+	}
+	switch {
+	case len(groups) > 1 && len(groups[0]) <= maxCountryDigits:
+		return "+" + groups[0] + "." + digits[len(groups[0]):]
+	case len(digits) >= minDigits && digits[0] != '0':
+		country := countryDigits(digits)
+		return "+" + digits[:country] + "." + digits[country:]
+	default:
+		return ""
+	}
+}
+
+// countryDigits returns the length of the country code with which a number begins. In the plan of
+// ITU-T E.164 no code begins another.
+func countryDigits(digits string) int {
+	const twoDigits = "20 27 30 31 32 33 34 36 39 40 41 43 44 45 46 47 48 49 51 52 53 54 55 56 57 58 60 61 62 63 64 65 66 81 82 84 86 90 91 92 93 94 95 98"
+	switch {
+	case digits[0] == '1' || digits[0] == '7':
+		return 1
+	case strings.Contains(twoDigits, digits[:2]):
+		return 2
+	default:
+		return 3
+	}
+}

@@ -1,0 +1,37 @@
+package migration
+
+import (
+	"time"
+)
+
+// lastYear is the last that the registry stores. Other systems write 9999 for "never".
+const lastYear = 9000
+
+// prepareDates leaves out dates of the past that lie in the future, as when a year of two digits
+// was read into the wrong century. Every deposit until then would be faulted for them.
+func (m *importer) prepareDates(r *record) {
+	latest := max(m.asOf.UnixMilli(), m.Now.UnixMilli())
+	for _, field := range []string{"created_at", "updated_at", "transferred_at"} {
+		if ms := r.timeField(field); *ms > latest {
+			m.loseNamed(lossDates, r, "without its %s, %s, which lies in the future; check date_format and time_zone in the map",
+				field, time.UnixMilli(*ms).UTC().Format(time.RFC3339))
+			*ms = 0
+		}
+	}
+}
+
+// prepareExpiry gives a date to a name that never expires, and reports whether it has one.
+func (m *importer) prepareExpiry(r *record) bool {
+	if text := ""; r.GetExpiresAtMs() == 0 {
+		if m.standIn(r, "expires_at", &text) != "" {
+			m.refuse(r, "a domain has a date of expiry, and this one has none; for tables the map can give one: expires_at = '2030-01-01' under [defaults]")
+			return false
+		}
+		r.set("expires_at", text)
+	}
+	if time.UnixMilli(r.GetExpiresAtMs()).UTC().Year() > lastYear {
+		r.ExpiresAtMs = time.Date(lastYear, time.January, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
+		m.note(r, "it never expires: its date is in the year %d here, the last that the registry has", lastYear)
+	}
+	return true
+}

@@ -1,0 +1,125 @@
+package migration_test
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"cadastre/escrow"
+	"cadastre/escrow/migration"
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// twoRegistrars returns a registry in which each has one name.
+func twoRegistrars(t *testing.T) *world {
+	w := newWorld(t, date("2027-03-01"))
+	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+	w.enable("acme", "beta")
+	w.do("acme", "domain_create", `"name": "one.example", "roid": "x"`)
+	w.do("beta", "domain_create", `"name": "two.example", "roid": "x"`)
+	return w
+}
+
+// write writes a deposit under a name that says nothing about it.
+func (w *world) write(request escrow.Request) (file string, summary *escrow.Summary) {
+	f := must(os.Create(filepath.Join(w.t.TempDir(), "deposit.xml")))
+	defer f.Close()
+	request.TLD, request.EPP.Objects = "example", []string{"urn:ietf:params:xml:ns:domain-1.0"}
+	w.view(func(tx *store.ReadTx) { summary = must(escrow.Write(w.t.Context(), tx, &request, f)) })
+	return f.Name(), summary
+}
+
+func TestAPartNeverStandsForTheRegistry(t *testing.T) {
+	old := twoRegistrars(t)
+	whole, _ := old.write(escrow.Request{Type: escrow.Full})
+	old.pass(old.now().Add(time.Hour))
+	_, all := old.write(escrow.Request{Type: escrow.Full})
+	acme, ofAcme := old.write(escrow.Request{Type: escrow.Full, Registrar: "acme"})
+	beta, ofBeta := old.write(escrow.Request{Type: escrow.Full, Registrar: "beta"})
+	thin, ofThin := old.write(escrow.Request{Type: escrow.Thin})
+	wantSchema(t, acme, thin)
+	want(t, "4", len(map[string]bool{all.ID: true, ofAcme.ID: true, ofBeta.ID: true, ofThin.ID: true}))
+	wantAll(t, depositText(acme), `rdeDomain-1.0" registrarId="100">1<`)
+	foreign := writeFile(t, "foreign.xml", regexp.MustCompile(`<\?cadastre [^>]*>`).ReplaceAllString(depositText(acme), ""))
+
+	w, dry := newWorld(t, old.now()), migration.Options{DryRun: true}
+	want(t, "2", w.take(deposits(whole, acme, thin, foreign), dry, "holds only a part of the registry (registrar acme)", "(thin)", "(registrar iana-100)").Domains.Found)
+	want(t, "map[partial:1]", w.take(deposits(acme), dry, "holds only the names of the registrar acme").Losses)
+	for text, files := range map[string][]string{"different parts of the registry": {acme, beta}, "is a thin deposit": {thin}} {
+		_, _, err := w.try(deposits(files...), migration.Options{})
+		wantAll(t, fmt.Sprint(err), text)
+	}
+}
+
+func TestADepositSaysWhichNamesItLeavesOut(t *testing.T) {
+	old := twoRegistrars(t)
+	old.do("operator", "registrar_update", `"id": "beta", "iana_id": 0`)
+	file, _ := old.write(escrow.Request{Type: escrow.Full})
+	newWorld(t, old.now()).take(deposits(file), migration.Options{}, "leaves out 1 names, whose registrars have no IANA number")
+
+	old.do("operator", "registrar_update", `"id": "acme", "iana_id": 0`)
+	for _, kind := range []escrow.Type{escrow.Full, escrow.Diff, escrow.Thin} {
+		old.pass(old.now().AddDate(0, 0, 1))
+		old.view(func(tx *store.ReadTx) {
+			_, err := escrow.Write(t.Context(), tx, &escrow.Request{TLD: "example", Type: kind, Dir: t.TempDir()}, io.Discard)
+			want(t, "true", errors.Is(err, escrow.ErrNoNames))
+			wantAll(t, fmt.Sprint(err), "all 2 names", "all_registrars = true")
+		})
+	}
+}
+
+func TestNamesThatACaseKeepsAreNotFreeInTheRebuiltRegistry(t *testing.T) {
+	old := twoRegistrars(t)
+	nextDay := func() time.Time {
+		old.pass(old.now().AddDate(0, 0, 1))
+		return old.now()
+	}
+	before := nextDay()
+	old.do("operator", "case_open", `"id": "k1", "type": "court", "names": ["bot.example", "bot-net.example", "freed.example", "one.example"]`)
+	opened := nextDay()
+	then := depositText(old.deposit(escrow.Full, opened))
+	old.do("operator", "case_release", `"id": "k1", "names": ["freed.example"]`)
+	released := nextDay()
+	old.do("operator", "case_close", `"id": "k1"`)
+	closed := nextDay()
+	sameLines(t, "the deposits of one midnight", then, depositText(old.deposit(escrow.Full, opened)))
+	for _, at := range []time.Time{before, closed} {
+		want(t, "false", strings.Contains(depositText(old.deposit(escrow.Full, at)), "bot"))
+	}
+
+	w := newWorld(t, old.now())
+	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+	w.take(deposits(old.deposit(escrow.Full, before), old.deposit(escrow.Diff, opened), old.deposit(escrow.Diff, released)), migration.Options{})
+	w.enable("acme")
+	for name, code := range map[string]registry.Code{"bot": registry.CodeParameterPolicy, "bot-net": registry.CodeParameterPolicy, "freed": registry.CodeOK} {
+		result := w.apply(command("acme", "domain_create", `"name": "%s.example", "roid": "x"`, name))[0]
+		if registry.Code(result.GetCode()) != code {
+			t.Errorf("%s: %v, want %v", name, fsm.ResultError(result), code)
+		}
+	}
+}
+
+func TestWhatARoundTripLosesIsCarriedOrCounted(t *testing.T) {
+	old := twoRegistrars(t)
+	old.do("operator", "registrar_update", `"id": "acme", "public": {"abuse_email": "abuse@b.test", "abuse_phone": "+49.5678", "rdap_base_url": "https://rdap.b.test/"}`)
+	old.do("operator", "case_open", `"id": "k1", "type": "urs", "names": ["one.example"]`)
+	old.do("operator", "case_act", `"id": "k1", "redirect": {"names": ["ns1.provider.test", "ns2.provider.test"]}`)
+	want(t, "[]", old.depositFindings())
+	file, written := old.write(escrow.Request{Type: escrow.Full})
+	w := newWorld(t, old.now())
+	s := w.take(deposits(file), migration.Options{}, "one.example\ta case had redirected it")
+	want(t, "[{names' cases, whose measures become permanent 1} {names' rights to a refund in a grace period 2}]", written.NotHeld)
+	wantAll(t, s.Text(""), "1 names' cases", "2 names' rights to a refund")
+	w.view(func(tx *store.ReadTx) {
+		r, _ := tx.Registrar("acme")
+		want(t, "abuse@b.test +49.5678 https://rdap.b.test/", r.Public.AbuseEmail, r.Public.AbusePhone, r.Public.RDAPBaseURL)
+	})
+}

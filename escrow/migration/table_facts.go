@@ -1,0 +1,61 @@
+package migration
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/registry"
+)
+
+// factOf returns the part of an object that a field of a table tells.
+func factOf(kind registry.ObjectKind, field string) fsm.ImportFacts {
+	for _, f := range []struct {
+		fact     fsm.ImportFacts
+		prefixes string
+	}{
+		{fsm.FactSponsor, "sponsor"}, {fsm.FactCreation, "creat"}, {fsm.FactUpdate, "update transferred_at"},
+		{fsm.FactState, "statuses transfer grace deletion_phase phase_ends_at restore_ redemption_ paused_at has_registry_lock"},
+		{fsm.FactTerm, "expir"}, {fsm.FactRegistrant, "registrant"}, {fsm.FactContacts, "contact_"}, {fsm.FactNameServers, "name_servers host_attributes"},
+		{fsm.FactSecurity, "ds key max_sig_life"}, {fsm.FactTTLs, "ttl_"}, {fsm.FactIDN, "idn"}, {fsm.FactPrices, "price_class"},
+		{fsm.FactAddresses, "addresses"}, {fsm.FactVoice, "voice"}, {fsm.FactFax, "fax"}, {fsm.FactEmail, "email"},
+		{fsm.FactDisclosure, "disclosed not_disclosed"}, {fsm.FactIdentity, "kind identity"},
+	} {
+		if slices.ContainsFunc(strings.Fields(f.prefixes), func(prefix string) bool { return strings.HasPrefix(field, prefix) }) {
+			return f.fact
+		}
+	}
+	if kind == registry.KindContact && (strings.HasPrefix(field, "city") || strings.HasPrefix(field, "address")) {
+		return fsm.FactPostal
+	}
+	return 0
+}
+
+// untold returns what the table has no column for, which a correction therefore leaves alone.
+func (t *table) untold() fsm.ImportFacts {
+	untold := fsm.AllFacts
+	for _, field := range slices.Concat(t.fields...) {
+		untold &^= factOf(t.kind, field)
+	}
+	return untold
+}
+
+// takeDefault takes a key of the map's section "defaults": what stands in where old data lack a
+// value that EPP requires.
+func (w *tableMap) takeDefault(field, value string) error {
+	probe := (&record{}).sibling(registry.KindDomain, "", roleObject)
+	switch field {
+	case "name", "city", "email":
+	case "country_code":
+		value = strings.ToUpper(value)
+	case "expires_at":
+		if probe.set(field, value); probe.problem != "" {
+			return errors.New("want a date such as '2030-01-01'")
+		}
+	default:
+		return errors.New("there can be defaults for name, city, country_code, email and expires_at")
+	}
+	w.defaults[field] = printable(value)
+	return nil
+}

@@ -1,0 +1,133 @@
+package escrow
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"cadastre/registry"
+)
+
+// A deposit says before its header how much of the registry it holds, in processing instructions
+// of these names.
+const (
+	// ExtraScope is ScopeWhole, ScopeThin, or ScopeRegistrar and an id.
+	ExtraScope = "scope"
+	// ExtraOmitted is the number of names that are left out for their registrars.
+	ExtraOmitted = "omitted_names"
+	// ExtraNotHeld is a number, a space, and what the objects had so many of.
+	ExtraNotHeld = "not_held"
+
+	ScopeWhole     = "whole"
+	ScopeThin      = "thin"
+	ScopeRegistrar = "registrar "
+)
+
+// ErrNoNames is in the refusal of a deposit that would leave out every name.
+var ErrNoNames = errors.New("the deposit would hold no name")
+
+type noNames struct{ error }
+
+func (e noNames) Unwrap() []error { return []error{e.error, ErrNoNames} }
+
+// NotHeld counts something that the registry has and no deposit holds.
+type NotHeld struct {
+	What   string
+	Number uint64
+}
+
+func (r *Request) scope() string {
+	switch {
+	case r.Type == Thin:
+		return ScopeThin
+	case r.Registrar != "":
+		return ScopeRegistrar + string(r.Registrar)
+	default:
+		return ScopeWhole
+	}
+}
+
+// requireNames refuses a deposit that leaves out all names, of which an agent would take good care.
+func (c *content) requireNames(written uint64) error {
+	if written > 0 || c.omitted == 0 {
+		return nil
+	}
+	return noNames{&registry.Error{Code: registry.CodeParameterPolicy, Field: "tld", Value: string(c.tld.Name), Reason: fmt.Sprintf(
+		"the deposit would leave out all %d names, because their registrars have no IANA number: "+
+			"give --all-registrars, or set all_registrars = true under [[escrow]] in the policy", c.omitted)}}
+}
+
+// tally counts what objects have and no deposit holds.
+type tally map[string]uint64
+
+func (t tally) count(what string, has bool) {
+	if has {
+		t[what]++
+	}
+}
+
+func (t tally) sorted() (all []NotHeld) {
+	for _, what := range slices.Sorted(maps.Keys(t)) {
+		all = append(all, NotHeld{what, t[what]})
+	}
+	return all
+}
+
+const (
+	transferCodes     = "transfer codes"
+	organisationLinks = "objects' links to organisations"
+)
+
+func (c *content) countDomain(d *registry.Domain) {
+	isRefundable := func(g registry.Grace) bool { return g.ChargeRow != 0 && g.EndsAt.After(c.watermark) }
+	isOfCase := func(s registry.Status) bool { return !d.HasRegistryLock || !registry.CaseLocks().Has(s) }
+	c.notHeld.count(transferCodes, d.AuthInfo.IsSet(c.watermark))
+	c.notHeld.count(organisationLinks, len(d.Orgs) > 0)
+	c.notHeld.count("names' rights to a refund in a grace period", slices.ContainsFunc(d.Graces, isRefundable))
+	c.notHeld.count("names' launch phases and claims notices", d.LaunchPhase != registry.Phase{} || len(d.ClaimsNotices) > 0)
+	c.notHeld.count("names' cases, whose measures become permanent", d.Redirect != nil || slices.ContainsFunc(d.CaseStatuses, isOfCase))
+	c.notHeld.count("changes that wait for staff", d.Statuses.Has(registry.StatusPendingUpdate))
+	c.notHeld.count("liftings of a registry lock", !d.UnlockedUntil.IsZero() || d.UnlockAsk != nil)
+}
+
+func (c *content) countContact(contact *registry.Contact) {
+	c.notHeld.count(transferCodes, contact.AuthInfo.IsSet(c.watermark))
+	c.notHeld.count(organisationLinks, len(contact.Orgs) > 0)
+	c.notHeld.count("checks of contacts", !contact.Verified.Until.IsZero())
+	c.notHeld.count("marks of contacts as copies from a transfer", contact.IsCopy)
+}
+
+// countUnused counts a host or contact that is left out of the deposits of all TLDs. Who used it at
+// a past midnight is not known.
+func (c *content) countUnused(kind registry.ObjectKind, key string) {
+	if !c.request.At.IsZero() || c.request.Registrar != "" {
+		return
+	}
+	isUsed := false
+	c.tx.EachUser(registry.ObjectLink{Kind: kind, ID: key}, func(registry.DomainName) bool { isUsed = true; return false })
+	c.notHeldNow.count(kind.String()+"s that no name uses", !isUsed)
+}
+
+// allNotHeld adds to what the deposit says of itself that which is known only of the present.
+func (c *content) allNotHeld() []NotHeld {
+	if c.request.At.IsZero() && c.request.scope() == ScopeWhole {
+		c.tx.EachApplication(func(a *registry.Application) bool {
+			c.notHeldNow.count("undecided launch applications", a.Domain.TLD == c.tld.Name && !a.Status.IsFinal())
+			return true
+		})
+	}
+	return append(c.notHeld.sorted(), c.notHeldNow.sorted()...)
+}
+
+// scope writes what the deposit is of, and what it lacks.
+func (w *writer) scope(c *content) {
+	w.extra(ExtraScope, c.request.scope())
+	if c.omitted > 0 {
+		w.extra(ExtraOmitted, strconv.FormatUint(c.omitted, 10))
+	}
+	for _, n := range c.notHeld.sorted() {
+		w.extra(ExtraNotHeld, fmt.Sprint(n.Number, " ", n.What))
+	}
+}

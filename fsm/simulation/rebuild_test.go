@@ -1,0 +1,252 @@
+package simulation_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/escrow"
+	"cadastre/escrow/migration"
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+	"cadastre/zone"
+)
+
+// successor is a registry that is rebuilt from the deposits of a world, and its policies.
+type successor struct {
+	*world
+	importing sync.Mutex
+}
+
+// apply sends a command past the books, which have not seen the past of the objects.
+func (s *successor) apply(actor *fsmpb.Actor, body proto.Message, verb string) *fsmpb.Result {
+	s.importing.Lock()
+	defer s.importing.Unlock()
+	data := must(proto.Marshal(&fsmpb.Envelope{FormatVersion: fsm.FormatVersion, LeaderTimeMs: s.now.UnixMilli(), Commands: []*fsmpb.Command{command(actor, body, verb)}}))
+	s.index++
+	results, _ := s.machine.Apply([]fsm.Entry{{Index: s.index, Term: 1, Data: data}})
+	return results[0][0]
+}
+
+// Import implements migration.Registry.
+func (s *successor) Import(_ context.Context, commands []*fsmpb.ObjectImport, check bool) (results []*fsmpb.Result, _ error) {
+	for _, c := range commands {
+		if check {
+			s.view(func(tx *store.ReadTx) { results = append(results, fsm.CheckImport(tx, c)) })
+		} else {
+			results = append(results, s.apply(operator(root), c, "object_import"))
+		}
+	}
+	return results, nil
+}
+
+// Reserve implements migration.Registry.
+func (s *successor) Reserve(_ context.Context, tld registry.DomainName, labels []string) error {
+	return fsm.ResultError(s.apply(operator(root), &fsmpb.ReservedLoad{Tld: string(tld), Labels: labels}, "reserved_load"))
+}
+
+// takePolicies gives the successor what no deposit holds and its operator has to bring: policies,
+// premium names and patterns of reserved labels.
+func (s *successor) takePolicies(old *store.ReadTx) {
+	s.now = old.Now()
+	must(0, fsm.ResultError(s.apply(cluster(), &fsmpb.ClusterInit{
+		ClusterId: "successor", ClockMode: uint32(registry.ClockSystem), FirstNode: node("n1"), FeatureLevel: old.FeatureLevel(),
+	}, "cluster_init")))
+	for _, tld := range old.TLDs() {
+		p := fsm.PolicyToProto(&tld.Policy)
+		must(0, fsm.ResultError(s.apply(operator(root), &fsmpb.TLDPut{Name: string(tld.Name), Roid: "T" + string(tld.Name), Policy: p}, "tld_put")))
+		old.EachReserved(tld.Name, "", func(r registry.ReservedLabel) bool {
+			if registry.IsLabelPattern(r.Label) {
+				must(0, s.Reserve(context.Background(), tld.Name, []string{r.Label}))
+			}
+			return true
+		})
+		for _, label := range labels() {
+			if prices := policy.PricesOfNew(old, tld, registry.DomainName(label+".")+tld.Name, s.now); prices.IsPremium() {
+				must(0, fsm.ResultError(s.apply(operator(root), &fsmpb.PremiumLoad{Tld: string(tld.Name), Names: []*fsmpb.PremiumName{{
+					Label: label, Class: prices.Class, CreatePriceMinor: prices.CreateMinor(1), RenewPriceMinor: prices.RenewMinor(1), RestorePriceMinor: prices.RestoreMinor(),
+				}}}, "premium_load")))
+			}
+		}
+	}
+}
+
+// takeDeposit imports a TLD, and returns the report.
+func (s *successor) takeDeposit(old *store.ReadTx, tld *registry.TLD, dir string) (string, error) {
+	f := must(os.Create(filepath.Join(dir, string(tld.Name)+".xml")))
+	defer f.Close()
+	request := &escrow.Request{TLD: tld.Name, Type: escrow.Full, AllRegistrars: true, EPP: escrow.Services{Objects: []string{"urn:ietf:params:xml:ns:domain-1.0"}}}
+	if _, err := escrow.Write(context.Background(), old, request, f); err != nil {
+		return "", err
+	}
+	var report strings.Builder
+	options := &migration.Options{
+		Registry: s, Now: s.now, Dir: dir, Report: &report, TLDs: map[registry.DomainName]*registry.TLD{}, Registrars: map[registry.RegistrarID]*registry.Registrar{},
+	}
+	s.view(func(tx *store.ReadTx) {
+		for _, tld := range tx.TLDs() {
+			options.TLDs[tld.Name] = tld
+		}
+		for _, r := range tx.Registrars() {
+			options.Registrars[r.ID] = r
+		}
+	})
+	_, err := migration.Run(context.Background(), &migration.Deposits{Files: []string{f.Name()}}, options)
+	return report.String(), err
+}
+
+// checkRebuilt rebuilds the registry from its deposits, and compares what both answer.
+func (w *world) checkRebuilt() {
+	s, dir := &successor{world: newWorld()}, must(os.MkdirTemp("", "deposits"))
+	defer s.close()
+	defer func() { must(0, os.RemoveAll(dir)) }()
+	w.view(func(old *store.ReadTx) {
+		if old.FeatureLevel() < registry.LevelWholeDeposits {
+			return
+		}
+		s.takePolicies(old)
+		findings := ""
+		for _, tld := range old.TLDs() {
+			report, err := s.takeDeposit(old, tld, dir)
+			if err != nil {
+				w.books.fail(rebuilt, "", "%s cannot be imported: %v", tld.Name, err)
+			}
+			findings += report
+		}
+		s.view(func(tx *store.ReadTx) { w.compareRebuilt(old, tx, findings) })
+	})
+}
+
+// compareRebuilt wants the same answers, and no finding but for what the old registry had overdue
+// or in a case.
+func (w *world) compareRebuilt(old, tx *store.ReadTx, findings string) {
+	isOverdue := map[string]bool{}
+	for line := range strings.Lines(findings) {
+		cells := strings.Split(strings.TrimSpace(line), "\t")
+		switch loss := strings.Trim(cells[3][strings.LastIndex(cells[3], " ")+1:], "[]"); {
+		case cells[0] == "note", slices.Contains([]string{"redirect", "premium", "charged", "expired", "overdue_transfer"}, loss):
+		case loss == "overdue_deletion":
+			isOverdue[cells[2]] = true
+		default:
+			w.books.fail(rebuilt+invariant(" "+loss), "", "the import says: %s", line)
+		}
+	}
+	for _, q := range questions(old) {
+		if was, is := q.ask(old), q.ask(tx); was != is && !(q.kind == "periods" && isOverdue["domain "+q.key]) {
+			w.books.fail(rebuilt+invariant(" "+q.kind), "", "of %s the old registry says\n%s\nand the rebuilt one\n%s", q.key, was, is)
+		}
+	}
+}
+
+// question is something that registrars or resolvers ask.
+type question struct {
+	kind, key string
+	ask       func(*store.ReadTx) string
+}
+
+func questions(old *store.ReadTx) (all []question) {
+	owners := allNames()
+	old.EachHost(func(h *registry.Host) bool { owners = append(owners, h.Name); return true })
+	old.EachDomain(func(d *registry.Domain) bool {
+		owners = slices.Concat(owners, []registry.DomainName{d.Name, "www." + d.Name}, d.NameServerNames())
+		all = append(all, domainQuestions(old, d)...)
+		return true
+	})
+	slices.Sort(owners)
+	for _, name := range slices.Compact(owners) {
+		tld, found := old.TLDOf(name)
+		if !found {
+			continue
+		}
+		all = append(all, question{"DNS", string(name), func(tx *store.ReadTx) string { return fmt.Sprint(zone.Content(tx, tld, name, 1)) }})
+		if name.Parent() != tld.Name || isAppliedFor(old, tld, name) { // deposits count applications, and do not hold them
+			continue
+		}
+		all = append(all, question{"check", string(name), func(tx *store.ReadTx) string {
+			tld, _ := tx.TLD(tld.Name)
+			_, err := policy.CheckName(tx, &policy.NameRequest{TLD: tld, Name: name, OnlyAsks: true})
+			return fmt.Sprint("available: ", err == nil)
+		}})
+	}
+	return all
+}
+
+func isAppliedFor(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) bool {
+	named, _ := policy.IDNOf(tld, name, "", "")
+	return tx.IsAppliedFor(tld.Name, policy.VariantKey(name, named))
+}
+
+// domainQuestions are the info commands for a domain and for all that it uses.
+func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
+	tld, _ := old.TLD(d.TLD)
+	sponsor, _ := old.Registrar(d.Sponsor)
+	isThin := policy.IsThin(tld, sponsor)
+	isLifted := !d.UnlockedUntil.IsZero() // the lock holds again in the rebuilt registry, and the deposit counts that
+	of := func(kind string, answer func(*store.ReadTx, *registry.Domain) []any) question {
+		return question{kind, string(d.Name), func(tx *store.ReadTx) string {
+			d, found := tx.Domain(d.Name)
+			if !found {
+				return "it does not exist"
+			}
+			return fmt.Sprintf("%+v", answer(tx, d.Shown()))
+		}}
+	}
+	all := []question{
+		of("info", func(_ *store.ReadTx, d *registry.Domain) []any {
+			statuses := slices.DeleteFunc(slices.Clone(d.Statuses.Shown()), func(s registry.Status) bool { return isLifted && registry.CaseLocks().Has(s) })
+			return []any{d.Provenance, d.ExpiresAt, statuses, d.NameServerNames(), zone.DelegationSigners(d), d.TTLs, d.IDN.Table, transferInfo(d.Transfer)}
+		}),
+		of("periods", func(tx *store.ReadTx, d *registry.Domain) []any { return []any{d.RGPPeriods(tx.Now())} }),
+		of("prices", func(tx *store.ReadTx, d *registry.Domain) []any {
+			tld, _ := tx.TLD(d.TLD)
+			return []any{policy.PricesOf(tx, tld, d, tx.Now())}
+		}),
+	}
+	if !isThin {
+		all = append(all, of("contacts", func(tx *store.ReadTx, d *registry.Domain) []any {
+			answer := []any{d.Contacts, contactInfo(tx, d.Registrant)}
+			for _, link := range d.Contacts {
+				answer = append(answer, contactInfo(tx, link.ID))
+			}
+			return answer
+		}))
+	}
+	for _, name := range d.NameServers {
+		if d.Redirect == nil {
+			all = append(all, question{"host", string(name), func(tx *store.ReadTx) string { return hostInfo(tx, name) }})
+		}
+	}
+	return all
+}
+
+func transferInfo(t *registry.Transfer) string {
+	if t == nil {
+		return "no transfer"
+	}
+	return fmt.Sprint(t.Status, t.Requester, t.RequestedAt, t.Actor(), t.ActAt, t.ExpiresAt)
+}
+
+func contactInfo(tx *store.ReadTx, id registry.ContactID) string {
+	c, found := tx.Contact(id)
+	if !found {
+		return "no contact " + string(id)
+	}
+	return fmt.Sprintf("%+v", []any{c.ID, c.Provenance, c.Statuses, c.Postal, c.Voice, c.Fax, c.Email, c.AdditionalEmail, c.Disclose, c.Kind, c.Identity, transferInfo(c.Transfer)})
+}
+
+func hostInfo(tx *store.ReadTx, name registry.DomainName) string {
+	h, found := tx.Host(name)
+	if !found {
+		return "it does not exist"
+	}
+	return fmt.Sprintf("%+v", []any{h.Provenance, h.Statuses, h.Addresses, h.TTLs})
+}
