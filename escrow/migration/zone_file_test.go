@@ -1,0 +1,39 @@
+package migration_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"cadastre/fsm"
+	"cadastre/registry"
+)
+
+func TestACorrectedZoneFileReplacesDelegations(t *testing.T) {
+	for _, hasAttributes := range []bool{false, true} {
+		w := newWorldWith(t, date("2027-03-01"), hasAttributes)
+		w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
+		w.enable("acme")
+		w.do("operator", "host_import", `"registrar": "acme", "name": "ns.b.test", "roid": "x"`)
+		load := func(servers, address string, keyTag int) string {
+			result := w.apply(command("operator", "domain_import", `"registrar": "acme", "name": "a.example", "roid": "x", "corrects": true, "name_servers": [%s],
+				"hosts": [{"name": "ns.a.example", "roid": "y", "addresses": [%q]}], "ds": [{"key_tag": %d, "algorithm": 13, "digest_type": 2, "digest": "%s="}]`,
+				servers, address, keyTag, strings.Repeat("A", 43)))[0]
+			return fmt.Sprint(fsm.ResultError(result) == nil, len(result.GetImported()) > 0)
+		}
+		const first, second = "wAACAQ==", "wAACAg==" // 192.0.2.1 and 192.0.2.2
+		want(t, "true false", load(`"ns.a.example", "ns.b.test"`, first, 1))
+		before := w.objects()
+		want(t, "true false", load(`"ns.b.test", "ns.a.example"`, first, 1))
+		sameLines(t, "the objects", before, w.objects())
+
+		want(t, "true true", load(`"ns.a.example"`, second, 2))
+		d := w.domain("a.example")
+		want(t, "[ns.a.example] 1 2 true false", d.NameServerNames(), len(d.DS), d.DS[0].KeyTag, strings.Contains(w.zone(), "192.0.2.2"), strings.Contains(w.zone(), "192.0.2.1"))
+
+		w.do("acme", "domain_update", `"name": "a.example", "add_statuses": ["clientDeleteProhibited"]`)
+		before = w.objects()
+		want(t, "false false", load(`"ns.a.example"`, first, 3))
+		sameLines(t, "the objects that a registrar has changed", before, w.objects())
+	}
+}
