@@ -52,8 +52,10 @@ within a week. This cannot be undone, not even by restoring a backup.`,
 			erase.Id = args[0]
 			var plan *clusterpb.ErasurePlanResponse
 			err := flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) (err error) {
-				plan, err = client.ErasurePlan(ctx, &clusterpb.ErasurePlanRequest{Erase: erase})
-				return cli.UserError(err)
+				if plan, err = client.ErasurePlan(ctx, &clusterpb.ErasurePlanRequest{Erase: erase}); err != nil {
+					return cli.UserError(err)
+				}
+				return nil
 			})
 			if err == nil && !yes {
 				a.Printf("%s\n", erasurePlanText(plan))
