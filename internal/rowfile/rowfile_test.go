@@ -74,6 +74,7 @@ func TestTablesLoseNoRow(t *testing.T) {
 		"and an empty end":     {"id,org,city\na,,\nb,Alfa, Inc.,\n", "a|| / line 3: the row has 4 values"},
 		"value without a head": {"id,org,\na,Alfa,x\n", "line 2: the row has 3 values under 2 headings"},
 		"hash in a value":      {"street,id\n# 12-01 Road,a\n", "# 12-01 Road|a"},
+		"hash and cut off":     {"street,id,city\n# 12-01 Road,a", "line 2: the row has 2 values"},
 		"hash in a heading":    {"#,id\n1,a\n", "1|a"},
 		"row above headings":   {"a,Alfa,Brno\nid,org,city\n", "line 1 looks like a row"},
 		"open quote":           {"id,org\na,\"Alfa\nb,Beta\n", `a mark within it is written "" / b|Beta`},

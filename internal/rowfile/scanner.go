@@ -30,6 +30,8 @@ type scanner struct {
 	err error
 	// isStrict allows quotation marks only as RFC 4180 does.
 	isStrict bool
+	// isUnquoted makes them text.
+	isUnquoted bool
 }
 
 // peek returns the line that lies so many lines ahead.
@@ -75,7 +77,7 @@ func (s *scanner) split(at int, separator string) row {
 	for size, more := len(rest), true; more; {
 		var cell string
 		rest = strings.TrimLeft(rest, blanks)
-		if strings.HasPrefix(rest, `"`) {
+		if strings.HasPrefix(rest, `"`) && !s.isUnquoted {
 			text, after, lines, isClosed := s.quoted(rest[1:], at+r.lines, MaxRowBytes-size)
 			if !s.isStrict {
 				after = strings.TrimLeft(after, blanks)

@@ -33,7 +33,8 @@ type Table struct {
 	separator string
 	// padded is the number of cells that rows may have if those after the last heading are empty.
 	padded int
-	// hashIsComment makes every line that begins with # a comment, whatever its number of cells.
+	// hashIsComment makes every line that begins with # a comment. Otherwise one that fits the
+	// headings, or has values for most of them, is a row.
 	hashIsComment bool
 }
 
@@ -55,6 +56,9 @@ func NewTable(text io.Reader, key func(headings []string) int) (*Table, error) {
 
 // HasTabs reports whether tabs separate the cells.
 func (t *Table) HasTabs() bool { return t.separator == "\t" }
+
+// DisableQuoting makes quotation marks text in the rows that follow.
+func (t *Table) DisableQuoting() { t.text.isUnquoted = true }
 
 // ColumnName names a column in a message.
 func (t *Table) ColumnName(at int) string {
@@ -194,7 +198,7 @@ func (t *Table) Next() (cells []string, line int, err error) {
 		}
 		r, line := t.cells(0, t.separator), t.text.used+1
 		problem := t.mismatch(r)
-		if isComment(text) && (t.hashIsComment || problem != "" || filled(r.cells) == 1) {
+		if isComment(text) && (t.hashIsComment || filled(r.cells) == 1 || problem != "" && 2*filled(r.cells) <= len(t.Headings)) {
 			t.text.skip(1)
 			continue
 		}

@@ -45,7 +45,7 @@ func NamedReader(r io.Reader, name string) (io.Reader, error) {
 		return nil, err
 	}
 	buffered := bufio.NewReaderSize(r, sampleBytes)
-	decoder, check := guess(buffered), &plainText{line: 1, wrong: EncodingError{canName: true}}
+	decoder, check := guess(buffered), &plainText{line: 1, wrong: EncodingError{canName: true, format: binaryFormat(buffered)}}
 	if legacy != nil {
 		if sample, _ := buffered.Peek(sampleBytes); isUnmarkedUTF8(sample) { // a failure shows when it is read
 			return nil, fmt.Errorf("the text is in UTF-8, and would be garbled if it were read as %s: name no encoding for it", name)

@@ -21,6 +21,8 @@ func TestNamedEncodings(t *testing.T) {
 		{"UTF-8", "Škoda", "Škoda"},
 		{"windows-1250", "Škoda", "the text is in UTF-8, and would be garbled if it were read as windows-1250: name no encoding for it"},
 		{"", "a\n\x8akoda", "line 2 is not text in UTF-8 or UTF-16: save the file as UTF-8, or give its encoding, as in --encoding windows-1252"},
+		{"", "PK\x03\x04\x14\x00", "the file is a spreadsheet or a ZIP archive: save the sheet as CSV in UTF-8, or unpack the archive"},
+		{"latin1", "\x1f\x8b\x08\x00", "the file is compressed with gzip: unpack it first"},
 		{"ansi", "", `the encoding "ansi" is not known; examples are utf-8, windows-1250, iso-8859-2, koi8-r, cp850 and shift_jis`},
 	} {
 		var got []byte

@@ -22,9 +22,14 @@ type EncodingError struct {
 	// named is the encoding that the user gave; canName is set if the user could have given one.
 	named   string
 	canName bool
+	// format says what the file is, and what to do, if it is known to be no text at all.
+	format string
 }
 
 func (e *EncodingError) Error() string {
+	if e.format != "" {
+		return "the file is " + e.format
+	}
 	text := fmt.Sprintf("line %d is not text in %s: save the file as UTF-8", e.Line, cmp.Or(e.named, "UTF-8 or UTF-16"))
 	if e.canName {
 		text += ", or give its encoding, as in --encoding windows-1252"
@@ -36,7 +41,7 @@ func (e *EncodingError) Error() string {
 // Reading a text in another encoding fails with an *EncodingError.
 func Reader(r io.Reader) io.Reader {
 	buffered := bufio.NewReader(r)
-	return transform.NewReader(buffered, transform.Chain(unicode.BOMOverride(guess(buffered)), &plainText{line: 1}))
+	return transform.NewReader(buffered, transform.Chain(unicode.BOMOverride(guess(buffered)), &plainText{line: 1, wrong: EncodingError{format: binaryFormat(buffered)}}))
 }
 
 // Text is Reader for what is in memory.
@@ -56,6 +61,18 @@ func ReadFile(path string) (string, error) {
 		return "", fmt.Errorf("%s: %w", path, err)
 	}
 	return text, nil
+}
+
+// binaryFormat recognises the files that people mistake for text, and returns "" for all others.
+func binaryFormat(r *bufio.Reader) string {
+	switch start, _ := r.Peek(4); { // a failure shows when it is read
+	case string(start) == "PK\x03\x04", string(start) == "\xd0\xcf\x11\xe0":
+		return "a spreadsheet or a ZIP archive: save the sheet as CSV in UTF-8, or unpack the archive"
+	case bytes.HasPrefix(start, []byte{0x1f, 0x8b}):
+		return "compressed with gzip: unpack it first"
+	default:
+		return ""
+	}
 }
 
 // guess returns the decoder of a text without a byte-order mark. Where every other byte is 0, it is

@@ -27,6 +27,8 @@ func Decode(from io.Reader, name string, into any) error {
 			return fmt.Errorf("%s:%d:%d: key %q: the value is a text: write it in quotes", name, line, column, strings.Join(bad.Key(), "."))
 		}
 		problem := strings.TrimPrefix(bad.Error(), "toml: ")
+		// The library names the first byte of a character as if that were the character.
+		problem = strings.Replace(problem, "U+00C2 'Â'", "(perhaps a no-break space from a web page)", 1)
 		if value, field, found := strings.Cut(problem, "struct field "); found { // names of the program's types tell people nothing
 			problem = value + valueName(field[strings.LastIndex(field, " of type ")+len(" of type "):])
 		}

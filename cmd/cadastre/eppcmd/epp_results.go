@@ -57,13 +57,15 @@ func readManyResults(path, done string) (*manyResults, error) {
 		return nil, fmt.Errorf("%s is no file of results: its first line is not %q; name another one", path, strings.TrimSpace(resultColumns))
 	}
 	data := content[len(resultColumns) : bytes.LastIndexByte(content, '\n')+1] // the last line may be cut off by a crash
-	rows, err := csv.NewReader(bytes.NewReader(data)).ReadAll()
+	reader := csv.NewReader(bytes.NewReader(data))
+	reader.FieldsPerRecord = strings.Count(resultColumns, ",") + 1
+	rows, err := reader.ReadAll()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	for _, row := range rows {
 		code, err := strconv.Atoi(row[1])
-		if err != nil && row[1] != "" || len(row) != 3 {
+		if err != nil && row[1] != "" {
 			return nil, fmt.Errorf("%s: %q is no result", path, strings.Join(row, ","))
 		}
 		result := manyResult{code: code, message: row[2]}

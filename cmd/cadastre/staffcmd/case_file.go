@@ -109,6 +109,9 @@ func readCaseNames(a *cli.App, file string) (names []string, err error) {
 	}
 	for {
 		row, line, err := rows.Next()
+		if errors.Is(err, io.EOF) && len(names) == 0 {
+			return nil, fmt.Errorf("%s has no names", file)
+		}
 		if errors.Is(err, io.EOF) {
 			a.PrintNotes(rows.Notes(file))
 			return names, nil

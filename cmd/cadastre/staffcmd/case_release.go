@@ -44,9 +44,6 @@ names of the case. A renewal cannot be undone.`,
 				if err != nil {
 					return err
 				}
-				if len(listed) == 0 {
-					return fmt.Errorf("%s has no names", file)
-				}
 				names = append(names, listed...)
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {

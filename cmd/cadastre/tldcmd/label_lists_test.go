@@ -17,6 +17,7 @@ func TestPremiumFiles(t *testing.T) {
 		"quoted":               "\"gold\",\"tier-1\",\"500.00\",\"500.00\",\"80.00\"\n\"silver\",\"tier-2\",\"1,500.00\",\"1,500.00\",\"80.00\"\n",
 		"a German spreadsheet": "Label;Class;Create;Renew;Restore\ngold;tier-1;500,00;500,00;80,00\nsilver;tier-2;1.500,00;1.500,00;80,00\n;;;;\n",
 		"tabs":                 "gold\ttier-1\t500.00\t500.00\t80.00\nsilver\ttier-2\t1 500.00\t1\u00a0500,00\t80.00\n",
+		"an empty cell":        "label\tclass\tlast_year\tcreate\trenew\trestore\ttransfer\ngold\ttier-1\t9\t500\t500\t80\t1\nsilver\ttier-2\t\t1500\t1500\t80\t1\n",
 		"sep=":                 "sep=;\ngold;tier-1;500;500;80\nsilver;tier-2;1500;1500;80\n",
 		"other order":          "restore price,name,class,renewal,registration\n80,gold,tier-1,500,500\n80,silver,tier-2,1500,1500\n",
 		"whole names":          "Gold.Example.,tier-1,500,500,80,,\nSILVER.EXAMPLE,tier-2,1500,1500,80,,\n",
