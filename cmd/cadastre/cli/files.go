@@ -36,28 +36,12 @@ func (a *App) OpenList(file string) (io.Reader, func(), error) {
 		}
 		in, closeFile = f, func() { _ = f.Close() } // only read
 	}
-	text, err := textfile.NamedReader(&boundedList{from: in}, a.Encoding)
+	text, err := textfile.NamedReader(textfile.Limit(in, maxListBytes), a.Encoding)
 	if err != nil {
 		closeFile()
 		return nil, nil, fmt.Errorf("%s: %w", file, err)
 	}
 	return text, closeFile, nil
-}
-
-// boundedList fails where io.LimitReader would let a list end early.
-type boundedList struct {
-	from io.Reader
-	read int
-}
-
-// Read implements io.Reader.
-func (b *boundedList) Read(p []byte) (int, error) {
-	if b.read > maxListBytes {
-		return 0, fmt.Errorf("the list has more than %d bytes; divide the file", maxListBytes)
-	}
-	n, err := b.from.Read(p)
-	b.read += n
-	return n, err
 }
 
 // PrintNotes prints what the reader of a list has to say about it.

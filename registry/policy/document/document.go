@@ -27,7 +27,7 @@ func Read(r io.Reader, name string) (*registry.TLD, error) {
 	if err := setDefaults(doc); err != nil {
 		return nil, err
 	}
-	input, err := io.ReadAll(textfile.Reader(io.LimitReader(r, MaxBytes)))
+	input, err := io.ReadAll(textfile.Reader(textfile.Limit(r, MaxBytes)))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
