@@ -15,6 +15,7 @@ import (
 
 	"cadastre/escrow"
 	"cadastre/escrow/rdecsv"
+	"cadastre/internal/timetext"
 	"cadastre/registry"
 )
 
@@ -124,7 +125,7 @@ func (x *document) root(e *xml.StartElement) error {
 		case "watermark":
 			var text string
 			err := x.decoder.DecodeElement(&text, e)
-			d.watermark, _ = parseTime(strings.TrimSpace(text), time.DateOnly, time.UTC) // the caller misses it
+			d.watermark, _ = timetext.ParseLayout(strings.TrimSpace(text), time.DateOnly, time.UTC) // the caller misses it
 			return err
 		case "deletes":
 			return x.children(func(e *xml.StartElement) error { return x.item(e, roleDeletion) })

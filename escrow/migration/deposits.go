@@ -134,6 +134,9 @@ func (m *importer) readMember(d *deposit, name string, file io.Reader) error {
 	if rdecsv.IsDocument(name) && d.kind == "" {
 		return m.readXML(d, file)
 	}
+	if rdecsv.IsDocument(name) {
+		m.lose(nil, "%s: its second document, %q, is not read; if that is a deposit too, unpack the archive and name both", d.file, name)
+	}
 	return d.files.Keep(m.Dir, name, file)
 }
 

@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/timetext"
 	"cadastre/registry"
 	"cadastre/registry/idn"
 	"cadastre/registry/idn/unicode15"
@@ -96,31 +97,12 @@ func ensure[T any](part **T) *T {
 }
 
 func (r *record) millis(field, value string) int64 {
-	at, ok := parseTime(value, time.DateOnly, time.UTC)
+	at, ok := timetext.ParseLayout(value, time.DateOnly, time.UTC)
 	if !ok {
 		r.fail(field, value, "a time such as 2027-03-01T12:00:00Z; for tables the map can give a date_format")
 		return 0
 	}
 	return at.UnixMilli()
-}
-
-// parseTime reads a date of the layout, with or without a time of day, which is one of the place
-// unless it says otherwise.
-func parseTime(value, date string, place *time.Location) (time.Time, bool) {
-	if at, err := time.Parse(time.RFC3339, value); err == nil {
-		return at, true
-	}
-	if rest, isUTC := strings.CutSuffix(value, " UTC"); isUTC {
-		value, place = rest, time.UTC
-	}
-	for _, zone := range [...]string{"", "Z07", "Z07:00", "Z0700", " Z07:00", " Z0700"} {
-		for _, clock := range [...]string{"", " 15:04:05", "T15:04:05", " 15:04", "T15:04", " 3:04:05 PM", " 3:04 PM"} {
-			if at, err := time.ParseInLocation(date+clock+zone, value, place); err == nil {
-				return at, true
-			}
-		}
-	}
-	return time.Time{}, false
 }
 
 func (r *record) number(field, value string) uint32 {

@@ -1,6 +1,7 @@
 package migration_test
 
 import (
+	"archive/tar"
 	"fmt"
 	"strings"
 	"testing"
@@ -27,7 +28,7 @@ func TestTablesAsDatabasesWriteThem(t *testing.T) {
 	source := &migration.Tables{
 		Contacts: writeFile(t, "c.tsv", "street\tid\tsponsor\tname\torganization\tcity\tcountry_code\temail\tupdated_at\tRemark\n"+
 			"# 12-01 Harbour Road\tc-one\tacme\tJan\tFirma \"Alfa\" s.r.o.\tPlze\xf2\tCZ\ta@b.test\t0000-00-00 00:00:00\tVIP\n"+
-			"Weg 1\\\\2\\nHof\tc-two\tacme\tJo\t\\N\tBrno\tCZ\ta@b.test\tNULL\t\n"),
+			"Weg 1\\\\2\\nHof\tc-two\tacme\t\"Jo\"\t\\N\tBrno\tCZ\ta@b.test\tNULL\t\n"),
 		Map: writeFile(t, "map.toml", "ignore = ['remark']\n"),
 	}
 	_, _, err := w.try(source, migration.Options{})
@@ -39,7 +40,7 @@ func TestTablesAsDatabasesWriteThem(t *testing.T) {
 		t.Errorf("%v\n%s", err, report)
 	}
 	one, two := w.contact("c-one").Postal[0], w.contact("c-two").Postal[0]
-	want(t, `[# 12-01 Harbour Road] Firma "Alfa" s.r.o. Plzeň 2 Weg 1\2`, one.Street, one.Organization, one.City, len(two.Street), two.Street[0])
+	want(t, `[# 12-01 Harbour Road] Firma "Alfa" s.r.o. Plzeň 2 Weg 1\2 "Jo"`, one.Street, one.Organization, one.City, len(two.Street), two.Street[0], two.Name)
 }
 
 func TestIDsOfRegistrarsInAnyOrder(t *testing.T) {
@@ -50,4 +51,19 @@ func TestIDsOfRegistrarsInAnyOrder(t *testing.T) {
 		w.take(source, migration.Options{})
 		want(t, "acme", w.domain("a.example").Sponsor)
 	}
+}
+
+func TestSecondDepositInAnArchiveIsNamed(t *testing.T) {
+	var archive strings.Builder
+	out := tar.NewWriter(&archive)
+	for _, name := range []string{"full-xml.xml", "diff-xml.xml"} {
+		text := contentOf("testdata/" + name)
+		if err := out.WriteHeader(&tar.Header{Name: name, Size: int64(len(text))}); err != nil {
+			t.Fatal(err)
+		}
+		must(out.Write([]byte(text)))
+	}
+	want(t, "<nil>", out.Close())
+	_, report, err := newWorld(t, date("2019-10-18")).try(deposits(writeFile(t, "deposits.bin", archive.String())), migration.Options{DryRun: true})
+	wantAll(t, fmt.Sprint(report, err), `its second document, "diff-xml.xml", is not read`, "<nil>")
 }

@@ -1,7 +1,6 @@
 package migration
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -13,6 +12,7 @@ import (
 
 	"cadastre/escrow/rdecsv"
 	"cadastre/internal/textfile"
+	"cadastre/internal/timetext"
 	"cadastre/internal/tomlfile"
 	"cadastre/registry"
 )
@@ -140,10 +140,8 @@ func (w *tableMap) timestamp(value string) string {
 	if strings.HasPrefix(value, "0000-00-00") { // as MySQL writes that there is none
 		return ""
 	}
-	for _, layout := range [...]string{w.dateLayout, "2006-1-2", "2006/1/2", "20060102", "2-Jan-2006", "2 Jan 2006", "Jan 2, 2006", "2 January 2006", "January 2, 2006"} {
-		if at, ok := parseTime(value, cmp.Or(layout, time.DateOnly), w.place); ok {
-			return at.UTC().Format(time.RFC3339Nano)
-		}
+	if at, ok := timetext.ParseCell(value, w.dateLayout, w.place); ok {
+		return at.Format(time.RFC3339Nano)
 	}
 	return value
 }

@@ -68,6 +68,9 @@ func (m *importer) readTable(file string, t *table) error {
 	}
 	rows, err := rowfile.NewTable(text, t.keyColumn)
 	if errors.Is(err, rowfile.ErrNoHeadings) {
+		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && info.Size() == 0 {
+			return errors.New("the file is empty: export it again, or leave it out if there are no such objects")
+		}
 		return fmt.Errorf("none of the first lines has the heading %q; the map says what the column is called: %s = 'Theirs' under [%ss]", t.key(), t.key(), t.kind)
 	}
 	if err != nil {
@@ -82,9 +85,14 @@ func (m *importer) readTable(file string, t *table) error {
 		}
 		return m.readIDs(file, text)
 	}
-	t.hasTabs = rows.HasTabs()
+	if t.hasTabs = rows.HasTabs(); t.hasTabs && t.mapping.backslashes == backslashEscapes {
+		rows.DisableQuoting() // what writes escapes writes no quotes
+	}
 	m.checkColumns(file, t, rows.Headings)
 	filledCells, err := m.readRows(file, t, rows)
+	if err == nil && slices.Max(filledCells) == 0 {
+		m.note(nil, "%s has no whole row", file)
+	}
 	for i, heading := range rows.Headings {
 		if len(t.fields[i]) == 0 && !t.mapping.ignores(t.kind, heading) && filledCells[i] > 0 {
 			m.unusedColumn(file, rows.ColumnName(i), filledCells[i])

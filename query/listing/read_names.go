@@ -22,9 +22,10 @@ type NamedDomain struct {
 // ReadNames reads at most so many names, one a line or in the column "name" of a CSV, which may
 // have their expiry. It also returns notes for the user. Errors and notes begin with file.
 func ReadNames(in io.Reader, file string, limit int) ([]NamedDomain, []string, error) {
-	return readNames(in, file, limit, rowfile.Column{Name: "expiresat", IsOptional: true}, func(d *NamedDomain, text string) (err error) {
-		if d.ExpiresAt, err = timetext.Parse(text); err != nil {
-			return fmt.Errorf("expires_at: %w", err)
+	return readNames(in, file, limit, rowfile.Column{Name: "expiresat", IsOptional: true}, func(d *NamedDomain, text string) error {
+		var ok bool
+		if d.ExpiresAt, ok = timetext.ParseCell(text, "", time.UTC); !ok {
+			return fmt.Errorf("expires_at: %q: want a time such as 2027-01-31T00:00:00Z or a date such as 2027-01-31", text)
 		}
 		return nil
 	})
