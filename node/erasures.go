@@ -86,7 +86,7 @@ func readErasureLists(clusterID, named string, dirs ...string) (lists erasureLis
 func (t *takeover) repeatErasures(ctx context.Context) (repeated int, err error) {
 	var missing []registry.Erasure
 	err = t.store.View(func(tx *store.ReadTx) error {
-		missing = seed.MissingErasures(tx.Erasures(), t.erasures)
+		missing = seed.MissingErasures(tx.Erasures(), t.erasures.erasures)
 		return nil
 	})
 	repeat := func(e *fsmpb.Erasure) error {

@@ -20,6 +20,9 @@ type RecoveryReport struct {
 	MissingKeys []string
 	// committed is how many entries of the log, beyond the state, became committed.
 	Committed uint64
+	// RepeatedErasures is how many erasures of the files in ErasureLists the state lacked.
+	RepeatedErasures int
+	ErasureLists     []string
 }
 
 // fitFiles makes the state, which may be of another time than this node's files, fit them: a

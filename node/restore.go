@@ -23,8 +23,9 @@ const restoreReason = "the cluster was restored from a backup"
 
 // Restore makes the node in a directory of its own within the data directory and moves it into
 // place when it is complete, the state last: without a state nothing starts. So a half-made node
-// can never meet what is left of the old cluster.
-func Restore(ctx context.Context, cfg *Config, from string, log io.Writer) (info *seed.BackupInfo, report *RecoveryReport, err error) {
+// can never meet what is left of the old cluster. erasureList may name a list of erasures besides
+// those beside the backup and in the directory of backups.
+func Restore(ctx context.Context, cfg *Config, from, erasureList string, log io.Writer) (info *seed.BackupInfo, report *RecoveryReport, err error) {
 	logger, err := newLogger(&cfg.Log, log)
 	if err != nil {
 		return nil, nil, err
@@ -42,6 +43,9 @@ func Restore(ctx context.Context, cfg *Config, from string, log io.Writer) (info
 	if info.ClusterID != n.creds.ClusterID() {
 		return nil, nil, fmt.Errorf("%s is a backup of cluster %s, but this node's certificate is of cluster %s: use certificates of the CA that the backup's cluster had",
 			from, info.ClusterID, n.creds.ClusterID())
+	}
+	if n.erasures, err = readErasureLists(info.ClusterID, erasureList, filepath.Dir(from), cfg.Backup.Folder); err != nil {
+		return nil, nil, err
 	}
 	if err := clearForRestore(cfg); err != nil {
 		return nil, nil, err

@@ -74,6 +74,9 @@ func Recover(ctx context.Context, cfg *Config, log io.Writer) (stored *Held, rep
 	if err := n.prepareSpace(); err != nil {
 		return nil, nil, err
 	}
+	if n.erasures, err = readErasureLists(n.creds.ClusterID(), "", cfg.Backup.Folder); err != nil {
+		return nil, nil, fmt.Errorf("%w (nothing was changed)", err)
+	}
 	if err := n.rehearseRecovery(ctx); err != nil {
 		return nil, nil, fmt.Errorf("%w (nothing was changed)", err)
 	}

@@ -32,12 +32,12 @@ type takeover struct {
 	fittingTrust func(trusted [][]byte) [][]byte
 	caFile       string
 	// erasures are repeated where the state lacks them.
-	erasures []registry.Erasure
+	erasures erasureLists
 }
 
 func (n *node) newTakeover(reason string, st *store.Store, propose proposeFunc) *takeover {
 	return &takeover{
-		store: st, propose: propose, reason: reason, fittingTrust: n.creds.FittingTrust, caFile: n.cfg.TLS.CA,
+		store: st, propose: propose, reason: reason, fittingTrust: n.creds.FittingTrust, caFile: n.cfg.TLS.CA, erasures: n.erasures,
 		self: registry.Node{ID: n.cfg.NodeID, RaftAddress: n.cfg.advertisedRaft(), GRPCAddress: n.cfg.advertisedGRPC()},
 	}
 }
@@ -59,6 +59,10 @@ func (t *takeover) run(ctx context.Context) (report *RecoveryReport, err error) 
 		return nil, err
 	}
 	if report.Trusted, err = t.fitFiles(ctx); err != nil {
+		return nil, err
+	}
+	report.ErasureLists = t.erasures.files
+	if report.RepeatedErasures, err = t.repeatErasures(ctx); err != nil {
 		return nil, err
 	}
 	return report, nil

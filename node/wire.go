@@ -99,6 +99,8 @@ type node struct {
 	recorder health.Recorder
 	// beforeCommand is fsm.Machine.Before.
 	beforeCommand func(*fsmpb.Command)
+	// erasures are those that a restore or a recovery repeats.
+	erasures erasureLists
 	// fenced is set once the state is known to be wrong.
 	fenced atomic.Bool
 }

@@ -151,6 +151,9 @@ func soleText(cfg *node.Config, r *node.RecoveryReport) string {
 	if len(r.Removed) > 0 {
 		text += fmt.Sprintf("No longer members: %s. On each, empty the data directory and join again with a new token.\n", strings.Join(r.Removed, ", "))
 	}
+	if r.RepeatedErasures > 0 {
+		text += fmt.Sprintf("Erasures of personal data that were repeated: %d, from %s.\n", r.RepeatedErasures, strings.Join(r.ErasureLists, ", "))
+	}
 	if r.Trusted > 0 {
 		text += fmt.Sprintf("The cluster now trusts the CAs in %s, which differ from those it trusted before.\n", cfg.TLS.CA)
 	}
@@ -166,5 +169,6 @@ func soleText(cfg *node.Config, r *node.RecoveryReport) string {
 
 // addSole adds to the answer for programs what became of the state.
 func addSole(document map[string]any, r *node.RecoveryReport) {
+	document["repeated_erasures"], document["erasure_lists"] = r.RepeatedErasures, cli.NonNil(r.ErasureLists)
 	document["removed"], document["trusted_authorities"], document["missing_keys"] = cli.NonNil(r.Removed), r.Trusted, cli.NonNil(r.MissingKeys)
 }

@@ -2,9 +2,11 @@ package nodecmd
 
 import (
 	"fmt"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
+	"cadastre/cluster/seed"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/node"
 )
@@ -12,8 +14,8 @@ import (
 // NewRestoreCommand returns the command "restore".
 func NewRestoreCommand(a *cli.App) *cobra.Command {
 	var (
-		config, from string
-		newCluster   bool
+		config, from, erasures string
+		newCluster             bool
 	)
 	cmd := &cobra.Command{
 		Use:   "restore --new-cluster --from FILE --config FILE",
@@ -37,18 +39,28 @@ cluster on their old data again.`,
 			if err != nil {
 				return err
 			}
-			info, report, err := node.Restore(cmd.Context(), cfg, from, a.Stderr)
+			info, report, err := node.Restore(cmd.Context(), cfg, from, erasures, a.Stderr)
 			if err != nil {
 				return err
 			}
 			document := map[string]any{"cluster_id": info.ClusterID, "node": cfg.NodeID, "backup_index": info.AppliedIndex}
 			addSole(document, report)
 			return a.PrintResult(document, fmt.Sprintf("Restored cluster %s with node %s alone, from index %d of %s.\n%sStart it: cadastre server --config %s",
-				info.ClusterID, cfg.NodeID, info.AppliedIndex, info.TakenAt.Format("2006-01-02 15:04:05 UTC"), soleText(cfg, report), config))
+				info.ClusterID, cfg.NodeID, info.AppliedIndex, info.TakenAt.Format("2006-01-02 15:04:05 UTC"), noErasureListText(from, info.ClusterID, report)+soleText(cfg, report), config))
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
 	cmd.Flags().StringVar(&from, "from", "", "the backup")
+	cmd.Flags().StringVar(&erasures, "erasures", "", "list of erasures to repeat, besides the one beside the backup")
 	cmd.Flags().BoolVar(&newCluster, "new-cluster", false, "confirm that no node of the old cluster runs or will run on its old data")
 	return cmd
+}
+
+// noErasureListText warns if a restore could not know what was erased after its backup.
+func noErasureListText(backup, clusterID string, report *node.RecoveryReport) string {
+	if len(report.ErasureLists) > 0 {
+		return ""
+	}
+	return fmt.Sprintf("There is no list of erasures (%s). If personal data was erased after the backup, it is back: restore again with --erasures, or repeat those erasures.\n",
+		seed.ErasureListPath(filepath.Dir(backup), clusterID))
 }
