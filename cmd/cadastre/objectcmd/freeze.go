@@ -75,7 +75,7 @@ func NewNoteCommand(a *cli.App) *cobra.Command {
 	cmd.AddCommand(&cobra.Command{
 		Use:     "add NAME TEXT",
 		Short:   "Add a note",
-		Long:    "Adds a note about a name, an id or a ROID. It cannot be changed or removed.",
+		Long:    "Adds a note about a name, an id or a ROID. Only an erasure of personal data can change it.",
 		Example: "  cadastre note add example.example 'called the registrant'",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
