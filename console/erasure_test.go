@@ -15,12 +15,14 @@ func TestStoryErasure(t *testing.T) {
 	s.run(t, "domain", "status", "meadow.example", "--add", "serverHold", "--reason", "Ms Markedname does not answer")
 	s.run(t, "note", "add", "leaving", "markednote")
 	support := s.as(t, "support")
-	support.get("/contacts/leaving").follow("Erase personal data").submit("Preview").has("meadow.example uses the contact")
+	support.get("/contacts/leaving").follow("Erase personal data").submit("Show what changes").has("meadow.example uses the contact")
 	s.epp(t, "registrar-a", "update", "domain", "meadow.example", "--registrant", "holder-a")
 	s.as(t, "auditor").get("/erasures/new").is(http.StatusForbidden)
-	support.get("/contacts/leaving").follow("Erase personal data").submit("Preview").has("Deleted, and all versions erased").
+	support.get("/contacts/leaving").follow("Erase personal data").submit("Show what changes").has("Deleted, and all versions erased").
 		submit("Erase for good", "reason", "Ida Markedname asked").has("The erasure has begun")
-	eventually(t, "the erasure is done", func() bool { return !strings.Contains(support.get("/erasures").has("All personal data").Text, "Under way") })
+	eventually(t, "the erasure is done", func() bool {
+		return !strings.Contains(support.get("/erasures").has("All personal data").Text, "Under way")
+	})
 	support.get("/contacts/leaving/disclose").submit("Put on record", "reason", "a check").has("[erased]")
 	pages := []string{"/contacts/leaving", "/domains/meadow.example", "/audit?object=leaving", "/audit?object=meadow.example", "/search?q=ida"}
 	for person, from := range map[string][]string{"support": pages, "manager-a": {"/registrars/registrar-a/messages"}} {
@@ -34,7 +36,7 @@ func TestStoryErasure(t *testing.T) {
 	s.run(t, "clock", "advance", "400d")
 	s.epp(t, "registrar-a", "update", "contact", "holder-a", "--email", "new@mail.invalid")
 	form := s.as(t, "policy").get("/erasures").has("for ever").follow("Change the retention periods")
-	form.submit("Preview", "history", "soon").has("such as 180d")
-	form.submit("Preview", "messages", "1y").has("messages are deleted now", "--messages 1y").
+	form.submit("Show what changes", "history", "soon").has("such as 180d")
+	form.submit("Show what changes", "messages", "1y").has("messages are deleted now", "--messages 1y").
 		submit("Change the periods", "reason", "the privacy notice").has("unread messages of registrars: 1 year")
 }

@@ -236,7 +236,7 @@ func requirePastWorks(t *testing.T, c *devtest.Cluster) {
 	for _, day := range []string{"2027-01-20", "2027-02-02"} {
 		dir := t.TempDir()
 		var written escrowcmd.WrittenDeposit
-		if err := json.Unmarshal([]byte(c.MustCLI("escrow", "write", "example", "--date", day, "--all-registrars", "--out", dir, "--json")), &written); err != nil {
+		if err := json.Unmarshal([]byte(c.MustCLI("escrow", "write", "example", "--date", day, "--all-registrars", "--plain", "--out", dir, "--json")), &written); err != nil {
 			t.Fatal(err)
 		}
 		if r := devtest.Run(t, program(t), "escrow", "verify", dir); r.Code != cli.ExitOK || written.Objects["urn:ietf:params:xml:ns:rdeContact-1.0"] == 0 {
