@@ -191,15 +191,7 @@ func (g *gathering) finish() (*Contents, error) {
 	if c.TLD == "" {
 		return nil, errors.New("the file has no records")
 	}
-	for _, parent := range slices.Sorted(maps.Keys(g.deeper)) {
-		if d := g.byName[parent.AncestorWithLabels(c.TLD.Labels()+1)]; d == nil || len(d.Servers) == 0 {
-			c.Inner = append(c.Inner, parent)
-			advice := fmt.Sprintf("%s: create %s as a TLD first", c.Skipped[g.deeper[parent][0]].Reason, parent)
-			for _, at := range g.deeper[parent] {
-				c.Skipped[at].Reason = advice
-			}
-		}
-	}
+	g.findInner()
 	used := g.usedHosts()
 	for _, name := range slices.Sorted(maps.Keys(g.byName)) {
 		d := g.byName[name]
@@ -214,6 +206,8 @@ func (g *gathering) finish() (*Contents, error) {
 			c.Delegations = append(c.Delegations, d)
 		case len(d.DS) == 0 && !slices.ContainsFunc(d.Hosts, func(h DelegatedHost) bool { return !slices.Contains(g.apex, h.Name) }):
 			c.Own += len(d.Hosts)
+		case g.deeper[name] != nil: // were it registered, it could not become a TLD
+			c.Skipped = append(c.Skipped, Skipped{Line: d.Line, Name: d.Name, Reason: "the file delegates names below it: create it as a TLD first"})
 		case slices.ContainsFunc(d.Hosts, isUsed):
 			c.Undelegated = append(c.Undelegated, d)
 		default:
@@ -225,6 +219,20 @@ func (g *gathering) finish() (*Contents, error) {
 	}
 	slices.SortStableFunc(c.Skipped, func(a, b Skipped) int { return cmp.Compare(a.Line, b.Line) })
 	return c, nil
+}
+
+// findInner finds the zones whose names were skipped although the file does not delegate the zone.
+func (g *gathering) findInner() {
+	c := g.contents
+	for _, parent := range slices.Sorted(maps.Keys(g.deeper)) {
+		if d := g.byName[parent.AncestorWithLabels(c.TLD.Labels()+1)]; d == nil || len(d.Servers) == 0 {
+			c.Inner = append(c.Inner, parent)
+			advice := fmt.Sprintf("%s: create %s as a TLD first", c.Skipped[g.deeper[parent][0]].Reason, parent)
+			for _, at := range g.deeper[parent] {
+				c.Skipped[at].Reason = advice
+			}
+		}
+	}
 }
 
 // usedHosts returns the name servers of the delegations that lie in the TLD.

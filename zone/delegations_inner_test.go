@@ -11,8 +11,8 @@ import (
 func TestFileWithTwoLevels(t *testing.T) {
 	const file = "shop NS ns.shop.co\nshop.co NS ns.shop.co\nns.shop.co A 192.0.2.1\norg NS ns.test.\nhidden.org NS ns.test.\n"
 	first, err := zone.ReadDelegations(strings.NewReader(file), "xx")
-	if err != nil || fmt.Sprint(first.Inner) != "[co.xx]" {
-		t.Fatalf("%+v, %v; want the inner zone co.xx alone, since org.xx is delegated", first, err)
+	if err != nil || fmt.Sprint(first.Inner) != "[co.xx]" || len(first.Undelegated) != 0 {
+		t.Fatalf("%+v, %v; want co.xx as the only inner zone, since org.xx is delegated, and not as a name to register", first, err)
 	}
 	second, err := zone.ReadDelegations(strings.NewReader(file), "xx", first.Inner...)
 	if err != nil {
