@@ -52,7 +52,7 @@ func (s *Service) Disclosures(ctx context.Context, req *clusterpb.DisclosuresReq
 		for _, d := range tx.Disclosures(req.GetGrantId(), req.GetBefore(), disclosuresPerPage) {
 			out.Entries = append(out.Entries, &clusterpb.DisclosureEntry{
 				Number: d.Number, AtMs: cluster.UnixMilli(d.At), GrantId: d.GrantID, Requester: d.Requester, Purpose: d.Purpose,
-				Kind: uint32(d.Kind), Key: d.Key, Node: d.Node, Address: d.Address, QueryPurpose: d.QueryPurpose,
+				Kind: uint32(d.Kind), Key: d.Key, Node: d.Node, Address: d.Address, QueryPurpose: d.QueryPurpose, Via: string(d.Via),
 			})
 		}
 		return nil

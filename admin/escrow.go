@@ -69,6 +69,9 @@ func (s *Service) EscrowWrite(req *clusterpb.EscrowWriteRequest, stream grpc.Ser
 	if err := s.forwarder.Linearizable(ctx); err != nil {
 		return err
 	}
+	if err := s.recordBulk(ctx, registry.KindTLD, string(tld), registry.ViaDeposit); err != nil {
+		return err
+	}
 	if len(req.GetPgpKey()) > 0 {
 		return s.sendPacked(ctx, request, req, depositStream{stream})
 	}

@@ -23,6 +23,7 @@ func (s *Service) History(req *clusterpb.HistoryRequest, stream grpc.ServerStrea
 	return s.ReadNewest(ctx, func(tx *store.ReadTx) error {
 		h := &sentHistory{rowSender: newRowSender(ctx, stream), at: req.GetAtMs()}
 		h.seesSecret = func(id string) bool { return fsm.SeesSecret(tx, cluster.Caller(ctx).Name, cluster.CallerTLDs(ctx), id) }
+		h.open = func(id registry.ContactID) history.Look { return s.look(ctx, tx, id, registry.ViaHistory) }
 		objects := history.Objects(tx, req.GetName())
 		switch {
 		case len(objects) == 0 && !isHistoryName(req.GetName()):
@@ -55,6 +56,11 @@ type sentHistory struct {
 	at int64 // Unix milliseconds; 0: all versions
 	// seesSecret reports whether the caller may read the reasons of a secret case.
 	seesSecret func(id string) bool
+	// open records that the caller reads a contact. opened is the last contact's key, and look what
+	// came of it.
+	open   func(registry.ContactID) history.Look
+	opened string
+	look   history.Look
 }
 
 // maxShownNotes bounds the notes that come with a history.
@@ -94,7 +100,10 @@ func (h *sentHistory) send(tx *store.ReadTx, o history.Object) error {
 }
 
 func (h *sentHistory) add(v *store.Version, roid registry.ROID, of ...*clusterpb.ObjectFact) error {
-	version := versionMessage(v, roid)
+	if id := registry.ContactID(v.Key); v.Kind == registry.KindContact && id.Key() != h.opened {
+		h.opened, h.look = id.Key(), h.open(id)
+	}
+	version := versionMessage(v, roid, h.look)
 	if !h.seesSecret(v.SecretCase) {
 		version.Reason = ""
 	}
@@ -108,7 +117,7 @@ func (h *sentHistory) addMessage(version *clusterpb.ObjectVersion) {
 	chunk.Versions = append(chunk.Versions, version)
 }
 
-func versionMessage(v *store.Version, roid registry.ROID) *clusterpb.ObjectVersion {
+func versionMessage(v *store.Version, roid registry.ROID, look history.Look) *clusterpb.ObjectVersion {
 	out := &clusterpb.ObjectVersion{
 		Kind: uint32(v.Kind), Name: v.Key, Roid: string(roid), Term: v.Term, Index: v.Index, InEntry: v.InEntry, AtMs: cluster.UnixMilli(v.At),
 		Verb: fsm.CauseVerb(&v.Cause), ActorKind: v.ActorKind, Actor: v.Actor, Person: v.Person, Cltrid: v.CLTRID, Reason: v.Reason, Deleted: v.Deleted, Approver: v.Approver,
@@ -117,7 +126,7 @@ func versionMessage(v *store.Version, roid registry.ROID) *clusterpb.ObjectVersi
 		out.Reason = v.Report.Reason
 	}
 	if !v.Deleted {
-		out.Facts = factMessages(history.FactsOf(v, roid))
+		out.Facts = factMessages(history.FactsOf(v, roid, look))
 	}
 	return out
 }

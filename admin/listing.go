@@ -30,7 +30,7 @@ func (s *Service) ListObjects(req *clusterpb.ListObjectsRequest, stream grpc.Ser
 	}
 	return s.overRegister(stream.Context(), func(ctx context.Context, tx *store.ReadTx) error {
 		out := newRowSender(ctx, stream)
-		out.chunk.Columns = listing.Columns(kind)
+		out.chunk.Columns = filter.Columns()
 		err := filter.Each(ctx, tx, func(cells []string) bool {
 			object := &clusterpb.ListedObject{Cells: cells}
 			chunk := out.chunkFor(object)

@@ -189,7 +189,11 @@ func (s *Service) ReadObject(ctx context.Context, req *clusterpb.ReadObjectReque
 	out := &clusterpb.ReadObjectResponse{Kind: req.GetKind(), NodeId: s.nodeID}
 	err = s.store.View(func(tx *store.ReadTx) error {
 		out.AppliedIndex, _ = tx.Applied()
-		return readObject(tx, req, out)
+		var look history.Look
+		if id := registry.ContactID(req.GetName()); req.GetKind() == uint32(registry.KindContact) && tx.HasContact(id) {
+			look = s.look(ctx, tx, id, registry.ViaStatus)
+		}
+		return readObject(tx, req, look, out)
 	})
 	if err != nil {
 		return nil, err
@@ -197,8 +201,8 @@ func (s *Service) ReadObject(ctx context.Context, req *clusterpb.ReadObjectReque
 	return out, nil
 }
 
-func readObject(tx *store.ReadTx, req *clusterpb.ReadObjectRequest, out *clusterpb.ReadObjectResponse) error {
-	name, roid, facts, err := history.Present(tx, registry.ObjectKind(req.GetKind()), req.GetName())
+func readObject(tx *store.ReadTx, req *clusterpb.ReadObjectRequest, look history.Look, out *clusterpb.ReadObjectResponse) error {
+	name, roid, facts, err := history.Present(tx, registry.ObjectKind(req.GetKind()), req.GetName(), look)
 	out.Name, out.Roid, out.Facts = name, string(roid), factMessages(facts)
 	return err
 }

@@ -76,6 +76,7 @@ func methodAccess() map[string]access {
 	for _, method := range keeperMethods {
 		methods[method] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.KeeperRole}
 	}
+	methods[clusterpb.Admin_ExportContact_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator}, role: registry.SupportRole}
 	methods[clusterpb.Admin_InParts_FullMethodName] = access{kinds: []identity.Kind{identity.KindOperator, identity.KindRequester}, wrapsCall: true}
 	return methods
 }
@@ -135,6 +136,7 @@ var operatorMethods = []string{
 	clusterpb.Admin_MaintenanceShow_FullMethodName,
 	clusterpb.Admin_DisclosureGrants_FullMethodName,
 	clusterpb.Admin_Disclosures_FullMethodName,
+	clusterpb.Admin_DataRequests_FullMethodName,
 	clusterpb.Admin_ErasurePlan_FullMethodName,
 	clusterpb.Admin_Erasures_FullMethodName,
 	clusterpb.Admin_Retention_FullMethodName,

@@ -33,11 +33,13 @@ var listMethods = []string{
 	clusterpb.Admin_Audit_FullMethodName,
 	clusterpb.Admin_CaseNames_FullMethodName,
 	clusterpb.Admin_CountDomains_FullMethodName,
+	clusterpb.Admin_DataRequests_FullMethodName,
 	clusterpb.Admin_DisclosureGrants_FullMethodName,
 	clusterpb.Admin_Disclosures_FullMethodName,
 	clusterpb.Admin_ErasurePlan_FullMethodName,
 	clusterpb.Admin_Erasures_FullMethodName,
 	clusterpb.Admin_EscrowStatus_FullMethodName,
+	clusterpb.Admin_ExportContact_FullMethodName,
 	clusterpb.Admin_GetTLD_FullMethodName,
 	clusterpb.Admin_History_FullMethodName, // one version of a TLD can exceed a message
 	clusterpb.Admin_HostUsers_FullMethodName,

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -94,6 +95,9 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 	if len(tlds) == 0 {
 		return nil
 	}
+	if r, isRead := request.(*clusterpb.ReadObjectRequest); isRead && r.GetKind() == uint32(registry.KindContact) {
+		return s.requireOwnContact(ctx, registry.ContactID(r.GetName()))
+	}
 	var subject string
 	switch r := request.(type) {
 	case *clusterpb.ExecuteRequest, *clusterpb.ClockGetRequest, *clusterpb.ConsoleTicketRequest, *clusterpb.StateHashRequest, *clusterpb.ListTLDsRequest,
@@ -117,6 +121,17 @@ func (s *Server) requireWithin(ctx context.Context, request any) error {
 		return err
 	}
 	return Refuse(registry.CodeAuthorization, "tld", subject, Caller(ctx).Name+" sees some TLDs only: name one of them, or something below it")
+}
+
+// requireOwnContact refuses a contact that no name of the caller's TLDs uses. Staff have to see the
+// contacts that they verify.
+func (s *Server) requireOwnContact(ctx context.Context, id registry.ContactID) error {
+	return s.store.View(func(tx *store.ReadTx) error {
+		if isOwn, _ := fsm.ContactReach(tx, id, CallerTLDs(ctx)); isOwn && tx.FeatureLevel() >= registry.LevelRecordedLooks {
+			return nil
+		}
+		return Refuse(registry.CodeAuthorization, "tld", string(id), Caller(ctx).Name+" sees some TLDs only, and no name in them uses this contact")
+	})
 }
 
 // tldOf returns the TLD that the name is or is registered under, "" for none.

@@ -11,13 +11,17 @@ import (
 	"cadastre/store"
 )
 
-// listDisclosures shows who saw personal data: staff in the console, and requesters over RDAP.
+// maxRecentDisclosures is how many records are read at a time.
+const maxRecentDisclosures = 1000
+
+// listDisclosures shows who saw personal data: staff, and requesters over RDAP.
 func listDisclosures(req *request) (*list, error) {
 	return &list{
-		Head: head{Title: "Who saw personal data", Subtitle: "This lists staff in the console and authorised RDAP users with a grant. Each access was recorded before the data was shown."},
+		Head: head{Title: "Who saw personal data", Subtitle: "This lists staff, in the console and on the command line, and authorised RDAP users with a grant. Each access was recorded before the data was shown."},
 		Tabs: req.auditTabs(), NewestFirst: true, Empty: "Nobody did.", Filters: []field{{Name: "q", Label: "Person or object"}},
-		Columns: []column{{Name: "at", Label: "Time"}, {Name: "requester", Label: "Person"}, {Name: "name", Label: "Object"}, {Name: "purpose", Label: "Why"}, {Name: "grant", Label: "Grant"}},
-		Each:    req.eachDisclosure,
+		Columns: []column{{Name: "at", Label: "Time"}, {Name: "requester", Label: "Person"}, {Name: "name", Label: "Object"}, {Name: "purpose", Label: "Why"}, {Name: "grant", Label: "Grant"},
+			{Name: "via", Label: "How"}},
+		Each: req.eachDisclosure,
 	}, nil
 }
 
@@ -34,6 +38,7 @@ func (req *request) eachDisclosure(after string, yield func(row) bool) error {
 				before = d.Number
 				if beginsAny(search, d.Requester, d.Key, d.GrantID) && !yield(row{Cursor: fmt.Sprint(d.Number), Cells: []cell{
 					minuteCell(d.At), {Text: d.Requester}, objectCell(d.Kind, d.Key), {Text: cmp.Or(d.QueryPurpose, d.Purpose)}, valueCell(d.GrantID),
+					{Text: viaText(d.Via), Value: string(d.Via)},
 				}}) {
 					return nil
 				}

@@ -41,6 +41,8 @@ var staffMenu = []menuGroup{
 	{"To decide", []menuItem{
 		{Text: "Approvals", URL: "/approvals", count: countProposals},
 		{Text: "Cases", URL: "/cases", count: countOpenCases},
+		{Text: "Verification", URL: "/verification"},
+		{Text: "Data requests", URL: "/data-requests", count: countDataRequests},
 		{Text: "Launch", URL: "/launch", count: countAppliedNames},
 	}},
 	{"Rules", []menuItem{
@@ -63,6 +65,7 @@ func registrarMenu(home string) []menuGroup {
 		{"To do", []menuItem{
 			{Text: "Messages", URL: home + "/messages", count: waitingMessages},
 			{Text: "Transfers", URL: home + "/transfers", count: waitingTransfers},
+			{Text: "Verification", URL: "/verification"},
 			{Text: "Launch", URL: "/launch"},
 		}},
 		{"Money", []menuItem{

@@ -104,7 +104,7 @@ func (i *orderItem) unless(statuses ...registry.Status) {
 }
 
 func allOrders() []order {
-	return slices.Concat(domainOrders(), domainUpdateOrders(), hostOrders(), contactOrders(), transferOrders())
+	return slices.Concat(domainOrders(), domainUpdateOrders(), hostOrders(), contactOrders(), []order{verifyOrder()}, transferOrders())
 }
 
 func (o *order) address() string { return pathTo("do", o.kind.String(), o.verb) }

@@ -96,6 +96,7 @@ func (p *recordPage) domainAttributes() (attrs []recordAttribute) {
 		}
 		attrs = append(attrs, recordAttribute{Label: "Registrant", Value: holder})
 	}
+	attrs = append(attrs, p.deadlineAttributes()...)
 	paid := formatDay(d.ExpiresAt)
 	if days := int(d.ExpiresAt.Sub(p.v.now).Hours() / 24); p.isPresent && days > 0 {
 		paid += ", " + counted(days, "day", "days") + " from now"
@@ -253,6 +254,8 @@ func (p *recordPage) extractAttributes() []recordAttribute {
 		switch f.Label {
 		case "Registrant":
 			text = string(d.Registrant)
+		case "Verification":
+			continue
 		case "Paid until": // paper has no today
 			text = formatDay(d.ExpiresAt)
 		}

@@ -78,7 +78,7 @@ func (k recordKind) describeDomains(req *request, tx *store.ReadTx, l *list) {
 		field{Name: "expires_before", Label: "Expires before", Hint: "YYYY-MM-DD"},
 		field{Name: "ns", Label: "Name server"},
 	)
-	for _, name := range []string{"contact", "created_since", "changed_since"} {
+	for _, name := range []string{"contact", "created_since", "changed_since", "verification"} {
 		if req.value(name) != "" {
 			l.Filters = append(l.Filters, field{Name: name, Label: keyText(name)})
 		}
@@ -161,8 +161,8 @@ func (k recordKind) eachRow(req *request, tx *store.ReadTx, after string, yield 
 	part.After = after
 	isVisible, names := req.r.URL.Path == k.Path, listing.Columns(k.Kind)
 	stoppedAt, err := filter.EachIn(req.ctx, tx, part, func(found *listing.Row) bool {
-		r := row{Cursor: found.Place, Key: found.Cells[0], Cells: make([]cell, len(found.Cells))}
-		for i, value := range found.Cells {
+		r := row{Cursor: found.Place, Key: found.Cells[0], Cells: make([]cell, len(names))}
+		for i, value := range found.Cells[:len(names)] {
 			if r.Cells[i].Text = value; isVisible { // an export has no use for words
 				r.Cells[i] = k.cellOf(tx, found, names[i], value)
 			}

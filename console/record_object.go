@@ -2,25 +2,19 @@ package console
 
 import (
 	"fmt"
-	"slices"
 	"strings"
-	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/query/history"
 	"cadastre/registry"
 )
 
-const (
-	// disclosureLasts is for how long personal data stay open to whoever was put on record.
-	disclosureLasts = 15 * time.Minute
-	// maxRecentDisclosures is among how many of the latest ones that entry is looked for.
-	maxRecentDisclosures = 1000
-)
-
 // describeObject is the page of a host, contact or organisation.
 func (p *recordPage) describeObject() error {
-	p.isOpen = p.r.Kind != registry.KindContact || !p.v.isStaff() || p.isOnRecord()
+	isContact := p.r.Kind == registry.KindContact
+	if isContact {
+		p.look = p.v.currentLook(p.tx, p.r.Contact())
+	}
 	p.Subtitle = phrase{{Text: locksText(p.r.Statuses) + "."}}
 	p.Sections = []recordSection{{Title: "Record", Attributes: p.withProvenance("Created", p.objectAttributes())}}
 	if p.isPresent {
@@ -42,20 +36,24 @@ func (p *recordPage) describeObject() error {
 	if p.r.Kind == registry.KindContact {
 		p.head.Actions = append(p.head.Actions, erasureLink(p.r.ROID))
 	}
+	if isContact {
+		p.head.Actions = append(p.head.Actions, link{Text: "Copy for the person", URL: p.Address + "/export"})
+		p.addChecks()
+	}
 	p.addLocks()
 	p.addNotes()
 	return nil
 }
 
 func (p *recordPage) objectAttributes() (attrs []recordAttribute) {
-	if !p.isOpen {
+	if p.r.Kind == registry.KindContact && !p.look.Opens(p.r.Contact()) {
 		return []recordAttribute{{Label: "Personal data", Value: append(phrase{{Text: "Hidden. "}}, p.disclosing(p.r.Key)...)}}
 	}
 	labels := attributeLabels
-	for _, f := range history.FactsOf(p.r.Version, p.r.ROID) {
+	for _, f := range history.FactsOf(p.r.Version, p.r.ROID, p.look) {
 		attr := textAttribute(labels[f.Name], f.Value)
 		switch {
-		case attr.Label == "" || f.Name == "sponsor" || f.Name == "statuses":
+		case attr.Label == "" || strings.HasPrefix(f.Name, "check_") || f.Name == "sponsor" || f.Name == "statuses":
 			continue
 		case f.Name == "superordinate":
 			attr.Value[0] = p.linkTo(registry.KindDomain, f.Value)
@@ -78,7 +76,8 @@ var attributeLabels = map[string]string{
 	"addresses": "Addresses", "former_name": "Former name", "name_int": "Name", "name_loc": "Local name", "organization_int": "Organisation",
 	"organization_loc": "Local organisation", "address_int": "Address", "address_loc": "Local address", "voice": "Telephone", "voice_extension": "Extension",
 	"fax": "Fax", "fax_extension": "Fax extension", "email": "E-mail", "additional_email": "Second e-mail", "identity": "Identity number", "disclosed": "Public by consent",
-	"not_disclosed": "Never public", "verified": "Identity checked", "role": "Role", "parent": "Part of", "url": "Web site", "org_reseller": "Reseller",
+	"check_name": "Check of the name", "check_address": "Check of the address", "check_email": "Check of the e-mail", "check_phone": "Check of the telephone",
+	"not_disclosed": "Never public", "verified": "Identity checked", "verify": "Verification due", "role": "Role", "parent": "Part of", "url": "Web site", "org_reseller": "Reseller",
 	"org_registrar": "Registrar's organisation", "org_privacyproxy": "Privacy service", "org_dns-operator": "DNS operator",
 }
 
@@ -125,14 +124,6 @@ func (p *recordPage) disclosing(id string) phrase {
 	return phrase{{Text: "Show it", URL: address}, {Text: ", which is put on record"}}
 }
 
-// isOnRecord reports whether the viewer has just been put on record for this contact, and still has
-// the role for it.
-func (p *recordPage) isOnRecord() bool {
-	return p.v.has(registry.SupportRole) && slices.ContainsFunc(p.tx.Disclosures("", 0, maxRecentDisclosures), func(d registry.Disclosure) bool {
-		return d.GrantID == "" && d.Requester == p.v.Name && strings.EqualFold(d.Key, p.r.Key) && !d.At.Before(p.r.CreatedAt) && p.tx.Now().Sub(d.At) < disclosureLasts
-	})
-}
-
 func discloseContact(req *request) (*change, error) {
 	id := req.path("name")
 	back := withQuery(pathTo("contacts", id), "at", req.value("at"))
@@ -142,7 +133,7 @@ func discloseContact(req *request) (*change, error) {
 		Plan: func() (*plan, error) {
 			return &plan{
 				Button: "Put on record and show", Done: "It is on record that you saw these data.",
-				Rows:     []difference{{Subject: "Personal data of " + id, Before: "Hidden", After: fmt.Sprintf("Open to you for %.0f minutes", disclosureLasts.Minutes())}},
+				Rows:     []difference{{Subject: "Personal data of " + id, Before: "Hidden", After: fmt.Sprintf("Open to you for %.0f minutes", history.LookLasts.Minutes())}},
 				Notes:    []string{"Your name, the time and your reason go on record, where all staff can read them."},
 				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactDisclose{ContactDisclose: &fsmpb.ContactDisclose{Id: id}}}},
 			}, nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cadastre/admin/diagnose"
+	"cadastre/query/history"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -52,9 +53,11 @@ type recordPage struct {
 	r  *record
 	// versions are r and those before it, the latest first.
 	versions []*record
-	// isPresent is set if the current version is shown, and isOpen if its personal data are.
-	isPresent, isOpen bool
-	cases             []*store.CaseFile
+	// isPresent is set if the current version is shown.
+	isPresent bool
+	// look opens the personal data of a contact.
+	look  history.Look
+	cases []*store.CaseFile
 	// listed are the rows of the ledger that the timeline has: one entry of the log may hold
 	// several versions.
 	listed map[uint64]bool
@@ -220,6 +223,9 @@ func (p *recordPage) addLocks() {
 				reason = cell{Text: said}
 			}
 		}
+		if status == registry.StatusServerHold && p.r.Domain != nil && p.r.Domain.Verification.Holds() {
+			reason = cell{Text: "The registrant is not verified"}
+		}
 		if c := p.caseBehind(status); c != nil {
 			reason = linkCell(p.v.allowedLink(caseTitle(c), objectAddress(registry.KindCase, c.ID)))
 		}
@@ -254,6 +260,8 @@ func (p *recordPage) lifting(status registry.Status) link {
 	case registry.IsClientStatus(p.r.Kind, status):
 		others := url.Values{"status": namedValues(missingItems([]string{string(status)}, clientStatuses(p.r.Kind, p.r.Statuses))), "preview": {"1"}}
 		return p.action("Lift the lock", p.registrarForm("update")+"&"+others.Encode(), "Its registrar can")
+	case c == nil && status == registry.StatusServerHold && p.r.Domain != nil && p.r.Domain.Verification.Holds():
+		return p.v.reportingLink(p.tx, p.r.Domain)
 	case !p.v.isStaff():
 		return link{Text: "Ask the registry"}
 	case c != nil:

@@ -50,6 +50,7 @@ func routes() []route {
 		clusterRoutes(), tldRoutes(), launchRoutes(), tokenRoutes(), maintenanceRoutes(), reportRoutes(),
 		frameRoutes(),
 		recordRoutes(),
+		verificationRoutes(), dataRequestRoutes(),
 		erasureRoutes(),
 		peopleRoutes(),
 	)

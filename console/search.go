@@ -141,7 +141,9 @@ func (f *finder) findBeginnings() error {
 			f.further = append(f.further, link{Text: "All " + k.OneWord + "s that begin so", URL: withQuery(k.Path, "q", f.text)})
 		}
 	}
-	f.findHolders()
+	if err := f.findHolders(); err != nil {
+		return err
+	}
 	if !f.seesEverything() {
 		return nil
 	}
@@ -161,20 +163,23 @@ func (f *finder) findBeginnings() error {
 }
 
 // findHolders finds contacts by their names, for those who may open personal data. It shows their
-// ids only.
-func (f *finder) findHolders() {
+// ids only, which still tells whose they are.
+func (f *finder) findHolders() error {
 	audience := disclose.Audience{Registrar: f.Registrar}
 	if f.isStaff() {
 		if !f.seesEverything() || !f.has(registry.SupportRole) {
-			return
+			return nil
 		}
 		audience.Grant = &registry.DisclosureGrant{}
 	}
+	var contacts []*registry.Contact
 	for _, found := range disclose.ContactsNamed(f.tx, f.text, false, "", maxLookedUp, audience) {
 		if c, exists := f.tx.Contact(found.ID); exists { // its row is far cheaper to read than its history
+			contacts = append(contacts, c)
 			f.addRecord(&record{Version: &store.Version{Kind: registry.KindContact, Key: string(c.ID)}, Provenance: &c.Provenance, Statuses: c.Statuses})
 		}
 	}
+	return f.recordFound(f.tx, contacts)
 }
 
 // nearest returns the page that says most about a name that no object has: that of the names that

@@ -126,7 +126,7 @@ func (p *recordPage) beginning(r *record, isFirst bool) moment {
 func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 	m, labels := p.momentOf(r.Version, ""), attributeLabels
 	var changed []string
-	facts := history.Compare(history.FactsOf(old.Version, old.ROID), history.FactsOf(r.Version, r.ROID))
+	facts := history.ChangesBetween(old.Version, r.Version, r.ROID, p.look)
 	for _, c := range facts {
 		label := labels[c.Name]
 		if label == "" {
@@ -142,7 +142,7 @@ func (p *recordPage) changeBetween(old, r *record, since changedSince) moment {
 			m.Removed, m.Added = append(m.Removed, missingItems(after, before)...), append(m.Added, missingItems(before, after)...)
 		case c.Name == "expires_at":
 			m.Removed, m.Added = append(m.Removed, "until "+formatDay(old.Domain.ExpiresAt)), append(m.Added, "until "+formatDay(r.Domain.ExpiresAt))
-		case r.Kind != registry.KindContact || p.isOpen || c.Name == "sponsor":
+		default:
 			m.Removed, m.Added = append(m.Removed, c.Before...), append(m.Added, c.After...)
 		}
 	}

@@ -58,6 +58,7 @@ func (f *forecast) addDomain(d *registry.Domain) {
 		return
 	}
 	f.addTransfer(d.Transfer, d.AuthInfo)
+	f.addDeadline(d.Verification)
 	f.add(d.UnlockedUntil, "The registry lock comes back.")
 	if d.Pending != nil {
 		f.add(d.Pending.EndsAt, "The request under manual review is rejected, unless staff approve it.")

@@ -13,7 +13,7 @@ import (
 // was or became, from its history, and how it was changed (RFC 8590 section 3.1.2).
 func (c *call) changeMessage(tx *store.ReadTx, m *registry.PollMessage) (data []byte, extensions []extensionData, err error) {
 	version, at := tx.VersionAt(m.ROID, m.Action.Index, m.Action.InEntry)
-	if m.Change.State == registry.ChangeAfter {
+	if m.Change.State == registry.ChangeAfter && (at == nil || !at.Deleted) { // the same command may have purged the name
 		version = at
 	}
 	if version == nil || version.Deleted {

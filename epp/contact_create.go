@@ -26,6 +26,7 @@ func (c *call) contactCreate(ctx context.Context, q *eppxml.ContactCreate) (*com
 			StateProvince: p.Addr.SP, PostalCode: p.Addr.PC, CountryCode: p.Addr.CC,
 		})
 	}
+	command.Checks = reportedChecks(c.extensions.registrant)
 	kind, number := kindAndIdentity(c.extensions.registrant)
 	if kind != nil {
 		command.Kind = *kind

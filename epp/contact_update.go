@@ -24,6 +24,7 @@ func (c *call) contactUpdate(ctx context.Context, q *eppxml.ContactUpdate) (*com
 		return nil, err
 	}
 	command.Kind, command.Identity = kindAndIdentity(c.extensions.registrant)
+	command.Checks = reportedChecks(c.extensions.registrant)
 	command.AddOrgs, command.RemoveOrgs, command.ChangeOrgs = c.changedOrgs()
 	if changesNoContact(command) {
 		return nil, errEmptyUpdate()
@@ -94,7 +95,7 @@ func postalChange(p *eppxml.PostalInfoChg) (*fsmpb.PostalInfoChange, error) {
 
 func changesNoContact(u *fsmpb.ContactUpdate) bool {
 	lists := len(u.GetAddStatuses()) + len(u.GetRemoveStatuses()) + len(u.GetPostal()) +
-		len(u.GetAddOrgs()) + len(u.GetRemoveOrgs()) + len(u.GetChangeOrgs())
+		len(u.GetAddOrgs()) + len(u.GetRemoveOrgs()) + len(u.GetChangeOrgs()) + len(u.GetChecks())
 	return lists == 0 && u.Kind == nil && u.Identity == nil &&
 		u.Voice == nil && u.Fax == nil && u.Email == nil && u.AuthInfo == nil && u.Disclose == nil && u.AdditionalEmail == nil
 }

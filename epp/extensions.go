@@ -207,7 +207,7 @@ func extensionOf(element string) string {
 		return eppxml.NSFee
 	case "phase", "applicationID", "codeMark", "notice", "noticeID", "notAfter", "acceptedDate":
 		return eppxml.NSLaunch
-	case "kind", "identity":
+	case "kind", "identity", "check", "field", "method", "reference":
 		return eppxml.NSRegistrant
 	case "allocationToken":
 		return eppxml.NSAllocationToken

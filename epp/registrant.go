@@ -52,16 +52,17 @@ func kindAndIdentity(given *eppxml.Registrant) (kind *string, number *fsmpb.Iden
 	return given.Kind, number
 }
 
-// shownRegistrant is what an info says of the contact's kind and, to its sponsor only, of its number.
+// shownRegistrant is what an info says of the contact's kind and, to its sponsor only, of its number
+// and its checks.
 func (c *call) shownRegistrant(contact *registry.Contact) []extensionData {
-	var shown eppxml.Registrant
+	shown := eppxml.Registrant{Verifications: c.shownChecks(contact)}
 	if contact.Kind != "" {
 		shown.Kind = new(string(contact.Kind))
 	}
 	if !contact.Identity.IsZero() && contact.Sponsor == c.registrar {
 		shown.Identity = new(eppxml.RegistrantIdentity(contact.Identity))
 	}
-	if shown.Kind == nil && shown.Identity == nil {
+	if shown.Kind == nil && shown.Identity == nil && shown.Verifications == nil {
 		return nil
 	}
 	return []extensionData{{uri: eppxml.NSRegistrant, xml: eppxml.AppendRegistrant(nil, "infData", &shown)}}

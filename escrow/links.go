@@ -86,6 +86,7 @@ func (c *content) contact(contact *registry.Contact, isUsed bool) {
 	c.transfer(contact.Transfer)
 	w.disclose(contact.Disclose)
 	w.additionalEmail(contact.AdditionalEmail)
+	w.checks(contact.Checks)
 	w.close("contact")
 }
 

@@ -37,6 +37,9 @@ func (r *applier) isHoldInForce(p *registry.Proposal) (isInForce, isKnown bool) 
 	case *fsmpb.Command_DomainServerUpdate:
 		d, found := r.tx.Domain(registry.DomainName(c.DomainServerUpdate.GetName()))
 		return found && Concerns(p, d.ROID) && d.OwnStatuses().Has(registry.StatusServerHold), true
+	case *fsmpb.Command_ContactVerificationRequest, *fsmpb.Command_ContactVerify:
+		contact, found := r.tx.Contact(registry.ContactID(commandSubject(proposedCommand(p))))
+		return found && Concerns(p, contact.ROID) && slices.ContainsFunc(contact.Checks, registry.ContactCheck.IsOpen), true
 	case *fsmpb.Command_CaseAct:
 		file, found := r.tx.CaseFile(c.CaseAct.GetId())
 		return found && file.ClosedAt.IsZero() && (c.CaseAct.GetHold() && file.Holds || c.CaseAct.GetRedirect() != nil && file.Redirect != nil), true

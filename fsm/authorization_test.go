@@ -148,6 +148,7 @@ func court(t *testing.T, before string) *world {
 		"sponsor "+contact("c-locked"), `sponsor domain_create {"name": "locked.example", "registrant": "c-locked"}`,
 		`operator! domain_lock {"name": "locked.example"}`,
 		`operator person_set {"name": "known", "roles": [1]}`, `operator! case_open {"id": "C-KNOWN", "type": "court", "names": ["known.example"]}`,
+		`operator data_request_add {"id": "R-KNOWN", "requester": "court", "subject": "known.example", "purpose": "case 7"}`,
 		`operator approval_rules {"groups": [9]}`, `operator call_propose {"method": "x", "group": 9}`,
 		`as-author call_propose {"method": "x", "group": 9}`, `operator approval_decide {"number": 2, "approve": true}`, "operator tld_put "+spareTLD(t), "operator tld_put "+launchTLD(t), `operator registrar_update {"id": "sponsor", "add_tlds": ["launch"]}`, `operator registrar_update {"id": "other", "add_tlds": ["launch"]}`,
 		`sponsor launch_application_create {"application_roid": "APLAIN", "domain": {"name": "plain.launch", "roid": "DAPLAIN", "registrant": "c-linked", "launch_phase": {"type": "landrush"}}}`,

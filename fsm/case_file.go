@@ -270,6 +270,9 @@ func (r *applier) layCases(d *registry.Domain, change registry.Change, isSecret 
 	if d.IsLocked() && d.UnlockedUntil.IsZero() {
 		statuses = registry.CaseLocks()
 	}
+	if d.Verification.Holds() {
+		statuses = statuses.With(registry.StatusServerHold)
+	}
 	for _, file := range r.tx.CasesOf(d.Name) {
 		if file.Locks {
 			for _, status := range registry.CaseLocks() {
@@ -284,7 +287,7 @@ func (r *applier) layCases(d *registry.Domain, change registry.Change, isSecret 
 		}
 	}
 	if slices.Equal(statuses, d.CaseStatuses) && r.showsRedirect(d, redirect) {
-		if r.shouldPause(d) == d.PausedAt.IsZero() { // a case's lock has come or gone beside the registry lock
+		if r.shouldPause(d) == d.PausedAt.IsZero() || r.resumesDeletion(d) { // a case has come or gone that changes no status
 			d = r.withStoppedTime(d)
 			next := *d
 			r.putDomain(d, &next)

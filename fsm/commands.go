@@ -191,6 +191,11 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"delegation_report":       row(6, fromCluster, (*checker).delegationReport, (*applier).delegationReport),
 	"keyrelay_create":         row(4, fromRegistrar, (*checker).keyrelayCreate, (*applier).keyrelayCreate),
 
+	// Checks of contacts, and requests for their data.
+	"contact_verification_request": row(6, fromOperator|forSupport, (*checker).contactVerificationRequest, (*applier).contactVerificationRequest),
+	"data_request_add":             row(6, fromOperator|forSupport, (*checker).dataRequestAdd, (*applier).dataRequestAdd),
+	"data_request_answer":          row(6, fromOperator|forSupport, (*checker).dataRequestAnswer, (*applier).dataRequestAnswer),
+
 	// Hosts.
 	"host_create":        row(4, fromRegistrar, (*checker).hostCreate, (*applier).hostCreate),
 	"host_update":        row(4, fromRegistrar, (*checker).hostUpdate, (*applier).hostUpdate),

@@ -30,7 +30,9 @@ const (
 // had.
 func (r *applier) takeContacts(tld *registry.TLD, d *registry.Domain) {
 	if sponsor, found := r.tx.Registrar(d.Sponsor); found && policy.IsThin(tld, sponsor) {
-		d.Registrant, d.Contacts = "", nil
+		if d.Contacts = nil; !r.awaitsRegistrant(d) {
+			d.Registrant = ""
+		}
 		return
 	}
 	if tld.Policy.ContactsAtTransfer == registry.ContactsCopied {
@@ -121,7 +123,7 @@ func (r *applier) copyContact(c *registry.Contact, sponsor registry.RegistrarID)
 	created := registry.Contact{
 		Provenance: registry.Provenance{ROID: roid, Sponsor: sponsor, Creator: sponsor, CreatedAt: r.now}, ID: id,
 		Postal: c.Postal, Voice: c.Voice, Fax: c.Fax, Email: c.Email, AdditionalEmail: c.AdditionalEmail, Kind: c.Kind, Identity: c.Identity,
-		Disclose: c.Disclose, Statuses: contactServerStatuses(c), IsCopy: true, Verified: c.Verified,
+		Disclose: c.Disclose, Statuses: contactServerStatuses(c), IsCopy: true, Verified: c.Verified, Checks: c.Checks,
 	}
 	r.putContact(nil, &created)
 	r.tx.NoteCopy(c.ROID, roid)

@@ -31,6 +31,9 @@ func (r *applier) contactCreate(c *fsmpb.ContactCreate) (*fsmpb.Result, error) {
 	for _, p := range c.GetPostal() {
 		contact.Postal = append(contact.Postal, postalFromProto(p))
 	}
+	if err := r.recordReports(contact, c.GetChecks()); err != nil {
+		return nil, err
+	}
 	r.putContact(nil, contact)
 	return r.createdResult(roid), nil
 }

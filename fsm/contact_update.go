@@ -14,7 +14,7 @@ func (r *applier) contactUpdate(c *fsmpb.ContactUpdate) (*fsmpb.Result, error) {
 	}
 	onlyStatuses := len(c.GetPostal()) == 0 && c.Voice == nil && c.Fax == nil && c.Email == nil && c.AuthInfo == nil && c.Disclose == nil && c.AdditionalEmail == nil &&
 		c.Kind == nil && c.Identity == nil && !changesOrgs(c)
-	if err := r.requireUpdatable(old.Statuses, onlyStatuses, c.GetAddStatuses(), c.GetRemoveStatuses()); err != nil {
+	if err := r.requireUpdatable(old.Statuses, onlyStatuses, c.GetAddStatuses(), c.GetRemoveStatuses()); err != nil && !onlyReports(c) {
 		return nil, err
 	}
 	if err := r.requireContactAuthInfo(c.GetAuthInfo()); err != nil {
@@ -60,8 +60,12 @@ func (r *applier) contactUpdate(c *fsmpb.ContactUpdate) (*fsmpb.Result, error) {
 	if !keepsIdentity(old, &next) {
 		next.Verified = registry.Verification{}
 	}
+	endChangedChecks(old, &next)
+	if err := r.recordReports(&next, c.GetChecks()); err != nil {
+		return nil, err
+	}
 	r.updated(&next.Provenance)
-	r.putContact(old, &next)
+	r.putCheckedContact(old, &next)
 	return ok(), nil
 }
 

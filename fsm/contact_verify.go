@@ -2,33 +2,287 @@ package fsm
 
 import (
 	"slices"
+	"strings"
 	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
-// contactVerify notes that somebody has checked who a contact is.
+// contactVerify records a check by staff.
 func (r *applier) contactVerify(c *fsmpb.ContactVerify) (*fsmpb.Result, error) {
 	old, found := r.tx.Contact(registry.ContactID(c.GetId()))
 	if !found {
 		return nil, refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "there is no such contact")
 	}
-	until := time.UnixMilli(c.GetUntilMs()).UTC()
-	if !until.After(r.now) {
-		return nil, refuse(registry.CodeParameterRange, "until", until.Format(time.RFC3339), "the check ends in the future")
-	}
 	next := *old
-	next.Verified = registry.Verification{Until: until, EvidenceSHA256: c.GetEvidenceSha256()}
+	var fields []registry.CheckedField
+	if r.has(registry.LevelVerification) {
+		if fields = checkedFields(c.GetCheck().GetFields()); len(fields) == 0 {
+			fields = fieldsMeant(old, c)
+		}
+		if c.GetCheck().GetFailed() {
+			r.requestChecks(&next, fields, r.actor.GetId())
+		}
+		if err := r.recordCheck(&next, fields, c.GetCheck()); err != nil {
+			return nil, err
+		}
+	}
+	if skipsReview(c) {
+		until := time.UnixMilli(c.GetUntilMs()).UTC()
+		if !until.After(r.now) {
+			return nil, refuse(registry.CodeParameterRange, "until", until.Format(time.RFC3339), "the check ends in the future")
+		}
+		next.Verified = registry.Verification{Until: until, EvidenceSHA256: c.GetEvidenceSha256()}
+	}
 	r.serverUpdated(&next.Provenance)
-	r.putContact(old, &next)
-	return ok(), nil
+	r.putCheckedContact(old, &next)
+	result := ok()
+	for _, field := range fields {
+		result.CheckedFields = append(result.CheckedFields, string(field))
+	}
+	return result, nil
+}
+
+// skipsReview reports whether the check has an end date, until which its contact may skip manual
+// review. Below registry.LevelVerification every check has.
+func skipsReview(c *fsmpb.ContactVerify) bool { return c.GetCheck() == nil || c.GetUntilMs() != 0 }
+
+// fieldsMeant returns what a check that names no fields is about: those that are requested, or else
+// the name.
+func fieldsMeant(contact *registry.Contact, c *fsmpb.ContactVerify) []registry.CheckedField {
+	open, _ := contact.Checks.Open()
+	if len(open) == 0 || skipsReview(c) && !slices.Contains(open, registry.CheckedName) {
+		return append([]registry.CheckedField{registry.CheckedName}, open...)
+	}
+	return open
+}
+
+// contactVerificationRequest asks for checks of a contact, or withdraws what was asked.
+func (r *applier) contactVerificationRequest(c *fsmpb.ContactVerificationRequest) (*fsmpb.Result, error) {
+	old, found := r.tx.Contact(registry.ContactID(c.GetId()))
+	if !found {
+		return nil, refuse(registry.CodeObjectDoesNotExist, "id", c.GetId(), "there is no such contact")
+	}
+	next, fields := *old, checkedFields(c.GetFields())
+	if c.GetWithdraw() {
+		if len(fields) == 0 {
+			fields, _ = old.Checks.Open()
+		}
+		if len(fields) == 0 || slices.ContainsFunc(fields, func(field registry.CheckedField) bool { return !old.Checks.Of(field).IsOpen() }) {
+			return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "there is no such request to withdraw; see: cadastre contact status %s", c.GetId())
+		}
+		for _, field := range fields {
+			next.Checks = next.Checks.With(registry.ContactCheck{Field: field, State: registry.CheckEnded, At: r.now, By: r.actor.GetId()})
+		}
+	} else {
+		if len(fields) == 0 {
+			fields = old.FilledFields()
+		}
+		r.requestChecks(&next, fields, r.actor.GetId())
+	}
+	r.serverUpdated(&next.Provenance)
+	change := r.changeBy(registry.ChangeUpdate, nil)
+	change.State = registry.ChangeAfter
+	r.notifyState(next.Sponsor, registry.KindContact, next.ROID, string(next.ID), change)
+	r.putCheckedContact(old, &next)
+	result := ok()
+	for _, field := range fields {
+		result.CheckedFields = append(result.CheckedFields, string(field))
+	}
+	return result, nil
+}
+
+// requestChecks opens a request for the fields. One that is open keeps its time.
+func (r *applier) requestChecks(next *registry.Contact, fields []registry.CheckedField, by string) {
+	for _, field := range fields {
+		if !next.Checks.Of(field).IsOpen() {
+			next.Checks = next.Checks.With(registry.ContactCheck{Field: field, State: registry.CheckRequested, At: r.now, By: by, RequestedAt: r.now})
+		}
+	}
+	if slices.Contains(fields, registry.CheckedName) {
+		next.Verified = registry.Verification{}
+	}
+}
+
+// recordCheck writes the result of a check into the new version of a contact. A failure leaves a
+// request open, and opens none: a registrar could otherwise take a locked name out of the zone.
+func (r *applier) recordCheck(next *registry.Contact, fields []registry.CheckedField, report *fsmpb.CheckReport) error {
+	for _, field := range fields {
+		check := registry.ContactCheck{
+			Field: field, State: registry.CheckVerified, At: r.now, By: r.actor.GetId(), Method: report.GetMethod(), Reference: report.GetReference(),
+		}
+		if before := next.Checks.Of(field); before.IsOpen() {
+			check.RequestedAt = before.RequestedAt
+		}
+		switch {
+		case report.GetFailed():
+			check.State = registry.CheckFailed
+		case !slices.Contains(next.FilledFields(), field):
+			return refuse(registry.CodeParameterPolicy, "field", string(field), "the contact has no telephone number that could have been verified: add one first")
+		case report == nil: // as before registry.LevelVerification, with the hash of a file
+			check.Method = "document"
+		}
+		if next.Checks = next.Checks.With(check); report.GetFailed() && field == registry.CheckedName {
+			next.Verified = registry.Verification{}
+		}
+	}
+	return nil
+}
+
+// recordReports writes the checks that a registrar reports with a create or an update.
+func (r *applier) recordReports(next *registry.Contact, reports []*fsmpb.CheckReport) error {
+	if len(reports) == 0 {
+		return nil
+	}
+	for _, report := range reports {
+		if err := r.recordCheck(next, checkedFields(report.GetFields()), report); err != nil {
+			return err
+		}
+	}
+	return r.requireUnfrozen(&reach{links: []registry.ObjectLink{contactLink(next)}})
+}
+
+// onlyReports reports whether an update does nothing but report checks, which no status forbids: a
+// lock must not keep a name on hold.
+func onlyReports(c *fsmpb.ContactUpdate) bool {
+	return len(c.GetChecks()) > 0 && proto.Equal(c, &fsmpb.ContactUpdate{Id: c.GetId(), Checks: c.GetChecks()})
+}
+
+// endChangedChecks ends the checks of the values that an update has changed. A field that was
+// requested is requested again as long as the rest of its request is open.
+func endChangedChecks(old, next *registry.Contact) {
+	open, _ := old.Checks.Open()
+	for _, check := range old.Checks {
+		if check.State == registry.CheckRequested || check.State == registry.CheckEnded || keepsField(old, next, check.Field) {
+			continue
+		}
+		ended := registry.ContactCheck{Field: check.Field, State: registry.CheckEnded, At: check.At}
+		switch {
+		case len(open) > 0 && !check.RequestedAt.IsZero():
+			ended.State, ended.At, ended.RequestedAt = registry.CheckRequested, check.RequestedAt, check.RequestedAt
+		case check.State == registry.CheckFailed:
+			ended.State = "" // it has answered nothing
+		}
+		next.Checks = next.Checks.With(ended)
+	}
+}
+
+func keepsField(old, next *registry.Contact, field registry.CheckedField) bool {
+	switch field {
+	case registry.CheckedName:
+		return keepsIdentity(old, next)
+	case registry.CheckedEmail:
+		return old.Email == next.Email && (old.AdditionalEmail == next.AdditionalEmail || !next.AdditionalEmail.Primary)
+	case registry.CheckedPhone:
+		return old.Voice == next.Voice
+	default:
+		return slices.EqualFunc(old.Postal, next.Postal, func(a, b registry.PostalInfo) bool {
+			return slices.Equal(a.Street, b.Street) && a.City == b.City && a.StateProvince == b.StateProvince && a.PostalCode == b.PostalCode && a.CountryCode == b.CountryCode
+		})
+	}
+}
+
+// putCheckedContact writes a contact, and has its names follow if its checks have changed.
+func (r *applier) putCheckedContact(old, next *registry.Contact) {
+	r.putContact(old, next)
+	if !slices.Equal(old.Checks, next.Checks) {
+		r.followChecks(next, "")
+	}
+}
+
+// checkedFields returns the named fields in their usual order.
+func checkedFields(names []string) []registry.CheckedField {
+	return slices.DeleteFunc(registry.CheckedFields(), func(field registry.CheckedField) bool { return !slices.Contains(names, string(field)) })
+}
+
+// effectsOfCheck returns what a request, its withdrawal or a check by staff can come to for the names
+// of the contact.
+func (r *applier) effectsOfCheck(command *fsmpb.Command) effect {
+	request := command.GetContactVerificationRequest()
+	if request.GetWithdraw() || request == nil && !command.GetContactVerify().GetCheck().GetFailed() {
+		contact, found := r.tx.Contact(registry.ContactID(commandSubject(command)))
+		return when(found && slices.ContainsFunc(contact.Checks, registry.ContactCheck.IsOpen), effectUnlock)
+	}
+	return effectHold | when(slices.ContainsFunc(r.tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.VerifyDeleteAfterDays != 0 }), effectEnd)
+}
+
+// ContactReach reports whether any, and whether all, of the names that use a contact lie in the
+// TLDs. Both are false if no name uses it.
+func ContactReach(tx *store.ReadTx, id registry.ContactID, tlds []registry.DomainName) (isAny, isAll bool) {
+	inside, seen := 0, 0
+	tx.EachContactUser(id, "", func(name registry.DomainName) bool {
+		if seen++; slices.Contains(tlds, name.Parent()) {
+			inside++
+		}
+		return seen <= maxAffected && (inside == 0 || inside == seen)
+	})
+	return inside > 0, inside > 0 && inside == seen && seen <= maxAffected
+}
+
+// checkStaysWithin reports whether staff whose roles are limited to the TLDs may send a command
+// about the checks of a contact. What starts or withdraws a deadline must reach no name
+// elsewhere. isKnown is false for other commands.
+func checkStaysWithin(tx *store.ReadTx, tlds []registry.DomainName, command *fsmpb.Command) (stays, isKnown bool) {
+	needsAll := command.GetContactVerificationRequest() != nil || command.GetContactVerify().GetCheck().GetFailed()
+	if !needsAll && command.GetContactVerify() == nil || tx.FeatureLevel() < registry.LevelVerification {
+		return false, false
+	}
+	isAny, isAll := ContactReach(tx, registry.ContactID(commandSubject(command)), tlds)
+	return isAll || isAny && !needsAll, true
 }
 
 func (k *checker) contactVerify(c *fsmpb.ContactVerify) {
 	k.contactID("id", c.GetId())
-	k.sha256("evidence", c.GetEvidenceSha256())
+	if skipsReview(c) {
+		k.sha256("evidence", c.GetEvidenceSha256())
+	}
 	k.timeInRange("until", c.GetUntilMs())
+	report := c.GetCheck()
+	if report == nil {
+		return
+	}
+	k.checkReport(report)
+	k.require(!report.GetFailed() || k.reason != "", "reason", "", "a failed check starts a deadline, so it needs a reason")
+	k.require(skipsReview(c) || len(c.GetEvidenceSha256()) == 0, "evidence", "", "the hash of the evidence is kept with an end date: give one, or leave the evidence out")
+	k.require(!skipsReview(c) || !report.GetFailed() && (len(report.GetFields()) == 0 || slices.Contains(report.GetFields(), string(registry.CheckedName))),
+		"until", "", "an end date belongs to a successful check of the name")
+}
+
+func (k *checker) contactVerificationRequest(c *fsmpb.ContactVerificationRequest) {
+	k.contactID("id", c.GetId())
+	k.checkedFields(c.GetFields())
+	k.require(k.reason != "", "reason", "", "a change by the registry needs a reason, which the registrar is told")
+}
+
+// checkReports checks what a registrar reports. Each report names its fields, and each field has one.
+func (k *checker) checkReports(reports []*fsmpb.CheckReport) {
+	k.count("check", len(reports), len(registry.CheckedFields()))
+	var fields []string
+	for _, report := range reports {
+		k.require(len(report.GetFields()) > 0, "field", "", "say which fields were checked: name, address, email or phone")
+		k.checkReport(report)
+		fields = append(fields, report.GetFields()...)
+	}
+	k.checkedFields(fields)
+}
+
+func (k *checker) checkReport(report *fsmpb.CheckReport) {
+	k.checkedFields(report.GetFields())
+	k.require(slices.Contains(registry.CheckMethods(), report.GetMethod()), "method", report.GetMethod(), "the method of a check is one of %s", strings.Join(registry.CheckMethods(), ", "))
+	k.require(report.GetReference() == "" || isLine(report.GetReference()) && len(report.GetReference()) <= maxTextChars,
+		"reference", "", "the reference of a check is one line of at most %d bytes", maxTextChars)
+}
+
+func (k *checker) checkedFields(names []string) {
+	k.count("field", len(names), len(registry.CheckedFields()))
+	for i, name := range names[:min(len(names), len(registry.CheckedFields()))] {
+		k.require(slices.Contains(registry.CheckedFields(), registry.CheckedField(name)), "field", name, "the fields that can be checked are name, address, email and phone")
+		k.require(!slices.Contains(names[:i], name), "field", name, "the field is given twice")
+	}
 }
 
 // keepsIdentity reports whether a contact is still the same person or organisation, by its names,

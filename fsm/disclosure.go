@@ -65,7 +65,12 @@ func (k *checker) disclosureRevoke(c *fsmpb.DisclosureRevoke) {
 }
 
 func (k *checker) disclosureRecord(c *fsmpb.DisclosureRecord) {
-	k.grantID(c.GetGrantId())
+	if c.GetStaff() == "" {
+		k.grantID(c.GetGrantId())
+	} else {
+		k.require(c.GetGrantId() == "" && isLine(c.GetVia()) && isLine(c.GetStaff()), "via", "", "a look by staff is under no grant, and says who looked and how")
+	}
+	k.require(len(c.GetStaff()) <= maxTextChars && len(c.GetVia()) <= maxTextChars && len(c.GetPurpose()) <= maxPurposeOctets, "reason", "", "the reason for a look has at most %d bytes", maxPurposeOctets)
 	k.require(len(c.GetKey()) <= maxTextChars && len(c.GetNode()) <= maxTextChars && len(c.GetAddress()) <= maxTextChars && len(c.GetQueryPurpose()) <= maxTextChars, "key", "", "the parts of a record have at most %d octets", maxTextChars)
 }
 
@@ -97,9 +102,15 @@ func (k *checker) grantID(id string) {
 	}
 }
 
-// disclosureRecord notes that personal data are about to be shown under a grant. A node asks for it
-// before it answers, so that nothing is shown that is not on record.
+// disclosureRecord notes that personal data are about to be shown under a grant, or to staff. A node
+// asks for it before it answers, so that nothing is shown that is not on record.
 func (r *applier) disclosureRecord(c *fsmpb.DisclosureRecord) (*fsmpb.Result, error) {
+	if c.GetStaff() != "" {
+		r.tx.AddDisclosure(&registry.Disclosure{
+			At: r.now, Requester: c.GetStaff(), Purpose: c.GetPurpose(), Kind: registry.ObjectKind(min(c.GetKind(), 255)), Key: c.GetKey(), Node: c.GetNode(), Via: registry.Via(c.GetVia()),
+		})
+		return ok(), nil
+	}
 	old, found := r.tx.DisclosureGrant(c.GetGrantId())
 	if !found || !old.InForce(r.now) {
 		return nil, refuse(registry.CodeAuthorization, "grant", c.GetGrantId(), "there is no such grant in force")

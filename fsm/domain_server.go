@@ -20,6 +20,9 @@ func (r *applier) domainServerUpdate(c *fsmpb.DomainServerUpdate) (*fsmpb.Result
 		return nil, err
 	}
 	for _, s := range c.GetRemoveStatuses() {
+		if status := registry.Status(s); status == registry.StatusServerHold && old.Verification.Holds() && !old.OwnStatuses().Has(status) {
+			return nil, refuse(registry.CodeStatusProhibits, "status", s, "the name is on hold until its registrant is verified; see: cadastre contact verify --help")
+		}
 		if status := registry.Status(s); old.CaseStatuses.Has(status) && !old.OwnStatuses().Has(status) {
 			return nil, refuse(registry.CodeStatusProhibits, "status", s, "a case or the registry lock set this status, and only they can remove it: see \"cadastre domain status\"")
 		}

@@ -12,6 +12,9 @@ import (
 
 // putDomain writes a domain. old is nil for a new one, and next is nil for one that is removed.
 func (r *applier) putDomain(old, next *registry.Domain) {
+	if r.has(registry.LevelVerification) && next != nil {
+		r.followRegistrant(old, next)
+	}
 	if r.has(registry.LevelPausedPeriods) && next != nil {
 		r.pauseOrResume(old, next)
 	}
@@ -32,6 +35,9 @@ func (c *domainChange) effects() effect { return domainEffects(c.old, c.next) }
 func (c *domainChange) validate(r *applier) error {
 	if c.next == nil {
 		return nil
+	}
+	if c.next.Verification != nil && c.next.Registrant == "" {
+		return refuse(registry.CodeStatusProhibits, "registrant", "", "the name has a deadline for a check of its registrant, so it has to keep one")
 	}
 	var had []registry.DelegationSigner
 	if c.old != nil {

@@ -37,6 +37,7 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	}
 	d.PausedAt = earlier(importedTime(o.GetPausedAtMs()), m.now) // without a lock here, the periods go on from now
 	m.linkContacts(tld, d, c)
+	m.importDeadline(d, o.GetDeadline())
 	m.linkServers(tld, d, c)
 	m.setSecurity(tld, d, c)
 	m.remarkOnEligibility(tld, d)

@@ -72,6 +72,7 @@ func (r *applier) withStoppedTime(d *registry.Domain) *registry.Domain {
 	if len(freezes) > 0 {
 		next.PeriodsAsOf = r.now
 		isChanged = postponeRequests(&next, freezes)
+		isChanged = postponeDeadline(&next, freezes) || isChanged
 	}
 	if isPaused { // which covers any freeze meanwhile
 		freezes, next.PausedAt = []store.Freeze{{From: d.PausedAt, Until: r.now}}, r.now

@@ -41,6 +41,9 @@ func requireRoleOf(tx *store.ReadTx, operator string, command *fsmpb.Command, fr
 
 // staysWithin reports whether all that an operator's command reaches lies in the TLDs.
 func staysWithin(tx *store.ReadTx, operator string, tlds []registry.DomainName, command *fsmpb.Command) bool {
+	if stays, isKnown := checkStaysWithin(tx, tlds, command); isKnown {
+		return stays
+	}
 	if tx.FeatureLevel() >= registry.LevelOwnTLD {
 		switch subject := commandSubject(command); {
 		case command.GetNoteAdd() != nil:

@@ -94,6 +94,8 @@ func (r *applier) laterEffects(command *fsmpb.Command) effect {
 		}
 	case *fsmpb.Command_CaseAct:
 		return when(c.CaseAct.GetRedirect() != nil, effectRedirect) | when(c.CaseAct.GetRenew(), effectTerm)
+	case *fsmpb.Command_ContactVerificationRequest, *fsmpb.Command_ContactVerify:
+		return r.effectsOfCheck(command)
 	case *fsmpb.Command_HostReturn:
 		return effectDelegation
 	}

@@ -81,6 +81,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	more = r.lapseProposals() || more
 	more = r.forget() || more
 	more = r.tx.CarryOnNameCounts(tickNameLimit, r.repairPrices) || more
+	more = r.carryOnChecks() || more
 	purged := r.tx.PurgeResults(r.tx.LeaderNow().Add(-resultWindow), tickPurgeLimit)
 	r.tx.PurgeJoinTokens(r.tx.LeaderNow().Add(-24*time.Hour), tickTokensLimit)
 	failures := r.tx.PurgeAuthFailures(r.tx.LeaderNow().Add(-policy.AuthFailureWindow), tickPurgeLimit)
@@ -109,13 +110,15 @@ func (r *applier) domainDue(due store.Due) error {
 			r.tx.Park(due)
 			return nil
 		}
-		if d = r.withStoppedTime(d); !d.NextDueAt().Equal(due.At) {
+		if d = r.withStoppedTime(d); !d.FirstDueAt().Equal(due.At) {
 			r.tx.ForgetDue(due)
 			return nil
 		}
 	}
 	at := later(due.At, d.PeriodsAsOf) // a period that follows does not begin in a freeze
 	switch {
+	case d.Verification.DueAt().Equal(due.At):
+		r.verificationDue(tld, d)
 	case d.Pending != nil && isUngranted(d) && d.IsLockInForce() && r.has(registry.LevelPausedPeriods):
 		r.extendReview(d)
 	case d.Pending != nil && (!d.Pending.EndsAt.After(due.At) || isUngranted(d) && r.has(registry.LevelRequestLife)):

@@ -46,6 +46,7 @@ func (k *checker) objectImport(c *fsmpb.ObjectImport) {
 
 func (k *checker) importedObject(o *fsmpb.ImportedObject) {
 	k.lines("id", o.GetKey(), o.GetRoid())
+	k.importedVerification(o)
 	t := o.GetTransfer()
 	for _, id := range []string{o.GetSponsor(), o.GetCreator(), o.GetUpdater(), t.GetRequester(), t.GetLosing()} {
 		if id != "" {

@@ -26,6 +26,7 @@ func (k *checker) contactCreate(c *fsmpb.ContactCreate) {
 	k.text("email", c.GetEmail())
 	k.text("email", c.GetAdditionalEmail().GetAddress())
 	k.contactIdentity(c.GetKind(), c.GetIdentity())
+	k.checkReports(c.GetChecks())
 	k.authInfo(c.GetAuthInfo())
 	k.orgLinks(c.GetOrgs(), nil, nil)
 }
@@ -49,6 +50,7 @@ func (k *checker) contactUpdate(c *fsmpb.ContactUpdate) {
 	k.require(c.Email == nil || c.GetEmail() != "", "email", "", "a contact has an e-mail address")
 	k.text("email", c.GetAdditionalEmail().GetAddress())
 	k.contactIdentity(c.GetKind(), c.GetIdentity())
+	k.checkReports(c.GetChecks())
 	k.text("email", c.GetEmail())
 	k.authInfo(c.GetAuthInfo())
 	k.orgLinks(c.GetAddOrgs(), c.GetChangeOrgs(), c.GetRemoveOrgs())

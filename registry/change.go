@@ -56,4 +56,6 @@ type Change struct {
 	// words.
 	Cause ChangeCause
 	Names []DomainName
+	// Deadline is, of CauseVerification, that of the name from then on; nil if it has ended.
+	Deadline *VerificationDeadline
 }

@@ -19,6 +19,10 @@ const (
 	CauseContactsCopied ChangeCause = 7
 	// CauseLockReturned: the time is over for which a registry lock was lifted.
 	CauseLockReturned ChangeCause = 8
+	// CauseVerification: the deadline for a check of the registrant began, changed or ended.
+	CauseVerification ChangeCause = 20
+	// CauseNotVerified: the name is deleted because that deadline has passed.
+	CauseNotVerified ChangeCause = 21
 	// CauseErased, CauseErasedAgain and CauseUnused are for contacts and come without names.
 	CauseErased      ChangeCause = 114
 	CauseErasedAgain ChangeCause = 115
@@ -68,6 +72,10 @@ func (c *Change) Why() string {
 		return "it was unused for longer than the retention period"
 	case CauseLockReturned:
 		return "the time is over for which its registry lock was lifted"
+	case CauseVerification:
+		return verificationText(c.Deadline)
+	case CauseNotVerified:
+		return "deleted: registrant not verified"
 	default:
 		return c.Reason
 	}

@@ -68,6 +68,11 @@ const (
 	LevelStatusInCase uint32 = 6
 	// LevelErasure indexes what named or copied a contact, and lets ticks erase personal data.
 	LevelErasure uint32 = 6
+	// LevelVerification keeps a check for each field of a contact, gives the names of a contact with
+	// an open request a deadline, and lets staff of some TLDs verify the contacts of their names.
+	LevelVerification uint32 = 6
+	// LevelRecordedLooks records every reading of personal data by staff.
+	LevelRecordedLooks uint32 = 6
 	// LevelIDNRefusal refuses an internationalised name in a TLD without IDN tables for that reason,
 	// and not for the hyphens of its ASCII form.
 	LevelIDNRefusal uint32 = 6

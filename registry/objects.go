@@ -187,6 +187,8 @@ type Domain struct {
 	Pending *PendingAction
 	// Redirect is the delegation that a case lays over that of the domain, nil for none.
 	Redirect *Redirect
+	// Verification is the deadline for a check of the registrant, nil for none.
+	Verification *VerificationDeadline
 }
 
 // IsDelegated says whether the domain belongs in the zone: it has name servers, no hold
@@ -312,6 +314,8 @@ type Contact struct {
 	IsCopy bool
 	// Verified is a check of who it is.
 	Verified Verification
+	// Checks say how far each field is verified.
+	Checks ContactChecks
 }
 
 // RegistrarState says what a registrar may do. Stored.

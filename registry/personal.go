@@ -46,7 +46,22 @@ var personalFields = []personalField{
 	{fieldEmail, func(c *Contact) []string { return []string{c.Email} }, func(c *Contact) { c.Email = ErasedEmail }},
 	{fieldAdditionalEmail, func(c *Contact) []string { return []string{c.AdditionalEmail.Address} }, func(c *Contact) { c.AdditionalEmail = AdditionalEmail{} }},
 	{fieldIdentity, func(c *Contact) []string { return []string{c.Identity.Number, c.Identity.significant()} }, func(c *Contact) { c.Identity = IdentityNumber{} }},
+	{"check_references", referencesOf, eraseReferences},
 	{"evidence", func(c *Contact) []string { return []string{hex.EncodeToString(c.Verified.EvidenceSHA256)} }, func(c *Contact) { c.Verified = Verification{} }},
+}
+
+func referencesOf(c *Contact) (values []string) {
+	for _, check := range c.Checks {
+		values = append(values, check.Reference)
+	}
+	return values
+}
+
+func eraseReferences(c *Contact) {
+	c.Checks = slices.Clone(c.Checks)
+	for i := range c.Checks {
+		c.Checks[i].Reference = ""
+	}
 }
 
 func namesOf(c *Contact) (values []string) {

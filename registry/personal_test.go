@@ -23,6 +23,12 @@ var keptFields = map[string]string{
 	"Orgs":               "ids of resellers",
 	"IsCopy":             "says how the contact was made",
 	"Kind":               "says only whether it is a person",
+	"Checks.Field":       "who checked what, how and when remains",
+	"Checks.State":       "who checked what, how and when remains",
+	"Checks.At":          "who checked what, how and when remains",
+	"Checks.By":          "who checked what, how and when remains",
+	"Checks.Method":      "who checked what, how and when remains",
+	"Checks.RequestedAt": "who checked what, how and when remains",
 }
 
 // eachLeaf calls fn for each plain value in v, with a path such as Postal.Name.

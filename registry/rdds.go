@@ -5,16 +5,17 @@ import "time"
 // RDDSPolicy says what a TLD's registration data directory services (RDAP and WHOIS) show. The
 // zero value shows the public no personal data.
 type RDDSPolicy struct {
-	Availability   bool     `toml:"availability" label:"Availability check over WHOIS" doc:"If true, WHOIS answers the query \"das NAME\" with one line that says whether the name is available."`
-	Disclosed      []string `toml:"disclosed" range:"id, name, org, street, city, postal_code, phone, fax, email" label:"Public contact fields" doc:"Everybody can see these fields of a contact, in addition to its state or province and its country."`
-	ContactURI     string   `toml:"contact_uri" label:"Contact form address" doc:"The public can reach a contact through this web page, in which {name} stands for the domain. If it is empty, the registrar's web page is shown."`
-	TermsURI       string   `toml:"terms_uri" label:"Terms of use address" doc:"This web page has the terms of use. If it is empty, answers link to the help of the RDAP server."`
-	ClosedSearches bool     `toml:"closed_searches" label:"Restrict RDAP searches" doc:"If true, only registrars and authorised RDAP users may search for names. If one TLD sets this, searches are restricted for all TLDs."`
+	Availability         bool     `toml:"availability" label:"Availability check over WHOIS" doc:"If true, WHOIS answers the query \"das NAME\" with one line that says whether the name is available."`
+	Disclosed            []string `toml:"disclosed" range:"id, name, org, street, city, postal_code, phone, fax, email" label:"Public contact fields" doc:"Everybody can see these fields of a contact, in addition to its state or province and its country."`
+	ContactURI           string   `toml:"contact_uri" label:"Contact form address" doc:"The public can reach a contact through this web page, in which {name} stands for the domain. If it is empty, the registrar's web page is shown."`
+	TermsURI             string   `toml:"terms_uri" label:"Terms of use address" doc:"This web page has the terms of use. If it is empty, answers link to the help of the RDAP server."`
+	ClosedSearches       bool     `toml:"closed_searches" label:"Restrict RDAP searches" doc:"If true, only registrars and authorised RDAP users may search for names. If one TLD sets this, searches are restricted for all TLDs."`
+	PublishOrganisations bool     `toml:"publish_organisations" label:"Publish organisations" doc:"If true, everybody can see the name, address and telephone number of a contact whose kind is organisation, even if the contact objects."`
 }
 
 // IsZero says whether nothing is said.
 func (p *RDDSPolicy) IsZero() bool {
-	return !p.Availability && len(p.Disclosed) == 0 && p.ContactURI == "" && p.TermsURI == "" && !p.ClosedSearches
+	return !p.Availability && len(p.Disclosed) == 0 && p.ContactURI == "" && p.TermsURI == "" && !p.ClosedSearches && !p.PublishOrganisations
 }
 
 // RegistrarPublic is what everybody may know of a registrar beside its name, e-mail address, web
@@ -83,7 +84,22 @@ func (g *DisclosureGrant) Covers(tld DomainName) bool {
 	return false
 }
 
-// Disclosure is one answer with personal data that was given to an authorised requester.
+// Via is the way by which somebody without a grant got personal data. Stored. It is empty for a grant,
+// and for staff who opened a contact in the console.
+type Via string
+
+// The ways.
+const (
+	ViaStatus  Via = "status"  // the present data of a contact
+	ViaHistory Via = "history" // its past data
+	ViaSearch  Via = "search"  // a search by name found the contact
+	ViaExport  Via = "export"  // the copy for the person
+	ViaDeposit Via = "deposit" // a deposit with the contacts of a TLD
+	ViaBackup  Via = "backup"  // a backup, which has all contacts
+	ViaRequest Via = "request" // the answer to a DataRequest
+)
+
+// Disclosure is one answer with personal data that was given to an authorised requester or to staff.
 type Disclosure struct {
 	Number    uint64
 	At        time.Time
@@ -98,4 +114,5 @@ type Disclosure struct {
 	Address string
 	// QueryPurpose is what the requester said that the query was for, "" for nothing.
 	QueryPurpose string
+	Via          Via
 }

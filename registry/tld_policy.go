@@ -91,6 +91,11 @@ type TLDPolicy struct {
 	MaxRemovedDelegations uint32 `toml:"publication.max_removed_delegations" zero:"1000" table:"These limits protect against mass deletion. If more delegations would leave the zone within an hour, zone updates pause until you run \"cadastre zone release\"." label:"Delegations that may leave per hour" doc:"This many delegations may leave the zone within an hour."`
 	MaxRemovedPercent     uint32 `toml:"publication.max_removed_percent" zero:"10" label:"Percentage that may leave per hour" doc:"This percentage of all delegations may leave the zone within an hour, if that is more than max_removed_delegations. With 100, there is no limit."`
 
+	VerifyOnCreate        bool      `toml:"verification.on_create" table:"These settings say what becomes of a name whose registrant is asked for verification and is not verified in time. A deadline that is running keeps its dates when they change." label:"Verify every new registrant" doc:"If true, verification is requested of every contact that registers or takes over a name and is not verified yet."`
+	VerifyFields          []string  `toml:"verification.fields" range:"name, address, email, phone" label:"Fields to verify" doc:"These fields of a new registrant must be verified. If the list is empty, all that the contact has must be."`
+	VerifyHoldAfterDays   HoldDelay `toml:"verification.hold_after_days" default:"14" range:"0 to 365" label:"Hold unverified names after" doc:"This many days after the request, the registrant's names get serverHold. With 0, they get it at once, and new names are not delegated until the registrant is verified."`
+	VerifyDeleteAfterDays uint32    `toml:"verification.delete_after_days" max:"3650" off:"Never" label:"Delete unverified names after" doc:"This many days after the request, the registrant's names are deleted and enter their redemption period. With 0, they are never deleted."`
+
 	LaunchPhases []LaunchPhase `toml:"launch_phases" label:"Launch phases" doc:"Each entry is a phase of the TLD's launch (RFC 8334). Without any entry, registration is open."`
 	TTLBounds    []TTLBounds   `toml:"ttl_bounds" label:"TTLs that registrars may set" doc:"Each entry limits the TTLs that registrars may set for one record type (RFC 9803). Types without an entry allow 300 to 172800 seconds."`
 

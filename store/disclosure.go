@@ -164,4 +164,5 @@ func disclosureFields(f *fields, entry *registry.Disclosure) {
 	text(f, 7, &entry.Node)
 	text(f, 8, &entry.Address)
 	text(f, 9, &entry.QueryPurpose)
+	text(f, 650, &entry.Via)
 }

@@ -98,7 +98,7 @@ func domainIndexKeys(d *registry.Domain) []key {
 	if d.IDN.Key != "" {
 		keys = append(keys, variantKey(d.TLD, d.IDN.Key).tail(name))
 	}
-	if at := d.NextDueAt(); !at.IsZero() {
+	if at := d.FirstDueAt(); !at.IsZero() {
 		keys = append(keys, dueKey(at, d.Name))
 	}
 	return keys
@@ -168,6 +168,7 @@ func domainFields(f *fields, d *registry.Domain) {
 	agreedPrices(f, 151, &d.RestoreAgreed)
 	f.time(160, &d.PausedAt)
 	f.time(161, &d.PeriodsAsOf)
+	optional(f, 650, &d.Verification, verificationDeadlineFields)
 }
 
 func pendingFields(f *fields, p *registry.PendingAction) {

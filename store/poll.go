@@ -113,6 +113,7 @@ func changeFields(f *fields, c *registry.Change) {
 	text(f, 7, &c.Reason)
 	number(f, 8, &c.Cause)
 	texts(f, 9, &c.Names)
+	optional(f, 650, &c.Deadline, verificationDeadlineFields)
 }
 
 func keyRelayFields(f *fields, relay *registry.KeyRelay) {

@@ -17,6 +17,7 @@ var textTables = []struct {
 	{tablePollMessage, (*search).message},
 	{tableProposal, (*search).proposal},
 	{tableDisclosure, (*search).disclosure},
+	{tableDataRequest, (*search).dataRequest},
 	{tableReasonOf, (*search).indexedReasons},
 }
 

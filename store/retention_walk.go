@@ -47,6 +47,7 @@ const (
 	walkDisclosures
 	walkUnused
 	walkHistory
+	walkDataRequests
 	walkEnd
 )
 
@@ -88,6 +89,8 @@ func (tx *Tx) CarryOnRetention(budget int, unused func(*registry.Contact) (cost 
 			})
 		case walk.stage == walkDisclosures && periods.DisclosureLog.IsSet():
 			isDone = tx.dropOldDisclosures(periods.DisclosureLog, &budget)
+		case walk.stage == walkDataRequests && periods.DisclosureLog.IsSet():
+			isDone = tx.dropOldDataRequests(periods.DisclosureLog, &budget)
 		case walk.stage == walkUnused && periods.UnusedContacts.IsSet():
 			walk.row, isDone = tx.walkRows(tableContact.key(), walk.row, &budget, func(_, value []byte) bool {
 				budget -= unused(decodeContact(value))

@@ -79,7 +79,7 @@ func (tx *ReadTx) Tasks(kind TaskKind, limit int) []Task {
 
 // HasWork says whether there is a task that the next tick carries on.
 func (tx *ReadTx) HasWork() bool {
-	for _, kind := range []TaskKind{TaskRepublish, TaskParking, TaskHostReturn, TaskNameCounts, TaskSponsored, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase, TaskThaw, TaskStoppedTime, TaskLockedNames, TaskRegistrantCounts, TaskFormerUses, TaskErase, TaskRepair} {
+	for _, kind := range []TaskKind{TaskRepublish, TaskParking, TaskHostReturn, TaskNameCounts, TaskSponsored, TaskHostsFollow, TaskHostsAdopt, TaskHostsPublish, TaskContactNames, TaskAudit, TaskContactsCopy, TaskContactLeft, TaskForgetLists, TaskCase, TaskThaw, TaskStoppedTime, TaskLockedNames, TaskVerification, TaskRegistrantCounts, TaskFormerUses, TaskErase, TaskRepair} {
 		if _, found := tx.FirstTask(kind); found {
 			return true
 		}

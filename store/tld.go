@@ -105,6 +105,7 @@ func policyFields(f *fields, p *registry.TLDPolicy) {
 	policyMoneyFields(f, p)
 	policyNamesFields(f, p)
 	policyEligibilityFields(f, p)
+	policyVerificationFields(f, p)
 	message(f, 200, &p.Signing, p.Signing != registry.SigningPolicy{}, signingFields)
 	message(f, 240, &p.RDDS, !p.RDDS.IsZero(), rddsFields)
 	messages(f, 300, &p.Escrow, escrowRecipientFields)
@@ -270,4 +271,5 @@ func rddsFields(f *fields, p *registry.RDDSPolicy) {
 	text(f, 3, &p.ContactURI)
 	text(f, 4, &p.TermsURI)
 	f.flag(5, &p.ClosedSearches)
+	f.flag(650, &p.PublishOrganisations)
 }

@@ -22,8 +22,9 @@ type IndexMismatch struct {
 
 // Objects that have indexes, but no kind of their own.
 const (
-	kindProposal registry.ObjectKind = 254
-	kindToken    registry.ObjectKind = 255
+	kindDataRequest registry.ObjectKind = 240
+	kindProposal    registry.ObjectKind = 254
+	kindToken       registry.ObjectKind = 255
 )
 
 func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
@@ -31,6 +32,8 @@ func (in *index) mismatch(rest []byte, isMissing bool) IndexMismatch {
 	switch m.Kind, m.Key = in.object(rest); m.Kind {
 	case kindProposal:
 		m.Kind, m.Key = 0, fmt.Sprint("proposal ", decodeUint("open proposal", []byte(m.Key)))
+	case kindDataRequest:
+		m.Kind, m.Key = 0, "the request for data "+m.Key
 	case kindToken: // its key is the hash of a secret
 		m.Kind, m.Key = 0, "an allocation token"
 	}
@@ -81,6 +84,7 @@ func indexes() []index {
 		}},
 		{tableRedirectServer, "name servers of redirects", last(registry.KindCase)},
 		{tableOpenProposal, "open proposals", func(rest []byte) (registry.ObjectKind, string) { return kindProposal, string(skipBytes(rest, 1)) }},
+		{tableDataRequestQueue, "requests for data by time", func(rest []byte) (registry.ObjectKind, string) { return kindDataRequest, string(skipBytes(rest, 1+8)) }},
 		{tableAddress, "name servers by address", objectOfAddressRow},
 		{tableOrgUse, "objects by organisation", func(rest []byte) (registry.ObjectKind, string) {
 			if rest = afterSeparator(afterSeparator(rest)); len(rest) > 0 {
@@ -149,6 +153,7 @@ func (tx *ReadTx) indexedTables() []indexedTable {
 			m := decodeMaintenance(value)
 			return []key{dueMaintenanceKey(m.NextDueAt(), m.ID)}
 		}},
+		{tableDataRequest, kindDataRequest, func(_, value []byte) []key { return dataRequestKeys(decodeDataRequest(value)) }},
 		{tableCase, registry.KindCase, func(id, value []byte) []key { return redirectServerKeys(decodeCase(string(id), value)) }},
 		{tableProposal, kindProposal, func(number, value []byte) []key {
 			p := decodeProposal(decodeUint("proposal", number), value)

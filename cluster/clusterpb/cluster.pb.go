@@ -151,7 +151,7 @@ func (x Event_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Event_Kind.Descriptor instead.
 func (Event_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190, 0}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195, 0}
 }
 
 // ErrorDetail is a registry.Error; the status message repeats its reason for people.
@@ -6136,11 +6136,13 @@ type DisclosureEntry struct {
 	Requester string                 `protobuf:"bytes,4,opt,name=requester,proto3" json:"requester,omitempty"`
 	Purpose   string                 `protobuf:"bytes,5,opt,name=purpose,proto3" json:"purpose,omitempty"`
 	// A registry.ObjectKind.
-	Kind          uint32 `protobuf:"varint,6,opt,name=kind,proto3" json:"kind,omitempty"`
-	Key           string `protobuf:"bytes,7,opt,name=key,proto3" json:"key,omitempty"`
-	Node          string `protobuf:"bytes,8,opt,name=node,proto3" json:"node,omitempty"`
-	Address       string `protobuf:"bytes,9,opt,name=address,proto3" json:"address,omitempty"`
-	QueryPurpose  string `protobuf:"bytes,10,opt,name=query_purpose,json=queryPurpose,proto3" json:"query_purpose,omitempty"`
+	Kind         uint32 `protobuf:"varint,6,opt,name=kind,proto3" json:"kind,omitempty"`
+	Key          string `protobuf:"bytes,7,opt,name=key,proto3" json:"key,omitempty"`
+	Node         string `protobuf:"bytes,8,opt,name=node,proto3" json:"node,omitempty"`
+	Address      string `protobuf:"bytes,9,opt,name=address,proto3" json:"address,omitempty"`
+	QueryPurpose string `protobuf:"bytes,10,opt,name=query_purpose,json=queryPurpose,proto3" json:"query_purpose,omitempty"`
+	// A registry.Via.
+	Via           string `protobuf:"bytes,650,opt,name=via,proto3" json:"via,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6245,6 +6247,326 @@ func (x *DisclosureEntry) GetQueryPurpose() string {
 	return ""
 }
 
+func (x *DisclosureEntry) GetVia() string {
+	if x != nil {
+		return x.Via
+	}
+	return ""
+}
+
+type DataRequestsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Also those that were answered.
+	All           bool `protobuf:"varint,1,opt,name=all,proto3" json:"all,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DataRequestsRequest) Reset() {
+	*x = DataRequestsRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DataRequestsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DataRequestsRequest) ProtoMessage() {}
+
+func (x *DataRequestsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DataRequestsRequest.ProtoReflect.Descriptor instead.
+func (*DataRequestsRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{97}
+}
+
+func (x *DataRequestsRequest) GetAll() bool {
+	if x != nil {
+		return x.All
+	}
+	return false
+}
+
+type DataRequestsResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Requests      []*DataRequest         `protobuf:"bytes,1,rep,name=requests,proto3" json:"requests,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DataRequestsResponse) Reset() {
+	*x = DataRequestsResponse{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DataRequestsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DataRequestsResponse) ProtoMessage() {}
+
+func (x *DataRequestsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DataRequestsResponse.ProtoReflect.Descriptor instead.
+func (*DataRequestsResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{98}
+}
+
+func (x *DataRequestsResponse) GetRequests() []*DataRequest {
+	if x != nil {
+		return x.Requests
+	}
+	return nil
+}
+
+type DataRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// "open", "overdue", "granted" or "refused".
+	State         string `protobuf:"bytes,2,opt,name=state,proto3" json:"state,omitempty"`
+	Requester     string `protobuf:"bytes,3,opt,name=requester,proto3" json:"requester,omitempty"`
+	Subject       string `protobuf:"bytes,4,opt,name=subject,proto3" json:"subject,omitempty"`
+	Purpose       string `protobuf:"bytes,5,opt,name=purpose,proto3" json:"purpose,omitempty"`
+	ReceivedAtMs  int64  `protobuf:"varint,6,opt,name=received_at_ms,json=receivedAtMs,proto3" json:"received_at_ms,omitempty"`
+	DueAtMs       int64  `protobuf:"varint,7,opt,name=due_at_ms,json=dueAtMs,proto3" json:"due_at_ms,omitempty"`
+	AnsweredAtMs  int64  `protobuf:"varint,8,opt,name=answered_at_ms,json=answeredAtMs,proto3" json:"answered_at_ms,omitempty"`
+	AnsweredBy    string `protobuf:"bytes,9,opt,name=answered_by,json=answeredBy,proto3" json:"answered_by,omitempty"`
+	Reason        string `protobuf:"bytes,10,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DataRequest) Reset() {
+	*x = DataRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DataRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DataRequest) ProtoMessage() {}
+
+func (x *DataRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DataRequest.ProtoReflect.Descriptor instead.
+func (*DataRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{99}
+}
+
+func (x *DataRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *DataRequest) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *DataRequest) GetRequester() string {
+	if x != nil {
+		return x.Requester
+	}
+	return ""
+}
+
+func (x *DataRequest) GetSubject() string {
+	if x != nil {
+		return x.Subject
+	}
+	return ""
+}
+
+func (x *DataRequest) GetPurpose() string {
+	if x != nil {
+		return x.Purpose
+	}
+	return ""
+}
+
+func (x *DataRequest) GetReceivedAtMs() int64 {
+	if x != nil {
+		return x.ReceivedAtMs
+	}
+	return 0
+}
+
+func (x *DataRequest) GetDueAtMs() int64 {
+	if x != nil {
+		return x.DueAtMs
+	}
+	return 0
+}
+
+func (x *DataRequest) GetAnsweredAtMs() int64 {
+	if x != nil {
+		return x.AnsweredAtMs
+	}
+	return 0
+}
+
+func (x *DataRequest) GetAnsweredBy() string {
+	if x != nil {
+		return x.AnsweredBy
+	}
+	return ""
+}
+
+func (x *DataRequest) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+type ExportContactRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The id of a contact, or the ROID of one whose id another has had too.
+	Id            string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Reason        string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ExportContactRequest) Reset() {
+	*x = ExportContactRequest{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExportContactRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExportContactRequest) ProtoMessage() {}
+
+func (x *ExportContactRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ExportContactRequest.ProtoReflect.Descriptor instead.
+func (*ExportContactRequest) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{100}
+}
+
+func (x *ExportContactRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *ExportContactRequest) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+type ExportContactResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A contactcopy.Copy as JSON.
+	Document []byte `protobuf:"bytes,1,opt,name=document,proto3" json:"document,omitempty"`
+	// The number of records that are left out because they are about names in secret cases.
+	SecretRecords uint32 `protobuf:"varint,2,opt,name=secret_records,json=secretRecords,proto3" json:"secret_records,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ExportContactResponse) Reset() {
+	*x = ExportContactResponse{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExportContactResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExportContactResponse) ProtoMessage() {}
+
+func (x *ExportContactResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ExportContactResponse.ProtoReflect.Descriptor instead.
+func (*ExportContactResponse) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{101}
+}
+
+func (x *ExportContactResponse) GetDocument() []byte {
+	if x != nil {
+		return x.Document
+	}
+	return nil
+}
+
+func (x *ExportContactResponse) GetSecretRecords() uint32 {
+	if x != nil {
+		return x.SecretRecords
+	}
+	return 0
+}
+
 type GetRegistrarRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -6254,7 +6576,7 @@ type GetRegistrarRequest struct {
 
 func (x *GetRegistrarRequest) Reset() {
 	*x = GetRegistrarRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6266,7 +6588,7 @@ func (x *GetRegistrarRequest) String() string {
 func (*GetRegistrarRequest) ProtoMessage() {}
 
 func (x *GetRegistrarRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6279,7 +6601,7 @@ func (x *GetRegistrarRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRegistrarRequest.ProtoReflect.Descriptor instead.
 func (*GetRegistrarRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{97}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *GetRegistrarRequest) GetId() string {
@@ -6297,7 +6619,7 @@ type ListRegistrarsRequest struct {
 
 func (x *ListRegistrarsRequest) Reset() {
 	*x = ListRegistrarsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6309,7 +6631,7 @@ func (x *ListRegistrarsRequest) String() string {
 func (*ListRegistrarsRequest) ProtoMessage() {}
 
 func (x *ListRegistrarsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6322,7 +6644,7 @@ func (x *ListRegistrarsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRegistrarsRequest.ProtoReflect.Descriptor instead.
 func (*ListRegistrarsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{98}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{103}
 }
 
 type ListRegistrarsResponse struct {
@@ -6334,7 +6656,7 @@ type ListRegistrarsResponse struct {
 
 func (x *ListRegistrarsResponse) Reset() {
 	*x = ListRegistrarsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6346,7 +6668,7 @@ func (x *ListRegistrarsResponse) String() string {
 func (*ListRegistrarsResponse) ProtoMessage() {}
 
 func (x *ListRegistrarsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6359,7 +6681,7 @@ func (x *ListRegistrarsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRegistrarsResponse.ProtoReflect.Descriptor instead.
 func (*ListRegistrarsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{99}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ListRegistrarsResponse) GetRegistrars() []*Registrar {
@@ -6382,7 +6704,7 @@ type CreateTokenRequest struct {
 
 func (x *CreateTokenRequest) Reset() {
 	*x = CreateTokenRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6394,7 +6716,7 @@ func (x *CreateTokenRequest) String() string {
 func (*CreateTokenRequest) ProtoMessage() {}
 
 func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6407,7 +6729,7 @@ func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenRequest.ProtoReflect.Descriptor instead.
 func (*CreateTokenRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{100}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *CreateTokenRequest) GetRole() uint32 {
@@ -6442,7 +6764,7 @@ type CreateTokenResponse struct {
 
 func (x *CreateTokenResponse) Reset() {
 	*x = CreateTokenResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6454,7 +6776,7 @@ func (x *CreateTokenResponse) String() string {
 func (*CreateTokenResponse) ProtoMessage() {}
 
 func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6467,7 +6789,7 @@ func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenResponse.ProtoReflect.Descriptor instead.
 func (*CreateTokenResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{101}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *CreateTokenResponse) GetToken() string {
@@ -6496,7 +6818,7 @@ type TransferLeaderRequest struct {
 
 func (x *TransferLeaderRequest) Reset() {
 	*x = TransferLeaderRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6508,7 +6830,7 @@ func (x *TransferLeaderRequest) String() string {
 func (*TransferLeaderRequest) ProtoMessage() {}
 
 func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6521,7 +6843,7 @@ func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeaderRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{102}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *TransferLeaderRequest) GetToNodeId() string {
@@ -6546,7 +6868,7 @@ type TransferLeaderResponse struct {
 
 func (x *TransferLeaderResponse) Reset() {
 	*x = TransferLeaderResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6558,7 +6880,7 @@ func (x *TransferLeaderResponse) String() string {
 func (*TransferLeaderResponse) ProtoMessage() {}
 
 func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6571,7 +6893,7 @@ func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeaderResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{103}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{108}
 }
 
 type RemoveRequest struct {
@@ -6584,7 +6906,7 @@ type RemoveRequest struct {
 
 func (x *RemoveRequest) Reset() {
 	*x = RemoveRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6596,7 +6918,7 @@ func (x *RemoveRequest) String() string {
 func (*RemoveRequest) ProtoMessage() {}
 
 func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6609,7 +6931,7 @@ func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRequest.ProtoReflect.Descriptor instead.
 func (*RemoveRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{104}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *RemoveRequest) GetNodeId() string {
@@ -6636,7 +6958,7 @@ type RemoveResponse struct {
 
 func (x *RemoveResponse) Reset() {
 	*x = RemoveResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6648,7 +6970,7 @@ func (x *RemoveResponse) String() string {
 func (*RemoveResponse) ProtoMessage() {}
 
 func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6661,7 +6983,7 @@ func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveResponse.ProtoReflect.Descriptor instead.
 func (*RemoveResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{105}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *RemoveResponse) GetUnnotified() bool {
@@ -6679,7 +7001,7 @@ type ClockGetRequest struct {
 
 func (x *ClockGetRequest) Reset() {
 	*x = ClockGetRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6691,7 +7013,7 @@ func (x *ClockGetRequest) String() string {
 func (*ClockGetRequest) ProtoMessage() {}
 
 func (x *ClockGetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6704,7 +7026,7 @@ func (x *ClockGetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockGetRequest.ProtoReflect.Descriptor instead.
 func (*ClockGetRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{106}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{111}
 }
 
 type ClockGetResponse struct {
@@ -6719,7 +7041,7 @@ type ClockGetResponse struct {
 
 func (x *ClockGetResponse) Reset() {
 	*x = ClockGetResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6731,7 +7053,7 @@ func (x *ClockGetResponse) String() string {
 func (*ClockGetResponse) ProtoMessage() {}
 
 func (x *ClockGetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6744,7 +7066,7 @@ func (x *ClockGetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockGetResponse.ProtoReflect.Descriptor instead.
 func (*ClockGetResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{107}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ClockGetResponse) GetMode() uint32 {
@@ -6771,7 +7093,7 @@ type WaitSettledRequest struct {
 
 func (x *WaitSettledRequest) Reset() {
 	*x = WaitSettledRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6783,7 +7105,7 @@ func (x *WaitSettledRequest) String() string {
 func (*WaitSettledRequest) ProtoMessage() {}
 
 func (x *WaitSettledRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6796,7 +7118,7 @@ func (x *WaitSettledRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitSettledRequest.ProtoReflect.Descriptor instead.
 func (*WaitSettledRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{108}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *WaitSettledRequest) GetIndex() uint64 {
@@ -6816,7 +7138,7 @@ type WaitSettledResponse struct {
 
 func (x *WaitSettledResponse) Reset() {
 	*x = WaitSettledResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6828,7 +7150,7 @@ func (x *WaitSettledResponse) String() string {
 func (*WaitSettledResponse) ProtoMessage() {}
 
 func (x *WaitSettledResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6841,7 +7163,7 @@ func (x *WaitSettledResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitSettledResponse.ProtoReflect.Descriptor instead.
 func (*WaitSettledResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{109}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *WaitSettledResponse) GetAppliedIndex() uint64 {
@@ -6868,7 +7190,7 @@ type StateHashRequest struct {
 
 func (x *StateHashRequest) Reset() {
 	*x = StateHashRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6880,7 +7202,7 @@ func (x *StateHashRequest) String() string {
 func (*StateHashRequest) ProtoMessage() {}
 
 func (x *StateHashRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6893,7 +7215,7 @@ func (x *StateHashRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateHashRequest.ProtoReflect.Descriptor instead.
 func (*StateHashRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{110}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *StateHashRequest) GetIndex() uint64 {
@@ -6914,7 +7236,7 @@ type StateHashResponse struct {
 
 func (x *StateHashResponse) Reset() {
 	*x = StateHashResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6926,7 +7248,7 @@ func (x *StateHashResponse) String() string {
 func (*StateHashResponse) ProtoMessage() {}
 
 func (x *StateHashResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6939,7 +7261,7 @@ func (x *StateHashResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateHashResponse.ProtoReflect.Descriptor instead.
 func (*StateHashResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{111}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *StateHashResponse) GetIndex() uint64 {
@@ -6964,7 +7286,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6976,7 +7298,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6989,7 +7311,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{112}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{117}
 }
 
 type ReportRequest struct {
@@ -7006,7 +7328,7 @@ type ReportRequest struct {
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7018,7 +7340,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7031,7 +7353,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{113}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ReportRequest) GetKind() string {
@@ -7073,7 +7395,7 @@ type ReportChunk struct {
 
 func (x *ReportChunk) Reset() {
 	*x = ReportChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7085,7 +7407,7 @@ func (x *ReportChunk) String() string {
 func (*ReportChunk) ProtoMessage() {}
 
 func (x *ReportChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7098,7 +7420,7 @@ func (x *ReportChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportChunk.ProtoReflect.Descriptor instead.
 func (*ReportChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{114}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ReportChunk) GetData() []byte {
@@ -7130,7 +7452,7 @@ type ReportSummary struct {
 
 func (x *ReportSummary) Reset() {
 	*x = ReportSummary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7142,7 +7464,7 @@ func (x *ReportSummary) String() string {
 func (*ReportSummary) ProtoMessage() {}
 
 func (x *ReportSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7155,7 +7477,7 @@ func (x *ReportSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSummary.ProtoReflect.Descriptor instead.
 func (*ReportSummary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{115}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *ReportSummary) GetFileName() string {
@@ -7196,7 +7518,7 @@ type ReportSendResponse struct {
 
 func (x *ReportSendResponse) Reset() {
 	*x = ReportSendResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7208,7 +7530,7 @@ func (x *ReportSendResponse) String() string {
 func (*ReportSendResponse) ProtoMessage() {}
 
 func (x *ReportSendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7221,7 +7543,7 @@ func (x *ReportSendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSendResponse.ProtoReflect.Descriptor instead.
 func (*ReportSendResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{116}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *ReportSendResponse) GetSummary() *ReportSummary {
@@ -7246,7 +7568,7 @@ type ActivityRequest struct {
 
 func (x *ActivityRequest) Reset() {
 	*x = ActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7258,7 +7580,7 @@ func (x *ActivityRequest) String() string {
 func (*ActivityRequest) ProtoMessage() {}
 
 func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7271,7 +7593,7 @@ func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityRequest.ProtoReflect.Descriptor instead.
 func (*ActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{117}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{122}
 }
 
 type ActivityResponse struct {
@@ -7286,7 +7608,7 @@ type ActivityResponse struct {
 
 func (x *ActivityResponse) Reset() {
 	*x = ActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7298,7 +7620,7 @@ func (x *ActivityResponse) String() string {
 func (*ActivityResponse) ProtoMessage() {}
 
 func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7311,7 +7633,7 @@ func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityResponse.ProtoReflect.Descriptor instead.
 func (*ActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{118}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *ActivityResponse) GetBatch() *fsmpb.ActivityBatch {
@@ -7336,7 +7658,7 @@ type GatherActivityRequest struct {
 
 func (x *GatherActivityRequest) Reset() {
 	*x = GatherActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7348,7 +7670,7 @@ func (x *GatherActivityRequest) String() string {
 func (*GatherActivityRequest) ProtoMessage() {}
 
 func (x *GatherActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7361,7 +7683,7 @@ func (x *GatherActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatherActivityRequest.ProtoReflect.Descriptor instead.
 func (*GatherActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{119}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{124}
 }
 
 type GatherActivityResponse struct {
@@ -7373,7 +7695,7 @@ type GatherActivityResponse struct {
 
 func (x *GatherActivityResponse) Reset() {
 	*x = GatherActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7385,7 +7707,7 @@ func (x *GatherActivityResponse) String() string {
 func (*GatherActivityResponse) ProtoMessage() {}
 
 func (x *GatherActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7398,7 +7720,7 @@ func (x *GatherActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatherActivityResponse.ProtoReflect.Descriptor instead.
 func (*GatherActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{120}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *GatherActivityResponse) GetSilentNodes() []string {
@@ -7420,7 +7742,7 @@ type LedgerRequest struct {
 
 func (x *LedgerRequest) Reset() {
 	*x = LedgerRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7432,7 +7754,7 @@ func (x *LedgerRequest) String() string {
 func (*LedgerRequest) ProtoMessage() {}
 
 func (x *LedgerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7445,7 +7767,7 @@ func (x *LedgerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerRequest.ProtoReflect.Descriptor instead.
 func (*LedgerRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{121}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *LedgerRequest) GetRegistrarId() string {
@@ -7486,7 +7808,7 @@ type LedgerChunk struct {
 
 func (x *LedgerChunk) Reset() {
 	*x = LedgerChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7498,7 +7820,7 @@ func (x *LedgerChunk) String() string {
 func (*LedgerChunk) ProtoMessage() {}
 
 func (x *LedgerChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7511,7 +7833,7 @@ func (x *LedgerChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerChunk.ProtoReflect.Descriptor instead.
 func (*LedgerChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{122}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *LedgerChunk) GetEntries() []*LedgerEntry {
@@ -7579,7 +7901,7 @@ type LedgerEntry struct {
 
 func (x *LedgerEntry) Reset() {
 	*x = LedgerEntry{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7591,7 +7913,7 @@ func (x *LedgerEntry) String() string {
 func (*LedgerEntry) ProtoMessage() {}
 
 func (x *LedgerEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7604,7 +7926,7 @@ func (x *LedgerEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerEntry.ProtoReflect.Descriptor instead.
 func (*LedgerEntry) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{123}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *LedgerEntry) GetNumber() uint64 {
@@ -7689,7 +8011,7 @@ type HistoryRequest struct {
 
 func (x *HistoryRequest) Reset() {
 	*x = HistoryRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7701,7 +8023,7 @@ func (x *HistoryRequest) String() string {
 func (*HistoryRequest) ProtoMessage() {}
 
 func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7714,7 +8036,7 @@ func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryRequest.ProtoReflect.Descriptor instead.
 func (*HistoryRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{124}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *HistoryRequest) GetName() string {
@@ -7742,7 +8064,7 @@ type HistoryChunk struct {
 
 func (x *HistoryChunk) Reset() {
 	*x = HistoryChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7754,7 +8076,7 @@ func (x *HistoryChunk) String() string {
 func (*HistoryChunk) ProtoMessage() {}
 
 func (x *HistoryChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7767,7 +8089,7 @@ func (x *HistoryChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryChunk.ProtoReflect.Descriptor instead.
 func (*HistoryChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{125}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *HistoryChunk) GetVersions() []*ObjectVersion {
@@ -7815,7 +8137,7 @@ type ObjectVersion struct {
 
 func (x *ObjectVersion) Reset() {
 	*x = ObjectVersion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7827,7 +8149,7 @@ func (x *ObjectVersion) String() string {
 func (*ObjectVersion) ProtoMessage() {}
 
 func (x *ObjectVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7840,7 +8162,7 @@ func (x *ObjectVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectVersion.ProtoReflect.Descriptor instead.
 func (*ObjectVersion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{126}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *ObjectVersion) GetKind() uint32 {
@@ -7964,7 +8286,7 @@ type RegistrarActivityRequest struct {
 
 func (x *RegistrarActivityRequest) Reset() {
 	*x = RegistrarActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7976,7 +8298,7 @@ func (x *RegistrarActivityRequest) String() string {
 func (*RegistrarActivityRequest) ProtoMessage() {}
 
 func (x *RegistrarActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7989,7 +8311,7 @@ func (x *RegistrarActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarActivityRequest.ProtoReflect.Descriptor instead.
 func (*RegistrarActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{127}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *RegistrarActivityRequest) GetRegistrarId() string {
@@ -8021,7 +8343,7 @@ type RegistrarActivityResponse struct {
 
 func (x *RegistrarActivityResponse) Reset() {
 	*x = RegistrarActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8033,7 +8355,7 @@ func (x *RegistrarActivityResponse) String() string {
 func (*RegistrarActivityResponse) ProtoMessage() {}
 
 func (x *RegistrarActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8046,7 +8368,7 @@ func (x *RegistrarActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarActivityResponse.ProtoReflect.Descriptor instead.
 func (*RegistrarActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{128}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *RegistrarActivityResponse) GetNodeId() string {
@@ -8130,7 +8452,7 @@ type RefusedCommand struct {
 
 func (x *RefusedCommand) Reset() {
 	*x = RefusedCommand{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8142,7 +8464,7 @@ func (x *RefusedCommand) String() string {
 func (*RefusedCommand) ProtoMessage() {}
 
 func (x *RefusedCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8155,7 +8477,7 @@ func (x *RefusedCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedCommand.ProtoReflect.Descriptor instead.
 func (*RefusedCommand) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{129}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *RefusedCommand) GetAtMs() int64 {
@@ -8224,7 +8546,7 @@ type RefusedCount struct {
 
 func (x *RefusedCount) Reset() {
 	*x = RefusedCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8236,7 +8558,7 @@ func (x *RefusedCount) String() string {
 func (*RefusedCount) ProtoMessage() {}
 
 func (x *RefusedCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8249,7 +8571,7 @@ func (x *RefusedCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedCount.ProtoReflect.Descriptor instead.
 func (*RefusedCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{130}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *RefusedCount) GetCode() uint32 {
@@ -8278,7 +8600,7 @@ type UsedCertificate struct {
 
 func (x *UsedCertificate) Reset() {
 	*x = UsedCertificate{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8290,7 +8612,7 @@ func (x *UsedCertificate) String() string {
 func (*UsedCertificate) ProtoMessage() {}
 
 func (x *UsedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8303,7 +8625,7 @@ func (x *UsedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsedCertificate.ProtoReflect.Descriptor instead.
 func (*UsedCertificate) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{131}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *UsedCertificate) GetSha256() []byte {
@@ -8337,7 +8659,7 @@ type ObjectFact struct {
 
 func (x *ObjectFact) Reset() {
 	*x = ObjectFact{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8349,7 +8671,7 @@ func (x *ObjectFact) String() string {
 func (*ObjectFact) ProtoMessage() {}
 
 func (x *ObjectFact) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8362,7 +8684,7 @@ func (x *ObjectFact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectFact.ProtoReflect.Descriptor instead.
 func (*ObjectFact) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{132}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *ObjectFact) GetName() string {
@@ -8387,7 +8709,7 @@ type AllocationTokensRequest struct {
 
 func (x *AllocationTokensRequest) Reset() {
 	*x = AllocationTokensRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8399,7 +8721,7 @@ func (x *AllocationTokensRequest) String() string {
 func (*AllocationTokensRequest) ProtoMessage() {}
 
 func (x *AllocationTokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8412,7 +8734,7 @@ func (x *AllocationTokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokensRequest.ProtoReflect.Descriptor instead.
 func (*AllocationTokensRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{133}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{138}
 }
 
 type AllocationTokensChunk struct {
@@ -8426,7 +8748,7 @@ type AllocationTokensChunk struct {
 
 func (x *AllocationTokensChunk) Reset() {
 	*x = AllocationTokensChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8438,7 +8760,7 @@ func (x *AllocationTokensChunk) String() string {
 func (*AllocationTokensChunk) ProtoMessage() {}
 
 func (x *AllocationTokensChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8451,7 +8773,7 @@ func (x *AllocationTokensChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokensChunk.ProtoReflect.Descriptor instead.
 func (*AllocationTokensChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{134}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *AllocationTokensChunk) GetTokens() []*AllocationToken {
@@ -8494,7 +8816,7 @@ type AllocationToken struct {
 
 func (x *AllocationToken) Reset() {
 	*x = AllocationToken{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8506,7 +8828,7 @@ func (x *AllocationToken) String() string {
 func (*AllocationToken) ProtoMessage() {}
 
 func (x *AllocationToken) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8519,7 +8841,7 @@ func (x *AllocationToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationToken.ProtoReflect.Descriptor instead.
 func (*AllocationToken) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{135}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *AllocationToken) GetTokenSha256() []byte {
@@ -8654,7 +8976,7 @@ type ApplicationsRequest struct {
 
 func (x *ApplicationsRequest) Reset() {
 	*x = ApplicationsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8666,7 +8988,7 @@ func (x *ApplicationsRequest) String() string {
 func (*ApplicationsRequest) ProtoMessage() {}
 
 func (x *ApplicationsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8679,7 +9001,7 @@ func (x *ApplicationsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsRequest.ProtoReflect.Descriptor instead.
 func (*ApplicationsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{136}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *ApplicationsRequest) GetTld() string {
@@ -8714,7 +9036,7 @@ type ApplicationsChunk struct {
 
 func (x *ApplicationsChunk) Reset() {
 	*x = ApplicationsChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8726,7 +9048,7 @@ func (x *ApplicationsChunk) String() string {
 func (*ApplicationsChunk) ProtoMessage() {}
 
 func (x *ApplicationsChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8739,7 +9061,7 @@ func (x *ApplicationsChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsChunk.ProtoReflect.Descriptor instead.
 func (*ApplicationsChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{137}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *ApplicationsChunk) GetApplications() []*Application {
@@ -8778,7 +9100,7 @@ type Application struct {
 
 func (x *Application) Reset() {
 	*x = Application{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8790,7 +9112,7 @@ func (x *Application) String() string {
 func (*Application) ProtoMessage() {}
 
 func (x *Application) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8803,7 +9125,7 @@ func (x *Application) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Application.ProtoReflect.Descriptor instead.
 func (*Application) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{138}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Application) GetId() string {
@@ -8905,7 +9227,7 @@ type FeaturesRequest struct {
 
 func (x *FeaturesRequest) Reset() {
 	*x = FeaturesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8917,7 +9239,7 @@ func (x *FeaturesRequest) String() string {
 func (*FeaturesRequest) ProtoMessage() {}
 
 func (x *FeaturesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8930,7 +9252,7 @@ func (x *FeaturesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeaturesRequest.ProtoReflect.Descriptor instead.
 func (*FeaturesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{139}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{144}
 }
 
 // MemberFeatures is what a member's program supports, by its own word.
@@ -8950,7 +9272,7 @@ type MemberFeatures struct {
 
 func (x *MemberFeatures) Reset() {
 	*x = MemberFeatures{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8962,7 +9284,7 @@ func (x *MemberFeatures) String() string {
 func (*MemberFeatures) ProtoMessage() {}
 
 func (x *MemberFeatures) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8975,7 +9297,7 @@ func (x *MemberFeatures) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberFeatures.ProtoReflect.Descriptor instead.
 func (*MemberFeatures) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{140}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *MemberFeatures) GetNodeId() string {
@@ -9036,7 +9358,7 @@ type FeaturesResponse struct {
 
 func (x *FeaturesResponse) Reset() {
 	*x = FeaturesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9048,7 +9370,7 @@ func (x *FeaturesResponse) String() string {
 func (*FeaturesResponse) ProtoMessage() {}
 
 func (x *FeaturesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9061,7 +9383,7 @@ func (x *FeaturesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeaturesResponse.ProtoReflect.Descriptor instead.
 func (*FeaturesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{141}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *FeaturesResponse) GetLevel() uint32 {
@@ -9110,7 +9432,7 @@ type RaiseLevelRequest struct {
 
 func (x *RaiseLevelRequest) Reset() {
 	*x = RaiseLevelRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9122,7 +9444,7 @@ func (x *RaiseLevelRequest) String() string {
 func (*RaiseLevelRequest) ProtoMessage() {}
 
 func (x *RaiseLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9135,7 +9457,7 @@ func (x *RaiseLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseLevelRequest.ProtoReflect.Descriptor instead.
 func (*RaiseLevelRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{142}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *RaiseLevelRequest) GetLevel() uint32 {
@@ -9162,7 +9484,7 @@ type RaiseLevelResponse struct {
 
 func (x *RaiseLevelResponse) Reset() {
 	*x = RaiseLevelResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9174,7 +9496,7 @@ func (x *RaiseLevelResponse) String() string {
 func (*RaiseLevelResponse) ProtoMessage() {}
 
 func (x *RaiseLevelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9187,7 +9509,7 @@ func (x *RaiseLevelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseLevelResponse.ProtoReflect.Descriptor instead.
 func (*RaiseLevelResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{143}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *RaiseLevelResponse) GetFromLevel() uint32 {
@@ -9212,7 +9534,7 @@ type MaintenanceListRequest struct {
 
 func (x *MaintenanceListRequest) Reset() {
 	*x = MaintenanceListRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9224,7 +9546,7 @@ func (x *MaintenanceListRequest) String() string {
 func (*MaintenanceListRequest) ProtoMessage() {}
 
 func (x *MaintenanceListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9237,7 +9559,7 @@ func (x *MaintenanceListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceListRequest.ProtoReflect.Descriptor instead.
 func (*MaintenanceListRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{144}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{149}
 }
 
 type MaintenanceListResponse struct {
@@ -9249,7 +9571,7 @@ type MaintenanceListResponse struct {
 
 func (x *MaintenanceListResponse) Reset() {
 	*x = MaintenanceListResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9261,7 +9583,7 @@ func (x *MaintenanceListResponse) String() string {
 func (*MaintenanceListResponse) ProtoMessage() {}
 
 func (x *MaintenanceListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9274,7 +9596,7 @@ func (x *MaintenanceListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceListResponse.ProtoReflect.Descriptor instead.
 func (*MaintenanceListResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{145}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *MaintenanceListResponse) GetMaintenances() []*MaintenanceRecord {
@@ -9293,7 +9615,7 @@ type MaintenanceShowRequest struct {
 
 func (x *MaintenanceShowRequest) Reset() {
 	*x = MaintenanceShowRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9305,7 +9627,7 @@ func (x *MaintenanceShowRequest) String() string {
 func (*MaintenanceShowRequest) ProtoMessage() {}
 
 func (x *MaintenanceShowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9318,7 +9640,7 @@ func (x *MaintenanceShowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceShowRequest.ProtoReflect.Descriptor instead.
 func (*MaintenanceShowRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{146}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *MaintenanceShowRequest) GetId() string {
@@ -9339,7 +9661,7 @@ type MaintenanceShowResponse struct {
 
 func (x *MaintenanceShowResponse) Reset() {
 	*x = MaintenanceShowResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9351,7 +9673,7 @@ func (x *MaintenanceShowResponse) String() string {
 func (*MaintenanceShowResponse) ProtoMessage() {}
 
 func (x *MaintenanceShowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9364,7 +9686,7 @@ func (x *MaintenanceShowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceShowResponse.ProtoReflect.Descriptor instead.
 func (*MaintenanceShowResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{147}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *MaintenanceShowResponse) GetMaintenance() *MaintenanceRecord {
@@ -9398,7 +9720,7 @@ type MaintenanceRecord struct {
 
 func (x *MaintenanceRecord) Reset() {
 	*x = MaintenanceRecord{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9410,7 +9732,7 @@ func (x *MaintenanceRecord) String() string {
 func (*MaintenanceRecord) ProtoMessage() {}
 
 func (x *MaintenanceRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9423,7 +9745,7 @@ func (x *MaintenanceRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceRecord.ProtoReflect.Descriptor instead.
 func (*MaintenanceRecord) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{148}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *MaintenanceRecord) GetId() string {
@@ -9490,7 +9812,7 @@ type MaintenanceVersion struct {
 
 func (x *MaintenanceVersion) Reset() {
 	*x = MaintenanceVersion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9502,7 +9824,7 @@ func (x *MaintenanceVersion) String() string {
 func (*MaintenanceVersion) ProtoMessage() {}
 
 func (x *MaintenanceVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9515,7 +9837,7 @@ func (x *MaintenanceVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceVersion.ProtoReflect.Descriptor instead.
 func (*MaintenanceVersion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{149}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *MaintenanceVersion) GetAtMs() int64 {
@@ -9567,7 +9889,7 @@ type ChangeRoleRequest struct {
 
 func (x *ChangeRoleRequest) Reset() {
 	*x = ChangeRoleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9579,7 +9901,7 @@ func (x *ChangeRoleRequest) String() string {
 func (*ChangeRoleRequest) ProtoMessage() {}
 
 func (x *ChangeRoleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9592,7 +9914,7 @@ func (x *ChangeRoleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRoleRequest.ProtoReflect.Descriptor instead.
 func (*ChangeRoleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{150}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *ChangeRoleRequest) GetNodeId() string {
@@ -9637,7 +9959,7 @@ type ChangeRoleResponse struct {
 
 func (x *ChangeRoleResponse) Reset() {
 	*x = ChangeRoleResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9649,7 +9971,7 @@ func (x *ChangeRoleResponse) String() string {
 func (*ChangeRoleResponse) ProtoMessage() {}
 
 func (x *ChangeRoleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9662,7 +9984,7 @@ func (x *ChangeRoleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRoleResponse.ProtoReflect.Descriptor instead.
 func (*ChangeRoleResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{151}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *ChangeRoleResponse) GetVotes() bool {
@@ -9698,7 +10020,7 @@ type SetRoleRequest struct {
 
 func (x *SetRoleRequest) Reset() {
 	*x = SetRoleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9710,7 +10032,7 @@ func (x *SetRoleRequest) String() string {
 func (*SetRoleRequest) ProtoMessage() {}
 
 func (x *SetRoleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9723,7 +10045,7 @@ func (x *SetRoleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRoleRequest.ProtoReflect.Descriptor instead.
 func (*SetRoleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{152}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *SetRoleRequest) GetNodeId() string {
@@ -9757,7 +10079,7 @@ type AnnounceRequest struct {
 
 func (x *AnnounceRequest) Reset() {
 	*x = AnnounceRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9769,7 +10091,7 @@ func (x *AnnounceRequest) String() string {
 func (*AnnounceRequest) ProtoMessage() {}
 
 func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9782,7 +10104,7 @@ func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceRequest.ProtoReflect.Descriptor instead.
 func (*AnnounceRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{153}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *AnnounceRequest) GetRaftAddress() string {
@@ -9807,7 +10129,7 @@ type AnnounceResponse struct {
 
 func (x *AnnounceResponse) Reset() {
 	*x = AnnounceResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9819,7 +10141,7 @@ func (x *AnnounceResponse) String() string {
 func (*AnnounceResponse) ProtoMessage() {}
 
 func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9832,7 +10154,7 @@ func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceResponse.ProtoReflect.Descriptor instead.
 func (*AnnounceResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{154}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{159}
 }
 
 type RevokeOperatorRequest struct {
@@ -9847,7 +10169,7 @@ type RevokeOperatorRequest struct {
 
 func (x *RevokeOperatorRequest) Reset() {
 	*x = RevokeOperatorRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9859,7 +10181,7 @@ func (x *RevokeOperatorRequest) String() string {
 func (*RevokeOperatorRequest) ProtoMessage() {}
 
 func (x *RevokeOperatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9872,7 +10194,7 @@ func (x *RevokeOperatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeOperatorRequest.ProtoReflect.Descriptor instead.
 func (*RevokeOperatorRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{155}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *RevokeOperatorRequest) GetName() string {
@@ -9904,7 +10226,7 @@ type RevokeOperatorResponse struct {
 
 func (x *RevokeOperatorResponse) Reset() {
 	*x = RevokeOperatorResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9916,7 +10238,7 @@ func (x *RevokeOperatorResponse) String() string {
 func (*RevokeOperatorResponse) ProtoMessage() {}
 
 func (x *RevokeOperatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9929,7 +10251,7 @@ func (x *RevokeOperatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeOperatorResponse.ProtoReflect.Descriptor instead.
 func (*RevokeOperatorResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{156}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{161}
 }
 
 type ListRevokedRequest struct {
@@ -9940,7 +10262,7 @@ type ListRevokedRequest struct {
 
 func (x *ListRevokedRequest) Reset() {
 	*x = ListRevokedRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9952,7 +10274,7 @@ func (x *ListRevokedRequest) String() string {
 func (*ListRevokedRequest) ProtoMessage() {}
 
 func (x *ListRevokedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9965,7 +10287,7 @@ func (x *ListRevokedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRevokedRequest.ProtoReflect.Descriptor instead.
 func (*ListRevokedRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{157}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{162}
 }
 
 type ListPeopleRequest struct {
@@ -9976,7 +10298,7 @@ type ListPeopleRequest struct {
 
 func (x *ListPeopleRequest) Reset() {
 	*x = ListPeopleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9988,7 +10310,7 @@ func (x *ListPeopleRequest) String() string {
 func (*ListPeopleRequest) ProtoMessage() {}
 
 func (x *ListPeopleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10001,7 +10323,7 @@ func (x *ListPeopleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeopleRequest.ProtoReflect.Descriptor instead.
 func (*ListPeopleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{158}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{163}
 }
 
 type ListCasesRequest struct {
@@ -10012,7 +10334,7 @@ type ListCasesRequest struct {
 
 func (x *ListCasesRequest) Reset() {
 	*x = ListCasesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10024,7 +10346,7 @@ func (x *ListCasesRequest) String() string {
 func (*ListCasesRequest) ProtoMessage() {}
 
 func (x *ListCasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10037,7 +10359,7 @@ func (x *ListCasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCasesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{159}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{164}
 }
 
 type ListCasesResponse struct {
@@ -10049,7 +10371,7 @@ type ListCasesResponse struct {
 
 func (x *ListCasesResponse) Reset() {
 	*x = ListCasesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10061,7 +10383,7 @@ func (x *ListCasesResponse) String() string {
 func (*ListCasesResponse) ProtoMessage() {}
 
 func (x *ListCasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10074,7 +10396,7 @@ func (x *ListCasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCasesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{160}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *ListCasesResponse) GetCases() []*CaseFile {
@@ -10105,7 +10427,7 @@ type CaseFile struct {
 
 func (x *CaseFile) Reset() {
 	*x = CaseFile{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10117,7 +10439,7 @@ func (x *CaseFile) String() string {
 func (*CaseFile) ProtoMessage() {}
 
 func (x *CaseFile) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10130,7 +10452,7 @@ func (x *CaseFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseFile.ProtoReflect.Descriptor instead.
 func (*CaseFile) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{161}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *CaseFile) GetId() string {
@@ -10235,7 +10557,7 @@ type CaseNamesRequest struct {
 
 func (x *CaseNamesRequest) Reset() {
 	*x = CaseNamesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10247,7 +10569,7 @@ func (x *CaseNamesRequest) String() string {
 func (*CaseNamesRequest) ProtoMessage() {}
 
 func (x *CaseNamesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10260,7 +10582,7 @@ func (x *CaseNamesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseNamesRequest.ProtoReflect.Descriptor instead.
 func (*CaseNamesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{162}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *CaseNamesRequest) GetId() string {
@@ -10287,7 +10609,7 @@ type CaseNamesResponse struct {
 
 func (x *CaseNamesResponse) Reset() {
 	*x = CaseNamesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10299,7 +10621,7 @@ func (x *CaseNamesResponse) String() string {
 func (*CaseNamesResponse) ProtoMessage() {}
 
 func (x *CaseNamesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10312,7 +10634,7 @@ func (x *CaseNamesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseNamesResponse.ProtoReflect.Descriptor instead.
 func (*CaseNamesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{163}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *CaseNamesResponse) GetNames() []*CaseName {
@@ -10342,7 +10664,7 @@ type CaseName struct {
 
 func (x *CaseName) Reset() {
 	*x = CaseName{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10354,7 +10676,7 @@ func (x *CaseName) String() string {
 func (*CaseName) ProtoMessage() {}
 
 func (x *CaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10367,7 +10689,7 @@ func (x *CaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseName.ProtoReflect.Descriptor instead.
 func (*CaseName) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{164}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *CaseName) GetName() string {
@@ -10416,7 +10738,7 @@ type ListProposalsRequest struct {
 
 func (x *ListProposalsRequest) Reset() {
 	*x = ListProposalsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10428,7 +10750,7 @@ func (x *ListProposalsRequest) String() string {
 func (*ListProposalsRequest) ProtoMessage() {}
 
 func (x *ListProposalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10441,7 +10763,7 @@ func (x *ListProposalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListProposalsRequest.ProtoReflect.Descriptor instead.
 func (*ListProposalsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{165}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *ListProposalsRequest) GetPaged() bool {
@@ -10491,7 +10813,7 @@ type ListProposalsResponse struct {
 
 func (x *ListProposalsResponse) Reset() {
 	*x = ListProposalsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10503,7 +10825,7 @@ func (x *ListProposalsResponse) String() string {
 func (*ListProposalsResponse) ProtoMessage() {}
 
 func (x *ListProposalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10516,7 +10838,7 @@ func (x *ListProposalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListProposalsResponse.ProtoReflect.Descriptor instead.
 func (*ListProposalsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{166}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *ListProposalsResponse) GetProposals() []*Proposal {
@@ -10564,7 +10886,7 @@ type Proposal struct {
 
 func (x *Proposal) Reset() {
 	*x = Proposal{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10576,7 +10898,7 @@ func (x *Proposal) String() string {
 func (*Proposal) ProtoMessage() {}
 
 func (x *Proposal) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10589,7 +10911,7 @@ func (x *Proposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proposal.ProtoReflect.Descriptor instead.
 func (*Proposal) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{167}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Proposal) GetNumber() uint64 {
@@ -10682,7 +11004,7 @@ type DecideProposalRequest struct {
 
 func (x *DecideProposalRequest) Reset() {
 	*x = DecideProposalRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10694,7 +11016,7 @@ func (x *DecideProposalRequest) String() string {
 func (*DecideProposalRequest) ProtoMessage() {}
 
 func (x *DecideProposalRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10707,7 +11029,7 @@ func (x *DecideProposalRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecideProposalRequest.ProtoReflect.Descriptor instead.
 func (*DecideProposalRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{168}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *DecideProposalRequest) GetNumber() uint64 {
@@ -10749,7 +11071,7 @@ type DecideProposalResponse struct {
 
 func (x *DecideProposalResponse) Reset() {
 	*x = DecideProposalResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10761,7 +11083,7 @@ func (x *DecideProposalResponse) String() string {
 func (*DecideProposalResponse) ProtoMessage() {}
 
 func (x *DecideProposalResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10774,7 +11096,7 @@ func (x *DecideProposalResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecideProposalResponse.ProtoReflect.Descriptor instead.
 func (*DecideProposalResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{169}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *DecideProposalResponse) GetIndex() uint64 {
@@ -10810,7 +11132,7 @@ type Person struct {
 
 func (x *Person) Reset() {
 	*x = Person{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10822,7 +11144,7 @@ func (x *Person) String() string {
 func (*Person) ProtoMessage() {}
 
 func (x *Person) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10835,7 +11157,7 @@ func (x *Person) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Person.ProtoReflect.Descriptor instead.
 func (*Person) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{170}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *Person) GetName() string {
@@ -10903,7 +11225,7 @@ type ListPeopleResponse struct {
 
 func (x *ListPeopleResponse) Reset() {
 	*x = ListPeopleResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10915,7 +11237,7 @@ func (x *ListPeopleResponse) String() string {
 func (*ListPeopleResponse) ProtoMessage() {}
 
 func (x *ListPeopleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10928,7 +11250,7 @@ func (x *ListPeopleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeopleResponse.ProtoReflect.Descriptor instead.
 func (*ListPeopleResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{171}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *ListPeopleResponse) GetPeople() []*Person {
@@ -10949,7 +11271,7 @@ type RevokedCertificate struct {
 
 func (x *RevokedCertificate) Reset() {
 	*x = RevokedCertificate{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10961,7 +11283,7 @@ func (x *RevokedCertificate) String() string {
 func (*RevokedCertificate) ProtoMessage() {}
 
 func (x *RevokedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10974,7 +11296,7 @@ func (x *RevokedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokedCertificate.ProtoReflect.Descriptor instead.
 func (*RevokedCertificate) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{172}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *RevokedCertificate) GetName() string {
@@ -11007,7 +11329,7 @@ type ListRevokedResponse struct {
 
 func (x *ListRevokedResponse) Reset() {
 	*x = ListRevokedResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11019,7 +11341,7 @@ func (x *ListRevokedResponse) String() string {
 func (*ListRevokedResponse) ProtoMessage() {}
 
 func (x *ListRevokedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11032,7 +11354,7 @@ func (x *ListRevokedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRevokedResponse.ProtoReflect.Descriptor instead.
 func (*ListRevokedResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{173}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ListRevokedResponse) GetRevoked() []*RevokedCertificate {
@@ -11050,7 +11372,7 @@ type TrustRequest struct {
 
 func (x *TrustRequest) Reset() {
 	*x = TrustRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11062,7 +11384,7 @@ func (x *TrustRequest) String() string {
 func (*TrustRequest) ProtoMessage() {}
 
 func (x *TrustRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11075,7 +11397,7 @@ func (x *TrustRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustRequest.ProtoReflect.Descriptor instead.
 func (*TrustRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
 }
 
 // MemberTrust is what a member does, by its own word.
@@ -11093,7 +11415,7 @@ type MemberTrust struct {
 
 func (x *MemberTrust) Reset() {
 	*x = MemberTrust{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11105,7 +11427,7 @@ func (x *MemberTrust) String() string {
 func (*MemberTrust) ProtoMessage() {}
 
 func (x *MemberTrust) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11118,7 +11440,7 @@ func (x *MemberTrust) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberTrust.ProtoReflect.Descriptor instead.
 func (*MemberTrust) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *MemberTrust) GetNodeId() string {
@@ -11168,7 +11490,7 @@ type TrustResponse struct {
 
 func (x *TrustResponse) Reset() {
 	*x = TrustResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11180,7 +11502,7 @@ func (x *TrustResponse) String() string {
 func (*TrustResponse) ProtoMessage() {}
 
 func (x *TrustResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11193,7 +11515,7 @@ func (x *TrustResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustResponse.ProtoReflect.Descriptor instead.
 func (*TrustResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *TrustResponse) GetVersion() uint64 {
@@ -11229,7 +11551,7 @@ type PutTrustRequest struct {
 
 func (x *PutTrustRequest) Reset() {
 	*x = PutTrustRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11241,7 +11563,7 @@ func (x *PutTrustRequest) String() string {
 func (*PutTrustRequest) ProtoMessage() {}
 
 func (x *PutTrustRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11254,7 +11576,7 @@ func (x *PutTrustRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTrustRequest.ProtoReflect.Descriptor instead.
 func (*PutTrustRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *PutTrustRequest) GetExpectedVersion() uint64 {
@@ -11286,7 +11608,7 @@ type PutTrustResponse struct {
 
 func (x *PutTrustResponse) Reset() {
 	*x = PutTrustResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11298,7 +11620,7 @@ func (x *PutTrustResponse) String() string {
 func (*PutTrustResponse) ProtoMessage() {}
 
 func (x *PutTrustResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11311,7 +11633,7 @@ func (x *PutTrustResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTrustResponse.ProtoReflect.Descriptor instead.
 func (*PutTrustResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
 }
 
 type RequestCertificateRequest struct {
@@ -11322,7 +11644,7 @@ type RequestCertificateRequest struct {
 
 func (x *RequestCertificateRequest) Reset() {
 	*x = RequestCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11334,7 +11656,7 @@ func (x *RequestCertificateRequest) String() string {
 func (*RequestCertificateRequest) ProtoMessage() {}
 
 func (x *RequestCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11347,7 +11669,7 @@ func (x *RequestCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCertificateRequest.ProtoReflect.Descriptor instead.
 func (*RequestCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
 }
 
 type RequestCertificateResponse struct {
@@ -11360,7 +11682,7 @@ type RequestCertificateResponse struct {
 
 func (x *RequestCertificateResponse) Reset() {
 	*x = RequestCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11372,7 +11694,7 @@ func (x *RequestCertificateResponse) String() string {
 func (*RequestCertificateResponse) ProtoMessage() {}
 
 func (x *RequestCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11385,7 +11707,7 @@ func (x *RequestCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCertificateResponse.ProtoReflect.Descriptor instead.
 func (*RequestCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *RequestCertificateResponse) GetRequest() []byte {
@@ -11406,7 +11728,7 @@ type InstallCertificateRequest struct {
 
 func (x *InstallCertificateRequest) Reset() {
 	*x = InstallCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11418,7 +11740,7 @@ func (x *InstallCertificateRequest) String() string {
 func (*InstallCertificateRequest) ProtoMessage() {}
 
 func (x *InstallCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11431,7 +11753,7 @@ func (x *InstallCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InstallCertificateRequest.ProtoReflect.Descriptor instead.
 func (*InstallCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *InstallCertificateRequest) GetCertificate() []byte {
@@ -11456,7 +11778,7 @@ type InstallCertificateResponse struct {
 
 func (x *InstallCertificateResponse) Reset() {
 	*x = InstallCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11468,7 +11790,7 @@ func (x *InstallCertificateResponse) String() string {
 func (*InstallCertificateResponse) ProtoMessage() {}
 
 func (x *InstallCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11481,7 +11803,7 @@ func (x *InstallCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InstallCertificateResponse.ProtoReflect.Descriptor instead.
 func (*InstallCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
 }
 
 type RenewCertificateRequest struct {
@@ -11496,7 +11818,7 @@ type RenewCertificateRequest struct {
 
 func (x *RenewCertificateRequest) Reset() {
 	*x = RenewCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11508,7 +11830,7 @@ func (x *RenewCertificateRequest) String() string {
 func (*RenewCertificateRequest) ProtoMessage() {}
 
 func (x *RenewCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11521,7 +11843,7 @@ func (x *RenewCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewCertificateRequest.ProtoReflect.Descriptor instead.
 func (*RenewCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *RenewCertificateRequest) GetNodeId() string {
@@ -11555,7 +11877,7 @@ type RenewCertificateResponse struct {
 
 func (x *RenewCertificateResponse) Reset() {
 	*x = RenewCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11567,7 +11889,7 @@ func (x *RenewCertificateResponse) String() string {
 func (*RenewCertificateResponse) ProtoMessage() {}
 
 func (x *RenewCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11580,7 +11902,7 @@ func (x *RenewCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewCertificateResponse.ProtoReflect.Descriptor instead.
 func (*RenewCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *RenewCertificateResponse) GetRequest() []byte {
@@ -11600,7 +11922,7 @@ type OverviewRequest struct {
 
 func (x *OverviewRequest) Reset() {
 	*x = OverviewRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11612,7 +11934,7 @@ func (x *OverviewRequest) String() string {
 func (*OverviewRequest) ProtoMessage() {}
 
 func (x *OverviewRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11625,7 +11947,7 @@ func (x *OverviewRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverviewRequest.ProtoReflect.Descriptor instead.
 func (*OverviewRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *OverviewRequest) GetTld() string {
@@ -11650,7 +11972,7 @@ type OverviewResponse struct {
 
 func (x *OverviewResponse) Reset() {
 	*x = OverviewResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11662,7 +11984,7 @@ func (x *OverviewResponse) String() string {
 func (*OverviewResponse) ProtoMessage() {}
 
 func (x *OverviewResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11675,7 +11997,7 @@ func (x *OverviewResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverviewResponse.ProtoReflect.Descriptor instead.
 func (*OverviewResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *OverviewResponse) GetMembers() *MembersResponse {
@@ -11721,7 +12043,7 @@ type LastHourRequest struct {
 
 func (x *LastHourRequest) Reset() {
 	*x = LastHourRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11733,7 +12055,7 @@ func (x *LastHourRequest) String() string {
 func (*LastHourRequest) ProtoMessage() {}
 
 func (x *LastHourRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11746,7 +12068,7 @@ func (x *LastHourRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LastHourRequest.ProtoReflect.Descriptor instead.
 func (*LastHourRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
 }
 
 // NodeHour is what a node keeps in memory, the earliest first.
@@ -11766,7 +12088,7 @@ type NodeHour struct {
 
 func (x *NodeHour) Reset() {
 	*x = NodeHour{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11778,7 +12100,7 @@ func (x *NodeHour) String() string {
 func (*NodeHour) ProtoMessage() {}
 
 func (x *NodeHour) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11791,7 +12113,7 @@ func (x *NodeHour) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeHour.ProtoReflect.Descriptor instead.
 func (*NodeHour) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *NodeHour) GetFigures() []*Figures {
@@ -11859,7 +12181,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11871,7 +12193,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11884,7 +12206,7 @@ func (x *Figures) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Figures.ProtoReflect.Descriptor instead.
 func (*Figures) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
 }
 
 func (x *Figures) GetBeginMs() int64 {
@@ -11978,7 +12300,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11990,7 +12312,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12003,7 +12325,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *Event) GetAtMs() int64 {
@@ -12060,7 +12382,7 @@ type ChangeGossipKeyRequest struct {
 
 func (x *ChangeGossipKeyRequest) Reset() {
 	*x = ChangeGossipKeyRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12072,7 +12394,7 @@ func (x *ChangeGossipKeyRequest) String() string {
 func (*ChangeGossipKeyRequest) ProtoMessage() {}
 
 func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12085,7 +12407,7 @@ func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *ChangeGossipKeyRequest) GetChange() GossipKeyChange {
@@ -12119,7 +12441,7 @@ type ChangeGossipKeyResponse struct {
 
 func (x *ChangeGossipKeyResponse) Reset() {
 	*x = ChangeGossipKeyResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12131,7 +12453,7 @@ func (x *ChangeGossipKeyResponse) String() string {
 func (*ChangeGossipKeyResponse) ProtoMessage() {}
 
 func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12144,7 +12466,7 @@ func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *ChangeGossipKeyResponse) GetKeySha256() [][]byte {
@@ -12162,7 +12484,7 @@ type GossipKeysRequest struct {
 
 func (x *GossipKeysRequest) Reset() {
 	*x = GossipKeysRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12174,7 +12496,7 @@ func (x *GossipKeysRequest) String() string {
 func (*GossipKeysRequest) ProtoMessage() {}
 
 func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12187,7 +12509,7 @@ func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysRequest.ProtoReflect.Descriptor instead.
 func (*GossipKeysRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
 }
 
 type GossipKeysResponse struct {
@@ -12200,7 +12522,7 @@ type GossipKeysResponse struct {
 
 func (x *GossipKeysResponse) Reset() {
 	*x = GossipKeysResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12212,7 +12534,7 @@ func (x *GossipKeysResponse) String() string {
 func (*GossipKeysResponse) ProtoMessage() {}
 
 func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12225,7 +12547,7 @@ func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysResponse.ProtoReflect.Descriptor instead.
 func (*GossipKeysResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
 }
 
 func (x *GossipKeysResponse) GetKeys() [][]byte {
@@ -12244,7 +12566,7 @@ type RotateGossipRequest struct {
 
 func (x *RotateGossipRequest) Reset() {
 	*x = RotateGossipRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12256,7 +12578,7 @@ func (x *RotateGossipRequest) String() string {
 func (*RotateGossipRequest) ProtoMessage() {}
 
 func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12269,7 +12591,7 @@ func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *RotateGossipRequest) GetReason() string {
@@ -12291,7 +12613,7 @@ type RotateGossipResponse struct {
 
 func (x *RotateGossipResponse) Reset() {
 	*x = RotateGossipResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12303,7 +12625,7 @@ func (x *RotateGossipResponse) String() string {
 func (*RotateGossipResponse) ProtoMessage() {}
 
 func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12316,7 +12638,7 @@ func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *RotateGossipResponse) GetSteps() []string {
@@ -12341,7 +12663,7 @@ type ZoneSecondariesRequest struct {
 
 func (x *ZoneSecondariesRequest) Reset() {
 	*x = ZoneSecondariesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12353,7 +12675,7 @@ func (x *ZoneSecondariesRequest) String() string {
 func (*ZoneSecondariesRequest) ProtoMessage() {}
 
 func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12366,7 +12688,7 @@ func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesRequest.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
 }
 
 type ZoneSecondariesResponse struct {
@@ -12379,7 +12701,7 @@ type ZoneSecondariesResponse struct {
 
 func (x *ZoneSecondariesResponse) Reset() {
 	*x = ZoneSecondariesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12391,7 +12713,7 @@ func (x *ZoneSecondariesResponse) String() string {
 func (*ZoneSecondariesResponse) ProtoMessage() {}
 
 func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12404,7 +12726,7 @@ func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesResponse.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *ZoneSecondariesResponse) GetNodeId() string {
@@ -12442,7 +12764,7 @@ type ZoneSecondary struct {
 
 func (x *ZoneSecondary) Reset() {
 	*x = ZoneSecondary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12454,7 +12776,7 @@ func (x *ZoneSecondary) String() string {
 func (*ZoneSecondary) ProtoMessage() {}
 
 func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12467,7 +12789,7 @@ func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondary.ProtoReflect.Descriptor instead.
 func (*ZoneSecondary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *ZoneSecondary) GetName() string {
@@ -12550,7 +12872,7 @@ type ZoneStatusRequest struct {
 
 func (x *ZoneStatusRequest) Reset() {
 	*x = ZoneStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12562,7 +12884,7 @@ func (x *ZoneStatusRequest) String() string {
 func (*ZoneStatusRequest) ProtoMessage() {}
 
 func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12575,7 +12897,7 @@ func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusRequest.ProtoReflect.Descriptor instead.
 func (*ZoneStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
 }
 
 func (x *ZoneStatusRequest) GetTld() string {
@@ -12594,7 +12916,7 @@ type ZoneStatusResponse struct {
 
 func (x *ZoneStatusResponse) Reset() {
 	*x = ZoneStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12606,7 +12928,7 @@ func (x *ZoneStatusResponse) String() string {
 func (*ZoneStatusResponse) ProtoMessage() {}
 
 func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12619,7 +12941,7 @@ func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusResponse.ProtoReflect.Descriptor instead.
 func (*ZoneStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *ZoneStatusResponse) GetZones() []*ZoneStatus {
@@ -12662,7 +12984,7 @@ type ZoneStatus struct {
 
 func (x *ZoneStatus) Reset() {
 	*x = ZoneStatus{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12674,7 +12996,7 @@ func (x *ZoneStatus) String() string {
 func (*ZoneStatus) ProtoMessage() {}
 
 func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12687,7 +13009,7 @@ func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatus.ProtoReflect.Descriptor instead.
 func (*ZoneStatus) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *ZoneStatus) GetTld() string {
@@ -12818,7 +13140,7 @@ type ZoneExportRequest struct {
 
 func (x *ZoneExportRequest) Reset() {
 	*x = ZoneExportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12830,7 +13152,7 @@ func (x *ZoneExportRequest) String() string {
 func (*ZoneExportRequest) ProtoMessage() {}
 
 func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12843,7 +13165,7 @@ func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneExportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *ZoneExportRequest) GetTld() string {
@@ -12868,7 +13190,7 @@ type ZoneExportChunk struct {
 
 func (x *ZoneExportChunk) Reset() {
 	*x = ZoneExportChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12880,7 +13202,7 @@ func (x *ZoneExportChunk) String() string {
 func (*ZoneExportChunk) ProtoMessage() {}
 
 func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12893,7 +13215,7 @@ func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportChunk.ProtoReflect.Descriptor instead.
 func (*ZoneExportChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
 }
 
 func (x *ZoneExportChunk) GetSerial() uint32 {
@@ -12936,7 +13258,7 @@ type ZoneImportRequest struct {
 
 func (x *ZoneImportRequest) Reset() {
 	*x = ZoneImportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12948,7 +13270,7 @@ func (x *ZoneImportRequest) String() string {
 func (*ZoneImportRequest) ProtoMessage() {}
 
 func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12961,7 +13283,7 @@ func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneImportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *ZoneImportRequest) GetCommands() []*fsmpb.Command {
@@ -12995,7 +13317,7 @@ type ZoneImportResponse struct {
 
 func (x *ZoneImportResponse) Reset() {
 	*x = ZoneImportResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13007,7 +13329,7 @@ func (x *ZoneImportResponse) String() string {
 func (*ZoneImportResponse) ProtoMessage() {}
 
 func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13020,7 +13342,7 @@ func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportResponse.ProtoReflect.Descriptor instead.
 func (*ZoneImportResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *ZoneImportResponse) GetResults() []*fsmpb.Result {
@@ -13038,7 +13360,7 @@ type ClockConfirmRequest struct {
 
 func (x *ClockConfirmRequest) Reset() {
 	*x = ClockConfirmRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13050,7 +13372,7 @@ func (x *ClockConfirmRequest) String() string {
 func (*ClockConfirmRequest) ProtoMessage() {}
 
 func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13063,7 +13385,7 @@ func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmRequest.ProtoReflect.Descriptor instead.
 func (*ClockConfirmRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
 }
 
 type ClockConfirmResponse struct {
@@ -13076,7 +13398,7 @@ type ClockConfirmResponse struct {
 
 func (x *ClockConfirmResponse) Reset() {
 	*x = ClockConfirmResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13088,7 +13410,7 @@ func (x *ClockConfirmResponse) String() string {
 func (*ClockConfirmResponse) ProtoMessage() {}
 
 func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13101,7 +13423,7 @@ func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmResponse.ProtoReflect.Descriptor instead.
 func (*ClockConfirmResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *ClockConfirmResponse) GetMovedMs() int64 {
@@ -13120,7 +13442,7 @@ type ExplainNameRequest struct {
 
 func (x *ExplainNameRequest) Reset() {
 	*x = ExplainNameRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13132,7 +13454,7 @@ func (x *ExplainNameRequest) String() string {
 func (*ExplainNameRequest) ProtoMessage() {}
 
 func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13145,7 +13467,7 @@ func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameRequest.ProtoReflect.Descriptor instead.
 func (*ExplainNameRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *ExplainNameRequest) GetName() string {
@@ -13189,7 +13511,7 @@ type ExplainNameResponse struct {
 
 func (x *ExplainNameResponse) Reset() {
 	*x = ExplainNameResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13201,7 +13523,7 @@ func (x *ExplainNameResponse) String() string {
 func (*ExplainNameResponse) ProtoMessage() {}
 
 func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13214,7 +13536,7 @@ func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameResponse.ProtoReflect.Descriptor instead.
 func (*ExplainNameResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *ExplainNameResponse) GetTld() string {
@@ -13350,7 +13672,7 @@ type DomainDeletion struct {
 
 func (x *DomainDeletion) Reset() {
 	*x = DomainDeletion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13362,7 +13684,7 @@ func (x *DomainDeletion) String() string {
 func (*DomainDeletion) ProtoMessage() {}
 
 func (x *DomainDeletion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13375,7 +13697,7 @@ func (x *DomainDeletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDeletion.ProtoReflect.Descriptor instead.
 func (*DomainDeletion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *DomainDeletion) GetDeletedAtMs() int64 {
@@ -13431,7 +13753,7 @@ type DelegatedServer struct {
 
 func (x *DelegatedServer) Reset() {
 	*x = DelegatedServer{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13443,7 +13765,7 @@ func (x *DelegatedServer) String() string {
 func (*DelegatedServer) ProtoMessage() {}
 
 func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13456,7 +13778,7 @@ func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegatedServer.ProtoReflect.Descriptor instead.
 func (*DelegatedServer) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *DelegatedServer) GetName() string {
@@ -13485,7 +13807,7 @@ type Delegation struct {
 
 func (x *Delegation) Reset() {
 	*x = Delegation{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13497,7 +13819,7 @@ func (x *Delegation) String() string {
 func (*Delegation) ProtoMessage() {}
 
 func (x *Delegation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13510,7 +13832,7 @@ func (x *Delegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delegation.ProtoReflect.Descriptor instead.
 func (*Delegation) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{213}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *Delegation) GetName() string {
@@ -13546,7 +13868,7 @@ type DelegationTest struct {
 
 func (x *DelegationTest) Reset() {
 	*x = DelegationTest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13558,7 +13880,7 @@ func (x *DelegationTest) String() string {
 func (*DelegationTest) ProtoMessage() {}
 
 func (x *DelegationTest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13571,7 +13893,7 @@ func (x *DelegationTest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationTest.ProtoReflect.Descriptor instead.
 func (*DelegationTest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{214}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{219}
 }
 
 func (x *DelegationTest) GetNode() string {
@@ -13607,7 +13929,7 @@ type ServerAnswer struct {
 
 func (x *ServerAnswer) Reset() {
 	*x = ServerAnswer{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13619,7 +13941,7 @@ func (x *ServerAnswer) String() string {
 func (*ServerAnswer) ProtoMessage() {}
 
 func (x *ServerAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13632,7 +13954,7 @@ func (x *ServerAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerAnswer.ProtoReflect.Descriptor instead.
 func (*ServerAnswer) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{215}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *ServerAnswer) GetServer() string {
@@ -13678,7 +14000,7 @@ type ProbeRequest struct {
 
 func (x *ProbeRequest) Reset() {
 	*x = ProbeRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13690,7 +14012,7 @@ func (x *ProbeRequest) String() string {
 func (*ProbeRequest) ProtoMessage() {}
 
 func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13703,7 +14025,7 @@ func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeRequest.ProtoReflect.Descriptor instead.
 func (*ProbeRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{216}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *ProbeRequest) GetDelegation() *Delegation {
@@ -13744,7 +14066,7 @@ type ProbeResponse struct {
 
 func (x *ProbeResponse) Reset() {
 	*x = ProbeResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13756,7 +14078,7 @@ func (x *ProbeResponse) String() string {
 func (*ProbeResponse) ProtoMessage() {}
 
 func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13769,7 +14091,7 @@ func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeResponse.ProtoReflect.Descriptor instead.
 func (*ProbeResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{217}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *ProbeResponse) GetHasProber() bool {
@@ -13800,7 +14122,7 @@ type TestDelegationRequest struct {
 
 func (x *TestDelegationRequest) Reset() {
 	*x = TestDelegationRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13812,7 +14134,7 @@ func (x *TestDelegationRequest) String() string {
 func (*TestDelegationRequest) ProtoMessage() {}
 
 func (x *TestDelegationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13825,7 +14147,7 @@ func (x *TestDelegationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestDelegationRequest.ProtoReflect.Descriptor instead.
 func (*TestDelegationRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{218}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *TestDelegationRequest) GetName() string {
@@ -13867,7 +14189,7 @@ type TestDelegationResponse struct {
 
 func (x *TestDelegationResponse) Reset() {
 	*x = TestDelegationResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13879,7 +14201,7 @@ func (x *TestDelegationResponse) String() string {
 func (*TestDelegationResponse) ProtoMessage() {}
 
 func (x *TestDelegationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13892,7 +14214,7 @@ func (x *TestDelegationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestDelegationResponse.ProtoReflect.Descriptor instead.
 func (*TestDelegationResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{219}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *TestDelegationResponse) GetDelegation() *Delegation {
@@ -13923,7 +14245,7 @@ type ZoneHealthRequest struct {
 
 func (x *ZoneHealthRequest) Reset() {
 	*x = ZoneHealthRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13935,7 +14257,7 @@ func (x *ZoneHealthRequest) String() string {
 func (*ZoneHealthRequest) ProtoMessage() {}
 
 func (x *ZoneHealthRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13948,7 +14270,7 @@ func (x *ZoneHealthRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHealthRequest.ProtoReflect.Descriptor instead.
 func (*ZoneHealthRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{220}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *ZoneHealthRequest) GetTld() string {
@@ -13994,7 +14316,7 @@ type ZoneHealthResponse struct {
 
 func (x *ZoneHealthResponse) Reset() {
 	*x = ZoneHealthResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14006,7 +14328,7 @@ func (x *ZoneHealthResponse) String() string {
 func (*ZoneHealthResponse) ProtoMessage() {}
 
 func (x *ZoneHealthResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14019,7 +14341,7 @@ func (x *ZoneHealthResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHealthResponse.ProtoReflect.Descriptor instead.
 func (*ZoneHealthResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{221}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *ZoneHealthResponse) GetChecks() bool {
@@ -14065,7 +14387,7 @@ type FailingDelegation struct {
 
 func (x *FailingDelegation) Reset() {
 	*x = FailingDelegation{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14077,7 +14399,7 @@ func (x *FailingDelegation) String() string {
 func (*FailingDelegation) ProtoMessage() {}
 
 func (x *FailingDelegation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14090,7 +14412,7 @@ func (x *FailingDelegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FailingDelegation.ProtoReflect.Descriptor instead.
 func (*FailingDelegation) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{222}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *FailingDelegation) GetName() string {
@@ -14156,7 +14478,7 @@ type AuditRequest struct {
 
 func (x *AuditRequest) Reset() {
 	*x = AuditRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14168,7 +14490,7 @@ func (x *AuditRequest) String() string {
 func (*AuditRequest) ProtoMessage() {}
 
 func (x *AuditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14181,7 +14503,7 @@ func (x *AuditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRequest.ProtoReflect.Descriptor instead.
 func (*AuditRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{223}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *AuditRequest) GetSinceMs() int64 {
@@ -14247,7 +14569,7 @@ type AuditResponse struct {
 
 func (x *AuditResponse) Reset() {
 	*x = AuditResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14259,7 +14581,7 @@ func (x *AuditResponse) String() string {
 func (*AuditResponse) ProtoMessage() {}
 
 func (x *AuditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14272,7 +14594,7 @@ func (x *AuditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditResponse.ProtoReflect.Descriptor instead.
 func (*AuditResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{224}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *AuditResponse) GetChanges() []*AuditedChange {
@@ -14322,7 +14644,7 @@ type AuditedChange struct {
 
 func (x *AuditedChange) Reset() {
 	*x = AuditedChange{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14334,7 +14656,7 @@ func (x *AuditedChange) String() string {
 func (*AuditedChange) ProtoMessage() {}
 
 func (x *AuditedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14347,7 +14669,7 @@ func (x *AuditedChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditedChange.ProtoReflect.Descriptor instead.
 func (*AuditedChange) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{225}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *AuditedChange) GetIndex() uint64 {
@@ -14466,7 +14788,7 @@ type ListParameter struct {
 
 func (x *ListParameter) Reset() {
 	*x = ListParameter{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14478,7 +14800,7 @@ func (x *ListParameter) String() string {
 func (*ListParameter) ProtoMessage() {}
 
 func (x *ListParameter) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14491,7 +14813,7 @@ func (x *ListParameter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParameter.ProtoReflect.Descriptor instead.
 func (*ListParameter) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{226}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *ListParameter) GetName() string {
@@ -14519,7 +14841,7 @@ type ListObjectsRequest struct {
 
 func (x *ListObjectsRequest) Reset() {
 	*x = ListObjectsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14531,7 +14853,7 @@ func (x *ListObjectsRequest) String() string {
 func (*ListObjectsRequest) ProtoMessage() {}
 
 func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14544,7 +14866,7 @@ func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsRequest.ProtoReflect.Descriptor instead.
 func (*ListObjectsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{227}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *ListObjectsRequest) GetKind() uint32 {
@@ -14574,7 +14896,7 @@ type ListObjectsChunk struct {
 
 func (x *ListObjectsChunk) Reset() {
 	*x = ListObjectsChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14586,7 +14908,7 @@ func (x *ListObjectsChunk) String() string {
 func (*ListObjectsChunk) ProtoMessage() {}
 
 func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14599,7 +14921,7 @@ func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsChunk.ProtoReflect.Descriptor instead.
 func (*ListObjectsChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{228}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *ListObjectsChunk) GetColumns() []string {
@@ -14632,7 +14954,7 @@ type ListedObject struct {
 
 func (x *ListedObject) Reset() {
 	*x = ListedObject{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14644,7 +14966,7 @@ func (x *ListedObject) String() string {
 func (*ListedObject) ProtoMessage() {}
 
 func (x *ListedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14657,7 +14979,7 @@ func (x *ListedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedObject.ProtoReflect.Descriptor instead.
 func (*ListedObject) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{229}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{234}
 }
 
 func (x *ListedObject) GetCells() []string {
@@ -14676,7 +14998,7 @@ type CountDomainsRequest struct {
 
 func (x *CountDomainsRequest) Reset() {
 	*x = CountDomainsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14688,7 +15010,7 @@ func (x *CountDomainsRequest) String() string {
 func (*CountDomainsRequest) ProtoMessage() {}
 
 func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14701,7 +15023,7 @@ func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsRequest.ProtoReflect.Descriptor instead.
 func (*CountDomainsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{230}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *CountDomainsRequest) GetParameters() []*ListParameter {
@@ -14720,7 +15042,7 @@ type CountDomainsResponse struct {
 
 func (x *CountDomainsResponse) Reset() {
 	*x = CountDomainsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14732,7 +15054,7 @@ func (x *CountDomainsResponse) String() string {
 func (*CountDomainsResponse) ProtoMessage() {}
 
 func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14745,7 +15067,7 @@ func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsResponse.ProtoReflect.Descriptor instead.
 func (*CountDomainsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{231}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *CountDomainsResponse) GetCounts() []*DomainCount {
@@ -14768,7 +15090,7 @@ type DomainCount struct {
 
 func (x *DomainCount) Reset() {
 	*x = DomainCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14780,7 +15102,7 @@ func (x *DomainCount) String() string {
 func (*DomainCount) ProtoMessage() {}
 
 func (x *DomainCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14793,7 +15115,7 @@ func (x *DomainCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCount.ProtoReflect.Descriptor instead.
 func (*DomainCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{232}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *DomainCount) GetTld() string {
@@ -14846,7 +15168,7 @@ type EscrowWriteRequest struct {
 
 func (x *EscrowWriteRequest) Reset() {
 	*x = EscrowWriteRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14858,7 +15180,7 @@ func (x *EscrowWriteRequest) String() string {
 func (*EscrowWriteRequest) ProtoMessage() {}
 
 func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14871,7 +15193,7 @@ func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteRequest.ProtoReflect.Descriptor instead.
 func (*EscrowWriteRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{233}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{238}
 }
 
 func (x *EscrowWriteRequest) GetTld() string {
@@ -14942,7 +15264,7 @@ type EscrowStatusRequest struct {
 
 func (x *EscrowStatusRequest) Reset() {
 	*x = EscrowStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14954,7 +15276,7 @@ func (x *EscrowStatusRequest) String() string {
 func (*EscrowStatusRequest) ProtoMessage() {}
 
 func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14967,7 +15289,7 @@ func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusRequest.ProtoReflect.Descriptor instead.
 func (*EscrowStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{234}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{239}
 }
 
 func (x *EscrowStatusRequest) GetTld() string {
@@ -14995,7 +15317,7 @@ type EscrowStatusResponse struct {
 
 func (x *EscrowStatusResponse) Reset() {
 	*x = EscrowStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15007,7 +15329,7 @@ func (x *EscrowStatusResponse) String() string {
 func (*EscrowStatusResponse) ProtoMessage() {}
 
 func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15020,7 +15342,7 @@ func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusResponse.ProtoReflect.Descriptor instead.
 func (*EscrowStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{235}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{240}
 }
 
 func (x *EscrowStatusResponse) GetRecipients() []*EscrowStanding {
@@ -15051,7 +15373,7 @@ type EscrowStanding struct {
 
 func (x *EscrowStanding) Reset() {
 	*x = EscrowStanding{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15063,7 +15385,7 @@ func (x *EscrowStanding) String() string {
 func (*EscrowStanding) ProtoMessage() {}
 
 func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15076,7 +15398,7 @@ func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStanding.ProtoReflect.Descriptor instead.
 func (*EscrowStanding) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{236}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{241}
 }
 
 func (x *EscrowStanding) GetTld() string {
@@ -15139,7 +15461,7 @@ type EscrowDeposit struct {
 
 func (x *EscrowDeposit) Reset() {
 	*x = EscrowDeposit{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15151,7 +15473,7 @@ func (x *EscrowDeposit) String() string {
 func (*EscrowDeposit) ProtoMessage() {}
 
 func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15164,7 +15486,7 @@ func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowDeposit.ProtoReflect.Descriptor instead.
 func (*EscrowDeposit) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{237}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{242}
 }
 
 func (x *EscrowDeposit) GetDayMs() int64 {
@@ -15292,7 +15614,7 @@ type EscrowWriteChunk struct {
 
 func (x *EscrowWriteChunk) Reset() {
 	*x = EscrowWriteChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15304,7 +15626,7 @@ func (x *EscrowWriteChunk) String() string {
 func (*EscrowWriteChunk) ProtoMessage() {}
 
 func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15317,7 +15639,7 @@ func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteChunk.ProtoReflect.Descriptor instead.
 func (*EscrowWriteChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{238}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{243}
 }
 
 func (x *EscrowWriteChunk) GetData() []byte {
@@ -15356,7 +15678,7 @@ type EscrowSummary struct {
 
 func (x *EscrowSummary) Reset() {
 	*x = EscrowSummary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15368,7 +15690,7 @@ func (x *EscrowSummary) String() string {
 func (*EscrowSummary) ProtoMessage() {}
 
 func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15381,7 +15703,7 @@ func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSummary.ProtoReflect.Descriptor instead.
 func (*EscrowSummary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{239}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{244}
 }
 
 func (x *EscrowSummary) GetId() string {
@@ -15429,7 +15751,7 @@ type EscrowCount struct {
 
 func (x *EscrowCount) Reset() {
 	*x = EscrowCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15441,7 +15763,7 @@ func (x *EscrowCount) String() string {
 func (*EscrowCount) ProtoMessage() {}
 
 func (x *EscrowCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15454,7 +15776,7 @@ func (x *EscrowCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowCount.ProtoReflect.Descriptor instead.
 func (*EscrowCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{240}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{245}
 }
 
 func (x *EscrowCount) GetUri() string {
@@ -15479,7 +15801,7 @@ type CheckRequest struct {
 
 func (x *CheckRequest) Reset() {
 	*x = CheckRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15491,7 +15813,7 @@ func (x *CheckRequest) String() string {
 func (*CheckRequest) ProtoMessage() {}
 
 func (x *CheckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15504,7 +15826,7 @@ func (x *CheckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckRequest.ProtoReflect.Descriptor instead.
 func (*CheckRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{241}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{246}
 }
 
 type CheckChunk struct {
@@ -15525,7 +15847,7 @@ type CheckChunk struct {
 
 func (x *CheckChunk) Reset() {
 	*x = CheckChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15537,7 +15859,7 @@ func (x *CheckChunk) String() string {
 func (*CheckChunk) ProtoMessage() {}
 
 func (x *CheckChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15550,7 +15872,7 @@ func (x *CheckChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckChunk.ProtoReflect.Descriptor instead.
 func (*CheckChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{242}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{247}
 }
 
 func (x *CheckChunk) GetNodeId() string {
@@ -15616,7 +15938,7 @@ type CheckProblem struct {
 
 func (x *CheckProblem) Reset() {
 	*x = CheckProblem{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15628,7 +15950,7 @@ func (x *CheckProblem) String() string {
 func (*CheckProblem) ProtoMessage() {}
 
 func (x *CheckProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15641,7 +15963,7 @@ func (x *CheckProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckProblem.ProtoReflect.Descriptor instead.
 func (*CheckProblem) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{243}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{248}
 }
 
 func (x *CheckProblem) GetKind() string {
@@ -15690,7 +16012,7 @@ type InPartsRequest struct {
 
 func (x *InPartsRequest) Reset() {
 	*x = InPartsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15702,7 +16024,7 @@ func (x *InPartsRequest) String() string {
 func (*InPartsRequest) ProtoMessage() {}
 
 func (x *InPartsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15715,7 +16037,7 @@ func (x *InPartsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InPartsRequest.ProtoReflect.Descriptor instead.
 func (*InPartsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{244}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{249}
 }
 
 func (x *InPartsRequest) GetMethod() string {
@@ -15744,7 +16066,7 @@ type AnswerPart struct {
 
 func (x *AnswerPart) Reset() {
 	*x = AnswerPart{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15756,7 +16078,7 @@ func (x *AnswerPart) String() string {
 func (*AnswerPart) ProtoMessage() {}
 
 func (x *AnswerPart) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15769,7 +16091,7 @@ func (x *AnswerPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerPart.ProtoReflect.Descriptor instead.
 func (*AnswerPart) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{245}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{250}
 }
 
 func (x *AnswerPart) GetData() []byte {
@@ -16231,7 +16553,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bgrant_id\x18\x01 \x01(\tR\agrantId\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\x04R\x06before\"U\n" +
 	"\x13DisclosuresResponse\x12>\n" +
-	"\aentries\x18\x01 \x03(\v2$.cadastre.cluster.v1.DisclosureEntryR\aentries\"\x8a\x02\n" +
+	"\aentries\x18\x01 \x03(\v2$.cadastre.cluster.v1.DisclosureEntryR\aentries\"\x9d\x02\n" +
 	"\x0fDisclosureEntry\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x13\n" +
 	"\x05at_ms\x18\x02 \x01(\x03R\x04atMs\x12\x19\n" +
@@ -16243,7 +16565,31 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04node\x18\b \x01(\tR\x04node\x12\x18\n" +
 	"\aaddress\x18\t \x01(\tR\aaddress\x12#\n" +
 	"\rquery_purpose\x18\n" +
-	" \x01(\tR\fqueryPurpose\"%\n" +
+	" \x01(\tR\fqueryPurpose\x12\x11\n" +
+	"\x03via\x18\x8a\x05 \x01(\tR\x03via\"'\n" +
+	"\x13DataRequestsRequest\x12\x10\n" +
+	"\x03all\x18\x01 \x01(\bR\x03all\"T\n" +
+	"\x14DataRequestsResponse\x12<\n" +
+	"\brequests\x18\x01 \x03(\v2 .cadastre.cluster.v1.DataRequestR\brequests\"\xa6\x02\n" +
+	"\vDataRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
+	"\x05state\x18\x02 \x01(\tR\x05state\x12\x1c\n" +
+	"\trequester\x18\x03 \x01(\tR\trequester\x12\x18\n" +
+	"\asubject\x18\x04 \x01(\tR\asubject\x12\x18\n" +
+	"\apurpose\x18\x05 \x01(\tR\apurpose\x12$\n" +
+	"\x0ereceived_at_ms\x18\x06 \x01(\x03R\freceivedAtMs\x12\x1a\n" +
+	"\tdue_at_ms\x18\a \x01(\x03R\adueAtMs\x12$\n" +
+	"\x0eanswered_at_ms\x18\b \x01(\x03R\fansweredAtMs\x12\x1f\n" +
+	"\vanswered_by\x18\t \x01(\tR\n" +
+	"answeredBy\x12\x16\n" +
+	"\x06reason\x18\n" +
+	" \x01(\tR\x06reason\">\n" +
+	"\x14ExportContactRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\"Z\n" +
+	"\x15ExportContactResponse\x12\x1a\n" +
+	"\bdocument\x18\x01 \x01(\fR\bdocument\x12%\n" +
+	"\x0esecret_records\x18\x02 \x01(\rR\rsecretRecords\"%\n" +
 	"\x13GetRegistrarRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\"\x17\n" +
 	"\x15ListRegistrarsRequest\"X\n" +
@@ -17024,7 +17370,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04Meet\x12 .cadastre.cluster.v1.MeetRequest\x1a!.cadastre.cluster.v1.MeetResponse\x12T\n" +
 	"\aHasCopy\x12#.cadastre.cluster.v1.HasCopyRequest\x1a$.cadastre.cluster.v1.HasCopyResponse\x12N\n" +
 	"\x05Reach\x12!.cadastre.cluster.v1.ReachRequest\x1a\".cadastre.cluster.v1.ReachResponse\x12N\n" +
-	"\x05Probe\x12!.cadastre.cluster.v1.ProbeRequest\x1a\".cadastre.cluster.v1.ProbeResponse2\x872\n" +
+	"\x05Probe\x12!.cadastre.cluster.v1.ProbeRequest\x1a\".cadastre.cluster.v1.ProbeResponse2\xd43\n" +
 	"\x05Admin\x12T\n" +
 	"\aExecute\x12#.cadastre.cluster.v1.ExecuteRequest\x1a$.cadastre.cluster.v1.ExecuteResponse\x12T\n" +
 	"\aMembers\x12#.cadastre.cluster.v1.MembersRequest\x1a$.cadastre.cluster.v1.MembersResponse\x12W\n" +
@@ -17057,7 +17403,9 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"RaiseLevel\x12&.cadastre.cluster.v1.RaiseLevelRequest\x1a'.cadastre.cluster.v1.RaiseLevelResponse\x12o\n" +
 	"\x10DisclosureGrants\x12,.cadastre.cluster.v1.DisclosureGrantsRequest\x1a-.cadastre.cluster.v1.DisclosureGrantsResponse\x12`\n" +
-	"\vDisclosures\x12'.cadastre.cluster.v1.DisclosuresRequest\x1a(.cadastre.cluster.v1.DisclosuresResponse\x12l\n" +
+	"\vDisclosures\x12'.cadastre.cluster.v1.DisclosuresRequest\x1a(.cadastre.cluster.v1.DisclosuresResponse\x12c\n" +
+	"\fDataRequests\x12(.cadastre.cluster.v1.DataRequestsRequest\x1a).cadastre.cluster.v1.DataRequestsResponse\x12f\n" +
+	"\rExportContact\x12).cadastre.cluster.v1.ExportContactRequest\x1a*.cadastre.cluster.v1.ExportContactResponse\x12l\n" +
 	"\x0fMaintenanceList\x12+.cadastre.cluster.v1.MaintenanceListRequest\x1a,.cadastre.cluster.v1.MaintenanceListResponse\x12l\n" +
 	"\x0fMaintenanceShow\x12+.cadastre.cluster.v1.MaintenanceShowRequest\x1a,.cadastre.cluster.v1.MaintenanceShowResponse\x12W\n" +
 	"\aSetRole\x12#.cadastre.cluster.v1.SetRoleRequest\x1a'.cadastre.cluster.v1.ChangeRoleResponse\x12i\n" +
@@ -17117,7 +17465,7 @@ func file_cluster_clusterpb_cluster_proto_rawDescGZIP() []byte {
 }
 
 var file_cluster_clusterpb_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 248)
+var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 253)
 var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(GossipKeyChange)(0),               // 0: cadastre.cluster.v1.GossipKeyChange
 	(Event_Kind)(0),                    // 1: cadastre.cluster.v1.Event.Kind
@@ -17218,491 +17566,501 @@ var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(*DisclosuresRequest)(nil),         // 96: cadastre.cluster.v1.DisclosuresRequest
 	(*DisclosuresResponse)(nil),        // 97: cadastre.cluster.v1.DisclosuresResponse
 	(*DisclosureEntry)(nil),            // 98: cadastre.cluster.v1.DisclosureEntry
-	(*GetRegistrarRequest)(nil),        // 99: cadastre.cluster.v1.GetRegistrarRequest
-	(*ListRegistrarsRequest)(nil),      // 100: cadastre.cluster.v1.ListRegistrarsRequest
-	(*ListRegistrarsResponse)(nil),     // 101: cadastre.cluster.v1.ListRegistrarsResponse
-	(*CreateTokenRequest)(nil),         // 102: cadastre.cluster.v1.CreateTokenRequest
-	(*CreateTokenResponse)(nil),        // 103: cadastre.cluster.v1.CreateTokenResponse
-	(*TransferLeaderRequest)(nil),      // 104: cadastre.cluster.v1.TransferLeaderRequest
-	(*TransferLeaderResponse)(nil),     // 105: cadastre.cluster.v1.TransferLeaderResponse
-	(*RemoveRequest)(nil),              // 106: cadastre.cluster.v1.RemoveRequest
-	(*RemoveResponse)(nil),             // 107: cadastre.cluster.v1.RemoveResponse
-	(*ClockGetRequest)(nil),            // 108: cadastre.cluster.v1.ClockGetRequest
-	(*ClockGetResponse)(nil),           // 109: cadastre.cluster.v1.ClockGetResponse
-	(*WaitSettledRequest)(nil),         // 110: cadastre.cluster.v1.WaitSettledRequest
-	(*WaitSettledResponse)(nil),        // 111: cadastre.cluster.v1.WaitSettledResponse
-	(*StateHashRequest)(nil),           // 112: cadastre.cluster.v1.StateHashRequest
-	(*StateHashResponse)(nil),          // 113: cadastre.cluster.v1.StateHashResponse
-	(*BackupRequest)(nil),              // 114: cadastre.cluster.v1.BackupRequest
-	(*ReportRequest)(nil),              // 115: cadastre.cluster.v1.ReportRequest
-	(*ReportChunk)(nil),                // 116: cadastre.cluster.v1.ReportChunk
-	(*ReportSummary)(nil),              // 117: cadastre.cluster.v1.ReportSummary
-	(*ReportSendResponse)(nil),         // 118: cadastre.cluster.v1.ReportSendResponse
-	(*ActivityRequest)(nil),            // 119: cadastre.cluster.v1.ActivityRequest
-	(*ActivityResponse)(nil),           // 120: cadastre.cluster.v1.ActivityResponse
-	(*GatherActivityRequest)(nil),      // 121: cadastre.cluster.v1.GatherActivityRequest
-	(*GatherActivityResponse)(nil),     // 122: cadastre.cluster.v1.GatherActivityResponse
-	(*LedgerRequest)(nil),              // 123: cadastre.cluster.v1.LedgerRequest
-	(*LedgerChunk)(nil),                // 124: cadastre.cluster.v1.LedgerChunk
-	(*LedgerEntry)(nil),                // 125: cadastre.cluster.v1.LedgerEntry
-	(*HistoryRequest)(nil),             // 126: cadastre.cluster.v1.HistoryRequest
-	(*HistoryChunk)(nil),               // 127: cadastre.cluster.v1.HistoryChunk
-	(*ObjectVersion)(nil),              // 128: cadastre.cluster.v1.ObjectVersion
-	(*RegistrarActivityRequest)(nil),   // 129: cadastre.cluster.v1.RegistrarActivityRequest
-	(*RegistrarActivityResponse)(nil),  // 130: cadastre.cluster.v1.RegistrarActivityResponse
-	(*RefusedCommand)(nil),             // 131: cadastre.cluster.v1.RefusedCommand
-	(*RefusedCount)(nil),               // 132: cadastre.cluster.v1.RefusedCount
-	(*UsedCertificate)(nil),            // 133: cadastre.cluster.v1.UsedCertificate
-	(*ObjectFact)(nil),                 // 134: cadastre.cluster.v1.ObjectFact
-	(*AllocationTokensRequest)(nil),    // 135: cadastre.cluster.v1.AllocationTokensRequest
-	(*AllocationTokensChunk)(nil),      // 136: cadastre.cluster.v1.AllocationTokensChunk
-	(*AllocationToken)(nil),            // 137: cadastre.cluster.v1.AllocationToken
-	(*ApplicationsRequest)(nil),        // 138: cadastre.cluster.v1.ApplicationsRequest
-	(*ApplicationsChunk)(nil),          // 139: cadastre.cluster.v1.ApplicationsChunk
-	(*Application)(nil),                // 140: cadastre.cluster.v1.Application
-	(*FeaturesRequest)(nil),            // 141: cadastre.cluster.v1.FeaturesRequest
-	(*MemberFeatures)(nil),             // 142: cadastre.cluster.v1.MemberFeatures
-	(*FeaturesResponse)(nil),           // 143: cadastre.cluster.v1.FeaturesResponse
-	(*RaiseLevelRequest)(nil),          // 144: cadastre.cluster.v1.RaiseLevelRequest
-	(*RaiseLevelResponse)(nil),         // 145: cadastre.cluster.v1.RaiseLevelResponse
-	(*MaintenanceListRequest)(nil),     // 146: cadastre.cluster.v1.MaintenanceListRequest
-	(*MaintenanceListResponse)(nil),    // 147: cadastre.cluster.v1.MaintenanceListResponse
-	(*MaintenanceShowRequest)(nil),     // 148: cadastre.cluster.v1.MaintenanceShowRequest
-	(*MaintenanceShowResponse)(nil),    // 149: cadastre.cluster.v1.MaintenanceShowResponse
-	(*MaintenanceRecord)(nil),          // 150: cadastre.cluster.v1.MaintenanceRecord
-	(*MaintenanceVersion)(nil),         // 151: cadastre.cluster.v1.MaintenanceVersion
-	(*ChangeRoleRequest)(nil),          // 152: cadastre.cluster.v1.ChangeRoleRequest
-	(*ChangeRoleResponse)(nil),         // 153: cadastre.cluster.v1.ChangeRoleResponse
-	(*SetRoleRequest)(nil),             // 154: cadastre.cluster.v1.SetRoleRequest
-	(*AnnounceRequest)(nil),            // 155: cadastre.cluster.v1.AnnounceRequest
-	(*AnnounceResponse)(nil),           // 156: cadastre.cluster.v1.AnnounceResponse
-	(*RevokeOperatorRequest)(nil),      // 157: cadastre.cluster.v1.RevokeOperatorRequest
-	(*RevokeOperatorResponse)(nil),     // 158: cadastre.cluster.v1.RevokeOperatorResponse
-	(*ListRevokedRequest)(nil),         // 159: cadastre.cluster.v1.ListRevokedRequest
-	(*ListPeopleRequest)(nil),          // 160: cadastre.cluster.v1.ListPeopleRequest
-	(*ListCasesRequest)(nil),           // 161: cadastre.cluster.v1.ListCasesRequest
-	(*ListCasesResponse)(nil),          // 162: cadastre.cluster.v1.ListCasesResponse
-	(*CaseFile)(nil),                   // 163: cadastre.cluster.v1.CaseFile
-	(*CaseNamesRequest)(nil),           // 164: cadastre.cluster.v1.CaseNamesRequest
-	(*CaseNamesResponse)(nil),          // 165: cadastre.cluster.v1.CaseNamesResponse
-	(*CaseName)(nil),                   // 166: cadastre.cluster.v1.CaseName
-	(*ListProposalsRequest)(nil),       // 167: cadastre.cluster.v1.ListProposalsRequest
-	(*ListProposalsResponse)(nil),      // 168: cadastre.cluster.v1.ListProposalsResponse
-	(*Proposal)(nil),                   // 169: cadastre.cluster.v1.Proposal
-	(*DecideProposalRequest)(nil),      // 170: cadastre.cluster.v1.DecideProposalRequest
-	(*DecideProposalResponse)(nil),     // 171: cadastre.cluster.v1.DecideProposalResponse
-	(*Person)(nil),                     // 172: cadastre.cluster.v1.Person
-	(*ListPeopleResponse)(nil),         // 173: cadastre.cluster.v1.ListPeopleResponse
-	(*RevokedCertificate)(nil),         // 174: cadastre.cluster.v1.RevokedCertificate
-	(*ListRevokedResponse)(nil),        // 175: cadastre.cluster.v1.ListRevokedResponse
-	(*TrustRequest)(nil),               // 176: cadastre.cluster.v1.TrustRequest
-	(*MemberTrust)(nil),                // 177: cadastre.cluster.v1.MemberTrust
-	(*TrustResponse)(nil),              // 178: cadastre.cluster.v1.TrustResponse
-	(*PutTrustRequest)(nil),            // 179: cadastre.cluster.v1.PutTrustRequest
-	(*PutTrustResponse)(nil),           // 180: cadastre.cluster.v1.PutTrustResponse
-	(*RequestCertificateRequest)(nil),  // 181: cadastre.cluster.v1.RequestCertificateRequest
-	(*RequestCertificateResponse)(nil), // 182: cadastre.cluster.v1.RequestCertificateResponse
-	(*InstallCertificateRequest)(nil),  // 183: cadastre.cluster.v1.InstallCertificateRequest
-	(*InstallCertificateResponse)(nil), // 184: cadastre.cluster.v1.InstallCertificateResponse
-	(*RenewCertificateRequest)(nil),    // 185: cadastre.cluster.v1.RenewCertificateRequest
-	(*RenewCertificateResponse)(nil),   // 186: cadastre.cluster.v1.RenewCertificateResponse
-	(*OverviewRequest)(nil),            // 187: cadastre.cluster.v1.OverviewRequest
-	(*OverviewResponse)(nil),           // 188: cadastre.cluster.v1.OverviewResponse
-	(*LastHourRequest)(nil),            // 189: cadastre.cluster.v1.LastHourRequest
-	(*NodeHour)(nil),                   // 190: cadastre.cluster.v1.NodeHour
-	(*Figures)(nil),                    // 191: cadastre.cluster.v1.Figures
-	(*Event)(nil),                      // 192: cadastre.cluster.v1.Event
-	(*ChangeGossipKeyRequest)(nil),     // 193: cadastre.cluster.v1.ChangeGossipKeyRequest
-	(*ChangeGossipKeyResponse)(nil),    // 194: cadastre.cluster.v1.ChangeGossipKeyResponse
-	(*GossipKeysRequest)(nil),          // 195: cadastre.cluster.v1.GossipKeysRequest
-	(*GossipKeysResponse)(nil),         // 196: cadastre.cluster.v1.GossipKeysResponse
-	(*RotateGossipRequest)(nil),        // 197: cadastre.cluster.v1.RotateGossipRequest
-	(*RotateGossipResponse)(nil),       // 198: cadastre.cluster.v1.RotateGossipResponse
-	(*ZoneSecondariesRequest)(nil),     // 199: cadastre.cluster.v1.ZoneSecondariesRequest
-	(*ZoneSecondariesResponse)(nil),    // 200: cadastre.cluster.v1.ZoneSecondariesResponse
-	(*ZoneSecondary)(nil),              // 201: cadastre.cluster.v1.ZoneSecondary
-	(*ZoneStatusRequest)(nil),          // 202: cadastre.cluster.v1.ZoneStatusRequest
-	(*ZoneStatusResponse)(nil),         // 203: cadastre.cluster.v1.ZoneStatusResponse
-	(*ZoneStatus)(nil),                 // 204: cadastre.cluster.v1.ZoneStatus
-	(*ZoneExportRequest)(nil),          // 205: cadastre.cluster.v1.ZoneExportRequest
-	(*ZoneExportChunk)(nil),            // 206: cadastre.cluster.v1.ZoneExportChunk
-	(*ZoneImportRequest)(nil),          // 207: cadastre.cluster.v1.ZoneImportRequest
-	(*ZoneImportResponse)(nil),         // 208: cadastre.cluster.v1.ZoneImportResponse
-	(*ClockConfirmRequest)(nil),        // 209: cadastre.cluster.v1.ClockConfirmRequest
-	(*ClockConfirmResponse)(nil),       // 210: cadastre.cluster.v1.ClockConfirmResponse
-	(*ExplainNameRequest)(nil),         // 211: cadastre.cluster.v1.ExplainNameRequest
-	(*ExplainNameResponse)(nil),        // 212: cadastre.cluster.v1.ExplainNameResponse
-	(*DomainDeletion)(nil),             // 213: cadastre.cluster.v1.DomainDeletion
-	(*DelegatedServer)(nil),            // 214: cadastre.cluster.v1.DelegatedServer
-	(*Delegation)(nil),                 // 215: cadastre.cluster.v1.Delegation
-	(*DelegationTest)(nil),             // 216: cadastre.cluster.v1.DelegationTest
-	(*ServerAnswer)(nil),               // 217: cadastre.cluster.v1.ServerAnswer
-	(*ProbeRequest)(nil),               // 218: cadastre.cluster.v1.ProbeRequest
-	(*ProbeResponse)(nil),              // 219: cadastre.cluster.v1.ProbeResponse
-	(*TestDelegationRequest)(nil),      // 220: cadastre.cluster.v1.TestDelegationRequest
-	(*TestDelegationResponse)(nil),     // 221: cadastre.cluster.v1.TestDelegationResponse
-	(*ZoneHealthRequest)(nil),          // 222: cadastre.cluster.v1.ZoneHealthRequest
-	(*ZoneHealthResponse)(nil),         // 223: cadastre.cluster.v1.ZoneHealthResponse
-	(*FailingDelegation)(nil),          // 224: cadastre.cluster.v1.FailingDelegation
-	(*AuditRequest)(nil),               // 225: cadastre.cluster.v1.AuditRequest
-	(*AuditResponse)(nil),              // 226: cadastre.cluster.v1.AuditResponse
-	(*AuditedChange)(nil),              // 227: cadastre.cluster.v1.AuditedChange
-	(*ListParameter)(nil),              // 228: cadastre.cluster.v1.ListParameter
-	(*ListObjectsRequest)(nil),         // 229: cadastre.cluster.v1.ListObjectsRequest
-	(*ListObjectsChunk)(nil),           // 230: cadastre.cluster.v1.ListObjectsChunk
-	(*ListedObject)(nil),               // 231: cadastre.cluster.v1.ListedObject
-	(*CountDomainsRequest)(nil),        // 232: cadastre.cluster.v1.CountDomainsRequest
-	(*CountDomainsResponse)(nil),       // 233: cadastre.cluster.v1.CountDomainsResponse
-	(*DomainCount)(nil),                // 234: cadastre.cluster.v1.DomainCount
-	(*EscrowWriteRequest)(nil),         // 235: cadastre.cluster.v1.EscrowWriteRequest
-	(*EscrowStatusRequest)(nil),        // 236: cadastre.cluster.v1.EscrowStatusRequest
-	(*EscrowStatusResponse)(nil),       // 237: cadastre.cluster.v1.EscrowStatusResponse
-	(*EscrowStanding)(nil),             // 238: cadastre.cluster.v1.EscrowStanding
-	(*EscrowDeposit)(nil),              // 239: cadastre.cluster.v1.EscrowDeposit
-	(*EscrowWriteChunk)(nil),           // 240: cadastre.cluster.v1.EscrowWriteChunk
-	(*EscrowSummary)(nil),              // 241: cadastre.cluster.v1.EscrowSummary
-	(*EscrowCount)(nil),                // 242: cadastre.cluster.v1.EscrowCount
-	(*CheckRequest)(nil),               // 243: cadastre.cluster.v1.CheckRequest
-	(*CheckChunk)(nil),                 // 244: cadastre.cluster.v1.CheckChunk
-	(*CheckProblem)(nil),               // 245: cadastre.cluster.v1.CheckProblem
-	(*InPartsRequest)(nil),             // 246: cadastre.cluster.v1.InPartsRequest
-	(*AnswerPart)(nil),                 // 247: cadastre.cluster.v1.AnswerPart
-	nil,                                // 248: cadastre.cluster.v1.OverviewResponse.KeysEntry
-	nil,                                // 249: cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	(*fsmpb.Command)(nil),              // 250: cadastre.fsm.v1.Command
-	(*fsmpb.Result)(nil),               // 251: cadastre.fsm.v1.Result
-	(*fsmpb.Node)(nil),                 // 252: cadastre.fsm.v1.Node
-	(*fsmpb.Actor)(nil),                // 253: cadastre.fsm.v1.Actor
-	(*fsmpb.ContactErase)(nil),         // 254: cadastre.fsm.v1.ContactErase
-	(*fsmpb.Erasure)(nil),              // 255: cadastre.fsm.v1.Erasure
-	(*fsmpb.RetentionSet)(nil),         // 256: cadastre.fsm.v1.RetentionSet
-	(*fsmpb.TLDPolicy)(nil),            // 257: cadastre.fsm.v1.TLDPolicy
-	(*fsmpb.PremiumName)(nil),          // 258: cadastre.fsm.v1.PremiumName
-	(*fsmpb.RegistrarPublic)(nil),      // 259: cadastre.fsm.v1.RegistrarPublic
-	(*fsmpb.DisclosureGrant)(nil),      // 260: cadastre.fsm.v1.DisclosureGrant
-	(*fsmpb.ActivityBatch)(nil),        // 261: cadastre.fsm.v1.ActivityBatch
-	(*fsmpb.MaintenanceItem)(nil),      // 262: cadastre.fsm.v1.MaintenanceItem
-	(*fsmpb.ApprovalRules)(nil),        // 263: cadastre.fsm.v1.ApprovalRules
-	(*fsmpb.HostAttribute)(nil),        // 264: cadastre.fsm.v1.HostAttribute
-	(*fsmpb.DelegationSigner)(nil),     // 265: cadastre.fsm.v1.DelegationSigner
-	(*fsmpb.DelegationFinding)(nil),    // 266: cadastre.fsm.v1.DelegationFinding
+	(*DataRequestsRequest)(nil),        // 99: cadastre.cluster.v1.DataRequestsRequest
+	(*DataRequestsResponse)(nil),       // 100: cadastre.cluster.v1.DataRequestsResponse
+	(*DataRequest)(nil),                // 101: cadastre.cluster.v1.DataRequest
+	(*ExportContactRequest)(nil),       // 102: cadastre.cluster.v1.ExportContactRequest
+	(*ExportContactResponse)(nil),      // 103: cadastre.cluster.v1.ExportContactResponse
+	(*GetRegistrarRequest)(nil),        // 104: cadastre.cluster.v1.GetRegistrarRequest
+	(*ListRegistrarsRequest)(nil),      // 105: cadastre.cluster.v1.ListRegistrarsRequest
+	(*ListRegistrarsResponse)(nil),     // 106: cadastre.cluster.v1.ListRegistrarsResponse
+	(*CreateTokenRequest)(nil),         // 107: cadastre.cluster.v1.CreateTokenRequest
+	(*CreateTokenResponse)(nil),        // 108: cadastre.cluster.v1.CreateTokenResponse
+	(*TransferLeaderRequest)(nil),      // 109: cadastre.cluster.v1.TransferLeaderRequest
+	(*TransferLeaderResponse)(nil),     // 110: cadastre.cluster.v1.TransferLeaderResponse
+	(*RemoveRequest)(nil),              // 111: cadastre.cluster.v1.RemoveRequest
+	(*RemoveResponse)(nil),             // 112: cadastre.cluster.v1.RemoveResponse
+	(*ClockGetRequest)(nil),            // 113: cadastre.cluster.v1.ClockGetRequest
+	(*ClockGetResponse)(nil),           // 114: cadastre.cluster.v1.ClockGetResponse
+	(*WaitSettledRequest)(nil),         // 115: cadastre.cluster.v1.WaitSettledRequest
+	(*WaitSettledResponse)(nil),        // 116: cadastre.cluster.v1.WaitSettledResponse
+	(*StateHashRequest)(nil),           // 117: cadastre.cluster.v1.StateHashRequest
+	(*StateHashResponse)(nil),          // 118: cadastre.cluster.v1.StateHashResponse
+	(*BackupRequest)(nil),              // 119: cadastre.cluster.v1.BackupRequest
+	(*ReportRequest)(nil),              // 120: cadastre.cluster.v1.ReportRequest
+	(*ReportChunk)(nil),                // 121: cadastre.cluster.v1.ReportChunk
+	(*ReportSummary)(nil),              // 122: cadastre.cluster.v1.ReportSummary
+	(*ReportSendResponse)(nil),         // 123: cadastre.cluster.v1.ReportSendResponse
+	(*ActivityRequest)(nil),            // 124: cadastre.cluster.v1.ActivityRequest
+	(*ActivityResponse)(nil),           // 125: cadastre.cluster.v1.ActivityResponse
+	(*GatherActivityRequest)(nil),      // 126: cadastre.cluster.v1.GatherActivityRequest
+	(*GatherActivityResponse)(nil),     // 127: cadastre.cluster.v1.GatherActivityResponse
+	(*LedgerRequest)(nil),              // 128: cadastre.cluster.v1.LedgerRequest
+	(*LedgerChunk)(nil),                // 129: cadastre.cluster.v1.LedgerChunk
+	(*LedgerEntry)(nil),                // 130: cadastre.cluster.v1.LedgerEntry
+	(*HistoryRequest)(nil),             // 131: cadastre.cluster.v1.HistoryRequest
+	(*HistoryChunk)(nil),               // 132: cadastre.cluster.v1.HistoryChunk
+	(*ObjectVersion)(nil),              // 133: cadastre.cluster.v1.ObjectVersion
+	(*RegistrarActivityRequest)(nil),   // 134: cadastre.cluster.v1.RegistrarActivityRequest
+	(*RegistrarActivityResponse)(nil),  // 135: cadastre.cluster.v1.RegistrarActivityResponse
+	(*RefusedCommand)(nil),             // 136: cadastre.cluster.v1.RefusedCommand
+	(*RefusedCount)(nil),               // 137: cadastre.cluster.v1.RefusedCount
+	(*UsedCertificate)(nil),            // 138: cadastre.cluster.v1.UsedCertificate
+	(*ObjectFact)(nil),                 // 139: cadastre.cluster.v1.ObjectFact
+	(*AllocationTokensRequest)(nil),    // 140: cadastre.cluster.v1.AllocationTokensRequest
+	(*AllocationTokensChunk)(nil),      // 141: cadastre.cluster.v1.AllocationTokensChunk
+	(*AllocationToken)(nil),            // 142: cadastre.cluster.v1.AllocationToken
+	(*ApplicationsRequest)(nil),        // 143: cadastre.cluster.v1.ApplicationsRequest
+	(*ApplicationsChunk)(nil),          // 144: cadastre.cluster.v1.ApplicationsChunk
+	(*Application)(nil),                // 145: cadastre.cluster.v1.Application
+	(*FeaturesRequest)(nil),            // 146: cadastre.cluster.v1.FeaturesRequest
+	(*MemberFeatures)(nil),             // 147: cadastre.cluster.v1.MemberFeatures
+	(*FeaturesResponse)(nil),           // 148: cadastre.cluster.v1.FeaturesResponse
+	(*RaiseLevelRequest)(nil),          // 149: cadastre.cluster.v1.RaiseLevelRequest
+	(*RaiseLevelResponse)(nil),         // 150: cadastre.cluster.v1.RaiseLevelResponse
+	(*MaintenanceListRequest)(nil),     // 151: cadastre.cluster.v1.MaintenanceListRequest
+	(*MaintenanceListResponse)(nil),    // 152: cadastre.cluster.v1.MaintenanceListResponse
+	(*MaintenanceShowRequest)(nil),     // 153: cadastre.cluster.v1.MaintenanceShowRequest
+	(*MaintenanceShowResponse)(nil),    // 154: cadastre.cluster.v1.MaintenanceShowResponse
+	(*MaintenanceRecord)(nil),          // 155: cadastre.cluster.v1.MaintenanceRecord
+	(*MaintenanceVersion)(nil),         // 156: cadastre.cluster.v1.MaintenanceVersion
+	(*ChangeRoleRequest)(nil),          // 157: cadastre.cluster.v1.ChangeRoleRequest
+	(*ChangeRoleResponse)(nil),         // 158: cadastre.cluster.v1.ChangeRoleResponse
+	(*SetRoleRequest)(nil),             // 159: cadastre.cluster.v1.SetRoleRequest
+	(*AnnounceRequest)(nil),            // 160: cadastre.cluster.v1.AnnounceRequest
+	(*AnnounceResponse)(nil),           // 161: cadastre.cluster.v1.AnnounceResponse
+	(*RevokeOperatorRequest)(nil),      // 162: cadastre.cluster.v1.RevokeOperatorRequest
+	(*RevokeOperatorResponse)(nil),     // 163: cadastre.cluster.v1.RevokeOperatorResponse
+	(*ListRevokedRequest)(nil),         // 164: cadastre.cluster.v1.ListRevokedRequest
+	(*ListPeopleRequest)(nil),          // 165: cadastre.cluster.v1.ListPeopleRequest
+	(*ListCasesRequest)(nil),           // 166: cadastre.cluster.v1.ListCasesRequest
+	(*ListCasesResponse)(nil),          // 167: cadastre.cluster.v1.ListCasesResponse
+	(*CaseFile)(nil),                   // 168: cadastre.cluster.v1.CaseFile
+	(*CaseNamesRequest)(nil),           // 169: cadastre.cluster.v1.CaseNamesRequest
+	(*CaseNamesResponse)(nil),          // 170: cadastre.cluster.v1.CaseNamesResponse
+	(*CaseName)(nil),                   // 171: cadastre.cluster.v1.CaseName
+	(*ListProposalsRequest)(nil),       // 172: cadastre.cluster.v1.ListProposalsRequest
+	(*ListProposalsResponse)(nil),      // 173: cadastre.cluster.v1.ListProposalsResponse
+	(*Proposal)(nil),                   // 174: cadastre.cluster.v1.Proposal
+	(*DecideProposalRequest)(nil),      // 175: cadastre.cluster.v1.DecideProposalRequest
+	(*DecideProposalResponse)(nil),     // 176: cadastre.cluster.v1.DecideProposalResponse
+	(*Person)(nil),                     // 177: cadastre.cluster.v1.Person
+	(*ListPeopleResponse)(nil),         // 178: cadastre.cluster.v1.ListPeopleResponse
+	(*RevokedCertificate)(nil),         // 179: cadastre.cluster.v1.RevokedCertificate
+	(*ListRevokedResponse)(nil),        // 180: cadastre.cluster.v1.ListRevokedResponse
+	(*TrustRequest)(nil),               // 181: cadastre.cluster.v1.TrustRequest
+	(*MemberTrust)(nil),                // 182: cadastre.cluster.v1.MemberTrust
+	(*TrustResponse)(nil),              // 183: cadastre.cluster.v1.TrustResponse
+	(*PutTrustRequest)(nil),            // 184: cadastre.cluster.v1.PutTrustRequest
+	(*PutTrustResponse)(nil),           // 185: cadastre.cluster.v1.PutTrustResponse
+	(*RequestCertificateRequest)(nil),  // 186: cadastre.cluster.v1.RequestCertificateRequest
+	(*RequestCertificateResponse)(nil), // 187: cadastre.cluster.v1.RequestCertificateResponse
+	(*InstallCertificateRequest)(nil),  // 188: cadastre.cluster.v1.InstallCertificateRequest
+	(*InstallCertificateResponse)(nil), // 189: cadastre.cluster.v1.InstallCertificateResponse
+	(*RenewCertificateRequest)(nil),    // 190: cadastre.cluster.v1.RenewCertificateRequest
+	(*RenewCertificateResponse)(nil),   // 191: cadastre.cluster.v1.RenewCertificateResponse
+	(*OverviewRequest)(nil),            // 192: cadastre.cluster.v1.OverviewRequest
+	(*OverviewResponse)(nil),           // 193: cadastre.cluster.v1.OverviewResponse
+	(*LastHourRequest)(nil),            // 194: cadastre.cluster.v1.LastHourRequest
+	(*NodeHour)(nil),                   // 195: cadastre.cluster.v1.NodeHour
+	(*Figures)(nil),                    // 196: cadastre.cluster.v1.Figures
+	(*Event)(nil),                      // 197: cadastre.cluster.v1.Event
+	(*ChangeGossipKeyRequest)(nil),     // 198: cadastre.cluster.v1.ChangeGossipKeyRequest
+	(*ChangeGossipKeyResponse)(nil),    // 199: cadastre.cluster.v1.ChangeGossipKeyResponse
+	(*GossipKeysRequest)(nil),          // 200: cadastre.cluster.v1.GossipKeysRequest
+	(*GossipKeysResponse)(nil),         // 201: cadastre.cluster.v1.GossipKeysResponse
+	(*RotateGossipRequest)(nil),        // 202: cadastre.cluster.v1.RotateGossipRequest
+	(*RotateGossipResponse)(nil),       // 203: cadastre.cluster.v1.RotateGossipResponse
+	(*ZoneSecondariesRequest)(nil),     // 204: cadastre.cluster.v1.ZoneSecondariesRequest
+	(*ZoneSecondariesResponse)(nil),    // 205: cadastre.cluster.v1.ZoneSecondariesResponse
+	(*ZoneSecondary)(nil),              // 206: cadastre.cluster.v1.ZoneSecondary
+	(*ZoneStatusRequest)(nil),          // 207: cadastre.cluster.v1.ZoneStatusRequest
+	(*ZoneStatusResponse)(nil),         // 208: cadastre.cluster.v1.ZoneStatusResponse
+	(*ZoneStatus)(nil),                 // 209: cadastre.cluster.v1.ZoneStatus
+	(*ZoneExportRequest)(nil),          // 210: cadastre.cluster.v1.ZoneExportRequest
+	(*ZoneExportChunk)(nil),            // 211: cadastre.cluster.v1.ZoneExportChunk
+	(*ZoneImportRequest)(nil),          // 212: cadastre.cluster.v1.ZoneImportRequest
+	(*ZoneImportResponse)(nil),         // 213: cadastre.cluster.v1.ZoneImportResponse
+	(*ClockConfirmRequest)(nil),        // 214: cadastre.cluster.v1.ClockConfirmRequest
+	(*ClockConfirmResponse)(nil),       // 215: cadastre.cluster.v1.ClockConfirmResponse
+	(*ExplainNameRequest)(nil),         // 216: cadastre.cluster.v1.ExplainNameRequest
+	(*ExplainNameResponse)(nil),        // 217: cadastre.cluster.v1.ExplainNameResponse
+	(*DomainDeletion)(nil),             // 218: cadastre.cluster.v1.DomainDeletion
+	(*DelegatedServer)(nil),            // 219: cadastre.cluster.v1.DelegatedServer
+	(*Delegation)(nil),                 // 220: cadastre.cluster.v1.Delegation
+	(*DelegationTest)(nil),             // 221: cadastre.cluster.v1.DelegationTest
+	(*ServerAnswer)(nil),               // 222: cadastre.cluster.v1.ServerAnswer
+	(*ProbeRequest)(nil),               // 223: cadastre.cluster.v1.ProbeRequest
+	(*ProbeResponse)(nil),              // 224: cadastre.cluster.v1.ProbeResponse
+	(*TestDelegationRequest)(nil),      // 225: cadastre.cluster.v1.TestDelegationRequest
+	(*TestDelegationResponse)(nil),     // 226: cadastre.cluster.v1.TestDelegationResponse
+	(*ZoneHealthRequest)(nil),          // 227: cadastre.cluster.v1.ZoneHealthRequest
+	(*ZoneHealthResponse)(nil),         // 228: cadastre.cluster.v1.ZoneHealthResponse
+	(*FailingDelegation)(nil),          // 229: cadastre.cluster.v1.FailingDelegation
+	(*AuditRequest)(nil),               // 230: cadastre.cluster.v1.AuditRequest
+	(*AuditResponse)(nil),              // 231: cadastre.cluster.v1.AuditResponse
+	(*AuditedChange)(nil),              // 232: cadastre.cluster.v1.AuditedChange
+	(*ListParameter)(nil),              // 233: cadastre.cluster.v1.ListParameter
+	(*ListObjectsRequest)(nil),         // 234: cadastre.cluster.v1.ListObjectsRequest
+	(*ListObjectsChunk)(nil),           // 235: cadastre.cluster.v1.ListObjectsChunk
+	(*ListedObject)(nil),               // 236: cadastre.cluster.v1.ListedObject
+	(*CountDomainsRequest)(nil),        // 237: cadastre.cluster.v1.CountDomainsRequest
+	(*CountDomainsResponse)(nil),       // 238: cadastre.cluster.v1.CountDomainsResponse
+	(*DomainCount)(nil),                // 239: cadastre.cluster.v1.DomainCount
+	(*EscrowWriteRequest)(nil),         // 240: cadastre.cluster.v1.EscrowWriteRequest
+	(*EscrowStatusRequest)(nil),        // 241: cadastre.cluster.v1.EscrowStatusRequest
+	(*EscrowStatusResponse)(nil),       // 242: cadastre.cluster.v1.EscrowStatusResponse
+	(*EscrowStanding)(nil),             // 243: cadastre.cluster.v1.EscrowStanding
+	(*EscrowDeposit)(nil),              // 244: cadastre.cluster.v1.EscrowDeposit
+	(*EscrowWriteChunk)(nil),           // 245: cadastre.cluster.v1.EscrowWriteChunk
+	(*EscrowSummary)(nil),              // 246: cadastre.cluster.v1.EscrowSummary
+	(*EscrowCount)(nil),                // 247: cadastre.cluster.v1.EscrowCount
+	(*CheckRequest)(nil),               // 248: cadastre.cluster.v1.CheckRequest
+	(*CheckChunk)(nil),                 // 249: cadastre.cluster.v1.CheckChunk
+	(*CheckProblem)(nil),               // 250: cadastre.cluster.v1.CheckProblem
+	(*InPartsRequest)(nil),             // 251: cadastre.cluster.v1.InPartsRequest
+	(*AnswerPart)(nil),                 // 252: cadastre.cluster.v1.AnswerPart
+	nil,                                // 253: cadastre.cluster.v1.OverviewResponse.KeysEntry
+	nil,                                // 254: cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	(*fsmpb.Command)(nil),              // 255: cadastre.fsm.v1.Command
+	(*fsmpb.Result)(nil),               // 256: cadastre.fsm.v1.Result
+	(*fsmpb.Node)(nil),                 // 257: cadastre.fsm.v1.Node
+	(*fsmpb.Actor)(nil),                // 258: cadastre.fsm.v1.Actor
+	(*fsmpb.ContactErase)(nil),         // 259: cadastre.fsm.v1.ContactErase
+	(*fsmpb.Erasure)(nil),              // 260: cadastre.fsm.v1.Erasure
+	(*fsmpb.RetentionSet)(nil),         // 261: cadastre.fsm.v1.RetentionSet
+	(*fsmpb.TLDPolicy)(nil),            // 262: cadastre.fsm.v1.TLDPolicy
+	(*fsmpb.PremiumName)(nil),          // 263: cadastre.fsm.v1.PremiumName
+	(*fsmpb.RegistrarPublic)(nil),      // 264: cadastre.fsm.v1.RegistrarPublic
+	(*fsmpb.DisclosureGrant)(nil),      // 265: cadastre.fsm.v1.DisclosureGrant
+	(*fsmpb.ActivityBatch)(nil),        // 266: cadastre.fsm.v1.ActivityBatch
+	(*fsmpb.MaintenanceItem)(nil),      // 267: cadastre.fsm.v1.MaintenanceItem
+	(*fsmpb.ApprovalRules)(nil),        // 268: cadastre.fsm.v1.ApprovalRules
+	(*fsmpb.HostAttribute)(nil),        // 269: cadastre.fsm.v1.HostAttribute
+	(*fsmpb.DelegationSigner)(nil),     // 270: cadastre.fsm.v1.DelegationSigner
+	(*fsmpb.DelegationFinding)(nil),    // 271: cadastre.fsm.v1.DelegationFinding
 }
 var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	8,   // 0: cadastre.cluster.v1.MeetRequest.nodes:type_name -> cadastre.cluster.v1.NodeAddress
 	8,   // 1: cadastre.cluster.v1.FindPeersRequest.peers:type_name -> cadastre.cluster.v1.NodeAddress
 	8,   // 2: cadastre.cluster.v1.FindPeersResponse.found:type_name -> cadastre.cluster.v1.NodeAddress
-	250, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
+	255, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
 	19,  // 4: cadastre.cluster.v1.ProposeResponse.outcomes:type_name -> cadastre.cluster.v1.ProposeOutcome
-	251, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
+	256, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
 	2,   // 6: cadastre.cluster.v1.ProposeOutcome.error:type_name -> cadastre.cluster.v1.ErrorDetail
 	3,   // 7: cadastre.cluster.v1.ProposeOutcome.not_leader:type_name -> cadastre.cluster.v1.NotLeader
-	252, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
-	253, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	257, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
+	258, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
 	37,  // 10: cadastre.cluster.v1.StatusResponse.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
 	46,  // 11: cadastre.cluster.v1.StatusResponse.backup:type_name -> cadastre.cluster.v1.BackupState
 	36,  // 12: cadastre.cluster.v1.StatusResponse.old_clients:type_name -> cadastre.cluster.v1.SeenClient
 	35,  // 13: cadastre.cluster.v1.StatusResponse.refused_clones:type_name -> cadastre.cluster.v1.RefusedClone
-	254, // 14: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
+	259, // 14: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
 	40,  // 15: cadastre.cluster.v1.ErasurePlanResponse.contacts:type_name -> cadastre.cluster.v1.PlannedErasure
 	43,  // 16: cadastre.cluster.v1.ErasuresResponse.erasures:type_name -> cadastre.cluster.v1.ErasureRecord
-	255, // 17: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
-	256, // 18: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
-	256, // 19: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
+	260, // 17: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
+	261, // 18: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
+	261, // 19: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
 	49,  // 20: cadastre.cluster.v1.SeedSourcesResponse.sources:type_name -> cadastre.cluster.v1.SeedSource
 	52,  // 21: cadastre.cluster.v1.SeedManifestPart.files:type_name -> cadastre.cluster.v1.SeedFile
 	61,  // 22: cadastre.cluster.v1.ReadObjectRequest.consistency:type_name -> cadastre.cluster.v1.ReadConsistency
-	134, // 23: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	139, // 23: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
 	64,  // 24: cadastre.cluster.v1.KeyGenerateResponse.key:type_name -> cadastre.cluster.v1.ZoneKey
 	64,  // 25: cadastre.cluster.v1.KeyListResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
 	70,  // 26: cadastre.cluster.v1.KeyImportRequest.keys:type_name -> cadastre.cluster.v1.KeyPair
 	64,  // 27: cadastre.cluster.v1.KeyImportResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
 	64,  // 28: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
 	74,  // 29: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
-	250, // 30: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
+	255, // 30: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
 	76,  // 31: cadastre.cluster.v1.ExecuteRequest.keep:type_name -> cadastre.cluster.v1.KeptOfPerson
-	251, // 32: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
-	172, // 33: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
+	256, // 32: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
+	177, // 33: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
 	37,  // 34: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
 	46,  // 35: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
 	36,  // 36: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
 	81,  // 37: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
-	257, // 38: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	258, // 39: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
+	262, // 38: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	263, // 39: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
 	90,  // 40: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
 	83,  // 41: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
-	259, // 42: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	264, // 42: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
 	95,  // 43: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
-	260, // 44: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	265, // 44: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
 	98,  // 45: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
-	92,  // 46: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
-	251, // 47: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
-	117, // 48: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	117, // 49: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	261, // 50: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
-	125, // 51: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
-	128, // 52: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
-	134, // 53: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
-	131, // 54: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
-	132, // 55: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
-	133, // 56: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
-	137, // 57: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
-	140, // 58: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
-	142, // 59: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
-	150, // 60: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	150, // 61: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	151, // 62: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
-	262, // 63: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	150, // 64: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	253, // 65: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	163, // 66: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
-	166, // 67: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
-	169, // 68: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
-	263, // 69: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	172, // 70: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
-	174, // 71: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
-	177, // 72: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
-	82,  // 73: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
-	190, // 74: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
-	204, // 75: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	248, // 76: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
-	201, // 77: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	191, // 78: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
-	192, // 79: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
-	249, // 80: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	81,  // 81: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
-	1,   // 82: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
-	0,   // 83: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
-	253, // 84: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	201, // 85: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	204, // 86: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	250, // 87: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
-	251, // 88: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
-	214, // 89: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
-	213, // 90: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
-	224, // 91: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	264, // 92: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	265, // 93: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	217, // 94: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
-	266, // 95: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	215, // 96: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
-	216, // 97: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	264, // 98: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	265, // 99: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	215, // 100: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
-	216, // 101: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	224, // 102: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	266, // 103: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	227, // 104: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
-	228, // 105: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	231, // 106: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
-	228, // 107: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	234, // 108: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
-	238, // 109: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
-	239, // 110: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
-	241, // 111: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
-	242, // 112: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
-	242, // 113: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
-	245, // 114: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
-	68,  // 115: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
-	17,  // 116: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
-	20,  // 117: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
-	22,  // 118: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
-	24,  // 119: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
-	27,  // 120: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
-	29,  // 121: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
-	104, // 122: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	31,  // 123: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
-	33,  // 124: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
-	129, // 125: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
-	189, // 126: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
-	185, // 127: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	152, // 128: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
-	155, // 129: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
-	193, // 130: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
-	195, // 131: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
-	47,  // 132: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
-	50,  // 133: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
-	53,  // 134: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
-	55,  // 135: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
-	57,  // 136: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
-	59,  // 137: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
-	13,  // 138: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
-	15,  // 139: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
-	119, // 140: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
-	121, // 141: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
-	9,   // 142: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
-	6,   // 143: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
-	4,   // 144: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
-	218, // 145: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
-	75,  // 146: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
-	80,  // 147: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
-	187, // 148: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
-	185, // 149: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	84,  // 150: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
-	85,  // 151: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
-	86,  // 152: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
-	88,  // 153: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
-	99,  // 154: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
-	100, // 155: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
-	102, // 156: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
-	104, // 157: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	106, // 158: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
-	108, // 159: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
-	110, // 160: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
-	112, // 161: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
-	114, // 162: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
-	123, // 163: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
-	115, // 164: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
-	115, // 165: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
-	69,  // 166: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
-	126, // 167: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
-	135, // 168: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
-	138, // 169: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
-	141, // 170: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
-	144, // 171: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
-	93,  // 172: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
-	96,  // 173: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
-	146, // 174: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
-	148, // 175: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
-	154, // 176: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
-	157, // 177: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
-	159, // 178: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
-	160, // 179: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
-	78,  // 180: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
-	161, // 181: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
-	164, // 182: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
-	167, // 183: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
-	170, // 184: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
-	176, // 185: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
-	179, // 186: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
-	197, // 187: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
-	181, // 188: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
-	183, // 189: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
-	62,  // 190: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
-	65,  // 191: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
-	67,  // 192: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
-	72,  // 193: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
-	199, // 194: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
-	202, // 195: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
-	205, // 196: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
-	207, // 197: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
-	209, // 198: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
-	211, // 199: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
-	225, // 200: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
-	11,  // 201: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
-	229, // 202: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
-	232, // 203: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
-	220, // 204: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
-	222, // 205: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
-	236, // 206: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
-	235, // 207: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
-	243, // 208: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
-	38,  // 209: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
-	41,  // 210: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
-	44,  // 211: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
-	246, // 212: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
-	18,  // 213: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
-	21,  // 214: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
-	23,  // 215: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
-	25,  // 216: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
-	28,  // 217: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
-	30,  // 218: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
-	105, // 219: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	32,  // 220: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
-	34,  // 221: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
-	130, // 222: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
-	190, // 223: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
-	186, // 224: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	153, // 225: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	156, // 226: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
-	194, // 227: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
-	196, // 228: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
-	48,  // 229: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
-	51,  // 230: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
-	54,  // 231: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
-	56,  // 232: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
-	58,  // 233: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
-	60,  // 234: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
-	14,  // 235: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
-	16,  // 236: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
-	120, // 237: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
-	122, // 238: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
-	10,  // 239: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
-	7,   // 240: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
-	5,   // 241: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
-	219, // 242: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
-	77,  // 243: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
-	82,  // 244: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
-	188, // 245: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
-	186, // 246: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	83,  // 247: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
-	91,  // 248: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
-	87,  // 249: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
-	89,  // 250: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
-	92,  // 251: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
-	101, // 252: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
-	103, // 253: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
-	105, // 254: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	107, // 255: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
-	109, // 256: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
-	111, // 257: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
-	113, // 258: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
-	26,  // 259: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
-	124, // 260: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
-	116, // 261: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
-	118, // 262: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
-	71,  // 263: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
-	127, // 264: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
-	136, // 265: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
-	139, // 266: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
-	143, // 267: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
-	145, // 268: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
-	94,  // 269: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
-	97,  // 270: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
-	147, // 271: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
-	149, // 272: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
-	153, // 273: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	158, // 274: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
-	175, // 275: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
-	173, // 276: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
-	79,  // 277: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
-	162, // 278: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
-	165, // 279: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
-	168, // 280: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
-	171, // 281: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
-	178, // 282: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
-	180, // 283: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
-	198, // 284: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
-	182, // 285: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
-	184, // 286: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
-	63,  // 287: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
-	66,  // 288: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
-	68,  // 289: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
-	73,  // 290: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
-	200, // 291: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
-	203, // 292: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
-	206, // 293: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
-	208, // 294: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
-	210, // 295: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
-	212, // 296: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
-	226, // 297: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
-	12,  // 298: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
-	230, // 299: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
-	233, // 300: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
-	221, // 301: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
-	223, // 302: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
-	237, // 303: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
-	240, // 304: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
-	244, // 305: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
-	39,  // 306: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
-	42,  // 307: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
-	45,  // 308: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
-	247, // 309: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
-	213, // [213:310] is the sub-list for method output_type
-	116, // [116:213] is the sub-list for method input_type
-	116, // [116:116] is the sub-list for extension type_name
-	116, // [116:116] is the sub-list for extension extendee
-	0,   // [0:116] is the sub-list for field type_name
+	101, // 46: cadastre.cluster.v1.DataRequestsResponse.requests:type_name -> cadastre.cluster.v1.DataRequest
+	92,  // 47: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
+	256, // 48: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
+	122, // 49: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	122, // 50: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	266, // 51: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
+	130, // 52: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
+	133, // 53: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
+	139, // 54: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	136, // 55: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
+	137, // 56: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
+	138, // 57: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
+	142, // 58: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
+	145, // 59: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
+	147, // 60: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
+	155, // 61: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	155, // 62: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	156, // 63: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
+	267, // 64: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	155, // 65: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	258, // 66: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	168, // 67: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
+	171, // 68: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
+	174, // 69: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
+	268, // 70: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	177, // 71: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
+	179, // 72: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
+	182, // 73: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
+	82,  // 74: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
+	195, // 75: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
+	209, // 76: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	253, // 77: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
+	206, // 78: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	196, // 79: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
+	197, // 80: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
+	254, // 81: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	81,  // 82: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
+	1,   // 83: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
+	0,   // 84: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
+	258, // 85: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	206, // 86: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	209, // 87: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	255, // 88: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
+	256, // 89: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
+	219, // 90: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
+	218, // 91: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
+	229, // 92: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	269, // 93: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	270, // 94: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	222, // 95: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
+	271, // 96: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	220, // 97: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
+	221, // 98: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	269, // 99: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	270, // 100: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	220, // 101: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
+	221, // 102: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	229, // 103: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	271, // 104: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	232, // 105: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
+	233, // 106: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	236, // 107: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
+	233, // 108: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	239, // 109: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
+	243, // 110: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
+	244, // 111: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
+	246, // 112: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
+	247, // 113: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
+	247, // 114: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
+	250, // 115: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
+	68,  // 116: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
+	17,  // 117: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
+	20,  // 118: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
+	22,  // 119: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
+	24,  // 120: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
+	27,  // 121: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
+	29,  // 122: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
+	109, // 123: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	31,  // 124: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
+	33,  // 125: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
+	134, // 126: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
+	194, // 127: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
+	190, // 128: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	157, // 129: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
+	160, // 130: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
+	198, // 131: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
+	200, // 132: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
+	47,  // 133: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
+	50,  // 134: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
+	53,  // 135: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
+	55,  // 136: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
+	57,  // 137: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
+	59,  // 138: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
+	13,  // 139: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
+	15,  // 140: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
+	124, // 141: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
+	126, // 142: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
+	9,   // 143: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
+	6,   // 144: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
+	4,   // 145: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
+	223, // 146: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
+	75,  // 147: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
+	80,  // 148: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
+	192, // 149: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
+	190, // 150: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	84,  // 151: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
+	85,  // 152: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
+	86,  // 153: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
+	88,  // 154: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
+	104, // 155: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
+	105, // 156: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
+	107, // 157: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
+	109, // 158: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	111, // 159: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
+	113, // 160: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
+	115, // 161: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
+	117, // 162: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
+	119, // 163: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
+	128, // 164: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
+	120, // 165: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
+	120, // 166: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
+	69,  // 167: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
+	131, // 168: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
+	140, // 169: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
+	143, // 170: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
+	146, // 171: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
+	149, // 172: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
+	93,  // 173: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
+	96,  // 174: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
+	99,  // 175: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
+	102, // 176: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
+	151, // 177: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
+	153, // 178: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
+	159, // 179: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
+	162, // 180: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
+	164, // 181: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
+	165, // 182: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
+	78,  // 183: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
+	166, // 184: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
+	169, // 185: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
+	172, // 186: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
+	175, // 187: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
+	181, // 188: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
+	184, // 189: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
+	202, // 190: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
+	186, // 191: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
+	188, // 192: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
+	62,  // 193: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
+	65,  // 194: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
+	67,  // 195: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
+	72,  // 196: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
+	204, // 197: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
+	207, // 198: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
+	210, // 199: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
+	212, // 200: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
+	214, // 201: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
+	216, // 202: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
+	230, // 203: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
+	11,  // 204: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
+	234, // 205: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
+	237, // 206: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
+	225, // 207: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
+	227, // 208: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
+	241, // 209: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
+	240, // 210: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
+	248, // 211: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
+	38,  // 212: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
+	41,  // 213: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
+	44,  // 214: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
+	251, // 215: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
+	18,  // 216: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
+	21,  // 217: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
+	23,  // 218: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
+	25,  // 219: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
+	28,  // 220: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
+	30,  // 221: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
+	110, // 222: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	32,  // 223: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
+	34,  // 224: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
+	135, // 225: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
+	195, // 226: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
+	191, // 227: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	158, // 228: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	161, // 229: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
+	199, // 230: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
+	201, // 231: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
+	48,  // 232: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
+	51,  // 233: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
+	54,  // 234: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
+	56,  // 235: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
+	58,  // 236: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
+	60,  // 237: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
+	14,  // 238: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
+	16,  // 239: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
+	125, // 240: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
+	127, // 241: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
+	10,  // 242: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
+	7,   // 243: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
+	5,   // 244: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
+	224, // 245: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
+	77,  // 246: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
+	82,  // 247: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
+	193, // 248: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
+	191, // 249: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	83,  // 250: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
+	91,  // 251: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
+	87,  // 252: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
+	89,  // 253: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
+	92,  // 254: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
+	106, // 255: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
+	108, // 256: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
+	110, // 257: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	112, // 258: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
+	114, // 259: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
+	116, // 260: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
+	118, // 261: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
+	26,  // 262: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
+	129, // 263: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
+	121, // 264: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
+	123, // 265: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
+	71,  // 266: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
+	132, // 267: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
+	141, // 268: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
+	144, // 269: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
+	148, // 270: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
+	150, // 271: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
+	94,  // 272: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
+	97,  // 273: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
+	100, // 274: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
+	103, // 275: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
+	152, // 276: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
+	154, // 277: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
+	158, // 278: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	163, // 279: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
+	180, // 280: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
+	178, // 281: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
+	79,  // 282: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
+	167, // 283: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
+	170, // 284: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
+	173, // 285: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
+	176, // 286: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
+	183, // 287: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
+	185, // 288: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
+	203, // 289: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
+	187, // 290: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
+	189, // 291: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
+	63,  // 292: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
+	66,  // 293: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
+	68,  // 294: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
+	73,  // 295: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
+	205, // 296: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
+	208, // 297: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
+	211, // 298: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
+	213, // 299: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
+	215, // 300: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
+	217, // 301: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
+	231, // 302: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
+	12,  // 303: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
+	235, // 304: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
+	238, // 305: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
+	226, // 306: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
+	228, // 307: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
+	242, // 308: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
+	245, // 309: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
+	249, // 310: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
+	39,  // 311: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
+	42,  // 312: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
+	45,  // 313: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
+	252, // 314: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
+	216, // [216:315] is the sub-list for method output_type
+	117, // [117:216] is the sub-list for method input_type
+	117, // [117:117] is the sub-list for extension type_name
+	117, // [117:117] is the sub-list for extension extendee
+	0,   // [0:117] is the sub-list for field type_name
 }
 
 func init() { file_cluster_clusterpb_cluster_proto_init() }
@@ -17717,14 +18075,14 @@ func file_cluster_clusterpb_cluster_proto_init() {
 	}
 	file_cluster_clusterpb_cluster_proto_msgTypes[32].OneofWrappers = []any{}
 	file_cluster_clusterpb_cluster_proto_msgTypes[81].OneofWrappers = []any{}
-	file_cluster_clusterpb_cluster_proto_msgTypes[135].OneofWrappers = []any{}
+	file_cluster_clusterpb_cluster_proto_msgTypes[140].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_clusterpb_cluster_proto_rawDesc), len(file_cluster_clusterpb_cluster_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   248,
+			NumMessages:   253,
 			NumExtensions: 0,
 			NumServices:   2,
 		},

@@ -1334,6 +1334,8 @@ const (
 	Admin_RaiseLevel_FullMethodName         = "/cadastre.cluster.v1.Admin/RaiseLevel"
 	Admin_DisclosureGrants_FullMethodName   = "/cadastre.cluster.v1.Admin/DisclosureGrants"
 	Admin_Disclosures_FullMethodName        = "/cadastre.cluster.v1.Admin/Disclosures"
+	Admin_DataRequests_FullMethodName       = "/cadastre.cluster.v1.Admin/DataRequests"
+	Admin_ExportContact_FullMethodName      = "/cadastre.cluster.v1.Admin/ExportContact"
 	Admin_MaintenanceList_FullMethodName    = "/cadastre.cluster.v1.Admin/MaintenanceList"
 	Admin_MaintenanceShow_FullMethodName    = "/cadastre.cluster.v1.Admin/MaintenanceShow"
 	Admin_SetRole_FullMethodName            = "/cadastre.cluster.v1.Admin/SetRole"
@@ -1435,6 +1437,10 @@ type AdminClient interface {
 	// DisclosureGrants lists who may see personal data, and Disclosures who has seen which.
 	DisclosureGrants(ctx context.Context, in *DisclosureGrantsRequest, opts ...grpc.CallOption) (*DisclosureGrantsResponse, error)
 	Disclosures(ctx context.Context, in *DisclosuresRequest, opts ...grpc.CallOption) (*DisclosuresResponse, error)
+	// DataRequests lists requests for withheld data.
+	DataRequests(ctx context.Context, in *DataRequestsRequest, opts ...grpc.CallOption) (*DataRequestsResponse, error)
+	// ExportContact returns all that the registry holds about a contact, and records that.
+	ExportContact(ctx context.Context, in *ExportContactRequest, opts ...grpc.CallOption) (*ExportContactResponse, error)
 	// MaintenanceList returns the maintenances that are kept, by start.
 	MaintenanceList(ctx context.Context, in *MaintenanceListRequest, opts ...grpc.CallOption) (*MaintenanceListResponse, error)
 	// MaintenanceShow returns one maintenance with its history, also when it is not kept any more.
@@ -1851,6 +1857,26 @@ func (c *adminClient) Disclosures(ctx context.Context, in *DisclosuresRequest, o
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(DisclosuresResponse)
 	err := c.cc.Invoke(ctx, Admin_Disclosures_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) DataRequests(ctx context.Context, in *DataRequestsRequest, opts ...grpc.CallOption) (*DataRequestsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(DataRequestsResponse)
+	err := c.cc.Invoke(ctx, Admin_DataRequests_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) ExportContact(ctx context.Context, in *ExportContactRequest, opts ...grpc.CallOption) (*ExportContactResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ExportContactResponse)
+	err := c.cc.Invoke(ctx, Admin_ExportContact_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2352,6 +2378,10 @@ type AdminServer interface {
 	// DisclosureGrants lists who may see personal data, and Disclosures who has seen which.
 	DisclosureGrants(context.Context, *DisclosureGrantsRequest) (*DisclosureGrantsResponse, error)
 	Disclosures(context.Context, *DisclosuresRequest) (*DisclosuresResponse, error)
+	// DataRequests lists requests for withheld data.
+	DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error)
+	// ExportContact returns all that the registry holds about a contact, and records that.
+	ExportContact(context.Context, *ExportContactRequest) (*ExportContactResponse, error)
 	// MaintenanceList returns the maintenances that are kept, by start.
 	MaintenanceList(context.Context, *MaintenanceListRequest) (*MaintenanceListResponse, error)
 	// MaintenanceShow returns one maintenance with its history, also when it is not kept any more.
@@ -2523,6 +2553,12 @@ func (UnimplementedAdminServer) DisclosureGrants(context.Context, *DisclosureGra
 }
 func (UnimplementedAdminServer) Disclosures(context.Context, *DisclosuresRequest) (*DisclosuresResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Disclosures not implemented")
+}
+func (UnimplementedAdminServer) DataRequests(context.Context, *DataRequestsRequest) (*DataRequestsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method DataRequests not implemented")
+}
+func (UnimplementedAdminServer) ExportContact(context.Context, *ExportContactRequest) (*ExportContactResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ExportContact not implemented")
 }
 func (UnimplementedAdminServer) MaintenanceList(context.Context, *MaintenanceListRequest) (*MaintenanceListResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method MaintenanceList not implemented")
@@ -3120,6 +3156,42 @@ func _Admin_Disclosures_Handler(srv interface{}, ctx context.Context, dec func(i
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(AdminServer).Disclosures(ctx, req.(*DisclosuresRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_DataRequests_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(DataRequestsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).DataRequests(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_DataRequests_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).DataRequests(ctx, req.(*DataRequestsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_ExportContact_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ExportContactRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).ExportContact(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_ExportContact_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).ExportContact(ctx, req.(*ExportContactRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -3885,6 +3957,14 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Disclosures",
 			Handler:    _Admin_Disclosures_Handler,
+		},
+		{
+			MethodName: "DataRequests",
+			Handler:    _Admin_DataRequests_Handler,
+		},
+		{
+			MethodName: "ExportContact",
+			Handler:    _Admin_ExportContact_Handler,
 		},
 		{
 			MethodName: "MaintenanceList",

@@ -10,6 +10,9 @@ type Registrant struct {
 	// Kind is person or organisation.
 	Kind     *string
 	Identity *RegistrantIdentity
+	// Checks are in a create or an update, and Verifications in an info.
+	Checks        []RegistrantCheck
+	Verifications []RegistrantVerification
 }
 
 // RegistrantIdentity is the identity number of a contact.
@@ -30,6 +33,11 @@ func DecodeRegistrant(e *Element, name string) (*Registrant, *Error) {
 		}
 		if n, ok := c.optional("identity"); ok {
 			out.Identity = d.registrantIdentity(n)
+		}
+		if name == "infData" {
+			c.many("verification", 0, maxCheckedFields, func(n int32) { out.Verifications = append(out.Verifications, d.registrantVerification(n)) })
+		} else {
+			c.many("check", 0, maxCheckedFields, func(n int32) { out.Checks = append(out.Checks, d.registrantCheck(n)) })
 		}
 		c.end()
 	})
@@ -67,5 +75,5 @@ func AppendRegistrant(dst []byte, name string, r *Registrant) []byte {
 		}
 		dst = appendClose(appendText(append(dst, '>'), number.Number), "registrant:identity")
 	}
-	return appendClose(dst, "registrant:"+name)
+	return appendClose(appendRegistrantChecks(dst, r), "registrant:"+name)
 }

@@ -35,11 +35,11 @@ func (r *record) set(field, value string) bool {
 	}
 	switch r.kind() {
 	case registry.KindDomain:
-		return r.setCommon(field, value) || r.setDomain(field, value) || r.setTransfer(field, value)
+		return r.setCommon(field, value) || r.setDomain(field, value) || r.setDeadline(field, value) || r.setTransfer(field, value)
 	case registry.KindHost:
 		return r.setCommon(field, value) || r.setHost(field, value)
 	case registry.KindContact:
-		return r.setContact(field, value) || r.setIdentity(field, value) || r.setCommon(field, value) || r.setTransfer(field, value)
+		return r.setContact(field, value) || r.setIdentity(field, value) || r.setCheck(field, value) || r.setCommon(field, value) || r.setTransfer(field, value)
 	case registry.KindRegistrar:
 		return r.setRegistrar(field, value)
 	default:

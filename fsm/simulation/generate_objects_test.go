@@ -155,6 +155,11 @@ func (g *dice) contactCreate() proto.Message {
 func (g *dice) contactUpdate() proto.Message {
 	old := g.ownContact(false)
 	c := &fsmpb.ContactUpdate{Id: string(old.ID)}
+	if report := g.checkReport(); report != nil && g.oneIn(2) {
+		if c.Checks = []*fsmpb.CheckReport{report}; !g.oneIn(3) {
+			return c
+		}
+	}
 	if c.RemoveStatuses = texts(withPrefix(old.Statuses, "client")); len(c.RemoveStatuses) > 0 {
 		return c
 	}

@@ -303,7 +303,7 @@ func changeEscrow(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 
 func changeRDDS(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
 	p.RDDS = registry.RDDSPolicy{
-		Availability: g.oneIn(2), Disclosed: some(g, 2, "name", "email"), ClosedSearches: g.oneIn(2),
+		Availability: g.oneIn(2), Disclosed: some(g, 2, "name", "email"), ClosedSearches: g.oneIn(2), PublishOrganisations: g.level >= registry.LevelVerification && g.oneIn(2),
 		ContactURI: pick(g, "", "https://example.net/{name}"), TermsURI: pick(g, "", "https://example.net/terms"),
 	}
 }

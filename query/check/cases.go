@@ -68,7 +68,7 @@ func (o *objectCheck) measures(object string, d *registry.Domain) {
 	if !d.UnlockedUntil.IsZero() && !o.tx.HasRelock(d) {
 		o.problem(WrongIndex, object, "its registry lock is lifted for a while, but nothing will bring it back")
 	}
-	locked, held, redirected := d.IsLocked() && d.UnlockedUntil.IsZero(), false, false
+	locked, held, redirected := d.IsLocked() && d.UnlockedUntil.IsZero(), d.Verification.Holds(), false
 	if o.hasCases {
 		for _, file := range o.tx.CasesOf(d.Name) {
 			if o.isSpreading(file.ID) {

@@ -33,6 +33,7 @@ func (o *objectCheck) domain(d *registry.Domain) {
 	}
 	o.pending(object, d)
 	o.measures(object, d)
+	o.deadline(object, d)
 }
 
 // term checks that the name ends when it should, and no sooner.

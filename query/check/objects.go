@@ -100,6 +100,7 @@ func (o *objectCheck) contact(contact *registry.Contact) {
 	o.requireRegistrar(object, contact.Sponsor)
 	o.requireOrgs(object, contact.Orgs)
 	o.transfer(object, contact.Sponsor, contact.Statuses, contact.Transfer)
+	o.requests(contact)
 }
 
 func (o *objectCheck) org(org *registry.Org) {

@@ -52,6 +52,9 @@ func FreshnessOf(tx *store.ReadTx, now time.Time) Freshness {
 // disclose it or the contact consents, and the contact does not object (RFC 5733 section 2.9). Consent is
 // to a form of the postal data and does not open the other; an objection to one counts for both.
 func shows(policies []*registry.RDDSPolicy, c *registry.Contact, field string) bool {
+	if isPublishedOrganisation(policies, c) && slices.Contains(policy.OrganisationFields(), field) {
+		return true
+	}
 	disclosed := len(policies) > 0
 	for _, p := range policies {
 		disclosed = disclosed && slices.Contains(p.Disclosed, field)
@@ -67,6 +70,13 @@ func shows(policies []*registry.RDDSPolicy, c *registry.Contact, field string) b
 		return c.Disclose.Flag
 	}
 	return disclosed
+}
+
+// isPublishedOrganisation reports whether the contact is an organisation, and all the policies publish
+// those. The law then asks for it, so the contact's objection does not count.
+func isPublishedOrganisation(policies []*registry.RDDSPolicy, c *registry.Contact) bool {
+	return c.Kind == registry.ContactOrganisation && len(policies) > 0 &&
+		!slices.ContainsFunc(policies, func(p *registry.RDDSPolicy) bool { return !p.PublishOrganisations })
 }
 
 // fieldOfDisclose says whether an element of EPP's disclose means the field.

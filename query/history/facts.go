@@ -34,8 +34,9 @@ func (f *Facts) time(name string, at time.Time) {
 	}
 }
 
-// FactsOf returns the facts of a version that is not a deletion.
-func FactsOf(v *store.Version, roid registry.ROID) Facts {
+// FactsOf returns the facts of a version that is not a deletion. Those of a contact have personal data
+// only if the look opens it.
+func FactsOf(v *store.Version, roid registry.ROID, look Look) Facts {
 	var f Facts
 	switch v.Kind {
 	case registry.KindDomain:
@@ -43,7 +44,7 @@ func FactsOf(v *store.Version, roid registry.ROID) Facts {
 	case registry.KindHost:
 		f.host(v.Host())
 	case registry.KindContact:
-		f.contact(v.Contact())
+		f.contact(v.Contact(), look)
 	case registry.KindOrg:
 		f.org(v.Org())
 	case registry.KindRegistrar:
@@ -96,8 +97,9 @@ func (f *Facts) domain(d *registry.Domain) {
 	f.graces(d.Graces)
 	f.transfer(d.Transfer)
 	f.authInfo(d.AuthInfo)
+	f.deadline(d.Verification)
 	f.rest(d, "Provenance", "Name", "TLD", "ExpiresAt", "Registrant", "Contacts", "NameServers", "Statuses", "AuthInfo", "Graces", "Phase", "PhaseEndsAt",
-		"DS", "Keys", "Transfer", "PriceClass", "Orgs")
+		"DS", "Keys", "Transfer", "PriceClass", "Orgs", "Verification")
 }
 
 // authInfo shows that there is authorisation information, and until when; never what.
@@ -127,11 +129,16 @@ func (f *Facts) host(h *registry.Host) {
 	f.rest(h, "Provenance", "Name", "Addresses", "Statuses", "Superordinate", "Orgs")
 }
 
-func (f *Facts) contact(c *registry.Contact) {
+// contact names what is no personal data. All else needs the look, also a field that is added later.
+func (f *Facts) contact(c *registry.Contact, look Look) {
 	f.provenance(&c.Provenance, c.Statuses)
-	f.postal(c.Postal)
-	f.phones(c.Voice, c.Fax)
-	f.add("email", c.Email)
+	if look.Opens(c) {
+		f.postal(c.Postal)
+		f.phones(c.Voice, c.Fax)
+		f.add("email", c.Email)
+	} else {
+		f.add("personal_data", "withheld: it could not be recorded that you read them")
+	}
 	f.orgs(c.Orgs)
 	f.transfer(c.Transfer)
 	f.authInfo(c.AuthInfo)
@@ -140,7 +147,10 @@ func (f *Facts) contact(c *registry.Contact) {
 	} else if c.Disclose != nil {
 		f.add("disclosed", joined(c.Disclose.Fields))
 	}
-	f.rest(c, "Provenance", "ID", "Postal", "Voice", "Fax", "Email", "Statuses", "AuthInfo", "Disclose", "Transfer", "Orgs")
+	f.checks(c, look)
+	if look.Opens(c) {
+		f.rest(c, "Provenance", "ID", "Postal", "Voice", "Fax", "Email", "Statuses", "AuthInfo", "Disclose", "Transfer", "Orgs", "Checks")
+	}
 }
 
 func (f *Facts) phones(voice, fax registry.Phone) {

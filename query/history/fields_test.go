@@ -21,7 +21,7 @@ func TestEveryFieldOfAnObjectIsShown(t *testing.T) {
 	}{
 		{registry.Domain{}, func(f *Facts, o any) { f.domain(o.(*registry.Domain)) }},
 		{registry.Host{}, func(f *Facts, o any) { f.host(o.(*registry.Host)) }},
-		{registry.Contact{}, func(f *Facts, o any) { f.contact(o.(*registry.Contact)) }},
+		{registry.Contact{}, func(f *Facts, o any) { f.contact(o.(*registry.Contact), Look{contact: o.(*registry.Contact).ID.Key()}) }},
 		{registry.Org{}, func(f *Facts, o any) { f.org(o.(*registry.Org)) }},
 		{registry.Registrar{}, func(f *Facts, o any) { f.registrar(o.(*registry.Registrar)) }},
 		{registry.TLD{}, func(f *Facts, o any) { f.tld(o.(*registry.TLD)) }},

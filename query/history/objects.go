@@ -64,7 +64,7 @@ const maxObjects = 1000
 
 // Present returns what a domain, host, contact or organisation is like now, with its name or id as
 // it is written.
-func Present(tx *store.ReadTx, kind registry.ObjectKind, key string) (name string, roid registry.ROID, f Facts, err error) {
+func Present(tx *store.ReadTx, kind registry.ObjectKind, key string, look Look) (name string, roid registry.ROID, f Facts, err error) {
 	switch kind {
 	case registry.KindDomain:
 		if domain, ok := tx.Domain(registry.DomainName(key)); ok {
@@ -87,7 +87,7 @@ func Present(tx *store.ReadTx, kind registry.ObjectKind, key string) (name strin
 	case registry.KindContact:
 		if contact, ok := tx.Contact(registry.ContactID(key)); ok {
 			name, roid = string(contact.ID), contact.ROID
-			f.contact(contact)
+			f.contact(contact, look)
 		}
 	case registry.KindOrg:
 		if org, ok := tx.Org(registry.OrgID(key)); ok {

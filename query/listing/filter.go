@@ -17,6 +17,9 @@ type Parameter struct{ Name, Meaning string }
 // Parameters returns what the objects of the kind can be filtered by.
 func Parameters(kind registry.ObjectKind) []Parameter {
 	registrar := Parameter{"registrar", "only those of the registrar with this id"}
+	if kind == registry.KindContact {
+		return []Parameter{registrar, {"verification", "only contacts with an open request for verification (due), or with a failed check (failed); adds columns"}}
+	}
 	if kind != registry.KindDomain {
 		return []Parameter{registrar}
 	}
@@ -29,6 +32,7 @@ func Parameters(kind registry.ObjectKind) []Parameter {
 		{"expires_before", "only names that expire before this date or time"},
 		{"created_since", "only names registered since this date or time"},
 		{"changed_since", "only names registered, changed or transferred since this date or time"},
+		{"verification", "only names with a deadline for a check of their registrant (due), or on hold for it (held); adds columns"},
 	}
 }
 
@@ -37,7 +41,7 @@ type Filter struct {
 	kind                                      registry.ObjectKind
 	tld, nameServer                           registry.DomainName
 	registrar                                 registry.RegistrarID
-	status                                    string
+	status, verification                      string
 	contact                                   registry.ContactID
 	expiresBefore, createdSince, changedSince time.Time
 }
@@ -79,6 +83,10 @@ func (f *Filter) Set(name, value string) (err error) {
 		if f.status = value; !slices.Contains(domainStatuses(), value) {
 			return bad(registry.CodeParameterRange, "a domain has no such status; want one of "+strings.Join(domainStatuses(), ", "))
 		}
+	case "verification":
+		if f.verification = value; !slices.Contains(verificationStates(f.kind), value) {
+			return bad(registry.CodeParameterRange, "want "+strings.Join(verificationStates(f.kind), " or "))
+		}
 	case "expires_before":
 		f.expiresBefore, err = timetext.Parse(value)
 	case "created_since":
@@ -117,7 +125,7 @@ func (f *Filter) passes(p *registry.Provenance) bool {
 // passesDomain reports whether a domain passes but for its status.
 func (f *Filter) passesDomain(d *registry.Domain) bool {
 	switch {
-	case !f.passes(&d.Provenance), f.tld != "" && d.TLD != f.tld:
+	case !f.passes(&d.Provenance), f.tld != "" && d.TLD != f.tld, !f.passesDeadline(d.Verification):
 		return false
 	case !f.expiresBefore.IsZero() && (d.ExpiresAt.IsZero() || !d.ExpiresAt.Before(f.expiresBefore)):
 		return false

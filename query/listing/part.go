@@ -64,11 +64,14 @@ func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn fu
 		row.Place, row.Cells = w.place, cells
 		return fn(row)
 	}
+	emitContact := func(c *registry.Contact) bool {
+		return !f.passesChecks(c.Checks) || emit(append(contactCells(tx, c), f.checkCells(c.Checks)...))
+	}
 	switch {
 	case f.kind == registry.KindDomain:
 		f.eachDomain(tx, w, func(d *registry.Domain, statuses []string) bool {
 			row.Domain = d
-			return emit(domainCells(tx, d, statuses))
+			return emit(append(domainCells(tx, d, statuses), f.deadlineCells(d.Verification)...))
 		})
 	case f.kind == registry.KindHost:
 		tx.EachHostAfter(w.Start(), func(h *registry.Host) bool {
@@ -78,10 +81,10 @@ func (f *Filter) EachIn(ctx context.Context, tx *store.ReadTx, part *Part, fn fu
 	case f.kind == registry.KindContact && f.registrar != "":
 		tx.EachContactNamed(store.IDsSponsoredBy(f.registrar), "", w.Start(), func(place string, id registry.ContactID) bool {
 			c, found := tx.Contact(id)
-			return w.comesToName(place) && (!found || emit(contactCells(tx, c)))
+			return w.comesToName(place) && (!found || emitContact(c))
 		})
 	case f.kind == registry.KindContact:
-		tx.EachContactFrom("", w.Start(), func(c *registry.Contact) bool { return w.comesToName(c.ID.Key()) && emit(contactCells(tx, c)) })
+		tx.EachContactFrom("", w.Start(), func(c *registry.Contact) bool { return w.comesToName(c.ID.Key()) && emitContact(c) })
 	default:
 		tx.EachOrgAfter(w.Start(), func(o *registry.Org) bool {
 			return w.comesToName(o.ID.Key()) && (!f.passes(&o.Provenance) || emit(orgCells(tx, o)))

@@ -34,7 +34,8 @@ func HasContactRules(p *registry.TLDPolicy) bool {
 
 // hasRegistrantRules reports whether a rule looks at the registrant, so that there must be one.
 func hasRegistrantRules(p *registry.TLDPolicy) bool {
-	return len(p.RequiredFields)+len(p.RegistrantCountries)+len(p.RegistrantKinds) > 0 || p.RequireRegistrantID || p.MaxDomainsPerRegistrant > 0
+	return len(p.RequiredFields)+len(p.RegistrantCountries)+len(p.RegistrantKinds) > 0 || p.RequireRegistrantID || p.MaxDomainsPerRegistrant > 0 ||
+		p.VerifyOnCreate || p.VerifyDeleteAfterDays > 0
 }
 
 // UsesRegistrantExtension reports whether registrars are to be offered the EPP extension that

@@ -284,6 +284,9 @@ func CheckPolicy(name registry.DomainName, p *registry.TLDPolicy) error {
 	if reason := checkAutomation(&p.Automation); reason != "" {
 		return bad("automation", "%s", reason)
 	}
+	if reason := checkVerification(p); reason != "" {
+		return bad("verification", "%s", reason)
+	}
 	if reason := checkRDDS(&p.RDDS); reason != "" {
 		return bad("rdds", "%s", reason)
 	}

@@ -1,6 +1,7 @@
 package eppcmd
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -10,18 +11,46 @@ import (
 	"cadastre/registry"
 )
 
-// registrantFlags are the flags for the kind and the identity number of a contact.
-type registrantFlags struct{ kind, identity string }
+// registrantFlags are the flags for the kind, the identity number and the checks of a contact.
+type registrantFlags struct {
+	kind, identity    string
+	verified, failed  []string
+	method, reference string
+}
 
 func (r *registrantFlags) register(f *pflag.FlagSet) {
 	f.StringVar(&r.kind, "kind", "", "person or organisation")
 	f.StringVar(&r.identity, "identity", "", "identity number as TYPE:COUNTRY:NUMBER; the type is one of "+strings.Join(registry.IdentityTypes(), ", "))
+	f.StringSliceVar(&r.verified, "verified", nil, "fields that you have verified: name, address, email, phone")
+	f.StringSliceVar(&r.failed, "failed", nil, "fields that your check showed to be wrong")
+	f.StringVar(&r.method, "method", "", "how you checked: "+strings.Join(registry.CheckMethods(), ", "))
+	f.StringVar(&r.reference, "reference", "", "where you keep the evidence of the check")
+}
+
+// checks returns what --verified and --failed report.
+func (r *registrantFlags) checks() (checks []eppxml.RegistrantCheck, err error) {
+	for _, check := range []eppxml.RegistrantCheck{{Fields: r.verified, Result: "verified"}, {Fields: r.failed, Result: "failed"}} {
+		if check.Method, check.Reference = r.method, r.reference; len(check.Fields) > 0 {
+			checks = append(checks, check)
+		}
+	}
+	switch {
+	case len(checks) == 0 && r.method+r.reference != "":
+		return nil, &cli.UsageError{Reason: "--method and --reference describe a check: give its fields with --verified or --failed"}
+	case len(checks) > 0 && !slices.Contains(registry.CheckMethods(), r.method):
+		return nil, &cli.UsageError{Reason: "a check needs --method, which is one of " + strings.Join(registry.CheckMethods(), ", ")}
+	}
+	return checks, nil
 }
 
 // elements returns the extension element for a create or an update, or none without the flags. An
 // empty flag removes the value.
 func (r *registrantFlags) elements(f *pflag.FlagSet, verb string) ([][]byte, error) {
-	var given eppxml.Registrant
+	checks, err := r.checks()
+	if err != nil {
+		return nil, err
+	}
+	given := eppxml.Registrant{Checks: checks}
 	if f.Changed("kind") {
 		if err := registry.ContactKind(r.kind).Check(); err != nil {
 			return nil, &cli.UsageError{Reason: "--kind " + r.kind + ": want person or organisation"}
@@ -35,7 +64,7 @@ func (r *registrantFlags) elements(f *pflag.FlagSet, verb string) ([][]byte, err
 		}
 		given.Identity = new(eppxml.RegistrantIdentity(number))
 	}
-	if given.Kind == nil && given.Identity == nil {
+	if given.Kind == nil && given.Identity == nil && checks == nil {
 		return nil, nil
 	}
 	return [][]byte{eppxml.AppendRegistrant(nil, verb, &given)}, nil

@@ -176,7 +176,7 @@ func newEPPUpdateContactCommand(a *cli.App, flags *eppFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "contact ID",
 		Short:   "Change a contact",
-		Long:    "Changes statuses, telephone, e-mail address, kind, identity number or transfer code (authInfo) of a\ncontact. An empty --kind or --identity removes the value.",
+		Long:    "Changes statuses, telephone, e-mail address, kind, identity number or transfer code (authInfo) of a\ncontact. An empty --kind or --identity removes the value. --verified and --failed report a check.",
 		Example: "  cadastre epp update contact jd1 --email new@host.invalid",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -1,55 +1,147 @@
 package objectcmd
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
 )
 
+// verifyFlags holds the flags of "contact verify".
+type verifyFlags struct {
+	until, evidence, reason string
+	method, reference       string
+	fields                  []string
+	failed                  bool
+}
+
+// command returns the check that the flags describe.
+func (f *verifyFlags) command(id string) (*fsmpb.ContactVerify, error) {
+	verify := &fsmpb.ContactVerify{Id: id}
+	hasFile := f.until != "" || f.evidence != ""
+	if !hasFile && f.method == "" {
+		return nil, &cli.UsageError{Reason: "--method is missing: say how it was checked (" + strings.Join(registry.CheckMethods(), ", ") + "), or give --until and --evidence"}
+	}
+	if f.method != "" || f.reference != "" || len(f.fields) > 0 || f.failed { // older feature levels know a check without these
+		verify.Check = &fsmpb.CheckReport{Fields: f.fields, Failed: f.failed, Method: cmp.Or(f.method, "document"), Reference: f.reference}
+	}
+	if !hasFile {
+		return verify, nil
+	}
+	until, err := time.Parse(time.DateOnly, f.until)
+	if err != nil {
+		return nil, &cli.UsageError{Reason: fmt.Sprintf("--until %q: want a date such as 2029-01-01", f.until)}
+	}
+	if f.evidence == "" {
+		return nil, &cli.UsageError{Reason: "--evidence is missing: the file that proves who it is"}
+	}
+	verify.UntilMs = until.UnixMilli()
+	if verify.EvidenceSha256, err = fileSHA256(f.evidence); err != nil {
+		return nil, fmt.Errorf("read the evidence: %w", err)
+	}
+	return verify, nil
+}
+
+// summary says what was recorded.
+func (f *verifyFlags) summary(id string, fields []string) string {
+	switch named := strings.Join(fields, ", "); {
+	case f.failed:
+		return fmt.Sprintf("Recorded that the check of %s failed: %s. Its names have a deadline.", id, named)
+	case f.until == "":
+		return fmt.Sprintf("The contact %s is verified: %s.", id, named)
+	case len(fields) > 1:
+		return fmt.Sprintf("The contact %s counts as checked until %s. Verified: %s.", id, f.until, named)
+	default:
+		return fmt.Sprintf("The contact %s counts as checked until %s.", id, f.until)
+	}
+}
+
 func newContactVerifyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
-	var until, evidence, reason string
+	var f verifyFlags
 	cmd := &cobra.Command{
-		Use:   "verify ID --until DATE --evidence FILE",
-		Short: "Record that a contact's identity was verified",
-		Long: `Records that a contact's identity was verified, until when this is valid, and the hash of the
-evidence file. You keep the file itself. A change of the contact's name or organisation ends the
-verification. If a TLD's policy sets verified_passes, a verified registrant skips manual review.`,
-		Example: "  cadastre contact verify sh8013 --until 2029-01-01 --evidence register-extract.pdf",
-		Args:    cobra.ExactArgs(1),
+		Use:   "verify ID",
+		Short: "Record the result of checking a contact",
+		Long: `Records that the name, address, e-mail address or telephone number of a contact was checked. You keep
+the evidence yourself. Once all that was requested is verified, the contact's names lose their
+deadline and their hold. With --failed, the names get a deadline, as after a request. A changed value
+ends the check of that value.
+
+With --until and --evidence, a check of the name also has an end date and the hash of a file. Until
+that date, the registrant skips manual review in TLDs whose policy sets verified_passes.`,
+		Example: `  cadastre contact verify sh8013 --fields name,address --method register --reference 'file 2027-113'
+  cadastre contact verify sh8013 --until 2029-01-01 --evidence register-extract.pdf`,
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			at, err := time.Parse(time.DateOnly, until)
+			verify, err := f.command(args[0])
 			if err != nil {
-				return &cli.UsageError{Reason: fmt.Sprintf("--until %q: want a date such as 2029-01-01", until)}
-			}
-			if evidence == "" {
-				return &cli.UsageError{Reason: "--evidence is missing: the file that proves who it is"}
-			}
-			sum, err := fileSHA256(evidence)
-			if err != nil {
-				return fmt.Errorf("read the evidence: %w", err)
+				return err
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				verify := &fsmpb.ContactVerify{Id: args[0], UntilMs: at.UnixMilli(), EvidenceSha256: sum}
-				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ContactVerify{ContactVerify: verify}})
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: f.reason, Body: &fsmpb.Command_ContactVerify{ContactVerify: verify}})
 				if err != nil {
 					return err
 				}
-				return a.PrintResult(map[string]any{"contact": args[0], "until": until, "evidence_sha256": fmt.Sprintf("%x", sum), "raft_index": result.GetIndex()},
-					fmt.Sprintf("The contact %s counts as checked until %s.", args[0], until))
+				return a.PrintResult(map[string]any{
+					"contact": args[0], "until": f.until, "evidence_sha256": fmt.Sprintf("%x", verify.GetEvidenceSha256()),
+					"fields": cli.NonNil(result.GetCheckedFields()), "failed": f.failed, "raft_index": result.GetIndex(),
+				}, f.summary(args[0], result.GetCheckedFields()))
 			})
 		},
 	}
-	cmd.Flags().StringVar(&until, "until", "", "date until which the verification is valid")
-	cmd.Flags().StringVar(&evidence, "evidence", "", "evidence file; only its hash is stored")
-	cmd.Flags().StringVar(&reason, "reason", "", "reason, recorded in the history")
+	cmd.Flags().StringSliceVar(&f.fields, "fields", nil, "what was checked: name, address, email, phone (default: what is requested, or else the name)")
+	cmd.Flags().StringVar(&f.method, "method", "", "how it was checked: "+strings.Join(registry.CheckMethods(), ", "))
+	cmd.Flags().StringVar(&f.reference, "reference", "", "where you keep the evidence, such as a file number")
+	cmd.Flags().BoolVar(&f.failed, "failed", false, "the check showed that the data are wrong; needs --reason")
+	cmd.Flags().StringVar(&f.until, "until", "", "date until which the registrant may skip manual review")
+	cmd.Flags().StringVar(&f.evidence, "evidence", "", "evidence file, with --until; only its hash is stored")
+	cmd.Flags().StringVar(&f.reason, "reason", "", "reason, recorded in the history")
+	return cmd
+}
+
+func newContactRequestVerificationCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
+	var reason string
+	request := &fsmpb.ContactVerificationRequest{}
+	cmd := &cobra.Command{
+		Use:   "request-verification ID --reason TEXT",
+		Short: "Ask for a contact to be verified, with a deadline for its names",
+		Long: `Asks the registrar to verify a contact. Every name that the contact holds gets the deadline of its
+TLD's [verification] policy: it goes on hold after hold_after_days, and is deleted after
+delete_after_days, unless the registrar or staff report a successful check. The registrar gets a
+message with your reason, and one with the dates for each name. Asking again does not move them.`,
+		Example: `  cadastre contact request-verification sh8013 --reason 'mail to the registrant bounces'
+  cadastre contact request-verification sh8013 --withdraw --reason 'asked by mistake'`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if request.Id = args[0]; reason == "" {
+				return &cli.UsageError{Reason: "--reason is missing: the registrar is told why"}
+			}
+			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				result, err := client.Commit(ctx, &fsmpb.Command{Reason: reason, Body: &fsmpb.Command_ContactVerificationRequest{ContactVerificationRequest: request}})
+				if err != nil {
+					return err
+				}
+				fields := strings.Join(result.GetCheckedFields(), ", ")
+				text := fmt.Sprintf("Requested verification of %s: %s.\nFor the dates, run: cadastre domain list --verification due --contact %s", args[0], fields, args[0])
+				if request.GetWithdraw() {
+					text = fmt.Sprintf("Withdrew the request for verification of %s: %s.", args[0], fields)
+				}
+				return a.PrintResult(map[string]any{"contact": args[0], "fields": result.GetCheckedFields(), "withdrawn": request.GetWithdraw(), "raft_index": result.GetIndex()}, text)
+			})
+		},
+	}
+	cmd.Flags().StringSliceVar(&request.Fields, "fields", nil, "what is to be checked: name, address, email, phone (default: all that the contact has)")
+	cmd.Flags().BoolVar(&request.Withdraw, "withdraw", false, "take the request back, for --fields or for all that are requested")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, which the registrar is told")
 	return cmd
 }
 

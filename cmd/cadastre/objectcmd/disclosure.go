@@ -31,7 +31,8 @@ grant specifies. Each answer is recorded before it is sent.`,
 		Example: "  cadastre disclosure list",
 	}
 	flags.AddFlags(cmd)
-	cmd.AddCommand(newDisclosureGrantCommand(a, flags), newDisclosureListCommand(a, flags), newDisclosureRevokeCommand(a, flags), newDisclosureLogCommand(a, flags))
+	cmd.AddCommand(newDisclosureGrantCommand(a, flags), newDisclosureListCommand(a, flags), newDisclosureRevokeCommand(a, flags), newDisclosureLogCommand(a, flags),
+		newDataRequestCommand(a, flags))
 	return cmd
 }
 
@@ -208,6 +209,8 @@ type DisclosureDocument struct {
 	Address   string `json:"address"`
 	// QueryPurpose is what the requester said that the query was for.
 	QueryPurpose string `json:"query_purpose"`
+	// Via is how somebody without a grant got the data: a registry.Via.
+	Via string `json:"via"`
 }
 
 func newDisclosureLogCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -215,7 +218,7 @@ func newDisclosureLogCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "log",
 		Short: "Show who has seen which personal data, and why",
-		Long: `Lists the recorded answers that contained personal data, newest first, 500 at a time. The latest
+		Long: `Lists who got personal data, staff and others, newest first, 500 at a time. The latest
 million are kept. An answer is recorded before it is sent, so the list can include answers that
 never arrived.`,
 		Example: "  cadastre disclosure log --grant ABCDEFGHIJKLMNOPQ",
@@ -226,19 +229,24 @@ never arrived.`,
 				if err != nil {
 					return cli.UserError(err)
 				}
-				rows := [][]string{{"NUMBER", "AT", "REQUESTER", "PURPOSE", "OBJECT", "NODE", "FROM", "GRANT"}}
+				rows := [][]string{{"NUMBER", "AT", "REQUESTER", "PURPOSE", "OBJECT", "NODE", "FROM", "GRANT", "VIA"}}
 				documents := []DisclosureDocument{}
 				for _, e := range response.GetEntries() {
 					d := DisclosureDocument{
 						Number: e.GetNumber(), At: cli.FormatTime(e.GetAtMs()), Grant: e.GetGrantId(), Requester: e.GetRequester(), Purpose: e.GetPurpose(),
 						Kind: registry.ObjectKind(e.GetKind()).String(), Object: e.GetKey(), Node: e.GetNode(), Address: e.GetAddress(), QueryPurpose: e.GetQueryPurpose(),
+						Via: e.GetVia(),
 					}
 					documents = append(documents, d)
 					purpose := d.Purpose
 					if d.QueryPurpose != "" {
 						purpose += " (" + d.QueryPurpose + ")"
 					}
-					rows = append(rows, []string{fmt.Sprint(d.Number), d.At, d.Requester, purpose, d.Kind + " " + d.Object, d.Node, d.Address, d.Grant})
+					object := d.Kind + " " + d.Object
+					if d.Object == "" {
+						object = "all"
+					}
+					rows = append(rows, []string{fmt.Sprint(d.Number), d.At, d.Requester, purpose, object, d.Node, d.Address, d.Grant, d.Via})
 				}
 				return a.PrintResult(documents, cli.FormatTable(rows))
 			})

@@ -29,7 +29,7 @@ func NewObjectCommands(a *cli.App) []*cobra.Command {
 				newDomainRestoreCommand(a, flags), newDomainRenewCommand(a, flags), newDomainCountCommand(a, flags))
 		}
 		if object.kind == registry.KindContact {
-			group.AddCommand(newContactVerifyCommand(a, flags), newContactEraseCommand(a, flags), newContactErasuresCommand(a, flags))
+			group.AddCommand(newContactVerifyCommand(a, flags), newContactRequestVerificationCommand(a, flags), newContactExportCommand(a, flags), newContactEraseCommand(a, flags), newContactErasuresCommand(a, flags))
 		}
 		if object.kind == registry.KindHost {
 			group.Short = "Show who uses a host, and set its server statuses"

@@ -1,0 +1,66 @@
+package console
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/query/contactcopy"
+)
+
+// copyPage is the data for the template "contact copy".
+type copyPage struct {
+	Summary  string
+	Sections []copySection
+}
+
+type copySection struct {
+	Title, Empty string
+	Table        table
+}
+
+// exportContact makes the copy for the person, as a page to print.
+func exportContact(req *request) (*change, error) {
+	id := req.path("name")
+	back := pathTo("contacts", id)
+	return &change{
+		Head: head{Title: "Copy of the personal data of " + id, Crumbs: []link{{Text: "Contacts", URL: "/contacts"}, {Text: id, URL: back}}}, Back: back,
+		Plan: func() (*plan, error) {
+			return &plan{
+				Button: "Put on record and make the copy", Reason: "The person asked for a copy",
+				Rows:     []difference{{Subject: "All that is stored about " + id, Before: "Hidden", After: "Shown to you as a page to print"}},
+				Warnings: []string{"Read the copy before you hand it out. It names staff and requesters, and earlier versions may be those of another person. Records about names in secret cases are left out."},
+				Lines:    []string{req.reasoned("contact", "export", id, "--html")},
+				Do:       func() (*outcome, error) { return req.makeCopy(id) },
+			}, nil
+		},
+	}, nil
+}
+
+func (req *request) makeCopy(id string) (*outcome, error) {
+	response, err := req.admin.ExportContact(req.ctx, &clusterpb.ExportContactRequest{Id: id, Reason: req.reason()})
+	if err != nil {
+		return nil, err
+	}
+	var made contactcopy.Copy
+	if err := json.Unmarshal(response.GetDocument(), &made); err != nil {
+		return nil, fmt.Errorf("read the copy: %w", err)
+	}
+	var page copyPage
+	for _, s := range made.Sections() {
+		t := table{Label: s.Title}
+		for _, label := range s.Columns {
+			t.Columns = append(t.Columns, column{Label: label})
+		}
+		for _, texts := range s.Rows {
+			var r row
+			for _, text := range texts {
+				r.Cells = append(r.Cells, cell{Text: strings.ReplaceAll(text, "\n", "; ")})
+			}
+			t.Rows = append(t.Rows, r)
+		}
+		page.Sections = append(page.Sections, copySection{Title: s.Title, Empty: s.Empty, Table: t})
+	}
+	return &outcome{Message: "Personal data of the contact " + made.Contact, Template: "contact copy", Data: copyPage{Summary: made.Summary(), Sections: page.Sections}}, nil
+}

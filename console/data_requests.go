@@ -1,0 +1,117 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/disclose"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// maxCountedDataRequests is up to where the menu counts the open requests.
+const maxCountedDataRequests = 100
+
+func dataRequestRoutes() []route {
+	support := access{Staff: registry.SupportRole}
+	return []route{
+		{Path: "/data-requests", Access: access{Staff: registry.ViewerRole}, List: listDataRequests},
+		{Path: "/data-requests/new", Access: support, Change: addDataRequest},
+		{Path: "/data-requests/{id}/answer", Access: support, Change: answerDataRequest},
+	}
+}
+
+func countDataRequests(_ *request, tx *store.ReadTx) (open int) {
+	tx.EachDataRequest(false, func(*registry.DataRequest) bool { open++; return open < maxCountedDataRequests })
+	return open
+}
+
+func dataRequestCrumbs() []link { return []link{{Text: "Data requests", URL: "/data-requests"}} }
+
+func listDataRequests(req *request) (*list, error) {
+	first, isAnswered := link{Text: "Record a request", URL: "/data-requests/new", Main: true}, req.value("show") == "answered"
+	l := &list{
+		Head:  head{Title: "Data requests", Subtitle: "A request for data that the public does not see has to be answered within 72 hours.", Actions: []link{first}},
+		Empty: "There is no " + req.such() + "request.", First: first,
+		Filters: []field{{Name: "show", Label: "State", Kind: fieldSelect, Options: []option{{"", "Open"}, {"answered", "Answered"}}}, {Name: "q", Label: "Reference, requester or name"}},
+		Columns: []column{
+			{Name: "id", Label: "Reference"}, {Name: "state", Label: "State"}, {Name: "due_at", Label: "Answer by"}, {Name: "requester", Label: "From"},
+			{Name: "subject", Label: "About"}, {Name: "purpose", Label: "Purpose"}, {Name: "answer", Label: "Answer"},
+		},
+	}
+	return l, req.view(func(tx *store.ReadTx) error {
+		tx.EachDataRequest(isAnswered, func(r *registry.DataRequest) bool {
+			state := cell{Text: keyText(r.State(req.now)), Value: r.State(req.now), Class: "st " + map[string]string{"open": "wait", "overdue": "stop"}[r.State(req.now)]}
+			answer := cell{Text: fmt.Sprintf("%s, %s: %s", formatMinute(r.AnsweredAt), r.AnsweredBy, r.Reason)}
+			if !isAnswered {
+				answer = linkCell(req.allowedLink("Record the answer", pathTo("data-requests", r.ID, "answer")))
+				answer.Blank = true
+			}
+			l.Rows = append(l.Rows, row{Cells: []cell{
+				{Text: r.ID}, state, minuteCell(r.DueAt()), {Text: r.Requester}, {Text: r.Subject, URL: withQuery("/search", "q", r.Subject), Class: "m"}, {Text: r.Purpose, Class: "brk"}, answer,
+			}})
+			return req.ctx.Err() == nil
+		})
+		return req.ctx.Err()
+	})
+}
+
+func addDataRequest(req *request) (*change, error) {
+	return &change{
+		Head: head{Title: "Record a request for data", Crumbs: dataRequestCrumbs()}, Back: "/data-requests",
+		Fields: []field{
+			{Name: "id", Label: "Reference", Hint: "Your own file number.", Required: true}, {Name: "from", Label: "Who asks", Required: true},
+			{Name: "about", Label: "Domain name or contact id", Required: true, Mono: true}, {Name: "purpose", Label: "Purpose", Required: true},
+			{Name: "received", Label: "Received", Hint: "YYYY-MM-DD, or a time such as 2027-03-01T09:30:00Z. Empty means now."},
+		},
+		Plan: func() (*plan, error) {
+			add := &fsmpb.DataRequestAdd{Id: req.value("id"), Requester: req.value("from"), Subject: req.value("about"), Purpose: req.value("purpose")}
+			if name, err := disclose.ParseName(add.GetSubject()); err == nil && name.Labels() > 1 {
+				add.Subject = string(name)
+			}
+			received, err := req.dayFilter("received", time.Time{})
+			due, arguments := "72 hours from now", []string{"disclosure", "request", "add", "--from", add.GetRequester(), "--about", add.GetSubject(), "--purpose", add.GetPurpose()}
+			if !received.IsZero() {
+				add.ReceivedAtMs, due = received.UnixMilli(), formatMinute(received.Add(registry.DataRequestTime))
+				arguments = append(arguments, "--received", received.Format(time.RFC3339))
+			}
+			return &plan{
+				Button: "Record the request", Done: "The request is recorded.", NoReason: true,
+				Rows:     []difference{{Subject: "Request " + add.GetId() + " about " + add.GetSubject(), After: "To be answered by " + due}},
+				Lines:    []string{commandLine(append(arguments, "--", add.GetId())...)},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_DataRequestAdd{DataRequestAdd: add}}},
+			}, err
+		},
+	}, nil
+}
+
+func answerDataRequest(req *request) (*change, error) {
+	var r *registry.DataRequest
+	err := req.view(func(tx *store.ReadTx) error {
+		if r, _ = tx.DataRequest(req.path("id")); r == nil {
+			return notFound("There is no such request")
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &change{
+		Head: head{Title: "Record the answer to " + r.ID, Subtitle: r.Requester + " asks about " + r.Subject + ": " + r.Purpose, Crumbs: dataRequestCrumbs()}, Back: "/data-requests",
+		Fields: []field{{Name: "answer", Label: "Answer", Kind: fieldSelect, Options: []option{{"refused", "Refused"}, {"granted", "Granted: the requester got the data"}}}},
+		Plan: func() (*plan, error) {
+			answer := cmp.Or(req.value("answer"), "refused")
+			if answer != "granted" && answer != "refused" {
+				return nil, invalid("answer", "Choose the answer")
+			}
+			return &plan{
+				Button: "Record the answer", Done: "The answer is recorded.", Notes: []string{"This sends nothing: you answer the requester yourself."},
+				Rows:     []difference{{Subject: "Request " + r.ID, Before: keyText(r.State(req.now)), After: keyText(answer)}},
+				Lines:    []string{req.reasoned("disclosure", "request", "answer", r.ID, "--"+answer)},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_DataRequestAnswer{DataRequestAnswer: &fsmpb.DataRequestAnswer{Id: r.ID, Granted: answer == "granted"}}}},
+			}, nil
+		},
+	}, nil
+}

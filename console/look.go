@@ -1,0 +1,60 @@
+package console
+
+import (
+	"cmp"
+	"sync"
+
+	"cadastre/query/history"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// reader returns the viewer, who is of the staff, as somebody who reads personal data.
+func (req *request) reader(tx *store.ReadTx) *history.Reader {
+	return &history.Reader{Cluster: req.server.cfg.Cluster, Node: req.server.cfg.NodeID, Staff: req.Name, Level: tx.FeatureLevel()}
+}
+
+// openContact records that the viewer reads a contact, and returns the look.
+func (req *request) openContact(id registry.ContactID, via registry.Via) (look history.Look, err error) {
+	var reader *history.Reader
+	if err := req.view(func(tx *store.ReadTx) error { reader = req.reader(tx); return nil }); err != nil {
+		return look, err
+	}
+	return reader.Open(req.ctx, id, via)
+}
+
+// currentLook returns what the viewer may see of a contact without a further record: a registrar
+// its own, and staff with the role for it one for which they have just given a reason.
+func (req *request) currentLook(tx *store.ReadTx, c *registry.Contact) history.Look {
+	switch {
+	case !req.isStaff():
+		return history.SponsorLook(req.Registrar)
+	case req.has(registry.SupportRole):
+		return history.RecentLook(tx, req.Name, c)
+	default:
+		return history.Look{}
+	}
+}
+
+// recordFound records that a search by name has shown staff the contacts. The records go together,
+// so that they take one round trip.
+func (req *request) recordFound(tx *store.ReadTx, contacts []*registry.Contact) error {
+	if !req.isStaff() {
+		return nil
+	}
+	reader, errs := req.reader(tx), make([]error, len(contacts))
+	var all sync.WaitGroup
+	for i, c := range contacts {
+		all.Go(func() { _, errs[i] = reader.Open(req.ctx, c.ID, registry.ViaSearch) })
+	}
+	all.Wait()
+	return cmp.Or(errs...)
+}
+
+// viaText says how somebody without a grant got personal data.
+func viaText(via registry.Via) string {
+	return map[registry.Via]string{
+		registry.ViaStatus: "Read the contact", registry.ViaHistory: "Read its history", registry.ViaSearch: "Found it by name", registry.ViaExport: "Made a copy for the person",
+		registry.ViaDeposit: "Took a deposit", registry.ViaBackup: "Took a backup", registry.ViaRequest: "Got an answer to a request",
+	}[via]
+}

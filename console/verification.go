@@ -1,0 +1,364 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/query/history"
+	"cadastre/query/listing"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+func verificationRoutes() []route {
+	support := access{Staff: registry.SupportRole, Scoped: true}
+	return []route{
+		{Path: "/verification", Access: recordKinds[0].readers(), List: listDeadlines},
+		{Path: "/contacts/{name}/export", Access: access{Staff: registry.SupportRole}, Change: exportContact},
+		{Path: "/contacts/{name}/verify", Access: support, Change: checking(verifyContact)},
+		{Path: "/contacts/{name}/request-verification", Access: support, Change: checking(requestVerification)},
+		{Path: "/contacts/{name}/withdraw-verification", Access: support, Change: checking(withdrawVerification)},
+	}
+}
+
+func checkedFieldLabel(field registry.CheckedField) string {
+	return map[registry.CheckedField]string{
+		registry.CheckedName: "Name", registry.CheckedAddress: "Address", registry.CheckedEmail: "E-mail", registry.CheckedPhone: "Telephone",
+	}[field]
+}
+
+func checkedFieldsText(fields []registry.CheckedField) string {
+	var labels []string
+	for _, field := range fields {
+		labels = append(labels, strings.ToLower(checkedFieldLabel(field)))
+	}
+	return strings.Join(labels, ", ")
+}
+
+func checkMethodLabel(method string) string {
+	return map[string]string{
+		"electronic_id": "Electronic identity", "document": "Document", "register": "Official register", "reachability": "Answer to a message, call or letter",
+		"payment": "Payment", "in_person": "In person", "other": "Other",
+	}[method]
+}
+
+func checkStateText(check registry.ContactCheck) string {
+	if check.State == "" || check.State == registry.CheckEnded {
+		return "Not verified"
+	}
+	return keyText(string(check.State))
+}
+
+// listDeadlines shows the names whose registrant has to be verified.
+func listDeadlines(req *request) (*list, error) {
+	return &list{
+		Head:  head{Title: "Verification", Subtitle: "These names go on hold, and may be deleted, unless their registrant is verified."},
+		Empty: "No " + req.such() + "name waits for a check of its registrant.",
+		Filters: []field{
+			{Name: "q", Label: "Name begins with"}, {Name: "contact", Label: "Registrant"},
+			{Name: "verification", Label: "State", Kind: fieldSelect, Options: []option{{"", "Any"}, {"held", "On hold"}}},
+		},
+		Columns: []column{
+			{Name: "name", Label: "Name"}, {Name: "sponsor", Label: "Registrar"}, {Name: "registrant", Label: "Registrant"}, {Name: "verify", Label: "To verify"},
+			{Name: "state", Label: "State"}, {Name: "hold_at", Label: "On hold from"}, {Name: "delete_at", Label: "Deleted on"}, {Label: "Next step"},
+		},
+		Each: req.eachDeadline,
+	}, nil
+}
+
+func (req *request) eachDeadline(after string, yield func(row) bool) error {
+	filter, part, err := recordKinds[0].selection(req, func(name string) string {
+		if name == "verification" {
+			return cmp.Or(req.value(name), "due")
+		}
+		return req.value(name)
+	})
+	if err != nil {
+		return err
+	}
+	part.After = after
+	return req.view(func(tx *store.ReadTx) error {
+		stoppedAt, err := filter.EachIn(req.ctx, tx, part, func(found *listing.Row) bool {
+			d, state := found.Domain, cell{Text: "Requested", Value: "requested", Class: "st wait"}
+			if d.Verification.IsHeld {
+				state = cell{Text: "On hold", Value: "held", Class: "st stop nw"}
+			}
+			return yield(row{Cursor: found.Place, Cells: []cell{
+				objectCell(registry.KindDomain, string(d.Name)), {Text: sponsorName(tx, d.Sponsor), Value: string(d.Sponsor)}, {Text: string(d.Registrant), Class: "m"},
+				{Text: checkedFieldsText(d.Verification.Fields), Value: strings.Join(asTexts(d.Verification.Fields), " ")},
+				state, minuteCell(d.Verification.HoldAt), minuteCell(d.Verification.DeleteAt), linkCell(req.reportingLink(tx, d)),
+			}})
+		})
+		if err != nil || stoppedAt == "" {
+			return err
+		}
+		return &scanStop{Cursor: stoppedAt, Message: "Read " + formatCount(maxScannedRows) + " names."}
+	})
+}
+
+// reportingLink leads to the form in which the viewer reports a check of a name's registrant.
+func (req *request) reportingLink(tx *store.ReadTx, d *registry.Domain) link {
+	contact, found := tx.Contact(d.Registrant)
+	if !found || d.Verification == nil {
+		return link{}
+	}
+	address := pathTo("contacts", string(contact.ID), "verify") + "?"
+	if !req.isStaff() {
+		address = withQuery("/do/contact/verify", "name", string(contact.ID)) + "&"
+	}
+	address += "fields=" + strings.Join(asTexts(d.Verification.Fields), "&fields=")
+	switch {
+	case !req.seesRegistrar(contact.Sponsor):
+		return link{Text: "Give the name a registrant of your own, and report its check"}
+	case !req.may(address):
+		return link{Text: "Its registrar or the support role can report a check"}
+	default:
+		return link{Text: "Report a check", URL: address}
+	}
+}
+
+// deadlineAttributes says on the page of a name what its registrant still has to do.
+func (p *recordPage) deadlineAttributes() []recordAttribute {
+	d := p.r.Domain
+	if d.Verification == nil {
+		address := pathTo("contacts", string(d.Registrant), "request-verification")
+		if !p.isPresent || d.Registrant == "" || !p.v.may(address) {
+			return nil
+		}
+		return []recordAttribute{{Label: "Verification", Value: phrase{{Text: "Nothing is due. "}, {Text: "Request it", URL: address}}}}
+	}
+	text := "The registrant's " + checkedFieldsText(d.Verification.Fields) + " must be verified by " + formatMinute(d.Verification.HoldAt) + ". "
+	if d.Verification.IsHeld {
+		text = "On hold until the registrant's " + checkedFieldsText(d.Verification.Fields) + " are verified. "
+	}
+	value := phrase{{Text: text}}
+	if p.isPresent {
+		value = append(value, p.v.reportingLink(p.tx, d))
+	}
+	return []recordAttribute{{Label: "Verification", Value: value}}
+}
+
+func (f *forecast) addDeadline(v *registry.VerificationDeadline) {
+	if v == nil || v.DeletionWaits {
+		return
+	}
+	if !v.IsHeld {
+		f.add(v.HoldAt, "Goes on hold, unless its registrant is verified.")
+	}
+	f.add(v.DeleteAt, "Is deleted, unless its registrant is verified or a case or lock protects it.")
+}
+
+// addChecks shows on the page of a contact how far each field is verified.
+func (p *recordPage) addChecks() {
+	c := p.r.Contact()
+	checks := table{Label: "Checks", Columns: []column{{Label: "Field"}, {Label: "State"}, {Label: "Since"}, {Label: "By"}, {Label: "Method"}, {Label: "Reference"}}}
+	for _, check := range history.ChecksOf(c, p.look) {
+		state, by := cell{Text: checkStateText(check), Class: "st nw"}, cmp.Or(check.By, "the registry")
+		if check.State != registry.CheckVerified {
+			state.Class += " warn"
+		}
+		if !p.v.isStaff() && by != string(p.v.Registrar) {
+			by = "another party"
+		}
+		checks.Rows = append(checks.Rows, row{Cells: []cell{
+			{Text: checkedFieldLabel(check.Field)}, state, minuteCell(check.At), {Text: by}, {Text: checkMethodLabel(check.Method)}, {Text: check.Reference, Class: "brk"},
+		}})
+	}
+	section := recordSection{Title: "Verification", Text: phrase{{Text: "Nothing is verified or requested."}}}
+	if len(checks.Rows) > 0 {
+		section.Tables, section.Text = []table{checks}, nil
+	}
+	if p.isPresent {
+		links := []link{
+			{Text: "Record a check", URL: p.Address + "/verify"}, {Text: "Report a check", URL: p.registrarForm("verify")},
+			{Text: "Request verification", URL: p.Address + "/request-verification"},
+		}
+		if open, _ := c.Checks.Open(); len(open) > 0 {
+			links = append(links, link{Text: "Withdraw the request", URL: p.Address + "/withdraw-verification"})
+			section.Aside = link{Text: "Deadlines of its names", URL: withQuery("/verification", "contact", p.r.Key)}
+		}
+		section.Links = p.v.allowed(links)
+	}
+	p.Sections = append(p.Sections, section)
+}
+
+// checking is recordKind.changing for the checks of a contact, which staff of some TLDs make for the
+// contacts of their names too.
+func checking(describe func(*request, *registry.Contact) *change) func(*request) (*change, error) {
+	return func(req *request) (*change, error) {
+		var contact *registry.Contact
+		err := req.view(func(tx *store.ReadTx) error {
+			id := registry.ContactID(req.path("name"))
+			if isOwn, _ := fsm.ContactReach(tx, id, req.TLDs); isOwn || req.seesEverything() {
+				contact, _ = tx.Contact(id)
+			}
+			if contact == nil {
+				return notFound("There is no such contact among those that you may see")
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+		c := describe(req, contact)
+		c.Subject, c.Back = contact.ROID, "/verification"
+		c.Head.Crumbs = []link{{Text: "Verification", URL: c.Back}}
+		if req.seesEverything() {
+			c.Back = objectAddress(registry.KindContact, string(contact.ID))
+			c.Head.Crumbs = []link{{Text: "Contacts", URL: "/contacts"}, {Text: string(contact.ID), URL: c.Back}}
+		}
+		return c, nil
+	}
+}
+
+func checkedFieldsField(label string, ticked []registry.CheckedField) field {
+	f := field{Name: "fields", Label: label, Kind: fieldTicks, Values: asTexts(ticked)}
+	for _, name := range registry.CheckedFields() {
+		f.Options = append(f.Options, option{string(name), checkedFieldLabel(name)})
+	}
+	return f
+}
+
+// checkFormFields are those of a report of a check, by staff or by a registrar.
+func checkFormFields(c *registry.Contact) []field {
+	open, _ := c.Checks.Open()
+	methods := []option{{"", "Choose"}}
+	for _, method := range registry.CheckMethods() {
+		methods = append(methods, option{method, checkMethodLabel(method)})
+	}
+	return []field{
+		checkedFieldsField("What was checked", open),
+		{Name: "result", Label: "Result", Kind: fieldSelect, Options: []option{{"verified", "Verified"}, {"failed", "Failed: the data are wrong"}}},
+		{Name: "method", Label: "How", Kind: fieldSelect, Options: methods},
+		{Name: "reference", Label: "Reference", Hint: "Where you keep the evidence, such as a file number. The registry does not store the evidence."},
+	}
+}
+
+func (req *request) tickedFields() ([]registry.CheckedField, error) {
+	fields := slices.DeleteFunc(registry.CheckedFields(), func(f registry.CheckedField) bool { return !slices.Contains(req.values("fields"), string(f)) })
+	if len(fields) == 0 {
+		return nil, invalid("fields", "Tick at least one field")
+	}
+	return fields, nil
+}
+
+// checkReport reads checkFormFields. It returns the report and a row for each field, with the value
+// that the check is about.
+func (req *request) checkReport(c *registry.Contact, look history.Look) (*fsmpb.CheckReport, []difference, error) {
+	fields, err := req.tickedFields()
+	if err != nil {
+		return nil, nil, err
+	}
+	report := &fsmpb.CheckReport{Fields: asTexts(fields), Failed: req.value("result") == "failed", Method: req.value("method"), Reference: req.value("reference")}
+	if checkMethodLabel(report.GetMethod()) == "" {
+		return nil, nil, invalid("method", "Choose how it was checked")
+	}
+	after := "Verified"
+	if report.GetFailed() {
+		after = "Failed"
+	}
+	var rows []difference
+	for _, f := range fields {
+		subject := checkedFieldLabel(f) + ": " + cmp.Or(history.CheckedValue(c, f, look), "none")
+		rows = append(rows, difference{Subject: subject, Before: checkStateText(c.Checks.Of(f)), After: after + " (" + strings.ToLower(checkMethodLabel(report.GetMethod())) + ")"})
+	}
+	return report, rows, nil
+}
+
+func verifyContact(req *request, c *registry.Contact) *change {
+	id := string(c.ID)
+	return &change{
+		Head:   head{Title: "Record a check of " + id, Subtitle: "The next step shows the data that you confirm, which is put on record."},
+		Fields: checkFormFields(c),
+		Plan: func() (*plan, error) {
+			if _, _, err := req.checkReport(c, history.Look{}); err != nil {
+				return nil, err
+			}
+			look, err := req.openContact(c.ID, registry.ViaStatus)
+			if err != nil {
+				return nil, err
+			}
+			report, rows, err := req.checkReport(c, look)
+			arguments := []string{"contact", "verify", id, "--fields", strings.Join(report.GetFields(), ","), "--method", report.GetMethod()}
+			if report.GetReference() != "" {
+				arguments = append(arguments, "--reference", report.GetReference())
+			}
+			p := &plan{
+				Button: "Record the check", Done: "The check is recorded.", Rows: rows,
+				Notes:    []string{"Once all that was requested is verified, its names lose their deadline and their hold."},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactVerify{ContactVerify: &fsmpb.ContactVerify{Id: id, Check: report}}}},
+			}
+			if report.GetFailed() {
+				arguments = append(arguments, "--failed")
+				p.Notes, err = req.deadlineNotes()
+			}
+			p.Lines = []string{req.reasoned(arguments...)}
+			return p, err
+		},
+	}
+}
+
+// deadlineNotes says what a request means for names under each TLD that the viewer sees.
+func (req *request) deadlineNotes() (notes []string, err error) {
+	err = req.view(func(tx *store.ReadTx) error {
+		for _, tld := range tx.TLDs() {
+			if !req.seesTLD(tld.Name) {
+				continue
+			}
+			note := "Its names under ." + string(tld.Name) + " go on hold on " + formatDay(policy.AddDays(req.now, tld.Policy.VerifyHoldAfterDays.Days()))
+			if days := tld.Policy.VerifyDeleteAfterDays; days != 0 {
+				note += " and are deleted on " + formatDay(policy.AddDays(req.now, days))
+			}
+			notes = append(notes, note+", unless it is verified.")
+		}
+		return nil
+	})
+	return append(notes, "A deadline that is already running keeps its dates.", registrarIsNotified), err
+}
+
+func requestVerification(req *request, c *registry.Contact) *change {
+	id := string(c.ID)
+	return &change{
+		Head: head{Title: "Request verification of " + id}, Fields: []field{checkedFieldsField("What is to be checked", c.FilledFields())},
+		Plan: func() (*plan, error) {
+			fields, err := req.tickedFields()
+			if err != nil {
+				return nil, err
+			}
+			request := &fsmpb.ContactVerificationRequest{Id: id, Fields: asTexts(fields)}
+			p := &plan{
+				Button: "Request verification", Done: "Verification of " + id + " is requested.", Dangerous: true,
+				Lines:    []string{req.reasoned("contact", "request-verification", id, "--fields", strings.Join(request.GetFields(), ","))},
+				Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactVerificationRequest{ContactVerificationRequest: request}}},
+			}
+			for _, f := range fields {
+				p.Rows = append(p.Rows, difference{Subject: checkedFieldLabel(f), Before: checkStateText(c.Checks.Of(f)), After: "Requested"})
+			}
+			p.Notes, err = req.deadlineNotes()
+			return p, err
+		},
+	}
+}
+
+func withdrawVerification(req *request, c *registry.Contact) *change {
+	id := string(c.ID)
+	return &change{Head: head{Title: "Withdraw the request for verification of " + id}, Plan: func() (*plan, error) {
+		open, _ := c.Checks.Open()
+		if len(open) == 0 {
+			return &plan{Notes: []string{"Nothing is requested."}}, nil
+		}
+		p := &plan{
+			Button: "Withdraw the request", Done: "The request is withdrawn.", Notes: []string{"Its names lose their deadline and their hold.", registrarIsNotified},
+			Lines:    []string{req.reasoned("contact", "request-verification", id, "--withdraw")},
+			Commands: []*fsmpb.Command{{Body: &fsmpb.Command_ContactVerificationRequest{ContactVerificationRequest: &fsmpb.ContactVerificationRequest{Id: id, Withdraw: true}}}},
+		}
+		for _, f := range open {
+			p.Rows = append(p.Rows, difference{Subject: checkedFieldLabel(f), Before: checkStateText(c.Checks.Of(f)), After: "Not verified"})
+		}
+		return p, nil
+	}}
+}

@@ -1,0 +1,64 @@
+package fsm
+
+import (
+	"slices"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+func importedChecks(o *fsmpb.ImportedObject) (checks registry.ContactChecks) {
+	for _, c := range o.GetChecks() {
+		checks = checks.With(registry.ContactCheck{
+			Field: registry.CheckedField(c.GetField()), State: registry.CheckState(c.GetState()), At: importedTime(c.GetAtMs()), By: c.GetBy(),
+			Method: c.GetMethod(), Reference: c.GetReference(), RequestedAt: importedTime(c.GetRequestedAtMs()),
+		})
+	}
+	return checks
+}
+
+// importDeadline gives a domain the deadline that it had, so that a check can lift its hold here too.
+func (m *importer) importDeadline(d *registry.Domain, v *fsmpb.ImportedDeadline) {
+	if v == nil {
+		return
+	}
+	if d.Registrant == "" {
+		m.lose("its deadline for verification is left out, because it has no registrant here")
+		return
+	}
+	d.Verification = &registry.VerificationDeadline{
+		Fields: checkedFields(v.GetFields()), RequestedAt: importedTime(v.GetRequestedAtMs()), SetAt: importedTime(v.GetSetAtMs()),
+		HoldAt: importedTime(v.GetHoldAtMs()), DeleteAt: importedTime(v.GetDeleteAtMs()), IsHeld: v.GetHeld(), DeletionWaits: v.GetHeld() && v.GetDeletionWaits(),
+	}
+	if !v.GetHeld() {
+		return
+	}
+	own := d.OwnStatuses()
+	if !v.GetOwnHold() {
+		own = own.Without(registry.StatusServerHold)
+	}
+	d.SetStatuses(own, d.CaseStatuses.With(registry.StatusServerHold))
+}
+
+func (k *checker) importedVerification(o *fsmpb.ImportedObject) {
+	k.require(len(o.GetContact().GetChecks()) == 0, "check", "", "an imported contact brings its checks with their times, and reports none")
+	var fields []string
+	for _, c := range o.GetChecks() {
+		fields = append(fields, c.GetField())
+		states := []registry.CheckState{registry.CheckRequested, registry.CheckVerified, registry.CheckFailed, registry.CheckEnded}
+		k.require(slices.Contains(states, registry.CheckState(c.GetState())), "check", c.GetState(), "the state of a check is requested, verified, failed or ended")
+		k.require(c.GetMethod() == "" || slices.Contains(registry.CheckMethods(), c.GetMethod()), "check", c.GetMethod(), "there is no such method of checking")
+		k.require(c.GetState() != string(registry.CheckRequested) || c.GetRequestedAtMs() != 0, "check", "", "a requested check says when it was requested")
+		k.lines("check", c.GetBy(), c.GetReference())
+		k.timeInRange("check", c.GetAtMs())
+		k.timeInRange("check", c.GetRequestedAtMs())
+	}
+	k.checkedFields(fields)
+	if v := o.GetDeadline(); v != nil {
+		k.checkedFields(v.GetFields())
+		k.require(len(v.GetFields()) > 0 && v.GetHoldAtMs() != 0, "verification", "", "a deadline has fields and a time for the hold")
+		for _, ms := range []int64{v.GetRequestedAtMs(), v.GetSetAtMs(), v.GetHoldAtMs(), v.GetDeleteAtMs()} {
+			k.timeInRange("verification", ms)
+		}
+	}
+}

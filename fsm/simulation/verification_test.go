@@ -1,0 +1,90 @@
+package simulation_test
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// deadlines: a name is held and deleted for a missing check only when its time has come, and nothing
+// but a check or a withdrawal ends a deadline.
+const deadlines invariant = "deadlines"
+
+func verificationGenerators() []generator {
+	support := byStaff(registry.SupportRole)
+	return []generator{
+		{"contact_verification_request", "verification", 4, support, func(g *dice) proto.Message {
+			return &fsmpb.ContactVerificationRequest{Id: string(g.ownContact(false).ID), Fields: some(g, 2, "name", "email"), Withdraw: g.oneIn(5)}
+		}},
+		{"data_request_add", "records", 1, support, func(g *dice) proto.Message {
+			return &fsmpb.DataRequestAdd{Id: pick(g, "R-1", "R-2", "R-3"), Requester: "police", Subject: string(pick(g, g.names...)), Purpose: "an inquiry"}
+		}},
+		{"data_request_answer", "records", 1, support, func(g *dice) proto.Message {
+			return &fsmpb.DataRequestAnswer{Id: pick(g, "R-1", "R-2", "R-3"), Granted: g.oneIn(2)}
+		}},
+	}
+}
+
+// checkReport returns a report where the world has verification, and otherwise nil.
+func (g *dice) checkReport() *fsmpb.CheckReport {
+	if !g.features["verification"] || g.level < registry.LevelVerification {
+		return nil
+	}
+	return &fsmpb.CheckReport{Fields: pick(g, []string{"name"}, []string{"name", "address", "email"}, []string{"email"}), Failed: g.oneIn(6), Method: "document", Reference: "file 1"}
+}
+
+func changeVerification(g *dice, _ registry.DomainName, p *registry.TLDPolicy) {
+	if !g.features["verification"] || g.level < registry.LevelVerification {
+		return
+	}
+	p.VerifyOnCreate, p.VerifyFields = g.oneIn(3), some(g, 2, "name", "email")
+	p.VerifyHoldAfterDays, p.VerifyDeleteAfterDays = must(registry.HoldDelayOf(g.days(0, 3, 14))), g.days(0, 15, 40)
+}
+
+// isDeletedUnverified reports whether the deadline of a name has ended it.
+func isDeletedUnverified(e *event, old *registry.Domain) bool {
+	v := old.Verification
+	return e.verb == "tick" && v.Holds() && !v.DeletionWaits && !v.DeleteAt.IsZero() && !v.DeleteAt.After(e.is.now)
+}
+
+func (b *books) deadlines(e *event, t *touch) {
+	if t.next == nil {
+		return
+	}
+	var was *registry.VerificationDeadline
+	if t.old != nil {
+		was = t.old.Verification
+	}
+	d, is := t.next, t.next.Verification
+	switch {
+	case was != nil && is == nil:
+		answered := func(id registry.ContactID) bool {
+			return slices.ContainsFunc([]*registry.Contact{e.was.contact(id), e.is.contact(id)}, func(c *registry.Contact) bool {
+				return c != nil && !slices.ContainsFunc(was.Fields, func(field registry.CheckedField) bool {
+					check := c.Checks.Of(field)
+					return check.State != registry.CheckVerified && check.State != registry.CheckEnded || check.At.Before(was.RequestedAt)
+				})
+			})
+		}
+		b.require(e, answered(d.Registrant) || answered(t.old.Registrant), deadlines, "%s lost its deadline without a check", d.Name)
+	case was != nil:
+		b.require(e, !was.IsHeld || is.IsHeld, deadlines, "%s lost its hold and kept its deadline", d.Name)
+		b.require(e, !is.HoldAt.Before(was.HoldAt) && is.RequestedAt.Equal(was.RequestedAt), deadlines, "the deadline of %s was moved", d.Name)
+	case is != nil:
+		isTold := e.by != "" || slices.ContainsFunc(e.messages, func(m *registry.PollMessage) bool {
+			return m.ROID == d.ROID && m.Change != nil && m.Change.Deadline != nil
+		})
+		b.require(e, isTold || e.staff != "" && len(b.secret) > 0, deadlines, "the registrar of %s is not told of its deadline", d.Name)
+	}
+	if is != nil {
+		b.require(e, d.Registrant != "", deadlines, "%s has a deadline and no registrant who could end it", d.Name)
+		b.require(e, !is.IsHeld || !is.HoldAt.After(e.is.now) && d.Statuses.Has(registry.StatusServerHold), deadlines, "%s is held before its time, or without the status", d.Name)
+	}
+	if t.effects.has(ends) && t.old != nil && isDeletedUnverified(e, t.old) && t.old.ExpiresAt.After(e.is.now) {
+		isProtected := e.is.isInCase(d.Name, func(*openCase) bool { return true }) || t.old.IsLocked() || t.old.Statuses.Has(registry.StatusServerDeleteProhibited)
+		b.require(e, !isProtected, deadlines, "%s was deleted for a missing check although a case or a lock protects it", d.Name)
+	}
+}

@@ -1,0 +1,233 @@
+package fsm
+
+import (
+	"slices"
+	"time"
+
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// The checks belong to a contact (contact_verify.go). What follows from an open request belongs to
+// each name that the contact holds: a deadline, then a hold that lies over the name as that of a
+// case does, then its deletion.
+
+// verificationStep bounds the names that one command or tick changes for a contact, and
+// verificationWindow those that it looks at.
+const verificationStep, verificationWindow = 200, 1000
+
+// followChecks brings the next names of a contact in line with its checks, after the given one. The
+// following ticks do what is too much.
+func (r *applier) followChecks(c *registry.Contact, after string) {
+	if r.party == byRegistrar { // no lock of a name keeps its hold in place
+		defer r.as(byRegistry)()
+	}
+	var names []registry.DomainName
+	r.tx.EachContactUser(c.ID, after, func(name registry.DomainName) bool {
+		names = append(names, name)
+		return len(names) < verificationWindow
+	})
+	changed, isDone := 0, len(names) < verificationWindow
+	for _, name := range names {
+		d, found := r.tx.Domain(name)
+		if found && d.Registrant.Key() == c.ID.Key() {
+			if changed == verificationStep || r.hasVersion(d.ROID) {
+				isDone = false
+				break
+			}
+			if r.putDeadline(d, r.deadlineWith(d, c.Checks)) {
+				changed++
+			}
+		}
+		after = string(name)
+	}
+	if isDone {
+		r.tx.EndTask(store.TaskVerification, c.ID.Key())
+		return
+	}
+	r.tx.PutTask(store.TaskVerification, c.ID.Key(), after)
+}
+
+// carryOnChecks goes on with the names of one contact, and reports whether there was any.
+func (r *applier) carryOnChecks() bool {
+	task, found := r.tx.FirstTask(store.TaskVerification)
+	if !found {
+		return false
+	}
+	if contact, found := r.tx.Contact(registry.ContactID(task.Subject)); found {
+		r.followChecks(contact, task.Cursor)
+	} else {
+		r.tx.EndTask(store.TaskVerification, task.Subject)
+	}
+	return true
+}
+
+func (r *applier) deadlineWith(d *registry.Domain, checks registry.ContactChecks) *registry.VerificationDeadline {
+	if d.Verification == nil && len(checks) == 0 {
+		return nil
+	}
+	tld, found := r.tx.TLD(d.TLD)
+	if !found {
+		return d.Verification
+	}
+	return policy.DeadlineOf(tld, d.Verification, checks, r.now)
+}
+
+// putDeadline writes a domain with another deadline, and reports whether it is another.
+func (r *applier) putDeadline(d *registry.Domain, v *registry.VerificationDeadline) bool {
+	if v == d.Verification {
+		return false
+	}
+	next := *d
+	r.setDeadline(d, &next, v)
+	r.serverUpdated(&next.Provenance)
+	r.putDomain(d, &next)
+	return true
+}
+
+// setDeadline gives the new version of a domain a deadline or none, with the hold that goes with
+// it, and tells the sponsor. old is nil for a new domain.
+func (r *applier) setDeadline(old, next *registry.Domain, v *registry.VerificationDeadline) {
+	if v == next.Verification {
+		return
+	}
+	overrides := next.CaseStatuses.Without(registry.StatusServerHold)
+	if v.Holds() || slices.ContainsFunc(r.tx.CasesOf(next.Name), func(file *store.CaseFile) bool { return file.Holds }) {
+		overrides = overrides.With(registry.StatusServerHold)
+	}
+	next.Verification = v
+	next.SetStatuses(next.OwnStatuses(), overrides)
+	if old != nil && old.IsDelegated() && !next.IsDelegated() {
+		r.expectRemoval(next.TLD)
+	}
+	r.notifyState(next.Sponsor, registry.KindDomain, next.ROID, string(next.Name), registry.Change{
+		State: registry.ChangeAfter, Operation: registry.ChangeUpdate, Cause: registry.CauseVerification, Deadline: v,
+	})
+}
+
+// followRegistrant completes each new version of a domain: with a new registrant it joins that
+// contact's deadline and keeps its own, and a deletion that waited gets a new date.
+func (r *applier) followRegistrant(old, next *registry.Domain) {
+	if old == nil || old.Registrant.Key() != next.Registrant.Key() {
+		r.setDeadline(old, next, r.deadlineWithNewRegistrant(old, next))
+	}
+	if r.resumesDeletion(next) {
+		resumed := *next.Verification
+		resumed.DeleteAt, resumed.DeletionWaits, resumed.SetAt = r.now.Add(timeToRenew), false, r.now
+		r.setDeadline(old, next, &resumed)
+	}
+}
+
+func (r *applier) deadlineWithNewRegistrant(old, next *registry.Domain) *registry.VerificationDeadline {
+	d := *next
+	var former *registry.Contact
+	if old != nil && old.Registrant != "" {
+		if former, _ = r.tx.Contact(old.Registrant); former != nil { // followChecks may not have come to this name yet
+			d.Verification = r.deadlineWith(&d, former.Checks)
+		}
+	}
+	if next.Registrant == "" {
+		return d.Verification
+	}
+	contact, found := r.tx.Contact(next.Registrant)
+	if !found {
+		return d.Verification
+	}
+	isSameHolder := former != nil && (contact.IsCopy && old.Sponsor != next.Sponsor || hasSameData(former, contact))
+	if tld, found := r.tx.TLD(next.TLD); found && !isSameHolder && r.party != byImport {
+		contact = r.requestByPolicy(tld, contact)
+	}
+	return r.deadlineWith(&d, contact.Checks)
+}
+
+// requestByPolicy asks for the checks that a TLD wants of a new registrant, and returns the contact
+// as it is then.
+func (r *applier) requestByPolicy(tld *registry.TLD, c *registry.Contact) *registry.Contact {
+	fields := policy.FieldsToVerify(tld, c)
+	if len(fields) == 0 {
+		return c
+	}
+	next := *c
+	r.requestChecks(&next, fields, "")
+	r.putContact(c, &next)
+	if len(r.tx.ContactUsers(c.ID, 1)) > 0 {
+		r.tx.PutTask(store.TaskVerification, c.ID.Key(), "")
+	}
+	return &next
+}
+
+// awaitsRegistrant reports whether a name has a deadline, or is about to get one. It then keeps a
+// registrant, whose check can end that.
+func (r *applier) awaitsRegistrant(d *registry.Domain) bool {
+	if d.Verification != nil || d.Registrant == "" || !r.has(registry.LevelVerification) {
+		return d.Verification != nil
+	}
+	contact, found := r.tx.Contact(d.Registrant)
+	return found && r.deadlineWith(d, contact.Checks) != nil
+}
+
+// isKeptFromDeletion reports whether a missing check cannot delete the name now.
+func (r *applier) isKeptFromDeletion(d *registry.Domain) bool {
+	return d.Phase != registry.PhaseNone || isUngranted(d) || d.IsLocked() ||
+		d.Statuses.Has(registry.StatusServerDeleteProhibited) || len(r.tx.CasesOf(d.Name)) > 0
+}
+
+func (r *applier) resumesDeletion(d *registry.Domain) bool {
+	return d.Verification != nil && d.Verification.DeletionWaits && !r.isKeptFromDeletion(d)
+}
+
+// verificationDue puts a name on hold or deletes it.
+func (r *applier) verificationDue(tld *registry.TLD, d *registry.Domain) {
+	if contact, found := r.tx.Contact(d.Registrant); found && r.deadlineWith(d, contact.Checks) == nil {
+		r.putDeadline(d, nil) // followChecks has not come to this name yet
+		return
+	}
+	v := *d.Verification
+	switch {
+	case !v.IsHeld:
+		v.IsHeld = true
+		r.putDeadline(d, &v)
+		return
+	case tld.Policy.VerifyDeleteAfterDays == 0: // the TLD has given up deleting
+		v.DeleteAt = time.Time{}
+		r.putDeadline(d, &v)
+		return
+	}
+	v.DeletionWaits = true // also of a deleted name, which may be restored
+	next := *d
+	next.Verification = &v
+	if r.isKeptFromDeletion(d) {
+		r.putDomain(d, &next) // no message: the case may be a secret one
+		return
+	}
+	r.endName(tld, d, ending{at: r.now})
+	deleted, _ := r.tx.Domain(d.Name)
+	next = *deleted
+	next.Verification = &v
+	r.putDomain(deleted, &next)
+	r.notifyState(d.Sponsor, registry.KindDomain, d.ROID, string(d.Name), registry.Change{
+		State: registry.ChangeAfter, Operation: registry.ChangeDelete, Cause: registry.CauseNotVerified,
+	})
+}
+
+// postponeDeadline gives a deadline the time back during which its TLD was frozen, and reports
+// whether there was any.
+func postponeDeadline(d *registry.Domain, freezes []store.Freeze) bool {
+	if d.Verification.DueAt().IsZero() {
+		return false
+	}
+	v := *d.Verification
+	var since []store.Freeze
+	for _, f := range freezes {
+		if f.From = later(f.From, v.SetAt); f.Until.After(f.From) {
+			since = append(since, f)
+		}
+	}
+	isChanged := postpone(&v.DeleteAt, since)
+	if !v.IsHeld {
+		isChanged = postpone(&v.HoldAt, since) || isChanged
+	}
+	d.Verification = &v
+	return isChanged
+}

@@ -1,0 +1,124 @@
+package contactcopy
+
+import (
+	_ "embed" // for the page
+	"fmt"
+	"html/template"
+	"io"
+	"slices"
+	"strings"
+	"time"
+)
+
+//go:embed page.html
+var page string
+
+// Section is a part of the copy as people read it: a table, or a sentence where that has no rows.
+type Section struct {
+	Title, Empty string
+	Columns      []string
+	Rows         [][]string
+}
+
+// WriteHTML writes the copy as a page that prints well and needs no other file.
+func (c *Copy) WriteHTML(w io.Writer) error {
+	t, err := template.New("copy").Parse(page)
+	if err != nil {
+		return fmt.Errorf("parse the page: %w", err)
+	}
+	return t.Execute(w, c)
+}
+
+// Summary says in a sentence what the copy is.
+func (c *Copy) Summary() string {
+	return fmt.Sprintf("This is what the registry held on %s about the contact %s (%s). All times are UTC.", minute(c.MadeAt), c.Contact, c.ROID)
+}
+
+// Sections returns all of the copy as tables.
+func (c *Copy) Sections() []Section {
+	return []Section{
+		c.present(), c.changes(),
+		section("Domain names and other uses", "Nothing names or named this contact.", []string{"Name", "Kind", "Role", "Until"}, c.Uses,
+			func(u Use) []string { return []string{u.Name, u.Kind, strings.Join(u.Roles, ", "), minute(u.Until)} }),
+		section("Copies made at transfers, and their originals", "There are none.", []string{"Contact", "ROID"}, c.Related,
+			func(r Related) []string { return []string{r.Contact, r.ROID} }),
+		section("Other records that mention you", "There are none.", []string{"Time", "Kind", "About", "By", "Text"}, c.Mentions,
+			func(m Mention) []string {
+				return []string{minute(m.At), words(m.Kind), m.Subject, m.By, strings.Join(m.Texts, "\n")}
+			}),
+		section("Requests for your data", "None is on record.", []string{"Received", "From", "About", "Purpose", "State"}, c.Requests,
+			func(r Request) []string { return []string{minute(r.At), r.Requester, r.Subject, r.Purpose, r.State} }),
+		section("Who was shown your data", "Nobody is on record.", []string{"Time", "Who", "About", "How", "Purpose"}, c.Looks,
+			func(l Look) []string { return []string{minute(l.At), l.Who, l.Subject, viaText(l.Via), l.Purpose} }),
+		section("Deposits and backups that staff took", "None is on record.", []string{"Who", "What", "How many", "First", "Last"}, c.Transfers,
+			func(b BulkLook) []string {
+				return []string{b.Who, b.Via, fmt.Sprint(b.Count), minute(b.First), minute(b.Last)}
+			}),
+	}
+}
+
+func section[T any](title, empty string, columns []string, items []T, cells func(T) []string) Section {
+	s := Section{Title: title, Empty: empty, Columns: columns}
+	for _, item := range items {
+		s.Rows = append(s.Rows, cells(item))
+	}
+	return s
+}
+
+func (c *Copy) present() Section {
+	var data []Fact
+	if len(c.Versions) > 0 {
+		data = c.Versions[len(c.Versions)-1].Data
+	}
+	return section("Your data now", "The contact is deleted.", []string{"Field", "Value"}, data, func(f Fact) []string { return []string{label(f.Name), f.Value} })
+}
+
+// changes shows of each version the values that came or went with it.
+func (c *Copy) changes() Section {
+	var before []Fact
+	return section("Changes", "There are none.", []string{"Time", "Action", "By", "New values"}, c.Versions, func(v Version) []string {
+		var lines []string
+		for _, f := range v.Data {
+			if !slices.Contains(before, f) {
+				lines = append(lines, label(f.Name)+": "+f.Value)
+			}
+		}
+		for _, f := range before {
+			if !v.Deleted && !slices.ContainsFunc(v.Data, func(other Fact) bool { return other.Name == f.Name }) {
+				lines = append(lines, label(f.Name)+": removed")
+			}
+		}
+		before = v.Data
+		return []string{minute(v.At), words(strings.TrimPrefix(v.Action, "contact_")), v.By, strings.Join(lines, "\n")}
+	})
+}
+
+// label names a fact for somebody who does not know EPP.
+func label(name string) string {
+	if known, found := map[string]string{
+		"sponsor": "registrar", "creator": "created by", "updater": "changed by", "updated_at": "changed at", "voice": "telephone", "email": "e-mail",
+		"auth_info_set": "has a transfer code", "identity": "identity number", "disclosed": "public by consent", "not_disclosed": "never public",
+	}[name]; found {
+		return known
+	}
+	return strings.NewReplacer("check_", "check of ", "_int", "", "_loc", " (local script)", "_", " ").Replace(name)
+}
+
+func words(code string) string { return strings.ReplaceAll(code, "_", " ") }
+
+func viaText(via string) string {
+	if text, found := map[string]string{
+		"rdap": "Authorised query", "console": "Staff read the data", "status": "Staff read the data", "history": "Staff read the history",
+		"search": "Staff searched by name", "export": "Staff made a copy like this one", "request": "Answer to a request",
+	}[via]; found {
+		return text
+	}
+	return via
+}
+
+func minute(at time.Time) string {
+	if at.IsZero() {
+		return ""
+	}
+	return at.UTC().Format("2006-01-02 15:04")
+}

@@ -1,0 +1,111 @@
+package contactcopy
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// looksStep is how many records of looks are in memory at a time.
+const looksStep = 1000
+
+// isSecret reports whether a record is about a secret case or one of its names, and counts it if so.
+func (g *gathering) isSecret(subject string) bool {
+	is := slices.ContainsFunc(g.secret, func(id string) bool { return id == subject || g.tx.HasCaseName(id, registry.DomainName(subject)) })
+	if is {
+		g.out.SecretRecords++
+	}
+	return is
+}
+
+func (g *gathering) addMentions(ctx context.Context) {
+	g.tx.EachCaseFile(func(file *store.CaseFile) bool {
+		if file.IsSecret {
+			g.secret = append(g.secret, file.ID)
+		}
+		return true
+	})
+	fsm.EachQuote(g.tx, g.roid, func(q *store.Quote) bool {
+		if !g.isSecret(q.Subject) {
+			g.out.Mentions = append(g.out.Mentions, Mention{At: q.At, Kind: string(q.Kind), Subject: q.Subject, By: q.By, Texts: q.Texts})
+		}
+		return ctx.Err() == nil
+	})
+	slices.SortStableFunc(g.out.Mentions, func(a, b Mention) int { return a.At.Compare(b.At) })
+}
+
+// isAbout reports whether a name, an id or a ROID led to the contact's data at the time.
+func (g *gathering) isAbout(subject string, at time.Time) (is bool) {
+	if strings.EqualFold(subject, string(g.roid)) || strings.EqualFold(subject, string(g.id)) {
+		return g.hadID(at) || strings.EqualFold(subject, string(g.roid))
+	}
+	return g.hadID(at) && slices.ContainsFunc(g.domains[strings.ToLower(subject)], func(domain registry.ROID) bool {
+		g.tx.VersionsBack(domain, math.MaxUint64, 0, func(v *store.Version) bool {
+			is = !v.At.After(at) && !v.Deleted && len(g.rolesIn(v.Domain())) > 0
+			return !is && !v.At.Before(at) // several versions may be of that very instant
+		})
+		return is
+	})
+}
+
+func (g *gathering) addRequests() {
+	for _, isAnswered := range []bool{true, false} {
+		g.tx.EachDataRequest(isAnswered, func(r *registry.DataRequest) bool {
+			if g.isAbout(r.Subject, r.ReceivedAt) && !g.isSecret(r.Subject) {
+				g.out.Requests = append(g.out.Requests, Request{At: r.ReceivedAt, Requester: r.Requester, Subject: r.Subject, Purpose: r.Purpose, State: r.State(g.tx.Now())})
+			}
+			return true
+		})
+	}
+}
+
+// addLooks reads the log of disclosures back to the contact's creation.
+func (g *gathering) addLooks(ctx context.Context) {
+	for before := uint64(0); ctx.Err() == nil; {
+		entries := g.tx.Disclosures("", before, looksStep)
+		for i := range entries {
+			before = entries[i].Number
+			g.addLook(&entries[i])
+		}
+		if len(entries) < looksStep || entries[looksStep-1].At.Before(g.from) {
+			break
+		}
+	}
+	slices.Reverse(g.out.Looks)
+}
+
+func (g *gathering) addLook(d *registry.Disclosure) {
+	switch {
+	case d.At.Before(g.from):
+	case d.Via == registry.ViaBackup, d.Via == registry.ViaDeposit && g.isUsedIn(d.Key):
+		at := slices.IndexFunc(g.out.Transfers, func(b BulkLook) bool { return b.Who == d.Requester && b.Via == string(d.Via) })
+		if at < 0 {
+			at, g.out.Transfers = len(g.out.Transfers), append(g.out.Transfers, BulkLook{Who: d.Requester, Via: string(d.Via), Last: d.At})
+		}
+		g.out.Transfers[at].Count, g.out.Transfers[at].First = g.out.Transfers[at].Count+1, d.At
+	case d.Via != registry.ViaDeposit && g.isAbout(d.Key, d.At) && !g.isSecret(d.Key):
+		via := cmp.Or(string(d.Via), "console")
+		if d.GrantID != "" {
+			via = "rdap"
+		}
+		g.out.Looks = append(g.out.Looks, Look{At: d.At, Who: d.Requester, Subject: d.Key, Via: via, Purpose: cmp.Or(d.QueryPurpose, d.Purpose)})
+	}
+}
+
+// isUsedIn reports whether a name of the TLD names or named the contact.
+func (g *gathering) isUsedIn(tld string) bool {
+	if g.tlds == nil {
+		g.tlds = map[string]bool{}
+		for name := range g.domains {
+			g.tlds[string(registry.DomainName(name).Parent())] = true
+		}
+	}
+	return g.tlds[tld]
+}

@@ -1,0 +1,116 @@
+package history
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// The command line and the console get the personal data of a contact from this package only, and
+// only with a Look. Staff get a Look in no other way than by being on record.
+
+const (
+	// LookLasts is for how long a contact stays open to staff who gave a reason in the console.
+	LookLasts = 15 * time.Minute
+	// maxRecentLooks is among how many of the latest records such a look is searched.
+	maxRecentLooks = 1000
+	// recordTimeout lets a read give up on a cluster without a leader long before its own time ends.
+	recordTimeout = 5 * time.Second
+)
+
+// Look opens the personal data of a contact. The zero value opens none.
+type Look struct {
+	// contact is the key of the contact's id.
+	contact string
+	// sponsor is the registrar whose own contacts are open.
+	sponsor registry.RegistrarID
+}
+
+// Opens reports whether the look is for the contact.
+func (l Look) Opens(c *registry.Contact) bool {
+	return l.contact == c.ID.Key() || l.sponsor != "" && l.sponsor == c.Sponsor
+}
+
+// SponsorLook is the look of a registrar at its own contacts, which needs no record.
+func SponsorLook(id registry.RegistrarID) Look { return Look{sponsor: id} }
+
+// RecentLook returns the look of a member of staff who has given a reason for the contact within
+// LookLasts, and otherwise the zero value.
+func RecentLook(tx *store.ReadTx, staff string, c *registry.Contact) Look {
+	if slices.ContainsFunc(tx.Disclosures("", 0, maxRecentLooks), func(d registry.Disclosure) bool {
+		return d.GrantID == "" && d.Via == "" && d.Requester == staff && strings.EqualFold(d.Key, string(c.ID)) && !d.At.Before(c.CreatedAt) && tx.Now().Sub(d.At) < LookLasts
+	}) {
+		return Look{contact: c.ID.Key()}
+	}
+	return Look{}
+}
+
+// Proposer commits a command.
+type Proposer interface {
+	Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error)
+}
+
+// Reader is a member of staff who is about to read personal data on a node.
+type Reader struct {
+	Cluster     Proposer
+	Node, Staff string
+	// Level is the cluster's feature level. Below registry.LevelRecordedLooks the log has no command
+	// for the record, and nothing is recorded.
+	Level uint32
+	// Purpose is the reason given, if any.
+	Purpose string
+}
+
+// Open records that the reader sees the contact, and only then returns the look.
+func (r *Reader) Open(ctx context.Context, id registry.ContactID, via registry.Via) (Look, error) {
+	if err := r.Record(ctx, registry.KindContact, string(id), via); err != nil {
+		return Look{}, err
+	}
+	return Look{contact: id.Key()}, nil
+}
+
+// Record records that the reader gets the personal data of an object, or with kind 0 all of them.
+func (r *Reader) Record(ctx context.Context, kind registry.ObjectKind, key string, via registry.Via) error {
+	if r.Level < registry.LevelRecordedLooks {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
+	defer cancel()
+	result, err := r.Cluster.Propose(ctx, &fsmpb.Command{
+		Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_SYSTEM, Id: "admin"},
+		Body: &fsmpb.Command_DisclosureRecord{DisclosureRecord: &fsmpb.DisclosureRecord{
+			Staff: r.Staff, Via: string(via), Purpose: r.Purpose, Kind: uint32(kind), Key: key, Node: r.Node,
+		}},
+	})
+	if err == nil {
+		err = fsm.ResultError(result)
+	}
+	if err != nil {
+		return fmt.Errorf("record who reads personal data: %w", err)
+	}
+	return nil
+}
+
+// ChangesBetween returns the facts in which two versions of an object differ. Of personal data that
+// the look does not open, it gives only the names.
+func ChangesBetween(old, next *store.Version, roid registry.ROID, look Look) []Difference {
+	if next.Kind != registry.KindContact {
+		return Compare(FactsOf(old, roid, look), FactsOf(next, roid, look))
+	}
+	whole := Look{contact: next.Contact().ID.Key()}
+	all, shown := Compare(FactsOf(old, roid, whole), FactsOf(next, roid, whole)), Compare(FactsOf(old, roid, look), FactsOf(next, roid, look))
+	for i := range all {
+		all[i].Before, all[i].After = nil, nil
+		if at := slices.IndexFunc(shown, func(d Difference) bool { return d.Name == all[i].Name }); at >= 0 {
+			all[i] = shown[at]
+		}
+	}
+	return all
+}

@@ -1,0 +1,102 @@
+package store
+
+import "cadastre/registry"
+
+// Requests for withheld data.
+const (
+	tableDataRequest      table = 0x7a // id → request
+	tableDataRequestQueue table = 0x7b // open or answered, time of receipt, id
+)
+
+func dataRequestQueue(isAnswered bool) key {
+	if isAnswered {
+		return tableDataRequestQueue.key().bytes([]byte{1})
+	}
+	return tableDataRequestQueue.key().bytes([]byte{0})
+}
+
+func dataRequestKeys(r *registry.DataRequest) []key {
+	if r == nil {
+		return nil
+	}
+	return []key{dataRequestQueue(!r.AnsweredAt.IsZero()).uint(uint64(r.ReceivedAt.UnixMilli())).tail(r.ID)}
+}
+
+// DataRequest returns the request with the id.
+func (tx *ReadTx) DataRequest(id string) (*registry.DataRequest, bool) {
+	value, found := tx.get(tableDataRequest.key().tail(id))
+	if !found {
+		return nil, false
+	}
+	return decodeDataRequest(value), true
+}
+
+// EachDataRequest calls fn for the open or for the answered requests, oldest first, until it returns
+// false.
+func (tx *ReadTx) EachDataRequest(isAnswered bool, fn func(*registry.DataRequest) bool) {
+	tx.scan(dataRequestQueue(isAnswered), nil, func(rest, _ []byte) bool {
+		r, found := tx.DataRequest(string(skipBytes(rest, 8)))
+		return !found || fn(r)
+	})
+}
+
+// PutDataRequest writes a request. old is the version that it replaces, nil for a new one.
+func (tx *Tx) PutDataRequest(old, r *registry.DataRequest) {
+	tx.set(tableDataRequest.key().tail(r.ID), writeRow(r, dataRequestFields))
+	tx.moveIndexes(dataRequestKeys(old), dataRequestKeys(r))
+}
+
+// DeleteDataRequest forgets a request.
+func (tx *Tx) DeleteDataRequest(r *registry.DataRequest) {
+	tx.del(tableDataRequest.key().tail(r.ID))
+	tx.moveIndexes(dataRequestKeys(r), nil)
+}
+
+func decodeDataRequest(value []byte) *registry.DataRequest {
+	r := &registry.DataRequest{}
+	readRow("data request", value, r, dataRequestFields)
+	return r
+}
+
+func dataRequestFields(f *fields, r *registry.DataRequest) {
+	text(f, 1, &r.ID)
+	text(f, 2, &r.Requester)
+	text(f, 3, &r.Subject)
+	text(f, 4, &r.Purpose)
+	f.time(5, &r.ReceivedAt)
+	text(f, 6, &r.RecordedBy)
+	f.time(7, &r.AnsweredAt)
+	text(f, 8, &r.AnsweredBy)
+	f.flag(9, &r.IsGranted)
+	text(f, 10, &r.Reason)
+}
+
+// dropOldDataRequests deletes the answered requests whose time in the log of disclosures is over, and
+// reports whether it is done. They go in the order of their receipt.
+func (tx *Tx) dropOldDataRequests(period registry.RetentionPeriod, budget *int) (isDone bool) {
+	var old []*registry.DataRequest
+	isDone = true
+	tx.EachDataRequest(true, func(r *registry.DataRequest) bool {
+		if !period.IsOver(r.AnsweredAt, tx.Now()) {
+			return false
+		}
+		if isDone = *budget > 0; isDone {
+			old, *budget = append(old, r), *budget-costWrite
+		}
+		return isDone
+	})
+	for _, r := range old {
+		tx.DeleteDataRequest(r)
+		tx.NoteErased(tx.Now())
+	}
+	return isDone
+}
+
+func (s *search) dataRequest(k key, value []byte) {
+	request, r := decodeDataRequest(value), s.redaction()
+	r.Words(&request.Purpose)
+	r.Words(&request.Reason)
+	if s.takes(r, Quote{Kind: QuoteDisclosure, Subject: request.Subject, At: request.ReceivedAt, By: request.Requester}, s.about(request.Subject)) {
+		s.write.set(k, writeRow(request, dataRequestFields))
+	}
+}

@@ -1,0 +1,33 @@
+package store
+
+import "cadastre/registry"
+
+// TaskVerification brings the names of a contact in line with its checks.
+const TaskVerification TaskKind = 210
+
+func contactCheckFields(f *fields, c *registry.ContactCheck) {
+	text(f, 1, &c.Field)
+	text(f, 2, &c.State)
+	f.time(3, &c.At)
+	text(f, 4, &c.By)
+	text(f, 5, &c.Method)
+	text(f, 6, &c.Reference)
+	f.time(7, &c.RequestedAt)
+}
+
+func verificationDeadlineFields(f *fields, v *registry.VerificationDeadline) {
+	texts(f, 1, &v.Fields)
+	f.time(2, &v.RequestedAt)
+	f.time(3, &v.SetAt)
+	f.time(4, &v.HoldAt)
+	f.time(5, &v.DeleteAt)
+	f.flag(6, &v.IsHeld)
+	f.flag(7, &v.DeletionWaits)
+}
+
+func policyVerificationFields(f *fields, p *registry.TLDPolicy) {
+	f.flag(650, &p.VerifyOnCreate)
+	texts(f, 651, &p.VerifyFields)
+	number(f, 652, &p.VerifyHoldAfterDays)
+	number(f, 653, &p.VerifyDeleteAfterDays)
+}
