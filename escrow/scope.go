@@ -82,7 +82,9 @@ const (
 
 func (c *content) countDomain(d *registry.Domain) {
 	isRefundable := func(g registry.Grace) bool { return g.ChargeRow != 0 && g.EndsAt.After(c.watermark) }
-	isOfCase := func(s registry.Status) bool { return !d.HasRegistryLock || !registry.CaseLocks().Has(s) }
+	isOfCase := func(s registry.Status) bool {
+		return (!d.HasRegistryLock || !registry.CaseLocks().Has(s)) && (s != registry.StatusServerHold || !d.Verification.Holds())
+	}
 	c.notHeld.count(transferCodes, d.AuthInfo.IsSet(c.watermark))
 	c.notHeld.count(organisationLinks, len(d.Orgs) > 0)
 	c.notHeld.count("names' rights to a refund in a grace period", slices.ContainsFunc(d.Graces, isRefundable))
@@ -95,7 +97,7 @@ func (c *content) countDomain(d *registry.Domain) {
 func (c *content) countContact(contact *registry.Contact) {
 	c.notHeld.count(transferCodes, contact.AuthInfo.IsSet(c.watermark))
 	c.notHeld.count(organisationLinks, len(contact.Orgs) > 0)
-	c.notHeld.count("checks of contacts", !contact.Verified.Until.IsZero())
+	c.notHeld.count("contacts' rights to skip manual review", !contact.Verified.Until.IsZero())
 	c.notHeld.count("marks of contacts as copies from a transfer", contact.IsCopy)
 }
 

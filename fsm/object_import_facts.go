@@ -34,6 +34,7 @@ const (
 	FactEmail
 	FactDisclosure
 	FactIdentity
+	FactChecks
 
 	// AllFacts has those of later versions too.
 	AllFacts = ^ImportFacts(0)
@@ -44,7 +45,7 @@ func (f ImportFacts) String() string {
 	var words []string
 	for i, word := range []string{
 		"registrar", "creation", "last update", "statuses and periods", "expiry", "registrant", "contacts", "name servers", "DNSSEC data",
-		"TTLs", "IDN table", "price class", "addresses", "postal address", "telephone", "fax", "e-mail", "disclosure", "identity",
+		"TTLs", "IDN table", "price class", "addresses", "postal address", "telephone", "fax", "e-mail", "disclosure", "identity", "checks",
 	} {
 		if f&(1<<i) != 0 {
 			words = append(words, word)
@@ -118,13 +119,13 @@ func (m *importer) sameEnd(have, told time.Time, of *registry.Domain) bool {
 func (m *importer) sameState(a, b *registry.Domain) bool {
 	sameGrace := func(x, y registry.Grace) bool { return x.Kind == y.Kind && m.sameEnd(x.EndsAt, y.EndsAt, b) }
 	return slices.Equal(a.Statuses, b.Statuses) && a.HasRegistryLock == b.HasRegistryLock && sameImportedTransfer(a.Transfer, b.Transfer) &&
-		a.Phase == b.Phase && m.sameEnd(a.PhaseEndsAt, b.PhaseEndsAt, b) && slices.EqualFunc(a.Graces, b.Graces, sameGrace)
+		(a.Verification == nil) == (b.Verification == nil) && a.Phase == b.Phase && m.sameEnd(a.PhaseEndsAt, b.PhaseEndsAt, b) && slices.EqualFunc(a.Graces, b.Graces, sameGrace)
 }
 
 func takeState(a, b *registry.Domain) {
 	a.Statuses, a.CaseStatuses, a.OwnUnderCase, a.HasRegistryLock, a.Transfer = b.Statuses, b.CaseStatuses, b.OwnUnderCase, b.HasRegistryLock, b.Transfer
 	a.Graces, a.Phase, a.PhaseEndsAt, a.PausedAt, a.ExpiryGraceEndsAt = b.Graces, b.Phase, b.PhaseEndsAt, b.PausedAt, b.ExpiryGraceEndsAt
-	a.RestoreRequestedAt, a.RedemptionEndsAt = b.RestoreRequestedAt, b.RedemptionEndsAt
+	a.RestoreRequestedAt, a.RedemptionEndsAt, a.Verification = b.RestoreRequestedAt, b.RedemptionEndsAt, b.Verification
 }
 
 func (m *importer) domainFacts() []fact[registry.Domain] {
@@ -189,5 +190,6 @@ func contactFacts() []fact[registry.Contact] {
 		fact[contact]{FactDisclosure, func(a, b *contact) bool { return sameWishes(a.Disclose, b.Disclose) }, func(a, b *contact) { a.Disclose = b.Disclose }},
 		valueFact(FactIdentity, func(c *contact) *registry.ContactKind { return &c.Kind }),
 		valueFact(FactIdentity, func(c *contact) *registry.IdentityNumber { return &c.Identity }),
+		listFact(FactChecks, func(c *contact) *registry.ContactChecks { return &c.Checks }),
 	)
 }

@@ -23,7 +23,7 @@ func (m *importer) importDeadline(d *registry.Domain, v *fsmpb.ImportedDeadline)
 		return
 	}
 	if d.Registrant == "" {
-		m.lose("its deadline for verification is left out, because it has no registrant here")
+		m.lose(LossStatuses, "its deadline for verification is left out, because it has no registrant here")
 		return
 	}
 	d.Verification = &registry.VerificationDeadline{

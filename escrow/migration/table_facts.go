@@ -16,11 +16,11 @@ func factOf(kind registry.ObjectKind, field string) fsm.ImportFacts {
 		prefixes string
 	}{
 		{fsm.FactSponsor, "sponsor"}, {fsm.FactCreation, "creat"}, {fsm.FactUpdate, "update transferred_at"},
-		{fsm.FactState, "statuses transfer grace deletion_phase phase_ends_at restore_ redemption_ paused_at has_registry_lock"},
+		{fsm.FactState, "statuses transfer grace deletion_phase phase_ends_at restore_ redemption_ paused_at has_registry_lock verification"},
 		{fsm.FactTerm, "expir"}, {fsm.FactRegistrant, "registrant"}, {fsm.FactContacts, "contact_"}, {fsm.FactNameServers, "name_servers host_attributes"},
 		{fsm.FactSecurity, "ds key max_sig_life"}, {fsm.FactTTLs, "ttl_"}, {fsm.FactIDN, "idn"}, {fsm.FactPrices, "price_class"},
 		{fsm.FactAddresses, "addresses"}, {fsm.FactVoice, "voice"}, {fsm.FactFax, "fax"}, {fsm.FactEmail, "email"},
-		{fsm.FactDisclosure, "disclosed not_disclosed"}, {fsm.FactIdentity, "kind identity"},
+		{fsm.FactDisclosure, "disclosed not_disclosed"}, {fsm.FactIdentity, "kind identity"}, {fsm.FactChecks, "check"},
 	} {
 		if slices.ContainsFunc(strings.Fields(f.prefixes), func(prefix string) bool { return strings.HasPrefix(field, prefix) }) {
 			return f.fact

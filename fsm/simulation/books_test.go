@@ -172,6 +172,7 @@ func (b *books) judge(e *event) {
 		b.review(e, t)
 		b.changeLimit(e, t)
 		b.pending(e, t)
+		b.deadlines(e, t)
 		b.periods(e, t)
 	}
 	b.owners(e)

@@ -176,7 +176,7 @@ func policyChanges() []policyChange {
 	return []policyChange{
 		changeExpiry, changeExpiry, changePrices, changePremiumNames, changePeriods, changeLimits, changeContacts, changeSacrificialDomain,
 		changeAutomation, changeAutomation,
-		changeApproval, changeApproval, changeLaunch, changeIDNs, changeZone, changeParking, changeOwnRecords, changeSigning, changeEscrow, changeRDDS,
+		changeApproval, changeApproval, changeLaunch, changeIDNs, changeZone, changeParking, changeOwnRecords, changeSigning, changeEscrow, changeRDDS, changeVerification,
 	}
 }
 

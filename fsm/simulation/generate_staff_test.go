@@ -58,6 +58,9 @@ func staffGenerators() []generator {
 		{"case_close", "cases", 2, support, func(g *dice) proto.Message { return &fsmpb.CaseClose{Id: g.caseID()} }},
 		{"freeze", "freezes", 6, keeper, (*dice).freeze},
 		{"contact_verify", "review", 1, support, func(g *dice) proto.Message {
+			if report := g.checkReport(); report != nil && g.oneIn(2) {
+				return &fsmpb.ContactVerify{Id: string(g.ownContact(false).ID), Check: report}
+			}
 			return &fsmpb.ContactVerify{Id: string(g.ownContact(false).ID), UntilMs: g.inDays(1 + g.IntN(60)), EvidenceSha256: g.sum(1)}
 		}},
 		{"contact_disclose", "records", 1, support, func(g *dice) proto.Message { return &fsmpb.ContactDisclose{Id: string(g.ownContact(false).ID)} }},

@@ -140,7 +140,7 @@ func (b *books) transferFailed(e *event, old, d *registry.Domain) {
 	requester := old.Transfer.Requester
 	byParty := e.does == "domain_transfer_reject" && e.by == old.Sponsor || e.does == "domain_transfer_cancel" && e.by == requester
 	byStaff := e.sender() != "" || len(b.moves) > 0 && e.by == old.Sponsor
-	byTime := e.verb == "tick" && (!e.is.mayHold(requester, d.TLD) || old.Pending != nil || e.is.isLocked(d) || len(b.moves) > 0)
+	byTime := e.verb == "tick" && (!e.is.mayHold(requester, d.TLD) || old.Pending != nil || e.is.isLocked(d) || len(b.moves) > 0) || isDeletedUnverified(e, old)
 	b.require(e, byParty || byStaff || byTime, holders, "the transfer of %s to %s ended", d.Name, requester)
 }
 
@@ -167,7 +167,7 @@ func (b *books) handedOver(e *event, old, d *registry.Domain) {
 
 // left sees why a name is on its way out: it was deleted, or its term ended.
 func (b *books) left(e *event, old, d *registry.Domain) {
-	if e.does == "domain_server_delete" {
+	if e.does == "domain_server_delete" || isDeletedUnverified(e, old) {
 		return
 	}
 	b.require(e, !isAskedFor(old), holders, "%s was lost while its transfer was pending", old.Name)

@@ -240,7 +240,7 @@ func contactInfo(tx *store.ReadTx, id registry.ContactID) string {
 	if !found {
 		return "no contact " + string(id)
 	}
-	return fmt.Sprintf("%+v", []any{c.ID, c.Provenance, c.Statuses, c.Postal, c.Voice, c.Fax, c.Email, c.AdditionalEmail, c.Disclose, c.Kind, c.Identity, transferInfo(c.Transfer)})
+	return fmt.Sprintf("%+v", []any{c.ID, c.Provenance, c.Statuses, c.Postal, c.Voice, c.Fax, c.Email, c.AdditionalEmail, c.Disclose, c.Kind, c.Identity, c.Checks, transferInfo(c.Transfer)})
 }
 
 func hostInfo(tx *store.ReadTx, name registry.DomainName) string {

@@ -269,32 +269,20 @@ func CheckPolicy(name registry.DomainName, p *registry.TLDPolicy) error {
 	if err := cmp.Or(checkDeletionPolicy(name, p), checkEligibility(p), checkEscrow(name, p.Escrow), checkOwnRecords(name, p), checkParking(name, &p.Parking)); err != nil {
 		return err
 	}
-	if reason := checkPremiumNames(p.PremiumNames); reason != "" {
-		return bad("premium_names", "%s", reason)
-	}
-	if reason := checkPriceChanges(p.PriceChanges); reason != "" {
-		return bad("price_changes", "%s", reason)
-	}
-	if reason := checkLaunchPhases(p.LaunchPhases); reason != "" {
-		return bad("launch_phases", "%s", reason)
-	}
-	if reason := checkSigning(&p.Signing); reason != "" {
-		return bad("signing", "%s", reason)
-	}
-	if reason := checkAutomation(&p.Automation); reason != "" {
-		return bad("automation", "%s", reason)
-	}
-	if reason := checkVerification(p); reason != "" {
-		return bad("verification", "%s", reason)
-	}
-	if reason := checkRDDS(&p.RDDS); reason != "" {
-		return bad("rdds", "%s", reason)
-	}
-	if reason := checkTTLBounds(p); reason != "" {
-		return bad("ttl_bounds", "%s", reason)
-	}
-	if reason := checkIDN(p); reason != "" {
-		return bad("idn_tables", "%s", reason)
+	for _, table := range [][2]string{
+		{"premium_names", checkPremiumNames(p.PremiumNames)},
+		{"price_changes", checkPriceChanges(p.PriceChanges)},
+		{"launch_phases", checkLaunchPhases(p.LaunchPhases)},
+		{"signing", checkSigning(&p.Signing)},
+		{"automation", checkAutomation(&p.Automation)},
+		{"verification", checkVerification(p)},
+		{"rdds", checkRDDS(&p.RDDS)},
+		{"ttl_bounds", checkTTLBounds(p)},
+		{"idn_tables", checkIDN(p)},
+	} {
+		if key, reason := table[0], table[1]; reason != "" {
+			return bad(key, "%s", reason)
+		}
 	}
 	for _, server := range p.ApexServers {
 		if server.Name.IsBelow(name) && len(server.Addresses) == 0 {
