@@ -140,6 +140,9 @@ func (b *books) wentDark(e *event, old, d *registry.Domain) {
 	if e.by == old.Sponsor || d.Phase != old.Phase || isChangedByStaff || old.Redirect != nil {
 		return // its sponsor's own doing, or that of the term, or a decision about it
 	}
+	if d.Verification.Holds() { // which the invariant of deadlines judges
+		return
+	}
 	if e.does == "tld_put" { // its name servers are in a TLD that came just now, without its names
 		return
 	}
