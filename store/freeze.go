@@ -121,8 +121,8 @@ func (tx *Tx) Unpark(cursor string, limit int) string {
 			}
 		} else if tx.IsFrozen(name.Parent()) {
 			continue
-		} else if d, found := tx.Domain(name); found && !d.NextDueAt().IsZero() {
-			tx.set(dueKey(d.NextDueAt(), name), nil)
+		} else if d, found := tx.Domain(name); found && !d.FirstDueAt().IsZero() {
+			tx.set(dueKey(d.FirstDueAt(), name), nil)
 		}
 		tx.del(tableParked.key().tail(rest))
 	}
