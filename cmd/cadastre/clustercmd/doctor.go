@@ -3,7 +3,6 @@ package clustercmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -23,8 +22,6 @@ import (
 )
 
 const (
-	// noResolver as --resolver leaves out what only the rest of the world knows.
-	noResolver = "none"
 	// slowDisk is a mean time of writing to the log at which registrars notice.
 	slowDisk = 50 * time.Millisecond
 	// maxDoctorChecks bounds how many probes are under way at once.
@@ -34,7 +31,7 @@ const (
 // NewDoctorCommand returns the command "doctor".
 func NewDoctorCommand(a *cli.App) *cobra.Command {
 	flags := &cli.ConnFlags{}
-	var resolver string
+	var dnsFlags cli.DNSFlags
 	cmd := &cobra.Command{
 		Use:   "doctor",
 		Short: "Check ports, name servers and the parent zone from outside",
@@ -42,10 +39,17 @@ func NewDoctorCommand(a *cli.App) *cobra.Command {
 ports of all nodes, queries each name server of each TLD over UDP and TCP, and asks a resolver for
 the delegation and DS records at the parent. Each finding says how to fix it.
 
+With --dev it asks no resolver and no name server outside this machine, unless you give --resolver
+or --outside.
+
 The exit status is the same as for "cadastre status".`,
-		Example: "  cadastre doctor --context prod\n  cadastre doctor --dev /tmp/cadastre --resolver none",
+		Example: "  cadastre doctor --context prod\n  cadastre doctor --dev /tmp/cadastre",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			scope, err := dnsFlags.Scope(flags)
+			if err != nil {
+				return err
+			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
 				found, err := gather(ctx, client)
 				if err != nil {
@@ -55,11 +59,9 @@ The exit status is the same as for "cadastre status".`,
 				if err != nil {
 					return cli.UserError(err)
 				}
-				if resolver == "" {
-					resolver = ownResolver()
-				}
-				checks := doctorChecks(found, tlds.GetTlds(), resolver)
+				checks := doctorChecks(found, tlds.GetTlds(), scope)
 				out := examine(ctx, newOverview(found, time.Now()).ToDo, checks)
+				out.LocalOnly = scope.LocalOnly
 				if err := a.PrintResult(out, out.text()); err != nil {
 					return err
 				}
@@ -68,17 +70,8 @@ The exit status is the same as for "cadastre status".`,
 		},
 	}
 	flags.AddFlags(cmd)
-	cmd.Flags().StringVar(&resolver, "resolver", "", "host:port of a resolver that knows the parent (default: this machine's; none: do not ask)")
+	dnsFlags.AddFlags(cmd)
 	return cmd
-}
-
-// ownResolver returns the first resolver of this machine, noResolver if it names none.
-func ownResolver() string {
-	config, err := dns.ClientConfigFromFile("/etc/resolv.conf")
-	if err != nil || len(config.Servers) == 0 {
-		return noResolver
-	}
-	return net.JoinHostPort(config.Servers[0], config.Port)
 }
 
 // diagnosis is the output of "cadastre doctor --json".
@@ -86,10 +79,15 @@ type diagnosis struct {
 	Status string           `json:"status"`
 	Checks int              `json:"checks"`
 	ToDo   []health.Finding `json:"to_do"`
+	// LocalOnly is set if name servers outside this machine were left out.
+	LocalOnly bool `json:"local_only,omitempty"`
 }
 
 func (d *diagnosis) text() string {
 	text := fmt.Sprintf("Ran %d checks from this machine.\n", d.Checks)
+	if d.LocalOnly {
+		text += "Name servers outside this machine were not asked; --outside asks them.\n"
+	}
 	if len(d.ToDo) == 0 {
 		text += "All is well."
 	}
@@ -124,7 +122,7 @@ func examine(ctx context.Context, known []health.Finding, checks []doctorCheck) 
 	return out
 }
 
-func doctorChecks(g *health.Reading, tlds []*clusterpb.TLD, resolver string) (checks []doctorCheck) {
+func doctorChecks(g *health.Reading, tlds []*clusterpb.TLD, scope cli.DNSScope) (checks []doctorCheck) {
 	for _, m := range g.Members.GetMembers() {
 		checks = append(checks, checkPort(m.GetId(), "Raft", m.GetRaftAddress(), "raft.advertise"), checkPort(m.GetId(), "admin", m.GetGrpcAddress(), "grpc.advertise"))
 		if epp := besides(m.GetGrpcAddress(), m.GetEppAddress()); epp != "" {
@@ -134,10 +132,10 @@ func doctorChecks(g *health.Reading, tlds []*clusterpb.TLD, resolver string) (ch
 	}
 	for _, tld := range tlds {
 		for _, server := range tld.GetPolicy().GetApexServers() {
-			checks = append(checks, serverChecks(tld.GetName(), server, resolver)...)
+			checks = append(checks, serverChecks(tld.GetName(), server, scope)...)
 		}
-		if resolver != noResolver {
-			checks = append(checks, checkDelegation(tld, resolver), checkParentDS(tld, g.Keys[tld.GetName()], resolver))
+		if scope.Resolver != "" {
+			checks = append(checks, checkDelegation(tld, scope), checkParentDS(tld, g.Keys[tld.GetName()], scope))
 		}
 	}
 	return checks
@@ -187,7 +185,7 @@ func checkGossip(m *clusterpb.Member) doctorCheck {
 }
 
 // serverChecks asks each address of a TLD's name server over both transports.
-func serverChecks(tld string, server *fsmpb.ApexServer, resolver string) (checks []doctorCheck) {
+func serverChecks(tld string, server *fsmpb.ApexServer, scope cli.DNSScope) (checks []doctorCheck) {
 	for _, raw := range server.GetAddresses() {
 		ip, ok := netip.AddrFromSlice(raw)
 		switch {
@@ -196,18 +194,18 @@ func serverChecks(tld string, server *fsmpb.ApexServer, resolver string) (checks
 			checks = append(checks, func(context.Context) *health.Finding {
 				return finding(health.Soon, tld, fmt.Sprintf("its name server %s has the address %s, which is for documentation only", server.GetName(), ip), "give it its own address (cadastre tld apply)")
 			})
-		default:
+		case scope.Allows(ip):
 			for _, network := range []string{"udp", "tcp"} {
 				checks = append(checks, checkServer(tld, server.GetName(), net.JoinHostPort(ip.String(), cli.DNSPort), network))
 			}
 		}
 	}
-	if len(checks) > 0 || resolver == noResolver {
+	if len(server.GetAddresses()) > 0 || scope.Resolver == "" {
 		return checks
 	}
 	return []doctorCheck{func(ctx context.Context) *health.Finding {
 		for _, rrtype := range []uint16{dns.TypeA, dns.TypeAAAA} {
-			if answer, err := askResolver(ctx, resolver, server.GetName(), rrtype); err == nil && len(answer.Answer) > 0 {
+			if answer, err := scope.Ask(ctx, server.GetName(), rrtype); err == nil && len(answer.Answer) > 0 {
 				return nil
 			}
 		}
@@ -231,22 +229,12 @@ func checkServer(tld, name, address, network string) doctorCheck {
 	}
 }
 
-func askResolver(ctx context.Context, resolver, name string, rrtype uint16) (*dns.Msg, error) {
-	question := new(dns.Msg).SetQuestion(dns.Fqdn(name), rrtype)
-	question.CheckingDisabled = true // a broken chain is to be seen, not hidden
-	answer, _, err := cli.ExchangeDNS(ctx, question, resolver)
-	if err == nil && answer.Rcode != dns.RcodeSuccess && answer.Rcode != dns.RcodeNameError {
-		err = errors.New("it answers " + dns.RcodeToString[answer.Rcode])
-	}
-	return answer, err
-}
-
 // checkDelegation compares the name servers at the parent with those of the policy.
-func checkDelegation(tld *clusterpb.TLD, resolver string) doctorCheck {
+func checkDelegation(tld *clusterpb.TLD, scope cli.DNSScope) doctorCheck {
 	return func(ctx context.Context) *health.Finding {
-		answer, err := askResolver(ctx, resolver, tld.GetName(), dns.TypeNS)
+		answer, err := scope.Ask(ctx, tld.GetName(), dns.TypeNS)
 		if err != nil {
-			return finding(health.Note, tld.GetName(), fmt.Sprintf("the resolver %s does not return its name servers: %v", resolver, err), "choose another resolver with --resolver")
+			return finding(health.Note, tld.GetName(), fmt.Sprintf("the resolver %s does not return its name servers: %v", scope.Resolver, err), "choose another resolver with --resolver")
 		}
 		var have, want []string
 		for _, rr := range answer.Answer {
@@ -267,9 +255,9 @@ func checkDelegation(tld *clusterpb.TLD, resolver string) doctorCheck {
 }
 
 // checkParentDS sees that the parent points to a key that signs the DNSKEY set.
-func checkParentDS(tld *clusterpb.TLD, keys []*clusterpb.ZoneKey, resolver string) doctorCheck {
+func checkParentDS(tld *clusterpb.TLD, keys []*clusterpb.ZoneKey, scope cli.DNSScope) doctorCheck {
 	return func(ctx context.Context) *health.Finding {
-		answer, err := askResolver(ctx, resolver, tld.GetName(), dns.TypeDS)
+		answer, err := scope.Ask(ctx, tld.GetName(), dns.TypeDS)
 		if err != nil {
 			return nil // checkDelegation says it
 		}

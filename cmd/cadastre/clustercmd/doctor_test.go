@@ -8,6 +8,8 @@ import (
 	"github.com/miekg/dns"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/cluster/health"
+	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/test/clitest"
@@ -47,7 +49,8 @@ func TestParentIsAsked(t *testing.T) {
 				}
 			}
 		})
-		out := examine(t.Context(), nil, []doctorCheck{checkDelegation(tld, resolver), checkParentDS(tld, c.keys, resolver)})
+		scope := cli.DNSScope{Resolver: resolver}
+		out := examine(t.Context(), nil, []doctorCheck{checkDelegation(tld, scope), checkParentDS(tld, c.keys, scope)})
 		var got []string
 		for _, f := range out.ToDo {
 			got = append(got, f.Urgency+" "+f.About)
@@ -85,5 +88,21 @@ func TestCheckupsOfNodesAndServers(t *testing.T) {
 	}
 	if got := besides("192.0.2.1:7947", ":700"); got != "192.0.2.1:700" {
 		t.Errorf("a port of every address is tried at %s", got)
+	}
+}
+
+// TestDoctorStaysOnTheMachine counts the checks that are planned, and runs none of them.
+func TestDoctorStaysOnTheMachine(t *testing.T) {
+	tlds := []*clusterpb.TLD{{Name: "example", Policy: &fsmpb.TLDPolicy{ApexServers: []*fsmpb.ApexServer{
+		{Name: "a.nic.example", Addresses: [][]byte{{127, 0, 0, 1}, {10, 0, 0, 1}}}, {Name: "ns.elsewhere.test"},
+	}}}}
+	for scope, want := range map[cli.DNSScope]int{
+		{LocalOnly: true}: 2, // UDP and TCP of the loopback address
+		{}:                4,
+		{LocalOnly: true, Resolver: "127.0.0.1:1"}: 5, // and the other server's address, NS and DS
+	} {
+		if got := len(doctorChecks(&health.Reading{}, tlds, scope)); got != want {
+			t.Errorf("%+v: %d checks, want %d", scope, got, want)
+		}
 	}
 }

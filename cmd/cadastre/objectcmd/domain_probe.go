@@ -25,7 +25,7 @@ const (
 
 // probeDelegation asks a node's name server for the delegation, and the domain's own name servers
 // for the domain.
-func probeDelegation(ctx context.Context, client *cli.Client, f *clusterpb.ExplainNameResponse) (*probeResult, error) {
+func probeDelegation(ctx context.Context, client *cli.Client, scope cli.DNSScope, f *clusterpb.ExplainNameResponse) (*probeResult, error) {
 	members, err := client.Members(ctx, &clusterpb.MembersRequest{Local: true})
 	out := &probeResult{isNodeHidden: err != nil && errors.Is(cli.UserError(err), registry.CodeAuthorization)}
 	if err != nil && !out.isNodeHidden {
@@ -46,7 +46,7 @@ func probeDelegation(ctx context.Context, client *cli.Client, f *clusterpb.Expla
 			ds = append(ds, strings.Join(strings.Fields(rest), " "))
 		}
 	}
-	out.servers = probeServers(ctx, f.GetDomain(), serverAddresses(ctx, f.GetServers()), ds)
+	out.servers = probeServers(ctx, f.GetDomain(), serverAddresses(ctx, scope, f.GetServers()), ds)
 	return out, nil
 }
 
@@ -65,12 +65,17 @@ func probeNode(ctx context.Context, address, domain string) string {
 	}
 }
 
-// serverAddresses completes what the registry knows by what this machine's resolver does.
-func serverAddresses(ctx context.Context, servers []*clusterpb.DelegatedServer) (out []serverAnswer) {
+// serverAddresses lists the addresses of the name servers, from the registry or else from the
+// resolver, and marks those that may not be asked.
+func serverAddresses(ctx context.Context, scope cli.DNSScope, servers []*clusterpb.DelegatedServer) (out []serverAnswer) {
 	for _, s := range servers {
 		addresses := s.GetAddresses()
-		if len(addresses) == 0 {
-			found, err := net.DefaultResolver.LookupHost(ctx, s.GetName()+".")
+		switch {
+		case len(addresses) > 0:
+		case scope.Resolver == "":
+			out = append(out, serverAnswer{name: s.GetName(), skipped: "finding its address needs a resolver (--resolver)"})
+		default:
+			found, err := scope.LookupHost(ctx, s.GetName())
 			if err != nil {
 				out = append(out, serverAnswer{name: s.GetName(), problem: "its name has no address: " + err.Error()})
 			}
@@ -78,8 +83,13 @@ func serverAddresses(ctx context.Context, servers []*clusterpb.DelegatedServer) 
 		}
 		for _, address := range addresses {
 			answer := serverAnswer{name: s.GetName(), address: net.JoinHostPort(address, cli.DNSPort)}
-			if ip, err := netip.ParseAddr(address); err == nil && cli.IsDocumentationAddress(ip) {
+			switch ip, err := netip.ParseAddr(address); {
+			case err != nil:
+				answer.problem = "this is no IP address"
+			case cli.IsDocumentationAddress(ip):
 				answer.problem = "the address is for documentation only"
+			case !scope.Allows(ip):
+				answer.skipped = "it is outside this machine (--outside)"
 			}
 			out = append(out, answer)
 		}
@@ -91,7 +101,7 @@ func serverAddresses(ctx context.Context, servers []*clusterpb.DelegatedServer) 
 func probeServers(ctx context.Context, domain string, servers []serverAnswer, ds []string) []serverAnswer {
 	var asking sync.WaitGroup
 	for i := range servers {
-		if s := &servers[i]; s.problem == "" {
+		if s := &servers[i]; s.problem == "" && s.skipped == "" {
 			asking.Go(func() { s.probe(ctx, domain, ds) })
 		}
 	}

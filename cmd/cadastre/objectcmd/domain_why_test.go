@@ -58,6 +58,8 @@ func TestProbes(t *testing.T) {
 		{"the DS record fits", []serverAnswer{{address: well}}, []string{"1 13 2 00", good}, ""},
 		{"no DS record fits", []serverAnswer{{address: well}}, []string{strings.Replace(good, " 13 2 ", " 13 2 0", 1)}, "ds_mismatch"},
 		{"one of two", []serverAnswer{{address: well}, {address: refuses}}, nil, ""},
+		{"one is not asked", []serverAnswer{{address: well}, {skipped: "outside"}}, nil, ""},
+		{"none is asked", []serverAnswer{{address: well, skipped: "outside"}}, nil, "not_asked"},
 		{"none", []serverAnswer{{address: silent.LocalAddr().String()}, {address: refuses}}, nil, "servers_silent"},
 	} {
 		e := &diagnose.Explanation{Domain: "shop.example"}
@@ -80,12 +82,38 @@ func (r refusedMembers) Members(context.Context, *clusterpb.MembersRequest, ...g
 
 func TestProbeGoesOnForStaffWhoCannotSeeNodes(t *testing.T) {
 	probe := func(code registry.Code) (*probeResult, error) {
-		return probeDelegation(t.Context(), &cli.Client{AdminClient: refusedMembers{code: code}}, &clusterpb.ExplainNameResponse{Domain: "shop.example"})
+		return probeDelegation(t.Context(), &cli.Client{AdminClient: refusedMembers{code: code}}, cli.DNSScope{}, &clusterpb.ExplainNameResponse{Domain: "shop.example"})
 	}
 	if found, err := probe(registry.CodeAuthorization); err != nil || !found.isNodeHidden {
 		t.Errorf("without the right to list members: %+v, %v", found, err)
 	}
 	if _, err := probe(registry.CodeUnavailable); err == nil {
 		t.Error("another failure was passed over")
+	}
+}
+
+// TestWhyStaysOnTheMachine looks at which addresses would be asked, and asks only its own resolver.
+func TestWhyStaysOnTheMachine(t *testing.T) {
+	resolver := clitest.ServeDNS(t, func(question uint16, m *dns.Msg) {
+		if question == dns.TypeA {
+			header := dns.RR_Header{Name: m.Question[0].Name, Rrtype: dns.TypeA, Class: dns.ClassINET}
+			m.Answer = []dns.RR{&dns.A{Hdr: header, A: net.IPv4(127, 0, 0, 3)}, &dns.A{Hdr: header, A: net.IPv4(10, 0, 0, 3)}}
+		}
+	})
+	servers := []*clusterpb.DelegatedServer{{Name: "ns.shop.example", Addresses: []string{"127.0.0.2", "10.0.0.2"}}, {Name: "ns.elsewhere.test"}}
+	for scope, want := range map[cli.DNSScope]string{
+		{LocalOnly: true}:                     "127.0.0.2:53",
+		{LocalOnly: true, Resolver: resolver}: "127.0.0.2:53 127.0.0.3:53",
+		{Resolver: resolver}:                  "127.0.0.2:53 10.0.0.2:53 127.0.0.3:53 10.0.0.3:53",
+	} {
+		var asked []string
+		for _, s := range serverAddresses(t.Context(), scope, servers) {
+			if s.skipped == "" {
+				asked = append(asked, s.address+s.problem)
+			}
+		}
+		if got := strings.Join(asked, " "); got != want {
+			t.Errorf("%+v: would ask %q, want %q", scope, got, want)
+		}
 	}
 }
