@@ -118,10 +118,11 @@ func (req *request) stateOptions() []option {
 
 // asciiPrefix returns the typed beginning of a name as names are stored.
 func asciiPrefix(input string) string {
-	if ascii, err := idn.ASCII(strings.ToLower(input)); err == nil && strings.Contains(ascii, "xn--") {
+	typed := idn.MapTyped(input)
+	if ascii, err := idn.ASCII(typed); err == nil {
 		return ascii
 	}
-	return strings.ToLower(input)
+	return typed
 }
 
 // selection reads the parameters of a list, and confines it to what the viewer sees.

@@ -35,7 +35,7 @@ func isUnicode(name string) bool {
 
 // unicodeReason tells how a name in Unicode is to be written, if it is one.
 func unicodeReason(name string) string {
-	if ascii, err := idn.ASCII(name); err == nil && ascii != name {
+	if ascii, err := idn.ASCII(name); err == nil && strings.Contains(ascii, idn.Prefix) && ascii != name {
 		return "names must be in ASCII; send this one as an A-label: " + ascii
 	}
 	return "names must be in ASCII; send an A-label, which begins with xn-- (RFC 5891)"

@@ -58,7 +58,7 @@ func parsePattern(text string, isName bool) (pattern, error) {
 		name, err := domainName(text)
 		return pattern{prefix: string(name)}, err
 	}
-	if !unicode15.IsASCII(head) {
+	if head = idn.MapTyped(head); !unicode15.IsASCII(head) {
 		return notSupported("the label with the asterisk must be in ASCII: part of an internationalised label has no ASCII form")
 	}
 	ascii, err := idn.ASCII(strings.TrimSuffix(tail, "."))

@@ -120,20 +120,23 @@ func Display(name string) string {
 	return strings.Join(labels, ".")
 }
 
-// ASCII returns a name that people typed with A-labels for all labels that are not ASCII. Their
-// letters are made lower case and brought into Normalization Form C; ASCII labels stay as
-// they are. The error is an *Error.
+// ASCII returns a name that people typed with A-labels for all labels that are not ASCII, after
+// MapTyped. ASCII labels stay as they are. The error is an *Error.
 func ASCII(name string) (string, error) {
-	labels := strings.Split(name, ".")
-	for i, label := range labels {
-		if unicode15.IsASCII(label) {
-			continue
+	var labels []string
+	for typed := range strings.SplitSeq(name, ".") {
+		if !unicode15.IsASCII(typed) {
+			typed = MapTyped(typed)
 		}
-		a, err := ALabel(unicode15.NFC(unicode15.Lower(label)))
-		if err != nil {
-			return "", err
+		for label := range strings.SplitSeq(typed, ".") { // the mapping may have made dots
+			if !unicode15.IsASCII(label) {
+				var err error
+				if label, err = ALabel(label); err != nil {
+					return "", err
+				}
+			}
+			labels = append(labels, label)
 		}
-		labels[i] = a
 	}
 	return strings.Join(labels, "."), nil
 }

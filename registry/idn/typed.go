@@ -1,0 +1,30 @@
+package idn
+
+import (
+	"strings"
+
+	"cadastre/registry/idn/unicode15"
+)
+
+// MapTyped maps what people type to what they mean, by the steps of RFC 5895 section 2: letters
+// become lower case, full-width and half-width characters their usual forms, the text is brought
+// into Normalization Form C, and the ideographic full stop becomes a dot.
+func MapTyped(text string) string {
+	return strings.ReplaceAll(unicode15.NFC(strings.Map(usualWidth, unicode15.Lower(text))), "\u3002", ".")
+}
+
+// halfWidthForms has the decompositions of U+FF5F to U+FF9F: brackets, punctuation and katakana.
+const halfWidthForms = "⦅⦆。「」、・ヲァィゥェォャュョッーアイウエオカキクケコサシスセソタチツテトナニヌネノハヒフヘホマミムメモヤユヨラリルレロワン\u3099\u309a"
+
+// usualWidth returns the <wide> or <narrow> decomposition of a character. Those of Hangul letters
+// and of symbols are left out: what they decompose to is not allowed in labels either.
+func usualWidth(r rune) rune {
+	switch {
+	case r >= '\uFF01' && r <= '\uFF5E':
+		return r - '\uFF01' + '!'
+	case r >= '\uFF5F' && r <= '\uFF9F':
+		return []rune(halfWidthForms)[r-'\uFF5F']
+	default:
+		return r
+	}
+}
