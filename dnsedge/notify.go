@@ -38,6 +38,8 @@ type Secondary struct {
 	Zones []string
 	// Key is the TSIG key that signs what is sent to it; "": none.
 	Key string
+	// Source is the address from which messages are sent to it; zero: the system chooses.
+	Source netip.Addr
 }
 
 // SecondaryStatus is what is known of one zone on one secondary.
@@ -88,6 +90,9 @@ func newNotifier(secondaries []Secondary, keys tsigKeys, log *slog.Logger, guard
 	for _, s := range secondaries {
 		if !s.Address.IsValid() || s.Address.Port() == 0 {
 			return nil, fmt.Errorf("dns: secondary %q: want an IP address and port such as 192.0.2.1:53", s.Name)
+		}
+		if s.Source.IsValid() && s.Source.Unmap().Is4() != s.Address.Addr().Unmap().Is4() {
+			return nil, fmt.Errorf("dns: secondary %q: its address %s and the source %s must both be IPv4 or both IPv6", s.Name, s.Address.Addr(), s.Source)
 		}
 		f := &follower{Secondary: s, log: log.With("secondary", s.Name), panics: guard, signal: make(chan struct{}, 1), zones: make(map[string]*followedZone)}
 		if s.Key != "" {
@@ -349,6 +354,9 @@ func (f *follower) exchange(ctx context.Context, m *dns.Msg) (r *dns.Msg, err er
 	ctx, cancel := context.WithTimeout(ctx, notifyTimeout)
 	defer cancel()
 	client := &dns.Client{Timeout: notifyTimeout}
+	if f.Source.IsValid() { // secondaries ignore a NOTIFY that is not from their primary (RFC 1996 section 3.10)
+		client.Dialer = &net.Dialer{Timeout: notifyTimeout, LocalAddr: net.UDPAddrFromAddrPort(netip.AddrPortFrom(f.Source, 0))}
+	}
 	f.key.sign(m, client)
 	r, _, err = client.ExchangeContext(ctx, m, f.Address.String())
 	if err != nil {

@@ -40,6 +40,7 @@ type SecondaryConfig struct {
 	Address netip.AddrPort `toml:"address" omitted:"required" doc:"The secondary listens at this IP address and port."`
 	Zones   []string       `toml:"zones,omitempty" omitted:"all TLDs" doc:"The secondary serves these TLDs."`
 	Key     string         `toml:"key,omitempty" doc:"The node signs its NOTIFY messages and serial queries with the TSIG key of this name."`
+	Source  netip.Addr     `toml:"source,omitempty" omitted:"chosen by the system" doc:"The node sends its NOTIFY messages and serial queries from this IP address. Set it to the address at which the secondary knows its primary, if the machine has several."`
 }
 
 func (c *DNSConfig) validate() error {
@@ -63,6 +64,9 @@ func (c *DNSConfig) validate() error {
 		if s.Name == "" || !s.Address.IsValid() || s.Address.Port() == 0 {
 			return errors.New(`each of "dns.secondary" needs "name", and "address" as IP address and port`)
 		}
+		if s.Source.IsValid() && s.Source.Unmap().Is4() != s.Address.Addr().Unmap().Is4() {
+			return fmt.Errorf(`"dns.secondary" %q: "address" and "source" must both be IPv4 or both IPv6`, s.Name)
+		}
 	}
 	return nil
 }
@@ -81,7 +85,7 @@ func transferConfig(c *DNSConfig, st *store.Store) (*dnsedge.TransferConfig, err
 		out.Allow = append(out.Allow, dnsedge.TransferRule{Zones: t.Zones, From: t.From, Key: t.Key, TLSOnly: t.TLS})
 	}
 	for _, s := range c.Secondaries {
-		out.Secondaries = append(out.Secondaries, dnsedge.Secondary{Name: s.Name, Address: s.Address, Zones: s.Zones, Key: s.Key})
+		out.Secondaries = append(out.Secondaries, dnsedge.Secondary{Name: s.Name, Address: s.Address, Zones: s.Zones, Key: s.Key, Source: s.Source})
 	}
 	return out, nil
 }

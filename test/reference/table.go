@@ -115,6 +115,8 @@ func typeName(t reflect.Type, is string) string {
 		return "host:port"
 	case is != "":
 		return is
+	case t == reflect.TypeFor[netip.Addr]():
+		return "IP address"
 	case t == reflect.TypeFor[netip.Prefix]():
 		return "network"
 	case t.Name() == "Duration":
