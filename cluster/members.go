@@ -139,15 +139,7 @@ func (s *Server) KnownMembers(leaderID string) ([]*clusterpb.Member, error) {
 func (s *Server) QueryMember(ctx context.Context, m *clusterpb.Member) *clusterpb.StatusResponse {
 	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
-	var (
-		status *clusterpb.StatusResponse
-		err    error
-	)
-	if m.Id == s.nodeID {
-		status, err = s.statusHere()
-	} else {
-		status, err = s.peers.Status(ctx, m.Id)
-	}
+	status, err := s.statusWithHealth(ctx, m.Id)
 	if err != nil {
 		m.Problem = err.Error()
 		return nil
@@ -156,7 +148,7 @@ func (s *Server) QueryMember(ctx context.Context, m *clusterpb.Member) *clusterp
 	m.Version, m.ClockMs, m.DiskLow, m.DiskFreeBytes = status.GetVersion(), status.GetClockMs(), status.GetDiskLow(), status.GetDiskFreeBytes()
 	m.DiskBytes, m.EppSessions = status.GetDiskBytes(), status.GetEppSessions()
 	m.AppendMicroseconds, m.OldClients = status.GetAppendMicroseconds(), status.GetOldClients()
-	m.SendsDeposits = status.GetSendsDeposits()
+	m.SendsDeposits, m.Health = status.GetSendsDeposits(), status.GetHealth()
 	m.Certificates, m.Backup, m.Unready = status.GetCertificates(), status.GetBackup(), status.GetUnready()
 	if len(m.Unready) > 0 {
 		m.Problem = strings.Join(m.Unready, "; ")

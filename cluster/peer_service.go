@@ -161,7 +161,7 @@ func (s *peerService) Removed(ctx context.Context, req *clusterpb.RemovedRequest
 
 // Status tells how far this node is.
 func (s *peerService) Status(_ context.Context, req *clusterpb.StatusRequest) (*clusterpb.StatusResponse, error) {
-	return s.statusAbout(req.GetAboutNode())
+	return s.statusFor(req)
 }
 
 func (s *Server) statusHere() (*clusterpb.StatusResponse, error) { return s.statusAbout("") }

@@ -68,6 +68,8 @@ type ServerConfig struct {
 	Tell func(*clusterpb.StatusResponse)
 	// Recorder has the figures of the last hour; nil: there are none.
 	Recorder *health.Recorder
+	// Watch has what the node finds in its own metrics; nil: nothing.
+	Watch *health.Watch
 	// Activity returns what the node's EPP server remembers of a registrar; nil: nothing.
 	Activity func(registry.RegistrarID) *clusterpb.RegistrarActivityResponse
 	// MaxFeatureLevel is the highest that the program supports; 0 means that of registry.
@@ -105,6 +107,7 @@ type Server struct {
 	requested  *requestedKey
 	replicator *KeyReplicator
 	recorder   *health.Recorder
+	watch      *health.Watch
 	seeds      *seeder
 	refused    *refusedClones
 	told       *AddressOverrides
@@ -156,7 +159,7 @@ func NewServer(cfg ServerConfig) *Server {
 	if s.told = cfg.Told; s.told == nil {
 		s.told = &AddressOverrides{}
 	}
-	s.recorder = cmp.Or(cfg.Recorder, &health.Recorder{})
+	s.recorder, s.watch = cmp.Or(cfg.Recorder, &health.Recorder{}), cfg.Watch
 	s.admin, s.onAdminAction = &AdminService{Server: s}, func() {}
 	if s.maxLevel == 0 {
 		s.maxLevel = registry.MaxFeatureLevel

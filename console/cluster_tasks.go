@@ -21,6 +21,9 @@ type task struct {
 
 func findingTasks(req *request, findings []health.Finding) (tasks []task) {
 	for _, f := range findings {
+		if f.Alert == health.AlertUnconfirmed {
+			continue // proposalTasks puts those on top
+		}
 		c := task{Text: findingMessage(&f), Link: mendingPage(&f)}
 		c.Class = map[string]string{health.Now: "stop", health.Soon: "warn", health.Note: "wait"}[f.Urgency]
 		switch {

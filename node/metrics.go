@@ -54,7 +54,7 @@ type nodeCollector struct {
 	term, isLeader, applied, commit, lastLog, peers               *prometheus.Desc
 	dnsQueries, dnsResponses, dnsDropped, dnsRcodes               *prometheus.Desc
 	dnsTruncated, dnsTCPConns, dnsSerial, dnsNames                *prometheus.Desc
-	dnsRefreshFailures, whoisQueries, whoisRefusals               *prometheus.Desc
+	dnsBehind, dnsRefreshFailures, whoisQueries, whoisRefusals    *prometheus.Desc
 	contactSeconds, dnsTCPRejected, certExpirySecond              *prometheus.Desc
 	unconfirmed, held                                             *prometheus.Desc
 	zoneBlocked, zoneKeys, zoneHeld, zoneDelegations, zoneRenewal *prometheus.Desc
@@ -93,6 +93,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		dnsTCPConns:        desc("dns_tcp_connections", "Open DNS connections over TCP."),
 		dnsTCPRejected:     desc("dns_tcp_rejected_total", "DNS connections closed immediately because a limit was reached."),
 		dnsSerial:          desc("dns_zone_serial", "SOA serial served.", "tld"),
+		dnsBehind:          desc("dns_zone_behind", "1 while the name server serves an older serial than this node's database has, else 0.", "tld"),
 		held:               desc("registrar_changes_held", "Changes that wait for manual review, from registrars that have an hourly change limit."),
 		unconfirmed:        desc("proposals_unconfirmed", "Urgent commands that no second person has confirmed within a day, or that were refused and are not undone yet."),
 		zoneHeld:           desc("zone_held_since_seconds", "Unix time at which publication of the zone was paused, or 0 if it is not paused.", "tld"),
@@ -301,6 +302,12 @@ func (c *nodeCollector) collectDNS(out chan<- prometheus.Metric) {
 		gauge(c.dnsSerial, float64(zone.Serial), zone.TLD)
 		gauge(c.dnsNames, float64(zone.Names), zone.TLD)
 	}
+	_ = c.node.store.View(func(tx *store.ReadTx) error { // a failing store ends the node
+		for _, zone := range stats.Zones {
+			gauge(c.dnsBehind, boolValue(tx.ZoneState(registry.DomainName(zone.TLD)).Serial != zone.Serial), zone.TLD)
+		}
+		return nil
+	})
 }
 
 // counters and gauges return what gives out one metric of their kind.

@@ -39,7 +39,7 @@ func (n *node) run(ctx context.Context) error {
 	}
 	n.server = cluster.NewServer(cluster.ServerConfig{
 		NodeID: n.cfg.NodeID, Credentials: n.creds, Raft: n.raft, Store: n.store, Forwarder: n.forwarder, ConsoleURL: n.cfg.Console.baseURL(), Meter: n.meter, Activity: n.registrarActivity,
-		Recorder: &n.recorder, Peers: n.peers, Hints: n.hints(), Removed: n.markRemoved, Log: n.logger.With("service", "grpc"),
+		Recorder: &n.recorder, Watch: &n.watch, Peers: n.peers, Hints: n.hints(), Removed: n.markRemoved, Log: n.logger.With("service", "grpc"),
 		Version: BuildVersion(), Tell: n.fillStatus, Gossip: n.gossip, KeyReplicator: n.replicator, Told: &n.told, Probers: n.probers,
 		Seed: cluster.SeedConfig{Holder: n.raft, Refuse: n.refuseToSeed, BytesPerSecond: n.cfg.Seed.sendBytes()},
 	})
@@ -48,6 +48,7 @@ func (n *node) run(ctx context.Context) error {
 	base.start(n.replicator.Run)
 	inbound.start(func(ctx context.Context) error { return n.server.Serve(ctx, n.grpc) })
 	base.start(n.recordStats)
+	base.start(n.watchMetrics)
 	base.start(func(ctx context.Context) error { return service.RunSurveys(ctx, n.console != nil) })
 	base.start(n.server.FollowGossipKeys)
 	base.start(func(ctx context.Context) error { return cluster.FollowTrust(ctx, n.store, n.creds) })

@@ -97,6 +97,8 @@ type node struct {
 	backups *backups
 	// recorder has the figures and events of the last hour.
 	recorder health.Recorder
+	// watch finds problems in the metrics.
+	watch health.Watch
 	// beforeCommand is fsm.Machine.Before.
 	beforeCommand func(*fsmpb.Command)
 	// erasures are those that a restore or a recovery repeats.

@@ -37,34 +37,34 @@ func (r *Reading) EscrowLine() string {
 }
 
 // escrowFindings go by registry time, as deadlines do.
-func (r *Reading) escrowFindings(on func(Topic) addFinding) {
+func (r *Reading) escrowFindings(on findingAdder) {
 	if len(r.Escrow.GetRecipients()) > 0 && !slices.ContainsFunc(r.Members.GetMembers(), (*clusterpb.Member).GetSendsDeposits) {
 		advice := `set [escrow] in a node's configuration; see docs/operators/escrow.md`
 		if !r.isEveryNodeReachable() {
 			advice = "bring back the node that sends them, or " + advice
 		}
-		on(TopicOther)(Soon, "cluster", "policies ask for escrow deposits, and no node that answers sends any", advice)
+		on(TopicOther, "CadastreEscrowNoSender")(Soon, "cluster", "policies ask for escrow deposits, and no node that answers sends any", advice)
 	}
 	for _, recipient := range r.Escrow.GetRecipients() {
 		var found []Finding
 		for _, d := range recipient.GetDeposits() {
-			if urgency, text := judgeDeposit(d, time.UnixMilli(r.Escrow.GetNowMs())); urgency != "" {
+			if urgency, alert, text := judgeDeposit(d, time.UnixMilli(r.Escrow.GetNowMs())); urgency != "" {
 				day := time.UnixMilli(d.GetDayMs()).UTC().Format(time.DateOnly)
-				found = append(found, Finding{Urgency: urgency, Text: fmt.Sprintf("the escrow deposit of %s for %s %s", day, recipient.GetTo(), text)})
+				found = append(found, Finding{Urgency: urgency, Alert: alert, Text: fmt.Sprintf("the escrow deposit of %s for %s %s", day, recipient.GetTo(), text)})
 			}
 		}
 		if Sort(found); len(found) > 0 {
-			on(TopicEscrow)(found[0].Urgency, recipient.GetTld(), found[0].Text, "cadastre escrow status "+recipient.GetTld())
+			on(TopicEscrow, found[0].Alert)(found[0].Urgency, recipient.GetTld(), found[0].Text, "cadastre escrow status "+recipient.GetTld())
 		}
 	}
 }
 
-func judgeDeposit(d *clusterpb.EscrowDeposit, now time.Time) (urgency, text string) {
+func judgeDeposit(d *clusterpb.EscrowDeposit, now time.Time) (urgency, alert, text string) {
 	if !d.GetOpen() {
 		if d.GetOmitted() > d.GetDomains() {
-			return Soon, "lacks most names: their registrars have no IANA number, and all_registrars is not set"
+			return Soon, "CadastreEscrowLacksNames", "lacks most names: their registrars have no IANA number, and all_registrars is not set"
 		}
-		return "", ""
+		return "", "", ""
 	}
 	due := time.UnixMilli(d.GetDueAtMs()).UTC()
 	text = "has not arrived"
@@ -77,10 +77,10 @@ func judgeDeposit(d *clusterpb.EscrowDeposit, now time.Time) (urgency, text stri
 	}
 	switch left := due.Sub(now); {
 	case left < depositNow:
-		return Now, text
+		return Now, "CadastreEscrowDeadline", text
 	case left < depositSoon || d.GetFailures() > 0:
-		return Soon, text
+		return Soon, "CadastreEscrowFailing", text
 	default:
-		return "", ""
+		return "", "", ""
 	}
 }

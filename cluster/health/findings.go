@@ -23,6 +23,7 @@ const (
 	clockWarning        = 5 * time.Second // between nodes that were asked within two seconds
 	BackupWarning       = 26 * time.Hour  // since the last daily one
 	CertificateSoonDays = 30              // days
+	certificateWeeks    = 14              // days
 	certificateNow      = 3               // days
 	signaturesWarning   = 48 * time.Hour  // before the first ends; they are renewed days earlier
 	addMemberCommand    = "cadastre cluster token, then cadastre setup --join on a new machine"
@@ -36,7 +37,9 @@ type Finding struct {
 	Text    string `json:"text"`
 	// Command fixes it or tells more, "" if there is none.
 	Command string `json:"command,omitempty"`
-	Topic   Topic  `json:"-"`
+	// Alert is the alert of Prometheus for the same problem, "" if no metric shows it.
+	Alert string `json:"alert,omitempty"`
+	Topic Topic  `json:"-"`
 }
 
 // Severity returns the urgency in the words of the alert rules. JSON output has Urgency.
@@ -64,31 +67,32 @@ const (
 func (r *Reading) Findings(now time.Time) []Finding {
 	up, voters := r.Voters()
 	out := []Finding{}
-	on := func(topic Topic) addFinding {
+	on := func(topic Topic, alert string) addFinding {
 		return func(urgency, subject, text, command string) {
-			out = append(out, Finding{urgency, subject, text, command, topic})
+			out = append(out, Finding{urgency, subject, text, command, alert, topic})
 		}
 	}
-	add := on(TopicVoters)
 	switch {
 	case r.Members.GetLeaderId() == "":
-		add(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters answer", up, voters), `bring voters back; if they are lost permanently, see docs/operators/recovery.md, "Lost quorum"`)
+		on(TopicVoters, "CadastreNoLeader")(Now, "cluster", fmt.Sprintf("no leader: nothing can be registered; %d of %d voters answer", up, voters), `bring voters back; if they are lost permanently, see docs/operators/recovery.md, "Lost quorum"`)
 	case voters > 1 && up <= voters/2+1 && up < voters:
-		add(Now, "cluster", "registrations stop if one more voter fails", "bring the missing voter back, or replace it: "+addMemberCommand)
+		on(TopicVoters, "CadastreVoterMissing")(Now, "cluster", "registrations stop if one more voter fails", "bring the missing voter back, or replace it: "+addMemberCommand)
 	case voters < 3:
-		add(Soon, "cluster", "with fewer than three voters, registrations stop if one fails", addMemberCommand)
+		on(TopicVoters, "")(Soon, "cluster", "with fewer than three voters, registrations stop if one fails", addMemberCommand)
 	}
 	if r.Unread != nil && r.Members.GetLeaderId() != "" {
-		on(TopicOther)(Soon, "cluster", "zones and keys cannot be read: "+r.Unread.Error(), "")
+		on(TopicOther, "")(Soon, "cluster", "zones and keys cannot be read: "+r.Unread.Error(), "")
 	}
 	if _, fit := r.disksOfVoters(); r.IsLowOnDisk() {
-		add(Now, "cluster", fmt.Sprintf("registrations are refused: only %d of %d voters answer and have room on their disks", fit, voters), "make room on a disk, or bring a voter back")
+		on(TopicVoters, "CadastreDiskLow")(Now, "cluster", fmt.Sprintf("registrations are refused: only %d of %d voters answer and have room on their disks", fit, voters), "make room on a disk, or bring a voter back")
 	}
 	r.nodeFindings(now, on)
-	r.callerFindings(now, on(TopicOther))
-	r.backupFindings(now, on(TopicBackup))
+	r.clientFindings(now, on)
+	r.backupFindings(now, on)
 	r.zoneFindings(now, on)
 	r.escrowFindings(on)
+	r.agreementFindings(on)
+	r.watchFindings(on)
 	Sort(out)
 	return out
 }
@@ -139,27 +143,29 @@ func urgencyRank(urgency string) int {
 
 type addFinding func(urgency, subject, text, command string)
 
-func (r *Reading) nodeFindings(now time.Time, on func(Topic) addFinding) {
-	add := on(TopicNode)
+// findingAdder returns what adds findings of a topic. alert is "" for those that no metric shows.
+type findingAdder func(topic Topic, alert string) addFinding
+
+func (r *Reading) nodeFindings(now time.Time, on findingAdder) {
 	newest := r.NewestIndex()
 	var earliest, latest int64
 	for _, m := range r.Members.GetMembers() {
 		if !m.GetReachable() {
-			add(Soon, m.GetId(), "does not answer: "+m.GetProblem(), "look at its log; if it is lost: cadastre cluster remove "+m.GetId())
+			on(TopicNode, "CadastreNodeDown")(Soon, m.GetId(), "does not answer: "+m.GetProblem(), "look at its log; if it is lost: cadastre cluster remove "+m.GetId())
 			continue
 		}
 		if m.GetProblem() != "" {
-			urgency := Soon
+			urgency, alert := Soon, ""
 			if m.GetDiskLow() {
-				urgency = Now
+				urgency, alert = Now, "CadastreDiskLow"
 			}
-			add(urgency, m.GetId(), m.GetProblem(), "")
+			on(TopicNode, alert)(urgency, m.GetId(), m.GetProblem(), "")
 		}
 		if behind := newest - m.GetAppliedIndex(); behind > lagWarning {
-			add(Soon, m.GetId(), fmt.Sprintf("is %d entries behind: its answers over WHOIS, RDAP and DNS are old", behind), "")
+			on(TopicNode, "CadastreNodeLags")(Soon, m.GetId(), fmt.Sprintf("is %d entries behind: its answers over WHOIS, RDAP and DNS are old", behind), "")
 		}
 		for _, c := range m.GetCertificates() {
-			certificateFinding(now, m.GetId(), c, on(TopicCertificate))
+			certificateFinding(now, m.GetId(), c, on)
 		}
 		if at := m.GetClockMs(); at != 0 {
 			if earliest == 0 || at < earliest {
@@ -169,38 +175,22 @@ func (r *Reading) nodeFindings(now time.Time, on func(Topic) addFinding) {
 		}
 	}
 	if apart := time.Duration(latest-earliest) * time.Millisecond; apart > clockWarning {
-		on(TopicOther)(Soon, "clocks", fmt.Sprintf("the nodes' clocks are %s apart", apart.Round(time.Second)), "let all machines follow the same time servers (chronyc tracking)")
+		on(TopicOther, "")(Soon, "clocks", fmt.Sprintf("the nodes' clocks are %s apart", apart.Round(time.Second)), "let all machines follow the same time servers (chronyc tracking)")
 	}
 }
 
-func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertificate, add addFinding) {
+func certificateFinding(now time.Time, node string, c *clusterpb.ServiceCertificate, on findingAdder) {
 	command := fmt.Sprintf("cadastre ca node %s --dir CA --out %s, with the directories of your CA and of the node's files", node, node)
 	if c.GetService() != "node" {
 		command = "renew the files that the configuration names; they are read again automatically"
 	}
-	expiryFinding(now, time.UnixMilli(c.GetExpiresAtMs()), node, fmt.Sprintf("the certificate of its service %q", c.GetService()), command, add)
-}
-
-func (r *Reading) callerFindings(now time.Time, add addFinding) {
-	if c := r.Caller; c != nil {
-		expiryFinding(now, c.ExpiresAt, c.Name, "your certificate", c.Renewal, add)
+	if stage, urgency, text := judgeExpiry(now, time.UnixMilli(c.GetExpiresAtMs())); stage != "" {
+		on(TopicCertificate, "CadastreCertificate"+stage)(urgency, node, fmt.Sprintf("the certificate of its service %q %s", c.GetService(), text), command)
 	}
 }
 
-// expiryFinding adds a finding if the certificate has expired or is about to.
-func expiryFinding(now, expires time.Time, about, certificate, command string, add addFinding) {
-	switch days := WholeDays(expires.Sub(now)); {
-	case !expires.After(now):
-		add(Now, about, certificate+" has expired", command)
-	case days < certificateNow:
-		add(Now, about, fmt.Sprintf("%s expires within %d days", certificate, days+1), command)
-	case days < CertificateSoonDays:
-		add(Soon, about, fmt.Sprintf("%s expires within %d days", certificate, days+1), command)
-	}
-}
-
-func (r *Reading) backupFindings(now time.Time, add addFinding) {
-	saves := false
+func (r *Reading) backupFindings(now time.Time, on findingAdder) {
+	add, saves := on(TopicBackup, "CadastreBackupMissing"), false
 	for _, m := range r.Members.GetMembers() {
 		state := m.GetBackup()
 		if state == nil {
@@ -216,24 +206,23 @@ func (r *Reading) backupFindings(now time.Time, add addFinding) {
 		}
 	}
 	if !saves && r.isEveryNodeReachable() {
-		add(Note, "backups", "no node saves daily backups", backupDirAdvice)
+		on(TopicBackup, "")(Note, "backups", "no node saves daily backups", backupDirAdvice)
 	}
 }
 
-func (r *Reading) zoneFindings(now time.Time, on func(Topic) addFinding) {
-	add := on(TopicKeys)
+func (r *Reading) zoneFindings(now time.Time, on findingAdder) {
 	for _, z := range r.Zones {
 		if z.GetHeldAtMs() != 0 {
-			on(TopicHeld)(Now, z.GetTld(), "zone publication is paused: "+z.GetLimit(), "cadastre zone release "+z.GetTld()+", once you have checked that the removals are intended")
+			on(TopicHeld, "CadastreZoneHeld")(Now, z.GetTld(), "zone publication is paused: "+z.GetLimit(), "cadastre zone release "+z.GetTld()+", once you have checked that the removals are intended")
 		}
 		for _, problem := range z.GetKeyTroubles() {
-			add(Now, z.GetTld(), problem, "")
+			on(TopicKeys, "CadastreZoneKeys")(Now, z.GetTld(), problem, "")
 		}
 		for _, record := range z.GetLeftOut() {
-			on(TopicOther)(Soon, z.GetTld(), record, "")
+			on(TopicOther, "")(Soon, z.GetTld(), record, "")
 		}
 		if first := time.UnixMilli(z.GetFirstExpiryMs()); z.GetFirstExpiryMs() != 0 && first.Sub(now) < signaturesWarning {
-			add(Now, z.GetTld(), "signatures start to expire at "+first.UTC().Format(time.RFC3339)+" and are not renewed", "cadastre key list "+z.GetTld())
+			on(TopicKeys, "CadastreSignaturesNotRenewed")(Now, z.GetTld(), "signatures start to expire at "+first.UTC().Format(time.RFC3339)+" and are not renewed", "cadastre key list "+z.GetTld())
 		}
 		var late []string
 		for _, s := range r.Secondaries {
@@ -242,7 +231,7 @@ func (r *Reading) zoneFindings(now time.Time, on func(Topic) addFinding) {
 			}
 		}
 		if len(late) > 0 {
-			on(TopicOther)(Soon, z.GetTld(), "these secondaries do not have the present zone: "+strings.Join(late, ", "), "cadastre zone secondaries")
+			on(TopicOther, "CadastreSecondaryBehind")(Soon, z.GetTld(), "these secondaries do not have the present zone: "+strings.Join(late, ", "), "cadastre zone secondaries")
 		}
 	}
 }

@@ -76,8 +76,15 @@ groups:
           summary: "{{ $labels.instance }} copies the whole database repeatedly"
           description: "A healthy node copies the database once and then follows the log. Restart the node. If that does not help, see docs/operators/nodes.md, \"Rebuild a node\"."
 
+      - alert: CadastreDiskLow
+        expr: cadastre_disk_low == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "the disk of {{ $labels.instance }} is nearly full"
+          description: "Registrations are refused once a majority of the voters lacks room. Free some space on the file system of the data directory, or enlarge it."
+
       - alert: CadastreZoneStale
-        expr: max by (job, tld) (cadastre_dns_zone_serial) - on (job, tld) group_right () cadastre_dns_zone_serial > 0
+        expr: max by (job, tld) (cadastre_dns_zone_serial) - on (job, tld) group_right () cadastre_dns_zone_serial > 0 or cadastre_dns_zone_behind == 1
         for: 2m
         labels: {severity: warning}
         annotations:

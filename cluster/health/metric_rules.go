@@ -1,0 +1,117 @@
+package health
+
+import "time"
+
+// metricRule is an alert that a node can evaluate from its own metrics. Its fields repeat the rule
+// of that name in deploy/prometheus/cadastre.rules.yml, and a test compares the two.
+type metricRule struct {
+	alert, urgency string
+	// series are selectors as PromQL writes them, whose values are added. One that begins with a
+	// minus sign is subtracted.
+	series []string
+	// by are the labels for whose values the rule is evaluated separately.
+	by []string
+	// measure is taken over the window, and the rule is met if comparing it with limit by op is true.
+	measure measure
+	window  time.Duration
+	op      string
+	limit   float64
+	// hold is how long the rule must be met.
+	hold time.Duration
+	// about is "" for the node. Findings about anything else are the same on all nodes, and are shown
+	// once. In about, text and command, {value} is the measure and {LABEL} the value of a label of by.
+	about, text, command string
+}
+
+// measure is what a rule takes of its series.
+type measure int
+
+const (
+	current   measure = iota
+	increase          // within the window
+	perSecond         // the increase, divided by the window
+	changes           // how often the value changed within the window
+	p99               // of a histogram's observations within the window
+	age               // seconds since the Unix time that the value is, unless that is 0
+	// registryAge is age by the registry's clock, which in a test registry is not the machine's.
+	registryAge
+)
+
+const day = 24 * time.Hour
+
+// metricRules has a row for each alert that needs no more than one node's metrics.
+var metricRules = []metricRule{
+	// Replication.
+	{alert: "CadastreLeaderSilent", urgency: Soon, series: []string{"cadastre_raft_leader_contact_seconds"}, op: ">", limit: 10, hold: time.Minute,
+		text: "has not heard from its leader for {value} s, so its data is ageing", command: "cadastre doctor"},
+	{alert: "CadastreElections", urgency: Soon, series: []string{"cadastre_raft_term"}, measure: changes, window: 15 * time.Minute, op: ">", limit: 3,
+		text: "saw {value} elections in 15 minutes", command: "check the disks and the network; on slow links, raise raft.heartbeat on each node"},
+	{alert: "CadastreRepeatedInstalls", urgency: Soon, series: []string{"cadastre_raft_installs_total"}, measure: increase, window: time.Hour, op: ">", limit: 2,
+		text: "copied the whole database {value} times in an hour", command: `restart it; if that does not help, see docs/operators/nodes.md, "Rebuild a node"`},
+	{alert: "CadastreStateDiffers", urgency: Now, series: []string{"cadastre_state_hash_match"}, op: "==", limit: 0,
+		text: "its data differs from the leader's", command: `see docs/operators/nodes.md, "Rebuild a node"`},
+	{alert: "CadastreStateNotCompared", urgency: Soon, series: []string{"cadastre_applied_index", "-cadastre_state_hash_compared_index"}, op: ">", limit: 100000, hold: 15 * time.Minute,
+		text: "has not compared its data with the leader's for {value} entries, so damage would go unnoticed", command: "read its log and the leader's"},
+	{alert: "CadastreCommitSlow", urgency: Soon, series: []string{"cadastre_raft_commit_seconds"}, measure: p99, window: 5 * time.Minute, op: ">", limit: 1, hold: 5 * time.Minute,
+		text: "one change in a hundred takes {value} s or more to commit", command: "look for a slow disk with cadastre doctor, and for an overloaded processor"},
+	{alert: "CadastreClockWrong", urgency: Now, series: []string{"cadastre_clock_step_seconds"}, op: "!=", limit: 0,
+		text: "leads and ignores its own clock, which is {value} s ahead of the cluster's time", command: `see docs/operators/troubleshoot.md, "The time is wrong"`},
+	{alert: "CadastreCallsFail", urgency: Soon, series: []string{`cadastre_grpc_requests_total{code=~"Internal|Unknown|DataLoss"}`}, by: []string{"method"},
+		measure: perSecond, window: 5 * time.Minute, op: ">", limit: 0.1, hold: 5 * time.Minute, text: "calls of {method} fail", command: "read its log"},
+	{alert: "CadastreCallsRefused", urgency: Note, series: []string{`cadastre_grpc_requests_total{code=~"Unauthenticated|PermissionDenied"}`},
+		measure: perSecond, window: 10 * time.Minute, op: ">", limit: 0.2, hold: 10 * time.Minute,
+		text: "a client keeps making calls that its certificate does not allow", command: "if it is a node that was removed, stop it"},
+
+	// The program and its secrets.
+	{alert: "CadastreProgramFaults", urgency: Soon, series: []string{"cadastre_panics_total"}, by: []string{"service"}, measure: increase, window: 10 * time.Minute, op: ">", limit: 0,
+		text: "hit a bug in {service} within the last ten minutes", command: "please report the stack trace from its log"},
+	{alert: "CadastreMetricsIncomplete", urgency: Soon, series: []string{"cadastre_metrics_failed"}, by: []string{"part"}, op: "==", limit: 1,
+		text: "cannot collect its metrics of {part}, so some problems would go unnoticed", command: "read its log"},
+	{alert: "CadastreCertificateNotRenewed", urgency: Soon, series: []string{"cadastre_certificate_renewal_failed"}, by: []string{"service"}, op: "==", limit: 1, hold: 10 * time.Minute,
+		text: "cannot use the new certificate files of {service}, and would not start with them", command: "read its log, and fix the files before the next restart"},
+	{alert: "CadastreAuthorityRotationUnfinished", urgency: Soon, series: []string{"cadastre_trusted_authorities"}, op: ">", limit: 1, hold: 7 * day,
+		about: "cluster", text: "the replacement of the CA has been unfinished for a week", command: "give everybody a new certificate, then run cadastre ca rotate --finish"},
+	{alert: "CadastreGossipRotationUnfinished", urgency: Note, series: []string{"cadastre_gossip_keys"}, op: ">", limit: 1, hold: day,
+		text: "still has an old gossip key", command: "cadastre gossip rotate"},
+	{alert: "CadastreTokenLoginStopped", urgency: Now, series: []string{"cadastre_pkcs11_login_stopped"}, op: "==", limit: 1,
+		text: "has stopped logging in to its HSM", command: `see docs/operators/hsm.md, "The HSM refuses the login"`},
+	{alert: "CadastreTokenOutOfReach", urgency: Soon, series: []string{"cadastre_pkcs11_up"}, op: "==", limit: 0, hold: 10 * time.Minute,
+		text: "has not reached its HSM for ten minutes, and cannot update zones while it leads", command: "read its log; meanwhile: cadastre cluster transfer-leader"},
+
+	// Zones and the name server.
+	{alert: "CadastreZoneNotPublished", urgency: Now, series: []string{"cadastre_zone_publish_blocked_since_seconds"}, by: []string{"tld"}, measure: age, op: ">", limit: 60,
+		about: "{tld}", text: "the zone has not been published for {value} s", command: "read the leader's log, and run cadastre key list {tld}"},
+	{alert: "CadastreSignaturesNotRenewed", urgency: Now, series: []string{"cadastre_zone_signature_renewal_seconds"}, by: []string{"tld"}, measure: registryAge, op: ">", limit: 86400, hold: time.Minute,
+		about: "{tld}", text: "signatures should have been renewed more than a day ago", command: "cadastre key list {tld}"},
+	{alert: "CadastreZoneStale", urgency: Soon, series: []string{"cadastre_dns_zone_behind"}, by: []string{"tld"}, op: "==", limit: 1, hold: 2 * time.Minute,
+		text: "serves an old version of {tld}", command: "read its log"},
+	{alert: "CadastreZoneRefreshFails", urgency: Soon, series: []string{"cadastre_dns_refresh_failures_total"}, measure: increase, window: 10 * time.Minute, op: ">", limit: 0,
+		text: "failed to load zone updates within the last ten minutes", command: "read its log, and restart it if the failures continue"},
+	{alert: "CadastreDNSServerFailures", urgency: Soon, series: []string{`cadastre_dns_rcodes_total{rcode="2"}`}, measure: perSecond, window: 5 * time.Minute, op: ">", limit: 1, hold: 5 * time.Minute,
+		text: "answers {value} DNS queries a second with SERVFAIL", command: "read its log, and run cadastre zone status"},
+	{alert: "CadastreTransfersFail", urgency: Soon, series: []string{`cadastre_dns_transfers_total{kind="failed"}`, `cadastre_dns_transfers_refused_total{reason="too_many"}`},
+		measure: increase, window: 30 * time.Minute, op: ">", limit: 5,
+		text: "could not complete {value} zone transfers in 30 minutes", command: "cadastre zone secondaries; if too many run at once, raise dns.max_transfers"},
+	{alert: "CadastreTransfersRefused", urgency: Note, series: []string{"cadastre_dns_transfers_refused_total"}, by: []string{"reason"}, measure: increase, window: 15 * time.Minute, op: ">", limit: 20,
+		text: "refused {value} zone transfers in 15 minutes ({reason})", command: "its log shows the client"},
+	{alert: "CadastreTSIGFailures", urgency: Note, series: []string{"cadastre_dns_tsig_failures_total"}, measure: increase, window: 15 * time.Minute, op: ">", limit: 10,
+		text: "got {value} DNS messages with invalid TSIG signatures in 15 minutes", command: "compare the key and the clock with those of the secondaries"},
+
+	// Registrars, the public and staff.
+	{alert: "CadastreConnectionsRefused", urgency: Note, series: []string{"cadastre_dns_tcp_rejected_total", "cadastre_whois_refused_total", "cadastre_rdap_refused_total"},
+		measure: perSecond, window: 5 * time.Minute, op: ">", limit: 1, hold: 5 * time.Minute,
+		text: "refuses {value} DNS, WHOIS or RDAP connections a second because it has too many", command: "block abusive clients in a firewall, or add nodes"},
+	{alert: "CadastreRDAPFaults", urgency: Soon, series: []string{`cadastre_rdap_failures_total{status="500"}`}, measure: increase, window: 10 * time.Minute, op: ">", limit: 0,
+		text: "answered {value} RDAP queries with an internal error in ten minutes", command: `search its log for "query failed"`},
+	{alert: "CadastreLoginsRefused", urgency: Note, series: []string{"cadastre_epp_logins_refused_total"}, measure: increase, window: 10 * time.Minute, op: ">", limit: 100,
+		text: "refused {value} EPP logins in ten minutes", command: "its log shows the registrar, the address and the reason"},
+	{alert: "CadastrePollQueueUnread", urgency: Soon, series: []string{"cadastre_poll_queue_longest"}, op: ">", limit: 100000, hold: 15 * time.Minute,
+		about: "cluster", text: "a registrar has {value} unread messages", command: "ask it to poll and acknowledge them; the metric cadastre_poll_queue_overlong names it"},
+	{alert: AlertUnconfirmed, urgency: Soon, series: []string{"cadastre_proposals_unconfirmed"}, op: ">", limit: 0,
+		about: "cluster", text: "urgent commands that are unconfirmed after a day, or refused and not undone: {value}", command: "cadastre approval list"},
+	{alert: "CadastreRegistrarChangesHeld", urgency: Soon, series: []string{"cadastre_registrar_changes_held"}, op: ">", limit: 0,
+		about: "cluster", text: "changes that wait for review from registrars with an hourly limit: {value}", command: "ask the registrar whether its credentials were stolen, then: cadastre approval list"},
+}
+
+// AlertUnconfirmed is the alert about urgent commands that nobody has confirmed.
+const AlertUnconfirmed = "CadastreUnconfirmed"

@@ -1,0 +1,186 @@
+package health
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	dto "github.com/prometheus/client_model/go"
+
+	"cadastre/cluster/clusterpb"
+)
+
+const (
+	// WatchInterval is how often a node gives its metrics to its Watch: about as often as Prometheus
+	// would ask for them.
+	WatchInterval = 10 * time.Second
+	// maxFindingsOfRule bounds the findings of one rule, which may be met for each of many TLDs.
+	maxFindingsOfRule = 20
+)
+
+// Watch evaluates metricRules over the metrics of one node, so that a registry without Prometheus
+// learns of the same problems. The zero value is ready.
+type Watch struct {
+	mu sync.Mutex
+	// groups are, for each rule, the series that it follows, by the values of the rule's labels.
+	groups   []map[string]*group
+	findings []*clusterpb.NodeFinding
+}
+
+// group is what a rule knows of the series with certain labels.
+type group struct {
+	// past goes back to the last point before the window.
+	past     []point
+	metSince time.Time
+}
+
+type point struct {
+	at        time.Time
+	value     float64
+	histogram *dto.Histogram
+}
+
+// Sample evaluates the rules with the metrics of a moment, by the machine's and the registry's clock.
+func (w *Watch) Sample(now, registryNow time.Time, metrics []*dto.MetricFamily) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.groups == nil {
+		w.groups = make([]map[string]*group, len(metricRules))
+	}
+	w.findings = nil
+	for i := range metricRules {
+		rule, found := &metricRules[i], 0
+		points, groups := rule.read(now, metrics), map[string]*group{}
+		for _, labels := range slices.Sorted(maps.Keys(points)) {
+			g := w.groups[i][labels]
+			if g == nil {
+				g = &group{}
+			}
+			groups[labels] = g
+			value := g.measure(rule, points[labels], registryNow)
+			if g.holds(rule, value, now) && found < maxFindingsOfRule {
+				w.findings, found = append(w.findings, rule.finding(labels, value)), found+1
+			}
+		}
+		w.groups[i] = groups
+	}
+}
+
+// Findings returns those of the last sample, which the caller must not change.
+func (w *Watch) Findings() []*clusterpb.NodeFinding {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.findings
+}
+
+// labelSeparator joins the values of labels into the key of a group.
+const labelSeparator = "\x00"
+
+// read returns the sum of the rule's series for each group.
+func (r *metricRule) read(now time.Time, metrics []*dto.MetricFamily) map[string]point {
+	points := map[string]point{}
+	for _, text := range r.series {
+		s := parseSelector(text)
+		at := slices.IndexFunc(metrics, func(f *dto.MetricFamily) bool { return f.GetName() == s.name })
+		if at < 0 {
+			continue
+		}
+		for _, m := range metrics[at].GetMetric() {
+			if s.label != "" && !slices.Contains(s.values, labelOf(m, s.label)) {
+				continue
+			}
+			var labels []string
+			for _, name := range r.by {
+				labels = append(labels, labelOf(m, name))
+			}
+			key := strings.Join(labels, labelSeparator)
+			points[key] = point{now, points[key].value + s.sign*(m.GetGauge().GetValue()+m.GetCounter().GetValue()), m.GetHistogram()}
+		}
+	}
+	return points
+}
+
+// selector is the name of a metric, with at most one label that must have one of some values.
+type selector struct {
+	name, label string
+	values      []string
+	sign        float64
+}
+
+func parseSelector(text string) selector {
+	s := selector{sign: 1}
+	if rest, isNegative := strings.CutPrefix(text, "-"); isNegative {
+		text, s.sign = rest, -1
+	}
+	s.name, text, _ = strings.Cut(text, "{")
+	s.label, text, _ = strings.Cut(text, "=")
+	s.values = strings.Split(strings.Trim(text, `~"}`), "|")
+	return s
+}
+
+func labelOf(m *dto.Metric, name string) string {
+	for _, pair := range m.GetLabel() {
+		if pair.GetName() == name {
+			return pair.GetValue()
+		}
+	}
+	return ""
+}
+
+// measure takes in a point and returns what the rule compares with its limit.
+func (g *group) measure(r *metricRule, p point, registryNow time.Time) float64 {
+	if len(g.past) == 0 && r.measure != changes {
+		g.past = []point{{at: p.at}} // counters begin at zero with the process
+	}
+	g.past = append(g.past, p)
+	for len(g.past) > 1 && !g.past[1].at.After(p.at.Add(-r.window)) {
+		g.past = g.past[1:]
+	}
+	grown, changed := 0.0, 0.0
+	for i, next := range g.past[1:] {
+		grown += max(0, next.value-g.past[i].value)
+		if next.value != g.past[i].value {
+			changed++
+		}
+	}
+	switch {
+	case r.measure == increase:
+		return grown
+	case r.measure == perSecond:
+		return grown / r.window.Seconds()
+	case r.measure == changes:
+		return changed
+	case r.measure == p99:
+		return quantileSince(g.past[0].histogram, p.histogram, .99)
+	case r.measure == age && p.value != 0:
+		return float64(p.at.Unix()) - p.value
+	case r.measure == registryAge && p.value != 0:
+		return float64(registryNow.Unix()) - p.value
+	default:
+		return p.value
+	}
+}
+
+// holds reports whether the rule has been met for long enough.
+func (g *group) holds(r *metricRule, value float64, now time.Time) bool {
+	isMet := r.op == ">" && value > r.limit || r.op == "<" && value < r.limit || r.op == "==" && value == r.limit || r.op == "!=" && value != r.limit
+	if !isMet {
+		g.metSince = time.Time{}
+	} else if g.metSince.IsZero() {
+		g.metSince = now
+	}
+	return isMet && now.Sub(g.metSince) >= r.hold
+}
+
+func (r *metricRule) finding(labels string, value float64) *clusterpb.NodeFinding {
+	pairs, values := []string{"{value}", strconv.FormatFloat(math.Round(value*10)/10, 'f', -1, 64)}, strings.Split(labels, labelSeparator)
+	for i, name := range r.by {
+		pairs = append(pairs, "{"+name+"}", values[i])
+	}
+	fill := strings.NewReplacer(pairs...).Replace
+	return &clusterpb.NodeFinding{Alert: r.alert, Urgency: r.urgency, About: fill(r.about), Text: fill(r.text), Command: fill(r.command)}
+}

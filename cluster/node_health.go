@@ -1,0 +1,42 @@
+package cluster
+
+import (
+	"context"
+	"time"
+
+	"cadastre/cluster/clusterpb"
+)
+
+// statusFor answers a request for this node's status. Its health is left out unless it is asked
+// for: nodes ask each other often, and the list of clients is long.
+func (s *Server) statusFor(req *clusterpb.StatusRequest) (*clusterpb.StatusResponse, error) {
+	status, err := s.statusAbout(req.GetAboutNode())
+	if err != nil || !req.GetWithHealth() {
+		return status, err
+	}
+	status.Health = &clusterpb.NodeHealth{
+		Leads: status.GetIsLeader(), FeatureLevel: status.GetFeatureLevel(), MaxFeatureLevel: status.GetMaxFeatureLevel(),
+		TrustedAuthorities: uint32(len(status.GetTrustedSha256())),
+	}
+	if s.watch != nil {
+		status.Health.Findings = s.watch.Findings()
+	}
+	for _, c := range s.creds.ClientExpiries(time.Now()) {
+		status.Health.Clients = append(status.Health.Clients, &clusterpb.ClientCertificate{Kind: string(c.Kind), Name: c.Name, ExpiresAtMs: c.Expires.UnixMilli()})
+	}
+	return status, nil
+}
+
+// statusWithHealth asks a member, which may be this node.
+func (s *Server) statusWithHealth(ctx context.Context, nodeID string) (*clusterpb.StatusResponse, error) {
+	req := &clusterpb.StatusRequest{WithHealth: true}
+	if nodeID == s.nodeID {
+		return s.statusFor(req)
+	}
+	client, err := s.peers.Client(ctx, nodeID)
+	if err != nil {
+		return nil, err
+	}
+	status, err := client.Status(ctx, req)
+	return status, clusterpb.ErrorFromStatus(err)
+}
