@@ -43,6 +43,7 @@ func newActionNames() actionNames {
 		"session_open": "Logged in", "session_use": "Login used", "login_refuse": "Login refused",
 		"zone_publish": "Zone published", "zone_hold": "Zone publication paused", "zone_release": "Zone publication resumed", "zone_serial_raise": "Serial raised",
 		"zone_key_add": "Key created", "zone_key_import": "Key imported", "zone_key_retire": "Key retired", "zone_key_step": "Key rollover advanced",
+		"zone_keys_adopt": "Keys taken from the disk by a restore", "numbers_raise": "Numbers raised by a restore",
 		"zone_key_ds_seen": "DS record seen at the parent", "zone_ds_gone": "DS record gone from the parent", "zone_ds_missing": "DS record missing at the parent",
 	}
 }

@@ -85,12 +85,15 @@ func (req *request) eachMessage(r *registry.Registrar, after string, yield func(
 	}
 	return req.view(func(tx *store.ReadTx) error {
 		queue := tx.PollQueue(r.ID)
-		first := max(queue.Head, last+1)
-		for n := first; n < queue.Head+queue.Count; n++ {
-			if n-first == maxScannedMessages {
+		for n, read := max(queue.Head, tx.PollSequenceAfter(r.ID, last)), 0; ; n, read = tx.PollSequenceAfter(r.ID, n), read+1 {
+			waiting, found := tx.PollMessage(r.ID, n)
+			if !found {
+				break
+			}
+			if read == maxScannedMessages {
 				return &scanStop{Cursor: strconv.FormatUint(n-1, 10), Message: "Read " + formatCount(maxScannedMessages) + " messages."}
 			}
-			if m, found := tx.PollMessage(r.ID, n); found && !req.matchesPrefix(m.Key) {
+			if !req.matchesPrefix(waiting.Key) {
 				continue
 			}
 			m, err := req.readMessage(tx, r, n)

@@ -49,6 +49,12 @@ func tokenGives(t *registry.AllocationToken) string {
 	} else if t.DiscountPercent > 0 {
 		text = fmt.Sprintf("%d %% off", t.DiscountPercent)
 	}
+	switch {
+	case t.SparesPremium:
+		text += ", except for premium names"
+	case t.Name == "" && (t.HasPrice || t.DiscountPercent > 0):
+		text += ", also for premium names"
+	}
 	if t.UnlocksReserved {
 		text += ", also if reserved"
 	}
@@ -106,7 +112,7 @@ func makeToken(req *request) (*change, error) {
 		{Name: "discount", Label: "Or per cent off"},
 		{Name: "from", Label: "Valid from", Hint: "Such as 2027-03-16; if left empty, at once"},
 		{Name: "until", Label: "Valid until", Hint: "It ends when this day begins; empty for never"},
-		{Name: "also", Label: "Besides", Kind: fieldTicks, Options: []option{{"unlocks-reserved", "It opens reserved names"}, {"unlimited", "It can be used any number of times"}}},
+		{Name: "also", Label: "Besides", Kind: fieldTicks, Options: []option{{"unlocks-reserved", "It opens reserved names"}, {"premium", "For a TLD: its price or discount applies to premium names too"}, {"unlimited", "It can be used any number of times"}}},
 	}, Plan: func() (*plan, error) {
 		t, err := req.parseToken()
 		if err != nil {
@@ -138,6 +144,7 @@ func (req *request) parseToken() (t *registry.AllocationToken, err error) {
 	return t, req.view(func(tx *store.ReadTx) error {
 		if _, isTLD := tx.TLD(t.Name); isTLD {
 			t.Name, t.TLD = "", t.Name
+			t.SparesPremium = tx.FeatureLevel() >= registry.LevelTokenPremium && (t.HasPrice || t.DiscountPercent > 0) && !slices.Contains(req.values("also"), "premium")
 		} else if _, found := tx.TLDOf(t.Name); !found {
 			return invalid("name", "This is neither a TLD of this registry nor a name under one")
 		}
@@ -159,6 +166,9 @@ func (req *request) planToken(t *registry.AllocationToken) *plan {
 	}
 	if !t.ValidUntil.IsZero() {
 		create.ValidUntilMs, line = t.ValidUntil.UnixMilli(), append(line, "--until", formatISO(t.ValidUntil))
+	}
+	if create.IncludesPremium = slices.Contains(req.values("also"), "premium"); create.IncludesPremium {
+		line = append(line, "--premium")
 	}
 	if t.Unlimited {
 		line = append(line, "--unlimited")

@@ -152,8 +152,6 @@ func (s *feeSubject) quote(command *eppxml.FeeCommand) eppxml.FeeQuote {
 	switch {
 	case err != nil:
 		q.Reason = "Periods are in years"
-	case command.Period.Count > 0 && (command.Name == eppxml.FeeUpdate || command.Name == eppxml.FeeDelete):
-		q.Reason = "The command has no period"
 	default:
 		err = s.fillQuote(&q, years)
 	}
@@ -175,7 +173,7 @@ func (s *feeSubject) fillQuote(q *eppxml.FeeQuote, years uint32) (err error) {
 			return err
 		}
 		if q.Name == eppxml.FeeCreate {
-			q.Fees = []eppxml.Fee{refundableFee(feeRegistration, policy.TokenPriceMinor(s.token, s.offered.CreateMinor(years), years), p.AddGraceDays)}
+			q.Fees = []eppxml.Fee{refundableFee(feeRegistration, policy.TokenPriceMinor(s.token, &s.offered, s.offered.CreateMinor(years), years), p.AddGraceDays)}
 		} else {
 			q.Fees = []eppxml.Fee{refundableFee(feeRenewal, s.kept.RenewMinor(years), p.RenewGraceDays)}
 		}
@@ -183,15 +181,19 @@ func (s *feeSubject) fillQuote(q *eppxml.FeeQuote, years uint32) (err error) {
 		if years, err = policy.TransferPeriodYears(s.tld, years); err != nil {
 			return err
 		}
-		q.Fees = []eppxml.Fee{refundableFee(feeTransfer, policy.TokenPriceMinor(s.token, s.kept.TransferMinor(years), years), p.TransferGraceDays)}
+		q.Fees = []eppxml.Fee{refundableFee(feeTransfer, policy.TokenPriceMinor(s.token, &s.kept, s.kept.TransferMinor(years), years), p.TransferGraceDays)}
 	case eppxml.FeeRestore:
 		years = 0
 		q.Fees = []eppxml.Fee{refundableFee(feeRestore, s.kept.RestoreMinor(), 0)}
 		if s.renewsOnRestore {
 			q.Fees = append(q.Fees, refundableFee(feeRenewal, s.kept.RenewMinor(1), 0))
 		}
-	case eppxml.FeeUpdate, eppxml.FeeDelete:
-		years = 0
+	case eppxml.FeeUpdate, eppxml.FeeDelete: // the period means nothing, but every answer has one (RFC 8748 section 5.1.1)
+		if years == 0 {
+			if years, err = policy.PeriodYears(s.tld, 0); err != nil {
+				return err
+			}
+		}
 		q.Fees = []eppxml.Fee{{Amount: registry.FormatMinorUnits(0)}}
 	default:
 		return refuse(registry.CodeUnimplementedOption, "command", "", "No such command")

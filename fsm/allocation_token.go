@@ -56,6 +56,8 @@ func (r *applier) allocationTokenCreate(c *fsmpb.AllocationTokenCreate) (*fsmpb.
 		UnlocksReserved: c.GetUnlocksReserved(), CreatedAt: r.now, CreatedBy: r.actor.GetId(),
 		ValidFrom: optionalInstant(c.GetValidFromMs()), ValidUntil: optionalInstant(c.GetValidUntilMs()),
 	}
+	lowersPrice := token.HasPrice || token.DiscountPercent > 0
+	token.SparesPremium = r.has(registry.LevelTokenPremium) && token.Name == "" && lowersPrice && !c.GetIncludesPremium()
 	if token.Name != "" {
 		if _, inside := r.tx.TLDOf(token.Name); !inside {
 			return nil, refuse(registry.CodeParameterPolicy, "name", c.GetName(), "the name lies outside the TLDs of this registry")
@@ -90,6 +92,8 @@ func (k *checker) allocationTokenCreate(c *fsmpb.AllocationTokenCreate) {
 	k.require(c.GetValidUntilMs() == 0 || c.GetValidFromMs() < c.GetValidUntilMs(), "valid_until", "", "a token expires after it becomes valid")
 	k.require(c.GetPriceMinor() >= 0 && c.GetPriceMinor() <= maxTokenPriceMinor, "price", fmt.Sprint(c.GetPriceMinor()), "a price is not negative, nor beyond all measure")
 	k.require(c.GetDiscountPercent() <= policy.MaxDiscountPercent, "discount", fmt.Sprint(c.GetDiscountPercent()), "a discount is at most 100 per cent")
+	k.require(!c.GetIncludesPremium() || c.GetTld() != "" && (c.PriceMinor != nil || c.GetDiscountPercent() > 0), "premium", "",
+		"only the price or the discount of a token for a whole TLD can be extended to premium names")
 	k.require(c.PriceMinor == nil || c.GetDiscountPercent() == 0, "discount", "", "a token has a price or a discount, not both")
 }
 

@@ -41,6 +41,8 @@ func keyAttempts() []attempt {
 		{"zone_hold", "a zone at another serial", rightSystem, `{"tld": "example", "base_serial": 7, "limit": "too many leave"}`},
 		{"zone_release", "a zone that is not held", rightOperator, `{"tld": "example"}`},
 		{"zone_release", "a zone that is held", rightOperator, `{"tld": "launch"}`},
+		{"zone_keys_adopt", "a zone", rightOffline, `{"tld": "example"}`},
+		{"numbers_raise", "the ledger", rightOffline, `{"floor": 1000}`},
 		{"zone_ds_gone", "a zone", rightOperator, `{"tld": "example"}`},
 		{"zone_key_retire", "the key that the zone rests on", rightOperator, `{"tld": "example", "id": "` + activeKey + `"}`},
 	}

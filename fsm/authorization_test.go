@@ -223,7 +223,7 @@ func TestAuthorization(t *testing.T) {
 				t.Errorf("%s of %s by %s succeeds; it is for %s", a.verb, a.object, s.title, a.right)
 			case !code.IsSuccess() && before != after:
 				t.Errorf("%s of %s by %s is refused with %v and leaves something behind", a.verb, a.object, s.title, code)
-			case (a.right == rightOperator || a.right == rightSystem || a.right == rightAutomatic) && !a.right.admits(&s) && code != registry.CodeAuthorization:
+			case (a.right == rightOperator || a.right == rightSystem || a.right == rightAutomatic || a.right == rightOffline) && !a.right.admits(&s) && code != registry.CodeAuthorization:
 				t.Errorf("%s by %s, which is for %s, is refused with %v only", a.verb, s.title, a.right, code)
 			}
 			if code.IsSuccess() {
@@ -240,9 +240,11 @@ func TestAuthorization(t *testing.T) {
 func everyRightIsUsed(t *testing.T, attempts []attempt, cells [][]string) {
 	t.Helper()
 	succeeded := map[string]bool{
-		"cluster_init":   true, // in court, once in the life of a cluster
-		"erasure_repeat": true, // in TestErasureRepeatedInAnOlderState
-		"host_return":    true, // in testdata/sacrificial.txt, years after a purge
+		"cluster_init":    true, // in court, once in the life of a cluster
+		"erasure_repeat":  true, // in TestErasureRepeatedInAnOlderState
+		"host_return":     true, // in testdata/sacrificial.txt, years after a purge
+		"numbers_raise":   true, // in TestNumbersJump
+		"zone_keys_adopt": true, // in TestKeysAreAdopted
 	}
 	for i := range attempts {
 		for _, cell := range cells[i] {

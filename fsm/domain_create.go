@@ -93,7 +93,7 @@ func (r *applier) completeOffer(o *offer, c *fsmpb.DomainCreate) error {
 		return err
 	}
 	prices := policy.PricesOfNew(r.tx, o.tld, o.domain.Name, r.now)
-	o.price = policy.TokenPriceMinor(o.token, prices.CreateMinor(o.years), o.years)
+	o.price = policy.TokenPriceMinor(o.token, &prices, prices.CreateMinor(o.years), o.years)
 	if err := r.requirePayment(o.tld, o.registrar, &prices, c.GetFee(), o.price); err != nil {
 		return err
 	}

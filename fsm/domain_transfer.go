@@ -155,7 +155,7 @@ func (r *applier) domainTransferRequest(c *fsmpb.DomainTransferRequest) (*fsmpb.
 		return nil, err
 	}
 	prices := policy.PricesOf(r.tx, tld, domain, r.now)
-	price := policy.TokenPriceMinor(token, prices.TransferMinor(transfer.PeriodYears), transfer.PeriodYears)
+	price := policy.TokenPriceMinor(token, &prices, prices.TransferMinor(transfer.PeriodYears), transfer.PeriodYears)
 	if err := r.requirePayment(tld, registrar, &prices, c.GetFee(), price); err != nil {
 		return nil, err
 	}

@@ -115,7 +115,7 @@ func (r *applier) claimDeposit(d *registry.Deposit, node string) (*fsmpb.Result,
 		r.tx.PutDeposit(left)
 	}
 	if d.Stage == registry.DepositWaiting {
-		d.AllRegistrars = recipient.AllRegistrars
+		d.AllRegistrars, d.Resend = recipient.AllRegistrars, max(d.Resend, r.lowestResend(d.Day))
 		if d.Type == registry.DepositDiff && (recipient.Type != registry.DepositDiff || !r.hasDepositBefore(tld, d)) {
 			d.Type = registry.DepositFull
 		}

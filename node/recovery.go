@@ -18,6 +18,10 @@ type RecoveryReport struct {
 	Trusted int
 	// missingKeys are the keys in use, as people name them, whose private keys are not here.
 	MissingKeys []string
+	// AdoptedKeys are the keys whose states were changed to fit the keys directory, and KeyProblems
+	// say, in sentences, what in it could not be used.
+	AdoptedKeys []AdoptedKey
+	KeyProblems []string
 	// committed is how many entries of the log, beyond the state, became committed.
 	Committed uint64
 	// RepeatedErasures is how many erasures of the files in ErasureLists the state lacked.

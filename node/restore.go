@@ -71,7 +71,7 @@ func (n *node) restoreAlone(ctx context.Context, cfg *Config) (report *RecoveryR
 	if n.store, err = openStore(n.cfg); err != nil {
 		return nil, err
 	}
-	report, err = n.becomeSoleMember(ctx, restoreReason)
+	report, err = n.becomeSoleMember(ctx, restoreReason, cfg)
 	if err == nil {
 		report.MissingKeys, err = missingKeys(cfg, n.store)
 	}

@@ -9,6 +9,7 @@ import (
 	"cadastre/raftnode"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/zone/keystore"
 )
 
 const (
@@ -26,8 +27,9 @@ const (
 // becomeSoleMember makes this node, which does not run, the only voter and the only member of its
 // cluster. The Raft configuration changes by an entry that it adds to its own log; the table of
 // nodes changes by ordinary commands, committed in this process, so that the state is still what
-// its log gives. May be repeated if it was interrupted. prepareSpace comes first.
-func (n *node) becomeSoleMember(ctx context.Context, reason string) (*RecoveryReport, error) {
+// its log gives. May be repeated if it was interrupted. prepareSpace comes first. keysOf is the
+// configuration that names the private keys.
+func (n *node) becomeSoleMember(ctx context.Context, reason string, keysOf *Config) (*RecoveryReport, error) {
 	if err := raftnode.MakeSoleVoter(n.cfg.raftDir(), n.store, n.cfg.NodeID, n.cfg.advertisedRaft()); err != nil {
 		return nil, err
 	}
@@ -35,7 +37,7 @@ func (n *node) becomeSoleMember(ctx context.Context, reason string) (*RecoveryRe
 	if err := n.openRaft(alone); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, soleMemberTimeout)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	running, stop := context.WithCancel(ctx)
 	done := make(chan error, 1)
@@ -43,11 +45,7 @@ func (n *node) becomeSoleMember(ctx context.Context, reason string) (*RecoveryRe
 		done <- n.raft.Run(running)
 		cancel() // a node that ended by itself will never lead
 	}()
-	var report *RecoveryReport
-	err := n.waitAllApplied(ctx)
-	if err == nil {
-		report, err = n.newTakeover(reason, n.store, n.raft.Propose).run(ctx)
-	}
+	report, err := n.takeOver(ctx, reason, keysOf)
 	stop()
 	if err = errors.Join(err, <-done); err != nil {
 		return nil, err
@@ -56,6 +54,31 @@ func (n *node) becomeSoleMember(ctx context.Context, reason string) (*RecoveryRe
 		return nil, err
 	}
 	return report, n.store.Flush()
+}
+
+// takeOver sends the commands of becomeSoleMember. Signing zones again takes as long as they are
+// large, so it is outside the time limit.
+func (n *node) takeOver(ctx context.Context, reason string, keysOf *Config) (*RecoveryReport, error) {
+	limited, cancel := context.WithTimeout(ctx, soleMemberTimeout)
+	defer cancel()
+	if err := n.waitAllApplied(limited); err != nil {
+		return nil, err
+	}
+	t := n.newTakeover(reason, n.store, n.raft.Propose)
+	stateAt, err := t.stateTime()
+	if err != nil {
+		return nil, err
+	}
+	report, err := t.run(limited)
+	if err != nil || keysOf.Keys.PKCS11.Module != "" {
+		return report, err
+	}
+	adopter := &keyAdopter{takeover: t, logger: n.logger, stateAt: stateAt, report: report}
+	if adopter.files, err = keystore.Open(keysOf.KeysDir(), keysOf.sealFile()); err != nil {
+		adopter.problem("No private key can be read: %v.", err)
+		return report, nil
+	}
+	return report, adopter.run(ctx)
 }
 
 // prepareSpace refuses a file system that is almost full before anything is written, and

@@ -80,7 +80,7 @@ func Recover(ctx context.Context, cfg *Config, log io.Writer) (stored *Held, rep
 	if err := n.rehearseRecovery(ctx); err != nil {
 		return nil, nil, fmt.Errorf("%w (nothing was changed)", err)
 	}
-	if report, err = n.becomeSoleMember(ctx, recoverReason); err != nil {
+	if report, err = n.becomeSoleMember(ctx, recoverReason, cfg); err != nil {
 		return nil, nil, err
 	}
 	report.Committed = committed

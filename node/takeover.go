@@ -19,6 +19,11 @@ const ownTokenSeconds = 60
 // proposeFunc has a command applied and returns its result.
 type proposeFunc func(context.Context, *fsmpb.Command) (*fsmpb.Result, error)
 
+// Propose calls the function.
+func (f proposeFunc) Propose(ctx context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
+	return f(ctx, command)
+}
+
 // takeover is the series of commands by which one node becomes the only member in a state. A
 // restore and a recovery send them through Raft; a rehearsal applies the same ones to a copy.
 type takeover struct {
@@ -49,6 +54,9 @@ func (t *takeover) run(ctx context.Context) (report *RecoveryReport, err error) 
 		return nil, err
 	}
 	if err := t.raiseLevel(ctx); err != nil {
+		return nil, err
+	}
+	if err := t.raiseNumbers(ctx); err != nil {
 		return nil, err
 	}
 	if err := t.jumpSerials(ctx, jumps); err != nil {

@@ -22,6 +22,8 @@ type AllocationToken struct {
 	PriceMinor      int64
 	DiscountPercent uint32
 	UnlocksReserved bool
+	// SparesPremium says that the price or the discount does not apply to premium names.
+	SparesPremium bool
 
 	CreatedAt time.Time
 	CreatedBy string    // the operator

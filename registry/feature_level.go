@@ -41,6 +41,9 @@ const (
 	LevelRepair uint32 = 6
 	// LevelWebAddress refuses a registrar's URL that is no web address.
 	LevelWebAddress uint32 = 6
+	// LevelTokenPremium keeps the price of a new allocation token for a whole TLD from applying to
+	// premium names, unless the token says so.
+	LevelTokenPremium uint32 = 6
 	// LevelOfflineActor lets whoever has a node's data directory restore or recover the cluster
 	// without a role or a second person.
 	LevelOfflineActor uint32 = 6

@@ -64,4 +64,5 @@ func allocationTokenFields(f *fields, t *registry.AllocationToken) {
 	f.time(15, &t.LastUsedAt)
 	text(f, 16, &t.LastUsedBy)
 	text(f, 17, &t.LastUsedFor)
+	f.flag(540, &t.SparesPremium)
 }

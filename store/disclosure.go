@@ -104,8 +104,8 @@ func grantFields(f *fields, g *registry.DisclosureGrant) {
 func (tx *Tx) AddDisclosure(entry *registry.Disclosure) {
 	number := tx.nextNumber(counterDisclosures)
 	tx.insert(tableDisclosure.key().uint(number), writeRow(entry, disclosureFields))
-	if number > MaxDisclosures {
-		tx.del(tableDisclosure.key().uint(number - MaxDisclosures))
+	if old := tx.numberBefore(counterDisclosures, number, MaxDisclosures); old > 0 {
+		tx.del(tableDisclosure.key().uint(old))
 	}
 }
 

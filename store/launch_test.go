@@ -20,7 +20,7 @@ func TestLaunchRowsComeBackAsWritten(t *testing.T) {
 	domain.ClaimsNotices = []registry.ClaimsNotice{{ID: "n", ValidatorID: "v", NotAfter: now(), AcceptedAt: now().Add(time.Second)}, {ID: "m"}}
 	token := &registry.AllocationToken{
 		SHA256: []byte("hash"), Name: "one.example", TLD: "example", Registrar: "reg-a", Unlimited: true, ValidFrom: now(), ValidUntil: now().Add(1e9),
-		HasPrice: true, PriceMinor: 5, DiscountPercent: 6, UnlocksReserved: true, CreatedAt: now().Add(2e9), CreatedBy: "op", RevokedAt: now().Add(3e9),
+		HasPrice: true, PriceMinor: 5, DiscountPercent: 6, UnlocksReserved: true, SparesPremium: true, CreatedAt: now().Add(2e9), CreatedBy: "op", RevokedAt: now().Add(3e9),
 		Uses: 7, LastUsedAt: now().Add(4e9), LastUsedBy: "reg-b", LastUsedFor: "two.example",
 	}
 	application := &registry.Application{

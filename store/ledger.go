@@ -91,7 +91,7 @@ type LedgerRow struct {
 
 // PostLedger appends the row, moves the balances and returns the row's number.
 func (tx *Tx) PostLedger(r LedgerRow) uint64 {
-	r.Number = tx.nextNumber("ledger")
+	r.Number = tx.nextNumber(counterLedger)
 	r.Index = tx.at.Index
 	tx.cache.packed.stagedLedger = append(tx.cache.packed.stagedLedger, r)
 	tx.moveBalance(r.From, r.Currency, -r.AmountMinor)

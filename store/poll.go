@@ -60,7 +60,7 @@ func (tx *ReadTx) PollMessage(id registry.RegistrarID, sequence uint64) (*regist
 // number.
 func (tx *Tx) PutPollMessage(m *registry.PollMessage) uint64 {
 	h := tx.pollHead(m.Registrar)
-	h.last++
+	h.last = max(h.last, tx.NumberFloor().Floor) + 1
 	if h.Count++; h.Count == 1 {
 		h.Head = h.last
 	}
@@ -69,17 +69,31 @@ func (tx *Tx) PutPollMessage(m *registry.PollMessage) uint64 {
 	return h.last
 }
 
+// PollSequenceAfter returns the sequence number that follows that of a message in the registrar's
+// queue. It is the next higher one, except where a restore has made the numbers jump.
+func (tx *ReadTx) PollSequenceAfter(id registry.RegistrarID, sequence uint64) uint64 {
+	next := sequence + 1
+	if next <= tx.NumberFloor().Floor && !tx.has(pollKey(id, next)) {
+		tx.scan(tablePollMessage.key().str(string(id)), pollKey(id, next), func(rest, _ []byte) bool {
+			next = decodeUint("poll message", rest)
+			return false
+		})
+	}
+	return next
+}
+
 // DeletePollHead removes the first message of a queue that is not empty and returns how the
-// queue stands then. Numbers have no gaps, so the next message is that of the next number.
+// queue stands then.
 func (tx *Tx) DeletePollHead(id registry.RegistrarID) registry.PollQueue {
 	h := tx.pollHead(id)
 	if h.Count == 0 {
 		return h.PollQueue
 	}
 	tx.del(pollKey(id, h.Head))
-	h.Head++
 	if h.Count--; h.Count == 0 {
 		h.Head = 0
+	} else {
+		h.Head = tx.PollSequenceAfter(id, h.Head)
 	}
 	tx.setPollHead(id, h)
 	return h.PollQueue

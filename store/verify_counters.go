@@ -112,14 +112,14 @@ func (c *counterCheck) names() {
 }
 
 // pollQueues counts the messages that a registrar can reach: those from the head of its queue on,
-// up to the first gap.
+// up to the first gap that no restore has made.
 func (c *counterCheck) pollQueues() {
 	for _, registrar := range c.tx.Registrars() {
 		queue := c.tx.PollQueue(registrar.ID)
-		var all, reachable uint64
+		all, reachable, next := uint64(0), uint64(0), queue.Head
 		c.tx.scan(tablePollMessage.key().str(string(registrar.ID)), nil, func(rest, _ []byte) bool {
-			if all++; decodeUint("poll message", rest) == queue.Head+reachable {
-				reachable++
+			if all++; decodeUint("poll message", rest) == next {
+				reachable, next = reachable+1, c.tx.PollSequenceAfter(registrar.ID, next)
 			}
 			return c.next()
 		})

@@ -136,7 +136,7 @@ func (u *uploader) upload(ctx context.Context, archive *Archive) error {
 }
 
 func (u *uploader) put(ctx context.Context, file sealed.File) error {
-	if _, err := u.dest.stat(file.Name); err == nil { // from a person, or from before the cluster was restored
+	if u.wasSentBefore(file) {
 		return failed(registry.ProblemName, fs.ErrExist)
 	}
 	name := provisional(file.Name, u.number)

@@ -78,7 +78,7 @@ func (m *Model) complete(actor string, w *wish, c *fsmpb.DomainCreate) registry.
 		}
 	}
 	prices := m.PricesOf(d)
-	w.price = w.token.price(prices.CreateMinor*int64(w.years), w.years)
+	w.price = w.token.price(prices.CreateMinor*int64(w.years), w.years, prices.Premium)
 	return m.pay(actor, prices, c.GetFee(), w.price)
 }
 

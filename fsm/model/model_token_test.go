@@ -16,6 +16,7 @@ type Token struct {
 	YearMinor            *int64    // in place of the price of a year
 	Discount             int64     // in per cent
 	OpensReserved        bool
+	ForPremium           bool // its price is also that of premium names
 	worthlessSince       time.Time
 }
 
@@ -27,6 +28,7 @@ func (m *Model) tokenCreate(c *fsmpb.AllocationTokenCreate) registry.Code {
 	}
 	_, inside := m.superordinate(c.GetName())
 	t := &Token{Name: c.GetName(), TLD: c.GetTld(), Registrar: c.GetRegistrar(), Unlimited: c.GetUnlimited(), YearMinor: c.PriceMinor, Discount: int64(c.GetDiscountPercent()), OpensReserved: c.GetUnlocksReserved()}
+	t.ForPremium = t.Name != "" || c.GetIncludesPremium()
 	if c.GetValidFromMs() > 0 {
 		t.From = time.UnixMilli(c.GetValidFromMs()).UTC()
 	}
@@ -94,9 +96,9 @@ func (m *Model) spend(t *Token) {
 }
 
 // price is what years cost with the token.
-func (t *Token) price(usual int64, years int) int64 {
+func (t *Token) price(usual int64, years int, isPremium bool) int64 {
 	switch {
-	case t == nil:
+	case t == nil, isPremium && !t.ForPremium:
 		return usual
 	case t.YearMinor != nil:
 		return *t.YearMinor * int64(years)

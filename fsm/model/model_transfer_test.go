@@ -101,7 +101,7 @@ func (m *Model) domainTransferRequest(actor string, c *fsmpb.DomainTransferReque
 	if code != registry.CodeOK {
 		return code
 	}
-	price := token.price(m.PricesOf(d).TransferMinor+m.PricesOf(d).RenewMinor*int64(years-1), years)
+	price := token.price(m.PricesOf(d).TransferMinor+m.PricesOf(d).RenewMinor*int64(years-1), years, m.PricesOf(d).Premium)
 	if code := m.pay(actor, m.PricesOf(d), c.GetFee(), price); code != registry.CodeOK {
 		return code
 	}

@@ -94,6 +94,9 @@ func (w *world) observe(tx *store.ReadTx, e *event) {
 		return c.Index == w.index
 	})
 	next.readSettings(tx, e.does)
+	for uint64(len(w.proposed)) < tx.NumberFloor().Floor { // numbers that a restore has skipped
+		w.proposed = append(w.proposed, 0)
+	}
 	if len(e.objects) > 0 || e.result.GetProposal() != 0 || e.result.GetCode() == uint32(registry.CodeOKPending) {
 		for p, found := tx.Proposal(uint64(len(w.proposed) + 1)); found; p, found = tx.Proposal(p.Number + 1) {
 			e.made, w.proposed = append(e.made, p), append(w.proposed, w.index)
@@ -106,7 +109,7 @@ func (w *world) observe(tx *store.ReadTx, e *event) {
 	e.hosts = changesOf(e.was.hosts, next.hosts, func(h *registry.Host) registry.ROID { return h.ROID })
 	e.contacts = changesOf(e.was.contacts, next.contacts, func(c *registry.Contact) registry.ROID { return c.ROID })
 	e.findEffects()
-	for row, found := tx.LedgerRow(w.lastRow + 1); found; row, found = tx.LedgerRow(w.lastRow + 1) {
+	for row, found := tx.LedgerRow(tx.LedgerNumberAfter(w.lastRow)); found; row, found = tx.LedgerRow(tx.LedgerNumberAfter(w.lastRow)) {
 		e.rows, w.lastRow = append(e.rows, *row), row.Number
 	}
 	if len(e.objects) > 0 && e.command.GetActor().GetKind() != fsmpb.ActorKind_ACTOR_KIND_REGISTRAR {
@@ -126,10 +129,13 @@ func followRename(tx *store.ReadTx, s *state, roid registry.ROID) {
 func (w *world) readMessages(tx *store.ReadTx, e *event) {
 	for _, r := range w.is.registrars.rows {
 		queue := tx.PollQueue(r.ID)
-		for n := max(queue.Head, w.lastSeen[r.ID]+1); n < queue.Head+queue.Count; n++ {
-			if m, found := tx.PollMessage(r.ID, n); found {
-				e.messages, w.lastSeen[r.ID] = append(e.messages, m), n
+		for {
+			n := max(queue.Head, tx.PollSequenceAfter(r.ID, w.lastSeen[r.ID]))
+			m, found := tx.PollMessage(r.ID, n)
+			if !found {
+				break
 			}
+			e.messages, w.lastSeen[r.ID] = append(e.messages, m), n
 		}
 	}
 }

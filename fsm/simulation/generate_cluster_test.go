@@ -33,6 +33,7 @@ func clusterGenerators() []generator {
 		{"node_role", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeRole{NodeId: g.nodeID(), Role: g.nodeRole()} }},
 		{"leader_transfer", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeDeed{Id: g.nodeID()} }},
 		{"node_certificate", "nodes", 1, keeper, func(g *dice) proto.Message { return &fsmpb.NodeDeed{Id: g.nodeID()} }},
+		{"numbers_raise", "nodes", 1, byOffline(), func(g *dice) proto.Message { return &fsmpb.NumbersRaise{Floor: uint64(g.number + g.IntN(50))} }},
 		{"trust_put", "nodes", 1, keeper, (*dice).trustPut},
 		{"report_sent", "records", 1, keeper, func(g *dice) proto.Message {
 			return &fsmpb.ReportSent{Tld: g.tld(), MonthMs: g.month(), Kind: uint32(registry.ReportActivity), Sha256: g.sum(2)}
@@ -142,6 +143,10 @@ func zoneGenerators() []generator {
 		}},
 		{"zone_key_import", "keys", 1, keeper, func(g *dice) proto.Message {
 			return &fsmpb.ZoneKeyImport{Tld: g.tld(), Keys: some(g, 4, g.newZoneKey()), Foreign: some(g, 4, g.newZoneKey()), Replace: g.oneIn(2)}
+		}},
+		{"zone_keys_adopt", "keys", 1, byOffline(), func(g *dice) proto.Message {
+			k := g.zoneKey()
+			return &fsmpb.ZoneKeysAdopt{Tld: string(k.TLD), Keys: some(g, 2, g.newZoneKey()), Missing: some(g, 2, k.ID)}
 		}},
 		{"zone_key_step", "keys", 3, byCluster(), func(g *dice) proto.Message {
 			k := g.zoneKey()

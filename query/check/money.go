@@ -86,8 +86,8 @@ func (c *checker) ledger() {
 	sums := map[balanceKey]int64{}
 	var last uint64
 	c.tx.LedgerAfter(0, func(row *store.LedgerRow) bool {
-		if row.Number != last+1 {
-			c.problem(WrongLedger, "ledger", "the rows %d to %d are missing", last+1, row.Number-1)
+		if next := c.tx.LedgerNumberAfter(last); row.Number != next {
+			c.problem(WrongLedger, "ledger", "the rows %d to %d are missing", next, row.Number-1)
 		}
 		if last = row.Number; row.AmountMinor < 0 || row.Undoes >= row.Number {
 			c.problem(WrongLedger, fmt.Sprint("ledger row ", row.Number), "its amount is negative, or it undoes a later row")
@@ -96,7 +96,7 @@ func (c *checker) ledger() {
 		sums[balanceKey{row.To, row.Currency}] += row.AmountMinor
 		return c.next()
 	})
-	if length := c.tx.LedgerLength(); last != length {
+	if length := c.tx.LedgerLength(); c.tx.LedgerNumberAfter(last) != length+1 {
 		c.problem(WrongLedger, "ledger", "it ends with row %d, but %d rows were posted", last, length)
 	}
 	c.tx.EachBalance(func(account store.Account, currency string, _ int64) {

@@ -33,11 +33,12 @@ func CheckToken(t *registry.AllocationToken, registrar registry.RegistrarID, tld
 	return &registry.Error{Code: registry.CodeAuthorization, Field: "allocationToken", Reason: reason}
 }
 
-// TokenPriceMinor is what years cost with the token, nil for none, in place of the price.
+// TokenPriceMinor is what years cost with the token, nil for none, in place of the price,
+// which is one of those prices.
 // A discount is rounded in the registrar's favour.
-func TokenPriceMinor(token *registry.AllocationToken, priceMinor int64, years uint32) int64 {
+func TokenPriceMinor(token *registry.AllocationToken, prices *Prices, priceMinor int64, years uint32) int64 {
 	switch {
-	case token == nil:
+	case token == nil, token.SparesPremium && prices.IsPremium():
 		return priceMinor
 	case token.HasPrice:
 		return token.PriceMinor * int64(years)

@@ -20,7 +20,7 @@ const sealMagic = "CADKEY-1"
 const maxFileOctets = 16 << 10
 
 // readSealKey reads the 64 hexadecimal digits of a seal key. Nobody but the owner may read the file.
-func readSealKey(path string) (cipher.AEAD, error) {
+func readSealKey(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("open the seal key: %w", err)
@@ -41,7 +41,7 @@ func readSealKey(path string) (cipher.AEAD, error) {
 	if err != nil || len(key) != chacha20poly1305.KeySize {
 		return nil, fmt.Errorf("the seal key %s is not %d hexadecimal digits; make one with `cadastre key new-seal`", path, 2*chacha20poly1305.KeySize)
 	}
-	return chacha20poly1305.NewX(key)
+	return key, nil
 }
 
 // NewSealKey writes a new random seal key to a file that must not be there yet.

@@ -15,6 +15,8 @@ import (
 	"path/filepath"
 	"sync"
 
+	"golang.org/x/crypto/chacha20poly1305"
+
 	"cadastre/internal/durable"
 	"cadastre/registry"
 	"cadastre/zone/dnssec"
@@ -27,8 +29,9 @@ const suffix = ".key"
 
 // Store holds the private halves on this node.
 type Store struct {
-	dir  string
-	aead cipher.AEAD // nil: disabled
+	dir     string
+	aead    cipher.AEAD // nil: disabled
+	sealKey []byte
 
 	mu      sync.Mutex
 	signers map[string]crypto.Signer // unsealed, by id
@@ -41,7 +44,10 @@ func Open(dir, sealFile string) (*Store, error) {
 		return s, nil
 	}
 	var err error
-	s.aead, err = readSealKey(sealFile)
+	if s.sealKey, err = readSealKey(sealFile); err != nil {
+		return s, err
+	}
+	s.aead, err = chacha20poly1305.NewX(s.sealKey)
 	return s, err
 }
 
@@ -78,6 +84,9 @@ func (s *Store) Put(k *registry.ZoneKey, private []byte) error {
 	}
 	if err := os.MkdirAll(filepath.Dir(s.path(k)), 0o700); err != nil {
 		return fmt.Errorf("create the key directory: %w", err)
+	}
+	if err := s.writeNote(k); err != nil {
+		return fmt.Errorf("keep the note on key %s of %s: %w", k.ID, k.TLD, err)
 	}
 	if err := durable.WriteFile(s.path(k), seal(s.aead, private, bound(k)), 0o600); err != nil {
 		return fmt.Errorf("keep key %s of %s: %w", k.ID, k.TLD, err)
@@ -142,8 +151,10 @@ func (s *Store) Delete(k *registry.ZoneKey) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.signers, k.ID)
-	if err := os.Remove(s.path(k)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("delete key %s of %s: %w", k.ID, k.TLD, err)
+	for _, path := range []string{s.path(k), s.notePath(k)} {
+		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("delete key %s of %s: %w", k.ID, k.TLD, err)
+		}
 	}
 	return nil
 }

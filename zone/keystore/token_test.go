@@ -128,8 +128,8 @@ func testTokenKeyNeverLeaves(t *testing.T, shared *softhsm.Token) {
 	if _, err := keys.Private(sealed); err != nil {
 		t.Error(err)
 	}
-	if list, err := os.ReadDir(filepath.Join(dir, "keys", "example")); err != nil || len(list) != 1 {
-		t.Errorf("the folder of keys holds %v, %v: want the sealed key only", list, err)
+	if list, err := os.ReadDir(filepath.Join(dir, "keys", "example")); err != nil || len(list) != 2 || list[0].Name() != sealed.ID+".json" || list[1].Name() != sealed.ID+".key" {
+		t.Errorf("the folder of keys holds %v, %v: want the sealed key and its note only", list, err)
 	}
 	if err := errors.Join(keys.Delete(made), keys.Delete(sealed)); err != nil || keys.Has(made) || keys.Has(sealed) {
 		t.Errorf("after the deletion: %v", err)

@@ -49,6 +49,8 @@ type Publisher struct {
 	sweeps   *sweeps
 	alarms   *Alarms
 	panics   *panics.Guard
+	// only is the one zone to publish, "" for all.
+	only registry.DomainName
 }
 
 // New returns a publisher over this node's proposer, state and keys.
@@ -103,6 +105,13 @@ func (p *Publisher) Settle(ctx context.Context) error {
 	}
 }
 
+// SettleZone is Settle for one zone.
+func (p *Publisher) SettleZone(ctx context.Context, tld registry.DomainName) error {
+	one := *p
+	one.only = tld
+	return one.Settle(ctx)
+}
+
 // publishAll makes one publication for every zone that has something to publish and says whether it did and
 // whether more may follow at once.
 func (p *Publisher) publishAll(ctx context.Context) (published, more bool, err error) {
@@ -111,6 +120,9 @@ func (p *Publisher) publishAll(ctx context.Context) (published, more bool, err e
 	var errs []error // of one zone; the others go on
 	err = p.viewer.View(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
+			if p.only != "" && tld.Name != p.only {
+				continue
+			}
 			c, again, err := p.publicationOf(ctx, tx, tld)
 			more = more || again
 			p.report(tld.Name, err)

@@ -160,8 +160,18 @@ func soleText(cfg *node.Config, r *node.RecoveryReport) string {
 	if r.Trusted > 1 {
 		text += "One of them predates the last rotation: if you had finished that rotation, run `cadastre ca rotate --finish` again.\n"
 	}
+	for _, k := range r.AdoptedKeys {
+		text += fmt.Sprintf("The keys directory is newer than the data: %s %d of %s is now %s.\n", k.Role, k.Tag, k.TLD, k.State)
+	}
+	if len(r.AdoptedKeys) > 0 {
+		text += "After the start, compare `cadastre key ds` with the DS records at the parent.\n"
+	}
+	for _, problem := range r.KeyProblems {
+		text += problem + "\n"
+	}
 	if len(r.MissingKeys) > 0 {
-		text += fmt.Sprintf("Keys of zones that are not here: %s. Restore your copy of the keys directory to %s before you start the node, or these zones are not published.\n",
+		text += fmt.Sprintf("Keys of zones that are not here: %s. Restore your copy of the keys directory to %s before you start the node, or these zones are not published.\n"+
+			"If a key was rolled after the backup, the copy must be in place before this command runs: run it again.\n",
 			strings.Join(r.MissingKeys, ", "), cfg.KeysDir())
 	}
 	return text
@@ -171,4 +181,5 @@ func soleText(cfg *node.Config, r *node.RecoveryReport) string {
 func addSole(document map[string]any, r *node.RecoveryReport) {
 	document["repeated_erasures"], document["erasure_lists"] = r.RepeatedErasures, cli.NonNil(r.ErasureLists)
 	document["removed"], document["trusted_authorities"], document["missing_keys"] = cli.NonNil(r.Removed), r.Trusted, cli.NonNil(r.MissingKeys)
+	document["adopted_keys"], document["key_problems"] = append([]node.AdoptedKey{}, r.AdoptedKeys...), cli.NonNil(r.KeyProblems)
 }

@@ -23,9 +23,12 @@ func NewRestoreCommand(a *cli.App) *cobra.Command {
 		Long: `Checks a backup completely and fills this node's empty data directory from it. The node is then the
 only voter and the only member; the others empty their data directories and join it with new tokens.
 The cluster keeps its id, so that certificates stay good: they must be of the cluster that the
-backup was taken from. Accounts and prices go on from where the backup was, zone serials beyond all
-that were published since; what was acknowledged after it is lost. Never start nodes of the old
-cluster on their old data again.`,
+backup was taken from. What was acknowledged after the backup is lost. Zone serials and the numbers
+of ledger rows, messages and proposals go on above all that were given out since. Never start nodes
+of the old cluster on their old data again.
+
+Put your newest copy of the directory "keys" into the data directory first. If it has keys that are
+newer than the backup, the zones are signed with those before the command ends.`,
 		Example: "  cadastre restore --new-cluster --from monday.backup --config n1.toml",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

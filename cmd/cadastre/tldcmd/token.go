@@ -42,7 +42,9 @@ func newTokenCreateCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Use:   "create",
 		Short: "Create an allocation token",
 		Long: `Creates an allocation token for one name or for a TLD, to be used once unless --unlimited is given.
-Without --price or --discount the name costs its usual price.`,
+Without --price or --discount the name costs its usual price. The price or discount of a token for
+a whole TLD does not apply to premium names unless you give --premium. Below feature level 6 it
+always does; "cadastre token list" shows it for each token.`,
 		Example: "  cadastre token create --tld example --discount 50 --unlimited --until 2027-12-31",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -91,6 +93,7 @@ Without --price or --discount the name costs its usual price.`,
 	f.StringVar(&price, "price", "", "what a year costs with it")
 	f.Uint32Var(&command.DiscountPercent, "discount", 0, "per cent off the price")
 	f.BoolVar(&command.UnlocksReserved, "unlocks-reserved", false, "allow the registration of reserved labels")
+	f.BoolVar(&command.IncludesPremium, "premium", false, "with --tld: apply the price or discount to premium names too")
 	f.StringVar(&reason, "reason", "", "why")
 	return cmd
 }
@@ -109,13 +112,15 @@ type TokenDocument struct {
 	Price           string `json:"price"`
 	DiscountPercent uint32 `json:"discount_percent"`
 	UnlocksReserved bool   `json:"unlocks_reserved"`
-	CreatedAt       string `json:"created_at"`
-	CreatedBy       string `json:"created_by"`
-	RevokedAt       string `json:"revoked_at"`
-	Uses            uint64 `json:"uses"`
-	LastUsedAt      string `json:"last_used_at"`
-	LastUsedBy      string `json:"last_used_by"`
-	LastUsedFor     string `json:"last_used_for"`
+	// Premium says that the price or the discount applies to premium names too.
+	Premium     bool   `json:"premium"`
+	CreatedAt   string `json:"created_at"`
+	CreatedBy   string `json:"created_by"`
+	RevokedAt   string `json:"revoked_at"`
+	Uses        uint64 `json:"uses"`
+	LastUsedAt  string `json:"last_used_at"`
+	LastUsedBy  string `json:"last_used_by"`
+	LastUsedFor string `json:"last_used_for"`
 }
 
 func tokenDocumentOf(t *clusterpb.AllocationToken) TokenDocument {
@@ -126,6 +131,7 @@ func tokenDocumentOf(t *clusterpb.AllocationToken) TokenDocument {
 		RevokedAt: optionalInstant(t.GetRevokedAtMs()), Uses: t.GetUses(),
 		LastUsedAt: optionalInstant(t.GetLastUsedAtMs()), LastUsedBy: t.GetLastUsedBy(), LastUsedFor: t.GetLastUsedFor(),
 	}
+	d.Premium = !t.GetSparesPremium() && (t.PriceMinor != nil || t.GetDiscountPercent() > 0)
 	if t.PriceMinor != nil {
 		d.Price = registry.FormatMinorUnits(t.GetPriceMinor())
 	}
@@ -159,10 +165,10 @@ func newTokenListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				rows := [][]string{{"TOKEN", "FOR", "REGISTRAR", "STATE", "USES", "PRICE", "DISCOUNT", "RESERVED", "UNTIL"}}
+				rows := [][]string{{"TOKEN", "FOR", "REGISTRAR", "STATE", "USES", "PRICE", "DISCOUNT", "RESERVED", "UNTIL", "PREMIUM"}}
 				for _, d := range documents {
 					rows = append(rows, []string{d.ID, d.Name + d.TLD, d.Registrar, d.State, fmt.Sprint(d.Uses), d.Price,
-						cli.FormatNonZero(uint64(d.DiscountPercent)), fmt.Sprint(d.UnlocksReserved), d.ValidUntil})
+						cli.FormatNonZero(uint64(d.DiscountPercent)), fmt.Sprint(d.UnlocksReserved), d.ValidUntil, fmt.Sprint(d.Premium)})
 				}
 				return a.PrintResult(documents, cli.FormatTable(rows))
 			})

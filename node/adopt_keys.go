@@ -1,0 +1,155 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/zone/keystore"
+	"cadastre/zone/publisher"
+)
+
+// AdoptedKey is a key of a zone whose state a restore has changed to fit the keys on the disk.
+type AdoptedKey struct {
+	TLD   registry.DomainName `json:"tld"`
+	Tag   uint16              `json:"tag"`
+	Role  string              `json:"role"`
+	State string              `json:"state"`
+}
+
+// keyAdopter makes the zone keys of a restored state fit a keys directory that is newer.
+type keyAdopter struct {
+	*takeover
+	files  *keystore.Store
+	logger *slog.Logger
+	// stateAt is the time of the last entry of the restored state.
+	stateAt time.Time
+	report  *RecoveryReport
+}
+
+// restoredZone is a TLD with its keys as the state has them.
+type restoredZone struct {
+	tld  *registry.TLD
+	keys []registry.ZoneKey
+}
+
+func (a *keyAdopter) zones() (zones map[registry.DomainName]restoredZone, order []registry.DomainName, err error) {
+	zones = map[registry.DomainName]restoredZone{}
+	err = a.store.View(func(tx *store.ReadTx) error {
+		for _, tld := range tx.TLDs() {
+			zones[tld.Name], order = restoredZone{tld, tx.ZoneKeys(tld.Name)}, append(order, tld.Name)
+		}
+		return nil
+	})
+	return zones, order, err
+}
+
+func (a *keyAdopter) problem(format string, args ...any) {
+	a.report.KeyProblems = append(a.report.KeyProblems, fmt.Sprintf(format, args...))
+}
+
+// run adopts keys and signs their zones again. What goes wrong with a key goes into the report: it
+// must not keep a registry from being restored.
+func (a *keyAdopter) run(ctx context.Context) error {
+	zones, order, err := a.zones()
+	if err != nil {
+		return err
+	}
+	found, err := a.files.Unknown(func(tld registry.DomainName, id string) bool {
+		return slices.ContainsFunc(zones[tld].keys, func(k registry.ZoneKey) bool { return k.ID == id })
+	})
+	if err != nil {
+		return err
+	}
+	newer := map[registry.DomainName][]registry.ZoneKey{}
+	for _, f := range found {
+		switch k := f.Key; {
+		case f.Err != nil:
+			a.problem("The key %s of %s cannot be read: %v.", k.ID, k.TLD, f.Err)
+		case k.CreatedAt.Before(a.stateAt.Add(-clockMargin)):
+			a.problem("The key %s of %s is older than the restored data, which does not know it. It is not used.", k.ID, k.TLD)
+		case zones[k.TLD].tld == nil:
+			a.problem("The key %s belongs to %s, which the restored data does not have. Have its parent remove the DS record before you create that TLD again.", k.ID, k.TLD)
+		default:
+			newer[k.TLD] = append(newer[k.TLD], k)
+		}
+	}
+	for _, name := range order {
+		if err := a.adopt(ctx, zones[name], newer[name]); ctx.Err() != nil {
+			return ctx.Err()
+		} else if err != nil {
+			a.problem("The zone %s is not signed with the keys on the disk: %v.", name, err)
+		}
+	}
+	return nil
+}
+
+func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []registry.ZoneKey) error {
+	name := zone.tld.Name
+	command := &fsmpb.ZoneKeysAdopt{Tld: string(name)}
+	var lost []registry.KeyRole // of active keys
+	present, isRolling := 0, false
+	for _, k := range zone.keys {
+		switch {
+		case k.State == registry.KeyRemoved:
+		case a.files.Exists(&k):
+			present, isRolling = present+1, isRolling || k.IsSuccessor() && k.State < registry.KeyPublished
+		default:
+			if command.Missing = append(command.Missing, k.ID); k.State == registry.KeyActive {
+				lost = append(lost, k.Role)
+			}
+		}
+	}
+	for _, k := range newer {
+		if k.Role == 0 {
+			k.Role = guessRole(zone.tld, lost, len(newer))
+		}
+		if k.Role == 0 {
+			a.problem(`The key %s of %s may be a KSK or a ZSK. Write {"role": "KSK", "written_at": %q} or the same with ZSK into %s.json beside it, and restore again.`,
+				k.ID, name, k.CreatedAt.UTC().Format(time.RFC3339), k.ID)
+			continue
+		}
+		command.Keys = append(command.Keys, &fsmpb.ImportedKey{Id: k.ID, Role: uint32(k.Role), Algorithm: uint32(k.Algorithm), PublicKey: k.PublicKey})
+	}
+	if len(command.Keys) == 0 && !isRolling && (len(lost) == 0 || present == 0) {
+		return nil
+	}
+	if err := a.commit(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZoneKeysAdopt{ZoneKeysAdopt: command}}); err != nil {
+		return err
+	}
+	after, _, err := a.zones()
+	if err != nil {
+		return err
+	}
+	changed := slices.DeleteFunc(after[name].keys, func(k registry.ZoneKey) bool {
+		return slices.ContainsFunc(zone.keys, func(old registry.ZoneKey) bool { return old.ID == k.ID && old.State == k.State })
+	})
+	for _, k := range changed {
+		a.report.AdoptedKeys = append(a.report.AdoptedKeys, AdoptedKey{TLD: name, Tag: k.Tag, Role: k.Role.String(), State: k.State.String()})
+	}
+	switch {
+	case len(changed) == 0:
+		return nil
+	case zone.tld.Policy.Signing.Denial == registry.DenialNone:
+		return errors.New("signing began after the backup; keep resolvers away until you have applied the policy with [signing] again, which uses these keys")
+	}
+	return publisher.New(a.propose, a.store, publisher.NewKeyring(a.files), a.logger).SettleZone(ctx, name)
+}
+
+// guessRole returns the role of a key without a note, or 0 if nothing tells it.
+func guessRole(tld *registry.TLD, lost []registry.KeyRole, newer int) registry.KeyRole {
+	switch signing := &tld.Policy.Signing; {
+	case signing.Layout == registry.LayoutCSK && (signing.Denial != registry.DenialNone || newer == 1):
+		return registry.KeyCSK
+	case len(lost) == 1 && newer == 1:
+		return lost[0]
+	default:
+		return 0
+	}
+}

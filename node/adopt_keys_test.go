@@ -1,0 +1,260 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/miekg/dns"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+
+	"cadastre/fsm"
+	"cadastre/fsm/fsmpb"
+	"cadastre/raftnode"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/zone"
+	"cadastre/zone/keystore"
+	"cadastre/zone/publisher"
+)
+
+// signer is a state with a signed zone, its keys directory, and the leader's loops.
+type signer struct {
+	t         *testing.T
+	store     *store.Store
+	rehearsal *raftnode.Rehearsal
+	dir, seal string
+	files     *keystore.Store
+	now       time.Time
+	log       []loggedCommand
+}
+
+type loggedCommand struct {
+	command *fsmpb.Command
+	at      time.Time
+}
+
+func mustOK(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// openSigner replays a log, and copies the keys of a directory unless that is "".
+func openSigner(t *testing.T, seal, keysFrom string, log []loggedCommand) *signer {
+	s := &signer{t: t, dir: filepath.Join(t.TempDir(), "keys"), seal: seal, now: time.Now().AddDate(0, -3, 0)}
+	var err error
+	s.store, err = store.Open(t.TempDir())
+	mustOK(t, err)
+	t.Cleanup(func() { _ = s.store.Close() })
+	s.rehearsal = raftnode.NewRehearsal(s.store)
+	if keysFrom != "" {
+		mustOK(t, os.CopyFS(s.dir, os.DirFS(keysFrom)))
+	}
+	s.files, err = keystore.Open(s.dir, seal)
+	mustOK(t, err)
+	for _, entry := range log {
+		s.now = entry.at
+		_, err := s.Propose(t.Context(), proto.CloneOf(entry.command))
+		mustOK(t, err)
+	}
+	return s
+}
+
+func newSigner(t *testing.T, policyFile string) *signer {
+	seal := filepath.Join(t.TempDir(), "seal")
+	mustOK(t, keystore.NewSealKey(seal))
+	s := openSigner(t, seal, "", nil)
+	policy, err := os.ReadFile("../fsm/testdata/" + policyFile)
+	mustOK(t, err)
+	s.do(`"feature_level_raise": {"level": %d}`, registry.MaxFeatureLevel)
+	s.do(`"tld_put": %s`, policy)
+	for range 3 {
+		s.passDay()
+	}
+	return s
+}
+
+func (s *signer) Propose(_ context.Context, command *fsmpb.Command) (*fsmpb.Result, error) {
+	s.log = append(s.log, loggedCommand{proto.CloneOf(command), s.now})
+	return s.rehearsal.Apply(command, s.now)
+}
+
+func (s *signer) do(format string, args ...any) {
+	s.t.Helper()
+	command := &fsmpb.Command{}
+	mustOK(s.t, protojson.Unmarshal(fmt.Appendf(nil, "{"+format+"}", args...), command))
+	command.Actor = &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "ann"}
+	if command.GetTick() != nil {
+		command.Actor.Kind = fsmpb.ActorKind_ACTOR_KIND_SYSTEM
+	}
+	result, err := s.Propose(s.t.Context(), command)
+	mustOK(s.t, err)
+	mustOK(s.t, fsm.ResultError(result))
+}
+
+func (s *signer) keys() (keys []registry.ZoneKey) {
+	mustOK(s.t, s.store.View(func(tx *store.ReadTx) error {
+		keys = tx.ZoneKeys("example")
+		return nil
+	}))
+	return keys
+}
+
+// passDay does what a leader, a prompt parent and the voter's key replicator do in a day.
+func (s *signer) passDay() {
+	s.now = s.now.Add(24 * time.Hour)
+	s.do(`"tick": {}`)
+	logger := slog.New(slog.DiscardHandler)
+	keeper := publisher.NewKeeper(publisher.KeeperConfig{Proposer: s, Viewer: s.store, Custody: s.files, Logger: logger})
+	for moved := true; moved; {
+		err := publisher.New(s, s.store, publisher.NewKeyring(s.files), logger).Settle(s.t.Context())
+		mustOK(s.t, err)
+		moved, err = keeper.Step(s.t.Context())
+		mustOK(s.t, err)
+	}
+	for _, k := range s.keys() {
+		if k.Role.IsEntryPoint() && k.DSSeenAt.IsZero() && (k.State == registry.KeyReady || k.State == registry.KeyActive) {
+			s.do(`"zone_key_ds_seen": {"tld": "example", "id": %q}`, k.ID)
+		}
+		if k.State == registry.KeyRemoved {
+			mustOK(s.t, s.files.Delete(&k))
+		}
+	}
+}
+
+func (s *signer) roll(role registry.KeyRole, algorithm uint8) {
+	keys := s.keys()
+	old := keys[slices.IndexFunc(keys, func(k registry.ZoneKey) bool { return k.Role == role && k.State == registry.KeyActive })]
+	k, err := s.files.Generate("example", role, algorithm)
+	mustOK(s.t, err)
+	add, err := protojson.Marshal(&fsmpb.ZoneKeyAdd{Tld: "example", Id: k.ID, Role: uint32(role), Algorithm: uint32(algorithm), PublicKey: k.PublicKey, Rolling: true, Replaces: old.ID})
+	mustOK(s.t, err)
+	s.do(`"zone_key_add": %s`, add)
+}
+
+// atParent returns the tag of the key that the parent was last seen to point to.
+func (s *signer) atParent() uint16 {
+	return slices.MaxFunc(s.keys(), func(a, b registry.ZoneKey) int { return a.DSSeenAt.Compare(b.DSSeenAt) }).Tag
+}
+
+// restore returns the state of a log with the present keys, as a restore leaves it.
+func (s *signer) restore(backup []loggedCommand, keys string) (*signer, *RecoveryReport) {
+	r := openSigner(s.t, s.seal, keys, backup)
+	a := &keyAdopter{takeover: &takeover{store: r.store, propose: r.Propose}, files: r.files, logger: slog.New(slog.DiscardHandler), stateAt: r.now, report: &RecoveryReport{}}
+	r.now = s.now
+	mustOK(s.t, a.run(s.t.Context()))
+	return r, a.report
+}
+
+// requireValid checks the apex and a name below it as a resolver would that trusts the key.
+func (s *signer) requireValid(what string, trusted uint16) {
+	s.t.Helper()
+	var records []dns.RR
+	mustOK(s.t, s.store.View(func(tx *store.ReadTx) error {
+		for _, owner := range []registry.DomainName{"example", "a.nic.example"} {
+			packed, _ := tx.Published("example", owner)
+			rrs, err := zone.Unpack(packed)
+			mustOK(s.t, err)
+			records = append(records, rrs...)
+		}
+		return nil
+	}))
+	set := func(rrtype uint16) []dns.RR {
+		return slices.DeleteFunc(slices.Clone(records), func(rr dns.RR) bool { return rr.Header().Rrtype != rrtype })
+	}
+	for _, rrtype := range []uint16{dns.TypeDNSKEY, dns.TypeSOA, dns.TypeA} {
+		isValid := false
+		for _, rr := range set(dns.TypeDNSKEY) {
+			key := rr.(*dns.DNSKEY)
+			for _, sig := range set(dns.TypeRRSIG) {
+				isValid = isValid || (rrtype != dns.TypeDNSKEY || key.KeyTag() == trusted) && sig.(*dns.RRSIG).Verify(key, set(rrtype)) == nil
+			}
+		}
+		if !isValid {
+			s.t.Errorf("%s: %s does not validate from key %d; the keys are %+v", what, dns.TypeToString[rrtype], trusted, s.keys())
+		}
+	}
+}
+
+// TestKeysAreAdopted restores backups from before and from within a rollover with the keys of each
+// later day. The zone must validate from the key that the parent points to on that day.
+func TestKeysAreAdopted(t *testing.T) {
+	for name, c := range map[string]struct {
+		policy    string
+		role      registry.KeyRole
+		algorithm uint8
+	}{
+		"CSK": {"tld_limits.json", registry.KeyCSK, 13}, "CSK of another algorithm": {"tld_limits.json", registry.KeyCSK, 15},
+		"KSK": {"tld_limits_split.json", registry.KeyKSK, 13}, "ZSK": {"tld_limits_split.json", registry.KeyZSK, 13},
+		"both of another algorithm": {"tld_limits_split.json", registry.KeyZSK, 15},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newSigner(t, c.policy)
+			before, roles := slices.Clone(s.log), len(s.keys())
+			s.roll(c.role, c.algorithm)
+			s.passDay()
+			within := slices.Clone(s.log)
+			for day, isOver := 1, false; !isOver; day++ {
+				isOver = len(slices.DeleteFunc(s.keys(), func(k registry.ZoneKey) bool { return k.State == registry.KeyRemoved })) == roles
+				for when, backup := range map[string][]loggedCommand{"before": before, "within": within} {
+					r, report := s.restore(backup, s.dir)
+					what := fmt.Sprintf("a backup from %s the rollover, on day %d", when, day)
+					if len(report.KeyProblems) > 0 || day > 20 {
+						t.Fatalf("%s: %v", what, report.KeyProblems)
+					}
+					r.requireValid(what, s.atParent())
+					if r.passDay(); isOver {
+						r.requireValid(what+", a day later", s.atParent())
+					}
+				}
+				s.passDay()
+			}
+		})
+	}
+}
+
+// TestKeysThatAreNotAdopted: what cannot be used is reported and changes nothing. A key of an earlier
+// release, which has no note, is used if its role follows from the key that is gone.
+func TestKeysThatAreNotAdopted(t *testing.T) {
+	s := newSigner(t, "tld_limits_split.json")
+	backup := slices.Clone(s.log)
+	s.roll(registry.KeyZSK, 13)
+	notes, err := filepath.Glob(filepath.Join(s.dir, "example", "*.json"))
+	mustOK(t, err)
+	for _, note := range notes {
+		mustOK(t, os.Remove(note))
+	}
+	require := func(problem string, adopted int) {
+		t.Helper()
+		r, report := s.restore(backup, s.dir)
+		if got := strings.Join(report.KeyProblems, "\n"); !strings.Contains(got, problem) || problem == "" && got != "" || len(report.AdoptedKeys) != adopted {
+			t.Errorf("%+v, want %q and %d changed keys", report, problem, adopted)
+		}
+		r.requireValid(problem, s.atParent())
+	}
+	require("may be a KSK or a ZSK", 0)
+	for range 6 {
+		s.passDay()
+	}
+	require("", 2)
+
+	old, err := s.files.Generate("example", registry.KeyKSK, 13)
+	mustOK(t, err)
+	mustOK(t, os.WriteFile(filepath.Join(s.dir, "example", old.ID+".json"), []byte(`{"role": "KSK", "written_at": "2020-01-01T00:00:00Z"}`), 0o600))
+	require("older than the restored data", 2)
+	_, err = s.files.Generate("later", registry.KeyCSK, 13)
+	mustOK(t, err)
+	require("belongs to later", 2)
+	mustOK(t, os.Rename(filepath.Join(s.dir, "example", old.ID+".key"), filepath.Join(s.dir, "example", strings.Repeat("0", 32)+".key")))
+	require("the file was changed", 2)
+}

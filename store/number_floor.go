@@ -1,0 +1,97 @@
+package store
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	// metaNumberFloor is the row of the NumberFloor.
+	metaNumberFloor = "number-floor"
+	// metaNumberGaps, followed by the name of a counter, lists the numbers that it has skipped.
+	metaNumberGaps = "number-gaps/"
+	counterLedger  = "ledger"
+)
+
+// NumberFloor says above which number the counters went on after the last restore or recovery, and
+// when that was. It is zero if there was none.
+type NumberFloor struct {
+	Floor uint64
+	At    time.Time
+}
+
+func numberFloorFields(f *fields, n *NumberFloor) {
+	number(f, 1, &n.Floor)
+	f.time(2, &n.At)
+}
+
+// numberGap is a jump of a counter: the numbers above from, up to and including to, name nothing.
+type numberGap struct{ from, to uint64 }
+
+func numberGapsFields(f *fields, gaps *[]numberGap) {
+	messages(f, 1, gaps, func(f *fields, g *numberGap) {
+		number(f, 1, &g.from)
+		number(f, 2, &g.to)
+	})
+}
+
+// NumberFloor returns what the last RaiseNumbers recorded.
+func (tx *ReadTx) NumberFloor() NumberFloor {
+	value, found := tx.get(tableMeta.key().tail(metaNumberFloor))
+	if !found {
+		return NumberFloor{}
+	}
+	return readValue("number floor", value, numberFloorFields)
+}
+
+// numberGaps returns the jumps of a counter, the oldest first. There is one for each restore.
+func (tx *ReadTx) numberGaps(counter string) []numberGap {
+	value, found := tx.get(tableMeta.key().tail(metaNumberGaps).tail(counter))
+	if !found {
+		return nil
+	}
+	return readValue("gaps of a counter", value, numberGapsFields)
+}
+
+// RaiseNumbers makes every number that leaves the registry go on above floor: those of ledger rows,
+// proposals, disclosures and messages. A new counter whose numbers people see belongs in this list.
+// It reports false, and changes nothing, if the current entry has posted to the ledger: the rows of
+// an entry have consecutive numbers.
+func (tx *Tx) RaiseNumbers(floor uint64, now time.Time) bool {
+	if len(tx.cache.packed.ledger)+len(tx.cache.packed.stagedLedger) > 0 {
+		return false
+	}
+	for _, counter := range []string{counterLedger, counterProposals, counterDisclosures} {
+		if last := tx.lastNumber(counter); last < floor {
+			gaps := append(tx.numberGaps(counter), numberGap{last, floor})
+			tx.set(tableMeta.key().tail(metaNumberGaps).tail(counter), writeRow(&gaps, numberGapsFields))
+			tx.set(tableMeta.key().tail("counter/").tail(counter), uintRow(floor))
+		}
+	}
+	raised := NumberFloor{Floor: max(floor, tx.NumberFloor().Floor), At: now}
+	tx.set(tableMeta.key().tail(metaNumberFloor), writeRow(&raised, numberFloorFields))
+	return true
+}
+
+// LedgerNumberAfter returns the number that follows that of a row of the ledger, or 0: the next
+// higher one, unless a restore has skipped it.
+func (tx *ReadTx) LedgerNumberAfter(number uint64) uint64 {
+	for _, gap := range tx.numberGaps(counterLedger) {
+		if gap.from == number {
+			number = gap.to
+		}
+	}
+	return number + 1
+}
+
+// numberBefore returns the number that a counter gave out so many places before another one, or 0
+// if there was none.
+func (tx *ReadTx) numberBefore(counter string, number, places uint64) uint64 {
+	for _, gap := range slices.Backward(tx.numberGaps(counter)) {
+		if number-gap.to > places {
+			break
+		}
+		number, places = gap.from, places-(number-gap.to)
+	}
+	return number - min(number, places)
+}

@@ -1,0 +1,162 @@
+package keystore
+
+import (
+	"bytes"
+	"crypto"
+	"crypto/ecdsa"
+	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/miekg/dns"
+	"golang.org/x/crypto/chacha20"
+	"golang.org/x/crypto/chacha20poly1305"
+
+	"cadastre/internal/durable"
+	"cadastre/registry"
+	"cadastre/zone/dnssec"
+)
+
+// noteSuffix ends the name of the file beside a private key that says what the key is for.
+const noteSuffix = ".json"
+
+// note is what a restore must know of a key that is newer than the backup. It is no secret.
+type note struct {
+	Role      string    `json:"role"`
+	WrittenAt time.Time `json:"written_at"`
+}
+
+func (s *Store) notePath(k *registry.ZoneKey) string {
+	return strings.TrimSuffix(s.path(k), suffix) + noteSuffix
+}
+
+func (s *Store) writeNote(k *registry.ZoneKey) error {
+	text, err := json.Marshal(note{Role: k.Role.String(), WrittenAt: time.Now().UTC()})
+	if err != nil {
+		return err
+	}
+	return durable.WriteFile(s.notePath(k), append(text, '\n'), 0o600)
+}
+
+// Found is a private key in the directory.
+type Found struct {
+	// Key has the zone, the id and the public key. CreatedAt is when the file was written. Role is 0
+	// if the key has no note, like those that releases up to 0.2.0 wrote.
+	Key registry.ZoneKey
+	// Err says why the file cannot be used; then only the zone and the id are known.
+	Err error
+}
+
+// Unknown returns the private keys in the directory whose ids are not known, the oldest first.
+func (s *Store) Unknown(isKnown func(tld registry.DomainName, id string) bool) ([]Found, error) {
+	paths, err := fs.Glob(os.DirFS(s.dir), "*/*"+suffix)
+	if err != nil {
+		return nil, err
+	}
+	var found []Found
+	for _, path := range paths {
+		f := Found{Key: registry.ZoneKey{TLD: registry.DomainName(filepath.Dir(path)), ID: strings.TrimSuffix(filepath.Base(path), suffix)}}
+		if !isKnown(f.Key.TLD, f.Key.ID) {
+			f.Err = errors.Join(s.readPublic(&f.Key), s.readNote(&f.Key))
+			found = append(found, f)
+		}
+	}
+	slices.SortStableFunc(found, func(a, b Found) int { return a.Key.CreatedAt.Compare(b.Key.CreatedAt) })
+	return found, nil
+}
+
+// Exists reports whether the directory has a file of the key, usable or not.
+func (s *Store) Exists(k *registry.ZoneKey) bool {
+	_, err := os.Stat(s.path(k))
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+func (s *Store) readNote(k *registry.ZoneKey) error {
+	text, err := readBounded(s.notePath(k))
+	if errors.Is(err, fs.ErrNotExist) {
+		info, err := os.Stat(s.path(k))
+		if err == nil {
+			k.CreatedAt = info.ModTime()
+		}
+		return err
+	}
+	var n note
+	if err == nil {
+		err = json.Unmarshal(text, &n)
+	}
+	if err != nil {
+		return fmt.Errorf("read %s: %w", s.notePath(k), err)
+	}
+	k.CreatedAt = n.WrittenAt
+	for _, role := range []registry.KeyRole{registry.KeyKSK, registry.KeyZSK, registry.KeyCSK} {
+		if strings.EqualFold(n.Role, role.String()) {
+			k.Role = role
+		}
+	}
+	return nil
+}
+
+// readPublic fills in the algorithm and the public key from the sealed file. The seal covers both,
+// so the file is first decrypted without checking it, and then opened as any other.
+func (s *Store) readPublic(k *registry.ZoneKey) error {
+	if !s.Enabled() {
+		return ErrDisabled
+	}
+	sealed, err := readBounded(s.path(k))
+	if err != nil {
+		return err
+	}
+	parsed, _ := x509.ParsePKCS8PrivateKey(peek(s.sealKey, sealed)) // its error might quote the key
+	signer, isKey := parsed.(crypto.Signer)
+	if !isKey {
+		return errors.New("it was sealed with a different key-encryption key, or the file was changed")
+	}
+	switch signer.(type) {
+	case *ecdsa.PrivateKey:
+		k.Algorithm = dns.ECDSAP256SHA256
+	case ed25519.PrivateKey:
+		k.Algorithm = dns.ED25519
+	default:
+		k.Algorithm = dns.RSASHA256
+	}
+	if k.PublicKey, err = dnssec.PublicKey(signer.Public()); err != nil {
+		return err
+	}
+	_, err = s.Private(k)
+	return err
+}
+
+// peek decrypts a sealed file without authenticating it, and returns nil if it is none. The text
+// begins at block 1 of the key stream (RFC 8439 section 2.8).
+func peek(key, sealed []byte) []byte {
+	rest, isSealed := bytes.CutPrefix(sealed, []byte(sealMagic))
+	if !isSealed || len(rest) < chacha20poly1305.NonceSizeX+chacha20poly1305.Overhead {
+		return nil
+	}
+	stream, err := chacha20.NewUnauthenticatedCipher(key, rest[:chacha20poly1305.NonceSizeX])
+	if err != nil {
+		return nil
+	}
+	stream.SetCounter(1)
+	plain := bytes.Clone(rest[chacha20poly1305.NonceSizeX : len(rest)-chacha20poly1305.Overhead])
+	stream.XORKeyStream(plain, plain)
+	return plain
+}
+
+func readBounded(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = f.Close() }() // only read
+	return io.ReadAll(io.LimitReader(f, maxFileOctets))
+}
