@@ -77,7 +77,7 @@ func accountPriceRows(tld *registry.TLD, from time.Time) (rows []row) {
 func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 	usual, isLinked := req.now.AddDate(0, 0, renewalDays), req.may("/domains")
 	return &list{
-		Head:    accountHead(r, "Coming renewals", "Names that expire before the date below, and what another year will cost, in "+r.Currency+"."),
+		Head:    accountHead(r, "Coming renewals", "Names that expire before the date below, and what another year will cost, in "+r.Currency+". Those that are being transferred away first are under Transfers."),
 		Filters: []field{nameFilter(), {Name: "before", Label: "Before", Hint: formatTime(usual, time.DateOnly)}},
 		Columns: []column{
 			{Name: "name", Label: "Name"}, {Name: "expires_at", Label: "Paid until"}, {Name: "then", Label: "Then"},
@@ -92,6 +92,9 @@ func accountRenewals(req *request, r *registry.Registrar) (*list, error) {
 			return req.eachDue(after, before, func(tx *store.ReadTx, d *registry.Domain, at *dueCursor) bool {
 				if d.Sponsor != r.ID || d.Phase != registry.PhaseNone || !d.ExpiresAt.Before(before) || !req.matchesPrefix(string(d.Name)) {
 					return true
+				}
+				if d.Transfer.IsPending() && !d.Transfer.ActAt.After(d.ExpiresAt) {
+					return true // unless the transfer is refused, another registrar renews it
 				}
 				tld, _ := tx.TLD(d.TLD) // none with names is removed
 				prices, then := policy.PricesOf(tx, tld, d, d.ExpiresAt), cell{Text: "Renewed automatically"}

@@ -32,7 +32,8 @@ func (req *request) withEffects(body proto.Message, p *plan) (*plan, error) {
 func commandEffects(tx *store.ReadTx, body proto.Message) []difference {
 	switch c := body.(type) {
 	case *fsmpb.DomainServerUpdate:
-		return lockDifferences(c.GetAddStatuses(), c.GetRemoveStatuses())
+		d, _ := tx.Domain(registry.DomainName(c.GetName()))
+		return lockDifferences(d, c.GetAddStatuses(), c.GetRemoveStatuses())
 	case *fsmpb.DomainServerTransfer, *fsmpb.DomainServerDelete, *fsmpb.DomainServerSet, *fsmpb.DomainLock, *fsmpb.DomainUnlock,
 		*fsmpb.DomainServerRestore, *fsmpb.DomainServerRenew:
 		if d, found := tx.Domain(registry.DomainName(subjectIn(body))); found {

@@ -66,7 +66,7 @@ func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 		return &plan{Notes: []string{"Nothing: the locks are so already."}}, nil
 	}
 	p := &plan{
-		Button: "Change the locks", Done: "The locks of " + r.Key + " are changed.", Notes: []string{registrarIsNotified}, Rows: lockDifferences(add, remove),
+		Button: "Change the locks", Done: "The locks of " + r.Key + " are changed.", Notes: []string{registrarIsNotified}, Rows: lockDifferences(r.Domain, add, remove),
 		Dangerous: len(remove) > 0 || slices.Contains(add, string(registry.StatusServerHold)),
 		Commands:  []*fsmpb.Command{statusCommand(r.Kind, r.Key, add, remove)}, Lines: []string{req.statusLine(r.Kind, r.Key, add, remove)},
 	}
@@ -74,6 +74,9 @@ func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 	case slices.Contains(add, hold):
 		p.Button, p.MayBeUrgent = "Take "+r.Key+" out of the DNS", true
 		p.Warnings = []string{holdWarning}
+		if r.Statuses.Has(registry.StatusServerHold) {
+			p.Button, p.Warnings = "Add a second hold", []string{"A case has taken it out of the DNS already. This hold stays when the case closes."}
+		}
 	case len(add) == 0:
 		p.Button = "Lift " + counted(len(remove), "lock", "locks")
 	}
@@ -88,14 +91,31 @@ func (req *request) planLocks(r *record, add, remove []string) (*plan, error) {
 	return p, nil
 }
 
-func lockDifferences(add, remove []string) (rows []difference) {
-	for _, status := range add {
-		rows = append(rows, difference{Subject: lockDescription(registry.Status(status)), Before: "No", After: "Yes"})
-	}
-	for _, status := range remove {
-		rows = append(rows, difference{Subject: lockDescription(registry.Status(status)), Before: "Yes", After: "No"})
+// lockDifferences compares the locks that are added and removed with those in force. Only a domain
+// can have a lock twice, by hand and by a case; d is nil for other objects.
+func lockDifferences(d *registry.Domain, add, remove []string) (rows []difference) {
+	for i, text := range slices.Concat(add, remove) {
+		status, isAdded := registry.Status(text), i < len(add)
+		wasOwn, byCase := !isAdded, false
+		if d != nil {
+			wasOwn, byCase = d.OwnStatuses().Has(status), d.CaseStatuses.Has(status)
+		}
+		rows = append(rows, difference{Subject: lockDescription(status), Before: lockState(wasOwn, byCase), After: lockState(isAdded, byCase)})
 	}
 	return rows
+}
+
+func lockState(byHand, byCase bool) string {
+	switch {
+	case byHand && byCase:
+		return "Yes, by hand as well"
+	case byCase:
+		return "Yes, by a case or the registry lock"
+	case byHand:
+		return "Yes"
+	default:
+		return "No"
+	}
 }
 
 func (req *request) statusLine(kind registry.ObjectKind, key string, add, remove []string) string {

@@ -121,6 +121,9 @@ func registrarNetworks(req *request, r *registry.Registrar) (*change, error) {
 			}
 			p := registrarPlan(r, update, "Change the networks", "The networks are changed.", rows, flags...)
 			p.Dangerous = true
+			if len(have) > 0 && len(want) == 0 {
+				p.Warnings = append(p.Warnings, "No network is left, so programs can then log in from any address.")
+			}
 			return p, nil
 		},
 	}, nil

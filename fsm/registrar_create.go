@@ -29,6 +29,9 @@ func (r *applier) registrarCreate(c *fsmpb.RegistrarCreate) (*fsmpb.Result, erro
 	if err != nil {
 		return nil, err
 	}
+	if err := r.requireCurrencyOf(c.GetCurrency(), tlds, nil); err != nil {
+		return nil, err
+	}
 	thin, err := r.requireTLDs(c.GetThinTlds())
 	if err != nil {
 		return nil, err

@@ -50,6 +50,9 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	if err := r.requireNotMoving(old.ID, added); err != nil {
 		return nil, err
 	}
+	if err := r.requireCurrencyOf(old.Currency, added, old.TLDs); err != nil {
+		return nil, err
+	}
 	next.TLDs = changeTLDs(old.TLDs, added, c.GetRemoveTlds())
 	if added, err = r.requireTLDs(c.GetAddThinTlds()); err != nil {
 		return nil, err

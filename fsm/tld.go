@@ -29,7 +29,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	if err := policy.CheckBounds(&tld.Policy); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(r.checkRevision(old, tld, c), r.checkROIDSuffix(old, tld)); err != nil {
+	if err := cmp.Or(r.checkRevision(old, tld, c), r.checkROIDSuffix(old, tld), r.requireServersBesideApex(old, tld)); err != nil {
 		return nil, err
 	}
 	if exists {

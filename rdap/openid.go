@@ -87,8 +87,8 @@ func readRequester(who *openid.Identity, asked *url.URL) (*requester, error) {
 // noTraceNote is for those who may ask for it and do.
 const noTraceNote = "Only public data are shown, because you asked not to be tracked and each disclosure of others is put on record."
 
-// grant returns what opens most to the requester: a grant that covers the TLD that he asks about, and else the widest; nil for none.
-func (q *requester) grant(tx *store.ReadTx, tld registry.DomainName) (best *registry.DisclosureGrant) {
+// grant returns what opens most to the requester: a grant that opens what he asks about, and else the widest; nil for none.
+func (q *requester) grant(tx *store.ReadTx, opens func(*registry.DisclosureGrant) bool) (best *registry.DisclosureGrant) {
 	known := []registry.OpenIDRequester{{Issuer: q.who.Issuer, Subject: q.who.Subject}}
 	if q.who.Email != "" {
 		known = append(known, registry.OpenIDRequester{Issuer: q.who.Issuer, Email: q.who.Email})
@@ -98,7 +98,7 @@ func (q *requester) grant(tx *store.ReadTx, tld registry.DomainName) (best *regi
 		if !found || !grant.InForce(tx.Now()) {
 			continue
 		}
-		if best == nil || grant.Covers(tld) && !best.Covers(tld) || grant.Covers(tld) == best.Covers(tld) && isWider(grant, best) {
+		if best == nil || opens(grant) && !opens(best) || opens(grant) == opens(best) && isWider(grant, best) {
 			best = grant
 		}
 	}

@@ -80,7 +80,7 @@ func (s *Server) audience(tx *store.ReadTx, r *http.Request, rq *request, path [
 	if q := rq.requester; q != nil && q.wantsNoTrace {
 		to.Grant, note = nil, noTraceNote
 	} else if q != nil && to.Grant == nil {
-		if to.Grant = q.grant(tx, askedTLD(tx, path)); to.Grant == nil {
+		if to.Grant = q.grant(tx, opensPath(tx, path)); to.Grant == nil {
 			note = "Only public data are shown, because there is no grant in force for you."
 		}
 	}
@@ -88,6 +88,18 @@ func (s *Server) audience(tx *store.ReadTx, r *http.Request, rq *request, path [
 		note = ""
 	}
 	return to, note
+}
+
+// opensPath returns a function that reports whether a grant opens what the path asks for.
+func opensPath(tx *store.ReadTx, path []string) func(*registry.DisclosureGrant) bool {
+	if len(path) == 2 && path[0] == "entity" && len(path[1]) <= maxHandleOctets {
+		return func(grant *registry.DisclosureGrant) bool {
+			contact, found := disclose.ContactOf(tx, path[1], disclose.Audience{Grant: grant})
+			return found && contact.IsWhole
+		}
+	}
+	tld := askedTLD(tx, path)
+	return func(grant *registry.DisclosureGrant) bool { return grant.Covers(tld) }
 }
 
 // askedTLD returns the TLD of the domain that the path asks for, "" for none in particular.

@@ -44,6 +44,9 @@ const (
 	// LevelTokenPremium keeps the price of a new allocation token for a whole TLD from applying to
 	// premium names, unless the token says so.
 	LevelTokenPremium uint32 = 6
+	// LevelWorkableSettings refuses an accreditation for a TLD in another currency than the
+	// registrar's account, and a name server with the name of its own TLD.
+	LevelWorkableSettings uint32 = 6
 	// LevelOfflineActor lets whoever has a node's data directory restore or recover the cluster
 	// without a role or a second person.
 	LevelOfflineActor uint32 = 6

@@ -93,7 +93,7 @@ func (tx *ReadTx) EachNameServerFrom(prefix string, fn func(registry.DomainName)
 // given place, by name, until it returns false. A place is a name, a zero octet and an id.
 func (tx *ReadTx) EachContactNamed(among ContactNames, prefix, after string, fn func(place string, id registry.ContactID) bool) {
 	var start key
-	if after > prefix {
+	if after >= prefix && after != "" {
 		start = append(tableContactName.key().tail(string(among)).tail(after), 0)
 	}
 	tx.scan(tableContactName.key().tail(string(among)).tail(prefix), start, func(rest, _ []byte) bool {
@@ -106,7 +106,7 @@ func (tx *ReadTx) EachContactNamed(among ContactNames, prefix, after string, fn 
 // id, until it returns false. Ids are in the form in which they are compared.
 func (tx *ReadTx) EachContactFrom(prefix, after string, fn func(*registry.Contact) bool) {
 	var start key
-	if after > prefix {
+	if after >= prefix && after != "" {
 		start = append(tableContact.key().tail(after), 0)
 	}
 	tx.scan(tableContact.key().tail(prefix), start, func(_, value []byte) bool { return fn(decodeContact(value)) })

@@ -18,6 +18,12 @@ const maxAnswerBytes = 1024
 
 var errDeclined = errors.New("nothing was changed")
 
+// IsInteractive reports whether a person at a terminal could answer a question.
+func (a *App) IsInteractive() bool {
+	f, isFile := a.Stdin.(*os.File)
+	return isFile && term.IsTerminal(int(f.Fd()))
+}
+
 // Confirm asks and returns an error unless the answer is yes.
 func (a *App) Confirm(question string) error {
 	a.Printf("%s [y/N] ", question)

@@ -99,12 +99,7 @@ func (m *maintenanceFlags) apply(item *fsmpb.MaintenanceItem, given func(flag st
 	if given("type") {
 		item.Types = maintenanceTexts(m.types, m.lang, false)
 	}
-	if given("description") || given("description-html") {
-		item.Descriptions = append(maintenanceTexts(m.descriptions, m.lang, false), maintenanceTexts(m.htmlTexts, m.lang, true)...)
-	}
-	if given("reconnect") || given("change-programs") {
-		item.Intervention = &fsmpb.MaintenanceIntervention{Connection: m.reconnect, Implementation: m.changePrograms}
-	}
+	m.applyNotices(item, given)
 	if given("courtesy") {
 		hours := m.courtesy.Hours()
 		if hours < 0 || hours != math.Trunc(hours) || hours > math.MaxUint16 {
@@ -138,4 +133,22 @@ func maintenanceTexts(texts []string, lang string, html bool) []*fsmpb.Maintenan
 		all = append(all, &fsmpb.MaintenanceText{Text: text, Lang: lang, Html: html})
 	}
 	return all
+}
+
+// applyNotices sets the descriptions and what registrars must do. Two flags share each of these
+// fields, and each changes only its own part.
+func (m *maintenanceFlags) applyNotices(item *fsmpb.MaintenanceItem, given func(string) bool) {
+	if given("description") {
+		html := slices.DeleteFunc(item.GetDescriptions(), func(t *fsmpb.MaintenanceText) bool { return !t.GetHtml() })
+		item.Descriptions = append(maintenanceTexts(m.descriptions, m.lang, false), html...)
+	}
+	if given("description-html") {
+		item.Descriptions = append(slices.DeleteFunc(item.GetDescriptions(), (*fsmpb.MaintenanceText).GetHtml), maintenanceTexts(m.htmlTexts, m.lang, true)...)
+	}
+	if given("reconnect") {
+		item.Intervention = &fsmpb.MaintenanceIntervention{Connection: m.reconnect, Implementation: item.GetIntervention().GetImplementation()}
+	}
+	if given("change-programs") {
+		item.Intervention = &fsmpb.MaintenanceIntervention{Connection: item.GetIntervention().GetConnection(), Implementation: m.changePrograms}
+	}
 }

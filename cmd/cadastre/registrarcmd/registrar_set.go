@@ -46,6 +46,9 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				return err
 			}
 			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
+				if err := confirmOpenAccount(ctx, a, client, update); err != nil {
+					return err
+				}
 				result, err := client.Commit(ctx, &fsmpb.Command{
 					Reason: change.changeReason, Body: &fsmpb.Command_RegistrarUpdate{RegistrarUpdate: update},
 				})
@@ -72,7 +75,7 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringSliceVar(&change.addThin, "add-thin-tld", nil, "TLD with data_model 'per-registrar' in which this registrar's domains have no contacts (repeatable)")
 	f.StringSliceVar(&change.removeThin, "remove-thin-tld", nil, "TLD where its domains have contacts again (repeatable)")
 	f.StringSliceVar(&change.addSources, "source", nil, "network that it may log in from, such as 192.0.2.0/24; with none left, from anywhere (repeatable)")
-	f.StringSliceVar(&change.removeSources, "remove-source", nil, "network to take away (repeatable)")
+	f.StringSliceVar(&change.removeSources, "remove-source", nil, "network to take away; without its last one, the registrar may log in from anywhere (repeatable)")
 	f.Uint32Var(&change.queryRate, "query-rate", 0, "queries a second on one node; 0 selects the default of 1000")
 	f.Uint32Var(&change.transformRate, "transform-rate", 0, "changes a second on one node; 0 selects the default of 200")
 	f.Uint32Var(&change.changeLimit, "change-limit", 0, "hourly limit on outgoing transfers and changes of delegation, registrant or transfer code; further ones wait for manual review; 0: no limit")

@@ -1,0 +1,31 @@
+package fsm
+
+import (
+	"slices"
+
+	"cadastre/registry"
+)
+
+// requireCurrencyOf refuses to accredit a registrar for a TLD in which its account could never pay.
+func (r *applier) requireCurrencyOf(currency string, tlds, had []registry.DomainName) error {
+	if !r.has(registry.LevelWorkableSettings) {
+		return nil
+	}
+	for _, name := range tlds {
+		if tld, found := r.tx.TLD(name); found && tld.Policy.Currency != currency && !slices.Contains(had, name) {
+			return refuse(registry.CodeParameterPolicy, "tld", string(name),
+				"prices under this TLD are in %s, and the registrar's account is in %s; create another registrar with an account in %[1]s", tld.Policy.Currency, currency)
+		}
+	}
+	return nil
+}
+
+// requireServersBesideApex refuses a name server that has the name of its own TLD: the zone has no
+// addresses there, so no resolver could reach it. old is nil for a new TLD.
+func (r *applier) requireServersBesideApex(old, tld *registry.TLD) error {
+	isApex := func(s registry.ApexServer) bool { return s.Name == tld.Name }
+	if !r.has(registry.LevelWorkableSettings) || !slices.ContainsFunc(tld.Policy.ApexServers, isApex) || old != nil && slices.ContainsFunc(old.Policy.ApexServers, isApex) {
+		return nil
+	}
+	return refuse(registry.CodeParameterPolicy, "apex_servers", string(tld.Name), "a name server cannot have the name of the TLD itself; give it a name below it, such as a.nic.%s", tld.Name)
+}
