@@ -2,8 +2,11 @@ package zone
 
 import (
 	"bytes"
+	"strings"
 
 	"github.com/miekg/dns"
+
+	"cadastre/registry/idn/unicode15"
 )
 
 // lineStartBytes has room for the longest name, a TTL, a class and a type.
@@ -24,11 +27,12 @@ func (l *lineReader) beginLine() {
 	start, _, _ = bytes.Cut(start, []byte("\n"))
 	switch {
 	case bytes.HasPrefix(start, []byte("; <<>> DiG")), bytes.HasPrefix(start, []byte(";; AXFR for")):
-		l.isTransfer = l.isTransfer || bytes.Contains(bytes.ToUpper(start), []byte("AXFR"))
+		l.isTransfer = l.isTransfer || strings.Contains(unicode15.Lower(string(start)), "axfr")
 	case bytes.HasPrefix(start, []byte(";; XFR size:")): // with +onesoa the last record is left out
 		l.isComplete = true
 	case bytes.Contains(start, []byte("TSIG")):
-		if words := bytes.Fields(start); len(words) > 3 && string(words[2]) == "ANY" && string(words[3]) == "TSIG" && start[0] != ';' {
+		words := bytes.FieldsFunc(start, func(c rune) bool { return c == ' ' || c == '\t' })
+		if len(words) > 3 && string(words[2]) == "ANY" && string(words[3]) == "TSIG" && start[0] != ';' {
 			l.skipRecord()
 		}
 	}

@@ -138,7 +138,10 @@ func TestManyRenewalsAfterAKill(t *testing.T) {
 
 // TestFilesOfResults: what is no file of results, or of another command, is not written over.
 func TestFilesOfResults(t *testing.T) {
-	for content, want := range map[string]string{"my notes\n": "no file of results", "name,code,message\na.example,1000,deleted: done\n": "another command"} {
+	for content, want := range map[string]string{
+		"my notes\n": "no file of results", "name,code,message\na.example,1000,deleted: done\n": "another command",
+		"name,code,message\na.example\n": "wrong number of fields",
+	} {
 		if _, err := readManyResults(clitest.TempFile(t, "x.csv", content), "renewed"); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", content, err)
 		}
@@ -146,7 +149,7 @@ func TestFilesOfResults(t *testing.T) {
 }
 
 func TestFilesOfManyDomains(t *testing.T) {
-	a := &cli.App{}
+	a := &cli.App{Stderr: &strings.Builder{}}
 	for content, want := range map[string]string{
 		"a.example\nb.example\n":   "a.example b.example",
 		"name\na.example\n":        "a.example",
