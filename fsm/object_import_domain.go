@@ -232,7 +232,7 @@ func (r *applier) putImportedDomain(tld *registry.TLD, old, d *registry.Domain) 
 	if old != nil && old.Sponsor != d.Sponsor {
 		r.haveHostsFollow(d, "")
 	}
-	if _, waited := r.tx.Task(store.TaskHostsWait, string(d.Name)); !waited {
+	if _, waited := r.tx.Task(store.TaskHostsWait, string(d.Name)); !waited || isUngranted(d) && r.has(registry.LevelGate) { // they wait for staff too
 		return nil
 	}
 	r.adoptHosts(d)

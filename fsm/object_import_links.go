@@ -133,6 +133,9 @@ func (m *importer) yieldToDomain(host *registry.Host) {
 	if !found || above.Sponsor == host.Sponsor && !above.IsLocked() && checkImportMayChange(m.tx, above) == nil {
 		return
 	}
+	if isUngranted(above) && len(host.Addresses) == 0 && m.has(registry.LevelGate) {
+		return // it gets the hosts when it is granted
+	}
 	if m.has(registry.LevelImportCorrection) && checkImportMayChange(m.tx, above) == nil && m.isUntouched(above.ROID) {
 		host.Sponsor = above.Sponsor // the file may be about to correct the domain's
 		return
@@ -150,7 +153,8 @@ func (m *importer) putHost(old, host *registry.Host) {
 	}
 	r.tx.AvoidROID(host.ROID)
 	r.putHost(old, host)
-	if host.Superordinate != "" && host.FormerName == "" && !r.tx.HasDomain(host.Superordinate) {
+	above, found := r.tx.Domain(host.Superordinate)
+	if host.Superordinate != "" && host.FormerName == "" && (!found || isUngranted(above) && r.has(registry.LevelGate)) {
 		r.tx.PutTask(store.TaskHostsWait, string(host.Superordinate), "")
 	}
 	if old != nil {

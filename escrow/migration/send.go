@@ -141,7 +141,8 @@ func (m *importer) sendDomains() error {
 			switch {
 			case r.role == roleRelink:
 				ids[r.GetKey()] = r.GetRoid()
-			case r.role == roleBelow && domain.role == roleObject && m.localID(r.GetSponsor()) != m.localID(domain.GetSponsor()):
+			case r.role == roleBelow && domain.role == roleObject && m.localID(r.GetSponsor()) != m.localID(domain.GetSponsor()) &&
+				!slices.Contains(domain.GetStatuses(), string(registry.StatusPendingCreate)): // that gets its hosts when it is granted
 				m.loseNamed(lossHostSponsor, r, "its registrar is %s in the files, and here it is %s, which has %s (RFC 5732 section 2)",
 					m.localID(r.GetSponsor()), m.localID(domain.GetSponsor()), domain.GetKey())
 			case r.role != roleAttribute:

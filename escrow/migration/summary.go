@@ -83,7 +83,7 @@ var neverHeld = []string{
 	"certificates and passwords of registrars: those that were made stay disabled until you have set them (cadastre registrar set)",
 	"authInfo: none is set; a registrar sets one before a transfer",
 	"balances: nothing was charged, and a deletion in a grace period that came along refunds nothing",
-	"the policy and the list of premium names: an imported name renews at the usual price unless it came with a class, or with --premium",
+	"prices: those of the policy here hold; a name on the list of premium names renews at the usual price unless it came with a class, or with --premium",
 	"keys of the zone: take them over, or go on with those made here (cadastre key list)",
 	"the DS at the parent: it must match a key here before resolvers are sent to this registry",
 	"history, messages, organisations, launch applications, contacts' rights to skip manual review, and cases; statuses that a case had set are plain server statuses now, and names that it kept free are reserved",

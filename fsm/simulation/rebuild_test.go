@@ -63,6 +63,12 @@ func (s *successor) takePolicies(old *store.ReadTx) {
 	}, "cluster_init")))
 	for _, tld := range old.TLDs() {
 		p := fsm.PolicyToProto(&tld.Policy)
+		for _, record := range tld.Policy.Records { // they need their reserved labels before the deposit brings those
+			if record.Name.IsBelow(tld.Name) {
+				p.ReservedLabels = append(p.ReservedLabels, record.Name.AncestorWithLabels(tld.Name.Labels()+1).FirstLabel())
+			}
+		}
+		p.ReservedLabels = slices.Compact(slices.Sorted(slices.Values(p.GetReservedLabels())))
 		must(0, fsm.ResultError(s.apply(operator(root), &fsmpb.TLDPut{Name: string(tld.Name), Roid: "T" + string(tld.Name), Policy: p}, "tld_put")))
 		old.EachReserved(tld.Name, "", func(r registry.ReservedLabel) bool {
 			if registry.IsLabelPattern(r.Label) {
@@ -167,6 +173,10 @@ func questions(old *store.ReadTx) (all []question) {
 		if !found {
 			continue
 		}
+		above, found := old.Domain(name.AncestorWithLabels(tld.Name.Labels() + 1))
+		if found && above.Redirect != nil && name != above.Name && tld.Policy.HostAttributes {
+			continue // the glue is part of the name's own delegation, which is the loss "redirect"
+		}
 		all = append(all, question{"DNS", string(name), func(tx *store.ReadTx) string { return fmt.Sprint(zone.Content(tx, tld, name, 1)) }})
 		if name.Parent() != tld.Name || isAppliedFor(old, tld, name) { // deposits count applications, and do not hold them
 			continue
@@ -189,7 +199,7 @@ func isAppliedFor(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName)
 func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 	tld, _ := old.TLD(d.TLD)
 	sponsor, _ := old.Registrar(d.Sponsor)
-	isThin := policy.IsThin(tld, sponsor)
+	isThin, isPaused := policy.IsThin(tld, sponsor), !d.PausedAt.IsZero()
 	isLifted := !d.UnlockedUntil.IsZero() // the lock holds again in the rebuilt registry, and the deposit counts that
 	of := func(kind string, answer func(*store.ReadTx, *registry.Domain) []any) question {
 		return question{kind, string(d.Name), func(tx *store.ReadTx) string {
@@ -205,7 +215,13 @@ func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 			statuses := slices.DeleteFunc(slices.Clone(d.Statuses.Shown()), func(s registry.Status) bool { return isLifted && registry.CaseLocks().Has(s) })
 			return []any{d.Provenance, d.ExpiresAt, statuses, d.NameServerNames(), zone.DelegationSigners(d), d.TTLs, d.IDN.Table, transferInfo(d.Transfer)}
 		}),
-		of("periods", func(tx *store.ReadTx, d *registry.Domain) []any { return []any{d.RGPPeriods(tx.Now())} }),
+		of("periods", func(tx *store.ReadTx, d *registry.Domain) []any {
+			periods := d.RGPPeriods(tx.Now())
+			if d.Phase == registry.PhasePendingDelete && isPaused { // where it goes on, it ends at the TLD's time of day for purges
+				periods[0].EndsAt = policy.PurgeAt(tld, periods[0].EndsAt)
+			}
+			return []any{periods}
+		}),
 		of("prices", func(tx *store.ReadTx, d *registry.Domain) []any {
 			tld, _ := tx.TLD(d.TLD)
 			return []any{policy.PricesOf(tx, tld, d, tx.Now())}
@@ -247,6 +263,9 @@ func hostInfo(tx *store.ReadTx, name registry.DomainName) string {
 	h, found := tx.Host(name)
 	if !found {
 		return "it does not exist"
+	}
+	if tld, inside := tx.TLDOf(name); !inside || tld.Policy.HostAttributes { // its TLD has gone, and no zone has its addresses
+		return fmt.Sprintf("%+v", []any{h.Provenance, h.Statuses})
 	}
 	return fmt.Sprintf("%+v", []any{h.Provenance, h.Statuses, h.Addresses, h.TTLs})
 }

@@ -18,7 +18,10 @@ func escrowExample(tld *registry.TLD) string {
 # [[escrow]]
 # to = 'sftp://user@host:22/folder/'
 # host_key = 'ssh-ed25519 ...'
-# pgp_key = '''the recipient's public key'''
+# pgp_key = '''
+# -----BEGIN PGP PUBLIC KEY BLOCK-----
+# (the rest of the recipient's public key)
+# '''
 # all_registrars = %t
 `, len(tld.Name.AncestorWithLabels(1)) == countryCodeChars)
 }
