@@ -129,7 +129,9 @@ func (w *world) quoteJaneEverywhere() {
 		"domain": {"name": "applied.example", "roid": "DA1", "registrant": "jane", "launch_phase": {"type": "sunrise"}}}`).GetApplicationId()
 	w.because(quote, "operator", "launch_application_decide", fmt.Sprintf(`{"application_id": %q, "status": %d}`, application, registry.ApplicationRejected))
 	w.passDays(120) // open
-	w.must(`reg-a contact_update {"id": "jane", "email": "mrkother@host.test"}`)
+	update := w.command("reg-a", "contact_update", `{"id": "jane", "email": "mrkother@host.test"}`)
+	update.Cltrid = "for Ms Mrklast"
+	w.apply(update)
 	w.because(quote, "operator", "contact_server_update", `{"id": "jane", "add_statuses": ["serverTransferProhibited"]}`)
 	w.because(quote, "operator", "contact_disclose", `{"id": "jane"}`)
 	w.must(`reg-a org_create {"id": "resale", "roles": [{"type": "reseller"}], "contacts": [{"type": "admin", "id": "jane"}]}`)
@@ -271,13 +273,16 @@ func TestErasureIsDoneInBoundedSteps(t *testing.T) {
 	w.requireNoRowWith("mrkmail")
 }
 
-// TestErasureRepeatedInAnOlderState plays the restore of a backup in which the contact is in use.
+// TestErasureRepeatedInAnOlderState plays the restore of a backup in which the contact is in use,
+// and a case about its name is open.
 func TestErasureRepeatedInAnOlderState(t *testing.T) {
 	for _, former := range []bool{false, true} {
 		w, restored := newJaneWorld(t, registry.MaxFeatureLevel, `@tld.json`), newJaneWorld(t, registry.MaxFeatureLevel, `@tld.json`)
 		for _, both := range []*world{w, restored} {
 			both.must(`reg-a domain_create {"name": "one.example", "registrant": "jane"}`)
+			both.because("about mrkmail@host.test", "operator", "case_open", `{"id": "C-1", "type": "udrp", "names": ["one.example"]}`)
 		}
+		w.must(`operator! case_close {"id": "C-1"}`)
 		w.must(`reg-a contact_update {"id": "jane", "email": "present@host.test"}`)
 		w.must(`reg-a domain_update {"name": "one.example", "registrant": "c-one"}`)
 		w.must(fmt.Sprintf(`operator! contact_erase {"id": "jane", "former": %t}`, former))

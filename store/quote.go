@@ -235,13 +235,15 @@ func (s *search) partsOfVersions(roid registry.ROID, isRelated func() bool) []se
 }
 
 func (s *search) partsOfCase(file *CaseFile) []searchPart {
-	if s.write != nil && file.ClosedAt.IsZero() { // an open case keeps its records
-		return nil
-	}
 	isRelated := func() bool {
 		*s.budget -= 4 * costScan
 		_, found := s.tx.nameOfContactIn(tableCaseName.key().str(file.ID), s.id)
 		return found
+	}
+	// An open case about other names keeps its records. One about the contact's own names has not
+	// prevented the erasure, so it was closed then and a restore has brought it back.
+	if s.write != nil && file.ClosedAt.IsZero() && !isRelated() {
+		return nil
 	}
 	return append(s.partsOfVersions(CaseROID(file.ID), isRelated), once(func() { s.caseFile(file, isRelated) }))
 }

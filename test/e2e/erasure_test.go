@@ -95,6 +95,8 @@ func useMarkedContact(t *testing.T, c *devtest.Cluster) []string {
 	policy := regexp.MustCompile(`(?m)^contacts_at_transfer = .*$`).ReplaceAllString(c.MustCLI("tld", "show", "example"), "contacts_at_transfer = 'copy'")
 	policy = regexp.MustCompile(`(?m)^offer_registrant_extension = .*$`).ReplaceAllString(policy, "offer_registrant_extension = true")
 	c.MustCLI("tld", "apply", "--yes", "-f", clitest.TempFile(t, "example.toml", policy))
+	c.MustCLI("registrar", "set", "registrar-a", "--iana-id", "1001")
+	c.MustCLI("registrar", "set", "registrar-b", "--iana-id", "1002")
 	createMarkedContact(t, c)
 	names := []string{"restored.example", "moved.example", "disputed.example"}
 	for _, name := range names {
