@@ -121,6 +121,7 @@ func smallLists() map[protoreflect.Name]string {
 		"Execute": oneCommand, "CreateToken": oneCommand, "DecideProposal": oneCommand,
 		"KeyList": oneZone, "KeyRoll": oneZone, "KeyImport": oneZone,
 		"ZoneImport":      "a result for each command of the request",
+		"CountMisfits":    "a row for each setting",
 		"ZoneSecondaries": "the secondaries in the node's configuration file",
 		"ReadObject":      "the facts of one object",
 		"ExplainName":     "the name servers of one name",

@@ -114,6 +114,7 @@ var operatorMethods = []string{
 	clusterpb.Admin_GetTLD_FullMethodName,
 	clusterpb.Admin_ListTLDs_FullMethodName,
 	clusterpb.Admin_ListLabels_FullMethodName,
+	clusterpb.Admin_CountMisfits_FullMethodName,
 	clusterpb.Admin_HostUsers_FullMethodName,
 	clusterpb.Admin_GetRegistrar_FullMethodName,
 	clusterpb.Admin_ListRegistrars_FullMethodName,

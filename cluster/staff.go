@@ -63,6 +63,7 @@ var methodsOfOneTLD = []string{
 	clusterpb.Admin_ListTLDs_FullMethodName, // shows the caller's
 	clusterpb.Admin_GetTLD_FullMethodName,
 	clusterpb.Admin_ListLabels_FullMethodName,
+	clusterpb.Admin_CountMisfits_FullMethodName,
 	clusterpb.Admin_ReadObject_FullMethodName,
 	clusterpb.Admin_History_FullMethodName,
 	clusterpb.Admin_Applications_FullMethodName,

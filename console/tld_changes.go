@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"cadastre/admin"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -105,6 +106,13 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	}
 	for _, warning := range policy.Warnings(next) {
 		p.Warnings = append(p.Warnings, "Warning: "+warning+".")
+	}
+	misfits, err := admin.AskMisfits(req.ctx, req.admin, old, next)
+	if err != nil {
+		p.Warnings = append(p.Warnings, "Warning: the names that do not meet the new rules could not be counted. Try cadastre tld apply --dry-run.")
+	}
+	for _, misfit := range misfits {
+		p.Warnings = append(p.Warnings, misfit.String())
 	}
 	return p, req.view(func(tx *store.ReadTx) error {
 		if tx.FeatureLevel() >= registry.LevelTLDRevision {

@@ -84,6 +84,9 @@ func (r *applier) hasIdentityOf(id registry.ContactID, other *registry.Contact) 
 // requireEligibleUsers refuses a new version of a contact with which one of its domains would break
 // a further rule. It looks at the domains only in TLDs where the contact itself becomes worse.
 func (r *applier) requireEligibleUsers(old, next *registry.Contact) error {
+	if r.party == byImport {
+		return nil
+	}
 	var endangered []*registry.TLD
 	for _, tld := range r.tx.TLDs() {
 		if !policy.HasContactRules(&tld.Policy) {

@@ -1313,6 +1313,7 @@ const (
 	Admin_GetTLD_FullMethodName             = "/cadastre.cluster.v1.Admin/GetTLD"
 	Admin_ListTLDs_FullMethodName           = "/cadastre.cluster.v1.Admin/ListTLDs"
 	Admin_ListLabels_FullMethodName         = "/cadastre.cluster.v1.Admin/ListLabels"
+	Admin_CountMisfits_FullMethodName       = "/cadastre.cluster.v1.Admin/CountMisfits"
 	Admin_HostUsers_FullMethodName          = "/cadastre.cluster.v1.Admin/HostUsers"
 	Admin_GetRegistrar_FullMethodName       = "/cadastre.cluster.v1.Admin/GetRegistrar"
 	Admin_ListRegistrars_FullMethodName     = "/cadastre.cluster.v1.Admin/ListRegistrars"
@@ -1398,6 +1399,8 @@ type AdminClient interface {
 	ListTLDs(ctx context.Context, in *ListTLDsRequest, opts ...grpc.CallOption) (*ListTLDsResponse, error)
 	// ListLabels lists the premium or the reserved labels of a TLD, a page with each call.
 	ListLabels(ctx context.Context, in *ListLabelsRequest, opts ...grpc.CallOption) (*ListLabelsResponse, error)
+	// CountMisfits counts the names of a TLD that would not meet the rules of another policy. It reads all domains.
+	CountMisfits(ctx context.Context, in *CountMisfitsRequest, opts ...grpc.CallOption) (*CountMisfitsResponse, error)
 	// HostUsers lists the domains that are delegated to a host, a page with each call.
 	HostUsers(ctx context.Context, in *HostUsersRequest, opts ...grpc.CallOption) (*HostUsersResponse, error)
 	GetRegistrar(ctx context.Context, in *GetRegistrarRequest, opts ...grpc.CallOption) (*Registrar, error)
@@ -1593,6 +1596,16 @@ func (c *adminClient) ListLabels(ctx context.Context, in *ListLabelsRequest, opt
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListLabelsResponse)
 	err := c.cc.Invoke(ctx, Admin_ListLabels_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *adminClient) CountMisfits(ctx context.Context, in *CountMisfitsRequest, opts ...grpc.CallOption) (*CountMisfitsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CountMisfitsResponse)
+	err := c.cc.Invoke(ctx, Admin_CountMisfits_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -2339,6 +2352,8 @@ type AdminServer interface {
 	ListTLDs(context.Context, *ListTLDsRequest) (*ListTLDsResponse, error)
 	// ListLabels lists the premium or the reserved labels of a TLD, a page with each call.
 	ListLabels(context.Context, *ListLabelsRequest) (*ListLabelsResponse, error)
+	// CountMisfits counts the names of a TLD that would not meet the rules of another policy. It reads all domains.
+	CountMisfits(context.Context, *CountMisfitsRequest) (*CountMisfitsResponse, error)
 	// HostUsers lists the domains that are delegated to a host, a page with each call.
 	HostUsers(context.Context, *HostUsersRequest) (*HostUsersResponse, error)
 	GetRegistrar(context.Context, *GetRegistrarRequest) (*Registrar, error)
@@ -2490,6 +2505,9 @@ func (UnimplementedAdminServer) ListTLDs(context.Context, *ListTLDsRequest) (*Li
 }
 func (UnimplementedAdminServer) ListLabels(context.Context, *ListLabelsRequest) (*ListLabelsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListLabels not implemented")
+}
+func (UnimplementedAdminServer) CountMisfits(context.Context, *CountMisfitsRequest) (*CountMisfitsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method CountMisfits not implemented")
 }
 func (UnimplementedAdminServer) HostUsers(context.Context, *HostUsersRequest) (*HostUsersResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method HostUsers not implemented")
@@ -2820,6 +2838,24 @@ func _Admin_ListLabels_Handler(srv interface{}, ctx context.Context, dec func(in
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(AdminServer).ListLabels(ctx, req.(*ListLabelsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Admin_CountMisfits_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CountMisfitsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AdminServer).CountMisfits(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Admin_CountMisfits_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AdminServer).CountMisfits(ctx, req.(*CountMisfitsRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -3897,6 +3933,10 @@ var Admin_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListLabels",
 			Handler:    _Admin_ListLabels_Handler,
+		},
+		{
+			MethodName: "CountMisfits",
+			Handler:    _Admin_CountMisfits_Handler,
 		},
 		{
 			MethodName: "HostUsers",

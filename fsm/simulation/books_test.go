@@ -14,6 +14,7 @@ type invariant string
 
 const (
 	holders     invariant = "holders"      // names begin, change, move and end only as their holders and the rules have it
+	eligible    invariant = "eligible"     // labels and registrants meet the rules of the TLD, unless they came before them
 	codes       invariant = "codes"        // a transfer takes the right code, which is void afterwards
 	servers     invariant = "name servers" // no later registration gains power over a delegation
 	redirects   invariant = "redirects"    // nor over a name that a case redirects
@@ -176,6 +177,7 @@ func (b *books) judge(e *event) {
 		b.periods(e, t)
 	}
 	b.owners(e)
+	b.eligibility(e)
 	b.delegations(e)
 	b.money(e)
 	b.secrets(e)

@@ -144,7 +144,7 @@ func (g *dice) newContact() *fsmpb.ContactCreate {
 
 // contactCreate gives each registrar one or two contacts, so that names share them.
 func (g *dice) contactCreate() proto.Message {
-	c := g.newContact()
+	c := g.describe(g.newContact())
 	c.Id, c.Roid, c.AuthInfo, c.Orgs = g.contactID(), "X", g.secret(), g.orgLinks()
 	if (g.contactOf(g.by) != "" || g.contacts.get(c.Id) != nil) && !g.oneIn(30) {
 		return nil

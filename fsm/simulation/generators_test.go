@@ -34,7 +34,7 @@ type generator struct {
 
 // generators has a row for every command of the log.
 func generators() []generator {
-	return slices.Concat(probeGenerators(), domainGenerators(), objectGenerators(), staffGenerators(), peopleGenerators(), policyGenerators(), verificationGenerators(), clusterGenerators(), erasureGenerators(), zoneGenerators())
+	return slices.Concat(probeGenerators(), domainGenerators(), objectGenerators(), staffGenerators(), peopleGenerators(), policyGenerators(), eligibilityGenerators(), verificationGenerators(), clusterGenerators(), erasureGenerators(), zoneGenerators())
 }
 
 func byRegistrar() sender { return sender{kind: fsmpb.ActorKind_ACTOR_KIND_REGISTRAR} }
@@ -80,7 +80,7 @@ func tldNames() []registry.DomainName { return []registry.DomainName{"one", "two
 
 // labels has two that are variants of each other: ss and sharp s.
 func labels() []string {
-	return []string{"bank", "dns", "gold", "host", "kept", "shop", "strasse", "xn--strae-oqa"}
+	return []string{"404", "bank", "dns", "gold", "host", "kept", "shop", "strasse", "xn--strae-oqa"}
 }
 
 func allNames() (names []registry.DomainName) {

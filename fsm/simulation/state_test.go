@@ -1,6 +1,7 @@
 package simulation_test
 
 import (
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -57,6 +58,7 @@ type state struct {
 	cases        table[openCase]
 	premium      table[registry.PremiumName] // of the loaded lists, by domain name
 	reserved     []registry.DomainName       // of the loaded lists
+	blocked      []registry.DomainName       // those of them that no token opens
 	people       []*registry.Person
 	rules        registry.ApprovalRules
 	frozen       []registry.DomainName
@@ -113,14 +115,17 @@ func (s *state) readSettings(tx *store.ReadTx, verb string) {
 		s.frozen = tx.Frozen()
 	case "premium", "reserved", "tld":
 		s.premium, s.reserved, s.frozen, s.people = table[registry.PremiumName]{}, nil, tx.Frozen(), tx.People()
+		s.blocked = nil
 		for _, tld := range s.tlds.rows {
 			tx.EachPremiumName(tld.Name, "", func(p registry.PremiumName) bool {
 				s.premium = s.premium.with(p.Label+"."+string(tld.Name), &p)
 				return true
 			})
 			tx.EachReserved(tld.Name, "", func(entry registry.ReservedLabel) bool {
-				label := entry.Label
-				s.reserved = append(s.reserved, registry.DomainName(label+".")+tld.Name)
+				name := registry.DomainName(entry.Label+".") + tld.Name
+				if s.reserved = append(s.reserved, name); entry.Class == registry.ClassBlocked {
+					s.blocked = append(s.blocked, name)
+				}
 				return true
 			})
 		}
@@ -196,7 +201,8 @@ func (s *state) isKept(name registry.DomainName) bool {
 }
 
 func (s *state) isReserved(name registry.DomainName) bool {
-	return slices.Contains(s.policyOf(name).ReservedLabels, name.FirstLabel()) || slices.Contains(s.reserved, name)
+	matches := func(label string) bool { return must(path.Match(label, name.FirstLabel())) }
+	return slices.ContainsFunc(s.policyOf(name).ReservedLabels, matches) || isOnList(s.reserved, name)
 }
 
 func (s *state) person(registrar registry.RegistrarID, name string) *registry.Person {

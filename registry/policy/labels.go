@@ -25,11 +25,14 @@ func CheckLabelRules(tld *registry.TLD, name registry.DomainName) error {
 		return hinder(UnavailableShort, "a label has at least %d characters under this TLD, and this one has %d", p.MinLabelLength, length)
 	case p.MaxLabelLength > 0 && length > p.MaxLabelLength:
 		return hinder(UnavailableLong, "a label has at most %d characters under this TLD, and this one has %d", p.MaxLabelLength, length)
-	case p.RefuseDigitsOnly && strings.Trim(label, "0123456789") == "":
+	case p.RefuseDigitsOnly && IsDigitsOnly(label):
 		return hinder(UnavailableDigits, "a label cannot consist only of digits under this TLD")
 	}
 	return nil
 }
+
+// IsDigitsOnly reports whether a label has nothing but the digits 0 to 9.
+func IsDigitsOnly(label string) bool { return strings.Trim(label, "0123456789") == "" }
 
 // ReservedClassOf returns the strictest class in which the TLD withholds the label: by its policy
 // or its list, as a whole label or by a pattern.

@@ -76,16 +76,17 @@ func (s *patternSet) add(pattern registry.ReservedLabel) {
 	s.byAnchor[anchor], s.hasAnchors[len(anchor)] = append(s.byAnchor[anchor], pattern), true
 }
 
-// classOf returns the strictest class of the patterns that match an ASCII label.
+// classOf returns the strictest class of the patterns that match an ASCII label. A pattern matches
+// no other pattern.
 func (s *patternSet) classOf(label string) registry.ReservedClass {
 	class := registry.NotReserved
-	if s.byAnchor == nil || !unicode15.IsASCII(label) {
+	if s.byAnchor == nil || !unicode15.IsASCII(label) || registry.IsLabelPattern(label) {
 		return class
 	}
 	for length, isUsed := range s.hasAnchors {
 		for i := 0; isUsed && i+length <= len(label) && (length > 0 || i == 0); i++ {
 			for _, pattern := range s.byAnchor[label[i:i+length]] {
-				if pattern.Class > class && MatchesPattern(pattern.Label, label) {
+				if pattern.Class > class && matchesPattern(pattern.Label, label) {
 					class = pattern.Class
 				}
 			}
@@ -94,9 +95,9 @@ func (s *patternSet) classOf(label string) registry.ReservedClass {
 	return class
 }
 
-// MatchesPattern reports whether the whole label matches. Only the latest * is ever tried again,
+// matchesPattern reports whether the whole label matches. Only the latest * is ever tried again,
 // so the work is at most the product of the two lengths.
-func MatchesPattern(pattern, label string) bool {
+func matchesPattern(pattern, label string) bool {
 	p, l := 0, 0
 	afterStar, starEnd := -1, 0
 	for l < len(label) {

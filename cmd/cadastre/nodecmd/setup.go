@@ -32,6 +32,7 @@ const (
 type setupOptions struct {
 	tld, tldFile, dir, data, node, address, user string
 	join, from, consoleURL, backupDir            string
+	model                                        string
 }
 
 // NewSetupCommand returns the command "setup".
@@ -42,7 +43,8 @@ func NewSetupCommand(a *cli.App) *cobra.Command {
 		Short: "Set up a node on this machine",
 		Long: `With --tld, sets up the first node of a new registry. It creates a CA, certificates for the node and
 for one staff user, the node's keys and configuration, the cluster and the signed TLD. The prices and
-periods of the TLD are examples: change them in the policy file that setup writes.
+periods of the TLD are examples: change them in the policy file that setup writes. With --policy, the
+TLD starts from one of the model policies in docs/staff/model-policies.md.
 
 With --join, sets up a further node and copies the database from the cluster. --from is a directory
 that you prepare on a machine with the CA and copy here. It holds the files from "cadastre ca node"
@@ -51,6 +53,7 @@ and, in a file named token, a join token from "cadastre cluster token".
 Setup overwrites nothing and leaves nothing running. It prints how to start the node. If it is
 interrupted, run it again with the same options and it continues.`,
 		Example: `  cadastre setup --tld example
+  cadastre setup --tld example --policy city
   cadastre setup --tld-file example.toml --address 192.0.2.1 --console-url https://console.nic.example:8443/
   cadastre setup --join 192.0.2.1 --from n2 --backup-dir /var/lib/cadastre/backups`,
 		Args: cobra.NoArgs,
@@ -65,6 +68,7 @@ interrupted, run it again with the same options and it continues.`,
 	}
 	f := cmd.Flags()
 	f.StringVar(&o.tld, "tld", "", "the TLD of the new registry")
+	f.StringVar(&o.model, "policy", "", "with --tld: the model policy to start from: "+strings.Join(document.ModelNames(), ", "))
 	f.StringVar(&o.tldFile, "tld-file", "", "policy file of the TLD, instead of --tld")
 	f.StringVar(&o.join, "join", "", "join the cluster of the node at this host or host:port")
 	f.StringVar(&o.from, "from", "", "with --join: directory with this node's certificate files and the join token")
@@ -82,6 +86,9 @@ interrupted, run it again with the same options and it continues.`,
 func (o *setupOptions) plan(isSet func(flag string) bool) (*setup, error) {
 	if len(slices.DeleteFunc([]string{o.tld, o.tldFile, o.join}, func(value string) bool { return value == "" })) != 1 {
 		return nil, &cli.UsageError{Reason: "give either --tld TLD or --tld-file FILE for the first node, or --join ADDR for a further node"}
+	}
+	if o.model != "" && o.tld == "" {
+		return nil, &cli.UsageError{Reason: "--policy NAME goes with --tld TLD"}
 	}
 	if (o.join == "") != (o.from == "") {
 		return nil, &cli.UsageError{Reason: "--join ADDR and --from DIR must be used together"}
@@ -202,8 +209,8 @@ func (o *setupOptions) serviceUser() (*user.User, error) {
 	return nil, nil
 }
 
-// policy returns the TLD as the document says, or with usual rules and this node as its name
-// server.
+// policy returns the TLD as the document says, or with the rules of a model or the usual ones and
+// this node as its name server.
 func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
 	if o.tldFile != "" {
 		return tldcmd.ReadTLDFile((&cli.App{}), o.tldFile)
@@ -212,7 +219,15 @@ func (o *setupOptions) policy(address netip.Addr) (*registry.TLD, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--tld: %w", err)
 	}
-	return document.Default(name, []registry.ApexServer{{Name: "a.nic." + name, Addresses: []netip.Addr{address}}}), nil
+	servers := []registry.ApexServer{{Name: "a.nic." + name, Addresses: []netip.Addr{address}}}
+	if o.model == "" {
+		return document.Default(name, servers), nil
+	}
+	tld, err := document.Model(o.model, name, servers)
+	if err != nil {
+		return nil, &cli.UsageError{Reason: "--policy: " + err.Error()}
+	}
+	return tld, nil
 }
 
 // leftovers names what is in the way of a new node.

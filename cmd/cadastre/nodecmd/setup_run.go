@@ -225,6 +225,9 @@ func (s *setup) makeTLD(ctx context.Context) error {
 	})
 	if err == nil {
 		s.app.Printf("Created the TLD %s. Its policy is in %s.\n", s.tld.Name, s.tldFile())
+		if countries := s.tld.Policy.RegistrantCountries; len(countries) > 0 {
+			s.app.Printf("Its registrants must be in %s: see registrant_countries in that file.\n", strings.Join(countries, " or "))
+		}
 	}
 	return err
 }

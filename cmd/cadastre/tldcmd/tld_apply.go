@@ -10,10 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
@@ -33,7 +35,8 @@ func newTLDApplyCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 		Long: `Compares the file with the current policy, shows the difference and asks before it changes anything.
 With "-f -" it reads standard input, which needs --yes. It lists prices that have no effect because
 price_changes already override them. It warns about settings that are allowed but risky; with
---strict it refuses them.
+--strict it refuses them. If the rules on labels or registrants change, it counts the registered names
+that do not meet them. Those names stay, and can be renewed.
 
 The file replaces the whole policy: a key that it leaves out gets its default. Only
 sacrificial_domain, contacts_at_transfer and [approval] keep their current values.`,
@@ -50,9 +53,12 @@ sacrificial_domain, contacts_at_transfer and [approval] keep their current value
 			if err != nil {
 				return err
 			}
-			return flags.WithAdmin(cmd, func(ctx context.Context, client *cli.Client) error {
-				return reviewAndApplyPolicy(ctx, a, client, tld, &how)
-			})
+			client, err := flags.Dial(cmd.Context())
+			if err != nil {
+				return err
+			}
+			defer client.Close()
+			return reviewAndApplyPolicy(cmd.Context(), a, client, tld, &how)
 		},
 	}
 	f := cmd.Flags()
@@ -64,8 +70,12 @@ sacrificial_domain, contacts_at_transfer and [approval] keep their current value
 	return cmd
 }
 
+// reviewAndApplyPolicy has one timeout for reading and one for applying. Counting names and the
+// user's answer, which come between them, may take longer.
 func reviewAndApplyPolicy(ctx context.Context, a *cli.App, client *cli.Client, tld *registry.TLD, how *tldApplication) error {
-	current, err := ReadCurrentPolicy(ctx, client, tld.Name)
+	reading, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+	defer cancel()
+	current, err := ReadCurrentPolicy(reading, client, tld.Name)
 	if err != nil {
 		return err
 	}
@@ -86,12 +96,13 @@ func reviewAndApplyPolicy(ctx context.Context, a *cli.App, client *cli.Client, t
 			return err
 		}
 	}
-	changed, err := changedPrices(ctx, a, client, &tld.Policy)
+	changed, err := changedPrices(reading, a, client, &tld.Policy)
 	if err != nil {
 		return err
 	}
 	document := map[string]any{
 		"tld": tld.Name, "difference": append([]string{}, diff...), "applied": false, "price_changes_in_force": changed, "warnings": append([]string{}, warnings...),
+		"misfits": reportMisfits(ctx, a, client, current.tld, tld),
 	}
 	if len(diff) == 0 || how.dryRun {
 		return a.PrintResult(document, fmt.Sprintf("%d lines differ; nothing was changed.", len(diff)))
@@ -101,12 +112,28 @@ func reviewAndApplyPolicy(ctx context.Context, a *cli.App, client *cli.Client, t
 			return err
 		}
 	}
-	result, err := current.replace(ctx, client, tld, how.reason)
+	applying, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
+	defer cancel()
+	result, err := current.replace(applying, client, tld, how.reason)
 	if err != nil {
 		return err
 	}
 	document["applied"], document["raft_index"] = true, result.GetIndex()
 	return a.PrintResult(document, fmt.Sprintf("Applied to .%s.", tld.Name))
+}
+
+// reportMisfits says how many registered names do not meet the next policy. It returns nil if they
+// could not be counted, which does not keep the policy from being applied.
+func reportMisfits(ctx context.Context, a *cli.App, client *cli.Client, present, next *registry.TLD) []listing.Misfit {
+	misfits, err := admin.AskMisfits(ctx, client, present, next)
+	if err != nil {
+		a.Printf("Warning: the names that do not meet the new rules could not be counted: %v.\n", cli.UserError(err))
+		return nil
+	}
+	for _, misfit := range misfits {
+		a.Printf("%s\n", misfit)
+	}
+	return misfits
 }
 
 // ReadTLDFile reads a policy document from a file, or from standard input if the name is "-".

@@ -2,6 +2,7 @@ package apply
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -11,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"cadastre/admin/labellist"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
@@ -24,6 +26,8 @@ const (
 	// another script.
 	listedLabels  = 10_000
 	foreignLabels = 500
+	// loadedLabels and loadedPatterns are on the reserved list of the state with patterns.
+	loadedLabels, loadedPatterns = 100_000, 1000
 	// stateRounds is the number of times each measurement is made. The states take turns, and the
 	// median counts.
 	stateRounds = 9
@@ -49,7 +53,7 @@ var kinds = []kind{{"domain", (*node).create}, {"contact", (*node).contact}, {"h
 // compareStates prints what creates cost in each state, and how many times as much as in a plain
 // one.
 func compareStates(ctx context.Context, dir string, creates int) (err error) {
-	states := []*state{{name: "plain"}, {name: fmt.Sprint(otherTLDs, " more TLDs"), change: addTLDs}, {name: "long lists", change: addLists}}
+	states := []*state{{name: "plain"}, {name: fmt.Sprint(otherTLDs, " more TLDs"), change: addTLDs}, {name: "long lists", change: addLists}, {name: "patterns", change: addPatterns}}
 	filling, stop := context.WithCancel(ctx)
 	defer stop()
 	var filled sync.WaitGroup
@@ -167,6 +171,28 @@ func addLists(n *node) error {
 		p.ReservedLabels = append(p.ReservedLabels, label)
 	}
 	n.putTLD(tld, "T1", p)
+	return nil
+}
+
+// addPatterns loads a reserved list of labels and of prefixes, suffixes and words, and sets rules on
+// labels. The entries lie among the names that are created, and match none of them.
+func addPatterns(n *node) error {
+	p := defaultPolicy(tld)
+	p.MinLabelLength, p.MaxLabelLength, p.RefuseDigitsOnly = 3, 40, true
+	n.putTLD(tld, "T1", p)
+	entries := []string{"??"}
+	for i := range loadedPatterns - 1 {
+		word := sha256.Sum256([]byte(fmt.Sprint(i)))
+		entries = append(entries, fmt.Sprintf([]string{"%xz*", "*%xz", "*%xz*"}[i%3], word[:3]))
+	}
+	for i := range loadedLabels {
+		word := sha256.Sum256([]byte(fmt.Sprint(i)))
+		entries = append(entries, fmt.Sprintf("load-%xz", word[:6]))
+	}
+	for labels := range slices.Chunk(entries, labellist.Batch) {
+		n.must(&fsmpb.Command{Actor: &fsmpb.Actor{Kind: fsmpb.ActorKind_ACTOR_KIND_OPERATOR, Id: "operator"},
+			Body: &fsmpb.Command_ReservedLoad{ReservedLoad: &fsmpb.ReservedLoad{Tld: tld, Labels: labels}}})
+	}
 	return nil
 }
 

@@ -1,0 +1,48 @@
+package admin
+
+import (
+	"context"
+
+	"cadastre/cluster"
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm"
+	"cadastre/query/listing"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// CountMisfits counts the names of a TLD that would not meet the rules of another policy.
+func (s *Service) CountMisfits(ctx context.Context, req *clusterpb.CountMisfitsRequest) (*clusterpb.CountMisfitsResponse, error) {
+	next := registry.TLD{Policy: fsm.PolicyFromProto(req.GetPolicy())}
+	if err := policy.CheckPatterns(&next); err != nil {
+		return nil, err
+	}
+	out := &clusterpb.CountMisfitsResponse{}
+	err := s.overRegister(ctx, func(ctx context.Context, tx *store.ReadTx) error {
+		tld, found := tx.TLD(registry.DomainName(req.GetTld()))
+		if !found {
+			return cluster.Refuse(registry.CodeObjectDoesNotExist, "tld", req.GetTld(), "there is no such TLD here")
+		}
+		misfits, err := listing.Misfits(ctx, tx, tld, &next.Policy)
+		for _, m := range misfits {
+			out.Misfits = append(out.Misfits, &clusterpb.Misfit{Setting: m.Setting, Names: m.Names, Example: string(m.Example)})
+		}
+		return err
+	})
+	return out, err
+}
+
+// AskMisfits asks a node which names would not meet the next policy of a TLD. It asks nothing for a
+// new TLD, for which present is nil, nor if the rules stay the same.
+func AskMisfits(ctx context.Context, client clusterpb.AdminClient, present, next *registry.TLD) ([]listing.Misfit, error) {
+	misfits := []listing.Misfit{}
+	if present == nil || !listing.HasNewRules(&present.Policy, &next.Policy) {
+		return misfits, nil
+	}
+	answer, err := client.CountMisfits(ctx, &clusterpb.CountMisfitsRequest{Tld: string(next.Name), Policy: fsm.PolicyToProto(&next.Policy)})
+	for _, m := range answer.GetMisfits() {
+		misfits = append(misfits, listing.Misfit{Setting: m.GetSetting(), Names: m.GetNames(), Example: registry.DomainName(m.GetExample())})
+	}
+	return misfits, err
+}

@@ -1,0 +1,121 @@
+package listing
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+
+	"cadastre/registry"
+	"cadastre/registry/policy"
+	"cadastre/store"
+)
+
+// Misfit counts the registered names that do not meet one rule of a policy.
+type Misfit struct {
+	// Setting is the key of the rule.
+	Setting string `json:"setting"`
+	Names   uint64 `json:"names"`
+	// Example is the first of those names.
+	Example registry.DomainName `json:"example"`
+}
+
+// String describes it in a sentence.
+func (m Misfit) String() string {
+	if m.Names == 1 {
+		return fmt.Sprintf("1 registered name does not meet %s: %s. It stays, and can be renewed.", m.Setting, m.Example)
+	}
+	return fmt.Sprintf("%d registered names do not meet %s, such as %s. They stay, and can be renewed.", m.Names, m.Setting, m.Example)
+}
+
+// HasNewRules reports whether the next policy has rules on labels or registrants that differ from
+// those of the present one, so that Misfits is worth its time.
+func HasNewRules(present, next *registry.TLDPolicy) bool {
+	rules := func(p *registry.TLDPolicy) []any {
+		return []any{
+			p.MinLabelLength, p.MaxLabelLength, p.RefuseDigitsOnly, p.LocalContact, p.RequireRegistrantID, p.MaxDomainsPerRegistrant, p.RequireDS,
+			fmt.Sprint(p.RequiredContacts, p.RequiredFields, p.RegistrantCountries, p.RegistrantKinds),
+		}
+	}
+	return !reflect.DeepEqual(rules(present), rules(next)) || len(addedLabels(present, next)) > 0
+}
+
+func addedLabels(present, next *registry.TLDPolicy) []string {
+	had := slices.Sorted(slices.Values(present.ReservedLabels))
+	return slices.DeleteFunc(slices.Clone(next.ReservedLabels), func(label string) bool {
+		_, found := slices.BinarySearch(had, label)
+		return found
+	})
+}
+
+// misfits is one run of Misfits.
+type misfits struct {
+	tx *store.ReadTx
+	// next has the next policy, and added only the labels that it reserves anew.
+	next, added *registry.TLD
+	found       map[string]*Misfit
+	// holders has a row for each registrant, if their names are limited.
+	holders map[[sha256.Size]byte]Misfit
+}
+
+// Misfits counts the names of a TLD that would not meet the rules of its next policy, by setting.
+// It reads all domains. Of the reserved labels it looks only at those that the policy adds.
+func Misfits(ctx context.Context, tx *store.ReadTx, tld *registry.TLD, next *registry.TLDPolicy) ([]Misfit, error) {
+	m := &misfits{
+		tx: tx, next: &registry.TLD{Name: tld.Name, Policy: *next}, found: map[string]*Misfit{}, holders: map[[sha256.Size]byte]Misfit{},
+		added: &registry.TLD{Name: tld.Name, Policy: registry.TLDPolicy{ReservedLabels: addedLabels(&tld.Policy, next)}, Rules: &registry.WorkedOut{}},
+	}
+	tx.EachDomain(func(d *registry.Domain) bool {
+		if d.TLD == tld.Name {
+			m.judge(d)
+		}
+		return ctx.Err() == nil
+	})
+	for _, holder := range m.holders {
+		if holder.Names > uint64(next.MaxDomainsPerRegistrant) {
+			m.add("max_domains_per_registrant", holder.Example, holder.Names)
+		}
+	}
+	var all []Misfit
+	for _, setting := range slices.Sorted(maps.Keys(m.found)) {
+		all = append(all, *m.found[setting])
+	}
+	return all, ctx.Err()
+}
+
+func (m *misfits) add(setting string, name registry.DomainName, count uint64) {
+	if m.found[setting] == nil {
+		m.found[setting] = &Misfit{Setting: setting, Example: name}
+	}
+	found := m.found[setting]
+	found.Names, found.Example = found.Names+count, min(found.Example, name)
+}
+
+func (m *misfits) judge(d *registry.Domain) {
+	switch policy.ReasonOf(policy.CheckLabelRules(m.next, d.Name)) {
+	case policy.UnavailableShort:
+		m.add("min_label_length", d.Name, 1)
+	case policy.UnavailableLong:
+		m.add("max_label_length", d.Name, 1)
+	}
+	if m.next.Policy.RefuseDigitsOnly && policy.IsDigitsOnly(d.Name.FirstLabel()) {
+		m.add("refuse_digits_only", d.Name, 1)
+	}
+	if policy.ReservedClassOf(nil, registry.MaxFeatureLevel, m.added, d.Name.FirstLabel()) != registry.NotReserved {
+		m.add("reserved_labels", d.Name, 1)
+	}
+	for _, v := range slices.CompactFunc(policy.Violations(m.tx, m.next, d), func(a, b policy.Violation) bool { return a.Key == b.Key }) {
+		m.add(v.Key, d.Name, 1)
+	}
+	if m.next.Policy.MaxDomainsPerRegistrant == 0 {
+		return
+	}
+	if c, found := m.tx.Contact(d.Registrant); found {
+		key := sha256.Sum256([]byte(cmp.Or(c.Identity.Key(), " "+c.ID.Key()))) // the space keeps ids apart from numbers
+		holder := m.holders[key]
+		m.holders[key] = Misfit{Names: holder.Names + 1, Example: cmp.Or(holder.Example, d.Name)}
+	}
+}

@@ -1,0 +1,50 @@
+package document
+
+import (
+	"bytes"
+	"embed"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"cadastre/internal/tomlfile"
+	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
+)
+
+// models holds, for each model policy, the settings in which it differs from Default.
+//
+//go:embed models/*.toml
+var models embed.FS
+
+// ModelNames returns the names of the model policies.
+func ModelNames() []string { return []string{"country", "country-companies", "bank", "city", "open"} }
+
+// Model returns a TLD with a model policy. A model that limits the countries of registrants gets the
+// country whose code is the TLD's last label, and keeps its example if that is no country's code.
+func Model(model string, name registry.DomainName, servers []registry.ApexServer) (*registry.TLD, error) {
+	if !slices.Contains(ModelNames(), model) {
+		return nil, fmt.Errorf("there is no model policy %q: the models are %s", model, strings.Join(ModelNames(), ", "))
+	}
+	settings, err := models.ReadFile("models/" + model + ".toml")
+	if err != nil {
+		return nil, err
+	}
+	doc := Of(Default(name, servers))[0]
+	if err := tomlfile.Decode(bytes.NewReader(settings), "the model "+model, doc); err != nil {
+		return nil, err
+	}
+	tld, err := parse(reflect.ValueOf(doc).Elem())
+	if err != nil {
+		return nil, err
+	}
+	country := unicode15.Upper(string(name.AncestorWithLabels(1)))
+	if country == "UK" { // the one country whose TLD is not its code
+		country = "GB"
+	}
+	if len(tld.Policy.RegistrantCountries) > 0 && registry.IsAssignedCountry(country) {
+		tld.Policy.RegistrantCountries = []string{country}
+	}
+	return tld, nil
+}
