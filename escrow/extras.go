@@ -20,6 +20,8 @@ const (
 	// a rebuilt registry would miss: <?cadastre ttl_NS 300?>. Schemas and other programs pass over
 	// them, while ICANN's tests refuse further namespaces.
 	ExtraTarget = "cadastre"
+	// PatternSuffix follows the class in the name of the instruction for a reserved pattern.
+	PatternSuffix = "_pattern"
 )
 
 func (w *writer) extra(name, value string) {

@@ -87,6 +87,8 @@ func (c *content) contact(contact *registry.Contact, isUsed bool) {
 	w.disclose(contact.Disclose)
 	w.additionalEmail(contact.AdditionalEmail)
 	w.checks(contact.Checks)
+	w.extra("kind", string(contact.Kind))
+	w.extra("identity", contact.Identity.String())
 	w.close("contact")
 }
 

@@ -132,5 +132,22 @@ func (c *content) services() {
 	w.b = append(w.b, "<epp:access><epp:all/></epp:access><epp:statement><epp:purpose><epp:admin/><epp:prov/></epp:purpose>"...)
 	w.b = append(w.b, "<epp:recipient><epp:ours/><epp:public/></epp:recipient><epp:retention><epp:stated/></epp:retention></epp:statement>"...)
 	w.close("dcp")
+	c.patterns()
 	w.close("eppParams")
+}
+
+// patterns writes the reserved patterns of the policy and of the list. RFC 9022 has no object for
+// them, so they stand in the one object that is about the whole TLD.
+func (c *content) patterns() {
+	if c.request.Registrar != "" {
+		return
+	}
+	for _, label := range c.tld.Policy.ReservedLabels {
+		if registry.IsLabelPattern(label) {
+			c.w.extra(registry.ClassReserved.String()+PatternSuffix, label+"."+string(c.tld.Name))
+		}
+	}
+	for _, pattern := range c.tld.ReservedPatterns {
+		c.w.extra(pattern.Class.String()+PatternSuffix, pattern.Label+"."+string(c.tld.Name))
+	}
 }

@@ -143,8 +143,10 @@ func (x *document) item(e *xml.StartElement, as role) error {
 	switch kind := schemaKind(schema); {
 	case schema == "rdeHeader":
 		return x.header(e)
-	case schema == "rdeIDN" || schema == "csvIDN" || schema == "rdeEppParams" || schema == "rdePolicy": // the TLD's policy says that here
+	case schema == "rdeIDN" || schema == "csvIDN" || schema == "rdePolicy": // the TLD's policy says that here
 		return x.decoder.Skip()
+	case schema == "rdeEppParams":
+		return x.patterns()
 	case kind == 0:
 		return x.passOver(e)
 	case strings.HasPrefix(schema, "csv"):

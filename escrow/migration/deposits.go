@@ -44,6 +44,10 @@ type deposit struct {
 	isOurs  bool
 	omitted string
 	notHeld []string
+	// patterns are all reserved patterns of the TLD, if hasPatterns is set. A differential deposit
+	// has them only if they have changed.
+	patterns    []*record
+	hasPatterns bool
 }
 
 func (s *Deposits) read(m *importer) error {
@@ -169,6 +173,9 @@ func (m *importer) order(all []*deposit) {
 			m.obstruct("%s builds on the deposit %s, but the one before it here is %s: one is missing", d.file, d.prevID, chain[i-1].id)
 		}
 		m.ranks[d.number], m.asOf, m.counted = i+1, d.watermark, d.counted
+		if d.hasPatterns {
+			m.patterns = d.patterns
+		}
 		m.summary.Deposits = append(m.summary.Deposits, printable(fmt.Sprintf("%s of .%s, %s, %s", d.id, d.tld, d.kind, d.watermark.Format(time.RFC3339))))
 	}
 	m.reportScope(chain[len(chain)-1])

@@ -43,6 +43,10 @@ func (r *record) set(field, value string) bool {
 	case registry.KindRegistrar:
 		return r.setRegistrar(field, value)
 	default:
+		if field == "class" {
+			r.Statuses = append(r.Statuses, classStatus(value))
+			return true
+		}
 		return r.setCommon(field, value)
 	}
 }

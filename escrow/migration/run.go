@@ -28,7 +28,7 @@ type Registry interface {
 	// way.
 	Import(ctx context.Context, commands []*fsmpb.ObjectImport, check bool) ([]*fsmpb.Result, error)
 	// Reserve puts labels on the list of a TLD. A *registry.Error is a refusal.
-	Reserve(ctx context.Context, tld registry.DomainName, labels []string) error
+	Reserve(ctx context.Context, tld registry.DomainName, labels []string, class registry.ReservedClass) error
 }
 
 // Source is the input of an import: Deposits or Tables.
@@ -76,6 +76,8 @@ type importer struct {
 	asOf time.Time
 	// counted holds the counts that the source declares.
 	counted map[registry.ObjectKind]int
+	// patterns are the reserved patterns, which the header of a deposit does not count.
+	patterns []*record
 	// byROID and byName have what was read, named the contacts and hosts that count, domains the
 	// domains with their amendments.
 	byROID, byName, named, domains pile

@@ -53,6 +53,11 @@ func (m *importer) sendNamed() error {
 	if err == nil {
 		err = out.flush()
 	}
+	for _, pattern := range m.patterns {
+		if m.summary.Reserved.Found++; err == nil {
+			err = m.reserve(reserved, pattern)
+		}
+	}
 	for _, tld := range slices.Sorted(maps.Keys(reserved)) {
 		if err == nil && len(reserved[tld]) > 0 {
 			err = m.sendReserved(tld, reserved[tld])
@@ -98,12 +103,13 @@ func (m *importer) reserve(waiting map[registry.DomainName][]*record, r *record)
 	if slices.Contains(r.GetStatuses(), "mirrored") {
 		m.loseNamed(lossMirrored, r, "it mirrored another name; here it is only reserved, and not in the zone")
 	}
-	switch flaw := policy.CheckLabel(name.FirstLabel()); {
+	switch flaw := policy.CheckReservedLabel(name.FirstLabel()); {
 	case tld == nil:
 		m.refuse(r, "it is not directly below a TLD of this registry")
 	case flaw != nil:
 		m.refuse(r, flaw.Error())
-	case slices.Contains(tld.Policy.ReservedLabels, name.FirstLabel()) || name == tld.Policy.SacrificialDomain || policy.OwnName(&tld.Policy, name) != "":
+	case r.reservedClass() != registry.ClassBlocked &&
+		(slices.Contains(tld.Policy.ReservedLabels, name.FirstLabel()) || name == tld.Policy.SacrificialDomain || policy.OwnName(&tld.Policy, name) != ""):
 		m.summary.Reserved.Present++
 	default:
 		if waiting[tld.Name] = append(waiting[tld.Name], r); len(waiting[tld.Name]) == reservedAtOnce {
@@ -115,13 +121,22 @@ func (m *importer) reserve(waiting map[registry.DomainName][]*record, r *record)
 }
 
 // sendReserved takes the way of every list, with its role and its second person.
-func (m *importer) sendReserved(tld registry.DomainName, records []*record) (err error) {
+func (m *importer) sendReserved(tld registry.DomainName, records []*record) error {
+	for _, class := range []registry.ReservedClass{registry.NotReserved, registry.ClassBlocked} {
+		if err := m.sendClass(tld, slices.DeleteFunc(slices.Clone(records), func(r *record) bool { return r.reservedClass() != class }), class); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (m *importer) sendClass(tld registry.DomainName, records []*record, class registry.ReservedClass) (err error) {
 	var labels []string
 	for _, r := range records {
 		labels = append(labels, registry.DomainName(r.GetKey()).FirstLabel())
 	}
-	if !m.DryRun {
-		err = m.Registry.Reserve(m.ctx, tld, labels)
+	if !m.DryRun && len(labels) > 0 {
+		err = m.Registry.Reserve(m.ctx, tld, labels, class)
 	}
 	if refused, is := errors.AsType[*registry.Error](err); is {
 		for _, r := range records {

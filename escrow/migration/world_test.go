@@ -170,9 +170,9 @@ func (w *world) Import(_ context.Context, imports []*fsmpb.ObjectImport, check b
 	return results, nil
 }
 
-func (w *world) Reserve(_ context.Context, tld registry.DomainName, labels []string) error {
+func (w *world) Reserve(_ context.Context, tld registry.DomainName, labels []string, class registry.ReservedClass) error {
 	c := command("operator", "reserved_load", `"tld": %q`, tld)
-	c.GetReservedLoad().Labels = labels
+	c.GetReservedLoad().Labels, c.GetReservedLoad().Class = labels, uint32(class)
 	return fsm.ResultError(w.apply(c)[0])
 }
 

@@ -1,0 +1,143 @@
+package e2e
+
+import (
+	"net/http"
+	"os"
+	"strings"
+	"testing"
+
+	"cadastre/internal/devcluster"
+	"cadastre/registry/policy/document"
+	"cadastre/test/clitest"
+	"cadastre/test/devtest"
+)
+
+// TestManualShowsTheModelPolicies wants each model in the manual as the program has it.
+func TestManualShowsTheModelPolicies(t *testing.T) {
+	page, err := os.ReadFile(manualDir + "/staff/model-policies.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range document.ModelNames() {
+		settings, err := os.ReadFile("../../registry/policy/document/models/" + name + ".toml")
+		if err != nil || !strings.Contains(string(page), "\n"+string(settings)+"```") {
+			t.Errorf("the manual does not show the model %s: %v", name, err)
+		}
+	}
+}
+
+// modelRegistry is a registry with a TLD of each model. Command lines have their words between spaces.
+type modelRegistry struct {
+	t *testing.T
+	*devtest.Cluster
+}
+
+// says runs a command and wants the parts in its output, whatever its exit status.
+func (m modelRegistry) says(line string, parts ...string) {
+	m.t.Helper()
+	r := m.CLI(strings.Fields(line)...)
+	for _, part := range parts {
+		if !strings.Contains(r.Stdout+r.Stderr, part) {
+			m.t.Errorf("%s: want %q in %+v", line, part, r)
+		}
+	}
+}
+
+func (m modelRegistry) does(line string) string {
+	m.t.Helper()
+	return m.MustCLI(strings.Fields(line)...)
+}
+
+// shows wants a name to be known to RDAP and WHOIS and delegated in the DNS, or none of that. No
+// answer may hold a person's identity number.
+func (m modelRegistry) shows(name string, isRegistered bool) {
+	m.t.Helper()
+	status, rdap, err := askRDAP(m.t.Context(), m.Info(), m.Node("n1"), "domain/"+name, devcluster.Files{})
+	if err != nil || (status == http.StatusOK) != isRegistered {
+		m.t.Errorf("RDAP for %s: %d, %v", name, status, err)
+	}
+	whois, err := askWHOIS(m.t.Context(), m.Node("n1"), name)
+	if err != nil || strings.Contains(whois, "Creation Date:") != isRegistered {
+		m.t.Errorf("WHOIS for %s: %s, %v", name, whois, err)
+	}
+	if strings.Contains(rdap+whois, personsNumber) {
+		m.t.Errorf("the public sees the number of a person:\n%s\n%s", rdap, whois)
+	}
+	m.Eventually(catchUpTime, "the DNS for "+name, func() error { return wantDelegation(m.t.Context(), m.Node("n1"), name, isRegistered) })
+}
+
+const (
+	personsNumber = "756.9217.0769.85"
+	modelServers  = " --ns ns1.host.invalid,ns2.host.invalid"
+)
+
+// TestStoryModelPolicies applies each model and meets each of its rules as a registrar does.
+func TestStoryModelPolicies(t *testing.T) {
+	t.Parallel()
+	m := modelRegistry{t, devtest.Start(t, program(t), "--nodes", "1")}
+	for _, pair := range []string{"country li", "country-companies com.li", "bank bank", "city city", "open open"} {
+		tld := strings.Fields(pair)[1]
+		text := devtest.Run(t, program(t), strings.Fields("tld model "+pair+" --server a.nic.example --server b.provider.invalid")...).Stdout
+		text = strings.Replace(text, "disclosed = []", "disclosed = ['id', 'name', 'org', 'street', 'city', 'postal_code', 'phone', 'fax', 'email']", 1)
+		m.does("tld apply --yes --strict -f " + clitest.TempFile(t, tld+".toml", text))
+		m.does("registrar set registrar-a --add-tld " + tld)
+	}
+	m.does("epp create host ns1.host.invalid")
+	m.does("epp create host ns2.host.invalid")
+	const address = " --name N --street S --pc 1 --city C --email a@host.invalid --voice +423.1 --cc "
+	m.does("epp create contact local" + address + "LI --kind person --identity national:CH:" + personsNumber)
+	m.does("epp create contact abroad" + address + "FR")
+	m.does("epp create contact firm" + address + "LI --org Firm --kind organisation --identity company:LI:FL-0001")
+	m.country()
+	m.bank()
+	m.cityAndOpen()
+	m.does("check")
+}
+
+func (m modelRegistry) country() {
+	m.says("epp check domain a.li 123.li gov.li com.li ab.li", "Label too short", "digits only", "Reserved name", "A TLD")
+	m.says("epp create domain one.li --registrant local", "2003", "type admin")
+	m.says("epp create domain one.li --registrant abroad --admin abroad"+modelServers, "2306", "must be in LI")
+	m.shows("one.li", false)
+	m.does("epp create domain one.li --registrant abroad --admin local" + modelServers)
+	m.does("epp create domain ab.li --registrant local --admin local" + modelServers)
+	m.shows("one.li", true)
+	m.says("epp create domain one.com.li --registrant local --admin local", "2003", "field org")
+	m.does("epp create domain one.com.li --registrant firm --admin local" + modelServers)
+	m.shows("one.com.li", true)
+	m.says("epp update contact firm --identity=", "2003", "one.com.li uses this contact")
+
+	stricter := strings.NewReplacer("min_label_length = 2", "min_label_length = 4", "local_contact = 'admin'", "local_contact = ''").Replace(m.does("tld show li"))
+	m.says("tld apply --yes -f "+clitest.TempFile(m.t, "li.toml", stricter), "2 registered names do not meet min_label_length, such as ab.li.",
+		"1 registered name does not meet registrant_countries: one.li.", "Applied to .li.")
+	m.does("epp renew domain ab.li")
+	m.shows("ab.li", true)
+}
+
+func (m modelRegistry) bank() {
+	const create = "epp create domain first.bank --admin local --tech local" + modelServers + " --registrant "
+	m.says("epp check domain bankers.bank", "Reserved name")
+	m.says(create+"firm", "2306", "needs DNSSEC")
+	m.MustCLI(append(strings.Fields(create+"firm --ds"), "12345 13 2 "+strings.Repeat("ab", 32))...)
+	m.says("epp info domain first.bank", "pendingCreate")
+	m.Eventually(catchUpTime, "no delegation before the review", func() error { return wantDelegation(m.t.Context(), m.Node("n1"), "first.bank", false) })
+}
+
+func (m modelRegistry) cityAndOpen() {
+	m.says("epp check domain ab.city my-police-1.city", "Reserved name")
+	for _, letter := range "abcdefghij" {
+		m.does("epp create domain shop-" + string(letter) + ".city --registrant local" + modelServers)
+	}
+	m.says("epp create domain shop-k.city --registrant local"+modelServers, "2306", "at most 10 names")
+	m.shows("shop-j.city", true)
+	m.shows("shop-k.city", false)
+
+	m.says("reserved load --tld open --class blocked -f "+clitest.TempFile(m.t, "words.txt", "*Casino*\nrude\n"), "2 labels blocked")
+	m.says("reserved list --tld open", "*casino*  blocked")
+	m.says("epp check domain my-casino.open de.open", "Blocked name", "Reserved name")
+	m.says("epp create domain my-casino.open --registrant abroad"+modelServers, "2306", "blocked")
+	m.shows("my-casino.open", false)
+	m.does("reserved remove *casino* --tld open")
+	m.does("epp create domain my-casino.open --registrant abroad" + modelServers)
+	m.shows("my-casino.open", true)
+}
