@@ -78,10 +78,11 @@ func (k labelKind) list(req *request) (*list, error) {
 		price := formatAmount(usual.CreateMinor(1)) + " " + tld.Policy.Currency
 		l.Head.Subtitle, l.Empty = "These have prices of their own. Any other name costs "+price+" a year.", "Every name costs "+price+"."
 		l.Columns = append(l.Columns, []column{{"class", "Class", false}, {"create_price", "Registration", true}, {"renew_price", "Renewal", true}, {"restore_price", "Restore", true}}...)
-	} else {
-		l.Columns = append(l.Columns, column{Name: "class", Label: "Class"})
 	}
 	l.Columns = append(l.Columns, column{Name: "source", Label: "Listed in"}, column{Name: "sponsor", Label: "Registered by"})
+	if k == reservedLabels {
+		l.Columns = append(l.Columns, column{Name: "class", Label: "Class"})
+	}
 	if !req.may(load.URL) {
 		l.Head.Subtitle += " Changing the list needs the policy role."
 	}
@@ -109,9 +110,6 @@ func (k labelKind) row(tx *store.ReadTx, tld *registry.TLD, label string, isList
 	if k == premiumLabels {
 		prices := policy.PricesOfNew(tx, tld, name, tx.Now())
 		r.Cells = append(r.Cells, cell{Text: prices.Class}, priceCell(prices.CreateMinor(1)), priceCell(prices.RenewMinor(1)), priceCell(prices.RestoreMinor()))
-	} else {
-		class := max(tx.ReservedClass(tld.Name, label), registry.ClassReserved)
-		r.Cells = append(r.Cells, cell{Text: describeClass(class), Value: class.String()})
 	}
 	if isListed {
 		r.Key, source = label, cell{Text: "The list", Value: "list"}
@@ -123,5 +121,9 @@ func (k labelKind) row(tx *store.ReadTx, tld *registry.TLD, label string, isList
 		sponsor = cell{Text: "A pattern", Class: "soft", Blank: true}
 	}
 	r.Cells = append(r.Cells, source, sponsor)
+	if k == reservedLabels {
+		class := max(tx.ReservedClass(tld.Name, label), registry.ClassReserved)
+		r.Cells = append(r.Cells, cell{Text: describeClass(class), Value: class.String()})
+	}
 	return r
 }

@@ -1,11 +1,15 @@
 package e2e
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"strings"
 	"testing"
 
+	"github.com/miekg/dns"
+
+	"cadastre/cmd/cadastre/devcmd"
 	"cadastre/internal/devcluster"
 	"cadastre/registry/policy/document"
 	"cadastre/test/clitest"
@@ -56,14 +60,25 @@ func (m modelRegistry) shows(name string, isRegistered bool) {
 	if err != nil || (status == http.StatusOK) != isRegistered {
 		m.t.Errorf("RDAP for %s: %d, %v", name, status, err)
 	}
-	whois, err := askWHOIS(m.t.Context(), m.Node("n1"), name)
+	whois, err := devcmd.QueryWHOIS(m.t.Context(), m.Node("n1").WHOIS, name)
 	if err != nil || strings.Contains(whois, "Creation Date:") != isRegistered {
 		m.t.Errorf("WHOIS for %s: %s, %v", name, whois, err)
 	}
 	if strings.Contains(rdap+whois, personsNumber) {
 		m.t.Errorf("the public sees the number of a person:\n%s\n%s", rdap, whois)
 	}
-	m.Eventually(catchUpTime, "the DNS for "+name, func() error { return wantDelegation(m.t.Context(), m.Node("n1"), name, isRegistered) })
+	m.delegates(name, isRegistered)
+}
+
+func (m modelRegistry) delegates(name string, isDelegated bool) {
+	m.t.Helper()
+	m.Eventually(catchUpTime, "the DNS for "+name, func() error {
+		reply, err := devcmd.QueryDNS(m.t.Context(), m.Node("n1").DNS, name+".", dns.TypeNS)
+		if err == nil && (strings.Contains(fmt.Sprint(reply.Ns), "ns1.host.invalid") != isDelegated || (reply.Rcode == dns.RcodeNameError) == isDelegated) {
+			err = fmt.Errorf("it answers\n%s", reply)
+		}
+		return err
+	})
 }
 
 const (
@@ -97,13 +112,13 @@ func TestStoryModelPolicies(t *testing.T) {
 func (m modelRegistry) country() {
 	m.says("epp check domain a.li 123.li gov.li com.li ab.li", "Label too short", "digits only", "Reserved name", "A TLD")
 	m.says("epp create domain one.li --registrant local", "2003", "type admin")
-	m.says("epp create domain one.li --registrant abroad --admin abroad"+modelServers, "2306", "must be in LI")
+	m.says("epp create domain one.li --registrant abroad --contact admin:abroad"+modelServers, "2306", "must be in LI")
 	m.shows("one.li", false)
-	m.does("epp create domain one.li --registrant abroad --admin local" + modelServers)
-	m.does("epp create domain ab.li --registrant local --admin local" + modelServers)
+	m.does("epp create domain one.li --registrant abroad --contact admin:local" + modelServers)
+	m.does("epp create domain ab.li --registrant local --contact admin:local" + modelServers)
 	m.shows("one.li", true)
-	m.says("epp create domain one.com.li --registrant local --admin local", "2003", "field org")
-	m.does("epp create domain one.com.li --registrant firm --admin local" + modelServers)
+	m.says("epp create domain one.com.li --registrant local --contact admin:local", "2003", "field org")
+	m.does("epp create domain one.com.li --registrant firm --contact admin:local" + modelServers)
 	m.shows("one.com.li", true)
 	m.says("epp update contact firm --identity=", "2003", "one.com.li uses this contact")
 
@@ -115,12 +130,12 @@ func (m modelRegistry) country() {
 }
 
 func (m modelRegistry) bank() {
-	const create = "epp create domain first.bank --admin local --tech local" + modelServers + " --registrant "
+	const create = "epp create domain first.bank --contact admin:local --contact tech:local" + modelServers + " --registrant "
 	m.says("epp check domain bankers.bank", "Reserved name")
 	m.says(create+"firm", "2306", "needs DNSSEC")
 	m.MustCLI(append(strings.Fields(create+"firm --ds"), "12345 13 2 "+strings.Repeat("ab", 32))...)
 	m.says("epp info domain first.bank", "pendingCreate")
-	m.Eventually(catchUpTime, "no delegation before the review", func() error { return wantDelegation(m.t.Context(), m.Node("n1"), "first.bank", false) })
+	m.delegates("first.bank", false)
 }
 
 func (m modelRegistry) cityAndOpen() {

@@ -131,7 +131,10 @@ func readLabels(ctx context.Context, client *cli.Client, tld string, reserved bo
 func labelsTable(names []document.PremiumName, reserved bool) string {
 	rows := [][]string{{"LABEL", "CLASS", "CREATE", "RENEW", "RESTORE"}}
 	if reserved {
-		rows = [][]string{{"LABEL", "CLASS"}}
+		rows = [][]string{{"LABEL"}}
+		if slices.ContainsFunc(names, func(n document.PremiumName) bool { return n.Class == registry.ClassBlocked.String() }) {
+			rows[0] = append(rows[0], "CLASS")
+		}
 	}
 	for _, n := range names {
 		row := []string{n.Label, n.Class, n.CreatePrice, n.RenewPrice, n.RestorePrice}
