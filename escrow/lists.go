@@ -74,7 +74,6 @@ func (c *content) eachReserved(emit func(key string) bool) {
 		name := registry.DomainName(label) + "." + c.tld.Name
 		_, isRegistered := c.register.Domain(name)
 		c.notHeld.count("reservations of labels that are registered", isListed && isRegistered)
-		c.notHeld.count("patterns of reserved labels", registry.IsLabelPattern(label))
 		if _, isTLD := c.register.TLD(name); isTLD || isRegistered || registry.IsLabelPattern(label) {
 			continue
 		}

@@ -11,7 +11,7 @@ import (
 	"cadastre/store"
 )
 
-func (w *world) wantRefusal(line, part string) {
+func (w *world) wantAnswer(line, part string) {
 	w.t.Helper()
 	if got := w.run(line); !strings.Contains(got, part) {
 		w.t.Errorf("%.100s: %s, want %q", line, got, part)
@@ -42,8 +42,8 @@ func TestRegistrantsAreCountedInSteps(t *testing.T) {
 		w.view(func(tx *store.ReadTx) { _, hasWork = tx.FirstTask(store.TaskRegistrantCounts) })
 	}
 	w.must(`reg-a domain_create {"name": "last.example", "registrant": "c-one"}`)
-	w.wantRefusal(`reg-a domain_create {"name": "more.example", "registrant": "c-one"}`, "at most 2101 names")
-	w.wantRefusal(`reg-a contact_update {"id": "c-one", "voice": {}}`, "needs the field voice")
+	w.wantAnswer(`reg-a domain_create {"name": "more.example", "registrant": "c-one"}`, "at most 2101 names")
+	w.wantAnswer(`reg-a contact_update {"id": "c-one", "voice": {}}`, "needs the field voice")
 	w.view(func(tx *store.ReadTx) {
 		tx.VerifyCounters(func() bool { return true }, func(m store.CounterMismatch) { t.Errorf("%+v", m) })
 	})
@@ -62,10 +62,10 @@ func TestTooManyPatterns(t *testing.T) {
 	for from := 0; from < 1500; from += 500 {
 		w.must(load(from, from+500))
 	}
-	w.wantRefusal(load(1500, 2000), "2001 patterns, and a TLD has at most 2000")
+	w.wantAnswer(load(1500, 2000), "2001 patterns, and a TLD has at most 2000")
 	w.must(load(1500, 1999))
 	w.must(load(0, 500))
-	w.wantRefusal(`operator tld_put @tld.json {"reserved_labels": ["?", "??"]}`, "at most 2000")
+	w.wantAnswer(`operator tld_put @tld.json {"reserved_labels": ["?", "??"]}`, "at most 2000")
 }
 
 // TestPatternsNeedTheirLevel: an older node would take a pattern for a label, and let names pass
@@ -83,4 +83,17 @@ func TestPatternsNeedTheirLevel(t *testing.T) {
 			}
 		}
 	}
+}
+
+// TestReviewIsForTheRegistrantThatWasSeen: no domain uses the contact yet, so nothing else keeps its
+// number from changing while the request waits.
+func TestReviewIsForTheRegistrantThatWasSeen(t *testing.T) {
+	w := newWorld(t)
+	w.must(`operator tld_put @tld.json {"approval": {"needed_for": [3], "is_given": true}, "registrant_required": false}`)
+	w.must(`operator registrar_create {"id": "reg-a", "roid": "RA", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 100000}`)
+	w.must(`reg-a contact_create @contact.json`)
+	w.must(`reg-a domain_create {"name": "one.example"}`)
+	w.wantAnswer(`reg-a domain_update {"name": "one.example", "registrant": "c-one"}`, "action pending")
+	w.must(`reg-a contact_update {"id": "c-one", "identity": {"type": "tax", "country": "CH", "number": "1"}}`)
+	w.wantAnswer(`as-ann approval_decide {"number": 1, "approve": true}`, "nothing was done")
 }

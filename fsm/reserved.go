@@ -73,3 +73,12 @@ func hasPatterns(c *fsmpb.Command) bool {
 	return slices.ContainsFunc(c.GetTldPut().GetPolicy().GetReservedLabels(), registry.IsLabelPattern) ||
 		slices.ContainsFunc(c.GetReservedLoad().GetLabels(), registry.IsLabelPattern)
 }
+
+// reservedRows returns how many rows a change of the list counts as for the approval rule "lists".
+// One pattern can stand for any number of labels.
+func reservedRows(labels []string) int {
+	if slices.ContainsFunc(labels, registry.IsLabelPattern) {
+		return maxListRows
+	}
+	return len(labels)
+}

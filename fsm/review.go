@@ -151,6 +151,7 @@ func (r *applier) digestOfLinks(command *fsmpb.Command) []byte {
 	sum := sha256.New()
 	if c, found := r.tx.Contact(registry.ContactID(cmp.Or(create.GetRegistrant(), update.GetRegistrant()))); found {
 		sum.Write([]byte(c.ROID))
+		sum.Write([]byte(string(c.Kind) + c.Identity.Key()))
 		for _, postal := range c.Postal {
 			sum.Write([]byte("\x00" + postal.Name + "\x00" + postal.Organization))
 		}

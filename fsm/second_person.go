@@ -184,9 +184,9 @@ func otherApprovalGroup(command *fsmpb.Command, rules *registry.ApprovalRules) r
 	case *fsmpb.Command_PremiumRemove:
 		rows = len(c.PremiumRemove.GetLabels())
 	case *fsmpb.Command_ReservedLoad:
-		rows = len(c.ReservedLoad.GetLabels())
+		rows = reservedRows(c.ReservedLoad.GetLabels())
 	case *fsmpb.Command_ReservedRemove:
-		rows = len(c.ReservedRemove.GetLabels())
+		rows = reservedRows(c.ReservedRemove.GetLabels())
 	case *fsmpb.Command_RegistrarCreate:
 		return moneyGroup(rules, c.RegistrarCreate.GetOpeningDepositMinor(), c.RegistrarCreate.GetCreditLimitMinor())
 	case *fsmpb.Command_RegistrarUpdate:

@@ -20,10 +20,7 @@ func (r *applier) tldPut(c *fsmpb.TLDPut) (*fsmpb.Result, error) {
 	tld.Policy = PolicyFromProto(c.GetPolicy())
 	old, exists := r.tx.TLD(tld.Name)
 	r.fillLeftOut(old, tld)
-	if err := r.takeEligibility(old, tld); err != nil {
-		return nil, err
-	}
-	if err := policy.CheckPolicy(tld.Name, &tld.Policy); err != nil {
+	if err := cmp.Or(r.takeEligibility(old, tld), policy.CheckPolicy(tld.Name, &tld.Policy)); err != nil {
 		return nil, err
 	}
 	if err := policy.CheckBounds(&tld.Policy); err != nil {

@@ -89,3 +89,23 @@ func afterLabel(t table, tld registry.DomainName, after string) key {
 	}
 	return append(t.key().str(string(tld)).tail(after), 0)
 }
+
+// patterns compares the patterns that each TLD's record repeats with those on its list.
+func (c *counterCheck) patterns() {
+	for _, tld := range c.tx.TLDs() {
+		var listed, repeated uint64
+		c.tx.EachReserved(tld.Name, "", func(entry registry.ReservedLabel) bool {
+			if registry.IsLabelPattern(entry.Label) {
+				listed++
+			}
+			return c.next()
+		})
+		for _, pattern := range tld.ReservedPatterns {
+			if c.tx.ReservedClass(tld.Name, pattern.Label) == pattern.Class {
+				repeated++
+			}
+		}
+		c.compare("reserved patterns of ."+string(tld.Name), uint64(len(tld.ReservedPatterns)), listed)
+		c.compare("reserved patterns of ."+string(tld.Name)+" that its list has in the same class", uint64(len(tld.ReservedPatterns)), repeated)
+	}
+}

@@ -47,6 +47,7 @@ func (tx *ReadTx) VerifyCounters(next func() bool, report func(CounterMismatch))
 		c.names()
 	}
 	c.registrants()
+	c.patterns()
 	var openCases uint64
 	tx.EachCaseFile(func(file *CaseFile) bool {
 		if file.ClosedAt.IsZero() {

@@ -210,6 +210,9 @@ func (b *books) groupsOfEffects(e *event) (groups []registry.ApprovalGroup) {
 func groupOfCommand(e *event) registry.ApprovalGroup {
 	rules, c := &e.was.rules, e.executed
 	rows := len(c.GetPremiumLoad().GetNames()) + len(c.GetPremiumRemove().GetLabels()) + len(c.GetReservedLoad().GetLabels()) + len(c.GetReservedRemove().GetLabels())
+	if slices.ContainsFunc(slices.Concat(c.GetReservedLoad().GetLabels(), c.GetReservedRemove().GetLabels()), registry.IsLabelPattern) {
+		rows = 250 // as many as any rule asks for
+	}
 	minor := c.GetRegistrarCreate().GetOpeningDepositMinor() + c.GetRegistrarUpdate().GetDepositMinor()
 	switch {
 	case e.does == "registrar_move" && !c.GetRegistrarMove().GetCheck(), e.does == "host_return", e.does == "contact_erase":

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cadastre/registry"
+	"cadastre/registry/idn/unicode15"
 )
 
 // roleRegistrant stands for the registrant among the roles of required_contacts.
