@@ -32,17 +32,3 @@ func (s *Service) CountMisfits(ctx context.Context, req *clusterpb.CountMisfitsR
 	})
 	return out, err
 }
-
-// AskMisfits asks a node which names would not meet the next policy of a TLD. It asks nothing for a
-// new TLD, for which present is nil, nor if the rules stay the same.
-func AskMisfits(ctx context.Context, client clusterpb.AdminClient, present, next *registry.TLD) ([]listing.Misfit, error) {
-	misfits := []listing.Misfit{}
-	if present == nil || !listing.HasNewRules(&present.Policy, &next.Policy) {
-		return misfits, nil
-	}
-	answer, err := client.CountMisfits(ctx, &clusterpb.CountMisfitsRequest{Tld: string(next.Name), Policy: fsm.PolicyToProto(&next.Policy)})
-	for _, m := range answer.GetMisfits() {
-		misfits = append(misfits, listing.Misfit{Setting: m.GetSetting(), Names: m.GetNames(), Example: registry.DomainName(m.GetExample())})
-	}
-	return misfits, err
-}

@@ -8,9 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"cadastre/admin"
+	"cadastre/cluster/clusterpb"
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/query/listing"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
@@ -107,12 +108,8 @@ func (req *request) planPolicy(old, next *registry.TLD) (*plan, error) {
 	for _, warning := range policy.Warnings(next) {
 		p.Warnings = append(p.Warnings, "Warning: "+warning+".")
 	}
-	misfits, err := admin.AskMisfits(req.ctx, req.admin, old, next)
-	if err != nil {
-		p.Warnings = append(p.Warnings, "Warning: the names that do not meet the new rules could not be counted. Try cadastre tld apply --dry-run.")
-	}
-	for _, misfit := range misfits {
-		p.Warnings = append(p.Warnings, misfit.String())
+	if old != nil && listing.HasNewRules(&old.Policy, &next.Policy) {
+		p.Warnings = append(p.Warnings, req.describeMisfits(put)...)
 	}
 	return p, req.view(func(tx *store.ReadTx) error {
 		if tx.FeatureLevel() >= registry.LevelTLDRevision {
@@ -231,4 +228,16 @@ func findLeavingNames(tx *store.ReadTx, tld *registry.TLD) leavingNames {
 		}
 	}
 	return leaving
+}
+
+// describeMisfits says how many registered names do not meet the rules of a new policy.
+func (req *request) describeMisfits(put *fsmpb.TLDPut) (sentences []string) {
+	answer, err := req.admin.CountMisfits(req.ctx, &clusterpb.CountMisfitsRequest{Tld: put.GetName(), Policy: put.GetPolicy()})
+	if err != nil {
+		return []string{"Warning: the names that do not meet the new rules could not be counted. Try cadastre tld apply --dry-run."}
+	}
+	for _, m := range answer.GetMisfits() {
+		sentences = append(sentences, listing.Misfit{Setting: m.GetSetting(), Names: m.GetNames(), Example: registry.DomainName(m.GetExample())}.String())
+	}
+	return sentences
 }

@@ -149,7 +149,7 @@ func hasField(c *registry.Contact, field string) bool {
 		case "state":
 			text = form.StateProvince
 		}
-		return strings.TrimSpace(text) != ""
+		return strings.Trim(text, " \t\u00a0") != ""
 	})
 }
 

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cadastre/admin"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm"
@@ -125,12 +124,18 @@ func reviewAndApplyPolicy(ctx context.Context, a *cli.App, client *cli.Client, t
 // reportMisfits says how many registered names do not meet the next policy. It returns nil if they
 // could not be counted, which does not keep the policy from being applied.
 func reportMisfits(ctx context.Context, a *cli.App, client *cli.Client, present, next *registry.TLD) []listing.Misfit {
-	misfits, err := admin.AskMisfits(ctx, client, present, next)
+	misfits := []listing.Misfit{}
+	if present == nil || !listing.HasNewRules(&present.Policy, &next.Policy) {
+		return misfits
+	}
+	answer, err := client.CountMisfits(ctx, &clusterpb.CountMisfitsRequest{Tld: string(next.Name), Policy: fsm.PolicyToProto(&next.Policy)})
 	if err != nil {
 		a.Printf("Warning: the names that do not meet the new rules could not be counted: %v.\n", cli.UserError(err))
 		return nil
 	}
-	for _, misfit := range misfits {
+	for _, m := range answer.GetMisfits() {
+		misfit := listing.Misfit{Setting: m.GetSetting(), Names: m.GetNames(), Example: registry.DomainName(m.GetExample())}
+		misfits = append(misfits, misfit)
 		a.Printf("%s\n", misfit)
 	}
 	return misfits
