@@ -11,13 +11,6 @@ import (
 	"cadastre/store"
 )
 
-func (w *world) wantAnswer(line, part string) {
-	w.t.Helper()
-	if got := w.run(line); !strings.Contains(got, part) {
-		w.t.Errorf("%.100s: %s, want %q", line, got, part)
-	}
-}
-
 // TestRegistrantsAreCountedInSteps changes names on both sides of the cursor while ticks count them.
 func TestRegistrantsAreCountedInSteps(t *testing.T) {
 	w := newWorld(t)

@@ -50,12 +50,12 @@ func (s *successor) Import(_ context.Context, commands []*fsmpb.ObjectImport, ch
 }
 
 // Reserve implements migration.Registry.
-func (s *successor) Reserve(_ context.Context, tld registry.DomainName, labels []string) error {
-	return fsm.ResultError(s.apply(operator(root), &fsmpb.ReservedLoad{Tld: string(tld), Labels: labels}, "reserved_load"))
+func (s *successor) Reserve(_ context.Context, tld registry.DomainName, labels []string, class registry.ReservedClass) error {
+	return fsm.ResultError(s.apply(operator(root), &fsmpb.ReservedLoad{Tld: string(tld), Labels: labels, Class: uint32(class)}, "reserved_load"))
 }
 
-// takePolicies gives the successor what no deposit holds and its operator has to bring: policies,
-// premium names and patterns of reserved labels.
+// takePolicies gives the successor what no deposit holds and its operator has to bring: policies
+// and premium names.
 func (s *successor) takePolicies(old *store.ReadTx) {
 	s.now = old.Now()
 	must(0, fsm.ResultError(s.apply(cluster(), &fsmpb.ClusterInit{
@@ -70,12 +70,6 @@ func (s *successor) takePolicies(old *store.ReadTx) {
 		}
 		p.ReservedLabels = slices.Compact(slices.Sorted(slices.Values(p.GetReservedLabels())))
 		must(0, fsm.ResultError(s.apply(operator(root), &fsmpb.TLDPut{Name: string(tld.Name), Roid: "T" + string(tld.Name), Policy: p}, "tld_put")))
-		old.EachReserved(tld.Name, "", func(r registry.ReservedLabel) bool {
-			if registry.IsLabelPattern(r.Label) {
-				must(0, s.Reserve(context.Background(), tld.Name, []string{r.Label}))
-			}
-			return true
-		})
 		for _, label := range labels() {
 			if prices := policy.PricesOfNew(old, tld, registry.DomainName(label+".")+tld.Name, s.now); prices.IsPremium() {
 				must(0, fsm.ResultError(s.apply(operator(root), &fsmpb.PremiumLoad{Tld: string(tld.Name), Names: []*fsmpb.PremiumName{{

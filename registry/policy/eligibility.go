@@ -149,7 +149,7 @@ func hasField(c *registry.Contact, field string) bool {
 		case "state":
 			text = form.StateProvince
 		}
-		return strings.Trim(text, " \t\u00a0") != ""
+		return strings.TrimFunc(text, unicode15.IsSpace) != ""
 	})
 }
 
