@@ -48,7 +48,7 @@ func (w *writer) checks(checks registry.ContactChecks) {
 
 func (w *writer) deadline(d *registry.Domain) {
 	v := d.Verification
-	if v == nil {
+	if v == nil || v.IsHeld && !d.Statuses.Has(registry.StatusServerHold) { // a case's redirect overrides the hold, also after a rebuild
 		return
 	}
 	var fields []string
