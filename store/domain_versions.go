@@ -51,7 +51,7 @@ func (tx *ReadTx) domainVersions(roid registry.ROID) Life {
 				return yield(since, nil)
 			}
 			d := v.Domain()
-			due = d.NextDueAt()
+			due = d.FirstDueAt()
 			return yield(since, d)
 		})
 	}

@@ -85,7 +85,7 @@ func (p *Past) version(roid registry.ROID) (v *Version, isPresent bool) {
 		}
 	}
 	if next != nil && v.Kind == registry.KindDomain && !v.Deleted {
-		if due := v.Domain().NextDueAt(); !due.IsZero() && due.Before(p.before) {
+		if due := v.Domain().FirstDueAt(); !due.IsZero() && due.Before(p.before) {
 			return next.unlessDeleted(), isLast && !next.Deleted
 		}
 	}

@@ -58,7 +58,7 @@ func (tx *Tx) ForgetFormerParents(h *registry.Host) {
 
 // EnsureDue gives a domain its row in the due index, if it should have one.
 func (tx *Tx) EnsureDue(d *registry.Domain) {
-	if at := d.NextDueAt(); !at.IsZero() {
+	if at := d.FirstDueAt(); !at.IsZero() {
 		if row := dueKey(at, d.Name); !tx.has(row) && !tx.standsParked(row, Due{Domain: d.Name}) {
 			tx.set(row, nil)
 		}
@@ -75,7 +75,7 @@ func (tx *Tx) DropStaleDue(cursor string, limit int) string {
 	})
 	for _, rest := range rows {
 		row, name := tableDue.key().tail(rest), registry.DomainName(skipBytes([]byte(rest), 8))
-		if d, found := tx.Domain(name); !found || !bytes.Equal(row, dueKey(d.NextDueAt(), name)) {
+		if d, found := tx.Domain(name); !found || !bytes.Equal(row, dueKey(d.FirstDueAt(), name)) {
 			tx.del(row)
 		}
 	}

@@ -21,6 +21,7 @@ const (
 	StaleExpiry         Kind = "stale-expiry"
 	InvalidDS           Kind = "invalid-ds"
 	WrongCase           Kind = "wrong-case"
+	WrongDeadline       Kind = "wrong-deadline"
 	StrandedReservation Kind = "stranded-reservation"
 	WrongLedger         Kind = "wrong-ledger"
 	WrongIndex          Kind = "wrong-index"

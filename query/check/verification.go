@@ -8,9 +8,6 @@ import (
 	"cadastre/store"
 )
 
-// WrongDeadline is a name whose deadline for verification does not fit its registrant's checks.
-const WrongDeadline Kind = "wrong-deadline"
-
 // isFollowingChecks reports whether ticks are still carrying the checks of a contact to its names.
 func (o *objectCheck) isFollowingChecks(id registry.ContactID) bool {
 	_, found := o.tx.Task(store.TaskVerification, id.Key())

@@ -1,0 +1,29 @@
+package archtest_test
+
+import (
+	"go/ast"
+	"slices"
+	"testing"
+)
+
+// TestPersonalDataNeedALook proves that the code which answers staff does not read the personal
+// fields of a contact itself. It gets them from package history, which wants a record of the look.
+func TestPersonalDataNeedALook(t *testing.T) {
+	// Email is not among them, since registrars have one too; nobody shows it without the name.
+	personal := []string{"Postal", "Voice", "Fax", "AdditionalEmail", "SearchNames", "ShownName"}
+	exempt := []string{
+		"console/order_contact.go", // a registrar's form for its own contact
+		"query/listing/objects.go", // the names of organisation objects, which are public
+	}
+	for _, s := range sources(t) {
+		if s.test || s.made || slices.Contains(exempt, s.path) || !slices.ContainsFunc([]string{"admin", "console", "query/listing", "query/report", "query/check", "query/contactcopy"}, func(p string) bool { return within(s.pkg, p) }) {
+			continue
+		}
+		ast.Inspect(s.file, func(n ast.Node) bool {
+			if selector, ok := n.(*ast.SelectorExpr); ok && slices.Contains(personal, selector.Sel.Name) {
+				t.Errorf("%s:%d reads %s: get personal data from query/history, with a Look", s.path, s.fset.Position(n.Pos()).Line, selector.Sel.Name)
+			}
+			return true
+		})
+	}
+}
