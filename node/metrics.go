@@ -56,7 +56,7 @@ type nodeCollector struct {
 	dnsTruncated, dnsTCPConns, dnsSerial, dnsNames                *prometheus.Desc
 	dnsBehind, dnsRefreshFailures, whoisQueries, whoisRefusals    *prometheus.Desc
 	contactSeconds, dnsTCPRejected, certExpirySecond              *prometheus.Desc
-	unconfirmed, held                                             *prometheus.Desc
+	unconfirmed, held, overdueRequests                            *prometheus.Desc
 	zoneBlocked, zoneKeys, zoneHeld, zoneDelegations, zoneRenewal *prometheus.Desc
 	dnsOverflow, dnsRateLimited, certStale, clientExpirySecond    *prometheus.Desc
 	whoisLimited, whoisAvailability, crawlers, panics             *prometheus.Desc
@@ -96,6 +96,7 @@ func newNodeCollector(n *node) *nodeCollector {
 		dnsBehind:          desc("dns_zone_behind", "1 while the name server serves an older serial than this node's database has, else 0.", "tld"),
 		held:               desc("registrar_changes_held", "Changes that wait for manual review, from registrars that have an hourly change limit."),
 		unconfirmed:        desc("proposals_unconfirmed", "Urgent commands that no second person has confirmed within a day, or that were refused and are not undone yet."),
+		overdueRequests:    desc("data_requests_overdue", "Requests for withheld data that have had no answer for more than 72 hours."),
 		zoneHeld:           desc("zone_held_since_seconds", "Unix time at which publication of the zone was paused, or 0 if it is not paused.", "tld"),
 		zoneDelegations:    desc("zone_delegations", "Delegations in the published zone.", "tld"),
 		zoneRenewal:        desc("zone_signature_renewal_seconds", "Unix time at which the zone's next signatures are due for renewal. A time in the past means that renewal is late.", "tld"),
@@ -194,9 +195,9 @@ func (c *nodeCollector) collectRaft(out chan<- prometheus.Metric) {
 const unconfirmedAfter = 24 * time.Hour
 
 // collectProposals tells how much was done at once that nobody has confirmed within a day, or that was refused and is not undone, and
-// how much waits of registrars with a limit.
+// how much waits of registrars with a limit, and how many requests for data are overdue.
 func (c *nodeCollector) collectProposals(out chan<- prometheus.Metric) {
-	unconfirmed, held := 0, 0
+	unconfirmed, held, overdue := 0, 0, 0
 	_ = c.node.store.View(func(tx *store.ReadTx) error { // a failing store ends the node
 		tx.EachOpenProposal(store.QueueOfUnsettled, 0, func(p *registry.Proposal) bool {
 			if p.State == registry.ProposalDisputed || time.Since(p.At) > unconfirmedAfter {
@@ -210,8 +211,16 @@ func (c *nodeCollector) collectProposals(out chan<- prometheus.Metric) {
 			}
 			return true
 		})
+		tx.EachDataRequest(false, func(r *registry.DataRequest) bool { // oldest first
+			isOverdue := tx.Now().After(r.DueAt())
+			if isOverdue {
+				overdue++
+			}
+			return isOverdue
+		})
 		return nil
 	})
+	gauges(out)(c.overdueRequests, float64(overdue))
 	gauges(out)(c.unconfirmed, float64(unconfirmed))
 	gauges(out)(c.held, float64(held))
 }

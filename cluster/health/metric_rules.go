@@ -109,6 +109,8 @@ var metricRules = []metricRule{
 		about: "cluster", text: "a registrar has {value} unread messages", command: "ask it to poll and acknowledge them; the metric cadastre_poll_queue_overlong names it"},
 	{alert: AlertUnconfirmed, urgency: Soon, series: []string{"cadastre_proposals_unconfirmed"}, op: ">", limit: 0,
 		about: "cluster", text: "urgent commands that are unconfirmed after a day, or refused and not undone: {value}", command: "cadastre approval list"},
+	{alert: "CadastreDataRequestOverdue", urgency: Soon, series: []string{"cadastre_data_requests_overdue"}, op: ">", limit: 0,
+		about: "cluster", text: "requests for withheld data without an answer after 72 hours: {value}", command: "cadastre disclosure request list"},
 	{alert: "CadastreRegistrarChangesHeld", urgency: Soon, series: []string{"cadastre_registrar_changes_held"}, op: ">", limit: 0,
 		about: "cluster", text: "changes that wait for review from registrars with an hourly limit: {value}", command: "ask the registrar whether its credentials were stolen, then: cadastre approval list"},
 }

@@ -388,6 +388,13 @@ groups:
           summary: "{{ $value }} changes wait for review because a registrar exceeded its hourly limit"
           description: "Ask the registrar whether its credentials were stolen. Then decide the changes in `cadastre approval list`. See docs/staff/registrars.md, \"Limit a registrar\"."
 
+      - alert: CadastreDataRequestOverdue
+        expr: max by (job) (cadastre_data_requests_overdue) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} requests for withheld data have had no answer for more than 72 hours"
+          description: "Find them with `cadastre disclosure request list`, answer them, and record that. See docs/staff/data-requests.md, \"Answer a request for withheld data\"."
+
       - alert: CadastreStateDiffers
         expr: cadastre_state_hash_match == 0
         labels: {severity: critical}

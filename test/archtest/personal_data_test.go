@@ -9,8 +9,8 @@ import (
 // TestPersonalDataNeedALook proves that the code which answers staff does not read the personal
 // fields of a contact itself. It gets them from package history, which wants a record of the look.
 func TestPersonalDataNeedALook(t *testing.T) {
-	// Email is not among them, since registrars have one too; nobody shows it without the name.
-	personal := []string{"Postal", "Voice", "Fax", "AdditionalEmail", "SearchNames", "ShownName"}
+	// Email and Fax are not among them, because registrars have fields of those names too.
+	personal := []string{"Postal", "Voice", "AdditionalEmail", "SearchNames", "ShownName"}
 	exempt := []string{
 		"console/order_contact.go", // a registrar's form for its own contact
 		"query/listing/objects.go", // the names of organisation objects, which are public
