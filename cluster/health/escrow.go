@@ -61,8 +61,9 @@ func (r *Reading) escrowFindings(on findingAdder) {
 
 func judgeDeposit(d *clusterpb.EscrowDeposit, now time.Time) (urgency, alert, text string) {
 	if !d.GetOpen() {
-		if d.GetOmitted() > d.GetDomains() {
-			return Soon, "CadastreEscrowLacksNames", "lacks most names: their registrars have no IANA number, and all_registrars is not set"
+		if d.GetOmitted() > 0 {
+			return Soon, "CadastreEscrowLacksNames", fmt.Sprintf(
+				"lacks %d of %d names: their registrars have no IANA number, and all_registrars is not set", d.GetOmitted(), d.GetOmitted()+d.GetDomains())
 		}
 		return "", "", ""
 	}

@@ -229,12 +229,10 @@ func TestEscrowAlarms(t *testing.T) {
 		s.await("reported")
 		s.alerts()
 	}
-	for _, name := range []string{"two.example", "three.example"} { // of a registrar without an IANA number
-		s.run("epp", "-r", "registrar-b", "create", "domain", name)
-	}
+	s.run("epp", "-r", "registrar-b", "create", "domain", "two.example") // it has no IANA number
 	s.midnight()
 	s.await("reported")
-	has(t, s.try("status").Stdout, "lacks most names")
+	has(t, s.try("status").Stdout, "lacks 1 of 2 names")
 	s.alerts("CadastreEscrowLacksNames")
 }
 
