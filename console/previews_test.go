@@ -5,28 +5,30 @@ import "testing"
 // TestPreviewKnowsOfACasesHold: the column "Before" is read from the name.
 func TestPreviewKnowsOfACasesHold(t *testing.T) {
 	s := sample(t)
-	s.delegate(t, "bad.example")
+	s.delegate(t, "held-twice.example")
 	c := s.as(t, "support")
-	const hold = "/domains/bad.example/status?add=serverHold"
+	const hold = "/domains/held-twice.example/status?add=serverHold"
 	c.get(hold).has("Taken out of the DNS No Yes")
-	s.run(t, "case", "open", "AB-1", "--type", "abuse", "--name", "bad.example", "--reason", "report")
-	s.run(t, "case", "act", "AB-1", "hold", "--yes", "--reason", "confirmed")
+	s.run(t, "case", "open", "AB-twice", "--type", "abuse", "--name", "held-twice.example", "--reason", "report")
+	s.run(t, "case", "act", "AB-twice", "hold", "--yes", "--reason", "confirmed")
 	c.get(hold).has("Yes, by a case or the registry lock", "stays when the case closes").lacks("stop working")
+	s.run(t, "case", "close", "AB-twice", "--reason", "done")
 }
 
-func TestPreviewWarnsOfAnOpenAccount(t *testing.T) {
-	s := sample(t)
-	s.run(t, "registrar", "set", "registrar-a", "--source", "127.0.0.0/8")
-	s.as(t, "manager-a").get("/registrars/registrar-a/access/networks?networks=&preview=1").has("log in from any address")
-}
-
-func TestRenewalsLeaveOutANameThatLeavesFirst(t *testing.T) {
-	s := sample(t)
+// TestAccountSeesWhatIsComing: a name that another registrar takes before it expires is no coming
+// renewal, and removing the last network is warned of.
+func TestAccountSeesWhatIsComing(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, 1)
 	const code = "Xk3!p9Qz-Lm27vB#r8Tw"
-	s.run(t, "epp", "create", "domain", "leaving.example", "--auth", code)
+	s.run(t, "epp", "create", "domain", "leaving.example")
 	s.run(t, "clock", "advance", "70d")
+	s.run(t, "epp", "update", "domain", "leaving.example", "--auth", code)
 	const renewals = "/registrars/registrar-a/renewals?before=2030-01-01"
 	s.as(t, "manager-a").get(renewals).has("leaving.example")
 	s.as(t, "manager-b").order("domain/transfer", "name", "leaving.example").submit("Request", "code", code).has("Asked for")
 	s.as(t, "manager-a").get(renewals).lacks("leaving.example")
+
+	s.run(t, "registrar", "set", "registrar-a", "--source", "127.0.0.0/8")
+	s.as(t, "manager-a").get("/registrars/registrar-a/access/networks?networks=&preview=1").has("log in from any address")
 }

@@ -40,4 +40,12 @@ func TestOwnCertificateExpires(t *testing.T) {
 	requireLines(t, "epp", runAs(identity.KindRegistrar, "registrar-a", time.Nanosecond, "epp", "check", "domain", "a.example",
 		"--addr", node.EPP, "--id", "registrar-a", "--password-file", clitest.TempFile(t, "password", "not-reached")),
 		"your certificate expired on", "ask the registry for a new one")
+	requireLines(t, "status", runAs(identity.KindRegistrar, "registrar-a", 99*24*time.Hour, "status", "--addr", node.Admin),
+		"your certificate is that of the registrar registrar-a, but this command needs a staff certificate")
+	requireLines(t, "status of another operator", c.CLI("status").Stdout, "critical ann: the certificate of this operator expires within 2 days")
+	if ca, err = identity.InitCA(filepath.Join(t.TempDir(), "other"), ""); err != nil {
+		t.Fatal(err)
+	}
+	requireLines(t, "status", runAs(identity.KindOperator, "ann", time.Hour, "status", "--addr", node.Admin),
+		"are not from the node's CA", "cadastre ca operator ann")
 }

@@ -127,7 +127,7 @@ func (f *ConnFlags) DialFirst(ctx context.Context, creds *identity.Credentials, 
 		}
 		return client, nil
 	}
-	return nil, BlameExpired(creds.Certificate(), errors.Join(errs...))
+	return nil, blameCertificate(creds, errors.Join(errs...))
 }
 
 // urgentConn marks calls as urgent. Streams only read.
