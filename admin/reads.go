@@ -144,7 +144,7 @@ func registrarMessage(tx *store.ReadTx, r *registry.Registrar) *clusterpb.Regist
 		Currency: r.Currency, CreditLimitMinor: r.CreditLimit, BalanceMinor: tx.BalanceMinor(store.RegistrarAccount(r.ID), r.Currency),
 		CreatedAtMs: cluster.UnixMilli(r.CreatedAt), UpdatedAtMs: cluster.UnixMilli(r.UpdatedAt), LowBalanceMinor: r.LowBalanceMinor,
 		PinsCertificates: r.PinsCertificates,
-		ThinTlds:         names(r.ThinTLDs), QueryRate: r.QueryRate, TransformRate: r.TransformRate, ChangeLimit: r.ChangeLimit,
+		ThinTlds:         names(r.ThinTLDs), QueryRate: r.QueryRate, TransformRate: r.TransformRate, ChangeLimit: r.ChangeLimit, NoAutomation: r.NoAutomation,
 	}
 	out.Public = fsm.PublicToProto(&r.Public)
 	for _, source := range r.Sources {

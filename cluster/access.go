@@ -280,6 +280,9 @@ func mayPropose(command *fsmpb.Command) error {
 	case fsmpb.ActorKind_ACTOR_KIND_REGISTRAR, fsmpb.ActorKind_ACTOR_KIND_OPERATOR:
 		return nil
 	case fsmpb.ActorKind_ACTOR_KIND_SYSTEM:
+		if command.GetDsFollow() != nil || command.GetDsRollback() != nil || command.GetServersFollow() != nil { // from a prober
+			return nil
+		}
 		if command.GetNodeJoin() != nil || command.GetDisclosureRecord() != nil || command.GetEscrowStep() != nil || command.GetDelegationReport() != nil || concernsLogins(command) {
 			return nil
 		}

@@ -35,6 +35,7 @@ func newActionNames() actionNames {
 		"call_end":           "Outcome of a proposal recorded",
 		"maintenance_create": "Maintenance announced", "maintenance_update": "Maintenance changed", "maintenance_cancel": "Maintenance cancelled",
 		"disclosure_grant": "Access to personal data granted", "disclosure_revoke": "Access to personal data revoked", "disclosure_record": "Personal data seen",
+		"ds_follow": "DS records changed as its zone asked", "ds_rollback": "Automatic change of DS records undone", "servers_follow": "Name servers changed as its zone asked",
 		"delegation_report":            "Name servers tested",
 		"contact_verification_request": "Verification requested or withdrawn", "data_request_add": "Request for data recorded", "data_request_answer": "Request for data answered",
 		"escrow_send": "Deposit ordered", "escrow_step": "Deposit under way", "report_sent": "Report sent to ICANN", "freeze": "Registrars' changes frozen or unfrozen",

@@ -35,6 +35,7 @@ func registrarParts(r *registry.Registrar) []registrarPart {
 		{"Credit limit", finance, "credit", "amount", []string{registry.FormatMinorUnits(r.CreditLimit)}},
 		{"Balance warning", finance, "warning", "amount", []string{registry.FormatMinorUnits(r.LowBalanceMinor)}},
 		{"Networks", policy, "access/networks", "networks", []string{strings.Join(networkTexts(r), " ")}},
+		{"Automatic updates", policy, "access/automation", "automation", []string{automationChoice(r.NoAutomation)}},
 		{"Certificates", policy, "access", "", []string{fmt.Sprintf("%x", r.CertificateSHA256)}},
 		{"Password", policy, "password", "", []string{r.PasswordHash}},
 	}

@@ -71,6 +71,7 @@ func registrarRoutes() []route {
 		{Path: one + "/access", Access: names, Page: registrarAccess},
 		{Path: one + "/access/certificate", Access: forTechnicians(registry.PolicyRole), Change: ofRegistrar(pinCertificate)},
 		{Path: one + "/access/unpin", Access: forTechnicians(registry.PolicyRole), Change: ofRegistrar(unpinCertificate)},
+		{Path: one + "/access/automation", Access: forTechnicians(registry.PolicyRole), Change: ofRegistrar(registrarAutomation)},
 		{Path: one + "/access/networks", Access: forTechnicians(registry.PolicyRole), Change: ofRegistrar(registrarNetworks)},
 	})
 }

@@ -21,6 +21,8 @@ type Config struct {
 	TLS *tls.Config
 	// Transfers says who may copy zones; nil: nobody.
 	Transfers *TransferConfig
+	// ChildNotified takes the notifications of DNS operators; nil: they are refused.
+	ChildNotified ChildNotified
 	// Workers is the number of UDP sockets and goroutines per address; default GOMAXPROCS.
 	Workers int
 	// PinWorkers keeps each of them on a processor of its own, on Linux.

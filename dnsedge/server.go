@@ -103,11 +103,18 @@ func New(cfg Config) (*Server, error) {
 		panics:       panics.New(cfg.Logger),
 	}
 	s.setLimiter(limiter)
+	var handlers []slowHandler
+	if cfg.ChildNotified != nil {
+		handlers = append(handlers, cfg.ChildNotified)
+	}
 	if cfg.Transfers != nil {
 		if s.primary, err = newPrimary(*cfg.Transfers, cfg.Logger, s.responder, s.panics); err != nil {
 			return nil, err
 		}
-		s.slow = newSlowPath(s.panics, s.primary)
+		handlers = append(handlers, s.primary)
+	}
+	if len(handlers) > 0 {
+		s.slow = newSlowPath(s.panics, handlers...)
 	}
 	return s, nil
 }

@@ -156,12 +156,13 @@ func court(t *testing.T, before string) *world {
 		`operator disclosure_grant {"id": "GKNOWN", "requester": "court", "certificate_sha256": "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAQ=", "purpose": "case 7", "expires_at_ms": 951782400000}`,
 		`operator reserved_load {"tld": "example", "labels": ["town"]}`, `operator! maintenance_create {"roid": "MKNOWN", `+maintenanceItem+`}`)
 	steps = append(steps, "system session_open "+sessionJSON("operator", "token", registry.LoginByCertificate, "certificate", ""))
+	steps = append(steps, "operator tld_put @tld.json {"+allAutomation+"}", `system ds_follow {"name": "user.example", "digest": "USERDIGEST", "node": "n1", "ds": `+dsOfKey(1)+`}`)
 	steps = append(steps, keySteps()...)
 	if before != "" {
 		steps = append(steps, "operator "+before)
 	}
 	for _, step := range append(steps, "tick") {
-		if answer := w.run(step); !slices.Contains([]string{"ok", "accepted,", "at", "ticked"}, strings.Fields(answer)[0]) {
+		if answer := w.run(w.withDigest(step)); !slices.Contains([]string{"ok", "accepted,", "at", "ticked"}, strings.Fields(answer)[0]) {
 			t.Fatalf("%s: %s", step, answer)
 		}
 	}
@@ -199,7 +200,7 @@ func (w *world) send(s *sender, a *attempt) registry.Code {
 			plain = d.ROID
 		}
 	})
-	c := w.command(s.id, a.verb, strings.NewReplacer("PROOF", proof, "THEDOMAIN", string(plain)).Replace(a.body))
+	c := w.command(s.id, a.verb, strings.NewReplacer("PROOF", proof, "THEDOMAIN", string(plain)).Replace(w.withDigest(a.body)))
 	c.Actor.Kind, c.RequestId, c.Reason = s.kind, nil, "a reason"
 	return registry.Code(w.apply(c).GetCode())
 }

@@ -190,6 +190,9 @@ var allCommands commandTable = map[protoreflect.Name]commandRow{
 	"note_add":                row(5, fromOperator|forSupport, (*checker).noteAdd, (*applier).noteAdd),
 	"domain_import":           row(4, fromOperatorCall, (*checker).domainImport, (*applier).domainImport),
 	"object_import":           row(5, fromOperatorCall, (*checker).objectImport, (*applier).objectImport),
+	"ds_follow":               row(6, fromCluster, (*checker).dsFollow, (*applier).dsFollow),
+	"ds_rollback":             row(6, fromCluster, (*checker).dsRollback, (*applier).dsRollback),
+	"servers_follow":          row(6, fromCluster, (*checker).serversFollow, (*applier).serversFollow),
 	"delegation_report":       row(6, fromCluster, (*checker).delegationReport, (*applier).delegationReport),
 	"keyrelay_create":         row(4, fromRegistrar, (*checker).keyrelayCreate, (*applier).keyrelayCreate),
 

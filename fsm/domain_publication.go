@@ -26,7 +26,7 @@ func (r *applier) markChangedDomain(old, next *registry.Domain) {
 func samePublication(old, next *registry.Domain) bool {
 	return old.IsDelegated() == next.IsDelegated() && isUngranted(old) == isUngranted(next) &&
 		sameNameServers(old, next) && sameSecurity(old, next) && slices.Equal(old.TTLs, next.TTLs) &&
-		sameRedirect(old.Redirect, next.Redirect)
+		old.AutomaticDSAt.IsZero() == next.AutomaticDSAt.IsZero() && sameRedirect(old.Redirect, next.Redirect)
 }
 
 // markDelegationDirty asks for the domain to be published again, with the glue of the name servers

@@ -20,6 +20,9 @@ const (
 	byStaff
 	// byImport brings new objects, and completes those that nothing protects.
 	byImport
+	// byAutomation follows what a domain's own zone asks for. It passes the domain's locks, but no
+	// freeze and no manual review.
+	byAutomation
 )
 
 func partyOf(actor *fsmpb.Actor) party {
@@ -90,6 +93,8 @@ func (r *applier) judge(c change) error {
 	switch r.party {
 	case byRegistrar:
 		return r.judgeRegistrar(c.reach(r, e))
+	case byAutomation:
+		return r.judgeAutomation(c.reach(r, e))
 	case byImport:
 		if reached := c.reach(r, e); reached.domain != nil && !reached.isHarmless {
 			return checkImportMayChange(&r.tx.ReadTx, reached.domain)

@@ -18,6 +18,7 @@ func (r *applier) putDomain(old, next *registry.Domain) {
 	if r.has(registry.LevelPausedPeriods) && next != nil {
 		r.pauseOrResume(old, next)
 	}
+	r.noteManualDS(old, next)
 	if old != nil && old.Pending != nil && (next == nil || next.Pending == nil || next.Pending.Proposal != old.Pending.Proposal) {
 		r.endProposal(old.Pending.Proposal, registry.ProposalVoid, registry.CodeConflict) // unless it has ended
 	}

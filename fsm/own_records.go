@@ -43,6 +43,9 @@ func (r *applier) markOwnRecordsDirty(old, next *registry.TLD) {
 	for _, record := range records {
 		r.markDirty(next.Name, record.Name)
 	}
+	if next.Policy.Automation.DSYNC || old != nil && old.Policy.Automation.DSYNC {
+		r.markDirty(next.Name, policy.NotifyName(next.Name))
+	}
 }
 
 func ownRecordsFromProto(messages []*fsmpb.OwnRecord) (records []registry.OwnRecord) {

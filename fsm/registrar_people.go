@@ -66,7 +66,7 @@ func maySetOwn(p *registry.Person, c *fsmpb.RegistrarUpdate) bool {
 	c.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, _ protoreflect.Value) bool {
 		switch field.Name() {
 		case "id":
-		case "add_certificate_sha256", "remove_certificate_sha256", "add_sources", "remove_sources":
+		case "add_certificate_sha256", "remove_certificate_sha256", "add_sources", "remove_sources", "no_automation":
 			may = keepsNames(p)
 		case "low_balance_minor":
 			may = p.Has(registry.BillingRole) || p.Has(registry.ManagerRole)

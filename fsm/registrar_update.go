@@ -66,6 +66,7 @@ func (r *applier) registrarUpdate(c *fsmpb.RegistrarUpdate) (*fsmpb.Result, erro
 	setIf(&next.QueryRate, c.QueryRate)
 	setIf(&next.TransformRate, c.TransformRate)
 	setIf(&next.ChangeLimit, c.ChangeLimit)
+	setIf(&next.NoAutomation, c.NoAutomation)
 	next.UpdatedAt = r.now
 	r.watchBalance(next.ID)
 	r.tx.PutRegistrar(&next)

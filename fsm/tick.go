@@ -78,6 +78,7 @@ func (r *applier) tick(c *fsmpb.Tick) (*fsmpb.Result, error) {
 	r.carryOnErasures()
 	r.carryOnRetention()
 	r.continueRegistrantCounts()
+	more = r.forgetDSChanges() || more
 	more = r.lapseProposals() || more
 	more = r.forget() || more
 	more = r.tx.CarryOnNameCounts(tickNameLimit, r.repairPrices) || more

@@ -125,7 +125,7 @@ func (n *node) newDNS() (*dnsedge.Server, error) {
 		Identity: dnsedge.Identity{NSID: c.NSID, Version: c.Version}, CookieSecrets: secrets, RateLimit: c.limit(), Proxies: c.Proxies,
 		Tap:    dnsedge.TapConfig{Socket: c.TapSocket},
 		Listen: c.Listen, ListenTLS: c.ListenTLS, Workers: c.Workers, PinWorkers: c.PinWorkers, Source: &zoneSource{store: n.store},
-		Published: n.published.Published, Transfers: transfers, Logger: n.logger.With("service", "dns"),
+		Published: n.published.Published, Transfers: transfers, ChildNotified: n.notices.Add, Logger: n.logger.With("service", "dns"),
 	}
 	if len(c.ListenTLS) > 0 {
 		getCertificate, err := n.ownCertificate("dns", c.TLSCert, c.TLSKey)

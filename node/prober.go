@@ -31,6 +31,7 @@ func (c *ProberConfig) validate() error {
 // openProber gives the node its way to the cluster's probers, and its own if it is to have one.
 func (n *node) openProber() {
 	n.probers = &cluster.Probers{NodeID: n.cfg.NodeID, Store: n.store, Peers: n.peers}
+	n.notices = probe.NewNotices(n.store, n.probers.Request)
 	if n.cfg.Prober.Resolver == "" {
 		return
 	}
@@ -38,15 +39,21 @@ func (n *node) openProber() {
 		NodeID: n.cfg.NodeID, State: n.store, Proposer: n.forwarder, Peers: n.probers, Dir: n.cfg.DataDir, Log: n.logger.With("part", "prober"), Panics: n.panics,
 		Client: probe.NewClient(probe.Config{Resolver: n.cfg.Prober.Resolver, QueriesPerSecond: int(n.cfg.Prober.QueriesPerSecond)}),
 	}
-	n.prober = probe.New(options)
+	n.follower = &probe.Follower{NodeID: options.NodeID, Client: options.Client, State: options.State, Proposer: options.Proposer, Log: options.Log, Panics: options.Panics}
+	n.prober = probe.New(options, n.follower)
 	n.probers.Local = n.prober
 }
 
 func (n *node) startProber(s *stage) {
-	if n.prober != nil {
-		s.start(n.afterCatchingUp("prober", func(ctx context.Context) error {
-			n.keepAt(ctx, "prober", n.prober.Run)
+	start := func(part string, run func(context.Context)) {
+		s.start(n.afterCatchingUp(part, func(ctx context.Context) error {
+			n.keepAt(ctx, part, run)
 			return nil
 		}))
+	}
+	start("notifications", n.notices.Run)
+	if n.prober != nil {
+		start("prober", n.prober.Run)
+		start("tests of new DS records", n.follower.Watch)
 	}
 }

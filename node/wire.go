@@ -58,7 +58,9 @@ type node struct {
 	forwarder   *cluster.Forwarder
 	probers     *cluster.Probers
 	delegations epp.DelegationCounts
-	prober      *probe.Prober // nil: this node asks nothing
+	notices     *probe.Notices
+	follower    *probe.Follower // nil without a prober
+	prober      *probe.Prober   // nil: this node asks nothing
 	grpc        net.Listener
 	// keys are the private halves of the zones' keys on this node; alarms say which zones it cannot publish, keyAlarms what is
 	// wrong with their keys.

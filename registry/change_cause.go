@@ -23,6 +23,12 @@ const (
 	CauseVerification ChangeCause = 20
 	// CauseNotVerified: the name is deleted because that deadline has passed.
 	CauseNotVerified ChangeCause = 21
+	// The causes of changes that follow a domain's own zone.
+	CauseDSFollowed      ChangeCause = 106
+	CauseFirstDS         ChangeCause = 107
+	CauseDSRemoved       ChangeCause = 108
+	CauseDSRolledBack    ChangeCause = 109
+	CauseServersFollowed ChangeCause = 110
 	// CauseErased, CauseErasedAgain and CauseUnused are for contacts and come without names.
 	CauseErased      ChangeCause = 114
 	CauseErasedAgain ChangeCause = 115
@@ -70,6 +76,16 @@ func (c *Change) Why() string {
 		return "erased data came back with a backup and was erased again; send the present data, or delete the contact"
 	case CauseUnused:
 		return "it was unused for longer than the retention period"
+	case CauseDSFollowed:
+		return "its DS records follow the CDS or CDNSKEY records in its zone (RFC 7344)"
+	case CauseFirstDS:
+		return "its DNS operator has asked for first DS records (RFC 9615)"
+	case CauseDSRemoved:
+		return "its zone has asked to remove all DS records (RFC 8078)"
+	case CauseDSRolledBack:
+		return "an automatic change of its DS records broke the name, and is undone"
+	case CauseServersFollowed:
+		return "name servers and glue follow the CSYNC record in the domain's zone (RFC 7477)"
 	case CauseLockReturned:
 		return "the time is over for which its registry lock was lifted"
 	case CauseVerification:

@@ -35,6 +35,7 @@ const (
 	FaultUnknownAlgorithm  Fault = 20
 	FaultAddressNotReached Fault = 21
 	FaultNotTested         Fault = 22
+	FaultNotFollowed       Fault = 106
 )
 
 // Severity says how much a fault matters.
@@ -91,6 +92,7 @@ var faultRows = map[Fault]faultRow{
 	FaultOneNetwork:        {"one_network", SeverityWarning, "All name servers are in one network, so one outage can stop them all.", "network", ""},
 	FaultSlow:              {"slow", SeverityWarning, "The name server SERVER takes more than a second to answer.", "time", ""},
 	FaultUnusedAlgorithm:   {"ds_algorithm_unused", SeverityWarning, "A DS record has an algorithm with which SERVER does not sign the zone's keys.", "", "algorithm"},
+	FaultNotFollowed:       {"not_followed", SeverityWarning, "The domain's zone asks for a change of the delegation that the registry does not make.", "reason", "records"},
 	FaultUnknownAlgorithm:  {"signature_not_verified", SeverityNote, "The signatures at SERVER use an algorithm that the registry cannot verify.", "algorithm", ""},
 	FaultAddressNotReached: {"address_skipped", SeverityNote, "The name server SERVER was not asked at this address.", "reason", ""},
 	FaultNotTested:         {"not_tested", SeverityNote, "The test of SERVER could not be completed.", "reason", ""},

@@ -164,8 +164,14 @@ type Domain struct {
 	// MaxSigLifeSeconds is how long a signature over the DS records should last by the
 	// registrar's wish, 0 if it has none (RFC 5910 section 3.3).
 	MaxSigLifeSeconds uint32
-	Transfer          *Transfer // the latest one, nil if there never was one
-	TTLs              TTLs      // of NS and DS records
+	// AutomaticDSAt is when the DS records last followed the domain's zone, for ShortDSTime.
+	AutomaticDSAt time.Time
+	// AutomationSuspended is set while all DS records are removed because a person did that.
+	AutomationSuspended bool
+	// CDSSignedAt and CSYNCSignedAt date the records that were followed last. Older ones are ignored.
+	CDSSignedAt, CSYNCSignedAt time.Time
+	Transfer                   *Transfer // the latest one, nil if there never was one
+	TTLs                       TTLs      // of NS and DS records
 	// PriceClass is that of the premium name that was registered, "" for the usual prices.
 	PriceClass string
 	// Agreed is what a premium name costs for as long as it is registered.
@@ -373,6 +379,8 @@ type Registrar struct {
 	// ChangeLimit is how many changes of delegations, registrants and authorisation information, and transfers away, it makes within an hour
 	// before further ones wait for staff; 0: any number.
 	ChangeLimit uint32
+	// NoAutomation says that its names do not follow their CDS, CDNSKEY and CSYNC records.
+	NoAutomation bool
 	// TLDs lists where it may register; empty means nowhere.
 	TLDs []DomainName
 	// ThinTLDs lists where its registrations are thin, of the TLDs that leave it to the

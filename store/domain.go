@@ -169,6 +169,10 @@ func domainFields(f *fields, d *registry.Domain) {
 	f.time(160, &d.PausedAt)
 	f.time(161, &d.PeriodsAsOf)
 	optional(f, 650, &d.Verification, verificationDeadlineFields)
+	f.time(590, &d.AutomaticDSAt)
+	f.flag(591, &d.AutomationSuspended)
+	f.time(592, &d.CDSSignedAt)
+	f.time(593, &d.CSYNCSignedAt)
 }
 
 func pendingFields(f *fields, p *registry.PendingAction) {

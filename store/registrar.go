@@ -66,6 +66,7 @@ func registrarFields(f *fields, r *registry.Registrar) {
 	number(f, 143, &r.TransformRate)
 	f.flag(144, &r.PinsCertificates)
 	number(f, 145, &r.ChangeLimit)
+	f.flag(590, &r.NoAutomation)
 	f.flag(146, &r.AwaitsActivation)
 	f.byteLists(147, &r.BarredCertificates)
 	message(f, 170, &r.Public, !r.Public.IsZero(), registrarPublicFields)

@@ -137,7 +137,7 @@ func (g *gathering) add(r *Record) error {
 		}
 	case dns.TypeA, dns.TypeAAAA:
 		g.delegation(r, top).addAddress(g.name(r.Owner), r.Address)
-	case dns.TypeRRSIG, dns.TypeNSEC, dns.TypeNSEC3:
+	case dns.TypeRRSIG, dns.TypeNSEC, dns.TypeNSEC3, TypeDSYNC:
 		c.Own++
 	default:
 		g.skip(r, fmt.Sprintf("a record of type %s is no part of a delegation", dns.TypeToString[r.Type]))

@@ -23,6 +23,9 @@ func OwnNames(tld *registry.TLD) (names []registry.DomainName) {
 			names = append(names, name)
 		}
 	}
+	if tld.Policy.Automation.DSYNC {
+		names = append(names, policy.NotifyName(tld.Name))
+	}
 	return names
 }
 

@@ -49,7 +49,7 @@ func Content(objects Objects, tld *registry.TLD, owner registry.DomainName, seri
 	if len(rrs) == 0 { // a name server keeps its own addresses
 		rrs = parkedRecords(objects, tld, owner)
 	}
-	return append(rrs, ownRecords(tld, owner, len(rrs) > 0)...)
+	return slices.Concat(rrs, ownRecords(tld, owner, len(rrs) > 0), dsyncRecords(tld, owner))
 }
 
 // apexRecords returns the SOA and NS records of the zone itself.
@@ -82,7 +82,7 @@ func delegation(objects Objects, tld *registry.TLD, owner registry.DomainName) [
 	}
 	domain = domain.Shown()
 	rrs := nsRecords(owner, domain.NameServerNames(), policy.TTLSeconds(tld, domain.TTLs, registry.RecordNS))
-	return append(rrs, dsRecords(owner, DelegationSigners(domain), policy.TTLSeconds(tld, domain.TTLs, registry.RecordDS))...)
+	return append(rrs, dsRecords(owner, DelegationSigners(domain), policy.DSTTLSeconds(tld, domain))...)
 }
 
 func nsRecords(owner registry.DomainName, servers []registry.DomainName, ttlSeconds uint32) []dns.RR {

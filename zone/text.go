@@ -15,14 +15,13 @@ import (
 // written out, lower-case names, class and type, single tabs, without the end of the line.
 func Text(rr dns.RR) string {
 	head := rr.Header()
-	// The text of a record begins with that of its header.
-	rdata := strings.TrimPrefix(rr.String(), head.String())
+	rdata := dataText(rr)
 	switch head.Rrtype {
 	case dns.TypeNS, dns.TypeSOA, dns.TypeDS, dns.TypeNSEC3, dns.TypeA, dns.TypeAAAA: // names, hexadecimal digits and base32 only
 		rdata = unicode15.Lower(rdata)
 	}
 	return fmt.Sprintf("%s\t%d\t%s\t%s\t%s", unicode15.Lower(head.Name), head.Ttl, unicode15.Lower(dns.ClassToString[head.Class]),
-		unicode15.Lower(dns.TypeToString[head.Rrtype]), strings.ReplaceAll(rdata, "\t", " "))
+		unicode15.Lower(dns.Type(head.Rrtype).String()), strings.ReplaceAll(rdata, "\t", " "))
 }
 
 // SortKey returns octets whose order is the canonical order of records: by owner (RFC 4034 section 6.1), by type, and

@@ -6068,6 +6068,7 @@ type Registrar struct {
 	Public           *fsmpb.RegistrarPublic `protobuf:"bytes,170,opt,name=public,proto3" json:"public,omitempty"`
 	// Changes within an hour after which further ones wait for staff; 0: none do.
 	ChangeLimit   uint32 `protobuf:"varint,200,opt,name=change_limit,json=changeLimit,proto3" json:"change_limit,omitempty"`
+	NoAutomation  bool   `protobuf:"varint,590,opt,name=no_automation,json=noAutomation,proto3" json:"no_automation,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6254,6 +6255,13 @@ func (x *Registrar) GetChangeLimit() uint32 {
 		return x.ChangeLimit
 	}
 	return 0
+}
+
+func (x *Registrar) GetNoAutomation() bool {
+	if x != nil {
+		return x.NoAutomation
+	}
+	return false
 }
 
 type DisclosureGrantsRequest struct {
@@ -16956,7 +16964,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\asponsor\x18\x02 \x01(\tR\asponsor\"f\n" +
 	"\x10ListTLDsResponse\x12,\n" +
 	"\x04tlds\x18\x01 \x03(\v2\x18.cadastre.cluster.v1.TLDR\x04tlds\x12$\n" +
-	"\rfeature_level\x18\x88\x04 \x01(\rR\ffeatureLevel\"\xce\x05\n" +
+	"\rfeature_level\x18\x88\x04 \x01(\rR\ffeatureLevel\"\xf4\x05\n" +
 	"\tRegistrar\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04roid\x18\x02 \x01(\tR\x04roid\x12\x12\n" +
@@ -16981,7 +16989,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x0etransform_rate\x18\x8f\x01 \x01(\rR\rtransformRate\x12,\n" +
 	"\x11pins_certificates\x18\x90\x01 \x01(\bR\x10pinsCertificates\x129\n" +
 	"\x06public\x18\xaa\x01 \x01(\v2 .cadastre.fsm.v1.RegistrarPublicR\x06public\x12\"\n" +
-	"\fchange_limit\x18\xc8\x01 \x01(\rR\vchangeLimit\"\x19\n" +
+	"\fchange_limit\x18\xc8\x01 \x01(\rR\vchangeLimit\x12$\n" +
+	"\rno_automation\x18\xce\x04 \x01(\bR\fnoAutomation\"\x19\n" +
 	"\x17DisclosureGrantsRequest\"^\n" +
 	"\x18DisclosureGrantsResponse\x12B\n" +
 	"\x06grants\x18\x01 \x03(\v2*.cadastre.cluster.v1.DisclosureGrantRecordR\x06grants\"\xb0\x02\n" +

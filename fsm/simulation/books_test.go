@@ -88,8 +88,10 @@ type books struct {
 
 // registration is a name in somebody's hands, or applied for.
 type registration struct {
-	paidUntil  time.Time
-	importedAt time.Time
+	// beforeAutomation is the version before the last automatic change of DS records, until that is undone.
+	beforeAutomation *registry.Domain
+	paidUntil        time.Time
+	importedAt       time.Time
 	// agreed is the entry of a premium name, and agreedPrices what it cost, at agreedAt.
 	agreed       *registry.PremiumName
 	agreedPrices priceList

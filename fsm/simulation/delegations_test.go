@@ -40,6 +40,7 @@ func (b *books) delegations(e *event) {
 	if strings.HasPrefix(e.does, "launch_") {
 		b.serversOfApplications(e)
 	}
+	b.followed(e)
 	isRelevant := len(e.hosts) > 0 || slices.ContainsFunc(e.touched, func(t touch) bool {
 		return t.effects.has(begins|ends|delegation|redirect) || t.old.IsDelegated() != t.next.IsDelegated() || t.old.Statuses.Has(registry.StatusPendingCreate)
 	})
@@ -110,7 +111,7 @@ func (b *books) ruled(e *event, d *registry.Domain, name registry.DomainName, ho
 	before, isChosen := b.names[d.ROID].power(key)
 	switch {
 	case !isChosen:
-		b.require(e, e.by == d.Sponsor || e.staff != "", servers, "%s of %s got the name server %s from %q", d.Name, d.Sponsor, name, e.by)
+		b.require(e, e.by == d.Sponsor || e.staff != "" || e.verb == "servers_follow", servers, "%s of %s got the name server %s from %q", d.Name, d.Sponsor, name, e.by)
 	case now == before.above || now == "" || !before.wasRuled: // the first registration above an older host rules it
 	case host != nil && e.executed.GetHostUpdate().GetNewName() == string(name): // it follows the rename of its sponsor
 	case host != nil && b.returns[host.ROID] == now:
@@ -137,7 +138,7 @@ func (b *books) ruledByRedirect(e *event, d *registry.Domain, name registry.Doma
 // wentDark sees why resolvers find a domain no more.
 func (b *books) wentDark(e *event, old, d *registry.Domain) {
 	isChangedByStaff := e.sender() != "" && old != d
-	if e.by == old.Sponsor || d.Phase != old.Phase || isChangedByStaff || old.Redirect != nil {
+	if e.by == old.Sponsor || e.verb == "servers_follow" && old != d || d.Phase != old.Phase || isChangedByStaff || old.Redirect != nil {
 		return // its sponsor's own doing, or that of the term, or a decision about it
 	}
 	if d.Verification.Holds() { // which the invariant of deadlines judges

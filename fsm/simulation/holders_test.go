@@ -105,7 +105,7 @@ func (b *books) changed(e *event, t *touch) {
 	}
 	own := t.effects & (ownChanges &^ delegation) // others can move name servers
 	switch {
-	case own == 0, e.does == "domain_server_set", e.isImport():
+	case own == 0, e.does == "domain_server_set", e.isImport(), e.isAutomatic():
 	case t.effects.has(sponsor) && !own.has(code|clientHold): // its contacts follow the policy or the decision; organisations stay behind
 	case e.verb == "tick" && !own.has(code|clientHold) && d.Registrant == "" && len(d.Contacts) == 0 && e.is.isThin(d.Name, d.Sponsor):
 	case e.verb == "tick" && own == settings && len(d.Orgs) < len(old.Orgs) && len(b.moves) > 0:
@@ -113,7 +113,7 @@ func (b *books) changed(e *event, t *touch) {
 		b.require(e, e.does == "domain_update" && e.by == old.Sponsor, holders, "%q changed %s of %s: %v", e.by, d.Name, old.Sponsor, own)
 	}
 	isSameSecurity := sameElements(old.DS, d.DS) && sameElements(old.Keys, d.Keys)
-	b.require(e, isSameSecurity || e.by == old.Sponsor || e.staff != "", holders, "%q changed the DS records of %s of %s", e.by, d.Name, old.Sponsor)
+	b.require(e, isSameSecurity || e.isAutomatic() || e.by == old.Sponsor || e.staff != "", holders, "%q changed the DS records of %s of %s", e.by, d.Name, old.Sponsor)
 }
 
 func isProven(stored registry.AuthInfo, proof *fsmpb.AuthProof, now time.Time) bool {

@@ -171,7 +171,7 @@ func questions(old *store.ReadTx) (all []question) {
 		if found && above.Redirect != nil && name != above.Name && tld.Policy.HostAttributes {
 			continue // the glue is part of the name's own delegation, which is the loss "redirect"
 		}
-		all = append(all, question{"DNS", string(name), func(tx *store.ReadTx) string { return fmt.Sprint(zone.Content(tx, tld, name, 1)) }})
+		all = append(all, question{"DNS", string(name), func(tx *store.ReadTx) string { return fmt.Sprint(zone.Content(withUsualTTLs{tx}, tld, name, 1)) }})
 		if name.Parent() != tld.Name || isAppliedFor(old, tld, name) { // deposits count applications, and do not hold them
 			continue
 		}

@@ -164,7 +164,7 @@ func (z *zoneCheck) content(rrs []byte) ([][]byte, error) {
 			if !z.skipsAddresses {
 				records = append(records, record.Octets)
 			}
-		case typeNS, typeDS, typeMX, typeTXT, typeSRV:
+		case typeNS, typeDS, typeMX, typeTXT, typeSRV, zone.TypeDSYNC:
 			records = append(records, record.Octets)
 		}
 	}

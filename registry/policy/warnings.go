@@ -3,6 +3,7 @@ package policy
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 
 	"cadastre/registry"
@@ -24,6 +25,8 @@ func Warnings(tld *registry.TLD) []string {
 	warn(len(p.ApexServers) == 1, "there is a single name server in apex_servers: if it fails, the TLD is gone")
 	warn(len(p.ApexServers) > 1 && shareOneNetwork(p.ApexServers), "all name servers in apex_servers are in one network: if it fails, the TLD is gone (RFC 2182 section 3.1)")
 	warn(p.Parking.IsOn() && len(tld.Name.AncestorWithLabels(1)) != countryCodeLetters, "parking is on: ICANN's registry agreement does not allow a gTLD to publish addresses for its domains")
+	warn((p.Automation.DS || p.Automation.CSYNC) && slices.Contains(p.Approval.NeededFor, registry.NeedDelegation),
+		"changes of delegations need manual review, so [automation] changes no name that the review applies to")
 	warn(p.RedemptionDays+p.PendingDeleteDays == 0, "redemption_days and pending_delete_days are zero: a domain that is deleted or expires is free at once, for anybody")
 	for _, price := range []struct {
 		key   string

@@ -11,6 +11,7 @@ import (
 
 	"cadastre/internal/dnswire"
 	"cadastre/registry"
+	"cadastre/zone"
 )
 
 // maxRecordsOfType is the most records of one type at a name that BIND takes from a primary unless
@@ -65,6 +66,8 @@ func (r *wireRecord) checkReadable() error {
 		return bytesThenName(data, 2)
 	case dns.TypeSRV:
 		return bytesThenName(data, 6)
+	case zone.TypeDSYNC:
+		return bytesThenName(data, 5)
 	case dns.TypeTXT:
 		return checkStrings(data)
 	case wireDS, dns.TypeCDS:

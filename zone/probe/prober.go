@@ -1,8 +1,10 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -107,6 +109,10 @@ func (p *Prober) Test(ctx context.Context, d *registry.Delegation, urgency regis
 	}
 	test := p.Client.Session(tld, urgency).Test(ctx, d)
 	test.Node = p.NodeID
+	if urgency == registry.Urgent {
+		test.Findings = append(test.Findings, p.unfollowed(ctx, tld, d)...)
+		slices.SortStableFunc(test.Findings, func(a, b registry.Finding) int { return cmp.Compare(a.Fault.Severity(), b.Fault.Severity()) })
+	}
 	return test, nil
 }
 

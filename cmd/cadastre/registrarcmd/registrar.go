@@ -50,6 +50,7 @@ type RegistrarDocument struct {
 	QueryRate        uint32   `json:"query_rate"`
 	TransformRate    uint32   `json:"transform_rate"`
 	ChangeLimit      uint32   `json:"change_limit"`
+	NoAutomation     bool     `json:"no_automation"`
 	CreatedAt        string   `json:"created_at"`
 
 	Public    registrarPublicDocument `json:"public"`
@@ -87,7 +88,7 @@ func registrarDocumentOf(r *clusterpb.Registrar) RegistrarDocument {
 		ID: r.GetId(), ROID: r.GetRoid(), Name: r.GetName(), Email: r.GetEmail(), URL: r.GetUrl(), IANAID: r.GetIanaId(),
 		State: registry.RegistrarState(r.GetState()).String(), TLDs: append([]string{}, r.GetTlds()...), Currency: r.GetCurrency(),
 		Balance: registry.FormatMinorUnits(r.GetBalanceMinor()), CreditLimit: registry.FormatMinorUnits(r.GetCreditLimitMinor()), LowBalance: registry.FormatMinorUnits(r.GetLowBalanceMinor()),
-		Sources: append([]string{}, r.GetSources()...), ThinTLDs: append([]string{}, r.GetThinTlds()...), QueryRate: r.GetQueryRate(), TransformRate: r.GetTransformRate(), ChangeLimit: r.GetChangeLimit(),
+		Sources: append([]string{}, r.GetSources()...), ThinTLDs: append([]string{}, r.GetThinTlds()...), QueryRate: r.GetQueryRate(), TransformRate: r.GetTransformRate(), ChangeLimit: r.GetChangeLimit(), NoAutomation: r.GetNoAutomation(),
 		Public: registrarPublicDocumentOf(r.GetPublic()), Certificates: []string{}, PinsCertificates: r.GetPinsCertificates() || len(r.GetCertificateSha256()) > 0, CreatedAt: cli.FormatTime(r.GetCreatedAtMs()), UpdatedAt: cli.FormatTime(r.GetUpdatedAtMs()),
 	}
 	for _, fingerprint := range r.GetCertificateSha256() {

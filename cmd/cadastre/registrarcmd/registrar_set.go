@@ -26,6 +26,7 @@ type registrarChange struct {
 	addTLDs, removeTLDs                   []string
 	credit, deposit, changeReason         string
 	lowBalance                            string
+	noAutomation                          bool
 	addSources, removeSources             []string
 	addThin, removeThin                   []string
 	queryRate, transformRate, changeLimit uint32
@@ -78,6 +79,7 @@ func newRegistrarSetCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	f.StringSliceVar(&change.removeSources, "remove-source", nil, "network to take away; without its last one, the registrar may log in from anywhere (repeatable)")
 	f.Uint32Var(&change.queryRate, "query-rate", 0, "queries a second on one node; 0 selects the default of 1000")
 	f.Uint32Var(&change.transformRate, "transform-rate", 0, "changes a second on one node; 0 selects the default of 200")
+	f.BoolVar(&change.noAutomation, "no-automation", false, "its names do not follow their CDS, CDNSKEY and CSYNC records; --no-automation=false takes this back")
 	f.Uint32Var(&change.changeLimit, "change-limit", 0, "hourly limit on outgoing transfers and changes of delegation, registrant or transfer code; further ones wait for manual review; 0: no limit")
 	f.StringVar(&change.credit, "credit-limit", "", "how far the account may go below zero")
 	f.StringVar(&change.lowBalance, "low-balance", "", "tell the registrar when the balance falls below this; 0: never")
@@ -146,6 +148,9 @@ func registrarUpdate(a *cli.App, cmd *cobra.Command, id string, c *registrarChan
 			}
 			*field.into = &minor
 		}
+	}
+	if given("no-automation") {
+		update.NoAutomation = &c.noAutomation
 	}
 	var err error
 	if update.State, err = parseRegistrarState(c.state); err != nil {

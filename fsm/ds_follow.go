@@ -1,0 +1,164 @@
+package fsm
+
+import (
+	"bytes"
+	"cmp"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/registry/policy"
+)
+
+// Nodes read and verify what a domain's own zone asks for, outside the state machine. This file
+// and servers_follow.go decide whether it is done.
+
+// dsChangesStep bounds the domains whose DS records get their usual TTL back in one tick.
+const dsChangesStep = 100
+
+func (k *checker) dsFollow(c *fsmpb.DSFollow) {
+	k.name("name", c.GetName())
+	k.sha256("digest", c.GetDigest())
+	k.text("node", c.GetNode())
+	k.timeInRange("signed_at", c.GetSignedAtMs())
+	k.delegationSigners(c.GetDs())
+	k.publicKeys(c.GetKeys())
+	k.require(c.GetRemoveAll() == (len(c.GetDs())+len(c.GetKeys()) == 0), "ds", "", "there are either new records, or all are to be removed")
+}
+
+func (k *checker) dsRollback(c *fsmpb.DSRollback) {
+	k.name("name", c.GetName())
+	k.sha256("digest", c.GetDigest())
+}
+
+// followedDomain returns a domain if it still has the delegation that a node has asked, so that a
+// command that comes twice or late changes nothing.
+func (r *applier) followedDomain(name string, digest []byte) (*registry.Domain, *registry.TLD, *registry.Registrar, error) {
+	d, tld, err := r.pendingDomain(name)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	if !bytes.Equal(digest, d.DelegationDigest()) {
+		return nil, nil, nil, refuse(registry.CodeConflict, "name", name, "the delegation has changed since its name servers were asked")
+	}
+	sponsor, _ := r.tx.Registrar(d.Sponsor)
+	return d, tld, sponsor, nil
+}
+
+// requireNotReplayed refuses records that were signed before those that were followed last
+// (RFC 7344 section 6.2).
+func requireNotReplayed(d *registry.Domain, signedAt, last time.Time) error {
+	if signedAt.Before(last) {
+		return refuse(registry.CodeConflict, "name", string(d.Name), "the records were signed before those that the registry followed last")
+	}
+	return nil
+}
+
+// dsFollow gives a domain the DS records or keys that its zone asks for.
+func (r *applier) dsFollow(c *fsmpb.DSFollow) (*fsmpb.Result, error) {
+	old, tld, sponsor, err := r.followedDomain(c.GetName(), c.GetDigest())
+	if err != nil {
+		return nil, err
+	}
+	next := *old
+	next.DS, next.Keys, next.CDSSignedAt = nil, nil, time.UnixMilli(c.GetSignedAtMs()).UTC()
+	if err := cmp.Or(policy.CheckFollowDS(tld, sponsor, old), r.addSecurity(tld, &next, c.GetDs(), c.GetKeys())); err != nil {
+		return nil, err
+	}
+	if sameSecurity(old, &next) {
+		return ok(), nil
+	}
+	cause := registry.CauseFirstDS // for which the DNS operator's zone vouches, not an earlier key
+	if old.IsSigned() {
+		if err := requireNotReplayed(old, next.CDSSignedAt, old.CDSSignedAt); err != nil {
+			return nil, err
+		}
+		cause = registry.CauseDSFollowed
+	}
+	next.AutomaticDSAt = time.Time{}
+	if next.IsSigned() {
+		next.AutomaticDSAt = r.now
+		r.tx.PutDSChange(&registry.DSChange{At: r.now, Name: old.Name, Node: c.GetNode(), DS: old.DS, Keys: old.Keys})
+	} else {
+		cause = registry.CauseDSRemoved
+	}
+	defer r.as(byAutomation)()
+	r.putFollowed(old, &next, cause)
+	return ok(), nil
+}
+
+// dsRollback brings back the DS records that an automatic change has just replaced. It restores
+// what was allowed before, so no rule of the policy is asked again.
+func (r *applier) dsRollback(c *fsmpb.DSRollback) (*fsmpb.Result, error) {
+	old, _, _, err := r.followedDomain(c.GetName(), c.GetDigest())
+	if err != nil {
+		return nil, err
+	}
+	change, found := r.tx.DSChange(old)
+	switch {
+	case !found || !change.IsOnTrial(old, r.now) || !old.IsTestable():
+		return nil, refuse(registry.CodeStatusProhibits, "name", c.GetName(), "there is no recent automatic change of its DS records to undo")
+	case r.tx.IsFrozen(old.TLD):
+		return nil, errFrozen(c.GetName())
+	}
+	next := *old
+	next.DS, next.Keys, change.IsUndone = change.DS, change.Keys, true
+	r.tx.PutDSChange(change)
+	r.putFollowed(old, &next, registry.CauseDSRolledBack)
+	return ok(), nil
+}
+
+// putFollowed writes an automatic change, and tells the registrar.
+func (r *applier) putFollowed(old, next *registry.Domain, cause registry.ChangeCause) {
+	r.serverUpdated(&next.Provenance)
+	r.putDomain(old, next)
+	r.notifyRegistryChange(registry.KindDomain, &next.Provenance, string(next.Name), cause)
+}
+
+// judgeAutomation applies the rules of the gate that hold for a change which a domain's own zone
+// asks for. Nobody is there to wait for staff, so what needs manual review is refused.
+func (r *applier) judgeAutomation(reached reach) error {
+	if err := cmp.Or(r.requireUnfrozen(&reached), r.requireUnlocked(&reach{links: reached.links})); err != nil {
+		return err
+	}
+	if found := r.reviewOf(&reached); found.need != 0 {
+		return refuse(registry.CodeStatusProhibits, "name", "", "the registry has to agree to such a change, so only the registrar can ask for it")
+	}
+	return nil
+}
+
+// noteManualDS notes in the next version of a domain that a person has changed its DS records.
+// Removing all of them suspends automation, or the next scan would bring them back (RFC 10026).
+func (r *applier) noteManualDS(old, next *registry.Domain) {
+	if old == nil || next == nil || r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_SYSTEM || sameSecurity(old, next) {
+		return
+	}
+	tld, found := r.tx.TLD(next.TLD)
+	next.AutomationSuspended = found && tld.Policy.Automation.DS && !next.IsSigned()
+	next.AutomaticDSAt = time.Time{}
+}
+
+// forgetDSChanges gives DS records their usual TTL back once an automatic change is old enough. It
+// reports whether more are due.
+func (r *applier) forgetDSChanges() (more bool) {
+	var due []*registry.DSChange
+	r.tx.EachDSChange(time.Time{}, func(c *registry.DSChange) bool {
+		isDue := r.now.Sub(c.At) >= registry.ShortDSTime
+		if isDue {
+			due = append(due, c)
+		}
+		return isDue && len(due) < dsChangesStep
+	})
+	for _, c := range due {
+		if d, found := r.tx.Domain(c.Name); found && d.AutomaticDSAt.Equal(c.At) {
+			if r.hasVersion(d.ROID) { // history keeps one version for each command
+				return true
+			}
+			next := *d
+			next.AutomaticDSAt = time.Time{}
+			r.putDomain(d, &next)
+		}
+		r.tx.DeleteDSChange(c)
+	}
+	return len(due) == dsChangesStep
+}

@@ -1,0 +1,57 @@
+package policy
+
+import "cadastre/registry"
+
+// CheckFollowDS reports whether the DS records of a domain may follow its CDS and CDNSKEY records.
+// Locks are no obstacle, because a name whose keys roll would stop resolving (RFC 10026).
+func CheckFollowDS(tld *registry.TLD, sponsor *registry.Registrar, d *registry.Domain) error {
+	switch a := &tld.Policy.Automation; {
+	case !a.DS:
+		return refuseFollowing(d, "the TLD does not update DS records automatically")
+	case !d.IsSigned() && !a.FirstDS:
+		return refuseFollowing(d, "the TLD does not add first DS records automatically")
+	}
+	return checkFollow(sponsor, d)
+}
+
+// CheckFollowServers reports whether the name servers of a domain may follow its CSYNC record.
+func CheckFollowServers(tld *registry.TLD, sponsor *registry.Registrar, d *registry.Domain) error {
+	switch {
+	case !tld.Policy.Automation.CSYNC:
+		return refuseFollowing(d, "the TLD does not update name servers automatically")
+	case !d.IsSigned():
+		return refuseFollowing(d, "only a name with DS records can ask for other name servers (RFC 7477 section 2)")
+	case d.IsLockInForce():
+		return refuseFollowing(d, "a registry lock or a case protects the name servers")
+	}
+	return checkFollow(sponsor, d)
+}
+
+func checkFollow(sponsor *registry.Registrar, d *registry.Domain) error {
+	switch {
+	case sponsor == nil || sponsor.NoAutomation:
+		return refuseFollowing(d, "its registrar has opted out of automatic updates")
+	case d.AutomationSuspended:
+		return refuseFollowing(d, "all its DS records were removed by hand, which suspends automatic updates until its registrar adds one")
+	case !d.IsTestable():
+		return refuseFollowing(d, "its own name servers are not in the zone")
+	}
+	return nil
+}
+
+func refuseFollowing(d *registry.Domain, reason string) error {
+	return &registry.Error{Code: registry.CodeStatusProhibits, Field: "name", Value: string(d.Name), Reason: reason}
+}
+
+// DSTTLSeconds is the TTL of a domain's DS records, which is short after an automatic change.
+func DSTTLSeconds(tld *registry.TLD, d *registry.Domain) uint32 {
+	usual := TTLSeconds(tld, d.TTLs, registry.RecordDS)
+	if d.AutomaticDSAt.IsZero() {
+		return usual
+	}
+	return min(usual, registry.ShortDSTTLSeconds)
+}
+
+// NotifyName is where the zone says that it accepts notifications for all its domains (RFC 9859
+// section 3.1).
+func NotifyName(tld registry.DomainName) registry.DomainName { return "_dsync." + tld }

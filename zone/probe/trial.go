@@ -1,0 +1,148 @@
+package probe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/internal/pause"
+	"cadastre/registry"
+	"cadastre/store"
+	"cadastre/zone"
+)
+
+const (
+	// trialGap is how often a node looks for changes that are due for a test.
+	trialGap = 2 * time.Second
+	// maxTrials bounds the changes that a node watches, far above what it can make in registry.DSTrialTime.
+	maxTrials = 20_000
+	// maxTrialTests bounds the tests under way, and trialTimeout each of them.
+	maxTrialTests = 32
+	trialTimeout  = 15 * time.Second
+	// maxReasonBytes leaves room in the reason of a command.
+	maxReasonBytes = 800
+)
+
+// trialTests returns how long after an automatic change of DS records a node tests the domain. The
+// other nodes test once, which covers the first minute if the one that made the change is gone.
+func trialTests(isOwn bool) []time.Duration {
+	if isOwn {
+		return []time.Duration{4 * time.Second, 20 * time.Second, 40 * time.Second, 2 * time.Minute, 8 * time.Minute}
+	}
+	return []time.Duration{30 * time.Second}
+}
+
+type trialKey struct {
+	name registry.DomainName
+	atMs int64
+}
+
+// trial is a change that this node watches.
+type trial struct {
+	change *registry.DSChange
+	// due holds the times of the tests to come, on this machine's clock.
+	due []time.Time
+}
+
+// Watch tests the domains whose DS records were just changed automatically, and undoes a change that
+// breaks one, until ctx ends. The changes are in the state, so a node that restarts goes on.
+func (f *Follower) Watch(ctx context.Context) {
+	var tests sync.WaitGroup
+	defer tests.Wait()
+	places := make(chan struct{}, maxTrialTests)
+	var trials map[trialKey]*trial
+	for pause.For(ctx, trialGap) == nil {
+		now := time.Now()
+		trials = f.trials(trials, now)
+		for _, t := range trials {
+			if len(t.due) == 0 || t.due[0].After(now) {
+				continue
+			}
+			select {
+			case places <- struct{}{}:
+				t.due = slices.DeleteFunc(t.due, func(at time.Time) bool { return !at.After(now) })
+				tests.Go(func() {
+					defer func() { <-places }()
+					f.try(ctx, t.change)
+				})
+			default: // it stays due
+			}
+		}
+	}
+}
+
+// trials returns the changes that can still be undone, and keeps the times of the known ones.
+func (f *Follower) trials(known map[trialKey]*trial, now time.Time) map[trialKey]*trial {
+	trials := make(map[trialKey]*trial, len(known))
+	err := f.State.View(func(tx *store.ReadTx) error {
+		tx.EachDSChange(tx.Now().Add(-registry.DSTrialTime), func(c *registry.DSChange) bool {
+			key := trialKey{c.Name, c.At.UnixMilli()}
+			if trials[key] = known[key]; trials[key] == nil {
+				trials[key] = &trial{change: c}
+				for _, after := range trialTests(c.Node == f.NodeID) {
+					trials[key].due = append(trials[key].due, now.Add(after-tx.Now().Sub(c.At)))
+				}
+			}
+			return len(trials) < maxTrials
+		})
+		return nil
+	})
+	if err != nil { // the state is being replaced
+		return known
+	}
+	return trials
+}
+
+// try undoes a change if it has broken the domain.
+func (f *Follower) try(ctx context.Context, watched *registry.DSChange) {
+	var err error
+	defer f.Panics.Catch(&err, "part", "prober", "domain", watched.Name)
+	var c *child
+	var before []registry.DelegationSigner
+	var digest []byte
+	err = f.State.View(func(tx *store.ReadTx) error {
+		d, found := tx.Domain(watched.Name)
+		if !found || !d.IsTestable() {
+			return nil
+		}
+		tld, hasTLD := tx.TLD(d.TLD)
+		if change, found := tx.DSChange(d); hasTLD && found && change.IsOnTrial(d, tx.Now()) {
+			c = &child{Session: f.Client.Session(tld, registry.Urgent), Delegation: zone.DelegationOf(tx, d), now: time.Now()}
+			before, digest = zone.DelegationSigners(&registry.Domain{Name: d.Name, DS: change.DS, Keys: change.Keys}), d.DelegationDigest()
+		}
+		return nil
+	})
+	if c == nil {
+		return
+	}
+	asking, cancel := context.WithTimeout(ctx, trialTimeout)
+	defer cancel()
+	if why := c.brokenSince(asking, before); why != "" {
+		reason := strings.ToValidUTF8(why[:min(len(why), maxReasonBytes)], "")
+		f.propose(ctx, c.Name, "DS", &fsmpb.Command{
+			Reason: fmt.Sprintf("the new DS records broke the name, as seen from node %s: %s", f.NodeID, reason),
+			Body:   &fsmpb.Command_DsRollback{DsRollback: &fsmpb.DSRollback{Name: string(c.Name), Digest: digest}},
+		})
+	}
+}
+
+// brokenSince says how a server fails under the present DS records, if all that answer would work
+// under those from before. Otherwise it returns "", because going back would not help.
+func (c *child) brokenSince(ctx context.Context, before []registry.DelegationSigner) (why string) {
+	for _, r := range askEach(ctx, c, func(at server) (*signedZone, error) { return c.signedZone(ctx, at) }) {
+		if r.err != nil {
+			continue
+		}
+		if _, err := r.value.trusted(before, false); err != nil && len(before) > 0 {
+			return ""
+		}
+		if _, err := r.value.trusted(c.DS, false); err != nil {
+			why = fmt.Sprintf("%s: %v", r.from, err)
+		}
+	}
+	return why
+}
