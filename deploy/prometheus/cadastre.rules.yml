@@ -303,11 +303,11 @@ groups:
           description: "The deposit has not arrived, or has not been reported to ICANN. Run `cadastre escrow status` now. See docs/operators/escrow.md, \"When a deposit fails\"."
 
       - alert: CadastreEscrowLacksNames
-        expr: max by (job, tld, to) (cadastre_escrow_last_deposit_omitted_names > cadastre_escrow_last_deposit_names)
+        expr: max by (job, tld, to) (cadastre_escrow_last_deposit_omitted_names) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "deposits of {{ $labels.tld }} for {{ $labels.to }} lack most names"
+          summary: "deposits of {{ $labels.tld }} for {{ $labels.to }} lack names"
           description: "Their registrars have no IANA ID. Give them one, or set all_registrars for this recipient in the TLD's policy. See docs/operators/escrow.md, \"Set up daily deposits\"."
 
       - alert: CadastreEscrowNoSender
