@@ -1,8 +1,10 @@
 package courier_test
 
 import (
+	"crypto/sha512"
 	"errors"
 	"fmt"
+	"math/big"
 	"os"
 	"slices"
 	"strings"
@@ -111,10 +113,11 @@ func TestPartsInAFolder(t *testing.T) {
 	w := newWorld(t)
 	w.recipient.To, w.recipient.HostKey, w.recipient.PartMB = "file://"+w.dir, "", 1
 	check(w.policy("example", w.recipient))
-	for i := range 14 {
+	for i := range 50 { // compressed, each label takes more than 40 bytes
 		load := &fsmpb.ReservedLoad{Tld: "example"}
 		for j := range 500 {
-			load.Labels = append(load.Labels, fmt.Sprintf("r%d-%050d", i, j))
+			sum := sha512.Sum512(fmt.Append(nil, i, j))
+			load.Labels = append(load.Labels, new(big.Int).SetBytes(sum[:]).Text(36)[:63])
 		}
 		check(w.do(&fsmpb.Command{Body: &fsmpb.Command_ReservedLoad{ReservedLoad: load}}))
 	}

@@ -45,7 +45,7 @@ func TestStoryMoveInAndOn(t *testing.T) {
 	says(second.MustCLI("import", "escrow", filepath.Join(dir, "example_2027-03-01_full_S1_R0.ryde"), "--pgp-key", key, "--signer", key,
 		"--registrars", clitest.TempFile(t, "ids.csv", "acme,registrar-a\n"),
 		"--compare-zone", clitest.TempFile(t, "zone", "example. 60 SOA a.test. h.test. 2027030100 1 1 1 1\nmoved.example. 60 NS ns.provider.test.\n")),
-		"serial 2027030100: 0", "certificates", "authInfo", "balances", "prices", "keys", "the DS at the parent")
+		"serial 2027030100: 0", "certificates", "authInfo", "balances", "premium names", "keys", "the DS at the parent")
 	says(second.MustCLI("epp", "info", "domain", "moved.example"), "D7-OLD", "1999-04-03", "2028-04-03", "registrar-a")
 	says(second.MustCLI("history", "moved.example"), "object_import")
 	second.MustCLI("clock", "set", "2027-03-01T12:00:01Z")
