@@ -132,6 +132,9 @@ func (p *recordPage) deadlineAttributes() []recordAttribute {
 		return []recordAttribute{{Label: "Verification", Value: phrase{{Text: "Nothing is due. "}, {Text: "Request it", URL: address}}}}
 	}
 	text := "The registrant's " + checkedFieldsText(d.Verification.Fields) + " must be verified by " + formatMinute(d.Verification.HoldAt) + ". "
+	if d.Verification.HoldAt.IsZero() {
+		text = "The registrant's " + checkedFieldsText(d.Verification.Fields) + " must be verified. No date is set. "
+	}
 	if d.Verification.IsHeld {
 		text = "On hold until the registrant's " + checkedFieldsText(d.Verification.Fields) + " are verified. "
 	}

@@ -85,6 +85,7 @@ func (c *content) domain(own *registry.Domain) {
 	w.time("trDate", d.TransferredAt)
 	c.transfer(d.Transfer)
 	w.domainExtras(d)
+	w.deadline(own)
 	w.ownDelegation(own)
 	w.close("domain")
 }

@@ -48,7 +48,6 @@ func (w *writer) domainExtras(d *registry.Domain) {
 	w.extraTime("restore_requested_at", d.RestoreRequestedAt)
 	w.extraTime("redemption_ends_at", d.RedemptionEndsAt)
 	w.extraTime("paused_at", d.PausedAt)
-	w.deadline(d)
 	if d.HasRegistryLock {
 		w.extra("has_registry_lock", "true")
 	}

@@ -48,7 +48,7 @@ func (w *writer) checks(checks registry.ContactChecks) {
 
 func (w *writer) deadline(d *registry.Domain) {
 	v := d.Verification
-	if v == nil || v.IsHeld && !d.Statuses.Has(registry.StatusServerHold) { // a case's redirect overrides the hold, also after a rebuild
+	if v == nil {
 		return
 	}
 	var fields []string
@@ -59,10 +59,12 @@ func (w *writer) deadline(d *registry.Domain) {
 	p.text("fields", strings.Join(fields, " "))
 	p.time("requested_at", v.RequestedAt)
 	p.time("set_at", v.SetAt)
-	p.time("hold_at", v.HoldAt)
-	p.time("delete_at", v.DeleteAt)
-	p.flag("held", v.IsHeld)
-	p.flag("deletion_waits", v.DeletionWaits)
-	p.flag("own_hold", d.OwnStatuses().Has(registry.StatusServerHold))
+	if d.Redirect == nil { // a redirect overrides the hold, and outlasts its case in a rebuilt registry
+		p.time("hold_at", v.HoldAt)
+		p.time("delete_at", v.DeleteAt)
+		p.flag("held", v.IsHeld)
+		p.flag("deletion_waits", v.DeletionWaits)
+		p.flag("own_hold", d.OwnStatuses().Has(registry.StatusServerHold))
+	}
 	w.extra("verification", url.Values(p).Encode())
 }

@@ -56,7 +56,8 @@ func (k *checker) importedVerification(o *fsmpb.ImportedObject) {
 	k.checkedFields(fields)
 	if v := o.GetDeadline(); v != nil {
 		k.checkedFields(v.GetFields())
-		k.require(len(v.GetFields()) > 0 && v.GetHoldAtMs() != 0, "verification", "", "a deadline has fields and a time for the hold")
+		k.require(len(v.GetFields()) > 0 && (v.GetHoldAtMs() != 0 || !v.GetHeld() && v.GetDeleteAtMs() == 0), "verification", "",
+			"a deadline has fields, and a time for the hold if it holds or deletes the name")
 		for _, ms := range []int64{v.GetRequestedAtMs(), v.GetSetAtMs(), v.GetHoldAtMs(), v.GetDeleteAtMs()} {
 			k.timeInRange("verification", ms)
 		}

@@ -210,6 +210,9 @@ func verificationText(v *VerificationDeadline) string {
 	}
 	text := fmt.Sprintf("verify registrant by %s; without a check of its %s, the name goes on hold at %s",
 		v.HoldAt.Format(time.DateOnly), fields, v.HoldAt.Format(time.RFC3339))
+	if v.HoldAt.IsZero() {
+		text = "registrant not verified; a check of its " + fields + " is missing"
+	}
 	if v.IsHeld {
 		text = fmt.Sprintf("on hold: registrant not verified; without a check of its %s, the name stays on hold", fields)
 	}

@@ -31,7 +31,7 @@ func (r *record) setDeadline(field, value string) bool {
 		return false
 	}
 	p, err := url.ParseQuery(value)
-	if err != nil || !p.Has("fields") || !p.Has("requested_at") || !p.Has("hold_at") {
+	if err != nil || !p.Has("fields") || !p.Has("requested_at") || !p.Has("hold_at") && !p.Has("set_at") { // that of a redirected name has no hold
 		r.fail(field, value, "a deadline such as fields=name+email&requested_at=2027-03-01&hold_at=2027-03-15")
 		return true
 	}
