@@ -54,7 +54,8 @@ func (c *content) eachReserved(emit func(key string) bool) {
 	if c.request.Registrar != "" {
 		return
 	}
-	own, inPolicy := c.ownReserved(), map[string]bool{}
+	inCases := c.register.LabelsInCases(c.tld.Name)
+	own, inPolicy := c.ownReserved(inCases), map[string]bool{}
 	for _, label := range c.tld.Policy.ReservedLabels {
 		inPolicy[label] = true
 	}
@@ -83,8 +84,8 @@ func (c *content) eachReserved(emit func(key string) bool) {
 			c.w.leaf("uName", display)
 		}
 		c.w.leaf("nameState", "blocked")
-		if class == registry.ClassBlocked {
-			c.w.extra("class", class.String())
+		if _, isInCase := slices.BinarySearch(inCases, label); isInCase || class == registry.ClassBlocked { // no token opens either
+			c.w.extra("class", registry.ClassBlocked.String())
 		}
 		c.w.close("NNDN")
 		if !emit(label) {
@@ -95,9 +96,9 @@ func (c *content) eachReserved(emit func(key string) bool) {
 
 // ownReserved returns the labels that the policy of the TLD reserves, those that its own zone
 // needs, and those that cases keep from being registered, sorted.
-func (c *content) ownReserved() []string {
+func (c *content) ownReserved(inCases []string) []string {
 	p := &c.tld.Policy
-	labels := slices.Concat(p.ReservedLabels, c.register.LabelsInCases(c.tld.Name))
+	labels := slices.Concat(p.ReservedLabels, inCases)
 	needed := []registry.DomainName{p.SacrificialDomain, p.SOAMName}
 	for _, server := range p.ApexServers {
 		needed = append(needed, server.Name)

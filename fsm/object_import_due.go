@@ -54,6 +54,24 @@ func (m *importer) beginOverdue(tld *registry.TLD, d *registry.Domain) {
 		m.reportRenewals(tld, d)
 	}
 	m.reportDueTransfer(d.Transfer)
+	m.beginOverdueCheck(d)
+}
+
+// beginOverdueCheck gives new time to a deadline for verification whose next step is due.
+func (m *importer) beginOverdueCheck(d *registry.Domain) {
+	due := d.Verification.DueAt()
+	if !m.isOverdue(due) {
+		return
+	}
+	v, until := *d.Verification, m.now.Add(timeToRenew)
+	if !v.IsHeld {
+		v.HoldAt = until
+	}
+	if !v.DeleteAt.IsZero() {
+		v.DeleteAt = v.DeleteAt.Add(until.Sub(due))
+	}
+	d.Verification = &v
+	m.lose(LossExpired, "its deadline for verification ended at %s: unless its registrant is verified by %s, it is held or deleted then", formatTime(due), formatTime(until))
 }
 
 func formatTime(at time.Time) string { return at.Format(time.RFC3339) }

@@ -84,3 +84,14 @@ func TestAWrongDateOfExpiryCanBeCorrected(t *testing.T) {
 	w.take(domainTable(t, "name,sponsor,expires_at\na.example,acme,2027-06-01\n"), migration.Options{})
 	want(t, "2027-06-01 00:00:00", w.domain("a.example").NextDueAt())
 }
+
+func TestAnOverdueDeadlineForVerificationGetsNewTime(t *testing.T) {
+	w := newWorld(t, date("2027-03-01"))
+	w.take(tables(t, "", "holder,acme,a@b.test,Jo,Town,US\n", ""), migration.Options{})
+	result := w.do("operator", "object_import", `"objects": [{"kind": 1, "key": "a.example", "sponsor": "acme", "expires_at_ms": %d, "domain": {"registrant": "holder"},
+		"deadline": {"fields": ["email"], "hold_at_ms": %d, "delete_at_ms": %d}}]`, date("2028-01-01").UnixMilli(), date("2027-01-01").UnixMilli(), date("2027-01-31").UnixMilli())
+	wantAll(t, fmt.Sprint(result.GetErrors()), "unless its registrant is verified by 2027-03-08")
+	w.pass(date("2027-03-07"))
+	d := w.domain("a.example")
+	want(t, "[] 2027-03-08 00:00:00 2027-04-07 00:00:00", d.Statuses, d.Verification.HoldAt, d.Verification.DeleteAt)
+}

@@ -99,6 +99,7 @@ func TestNamesThatACaseKeepsAreNotFreeInTheRebuiltRegistry(t *testing.T) {
 	w.setPolicy(func(p *registry.TLDPolicy) { p.RegistrantRequired = false })
 	w.take(deposits(old.deposit(escrow.Full, before), old.deposit(escrow.Diff, opened), old.deposit(escrow.Diff, released)), migration.Options{})
 	w.enable("acme")
+	w.view(func(tx *store.ReadTx) { want(t, "blocked", tx.ReservedClass("example", "bot")) })
 	for name, code := range map[string]registry.Code{"bot": registry.CodeParameterPolicy, "bot-net": registry.CodeParameterPolicy, "freed": registry.CodeOK} {
 		result := w.apply(command("acme", "domain_create", `"name": "%s.example", "roid": "x"`, name))[0]
 		if registry.Code(result.GetCode()) != code {

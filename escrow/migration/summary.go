@@ -86,7 +86,7 @@ var neverHeld = []string{
 	"prices: those of the policy here hold; a name on the list of premium names renews at the usual price unless it came with a class, or with --premium",
 	"keys of the zone: take them over, or go on with those made here (cadastre key list)",
 	"the DS at the parent: it must match a key here before resolvers are sent to this registry",
-	"history, messages, organisations, launch applications, contacts' rights to skip manual review, and cases; statuses that a case had set are plain server statuses now, and names that it kept free are reserved",
+	"history, messages, organisations, launch applications, contacts' rights to skip manual review, and cases; statuses that a case had set are plain server statuses now, and names that it kept from being registered are blocked",
 }
 
 // Text is the summary for people; report is the file with all findings.

@@ -8,6 +8,7 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/store"
 )
 
 // correctedFile sends an imported name again with other values, whoever has changed it since.
@@ -58,6 +59,14 @@ func (b *books) corrects(e *event, t *touch) bool {
 	}
 	b.periods(e, &touch{change: change[registry.Domain]{next: t.next}})
 	return true
+}
+
+func isOnlyImported(tx *store.ReadTx, roid registry.ROID) (is bool) {
+	tx.History(roid, func(v *store.Version) bool {
+		is = fsm.CauseVerb(&v.Cause) == "object_import"
+		return is
+	})
+	return is
 }
 
 func (r *registration) agreeToClass(s *state, d *registry.Domain) {

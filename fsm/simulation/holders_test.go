@@ -194,6 +194,8 @@ func (b *books) owners(e *event) {
 			b.require(e, e.does == "contact_delete" && e.by == old.Sponsor || old.IsCopy || e.retires(old), holders, "the contact %s is gone", old.ID)
 		case e.does == "erasure_repeat":
 			b.require(e, string(old.ROID) == e.executed.GetErasureRepeat().GetErasure().GetRoid(), erasures, "the contact %s was erased in place of another", old.ID)
+		case e.does == "object_import":
+			b.require(e, isOnlyImported(e.tx, old.ROID), imports, "the contact %s was corrected, which others had changed", old.ID)
 		case next.Sponsor != old.Sponsor:
 			b.contactHandedOver(e, old, next)
 		case !old.Transfer.IsPending() && next.Transfer.IsPending():

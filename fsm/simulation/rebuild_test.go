@@ -134,6 +134,7 @@ func (w *world) compareRebuilt(old, tx *store.ReadTx, findings string) {
 		cells := strings.Split(strings.TrimSpace(line), "\t")
 		switch loss := strings.Trim(cells[3][strings.LastIndex(cells[3], " ")+1:], "[]"); {
 		case cells[0] == "note", slices.Contains([]string{"redirect", "premium", "charged", "expired", "overdue_transfer"}, loss):
+		case strings.Contains(line, "its deadline for verification is left out"): // of a thin name, whose registrant no deposit has
 		case loss == "overdue_deletion":
 			isOverdue[cells[2]] = true
 		default:
@@ -172,7 +173,7 @@ func questions(old *store.ReadTx) (all []question) {
 			continue // the glue is part of the name's own delegation, which is the loss "redirect"
 		}
 		all = append(all, question{"DNS", string(name), func(tx *store.ReadTx) string { return fmt.Sprint(zone.Content(withUsualTTLs{tx}, tld, name, 1)) }})
-		if name.Parent() != tld.Name || isAppliedFor(old, tld, name) { // deposits count applications, and do not hold them
+		if name.Parent() != tld.Name || isAppliedFor(old, tld, name) || isVariantInCase(old, tld, name) {
 			continue
 		}
 		all = append(all, question{"check", string(name), func(tx *store.ReadTx) string {
@@ -184,9 +185,23 @@ func questions(old *store.ReadTx) (all []question) {
 	return all
 }
 
+// isAppliedFor reports whether an application keeps the name, which deposits only count.
 func isAppliedFor(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) bool {
 	named, _ := policy.IDNOf(tld, name, "", "")
 	return tx.IsAppliedFor(tld.Name, policy.VariantKey(name, named))
+}
+
+// isVariantInCase reports whether a case keeps a variant of the name. That is blocked in the rebuilt
+// registry, and so are its variants then.
+func isVariantInCase(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) bool {
+	key := func(name registry.DomainName) string {
+		named, _ := policy.IDNOf(tld, name, "", "")
+		return policy.VariantKey(name, named)
+	}
+	return slices.ContainsFunc(tx.LabelsInCases(tld.Name), func(label string) bool {
+		other := registry.DomainName(label+".") + tld.Name
+		return other != name && key(other) == key(name)
+	})
 }
 
 // domainQuestions are the info commands for a domain and for all that it uses.
