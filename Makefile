@@ -214,6 +214,10 @@ bench-publish: build ## Measure create acknowledged -> referral served by all no
 	$(BENCH) publish -bin $(BIN) $(ARGS)
 	$(BENCH) publish -bin $(BIN) -rate 200 -n 6000 $(ARGS)
 
+.PHONY: bench-retention
+bench-retention: build ## Latency of creates while retention walks over a million contacts, against that at rest.
+	$(BENCH) retention -bin $(BIN) $(ARGS)
+
 .PHONY: bench-failover
 bench-failover: build ## Kill the leader under load ten times and measure the time to the next create.
 	$(BENCH) failover -bin $(BIN) $(ARGS)

@@ -130,7 +130,13 @@ func (c *content) services() {
 	}
 	w.open("dcp")
 	w.b = append(w.b, "<epp:access><epp:all/></epp:access><epp:statement><epp:purpose><epp:admin/><epp:prov/></epp:purpose>"...)
-	w.b = append(w.b, "<epp:recipient><epp:ours/><epp:public/></epp:recipient><epp:retention><epp:stated/></epp:retention></epp:statement>"...)
+	w.b = append(w.b, "<epp:recipient><epp:ours/><epp:public/></epp:recipient><epp:retention>"...)
+	if periods := c.tx.Retention(); periods.IsBounded() { // as in the greeting
+		w.empty("epp:stated")
+	} else {
+		w.empty("epp:indefinite")
+	}
+	w.b = append(w.b, "</epp:retention></epp:statement>"...)
 	w.close("dcp")
 	c.patterns()
 	w.close("eppParams")

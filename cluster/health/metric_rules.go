@@ -65,6 +65,8 @@ var metricRules = []metricRule{
 	// The program and its secrets.
 	{alert: "CadastreProgramFaults", urgency: Soon, series: []string{"cadastre_panics_total"}, by: []string{"service"}, measure: increase, window: 10 * time.Minute, op: ">", limit: 0,
 		text: "hit a bug in {service} within the last ten minutes", command: "please report the stack trace from its log"},
+	{alert: "CadastreScrubOverdue", urgency: Soon, series: []string{"cadastre_scrub_overdue"}, op: "==", limit: 1, hold: time.Hour,
+		text: "may still have personal data in its files that was erased more than a week ago", command: "check its free disk space, and read its log"},
 	{alert: "CadastreMetricsIncomplete", urgency: Soon, series: []string{"cadastre_metrics_failed"}, by: []string{"part"}, op: "==", limit: 1,
 		text: "cannot collect its metrics of {part}, so some problems would go unnoticed", command: "read its log"},
 	{alert: "CadastreCertificateNotRenewed", urgency: Soon, series: []string{"cadastre_certificate_renewal_failed"}, by: []string{"service"}, op: "==", limit: 1, hold: 10 * time.Minute,

@@ -286,6 +286,14 @@ groups:
           summary: "{{ $labels.instance }} has saved no backup for more than a day"
           description: "Run `cadastre status` to see why. Check that the backup directory exists, is writable and has space. See docs/operators/backup.md."
 
+      - alert: CadastreScrubOverdue
+        expr: cadastre_scrub_overdue == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} may still have erased personal data in its files"
+          description: "The node has not rewritten its files within a week of an erasure. Check its free disk space, and read its log. See docs/operators/backup.md."
+
       - alert: CadastreEscrowFailing
         expr: max by (job, tld, to) (cadastre_escrow_failed_attempts) > 0 or min by (job, tld, to) (cadastre_escrow_time_left_seconds) < 18 * 3600
         for: 30m
