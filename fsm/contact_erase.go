@@ -2,7 +2,6 @@ package fsm
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -153,7 +152,7 @@ func (r *applier) contactErase(c *fsmpb.ContactErase) (*fsmpb.Result, error) {
 
 func (k *checker) contactErase(c *fsmpb.ContactErase) {
 	k.require(c.GetId() != "" && len(c.GetId()) <= maxTextChars && isLine(c.GetId()), "id", c.GetId(), "name a contact by its id or its ROID")
-	k.require(strings.TrimSpace(k.reason) != "", "reason", "", "say why the data are erased")
+	k.require(k.reason != "", "reason", "", "say why the data are erased")
 }
 
 // deleteContactFor deletes a contact that nothing uses, and tells its registrar.

@@ -114,8 +114,8 @@ func PersonalFields() []PersonalField {
 func (c *Contact) Without(fields ...PersonalField) *Contact {
 	erased := *c
 	erased.Postal = slices.Clone(c.Postal)
-	for i := range personalFields {
-		if f := &personalFields[i]; f.isAmong(fields) {
+	for _, f := range personalFields {
+		if f.isAmong(fields) {
 			f.erase(&erased)
 		}
 	}

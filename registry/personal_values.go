@@ -34,8 +34,7 @@ func termsOf(c *Contact, fields []PersonalField) (terms []personalTerm) {
 			terms = append(terms, personalTerm{text: unicode15.Lower(text), identifies: identifies && len(text) >= minEmbeddedTermBytes})
 		}
 	}
-	for i := range personalFields {
-		f := &personalFields[i]
+	for _, f := range personalFields {
 		if !f.isAmong(fields) {
 			continue
 		}
