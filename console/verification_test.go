@@ -51,8 +51,9 @@ func TestStoryVerification(t *testing.T) {
 
 // TestEveryLookIsRecorded reads one contact in each way, and finds each look in its copy.
 func TestEveryLookIsRecorded(t *testing.T) {
+	const org = "<script>Watchful & Co</script>" // which no other contact has, so that no other record quotes it
 	s := sample(t)
-	s.epp(t, "registrar-a", "create", "contact", "watched", "--name", "Wanda Watched", "--org", hostile, "--city", "Ghent", "--cc", "BE", "--email", "first@mail.invalid")
+	s.epp(t, "registrar-a", "create", "contact", "watched", "--name", "Wanda Watched", "--org", org, "--city", "Ghent", "--cc", "BE", "--email", "first@mail.invalid")
 	s.epp(t, "registrar-a", "update", "contact", "watched", "--email", "second@mail.invalid")
 	for _, name := range []string{"watched.example", "watched-too.example"} {
 		s.epp(t, "registrar-a", "create", "domain", name, "--registrant", "watched")
@@ -70,7 +71,7 @@ func TestEveryLookIsRecorded(t *testing.T) {
 	support.get("/search?q=wanda+w*").has("watched")
 	support.get("/contacts/watched").lacks("Wanda", "second@") // a look without a reason opens no page
 	support.get("/data-requests").has("W-2 Open").follow("Record the answer").submit("Show what", "answer", "granted").submit("Record the answer", "reason", "it has a right")
-	support.get("/contacts/watched").follow("Copy for the person").submit("Put on record").has("first@mail.invalid", "Wanda Watched telephoned", "A Lawyer").lacks(hostile, "ealed")
+	support.get("/contacts/watched").follow("Copy for the person").submit("Put on record").has("first@mail.invalid", "Wanda Watched telephoned", "A Lawyer").lacks(org, "ealed")
 
 	text := s.run(t, "contact", "export", "watched")
 	var made contactcopy.Copy
@@ -85,7 +86,7 @@ func TestEveryLookIsRecorded(t *testing.T) {
 	if len(made.Versions) != 2 || len(made.Uses) != 2 || len(made.Mentions) != 1 || len(made.Requests) != 1 || made.Requests[0].State != "granted" {
 		t.Errorf("the copy is incomplete, or has what is secret: %d versions, %+v, %+v, %+v", len(made.Versions), made.Uses, made.Mentions, made.Requests)
 	}
-	if page := s.run(t, "contact", "export", "watched", "--html"); !strings.Contains(page, "<td>second@mail.invalid</td>") || strings.Contains(page, hostile) || strings.Contains(page, "ealed") {
+	if page := s.run(t, "contact", "export", "watched", "--html"); !strings.Contains(page, "<td>second@mail.invalid</td>") || strings.Contains(page, org) || strings.Contains(page, "ealed") {
 		t.Errorf("the page lacks the data, does not escape them, or has what is secret:\n%s", page)
 	}
 	wantMatch(t, s.run(t, "disclosure", "request", "list", "--all", "--csv"), `(?s)W-3,open,.*W-2,granted,`)

@@ -78,7 +78,7 @@ func (b *books) periods(e *event, t *touch) {
 	if t.effects.has(sponsor) && t.effects.has(term) { // the new registrar of a name that is still expired gets its own time
 		r.periods[toRenew].runs = false
 	}
-	b.follow(e, t, toRenew, !d.ExpiryGraceEndsAt.IsZero(), e.verb == "tick" && t.effects.has(ends), func() (time.Time, uint32) {
+	b.follow(e, t, toRenew, !d.ExpiryGraceEndsAt.IsZero(), e.verb == "tick" && t.effects.has(ends) && !isDeletedUnverified(e, t.old), func() (time.Time, uint32) {
 		return d.ExpiryGraceEndsAt, 0
 	})
 	b.follow(e, t, toRestore, d.Phase == registry.PhaseRedemption, e.verb == "tick", func() (time.Time, uint32) {

@@ -45,7 +45,7 @@ func operatorPages() []string {
 
 func staffPages() []string {
 	return pagesIn("staff", "policy", "registrars", "prices", "launches", "direct-registration", "support", "cases", "billing",
-		"data-requests", "erasure", "model-policies", "people", "approvals")
+		"verification", "data-requests", "erasure", "model-policies", "people", "approvals")
 }
 
 func migrationPages() []string { return pagesIn("migration", "data", "runbook", "zone-file") }
