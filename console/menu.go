@@ -52,6 +52,7 @@ var staffMenu = []menuGroup{
 	{"Records", []menuItem{
 		{Text: "Audit log", URL: "/audit"},
 		{Text: "Reports, escrow", URL: "/reports"},
+		{Text: "Failing name servers", URL: failingPath},
 		{Text: "Erasure", URL: erasuresPath},
 		{Text: "Maintenance", URL: "/maintenance"},
 	}},
@@ -65,6 +66,7 @@ func registrarMenu(home string) []menuGroup {
 		{"To do", []menuItem{
 			{Text: "Messages", URL: home + "/messages", count: waitingMessages},
 			{Text: "Transfers", URL: home + "/transfers", count: waitingTransfers},
+			{Text: "Failing name servers", URL: failingPath},
 			{Text: "Verification", URL: "/verification"},
 			{Text: "Launch", URL: "/launch"},
 		}},

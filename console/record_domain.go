@@ -79,6 +79,7 @@ func (p *recordPage) explainDomain(inDNS *recordSection) error {
 	if d.AutomationSuspended {
 		inDNS.Text = append(inDNS.Text, link{Text: " Its DS records were removed by hand, so none are added automatically until its registrar adds one."})
 	}
+	p.addDelegationTest(inDNS, facts.GetFailing())
 	inDNS.Aside.Text = fmt.Sprint("zone at serial ", facts.GetSerial())
 	for _, c := range p.cases {
 		p.Subtitle = append(p.Subtitle, link{Text: " "}, p.v.allowedLink(caseTitle(c), objectAddress(registry.KindCase, c.ID)), link{Text: " is open."})

@@ -49,7 +49,7 @@ func routes() []route {
 		registrarRoutes(),
 		clusterRoutes(), tldRoutes(), launchRoutes(), tokenRoutes(), maintenanceRoutes(), reportRoutes(),
 		frameRoutes(),
-		recordRoutes(),
+		recordRoutes(), delegationRoutes(),
 		verificationRoutes(), dataRequestRoutes(),
 		erasureRoutes(),
 		peopleRoutes(),

@@ -136,7 +136,7 @@ func (f Finding) SameAs(other Finding) bool {
 
 // Sentence says in plain words what is wrong.
 func (f Finding) Sentence() string {
-	server := string(f.Server)
+	server := cmp.Or(string(f.Server), "this server")
 	if f.Address.IsValid() {
 		server += " (" + f.Address.String() + ")"
 	}

@@ -1,4 +1,7 @@
-// Package diagnose says why a name does not resolve, as far as the registry itself knows.
+// Package diagnose says why a name does not resolve, as far as the registry itself knows, and puts
+// the results of the prober's tests into words.
+//
+// Start with facts.go.
 package diagnose
 
 import (

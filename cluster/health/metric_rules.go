@@ -62,6 +62,12 @@ var metricRules = []metricRule{
 		measure: perSecond, window: 10 * time.Minute, op: ">", limit: 0.2, hold: 10 * time.Minute,
 		text: "a client keeps making calls that its certificate does not allow", command: "if it is a node that was removed, stop it"},
 
+	// Tests of delegations.
+	{alert: "CadastreDelegationsUntested", urgency: Soon, series: []string{`cadastre_delegation_tests_total{result="untested"}`}, measure: increase, window: 15 * time.Minute, op: ">", limit: 0,
+		text: "accepted {value} commands in 15 minutes without the test of their name servers that the policy asks for", command: `see docs/operators/prober.md, "Watch it"`},
+	{alert: "CadastreProberBehind", urgency: Soon, series: []string{"cadastre_prober_lag_seconds"}, op: ">", limit: 86400, hold: 30 * time.Minute,
+		text: "its prober is more than a day behind its schedule", command: `see docs/operators/prober.md, "Watch it"`},
+
 	// The program and its secrets.
 	{alert: "CadastreProgramFaults", urgency: Soon, series: []string{"cadastre_panics_total"}, by: []string{"service"}, measure: increase, window: 10 * time.Minute, op: ">", limit: 0,
 		text: "hit a bug in {service} within the last ten minutes", command: "please report the stack trace from its log"},

@@ -403,6 +403,21 @@ groups:
           summary: "{{ $value }} requests for withheld data have had no answer for more than 72 hours"
           description: "Find them with `cadastre disclosure request list`, answer them, and record that. See docs/staff/data-requests.md, \"Answer a request for withheld data\"."
 
+      - alert: CadastreDelegationsUntested
+        expr: increase(cadastre_delegation_tests_total{result="untested"}[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} accepted commands without the test of their name servers"
+          description: "The policy asks for that test, but no prober completed it in time. See docs/operators/prober.md, \"Watch it\"."
+
+      - alert: CadastreProberBehind
+        expr: cadastre_prober_lag_seconds > 86400
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "the prober of {{ $labels.instance }} is more than a day behind its schedule"
+          description: "Delegations are tested less often than they should be. See docs/operators/prober.md, \"Watch it\"."
+
       - alert: CadastreStateDiffers
         expr: cadastre_state_hash_match == 0
         labels: {severity: critical}

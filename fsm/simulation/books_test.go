@@ -73,6 +73,8 @@ type books struct {
 	changes map[registry.RegistrarID][]counted
 	secret  map[string]bool // cases
 	senders map[string]sender
+	// toldOfFailing is when the present sponsor last heard that a delegation keeps failing.
+	toldOfFailing map[registry.ROID]time.Time
 
 	// When, by the entries of the log, objects last changed, proposals were made, operators
 	// revoked.
@@ -122,7 +124,7 @@ func newBooks() *books {
 		names: map[registry.ROID]*registration{}, applied: map[string]*registration{}, charges: map[uint64]*charge{}, returns: map[registry.ROID]registry.ROID{},
 		changes: map[registry.RegistrarID][]counted{}, secret: map[string]bool{}, senders: map[string]sender{},
 		changedAt: map[object]uint64{}, proposedAt: map[uint64]uint64{}, revokedAt: map[string]uint64{},
-		proposedFor: map[uint64]*state{},
+		proposedFor: map[uint64]*state{}, toldOfFailing: map[registry.ROID]time.Time{},
 	}
 	for _, row := range generators() {
 		b.senders[row.verb] = row.from
@@ -181,6 +183,7 @@ func (b *books) judge(e *event) {
 	b.owners(e)
 	b.eligibility(e)
 	b.delegations(e)
+	b.failing(e)
 	b.money(e)
 	b.secrets(e)
 	for _, t := range e.touched {

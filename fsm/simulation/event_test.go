@@ -102,6 +102,9 @@ func (w *world) observe(tx *store.ReadTx, e *event) {
 			e.made, w.proposed = append(e.made, p), append(w.proposed, w.index)
 		}
 	}
+	if e.verb == "delegation_report" { // it changes no object
+		w.readMessages(tx, e)
+	}
 	if len(e.objects) == 0 && e.verb != "tick" {
 		return
 	}

@@ -50,7 +50,7 @@ type child struct {
 	// resolves says whether a validating resolver gets an answer: "yes", "no", or "" if that depends on
 	// the server that it picks.
 	resolves string
-	// zonemaster is a message by which Zonemaster names the same fault; "" if it must find none.
+	// zonemaster is a message by which Zonemaster 4.6 names the same fault; "" if it must find none.
 	zonemaster string
 }
 
@@ -87,7 +87,7 @@ func (h *hosting) addUnsigned() {
 
 	h.children = append(h.children,
 		child{name: "lame.example", servers: three, want: []string{"not_authoritative " + bind, "not_authoritative " + knot}, zonemaster: "CN01_UNEXPECTED_RCODE_SOA_QUERY_UDP"},
-		child{name: "nowhere.example", servers: two, want: []string{"not_authoritative " + knot, "not_authoritative " + nsd}, resolves: "no", zonemaster: "B02_NO_WORKING_NS"},
+		child{name: "nowhere.example", servers: two, want: []string{"not_authoritative " + knot, "not_authoritative " + nsd}, resolves: "no", zonemaster: "NS_FAILED"},
 		child{name: "serial.example", servers: two, want: []string{"serials_differ " + nsd}, resolves: "yes", zonemaster: "MULTIPLE_SOA_SERIALS"},
 		child{name: "nsset.example", servers: two, want: []string{"ns_not_listed " + knot}, resolves: "yes", zonemaster: "MULTIPLE_NS_SET"})
 	h.put(dnslab.NewZone("lame.example", 7, three...), nsd)

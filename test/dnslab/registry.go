@@ -13,7 +13,7 @@ import (
 )
 
 // programVariable names a built program, so that the test need not build one.
-const programVariable = "CADASTRE"
+const programVariable = "CADASTRE_TEST_BINARY"
 
 // Registry is a dev cluster with the TLD "example".
 type Registry struct {

@@ -137,19 +137,12 @@ func (t *test) askZone(ctx context.Context, v *view, network string, rrtype uint
 		t.addAt(v, findingOf(err, network, query))
 		return nil, took
 	}
-	lame := registry.Finding{Fault: registry.FaultNotAuthoritative, Want: query}
+	lame := registry.Finding{Fault: registry.FaultNotAuthoritative, Got: WhyNotServed(answer, name, rrtype), Want: query}
+	if lame.Got == "" {
+		return answer, took
+	}
 	if network == "tcp" {
 		lame.Want += " over TCP"
-	}
-	switch records, _ := Records(answer, name, rrtype); {
-	case answer.Rcode != dns.RcodeSuccess:
-		lame.Got = rcodeText(answer)
-	case !answer.Authoritative:
-		lame.Got = "not authoritative"
-	case len(records) == 0 && rrtype != dns.TypeDNSKEY:
-		lame.Got = "no such record"
-	default:
-		return answer, took
 	}
 	t.addAt(v, lame)
 	return nil, took

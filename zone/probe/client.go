@@ -52,14 +52,14 @@ type Config struct {
 	Resolver string
 	// QueriesPerSecond bounds all queries, those to the resolver too; 0 means DefaultQueriesPerSecond.
 	QueriesPerSecond int
-	// Dial connects to a host and port over "udp" or "tcp"; nil means the operating system's way.
-	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Dial is nil for the operating system's network.
+	Dial DialFunc
 }
 
 // Client sends the queries of one node. It is safe for concurrent use.
 type Client struct {
 	resolver string
-	dial     func(ctx context.Context, network, address string) (net.Conn, error)
+	dial     DialFunc
 	limiter  *limiter
 	sockets  chan struct{}
 
@@ -104,8 +104,7 @@ func (s *Session) ask(ctx context.Context, at endpoint, name string, rrtype uint
 	if !policy.MayProbe(s.tld, at.addr) {
 		return nil, 0, ErrForbidden
 	}
-	query := new(dns.Msg).SetQuestion(dns.Fqdn(name), rrtype).SetEdns0(udpBytes, true)
-	query.RecursionDesired = false
+	query := NewQuery(name, rrtype)
 	answer, took, err := s.exchange(ctx, at, query)
 	if err == nil && answer.Rcode == dns.RcodeFormatError && answer.IsEdns0() == nil { // RFC 6891 section 7
 		query.Extra = nil
@@ -261,18 +260,7 @@ func (s *Session) transmit(ctx context.Context, at endpoint, query *dns.Msg) (*d
 		deadline = time.Now().Add(urgentTimeout)
 	}
 	c.sent.Add(1)
-	dialing, cancel := context.WithDeadline(ctx, deadline)
-	defer cancel()
-	conn, err := c.dial(dialing, at.network, address)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = conn.Close() }() // all was read
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	if at.network == "tcp" {
-		return exchangeTCP(conn, query, deadline)
-	}
-	return exchangeUDP(conn, query, deadline, func() bool {
+	return exchangeOver(ctx, c.dial, at.network, address, query, deadline, func() bool {
 		waiting, cancel := context.WithDeadline(ctx, deadline.Add(-urgentTimeout/4))
 		defer cancel()
 		if c.limiter.await(waiting, at.addr) != nil {

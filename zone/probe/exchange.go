@@ -32,6 +32,62 @@ var (
 	errTooLarge  = errors.New("answer too large")
 )
 
+// Exchange sends one query to a host and port over "udp" or "tcp", and again over TCP if the answer
+// is truncated. It is for commands that ask a few servers once, and knows no limits but those on the
+// size of the answer and the time. Its error says in a few words what went wrong.
+func Exchange(ctx context.Context, network, address string, query *dns.Msg, timeout time.Duration) (*dns.Msg, error) {
+	deadline, always := time.Now().Add(timeout), func() bool { return true }
+	answer, err := exchangeOver(ctx, new(net.Dialer).DialContext, network, address, query, deadline, always)
+	if err == nil && answer.Truncated && network == "udp" {
+		answer, err = exchangeOver(ctx, new(net.Dialer).DialContext, "tcp", address, query, deadline, always)
+	}
+	if err != nil {
+		return nil, errors.New(cause(err))
+	}
+	return answer, nil
+}
+
+// DialFunc connects to a host and port over "udp" or "tcp".
+type DialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
+
+// exchangeOver sends a query on a connection of its own, and so from a port that nobody can guess.
+func exchangeOver(ctx context.Context, dial DialFunc, network, address string, query *dns.Msg, deadline time.Time, mayRepeat func() bool) (*dns.Msg, error) {
+	dialing, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	conn, err := dial(dialing, network, address)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = conn.Close() }() // all was read
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	if network == "tcp" {
+		return exchangeTCP(conn, query, deadline)
+	}
+	return exchangeUDP(conn, query, deadline, mayRepeat)
+}
+
+// NewQuery returns a query for what a name server has itself, with signatures.
+func NewQuery(name string, rrtype uint16) *dns.Msg {
+	query := new(dns.Msg).SetQuestion(dns.Fqdn(name), rrtype).SetEdns0(udpBytes, true)
+	query.RecursionDesired = false
+	return query
+}
+
+// WhyNotServed returns "" if an answer is authoritative and has records of the name and type, and
+// otherwise in a few words what it is instead.
+func WhyNotServed(answer *dns.Msg, name string, rrtype uint16) string {
+	switch records, _ := Records(answer, name, rrtype); {
+	case answer.Rcode != dns.RcodeSuccess:
+		return rcodeText(answer)
+	case !answer.Authoritative:
+		return "not authoritative"
+	case len(records) == 0 && rrtype != dns.TypeDNSKEY: // a zone may be unsigned
+		return "no such record"
+	default:
+		return ""
+	}
+}
+
 // exchangeUDP sends the query and waits for its answer until the deadline. After a third of that
 // time it sends the query again if mayRepeat agrees, and then takes the answer to either.
 func exchangeUDP(conn net.Conn, query *dns.Msg, deadline time.Time, mayRepeat func() bool) (*dns.Msg, error) {
@@ -121,7 +177,7 @@ func cause(err error) string {
 	switch {
 	case errors.Is(err, errMalformed), errors.Is(err, errTooLarge), errors.Is(err, errBackingOff):
 		return err.Error()
-	case errors.Is(err, context.DeadlineExceeded), isNetwork && timeout.Timeout():
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, net.ErrClosed), isNetwork && timeout.Timeout():
 		return "timeout"
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return "connection refused"

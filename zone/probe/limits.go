@@ -11,7 +11,7 @@ import (
 
 // The limits hold for any one second, and for each node.
 const (
-	// DefaultQueriesPerSecond is enough to test three million domains a week.
+	// DefaultQueriesPerSecond is enough to test more than a million domains a week.
 	DefaultQueriesPerSecond = 100
 	// MinQueriesPerSecond lets the test of a small delegation end within a few seconds.
 	MinQueriesPerSecond = 10
@@ -113,7 +113,7 @@ func (l *limiter) limitsOf(addr netip.Addr) []limit {
 }
 
 // awaitTurn spreads the queries of the background evenly over half of each limit, in the order in
-// which they come. So an urgent query never finds a queue of them ahead of it.
+// which they come. So their queue is here, where urgent queries do not wait.
 func (l *limiter) awaitTurn(ctx context.Context, addr netip.Addr) error {
 	for i, isLast := 0, false; !isLast; i++ {
 		l.mu.Lock()

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"cadastre/internal/durable"
 	"cadastre/internal/pause"
 	"cadastre/registry"
 	"cadastre/store"
@@ -65,12 +64,16 @@ func (p *Prober) Run(ctx context.Context) {
 	for range requestWorkers {
 		workers.Go(func() { p.serveRequests(ctx) })
 	}
-	var through time.Time
-	p.load(scanFile, &through)
-	p.health.load()
-	for pause.For(ctx, clockGap) == nil {
+	for through := p.resume(); pause.For(ctx, clockGap) == nil; {
 		through = p.catchUp(ctx, through)
 	}
+}
+
+// resume reads the prober's files, and returns up to when it had done the schedule.
+func (p *Prober) resume() (through time.Time) {
+	p.health.load()
+	p.load(scanFile, &through)
+	return through
 }
 
 func (p *Prober) serveRequests(ctx context.Context) {
@@ -233,10 +236,15 @@ func (p *Prober) load(file string, value any) {
 	}
 }
 
+// save replaces one of the prober's files. Its loss in a power cut is not worth a wait for the disk.
 func (p *Prober) save(file string, value any) {
+	path := filepath.Join(p.Dir, file)
 	content, err := json.Marshal(value)
 	if err == nil {
-		err = durable.WriteFile(filepath.Join(p.Dir, file), content, 0o600)
+		err = os.WriteFile(path+".new", content, 0o600)
+	}
+	if err == nil {
+		err = os.Rename(path+".new", path)
 	}
 	if err != nil {
 		p.Log.Warn("the prober cannot save its notes and will repeat work after a restart", "file", file, "error", err)

@@ -2,13 +2,13 @@ package cli
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"net/netip"
 	"slices"
 	"time"
 
 	"github.com/miekg/dns"
+
+	"cadastre/zone/probe"
 )
 
 // DNSPort is where name servers on the internet are asked.
@@ -19,16 +19,9 @@ const ProbeTimeout = 3 * time.Second
 
 // ExchangeDNS asks over UDP, and over TCP if the answer does not fit.
 func ExchangeDNS(ctx context.Context, question *dns.Msg, address string) (*dns.Msg, time.Duration, error) {
-	ctx, cancel := context.WithTimeout(ctx, ProbeTimeout)
-	defer cancel()
-	answer, took, err := (&dns.Client{Net: "udp", Timeout: ProbeTimeout}).ExchangeContext(ctx, question, address)
-	if err == nil && answer.Truncated {
-		answer, took, err = (&dns.Client{Net: "tcp", Timeout: ProbeTimeout}).ExchangeContext(ctx, question, address)
-	}
-	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("nothing within %s", ProbeTimeout)
-	}
-	return answer, took, err
+	start := time.Now()
+	answer, err := probe.Exchange(ctx, "udp", address, question, ProbeTimeout)
+	return answer, time.Since(start), err
 }
 
 // IsDocumentationAddress reports whether the address is reserved for documentation (RFC 5737, RFC

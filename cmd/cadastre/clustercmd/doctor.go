@@ -19,6 +19,7 @@ import (
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
+	"cadastre/zone/probe"
 )
 
 const (
@@ -215,14 +216,13 @@ func serverChecks(tld string, server *fsmpb.ApexServer, scope cli.DNSScope) (che
 
 func checkServer(tld, name, address, network string) doctorCheck {
 	return func(ctx context.Context) *health.Finding {
-		answer, _, err := (&dns.Client{Net: network, Timeout: cli.ProbeTimeout}).ExchangeContext(ctx, new(dns.Msg).SetQuestion(dns.Fqdn(tld), dns.TypeSOA), address)
-		problem := ""
-		switch {
-		case err != nil:
+		answer, err := probe.Exchange(ctx, network, address, probe.NewQuery(tld, dns.TypeSOA), cli.ProbeTimeout)
+		var problem string
+		if err != nil {
 			problem = err.Error()
-		case answer.Rcode != dns.RcodeSuccess || !answer.Authoritative || len(answer.Answer) == 0:
-			problem = "it does not serve the zone (" + dns.RcodeToString[answer.Rcode] + ")"
-		default:
+		} else if why := probe.WhyNotServed(answer, tld, dns.TypeSOA); why != "" {
+			problem = "it does not serve the zone (" + why + ")"
+		} else {
 			return nil
 		}
 		return finding(health.Soon, tld, fmt.Sprintf("its name server %s does not answer over %s at %s: %s", name, strings.ToUpper(network), address, problem), "look at dns.listen of the node there, and let UDP and TCP through on port 53")

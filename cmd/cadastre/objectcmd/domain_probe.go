@@ -3,7 +3,6 @@ package objectcmd
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"net/netip"
 	"slices"
@@ -15,7 +14,9 @@ import (
 
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
+	"cadastre/epp/eppxml"
 	"cadastre/registry"
+	"cadastre/zone/probe"
 )
 
 const (
@@ -112,17 +113,15 @@ func probeServers(ctx context.Context, domain string, servers []serverAnswer, ds
 func (s *serverAnswer) probe(ctx context.Context, domain string, ds []string) {
 	answer, took, err := ask(ctx, s.address, domain, dns.TypeSOA)
 	s.took = took
-	switch {
-	case err != nil:
+	if err != nil {
 		s.problem = "does not answer: " + err.Error()
 		return
-	case answer.Rcode != dns.RcodeSuccess:
-		s.problem = "answers " + dns.RcodeToString[answer.Rcode]
+	}
+	if why := probe.WhyNotServed(answer, domain, dns.TypeSOA); why != "" {
+		s.problem = "does not serve the domain: " + why
 		return
-	case !answer.Authoritative || len(answer.Answer) == 0:
-		s.problem = "is not authoritative for the domain"
-		return
-	case len(ds) == 0:
+	}
+	if len(ds) == 0 {
 		return
 	}
 	keys, _, err := ask(ctx, s.address, domain, dns.TypeDNSKEY)
@@ -130,50 +129,29 @@ func (s *serverAnswer) probe(ctx context.Context, domain string, ds []string) {
 		s.problem = "does not answer for DNSKEY: " + err.Error()
 		return
 	}
-	s.chain = fitsDS(keys, ds)
+	s.chain = brokenChain(domain, answer, keys, ds)
 }
 
-// fitsDS returns the reason why no DS record leads to a signed DNSKEY set, or "" if one does.
-func fitsDS(answer *dns.Msg, ds []string) string {
-	var (
-		keys []dns.RR
-		sigs []*dns.RRSIG
-	)
-	for _, rr := range answer.Answer {
-		switch rr := rr.(type) {
-		case *dns.DNSKEY:
-			keys = append(keys, rr)
-		case *dns.RRSIG:
-			sigs = append(sigs, rr)
+// brokenChain returns the reason why the DS records do not lead to a valid signature of the SOA
+// record, or "" if they do.
+func brokenChain(domain string, soa, keys *dns.Msg, ds []string) string {
+	var signers []registry.DelegationSigner
+	for _, text := range ds {
+		if d, isRecord := eppxml.ParseDS(text); isRecord {
+			signers = append(signers, registry.DelegationSigner{KeyTag: d.KeyTag, Algorithm: d.Alg, DigestType: d.DigestType, Digest: d.Digest})
 		}
 	}
-	if len(keys) == 0 {
-		return "has no DNSKEY records, and the registry has DS records"
+	trusted, findings := probe.TrustKeys(registry.DomainName(domain), keys, signers, time.Now())
+	if finding := trusted.Verify(soa, domain, dns.TypeSOA, time.Now()); finding != nil {
+		findings = append(findings, *finding)
 	}
-	var tags []string
-	for _, rr := range keys {
-		key := rr.(*dns.DNSKEY) // as sorted above
-		tags = append(tags, fmt.Sprint(key.KeyTag()))
-		matches := slices.ContainsFunc([]uint8{dns.SHA1, dns.SHA256, dns.SHA384}, func(digest uint8) bool {
-			record := key.ToDS(digest)
-			return record != nil && slices.ContainsFunc(ds, func(have string) bool {
-				return strings.EqualFold(have, fmt.Sprintf("%d %d %d %s", record.KeyTag, record.Algorithm, record.DigestType, record.Digest))
-			})
-		})
-		if matches && slices.ContainsFunc(sigs, func(sig *dns.RRSIG) bool {
-			return sig.KeyTag == key.KeyTag() && sig.Verify(key, keys) == nil && sig.ValidityPeriod(time.Now())
-		}) {
-			return ""
-		}
+	if at := slices.IndexFunc(findings, func(f registry.Finding) bool { return f.Fault.IsDNSSEC() }); at >= 0 {
+		return findings[at].String()
 	}
-	return fmt.Sprintf("has the keys %s, but none both matches a DS record (%s) and signs the DNSKEY set", strings.Join(tags, ", "), strings.Join(ds, "; "))
+	return ""
 }
 
 // ask asks a server for what it has itself.
 func ask(ctx context.Context, address, name string, rrtype uint16) (*dns.Msg, time.Duration, error) {
-	question := new(dns.Msg)
-	question.SetQuestion(dns.Fqdn(name), rrtype)
-	question.RecursionDesired = false
-	question.SetEdns0(1232, true)
-	return cli.ExchangeDNS(ctx, question, address)
+	return cli.ExchangeDNS(ctx, probe.NewQuery(name, rrtype), address)
 }

@@ -35,12 +35,19 @@ func TestProbes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	well := clitest.ServeDNS(t, func(question uint16, m *dns.Msg) {
-		m.Authoritative, m.Answer = true, []dns.RR{soa}
-		if question == dns.TypeDNSKEY {
-			m.Answer = []dns.RR{key, sig}
-		}
-	})
+	soaSig := *sig
+	if err := soaSig.Sign(private.(crypto.Signer), []dns.RR{soa}); err != nil {
+		t.Fatal(err)
+	}
+	serve := func(apex ...dns.RR) string {
+		return clitest.ServeDNS(t, func(question uint16, m *dns.Msg) {
+			m.Authoritative, m.Answer = true, apex
+			if question == dns.TypeDNSKEY {
+				m.Answer = []dns.RR{key, sig}
+			}
+		})
+	}
+	well, halfSigned := serve(soa, &soaSig), serve(soa)
 	refuses := clitest.ServeDNS(t, func(_ uint16, m *dns.Msg) { m.Rcode = dns.RcodeRefused })
 	silent, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
@@ -57,6 +64,7 @@ func TestProbes(t *testing.T) {
 		{"all answer", []serverAnswer{{address: well}}, nil, ""},
 		{"the DS record fits", []serverAnswer{{address: well}}, []string{"1 13 2 00", good}, ""},
 		{"no DS record fits", []serverAnswer{{address: well}}, []string{strings.Replace(good, " 13 2 ", " 13 2 0", 1)}, "ds_mismatch"},
+		{"only the keys are signed", []serverAnswer{{address: halfSigned}}, []string{good}, "ds_mismatch"},
 		{"one of two", []serverAnswer{{address: well}, {address: refuses}}, nil, ""},
 		{"one is not asked", []serverAnswer{{address: well}, {skipped: "outside"}}, nil, ""},
 		{"none is asked", []serverAnswer{{address: well, skipped: "outside"}}, nil, "not_asked"},

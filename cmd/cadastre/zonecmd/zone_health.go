@@ -105,5 +105,5 @@ func (d *healthDocument) text() string {
 	for _, f := range d.Failing {
 		rows = append(rows, []string{f.Name, f.Registrar, f.Since, strings.Join(f.Nodes, ", "), f.codes})
 	}
-	return cli.FormatTable(rows) + "\n\n" + summary
+	return cli.FormatTable(rows) + "\n" + summary
 }

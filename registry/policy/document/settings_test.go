@@ -50,7 +50,7 @@ func TestShownDefaults(t *testing.T) {
 		"signing.validity_days":               int(policy.SignatureValidity(tld) / day),
 		"signing.refresh_days":                int(policy.SignatureRefresh(tld) / day),
 		// Other packages apply these, or keep their constants private.
-		"signing.propagation_seconds": 3600, "signing.ds_ttl_seconds": 86400,
+		"signing.propagation_seconds": 3600, "signing.ds_ttl_seconds": 86400, "automation.dsync_port": 53,
 		"auth_info_characters": 8, "approval.people": 1, "approval.days": 14,
 	}
 	for _, e := range Entries(tld) {
