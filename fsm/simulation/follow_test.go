@@ -36,7 +36,8 @@ func followGenerators() []generator {
 	}
 }
 
-// dsFollow is mostly about a name that may follow its zone. Now and then it is undone at once.
+// dsFollow is mostly about a name that may follow its zone. Now and then it is undone at once, or
+// other name servers follow.
 func (g *dice) dsFollow() proto.Message {
 	d := find(g, g.domains.rows, func(d *registry.Domain) bool {
 		a := g.tldOf(d.Name).Policy.Automation
@@ -57,6 +58,8 @@ func (g *dice) dsFollow() proto.Message {
 		c.Ds, next.DS = []*fsmpb.DelegationSigner{{KeyTag: uint32(ds.KeyTag), Algorithm: 13, DigestType: 2, Digest: ds.Digest}}, []registry.DelegationSigner{ds}
 		if g.oneIn(2) {
 			g.planned = append(g.planned, command(cluster(), &fsmpb.DSRollback{Name: c.Name, Digest: next.DelegationDigest()}, "ds_rollback"))
+		} else if g.tldOf(d.Name).Policy.Automation.CSYNC {
+			g.planned = append(g.planned, command(cluster(), g.otherServers(d.Name, next.DelegationDigest()), "servers_follow"))
 		}
 	}
 	return c
@@ -69,8 +72,12 @@ func (g *dice) serversFollow() proto.Message {
 	if d == nil {
 		return nil
 	}
-	return &fsmpb.ServersFollow{Name: string(d.Name), Digest: d.DelegationDigest(), SignedAtMs: g.now.UnixMilli(), Servers: []*fsmpb.HostAttribute{
-		{Name: pick(g, "ns1.", "ns2.") + string(d.Name), Addresses: [][]byte{g.address()}}, {Name: "ns.followed.test"},
+	return g.otherServers(d.Name, d.DelegationDigest())
+}
+
+func (g *dice) otherServers(name registry.DomainName, digest []byte) *fsmpb.ServersFollow {
+	return &fsmpb.ServersFollow{Name: string(name), Digest: digest, SignedAtMs: g.now.UnixMilli(), Servers: []*fsmpb.HostAttribute{
+		{Name: pick(g, "ns1.", "ns2.") + string(name), Addresses: [][]byte{g.address()}}, {Name: "ns.followed.test"},
 	}}
 }
 
