@@ -10,7 +10,7 @@ import (
 
 func TestNotifyLeavesFromItsSource(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("needs a second loopback address")
+		t.Skip("SKIPPED: needs a second loopback address")
 	}
 	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
