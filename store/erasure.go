@@ -116,7 +116,7 @@ func (tx *ReadTx) Erasures() (all []registry.Erasure) {
 	return all
 }
 
-// CountErasures returns how many those are.
+// CountErasures returns the last number given out. A restore makes it jump, so it is no exact count.
 func (tx *ReadTx) CountErasures() uint64 { return tx.lastNumber(counterErasures) }
 
 // IsErasing reports whether an erasure is under way.

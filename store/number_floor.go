@@ -54,14 +54,14 @@ func (tx *ReadTx) numberGaps(counter string) []numberGap {
 }
 
 // RaiseNumbers makes every number that leaves the registry go on above floor: those of ledger rows,
-// proposals, disclosures and messages. A new counter whose numbers people see belongs in this list.
+// proposals, disclosures, erasures and messages. A new counter that people see belongs in this list.
 // It reports false, and changes nothing, if the current entry has posted to the ledger: the rows of
 // an entry have consecutive numbers.
 func (tx *Tx) RaiseNumbers(floor uint64, now time.Time) bool {
 	if len(tx.cache.packed.ledger)+len(tx.cache.packed.stagedLedger) > 0 {
 		return false
 	}
-	for _, counter := range []string{counterLedger, counterProposals, counterDisclosures} {
+	for _, counter := range []string{counterLedger, counterProposals, counterDisclosures, counterErasures} {
 		if last := tx.lastNumber(counter); last < floor {
 			gaps := append(tx.numberGaps(counter), numberGap{last, floor})
 			tx.set(tableMeta.key().tail(metaNumberGaps).tail(counter), writeRow(&gaps, numberGapsFields))

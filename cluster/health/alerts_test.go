@@ -118,8 +118,8 @@ func TestEveryAlertHasAFinding(t *testing.T) {
 		t.Fatalf("a well cluster has findings: %+v", found)
 	}
 	alerts, known := readAlerts(t), troubles()
-	for i := range metricRules {
-		rule := &metricRules[i]
+	for _, row := range metricRules {
+		rule := &row
 		known[rule.alert] = func(_ *Reading, m *clusterpb.Member) { m.Health.Findings = provoke(rule) }
 		compareRule(t, rule, alerts[rule.alert])
 	}

@@ -52,8 +52,8 @@ func (w *Watch) Sample(now, registryNow time.Time, metrics []*dto.MetricFamily) 
 		w.groups = make([]map[string]*group, len(metricRules))
 	}
 	w.findings = nil
-	for i := range metricRules {
-		rule, found := &metricRules[i], 0
+	for i, row := range metricRules {
+		rule, found := &row, 0
 		points, groups := rule.read(now, metrics), map[string]*group{}
 		for _, labels := range slices.Sorted(maps.Keys(points)) {
 			g := w.groups[i][labels]
