@@ -151,3 +151,22 @@ func TestPremiumNamesKeepTheirPrices(t *testing.T) {
 	rebuilt.take(deposits(w.depositNow()), migration.Options{})
 	want(t, "50000 50000 7 7", prices(rebuilt))
 }
+
+func TestStaffGiveAnImportedNameItsClass(t *testing.T) {
+	w := newWorld(t, date("2027-03-01"))
+	w.listPremium(50000, "gold")
+	w.take(domainTable(t, "name,sponsor,expires_at\ngold.example,acme,2028-01-01\n"), migration.Options{Accept: []string{"premium"}})
+	set := func(who, class string) string {
+		c := command("operator", "domain_server_set", `"name": "gold.example", "price_class": %q`, class)
+		c.Actor.Id = who
+		return fmt.Sprint(registry.Code(w.apply(c)[0].GetCode()), " ", w.renewalPrice("gold.example"))
+	}
+	w.do("operator", "person_set", `"name": "sam", "roles": [%d]`, registry.SupportRole)
+	w.do("operator", "person_set", `"name": "pat", "roles": [%d, %d]`, registry.SupportRole, registry.PolicyRole)
+	want(t, fmt.Sprint(registry.CodeAuthorization, " 7"), set("sam", "A"))
+	want(t, fmt.Sprint(registry.CodeParameterPolicy, " 7"), set("pat", "B"))
+	want(t, fmt.Sprint(registry.CodeOK, " 50000"), set("pat", "A"))
+	w.listPremium(90000, "gold")
+	want(t, "50000", w.renewalPrice("gold.example"))
+	want(t, fmt.Sprint(registry.CodeOK, " 7"), set("pat", ""))
+}
