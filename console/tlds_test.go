@@ -44,7 +44,7 @@ func TestPagesOfOperations(t *testing.T) {
 	}{
 		{"rights", testOperationRights}, {"policy", testPolicyPages}, {"new TLD", testNewTLD}, {"labels", testLabelPages}, {"launch", testLaunchPages},
 		{"tokens", testTokenPages}, {"maintenance", testMaintenancePages}, {"keys", testKeyPages}, {"reports", testReportPages}, {"second person", testRulesWait},
-		{"check", testCheckPage},
+		{"parking", testParkingPages}, {"check", testCheckPage},
 	} {
 		t.Run(part.name, func(t *testing.T) { part.test(t, s) })
 	}
