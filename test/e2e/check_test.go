@@ -26,7 +26,7 @@ func TestCheckOfANodeAndItsBackup(t *testing.T) {
 	if document := clitest.ParseCheck(t, result.Stdout); result.Code != cli.ExitOK || !document.OK || !document.Complete || document.Checked != "backup "+file {
 		t.Errorf("got %+v", result)
 	}
-	if left, err := os.ReadDir(dir); err != nil || len(left) != 1 {
+	if left, err := os.ReadDir(dir); err != nil || len(left) != 2 { // the backup and the list of erasures
 		t.Errorf("beside the backup: %v, %v", left, err)
 	}
 	if result := c.CLI("check", "--backup", file); result.Code != cli.ExitUsage {
