@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -286,5 +287,32 @@ func TestRequestsAreServedAtOnceAndBounded(t *testing.T) {
 		defer cancel()
 		p.Run(ctx)
 		w.want("after the request", 0, 1)
+	})
+}
+
+// The default rate has room for 75 queries a second, and a test of these domains takes ten.
+func TestAFloodOfCommandsStillGetsResults(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const seconds = 20
+		p := newScanWorld(t, 0, "n1").probers["n1"]
+		var sessions sync.WaitGroup
+		var complete atomic.Int32
+		for range 200 {
+			sessions.Go(func() {
+				for start := time.Now(); time.Since(start) < seconds*time.Second; {
+					ctx, cancel := context.WithTimeout(t.Context(), 3500*time.Millisecond)
+					test, err := p.Test(ctx, delegationTo("shop.example", "a.test", "b.test"), registry.Urgent)
+					if cancel(); err != nil || len(test.Failures()) > 0 {
+						t.Errorf("%v, %v", test, err)
+					} else if test.IsComplete() {
+						complete.Add(1)
+					}
+				}
+			})
+		}
+		sessions.Wait()
+		if got := complete.Load(); got < 5*seconds {
+			t.Errorf("%d tests were completed in %d seconds, want at least 5 of the 7.5 a second for which there is room", got, seconds)
+		}
 	})
 }

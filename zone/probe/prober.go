@@ -77,7 +77,7 @@ type Prober struct {
 // New returns a prober that does the weekly tests and the further jobs once it runs.
 func New(options Options, jobs ...Job) *Prober {
 	p := &Prober{
-		Options: options, urgent: make(chan struct{}, options.Client.limiter.perSecond/5),
+		Options: options, urgent: make(chan struct{}, options.Client.limiter.perSecond/10),
 		requests: make(chan registry.DomainName, maxRequests), requested: map[registry.DomainName]bool{},
 	}
 	p.health = &health{Prober: p, suspects: map[registry.DomainName]suspect{}}
@@ -101,11 +101,10 @@ func (p *Prober) Test(ctx context.Context, d *registry.Delegation, urgency regis
 	ctx, cancel := context.WithTimeout(ctx, testTimeout)
 	defer cancel()
 	if urgency == registry.Urgent {
-		select {
-		case p.urgent <- struct{}{}:
-			defer func() { <-p.urgent }()
-		case <-ctx.Done(): // the test will say that it had no time
+		if !p.admit(ctx) {
+			return &registry.DelegationTest{Node: p.NodeID, Findings: []registry.Finding{{Fault: registry.FaultNotTested, Server: d.Name, Got: "the prober is busy"}}}, nil
 		}
+		defer func() { <-p.urgent }()
 	}
 	test := p.Client.Session(tld, urgency).Test(ctx, d)
 	test.Node = p.NodeID
@@ -114,6 +113,20 @@ func (p *Prober) Test(ctx context.Context, d *registry.Delegation, urgency regis
 		slices.SortStableFunc(test.Findings, func(a, b registry.Finding) int { return cmp.Compare(a.Fault.Severity(), b.Fault.Severity()) })
 	}
 	return test, nil
+}
+
+// admit takes a place for an urgent test. It gives up after half of the test's time: under a flood,
+// tests that begin later would use up the queries and all end without a result.
+func (p *Prober) admit(ctx context.Context) bool {
+	deadline, _ := ctx.Deadline()
+	ctx, cancel := context.WithTimeout(ctx, time.Until(deadline)/2)
+	defer cancel()
+	select {
+	case p.urgent <- struct{}{}:
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // Request has this node visit a domain as soon as it can, whichever node's turn it would be. It
