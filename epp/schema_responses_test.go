@@ -96,7 +96,7 @@ func neverSent() map[string]string {
 	}
 	for _, other := range []string{"access/none", "access/null", "access/other", "access/personal", "access/personalAndOther", "statement/purpose/contact", "statement/purpose/other",
 		"statement/recipient/other", "statement/recipient/ours/recDesc", "statement/recipient/same", "statement/recipient/unrelated",
-		"statement/retention/business", "statement/retention/indefinite", "statement/retention/legal", "statement/retention/none"} {
+		"statement/retention/business", "statement/retention/legal", "statement/retention/none"} {
 		unsent[eppxml.NSEPP+" /epp/greeting/dcp/"+other] = "the collection policy says something else"
 	}
 	return unsent
