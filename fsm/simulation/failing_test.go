@@ -2,6 +2,7 @@ package simulation_test
 
 import (
 	"bytes"
+	"slices"
 
 	"cadastre/registry"
 )
@@ -31,7 +32,10 @@ func (b *books) failing(e *event) {
 		b.require(e, isListed == (len(report.GetFindings()) > 0), failing, "the list does not follow the report on %s", d.Name)
 		b.require(e, !isListed || bytes.Equal(report.GetDigest(), d.DelegationDigest()), failing, "%s is listed for a delegation that it does not have", d.Name)
 		_, wasTold := b.toldOfFailing[d.ROID]
-		b.require(e, !isListed || wasTold || len(e.messages) == 1, failing, "%s is listed, and its registrar was never told", d.Name)
+		isTold := slices.ContainsFunc(e.messages, func(m *registry.PollMessage) bool {
+			return m.Kind == registry.PollDelegationFailing && m.ROID == d.ROID && m.Registrar == d.Sponsor
+		})
+		b.require(e, !isListed || wasTold || isTold, failing, "%s is listed, and its registrar was never told", d.Name)
 	}
 	for _, m := range e.messages {
 		if m.Kind == registry.PollDelegationFailing {
