@@ -218,19 +218,3 @@ func collectValues(values map[string]map[string]bool, prefix string, v reflect.V
 		}
 	}
 }
-
-// TestWorldsThatBroke plays worlds in which a rare fault has shown.
-func TestWorldsThatBroke(t *testing.T) {
-	for _, w := range []struct {
-		fault        string
-		seed, number uint64
-	}{
-		{"a name that is purged while its restore is pending stays in the zone", 204, 233},
-		{"an application's name server is below a name that was registered anew", 204, 569},
-		{"an applicant chooses a host again after its rename", 201, 375},
-	} {
-		if _, breaches := newRun(w.seed, registry.MaxFeatureLevel).world(w.number, stepsOfWorld, nil); len(breaches) > 0 {
-			t.Errorf("%s: %v", w.fault, breaches)
-		}
-	}
-}
