@@ -40,6 +40,7 @@ func TestStoryVerification(t *testing.T) {
 	form.submit("Show what", "fields", "email").has("Choose how it was checked")
 	form.submit("Show what", "fields", "email", "method", "reachability", "reference", "ticket-77").has("jane@mail.invalid").submit("Report the check").has("ticket-77")
 	tech.get("/verification").has("On hold")
+	wantMatch(t, s.epp(t, "registrar-a", "update", "contact", "holder-a", "--verified", "address", "--method", "document"), "^1000")
 
 	s.as(t, "auditor").get("/contacts/holder-a").has("E-mail Verified").lacks("ticket-77", "jane@")
 	s.as(t, "scoped").get("/domains/meadow.example").follow("Report a check").submit("Show what", "fields", "name", "method", "register").has("Jane Doe").

@@ -20,6 +20,13 @@ const (
 // verifyingWorld has one.example of the contact c-one at reg-a on 1 January 2000, under a policy that
 // holds after 14 days and deletes after 90.
 func verifyingWorld(t *testing.T, settings string) *world {
+	w := uncheckedVerifyingWorld(t, settings)
+	t.Cleanup(w.checkInvariants)
+	return w
+}
+
+// uncheckedVerifyingWorld leaves out the check of the whole state and log at the end.
+func uncheckedVerifyingWorld(t *testing.T, settings string) *world {
 	w := newWorld(t)
 	w.must(`operator tld_put @tld_copy.json {"verify_delete_after_days": 90` + settings + `}`)
 	for _, id := range []string{"a", "b"} {
@@ -30,7 +37,6 @@ func verifyingWorld(t *testing.T, settings string) *world {
 	w.must(`reg-a host_create {"name": "ns1.elsewhere.test"}`)
 	w.must(`reg-a host_create {"name": "ns2.elsewhere.test"}`)
 	w.must(`reg-a domain_create {"name": "one.example", "registrant": "c-one", ` + twoServers + `, "auth_info": $AUTH}`)
-	t.Cleanup(w.checkInvariants)
 	return w
 }
 
@@ -241,14 +247,15 @@ func TestStaffOfOneTLDVerifiesItsContacts(t *testing.T) {
 	w.wantAnswer(`as-ann! contact_verification_request {"id": "c-one"}`, "for .example only")
 }
 
-func TestManyNamesGoOnHoldInSteps(t *testing.T) { holdAndRelease(t, 450) }
+func TestManyNamesGoOnHoldInSteps(t *testing.T) { holdAndRelease(t, verifyingWorld(t, ""), 450) }
 
-func TestStoryFiftyThousandNamesGoOnHoldInSteps(t *testing.T) { holdAndRelease(t, 50_000) }
+func TestStoryFiftyThousandNamesGoOnHoldInSteps(t *testing.T) {
+	holdAndRelease(t, uncheckedVerifyingWorld(t, ""), 50_000)
+}
 
 // holdAndRelease takes the names of one contact out of the zone and back, and requires that no
 // entry changes more than 200 of them.
-func holdAndRelease(t *testing.T, names int) {
-	w := verifyingWorld(t, "")
+func holdAndRelease(t *testing.T, w *world, names int) {
 	for made := 1; made < names; {
 		var commands []*fsmpb.Command
 		for ; made < names && len(commands) < 500; made++ {

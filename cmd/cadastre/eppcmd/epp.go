@@ -20,6 +20,8 @@ import (
 
 // eppFlags say where to log in, and as whom.
 type eppFlags struct {
+	// unlisted are the extensions that the login names even if the greeting does not list them.
+	unlisted             []string
 	context              string
 	dev, node, registrar string
 	addr, ca, cert, key  string
@@ -136,7 +138,7 @@ func (f *eppFlags) open(ctx context.Context, a *cli.App, login bool) (*eppclient
 	if !login {
 		return DialEPP(ctx, f.address, f.paths)
 	}
-	return LoginEPP(ctx, f.address, f.paths, f.id, f.password)
+	return LoginEPP(ctx, f.address, f.paths, f.id, f.password, f.unlisted...)
 }
 
 // eppSend logs in, sends the command with the encoded elements of extensions and prints the
@@ -153,6 +155,11 @@ func eppSendMade(ctx context.Context, a *cli.App, flags *eppFlags, prepare func(
 	elements, err := extensionElements(extensions)
 	if err != nil {
 		return err
+	}
+	for _, e := range elements {
+		if e.NS == eppxml.NSRegistrant { // staff can ask for a check in a registry that does not list it
+			flags.unlisted = []string{e.NS}
+		}
 	}
 	client, err := flags.open(ctx, a, true)
 	if err != nil {

@@ -2,6 +2,7 @@ package eppcmd
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"cadastre/cluster/identity"
@@ -27,11 +28,16 @@ func DialEPP(ctx context.Context, address string, paths identity.Paths) (*eppcli
 	return client, cli.BlameExpired(config.Certificates[0].Leaf, err)
 }
 
-// LoginEPP opens a session.
-func LoginEPP(ctx context.Context, address string, paths identity.Paths, id, password string) (*eppclient.Client, error) {
+// LoginEPP opens a session with the extensions of the greeting, and with any further ones.
+func LoginEPP(ctx context.Context, address string, paths identity.Paths, id, password string, extensionURIs ...string) (*eppclient.Client, error) {
 	client, err := DialEPP(ctx, address, paths)
 	if err != nil {
 		return nil, err
+	}
+	for _, uri := range extensionURIs {
+		if !slices.Contains(client.Greeting.ExtURIs, uri) {
+			client.Greeting.ExtURIs = append(client.Greeting.ExtURIs, uri)
+		}
 	}
 	if err := client.Login(ctx, id, password); err != nil {
 		_ = client.Close() // the refusal counts
