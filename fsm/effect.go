@@ -59,8 +59,9 @@ func domainEffects(old, next *registry.Domain) effect {
 		return effectRestore
 	case isUngranted(old) && !isUngranted(next):
 		return effectCreate
-	case old.Sponsor != next.Sponsor: // with all that a transfer brings about
-		return effectSponsor
+	case old.Sponsor != next.Sponsor: // with all that a transfer brings about; a new registrant can bring or end a hold
+		wasHeld, isHeld := old.Verification.Holds(), next.Verification.Holds()
+		return effectSponsor | when(wasHeld && !isHeld, effectUnlock) | when(isHeld && !wasHeld, effectHold)
 	}
 	return statusEffects(registry.KindDomain, old.Statuses, next.Statuses) |
 		codeEffects(old.AuthInfo, next.AuthInfo) |
