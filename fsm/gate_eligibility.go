@@ -56,7 +56,10 @@ func (r *applier) toleratedViolations(tld *registry.TLD, old, next *registry.Dom
 	}
 	before := policy.Violations(r.tx, tld, old)
 	if isNewHolder || next.Transfer.IsPending() && !old.Transfer.IsPending() {
-		return slices.DeleteFunc(before, func(v policy.Violation) bool { return v.Key != policy.KeyRequireDS })
+		return slices.DeleteFunc(before, func(v policy.Violation) bool {
+			// Staff cannot add a contact, and a decision in a dispute must not depend on the loser's registrar.
+			return v.Key != policy.KeyRequireDS && (r.party != byStaff || !v.IsMissingRole())
+		})
 	}
 	return before
 }
@@ -202,7 +205,7 @@ func (r *applier) continueRegistrantCounts() {
 // have the contacts, so it reports only what the domain itself shows.
 func (m *importer) remarkOnEligibility(tld *registry.TLD, d *registry.Domain) {
 	for _, v := range policy.Violations(m.tx, tld, d) {
-		if m.writer != nil || v.Key == policy.KeyRequireDS || v.Key == "required_contacts" && (v.Item != "registrant" || d.Registrant == "") {
+		if m.writer != nil || v.Key == policy.KeyRequireDS || v.IsMissingRole() || v.Key == "required_contacts" && d.Registrant == "" {
 			m.remark("taken over although %s", v.Err.Reason)
 		}
 	}

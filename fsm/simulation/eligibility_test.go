@@ -147,7 +147,7 @@ func (b *books) eligibility(e *event) {
 		isNewHolder := old == nil || isSameSponsor && !strings.EqualFold(string(old.Registrant), string(d.Registrant)) && e.verb != "tick" && !strings.HasPrefix(e.does, "contact_")
 		mustMeetAll := isNewHolder || isAskedFor(d) && !isAskedFor(old)
 		for _, rule := range e.is.unmet(d) {
-			isTolerated := old != nil && (!mustMeetAll || rule == "DNSSEC") && slices.Contains(e.was.unmet(old), rule) ||
+			isTolerated := old != nil && (!mustMeetAll || rule == "DNSSEC" || rule == "tech" && e.does == "domain_server_set") && slices.Contains(e.was.unmet(old), rule) ||
 				rule == "DNSSEC" && e.verb == "ds_rollback" // followed sees that the name gets back what it had
 			b.require(e, isTolerated, eligible, "%s does not meet the rule on its %s", d.Name, rule)
 		}

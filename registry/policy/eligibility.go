@@ -25,6 +25,11 @@ type Violation struct {
 	Err *registry.Error
 }
 
+// IsMissingRole reports whether the domain lacks a required contact other than the registrant.
+func (v Violation) IsMissingRole() bool {
+	return v.Key == "required_contacts" && v.Item != roleRegistrant
+}
+
 // KeyRequireDS is the Key of the one rule that is about the delegation and not about contacts.
 const KeyRequireDS = "require_ds"
 
