@@ -108,6 +108,8 @@ func (m *importer) requireFree(tld *registry.TLD, d *registry.Domain) error {
 		reason = "the name is registered here as another object"
 	case isTLD || d.Name == tld.Policy.SacrificialDomain:
 		reason = "the name is a TLD here, or kept for hosts of purged domains"
+	case policy.OwnRecordUnder(&tld.Policy, d.Name) != "":
+		reason = "the policy of the TLD has records at or below the name, which its delegation would hide: remove them from [[records]] first"
 	case m.tx.IsInCase(d.Name):
 		reason = "an open case keeps the name from being registered"
 	case m.tx.IsAppliedFor(tld.Name, policy.VariantKey(d.Name, d.IDN)):

@@ -23,3 +23,14 @@ func TestCompareZoneWithParking(t *testing.T) {
 		"held.example A 198.51.100.7 is in the zone file", "www.example TXT old is in the zone file", "www.example TXT new is published here")
 	want(t, "3", s.Zone.Differences)
 }
+
+// TestImportDoesNotHideOwnRecords: with both, the zone would have records below a delegation, and no
+// policy with those records could be applied again.
+func TestImportDoesNotHideOwnRecords(t *testing.T) {
+	w := newWorld(t, date("2027-03-01"))
+	w.setPolicy(func(p *registry.TLDPolicy) {
+		usualPolicy(p)
+		p.Records = []registry.OwnRecord{{Name: "_dmarc.www.example", Type: registry.RecordTXT, Data: "v=DMARC1"}}
+	})
+	w.take(tables(t, "www.example,acme,2028-01-01,,\n", "", ""), migration.Options{}, "has records at or below the name")
+}
