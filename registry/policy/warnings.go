@@ -27,6 +27,8 @@ func Warnings(tld *registry.TLD) []string {
 	warn(p.Parking.IsOn() && len(tld.Name.AncestorWithLabels(1)) != countryCodeLetters, "parking is on: ICANN's registry agreement does not allow a gTLD to publish addresses for its domains")
 	warn((p.Automation.DS || p.Automation.CSYNC) && slices.Contains(p.Approval.NeededFor, registry.NeedDelegation),
 		"changes of delegations need manual review, so [automation] changes no name that the review applies to")
+	warn(p.VerifyOnCreate && !UsesRegistrantExtension(tld),
+		"every new registrant is to be verified, but the EPP greeting does not offer the extension with which registrars report a check: see offer_registrant_extension")
 	warn(p.RedemptionDays+p.PendingDeleteDays == 0, "redemption_days and pending_delete_days are zero: a domain that is deleted or expires is free at once, for anybody")
 	for _, price := range []struct {
 		key   string

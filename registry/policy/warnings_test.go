@@ -32,6 +32,8 @@ func TestWarnings(t *testing.T) {
 		{func(p *registry.TLDPolicy) { p.ApexServers = p.ApexServers[:1] }, "single name server"},
 		{func(p *registry.TLDPolicy) { p.ROIDSuffix = "CO_UK" }, "roid_suffix"},
 		{func(p *registry.TLDPolicy) { p.RedemptionDays = 0 }, "free at once"},
+		{func(p *registry.TLDPolicy) { p.VerifyOnCreate = true }, "offer_registrant_extension"},
+		{func(p *registry.TLDPolicy) { p.VerifyOnCreate, p.OfferRegistrantExtension = true, true }, ""},
 		{func(p *registry.TLDPolicy) { p.RestorePriceMinor = 0 }, "restore_price is zero"},
 		{func(p *registry.TLDPolicy) { p.LaunchPhases = phases(time.Time{}) }, "beside landrush"},
 		{func(p *registry.TLDPolicy) { p.LaunchPhases = phases(later) }, ""},
