@@ -103,9 +103,11 @@ func TestStoryModelPolicies(t *testing.T) {
 	m.does("epp create contact local" + address + "LI --kind person --identity national:CH:" + personsNumber)
 	m.does("epp create contact abroad" + address + "FR")
 	m.does("epp create contact firm" + address + "LI --org Firm --kind organisation --identity company:LI:FL-0001")
+	m.does("epp create contact trader" + address + "LI --org Trader --kind person")
 	m.country()
 	m.bank()
 	m.cityAndOpen()
+	m.parking()
 	m.does("check")
 }
 
@@ -118,6 +120,14 @@ func (m modelRegistry) country() {
 	m.does("epp create domain ab.li --registrant local --contact admin:local" + modelServers)
 	m.shows("one.li", true)
 	m.says("epp create domain one.com.li --registrant local --contact admin:local", "2003", "field org")
+	m.says("epp create domain one.com.li --registrant trader --contact admin:local"+modelServers, "2306", "kind organisation")
+	m.does("epp update contact trader --kind organisation")
+	m.says("epp create domain one.com.li --registrant trader --contact admin:local"+modelServers, "2003", "needs an identity number")
+	m.shows("one.com.li", false)
+	for _, name := range []string{"a.li", "123.li", "gov.li"} {
+		m.says("epp create domain "+name+" --registrant local --contact admin:local"+modelServers, "2306")
+		m.shows(name, false)
+	}
 	m.does("epp create domain one.com.li --registrant firm --contact admin:local" + modelServers)
 	m.shows("one.com.li", true)
 	m.says("epp update contact firm --identity=", "2003", "one.com.li uses this contact")
@@ -133,6 +143,7 @@ func (m modelRegistry) bank() {
 	const create = "epp create domain first.bank --contact admin:local --contact tech:local" + modelServers + " --registrant "
 	m.says("epp check domain bankers.bank", "Reserved name")
 	m.says(create+"firm", "2306", "needs DNSSEC")
+	m.shows("first.bank", false)
 	m.MustCLI(append(strings.Fields(create+"firm --ds"), "12345 13 2 "+strings.Repeat("ab", 32))...)
 	m.says("epp info domain first.bank", "pendingCreate")
 	m.delegates("first.bank", false)
@@ -140,6 +151,12 @@ func (m modelRegistry) bank() {
 
 func (m modelRegistry) cityAndOpen() {
 	m.says("epp check domain ab.city my-police-1.city", "Reserved name")
+	long := strings.Repeat("x", 40) + ".city"
+	m.says("epp check domain x"+long, "Label too long")
+	m.says("epp create domain x"+long+" --registrant abroad"+modelServers, "2306", "at most 40 characters")
+	m.shows("x"+long, false)
+	m.does("epp create domain " + long + " --registrant abroad" + modelServers)
+	m.shows(long, true)
 	for _, letter := range "abcdefghij" {
 		m.does("epp create domain shop-" + string(letter) + ".city --registrant local" + modelServers)
 	}
@@ -155,4 +172,26 @@ func (m modelRegistry) cityAndOpen() {
 	m.does("reserved remove *casino* --tld open")
 	m.does("epp create domain my-casino.open --registrant abroad" + modelServers)
 	m.shows("my-casino.open", true)
+}
+
+// parking wants a parked name to resolve, while RDAP and WHOIS show it without name servers.
+func (m modelRegistry) parking() {
+	const address = "198.51.100.7"
+	before, after, _ := strings.Cut(m.does("tld show li"), "[parking]")
+	m.does("tld apply --yes -f " + clitest.TempFile(m.t, "li.toml", before+"[parking]"+strings.Replace(after, "addresses = []", "addresses = ['"+address+"']", 1)))
+	m.does("epp create domain parked.li --registrant local --contact admin:local")
+	m.Eventually(catchUpTime, "the parking address", func() error {
+		reply, err := devcmd.QueryDNS(m.t.Context(), m.Node("n1").DNS, "www.parked.li.", dns.TypeA)
+		if err == nil && !strings.Contains(fmt.Sprint(reply.Answer), address) {
+			err = fmt.Errorf("it answers\n%s", reply)
+		}
+		return err
+	})
+	_, rdap, rdapErr := askRDAP(m.t.Context(), m.Info(), m.Node("n1"), "domain/parked.li", devcluster.Files{})
+	whois, whoisErr := devcmd.QueryWHOIS(m.t.Context(), m.Node("n1").WHOIS, "parked.li")
+	for _, answer := range []string{rdap, whois} {
+		if !strings.Contains(answer, "inactive") || strings.Contains(answer, address) || strings.Contains(answer, personsNumber) {
+			m.t.Errorf("a parked name is shown as %s (%v, %v)", answer, rdapErr, whoisErr)
+		}
+	}
 }
