@@ -171,12 +171,13 @@ func writePIN(t *testing.T, cfg TokenConfig, pin string) {
 // TestRefusedPINIsTriedOnce: a PIN that the token refused is not given to it again, neither by this
 // process nor by the next, until another one is in the file.
 func TestRefusedPINIsTriedOnce(t *testing.T) {
-	m, cfg := newFakeModule(t), pinConfig(t, "0815")
+	const wrongPIN = "not-the-PIN" // digits alone also occur in temporary paths, times and hashes
+	m, cfg := newFakeModule(t), pinConfig(t, wrongPIN)
 	var log strings.Builder
 	cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
 	for start := range 2 {
 		token, err := openToken(cfg, m.load, time.Second, 0)
-		if err == nil || strings.Contains(err.Error(), "0815") {
+		if err == nil || strings.Contains(err.Error(), wrongPIN) {
 			t.Errorf("start %d: want an error without the PIN, got %v", start, err)
 		}
 		for range 3 {
@@ -191,11 +192,11 @@ func TestRefusedPINIsTriedOnce(t *testing.T) {
 	if _, _, _, logins, sessions := m.counts(); logins != 1 || sessions != 0 {
 		t.Errorf("%d logins with a PIN that was refused, want 1; %d sessions are open, want 0", logins, sessions)
 	}
-	if lines := strings.Count(log.String(), "no login"); lines != 2 || strings.Contains(log.String(), "0815") {
+	if lines := strings.Count(log.String(), "no further login"); lines != 2 || strings.Contains(log.String(), wrongPIN) {
 		t.Errorf("want one line for each start, without the PIN, got %s", log.String())
 	}
 	kept, err := os.ReadFile(cfg.RefusedFile)
-	if err != nil || strings.Contains(string(kept), "0815") {
+	if err != nil || strings.Contains(string(kept), wrongPIN) {
 		t.Errorf("kept: %s %v", kept, err)
 	}
 	writePIN(t, cfg, "4711")
