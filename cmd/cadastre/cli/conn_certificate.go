@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"cadastre/cluster/identity"
 	"cadastre/registry"
@@ -16,15 +15,14 @@ func blameCertificate(creds *identity.Credentials, err error) error {
 	if err == nil {
 		return nil
 	}
-	id, own := creds.Identity(), creds.Certificate()
+	if wrong := CheckDates(creds.Certificate()); wrong != nil {
+		return wrong
+	}
+	id := creds.Identity()
 	trusted, issuer := creds.Authorities()
 	advice := "get a new one from the machine that has the CA: " + identity.Identity{Kind: identity.KindOperator, Name: id.Name}.IssueCommand()
 	text := err.Error() // gRPC keeps only the text of a failed handshake
 	switch {
-	case time.Now().After(own.NotAfter):
-		return BlameExpired(own, err)
-	case time.Now().Before(own.NotBefore):
-		return fmt.Errorf("your certificate is not valid before %s; check this machine's clock: %w", own.NotBefore.UTC().Format(time.RFC3339), err)
 	case id.Kind == identity.KindRegistrar, id.Kind != identity.KindOperator && errors.Is(err, registry.CodeAuthorization):
 		return fmt.Errorf("your certificate is that of the %s %s, but this command needs a staff certificate from \"cadastre ca operator\": %w", id.Kind, id.Name, err)
 	case errors.Is(err, registry.CodeAuthentication):
