@@ -26,6 +26,8 @@ type Deposits struct {
 	Key, Signer sealed.Keys
 	// RegistrarIDs is a file with rows old,new; "" for none.
 	RegistrarIDs string
+	// Encoding is that of RegistrarIDs; "" for UTF-8 or UTF-16.
+	Encoding string
 }
 
 // deposit holds the header data of a deposit.
@@ -51,7 +53,7 @@ type deposit struct {
 }
 
 func (s *Deposits) read(m *importer) error {
-	if err := m.readRegistrarIDs(s.RegistrarIDs); err != nil {
+	if err := m.readRegistrarIDs(s.RegistrarIDs, s.Encoding); err != nil {
 		return err
 	}
 	groups, err := escrow.GroupFiles(s.Files)

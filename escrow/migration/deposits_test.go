@@ -60,7 +60,10 @@ func TestDepositsOfAnotherRegistry(t *testing.T) {
 		wantAll(t, fmt.Sprint(report, err), "its file domain-YYYYMMDD.csv", "its file host-YYYYMMDD.csv", "domains, and there are 0", "<nil>")
 	}
 	source := deposits("testdata/diff-xml.xml", "testdata/full-xml.xml")
-	source.RegistrarIDs = writeFile(t, "ids.csv", "old,new\r\noldreg,acme\r\n")
+	source.RegistrarIDs = writeFile(t, "ids.csv", "old,new\r\noldreg,acme\r\nM\xfcller,mueller\r\n")
+	_, _, err := w.try(source, migration.Options{DryRun: true})
+	wantAll(t, fmt.Sprint(err), "ids.csv", "line 3", "--encoding")
+	source.Encoding = "windows-1252"
 	want(t, "{1 1 0 0 0}", w.take(source, migration.Options{}, misfits...).Domains)
 	d, c := w.domain("birch.example"), w.contact("mara")
 	want(t, "D1-OLD acme 2012-06-01 08:30:00 2022-06-01 08:30:00 [{admin mara} {tech mara}] [ns.birch.example ns.elsewhere.test]",

@@ -21,7 +21,7 @@ func idColumns(headings []string) (from, to int) {
 }
 
 // readRegistrarIDs reads a list with rows old,new, which needs no headings.
-func (m *importer) readRegistrarIDs(file string) error {
+func (m *importer) readRegistrarIDs(file, encoding string) error {
 	if file == "" {
 		return nil
 	}
@@ -30,7 +30,11 @@ func (m *importer) readRegistrarIDs(file string) error {
 		return fmt.Errorf("read the ids of registrars: %w", err)
 	}
 	defer func() { _ = f.Close() }() // only read
-	if err := m.readIDs(file, textfile.Reader(f)); err != nil {
+	text, err := textfile.NamedReader(f, encoding)
+	if err == nil {
+		err = m.readIDs(file, text)
+	}
+	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	return nil

@@ -37,6 +37,15 @@ func (c *Column) isCalled(heading string) bool {
 	return name == c.Name || slices.Contains(c.Others, name)
 }
 
+// isScaled reports whether a heading says in brackets that its amounts are fractions or multiples of
+// a currency.
+func isScaled(heading string) bool {
+	_, unit, _ := strings.Cut(strings.ToLower(heading), "(")
+	return slices.ContainsFunc(strings.FieldsFunc(unit, func(c rune) bool { return strings.ContainsRune(" ),'/", c) }), func(word string) bool {
+		return slices.Contains([]string{"cent", "cents", "ct", "pence", "minor", "thousand", "thousands", "k", "000", "000s", "1000", "1000s"}, word)
+	})
+}
+
 // Reader reads a list. With headings its columns may be in any order, and there may be others;
 // without, they are in the order given. The first column identifies a row. Comments begin with #.
 type Reader struct {
@@ -73,7 +82,10 @@ func NewReader(text io.Reader, columns []Column) (*Reader, error) {
 	r.place, _ = r.places(t.Headings)
 	r.hasValues = make([]bool, len(t.Headings))
 	t.hashIsComment = r.place[0] == 0 // another column may hold a value such as #17
-	for _, at := range r.place {
+	for i, at := range r.place {
+		if at >= 0 && columns[i].IsAmount && isScaled(t.Headings[at]) {
+			return nil, fmt.Errorf("line %d: the heading %s names another unit than the currency itself: write the amounts as in 1500.00, and remove the unit", line, t.ColumnName(at))
+		}
 		if at >= 0 && slices.ContainsFunc(t.Headings[at+1:], func(other string) bool { return strings.EqualFold(other, t.Headings[at]) }) {
 			return nil, fmt.Errorf("line %d: two columns have the heading %q: rename one", line, t.Headings[at])
 		}
@@ -166,6 +178,11 @@ func (r *Reader) Next() ([]string, int, error) {
 func (r *Reader) Notes(file string) (notes []string) {
 	if r.firstWord != "" {
 		notes = append(notes, file+": "+r.firstWord+".")
+	}
+	for i, at := range r.place {
+		if r.columns[i].IsAmount && at >= 0 && r.table.Headings != nil && strings.Contains(r.table.Headings[at], "(") {
+			notes = append(notes, fmt.Sprintf("%s: the amounts under %s are not converted: they count as the registry's currency for these names.", file, r.table.ColumnName(at)))
+		}
 	}
 	var unused []string
 	for i, hasValues := range r.hasValues {

@@ -178,3 +178,16 @@ func FuzzRows(f *testing.F) {
 		}
 	})
 }
+
+func TestUnitsOfAmountsAreNotIgnored(t *testing.T) {
+	for heading, want := range map[string]string{"Price": "[]", "Price (USD)": "are not converted", "Price (cents)": "another unit", "Price (EUR '000)": "another unit"} {
+		r, err := rowfile.NewReader(strings.NewReader("name;"+heading+"\na;100\n"), []rowfile.Column{{Name: "name"}, {Name: "price", IsAmount: true}})
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = fmt.Sprint(r.Notes("list"))
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: %s, want %q", heading, got, want)
+		}
+	}
+}

@@ -33,6 +33,7 @@ A directory stands for the deposits in it.
 			if err != nil {
 				return err
 			}
+			source.Encoding = a.Encoding
 			return o.run(cmd.Context(), a, flags, source, source.Files[0])
 		},
 	}
@@ -40,5 +41,6 @@ A directory stands for the deposits in it.
 	cmd.Flags().StringVar(&keyFile, "pgp-key", "", "file with the private OpenPGP key for which the deposits are encrypted")
 	cmd.Flags().StringVar(&signerFile, "signer", "", "file with the OpenPGP key that must have signed each file (.sig beside it)")
 	cmd.Flags().StringVar(&source.RegistrarIDs, "registrars", "", "file with rows old,new: the ids that registrars have here")
+	a.AddEncodingFlag(cmd.Flags())
 	return cmd
 }
