@@ -59,6 +59,9 @@ func zoneStatus(tx *store.ReadTx, tld *registry.TLD, leftOut []string) *clusterp
 		FirstExpiryMs: milliseconds(tx.FirstExpiry(tld.Name)), Waiting: tx.CountDirty(tld.Name), LeftOut: leftOut,
 	}
 	out.HasWaiting = out.GetWaiting() > 0
+	if tld.Policy.Signing.Denial == registry.DenialNone {
+		out.KeyTroubles = dnssec.ProblemsOfUnsigned(tld, tx.ZoneKeys(tld.Name))
+	}
 	if tx.Now().Sub(guard.WindowAt) < policy.PublicationWindow {
 		out.Removed, out.MaxRemoved = guard.Removed, policy.MaxRemoved(tld, guard.WindowBase)
 	}

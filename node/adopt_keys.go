@@ -23,10 +23,10 @@ type AdoptedKey struct {
 	State string              `json:"state"`
 }
 
-// keyAdopter makes the zone keys of a restored state fit a keys directory that is newer.
+// keyAdopter makes the zone keys of a restored state fit a keys directory or an HSM that is newer.
 type keyAdopter struct {
 	*takeover
-	files  *keystore.Store
+	keys   *keystore.Keys
 	logger *slog.Logger
 	// stateAt is the time of the last entry of the restored state.
 	stateAt time.Time
@@ -61,17 +61,21 @@ func (a *keyAdopter) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	found, err := a.files.Unknown(func(tld registry.DomainName, id string) bool {
+	found, err := a.keys.Unknown(func(tld registry.DomainName, id string) bool {
 		return slices.ContainsFunc(zones[tld].keys, func(k registry.ZoneKey) bool { return k.ID == id })
 	})
 	if err != nil {
-		return err
+		a.problem("The private keys were not compared with the data: %v. If a key was made after the backup, fix this and restore again.", err)
+		return nil
 	}
 	newer := map[registry.DomainName][]registry.ZoneKey{}
 	for _, f := range found {
 		switch k := f.Key; {
 		case f.Err != nil:
 			a.problem("The key %s of %s cannot be read: %v.", k.ID, k.TLD, f.Err)
+		case k.CreatedAt.IsZero():
+			a.problem(`The key %s of %s in the HSM is not used, because its label has no role and no date. If this cluster made it after the backup, write {"role": "KSK", "written_at": %q} or the same with ZSK or CSK into keys/%[2]s/%[1]s.json, and restore again.`,
+				k.ID, k.TLD, a.stateAt.UTC().Format(time.RFC3339))
 		case k.CreatedAt.Before(a.stateAt.Add(-clockMargin)):
 			a.problem("The key %s of %s is older than the restored data, which does not know it. It is not used.", k.ID, k.TLD)
 		case zones[k.TLD].tld == nil:
@@ -84,7 +88,7 @@ func (a *keyAdopter) run(ctx context.Context) error {
 		if err := a.adopt(ctx, zones[name], newer[name]); ctx.Err() != nil {
 			return ctx.Err()
 		} else if err != nil {
-			a.problem("The zone %s is not signed with the keys on the disk: %v.", name, err)
+			a.problem("The zone %s is not signed with the keys that are here: %v.", name, err)
 		}
 	}
 	return nil
@@ -98,7 +102,7 @@ func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []regis
 	for _, k := range zone.keys {
 		switch {
 		case k.State == registry.KeyRemoved:
-		case a.files.Exists(&k):
+		case a.keys.Exists(&k):
 			present, isRolling = present+1, isRolling || k.IsSuccessor() && k.State < registry.KeyPublished
 		default:
 			if command.Missing = append(command.Missing, k.ID); k.State == registry.KeyActive {
@@ -139,7 +143,7 @@ func (a *keyAdopter) adopt(ctx context.Context, zone restoredZone, newer []regis
 	case zone.tld.Policy.Signing.Denial == registry.DenialNone:
 		return errors.New("signing began after the backup; keep resolvers away until you have applied the policy with [signing] again, which uses these keys")
 	}
-	return publisher.New(a.propose, a.store, publisher.NewKeyring(a.files), a.logger).SettleZone(ctx, name)
+	return publisher.New(a.propose, a.store, publisher.NewKeyring(a.keys), a.logger).SettleZone(ctx, name)
 }
 
 // guessRole returns the role of a key without a note, or 0 if nothing tells it.

@@ -20,7 +20,9 @@ import (
 	"cadastre/raftnode"
 	"cadastre/registry"
 	"cadastre/store"
+	"cadastre/test/softhsm"
 	"cadastre/zone"
+	"cadastre/zone/dnssec"
 	"cadastre/zone/keystore"
 	"cadastre/zone/publisher"
 )
@@ -31,7 +33,8 @@ type signer struct {
 	store     *store.Store
 	rehearsal *raftnode.Rehearsal
 	dir, seal string
-	files     *keystore.Store
+	files     *keystore.Keys
+	token     *keystore.Token
 	now       time.Time
 	log       []loggedCommand
 }
@@ -49,8 +52,8 @@ func mustOK(t *testing.T, err error) {
 }
 
 // openSigner replays a log, and copies the keys of a directory unless that is "".
-func openSigner(t *testing.T, seal, keysFrom string, log []loggedCommand) *signer {
-	s := &signer{t: t, dir: filepath.Join(t.TempDir(), "keys"), seal: seal, now: time.Now().AddDate(0, -3, 0)}
+func openSigner(t *testing.T, seal, keysFrom string, token *keystore.Token, log []loggedCommand) *signer {
+	s := &signer{t: t, dir: filepath.Join(t.TempDir(), "keys"), seal: seal, token: token, now: time.Now().AddDate(0, -3, 0)}
 	var err error
 	s.store, err = store.Open(t.TempDir())
 	mustOK(t, err)
@@ -59,8 +62,9 @@ func openSigner(t *testing.T, seal, keysFrom string, log []loggedCommand) *signe
 	if keysFrom != "" {
 		mustOK(t, os.CopyFS(s.dir, os.DirFS(keysFrom)))
 	}
-	s.files, err = keystore.Open(s.dir, seal)
+	files, err := keystore.Open(s.dir, seal)
 	mustOK(t, err)
+	s.files = keystore.NewKeys(files, token)
 	for _, entry := range log {
 		s.now = entry.at
 		_, err := s.Propose(t.Context(), proto.CloneOf(entry.command))
@@ -69,10 +73,10 @@ func openSigner(t *testing.T, seal, keysFrom string, log []loggedCommand) *signe
 	return s
 }
 
-func newSigner(t *testing.T, policyFile string) *signer {
+func newSigner(t *testing.T, policyFile string, token *keystore.Token) *signer {
 	seal := filepath.Join(t.TempDir(), "seal")
 	mustOK(t, keystore.NewSealKey(seal))
-	s := openSigner(t, seal, "", nil)
+	s := openSigner(t, seal, "", token, nil)
 	policy, err := os.ReadFile("../fsm/testdata/" + policyFile)
 	mustOK(t, err)
 	s.do(`"feature_level_raise": {"level": %d}`, registry.MaxFeatureLevel)
@@ -148,8 +152,8 @@ func (s *signer) atParent() uint16 {
 
 // restore returns the state of a log with the present keys, as a restore leaves it.
 func (s *signer) restore(backup []loggedCommand, keys string) (*signer, *RecoveryReport) {
-	r := openSigner(s.t, s.seal, keys, backup)
-	a := &keyAdopter{takeover: &takeover{store: r.store, propose: r.Propose}, files: r.files, logger: slog.New(slog.DiscardHandler), stateAt: r.now, report: &RecoveryReport{}}
+	r := openSigner(s.t, s.seal, keys, s.token, backup)
+	a := &keyAdopter{takeover: &takeover{store: r.store, propose: r.Propose}, keys: r.files, logger: slog.New(slog.DiscardHandler), stateAt: r.now, report: &RecoveryReport{}}
 	r.now = s.now
 	mustOK(s.t, a.run(s.t.Context()))
 	return r, a.report
@@ -199,7 +203,7 @@ func TestKeysAreAdopted(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newSigner(t, c.policy)
+			s := newSigner(t, c.policy, nil)
 			before, roles := slices.Clone(s.log), len(s.keys())
 			s.roll(c.role, c.algorithm)
 			s.passDay()
@@ -226,7 +230,7 @@ func TestKeysAreAdopted(t *testing.T) {
 // TestKeysThatAreNotAdopted: what cannot be used is reported and changes nothing. A key of an earlier
 // release, which has no note, is used if its role follows from the key that is gone.
 func TestKeysThatAreNotAdopted(t *testing.T) {
-	s := newSigner(t, "tld_limits_split.json")
+	s := newSigner(t, "tld_limits_split.json", nil)
 	backup := slices.Clone(s.log)
 	s.roll(registry.KeyZSK, 13)
 	notes, err := filepath.Glob(filepath.Join(s.dir, "example", "*.json"))
@@ -257,4 +261,67 @@ func TestKeysThatAreNotAdopted(t *testing.T) {
 	require("belongs to later", 2)
 	mustOK(t, os.Rename(filepath.Join(s.dir, "example", old.ID+".key"), filepath.Join(s.dir, "example", strings.Repeat("0", 32)+".key")))
 	require("the file was changed", 2)
+}
+
+// TestKeysInAnHSMAreAdopted restores a backup from before a rollover to each algorithm, while another
+// cluster keeps keys for the same TLD in the token.
+func TestKeysInAnHSMAreAdopted(t *testing.T) {
+	if !keystore.HasTokens {
+		t.Skip("SKIPPED: built without cgo")
+	}
+	hsm := softhsm.New(t)
+	open := func(cluster string) *keystore.Token {
+		token, err := keystore.OpenToken(keystore.TokenConfig{Module: hsm.Module, Label: hsm.Label, PINFile: hsm.PINFile, ClusterID: cluster})
+		mustOK(t, err)
+		t.Cleanup(func() { _ = token.Close() })
+		return token
+	}
+	s := newSigner(t, "tld_limits.json", open("ours"))
+	_, err := open("theirs").Generate("example", registry.KeyCSK, 13)
+	mustOK(t, err)
+	backup := slices.Clone(s.log)
+	for _, algorithm := range []uint8{13, 15, 8} {
+		s.roll(registry.KeyCSK, algorithm)
+		for range 14 {
+			s.passDay()
+		}
+		r, report := s.restore(backup, "")
+		if len(report.KeyProblems) > 0 || len(report.AdoptedKeys) != 2 {
+			t.Errorf("algorithm %d: %+v, want one key removed and one active", algorithm, report)
+		}
+		r.requireValid(fmt.Sprint("algorithm ", algorithm), s.atParent())
+	}
+	mustOK(t, s.token.Close())
+	if _, report := s.restore(backup, ""); len(report.AdoptedKeys) > 0 || !strings.Contains(strings.Join(report.KeyProblems, ""), "not compared") {
+		t.Errorf("with the HSM out of reach: %+v", report)
+	}
+}
+
+// TestSigningBeganAfterTheBackup: the restored zone has a problem until it is signed again, which is
+// with the keys that the parent knows.
+func TestSigningBeganAfterTheBackup(t *testing.T) {
+	s := newSigner(t, "tld_limits_split.json", nil)
+	signed := s.log[1].command.GetTldPut()
+	unsigned := proto.CloneOf(s.log[1].command)
+	unsigned.GetTldPut().GetPolicy().Signing = nil
+	r, report := s.restore([]loggedCommand{s.log[0], {unsigned, s.log[1].at}}, s.dir)
+	problems := func() (found []string) {
+		mustOK(t, r.store.View(func(tx *store.ReadTx) error {
+			tld, _ := tx.TLD("example")
+			found = dnssec.ProblemsOfUnsigned(tld, tx.ZoneKeys(tld.Name))
+			return nil
+		}))
+		return found
+	}
+	if r.passDay(); len(report.AdoptedKeys) != 2 || len(report.KeyProblems) != 1 || len(problems()) != 1 {
+		t.Fatalf("%+v and %q, want two keys that stand by, and one problem in each", report, problems())
+	}
+	policy, err := protojson.Marshal(signed)
+	mustOK(t, err)
+	r.do(`"tld_put": %s`, policy)
+	r.passDay()
+	r.requireValid("signed again", s.atParent())
+	if len(problems()) > 0 || len(r.keys()) != 2 {
+		t.Errorf("problems %q with the keys %+v", problems(), r.keys())
+	}
 }

@@ -70,14 +70,23 @@ func (n *node) takeOver(ctx context.Context, reason string, keysOf *Config) (*Re
 		return nil, err
 	}
 	report, err := t.run(limited)
-	if err != nil || keysOf.Keys.PKCS11.Module != "" {
+	if err != nil {
 		return report, err
 	}
 	adopter := &keyAdopter{takeover: t, logger: n.logger, stateAt: stateAt, report: report}
-	if adopter.files, err = keystore.Open(keysOf.KeysDir(), keysOf.sealFile()); err != nil {
+	files, err := keystore.Open(keysOf.KeysDir(), keysOf.sealFile())
+	var token *keystore.Token
+	if err == nil {
+		token, err = n.openToken(keysOf)
+	}
+	if err != nil {
 		adopter.problem("No private key can be read: %v.", err)
 		return report, nil
 	}
+	if token != nil {
+		defer func() { _ = token.Close() }() // nothing was written to it
+	}
+	adopter.keys = keystore.NewKeys(files, token)
 	return report, adopter.run(ctx)
 }
 

@@ -57,7 +57,7 @@ func (n *node) openKeys() (err error) {
 	if err != nil {
 		return fmt.Errorf("key \"keys.seal_file\": %w", err)
 	}
-	if err := n.openToken(); err != nil {
+	if n.token, err = n.openToken(n.cfg); err != nil {
 		return fmt.Errorf("key \"keys.pkcs11\": %w", err)
 	}
 	n.keys = keystore.NewKeys(files, n.token)
@@ -70,21 +70,22 @@ func (n *node) openKeys() (err error) {
 
 // openToken logs in to the token of zone keys, if there is one. One that is out of reach does not
 // keep the node from starting: it serves, alarms, and tries again.
-func (n *node) openToken() (err error) {
-	cfg, logger := &n.cfg.Keys.PKCS11, n.logger.With("part", "keys")
+func (n *node) openToken(of *Config) (*keystore.Token, error) {
+	cfg, logger := &of.Keys.PKCS11, n.logger.With("part", "keys")
 	if cfg.Module == "" {
-		return nil
+		return nil, nil
 	}
-	n.token, err = keystore.OpenToken(keystore.TokenConfig{
-		Module: cfg.Module, Label: cfg.Token, PINFile: cfg.PINFile, RefusedFile: filepath.Join(n.cfg.KeysDir(), refusedPINName), Logger: logger,
+	token, err := keystore.OpenToken(keystore.TokenConfig{
+		Module: cfg.Module, Label: cfg.Token, ClusterID: n.creds.ClusterID(), PINFile: cfg.PINFile,
+		RefusedFile: filepath.Join(of.KeysDir(), refusedPINName), Logger: logger,
 	})
-	if n.token == nil {
-		return err
+	if token == nil {
+		return nil, err
 	}
-	if err != nil && !n.token.State().IsBarred { // which it has said itself
+	if err != nil && !token.State().IsBarred { // which it has said itself
 		logger.Error("the token of zone keys is out of reach; it is tried again when a key is needed", "error", err)
 	}
-	return nil
+	return token, nil
 }
 
 func (n *node) newKeeper() *publisher.Keeper {

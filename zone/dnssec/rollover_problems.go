@@ -76,3 +76,15 @@ func (s *RolloverInput) followsAway(k *registry.ZoneKey) bool {
 			!o.DSSeenAt.IsZero() && s.isAway(&o)
 	})
 }
+
+// ProblemsOfUnsigned is Problems for a zone without signing. A restore leaves keys waiting there if
+// signing began after the backup. Imported keys wait too, but on purpose, and with their DS record seen.
+func ProblemsOfUnsigned(tld *registry.TLD, keys []registry.ZoneKey) (problems []string) {
+	for i := range keys {
+		if k := &keys[i]; k.State == registry.KeyStandby && k.Rolling && k.Role.IsEntryPoint() && k.DSSeenAt.IsZero() {
+			problems = append(problems, fmt.Sprintf("the zone is not signed, although key %d was made to sign it, and resolvers reject the zone if the parent points to that key: "+
+				"apply the policy with [signing] again, or give the key up: cadastre key retire %s %d", k.Tag, tld.Name, k.Tag))
+		}
+	}
+	return problems
+}

@@ -18,6 +18,8 @@ import (
 type TokenConfig struct {
 	// Module is the path of the vendor's library, Label that of the token in it.
 	Module, Label string
+	// ClusterID marks the keys that are made, so that a restore takes up only those of its own cluster.
+	ClusterID string
 	// PINFile holds the user PIN. Nobody but the owner may read it.
 	PINFile string
 	// RefusedFile is where it is kept, as a slow hash, which PIN the token refused; "": only in memory.

@@ -232,7 +232,7 @@ func (t *Token) Generate(tld registry.DomainName, role registry.KeyRole, algorit
 	}
 	k := &registry.ZoneKey{TLD: tld, ID: hex.EncodeToString(id), Role: role, Algorithm: algorithm, State: registry.KeyStandby}
 	err = t.do("make a key", func(l *link, session pkcs11.SessionHandle) error {
-		public, private := kind.templates(id, fmt.Sprintf("cadastre %s %s", tld, k.ID))
+		public, private := kind.templates(id, t.label(k))
 		handle, _, err := l.module.GenerateKeyPair(session, []*pkcs11.Mechanism{pkcs11.NewMechanism(kind.generate, nil)}, public, private)
 		if err != nil {
 			return err

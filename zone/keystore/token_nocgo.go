@@ -40,3 +40,7 @@ func (*Token) Has(*registry.ZoneKey) bool { return false }
 
 // Delete says that this program cannot use tokens.
 func (*Token) Delete(*registry.ZoneKey) error { return errNoCgo }
+
+func (*Token) unknown(func(registry.DomainName, string) bool) ([]Found, error) { return nil, errNoCgo }
+
+func (*Token) exists(*registry.ZoneKey) bool { return false }

@@ -47,17 +47,47 @@ func (s *Store) writeNote(k *registry.ZoneKey) error {
 	return durable.WriteFile(s.notePath(k), append(text, '\n'), 0o600)
 }
 
-// Found is a private key in the directory.
+// Found is a private key in the directory or the token.
 type Found struct {
 	// Key has the zone, the id and the public key. CreatedAt is when the file was written. Role is 0
-	// if the key has no note, like those that releases up to 0.2.0 wrote.
+	// if the key has no note, like those that releases up to 0.2.0 wrote; such a key in a token has no
+	// CreatedAt either.
 	Key registry.ZoneKey
 	// Err says why the file cannot be used; then only the zone and the id are known.
 	Err error
 }
 
-// Unknown returns the private keys in the directory whose ids are not known, the oldest first.
-func (s *Store) Unknown(isKnown func(tld registry.DomainName, id string) bool) ([]Found, error) {
+// Unknown returns the private keys whose ids are not known, the oldest first.
+func (k *Keys) Unknown(isKnown func(tld registry.DomainName, id string) bool) ([]Found, error) {
+	found, err := k.files.unknown(isKnown)
+	if err != nil {
+		return nil, err
+	}
+	if k.token != nil {
+		inToken, err := k.token.unknown(isKnown)
+		if err != nil {
+			return nil, err
+		}
+		for _, f := range inToken {
+			if f.Err == nil && f.Key.CreatedAt.IsZero() { // an operator may have written a note
+				if err := k.files.readNote(&f.Key); !errors.Is(err, fs.ErrNotExist) {
+					f.Err = err
+				}
+			}
+			found = append(found, f)
+		}
+	}
+	slices.SortStableFunc(found, func(a, b Found) int { return a.Key.CreatedAt.Compare(b.Key.CreatedAt) })
+	return found, nil
+}
+
+// Exists reports whether the directory or the token has the key, usable or not.
+func (k *Keys) Exists(key *registry.ZoneKey) bool {
+	_, err := os.Stat(k.files.path(key))
+	return !errors.Is(err, fs.ErrNotExist) || k.token != nil && k.token.exists(key)
+}
+
+func (s *Store) unknown(isKnown func(tld registry.DomainName, id string) bool) ([]Found, error) {
 	paths, err := fs.Glob(os.DirFS(s.dir), "*/*"+suffix)
 	if err != nil {
 		return nil, err
@@ -70,14 +100,7 @@ func (s *Store) Unknown(isKnown func(tld registry.DomainName, id string) bool) (
 			found = append(found, f)
 		}
 	}
-	slices.SortStableFunc(found, func(a, b Found) int { return a.Key.CreatedAt.Compare(b.Key.CreatedAt) })
 	return found, nil
-}
-
-// Exists reports whether the directory has a file of the key, usable or not.
-func (s *Store) Exists(k *registry.ZoneKey) bool {
-	_, err := os.Stat(s.path(k))
-	return !errors.Is(err, fs.ErrNotExist)
 }
 
 func (s *Store) readNote(k *registry.ZoneKey) error {
@@ -96,13 +119,20 @@ func (s *Store) readNote(k *registry.ZoneKey) error {
 	if err != nil {
 		return fmt.Errorf("read %s: %w", s.notePath(k), err)
 	}
-	k.CreatedAt = n.WrittenAt
-	for _, role := range []registry.KeyRole{registry.KeyKSK, registry.KeyZSK, registry.KeyCSK} {
-		if strings.EqualFold(n.Role, role.String()) {
-			k.Role = role
-		}
+	if k.CreatedAt, k.Role = n.WrittenAt, parseRole(n.Role); k.Role == 0 || n.WrittenAt.IsZero() {
+		return fmt.Errorf(`%s needs "role" with KSK, ZSK or CSK, and "written_at"`, s.notePath(k))
 	}
 	return nil
+}
+
+// parseRole returns 0 for a word that is no role.
+func parseRole(word string) registry.KeyRole {
+	for _, role := range []registry.KeyRole{registry.KeyKSK, registry.KeyZSK, registry.KeyCSK} {
+		if strings.EqualFold(word, role.String()) {
+			return role
+		}
+	}
+	return 0
 }
 
 // readPublic fills in the algorithm and the public key from the sealed file. The seal covers both,

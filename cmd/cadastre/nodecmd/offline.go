@@ -161,7 +161,7 @@ func soleText(cfg *node.Config, r *node.RecoveryReport) string {
 		text += "One of them predates the last rotation: if you had finished that rotation, run `cadastre ca rotate --finish` again.\n"
 	}
 	for _, k := range r.AdoptedKeys {
-		text += fmt.Sprintf("The keys directory is newer than the data: %s %d of %s is now %s.\n", k.Role, k.Tag, k.TLD, k.State)
+		text += fmt.Sprintf("The private keys are newer than the data: %s %d of %s is now %s.\n", k.Role, k.Tag, k.TLD, k.State)
 	}
 	if len(r.AdoptedKeys) > 0 {
 		text += "After the start, compare `cadastre key ds` with the DS records at the parent.\n"
