@@ -126,18 +126,6 @@ func checkUsersMayChange(tx *store.ReadTx, link registry.ObjectLink) (err error)
 	return err
 }
 
-// earlierContact returns the contact that an earlier file had under the same id, though with
-// another registrar or date, from which identifiers are derived. The e-mail address tells it from
-// a stranger of another registry.
-func (m *importer) earlierContact(o *fsmpb.ImportedObject) (*registry.Contact, bool) {
-	if !m.has(registry.LevelImportCorrection) {
-		return nil, false
-	}
-	have, found := m.tx.Contact(registry.ContactID(o.GetKey()))
-	return have, found && string(have.ID) == o.GetKey() && have.Email == o.GetContact().GetEmail() &&
-		(o.GetRoid() == "" || o.GetRoid() == string(have.ROID)) && m.isImportedObject(have.ROID)
-}
-
 // correctContact finds that a contact is here as told, or makes it so.
 func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.Contact) ImportOutcome {
 	facts, untold := contactFacts(), untoldFacts(o)
@@ -151,6 +139,8 @@ func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.
 		return ImportPresent
 	case !m.isUntouched(have.ROID):
 		return m.stays(changed, changedHere)
+	case m.hasErasedVersion(have.ROID):
+		return m.stays(changed, "former values of it have been erased, and the file may have those")
 	}
 	if err := checkUsersMayChange(m.tx, contactLink(have)); err != nil {
 		return m.stays(changed, errorRule(err))

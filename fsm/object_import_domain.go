@@ -50,6 +50,8 @@ func (m *importer) domain(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		return m.deleted(), nil
 	case first != nil:
 		return m.domainAgainAtLevel5(first, have, d), nil
+	case !found && m.wasImportedAndDeleted(o):
+		return m.staysDeleted(), nil
 	}
 	if err := cmp.Or(m.requireFree(tld, d), m.requireCurrency(tld, d.Sponsor)); err != nil {
 		return 0, err

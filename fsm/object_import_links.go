@@ -16,8 +16,16 @@ func (m *importer) contact(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 	if err != nil {
 		return 0, err
 	}
-	if earlier, found := m.earlierContact(o); found && first == nil {
-		roid, first, m.result.Errors = earlier.ROID, m.firstVersion(earlier.ROID), m.result.GetErrors()[:remarks]
+	if first == nil {
+		if earlier, isHere := m.earlierContact(o); earlier != "" {
+			roid, first, m.result.Errors = earlier, m.firstVersion(earlier), m.result.GetErrors()[:remarks]
+			if !isHere {
+				return m.staysDeleted(), nil
+			}
+			if o.GetRoid() != "" && o.GetRoid() != string(roid) {
+				m.lose(LossROID, "it keeps the ROID %s of the first import", roid)
+			}
+		}
 	}
 	id, err := registry.ParseContactID(o.GetKey())
 	switch {

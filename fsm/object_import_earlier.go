@@ -1,0 +1,82 @@
+package fsm
+
+import (
+	"slices"
+	"strings"
+
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+	"cadastre/store"
+)
+
+// An import recognises an object by its ROID, registrar and date of creation, and a corrected file
+// may change each of them. So from registry.LevelImportCorrection on, it also looks among the objects
+// that earlier imports brought under the same name, including those that have been deleted since.
+
+// earlierImports returns the ROIDs of the imported objects that had the name, the latest first. It
+// leaves out those that came with another ROID than the file has now.
+func (m *importer) earlierImports(o *fsmpb.ImportedObject, key string) []registry.ROID {
+	if !m.has(registry.LevelImportCorrection) {
+		return nil
+	}
+	roids := slices.DeleteFunc(m.tx.ROIDsOf(registry.ObjectKind(o.GetKind()), key), func(roid registry.ROID) bool {
+		first := m.firstVersion(roid)
+		return first == nil || !isImported(first) || first.Key != o.GetKey() || o.GetRoid() != "" && o.GetRoid() != string(roid) && !isDerivedROID(roid)
+	})
+	slices.Reverse(roids)
+	return roids
+}
+
+// isDerivedROID reports whether the ROID has the form that derivedID gives.
+func isDerivedROID(roid registry.ROID) bool {
+	unique, _, _ := strings.Cut(string(roid), "-")
+	return len(unique) == 1+derivedROIDChars && unique[0] == 'I'
+}
+
+// existedAt reports whether the object of the file can be the one that was imported under the ROID:
+// it cannot if the other registry created it only after that import.
+func (m *importer) existedAt(o *fsmpb.ImportedObject, roid registry.ROID) bool {
+	return !importedTime(o.GetCreatedAtMs()).After(m.firstVersion(roid).At)
+}
+
+// wasImportedAndDeleted reports whether an earlier file had a domain that is not here.
+func (m *importer) wasImportedAndDeleted(o *fsmpb.ImportedObject) bool {
+	return slices.ContainsFunc(m.earlierImports(o, o.GetKey()), func(roid registry.ROID) bool { return m.existedAt(o, roid) })
+}
+
+// staysDeleted is the outcome for an object that only its name connects with a deleted one. That
+// may be wrong, so it is a loss and not only a remark.
+func (m *importer) staysDeleted() ImportOutcome {
+	m.lose(LossOtherData, "it was imported before, with another registrar, ROID or date, and has been deleted since: it is not imported again")
+	return ImportDeleted
+}
+
+// earlierContact returns the ROID of the contact that an earlier file had under the same id, or "",
+// and whether that contact is still here. The e-mail address tells it from a stranger of another
+// registry. Where that is erased, a deleted contact counts as the same, and so does one with the
+// same registrar or date.
+func (m *importer) earlierContact(o *fsmpb.ImportedObject) (_ registry.ROID, isHere bool) {
+	id, email := registry.ContactID(o.GetKey()), o.GetContact().GetEmail()
+	for _, roid := range m.earlierImports(o, id.Key()) {
+		have, found := m.tx.Contact(id)
+		isHere := found && have.ROID == roid
+		isSame := func(c *registry.Contact) bool {
+			return c.Email == email || c.Email == registry.ErasedEmail &&
+				(!isHere || string(c.Sponsor) == o.GetSponsor() || c.CreatedAt.UnixMilli() == o.GetCreatedAtMs())
+		}
+		if isHere && isSame(have) || (isHere || m.existedAt(o, roid)) && wasImportedAs(m, roid, isSame, (*store.Version).Contact) {
+			return roid, isHere
+		}
+	}
+	return "", false
+}
+
+// hasErasedVersion reports whether an erasure or a retention period has taken values out of the
+// history of the object. A file may still have them.
+func (m *importer) hasErasedVersion(roid registry.ROID) (has bool) {
+	m.tx.History(roid, func(v *store.Version) bool {
+		has = v.IsErased
+		return !has
+	})
+	return has
+}
