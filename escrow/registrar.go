@@ -15,13 +15,18 @@ const maxLineChars, maxPostalCodeChars, maxPhoneChars = 255, 16, 17
 
 func cut(text string, chars int) string { return fmt.Sprintf("%.*s", chars, text) }
 
-// eachRegistrar writes the registrars, by id: those that the objects before name, and those that
-// may register under the TLD.
+// holdsRegistrar reports whether the written objects name the registrar, or it may register under the
+// TLD.
+func (c *content) holdsRegistrar(r *registry.Registrar) bool {
+	mayRegister := c.request.Type != Thin && c.request.Registrar == "" && (c.isOnly || slices.Contains(r.TLDs, c.tld.Name))
+	return c.named[r.ID] || mayRegister && c.takesPart(r.ID)
+}
+
+// eachRegistrar writes the registrars, by id.
 func (c *content) eachRegistrar(emit func(key string) bool) {
 	for _, id := range slices.Sorted(maps.Keys(c.registrars)) {
 		r := c.registrars[id]
-		mayRegister := c.request.Type != Thin && c.request.Registrar == "" && (c.isOnly || slices.Contains(r.TLDs, c.tld.Name))
-		if !c.named[id] && !(mayRegister && c.takesPart(id)) {
+		if !c.holdsRegistrar(r) {
 			continue
 		}
 		c.registrar(r)
@@ -79,6 +84,7 @@ func (c *content) registrar(r *registry.Registrar) {
 		w.extra("abuse_phone", p.AbusePhone)
 		w.extra("rdap_base_url", p.RDAPBaseURL)
 		w.extra("currency", r.Currency)
+		c.notHeld.count("registrars' opt-outs from automatic updates", r.NoAutomation)
 	}
 	w.close("registrar")
 }

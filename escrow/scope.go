@@ -92,6 +92,7 @@ func (c *content) countDomain(d *registry.Domain) {
 	c.notHeld.count("names' cases, whose measures become permanent", d.Redirect != nil || slices.ContainsFunc(d.CaseStatuses, isOfCase))
 	c.notHeld.count("changes that wait for staff", d.Statuses.Has(registry.StatusPendingUpdate))
 	c.notHeld.count("liftings of a registry lock", !d.UnlockedUntil.IsZero() || d.UnlockAsk != nil)
+	c.notHeld.count("names' suspensions of automatic DS updates", d.AutomationSuspended)
 }
 
 func (c *content) countContact(contact *registry.Contact) {
@@ -115,12 +116,36 @@ func (c *content) countUnused(kind registry.ObjectKind, key string) {
 // allNotHeld adds to what the deposit says of itself that which is known only of the present.
 func (c *content) allNotHeld() []NotHeld {
 	if c.request.At.IsZero() && c.request.scope() == ScopeWhole {
-		c.tx.EachApplication(func(a *registry.Application) bool {
-			c.notHeldNow.count("undecided launch applications", a.Domain.TLD == c.tld.Name && !a.Status.IsFinal())
-			return true
-		})
+		c.countPresent()
 	}
 	return append(c.notHeld.sorted(), c.notHeldNow.sorted()...)
+}
+
+// countPresent counts what the registry keeps beside its objects. Balances and messages are those of
+// the deposit's registrars, for all their TLDs.
+func (c *content) countPresent() {
+	c.tx.EachApplication(func(a *registry.Application) bool {
+		c.notHeldNow.count("undecided launch applications", a.Domain.TLD == c.tld.Name && !a.Status.IsFinal())
+		return true
+	})
+	c.tx.EachPremiumName(c.tld.Name, "", func(registry.PremiumName) bool {
+		c.notHeldNow.count("entries of the list of premium names", true)
+		return true
+	})
+	c.tx.EachAllocationToken(func(t *registry.AllocationToken) bool {
+		isUsable := !t.IsSpent() && t.RevokedAt.IsZero() && (t.ValidUntil.IsZero() || t.ValidUntil.After(c.watermark))
+		c.notHeldNow.count("allocation tokens", isUsable && (t.TLD == c.tld.Name || t.Name != "" && t.Name.Parent() == c.tld.Name))
+		return true
+	})
+	for id, r := range c.registrars {
+		if !c.holdsRegistrar(r) {
+			continue
+		}
+		c.notHeldNow.count("registrars' balances", c.tx.Balance(id) != 0)
+		if unread := c.tx.PollQueue(id).Count; unread > 0 {
+			c.notHeldNow["messages that registrars have not read"] += unread
+		}
+	}
 }
 
 // scope writes what the deposit is of, and what it lacks.

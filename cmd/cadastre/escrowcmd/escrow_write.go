@@ -160,7 +160,7 @@ func (d *WrittenDeposit) text() string {
 	if len(d.notHeld) > 0 {
 		text += "A registry that is rebuilt from it would lack:\n  " + strings.Join(d.notHeld, "\n  ") + "\n"
 	}
-	return text
+	return text + "No deposit holds the policy, credentials, keys, ledger, history or notes: only a backup does.\n"
 }
 
 // run writes the deposit into files that get their names when they are whole.
