@@ -54,7 +54,20 @@ func (m *importer) beginOverdue(tld *registry.TLD, d *registry.Domain) {
 		m.reportRenewals(tld, d)
 	}
 	m.reportDueTransfer(d.Transfer)
+	m.beginOverdueTransfer(d)
 	m.beginOverdueCheck(d)
+}
+
+// beginOverdueTransfer dates an overdue transfer at the import if the name is still expired after it.
+// A transfer ends the expiry grace period, and what follows is counted from its date.
+func (m *importer) beginOverdueTransfer(d *registry.Domain) {
+	if !d.Transfer.IsPending() || !d.Transfer.ActAt.Before(m.now) || !m.isOverdue(policy.AddYears(d.ExpiresAt, d.Transfer.PeriodYears)) {
+		return
+	}
+	t := *d.Transfer
+	t.ActAt = m.now
+	d.Transfer = &t
+	m.remark("its transfer is dated at the import, because its term has ended even with the years that the transfer adds")
 }
 
 // beginOverdueCheck gives new time to a deadline for verification whose next step is due.

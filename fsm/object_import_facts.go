@@ -116,9 +116,19 @@ func (m *importer) sameEnd(have, told time.Time, of *registry.Domain) bool {
 	return have.Equal(told) || told.IsZero() || m.isOverdue(told) || !of.PausedAt.IsZero()
 }
 
+// sameTransfer reports whether a domain's transfer is as told, or was given a later date by the import.
+func (m *importer) sameTransfer(have, told *registry.Transfer) bool {
+	if have.IsPending() && told.IsPending() && m.isOverdue(have.ActAt) && have.ActAt.After(told.ActAt) {
+		moved := *told
+		moved.ActAt = have.ActAt
+		told = &moved
+	}
+	return sameImportedTransfer(have, told)
+}
+
 func (m *importer) sameState(a, b *registry.Domain) bool {
 	sameGrace := func(x, y registry.Grace) bool { return x.Kind == y.Kind && m.sameEnd(x.EndsAt, y.EndsAt, b) }
-	return slices.Equal(a.Statuses, b.Statuses) && a.HasRegistryLock == b.HasRegistryLock && sameImportedTransfer(a.Transfer, b.Transfer) &&
+	return slices.Equal(a.Statuses, b.Statuses) && a.HasRegistryLock == b.HasRegistryLock && m.sameTransfer(a.Transfer, b.Transfer) &&
 		(a.Verification == nil) == (b.Verification == nil) && a.Phase == b.Phase && m.sameEnd(a.PhaseEndsAt, b.PhaseEndsAt, b) && slices.EqualFunc(a.Graces, b.Graces, sameGrace)
 }
 

@@ -53,6 +53,20 @@ func TestNoNameLeavesTheZoneOrIsPurgedByBeingImported(t *testing.T) {
 	}
 }
 
+func TestAnOverdueTransferDoesNotPurgeAnExpiredName(t *testing.T) {
+	for _, expiry := range []string{"2015-01-01", "2016-01-01", "2016-06-01"} { // years before the transfer, shortly before, and after it
+		w := newWorld(t, date("2027-03-01"))
+		w.setPolicy(func(p *registry.TLDPolicy) { p.AutoRenew, p.ExpiryGraceDays = false, 0 })
+		source := domainTable(t, "name,sponsor,expires_at,name_servers,transfer,transfer_requested_at,transfer_act_at\n"+
+			"a.example,acme,"+expiry+",ns.b.test,\"pending, acme to beta\",2016-01-01,2016-01-06\n")
+		w.take(source, migration.Options{}, "unless it is renewed by 2027-03-08T00:00:00Z", "[overdue_transfer]")
+		w.pass(date("2027-03-08").Add(-time.Second))
+		wantAll(t, w.zone(), "a.example.")
+		want(t, "beta 2027-03-08 00:00:00", w.domain("a.example").Sponsor, w.domain("a.example").NextDueAt())
+		want(t, "map[]", w.take(source, migration.Options{}).Losses)
+	}
+}
+
 func TestTheChargesOfOverdueNamesAreForetold(t *testing.T) {
 	w := newWorld(t, date("2027-03-01"))
 	w.enable("acme", "beta")

@@ -129,10 +129,12 @@ func (w *world) checkRebuilt() {
 // compareRebuilt wants the same answers, and no finding but for what the old registry had overdue
 // or in a case.
 func (w *world) compareRebuilt(old, tx *store.ReadTx, findings string) {
-	isOverdue := map[string]bool{}
+	isOverdue, isRedated := map[string]bool{}, map[string]bool{}
 	for line := range strings.Lines(findings) {
 		cells := strings.Split(strings.TrimSpace(line), "\t")
 		switch loss := strings.Trim(cells[3][strings.LastIndex(cells[3], " ")+1:], "[]"); {
+		case strings.Contains(line, "its transfer is dated at the import"):
+			isRedated[cells[2]] = true
 		case cells[0] == "note", slices.Contains([]string{"redirect", "premium", "charged", "expired", "overdue_transfer"}, loss):
 		case strings.Contains(line, "its deadline for verification is left out"): // of a thin name, whose registrant no deposit has
 		case loss == "overdue_deletion":
@@ -142,7 +144,7 @@ func (w *world) compareRebuilt(old, tx *store.ReadTx, findings string) {
 		}
 	}
 	for _, q := range questions(old) {
-		if was, is := q.ask(old), q.ask(tx); was != is && !(q.kind == "periods" && isOverdue["domain "+q.key]) {
+		if was, is := q.ask(old), q.ask(tx); was != is && !(q.kind == "periods" && isOverdue["domain "+q.key]) && !(q.kind == "transfer" && isRedated["domain "+q.key]) {
 			w.books.fail(rebuilt+invariant(" "+q.kind), "", "of %s the old registry says\n%s\nand the rebuilt one\n%s", q.key, was, is)
 		}
 	}
@@ -222,8 +224,9 @@ func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 	all := []question{
 		of("info", func(_ *store.ReadTx, d *registry.Domain) []any {
 			statuses := slices.DeleteFunc(slices.Clone(d.Statuses.Shown()), func(s registry.Status) bool { return isLifted && registry.CaseLocks().Has(s) })
-			return []any{d.Provenance, d.ExpiresAt, statuses, d.NameServerNames(), zone.DelegationSigners(d), d.TTLs, d.IDN.Table, transferInfo(d.Transfer)}
+			return []any{d.Provenance, d.ExpiresAt, statuses, d.NameServerNames(), zone.DelegationSigners(d), d.TTLs, d.IDN.Table}
 		}),
+		of("transfer", func(_ *store.ReadTx, d *registry.Domain) []any { return []any{transferInfo(d.Transfer)} }),
 		of("periods", func(tx *store.ReadTx, d *registry.Domain) []any {
 			periods := d.RGPPeriods(tx.Now())
 			if d.Phase == registry.PhasePendingDelete && isPaused { // where it goes on, it ends at the TLD's time of day for purges
