@@ -1,5 +1,7 @@
 // Package sealed packs deposits as escrow agents want them: in a tar archive, compressed and
 // encrypted to their key (OpenPGP), with a signature beside it.
+//
+// Start with sealed.go.
 package sealed
 
 import (
