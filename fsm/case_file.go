@@ -127,11 +127,10 @@ func (r *applier) requireRedirectServer(file *store.CaseFile, name registry.Doma
 	if _, isTLD := r.tx.TLD(name); isTLD {
 		return refuse(registry.CodeParameterPolicy, "ns", string(name), "a TLD is not a host name")
 	}
-	tld, inside := r.tx.TLDOf(name)
+	parent, inside := nameAbove(&r.tx.ReadTx, name)
 	if !inside {
 		return nil
 	}
-	parent := name.AncestorWithLabels(tld.Name.Labels() + 1)
 	d, found := r.tx.Domain(parent)
 	switch {
 	case !found || isUngranted(d) || d.Phase != registry.PhaseNone:

@@ -72,11 +72,10 @@ func (r *applier) checkHostAttribute(tld *registry.TLD, domain *registry.Domain,
 	if len(addresses) > 0 {
 		return refuse(registry.CodeParameterPolicy, "hostAttr", string(name), "only name servers in or below the domain have addresses (RFC 5731 section 1.1)")
 	}
-	other, inside := r.tx.TLDOf(name)
+	superordinate, inside := nameAbove(&r.tx.ReadTx, name)
 	if !inside {
 		return nil
 	}
-	superordinate := name.AncestorWithLabels(other.Name.Labels() + 1)
 	above, found := r.tx.Domain(superordinate)
 	switch {
 	case !found:
@@ -85,7 +84,7 @@ func (r *applier) checkHostAttribute(tld *registry.TLD, domain *registry.Domain,
 		return refuse(registry.CodeStatusProhibits, "hostAttr", string(name), "the superordinate domain %s is being deleted", superordinate)
 	case isUngranted(above) && r.has(registry.LevelGate):
 		return r.requireGranted("hostAttr", superordinate)
-	case other.Name != tld.Name: // another zone, which need not have it as attribute
+	case above.TLD != tld.Name: // another zone, which need not have it as attribute
 		return nil
 	case !slices.ContainsFunc(above.HostAttributes, isHostAttribute(name)):
 		return refuse(registry.CodeParameterPolicy, "hostAttr", string(name), "%s is not a name server of %s, so that it would have no address in the zone", name, superordinate)

@@ -306,11 +306,10 @@ func linkAbove(a *registry.Application, server registry.DomainName) (registry.Ob
 
 // registrationAbove returns the other domain of this registry below which a name server of d is.
 func (r *applier) registrationAbove(d *registry.Domain, server registry.DomainName) (*registry.Domain, bool) {
-	tld, inside := r.tx.TLDOf(server)
-	if !inside || server == tld.Name || isInOrBelow(server, d.Name) {
+	if isInOrBelow(server, d.Name) {
 		return nil, false
 	}
-	return r.tx.Domain(server.AncestorWithLabels(tld.Name.Labels() + 1))
+	return domainAbove(&r.tx.ReadTx, server)
 }
 
 // namedBy returns what a domain names, without ROIDs.

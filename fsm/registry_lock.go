@@ -80,11 +80,10 @@ func (r *applier) relock() {
 // requireHostUnlocked refuses a registrar's change of a host below a name under registry lock,
 // which would take the name elsewhere.
 func (r *applier) requireHostUnlocked(name registry.DomainName) error {
-	tld, inside := r.tx.TLDOf(name)
+	above, inside := nameAbove(&r.tx.ReadTx, name)
 	if !inside || !r.has(registry.LevelRegistryLock) {
 		return nil
 	}
-	above := name.AncestorWithLabels(tld.Name.Labels() + 1)
 	if d, found := r.tx.Domain(above); found && d.IsLocked() && d.UnlockedUntil.IsZero() {
 		return refuse(registry.CodeStatusProhibits, "name", string(name), "%s is under registry lock, and with it the hosts below it", above)
 	}

@@ -164,6 +164,11 @@ func (r *applier) digestOfLinks(command *fsmpb.Command) []byte {
 			}
 		}
 	}
+	for _, attribute := range update.GetAddHostAttributes() { // those of a create leave it when their domain is purged
+		if above, found := domainAbove(&r.tx.ReadTx, registry.DomainName(attribute.GetName())); found {
+			sum.Write([]byte("\x00" + above.ROID))
+		}
+	}
 	return sum.Sum(nil)
 }
 

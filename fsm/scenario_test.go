@@ -130,10 +130,11 @@ func want[T comparable](s scenario, what string, got, expected T) {
 	}
 }
 
-// addAttributeTLD adds .other, whose name servers are attributes.
-func (s scenario) addAttributeTLD() {
+// addAttributeTLD adds .other, whose name servers are attributes, with further members of its policy.
+func (s scenario) addAttributeTLD(members ...string) {
 	s.t.Helper()
-	policy := strings.NewReplacer("third", "other", `"T3"`, `"T4"`).Replace(s.fileWith(`tld_third.json {"host_attributes": true}`))
+	settings := strings.Join(append(members, `"host_attributes": true`), ", ")
+	policy := strings.NewReplacer("third", "other", `"T3"`, `"T4"`).Replace(s.fileWith("tld_third.json {" + settings + "}"))
 	s.do("operator tld_put %s", policy)
 	s.do(`operator registrar_update {"id": "reg-a", "add_tlds": ["other"]}`)
 }
