@@ -199,13 +199,20 @@ func (s *Store) mergeAll(ctx context.Context, files []pebble.SSTableInfo) error 
 	return nil
 }
 
+// largeTables are those that can exceed a slice and whose keys hold nothing that is ever erased.
+var largeTables = []table{
+	tableContact, tableHost, tableDomain, tableContactUse, tableHostUse, tableDue, tableHistory, tableNameROID, tableZone, tableJournal,
+	tablePollMessage, tableFormerUse, tableZoneChain, tableResign, tableResignOf, tableVersions, tablePostings, tablePostingsByAcc,
+	tableChanges, tableSponsored,
+}
+
 // sliceBounds returns where the slices of the files begin. These keys are written to new files, so
-// only those of history, which hold no personal data, may be whole.
+// only those of largeTables may be whole.
 func sliceBounds(files []pebble.SSTableInfo) []key {
 	bounds, size := []key{tableLocal.key()}, uint64(0)
 	for i := range files {
 		first := files[i].Smallest.UserKey
-		if t := table(first[0]); t != tableHistory && t != tableVersions {
+		if !slices.Contains(largeTables, table(first[0])) {
 			first = first[:1]
 		}
 		if size >= scrubSliceBytes && bytes.Compare(first, bounds[len(bounds)-1]) > 0 {
