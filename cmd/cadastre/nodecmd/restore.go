@@ -3,6 +3,7 @@ package nodecmd
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -49,7 +50,7 @@ newer than the backup, the zones are signed with those before the command ends.`
 			document := map[string]any{"cluster_id": info.ClusterID, "node": cfg.NodeID, "backup_index": info.AppliedIndex}
 			addSole(document, report)
 			return a.PrintResult(document, fmt.Sprintf("Restored cluster %s with node %s alone, from index %d of %s.\n%sStart it: cadastre server --config %s",
-				info.ClusterID, cfg.NodeID, info.AppliedIndex, info.TakenAt.Format("2006-01-02 15:04:05 UTC"), noErasureListText(from, info.ClusterID, report)+soleText(cfg, report), config))
+				info.ClusterID, cfg.NodeID, info.AppliedIndex, info.TakenAt.Format("2006-01-02 15:04:05 UTC"), unknownErasuresText(from, info.ClusterID, report)+soleText(cfg, report), config))
 		},
 	}
 	cmd.Flags().StringVar(&config, "config", "", "the node's configuration file")
@@ -59,10 +60,12 @@ newer than the backup, the zones are signed with those before the command ends.`
 	return cmd
 }
 
-// noErasureListText warns if a restore could not know what was erased after its backup.
-func noErasureListText(backup, clusterID string, report *node.RecoveryReport) string {
+// unknownErasuresText warns that a restore may not know what was erased after its backup. A list
+// that was copied with the backup is no newer than it.
+func unknownErasuresText(backup, clusterID string, report *node.RecoveryReport) string {
 	if len(report.ErasureLists) > 0 {
-		return ""
+		return fmt.Sprintf("Erasures that came after %s was saved are not repeated. If there is a newer list, restore again with --erasures.\n",
+			strings.Join(report.ErasureLists, " or "))
 	}
 	return fmt.Sprintf("There is no list of erasures (%s). If personal data was erased after the backup, it is back: restore again with --erasures, or repeat those erasures.\n",
 		seed.ErasureListPath(filepath.Dir(backup), clusterID))
