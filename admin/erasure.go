@@ -23,7 +23,7 @@ func (s *Service) ErasurePlan(ctx context.Context, req *clusterpb.ErasurePlanReq
 				Id: string(p.ID), Roid: string(p.ROID), Sponsor: string(p.Sponsor), IsDeleted: p.IsDeleted, Stays: p.Stays,
 			})
 		}
-		out.LastNumber = tx.CountErasures()
+		out.LastNumber, out.UnrelatedQuotes = tx.CountErasures(), fsm.CountUnrelatedQuotes(tx, plan)
 		return err
 	})
 	return out, err

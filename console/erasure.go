@@ -132,10 +132,15 @@ func eraseContact(req *request) (*change, error) {
 			err = req.view(func(tx *store.ReadTx) error {
 				erase := &fsmpb.ContactErase{Id: req.value("contact"), Former: req.value("what") == "former"}
 				planned, err := fsm.PlanErasure(tx, erase)
-				if err == nil {
-					p = req.planErasure(erase, planned)
+				if err != nil {
+					return err
 				}
-				return err
+				p = req.planErasure(erase, planned)
+				if count := fsm.CountUnrelatedQuotes(tx, planned); count > 0 {
+					p.Warnings = append(p.Warnings, counted(int(count), "note, reason or case about another object also loses", "notes, reasons and cases about other objects also lose")+
+						" this person's name, address or number. The export of the contact shows them.")
+				}
+				return nil
 			})
 			return p, err
 		},

@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"encoding/hex"
+	"math"
 	"slices"
 	"time"
 
@@ -65,6 +67,19 @@ func PlanErasure(tx *store.ReadTx, c *fsmpb.ContactErase) ([]PlannedErasure, err
 		return nil, refusal(registry.CodeParameterPolicy, "there is nothing to erase: the contact has no former values, or is erased already")
 	}
 	return plan, nil
+}
+
+// CountUnrelatedQuotes returns how many notes, reasons and cases about other objects a plan would
+// change.
+func CountUnrelatedQuotes(tx *store.ReadTx, plan []PlannedErasure) uint64 {
+	var erasures []registry.Erasure
+	for _, planned := range plan {
+		if planned.IsDeleted {
+			planned.fields = []registry.ErasedField{{Field: registry.AllFields, Before: registry.LogPlace{Index: math.MaxUint64}}}
+		}
+		erasures = append(erasures, registry.Erasure{ROID: planned.ROID, Fields: planned.fields})
+	}
+	return tx.CountUnrelatedQuotes(erasures, redactProposal)
 }
 
 // contactToErase returns the contact that a command means. An id that several contacts have had is
@@ -172,7 +187,8 @@ func (r *applier) erasureRepeat(c *fsmpb.ErasureRepeat) (*fsmpb.Result, error) {
 		return result, nil
 	}
 	e := ErasureFromProto(c.GetErasure())
-	if last := r.tx.LastVersionOf(e.ROID); last != nil && last.Kind == registry.KindContact && !last.Deleted {
+	r.tx.AvoidROID(e.ROID)
+	if last := r.tx.SubjectOf(e); last != nil && !last.Deleted {
 		contact, fields := last.Contact(), e.FieldsAt(last.Place())
 		switch {
 		case slices.Contains(fields, registry.AllFields) && obstacleToDeletion(&r.tx.ReadTx, contact) == "":
@@ -227,7 +243,7 @@ func redactProposal(p *registry.Proposal, r *store.Redaction) (subject string) {
 	return commandSubject(command)
 }
 
-// redactMessage redacts the reasons, transaction ids and marks anywhere in a message.
+// redactMessage redacts the reasons, transaction ids, marks and references to evidence anywhere in a message.
 func redactMessage(m protoreflect.Message, r *store.Redaction) {
 	fields := m.Descriptor().Fields()
 	for i := range fields.Len() {
@@ -244,7 +260,12 @@ func redactMessage(m protoreflect.Message, r *store.Redaction) {
 			mark := m.Get(field).Bytes()
 			r.Document(&mark)
 			m.Set(field, protoreflect.ValueOfBytes(mark))
-		case field.Name() == "reason", field.Name() == "cltrid":
+		case field.Name() == "evidence_sha256":
+			digest := []byte(hex.EncodeToString(m.Get(field).Bytes()))
+			if r.Document(&digest); digest == nil {
+				m.Clear(field)
+			}
+		case field.Name() == "reason", field.Name() == "cltrid", field.Name() == "reference":
 			text := m.Get(field).String()
 			r.Words(&text)
 			m.Set(field, protoreflect.ValueOfString(text))

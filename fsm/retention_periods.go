@@ -90,6 +90,18 @@ func UnusedUntil(tx *store.ReadTx, c *registry.Contact, period registry.Retentio
 	return end, !isHeld
 }
 
+// keepRequestedContacts begins the period anew for the contacts that a waiting update names.
+func (r *applier) keepRequestedContacts(d *registry.Domain, c *fsmpb.DomainUpdate) {
+	var ids []registry.ContactID
+	if c.GetRegistrant() != "" {
+		ids = append(ids, registry.ContactID(c.GetRegistrant()))
+	}
+	for _, link := range c.GetAddContacts() {
+		ids = append(ids, registry.ContactID(link.GetId()))
+	}
+	r.tx.NoteRequestedUse(d, ids)
+}
+
 // retireContact announces the deletion of an unused contact, or deletes it once the announced time
 // has come. It returns the cost of that.
 func (r *applier) retireContact(c *registry.Contact, period registry.RetentionPeriod) (cost int) {

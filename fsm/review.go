@@ -86,6 +86,7 @@ func (r *applier) updatePending(old *registry.Domain, tld *registry.TLD, c *fsmp
 		return nil, err
 	}
 	pending.Update = marshal(c)
+	r.keepRequestedContacts(old, c)
 	next := *old
 	next.Pending, next.Statuses = pending, old.Statuses.With(registry.StatusPendingUpdate)
 	r.putDomain(old, &next)

@@ -22,36 +22,61 @@ type PersonalValues struct{ terms []personalTerm }
 
 type personalTerm struct {
 	text string // in lower case
-	// identifies is set if the term alone says whom a text is about, unlike a city or a first name.
-	identifies bool
+	// identifies is the field of a term that alone says whom a text is about. It is empty for the
+	// others, such as a city or a first name.
+	identifies PersonalField
 }
 
 // termsOf returns the values of the fields, and the parts of them that people quote: each word of a
 // name, and a telephone number without its country code.
 func termsOf(c *Contact, fields []PersonalField) (terms []personalTerm) {
-	add := func(text string, identifies bool) {
+	add := func(text string, identifies PersonalField) {
+		if len(text) < minEmbeddedTermBytes {
+			identifies = ""
+		}
 		if len(text) >= minTermBytes && text != ErasedText {
-			terms = append(terms, personalTerm{text: unicode15.Lower(text), identifies: identifies && len(text) >= minEmbeddedTermBytes})
+			terms = append(terms, personalTerm{text: unicode15.Lower(text), identifies: identifies})
 		}
 	}
 	for _, f := range personalFields {
 		if !f.isAmong(fields) {
 			continue
 		}
-		isPhone := f.name == fieldVoice || f.name == fieldFax
 		for _, value := range f.realValues(c) {
-			add(value, isPhone || f.name == fieldName || f.name == fieldEmail || f.name == fieldAdditionalEmail || f.name == fieldIdentity)
-			if _, national, found := strings.Cut(value, "."); found && isPhone {
-				add(national, true)
+			if !identifiesPerson(c, f.name, value) {
+				add(value, "")
+				continue
+			}
+			add(value, f.name)
+			if _, national, found := strings.Cut(value, "."); found && (f.name == fieldVoice || f.name == fieldFax) {
+				add(national, f.name)
 			}
 		}
 		for j := 0; f.name == fieldName && j < len(c.Postal); j++ {
-			for word := range strings.FieldsFuncSeq(c.Postal[j].Name, func(r rune) bool { return r == ' ' || r == ',' }) {
-				add(word, false)
+			for _, word := range wordsOfName(c.Postal[j].Name) {
+				add(word, "")
 			}
 		}
 	}
 	return terms
+}
+
+func wordsOfName(name string) []string {
+	return strings.FieldsFunc(name, func(r rune) bool { return r == ' ' || r == ',' })
+}
+
+// identifiesPerson reports whether a value of the field stands for one person. An organisation does
+// not, and neither does a name of one word, unless its script may have no spaces.
+func identifiesPerson(c *Contact, field PersonalField, value string) bool {
+	switch field {
+	case fieldName:
+		isName := slices.ContainsFunc(c.Postal, func(p PostalInfo) bool { return p.Name == value })
+		return isName && (len(wordsOfName(value)) > 1 || utf8.RuneCountInString(value) < len(value))
+	case fieldVoice, fieldFax:
+		return value == c.Voice.Number || value == c.Fax.Number
+	default:
+		return field == fieldEmail || field == fieldAdditionalEmail || field == fieldIdentity
+	}
 }
 
 // Add has the values found that the contact has in the fields.
@@ -70,6 +95,15 @@ func (p *PersonalValues) Remove(c *Contact) {
 	}
 }
 
+// ShareNames has the names for which isShared reports true no longer say whom a text is about.
+func (p *PersonalValues) ShareNames(isShared func(name string) bool) {
+	for i := range p.terms {
+		if term := &p.terms[i]; term.identifies == fieldName && isShared(term.text) {
+			term.identifies = ""
+		}
+	}
+}
+
 // Len returns how many terms are looked for.
 func (p *PersonalValues) Len() int { return len(p.terms) }
 
@@ -77,7 +111,27 @@ func (p *PersonalValues) Len() int { return len(p.terms) }
 // an e-mail address, a telephone number or an identity number.
 func (p *PersonalValues) Identify(text string) bool {
 	lower := unicode15.Lower(text)
-	return slices.ContainsFunc(p.terms, func(t personalTerm) bool { return t.identifies && strings.Contains(lower, t.text) })
+	return slices.ContainsFunc(p.terms, func(t personalTerm) bool {
+		if t.identifies == "" {
+			return false
+		}
+		// A number may follow its country code at once, but a longer name or address is another's.
+		isNumber := t.identifies == fieldVoice || t.identifies == fieldFax || t.identifies == fieldIdentity
+		return t.find(lower, 0, isNumber) >= 0
+	})
+}
+
+// find returns the first position of the term from the given one on, or -1.
+func (t *personalTerm) find(lower string, from int, mayBeEmbedded bool) int {
+	for ; ; from++ {
+		found := strings.Index(lower[from:], t.text)
+		if found < 0 {
+			return -1
+		}
+		if from += found; mayBeEmbedded || !isInsideWord(lower, from) && !isInsideWord(lower, from+len(t.text)) {
+			return from
+		}
+	}
 }
 
 // Redact returns the text with ErasedText in the place of each value.
@@ -108,20 +162,12 @@ func (p *PersonalValues) Redact(text string) string {
 // cover returns which bytes of a text in lower case belong to a term, nil if none does.
 func (p *PersonalValues) cover(lower string) (covered []bool) {
 	for _, term := range p.terms {
-		for from := 0; ; from++ {
-			found := strings.Index(lower[from:], term.text)
-			if found < 0 {
-				break
-			}
-			from += found
-			to := from + len(term.text)
-			if len(term.text) < minEmbeddedTermBytes && (isInsideWord(lower, from) || isInsideWord(lower, to)) {
-				continue
-			}
+		mayBeEmbedded := len(term.text) >= minEmbeddedTermBytes
+		for from := term.find(lower, 0, mayBeEmbedded); from >= 0; from = term.find(lower, from+1, mayBeEmbedded) {
 			if covered == nil {
 				covered = make([]bool, len(lower))
 			}
-			for i := from; i < to; i++ {
+			for i := from; i < from+len(term.text); i++ {
 				covered[i] = true
 			}
 		}

@@ -30,6 +30,9 @@ type ErasureRecord struct {
 	By     string
 	// DoneAt is zero while ticks carry it on.
 	DoneAt time.Time
+	// ordered is the command that began it. Later versions are not erased, although they precede the
+	// places in Fields if those are of a log that a restore has lost.
+	ordered registry.LogPlace
 }
 
 // erasedMark says how far the history of a contact has been dealt with.
@@ -68,6 +71,7 @@ func erasureRecordFields(f *fields, r *ErasureRecord) {
 	erasureFields(f, &r.Erasure)
 	text(f, 10, &r.By)
 	f.time(11, &r.DoneAt)
+	message(f, 12, &r.ordered, true, placeFields)
 }
 
 func erasureJobFields(f *fields, job *erasureJob) {
@@ -149,14 +153,27 @@ func (tx *ReadTx) FormerFields(roid registry.ROID, kept *Version) (former []regi
 	return former
 }
 
+// SubjectOf returns the latest version of the contact that an erasure is about, nil if this state
+// has none. A restored registry uses the places of the lost log again, so the ROID may be that of a
+// contact which was made after the erasure.
+func (tx *ReadTx) SubjectOf(e *registry.Erasure) *Version {
+	if first := tx.FirstVersionOf(e.ROID); first == nil || first.Kind != registry.KindContact || first.At.After(e.At) {
+		return nil
+	}
+	return tx.LastVersionOf(e.ROID)
+}
+
 // BeginErasure records an erasure that staff has ordered, and has the following ticks do it.
 func (tx *Tx) BeginErasure(e *registry.Erasure, by string) {
 	record := &ErasureRecord{Erasure: *e, Number: tx.nextNumber(counterErasures), By: by}
-	tx.set(tableErasure.key().uint(record.Number), writeRow(record, erasureRecordFields))
-	if last := tx.LastVersionOf(e.ROID); last != nil && last.Deleted && e.IsWhole() {
-		tx.putErasedMark(e.ROID, erasedMark{through: last.Place(), isWhole: true})
+	if last := tx.SubjectOf(e); last != nil {
+		record.ordered = tx.Place()
+		if last.Deleted && e.IsWhole() {
+			tx.putErasedMark(e.ROID, erasedMark{through: last.Place(), isWhole: true})
+		}
 	}
-	tx.putErasureJob(&erasureJob{Erasure: *e, number: record.Number, ordered: tx.Place()})
+	tx.set(tableErasure.key().uint(record.Number), writeRow(record, erasureRecordFields))
+	tx.putErasureJob(&erasureJob{Erasure: *e, number: record.Number, ordered: record.ordered})
 }
 
 // Place returns where the present command stands in the log.
@@ -207,9 +224,10 @@ func (tx *Tx) erase(job *erasureJob, budget *int, proposals RedactProposal) bool
 		if len(versions) == 0 {
 			return true
 		}
-		s := &search{
-			tx: &tx.ReadTx, write: tx, id: registry.ContactID(versions[0].Key), roid: job.ROID, values: tx.valuesToErase(job, versions),
-			isWide: job.number != 0, isWhole: job.IsWhole(), proposals: proposals, budget: budget,
+		s := tx.newSearch(job.ROID, proposals, budget)
+		s.write, s.values, s.isWide, s.isWhole = tx, tx.valuesToErase(job, versions), job.number != 0, job.IsWhole()
+		if s.isWide {
+			s.values.ShareNames(func(name string) bool { return tx.hasContactNamed(name, nil) })
 		}
 		isComplete := s.values.Len() == 0 && !s.isWhole || s.run(&job.search)
 		*budget -= 2*costScan + len(versions)
@@ -260,13 +278,24 @@ func (tx *ReadTx) valuesToErase(job *erasureJob, versions []*Version) *registry.
 	return values
 }
 
+// hasContactNamed reports whether a contact has the name, apart from those with the given keys.
+func (tx *ReadTx) hasContactNamed(name string, except []string) (found bool) {
+	for _, consent := range []registry.Consent{registry.ConsentOpen, registry.ConsentGiven, registry.ConsentRefused} {
+		tx.EachContactNamed(NamesWithConsent(consent), registry.FoldName(name)+"\x00", "", func(_ string, id registry.ContactID) bool {
+			found = found || !slices.Contains(except, id.Key())
+			return !found
+		})
+	}
+	return found
+}
+
 // EachFailedErasure calls fn for each finished erasure that has left a value in a version of its
 // contact. It calls next for each row that it reads, and stops when that returns false.
 func (tx *ReadTx) EachFailedErasure(next func() bool, fn func(*ErasureRecord)) {
 	tx.EachErasure(0, func(record *ErasureRecord) bool {
 		hasFailed := false
 		tx.History(record.ROID, func(v *Version) bool {
-			hasFailed = v.Kind == registry.KindContact && v.Contact().HasValuesIn(record.FieldsAt(v.Place())...)
+			hasFailed = v.Kind == registry.KindContact && v.Place().Precedes(record.ordered) && v.Contact().HasValuesIn(record.FieldsAt(v.Place())...)
 			return !hasFailed && next()
 		})
 		if hasFailed && !record.DoneAt.IsZero() {

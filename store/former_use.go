@@ -119,6 +119,12 @@ func (tx *Tx) noteApplied(a *registry.Application, at time.Time) {
 	tx.noteFormerUse(use, contactsOfDomain(&a.Domain))
 }
 
+// NoteRequestedUse indexes the contacts that a waiting update of the domain names. That counts as a
+// use, so that no retention period takes them away before staff has decided.
+func (tx *Tx) NoteRequestedUse(d *registry.Domain, ids []registry.ContactID) {
+	tx.noteFormerUse(FormerUse{Kind: registry.KindDomain, Name: string(d.Name), ROID: d.ROID, Until: tx.cause.At}, ids)
+}
+
 func (tx *Tx) noteFormerUse(use FormerUse, ids []registry.ContactID) {
 	if len(ids) == 0 || !tx.indexesFormerUses() {
 		return

@@ -32,6 +32,8 @@ type Quote struct {
 	By      string
 	// Texts are those of the record that quote the contact.
 	Texts []string
+	// isRelated reports whether the record is about the contact, or about something that named it.
+	isRelated func() bool
 }
 
 // Redaction removes personal data from the texts of one record, and remembers what they were.
@@ -76,10 +78,14 @@ const (
 
 // search finds the records that quote one contact, and rewrites or reports them.
 type search struct {
-	tx     *ReadTx
-	id     registry.ContactID
-	roid   registry.ROID
-	values *registry.PersonalValues
+	tx   *ReadTx
+	id   registry.ContactID
+	roid registry.ROID
+	// since is when the contact was made, and holdsID is set while it exists. At other times its id
+	// may be another contact's.
+	since   time.Time
+	holdsID bool
+	values  *registry.PersonalValues
 	// isWide adds the cases and textTables, which are read from end to end.
 	isWide bool
 	// isWhole has the notes about the contact count whatever they say.
@@ -89,6 +95,17 @@ type search struct {
 	write  *Tx
 	report func(*Quote) bool
 	budget *int
+}
+
+// newSearch returns a search for the contact, still without values. Its id is empty if there never
+// was such a contact.
+func (tx *ReadTx) newSearch(roid registry.ROID, proposals RedactProposal, budget *int) *search {
+	s := &search{tx: tx, roid: roid, values: &registry.PersonalValues{}, proposals: proposals, budget: budget}
+	if first := tx.FirstVersionOf(roid); first != nil && first.Kind == registry.KindContact {
+		present, found := tx.Contact(registry.ContactID(first.Key))
+		s.id, s.since, s.holdsID = registry.ContactID(first.Key), first.At, found && present.ROID == roid
+	}
+	return s
 }
 
 // searchProgress is where a search goes on: at a row of a part of a subject of a stage. Stored.
@@ -112,32 +129,35 @@ const (
 // the position at which to go on.
 type searchPart func(from string) (next string, isDone bool)
 
-// EachQuote calls fn for the records that quote a contact, until it returns false. They are those
-// that an erasure of the contact would change.
+// EachQuote calls fn for the records that quote a contact, until it returns false. They include
+// all that an erasure of the contact would change.
 func (tx *ReadTx) EachQuote(roid registry.ROID, proposals RedactProposal, fn func(*Quote) bool) {
 	budget := int(^uint(0) >> 1)
-	s := &search{tx: tx, roid: roid, values: &registry.PersonalValues{}, isWide: true, isWhole: true, proposals: proposals, budget: &budget}
+	s := tx.newSearch(roid, proposals, &budget)
+	if s.id == "" {
+		return
+	}
 	tx.History(roid, func(v *Version) bool {
-		if v.Kind == registry.KindContact {
-			s.id = registry.ContactID(v.Key)
-			s.values.Add(v.Contact(), registry.AllFields)
-		}
+		s.values.Add(v.Contact(), registry.AllFields)
 		return true
 	})
+	s.isWide, s.isWhole, s.report = true, true, eachOnce(fn)
+	s.run(&searchProgress{})
+}
+
+// eachOnce returns a function that passes each record on only once.
+func eachOnce(fn func(*Quote) bool) func(*Quote) bool {
 	type identity struct {
 		kind              QuoteKind
 		subject, by, text string
 		at                time.Time
 	}
 	seen := map[identity]bool{} // several ways lead to some records
-	s.report = func(q *Quote) bool {
+	return func(q *Quote) bool {
 		id := identity{kind: q.Kind, subject: unicode15.Lower(q.Subject), by: q.By, text: q.Texts[0], at: q.At}
 		wasSeen := seen[id]
 		seen[id] = true
 		return wasSeen || fn(q)
-	}
-	if s.id != "" {
-		s.run(&searchProgress{})
 	}
 }
 
@@ -180,7 +200,7 @@ func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searc
 	switch {
 	case stage == stageContact && from == "":
 		parts, found = s.partsOfObject(string(s.id), s.roid), true
-	case stage == stageUsers:
+	case stage == stageUsers && s.holdsID:
 		first(tableContactUse.key().str(s.id.Key()), func(rest, _ []byte) []searchPart {
 			if d, exists := s.tx.Domain(registry.DomainName(rest)); exists {
 				return s.partsOfObject(string(d.Name), d.ROID)
@@ -190,6 +210,9 @@ func (s *search) subjectFrom(stage uint8, from string) (at string, parts []searc
 	case stage == stageFormerUsers:
 		first(tableFormerUse.key().str(s.id.Key()), func(rest, value []byte) []searchPart {
 			use := decodeFormerUse(rest, value)
+			if use.Until.Before(s.since) {
+				return nil
+			}
 			if use.Kind == registry.KindApplication {
 				return append(s.partsOfObject(use.Name, use.ROID), once(func() { s.application(string(use.ROID)) }))
 			}
@@ -234,12 +257,17 @@ func (s *search) partsOfVersions(roid registry.ROID, isRelated func() bool) []se
 	}
 }
 
-func (s *search) partsOfCase(file *CaseFile) []searchPart {
-	isRelated := func() bool {
+// aboutCase is about for the names of a case.
+func (s *search) aboutCase(file *CaseFile) func() bool {
+	return func() bool {
 		*s.budget -= 4 * costScan
 		_, found := s.tx.nameOfContactIn(tableCaseName.key().str(file.ID), s.id)
 		return found
 	}
+}
+
+func (s *search) partsOfCase(file *CaseFile) []searchPart {
+	isRelated := s.aboutCase(file)
 	// An open case about other names keeps its records. One about the contact's own names has not
 	// prevented the erasure, so it was closed then and a restore has brought it back.
 	if s.write != nil && file.ClosedAt.IsZero() && !isRelated() {
@@ -278,13 +306,18 @@ func (s *search) rows(prefix key, fn func(k key, value []byte)) searchPart {
 func (s *search) redaction() *Redaction { return &Redaction{values: s.values} }
 
 // takes reports whether the caller is to write the redacted record. It counts if it is related to
-// the contact, or if it says by itself whom it is about.
+// the contact. In a wide search it also counts if it says by itself whom it is about, but then an open
+// case keeps it as it is.
 func (s *search) takes(r *Redaction, q Quote, isRelated func() bool) bool {
-	if len(r.texts) == 0 || !slices.ContainsFunc(r.texts, s.values.Identify) && !isRelated() {
+	if len(r.texts) == 0 {
+		return false
+	}
+	isIdentified := s.isWide && slices.ContainsFunc(r.texts, s.values.Identify) && (s.write == nil || !s.tx.isInOpenCase(q.Subject))
+	if !isIdentified && !isRelated() {
 		return false
 	}
 	if s.write == nil {
-		if q.Texts = r.texts; *s.budget > 0 && !s.report(&q) {
+		if q.Texts, q.isRelated = r.texts, isRelated; *s.budget > 0 && !s.report(&q) {
 			*s.budget = 0
 		}
 		return false
@@ -306,8 +339,34 @@ func (s *search) about(subject string) func() bool {
 		if v := s.tx.LastVersionOf(registry.ROID(subject)); v != nil {
 			name = unicode15.Lower(v.Key)
 		}
-		wasUser := func(kind registry.ObjectKind) bool { return s.tx.anyRow(formerUsePrefix(s.id, kind).str(name)) }
-		return name == s.id.Key() || s.tx.has(tableContactUse.key().str(s.id.Key()).tail(name)) ||
+		wasUser := func(kind registry.ObjectKind) (was bool) {
+			s.tx.scan(formerUsePrefix(s.id, kind).str(name), nil, func(_, value []byte) bool {
+				was = !decodeTime("former use of a contact", value).Before(s.since)
+				return !was
+			})
+			return was
+		}
+		return name == s.id.Key() && !s.tx.namesOtherThanContact(subject) ||
+			s.holdsID && s.tx.has(tableContactUse.key().str(s.id.Key()).tail(name)) ||
 			wasUser(registry.KindDomain) || wasUser(registry.KindApplication) || wasUser(registry.KindOrg)
 	}
+}
+
+// namesOtherThanContact reports whether an object of another kind has or had the name. Notes and
+// reasons are kept by name, and a registrar can give a contact any id.
+func (tx *ReadTx) namesOtherThanContact(name string) bool {
+	lower := unicode15.Lower(name)
+	hadName := func(kind registry.ObjectKind) bool { return len(tx.ROIDsOf(kind, lower)) > 0 }
+	_, isTLD := tx.TLD(registry.DomainName(lower))
+	_, isRegistrar := tx.Registrar(registry.RegistrarID(name))
+	_, isCase := tx.CaseFile(name)
+	return isTLD || isRegistrar || isCase || hadName(registry.KindDomain) || hadName(registry.KindHost) || hadName(registry.KindOrg)
+}
+
+// isInOpenCase reports whether the subject of a record is an open case, or a name in one.
+func (tx *ReadTx) isInOpenCase(subject string) bool {
+	if file, found := tx.CaseFile(subject); found && file.ClosedAt.IsZero() {
+		return true
+	}
+	return tx.anyRow(tableNameCase.key().str(unicode15.Lower(subject)))
 }

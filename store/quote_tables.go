@@ -43,11 +43,7 @@ func (s *search) isAboutContact(note *registry.Note) bool {
 	if name != s.id.Key() {
 		return registry.ROID(note.Name) == s.roid
 	}
-	hadName := func(kind registry.ObjectKind) bool { return len(s.tx.ROIDsOf(kind, name)) > 0 }
-	_, isTLD := s.tx.TLD(registry.DomainName(name))
-	_, isRegistrar := s.tx.Registrar(registry.RegistrarID(note.Name))
-	_, isCase := s.tx.CaseFile(note.Name)
-	if isTLD || isRegistrar || isCase || hadName(registry.KindDomain) || hadName(registry.KindHost) || hadName(registry.KindOrg) {
+	if s.tx.namesOtherThanContact(note.Name) {
 		return false
 	}
 	for _, roid := range slices.Backward(s.tx.ROIDsOf(registry.KindContact, name)) {

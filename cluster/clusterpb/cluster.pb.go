@@ -2523,9 +2523,11 @@ type ErasurePlanResponse struct {
 	// The contact that was named comes first, then its copies and originals.
 	Contacts []*PlannedErasure `protobuf:"bytes,1,rep,name=contacts,proto3" json:"contacts,omitempty"`
 	// The number of the latest erasure so far.
-	LastNumber    uint64 `protobuf:"varint,2,opt,name=last_number,json=lastNumber,proto3" json:"last_number,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	LastNumber uint64 `protobuf:"varint,2,opt,name=last_number,json=lastNumber,proto3" json:"last_number,omitempty"`
+	// How many notes, reasons and cases about other objects would lose values.
+	UnrelatedQuotes uint64 `protobuf:"varint,3,opt,name=unrelated_quotes,json=unrelatedQuotes,proto3" json:"unrelated_quotes,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *ErasurePlanResponse) Reset() {
@@ -2568,6 +2570,13 @@ func (x *ErasurePlanResponse) GetContacts() []*PlannedErasure {
 func (x *ErasurePlanResponse) GetLastNumber() uint64 {
 	if x != nil {
 		return x.LastNumber
+	}
+	return 0
+}
+
+func (x *ErasurePlanResponse) GetUnrelatedQuotes() uint64 {
+	if x != nil {
+		return x.UnrelatedQuotes
 	}
 	return 0
 }
@@ -16702,11 +16711,12 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\aservice\x18\x01 \x01(\tR\aservice\x12\"\n" +
 	"\rexpires_at_ms\x18\x02 \x01(\x03R\vexpiresAtMs\"I\n" +
 	"\x12ErasurePlanRequest\x123\n" +
-	"\x05erase\x18\x01 \x01(\v2\x1d.cadastre.fsm.v1.ContactEraseR\x05erase\"w\n" +
+	"\x05erase\x18\x01 \x01(\v2\x1d.cadastre.fsm.v1.ContactEraseR\x05erase\"\xa2\x01\n" +
 	"\x13ErasurePlanResponse\x12?\n" +
 	"\bcontacts\x18\x01 \x03(\v2#.cadastre.cluster.v1.PlannedErasureR\bcontacts\x12\x1f\n" +
 	"\vlast_number\x18\x02 \x01(\x04R\n" +
-	"lastNumber\"\x83\x01\n" +
+	"lastNumber\x12)\n" +
+	"\x10unrelated_quotes\x18\x03 \x01(\x04R\x0funrelatedQuotes\"\x83\x01\n" +
 	"\x0ePlannedErasure\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04roid\x18\x02 \x01(\tR\x04roid\x12\x18\n" +

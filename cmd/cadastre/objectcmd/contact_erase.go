@@ -3,6 +3,7 @@ package objectcmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -91,7 +92,11 @@ func erasurePlanText(plan *clusterpb.ErasurePlanResponse) string {
 		}
 		rows = append(rows, []string{cli.Printable(c.GetId()), c.GetRoid(), c.GetSponsor(), what})
 	}
-	return cli.FormatTable(rows)
+	text := cli.FormatTable(rows)
+	if count := plan.GetUnrelatedQuotes(); count > 0 {
+		text += fmt.Sprintf("\nNotes, reasons and cases about other objects that also lose this person's name, address or number: %d. \"cadastre contact export\" shows them until then.", count)
+	}
+	return text
 }
 
 // awaitErasures reports whether the erasures after the number have finished before ctx ends. They go
@@ -117,7 +122,7 @@ func printErasure(a *cli.App, plan *clusterpb.ErasurePlanResponse, index uint64,
 	if !isDone {
 		text = "The erasure has begun and continues by itself. To see when it is done: cadastre contact erasures"
 	}
-	return a.PrintResult(map[string]any{"contacts": contacts, "done": isDone, "raft_index": index}, erasurePlanText(plan)+"\n"+text)
+	return a.PrintResult(map[string]any{"contacts": contacts, "unrelated_quotes": plan.GetUnrelatedQuotes(), "done": isDone, "raft_index": index}, erasurePlanText(plan)+"\n"+text)
 }
 
 // erasureRow is a row of "contact erasures".

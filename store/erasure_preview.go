@@ -1,0 +1,53 @@
+package store
+
+import "cadastre/registry"
+
+// previewBudget bounds the rows that a preview reads: about a second's worth.
+const previewBudget = 300_000
+
+// CountUnrelatedQuotes returns how many notes, reasons and cases the erasures would change although
+// they are not about those contacts or their names. A registrar chooses a contact's values, so staff
+// must see when these are common words. In a very large registry the count may be too low.
+func (tx *ReadTx) CountUnrelatedQuotes(erasures []registry.Erasure, proposals RedactProposal) (count uint64) {
+	budget, values := previewBudget, &registry.PersonalValues{}
+	var searches []*search
+	var deleted []string
+	for i := range erasures {
+		e := &erasures[i]
+		s := tx.newSearch(e.ROID, proposals, &budget)
+		searches = append(searches, s)
+		tx.History(e.ROID, func(v *Version) bool {
+			values.Add(v.Contact(), e.FieldsAt(v.Place())...)
+			budget -= 1 + values.Len()/termsPerCost
+			return budget > previewBudget/2
+		})
+		if s.holdsID && e.IsWhole() {
+			deleted = append(deleted, s.id.Key())
+		} else if present, found := tx.Contact(s.id); found && s.holdsID {
+			values.Remove(present)
+		}
+	}
+	if len(searches) == 0 {
+		return 0
+	}
+	values.ShareNames(func(name string) bool { return tx.hasContactNamed(name, deleted) })
+	s := searches[0]
+	s.values, s.isWide = values, true
+	s.report = eachOnce(func(q *Quote) bool {
+		isUnrelated := !q.isRelated() && !tx.isInOpenCase(q.Subject)
+		for _, other := range searches[1:] {
+			isUnrelated = isUnrelated && !other.about(q.Subject)()
+		}
+		if isUnrelated {
+			count++
+		}
+		return true
+	})
+	s.rows(tableNote.key(), s.note)("")
+	s.rows(tableReasonOf.key(), s.indexedReasons)("")
+	s.rows(tableCase.key(), func(k key, value []byte) {
+		file := decodeCase(string(k[1:]), value)
+		s.caseFile(file, s.aboutCase(file))
+	})("")
+	return count
+}
