@@ -3,18 +3,29 @@ package fsm
 import (
 	"bytes"
 	"cmp"
+	"slices"
 	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/registry/policy"
+	"cadastre/store"
 )
 
 // Nodes read and verify what a domain's own zone asks for, outside the state machine. This file
 // and servers_follow.go decide whether it is done.
 
-// dsChangesStep bounds the domains whose DS records get their usual TTL back in one tick.
-const dsChangesStep = 100
+const (
+	// dsChangesStep bounds the domains whose DS records get their usual TTL back in one tick.
+	dsChangesStep = 100
+	// maxFollowedPerDay bounds the automatic changes of a domain in any 24 hours. Whoever runs its zone
+	// could otherwise fill its history and its registrar's poll queue. No rollover needs half as many.
+	maxFollowedPerDay = 10
+	// maxVersionsRead bounds the history that is searched for those changes.
+	maxVersionsRead = 100
+	// maxSignedAhead is by how much the clock of a node that has verified a signature may be ahead.
+	maxSignedAhead = 24 * time.Hour
+)
 
 func (k *checker) dsFollow(c *fsmpb.DSFollow) {
 	k.name("name", c.GetName())
@@ -45,13 +56,44 @@ func (r *applier) followedDomain(name string, digest []byte) (*registry.Domain, 
 	return d, tld, sponsor, nil
 }
 
-// requireNotReplayed refuses records that were signed before those that were followed last
+// CheckNotReplayed refuses records that were signed before those that were followed last
 // (RFC 7344 section 6.2).
-func requireNotReplayed(d *registry.Domain, signedAt, last time.Time) error {
+func CheckNotReplayed(d *registry.Domain, signedAt, last time.Time) error {
 	if signedAt.Before(last) {
 		return refuse(registry.CodeConflict, "name", string(d.Name), "the records were signed before those that the registry followed last")
 	}
 	return nil
+}
+
+// CheckMayFollowNow returns why a domain cannot follow its zone for the time being.
+func CheckMayFollowNow(tx *store.ReadTx, d *registry.Domain) error {
+	if tx.IsFrozen(d.TLD) {
+		return errFrozen(string(d.Name))
+	}
+	followed, read := 0, 0
+	tx.HistoryBack(d.ROID, func(v *store.Version) bool {
+		if tx.Now().Sub(v.At) >= 24*time.Hour {
+			return false
+		}
+		if verb := CauseVerb(&v.Cause); verb == "ds_follow" || verb == "servers_follow" {
+			followed++
+		}
+		read++
+		return read < maxVersionsRead
+	})
+	if followed >= maxFollowedPerDay {
+		return refuse(registry.CodeStatusProhibits, "name", string(d.Name), "it was changed automatically %d times in the last 24 hours, which is the limit", maxFollowedPerDay)
+	}
+	return nil
+}
+
+// requireTimely refuses a change that comes too often, or from records that are too old. A date in
+// the future is refused too, because all later records would count as older.
+func (r *applier) requireTimely(d *registry.Domain, signedAt, last time.Time) error {
+	if signedAt.After(r.now.Add(maxSignedAhead)) {
+		return refuse(registry.CodeConflict, "name", string(d.Name), "the signature of the records begins in the future; check the node's clock")
+	}
+	return cmp.Or(CheckNotReplayed(d, signedAt, last), CheckMayFollowNow(&r.tx.ReadTx, d))
 }
 
 // dsFollow gives a domain the DS records or keys that its zone asks for.
@@ -68,11 +110,11 @@ func (r *applier) dsFollow(c *fsmpb.DSFollow) (*fsmpb.Result, error) {
 	if sameSecurity(old, &next) {
 		return ok(), nil
 	}
-	cause := registry.CauseFirstDS // for which the DNS operator's zone vouches, not an earlier key
+	if err := r.requireTimely(old, next.CDSSignedAt, old.CDSSignedAt); err != nil {
+		return nil, err
+	}
+	cause := registry.CauseFirstDS
 	if old.IsSigned() {
-		if err := requireNotReplayed(old, next.CDSSignedAt, old.CDSSignedAt); err != nil {
-			return nil, err
-		}
 		cause = registry.CauseDSFollowed
 	}
 	next.AutomaticDSAt = time.Time{}
@@ -127,10 +169,17 @@ func (r *applier) judgeAutomation(reached reach) error {
 	return nil
 }
 
-// noteManualDS notes in the next version of a domain that a person has changed its DS records.
-// Removing all of them suspends automation, or the next scan would bring them back (RFC 10026).
+// noteManualDS notes in the next version of a domain that a person has changed its DS records or
+// name servers. Removing all DS records suspends automation, or the next scan would bring them back
+// (RFC 10026).
 func (r *applier) noteManualDS(old, next *registry.Domain) {
-	if old == nil || next == nil || r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_SYSTEM || sameSecurity(old, next) {
+	if old == nil || next == nil || r.actor.GetKind() == fsmpb.ActorKind_ACTOR_KIND_SYSTEM {
+		return
+	}
+	if !slices.Equal(old.NameServerNames(), next.NameServerNames()) { // another operator may have signed earlier
+		next.CDSSignedAt, next.CSYNCSignedAt = time.Time{}, time.Time{}
+	}
+	if sameSecurity(old, next) {
 		return
 	}
 	tld, found := r.tx.TLD(next.TLD)

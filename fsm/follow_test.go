@@ -106,11 +106,38 @@ func TestDSFollowsAndIsUndone(t *testing.T) {
 func TestRemovalByHandSuspendsAutomation(t *testing.T) {
 	w := followingWorld(t, allAutomation)
 	w.expect(w.aboutShop("ds_follow", `, "node": "n1", "signed_at_ms": 9000, "remove_all": true`), "ok")
-	w.expect(w.followKey(2, 1000), "ok") // the zone's own removal suspends nothing
+	w.expect(w.followKey(2, 9500), "ok") // the zone's own removal suspends nothing
 	w.must(`reg-a domain_update {"name": "shop.example", "remove_all_ds": true}`)
-	w.expect(w.followKey(2, 2000), "suspends automatic updates")
+	w.expect(w.followKey(2, 9600), "suspends automatic updates")
 	w.must(`reg-a domain_update {"name": "shop.example", "add_ds": ` + dsOfKey(3) + `}`)
-	w.expect(w.followKey(4, 3000), "ok")
+	w.expect(w.followKey(4, 9700), "ok")
+}
+
+func TestOnlyNewerRecordsAreFollowed(t *testing.T) {
+	w := followingWorld(t, allAutomation)
+	w.expect(w.followKey(2, int(w.now.Add(25*time.Hour).UnixMilli())), "in the future")
+	w.expect(w.aboutShop("ds_follow", `, "node": "n1", "signed_at_ms": 9000, "remove_all": true`), "ok")
+	w.expect(w.followKey(1, 1000), "signed before") // the records from before the removal
+	w.must(`reg-a host_create {"name": "ns.other.test"}`)
+	w.must(`reg-a domain_update {"name": "shop.example", "add_name_servers": ["ns.other.test"], "remove_name_servers": ["ns1.hoster.test"]}`)
+	w.expect(w.followKey(2, 1000), "ok") // those of the next operator
+	w.checkInvariants()
+}
+
+func TestAZoneCannotChangeItsDelegationWithoutEnd(t *testing.T) {
+	w := followingWorld(t, allAutomation)
+	for i := range 5 {
+		w.now = w.now.Add(time.Minute)
+		w.expect(w.followServers(byte(1+i)), "ok")
+		w.expect(w.followKey(2+i, 1000), "ok")
+	}
+	w.expect(w.followKey(9, 1000), "10 times in the last 24 hours")
+	w.expect(w.followServers(9), "10 times in the last 24 hours")
+	w.expect(w.aboutShop("ds_rollback", ""), "ok")
+	w.must(`reg-a domain_update {"name": "shop.example", "add_ds": ` + dsOfKey(8) + `}`)
+	w.now = w.now.Add(24*time.Hour - 4*time.Minute)
+	w.expect(w.followKey(9, 1000), "ok")
+	w.checkInvariants()
 }
 
 func TestZoneCannotRemoveRequiredDS(t *testing.T) {

@@ -1,7 +1,6 @@
 package fsm
 
 import (
-	"cmp"
 	"net/netip"
 	"slices"
 	"time"
@@ -33,11 +32,14 @@ func (r *applier) serversFollow(c *fsmpb.ServersFollow) (*fsmpb.Result, error) {
 	}
 	next := *old
 	next.CSYNCSignedAt = time.UnixMilli(c.GetSignedAtMs()).UTC()
-	if err := cmp.Or(policy.CheckFollowServers(tld, sponsor, old), requireNotReplayed(old, next.CSYNCSignedAt, old.CSYNCSignedAt)); err != nil {
+	if err := policy.CheckFollowServers(tld, sponsor, old); err != nil {
 		return nil, err
 	}
 	if r.hasServers(old, c.GetServers()) {
 		return ok(), nil
+	}
+	if err := r.requireTimely(old, next.CSYNCSignedAt, old.CSYNCSignedAt); err != nil {
+		return nil, err
 	}
 	defer r.as(byAutomation)()
 	r.behalf = old.Sponsor // whose hosts they are
