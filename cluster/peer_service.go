@@ -204,6 +204,9 @@ func requireOwnSteps(nodeID string, commands []*fsmpb.Command) error {
 		if nodes := command.GetDelegationReport().GetNodes(); len(nodes) > 0 && nodes[0] != nodeID {
 			return Refuse(registry.CodeAuthorization, "node", nodes[0], "a node can speak for itself only")
 		}
+		if follow := command.GetDsFollow(); follow != nil && follow.GetNode() != nodeID {
+			return Refuse(registry.CodeAuthorization, "node", follow.GetNode(), "a node can speak for itself only")
+		}
 		if step := command.GetEscrowStep(); step != nil && step.GetNode() != nodeID {
 			return Refuse(registry.CodeAuthorization, "node", step.GetNode(), "a node can speak for itself only")
 		}
