@@ -52,22 +52,25 @@ func (c *call) checkDelegation(ctx context.Context, command *fsmpb.Command) erro
 	}
 	counts := c.server.cfg.Delegations
 	test, err := c.server.cfg.Prober.Test(testing, change.next)
-	if err != nil || len(test.Failures()) == 0 && !test.IsComplete() {
-		counts.Untested.Add(1)
-		c.server.cfg.Logger.Warn("a command goes ahead without a complete test of its name servers", "domain", change.next.Name, "cause", untestedCause(test, err))
-		return nil
+	var failures, caused []registry.Finding
+	if err == nil {
+		failures, caused = test.Failures(), change.caused(test)
 	}
-	failures := test.Failures()
-	if len(failures) == 0 {
-		counts.Passed.Add(1)
-		return nil
-	}
-	if caused := change.caused(test); change.before == registry.BeforeRefuse && len(caused) > 0 {
+	switch {
+	case change.before == registry.BeforeRefuse && len(caused) > 0:
 		counts.Refused.Add(1)
 		return refuse(registry.CodeParameterPolicy, "name", name, "the delegation of %s would not work: %s", change.next.Name, registry.FindingsText(firstFindings(caused)))
+	case err != nil || !test.IsComplete():
+		counts.Untested.Add(1)
+		c.server.cfg.Logger.Warn("a command goes ahead without a complete test of its name servers", "domain", change.next.Name, "cause", untestedCause(test, err))
+	case len(failures) > 0:
+		counts.Warned.Add(1)
+	default:
+		counts.Passed.Add(1)
 	}
-	counts.Warned.Add(1)
-	command.DelegationWarning = &fsmpb.DelegationWarning{Name: string(change.next.Name), Findings: fsm.FindingsToProto(firstFindings(failures))}
+	if len(failures) > 0 {
+		command.DelegationWarning = &fsmpb.DelegationWarning{Name: string(change.next.Name), Findings: fsm.FindingsToProto(firstFindings(failures))}
+	}
 	return nil
 }
 

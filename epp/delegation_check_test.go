@@ -31,6 +31,10 @@ func (p *scriptedProber) Test(_ context.Context, d *registry.Delegation) (*regis
 		if len(s.Addresses) > 0 {
 			addr = s.Addresses[len(s.Addresses)-1]
 		}
+		if s.Name == "late.test" {
+			test.Findings = append(test.Findings, registry.Finding{Fault: registry.FaultNotTested, Server: s.Name})
+			continue
+		}
 		if strings.HasPrefix(string(s.Name), "lame") || addr.String() == "192.0.2.66" {
 			test.Findings = append(test.Findings, registry.Finding{Fault: registry.FaultNotAuthoritative, Server: s.Name, Address: addr, Got: "<REFUSED>"})
 			continue
@@ -94,7 +98,7 @@ func TestDelegationIsTestedBeforeAChange(t *testing.T) {
 		return "<" + verb + "><host:" + verb + "><host:name>" + name + "</host:name>" + rest + "</host:" + verb + "></" + verb + ">"
 	}
 	a.want(codeOK, contactFrame("con-1", ""))
-	for _, name := range []string{"one.test", "two.test", "lame1.test", "lame2.test"} {
+	for _, name := range []string{"one.test", "two.test", "lame1.test", "lame2.test", "late.test"} {
 		step(a, host("create", name, ""), "1000", false, "")
 	}
 	step(a, create("off.example", "lame1.test"), "1000", false, "")
@@ -113,7 +117,8 @@ func TestDelegationIsTestedBeforeAChange(t *testing.T) {
 	step(a, update(add("lame2.test")), "2306", true, "not_authoritative")
 	step(a, update(remove("one.test")), "2306", true, "not_authoritative") // none that works would be left
 	step(a, update(add("two.test")), "1000", true, "not_authoritative")    // the old fault blocks nothing
-	step(a, update(remove("lame1.test")), "1000", true, "")
+	step(a, update(add("late.test")), "1000", true, "not_authoritative")   // and hides no incomplete test
+	step(a, update(remove("lame1.test late.test")), "1000", true, "")
 
 	step(a, secure("add", "2"), "2306", true, "ds_mismatch")
 	step(a, secure("add", "1"), "1000", true, "")
@@ -127,8 +132,8 @@ func TestDelegationIsTestedBeforeAChange(t *testing.T) {
 	step(a, host("update", "ns.shop.example", "<host:chg><host:name>lame.shop.example</host:name></host:chg>"), "2306", true, "not_authoritative")
 	step(a, host("update", "ns.shop.example", "<host:add><host:addr>192.0.2.3</host:addr></host:add>"), "1000", true, "")
 	step(a, update(remove("one.test two.test ns.shop.example")), "1000", false, "")
-	if counts := h.server.cfg.Delegations; counts.Refused.Load() != 6 || counts.Untested.Load() != 1 {
-		t.Errorf("%d commands count as refused and %d as untested, want 6 and 1", counts.Refused.Load(), counts.Untested.Load())
+	if counts := h.server.cfg.Delegations; counts.Refused.Load() != 6 || counts.Untested.Load() != 2 {
+		t.Errorf("%d commands count as refused and %d as untested, want 6 and 2", counts.Refused.Load(), counts.Untested.Load())
 	}
 	frames.validate(t)
 }
