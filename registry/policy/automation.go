@@ -38,6 +38,8 @@ func MayProbe(tld *registry.TLD, addr netip.Addr) bool {
 	case addr.Is4():
 		return !isWithin(addr, "192.0.0.0/24", "192.88.99.0/24")
 	default:
-		return isWithin(addr, "2000::/3", "fc00::/7") && !isWithin(addr, "2001::/32", "2002::/16")
+		// 2001::/23 is for protocols, and has addresses at which the nearest router answers (RFC 7723).
+		isSpecial := isWithin(addr, "2001::/23", "2002::/16") && !isWithin(addr, "2001:2::/48")
+		return isWithin(addr, "2000::/3", "fc00::/7") && !isSpecial
 	}
 }

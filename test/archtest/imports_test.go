@@ -80,7 +80,7 @@ func rules() []rule {
 		{"escrow/migration", with(services, "escrow"), "an import reads files and makes commands; its caller sends them to a cluster"},
 		{"epp", with(services, "epp/eppxml"), edge},
 		{"epp/eppxml", types, "the console uses the codec too, which must not bring the server along"},
-		{"epp/sandbox", with(services, "epp", "epp/eppxml"), "a test registry is the state machine behind EPP, without a cluster"},
+		{"epp/sandbox", with(services, "epp", "epp/eppxml"), "a test registry is the state machine behind EPP, without a cluster or a prober"},
 		{"whois", services, edge},
 		{"rdap", services, edge},
 		{"cluster/clusterpb", []string{"registry", "fsm/fsmpb"}, "the console uses the messages too, which must not bring Raft along"},

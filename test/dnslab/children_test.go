@@ -118,7 +118,7 @@ func (h *hosting) addSigned() {
 	signed(child{name: "p256.example", resolves: "yes"}, p256, nil)
 	signed(child{name: "rsa.example", resolves: "yes"}, "RSASHA256", nil)
 	signed(child{name: "ed25519.example", resolves: "yes"}, "ED25519", nil)
-	signed(child{name: "ed448.example", want: both("signature_not_verified"), resolves: "yes"}, "ED448", nil)
+	signed(child{name: "ed448.example", resolves: "yes"}, "ED448", nil)
 	signed(child{name: "expired.example", want: both("expired_signature"), resolves: "no", zonemaster: "DS08_DNSKEY_RRSIG_EXPIRED"}, p256, nil, "-i", "20200101", "-e", "20200201")
 	signed(child{name: "edited.example", want: both("bad_signature"), resolves: "no", zonemaster: "DS09_RRSIG_NOT_VALID_BY_DNSKEY"}, p256,
 		func(text string) string { return strings.Replace(text, " 7 14400 ", " 8 14400 ", 1) })

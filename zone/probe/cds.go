@@ -141,7 +141,7 @@ func (c *child) wishedDS(ctx context.Context) (*dsWish, error) {
 	}
 	var keys Keys
 	for _, w := range wishes {
-		if keys, err = w.zone.trusted(out.ds, true); err != nil {
+		if keys, err = w.zone.trustedByAll(out.ds); err != nil {
 			return nil, fmt.Errorf("the new DS records would break the name: %w", err)
 		}
 	}
@@ -157,6 +157,18 @@ func (c *child) wishedDS(ctx context.Context) (*dsWish, error) {
 		return nil, err
 	}
 	return out, nil
+}
+
+// trustedByAll returns the zone's keys if the strictest validators would accept it under the DS
+// records. Some use only those with the strongest digest.
+func (z *signedZone) trustedByAll(ds []registry.DelegationSigner) (Keys, error) {
+	strongest := slices.DeleteFunc(slices.Clone(ds), func(d registry.DelegationSigner) bool { return d.DigestType != dns.SHA384 })
+	if len(strongest) > 0 && len(strongest) < len(ds) {
+		if _, err := z.trusted(strongest, true); err != nil {
+			return nil, fmt.Errorf("for resolvers that use only the SHA-384 digests: %w", err)
+		}
+	}
+	return z.trusted(ds, true)
 }
 
 // asksForNoOtherDS reports whether the wish leaves the DS records as they are.

@@ -100,7 +100,7 @@ func TestOddAnswers(t *testing.T) {
 
 // The addresses come from the resolver, so a stranger chooses them. The network is one in memory.
 func TestSpecialAddressesAreNeverAsked(t *testing.T) {
-	never := []string{"127.0.0.1", "0.0.0.0", "169.254.1.1", "224.0.0.1", "255.255.255.255", "240.0.0.1", "192.0.0.8", "::1", "fe80::1", "ff02::1", "::ffff:10.0.0.1", "64:ff9b::a00:1", "2002:a00:1::1", "2001:0:1::1"}
+	never := []string{"127.0.0.1", "0.0.0.0", "169.254.1.1", "224.0.0.1", "255.255.255.255", "240.0.0.1", "192.0.0.8", "::1", "fe80::1", "ff02::1", "::ffff:10.0.0.1", "64:ff9b::a00:1", "2002:a00:1::1", "2001:0:1::1", "2001:1::1", "2001:20::1", "::ffff:198.41.0.4"}
 	private := []string{"10.0.0.1", "172.16.0.1", "192.168.0.1", "100.64.0.1", "198.18.0.1", "198.51.100.1", "fd12::1", "2001:db8::1"}
 	for _, isLenient := range []bool{false, true} {
 		for _, address := range slices.Concat(never, private) {

@@ -86,6 +86,8 @@ type Session struct {
 	client  *Client
 	tld     *registry.TLD
 	urgency registry.Urgency
+	// isNotified is set for work that a stranger can cause, which gets only a share of the queries.
+	isNotified bool
 }
 
 // Session returns a session. It holds nothing and needs no closing.
@@ -222,6 +224,9 @@ func (s *Session) send(ctx context.Context, at endpoint, query *dns.Msg) (*dns.M
 		return nil, 0, errBackingOff
 	}
 	if s.urgency != registry.Urgent && c.limiter.awaitTurn(ctx, at.addr) != nil {
+		return nil, 0, ErrNoTime
+	}
+	if s.isNotified && c.limiter.awaitNotifiedTurn(ctx) != nil {
 		return nil, 0, ErrNoTime
 	}
 	if isSpared() {

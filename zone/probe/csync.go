@@ -115,7 +115,10 @@ func (c *child) serversWishAt(ctx context.Context, at server) (*serversWish, err
 	if w.servers, err = z.servers(ctx, rrtypes); err != nil {
 		return nil, err
 	}
-	last, _, err := z.read(ctx, c.Name, dns.TypeSOA)
+	last, soaSignedAt, err := z.read(ctx, c.Name, dns.TypeSOA)
+	if soaSignedAt.After(w.signedAt) { // the CSYNC record may stay as it is while the name servers change
+		w.signedAt = soaSignedAt
+	}
 	if err == nil && serialOf(last) != serialOf(first) {
 		err = errors.New("the zone changed while it was read")
 	}

@@ -39,14 +39,13 @@ func (f *Follower) Plan(tx *store.ReadTx, v *Visit) func(context.Context) {
 	sponsor, _ := tx.Registrar(v.Domain.Sponsor)
 	followsDS := policy.CheckFollowDS(v.TLD, sponsor, v.Domain) == nil
 	followsServers := policy.CheckFollowServers(v.TLD, sponsor, v.Domain) == nil
-	if !followsDS && !followsServers || tx.IsFrozen(v.TLD.Name) {
+	if !followsDS && !followsServers || fsm.CheckMayFollowNow(tx, v.Domain) != nil {
 		return nil
 	}
-	urgency := registry.Routine
+	c := &child{Session: f.Client.Session(v.TLD, registry.Routine), Delegation: zone.DelegationOf(tx, v.Domain)}
 	if v.IsRequested {
-		urgency = registry.Urgent
+		c.urgency, c.isNotified = registry.Urgent, true
 	}
-	c := &child{Session: f.Client.Session(v.TLD, urgency), Delegation: zone.DelegationOf(tx, v.Domain)}
 	digest := v.Domain.DelegationDigest()
 	return func(ctx context.Context) {
 		c.now = time.Now()

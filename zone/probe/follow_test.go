@@ -184,21 +184,22 @@ func TestWishedDS(t *testing.T) {
 		scene
 		want string
 	}{
-		"no records":            {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both)}, none},
-		"the present records":   {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, old.cds(), old.cdnskey())}, none},
-		"a rollover":            {scene{ds: dsOfKeys(old), first: rolling}, toNext},
-		"only CDNSKEY":          {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, next.cdnskey())}, toNext},
-		"SHA-1 is left out":     {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, next.cds(), next.ToDS(dns.SHA1).ToCDS().String())}, toNext},
-		"only SHA-1":            {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, next.ToDS(dns.SHA1).ToCDS().String())}, "digest type 2 or 4"},
-		"a TLD that takes keys": {scene{ds: dsOfKeys(old), first: rolling, takesKeys: true}, toNextKey},
-		"CDS against CDNSKEY":   {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, next.cds(), old.cdnskey())}, "not for the same keys"},
-		"one server is behind":  {scene{ds: dsOfKeys(old), first: rolling, second: zoneSignedBy(t, both)}, "ask for different things"},
-		"one lacks the new key": {scene{ds: dsOfKeys(old), first: rolling, second: zoneSignedBy(t, onlyOld, next.cds())}, "would break the name"},
-		"the new key is idle":   {scene{ds: dsOfKeys(old), first: rolling.signed(t, followedName, dns.TypeDNSKEY, old)}, "would break the name"},
-		"an unused algorithm":   {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, next.cds(), other.cds())}, "would break the name"},
-		"a stranger's zone":     {scene{ds: dsOfKeys(old), first: fresh, signals: signalsOf(t, next.cds(), "ns1", "ns2")}, "present DS records do not lead"},
-		"signed by the new key": {scene{ds: dsOfKeys(old), first: rolling.signed(t, followedName, dns.TypeCDS, next)}, "no valid signature"},
-		"not signed":            {scene{ds: dsOfKeys(old), first: rolling.signed(t, followedName, dns.TypeCDS)}, "no valid signature"},
+		"no records":             {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both)}, none},
+		"the present records":    {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, old.cds(), old.cdnskey())}, none},
+		"a rollover":             {scene{ds: dsOfKeys(old), first: rolling}, toNext},
+		"only CDNSKEY":           {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, next.cdnskey())}, toNext},
+		"SHA-1 is left out":      {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, next.cds(), next.ToDS(dns.SHA1).ToCDS().String())}, toNext},
+		"only SHA-1":             {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, next.ToDS(dns.SHA1).ToCDS().String())}, "digest type 2 or 4"},
+		"a TLD that takes keys":  {scene{ds: dsOfKeys(old), first: rolling, takesKeys: true}, toNextKey},
+		"CDS against CDNSKEY":    {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, next.cds(), old.cdnskey())}, "not for the same keys"},
+		"one server is behind":   {scene{ds: dsOfKeys(old), first: rolling, second: zoneSignedBy(t, both)}, "ask for different things"},
+		"one lacks the new key":  {scene{ds: dsOfKeys(old), first: rolling, second: zoneSignedBy(t, onlyOld, next.cds())}, "would break the name"},
+		"the new key is idle":    {scene{ds: dsOfKeys(old), first: rolling.signed(t, followedName, dns.TypeDNSKEY, old)}, "would break the name"},
+		"an unused algorithm":    {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, both, next.cds(), other.cds())}, "would break the name"},
+		"SHA-384 of a spare key": {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, onlyOld, old.cds(), next.ToDS(dns.SHA384).ToCDS().String())}, "only the SHA-384 digests"},
+		"a stranger's zone":      {scene{ds: dsOfKeys(old), first: fresh, signals: signalsOf(t, next.cds(), "ns1", "ns2")}, "present DS records do not lead"},
+		"signed by the new key":  {scene{ds: dsOfKeys(old), first: rolling.signed(t, followedName, dns.TypeCDS, next)}, "no valid signature"},
+		"not signed":             {scene{ds: dsOfKeys(old), first: rolling.signed(t, followedName, dns.TypeCDS)}, "no valid signature"},
 
 		"removal":               {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, onlyOld, "@ CDS 0 0 0 00", "@ CDNSKEY 0 3 0 AA==")}, removed},
 		"removal by a stranger": {scene{ds: dsOfKeys(old), first: zoneSignedBy(t, onlyNext, "@ CDS 0 0 0 00")}, "present DS records do not lead"},
@@ -296,7 +297,7 @@ func TestBrokenSince(t *testing.T) {
 		"unsigned as it was once": {scene{first: signedBy()}, nil, true},
 	} {
 		test.ds = dsOfKeys(next)
-		if why := test.child().brokenSince(t.Context(), test.before); (why != "") != test.isUndone {
+		if why, _ := test.child().brokenSince(t.Context(), test.before); (why != "") != test.isUndone {
 			t.Errorf("%s: the reason to undo the change is %q", name, why)
 		}
 	}

@@ -86,6 +86,8 @@ type limiter struct {
 
 	mu   sync.Mutex
 	node allowance
+	// notifiedTurn is when the next query that follows a notification may go.
+	notifiedTurn time.Time
 	// targets has the addresses, as prefixes of full length, and their networks.
 	targets map[netip.Prefix]*allowance
 	silent  map[endpoint]silence
@@ -129,6 +131,17 @@ func (l *limiter) awaitTurn(ctx context.Context, addr netip.Addr) error {
 		}
 	}
 	return nil
+}
+
+// awaitNotifiedTurn spreads the queries that follow notifications over a fifth of the node's limit.
+// Anybody can send those, and must not keep the tests before registrars' commands from ending in time.
+func (l *limiter) awaitNotifiedTurn(ctx context.Context) error {
+	l.mu.Lock()
+	now := time.Now()
+	wait := max(l.notifiedTurn.Sub(now), 0)
+	l.notifiedTurn = now.Add(wait + 5*time.Second/time.Duration(l.perSecond))
+	l.mu.Unlock()
+	return pause.For(ctx, wait)
 }
 
 // await returns when all limits allow a query to the address, and counts it.

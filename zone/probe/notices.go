@@ -15,7 +15,7 @@ import (
 
 const (
 	// noticeGap is how often waiting notifications are passed on, and noticesPerGap how many of them
-	// at a time. Ten visits a second leave most of a prober's queries to its other work.
+	// at a time.
 	noticeGap     = 200 * time.Millisecond
 	noticesPerGap = 2
 	// minVisitGap is the least time between two visits of a domain, however many notifications come.

@@ -99,8 +99,8 @@ func (k Keys) verify(records []dns.RR, signatures []*dns.RRSIG, now time.Time) *
 			if tried++; tried > maxVerifications {
 				return best
 			}
-			switch err := sig.Verify(key, records); {
-			case err != nil && !isUnverifiable(sig, err):
+			switch err := verifySignature(sig, key, records); {
+			case err != nil && !errors.Is(err, dns.ErrAlg):
 			case sig.ValidityPeriod(now) && err == nil:
 				return nil
 			case sig.ValidityPeriod(now):
@@ -111,12 +111,6 @@ func (k Keys) verify(records []dns.RR, signatures []*dns.RRSIG, now time.Time) *
 		}
 	}
 	return best
-}
-
-// isUnverifiable reports whether the signature is of an algorithm that the library lacks, such as
-// Ed448. Whether it is valid is then unknown.
-func isUnverifiable(sig *dns.RRSIG, err error) bool {
-	return errors.Is(err, dns.ErrAlg) || sig.Algorithm == dns.ED448
 }
 
 func (k Keys) has(sig *dns.RRSIG) bool {

@@ -2,10 +2,12 @@ package probe
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"cadastre/fsm/fsmpb"
@@ -18,6 +20,9 @@ import (
 const (
 	// trialGap is how often a node looks for changes that are due for a test.
 	trialGap = 2 * time.Second
+	// trialRetryGap is when a test is repeated that could not be completed, or whose result could not
+	// be committed, as while there is no leader.
+	trialRetryGap = 5 * time.Second
 	// maxTrials bounds the changes that a node watches, far above what it can make in registry.DSTrialTime.
 	maxTrials = 20_000
 	// maxTrialTests bounds the tests under way, and trialTimeout each of them.
@@ -46,6 +51,8 @@ type trial struct {
 	change *registry.DSChange
 	// due holds the times of the tests to come, on this machine's clock.
 	due []time.Time
+	// isUnsettled is set by a test that has to be repeated.
+	isUnsettled atomic.Bool
 }
 
 // Watch tests the domains whose DS records were just changed automatically, and undoes a change that
@@ -59,6 +66,10 @@ func (f *Follower) Watch(ctx context.Context) {
 		now := time.Now()
 		trials = f.trials(trials, now)
 		for _, t := range trials {
+			if t.isUnsettled.Swap(false) {
+				t.due = append(t.due, now.Add(trialRetryGap))
+				slices.SortFunc(t.due, time.Time.Compare)
+			}
 			if len(t.due) == 0 || t.due[0].After(now) {
 				continue
 			}
@@ -67,7 +78,9 @@ func (f *Follower) Watch(ctx context.Context) {
 				t.due = slices.DeleteFunc(t.due, func(at time.Time) bool { return !at.After(now) })
 				tests.Go(func() {
 					defer func() { <-places }()
-					f.try(ctx, t.change)
+					if !f.try(ctx, t.change) {
+						t.isUnsettled.Store(true)
+					}
 				})
 			default: // it stays due
 			}
@@ -97,8 +110,8 @@ func (f *Follower) trials(known map[trialKey]*trial, now time.Time) map[trialKey
 	return trials
 }
 
-// try undoes a change if it has broken the domain.
-func (f *Follower) try(ctx context.Context, watched *registry.DSChange) {
+// try undoes a change if it has broken the domain. It reports whether it has settled that.
+func (f *Follower) try(ctx context.Context, watched *registry.DSChange) (isSettled bool) {
 	var err error
 	defer f.Panics.Catch(&err, "part", "prober", "domain", watched.Name)
 	var c *child
@@ -106,7 +119,7 @@ func (f *Follower) try(ctx context.Context, watched *registry.DSChange) {
 	var digest []byte
 	err = f.State.View(func(tx *store.ReadTx) error {
 		d, found := tx.Domain(watched.Name)
-		if !found || !d.IsTestable() {
+		if !found || !d.IsTestable() || !d.AutomaticDSAt.Equal(watched.At) { // a later change has its own trial
 			return nil
 		}
 		tld, hasTLD := tx.TLD(d.TLD)
@@ -117,32 +130,37 @@ func (f *Follower) try(ctx context.Context, watched *registry.DSChange) {
 		return nil
 	})
 	if c == nil {
-		return
+		return err == nil
 	}
 	asking, cancel := context.WithTimeout(ctx, trialTimeout)
 	defer cancel()
-	if why := c.brokenSince(asking, before); why != "" {
-		reason := strings.ToValidUTF8(why[:min(len(why), maxReasonBytes)], "")
-		f.propose(ctx, c.Name, "DS", &fsmpb.Command{
-			Reason: fmt.Sprintf("the new DS records broke the name, as seen from node %s: %s", f.NodeID, reason),
-			Body:   &fsmpb.Command_DsRollback{DsRollback: &fsmpb.DSRollback{Name: string(c.Name), Digest: digest}},
-		})
+	why, isComplete := c.brokenSince(asking, before)
+	if why == "" {
+		return isComplete
 	}
+	reason := strings.ToValidUTF8(why[:min(len(why), maxReasonBytes)], "")
+	return f.propose(ctx, c.Name, "DS", &fsmpb.Command{
+		Reason: fmt.Sprintf("the new DS records broke the name, as seen from node %s: %s", f.NodeID, reason),
+		Body:   &fsmpb.Command_DsRollback{DsRollback: &fsmpb.DSRollback{Name: string(c.Name), Digest: digest}},
+	})
 }
 
 // brokenSince says how a server fails under the present DS records, if all that answer would work
-// under those from before. Otherwise it returns "", because going back would not help.
-func (c *child) brokenSince(ctx context.Context, before []registry.DelegationSigner) (why string) {
+// under those from before. Otherwise it returns "", because going back would not help. isComplete is
+// false if this node's own trouble kept it from asking a server.
+func (c *child) brokenSince(ctx context.Context, before []registry.DelegationSigner) (why string, isComplete bool) {
+	isComplete = true
 	for _, r := range askEach(ctx, c, func(at server) (*signedZone, error) { return c.signedZone(ctx, at) }) {
 		if r.err != nil {
+			isComplete = isComplete && (!IsLocal(r.err) || errors.Is(r.err, ErrNoIPv6))
 			continue
 		}
 		if _, err := r.value.trusted(before, false); err != nil && len(before) > 0 {
-			return ""
+			return "", true
 		}
 		if _, err := r.value.trusted(c.DS, false); err != nil {
 			why = fmt.Sprintf("%s: %v", r.from, err)
 		}
 	}
-	return why
+	return why, isComplete
 }

@@ -5,48 +5,84 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"cadastre/fsm"
 	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/store"
 	"cadastre/zone"
 )
 
-// unfollowed returns findings that say why the registry does not grant what a domain's zone asks
+// unfollowed returns findings that say why the registry has not granted what a domain's zone asks
 // for. There are none unless d is the delegation that the domain has.
 func (p *Prober) unfollowed(ctx context.Context, tld *registry.TLD, d *registry.Delegation) (findings []registry.Finding) {
-	isPresent := false
+	var domain *registry.Domain
 	var dsObstacle, serversObstacle error
 	_ = p.State.View(func(tx *store.ReadTx) error { // it fails while the state is replaced
-		domain, found := tx.Domain(d.Name)
-		if isPresent = found && describe(zone.DelegationOf(tx, domain)) == describe(d); isPresent {
+		if present, found := tx.Domain(d.Name); found && describe(zone.DelegationOf(tx, present)) == describe(d) {
+			domain = present
 			sponsor, _ := tx.Registrar(domain.Sponsor)
-			dsObstacle, serversObstacle = policy.CheckFollowDS(tld, sponsor, domain), policy.CheckFollowServers(tld, sponsor, domain)
+			forNow := fsm.CheckMayFollowNow(tx, domain)
+			dsObstacle = cmp.Or(policy.CheckFollowDS(tld, sponsor, domain), forNow)
+			serversObstacle = cmp.Or(policy.CheckFollowServers(tld, sponsor, domain), forNow)
 		}
 		return nil
 	})
-	add := func(records string, isWished bool, fault, obstacle error) {
-		if !isWished && fault == nil || IsLocal(fault) {
+	if domain == nil {
+		return nil
+	}
+	add := func(records string, fault, obstacle error) {
+		if fault == nil || IsLocal(fault) {
 			return
 		}
-		if refusal, is := errors.AsType[*registry.Error](obstacle); is {
-			obstacle = errors.New(refusal.Reason)
+		why := cmp.Or(obstacle, fault)
+		if refusal, is := errors.AsType[*registry.Error](why); is {
+			why = errors.New(refusal.Reason)
 		}
-		if why := cmp.Or(obstacle, fault); why != nil {
-			findings = append(findings, registry.Finding{Fault: registry.FaultNotFollowed, Got: why.Error(), Want: records})
-		}
+		findings = append(findings, registry.Finding{Fault: registry.FaultNotFollowed, Got: why.Error(), Want: records})
 	}
 	c := &child{Session: p.Client.Session(tld, registry.Urgent), Delegation: d, now: time.Now()}
-	if isPresent && tld.Policy.Automation.DS {
+	if tld.Policy.Automation.DS {
 		wish, err := c.wishedDS(ctx)
-		add("CDS or CDNSKEY", wish != nil, err, dsObstacle)
+		if wish != nil {
+			err = cmp.Or(fsm.CheckNotReplayed(domain, wish.signedAt, domain.CDSSignedAt), wish.breaksRule(tld), notYet(tld))
+		}
+		add("CDS or CDNSKEY", err, dsObstacle)
 	}
-	if isPresent && tld.Policy.Automation.CSYNC && len(d.DS) > 0 {
+	if tld.Policy.Automation.CSYNC && len(d.DS) > 0 {
 		wish, err := c.wishedServers(ctx)
-		add("CSYNC", wish != nil, err, serversObstacle)
+		if wish != nil {
+			err = cmp.Or(fsm.CheckNotReplayed(domain, wish.signedAt, domain.CSYNCSignedAt), notYet(tld))
+		}
+		add("CSYNC", err, serversObstacle)
 	}
 	return findings
+}
+
+// breaksRule returns the rule of the TLD that the DS records would break.
+func (w *dsWish) breaksRule(tld *registry.TLD) error {
+	switch {
+	case len(w.ds) == 0 && tld.Policy.RequireDS:
+		return errors.New("the TLD requires DS records")
+	case len(w.ds) == 0 || len(w.keys) > 0:
+		return nil
+	}
+	for i := range w.ds {
+		if err := policy.CheckDelegationSigner(tld, &w.ds[i]); err != nil {
+			return err
+		}
+	}
+	return policy.CheckDelegationSignerCount(tld, len(w.ds))
+}
+
+// notYet is the reason for a wish against which nothing is known before the state machine judges it.
+func notYet(tld *registry.TLD) error {
+	if slices.Contains(tld.Policy.Approval.NeededFor, registry.NeedDelegation) {
+		return errors.New("the TLD reviews changes of delegations, and where that applies only the registrar can ask for one")
+	}
+	return errors.New("the records are in order, and wait for a notification or the daily visit; the TLD's rules apply then")
 }
 
 // describe returns a text that is the same for equal delegations.
