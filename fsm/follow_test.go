@@ -157,6 +157,7 @@ func TestWhatStopsAutomation(t *testing.T) {
 			`operator! domain_server_update {"name": "shop.example", "add_statuses": ["serverUpdateProhibited"]}`,
 		}, "ok", "ok"},
 		"a registry lock": {[]string{`operator! domain_lock {"name": "shop.example"}`}, "ok", "protects the name servers"},
+		"a case's lock":   {[]string{inCase, `operator! case_act {"id": "C-1", "lock": true}`}, "ok", "protects the name servers"},
 		"a redirect":      {[]string{inCase, `operator! case_act {"id": "C-1", "redirect": {"names": ["ns1.court.test", "ns2.court.test"]}}`}, "not in the zone", "status prohibits"},
 		"a hold":          {[]string{`reg-a domain_update {"name": "shop.example", "add_statuses": ["clientHold"]}`}, "not in the zone", "not in the zone"},
 		"a freeze":        {[]string{`operator! freeze {"tld": "example", "on": true}`}, "stopped all changes", "stopped all changes"},
@@ -199,4 +200,20 @@ func TestServersFollow(t *testing.T) {
 		w.expect(strings.Replace(glue, "wAACAg==", "fwAAAQ==", 1), "not a unicast address")
 		w.checkInvariants()
 	}
+}
+
+func TestAutomationDuringATransfer(t *testing.T) {
+	const code = `{"salt": "c2FsdC1vbmU=", "hash": "aGhoaGhoaGhoaGhoaGhoaGhoaGhoaGhoaGhoaGhoaGg="}`
+	w := followingWorld(t, allAutomation)
+	w.must(`operator registrar_create {"id": "reg-b", "roid": "RB", "currency": "EUR", "tlds": ["example"], "opening_deposit_minor": 1000000}`)
+	w.must(`operator registrar_update {"id": "reg-b", "no_automation": true}`)
+	w.must(`reg-a domain_update {"name": "shop.example", "auth_info": ` + code + `}`)
+	w.now = w.now.Add(61 * 24 * time.Hour)
+	w.must(`reg-b domain_transfer_request {"name": "shop.example", "auth_proof": ` + code + `}`)
+	w.expect(w.followKey(2, 1000), "ok")
+	w.expect(w.followServers(1), "ok")
+	w.must(`reg-a domain_transfer_approve {"name": "shop.example"}`)
+	w.expect(w.followKey(3, 2000), "opted out")
+	w.must(`reg-b host_update {"name": "a.shop.example", "add_addresses": ["wAACAg=="]}`) // the new host went with its domain
+	w.checkInvariants()
 }
