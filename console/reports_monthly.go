@@ -2,10 +2,13 @@ package console
 
 import (
 	"cmp"
+	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"cadastre/cluster/clusterpb"
+	"cadastre/query/listing"
 	"cadastre/query/report"
 	"cadastre/registry"
 	"cadastre/store"
@@ -101,8 +104,21 @@ func downloadMonthlyReport(req *request) error {
 	if err := receive(stream, func(chunk *clusterpb.ReportChunk) bool { content = append(content, chunk.GetData()...); return true }); err != nil {
 		return err
 	}
-	_, err = req.download(requested.FileName(), "text/csv; charset=utf-8").Write(content)
+	_, err = io.WriteString(req.download(requested.FileName(), "text/csv; charset=utf-8"), withInertNames(string(content)))
 	return err
+}
+
+// withInertNames keeps spreadsheets from running a registrar's name, the only text in a report. It
+// is the quoted first cell of a line. What is sent to ICANN has the names unchanged.
+func withInertNames(file string) string {
+	var out strings.Builder
+	for line := range strings.Lines(file) {
+		if rest, isQuoted := strings.CutPrefix(line, `"`); isQuoted {
+			line = `"` + listing.Inert(rest)
+		}
+		out.WriteString(line)
+	}
+	return out.String()
 }
 
 func sendMonthlyReport(req *request) (*change, error) {
