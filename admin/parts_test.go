@@ -64,6 +64,8 @@ func fillTables(tx *store.Tx) {
 		tx.PutAllocationToken(&registry.AllocationToken{SHA256: sum[:], Name: name})
 		tx.PostLedger(store.LedgerRow{Kind: store.LedgerCreate, From: store.RegistrarAccount("reg-a"), To: store.AccountRevenue, Currency: "EUR", Object: string(name), At: at})
 		tx.AddProposal(&registry.Proposal{Group: registry.ApproveNames, State: registry.ProposalWaits, Author: "bob", Reason: text[:250], At: at}, listedRows)
+		tx.PutDataRequest(nil, &registry.DataRequest{ID: id, Purpose: text[:250], ReceivedAt: at})
+		tx.BeginErasure(&registry.Erasure{ROID: registry.ROID("C" + id), At: at}, text[:250])
 		if i < 500 { // long rows, of which a fixed number does not fit
 			tx.AddDisclosure(&registry.Disclosure{At: at, GrantID: id, Requester: text, Purpose: text, QueryPurpose: text})
 			tx.PutApplication(&registry.Application{ID: "A" + id, Domain: registry.Domain{Name: name}, Codes: slices.Repeat([]registry.LaunchCode{{Code: text}}, 6)})
@@ -91,6 +93,8 @@ func filledLists() map[protoreflect.Name]list {
 		"Audit":            {request: &clusterpb.AuditRequest{Limit: listedRows}, field: "changes", rows: listedRows},
 		"CaseNames":        {request: &clusterpb.CaseNamesRequest{Id: "id-00000"}, field: "names", rows: caseNamesPage, isPaged: true},
 		"CountDomains":     {request: &clusterpb.CountDomainsRequest{}, field: "counts", rows: 2 * listedRows}, // any status, and ok
+		"DataRequests":     {request: &clusterpb.DataRequestsRequest{}, field: "requests", rows: listedRows},
+		"Erasures":         {request: &clusterpb.ErasuresRequest{}, field: "erasures", rows: listedRows},
 		"DisclosureGrants": {request: &clusterpb.DisclosureGrantsRequest{}, field: "grants", rows: listedRows},
 		"Disclosures":      {request: &clusterpb.DisclosuresRequest{}, field: "entries", rows: disclosuresPerPage},
 		"EscrowStatus":     {request: &clusterpb.EscrowStatusRequest{}, field: "recipients", rows: listedRows},
@@ -129,6 +133,7 @@ func smallLists() map[protoreflect.Name]string {
 		"ZoneHealth":      "a page of 200 rows, each of a bounded size",
 		"EscrowWrite":     "a count for each kind of object",
 		"Check":           "nothing; TestCheckSendsAnyNumberOfProblems has a state of its own",
+		"ErasurePlan":     "a contact and at most 200 copies of it",
 		"GetRegistrar":    "one registrar",
 	}
 }

@@ -43,17 +43,21 @@ func testAuditOfOwnRecord(t *testing.T, s *site) {
 func testListsTakeBeginnings(t *testing.T, s *site) {
 	for _, name := range []string{"apple.example", "mead.example", "pear.example"} {
 		s.epp(t, "registrar-a", "create", "domain", name, "--auth", "a-code-of-more-than-Twenty-5-characters")
-		s.epp(t, "registrar-b", "transfer", "request", "domain", name, "--auth", "a-code-of-more-than-Twenty-5-characters")
 	}
-	s.run(t, "case", "open", "C-1", "--type", "court", "--name", "apple.example,mead.example,pear.example", "--reason", "three")
-	for _, address := range []string{
-		"/registrars/registrar-a/messages.csv?", "/registrars/registrar-a/renewals.csv?before=2030-01-01&", "/registrars/registrar-a/transfers.csv?", "/cases/C-1/names.csv?",
-	} {
+	check := func(address string) {
 		all, some := s.as(t, "operator").get(address).Body, s.as(t, "operator").get(address+"q=Mea").Body
 		holdsAll(t, all, "apple.example", "mead.example", "pear.example")
 		if !strings.Contains(some, "mead.example") || strings.Contains(some, "apple") || strings.Contains(some, "pear") {
 			t.Errorf("%sq=Mea:\n%s", address, some)
 		}
+	}
+	check("/registrars/registrar-a/renewals.csv?before=2030-01-01&") // names that are leaving are not in it
+	for _, name := range []string{"apple.example", "mead.example", "pear.example"} {
+		s.epp(t, "registrar-b", "transfer", "request", "domain", name, "--auth", "a-code-of-more-than-Twenty-5-characters")
+	}
+	s.run(t, "case", "open", "C-1", "--type", "court", "--name", "apple.example,mead.example,pear.example", "--reason", "three")
+	for _, address := range []string{"/registrars/registrar-a/messages.csv?", "/registrars/registrar-a/transfers.csv?", "/cases/C-1/names.csv?"} {
+		check(address)
 	}
 }
 

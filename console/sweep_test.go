@@ -37,6 +37,7 @@ func furnished(t *testing.T) *site {
 		{"case", "act", "D2027-0113", "lock", "--reason", hostile},
 		{"case", "open", "CASE-B", "--type", "court", "--name", "secret-b.test", "--reason", "about Bert Hidden"},
 		{"note", "add", "meadow.example", hostile},
+		{"disclosure", "request", "add", "R-1", "--from", hostile, "--about", "meadow.example", "--purpose", hostile},
 		{"note", "add", "secret-b.test", "Bert Hidden called"},
 		{"premium", "load", "--tld", "example", "-f", file("gold,tier-1,500.00,500.00,80.00\n")},
 		{"reserved", "load", "--tld", "test", "-f", file("kept-in-test\n")},
@@ -111,6 +112,7 @@ func unlinked(t *testing.T, s *site) []string {
 	return []string{
 		key + "retire", "/cluster/leader", "/tlds/example/release", "/reports/example/deposits", "/reports/example/deposits/send", "/reports/example/months/send",
 		"/login", "/search?q=ns1", "/registrars/registrar-a/access/certificate", "/domains/meadow.example/unlock", "/domains/meadow.example/restore",
+		"/contacts/holder-a/withdraw-verification",
 		"/hosts/ns1.hoster.invalid/status?add=serverUpdateProhibited", "/contacts/holder-a/status?add=serverUpdateProhibited", "/orgs/reseller-a/status?add=serverUpdateProhibited",
 	}
 }

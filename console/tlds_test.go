@@ -43,8 +43,8 @@ func TestPagesOfOperations(t *testing.T) {
 		test func(*testing.T, *site)
 	}{
 		{"rights", testOperationRights}, {"policy", testPolicyPages}, {"new TLD", testNewTLD}, {"labels", testLabelPages}, {"launch", testLaunchPages},
-		{"tokens", testTokenPages}, {"maintenance", testMaintenancePages}, {"keys", testKeyPages}, {"reports", testReportPages}, {"second person", testRulesWait},
-		{"parking", testParkingPages}, {"check", testCheckPage},
+		{"tokens", testTokenPages}, {"maintenance", testMaintenancePages}, {"keys", testKeyPages}, {"reports", testReportPages}, {"parking", testParkingPages},
+		{"second person", testRulesWait}, {"check", testCheckPage},
 	} {
 		t.Run(part.name, func(t *testing.T) { part.test(t, s) })
 	}

@@ -20,6 +20,7 @@ func TestEveryCommandThatCanWaitHasAVersion(t *testing.T) {
 		// These change no domain, host, contact or organisation, and no rule names them.
 		"login_end", "passkey_add", "approval_decide", "call_propose", "call_end", "freeze", "clock_set", "disclosure_grant", "disclosure_revoke", "note_add",
 		"maintenance_create", "maintenance_update", "maintenance_cancel", "escrow_send", "allocation_token_create", "allocation_token_revoke",
+		"data_request_add", "data_request_answer",
 	}
 	st, err := store.Open(t.TempDir())
 	if err != nil {

@@ -115,6 +115,9 @@ func TestWorkOfEachCommand(t *testing.T) {
 				if a.verb == "zone_publish" {
 					continue // it brings what it writes
 				}
+				if a.right == rightOffline {
+					continue // part of a restore, while nobody waits for an answer
+				}
 				s := slices.IndexFunc(senders(), func(s sender) bool { return a.right.admits(&s) })
 				before := w.store.Work()
 				code := w.send(&senders()[s], a)

@@ -63,7 +63,7 @@ func TestCorrectedFilesGiveWhatTheRightOnesWould(t *testing.T) {
 	}
 	wrong := files("a.example,A-X,acme,2020-01-02,2028-01-02,one,two,ns.a.example,clientHold,300,\nb.example,B-X,acme,2020-01-01,2028-01-01,one,,ns.a.example,pendingDelete,,2027-03-04\n"+
 		"c.example,C-X,acme,2020-01-01,2028-01-01,one,,ns.a.example,,,\n",
-		"one,C1-X,acme,2019-01-01,one@b.test,Jo,Twon,US,+1.5551234,\ntwo,C2-X,acme,2019-01-01,two@b.test,Al,Town,US,,\n",
+		"one,C1-X,acme,2019-01-01,one@b.test,Jo,Tomn,US,+1.5551234,\ntwo,C2-X,acme,2019-01-01,two@b.test,Al,Town,US,,\n",
 		"ns.a.example,H1-X,acme,2020-01-01,192.0.2.1\nns.b.test,H2-X,acme,2020-01-01,\n", "acme,Acne\nbeta,Beta\n")
 	right := files("a.example,A-X,beta,2020-02-01,2028-02-01,two,,ns.a.example ns.b.test,,,\nb.example,B-X,acme,2020-01-01,2028-01-01,one,,ns.a.example,,,\n"+
 		"c.example,C-X,acme,2020-01-01,2028-01-01,one,,ns.a.example,pendingDelete,,2027-03-04\n",
