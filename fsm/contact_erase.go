@@ -14,8 +14,8 @@ import (
 )
 
 // tickErasureBudget bounds the work that one tick does for erasures, in rows read: some
-// milliseconds. With five ticks a second, a million messages are searched in two minutes.
-const tickErasureBudget = 2000
+// milliseconds. With five ticks a second, a million messages are searched in four minutes.
+const tickErasureBudget = 1000
 
 // PlannedErasure is what an erasure does to one contact.
 type PlannedErasure struct {
