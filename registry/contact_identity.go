@@ -15,12 +15,13 @@ const (
 	ContactOrganisation ContactKind = "organisation"
 )
 
-// Check refuses a kind that is neither empty nor known.
+// Check refuses a kind that is neither empty nor known. The error leaves out the value, which may be
+// an identity number in the wrong place.
 func (k ContactKind) Check() error {
 	if k == "" || k == ContactPerson || k == ContactOrganisation {
 		return nil
 	}
-	return &Error{Code: CodeParameterSyntax, Field: "kind", Value: string(k), Reason: "the kind of a contact is person or organisation"}
+	return &Error{Code: CodeParameterSyntax, Field: "kind", Reason: "the kind of a contact is person or organisation"}
 }
 
 // IdentityNumber is the number under which a country knows a person or an organisation. The zero

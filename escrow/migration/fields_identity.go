@@ -14,7 +14,7 @@ func (r *record) setIdentity(field, value string) bool {
 	case "kind":
 		kind, found := spelled(strings.Replace(strings.ToLower(value), "organization", "organisation", 1), registry.ContactPerson, registry.ContactOrganisation)
 		if r.Contact.Kind = string(kind); !found {
-			r.fail(field, value, "person or organisation")
+			r.fail(field, "…", "person or organisation") // the columns may be swapped
 		}
 	case "identity":
 		n, err := registry.ParseIdentityNumber(value)
