@@ -180,7 +180,7 @@ func (p *recordPage) addChecks() {
 			{Text: "Record a check", URL: p.Address + "/verify"}, {Text: "Report a check", URL: p.registrarForm("verify")},
 			{Text: "Request verification", URL: p.Address + "/request-verification"},
 		}
-		if open, _ := c.Checks.Open(); len(open) > 0 {
+		if len(fsm.DueFields(p.tx, c)) > 0 {
 			links = append(links, link{Text: "Withdraw the request", URL: p.Address + "/withdraw-verification"})
 			section.Aside = link{Text: "Deadlines of its names", URL: withQuery("/verification", "contact", p.r.Key)}
 		}
@@ -350,7 +350,10 @@ func requestVerification(req *request, c *registry.Contact) *change {
 func withdrawVerification(req *request, c *registry.Contact) *change {
 	id := string(c.ID)
 	return &change{Head: head{Title: "Withdraw the request for verification of " + id}, Plan: func() (*plan, error) {
-		open, _ := c.Checks.Open()
+		var open []registry.CheckedField
+		if err := req.view(func(tx *store.ReadTx) error { open = fsm.DueFields(tx, c); return nil }); err != nil {
+			return nil, err
+		}
 		if len(open) == 0 {
 			return &plan{Notes: []string{"Nothing is requested."}}, nil
 		}

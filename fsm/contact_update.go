@@ -60,7 +60,7 @@ func (r *applier) contactUpdate(c *fsmpb.ContactUpdate) (*fsmpb.Result, error) {
 	if !keepsIdentity(old, &next) {
 		next.Verified = registry.Verification{}
 	}
-	endChangedChecks(old, &next)
+	endChangedChecks(&r.tx.ReadTx, old, &next)
 	if err := r.recordReports(&next, c.GetChecks()); err != nil {
 		return nil, err
 	}

@@ -22,7 +22,7 @@ func (r *applier) contactVerify(c *fsmpb.ContactVerify) (*fsmpb.Result, error) {
 	var fields []registry.CheckedField
 	if r.has(registry.LevelVerification) {
 		if fields = checkedFields(c.GetCheck().GetFields()); len(fields) == 0 {
-			fields = fieldsMeant(old, c)
+			fields = r.fieldsMeant(old, c)
 		}
 		if c.GetCheck().GetFailed() {
 			r.requestChecks(&next, fields, r.actor.GetId())
@@ -39,6 +39,9 @@ func (r *applier) contactVerify(c *fsmpb.ContactVerify) (*fsmpb.Result, error) {
 		next.Verified = registry.Verification{Until: until, EvidenceSHA256: c.GetEvidenceSha256()}
 	}
 	r.serverUpdated(&next.Provenance)
+	if c.GetCheck().GetFailed() {
+		r.tellReason(&next)
+	}
 	r.putCheckedContact(old, &next)
 	result := ok()
 	for _, field := range fields {
@@ -53,8 +56,8 @@ func skipsReview(c *fsmpb.ContactVerify) bool { return c.GetCheck() == nil || c.
 
 // fieldsMeant returns what a check that names no fields is about: those that are requested, or else
 // the name.
-func fieldsMeant(contact *registry.Contact, c *fsmpb.ContactVerify) []registry.CheckedField {
-	open, _ := contact.Checks.Open()
+func (r *applier) fieldsMeant(contact *registry.Contact, c *fsmpb.ContactVerify) []registry.CheckedField {
+	open := DueFields(&r.tx.ReadTx, contact)
 	if len(open) == 0 || skipsReview(c) && !slices.Contains(open, registry.CheckedName) {
 		return append([]registry.CheckedField{registry.CheckedName}, open...)
 	}
@@ -69,10 +72,11 @@ func (r *applier) contactVerificationRequest(c *fsmpb.ContactVerificationRequest
 	}
 	next, fields := *old, checkedFields(c.GetFields())
 	if c.GetWithdraw() {
+		due := DueFields(&r.tx.ReadTx, old)
 		if len(fields) == 0 {
-			fields, _ = old.Checks.Open()
+			fields = due
 		}
-		if len(fields) == 0 || slices.ContainsFunc(fields, func(field registry.CheckedField) bool { return !old.Checks.Of(field).IsOpen() }) {
+		if len(fields) == 0 || slices.ContainsFunc(fields, func(field registry.CheckedField) bool { return !slices.Contains(due, field) }) {
 			return nil, refuse(registry.CodeStatusProhibits, "id", c.GetId(), "there is no such request to withdraw; see: cadastre contact status %s", c.GetId())
 		}
 		for _, field := range fields {
@@ -85,15 +89,20 @@ func (r *applier) contactVerificationRequest(c *fsmpb.ContactVerificationRequest
 		r.requestChecks(&next, fields, r.actor.GetId())
 	}
 	r.serverUpdated(&next.Provenance)
-	change := r.changeBy(registry.ChangeUpdate, nil)
-	change.State = registry.ChangeAfter
-	r.notifyState(next.Sponsor, registry.KindContact, next.ROID, string(next.ID), change)
+	r.tellReason(&next)
 	r.putCheckedContact(old, &next)
 	result := ok()
 	for _, field := range fields {
 		result.CheckedFields = append(result.CheckedFields, string(field))
 	}
 	return result, nil
+}
+
+// tellReason tells the sponsor of a contact why staff have changed its checks.
+func (r *applier) tellReason(c *registry.Contact) {
+	change := r.changeBy(registry.ChangeUpdate, nil)
+	change.State = registry.ChangeAfter
+	r.notifyState(c.Sponsor, registry.KindContact, c.ROID, string(c.ID), change)
 }
 
 // requestChecks opens a request for the fields. One that is open keeps its time.
@@ -139,11 +148,25 @@ func (r *applier) recordReports(next *registry.Contact, reports []*fsmpb.CheckRe
 		return nil
 	}
 	for _, report := range reports {
-		if err := r.recordCheck(next, checkedFields(report.GetFields()), report); err != nil {
+		fields := checkedFields(report.GetFields())
+		if at := slices.IndexFunc(fields, func(field registry.CheckedField) bool { return r.isFailedByStaff(next.Checks.Of(field)) }); at >= 0 {
+			return refuse(registry.CodeStatusProhibits, "field", string(fields[at]), "the registry found this value wrong: correct it before you report a check, or send the registry your evidence")
+		}
+		if err := r.recordCheck(next, fields, report); err != nil {
 			return err
 		}
 	}
 	return r.requireUnfrozen(&reach{links: []registry.ObjectLink{contactLink(next)}})
+}
+
+// isFailedByStaff reports whether staff found the present value of a field wrong. Only they can
+// take that back.
+func (r *applier) isFailedByStaff(check registry.ContactCheck) bool {
+	if check.State != registry.CheckFailed || !check.IsOpen() || check.By == "" {
+		return false
+	}
+	_, isRegistrar := r.tx.Registrar(registry.RegistrarID(check.By))
+	return !isRegistrar
 }
 
 // onlyReports reports whether an update does nothing but report checks, which no status forbids: a
@@ -154,18 +177,19 @@ func onlyReports(c *fsmpb.ContactUpdate) bool {
 
 // endChangedChecks ends the checks of the values that an update has changed. A field that was
 // requested is requested again as long as the rest of its request is open.
-func endChangedChecks(old, next *registry.Contact) {
+func endChangedChecks(tx *store.ReadTx, old, next *registry.Contact) {
 	open, _ := old.Checks.Open()
+	_, isFollowed := tx.Task(store.TaskVerification, old.ID.Key())
 	for _, check := range old.Checks {
 		if check.State == registry.CheckRequested || check.State == registry.CheckEnded || keepsField(old, next, check.Field) {
 			continue
 		}
-		ended := registry.ContactCheck{Field: check.Field, State: registry.CheckEnded, At: check.At}
+		ended := registry.ContactCheck{Field: check.Field} // so that it ends the deadline of no name that comes later
 		switch {
 		case len(open) > 0 && !check.RequestedAt.IsZero():
 			ended.State, ended.At, ended.RequestedAt = registry.CheckRequested, check.RequestedAt, check.RequestedAt
-		case check.State == registry.CheckFailed:
-			ended.State = "" // it has answered nothing
+		case isFollowed && check.State == registry.CheckVerified: // some names have yet to learn of it
+			ended.State, ended.At = registry.CheckEnded, check.At
 		}
 		next.Checks = next.Checks.With(ended)
 	}
@@ -205,7 +229,7 @@ func (r *applier) effectsOfCheck(command *fsmpb.Command) effect {
 	request := command.GetContactVerificationRequest()
 	if request.GetWithdraw() || request == nil && !command.GetContactVerify().GetCheck().GetFailed() {
 		contact, found := r.tx.Contact(registry.ContactID(commandSubject(command)))
-		return when(found && slices.ContainsFunc(contact.Checks, registry.ContactCheck.IsOpen), effectUnlock)
+		return when(found && len(DueFields(&r.tx.ReadTx, contact)) > 0, effectUnlock)
 	}
 	return effectHold | when(slices.ContainsFunc(r.tx.TLDs(), func(tld *registry.TLD) bool { return tld.Policy.VerifyDeleteAfterDays != 0 }), effectEnd)
 }

@@ -56,6 +56,7 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 	if o.GetRoid() != "" && have.ROID != told.ROID {
 		m.lose(LossROID, "it keeps the ROID %s of the first import", have.ROID)
 	}
+	m.keepDeadline(have, told)
 	facts, untold := m.domainFacts(), untoldFacts(o)
 	if told.PriceClass != "" {
 		untold &^= FactPrices
@@ -144,6 +145,9 @@ func (m *importer) correctContact(o *fsmpb.ImportedObject, have, told *registry.
 	}
 	if err := checkUsersMayChange(m.tx, contactLink(have)); err != nil {
 		return m.stays(changed, errorRule(err))
+	}
+	if untold&FactChecks != 0 {
+		endChangedChecks(m.tx, have, next)
 	}
 	m.reportDueTransfer(next.Transfer)
 	if m.writer != nil {

@@ -76,14 +76,8 @@ func (m *importer) beginOverdueCheck(d *registry.Domain) {
 	if !m.isOverdue(due) {
 		return
 	}
-	v, until := *d.Verification, m.now.Add(timeToRenew)
-	if !v.IsHeld {
-		v.HoldAt = until
-	}
-	if !v.DeleteAt.IsZero() {
-		v.DeleteAt = v.DeleteAt.Add(until.Sub(due))
-	}
-	d.Verification = &v
+	until := m.now.Add(timeToRenew)
+	d.Verification = d.Verification.PutOff(until)
 	m.lose(LossExpired, "its deadline for verification ended at %s: unless its registrant is verified by %s, it is held or deleted then", formatTime(due), formatTime(until))
 }
 

@@ -40,6 +40,20 @@ func (m *importer) importDeadline(d *registry.Domain, v *fsmpb.ImportedDeadline)
 	d.SetStatuses(own, d.CaseStatuses.With(registry.StatusServerHold))
 }
 
+// keepDeadline adds to what a file tells of a name the deadline that the name has here, as long as
+// the request behind it is open.
+func (m *importer) keepDeadline(have, told *registry.Domain) {
+	if have.Verification == nil || told.Verification != nil || told.Registrant == "" {
+		return
+	}
+	if contact, found := m.tx.Contact(have.Registrant); !found || !slices.ContainsFunc(contact.Checks, registry.ContactCheck.IsOpen) {
+		return
+	}
+	if told.Verification = have.Verification; have.Verification.Holds() {
+		told.SetStatuses(told.OwnStatuses(), told.CaseStatuses.With(registry.StatusServerHold))
+	}
+}
+
 func (k *checker) importedVerification(o *fsmpb.ImportedObject) {
 	k.require(len(o.GetContact().GetChecks()) == 0, "check", "", "an imported contact brings its checks with their times, and reports none")
 	var fields []string

@@ -63,6 +63,24 @@ func (r *applier) carryOnChecks() bool {
 	return true
 }
 
+// DueFields returns the fields of a contact that need a check: those that are requested, and those
+// for which one of its first names waits, which brought its deadline along or got it from the policy.
+func DueFields(tx *store.ReadTx, c *registry.Contact) []registry.CheckedField {
+	due, _ := c.Checks.Open()
+	if tx.FeatureLevel() < registry.LevelVerification {
+		return due
+	}
+	for _, name := range tx.ContactUsers(c.ID, verificationWindow) {
+		if d, found := tx.Domain(name); found && d.Verification != nil && d.Registrant.Key() == c.ID.Key() {
+			due = slices.DeleteFunc(registry.CheckedFields(), func(field registry.CheckedField) bool {
+				isAwaited := slices.Contains(d.Verification.Fields, field) && !c.Checks.Of(field).Answers(d.Verification.RequestedAt)
+				return !isAwaited && !slices.Contains(due, field)
+			})
+		}
+	}
+	return due
+}
+
 func (r *applier) deadlineWith(d *registry.Domain, checks registry.ContactChecks) *registry.VerificationDeadline {
 	if d.Verification == nil && len(checks) == 0 {
 		return nil
@@ -136,25 +154,34 @@ func (r *applier) deadlineWithNewRegistrant(old, next *registry.Domain) *registr
 	}
 	isSameHolder := former != nil && (contact.IsCopy && old.Sponsor != next.Sponsor || hasSameData(former, contact))
 	if tld, found := r.tx.TLD(next.TLD); found && !isSameHolder && r.party != byImport {
-		contact = r.requestByPolicy(tld, contact)
+		return r.deadlineWith(&d, r.requestByPolicy(tld, contact))
 	}
 	return r.deadlineWith(&d, contact.Checks)
 }
 
-// requestByPolicy asks for the checks that a TLD wants of a new registrant, and returns the contact
-// as it is then.
-func (r *applier) requestByPolicy(tld *registry.TLD, c *registry.Contact) *registry.Contact {
+// requestByPolicy asks for the checks that a TLD wants of a new registrant, and returns those that
+// count for the name. If the contact holds other names, the request stays with this one: else one
+// create could take names out of the zone that are locked, or another registrar's, or another TLD's.
+func (r *applier) requestByPolicy(tld *registry.TLD, c *registry.Contact) registry.ContactChecks {
 	fields := policy.FieldsToVerify(tld, c)
 	if len(fields) == 0 {
-		return c
+		return c.Checks
 	}
 	next := *c
 	r.requestChecks(&next, fields, "")
-	r.putContact(c, &next)
-	if len(r.tx.ContactUsers(c.ID, 1)) > 0 {
-		r.tx.PutTask(store.TaskVerification, c.ID.Key(), "")
+	if !r.mayHoldNames(c.ID) {
+		r.putContact(c, &next)
 	}
-	return &next
+	return next.Checks
+}
+
+// mayHoldNames reports whether a contact is the registrant of a name, or is used by too many to tell.
+func (r *applier) mayHoldNames(id registry.ContactID) bool {
+	users := r.tx.ContactUsers(id, verificationStep)
+	return len(users) == verificationStep || slices.ContainsFunc(users, func(name registry.DomainName) bool {
+		d, found := r.tx.Domain(name)
+		return found && d.Registrant.Key() == id.Key()
+	})
 }
 
 // awaitsRegistrant reports whether a name has a deadline, or is about to get one. It then keeps a
@@ -185,6 +212,9 @@ func (r *applier) verificationDue(tld *registry.TLD, d *registry.Domain) {
 	}
 	v := *d.Verification
 	switch {
+	case r.mayReachFreeze(d.Registrant):
+		r.putDeadline(d, v.PutOff(r.now.Add(timeToRenew))) // the freeze of another TLD refuses the registrar's report
+		return
 	case !v.IsHeld:
 		v.IsHeld = true
 		r.putDeadline(d, &v)
@@ -209,6 +239,16 @@ func (r *applier) verificationDue(tld *registry.TLD, d *registry.Domain) {
 	r.notifyState(d.Sponsor, registry.KindDomain, d.ROID, string(d.Name), registry.Change{
 		State: registry.ChangeAfter, Operation: registry.ChangeDelete, Cause: registry.CauseNotVerified,
 	})
+}
+
+// mayReachFreeze reports whether a TLD is frozen, and a contact is used there or by too many names to tell.
+func (r *applier) mayReachFreeze(id registry.ContactID) bool {
+	frozen := r.tx.Frozen()
+	if len(frozen) == 0 {
+		return false
+	}
+	users := r.tx.ContactUsers(id, verificationWindow)
+	return len(users) == verificationWindow || slices.ContainsFunc(users, func(name registry.DomainName) bool { return slices.Contains(frozen, name.Parent()) })
 }
 
 // postponeDeadline gives a deadline the time back during which its TLD was frozen, and reports

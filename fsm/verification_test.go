@@ -162,9 +162,9 @@ func TestChangedValueEndsItsCheckOnly(t *testing.T) {
 	w := verifyingWorld(t, "")
 	w.must(`reg-a contact_update {"id": "c-one", ` + reportAll + `}`)
 	w.must(`reg-a contact_update {"id": "c-one", "voice": {"number": "+41.319999999"}, "fax": {"number": "+41.1"}}`)
-	w.wantChecks("c-one", "name:verified address:verified email:verified phone:ended")
+	w.wantChecks("c-one", "name:verified address:verified email:verified")
 	w.must(`reg-a contact_update {"id": "c-one", "postal": [{"type": "int", "address": {"city": "Thun", "country_code": "CH"}}], "checks": [{"fields": ["email"], "method": "other", "failed": true}]}`)
-	w.wantChecks("c-one", "name:verified address:ended email:failed phone:ended")
+	w.wantChecks("c-one", "name:verified email:failed")
 	w.wantDeadline("one.example", "free") // a registrar's failure starts no deadline
 	w.must(`operator! contact_verify {"id": "c-one", "check": {"fields": ["email"], "method": "reachability", "failed": true}}`)
 	w.wantDeadline("one.example", "due 2000-01-15 2000-03-31")
@@ -194,6 +194,75 @@ func TestDeadlineIsNotShakenOff(t *testing.T) {
 	w.must(`reg-a contact_update {"id": "c-two", ` + reportAll + `}`)
 	w.wantDeadline("one.example", "free")
 	w.wantDeadline("two.example", "free")
+}
+
+func TestCheckOfAFormerValueEndsNoDeadline(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.must(`operator! contact_verification_request {"id": "c-one", "fields": ["email"]}`)
+	w.onDay(20)
+	w.must(`reg-a contact_update {"id": "c-two", ` + reportAll + `}`)
+	w.must(`reg-a contact_update {"id": "c-two", "email": "nobody@example.net"}`)
+	w.must(`reg-a domain_update {"name": "one.example", "registrant": "c-two"}`)
+	w.wantDeadline("one.example", "held 2000-03-31")
+}
+
+func TestRegistrarDoesNotOverruleStaff(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.must(`operator! contact_verify {"id": "c-one", "check": {"fields": ["email"], "method": "reachability", "failed": true}}`)
+	if got := w.reasonsOfMessages("reg-a"); len(got) == 0 || got[0] != "c-one: a reason" {
+		t.Errorf("the registrar is not told why the check failed: %q", got)
+	}
+	w.onDay(20)
+	w.wantAnswer(`reg-a contact_update {"id": "c-one", `+reportAll+`}`, "found this value wrong")
+	w.wantAnswer(`reg-a contact_update {"id": "c-one", "checks": [{"fields": ["email"], "method": "other", "failed": true}]}`, "found this value wrong")
+	w.wantDeadline("one.example", "held 2000-03-31")
+	w.must(`reg-a contact_update {"id": "c-one", "email": "right@example.net", ` + reportAll + `}`)
+	w.wantDeadline("one.example", "free")
+}
+
+func TestPolicyLeavesEarlierNamesAlone(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.must(`operator tld_put @tld_copy.json {"verify_delete_after_days": 90, "verify_on_create": true, "verify_hold_after_days": 4294967295}`)
+	w.must(`reg-a domain_create {"name": "two.example", "registrant": "c-one", ` + twoServers + `}`)
+	w.onDay(1)
+	w.wantDeadline("one.example", "free")
+	w.wantDeadline("two.example", "held 2000-03-31")
+	w.must(`reg-a contact_update {"id": "c-one", ` + reportAll + `}`)
+	w.wantDeadline("two.example", "free")
+}
+
+func TestStaffEndADeadlineThatANameBroughtAlong(t *testing.T) {
+	for _, end := range []string{
+		`operator! contact_verification_request {"id": "c-two", "withdraw": true}`,
+		`operator contact_verify {"id": "c-two", "check": {"method": "document"}}`,
+	} {
+		w := verifyingWorld(t, "")
+		w.must(`operator! contact_verification_request {"id": "c-one", "fields": ["email", "phone"]}`)
+		w.must(`reg-a domain_update {"name": "one.example", "registrant": "c-two"}`)
+		w.onDay(20)
+		w.must(end)
+		w.wantDeadline("one.example", "free")
+	}
+}
+
+func TestDeadlineWaitsWhileAnotherTLDRefusesTheReport(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.addOtherTLD()
+	w.must(`operator! contact_verification_request {"id": "c-one"}`)
+	w.must(`operator! freeze {"tld": "other", "on": true}`)
+	w.wantAnswer(`reg-a contact_update {"id": "c-one", `+reportAll+`}`, "stopped all changes")
+	w.onDay(14)
+	w.wantDeadline("one.example", "due 2000-01-22 2000-04-07")
+	w.must(`operator! freeze {"tld": "other"}`)
+	w.onDay(21)
+	w.wantDeadline("one.example", "held 2000-04-07")
+}
+
+// addOtherTLD registers one.other for c-one.
+func (w *world) addOtherTLD() {
+	w.must(`operator tld_put ` + strings.NewReplacer(`.example`, `.other`, `"example"`, `"other"`, `"T1"`, `"T2"`).Replace(w.fileWith("tld_copy.json")))
+	w.must(`operator registrar_update {"id": "reg-a", "add_tlds": ["other"]}`)
+	w.must(`reg-a domain_create {"name": "one.other", "registrant": "c-one"}`)
 }
 
 func TestDisputeStopsTheDeletion(t *testing.T) {
@@ -240,9 +309,7 @@ func TestStaffOfOneTLDVerifiesItsContacts(t *testing.T) {
 	w.must(`as-ann contact_verify {"id": "c-one", "check": {"method": "document"}}`)
 	w.wantAnswer(`as-ann contact_verify {"id": "c-two", "check": {"method": "document"}}`, "for .example only")
 
-	w.must(`operator tld_put ` + strings.NewReplacer(`.example`, `.other`, `"example"`, `"other"`, `"T1"`, `"T2"`).Replace(w.fileWith("tld_copy.json")))
-	w.must(`operator registrar_update {"id": "reg-a", "add_tlds": ["other"]}`)
-	w.must(`reg-a domain_create {"name": "one.other", "registrant": "c-one"}`)
+	w.addOtherTLD()
 	w.must(`as-ann contact_verify {"id": "c-one", "check": {"method": "document"}}`)
 	w.wantAnswer(`as-ann! contact_verification_request {"id": "c-one"}`, "for .example only")
 }

@@ -37,7 +37,8 @@ const (
 	CheckRequested CheckState = "requested"
 	CheckVerified  CheckState = "verified"
 	CheckFailed    CheckState = "failed"
-	// CheckEnded means that the verified value has changed, or that staff withdrew the request.
+	// CheckEnded means that staff withdrew the request, or that the verified value changed while the
+	// check was still on its way to the contact's names.
 	CheckEnded CheckState = "ended"
 )
 
@@ -143,6 +144,18 @@ func (v *VerificationDeadline) DueAt() time.Time {
 	default:
 		return v.HoldAt
 	}
+}
+
+// PutOff returns the deadline with its next step at the given time. A later step moves as far.
+func (v *VerificationDeadline) PutOff(until time.Time) *VerificationDeadline {
+	moved := *v
+	if !v.IsHeld {
+		moved.HoldAt = until
+	}
+	if !v.DeleteAt.IsZero() {
+		moved.DeleteAt = v.DeleteAt.Add(until.Sub(v.DueAt()))
+	}
+	return &moved
 }
 
 // FirstDueAt returns the earlier of NextDueAt and the next step of the verification deadline, zero
