@@ -1,6 +1,8 @@
 package fsm
 
 import (
+	"crypto/sha256"
+	"encoding/base32"
 	"slices"
 	"strconv"
 
@@ -138,12 +140,22 @@ func (r *applier) furtherID(letter, suffix string) (registry.ROID, registry.Cont
 	for range maxTriedIDs {
 		r.createdCount++
 		unique := place + unicode15.Upper(strconv.FormatUint(r.createdCount, 36))
-		id, err := registry.ParseContactID(unique)
+		id, err := registry.ParseContactID(r.shortID(unique))
 		if err == nil && !r.tx.HasContact(id) {
 			return registry.ROID(letter + r.tx.ROIDZeros() + unique[len(letter):] + "-" + suffix), id
 		}
 	}
 	return "", ""
+}
+
+// shortID returns the unique part of a ROID, or a hash of it if it is too long for a contact's id.
+// After a restore the index alone takes 10 of the 16 characters.
+func (r *applier) shortID(unique string) string {
+	if len(unique) <= registry.MaxClientIDChars || !r.has(registry.LevelLongPlaces) {
+		return unique
+	}
+	sum := sha256.Sum256([]byte(unique))
+	return unique[:1] + base32.StdEncoding.EncodeToString(sum[:])[:registry.MaxClientIDChars-1]
 }
 
 // forgetCopies deletes the copies that the command took out of the last domain that used them,

@@ -98,6 +98,9 @@ const (
 	LevelWholeDeposits uint32 = 6
 	// LevelLabelPatterns takes reserved labels with wildcards as patterns.
 	LevelLabelPatterns uint32 = 6
+	// LevelLongPlaces names a copied contact by a hash where its place in the log is too long for an
+	// id, as it can be after a restore.
+	LevelLongPlaces uint32 = 6
 )
 
 // CheckFeatureLevel says whether this program can take part in a cluster of the level.
