@@ -39,7 +39,7 @@ func (m *importer) existedAt(o *fsmpb.ImportedObject, roid registry.ROID) bool {
 	return !importedTime(o.GetCreatedAtMs()).After(m.firstVersion(roid).At)
 }
 
-// wasImportedAndDeleted reports whether an earlier file had a domain that is not here.
+// wasImportedAndDeleted reports whether an earlier file had a domain or host that is not here.
 func (m *importer) wasImportedAndDeleted(o *fsmpb.ImportedObject) bool {
 	return slices.ContainsFunc(m.earlierImports(o, o.GetKey()), func(roid registry.ROID) bool { return m.existedAt(o, roid) })
 }

@@ -103,6 +103,8 @@ func (m *importer) host(o *fsmpb.ImportedObject) (ImportOutcome, error) {
 		return ImportPresent, nil
 	case found:
 		return m.sharedHost(o, have, host), nil
+	case m.wasImportedAndDeleted(o):
+		return m.staysDeleted(), nil
 	}
 	if above, found := m.tx.Domain(host.Superordinate); found && above.IsLockInForce() {
 		if err := checkImportMayChange(m.tx, above); err != nil {

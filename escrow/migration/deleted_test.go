@@ -74,3 +74,22 @@ func TestACorrectedFileDoesNotBringBackADeletedName(t *testing.T) {
 	}
 	want(t, "1", w.take(file("beta,2027-03-01T00:30:00Z"), migration.Options{}).Domains.Created) // registered anew at the other registry
 }
+
+func TestACorrectedFileDoesNotBringBackADeletedHost(t *testing.T) {
+	w := newWorld(t, date("2027-03-01"))
+	w.enable("acme")
+	file := func(cells string) *migration.Tables {
+		return &migration.Tables{Hosts: writeFile(t, "h.csv", "name,roid,sponsor,created_at\nns.elsewhere.test,"+cells+"\n")}
+	}
+	w.take(file(",acme,"), migration.Options{})
+	w.do("acme", "host_delete", `"name": "ns.elsewhere.test"`)
+	w.pass(w.now().Add(time.Hour))
+	for _, cells := range []string{",acme,2020-01-01", ",beta,", "H1-X,acme,"} {
+		for _, dryRun := range []bool{true, false} {
+			s := w.take(file(cells), migration.Options{DryRun: dryRun}, "ns.elsewhere.test\tit was imported before")
+			want(t, "0 map[other_data:1]", s.Hosts.Created, s.Losses)
+		}
+		w.view(func(tx *store.ReadTx) { want(t, "false", tx.HasHost("ns.elsewhere.test")) })
+	}
+	want(t, "1", w.take(file(",beta,2027-03-01T00:30:00Z"), migration.Options{}).Hosts.Created) // created anew at the other registry
+}
