@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -19,6 +20,7 @@ import (
 	"cadastre/cluster/seed"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/nodecmd"
+	"cadastre/cmd/cadastre/objectcmd"
 	"cadastre/epp/eppxml"
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
@@ -176,6 +178,25 @@ func (o *offlineCluster) requireDomains(id string, names []string) {
 	_ = client.Close() // nothing depends on it
 }
 
+// requireFreshROID registers a name. The index in its ROID must lie beyond all that a log can have
+// reached when it was lost, even a log that began with an earlier restore.
+func (o *offlineCluster) requireFreshROID(id string, lostAt time.Time) {
+	o.t.Helper()
+	client := faultSession(o.t, o.info, o.node(id).EPP)
+	if response, err := client.Do(context.Background(), domainCreate("fresh.example"), "fresh-1"); err != nil || response.Code() != 1000 {
+		o.t.Fatalf("create: %v, %v", response, err)
+	}
+	_ = client.Close() // nothing depends on it
+	var versions []objectcmd.VersionDocument
+	if err := json.Unmarshal([]byte(o.operate(id, "history", "fresh.example", "--json")), &versions); err != nil || len(versions) == 0 {
+		o.t.Fatalf("history: %v, %v", versions, err)
+	}
+	digits, _, _ := strings.Cut(strings.TrimPrefix(versions[0].ROID, "D"), "_")
+	if index, err := strconv.ParseInt(digits, 36, 64); err != nil || index < lostAt.UnixMicro() {
+		o.t.Errorf("the lost log may have given out the ROID %s: index %d, %v", versions[0].ROID, index, err)
+	}
+}
+
 // writer registers domains in the background and notes what was acknowledged.
 type writer struct {
 	stop context.CancelFunc
@@ -263,12 +284,14 @@ func TestStoryBackupUnderLoadAndRestore(t *testing.T) {
 	t.Run("elsewhere", func(t *testing.T) { restoreElsewhere(t, o, file) })
 
 	o.loseData("n1", "n2", "n3")
+	lostAt := time.Now()
 	restored := o.must("restore", "--new-cluster", "--from", file, "--config", o.node("n1").Config)
 	requireLines(t, "restore", restored, "No longer members: n2, n3")
 	requireLines(t, "verify", o.must("node", "verify", "--config", o.node("n1").Config), "The data is sound", "voters n1")
 	o.start("n1")
 	o.waitVoters("n1", 1)
 	o.requireDomains("n1", before)
+	o.requireFreshROID("n1", lostAt)
 	o.rejoin("n2", "n1")
 	o.rejoin("n3", "n1")
 	o.waitVoters("n1", 3)
@@ -425,10 +448,12 @@ func TestStoryRecoverAfterTheLossOfTheMajority(t *testing.T) {
 	if first["recovered"] != false || fmt.Sprint(first) != fmt.Sprint(second) || fmt.Sprint(first["voters"]) != "[n1 n2 n3]" {
 		t.Errorf("looking twice: %v and %v", first, second)
 	}
+	lostAt := time.Now()
 	requireLines(t, "recover", o.must("cluster", "recover", "--config", config, "--yes"), "Node n1 is the only member now", "No longer members: n2, n3")
 	o.start("n1")
 	o.waitVoters("n1", 1)
 	o.requireDomains("n1", names)
+	o.requireFreshROID("n1", lostAt)
 	// Again, as after an interruption: it does no harm.
 	o.stop("n1")
 	requireLines(t, "a second recover", o.must("cluster", "recover", "--config", config, "--yes"), "Node n1 is the only member now")
