@@ -43,7 +43,7 @@ func (k *checker) dsRollback(c *fsmpb.DSRollback) {
 }
 
 // followedDomain returns a domain if it still has the delegation that a node has asked, so that a
-// command that comes twice or late changes nothing.
+// command that comes twice or late changes nothing. A freeze refuses even such a command.
 func (r *applier) followedDomain(name string, digest []byte) (*registry.Domain, *registry.TLD, *registry.Registrar, error) {
 	d, tld, err := r.pendingDomain(name)
 	if err != nil {
@@ -51,6 +51,9 @@ func (r *applier) followedDomain(name string, digest []byte) (*registry.Domain, 
 	}
 	if !bytes.Equal(digest, d.DelegationDigest()) {
 		return nil, nil, nil, refuse(registry.CodeConflict, "name", name, "the delegation has changed since its name servers were asked")
+	}
+	if r.tx.IsFrozen(d.TLD) {
+		return nil, nil, nil, errFrozen(name)
 	}
 	sponsor, _ := r.tx.Registrar(d.Sponsor)
 	return d, tld, sponsor, nil
@@ -137,11 +140,8 @@ func (r *applier) dsRollback(c *fsmpb.DSRollback) (*fsmpb.Result, error) {
 		return nil, err
 	}
 	change, found := r.tx.DSChange(old)
-	switch {
-	case !found || !change.IsOnTrial(old, r.now) || !old.IsTestable():
+	if !found || !change.IsOnTrial(old, r.now) || !old.IsTestable() {
 		return nil, refuse(registry.CodeStatusProhibits, "name", c.GetName(), "there is no recent automatic change of its DS records to undo")
-	case r.tx.IsFrozen(old.TLD):
-		return nil, errFrozen(c.GetName())
 	}
 	next := *old
 	next.DS, next.Keys, change.IsUndone = change.DS, change.Keys, true

@@ -128,7 +128,7 @@ func (b *books) priceOfCreate(e *event, name registry.DomainName, years int64) i
 	price := e.is.priceOfNew(name).create * years
 	token, found := e.tx.AllocationToken(c.GetAllocationTokenSha256())
 	switch {
-	case !found:
+	case !found, token.SparesPremium && e.is.listed(name) != nil:
 		return price
 	case token.HasPrice:
 		return token.PriceMinor * years
