@@ -154,8 +154,8 @@ func (tx *ReadTx) FormerFields(roid registry.ROID, kept *Version) (former []regi
 }
 
 // SubjectOf returns the latest version of the contact that an erasure is about, nil if this state
-// has none. A restored registry uses the places of the lost log again, so the ROID may be that of a
-// contact which was made after the erasure.
+// has none. The erasure may come from a file, so an object that was created after it is never taken
+// for its subject.
 func (tx *ReadTx) SubjectOf(e *registry.Erasure) *Version {
 	if first := tx.FirstVersionOf(e.ROID); first == nil || first.Kind != registry.KindContact || first.At.After(e.At) {
 		return nil
