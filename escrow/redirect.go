@@ -25,8 +25,8 @@ func (c *content) shown(own *registry.Domain) *registry.Domain {
 	return d
 }
 
-// addRedirectServers makes stand-ins for the servers of a redirected domain. Each belongs to the
-// registrar of the first domain that uses it, and its identifier follows from its name.
+// addRedirectServers makes stand-ins for the servers of a redirected domain. The identifier of each
+// follows from its name.
 func (c *content) addRedirectServers(d *registry.Domain) {
 	if d.Redirect == nil {
 		return
@@ -38,9 +38,21 @@ func (c *content) addRedirectServers(d *registry.Domain) {
 		}
 		sum := sha256.Sum256([]byte(name))
 		roid := registry.ROID(fmt.Sprintf("R%X-%s", sum[:12], c.tld.Policy.ROIDSuffix))
-		provenance := registry.Provenance{ROID: roid, Sponsor: d.Sponsor, Creator: d.Sponsor, CreatedAt: d.Redirect.At}
+		sponsor := c.standInSponsor(name, d)
+		provenance := registry.Provenance{ROID: roid, Sponsor: sponsor, Creator: sponsor, CreatedAt: d.Redirect.At}
 		c.standIns = slices.Insert(c.standIns, at, &registry.Host{Provenance: provenance, Name: name})
 	}
+}
+
+// standInSponsor returns the registrar of the domain above the server (RFC 5732 section 2), or
+// otherwise that of the first domain that uses it.
+func (c *content) standInSponsor(server registry.DomainName, user *registry.Domain) registry.RegistrarID {
+	for name := server; name.Labels() > 1; name = name.Parent() {
+		if above, found := c.register.Domain(name); found {
+			return above.Sponsor
+		}
+	}
+	return user.Sponsor
 }
 
 // eachHostOrStandIn calls fn for all hosts and for the stand-ins of names that no host has, by

@@ -71,6 +71,20 @@ func TestRedirectedNameBringsItsOwnDelegation(t *testing.T) {
 	want(t, "[ns1.urs.test]", w.domain("a.example").NameServers)
 }
 
+// RFC 5732 section 2: a host belongs to the registrar of the domain above it.
+func TestServerOfARedirectBelongsToTheRegistrarAboveIt(t *testing.T) {
+	old := withName(t)
+	old.do("registrar-b", "contact_create", `"id": "court", "roid": "x", "email": "c@b.test", "auth_info": %s,
+		"postal": [{"type": "int", "name": "N", "city": "C", "country_code": "DE"}]`, secret)
+	old.do("registrar-b", "domain_create", `"name": "court.example", "roid": "x", "registrant": "court", "auth_info": %s`, secret)
+	old.do("operator", "case_open", `"id": "URS-1", "type": "urs", "names": ["a.example"]`)
+	old.do("operator", "case_act", `"id": "URS-1", "redirect": {"names": ["ns1.court.example"]}`)
+	_, host, _ := strings.Cut(string(must(os.ReadFile(old.deposit(escrow.Full, time.Time{})))), "<rdeHost:name>ns1.court.example<")
+	host, _, _ = strings.Cut(host, "</rdeHost:host>")
+	wantAll(t, host, "<rdeHost:clID>registrar-b<")
+	rebuilt(old, "[redirect]\n")
+}
+
 // In XML Schema \w is no underscore, and roidType has one only before the hyphen.
 func TestNoROIDGetsAnUnderscoreInItsSuffix(t *testing.T) {
 	old := withName(t)
