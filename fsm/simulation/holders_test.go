@@ -107,13 +107,19 @@ func (b *books) changed(e *event, t *touch) {
 	switch {
 	case own == 0, e.does == "domain_server_set", e.isImport(), e.isAutomatic():
 	case t.effects.has(sponsor) && !own.has(code|clientHold): // its contacts follow the policy or the decision; organisations stay behind
-	case e.verb == "tick" && !own.has(code|clientHold) && d.Registrant == "" && len(d.Contacts) == 0 && e.is.isThin(d.Name, d.Sponsor):
+	case e.verb == "tick" && !own.has(code|clientHold) && isThinned(old, d) && e.is.isThin(d.Name, d.Sponsor):
 	case e.verb == "tick" && own == settings && len(d.Orgs) < len(old.Orgs) && len(b.moves) > 0:
 	default:
 		b.require(e, e.does == "domain_update" && e.by == old.Sponsor, holders, "%q changed %s of %s: %v", e.by, d.Name, old.Sponsor, own)
 	}
 	isSameSecurity := sameElements(old.DS, d.DS) && sameElements(old.Keys, d.Keys)
 	b.require(e, isSameSecurity || e.isAutomatic() || e.by == old.Sponsor || e.staff != "", holders, "%q changed the DS records of %s of %s", e.by, d.Name, old.Sponsor)
+}
+
+// isThinned reports whether the name has lost its contacts, but for a registrant who has a deadline
+// for verification to meet.
+func isThinned(old, d *registry.Domain) bool {
+	return len(d.Contacts) == 0 && (d.Registrant == "" || d.Registrant == old.Registrant && d.Verification != nil)
 }
 
 func isProven(stored registry.AuthInfo, proof *fsmpb.AuthProof, now time.Time) bool {

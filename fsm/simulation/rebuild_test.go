@@ -174,7 +174,9 @@ func questions(old *store.ReadTx) (all []question) {
 		if found && above.Redirect != nil && name != above.Name && tld.Policy.HostAttributes {
 			continue // the glue is part of the name's own delegation, which is the loss "redirect"
 		}
-		all = append(all, question{"DNS", string(name), func(tx *store.ReadTx) string { return fmt.Sprint(zone.Content(withUsualTTLs{tx}, tld, name, 1)) }})
+		all = append(all, question{"DNS", string(name), func(tx *store.ReadTx) string {
+			return fmt.Sprint(zone.Content(withPermanentRedirects{withUsualTTLs{tx}}, tld, name, 1))
+		}})
 		if name.Parent() != tld.Name || isAppliedFor(old, tld, name) || isVariantInCase(old, tld, name) {
 			continue
 		}
@@ -187,22 +189,62 @@ func questions(old *store.ReadTx) (all []question) {
 	return all
 }
 
+// withPermanentRedirects is a state in which each redirect is an ordinary delegation, as the loss
+// "redirect" makes it. Its servers then have glue.
+type withPermanentRedirects struct{ withUsualTTLs }
+
+func (s withPermanentRedirects) Domain(name registry.DomainName) (*registry.Domain, bool) {
+	d, found := s.withUsualTTLs.Domain(name)
+	if !found {
+		return nil, false
+	}
+	return d.Shown(), true
+}
+
+func (s withPermanentRedirects) EachHostUser(server registry.DomainName, fn func(registry.DomainName) bool) {
+	s.eachUser(s.ReadTx.EachHostUser, server, fn)
+}
+
+func (s withPermanentRedirects) EachAttributeUser(server registry.DomainName, fn func(registry.DomainName) bool) {
+	s.eachUser(s.ReadTx.EachAttributeUser, server, fn)
+}
+
+// eachUser takes the users from the index, but those that are redirected from their redirects.
+func (s withPermanentRedirects) eachUser(index func(registry.DomainName, func(registry.DomainName) bool), server registry.DomainName, fn func(registry.DomainName) bool) {
+	canContinue := true
+	index(server, func(user registry.DomainName) bool {
+		if d, found := s.ReadTx.Domain(user); found && d.Redirect == nil {
+			canContinue = fn(user)
+		}
+		return canContinue
+	})
+	s.EachDomain(func(d *registry.Domain) bool {
+		if canContinue && d.Redirect != nil && slices.Contains(d.Redirect.NameServers, server) {
+			canContinue = fn(d.Name)
+		}
+		return canContinue
+	})
+}
+
 // isAppliedFor reports whether an application keeps the name, which deposits only count.
 func isAppliedFor(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) bool {
-	named, _ := policy.IDNOf(tld, name, "", "")
-	return tx.IsAppliedFor(tld.Name, policy.VariantKey(name, named))
+	return tx.IsAppliedFor(tld.Name, checkedVariantKey(tld, name))
+}
+
+// checkedVariantKey returns the key that a check finds, which need not name an IDN table.
+func checkedVariantKey(tld *registry.TLD, name registry.DomainName) string {
+	lenient := *tld
+	lenient.Policy.IDNTableRequired = false
+	named, _ := policy.IDNOf(&lenient, name, "", "")
+	return policy.VariantKey(name, named)
 }
 
 // isVariantInCase reports whether a case keeps a variant of the name. That is blocked in the rebuilt
 // registry, and so are its variants then.
 func isVariantInCase(tx *store.ReadTx, tld *registry.TLD, name registry.DomainName) bool {
-	key := func(name registry.DomainName) string {
-		named, _ := policy.IDNOf(tld, name, "", "")
-		return policy.VariantKey(name, named)
-	}
 	return slices.ContainsFunc(tx.LabelsInCases(tld.Name), func(label string) bool {
 		other := registry.DomainName(label+".") + tld.Name
-		return other != name && key(other) == key(name)
+		return other != name && checkedVariantKey(tld, other) == checkedVariantKey(tld, name)
 	})
 }
 
