@@ -137,6 +137,7 @@ func (w *world) compareRebuilt(old, tx *store.ReadTx, findings string) {
 			isRedated[cells[2]] = true
 		case cells[0] == "note", slices.Contains([]string{"redirect", "premium", "charged", "expired", "overdue_transfer"}, loss):
 		case strings.Contains(line, "its deadline for verification is left out"): // of a thin name, whose registrant no deposit has
+		case loss == "transfer" && isTransferOfLifted(old, registry.DomainName(strings.TrimPrefix(cells[2], "domain "))):
 		case loss == "overdue_deletion":
 			isOverdue[cells[2]] = true
 		default:
@@ -148,6 +149,13 @@ func (w *world) compareRebuilt(old, tx *store.ReadTx, findings string) {
 			w.books.fail(rebuilt+invariant(" "+q.kind), "", "of %s the old registry says\n%s\nand the rebuilt one\n%s", q.key, was, is)
 		}
 	}
+}
+
+// isTransferOfLifted reports whether the name's transfer is pending while its registry lock is
+// lifted. The lock holds again in the rebuilt registry, which cancels the transfer.
+func isTransferOfLifted(tx *store.ReadTx, name registry.DomainName) bool {
+	d, found := tx.Domain(name)
+	return found && !d.UnlockedUntil.IsZero() && d.Transfer.IsPending()
 }
 
 // question is something that registrars or resolvers ask.
@@ -254,6 +262,7 @@ func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 	sponsor, _ := old.Registrar(d.Sponsor)
 	isThin, isPaused := policy.IsThin(tld, sponsor), !d.PausedAt.IsZero()
 	isLifted := !d.UnlockedUntil.IsZero() // the lock holds again in the rebuilt registry, and the deposit counts that
+	isCancelled := isTransferOfLifted(old, d.Name)
 	of := func(kind string, answer func(*store.ReadTx, *registry.Domain) []any) question {
 		return question{kind, string(d.Name), func(tx *store.ReadTx) string {
 			d, found := tx.Domain(d.Name)
@@ -265,10 +274,17 @@ func domainQuestions(old *store.ReadTx, d *registry.Domain) []question {
 	}
 	all := []question{
 		of("info", func(_ *store.ReadTx, d *registry.Domain) []any {
-			statuses := slices.DeleteFunc(slices.Clone(d.Statuses.Shown()), func(s registry.Status) bool { return isLifted && registry.CaseLocks().Has(s) })
+			statuses := slices.DeleteFunc(slices.Clone(d.Statuses.Shown()), func(s registry.Status) bool {
+				return isLifted && registry.CaseLocks().Has(s) || isCancelled && s == registry.StatusPendingTransfer
+			})
 			return []any{d.Provenance, d.ExpiresAt, statuses, d.NameServerNames(), zone.DelegationSigners(d), d.TTLs, d.IDN.Table}
 		}),
-		of("transfer", func(_ *store.ReadTx, d *registry.Domain) []any { return []any{transferInfo(d.Transfer)} }),
+		of("transfer", func(tx *store.ReadTx, d *registry.Domain) []any {
+			if isCancelled {
+				return []any{d.Transfer.Requester, d.Transfer.RequestedAt, tx == old || d.Transfer.Status == registry.TransferServerCancelled}
+			}
+			return []any{transferInfo(d.Transfer)}
+		}),
 		of("periods", func(tx *store.ReadTx, d *registry.Domain) []any {
 			periods := d.RGPPeriods(tx.Now())
 			if d.Phase == registry.PhasePendingDelete && isPaused { // where it goes on, it ends at the TLD's time of day for purges
