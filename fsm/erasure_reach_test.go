@@ -122,8 +122,8 @@ func (w *world) repeatErasuresOf(lost *world) {
 	w.tickAll()
 }
 
-// TestErasureInALogThatWasLost has a restored registry use the places of the lost log again, and so
-// its ROIDs.
+// TestErasureInALogThatWasLost repeats an erasure in a state whose log has not jumped ahead, so that
+// another contact could get the same ROID.
 func TestErasureInALogThatWasLost(t *testing.T) {
 	lost, restored := newJaneWorld(t, registry.MaxFeatureLevel, `@tld.json`), newJaneWorld(t, registry.MaxFeatureLevel, `@tld.json`)
 	restored.now = restored.now.AddDate(0, 0, 1)
