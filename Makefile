@@ -49,10 +49,10 @@ demo: build ## Tell the main story on three real nodes, with measured times; und
 # How many packages are tested at once: half as many again as there are processors, since clusters wait most of the time.
 TEST_PACKAGES := $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) * 3 / 2)))
 
-# go vet is left to `make lint`, which runs all of its checks. test/e2e is named first because it takes longest.
+# go vet is left to `make lint`, which runs all of its checks. The packages that wait longest are named first, so that none of them is left to run alone.
 .PHONY: test
 test: ## Run the tests, and say which were skipped and why; up to five minutes on two cores.
-	@set -o pipefail; $(GO) test -vet=off -v -skip '^TestStory' -p $(TEST_PACKAGES) -timeout $(TEST_TIMEOUT) ./test/e2e ./... 2>&1 | awk -f .ci/report.awk
+	@set -o pipefail; $(GO) test -vet=off -v -skip '^TestStory' -p $(TEST_PACKAGES) -timeout $(TEST_TIMEOUT) ./test/e2e ./raftnode ./zone/keystore ./zone/publisher ./fsm ./... 2>&1 | awk -f .ci/report.awk
 	@echo "Left out: the stories of whole clusters. make test-stories runs them."
 
 # Folders whose tests have stories, test/e2e first because it takes longest. Stories wait half of the time, so three of a folder run at once
@@ -63,7 +63,7 @@ STORIES = ./test/e2e $(shell grep -rl --include='*_test.go' '^func TestStory' . 
 STORY ?= .
 
 .PHONY: test-stories
-test-stories: ## Run the end-to-end tests that `make test` leaves out; up to ten minutes.
+test-stories: ## Run the end-to-end tests that `make test` leaves out; up to fifteen minutes.
 	@set -o pipefail; $(GO) test -vet=off -v -run '^TestStory($(STORY))' -parallel 3 -timeout $(TEST_TIMEOUT) $(STORIES) 2>&1 | awk -f .ci/report.awk
 
 # MANUAL=1 renews the screenshots of docs/.
