@@ -167,9 +167,12 @@ func (r *applier) requestByPolicy(tld *registry.TLD, c *registry.Contact) regist
 	if len(fields) == 0 {
 		return c.Checks
 	}
-	next := *c
+	next, isShared := *c, r.mayHoldNames(c.ID)
+	if isShared { // the contact keeps a withdrawal of this very instant, which settles such a request
+		fields = slices.DeleteFunc(fields, func(field registry.CheckedField) bool { return c.Checks.Of(field).Answers(r.now) })
+	}
 	r.requestChecks(&next, fields, "")
-	if !r.mayHoldNames(c.ID) {
+	if !isShared {
 		r.putContact(c, &next)
 	}
 	return next.Checks

@@ -231,6 +231,19 @@ func TestPolicyLeavesEarlierNamesAlone(t *testing.T) {
 	w.wantDeadline("two.example", "free")
 }
 
+// Commands of one batch have the same time, and a withdrawal settles the requests up to its time.
+func TestWithdrawalCoversANameOfTheSameInstant(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.must(`operator tld_put @tld_copy.json {"verify_delete_after_days": 90, "verify_on_create": true, "verify_fields": ["email"]}`)
+	w.must(`operator! contact_verification_request {"id": "c-one", "fields": ["email"]}`)
+	w.must(`operator! contact_verification_request {"id": "c-one", "withdraw": true}`)
+	w.must(`reg-a domain_create {"name": "two.example", "registrant": "c-one", ` + twoServers + `}`)
+	w.wantDeadline("two.example", "free")
+	w.onDay(1)
+	w.must(`reg-a domain_create {"name": "three.example", "registrant": "c-one", ` + twoServers + `}`)
+	w.wantDeadline("three.example", "due 2000-01-16 2000-04-01")
+}
+
 func TestStaffEndADeadlineThatANameBroughtAlong(t *testing.T) {
 	for _, end := range []string{
 		`operator! contact_verification_request {"id": "c-two", "withdraw": true}`,
