@@ -104,7 +104,9 @@ func (b *books) followed(e *event) {
 		switch e.verb {
 		case "ds_follow":
 			isAllowed = isAllowed && a.DS && (old.IsSigned() || a.FirstDS) && slices.Equal(old.NameServerNames(), d.NameServerNames())
-			b.names[d.ROID].beforeAutomation = old
+			if !reflect.DeepEqual([]any{old.DS, old.Keys}, []any{d.DS, d.Keys}) { // a repeat leaves the change before it to be undone
+				b.names[d.ROID].beforeAutomation = old
+			}
 		case "servers_follow":
 			isAllowed = isAllowed && a.CSYNC && old.IsSigned() && !old.IsLockInForce() && reflect.DeepEqual(old.DS, d.DS)
 		default:
