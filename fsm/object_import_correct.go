@@ -83,7 +83,7 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 	case protection != nil:
 		return m.stays(changed, errorRule(protection)), nil
 	}
-	if err := cmp.Or(m.requireCurrency(tld, next.Sponsor), checkGlueMayChange(m.tx, have, next)); err != nil {
+	if err := cmp.Or(m.requireCurrency(tld, next.Sponsor), checkGlueMayChange(m.tx, have, next), checkMayLeaveZone(m.tx, have, next)); err != nil {
 		return m.stays(changed, errorRule(err)), nil
 	}
 	if next.Phase != registry.PhaseNone {
@@ -104,6 +104,15 @@ func checkGlueMayChange(tx *store.ReadTx, have, next *registry.Domain) error {
 		if err := checkUsersMayChange(tx, link); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// checkMayLeaveZone refuses a correction that takes a name out of the zone where that takes a second
+// person.
+func checkMayLeaveZone(tx *store.ReadTx, have, next *registry.Domain) error {
+	if rules := tx.ApprovalRules(); rules.Asks(registry.ApproveHold) && have.IsDelegated() && !next.IsDelegated() && !isBeingImported(tx, have) {
+		return refuse(registry.CodeStatusProhibits, "name", string(have.Name), "the name would leave the zone, which needs a second person's approval")
 	}
 	return nil
 }
