@@ -55,7 +55,7 @@ func TestPasskey(t *testing.T) {
 	b.has("petra the registry keeper all certificate, passkey")
 	b.open("/login")
 	b.sendWithAnswer("Log in with a passkey", answer)
-	b.has("was used before")
+	b.has("has been used")
 	b.click("Log in with a passkey")
 
 	b.open("/people/set?name=paul&role=viewer&preview=1&reason=new")

@@ -83,7 +83,7 @@ func TestOrdersCoverTheLifeOfAName(t *testing.T) {
 	holdsAll(t, info("contact", "zoe-1"), "Zoë", "Bonn", "+49.2281")
 	a.order("contact/update?name=zoe-1", "identity", "T22", "identity_type", "passport").has("The country of an identity number")
 	a.order("contact/update?name=zoe-1", "contact_kind", "person", "identity", "T22", "identity_type", "passport", "identity_country", "de").submit("Change").has("Changed zoe-1")
-	holdsAll(t, s.run(t, "show", "zoe-1"), "person", "passport:DE:T22")
+	holdsAll(t, s.run(t, "history", "zoe-1"), "person", "passport:DE:T22")
 	ds := "12345 13 2 " + strings.Repeat("AB", 32)
 	a.order("domain/create", "name", "life.example", "registrant", "zoe-1", "contact", "tech:holder-a", "ds", ds).submit("Register").has("Registered")
 	a.order("host/create", "name", "ns.life.example", "addresses", "192.0.2.1").submit("Create").has("Created")
