@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -83,7 +84,7 @@ func (m *importer) correctDomain(tld *registry.TLD, o *fsmpb.ImportedObject, hav
 	case protection != nil:
 		return m.stays(changed, errorRule(protection)), nil
 	}
-	if err := cmp.Or(m.requireCurrency(tld, next.Sponsor), checkGlueMayChange(m.tx, have, next), checkMayLeaveZone(m.tx, have, next)); err != nil {
+	if err := cmp.Or(m.requireCurrency(tld, next.Sponsor), checkGlueMayChange(m.tx, have, next), checkOnePersonMayCorrect(m.tx, have, next)); err != nil {
 		return m.stays(changed, errorRule(err)), nil
 	}
 	if next.Phase != registry.PhaseNone {
@@ -108,11 +109,14 @@ func checkGlueMayChange(tx *store.ReadTx, have, next *registry.Domain) error {
 	return nil
 }
 
-// checkMayLeaveZone refuses a correction that takes a name out of the zone where that takes a second
-// person.
-func checkMayLeaveZone(tx *store.ReadTx, have, next *registry.Domain) error {
-	if rules := tx.ApprovalRules(); rules.Asks(registry.ApproveHold) && have.IsDelegated() && !next.IsDelegated() && !isBeingImported(tx, have) {
-		return refuse(registry.CodeStatusProhibits, "name", string(have.Name), "the name would leave the zone, which needs a second person's approval")
+// checkOnePersonMayCorrect refuses a correction whose effects need a second person, such as lifting a
+// server status or taking the name out of the zone.
+func checkOnePersonMayCorrect(tx *store.ReadTx, have, next *registry.Domain) error {
+	unmoved := *next
+	unmoved.Sponsor = have.Sponsor // the effect of a transfer would hide the others
+	effects, rules := domainEffects(have, &unmoved), tx.ApprovalRules()
+	if slices.ContainsFunc(groupsOfEffects(effects), rules.Asks) && !isBeingImported(tx, have) {
+		return refuse(registry.CodeStatusProhibits, "name", string(have.Name), "the correction needs a second person's approval")
 	}
 	return nil
 }

@@ -116,6 +116,34 @@ func TestWhatOthersHaveChangedOrLockedIsNotCorrected(t *testing.T) {
 	sameLines(t, "the objects", before, w.objects())
 }
 
+func TestALaterCorrectionKeepsToTheApprovalRules(t *testing.T) {
+	for _, test := range []struct {
+		rule          registry.ApprovalGroup
+		first, second string
+	}{
+		{registry.ApproveHold, "", "serverHold"},
+		{registry.ApproveUnlock, "serverHold", "clientHold"},
+	} {
+		w := newWorld(t, date("2027-03-01"))
+		w.enable("acme")
+		files := func(statuses string) *migration.Tables {
+			source := tables(t, "", "one,acme,a@b.test,Jo,Town,US\n", "")
+			source.Domains = writeFile(t, "d.csv", "name,sponsor,expires_at,registrant,name_servers,statuses\n"+
+				"shop.example,acme,2028-01-01,one,ns1.else.test;ns2.else.test,"+statuses+"\n")
+			return source
+		}
+		w.take(files(test.first), migration.Options{})
+		for _, name := range []string{"operator", "ann"} {
+			w.do("operator", "person_set", `"name": %q, "roles": [2, 3, 4, 5]`, name)
+		}
+		w.do("operator", "approval_rules", `"groups": [%d]`, test.rule)
+		w.pass(date("2027-03-05"))
+		before := w.objects()
+		w.take(files(test.second), migration.Options{}, "which stays: the correction needs a second person's approval")
+		sameLines(t, "the objects", before, w.objects())
+	}
+}
+
 func (w *world) renewalPrice(name registry.DomainName) (minor int64) {
 	d := w.domain(name)
 	w.view(func(tx *store.ReadTx) {
