@@ -154,9 +154,27 @@ func (r *applier) deadlineWithNewRegistrant(old, next *registry.Domain) *registr
 	}
 	isSameHolder := former != nil && (contact.IsCopy && old.Sponsor != next.Sponsor || hasSameData(former, contact))
 	if tld, found := r.tx.TLD(next.TLD); found && !isSameHolder && r.party != byImport {
+		d.Verification = pastWithdrawals(d.Verification, contact.Checks, r.now)
 		return r.deadlineWith(&d, r.requestByPolicy(tld, contact))
 	}
 	return r.deadlineWith(&d, contact.Checks)
+}
+
+// pastWithdrawals returns a deadline that a name brings to a new registrant. Staff did not mean this
+// name when they withdrew a request of that contact earlier, so its request counts as made now.
+func pastWithdrawals(v *registry.VerificationDeadline, checks registry.ContactChecks, now time.Time) *registry.VerificationDeadline {
+	settledBy := func(state registry.CheckState) func(registry.CheckedField) bool {
+		return func(field registry.CheckedField) bool {
+			check := checks.Of(field)
+			return check.State == state && check.Answers(v.RequestedAt)
+		}
+	}
+	if v == nil || !slices.ContainsFunc(v.Fields, settledBy(registry.CheckEnded)) {
+		return v
+	}
+	kept := *v
+	kept.Fields, kept.RequestedAt = slices.DeleteFunc(slices.Clone(v.Fields), settledBy(registry.CheckVerified)), now
+	return &kept
 }
 
 // requestByPolicy asks for the checks that a TLD wants of a new registrant, and returns those that

@@ -244,6 +244,20 @@ func TestWithdrawalCoversANameOfTheSameInstant(t *testing.T) {
 	w.wantDeadline("three.example", "due 2000-01-16 2000-04-01")
 }
 
+func TestEarlierWithdrawalOfANewRegistrantEndsNoDeadline(t *testing.T) {
+	w := verifyingWorld(t, "")
+	w.must(`reg-a domain_create {"name": "two.example", "registrant": "c-two", ` + twoServers + `}`)
+	w.must(`operator! contact_verification_request {"id": "c-one", "fields": ["email"]}`)
+	w.onDay(1)
+	w.must(`operator! contact_verification_request {"id": "c-two", "fields": ["email"]}`)
+	w.must(`operator! contact_verification_request {"id": "c-two", "withdraw": true}`)
+	w.onDay(2)
+	w.must(`reg-a domain_update {"name": "one.example", "registrant": "c-two"}`)
+	w.wantDeadline("one.example", "due 2000-01-15 2000-03-31")
+	w.must(`operator contact_verify {"id": "c-two", "check": {"method": "document"}}`)
+	w.wantDeadline("one.example", "free")
+}
+
 func TestStaffEndADeadlineThatANameBroughtAlong(t *testing.T) {
 	for _, end := range []string{
 		`operator! contact_verification_request {"id": "c-two", "withdraw": true}`,

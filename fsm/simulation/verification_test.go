@@ -72,7 +72,8 @@ func (b *books) deadlines(e *event, t *touch) {
 		b.require(e, answered(d.Registrant) || answered(t.old.Registrant), deadlines, "%s lost its deadline without a check", d.Name)
 	case was != nil:
 		b.require(e, !was.IsHeld || is.IsHeld, deadlines, "%s lost its hold and kept its deadline", d.Name)
-		b.require(e, !is.HoldAt.Before(was.HoldAt) && is.RequestedAt.Equal(was.RequestedAt), deadlines, "the deadline of %s was moved", d.Name)
+		needsNewerCheck := d.Registrant != t.old.Registrant && is.RequestedAt.Equal(e.is.now) // than a withdrawal for the new registrant
+		b.require(e, !is.HoldAt.Before(was.HoldAt) && (is.RequestedAt.Equal(was.RequestedAt) || needsNewerCheck), deadlines, "the deadline of %s was moved", d.Name)
 	case is != nil:
 		isTold := e.by != "" || slices.ContainsFunc(e.messages, func(m *registry.PollMessage) bool {
 			return m.ROID == d.ROID && m.Change != nil && m.Change.Deadline != nil
