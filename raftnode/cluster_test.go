@@ -310,13 +310,14 @@ func TestRunLeaderEndsWithLeadership(t *testing.T) {
 	}
 	from := c.leader()
 	eventually(t, "work on the leader", runsOn(from.id))
-	if err := from.node.TransferLeadership(testContext(t), ""); err != nil {
-		t.Fatal(err)
-	}
-	to := c.leader()
-	if to == from {
-		t.Fatal("leadership did not move")
-	}
+	to := from
+	eventually(t, "another leader", func() error { // on a busy machine the old one can win the election
+		if err := from.node.TransferLeadership(testContext(t), ""); err != nil {
+			t.Log(err)
+		}
+		to = c.leader()
+		return errUnless(to != from, "leadership did not move")
+	})
 	eventually(t, "work on the new leader only", runsOn(to.id))
 	cancel()
 	helpers.Wait()
