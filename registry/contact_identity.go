@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// ContactKind says whether a contact is a natural person or an organisation. It is empty where the
+// ContactKind tells whether a contact is a natural person or an organisation. It is empty where the
 // registrar has not said; such a contact is protected like a person.
 type ContactKind string
 

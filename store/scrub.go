@@ -52,7 +52,7 @@ func (tx *Tx) NoteErased(at time.Time) {
 	tx.set(tableErasureDay.key().uint(uint64(max(0, at.Truncate(24*time.Hour).UnixMilli()))), uintRow(tx.at.Index))
 }
 
-// ScrubNeed says whether files have to be scrubbed.
+// ScrubNeed tells whether files have to be scrubbed.
 type ScrubNeed struct {
 	// Through is the entry up to which a scrub that begins now removes everything.
 	Through uint64

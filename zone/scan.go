@@ -37,7 +37,7 @@ type Record struct {
 // IsSOA says whether the record begins a zone.
 func (r *Record) IsSOA() bool { return r.Type == dns.TypeSOA }
 
-// IsOfSigner says whether the record is of those that whoever signs and serves the zone makes anew.
+// IsOfSigner reports whether the record is of those that whoever signs and serves the zone makes anew.
 func (r *Record) IsOfSigner() bool {
 	switch r.Type {
 	case dns.TypeSOA, dns.TypeDNSKEY, dns.TypeCDS, dns.TypeCDNSKEY, dns.TypeRRSIG, dns.TypeNSEC, dns.TypeNSEC3, dns.TypeNSEC3PARAM, dns.TypeZONEMD, TypeDSYNC:

@@ -47,7 +47,7 @@ type child struct {
 	ds      string
 	// want has the code of each finding, with the server that it is about.
 	want []string
-	// resolves says whether a validating resolver gets an answer: "yes", "no", or "" if that depends on
+	// resolves tells whether a validating resolver gets an answer: "yes", "no", or "" if that depends on
 	// the server that it picks.
 	resolves string
 	// zonemaster is a message by which Zonemaster 4.6 names the same fault; "" if it must find none.

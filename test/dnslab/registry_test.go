@@ -16,8 +16,8 @@ import (
 	"cadastre/test/dnslab"
 )
 
-// patience bounds each wait, on a busy machine.
-const patience = 2 * time.Minute
+// waitTimeout bounds each wait, on a busy machine.
+const waitTimeout = 2 * time.Minute
 
 // expect runs a command line and wants its exit status and pieces of its output.
 func expect(t *testing.T, r *dnslab.Registry, code int, line []string, pieces ...string) {
@@ -61,7 +61,7 @@ func TestStoryBeforeAChange(t *testing.T) {
 	t.Logf("the refusal for a slow server, one without TCP and a silent one took %s with the login", time.Since(start))
 	expect(t, r, 1, epp("create domain shop.example --ns nsd.hosting,knot.hosting --ds", otherKey.DS), "2306", "[ds_mismatch]")
 	expect(t, r, 0, epp("create domain shop.example --ns nsd.hosting,knot.hosting --ds", key.DS))
-	r.Eventually(patience, "a validated answer", func() error {
+	r.Eventually(waitTimeout, "a validated answer", func() error {
 		answer, err := dnslab.Ask(dnslab.Resolver, "www.shop.example", dns.TypeA)
 		if err == nil && (!answer.AuthenticatedData || len(answer.Answer) == 0) {
 			err = fmt.Errorf("%v\n%s", answer, root.Log())
@@ -104,7 +104,7 @@ type scan struct {
 // look reads the list, and fails if a record that was seen before is gone or has begun anew.
 func (s *scan) look() (h health) {
 	s.t.Helper()
-	s.Eventually(patience, "the list", func() error { return json.Unmarshal([]byte(s.CLI("zone", "health", "example", "--json").Stdout), &h) })
+	s.Eventually(waitTimeout, "the list", func() error { return json.Unmarshal([]byte(s.CLI("zone", "health", "example", "--json").Stdout), &h) })
 	kept := 0
 	for _, f := range h.Failing {
 		if since, wasSeen := s.since[f.Name]; wasSeen && since == f.Since {
@@ -129,7 +129,7 @@ func (s *scan) advance(days int) {
 func (s *scan) finish() {
 	s.t.Helper()
 	for _, node := range s.Info().Nodes {
-		s.Eventually(patience, "the scan of "+node.ID, func() error {
+		s.Eventually(waitTimeout, "the scan of "+node.ID, func() error {
 			var through time.Time
 			content, err := os.ReadFile(filepath.Join(node.Data, "prober-scan.json"))
 			if err == nil && (json.Unmarshal(content, &through) != nil || !through.Equal(s.now)) {
@@ -161,7 +161,7 @@ func (s *scan) killInMidScan(isLeader bool, total int) {
 	}
 	before := len(s.since)
 	s.advance(1)
-	s.Eventually(patience, "a new record", func() error {
+	s.Eventually(waitTimeout, "a new record", func() error {
 		if len(s.look().Failing) == before {
 			return fmt.Errorf("there are still %d", before)
 		}
@@ -249,7 +249,7 @@ func TestStoryWeeklyTestsSurviveKills(t *testing.T) {
 
 	h.servers[knot].Restart(zones(first[0])...)
 	expect(t, s.Registry, 0, words("domain test", first[0]), "passes the test")
-	s.Eventually(patience, "the end of the repaired name's record", func() error {
+	s.Eventually(waitTimeout, "the end of the repaired name's record", func() error {
 		if out := s.MustCLI("zone", "health", "example"); strings.Contains(out, first[0]) {
 			return fmt.Errorf("%s", out)
 		}

@@ -115,7 +115,7 @@ func (s *Session) ask(ctx context.Context, at endpoint, name string, rrtype uint
 	return answer, took, err
 }
 
-// Resolve asks the resolver. The answer's AuthenticatedData says whether it has validated it.
+// Resolve asks the resolver. The answer's AuthenticatedData reports whether it has validated it.
 func (s *Session) Resolve(ctx context.Context, name string, rrtype uint16) (*dns.Msg, error) {
 	resolve := func(name string, rrtype uint16) (*dns.Msg, error) {
 		answer, _, err := s.exchange(ctx, endpoint{network: "udp"}, new(dns.Msg).SetQuestion(dns.Fqdn(name), rrtype).SetEdns0(udpBytes, true))
