@@ -151,7 +151,7 @@ func (x Event_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Event_Kind.Descriptor instead.
 func (Event_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201, 0}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202, 0}
 }
 
 // ErrorDetail is a registry.Error; the status message repeats its reason for people.
@@ -1054,7 +1054,10 @@ func (*ProposeOutcome_Error) isProposeOutcome_Outcome() {}
 func (*ProposeOutcome_NotLeader) isProposeOutcome_Outcome() {}
 
 type ReadIndexRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The caller's Raft term, read after the reads that it asks for had begun; 0 from programs that
+	// do not tell it. Where caller and leader are a majority of the voters, it saves asking others.
+	CallerTerm    uint64 `protobuf:"varint,720,opt,name=caller_term,json=callerTerm,proto3" json:"caller_term,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1087,6 +1090,13 @@ func (x *ReadIndexRequest) ProtoReflect() protoreflect.Message {
 // Deprecated: Use ReadIndexRequest.ProtoReflect.Descriptor instead.
 func (*ReadIndexRequest) Descriptor() ([]byte, []int) {
 	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *ReadIndexRequest) GetCallerTerm() uint64 {
+	if x != nil {
+		return x.CallerTerm
+	}
+	return 0
 }
 
 type ReadIndexResponse struct {
@@ -1810,7 +1820,11 @@ type StatusResponse struct {
 	// The nodes to which this one could not connect when it last tried, a moment ago.
 	Unreached []string `protobuf:"bytes,178,rep,name=unreached,proto3" json:"unreached,omitempty"`
 	// Set if it was asked for.
-	Health        *NodeHealth `protobuf:"bytes,540,opt,name=health,proto3" json:"health,omitempty"`
+	Health *NodeHealth `protobuf:"bytes,540,opt,name=health,proto3" json:"health,omitempty"`
+	// Unset by programs that do not tell it.
+	Location *Location `protobuf:"bytes,720,opt,name=location,proto3" json:"location,omitempty"`
+	// Of a leader: the voters in the order in which they are to lead.
+	Succession    []string `protobuf:"bytes,721,rep,name=succession,proto3" json:"succession,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2083,6 +2097,83 @@ func (x *StatusResponse) GetHealth() *NodeHealth {
 	return nil
 }
 
+func (x *StatusResponse) GetLocation() *Location {
+	if x != nil {
+		return x.Location
+	}
+	return nil
+}
+
+func (x *StatusResponse) GetSuccession() []string {
+	if x != nil {
+		return x.Succession
+	}
+	return nil
+}
+
+// Location is where a node is, by its settings and by what it measures.
+type Location struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Site  string                 `protobuf:"bytes,1,opt,name=site,proto3" json:"site,omitempty"`
+	// Of the voters that are well, one with the highest priority leads.
+	LeaderPriority uint32 `protobuf:"varint,2,opt,name=leader_priority,json=leaderPriority,proto3" json:"leader_priority,omitempty"`
+	// By node id: from a voter to the other voters, and from the leader to all nodes.
+	RoundTripMicroseconds map[string]uint64 `protobuf:"bytes,3,rep,name=round_trip_microseconds,json=roundTripMicroseconds,proto3" json:"round_trip_microseconds,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
+}
+
+func (x *Location) Reset() {
+	*x = Location{}
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Location) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Location) ProtoMessage() {}
+
+func (x *Location) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Location.ProtoReflect.Descriptor instead.
+func (*Location) Descriptor() ([]byte, []int) {
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *Location) GetSite() string {
+	if x != nil {
+		return x.Site
+	}
+	return ""
+}
+
+func (x *Location) GetLeaderPriority() uint32 {
+	if x != nil {
+		return x.LeaderPriority
+	}
+	return 0
+}
+
+func (x *Location) GetRoundTripMicroseconds() map[string]uint64 {
+	if x != nil {
+		return x.RoundTripMicroseconds
+	}
+	return nil
+}
+
 // NodeHealth is what a node knows of itself beyond its status.
 type NodeHealth struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2100,7 +2191,7 @@ type NodeHealth struct {
 
 func (x *NodeHealth) Reset() {
 	*x = NodeHealth{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[33]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2112,7 +2203,7 @@ func (x *NodeHealth) String() string {
 func (*NodeHealth) ProtoMessage() {}
 
 func (x *NodeHealth) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[33]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2125,7 +2216,7 @@ func (x *NodeHealth) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeHealth.ProtoReflect.Descriptor instead.
 func (*NodeHealth) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{33}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *NodeHealth) GetFindings() []*NodeFinding {
@@ -2184,7 +2275,7 @@ type NodeFinding struct {
 
 func (x *NodeFinding) Reset() {
 	*x = NodeFinding{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[34]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2196,7 +2287,7 @@ func (x *NodeFinding) String() string {
 func (*NodeFinding) ProtoMessage() {}
 
 func (x *NodeFinding) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[34]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2209,7 +2300,7 @@ func (x *NodeFinding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeFinding.ProtoReflect.Descriptor instead.
 func (*NodeFinding) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{34}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *NodeFinding) GetAlert() string {
@@ -2258,7 +2349,7 @@ type ClientCertificate struct {
 
 func (x *ClientCertificate) Reset() {
 	*x = ClientCertificate{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[35]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2270,7 +2361,7 @@ func (x *ClientCertificate) String() string {
 func (*ClientCertificate) ProtoMessage() {}
 
 func (x *ClientCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[35]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2283,7 +2374,7 @@ func (x *ClientCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClientCertificate.ProtoReflect.Descriptor instead.
 func (*ClientCertificate) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{35}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ClientCertificate) GetKind() string {
@@ -2318,7 +2409,7 @@ type RefusedClone struct {
 
 func (x *RefusedClone) Reset() {
 	*x = RefusedClone{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[36]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2330,7 +2421,7 @@ func (x *RefusedClone) String() string {
 func (*RefusedClone) ProtoMessage() {}
 
 func (x *RefusedClone) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[36]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2343,7 +2434,7 @@ func (x *RefusedClone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedClone.ProtoReflect.Descriptor instead.
 func (*RefusedClone) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{36}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RefusedClone) GetNodeId() string {
@@ -2372,7 +2463,7 @@ type SeenClient struct {
 
 func (x *SeenClient) Reset() {
 	*x = SeenClient{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[37]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2384,7 +2475,7 @@ func (x *SeenClient) String() string {
 func (*SeenClient) ProtoMessage() {}
 
 func (x *SeenClient) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[37]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2397,7 +2488,7 @@ func (x *SeenClient) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeenClient.ProtoReflect.Descriptor instead.
 func (*SeenClient) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{37}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *SeenClient) GetKind() string {
@@ -2432,7 +2523,7 @@ type ServiceCertificate struct {
 
 func (x *ServiceCertificate) Reset() {
 	*x = ServiceCertificate{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[38]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2444,7 +2535,7 @@ func (x *ServiceCertificate) String() string {
 func (*ServiceCertificate) ProtoMessage() {}
 
 func (x *ServiceCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[38]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2457,7 +2548,7 @@ func (x *ServiceCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceCertificate.ProtoReflect.Descriptor instead.
 func (*ServiceCertificate) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{38}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ServiceCertificate) GetService() string {
@@ -2483,7 +2574,7 @@ type ErasurePlanRequest struct {
 
 func (x *ErasurePlanRequest) Reset() {
 	*x = ErasurePlanRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[39]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2495,7 +2586,7 @@ func (x *ErasurePlanRequest) String() string {
 func (*ErasurePlanRequest) ProtoMessage() {}
 
 func (x *ErasurePlanRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[39]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2508,7 +2599,7 @@ func (x *ErasurePlanRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasurePlanRequest.ProtoReflect.Descriptor instead.
 func (*ErasurePlanRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{39}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ErasurePlanRequest) GetErase() *fsmpb.ContactErase {
@@ -2532,7 +2623,7 @@ type ErasurePlanResponse struct {
 
 func (x *ErasurePlanResponse) Reset() {
 	*x = ErasurePlanResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[40]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2544,7 +2635,7 @@ func (x *ErasurePlanResponse) String() string {
 func (*ErasurePlanResponse) ProtoMessage() {}
 
 func (x *ErasurePlanResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[40]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2557,7 +2648,7 @@ func (x *ErasurePlanResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasurePlanResponse.ProtoReflect.Descriptor instead.
 func (*ErasurePlanResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{40}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ErasurePlanResponse) GetContacts() []*PlannedErasure {
@@ -2596,7 +2687,7 @@ type PlannedErasure struct {
 
 func (x *PlannedErasure) Reset() {
 	*x = PlannedErasure{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[41]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2608,7 +2699,7 @@ func (x *PlannedErasure) String() string {
 func (*PlannedErasure) ProtoMessage() {}
 
 func (x *PlannedErasure) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[41]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2621,7 +2712,7 @@ func (x *PlannedErasure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlannedErasure.ProtoReflect.Descriptor instead.
 func (*PlannedErasure) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{41}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *PlannedErasure) GetId() string {
@@ -2669,7 +2760,7 @@ type ErasuresRequest struct {
 
 func (x *ErasuresRequest) Reset() {
 	*x = ErasuresRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[42]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2681,7 +2772,7 @@ func (x *ErasuresRequest) String() string {
 func (*ErasuresRequest) ProtoMessage() {}
 
 func (x *ErasuresRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[42]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2694,7 +2785,7 @@ func (x *ErasuresRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasuresRequest.ProtoReflect.Descriptor instead.
 func (*ErasuresRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{42}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ErasuresRequest) GetAfter() uint64 {
@@ -2714,7 +2805,7 @@ type ErasuresResponse struct {
 
 func (x *ErasuresResponse) Reset() {
 	*x = ErasuresResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[43]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2726,7 +2817,7 @@ func (x *ErasuresResponse) String() string {
 func (*ErasuresResponse) ProtoMessage() {}
 
 func (x *ErasuresResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[43]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2739,7 +2830,7 @@ func (x *ErasuresResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasuresResponse.ProtoReflect.Descriptor instead.
 func (*ErasuresResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{43}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ErasuresResponse) GetClusterId() string {
@@ -2769,7 +2860,7 @@ type ErasureRecord struct {
 
 func (x *ErasureRecord) Reset() {
 	*x = ErasureRecord{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[44]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2781,7 +2872,7 @@ func (x *ErasureRecord) String() string {
 func (*ErasureRecord) ProtoMessage() {}
 
 func (x *ErasureRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[44]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2794,7 +2885,7 @@ func (x *ErasureRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ErasureRecord.ProtoReflect.Descriptor instead.
 func (*ErasureRecord) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{44}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ErasureRecord) GetNumber() uint64 {
@@ -2835,7 +2926,7 @@ type RetentionRequest struct {
 
 func (x *RetentionRequest) Reset() {
 	*x = RetentionRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[45]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2847,7 +2938,7 @@ func (x *RetentionRequest) String() string {
 func (*RetentionRequest) ProtoMessage() {}
 
 func (x *RetentionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[45]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2860,7 +2951,7 @@ func (x *RetentionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetentionRequest.ProtoReflect.Descriptor instead.
 func (*RetentionRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{45}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *RetentionRequest) GetDryRun() *fsmpb.RetentionSet {
@@ -2883,7 +2974,7 @@ type RetentionResponse struct {
 
 func (x *RetentionResponse) Reset() {
 	*x = RetentionResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[46]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2895,7 +2986,7 @@ func (x *RetentionResponse) String() string {
 func (*RetentionResponse) ProtoMessage() {}
 
 func (x *RetentionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[46]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2908,7 +2999,7 @@ func (x *RetentionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetentionResponse.ProtoReflect.Descriptor instead.
 func (*RetentionResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{46}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *RetentionResponse) GetPeriods() *fsmpb.RetentionSet {
@@ -2963,7 +3054,7 @@ type BackupState struct {
 
 func (x *BackupState) Reset() {
 	*x = BackupState{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[47]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2975,7 +3066,7 @@ func (x *BackupState) String() string {
 func (*BackupState) ProtoMessage() {}
 
 func (x *BackupState) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[47]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2988,7 +3079,7 @@ func (x *BackupState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupState.ProtoReflect.Descriptor instead.
 func (*BackupState) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{47}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *BackupState) GetLastAtMs() int64 {
@@ -3034,7 +3125,7 @@ type SeedSourcesRequest struct {
 
 func (x *SeedSourcesRequest) Reset() {
 	*x = SeedSourcesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[48]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3046,7 +3137,7 @@ func (x *SeedSourcesRequest) String() string {
 func (*SeedSourcesRequest) ProtoMessage() {}
 
 func (x *SeedSourcesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[48]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3059,7 +3150,7 @@ func (x *SeedSourcesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedSourcesRequest.ProtoReflect.Descriptor instead.
 func (*SeedSourcesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{48}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{49}
 }
 
 type SeedSourcesResponse struct {
@@ -3071,7 +3162,7 @@ type SeedSourcesResponse struct {
 
 func (x *SeedSourcesResponse) Reset() {
 	*x = SeedSourcesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[49]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3083,7 +3174,7 @@ func (x *SeedSourcesResponse) String() string {
 func (*SeedSourcesResponse) ProtoMessage() {}
 
 func (x *SeedSourcesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[49]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3096,7 +3187,7 @@ func (x *SeedSourcesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedSourcesResponse.ProtoReflect.Descriptor instead.
 func (*SeedSourcesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{49}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *SeedSourcesResponse) GetSources() []*SeedSource {
@@ -3116,7 +3207,7 @@ type SeedSource struct {
 
 func (x *SeedSource) Reset() {
 	*x = SeedSource{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[50]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3128,7 +3219,7 @@ func (x *SeedSource) String() string {
 func (*SeedSource) ProtoMessage() {}
 
 func (x *SeedSource) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[50]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3141,7 +3232,7 @@ func (x *SeedSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedSource.ProtoReflect.Descriptor instead.
 func (*SeedSource) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{50}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *SeedSource) GetNodeId() string {
@@ -3168,7 +3259,7 @@ type SeedManifestRequest struct {
 
 func (x *SeedManifestRequest) Reset() {
 	*x = SeedManifestRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[51]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3180,7 +3271,7 @@ func (x *SeedManifestRequest) String() string {
 func (*SeedManifestRequest) ProtoMessage() {}
 
 func (x *SeedManifestRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[51]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3193,7 +3284,7 @@ func (x *SeedManifestRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedManifestRequest.ProtoReflect.Descriptor instead.
 func (*SeedManifestRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{51}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *SeedManifestRequest) GetMinIndex() uint64 {
@@ -3220,7 +3311,7 @@ type SeedManifestPart struct {
 
 func (x *SeedManifestPart) Reset() {
 	*x = SeedManifestPart{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[52]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3232,7 +3323,7 @@ func (x *SeedManifestPart) String() string {
 func (*SeedManifestPart) ProtoMessage() {}
 
 func (x *SeedManifestPart) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[52]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3245,7 +3336,7 @@ func (x *SeedManifestPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedManifestPart.ProtoReflect.Descriptor instead.
 func (*SeedManifestPart) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{52}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *SeedManifestPart) GetFiles() []*SeedFile {
@@ -3302,7 +3393,7 @@ type SeedFile struct {
 
 func (x *SeedFile) Reset() {
 	*x = SeedFile{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[53]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3314,7 +3405,7 @@ func (x *SeedFile) String() string {
 func (*SeedFile) ProtoMessage() {}
 
 func (x *SeedFile) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[53]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3327,7 +3418,7 @@ func (x *SeedFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedFile.ProtoReflect.Descriptor instead.
 func (*SeedFile) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{53}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *SeedFile) GetName() string {
@@ -3364,7 +3455,7 @@ type SeedReadRequest struct {
 
 func (x *SeedReadRequest) Reset() {
 	*x = SeedReadRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[54]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3376,7 +3467,7 @@ func (x *SeedReadRequest) String() string {
 func (*SeedReadRequest) ProtoMessage() {}
 
 func (x *SeedReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[54]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3389,7 +3480,7 @@ func (x *SeedReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedReadRequest.ProtoReflect.Descriptor instead.
 func (*SeedReadRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{54}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *SeedReadRequest) GetCheckpointId() string {
@@ -3431,7 +3522,7 @@ type SeedChunk struct {
 
 func (x *SeedChunk) Reset() {
 	*x = SeedChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[55]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3443,7 +3534,7 @@ func (x *SeedChunk) String() string {
 func (*SeedChunk) ProtoMessage() {}
 
 func (x *SeedChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[55]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3456,7 +3547,7 @@ func (x *SeedChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedChunk.ProtoReflect.Descriptor instead.
 func (*SeedChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{55}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *SeedChunk) GetData() []byte {
@@ -3482,7 +3573,7 @@ type SeedReleaseRequest struct {
 
 func (x *SeedReleaseRequest) Reset() {
 	*x = SeedReleaseRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[56]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3494,7 +3585,7 @@ func (x *SeedReleaseRequest) String() string {
 func (*SeedReleaseRequest) ProtoMessage() {}
 
 func (x *SeedReleaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[56]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3507,7 +3598,7 @@ func (x *SeedReleaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedReleaseRequest.ProtoReflect.Descriptor instead.
 func (*SeedReleaseRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{56}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *SeedReleaseRequest) GetCheckpointId() string {
@@ -3525,7 +3616,7 @@ type SeedReleaseResponse struct {
 
 func (x *SeedReleaseResponse) Reset() {
 	*x = SeedReleaseResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[57]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3537,7 +3628,7 @@ func (x *SeedReleaseResponse) String() string {
 func (*SeedReleaseResponse) ProtoMessage() {}
 
 func (x *SeedReleaseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[57]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3550,7 +3641,7 @@ func (x *SeedReleaseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedReleaseResponse.ProtoReflect.Descriptor instead.
 func (*SeedReleaseResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{57}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{58}
 }
 
 type SeedHoldRequest struct {
@@ -3564,7 +3655,7 @@ type SeedHoldRequest struct {
 
 func (x *SeedHoldRequest) Reset() {
 	*x = SeedHoldRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[58]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3576,7 +3667,7 @@ func (x *SeedHoldRequest) String() string {
 func (*SeedHoldRequest) ProtoMessage() {}
 
 func (x *SeedHoldRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[58]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3589,7 +3680,7 @@ func (x *SeedHoldRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedHoldRequest.ProtoReflect.Descriptor instead.
 func (*SeedHoldRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{58}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *SeedHoldRequest) GetNodeId() string {
@@ -3616,7 +3707,7 @@ type SeedHoldResponse struct {
 
 func (x *SeedHoldResponse) Reset() {
 	*x = SeedHoldResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[59]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3628,7 +3719,7 @@ func (x *SeedHoldResponse) String() string {
 func (*SeedHoldResponse) ProtoMessage() {}
 
 func (x *SeedHoldResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[59]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3641,7 +3732,7 @@ func (x *SeedHoldResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedHoldResponse.ProtoReflect.Descriptor instead.
 func (*SeedHoldResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{59}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *SeedHoldResponse) GetFirstIndex() uint64 {
@@ -3660,7 +3751,7 @@ type SeedHashRequest struct {
 
 func (x *SeedHashRequest) Reset() {
 	*x = SeedHashRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[60]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3672,7 +3763,7 @@ func (x *SeedHashRequest) String() string {
 func (*SeedHashRequest) ProtoMessage() {}
 
 func (x *SeedHashRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[60]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3685,7 +3776,7 @@ func (x *SeedHashRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedHashRequest.ProtoReflect.Descriptor instead.
 func (*SeedHashRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{60}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *SeedHashRequest) GetIndex() uint64 {
@@ -3705,7 +3796,7 @@ type SeedHashResponse struct {
 
 func (x *SeedHashResponse) Reset() {
 	*x = SeedHashResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[61]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3717,7 +3808,7 @@ func (x *SeedHashResponse) String() string {
 func (*SeedHashResponse) ProtoMessage() {}
 
 func (x *SeedHashResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[61]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3730,7 +3821,7 @@ func (x *SeedHashResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeedHashResponse.ProtoReflect.Descriptor instead.
 func (*SeedHashResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{61}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *SeedHashResponse) GetHash() []byte {
@@ -3757,7 +3848,7 @@ type ReadConsistency struct {
 
 func (x *ReadConsistency) Reset() {
 	*x = ReadConsistency{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[62]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3769,7 +3860,7 @@ func (x *ReadConsistency) String() string {
 func (*ReadConsistency) ProtoMessage() {}
 
 func (x *ReadConsistency) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[62]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3782,7 +3873,7 @@ func (x *ReadConsistency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadConsistency.ProtoReflect.Descriptor instead.
 func (*ReadConsistency) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{62}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *ReadConsistency) GetSessionIndex() uint64 {
@@ -3818,7 +3909,7 @@ type ReadObjectRequest struct {
 
 func (x *ReadObjectRequest) Reset() {
 	*x = ReadObjectRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[63]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3830,7 +3921,7 @@ func (x *ReadObjectRequest) String() string {
 func (*ReadObjectRequest) ProtoMessage() {}
 
 func (x *ReadObjectRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[63]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3843,7 +3934,7 @@ func (x *ReadObjectRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadObjectRequest.ProtoReflect.Descriptor instead.
 func (*ReadObjectRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{63}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *ReadObjectRequest) GetKind() uint32 {
@@ -3883,7 +3974,7 @@ type ReadObjectResponse struct {
 
 func (x *ReadObjectResponse) Reset() {
 	*x = ReadObjectResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[64]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3895,7 +3986,7 @@ func (x *ReadObjectResponse) String() string {
 func (*ReadObjectResponse) ProtoMessage() {}
 
 func (x *ReadObjectResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[64]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3908,7 +3999,7 @@ func (x *ReadObjectResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadObjectResponse.ProtoReflect.Descriptor instead.
 func (*ReadObjectResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{64}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ReadObjectResponse) GetKind() uint32 {
@@ -3983,7 +4074,7 @@ type ZoneKey struct {
 
 func (x *ZoneKey) Reset() {
 	*x = ZoneKey{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[65]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3995,7 +4086,7 @@ func (x *ZoneKey) String() string {
 func (*ZoneKey) ProtoMessage() {}
 
 func (x *ZoneKey) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[65]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4008,7 +4099,7 @@ func (x *ZoneKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneKey.ProtoReflect.Descriptor instead.
 func (*ZoneKey) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{65}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ZoneKey) GetId() string {
@@ -4144,7 +4235,7 @@ type KeyGenerateRequest struct {
 
 func (x *KeyGenerateRequest) Reset() {
 	*x = KeyGenerateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[66]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4156,7 +4247,7 @@ func (x *KeyGenerateRequest) String() string {
 func (*KeyGenerateRequest) ProtoMessage() {}
 
 func (x *KeyGenerateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[66]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4169,7 +4260,7 @@ func (x *KeyGenerateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyGenerateRequest.ProtoReflect.Descriptor instead.
 func (*KeyGenerateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{66}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *KeyGenerateRequest) GetTld() string {
@@ -4209,7 +4300,7 @@ type KeyGenerateResponse struct {
 
 func (x *KeyGenerateResponse) Reset() {
 	*x = KeyGenerateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[67]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4221,7 +4312,7 @@ func (x *KeyGenerateResponse) String() string {
 func (*KeyGenerateResponse) ProtoMessage() {}
 
 func (x *KeyGenerateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[67]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4234,7 +4325,7 @@ func (x *KeyGenerateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyGenerateResponse.ProtoReflect.Descriptor instead.
 func (*KeyGenerateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{67}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *KeyGenerateResponse) GetKey() *ZoneKey {
@@ -4253,7 +4344,7 @@ type KeyListRequest struct {
 
 func (x *KeyListRequest) Reset() {
 	*x = KeyListRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[68]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4265,7 +4356,7 @@ func (x *KeyListRequest) String() string {
 func (*KeyListRequest) ProtoMessage() {}
 
 func (x *KeyListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[68]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4278,7 +4369,7 @@ func (x *KeyListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyListRequest.ProtoReflect.Descriptor instead.
 func (*KeyListRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{68}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *KeyListRequest) GetTld() string {
@@ -4299,7 +4390,7 @@ type KeyListResponse struct {
 
 func (x *KeyListResponse) Reset() {
 	*x = KeyListResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[69]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4311,7 +4402,7 @@ func (x *KeyListResponse) String() string {
 func (*KeyListResponse) ProtoMessage() {}
 
 func (x *KeyListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[69]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4324,7 +4415,7 @@ func (x *KeyListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyListResponse.ProtoReflect.Descriptor instead.
 func (*KeyListResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{69}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *KeyListResponse) GetKeys() []*ZoneKey {
@@ -4353,7 +4444,7 @@ type KeyImportRequest struct {
 
 func (x *KeyImportRequest) Reset() {
 	*x = KeyImportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[70]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4365,7 +4456,7 @@ func (x *KeyImportRequest) String() string {
 func (*KeyImportRequest) ProtoMessage() {}
 
 func (x *KeyImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[70]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4378,7 +4469,7 @@ func (x *KeyImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyImportRequest.ProtoReflect.Descriptor instead.
 func (*KeyImportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{70}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *KeyImportRequest) GetTld() string {
@@ -4423,7 +4514,7 @@ type KeyPair struct {
 
 func (x *KeyPair) Reset() {
 	*x = KeyPair{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[71]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4435,7 +4526,7 @@ func (x *KeyPair) String() string {
 func (*KeyPair) ProtoMessage() {}
 
 func (x *KeyPair) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[71]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4448,7 +4539,7 @@ func (x *KeyPair) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyPair.ProtoReflect.Descriptor instead.
 func (*KeyPair) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{71}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *KeyPair) GetIsEntryPoint() bool {
@@ -4490,7 +4581,7 @@ type KeyImportResponse struct {
 
 func (x *KeyImportResponse) Reset() {
 	*x = KeyImportResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[72]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4502,7 +4593,7 @@ func (x *KeyImportResponse) String() string {
 func (*KeyImportResponse) ProtoMessage() {}
 
 func (x *KeyImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[72]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4515,7 +4606,7 @@ func (x *KeyImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyImportResponse.ProtoReflect.Descriptor instead.
 func (*KeyImportResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{72}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *KeyImportResponse) GetKeys() []*ZoneKey {
@@ -4547,7 +4638,7 @@ type KeyRollRequest struct {
 
 func (x *KeyRollRequest) Reset() {
 	*x = KeyRollRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[73]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4559,7 +4650,7 @@ func (x *KeyRollRequest) String() string {
 func (*KeyRollRequest) ProtoMessage() {}
 
 func (x *KeyRollRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[73]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4572,7 +4663,7 @@ func (x *KeyRollRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyRollRequest.ProtoReflect.Descriptor instead.
 func (*KeyRollRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{73}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *KeyRollRequest) GetTld() string {
@@ -4627,7 +4718,7 @@ type KeyRollResponse struct {
 
 func (x *KeyRollResponse) Reset() {
 	*x = KeyRollResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[74]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4639,7 +4730,7 @@ func (x *KeyRollResponse) String() string {
 func (*KeyRollResponse) ProtoMessage() {}
 
 func (x *KeyRollResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[74]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4652,7 +4743,7 @@ func (x *KeyRollResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyRollResponse.ProtoReflect.Descriptor instead.
 func (*KeyRollResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{74}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *KeyRollResponse) GetKeys() []*ZoneKey {
@@ -4680,7 +4771,7 @@ type KeyEvent struct {
 
 func (x *KeyEvent) Reset() {
 	*x = KeyEvent{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[75]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4692,7 +4783,7 @@ func (x *KeyEvent) String() string {
 func (*KeyEvent) ProtoMessage() {}
 
 func (x *KeyEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[75]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4705,7 +4796,7 @@ func (x *KeyEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyEvent.ProtoReflect.Descriptor instead.
 func (*KeyEvent) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{75}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *KeyEvent) GetAtMs() int64 {
@@ -4733,7 +4824,7 @@ type ExecuteRequest struct {
 
 func (x *ExecuteRequest) Reset() {
 	*x = ExecuteRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[76]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4745,7 +4836,7 @@ func (x *ExecuteRequest) String() string {
 func (*ExecuteRequest) ProtoMessage() {}
 
 func (x *ExecuteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[76]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4758,7 +4849,7 @@ func (x *ExecuteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExecuteRequest.ProtoReflect.Descriptor instead.
 func (*ExecuteRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{76}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ExecuteRequest) GetCommand() *fsmpb.Command {
@@ -4787,7 +4878,7 @@ type KeptOfPerson struct {
 
 func (x *KeptOfPerson) Reset() {
 	*x = KeptOfPerson{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[77]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4799,7 +4890,7 @@ func (x *KeptOfPerson) String() string {
 func (*KeptOfPerson) ProtoMessage() {}
 
 func (x *KeptOfPerson) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[77]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4812,7 +4903,7 @@ func (x *KeptOfPerson) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeptOfPerson.ProtoReflect.Descriptor instead.
 func (*KeptOfPerson) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{77}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *KeptOfPerson) GetRoles() bool {
@@ -4854,7 +4945,7 @@ type ExecuteResponse struct {
 
 func (x *ExecuteResponse) Reset() {
 	*x = ExecuteResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[78]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4866,7 +4957,7 @@ func (x *ExecuteResponse) String() string {
 func (*ExecuteResponse) ProtoMessage() {}
 
 func (x *ExecuteResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[78]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4879,7 +4970,7 @@ func (x *ExecuteResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExecuteResponse.ProtoReflect.Descriptor instead.
 func (*ExecuteResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{78}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ExecuteResponse) GetResult() *fsmpb.Result {
@@ -4904,7 +4995,7 @@ type ConsoleTicketRequest struct {
 
 func (x *ConsoleTicketRequest) Reset() {
 	*x = ConsoleTicketRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[79]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4916,7 +5007,7 @@ func (x *ConsoleTicketRequest) String() string {
 func (*ConsoleTicketRequest) ProtoMessage() {}
 
 func (x *ConsoleTicketRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[79]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4929,7 +5020,7 @@ func (x *ConsoleTicketRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConsoleTicketRequest.ProtoReflect.Descriptor instead.
 func (*ConsoleTicketRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{79}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{80}
 }
 
 type ConsoleTicketResponse struct {
@@ -4945,7 +5036,7 @@ type ConsoleTicketResponse struct {
 
 func (x *ConsoleTicketResponse) Reset() {
 	*x = ConsoleTicketResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[80]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4957,7 +5048,7 @@ func (x *ConsoleTicketResponse) String() string {
 func (*ConsoleTicketResponse) ProtoMessage() {}
 
 func (x *ConsoleTicketResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[80]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4970,7 +5061,7 @@ func (x *ConsoleTicketResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConsoleTicketResponse.ProtoReflect.Descriptor instead.
 func (*ConsoleTicketResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{80}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ConsoleTicketResponse) GetTicket() []byte {
@@ -5004,7 +5095,7 @@ type MembersRequest struct {
 
 func (x *MembersRequest) Reset() {
 	*x = MembersRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[81]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5016,7 +5107,7 @@ func (x *MembersRequest) String() string {
 func (*MembersRequest) ProtoMessage() {}
 
 func (x *MembersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[81]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5029,7 +5120,7 @@ func (x *MembersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersRequest.ProtoReflect.Descriptor instead.
 func (*MembersRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{81}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *MembersRequest) GetLocal() bool {
@@ -5078,13 +5169,14 @@ type Member struct {
 	OldClients         []*SeenClient         `protobuf:"bytes,210,rep,name=old_clients,json=oldClients,proto3" json:"old_clients,omitempty"`
 	// Unset by programs that do not tell it.
 	Health        *NodeHealth `protobuf:"bytes,540,opt,name=health,proto3" json:"health,omitempty"`
+	Location      *Location   `protobuf:"bytes,720,opt,name=location,proto3" json:"location,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[82]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5096,7 +5188,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[82]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5109,7 +5201,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{82}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Member) GetId() string {
@@ -5315,6 +5407,13 @@ func (x *Member) GetHealth() *NodeHealth {
 	return nil
 }
 
+func (x *Member) GetLocation() *Location {
+	if x != nil {
+		return x.Location
+	}
+	return nil
+}
+
 type MembersResponse struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	ClusterId string                 `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
@@ -5328,7 +5427,7 @@ type MembersResponse struct {
 
 func (x *MembersResponse) Reset() {
 	*x = MembersResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[83]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5340,7 +5439,7 @@ func (x *MembersResponse) String() string {
 func (*MembersResponse) ProtoMessage() {}
 
 func (x *MembersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[83]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5353,7 +5452,7 @@ func (x *MembersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersResponse.ProtoReflect.Descriptor instead.
 func (*MembersResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{83}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *MembersResponse) GetClusterId() string {
@@ -5399,7 +5498,7 @@ type TLD struct {
 
 func (x *TLD) Reset() {
 	*x = TLD{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[84]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5411,7 +5510,7 @@ func (x *TLD) String() string {
 func (*TLD) ProtoMessage() {}
 
 func (x *TLD) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[84]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5424,7 +5523,7 @@ func (x *TLD) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TLD.ProtoReflect.Descriptor instead.
 func (*TLD) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{84}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *TLD) GetName() string {
@@ -5478,7 +5577,7 @@ type GetTLDRequest struct {
 
 func (x *GetTLDRequest) Reset() {
 	*x = GetTLDRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[85]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5490,7 +5589,7 @@ func (x *GetTLDRequest) String() string {
 func (*GetTLDRequest) ProtoMessage() {}
 
 func (x *GetTLDRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[85]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5503,7 +5602,7 @@ func (x *GetTLDRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTLDRequest.ProtoReflect.Descriptor instead.
 func (*GetTLDRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{85}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *GetTLDRequest) GetName() string {
@@ -5521,7 +5620,7 @@ type ListTLDsRequest struct {
 
 func (x *ListTLDsRequest) Reset() {
 	*x = ListTLDsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[86]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5533,7 +5632,7 @@ func (x *ListTLDsRequest) String() string {
 func (*ListTLDsRequest) ProtoMessage() {}
 
 func (x *ListTLDsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[86]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5546,7 +5645,7 @@ func (x *ListTLDsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTLDsRequest.ProtoReflect.Descriptor instead.
 func (*ListTLDsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{86}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{87}
 }
 
 type ListLabelsRequest struct {
@@ -5562,7 +5661,7 @@ type ListLabelsRequest struct {
 
 func (x *ListLabelsRequest) Reset() {
 	*x = ListLabelsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[87]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5574,7 +5673,7 @@ func (x *ListLabelsRequest) String() string {
 func (*ListLabelsRequest) ProtoMessage() {}
 
 func (x *ListLabelsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[87]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5587,7 +5686,7 @@ func (x *ListLabelsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLabelsRequest.ProtoReflect.Descriptor instead.
 func (*ListLabelsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{87}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ListLabelsRequest) GetTld() string {
@@ -5622,7 +5721,7 @@ type ListLabelsResponse struct {
 
 func (x *ListLabelsResponse) Reset() {
 	*x = ListLabelsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[88]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5634,7 +5733,7 @@ func (x *ListLabelsResponse) String() string {
 func (*ListLabelsResponse) ProtoMessage() {}
 
 func (x *ListLabelsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[88]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5647,7 +5746,7 @@ func (x *ListLabelsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListLabelsResponse.ProtoReflect.Descriptor instead.
 func (*ListLabelsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{88}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ListLabelsResponse) GetNames() []*fsmpb.PremiumName {
@@ -5674,7 +5773,7 @@ type CountMisfitsRequest struct {
 
 func (x *CountMisfitsRequest) Reset() {
 	*x = CountMisfitsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[89]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5686,7 +5785,7 @@ func (x *CountMisfitsRequest) String() string {
 func (*CountMisfitsRequest) ProtoMessage() {}
 
 func (x *CountMisfitsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[89]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5699,7 +5798,7 @@ func (x *CountMisfitsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountMisfitsRequest.ProtoReflect.Descriptor instead.
 func (*CountMisfitsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{89}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *CountMisfitsRequest) GetTld() string {
@@ -5725,7 +5824,7 @@ type CountMisfitsResponse struct {
 
 func (x *CountMisfitsResponse) Reset() {
 	*x = CountMisfitsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[90]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5737,7 +5836,7 @@ func (x *CountMisfitsResponse) String() string {
 func (*CountMisfitsResponse) ProtoMessage() {}
 
 func (x *CountMisfitsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[90]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5750,7 +5849,7 @@ func (x *CountMisfitsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountMisfitsResponse.ProtoReflect.Descriptor instead.
 func (*CountMisfitsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{90}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *CountMisfitsResponse) GetMisfits() []*Misfit {
@@ -5772,7 +5871,7 @@ type Misfit struct {
 
 func (x *Misfit) Reset() {
 	*x = Misfit{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[91]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5784,7 +5883,7 @@ func (x *Misfit) String() string {
 func (*Misfit) ProtoMessage() {}
 
 func (x *Misfit) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[91]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5797,7 +5896,7 @@ func (x *Misfit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Misfit.ProtoReflect.Descriptor instead.
 func (*Misfit) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{91}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Misfit) GetSetting() string {
@@ -5832,7 +5931,7 @@ type HostUsersRequest struct {
 
 func (x *HostUsersRequest) Reset() {
 	*x = HostUsersRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[92]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5844,7 +5943,7 @@ func (x *HostUsersRequest) String() string {
 func (*HostUsersRequest) ProtoMessage() {}
 
 func (x *HostUsersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[92]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5857,7 +5956,7 @@ func (x *HostUsersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUsersRequest.ProtoReflect.Descriptor instead.
 func (*HostUsersRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{92}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *HostUsersRequest) GetName() string {
@@ -5887,7 +5986,7 @@ type HostUsersResponse struct {
 
 func (x *HostUsersResponse) Reset() {
 	*x = HostUsersResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[93]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5899,7 +5998,7 @@ func (x *HostUsersResponse) String() string {
 func (*HostUsersResponse) ProtoMessage() {}
 
 func (x *HostUsersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[93]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5912,7 +6011,7 @@ func (x *HostUsersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUsersResponse.ProtoReflect.Descriptor instead.
 func (*HostUsersResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{93}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *HostUsersResponse) GetSponsor() string {
@@ -5953,7 +6052,7 @@ type HostUser struct {
 
 func (x *HostUser) Reset() {
 	*x = HostUser{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[94]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5965,7 +6064,7 @@ func (x *HostUser) String() string {
 func (*HostUser) ProtoMessage() {}
 
 func (x *HostUser) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[94]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5978,7 +6077,7 @@ func (x *HostUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostUser.ProtoReflect.Descriptor instead.
 func (*HostUser) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{94}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *HostUser) GetDomain() string {
@@ -6006,7 +6105,7 @@ type ListTLDsResponse struct {
 
 func (x *ListTLDsResponse) Reset() {
 	*x = ListTLDsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[95]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6018,7 +6117,7 @@ func (x *ListTLDsResponse) String() string {
 func (*ListTLDsResponse) ProtoMessage() {}
 
 func (x *ListTLDsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[95]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6031,7 +6130,7 @@ func (x *ListTLDsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListTLDsResponse.ProtoReflect.Descriptor instead.
 func (*ListTLDsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{95}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ListTLDsResponse) GetTlds() []*TLD {
@@ -6084,7 +6183,7 @@ type Registrar struct {
 
 func (x *Registrar) Reset() {
 	*x = Registrar{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[96]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6096,7 +6195,7 @@ func (x *Registrar) String() string {
 func (*Registrar) ProtoMessage() {}
 
 func (x *Registrar) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[96]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6109,7 +6208,7 @@ func (x *Registrar) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Registrar.ProtoReflect.Descriptor instead.
 func (*Registrar) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{96}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Registrar) GetId() string {
@@ -6281,7 +6380,7 @@ type DisclosureGrantsRequest struct {
 
 func (x *DisclosureGrantsRequest) Reset() {
 	*x = DisclosureGrantsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6293,7 +6392,7 @@ func (x *DisclosureGrantsRequest) String() string {
 func (*DisclosureGrantsRequest) ProtoMessage() {}
 
 func (x *DisclosureGrantsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[97]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6306,7 +6405,7 @@ func (x *DisclosureGrantsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureGrantsRequest.ProtoReflect.Descriptor instead.
 func (*DisclosureGrantsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{97}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{98}
 }
 
 type DisclosureGrantsResponse struct {
@@ -6318,7 +6417,7 @@ type DisclosureGrantsResponse struct {
 
 func (x *DisclosureGrantsResponse) Reset() {
 	*x = DisclosureGrantsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6330,7 +6429,7 @@ func (x *DisclosureGrantsResponse) String() string {
 func (*DisclosureGrantsResponse) ProtoMessage() {}
 
 func (x *DisclosureGrantsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[98]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6343,7 +6442,7 @@ func (x *DisclosureGrantsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureGrantsResponse.ProtoReflect.Descriptor instead.
 func (*DisclosureGrantsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{98}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *DisclosureGrantsResponse) GetGrants() []*DisclosureGrantRecord {
@@ -6370,7 +6469,7 @@ type DisclosureGrantRecord struct {
 
 func (x *DisclosureGrantRecord) Reset() {
 	*x = DisclosureGrantRecord{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6382,7 +6481,7 @@ func (x *DisclosureGrantRecord) String() string {
 func (*DisclosureGrantRecord) ProtoMessage() {}
 
 func (x *DisclosureGrantRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[99]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6395,7 +6494,7 @@ func (x *DisclosureGrantRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureGrantRecord.ProtoReflect.Descriptor instead.
 func (*DisclosureGrantRecord) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{99}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *DisclosureGrantRecord) GetGrant() *fsmpb.DisclosureGrant {
@@ -6466,7 +6565,7 @@ type DisclosuresRequest struct {
 
 func (x *DisclosuresRequest) Reset() {
 	*x = DisclosuresRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6478,7 +6577,7 @@ func (x *DisclosuresRequest) String() string {
 func (*DisclosuresRequest) ProtoMessage() {}
 
 func (x *DisclosuresRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[100]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6491,7 +6590,7 @@ func (x *DisclosuresRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosuresRequest.ProtoReflect.Descriptor instead.
 func (*DisclosuresRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{100}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *DisclosuresRequest) GetGrantId() string {
@@ -6518,7 +6617,7 @@ type DisclosuresResponse struct {
 
 func (x *DisclosuresResponse) Reset() {
 	*x = DisclosuresResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6530,7 +6629,7 @@ func (x *DisclosuresResponse) String() string {
 func (*DisclosuresResponse) ProtoMessage() {}
 
 func (x *DisclosuresResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[101]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6543,7 +6642,7 @@ func (x *DisclosuresResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosuresResponse.ProtoReflect.Descriptor instead.
 func (*DisclosuresResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{101}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *DisclosuresResponse) GetEntries() []*DisclosureEntry {
@@ -6574,7 +6673,7 @@ type DisclosureEntry struct {
 
 func (x *DisclosureEntry) Reset() {
 	*x = DisclosureEntry{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6586,7 +6685,7 @@ func (x *DisclosureEntry) String() string {
 func (*DisclosureEntry) ProtoMessage() {}
 
 func (x *DisclosureEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[102]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6599,7 +6698,7 @@ func (x *DisclosureEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisclosureEntry.ProtoReflect.Descriptor instead.
 func (*DisclosureEntry) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{102}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *DisclosureEntry) GetNumber() uint64 {
@@ -6689,7 +6788,7 @@ type DataRequestsRequest struct {
 
 func (x *DataRequestsRequest) Reset() {
 	*x = DataRequestsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6701,7 +6800,7 @@ func (x *DataRequestsRequest) String() string {
 func (*DataRequestsRequest) ProtoMessage() {}
 
 func (x *DataRequestsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[103]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6714,7 +6813,7 @@ func (x *DataRequestsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestsRequest.ProtoReflect.Descriptor instead.
 func (*DataRequestsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{103}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *DataRequestsRequest) GetAll() bool {
@@ -6733,7 +6832,7 @@ type DataRequestsResponse struct {
 
 func (x *DataRequestsResponse) Reset() {
 	*x = DataRequestsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6745,7 +6844,7 @@ func (x *DataRequestsResponse) String() string {
 func (*DataRequestsResponse) ProtoMessage() {}
 
 func (x *DataRequestsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[104]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6758,7 +6857,7 @@ func (x *DataRequestsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequestsResponse.ProtoReflect.Descriptor instead.
 func (*DataRequestsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{104}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *DataRequestsResponse) GetRequests() []*DataRequest {
@@ -6787,7 +6886,7 @@ type DataRequest struct {
 
 func (x *DataRequest) Reset() {
 	*x = DataRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6799,7 +6898,7 @@ func (x *DataRequest) String() string {
 func (*DataRequest) ProtoMessage() {}
 
 func (x *DataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[105]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6812,7 +6911,7 @@ func (x *DataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DataRequest.ProtoReflect.Descriptor instead.
 func (*DataRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{105}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *DataRequest) GetId() string {
@@ -6896,7 +6995,7 @@ type ExportContactRequest struct {
 
 func (x *ExportContactRequest) Reset() {
 	*x = ExportContactRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6908,7 +7007,7 @@ func (x *ExportContactRequest) String() string {
 func (*ExportContactRequest) ProtoMessage() {}
 
 func (x *ExportContactRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[106]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6921,7 +7020,7 @@ func (x *ExportContactRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportContactRequest.ProtoReflect.Descriptor instead.
 func (*ExportContactRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{106}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ExportContactRequest) GetId() string {
@@ -6950,7 +7049,7 @@ type ExportContactResponse struct {
 
 func (x *ExportContactResponse) Reset() {
 	*x = ExportContactResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6962,7 +7061,7 @@ func (x *ExportContactResponse) String() string {
 func (*ExportContactResponse) ProtoMessage() {}
 
 func (x *ExportContactResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[107]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6975,7 +7074,7 @@ func (x *ExportContactResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportContactResponse.ProtoReflect.Descriptor instead.
 func (*ExportContactResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{107}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *ExportContactResponse) GetDocument() []byte {
@@ -7001,7 +7100,7 @@ type GetRegistrarRequest struct {
 
 func (x *GetRegistrarRequest) Reset() {
 	*x = GetRegistrarRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7013,7 +7112,7 @@ func (x *GetRegistrarRequest) String() string {
 func (*GetRegistrarRequest) ProtoMessage() {}
 
 func (x *GetRegistrarRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[108]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7026,7 +7125,7 @@ func (x *GetRegistrarRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRegistrarRequest.ProtoReflect.Descriptor instead.
 func (*GetRegistrarRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{108}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *GetRegistrarRequest) GetId() string {
@@ -7044,7 +7143,7 @@ type ListRegistrarsRequest struct {
 
 func (x *ListRegistrarsRequest) Reset() {
 	*x = ListRegistrarsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7056,7 +7155,7 @@ func (x *ListRegistrarsRequest) String() string {
 func (*ListRegistrarsRequest) ProtoMessage() {}
 
 func (x *ListRegistrarsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[109]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7069,7 +7168,7 @@ func (x *ListRegistrarsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRegistrarsRequest.ProtoReflect.Descriptor instead.
 func (*ListRegistrarsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{109}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{110}
 }
 
 type ListRegistrarsResponse struct {
@@ -7081,7 +7180,7 @@ type ListRegistrarsResponse struct {
 
 func (x *ListRegistrarsResponse) Reset() {
 	*x = ListRegistrarsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7093,7 +7192,7 @@ func (x *ListRegistrarsResponse) String() string {
 func (*ListRegistrarsResponse) ProtoMessage() {}
 
 func (x *ListRegistrarsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[110]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7106,7 +7205,7 @@ func (x *ListRegistrarsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRegistrarsResponse.ProtoReflect.Descriptor instead.
 func (*ListRegistrarsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{110}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *ListRegistrarsResponse) GetRegistrars() []*Registrar {
@@ -7129,7 +7228,7 @@ type CreateTokenRequest struct {
 
 func (x *CreateTokenRequest) Reset() {
 	*x = CreateTokenRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7141,7 +7240,7 @@ func (x *CreateTokenRequest) String() string {
 func (*CreateTokenRequest) ProtoMessage() {}
 
 func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[111]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7154,7 +7253,7 @@ func (x *CreateTokenRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenRequest.ProtoReflect.Descriptor instead.
 func (*CreateTokenRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{111}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *CreateTokenRequest) GetRole() uint32 {
@@ -7189,7 +7288,7 @@ type CreateTokenResponse struct {
 
 func (x *CreateTokenResponse) Reset() {
 	*x = CreateTokenResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7201,7 +7300,7 @@ func (x *CreateTokenResponse) String() string {
 func (*CreateTokenResponse) ProtoMessage() {}
 
 func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[112]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7214,7 +7313,7 @@ func (x *CreateTokenResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateTokenResponse.ProtoReflect.Descriptor instead.
 func (*CreateTokenResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{112}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *CreateTokenResponse) GetToken() string {
@@ -7243,7 +7342,7 @@ type TransferLeaderRequest struct {
 
 func (x *TransferLeaderRequest) Reset() {
 	*x = TransferLeaderRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7255,7 +7354,7 @@ func (x *TransferLeaderRequest) String() string {
 func (*TransferLeaderRequest) ProtoMessage() {}
 
 func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[113]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7268,7 +7367,7 @@ func (x *TransferLeaderRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderRequest.ProtoReflect.Descriptor instead.
 func (*TransferLeaderRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{113}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *TransferLeaderRequest) GetToNodeId() string {
@@ -7293,7 +7392,7 @@ type TransferLeaderResponse struct {
 
 func (x *TransferLeaderResponse) Reset() {
 	*x = TransferLeaderResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7305,7 +7404,7 @@ func (x *TransferLeaderResponse) String() string {
 func (*TransferLeaderResponse) ProtoMessage() {}
 
 func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[114]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7318,7 +7417,7 @@ func (x *TransferLeaderResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TransferLeaderResponse.ProtoReflect.Descriptor instead.
 func (*TransferLeaderResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{114}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{115}
 }
 
 type RemoveRequest struct {
@@ -7331,7 +7430,7 @@ type RemoveRequest struct {
 
 func (x *RemoveRequest) Reset() {
 	*x = RemoveRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7343,7 +7442,7 @@ func (x *RemoveRequest) String() string {
 func (*RemoveRequest) ProtoMessage() {}
 
 func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[115]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7356,7 +7455,7 @@ func (x *RemoveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveRequest.ProtoReflect.Descriptor instead.
 func (*RemoveRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{115}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *RemoveRequest) GetNodeId() string {
@@ -7383,7 +7482,7 @@ type RemoveResponse struct {
 
 func (x *RemoveResponse) Reset() {
 	*x = RemoveResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7395,7 +7494,7 @@ func (x *RemoveResponse) String() string {
 func (*RemoveResponse) ProtoMessage() {}
 
 func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[116]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7408,7 +7507,7 @@ func (x *RemoveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveResponse.ProtoReflect.Descriptor instead.
 func (*RemoveResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{116}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *RemoveResponse) GetUnnotified() bool {
@@ -7426,7 +7525,7 @@ type ClockGetRequest struct {
 
 func (x *ClockGetRequest) Reset() {
 	*x = ClockGetRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7438,7 +7537,7 @@ func (x *ClockGetRequest) String() string {
 func (*ClockGetRequest) ProtoMessage() {}
 
 func (x *ClockGetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[117]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7451,7 +7550,7 @@ func (x *ClockGetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockGetRequest.ProtoReflect.Descriptor instead.
 func (*ClockGetRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{117}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{118}
 }
 
 type ClockGetResponse struct {
@@ -7466,7 +7565,7 @@ type ClockGetResponse struct {
 
 func (x *ClockGetResponse) Reset() {
 	*x = ClockGetResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7478,7 +7577,7 @@ func (x *ClockGetResponse) String() string {
 func (*ClockGetResponse) ProtoMessage() {}
 
 func (x *ClockGetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[118]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7491,7 +7590,7 @@ func (x *ClockGetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockGetResponse.ProtoReflect.Descriptor instead.
 func (*ClockGetResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{118}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ClockGetResponse) GetMode() uint32 {
@@ -7518,7 +7617,7 @@ type WaitSettledRequest struct {
 
 func (x *WaitSettledRequest) Reset() {
 	*x = WaitSettledRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7530,7 +7629,7 @@ func (x *WaitSettledRequest) String() string {
 func (*WaitSettledRequest) ProtoMessage() {}
 
 func (x *WaitSettledRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[119]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7543,7 +7642,7 @@ func (x *WaitSettledRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitSettledRequest.ProtoReflect.Descriptor instead.
 func (*WaitSettledRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{119}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *WaitSettledRequest) GetIndex() uint64 {
@@ -7563,7 +7662,7 @@ type WaitSettledResponse struct {
 
 func (x *WaitSettledResponse) Reset() {
 	*x = WaitSettledResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7575,7 +7674,7 @@ func (x *WaitSettledResponse) String() string {
 func (*WaitSettledResponse) ProtoMessage() {}
 
 func (x *WaitSettledResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[120]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7588,7 +7687,7 @@ func (x *WaitSettledResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WaitSettledResponse.ProtoReflect.Descriptor instead.
 func (*WaitSettledResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{120}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *WaitSettledResponse) GetAppliedIndex() uint64 {
@@ -7615,7 +7714,7 @@ type StateHashRequest struct {
 
 func (x *StateHashRequest) Reset() {
 	*x = StateHashRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7627,7 +7726,7 @@ func (x *StateHashRequest) String() string {
 func (*StateHashRequest) ProtoMessage() {}
 
 func (x *StateHashRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[121]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7640,7 +7739,7 @@ func (x *StateHashRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateHashRequest.ProtoReflect.Descriptor instead.
 func (*StateHashRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{121}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *StateHashRequest) GetIndex() uint64 {
@@ -7661,7 +7760,7 @@ type StateHashResponse struct {
 
 func (x *StateHashResponse) Reset() {
 	*x = StateHashResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7673,7 +7772,7 @@ func (x *StateHashResponse) String() string {
 func (*StateHashResponse) ProtoMessage() {}
 
 func (x *StateHashResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[122]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7686,7 +7785,7 @@ func (x *StateHashResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateHashResponse.ProtoReflect.Descriptor instead.
 func (*StateHashResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{122}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *StateHashResponse) GetIndex() uint64 {
@@ -7711,7 +7810,7 @@ type BackupRequest struct {
 
 func (x *BackupRequest) Reset() {
 	*x = BackupRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7723,7 +7822,7 @@ func (x *BackupRequest) String() string {
 func (*BackupRequest) ProtoMessage() {}
 
 func (x *BackupRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[123]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7736,7 +7835,7 @@ func (x *BackupRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackupRequest.ProtoReflect.Descriptor instead.
 func (*BackupRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{123}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{124}
 }
 
 type ReportRequest struct {
@@ -7753,7 +7852,7 @@ type ReportRequest struct {
 
 func (x *ReportRequest) Reset() {
 	*x = ReportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7765,7 +7864,7 @@ func (x *ReportRequest) String() string {
 func (*ReportRequest) ProtoMessage() {}
 
 func (x *ReportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[124]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7778,7 +7877,7 @@ func (x *ReportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportRequest.ProtoReflect.Descriptor instead.
 func (*ReportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{124}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *ReportRequest) GetKind() string {
@@ -7820,7 +7919,7 @@ type ReportChunk struct {
 
 func (x *ReportChunk) Reset() {
 	*x = ReportChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7832,7 +7931,7 @@ func (x *ReportChunk) String() string {
 func (*ReportChunk) ProtoMessage() {}
 
 func (x *ReportChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[125]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7845,7 +7944,7 @@ func (x *ReportChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportChunk.ProtoReflect.Descriptor instead.
 func (*ReportChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{125}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *ReportChunk) GetData() []byte {
@@ -7877,7 +7976,7 @@ type ReportSummary struct {
 
 func (x *ReportSummary) Reset() {
 	*x = ReportSummary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7889,7 +7988,7 @@ func (x *ReportSummary) String() string {
 func (*ReportSummary) ProtoMessage() {}
 
 func (x *ReportSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[126]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7902,7 +8001,7 @@ func (x *ReportSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSummary.ProtoReflect.Descriptor instead.
 func (*ReportSummary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{126}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *ReportSummary) GetFileName() string {
@@ -7943,7 +8042,7 @@ type ReportSendResponse struct {
 
 func (x *ReportSendResponse) Reset() {
 	*x = ReportSendResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7955,7 +8054,7 @@ func (x *ReportSendResponse) String() string {
 func (*ReportSendResponse) ProtoMessage() {}
 
 func (x *ReportSendResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[127]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7968,7 +8067,7 @@ func (x *ReportSendResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportSendResponse.ProtoReflect.Descriptor instead.
 func (*ReportSendResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{127}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *ReportSendResponse) GetSummary() *ReportSummary {
@@ -7993,7 +8092,7 @@ type ActivityRequest struct {
 
 func (x *ActivityRequest) Reset() {
 	*x = ActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8005,7 +8104,7 @@ func (x *ActivityRequest) String() string {
 func (*ActivityRequest) ProtoMessage() {}
 
 func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[128]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8018,7 +8117,7 @@ func (x *ActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityRequest.ProtoReflect.Descriptor instead.
 func (*ActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{128}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{129}
 }
 
 type ActivityResponse struct {
@@ -8033,7 +8132,7 @@ type ActivityResponse struct {
 
 func (x *ActivityResponse) Reset() {
 	*x = ActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8045,7 +8144,7 @@ func (x *ActivityResponse) String() string {
 func (*ActivityResponse) ProtoMessage() {}
 
 func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[129]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8058,7 +8157,7 @@ func (x *ActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityResponse.ProtoReflect.Descriptor instead.
 func (*ActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{129}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *ActivityResponse) GetBatch() *fsmpb.ActivityBatch {
@@ -8083,7 +8182,7 @@ type GatherActivityRequest struct {
 
 func (x *GatherActivityRequest) Reset() {
 	*x = GatherActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8095,7 +8194,7 @@ func (x *GatherActivityRequest) String() string {
 func (*GatherActivityRequest) ProtoMessage() {}
 
 func (x *GatherActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[130]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8108,7 +8207,7 @@ func (x *GatherActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatherActivityRequest.ProtoReflect.Descriptor instead.
 func (*GatherActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{130}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{131}
 }
 
 type GatherActivityResponse struct {
@@ -8120,7 +8219,7 @@ type GatherActivityResponse struct {
 
 func (x *GatherActivityResponse) Reset() {
 	*x = GatherActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8132,7 +8231,7 @@ func (x *GatherActivityResponse) String() string {
 func (*GatherActivityResponse) ProtoMessage() {}
 
 func (x *GatherActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[131]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8145,7 +8244,7 @@ func (x *GatherActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatherActivityResponse.ProtoReflect.Descriptor instead.
 func (*GatherActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{131}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *GatherActivityResponse) GetSilentNodes() []string {
@@ -8167,7 +8266,7 @@ type LedgerRequest struct {
 
 func (x *LedgerRequest) Reset() {
 	*x = LedgerRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8179,7 +8278,7 @@ func (x *LedgerRequest) String() string {
 func (*LedgerRequest) ProtoMessage() {}
 
 func (x *LedgerRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[132]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8192,7 +8291,7 @@ func (x *LedgerRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerRequest.ProtoReflect.Descriptor instead.
 func (*LedgerRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{132}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *LedgerRequest) GetRegistrarId() string {
@@ -8233,7 +8332,7 @@ type LedgerChunk struct {
 
 func (x *LedgerChunk) Reset() {
 	*x = LedgerChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8245,7 +8344,7 @@ func (x *LedgerChunk) String() string {
 func (*LedgerChunk) ProtoMessage() {}
 
 func (x *LedgerChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[133]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8258,7 +8357,7 @@ func (x *LedgerChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerChunk.ProtoReflect.Descriptor instead.
 func (*LedgerChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{133}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *LedgerChunk) GetEntries() []*LedgerEntry {
@@ -8326,7 +8425,7 @@ type LedgerEntry struct {
 
 func (x *LedgerEntry) Reset() {
 	*x = LedgerEntry{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8338,7 +8437,7 @@ func (x *LedgerEntry) String() string {
 func (*LedgerEntry) ProtoMessage() {}
 
 func (x *LedgerEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[134]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8351,7 +8450,7 @@ func (x *LedgerEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LedgerEntry.ProtoReflect.Descriptor instead.
 func (*LedgerEntry) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{134}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *LedgerEntry) GetNumber() uint64 {
@@ -8436,7 +8535,7 @@ type HistoryRequest struct {
 
 func (x *HistoryRequest) Reset() {
 	*x = HistoryRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8448,7 +8547,7 @@ func (x *HistoryRequest) String() string {
 func (*HistoryRequest) ProtoMessage() {}
 
 func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[135]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8461,7 +8560,7 @@ func (x *HistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryRequest.ProtoReflect.Descriptor instead.
 func (*HistoryRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{135}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *HistoryRequest) GetName() string {
@@ -8489,7 +8588,7 @@ type HistoryChunk struct {
 
 func (x *HistoryChunk) Reset() {
 	*x = HistoryChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8501,7 +8600,7 @@ func (x *HistoryChunk) String() string {
 func (*HistoryChunk) ProtoMessage() {}
 
 func (x *HistoryChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[136]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8514,7 +8613,7 @@ func (x *HistoryChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryChunk.ProtoReflect.Descriptor instead.
 func (*HistoryChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{136}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *HistoryChunk) GetVersions() []*ObjectVersion {
@@ -8562,7 +8661,7 @@ type ObjectVersion struct {
 
 func (x *ObjectVersion) Reset() {
 	*x = ObjectVersion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8574,7 +8673,7 @@ func (x *ObjectVersion) String() string {
 func (*ObjectVersion) ProtoMessage() {}
 
 func (x *ObjectVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[137]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8587,7 +8686,7 @@ func (x *ObjectVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectVersion.ProtoReflect.Descriptor instead.
 func (*ObjectVersion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{137}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *ObjectVersion) GetKind() uint32 {
@@ -8711,7 +8810,7 @@ type RegistrarActivityRequest struct {
 
 func (x *RegistrarActivityRequest) Reset() {
 	*x = RegistrarActivityRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8723,7 +8822,7 @@ func (x *RegistrarActivityRequest) String() string {
 func (*RegistrarActivityRequest) ProtoMessage() {}
 
 func (x *RegistrarActivityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[138]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8736,7 +8835,7 @@ func (x *RegistrarActivityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarActivityRequest.ProtoReflect.Descriptor instead.
 func (*RegistrarActivityRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{138}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *RegistrarActivityRequest) GetRegistrarId() string {
@@ -8768,7 +8867,7 @@ type RegistrarActivityResponse struct {
 
 func (x *RegistrarActivityResponse) Reset() {
 	*x = RegistrarActivityResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8780,7 +8879,7 @@ func (x *RegistrarActivityResponse) String() string {
 func (*RegistrarActivityResponse) ProtoMessage() {}
 
 func (x *RegistrarActivityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[139]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8793,7 +8892,7 @@ func (x *RegistrarActivityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegistrarActivityResponse.ProtoReflect.Descriptor instead.
 func (*RegistrarActivityResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{139}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *RegistrarActivityResponse) GetNodeId() string {
@@ -8877,7 +8976,7 @@ type RefusedCommand struct {
 
 func (x *RefusedCommand) Reset() {
 	*x = RefusedCommand{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8889,7 +8988,7 @@ func (x *RefusedCommand) String() string {
 func (*RefusedCommand) ProtoMessage() {}
 
 func (x *RefusedCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[140]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8902,7 +9001,7 @@ func (x *RefusedCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedCommand.ProtoReflect.Descriptor instead.
 func (*RefusedCommand) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{140}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *RefusedCommand) GetAtMs() int64 {
@@ -8971,7 +9070,7 @@ type RefusedCount struct {
 
 func (x *RefusedCount) Reset() {
 	*x = RefusedCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8983,7 +9082,7 @@ func (x *RefusedCount) String() string {
 func (*RefusedCount) ProtoMessage() {}
 
 func (x *RefusedCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[141]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8996,7 +9095,7 @@ func (x *RefusedCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedCount.ProtoReflect.Descriptor instead.
 func (*RefusedCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{141}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *RefusedCount) GetCode() uint32 {
@@ -9025,7 +9124,7 @@ type UsedCertificate struct {
 
 func (x *UsedCertificate) Reset() {
 	*x = UsedCertificate{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9037,7 +9136,7 @@ func (x *UsedCertificate) String() string {
 func (*UsedCertificate) ProtoMessage() {}
 
 func (x *UsedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[142]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9050,7 +9149,7 @@ func (x *UsedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UsedCertificate.ProtoReflect.Descriptor instead.
 func (*UsedCertificate) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{142}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *UsedCertificate) GetSha256() []byte {
@@ -9084,7 +9183,7 @@ type ObjectFact struct {
 
 func (x *ObjectFact) Reset() {
 	*x = ObjectFact{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9096,7 +9195,7 @@ func (x *ObjectFact) String() string {
 func (*ObjectFact) ProtoMessage() {}
 
 func (x *ObjectFact) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[143]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9109,7 +9208,7 @@ func (x *ObjectFact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ObjectFact.ProtoReflect.Descriptor instead.
 func (*ObjectFact) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{143}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *ObjectFact) GetName() string {
@@ -9134,7 +9233,7 @@ type AllocationTokensRequest struct {
 
 func (x *AllocationTokensRequest) Reset() {
 	*x = AllocationTokensRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9146,7 +9245,7 @@ func (x *AllocationTokensRequest) String() string {
 func (*AllocationTokensRequest) ProtoMessage() {}
 
 func (x *AllocationTokensRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[144]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9159,7 +9258,7 @@ func (x *AllocationTokensRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokensRequest.ProtoReflect.Descriptor instead.
 func (*AllocationTokensRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{144}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{145}
 }
 
 type AllocationTokensChunk struct {
@@ -9173,7 +9272,7 @@ type AllocationTokensChunk struct {
 
 func (x *AllocationTokensChunk) Reset() {
 	*x = AllocationTokensChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9185,7 +9284,7 @@ func (x *AllocationTokensChunk) String() string {
 func (*AllocationTokensChunk) ProtoMessage() {}
 
 func (x *AllocationTokensChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[145]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9198,7 +9297,7 @@ func (x *AllocationTokensChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationTokensChunk.ProtoReflect.Descriptor instead.
 func (*AllocationTokensChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{145}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *AllocationTokensChunk) GetTokens() []*AllocationToken {
@@ -9243,7 +9342,7 @@ type AllocationToken struct {
 
 func (x *AllocationToken) Reset() {
 	*x = AllocationToken{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9255,7 +9354,7 @@ func (x *AllocationToken) String() string {
 func (*AllocationToken) ProtoMessage() {}
 
 func (x *AllocationToken) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[146]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9268,7 +9367,7 @@ func (x *AllocationToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllocationToken.ProtoReflect.Descriptor instead.
 func (*AllocationToken) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{146}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *AllocationToken) GetTokenSha256() []byte {
@@ -9410,7 +9509,7 @@ type ApplicationsRequest struct {
 
 func (x *ApplicationsRequest) Reset() {
 	*x = ApplicationsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9422,7 +9521,7 @@ func (x *ApplicationsRequest) String() string {
 func (*ApplicationsRequest) ProtoMessage() {}
 
 func (x *ApplicationsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[147]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9435,7 +9534,7 @@ func (x *ApplicationsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsRequest.ProtoReflect.Descriptor instead.
 func (*ApplicationsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{147}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *ApplicationsRequest) GetTld() string {
@@ -9470,7 +9569,7 @@ type ApplicationsChunk struct {
 
 func (x *ApplicationsChunk) Reset() {
 	*x = ApplicationsChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9482,7 +9581,7 @@ func (x *ApplicationsChunk) String() string {
 func (*ApplicationsChunk) ProtoMessage() {}
 
 func (x *ApplicationsChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[148]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9495,7 +9594,7 @@ func (x *ApplicationsChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ApplicationsChunk.ProtoReflect.Descriptor instead.
 func (*ApplicationsChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{148}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *ApplicationsChunk) GetApplications() []*Application {
@@ -9534,7 +9633,7 @@ type Application struct {
 
 func (x *Application) Reset() {
 	*x = Application{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9546,7 +9645,7 @@ func (x *Application) String() string {
 func (*Application) ProtoMessage() {}
 
 func (x *Application) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[149]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9559,7 +9658,7 @@ func (x *Application) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Application.ProtoReflect.Descriptor instead.
 func (*Application) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{149}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Application) GetId() string {
@@ -9661,7 +9760,7 @@ type FeaturesRequest struct {
 
 func (x *FeaturesRequest) Reset() {
 	*x = FeaturesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9673,7 +9772,7 @@ func (x *FeaturesRequest) String() string {
 func (*FeaturesRequest) ProtoMessage() {}
 
 func (x *FeaturesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[150]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9686,7 +9785,7 @@ func (x *FeaturesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeaturesRequest.ProtoReflect.Descriptor instead.
 func (*FeaturesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{150}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{151}
 }
 
 // MemberFeatures is what a member's program supports, by its own word.
@@ -9706,7 +9805,7 @@ type MemberFeatures struct {
 
 func (x *MemberFeatures) Reset() {
 	*x = MemberFeatures{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9718,7 +9817,7 @@ func (x *MemberFeatures) String() string {
 func (*MemberFeatures) ProtoMessage() {}
 
 func (x *MemberFeatures) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[151]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9731,7 +9830,7 @@ func (x *MemberFeatures) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberFeatures.ProtoReflect.Descriptor instead.
 func (*MemberFeatures) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{151}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *MemberFeatures) GetNodeId() string {
@@ -9792,7 +9891,7 @@ type FeaturesResponse struct {
 
 func (x *FeaturesResponse) Reset() {
 	*x = FeaturesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9804,7 +9903,7 @@ func (x *FeaturesResponse) String() string {
 func (*FeaturesResponse) ProtoMessage() {}
 
 func (x *FeaturesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[152]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9817,7 +9916,7 @@ func (x *FeaturesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FeaturesResponse.ProtoReflect.Descriptor instead.
 func (*FeaturesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{152}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *FeaturesResponse) GetLevel() uint32 {
@@ -9866,7 +9965,7 @@ type RaiseLevelRequest struct {
 
 func (x *RaiseLevelRequest) Reset() {
 	*x = RaiseLevelRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9878,7 +9977,7 @@ func (x *RaiseLevelRequest) String() string {
 func (*RaiseLevelRequest) ProtoMessage() {}
 
 func (x *RaiseLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[153]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9891,7 +9990,7 @@ func (x *RaiseLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseLevelRequest.ProtoReflect.Descriptor instead.
 func (*RaiseLevelRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{153}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *RaiseLevelRequest) GetLevel() uint32 {
@@ -9918,7 +10017,7 @@ type RaiseLevelResponse struct {
 
 func (x *RaiseLevelResponse) Reset() {
 	*x = RaiseLevelResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9930,7 +10029,7 @@ func (x *RaiseLevelResponse) String() string {
 func (*RaiseLevelResponse) ProtoMessage() {}
 
 func (x *RaiseLevelResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[154]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9943,7 +10042,7 @@ func (x *RaiseLevelResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseLevelResponse.ProtoReflect.Descriptor instead.
 func (*RaiseLevelResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{154}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *RaiseLevelResponse) GetFromLevel() uint32 {
@@ -9968,7 +10067,7 @@ type MaintenanceListRequest struct {
 
 func (x *MaintenanceListRequest) Reset() {
 	*x = MaintenanceListRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9980,7 +10079,7 @@ func (x *MaintenanceListRequest) String() string {
 func (*MaintenanceListRequest) ProtoMessage() {}
 
 func (x *MaintenanceListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[155]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9993,7 +10092,7 @@ func (x *MaintenanceListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceListRequest.ProtoReflect.Descriptor instead.
 func (*MaintenanceListRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{155}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{156}
 }
 
 type MaintenanceListResponse struct {
@@ -10005,7 +10104,7 @@ type MaintenanceListResponse struct {
 
 func (x *MaintenanceListResponse) Reset() {
 	*x = MaintenanceListResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10017,7 +10116,7 @@ func (x *MaintenanceListResponse) String() string {
 func (*MaintenanceListResponse) ProtoMessage() {}
 
 func (x *MaintenanceListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[156]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10030,7 +10129,7 @@ func (x *MaintenanceListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceListResponse.ProtoReflect.Descriptor instead.
 func (*MaintenanceListResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{156}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *MaintenanceListResponse) GetMaintenances() []*MaintenanceRecord {
@@ -10049,7 +10148,7 @@ type MaintenanceShowRequest struct {
 
 func (x *MaintenanceShowRequest) Reset() {
 	*x = MaintenanceShowRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10061,7 +10160,7 @@ func (x *MaintenanceShowRequest) String() string {
 func (*MaintenanceShowRequest) ProtoMessage() {}
 
 func (x *MaintenanceShowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[157]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10074,7 +10173,7 @@ func (x *MaintenanceShowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceShowRequest.ProtoReflect.Descriptor instead.
 func (*MaintenanceShowRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{157}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *MaintenanceShowRequest) GetId() string {
@@ -10095,7 +10194,7 @@ type MaintenanceShowResponse struct {
 
 func (x *MaintenanceShowResponse) Reset() {
 	*x = MaintenanceShowResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10107,7 +10206,7 @@ func (x *MaintenanceShowResponse) String() string {
 func (*MaintenanceShowResponse) ProtoMessage() {}
 
 func (x *MaintenanceShowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[158]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10120,7 +10219,7 @@ func (x *MaintenanceShowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceShowResponse.ProtoReflect.Descriptor instead.
 func (*MaintenanceShowResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{158}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *MaintenanceShowResponse) GetMaintenance() *MaintenanceRecord {
@@ -10154,7 +10253,7 @@ type MaintenanceRecord struct {
 
 func (x *MaintenanceRecord) Reset() {
 	*x = MaintenanceRecord{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10166,7 +10265,7 @@ func (x *MaintenanceRecord) String() string {
 func (*MaintenanceRecord) ProtoMessage() {}
 
 func (x *MaintenanceRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[159]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10179,7 +10278,7 @@ func (x *MaintenanceRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceRecord.ProtoReflect.Descriptor instead.
 func (*MaintenanceRecord) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{159}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *MaintenanceRecord) GetId() string {
@@ -10246,7 +10345,7 @@ type MaintenanceVersion struct {
 
 func (x *MaintenanceVersion) Reset() {
 	*x = MaintenanceVersion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10258,7 +10357,7 @@ func (x *MaintenanceVersion) String() string {
 func (*MaintenanceVersion) ProtoMessage() {}
 
 func (x *MaintenanceVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[160]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10271,7 +10370,7 @@ func (x *MaintenanceVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MaintenanceVersion.ProtoReflect.Descriptor instead.
 func (*MaintenanceVersion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{160}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *MaintenanceVersion) GetAtMs() int64 {
@@ -10323,7 +10422,7 @@ type ChangeRoleRequest struct {
 
 func (x *ChangeRoleRequest) Reset() {
 	*x = ChangeRoleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10335,7 +10434,7 @@ func (x *ChangeRoleRequest) String() string {
 func (*ChangeRoleRequest) ProtoMessage() {}
 
 func (x *ChangeRoleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[161]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10348,7 +10447,7 @@ func (x *ChangeRoleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRoleRequest.ProtoReflect.Descriptor instead.
 func (*ChangeRoleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{161}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *ChangeRoleRequest) GetNodeId() string {
@@ -10393,7 +10492,7 @@ type ChangeRoleResponse struct {
 
 func (x *ChangeRoleResponse) Reset() {
 	*x = ChangeRoleResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10405,7 +10504,7 @@ func (x *ChangeRoleResponse) String() string {
 func (*ChangeRoleResponse) ProtoMessage() {}
 
 func (x *ChangeRoleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[162]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10418,7 +10517,7 @@ func (x *ChangeRoleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRoleResponse.ProtoReflect.Descriptor instead.
 func (*ChangeRoleResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{162}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *ChangeRoleResponse) GetVotes() bool {
@@ -10454,7 +10553,7 @@ type SetRoleRequest struct {
 
 func (x *SetRoleRequest) Reset() {
 	*x = SetRoleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10466,7 +10565,7 @@ func (x *SetRoleRequest) String() string {
 func (*SetRoleRequest) ProtoMessage() {}
 
 func (x *SetRoleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[163]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10479,7 +10578,7 @@ func (x *SetRoleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetRoleRequest.ProtoReflect.Descriptor instead.
 func (*SetRoleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{163}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *SetRoleRequest) GetNodeId() string {
@@ -10513,7 +10612,7 @@ type AnnounceRequest struct {
 
 func (x *AnnounceRequest) Reset() {
 	*x = AnnounceRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10525,7 +10624,7 @@ func (x *AnnounceRequest) String() string {
 func (*AnnounceRequest) ProtoMessage() {}
 
 func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[164]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10538,7 +10637,7 @@ func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceRequest.ProtoReflect.Descriptor instead.
 func (*AnnounceRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{164}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *AnnounceRequest) GetRaftAddress() string {
@@ -10563,7 +10662,7 @@ type AnnounceResponse struct {
 
 func (x *AnnounceResponse) Reset() {
 	*x = AnnounceResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10575,7 +10674,7 @@ func (x *AnnounceResponse) String() string {
 func (*AnnounceResponse) ProtoMessage() {}
 
 func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[165]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10588,7 +10687,7 @@ func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceResponse.ProtoReflect.Descriptor instead.
 func (*AnnounceResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{165}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{166}
 }
 
 type RevokeOperatorRequest struct {
@@ -10603,7 +10702,7 @@ type RevokeOperatorRequest struct {
 
 func (x *RevokeOperatorRequest) Reset() {
 	*x = RevokeOperatorRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10615,7 +10714,7 @@ func (x *RevokeOperatorRequest) String() string {
 func (*RevokeOperatorRequest) ProtoMessage() {}
 
 func (x *RevokeOperatorRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[166]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10628,7 +10727,7 @@ func (x *RevokeOperatorRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeOperatorRequest.ProtoReflect.Descriptor instead.
 func (*RevokeOperatorRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{166}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *RevokeOperatorRequest) GetName() string {
@@ -10660,7 +10759,7 @@ type RevokeOperatorResponse struct {
 
 func (x *RevokeOperatorResponse) Reset() {
 	*x = RevokeOperatorResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10672,7 +10771,7 @@ func (x *RevokeOperatorResponse) String() string {
 func (*RevokeOperatorResponse) ProtoMessage() {}
 
 func (x *RevokeOperatorResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[167]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10685,7 +10784,7 @@ func (x *RevokeOperatorResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeOperatorResponse.ProtoReflect.Descriptor instead.
 func (*RevokeOperatorResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{167}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{168}
 }
 
 type ListRevokedRequest struct {
@@ -10696,7 +10795,7 @@ type ListRevokedRequest struct {
 
 func (x *ListRevokedRequest) Reset() {
 	*x = ListRevokedRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10708,7 +10807,7 @@ func (x *ListRevokedRequest) String() string {
 func (*ListRevokedRequest) ProtoMessage() {}
 
 func (x *ListRevokedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[168]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10721,7 +10820,7 @@ func (x *ListRevokedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRevokedRequest.ProtoReflect.Descriptor instead.
 func (*ListRevokedRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{168}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{169}
 }
 
 type ListPeopleRequest struct {
@@ -10732,7 +10831,7 @@ type ListPeopleRequest struct {
 
 func (x *ListPeopleRequest) Reset() {
 	*x = ListPeopleRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10744,7 +10843,7 @@ func (x *ListPeopleRequest) String() string {
 func (*ListPeopleRequest) ProtoMessage() {}
 
 func (x *ListPeopleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[169]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10757,7 +10856,7 @@ func (x *ListPeopleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeopleRequest.ProtoReflect.Descriptor instead.
 func (*ListPeopleRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{169}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{170}
 }
 
 type ListCasesRequest struct {
@@ -10768,7 +10867,7 @@ type ListCasesRequest struct {
 
 func (x *ListCasesRequest) Reset() {
 	*x = ListCasesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10780,7 +10879,7 @@ func (x *ListCasesRequest) String() string {
 func (*ListCasesRequest) ProtoMessage() {}
 
 func (x *ListCasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[170]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10793,7 +10892,7 @@ func (x *ListCasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCasesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{170}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{171}
 }
 
 type ListCasesResponse struct {
@@ -10805,7 +10904,7 @@ type ListCasesResponse struct {
 
 func (x *ListCasesResponse) Reset() {
 	*x = ListCasesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10817,7 +10916,7 @@ func (x *ListCasesResponse) String() string {
 func (*ListCasesResponse) ProtoMessage() {}
 
 func (x *ListCasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[171]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10830,7 +10929,7 @@ func (x *ListCasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCasesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{171}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *ListCasesResponse) GetCases() []*CaseFile {
@@ -10861,7 +10960,7 @@ type CaseFile struct {
 
 func (x *CaseFile) Reset() {
 	*x = CaseFile{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10873,7 +10972,7 @@ func (x *CaseFile) String() string {
 func (*CaseFile) ProtoMessage() {}
 
 func (x *CaseFile) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[172]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10886,7 +10985,7 @@ func (x *CaseFile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseFile.ProtoReflect.Descriptor instead.
 func (*CaseFile) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{172}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *CaseFile) GetId() string {
@@ -10991,7 +11090,7 @@ type CaseNamesRequest struct {
 
 func (x *CaseNamesRequest) Reset() {
 	*x = CaseNamesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11003,7 +11102,7 @@ func (x *CaseNamesRequest) String() string {
 func (*CaseNamesRequest) ProtoMessage() {}
 
 func (x *CaseNamesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[173]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11016,7 +11115,7 @@ func (x *CaseNamesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseNamesRequest.ProtoReflect.Descriptor instead.
 func (*CaseNamesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{173}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *CaseNamesRequest) GetId() string {
@@ -11043,7 +11142,7 @@ type CaseNamesResponse struct {
 
 func (x *CaseNamesResponse) Reset() {
 	*x = CaseNamesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11055,7 +11154,7 @@ func (x *CaseNamesResponse) String() string {
 func (*CaseNamesResponse) ProtoMessage() {}
 
 func (x *CaseNamesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[174]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11068,7 +11167,7 @@ func (x *CaseNamesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseNamesResponse.ProtoReflect.Descriptor instead.
 func (*CaseNamesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{174}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *CaseNamesResponse) GetNames() []*CaseName {
@@ -11098,7 +11197,7 @@ type CaseName struct {
 
 func (x *CaseName) Reset() {
 	*x = CaseName{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11110,7 +11209,7 @@ func (x *CaseName) String() string {
 func (*CaseName) ProtoMessage() {}
 
 func (x *CaseName) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[175]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11123,7 +11222,7 @@ func (x *CaseName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CaseName.ProtoReflect.Descriptor instead.
 func (*CaseName) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{175}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *CaseName) GetName() string {
@@ -11172,7 +11271,7 @@ type ListProposalsRequest struct {
 
 func (x *ListProposalsRequest) Reset() {
 	*x = ListProposalsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11184,7 +11283,7 @@ func (x *ListProposalsRequest) String() string {
 func (*ListProposalsRequest) ProtoMessage() {}
 
 func (x *ListProposalsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[176]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11197,7 +11296,7 @@ func (x *ListProposalsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListProposalsRequest.ProtoReflect.Descriptor instead.
 func (*ListProposalsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{176}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *ListProposalsRequest) GetPaged() bool {
@@ -11247,7 +11346,7 @@ type ListProposalsResponse struct {
 
 func (x *ListProposalsResponse) Reset() {
 	*x = ListProposalsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11259,7 +11358,7 @@ func (x *ListProposalsResponse) String() string {
 func (*ListProposalsResponse) ProtoMessage() {}
 
 func (x *ListProposalsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[177]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11272,7 +11371,7 @@ func (x *ListProposalsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListProposalsResponse.ProtoReflect.Descriptor instead.
 func (*ListProposalsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{177}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ListProposalsResponse) GetProposals() []*Proposal {
@@ -11320,7 +11419,7 @@ type Proposal struct {
 
 func (x *Proposal) Reset() {
 	*x = Proposal{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11332,7 +11431,7 @@ func (x *Proposal) String() string {
 func (*Proposal) ProtoMessage() {}
 
 func (x *Proposal) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[178]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11345,7 +11444,7 @@ func (x *Proposal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proposal.ProtoReflect.Descriptor instead.
 func (*Proposal) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{178}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *Proposal) GetNumber() uint64 {
@@ -11438,7 +11537,7 @@ type DecideProposalRequest struct {
 
 func (x *DecideProposalRequest) Reset() {
 	*x = DecideProposalRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11450,7 +11549,7 @@ func (x *DecideProposalRequest) String() string {
 func (*DecideProposalRequest) ProtoMessage() {}
 
 func (x *DecideProposalRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[179]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11463,7 +11562,7 @@ func (x *DecideProposalRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecideProposalRequest.ProtoReflect.Descriptor instead.
 func (*DecideProposalRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{179}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *DecideProposalRequest) GetNumber() uint64 {
@@ -11505,7 +11604,7 @@ type DecideProposalResponse struct {
 
 func (x *DecideProposalResponse) Reset() {
 	*x = DecideProposalResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11517,7 +11616,7 @@ func (x *DecideProposalResponse) String() string {
 func (*DecideProposalResponse) ProtoMessage() {}
 
 func (x *DecideProposalResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[180]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11530,7 +11629,7 @@ func (x *DecideProposalResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DecideProposalResponse.ProtoReflect.Descriptor instead.
 func (*DecideProposalResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{180}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *DecideProposalResponse) GetIndex() uint64 {
@@ -11566,7 +11665,7 @@ type Person struct {
 
 func (x *Person) Reset() {
 	*x = Person{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11578,7 +11677,7 @@ func (x *Person) String() string {
 func (*Person) ProtoMessage() {}
 
 func (x *Person) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[181]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11591,7 +11690,7 @@ func (x *Person) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Person.ProtoReflect.Descriptor instead.
 func (*Person) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{181}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *Person) GetName() string {
@@ -11659,7 +11758,7 @@ type ListPeopleResponse struct {
 
 func (x *ListPeopleResponse) Reset() {
 	*x = ListPeopleResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11671,7 +11770,7 @@ func (x *ListPeopleResponse) String() string {
 func (*ListPeopleResponse) ProtoMessage() {}
 
 func (x *ListPeopleResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[182]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11684,7 +11783,7 @@ func (x *ListPeopleResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListPeopleResponse.ProtoReflect.Descriptor instead.
 func (*ListPeopleResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{182}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *ListPeopleResponse) GetPeople() []*Person {
@@ -11705,7 +11804,7 @@ type RevokedCertificate struct {
 
 func (x *RevokedCertificate) Reset() {
 	*x = RevokedCertificate{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11717,7 +11816,7 @@ func (x *RevokedCertificate) String() string {
 func (*RevokedCertificate) ProtoMessage() {}
 
 func (x *RevokedCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[183]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11730,7 +11829,7 @@ func (x *RevokedCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokedCertificate.ProtoReflect.Descriptor instead.
 func (*RevokedCertificate) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{183}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *RevokedCertificate) GetName() string {
@@ -11763,7 +11862,7 @@ type ListRevokedResponse struct {
 
 func (x *ListRevokedResponse) Reset() {
 	*x = ListRevokedResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11775,7 +11874,7 @@ func (x *ListRevokedResponse) String() string {
 func (*ListRevokedResponse) ProtoMessage() {}
 
 func (x *ListRevokedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[184]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11788,7 +11887,7 @@ func (x *ListRevokedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRevokedResponse.ProtoReflect.Descriptor instead.
 func (*ListRevokedResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{184}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *ListRevokedResponse) GetRevoked() []*RevokedCertificate {
@@ -11806,7 +11905,7 @@ type TrustRequest struct {
 
 func (x *TrustRequest) Reset() {
 	*x = TrustRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11818,7 +11917,7 @@ func (x *TrustRequest) String() string {
 func (*TrustRequest) ProtoMessage() {}
 
 func (x *TrustRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[185]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11831,7 +11930,7 @@ func (x *TrustRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustRequest.ProtoReflect.Descriptor instead.
 func (*TrustRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{185}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
 }
 
 // MemberTrust is what a member does, by its own word.
@@ -11849,7 +11948,7 @@ type MemberTrust struct {
 
 func (x *MemberTrust) Reset() {
 	*x = MemberTrust{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11861,7 +11960,7 @@ func (x *MemberTrust) String() string {
 func (*MemberTrust) ProtoMessage() {}
 
 func (x *MemberTrust) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[186]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11874,7 +11973,7 @@ func (x *MemberTrust) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberTrust.ProtoReflect.Descriptor instead.
 func (*MemberTrust) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{186}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *MemberTrust) GetNodeId() string {
@@ -11924,7 +12023,7 @@ type TrustResponse struct {
 
 func (x *TrustResponse) Reset() {
 	*x = TrustResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11936,7 +12035,7 @@ func (x *TrustResponse) String() string {
 func (*TrustResponse) ProtoMessage() {}
 
 func (x *TrustResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[187]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11949,7 +12048,7 @@ func (x *TrustResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrustResponse.ProtoReflect.Descriptor instead.
 func (*TrustResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{187}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *TrustResponse) GetVersion() uint64 {
@@ -11985,7 +12084,7 @@ type PutTrustRequest struct {
 
 func (x *PutTrustRequest) Reset() {
 	*x = PutTrustRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11997,7 +12096,7 @@ func (x *PutTrustRequest) String() string {
 func (*PutTrustRequest) ProtoMessage() {}
 
 func (x *PutTrustRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[188]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12010,7 +12109,7 @@ func (x *PutTrustRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTrustRequest.ProtoReflect.Descriptor instead.
 func (*PutTrustRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{188}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *PutTrustRequest) GetExpectedVersion() uint64 {
@@ -12042,7 +12141,7 @@ type PutTrustResponse struct {
 
 func (x *PutTrustResponse) Reset() {
 	*x = PutTrustResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12054,7 +12153,7 @@ func (x *PutTrustResponse) String() string {
 func (*PutTrustResponse) ProtoMessage() {}
 
 func (x *PutTrustResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[189]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12067,7 +12166,7 @@ func (x *PutTrustResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutTrustResponse.ProtoReflect.Descriptor instead.
 func (*PutTrustResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{189}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
 }
 
 type RequestCertificateRequest struct {
@@ -12078,7 +12177,7 @@ type RequestCertificateRequest struct {
 
 func (x *RequestCertificateRequest) Reset() {
 	*x = RequestCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12090,7 +12189,7 @@ func (x *RequestCertificateRequest) String() string {
 func (*RequestCertificateRequest) ProtoMessage() {}
 
 func (x *RequestCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[190]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12103,7 +12202,7 @@ func (x *RequestCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCertificateRequest.ProtoReflect.Descriptor instead.
 func (*RequestCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{190}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
 }
 
 type RequestCertificateResponse struct {
@@ -12116,7 +12215,7 @@ type RequestCertificateResponse struct {
 
 func (x *RequestCertificateResponse) Reset() {
 	*x = RequestCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12128,7 +12227,7 @@ func (x *RequestCertificateResponse) String() string {
 func (*RequestCertificateResponse) ProtoMessage() {}
 
 func (x *RequestCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[191]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12141,7 +12240,7 @@ func (x *RequestCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RequestCertificateResponse.ProtoReflect.Descriptor instead.
 func (*RequestCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{191}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *RequestCertificateResponse) GetRequest() []byte {
@@ -12162,7 +12261,7 @@ type InstallCertificateRequest struct {
 
 func (x *InstallCertificateRequest) Reset() {
 	*x = InstallCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12174,7 +12273,7 @@ func (x *InstallCertificateRequest) String() string {
 func (*InstallCertificateRequest) ProtoMessage() {}
 
 func (x *InstallCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[192]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12187,7 +12286,7 @@ func (x *InstallCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InstallCertificateRequest.ProtoReflect.Descriptor instead.
 func (*InstallCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{192}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
 }
 
 func (x *InstallCertificateRequest) GetCertificate() []byte {
@@ -12212,7 +12311,7 @@ type InstallCertificateResponse struct {
 
 func (x *InstallCertificateResponse) Reset() {
 	*x = InstallCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12224,7 +12323,7 @@ func (x *InstallCertificateResponse) String() string {
 func (*InstallCertificateResponse) ProtoMessage() {}
 
 func (x *InstallCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[193]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12237,7 +12336,7 @@ func (x *InstallCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InstallCertificateResponse.ProtoReflect.Descriptor instead.
 func (*InstallCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{193}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
 }
 
 type RenewCertificateRequest struct {
@@ -12252,7 +12351,7 @@ type RenewCertificateRequest struct {
 
 func (x *RenewCertificateRequest) Reset() {
 	*x = RenewCertificateRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12264,7 +12363,7 @@ func (x *RenewCertificateRequest) String() string {
 func (*RenewCertificateRequest) ProtoMessage() {}
 
 func (x *RenewCertificateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[194]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12277,7 +12376,7 @@ func (x *RenewCertificateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewCertificateRequest.ProtoReflect.Descriptor instead.
 func (*RenewCertificateRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{194}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
 }
 
 func (x *RenewCertificateRequest) GetNodeId() string {
@@ -12311,7 +12410,7 @@ type RenewCertificateResponse struct {
 
 func (x *RenewCertificateResponse) Reset() {
 	*x = RenewCertificateResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12323,7 +12422,7 @@ func (x *RenewCertificateResponse) String() string {
 func (*RenewCertificateResponse) ProtoMessage() {}
 
 func (x *RenewCertificateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[195]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12336,7 +12435,7 @@ func (x *RenewCertificateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewCertificateResponse.ProtoReflect.Descriptor instead.
 func (*RenewCertificateResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{195}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
 }
 
 func (x *RenewCertificateResponse) GetRequest() []byte {
@@ -12356,7 +12455,7 @@ type OverviewRequest struct {
 
 func (x *OverviewRequest) Reset() {
 	*x = OverviewRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12368,7 +12467,7 @@ func (x *OverviewRequest) String() string {
 func (*OverviewRequest) ProtoMessage() {}
 
 func (x *OverviewRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[196]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12381,7 +12480,7 @@ func (x *OverviewRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverviewRequest.ProtoReflect.Descriptor instead.
 func (*OverviewRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{196}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
 }
 
 func (x *OverviewRequest) GetTld() string {
@@ -12406,7 +12505,7 @@ type OverviewResponse struct {
 
 func (x *OverviewResponse) Reset() {
 	*x = OverviewResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12418,7 +12517,7 @@ func (x *OverviewResponse) String() string {
 func (*OverviewResponse) ProtoMessage() {}
 
 func (x *OverviewResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[197]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12431,7 +12530,7 @@ func (x *OverviewResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OverviewResponse.ProtoReflect.Descriptor instead.
 func (*OverviewResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{197}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
 }
 
 func (x *OverviewResponse) GetMembers() *MembersResponse {
@@ -12477,7 +12576,7 @@ type LastHourRequest struct {
 
 func (x *LastHourRequest) Reset() {
 	*x = LastHourRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12489,7 +12588,7 @@ func (x *LastHourRequest) String() string {
 func (*LastHourRequest) ProtoMessage() {}
 
 func (x *LastHourRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[198]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12502,7 +12601,7 @@ func (x *LastHourRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LastHourRequest.ProtoReflect.Descriptor instead.
 func (*LastHourRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{198}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
 }
 
 // NodeHour is what a node keeps in memory, the earliest first.
@@ -12522,7 +12621,7 @@ type NodeHour struct {
 
 func (x *NodeHour) Reset() {
 	*x = NodeHour{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12534,7 +12633,7 @@ func (x *NodeHour) String() string {
 func (*NodeHour) ProtoMessage() {}
 
 func (x *NodeHour) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[199]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12547,7 +12646,7 @@ func (x *NodeHour) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NodeHour.ProtoReflect.Descriptor instead.
 func (*NodeHour) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{199}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
 }
 
 func (x *NodeHour) GetFigures() []*Figures {
@@ -12615,7 +12714,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12627,7 +12726,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[200]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12640,7 +12739,7 @@ func (x *Figures) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Figures.ProtoReflect.Descriptor instead.
 func (*Figures) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{200}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
 }
 
 func (x *Figures) GetBeginMs() int64 {
@@ -12734,7 +12833,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12746,7 +12845,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[201]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12759,7 +12858,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{201}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
 }
 
 func (x *Event) GetAtMs() int64 {
@@ -12816,7 +12915,7 @@ type ChangeGossipKeyRequest struct {
 
 func (x *ChangeGossipKeyRequest) Reset() {
 	*x = ChangeGossipKeyRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12828,7 +12927,7 @@ func (x *ChangeGossipKeyRequest) String() string {
 func (*ChangeGossipKeyRequest) ProtoMessage() {}
 
 func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[202]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12841,7 +12940,7 @@ func (x *ChangeGossipKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyRequest.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{202}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
 }
 
 func (x *ChangeGossipKeyRequest) GetChange() GossipKeyChange {
@@ -12875,7 +12974,7 @@ type ChangeGossipKeyResponse struct {
 
 func (x *ChangeGossipKeyResponse) Reset() {
 	*x = ChangeGossipKeyResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12887,7 +12986,7 @@ func (x *ChangeGossipKeyResponse) String() string {
 func (*ChangeGossipKeyResponse) ProtoMessage() {}
 
 func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[203]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12900,7 +12999,7 @@ func (x *ChangeGossipKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeGossipKeyResponse.ProtoReflect.Descriptor instead.
 func (*ChangeGossipKeyResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{203}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
 }
 
 func (x *ChangeGossipKeyResponse) GetKeySha256() [][]byte {
@@ -12918,7 +13017,7 @@ type GossipKeysRequest struct {
 
 func (x *GossipKeysRequest) Reset() {
 	*x = GossipKeysRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12930,7 +13029,7 @@ func (x *GossipKeysRequest) String() string {
 func (*GossipKeysRequest) ProtoMessage() {}
 
 func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[204]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12943,7 +13042,7 @@ func (x *GossipKeysRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysRequest.ProtoReflect.Descriptor instead.
 func (*GossipKeysRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{204}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
 }
 
 type GossipKeysResponse struct {
@@ -12956,7 +13055,7 @@ type GossipKeysResponse struct {
 
 func (x *GossipKeysResponse) Reset() {
 	*x = GossipKeysResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12968,7 +13067,7 @@ func (x *GossipKeysResponse) String() string {
 func (*GossipKeysResponse) ProtoMessage() {}
 
 func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[205]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12981,7 +13080,7 @@ func (x *GossipKeysResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GossipKeysResponse.ProtoReflect.Descriptor instead.
 func (*GossipKeysResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{205}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
 }
 
 func (x *GossipKeysResponse) GetKeys() [][]byte {
@@ -13000,7 +13099,7 @@ type RotateGossipRequest struct {
 
 func (x *RotateGossipRequest) Reset() {
 	*x = RotateGossipRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13012,7 +13111,7 @@ func (x *RotateGossipRequest) String() string {
 func (*RotateGossipRequest) ProtoMessage() {}
 
 func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[206]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13025,7 +13124,7 @@ func (x *RotateGossipRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipRequest.ProtoReflect.Descriptor instead.
 func (*RotateGossipRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{206}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
 }
 
 func (x *RotateGossipRequest) GetReason() string {
@@ -13047,7 +13146,7 @@ type RotateGossipResponse struct {
 
 func (x *RotateGossipResponse) Reset() {
 	*x = RotateGossipResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13059,7 +13158,7 @@ func (x *RotateGossipResponse) String() string {
 func (*RotateGossipResponse) ProtoMessage() {}
 
 func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[207]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13072,7 +13171,7 @@ func (x *RotateGossipResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotateGossipResponse.ProtoReflect.Descriptor instead.
 func (*RotateGossipResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{207}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
 }
 
 func (x *RotateGossipResponse) GetSteps() []string {
@@ -13097,7 +13196,7 @@ type ZoneSecondariesRequest struct {
 
 func (x *ZoneSecondariesRequest) Reset() {
 	*x = ZoneSecondariesRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13109,7 +13208,7 @@ func (x *ZoneSecondariesRequest) String() string {
 func (*ZoneSecondariesRequest) ProtoMessage() {}
 
 func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[208]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13122,7 +13221,7 @@ func (x *ZoneSecondariesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesRequest.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{208}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
 }
 
 type ZoneSecondariesResponse struct {
@@ -13135,7 +13234,7 @@ type ZoneSecondariesResponse struct {
 
 func (x *ZoneSecondariesResponse) Reset() {
 	*x = ZoneSecondariesResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13147,7 +13246,7 @@ func (x *ZoneSecondariesResponse) String() string {
 func (*ZoneSecondariesResponse) ProtoMessage() {}
 
 func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[209]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13160,7 +13259,7 @@ func (x *ZoneSecondariesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondariesResponse.ProtoReflect.Descriptor instead.
 func (*ZoneSecondariesResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{209}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
 }
 
 func (x *ZoneSecondariesResponse) GetNodeId() string {
@@ -13198,7 +13297,7 @@ type ZoneSecondary struct {
 
 func (x *ZoneSecondary) Reset() {
 	*x = ZoneSecondary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13210,7 +13309,7 @@ func (x *ZoneSecondary) String() string {
 func (*ZoneSecondary) ProtoMessage() {}
 
 func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[210]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13223,7 +13322,7 @@ func (x *ZoneSecondary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneSecondary.ProtoReflect.Descriptor instead.
 func (*ZoneSecondary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{210}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
 }
 
 func (x *ZoneSecondary) GetName() string {
@@ -13306,7 +13405,7 @@ type ZoneStatusRequest struct {
 
 func (x *ZoneStatusRequest) Reset() {
 	*x = ZoneStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13318,7 +13417,7 @@ func (x *ZoneStatusRequest) String() string {
 func (*ZoneStatusRequest) ProtoMessage() {}
 
 func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[211]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13331,7 +13430,7 @@ func (x *ZoneStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusRequest.ProtoReflect.Descriptor instead.
 func (*ZoneStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{211}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
 }
 
 func (x *ZoneStatusRequest) GetTld() string {
@@ -13350,7 +13449,7 @@ type ZoneStatusResponse struct {
 
 func (x *ZoneStatusResponse) Reset() {
 	*x = ZoneStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13362,7 +13461,7 @@ func (x *ZoneStatusResponse) String() string {
 func (*ZoneStatusResponse) ProtoMessage() {}
 
 func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[212]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13375,7 +13474,7 @@ func (x *ZoneStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatusResponse.ProtoReflect.Descriptor instead.
 func (*ZoneStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{212}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{213}
 }
 
 func (x *ZoneStatusResponse) GetZones() []*ZoneStatus {
@@ -13418,7 +13517,7 @@ type ZoneStatus struct {
 
 func (x *ZoneStatus) Reset() {
 	*x = ZoneStatus{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13430,7 +13529,7 @@ func (x *ZoneStatus) String() string {
 func (*ZoneStatus) ProtoMessage() {}
 
 func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[213]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13443,7 +13542,7 @@ func (x *ZoneStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneStatus.ProtoReflect.Descriptor instead.
 func (*ZoneStatus) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{213}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{214}
 }
 
 func (x *ZoneStatus) GetTld() string {
@@ -13574,7 +13673,7 @@ type ZoneExportRequest struct {
 
 func (x *ZoneExportRequest) Reset() {
 	*x = ZoneExportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13586,7 +13685,7 @@ func (x *ZoneExportRequest) String() string {
 func (*ZoneExportRequest) ProtoMessage() {}
 
 func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[214]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13599,7 +13698,7 @@ func (x *ZoneExportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneExportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{214}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{215}
 }
 
 func (x *ZoneExportRequest) GetTld() string {
@@ -13624,7 +13723,7 @@ type ZoneExportChunk struct {
 
 func (x *ZoneExportChunk) Reset() {
 	*x = ZoneExportChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13636,7 +13735,7 @@ func (x *ZoneExportChunk) String() string {
 func (*ZoneExportChunk) ProtoMessage() {}
 
 func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[215]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13649,7 +13748,7 @@ func (x *ZoneExportChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneExportChunk.ProtoReflect.Descriptor instead.
 func (*ZoneExportChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{215}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{216}
 }
 
 func (x *ZoneExportChunk) GetSerial() uint32 {
@@ -13692,7 +13791,7 @@ type ZoneImportRequest struct {
 
 func (x *ZoneImportRequest) Reset() {
 	*x = ZoneImportRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13704,7 +13803,7 @@ func (x *ZoneImportRequest) String() string {
 func (*ZoneImportRequest) ProtoMessage() {}
 
 func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[216]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13717,7 +13816,7 @@ func (x *ZoneImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportRequest.ProtoReflect.Descriptor instead.
 func (*ZoneImportRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{216}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{217}
 }
 
 func (x *ZoneImportRequest) GetCommands() []*fsmpb.Command {
@@ -13751,7 +13850,7 @@ type ZoneImportResponse struct {
 
 func (x *ZoneImportResponse) Reset() {
 	*x = ZoneImportResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13763,7 +13862,7 @@ func (x *ZoneImportResponse) String() string {
 func (*ZoneImportResponse) ProtoMessage() {}
 
 func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[217]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13776,7 +13875,7 @@ func (x *ZoneImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneImportResponse.ProtoReflect.Descriptor instead.
 func (*ZoneImportResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{217}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{218}
 }
 
 func (x *ZoneImportResponse) GetResults() []*fsmpb.Result {
@@ -13794,7 +13893,7 @@ type ClockConfirmRequest struct {
 
 func (x *ClockConfirmRequest) Reset() {
 	*x = ClockConfirmRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13806,7 +13905,7 @@ func (x *ClockConfirmRequest) String() string {
 func (*ClockConfirmRequest) ProtoMessage() {}
 
 func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[218]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13819,7 +13918,7 @@ func (x *ClockConfirmRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmRequest.ProtoReflect.Descriptor instead.
 func (*ClockConfirmRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{218}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{219}
 }
 
 type ClockConfirmResponse struct {
@@ -13832,7 +13931,7 @@ type ClockConfirmResponse struct {
 
 func (x *ClockConfirmResponse) Reset() {
 	*x = ClockConfirmResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13844,7 +13943,7 @@ func (x *ClockConfirmResponse) String() string {
 func (*ClockConfirmResponse) ProtoMessage() {}
 
 func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[219]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13857,7 +13956,7 @@ func (x *ClockConfirmResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockConfirmResponse.ProtoReflect.Descriptor instead.
 func (*ClockConfirmResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{219}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{220}
 }
 
 func (x *ClockConfirmResponse) GetMovedMs() int64 {
@@ -13876,7 +13975,7 @@ type ExplainNameRequest struct {
 
 func (x *ExplainNameRequest) Reset() {
 	*x = ExplainNameRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13888,7 +13987,7 @@ func (x *ExplainNameRequest) String() string {
 func (*ExplainNameRequest) ProtoMessage() {}
 
 func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[220]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13901,7 +14000,7 @@ func (x *ExplainNameRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameRequest.ProtoReflect.Descriptor instead.
 func (*ExplainNameRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{220}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{221}
 }
 
 func (x *ExplainNameRequest) GetName() string {
@@ -13945,7 +14044,7 @@ type ExplainNameResponse struct {
 
 func (x *ExplainNameResponse) Reset() {
 	*x = ExplainNameResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13957,7 +14056,7 @@ func (x *ExplainNameResponse) String() string {
 func (*ExplainNameResponse) ProtoMessage() {}
 
 func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[221]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13970,7 +14069,7 @@ func (x *ExplainNameResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExplainNameResponse.ProtoReflect.Descriptor instead.
 func (*ExplainNameResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{221}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{222}
 }
 
 func (x *ExplainNameResponse) GetTld() string {
@@ -14106,7 +14205,7 @@ type DomainDeletion struct {
 
 func (x *DomainDeletion) Reset() {
 	*x = DomainDeletion{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14118,7 +14217,7 @@ func (x *DomainDeletion) String() string {
 func (*DomainDeletion) ProtoMessage() {}
 
 func (x *DomainDeletion) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[222]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14131,7 +14230,7 @@ func (x *DomainDeletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainDeletion.ProtoReflect.Descriptor instead.
 func (*DomainDeletion) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{222}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{223}
 }
 
 func (x *DomainDeletion) GetDeletedAtMs() int64 {
@@ -14187,7 +14286,7 @@ type DelegatedServer struct {
 
 func (x *DelegatedServer) Reset() {
 	*x = DelegatedServer{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14199,7 +14298,7 @@ func (x *DelegatedServer) String() string {
 func (*DelegatedServer) ProtoMessage() {}
 
 func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[223]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14212,7 +14311,7 @@ func (x *DelegatedServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegatedServer.ProtoReflect.Descriptor instead.
 func (*DelegatedServer) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{223}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{224}
 }
 
 func (x *DelegatedServer) GetName() string {
@@ -14241,7 +14340,7 @@ type Delegation struct {
 
 func (x *Delegation) Reset() {
 	*x = Delegation{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14253,7 +14352,7 @@ func (x *Delegation) String() string {
 func (*Delegation) ProtoMessage() {}
 
 func (x *Delegation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[224]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14266,7 +14365,7 @@ func (x *Delegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delegation.ProtoReflect.Descriptor instead.
 func (*Delegation) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{224}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{225}
 }
 
 func (x *Delegation) GetName() string {
@@ -14302,7 +14401,7 @@ type DelegationTest struct {
 
 func (x *DelegationTest) Reset() {
 	*x = DelegationTest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14314,7 +14413,7 @@ func (x *DelegationTest) String() string {
 func (*DelegationTest) ProtoMessage() {}
 
 func (x *DelegationTest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[225]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14327,7 +14426,7 @@ func (x *DelegationTest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DelegationTest.ProtoReflect.Descriptor instead.
 func (*DelegationTest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{225}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{226}
 }
 
 func (x *DelegationTest) GetNode() string {
@@ -14363,7 +14462,7 @@ type ServerAnswer struct {
 
 func (x *ServerAnswer) Reset() {
 	*x = ServerAnswer{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14375,7 +14474,7 @@ func (x *ServerAnswer) String() string {
 func (*ServerAnswer) ProtoMessage() {}
 
 func (x *ServerAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[226]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14388,7 +14487,7 @@ func (x *ServerAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerAnswer.ProtoReflect.Descriptor instead.
 func (*ServerAnswer) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{226}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{227}
 }
 
 func (x *ServerAnswer) GetServer() string {
@@ -14434,7 +14533,7 @@ type ProbeRequest struct {
 
 func (x *ProbeRequest) Reset() {
 	*x = ProbeRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14446,7 +14545,7 @@ func (x *ProbeRequest) String() string {
 func (*ProbeRequest) ProtoMessage() {}
 
 func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[227]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14459,7 +14558,7 @@ func (x *ProbeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeRequest.ProtoReflect.Descriptor instead.
 func (*ProbeRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{227}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{228}
 }
 
 func (x *ProbeRequest) GetDelegation() *Delegation {
@@ -14500,7 +14599,7 @@ type ProbeResponse struct {
 
 func (x *ProbeResponse) Reset() {
 	*x = ProbeResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14512,7 +14611,7 @@ func (x *ProbeResponse) String() string {
 func (*ProbeResponse) ProtoMessage() {}
 
 func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[228]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14525,7 +14624,7 @@ func (x *ProbeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProbeResponse.ProtoReflect.Descriptor instead.
 func (*ProbeResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{228}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{229}
 }
 
 func (x *ProbeResponse) GetHasProber() bool {
@@ -14556,7 +14655,7 @@ type TestDelegationRequest struct {
 
 func (x *TestDelegationRequest) Reset() {
 	*x = TestDelegationRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14568,7 +14667,7 @@ func (x *TestDelegationRequest) String() string {
 func (*TestDelegationRequest) ProtoMessage() {}
 
 func (x *TestDelegationRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[229]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14581,7 +14680,7 @@ func (x *TestDelegationRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestDelegationRequest.ProtoReflect.Descriptor instead.
 func (*TestDelegationRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{229}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{230}
 }
 
 func (x *TestDelegationRequest) GetName() string {
@@ -14623,7 +14722,7 @@ type TestDelegationResponse struct {
 
 func (x *TestDelegationResponse) Reset() {
 	*x = TestDelegationResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14635,7 +14734,7 @@ func (x *TestDelegationResponse) String() string {
 func (*TestDelegationResponse) ProtoMessage() {}
 
 func (x *TestDelegationResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[230]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14648,7 +14747,7 @@ func (x *TestDelegationResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TestDelegationResponse.ProtoReflect.Descriptor instead.
 func (*TestDelegationResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{230}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{231}
 }
 
 func (x *TestDelegationResponse) GetDelegation() *Delegation {
@@ -14679,7 +14778,7 @@ type ZoneHealthRequest struct {
 
 func (x *ZoneHealthRequest) Reset() {
 	*x = ZoneHealthRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14691,7 +14790,7 @@ func (x *ZoneHealthRequest) String() string {
 func (*ZoneHealthRequest) ProtoMessage() {}
 
 func (x *ZoneHealthRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[231]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14704,7 +14803,7 @@ func (x *ZoneHealthRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHealthRequest.ProtoReflect.Descriptor instead.
 func (*ZoneHealthRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{231}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{232}
 }
 
 func (x *ZoneHealthRequest) GetTld() string {
@@ -14750,7 +14849,7 @@ type ZoneHealthResponse struct {
 
 func (x *ZoneHealthResponse) Reset() {
 	*x = ZoneHealthResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14762,7 +14861,7 @@ func (x *ZoneHealthResponse) String() string {
 func (*ZoneHealthResponse) ProtoMessage() {}
 
 func (x *ZoneHealthResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[232]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14775,7 +14874,7 @@ func (x *ZoneHealthResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ZoneHealthResponse.ProtoReflect.Descriptor instead.
 func (*ZoneHealthResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{232}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{233}
 }
 
 func (x *ZoneHealthResponse) GetChecks() bool {
@@ -14821,7 +14920,7 @@ type FailingDelegation struct {
 
 func (x *FailingDelegation) Reset() {
 	*x = FailingDelegation{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14833,7 +14932,7 @@ func (x *FailingDelegation) String() string {
 func (*FailingDelegation) ProtoMessage() {}
 
 func (x *FailingDelegation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[233]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14846,7 +14945,7 @@ func (x *FailingDelegation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FailingDelegation.ProtoReflect.Descriptor instead.
 func (*FailingDelegation) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{233}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{234}
 }
 
 func (x *FailingDelegation) GetName() string {
@@ -14912,7 +15011,7 @@ type AuditRequest struct {
 
 func (x *AuditRequest) Reset() {
 	*x = AuditRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14924,7 +15023,7 @@ func (x *AuditRequest) String() string {
 func (*AuditRequest) ProtoMessage() {}
 
 func (x *AuditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[234]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14937,7 +15036,7 @@ func (x *AuditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditRequest.ProtoReflect.Descriptor instead.
 func (*AuditRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{234}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{235}
 }
 
 func (x *AuditRequest) GetSinceMs() int64 {
@@ -15003,7 +15102,7 @@ type AuditResponse struct {
 
 func (x *AuditResponse) Reset() {
 	*x = AuditResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15015,7 +15114,7 @@ func (x *AuditResponse) String() string {
 func (*AuditResponse) ProtoMessage() {}
 
 func (x *AuditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[235]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15028,7 +15127,7 @@ func (x *AuditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditResponse.ProtoReflect.Descriptor instead.
 func (*AuditResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{235}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{236}
 }
 
 func (x *AuditResponse) GetChanges() []*AuditedChange {
@@ -15078,7 +15177,7 @@ type AuditedChange struct {
 
 func (x *AuditedChange) Reset() {
 	*x = AuditedChange{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15090,7 +15189,7 @@ func (x *AuditedChange) String() string {
 func (*AuditedChange) ProtoMessage() {}
 
 func (x *AuditedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[236]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15103,7 +15202,7 @@ func (x *AuditedChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AuditedChange.ProtoReflect.Descriptor instead.
 func (*AuditedChange) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{236}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{237}
 }
 
 func (x *AuditedChange) GetIndex() uint64 {
@@ -15222,7 +15321,7 @@ type ListParameter struct {
 
 func (x *ListParameter) Reset() {
 	*x = ListParameter{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15234,7 +15333,7 @@ func (x *ListParameter) String() string {
 func (*ListParameter) ProtoMessage() {}
 
 func (x *ListParameter) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[237]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15247,7 +15346,7 @@ func (x *ListParameter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListParameter.ProtoReflect.Descriptor instead.
 func (*ListParameter) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{237}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{238}
 }
 
 func (x *ListParameter) GetName() string {
@@ -15275,7 +15374,7 @@ type ListObjectsRequest struct {
 
 func (x *ListObjectsRequest) Reset() {
 	*x = ListObjectsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15287,7 +15386,7 @@ func (x *ListObjectsRequest) String() string {
 func (*ListObjectsRequest) ProtoMessage() {}
 
 func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[238]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15300,7 +15399,7 @@ func (x *ListObjectsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsRequest.ProtoReflect.Descriptor instead.
 func (*ListObjectsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{238}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{239}
 }
 
 func (x *ListObjectsRequest) GetKind() uint32 {
@@ -15330,7 +15429,7 @@ type ListObjectsChunk struct {
 
 func (x *ListObjectsChunk) Reset() {
 	*x = ListObjectsChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15342,7 +15441,7 @@ func (x *ListObjectsChunk) String() string {
 func (*ListObjectsChunk) ProtoMessage() {}
 
 func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[239]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15355,7 +15454,7 @@ func (x *ListObjectsChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListObjectsChunk.ProtoReflect.Descriptor instead.
 func (*ListObjectsChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{239}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{240}
 }
 
 func (x *ListObjectsChunk) GetColumns() []string {
@@ -15388,7 +15487,7 @@ type ListedObject struct {
 
 func (x *ListedObject) Reset() {
 	*x = ListedObject{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15400,7 +15499,7 @@ func (x *ListedObject) String() string {
 func (*ListedObject) ProtoMessage() {}
 
 func (x *ListedObject) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[240]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15413,7 +15512,7 @@ func (x *ListedObject) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedObject.ProtoReflect.Descriptor instead.
 func (*ListedObject) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{240}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{241}
 }
 
 func (x *ListedObject) GetCells() []string {
@@ -15432,7 +15531,7 @@ type CountDomainsRequest struct {
 
 func (x *CountDomainsRequest) Reset() {
 	*x = CountDomainsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15444,7 +15543,7 @@ func (x *CountDomainsRequest) String() string {
 func (*CountDomainsRequest) ProtoMessage() {}
 
 func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[241]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15457,7 +15556,7 @@ func (x *CountDomainsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsRequest.ProtoReflect.Descriptor instead.
 func (*CountDomainsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{241}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{242}
 }
 
 func (x *CountDomainsRequest) GetParameters() []*ListParameter {
@@ -15476,7 +15575,7 @@ type CountDomainsResponse struct {
 
 func (x *CountDomainsResponse) Reset() {
 	*x = CountDomainsResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15488,7 +15587,7 @@ func (x *CountDomainsResponse) String() string {
 func (*CountDomainsResponse) ProtoMessage() {}
 
 func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[242]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15501,7 +15600,7 @@ func (x *CountDomainsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountDomainsResponse.ProtoReflect.Descriptor instead.
 func (*CountDomainsResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{242}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{243}
 }
 
 func (x *CountDomainsResponse) GetCounts() []*DomainCount {
@@ -15524,7 +15623,7 @@ type DomainCount struct {
 
 func (x *DomainCount) Reset() {
 	*x = DomainCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15536,7 +15635,7 @@ func (x *DomainCount) String() string {
 func (*DomainCount) ProtoMessage() {}
 
 func (x *DomainCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[243]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15549,7 +15648,7 @@ func (x *DomainCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DomainCount.ProtoReflect.Descriptor instead.
 func (*DomainCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{243}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{244}
 }
 
 func (x *DomainCount) GetTld() string {
@@ -15602,7 +15701,7 @@ type EscrowWriteRequest struct {
 
 func (x *EscrowWriteRequest) Reset() {
 	*x = EscrowWriteRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15614,7 +15713,7 @@ func (x *EscrowWriteRequest) String() string {
 func (*EscrowWriteRequest) ProtoMessage() {}
 
 func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[244]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15627,7 +15726,7 @@ func (x *EscrowWriteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteRequest.ProtoReflect.Descriptor instead.
 func (*EscrowWriteRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{244}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{245}
 }
 
 func (x *EscrowWriteRequest) GetTld() string {
@@ -15698,7 +15797,7 @@ type EscrowStatusRequest struct {
 
 func (x *EscrowStatusRequest) Reset() {
 	*x = EscrowStatusRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15710,7 +15809,7 @@ func (x *EscrowStatusRequest) String() string {
 func (*EscrowStatusRequest) ProtoMessage() {}
 
 func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[245]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15723,7 +15822,7 @@ func (x *EscrowStatusRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusRequest.ProtoReflect.Descriptor instead.
 func (*EscrowStatusRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{245}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{246}
 }
 
 func (x *EscrowStatusRequest) GetTld() string {
@@ -15751,7 +15850,7 @@ type EscrowStatusResponse struct {
 
 func (x *EscrowStatusResponse) Reset() {
 	*x = EscrowStatusResponse{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15763,7 +15862,7 @@ func (x *EscrowStatusResponse) String() string {
 func (*EscrowStatusResponse) ProtoMessage() {}
 
 func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[246]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15776,7 +15875,7 @@ func (x *EscrowStatusResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStatusResponse.ProtoReflect.Descriptor instead.
 func (*EscrowStatusResponse) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{246}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{247}
 }
 
 func (x *EscrowStatusResponse) GetRecipients() []*EscrowStanding {
@@ -15807,7 +15906,7 @@ type EscrowStanding struct {
 
 func (x *EscrowStanding) Reset() {
 	*x = EscrowStanding{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15819,7 +15918,7 @@ func (x *EscrowStanding) String() string {
 func (*EscrowStanding) ProtoMessage() {}
 
 func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[247]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15832,7 +15931,7 @@ func (x *EscrowStanding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowStanding.ProtoReflect.Descriptor instead.
 func (*EscrowStanding) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{247}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{248}
 }
 
 func (x *EscrowStanding) GetTld() string {
@@ -15895,7 +15994,7 @@ type EscrowDeposit struct {
 
 func (x *EscrowDeposit) Reset() {
 	*x = EscrowDeposit{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15907,7 +16006,7 @@ func (x *EscrowDeposit) String() string {
 func (*EscrowDeposit) ProtoMessage() {}
 
 func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[248]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15920,7 +16019,7 @@ func (x *EscrowDeposit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowDeposit.ProtoReflect.Descriptor instead.
 func (*EscrowDeposit) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{248}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{249}
 }
 
 func (x *EscrowDeposit) GetDayMs() int64 {
@@ -16048,7 +16147,7 @@ type EscrowWriteChunk struct {
 
 func (x *EscrowWriteChunk) Reset() {
 	*x = EscrowWriteChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16060,7 +16159,7 @@ func (x *EscrowWriteChunk) String() string {
 func (*EscrowWriteChunk) ProtoMessage() {}
 
 func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[249]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16073,7 +16172,7 @@ func (x *EscrowWriteChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowWriteChunk.ProtoReflect.Descriptor instead.
 func (*EscrowWriteChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{249}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{250}
 }
 
 func (x *EscrowWriteChunk) GetData() []byte {
@@ -16112,7 +16211,7 @@ type EscrowSummary struct {
 
 func (x *EscrowSummary) Reset() {
 	*x = EscrowSummary{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16124,7 +16223,7 @@ func (x *EscrowSummary) String() string {
 func (*EscrowSummary) ProtoMessage() {}
 
 func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[250]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16137,7 +16236,7 @@ func (x *EscrowSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowSummary.ProtoReflect.Descriptor instead.
 func (*EscrowSummary) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{250}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{251}
 }
 
 func (x *EscrowSummary) GetId() string {
@@ -16185,7 +16284,7 @@ type EscrowCount struct {
 
 func (x *EscrowCount) Reset() {
 	*x = EscrowCount{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16197,7 +16296,7 @@ func (x *EscrowCount) String() string {
 func (*EscrowCount) ProtoMessage() {}
 
 func (x *EscrowCount) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[251]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16210,7 +16309,7 @@ func (x *EscrowCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EscrowCount.ProtoReflect.Descriptor instead.
 func (*EscrowCount) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{251}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{252}
 }
 
 func (x *EscrowCount) GetUri() string {
@@ -16235,7 +16334,7 @@ type CheckRequest struct {
 
 func (x *CheckRequest) Reset() {
 	*x = CheckRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16247,7 +16346,7 @@ func (x *CheckRequest) String() string {
 func (*CheckRequest) ProtoMessage() {}
 
 func (x *CheckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[252]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16260,7 +16359,7 @@ func (x *CheckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckRequest.ProtoReflect.Descriptor instead.
 func (*CheckRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{252}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{253}
 }
 
 type CheckChunk struct {
@@ -16281,7 +16380,7 @@ type CheckChunk struct {
 
 func (x *CheckChunk) Reset() {
 	*x = CheckChunk{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16293,7 +16392,7 @@ func (x *CheckChunk) String() string {
 func (*CheckChunk) ProtoMessage() {}
 
 func (x *CheckChunk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[253]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16306,7 +16405,7 @@ func (x *CheckChunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckChunk.ProtoReflect.Descriptor instead.
 func (*CheckChunk) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{253}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{254}
 }
 
 func (x *CheckChunk) GetNodeId() string {
@@ -16372,7 +16471,7 @@ type CheckProblem struct {
 
 func (x *CheckProblem) Reset() {
 	*x = CheckProblem{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16384,7 +16483,7 @@ func (x *CheckProblem) String() string {
 func (*CheckProblem) ProtoMessage() {}
 
 func (x *CheckProblem) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[254]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16397,7 +16496,7 @@ func (x *CheckProblem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckProblem.ProtoReflect.Descriptor instead.
 func (*CheckProblem) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{254}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{255}
 }
 
 func (x *CheckProblem) GetKind() string {
@@ -16446,7 +16545,7 @@ type InPartsRequest struct {
 
 func (x *InPartsRequest) Reset() {
 	*x = InPartsRequest{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16458,7 +16557,7 @@ func (x *InPartsRequest) String() string {
 func (*InPartsRequest) ProtoMessage() {}
 
 func (x *InPartsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[255]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16471,7 +16570,7 @@ func (x *InPartsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InPartsRequest.ProtoReflect.Descriptor instead.
 func (*InPartsRequest) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{255}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{256}
 }
 
 func (x *InPartsRequest) GetMethod() string {
@@ -16500,7 +16599,7 @@ type AnswerPart struct {
 
 func (x *AnswerPart) Reset() {
 	*x = AnswerPart{}
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16512,7 +16611,7 @@ func (x *AnswerPart) String() string {
 func (*AnswerPart) ProtoMessage() {}
 
 func (x *AnswerPart) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[256]
+	mi := &file_cluster_clusterpb_cluster_proto_msgTypes[257]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16525,7 +16624,7 @@ func (x *AnswerPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerPart.ProtoReflect.Descriptor instead.
 func (*AnswerPart) Descriptor() ([]byte, []int) {
-	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{256}
+	return file_cluster_clusterpb_cluster_proto_rawDescGZIP(), []int{257}
 }
 
 func (x *AnswerPart) GetData() []byte {
@@ -16592,8 +16691,10 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x05error\x18\x02 \x01(\v2 .cadastre.cluster.v1.ErrorDetailH\x00R\x05error\x12?\n" +
 	"\n" +
 	"not_leader\x18\x03 \x01(\v2\x1e.cadastre.cluster.v1.NotLeaderH\x00R\tnotLeaderB\t\n" +
-	"\aoutcome\"\x12\n" +
-	"\x10ReadIndexRequest\")\n" +
+	"\aoutcome\"4\n" +
+	"\x10ReadIndexRequest\x12 \n" +
+	"\vcaller_term\x18\xd0\x05 \x01(\x04R\n" +
+	"callerTerm\")\n" +
 	"\x11ReadIndexResponse\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\"E\n" +
 	"\x12ConfirmTermRequest\x12\x1b\n" +
@@ -16635,8 +16736,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
 	"about_node\x18\x01 \x01(\tR\taboutNode\x12 \n" +
 	"\vwith_health\x18\x9c\x04 \x01(\bR\n" +
-	"withHealth\"\xf5\n" +
-	"\n" +
+	"withHealth\"\xd2\v\n" +
 	"\x0eStatusResponse\x12\x17\n" +
 	"\anode_id\x18\x01 \x01(\tR\x06nodeId\x12#\n" +
 	"\rapplied_index\x18\x02 \x01(\x04R\fappliedIndex\x12!\n" +
@@ -16678,8 +16778,19 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\fraft_address\x18\xb0\x01 \x01(\tR\vraftAddress\x12\"\n" +
 	"\fgrpc_address\x18\xb1\x01 \x01(\tR\vgrpcAddress\x12\x1d\n" +
 	"\tunreached\x18\xb2\x01 \x03(\tR\tunreached\x128\n" +
-	"\x06health\x18\x9c\x04 \x01(\v2\x1f.cadastre.cluster.v1.NodeHealthR\x06healthB\r\n" +
-	"\v_keeps_keys\"\xa4\x02\n" +
+	"\x06health\x18\x9c\x04 \x01(\v2\x1f.cadastre.cluster.v1.NodeHealthR\x06health\x12:\n" +
+	"\blocation\x18\xd0\x05 \x01(\v2\x1d.cadastre.cluster.v1.LocationR\blocation\x12\x1f\n" +
+	"\n" +
+	"succession\x18\xd1\x05 \x03(\tR\n" +
+	"successionB\r\n" +
+	"\v_keeps_keys\"\x83\x02\n" +
+	"\bLocation\x12\x12\n" +
+	"\x04site\x18\x01 \x01(\tR\x04site\x12'\n" +
+	"\x0fleader_priority\x18\x02 \x01(\rR\x0eleaderPriority\x12p\n" +
+	"\x17round_trip_microseconds\x18\x03 \x03(\v28.cadastre.cluster.v1.Location.RoundTripMicrosecondsEntryR\x15roundTripMicroseconds\x1aH\n" +
+	"\x1aRoundTripMicrosecondsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"\xa4\x02\n" +
 	"\n" +
 	"NodeHealth\x12<\n" +
 	"\bfindings\x18\x01 \x03(\v2 .cadastre.cluster.v1.NodeFindingR\bfindings\x12@\n" +
@@ -16887,7 +16998,7 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\bbase_url\x18\x02 \x01(\tR\abaseUrl\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\"&\n" +
 	"\x0eMembersRequest\x12\x14\n" +
-	"\x05local\x18\x01 \x01(\bR\x05local\"\x92\b\n" +
+	"\x05local\x18\x01 \x01(\bR\x05local\"\xce\b\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\x12!\n" +
@@ -16925,7 +17036,8 @@ const file_cluster_clusterpb_cluster_proto_rawDesc = "" +
 	"\x13append_microseconds\x18\xcf\x01 \x01(\x04R\x12appendMicroseconds\x12A\n" +
 	"\vold_clients\x18\xd2\x01 \x03(\v2\x1f.cadastre.cluster.v1.SeenClientR\n" +
 	"oldClients\x128\n" +
-	"\x06health\x18\x9c\x04 \x01(\v2\x1f.cadastre.cluster.v1.NodeHealthR\x06health\"\xa5\x01\n" +
+	"\x06health\x18\x9c\x04 \x01(\v2\x1f.cadastre.cluster.v1.NodeHealthR\x06health\x12:\n" +
+	"\blocation\x18\xd0\x05 \x01(\v2\x1d.cadastre.cluster.v1.LocationR\blocation\"\xa5\x01\n" +
 	"\x0fMembersResponse\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x1f\n" +
@@ -17934,7 +18046,7 @@ func file_cluster_clusterpb_cluster_proto_rawDescGZIP() []byte {
 }
 
 var file_cluster_clusterpb_cluster_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 259)
+var file_cluster_clusterpb_cluster_proto_msgTypes = make([]protoimpl.MessageInfo, 261)
 var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(GossipKeyChange)(0),               // 0: cadastre.cluster.v1.GossipKeyChange
 	(Event_Kind)(0),                    // 1: cadastre.cluster.v1.Event.Kind
@@ -17971,579 +18083,584 @@ var file_cluster_clusterpb_cluster_proto_goTypes = []any{
 	(*RemovedResponse)(nil),            // 32: cadastre.cluster.v1.RemovedResponse
 	(*StatusRequest)(nil),              // 33: cadastre.cluster.v1.StatusRequest
 	(*StatusResponse)(nil),             // 34: cadastre.cluster.v1.StatusResponse
-	(*NodeHealth)(nil),                 // 35: cadastre.cluster.v1.NodeHealth
-	(*NodeFinding)(nil),                // 36: cadastre.cluster.v1.NodeFinding
-	(*ClientCertificate)(nil),          // 37: cadastre.cluster.v1.ClientCertificate
-	(*RefusedClone)(nil),               // 38: cadastre.cluster.v1.RefusedClone
-	(*SeenClient)(nil),                 // 39: cadastre.cluster.v1.SeenClient
-	(*ServiceCertificate)(nil),         // 40: cadastre.cluster.v1.ServiceCertificate
-	(*ErasurePlanRequest)(nil),         // 41: cadastre.cluster.v1.ErasurePlanRequest
-	(*ErasurePlanResponse)(nil),        // 42: cadastre.cluster.v1.ErasurePlanResponse
-	(*PlannedErasure)(nil),             // 43: cadastre.cluster.v1.PlannedErasure
-	(*ErasuresRequest)(nil),            // 44: cadastre.cluster.v1.ErasuresRequest
-	(*ErasuresResponse)(nil),           // 45: cadastre.cluster.v1.ErasuresResponse
-	(*ErasureRecord)(nil),              // 46: cadastre.cluster.v1.ErasureRecord
-	(*RetentionRequest)(nil),           // 47: cadastre.cluster.v1.RetentionRequest
-	(*RetentionResponse)(nil),          // 48: cadastre.cluster.v1.RetentionResponse
-	(*BackupState)(nil),                // 49: cadastre.cluster.v1.BackupState
-	(*SeedSourcesRequest)(nil),         // 50: cadastre.cluster.v1.SeedSourcesRequest
-	(*SeedSourcesResponse)(nil),        // 51: cadastre.cluster.v1.SeedSourcesResponse
-	(*SeedSource)(nil),                 // 52: cadastre.cluster.v1.SeedSource
-	(*SeedManifestRequest)(nil),        // 53: cadastre.cluster.v1.SeedManifestRequest
-	(*SeedManifestPart)(nil),           // 54: cadastre.cluster.v1.SeedManifestPart
-	(*SeedFile)(nil),                   // 55: cadastre.cluster.v1.SeedFile
-	(*SeedReadRequest)(nil),            // 56: cadastre.cluster.v1.SeedReadRequest
-	(*SeedChunk)(nil),                  // 57: cadastre.cluster.v1.SeedChunk
-	(*SeedReleaseRequest)(nil),         // 58: cadastre.cluster.v1.SeedReleaseRequest
-	(*SeedReleaseResponse)(nil),        // 59: cadastre.cluster.v1.SeedReleaseResponse
-	(*SeedHoldRequest)(nil),            // 60: cadastre.cluster.v1.SeedHoldRequest
-	(*SeedHoldResponse)(nil),           // 61: cadastre.cluster.v1.SeedHoldResponse
-	(*SeedHashRequest)(nil),            // 62: cadastre.cluster.v1.SeedHashRequest
-	(*SeedHashResponse)(nil),           // 63: cadastre.cluster.v1.SeedHashResponse
-	(*ReadConsistency)(nil),            // 64: cadastre.cluster.v1.ReadConsistency
-	(*ReadObjectRequest)(nil),          // 65: cadastre.cluster.v1.ReadObjectRequest
-	(*ReadObjectResponse)(nil),         // 66: cadastre.cluster.v1.ReadObjectResponse
-	(*ZoneKey)(nil),                    // 67: cadastre.cluster.v1.ZoneKey
-	(*KeyGenerateRequest)(nil),         // 68: cadastre.cluster.v1.KeyGenerateRequest
-	(*KeyGenerateResponse)(nil),        // 69: cadastre.cluster.v1.KeyGenerateResponse
-	(*KeyListRequest)(nil),             // 70: cadastre.cluster.v1.KeyListRequest
-	(*KeyListResponse)(nil),            // 71: cadastre.cluster.v1.KeyListResponse
-	(*KeyImportRequest)(nil),           // 72: cadastre.cluster.v1.KeyImportRequest
-	(*KeyPair)(nil),                    // 73: cadastre.cluster.v1.KeyPair
-	(*KeyImportResponse)(nil),          // 74: cadastre.cluster.v1.KeyImportResponse
-	(*KeyRollRequest)(nil),             // 75: cadastre.cluster.v1.KeyRollRequest
-	(*KeyRollResponse)(nil),            // 76: cadastre.cluster.v1.KeyRollResponse
-	(*KeyEvent)(nil),                   // 77: cadastre.cluster.v1.KeyEvent
-	(*ExecuteRequest)(nil),             // 78: cadastre.cluster.v1.ExecuteRequest
-	(*KeptOfPerson)(nil),               // 79: cadastre.cluster.v1.KeptOfPerson
-	(*ExecuteResponse)(nil),            // 80: cadastre.cluster.v1.ExecuteResponse
-	(*ConsoleTicketRequest)(nil),       // 81: cadastre.cluster.v1.ConsoleTicketRequest
-	(*ConsoleTicketResponse)(nil),      // 82: cadastre.cluster.v1.ConsoleTicketResponse
-	(*MembersRequest)(nil),             // 83: cadastre.cluster.v1.MembersRequest
-	(*Member)(nil),                     // 84: cadastre.cluster.v1.Member
-	(*MembersResponse)(nil),            // 85: cadastre.cluster.v1.MembersResponse
-	(*TLD)(nil),                        // 86: cadastre.cluster.v1.TLD
-	(*GetTLDRequest)(nil),              // 87: cadastre.cluster.v1.GetTLDRequest
-	(*ListTLDsRequest)(nil),            // 88: cadastre.cluster.v1.ListTLDsRequest
-	(*ListLabelsRequest)(nil),          // 89: cadastre.cluster.v1.ListLabelsRequest
-	(*ListLabelsResponse)(nil),         // 90: cadastre.cluster.v1.ListLabelsResponse
-	(*CountMisfitsRequest)(nil),        // 91: cadastre.cluster.v1.CountMisfitsRequest
-	(*CountMisfitsResponse)(nil),       // 92: cadastre.cluster.v1.CountMisfitsResponse
-	(*Misfit)(nil),                     // 93: cadastre.cluster.v1.Misfit
-	(*HostUsersRequest)(nil),           // 94: cadastre.cluster.v1.HostUsersRequest
-	(*HostUsersResponse)(nil),          // 95: cadastre.cluster.v1.HostUsersResponse
-	(*HostUser)(nil),                   // 96: cadastre.cluster.v1.HostUser
-	(*ListTLDsResponse)(nil),           // 97: cadastre.cluster.v1.ListTLDsResponse
-	(*Registrar)(nil),                  // 98: cadastre.cluster.v1.Registrar
-	(*DisclosureGrantsRequest)(nil),    // 99: cadastre.cluster.v1.DisclosureGrantsRequest
-	(*DisclosureGrantsResponse)(nil),   // 100: cadastre.cluster.v1.DisclosureGrantsResponse
-	(*DisclosureGrantRecord)(nil),      // 101: cadastre.cluster.v1.DisclosureGrantRecord
-	(*DisclosuresRequest)(nil),         // 102: cadastre.cluster.v1.DisclosuresRequest
-	(*DisclosuresResponse)(nil),        // 103: cadastre.cluster.v1.DisclosuresResponse
-	(*DisclosureEntry)(nil),            // 104: cadastre.cluster.v1.DisclosureEntry
-	(*DataRequestsRequest)(nil),        // 105: cadastre.cluster.v1.DataRequestsRequest
-	(*DataRequestsResponse)(nil),       // 106: cadastre.cluster.v1.DataRequestsResponse
-	(*DataRequest)(nil),                // 107: cadastre.cluster.v1.DataRequest
-	(*ExportContactRequest)(nil),       // 108: cadastre.cluster.v1.ExportContactRequest
-	(*ExportContactResponse)(nil),      // 109: cadastre.cluster.v1.ExportContactResponse
-	(*GetRegistrarRequest)(nil),        // 110: cadastre.cluster.v1.GetRegistrarRequest
-	(*ListRegistrarsRequest)(nil),      // 111: cadastre.cluster.v1.ListRegistrarsRequest
-	(*ListRegistrarsResponse)(nil),     // 112: cadastre.cluster.v1.ListRegistrarsResponse
-	(*CreateTokenRequest)(nil),         // 113: cadastre.cluster.v1.CreateTokenRequest
-	(*CreateTokenResponse)(nil),        // 114: cadastre.cluster.v1.CreateTokenResponse
-	(*TransferLeaderRequest)(nil),      // 115: cadastre.cluster.v1.TransferLeaderRequest
-	(*TransferLeaderResponse)(nil),     // 116: cadastre.cluster.v1.TransferLeaderResponse
-	(*RemoveRequest)(nil),              // 117: cadastre.cluster.v1.RemoveRequest
-	(*RemoveResponse)(nil),             // 118: cadastre.cluster.v1.RemoveResponse
-	(*ClockGetRequest)(nil),            // 119: cadastre.cluster.v1.ClockGetRequest
-	(*ClockGetResponse)(nil),           // 120: cadastre.cluster.v1.ClockGetResponse
-	(*WaitSettledRequest)(nil),         // 121: cadastre.cluster.v1.WaitSettledRequest
-	(*WaitSettledResponse)(nil),        // 122: cadastre.cluster.v1.WaitSettledResponse
-	(*StateHashRequest)(nil),           // 123: cadastre.cluster.v1.StateHashRequest
-	(*StateHashResponse)(nil),          // 124: cadastre.cluster.v1.StateHashResponse
-	(*BackupRequest)(nil),              // 125: cadastre.cluster.v1.BackupRequest
-	(*ReportRequest)(nil),              // 126: cadastre.cluster.v1.ReportRequest
-	(*ReportChunk)(nil),                // 127: cadastre.cluster.v1.ReportChunk
-	(*ReportSummary)(nil),              // 128: cadastre.cluster.v1.ReportSummary
-	(*ReportSendResponse)(nil),         // 129: cadastre.cluster.v1.ReportSendResponse
-	(*ActivityRequest)(nil),            // 130: cadastre.cluster.v1.ActivityRequest
-	(*ActivityResponse)(nil),           // 131: cadastre.cluster.v1.ActivityResponse
-	(*GatherActivityRequest)(nil),      // 132: cadastre.cluster.v1.GatherActivityRequest
-	(*GatherActivityResponse)(nil),     // 133: cadastre.cluster.v1.GatherActivityResponse
-	(*LedgerRequest)(nil),              // 134: cadastre.cluster.v1.LedgerRequest
-	(*LedgerChunk)(nil),                // 135: cadastre.cluster.v1.LedgerChunk
-	(*LedgerEntry)(nil),                // 136: cadastre.cluster.v1.LedgerEntry
-	(*HistoryRequest)(nil),             // 137: cadastre.cluster.v1.HistoryRequest
-	(*HistoryChunk)(nil),               // 138: cadastre.cluster.v1.HistoryChunk
-	(*ObjectVersion)(nil),              // 139: cadastre.cluster.v1.ObjectVersion
-	(*RegistrarActivityRequest)(nil),   // 140: cadastre.cluster.v1.RegistrarActivityRequest
-	(*RegistrarActivityResponse)(nil),  // 141: cadastre.cluster.v1.RegistrarActivityResponse
-	(*RefusedCommand)(nil),             // 142: cadastre.cluster.v1.RefusedCommand
-	(*RefusedCount)(nil),               // 143: cadastre.cluster.v1.RefusedCount
-	(*UsedCertificate)(nil),            // 144: cadastre.cluster.v1.UsedCertificate
-	(*ObjectFact)(nil),                 // 145: cadastre.cluster.v1.ObjectFact
-	(*AllocationTokensRequest)(nil),    // 146: cadastre.cluster.v1.AllocationTokensRequest
-	(*AllocationTokensChunk)(nil),      // 147: cadastre.cluster.v1.AllocationTokensChunk
-	(*AllocationToken)(nil),            // 148: cadastre.cluster.v1.AllocationToken
-	(*ApplicationsRequest)(nil),        // 149: cadastre.cluster.v1.ApplicationsRequest
-	(*ApplicationsChunk)(nil),          // 150: cadastre.cluster.v1.ApplicationsChunk
-	(*Application)(nil),                // 151: cadastre.cluster.v1.Application
-	(*FeaturesRequest)(nil),            // 152: cadastre.cluster.v1.FeaturesRequest
-	(*MemberFeatures)(nil),             // 153: cadastre.cluster.v1.MemberFeatures
-	(*FeaturesResponse)(nil),           // 154: cadastre.cluster.v1.FeaturesResponse
-	(*RaiseLevelRequest)(nil),          // 155: cadastre.cluster.v1.RaiseLevelRequest
-	(*RaiseLevelResponse)(nil),         // 156: cadastre.cluster.v1.RaiseLevelResponse
-	(*MaintenanceListRequest)(nil),     // 157: cadastre.cluster.v1.MaintenanceListRequest
-	(*MaintenanceListResponse)(nil),    // 158: cadastre.cluster.v1.MaintenanceListResponse
-	(*MaintenanceShowRequest)(nil),     // 159: cadastre.cluster.v1.MaintenanceShowRequest
-	(*MaintenanceShowResponse)(nil),    // 160: cadastre.cluster.v1.MaintenanceShowResponse
-	(*MaintenanceRecord)(nil),          // 161: cadastre.cluster.v1.MaintenanceRecord
-	(*MaintenanceVersion)(nil),         // 162: cadastre.cluster.v1.MaintenanceVersion
-	(*ChangeRoleRequest)(nil),          // 163: cadastre.cluster.v1.ChangeRoleRequest
-	(*ChangeRoleResponse)(nil),         // 164: cadastre.cluster.v1.ChangeRoleResponse
-	(*SetRoleRequest)(nil),             // 165: cadastre.cluster.v1.SetRoleRequest
-	(*AnnounceRequest)(nil),            // 166: cadastre.cluster.v1.AnnounceRequest
-	(*AnnounceResponse)(nil),           // 167: cadastre.cluster.v1.AnnounceResponse
-	(*RevokeOperatorRequest)(nil),      // 168: cadastre.cluster.v1.RevokeOperatorRequest
-	(*RevokeOperatorResponse)(nil),     // 169: cadastre.cluster.v1.RevokeOperatorResponse
-	(*ListRevokedRequest)(nil),         // 170: cadastre.cluster.v1.ListRevokedRequest
-	(*ListPeopleRequest)(nil),          // 171: cadastre.cluster.v1.ListPeopleRequest
-	(*ListCasesRequest)(nil),           // 172: cadastre.cluster.v1.ListCasesRequest
-	(*ListCasesResponse)(nil),          // 173: cadastre.cluster.v1.ListCasesResponse
-	(*CaseFile)(nil),                   // 174: cadastre.cluster.v1.CaseFile
-	(*CaseNamesRequest)(nil),           // 175: cadastre.cluster.v1.CaseNamesRequest
-	(*CaseNamesResponse)(nil),          // 176: cadastre.cluster.v1.CaseNamesResponse
-	(*CaseName)(nil),                   // 177: cadastre.cluster.v1.CaseName
-	(*ListProposalsRequest)(nil),       // 178: cadastre.cluster.v1.ListProposalsRequest
-	(*ListProposalsResponse)(nil),      // 179: cadastre.cluster.v1.ListProposalsResponse
-	(*Proposal)(nil),                   // 180: cadastre.cluster.v1.Proposal
-	(*DecideProposalRequest)(nil),      // 181: cadastre.cluster.v1.DecideProposalRequest
-	(*DecideProposalResponse)(nil),     // 182: cadastre.cluster.v1.DecideProposalResponse
-	(*Person)(nil),                     // 183: cadastre.cluster.v1.Person
-	(*ListPeopleResponse)(nil),         // 184: cadastre.cluster.v1.ListPeopleResponse
-	(*RevokedCertificate)(nil),         // 185: cadastre.cluster.v1.RevokedCertificate
-	(*ListRevokedResponse)(nil),        // 186: cadastre.cluster.v1.ListRevokedResponse
-	(*TrustRequest)(nil),               // 187: cadastre.cluster.v1.TrustRequest
-	(*MemberTrust)(nil),                // 188: cadastre.cluster.v1.MemberTrust
-	(*TrustResponse)(nil),              // 189: cadastre.cluster.v1.TrustResponse
-	(*PutTrustRequest)(nil),            // 190: cadastre.cluster.v1.PutTrustRequest
-	(*PutTrustResponse)(nil),           // 191: cadastre.cluster.v1.PutTrustResponse
-	(*RequestCertificateRequest)(nil),  // 192: cadastre.cluster.v1.RequestCertificateRequest
-	(*RequestCertificateResponse)(nil), // 193: cadastre.cluster.v1.RequestCertificateResponse
-	(*InstallCertificateRequest)(nil),  // 194: cadastre.cluster.v1.InstallCertificateRequest
-	(*InstallCertificateResponse)(nil), // 195: cadastre.cluster.v1.InstallCertificateResponse
-	(*RenewCertificateRequest)(nil),    // 196: cadastre.cluster.v1.RenewCertificateRequest
-	(*RenewCertificateResponse)(nil),   // 197: cadastre.cluster.v1.RenewCertificateResponse
-	(*OverviewRequest)(nil),            // 198: cadastre.cluster.v1.OverviewRequest
-	(*OverviewResponse)(nil),           // 199: cadastre.cluster.v1.OverviewResponse
-	(*LastHourRequest)(nil),            // 200: cadastre.cluster.v1.LastHourRequest
-	(*NodeHour)(nil),                   // 201: cadastre.cluster.v1.NodeHour
-	(*Figures)(nil),                    // 202: cadastre.cluster.v1.Figures
-	(*Event)(nil),                      // 203: cadastre.cluster.v1.Event
-	(*ChangeGossipKeyRequest)(nil),     // 204: cadastre.cluster.v1.ChangeGossipKeyRequest
-	(*ChangeGossipKeyResponse)(nil),    // 205: cadastre.cluster.v1.ChangeGossipKeyResponse
-	(*GossipKeysRequest)(nil),          // 206: cadastre.cluster.v1.GossipKeysRequest
-	(*GossipKeysResponse)(nil),         // 207: cadastre.cluster.v1.GossipKeysResponse
-	(*RotateGossipRequest)(nil),        // 208: cadastre.cluster.v1.RotateGossipRequest
-	(*RotateGossipResponse)(nil),       // 209: cadastre.cluster.v1.RotateGossipResponse
-	(*ZoneSecondariesRequest)(nil),     // 210: cadastre.cluster.v1.ZoneSecondariesRequest
-	(*ZoneSecondariesResponse)(nil),    // 211: cadastre.cluster.v1.ZoneSecondariesResponse
-	(*ZoneSecondary)(nil),              // 212: cadastre.cluster.v1.ZoneSecondary
-	(*ZoneStatusRequest)(nil),          // 213: cadastre.cluster.v1.ZoneStatusRequest
-	(*ZoneStatusResponse)(nil),         // 214: cadastre.cluster.v1.ZoneStatusResponse
-	(*ZoneStatus)(nil),                 // 215: cadastre.cluster.v1.ZoneStatus
-	(*ZoneExportRequest)(nil),          // 216: cadastre.cluster.v1.ZoneExportRequest
-	(*ZoneExportChunk)(nil),            // 217: cadastre.cluster.v1.ZoneExportChunk
-	(*ZoneImportRequest)(nil),          // 218: cadastre.cluster.v1.ZoneImportRequest
-	(*ZoneImportResponse)(nil),         // 219: cadastre.cluster.v1.ZoneImportResponse
-	(*ClockConfirmRequest)(nil),        // 220: cadastre.cluster.v1.ClockConfirmRequest
-	(*ClockConfirmResponse)(nil),       // 221: cadastre.cluster.v1.ClockConfirmResponse
-	(*ExplainNameRequest)(nil),         // 222: cadastre.cluster.v1.ExplainNameRequest
-	(*ExplainNameResponse)(nil),        // 223: cadastre.cluster.v1.ExplainNameResponse
-	(*DomainDeletion)(nil),             // 224: cadastre.cluster.v1.DomainDeletion
-	(*DelegatedServer)(nil),            // 225: cadastre.cluster.v1.DelegatedServer
-	(*Delegation)(nil),                 // 226: cadastre.cluster.v1.Delegation
-	(*DelegationTest)(nil),             // 227: cadastre.cluster.v1.DelegationTest
-	(*ServerAnswer)(nil),               // 228: cadastre.cluster.v1.ServerAnswer
-	(*ProbeRequest)(nil),               // 229: cadastre.cluster.v1.ProbeRequest
-	(*ProbeResponse)(nil),              // 230: cadastre.cluster.v1.ProbeResponse
-	(*TestDelegationRequest)(nil),      // 231: cadastre.cluster.v1.TestDelegationRequest
-	(*TestDelegationResponse)(nil),     // 232: cadastre.cluster.v1.TestDelegationResponse
-	(*ZoneHealthRequest)(nil),          // 233: cadastre.cluster.v1.ZoneHealthRequest
-	(*ZoneHealthResponse)(nil),         // 234: cadastre.cluster.v1.ZoneHealthResponse
-	(*FailingDelegation)(nil),          // 235: cadastre.cluster.v1.FailingDelegation
-	(*AuditRequest)(nil),               // 236: cadastre.cluster.v1.AuditRequest
-	(*AuditResponse)(nil),              // 237: cadastre.cluster.v1.AuditResponse
-	(*AuditedChange)(nil),              // 238: cadastre.cluster.v1.AuditedChange
-	(*ListParameter)(nil),              // 239: cadastre.cluster.v1.ListParameter
-	(*ListObjectsRequest)(nil),         // 240: cadastre.cluster.v1.ListObjectsRequest
-	(*ListObjectsChunk)(nil),           // 241: cadastre.cluster.v1.ListObjectsChunk
-	(*ListedObject)(nil),               // 242: cadastre.cluster.v1.ListedObject
-	(*CountDomainsRequest)(nil),        // 243: cadastre.cluster.v1.CountDomainsRequest
-	(*CountDomainsResponse)(nil),       // 244: cadastre.cluster.v1.CountDomainsResponse
-	(*DomainCount)(nil),                // 245: cadastre.cluster.v1.DomainCount
-	(*EscrowWriteRequest)(nil),         // 246: cadastre.cluster.v1.EscrowWriteRequest
-	(*EscrowStatusRequest)(nil),        // 247: cadastre.cluster.v1.EscrowStatusRequest
-	(*EscrowStatusResponse)(nil),       // 248: cadastre.cluster.v1.EscrowStatusResponse
-	(*EscrowStanding)(nil),             // 249: cadastre.cluster.v1.EscrowStanding
-	(*EscrowDeposit)(nil),              // 250: cadastre.cluster.v1.EscrowDeposit
-	(*EscrowWriteChunk)(nil),           // 251: cadastre.cluster.v1.EscrowWriteChunk
-	(*EscrowSummary)(nil),              // 252: cadastre.cluster.v1.EscrowSummary
-	(*EscrowCount)(nil),                // 253: cadastre.cluster.v1.EscrowCount
-	(*CheckRequest)(nil),               // 254: cadastre.cluster.v1.CheckRequest
-	(*CheckChunk)(nil),                 // 255: cadastre.cluster.v1.CheckChunk
-	(*CheckProblem)(nil),               // 256: cadastre.cluster.v1.CheckProblem
-	(*InPartsRequest)(nil),             // 257: cadastre.cluster.v1.InPartsRequest
-	(*AnswerPart)(nil),                 // 258: cadastre.cluster.v1.AnswerPart
-	nil,                                // 259: cadastre.cluster.v1.OverviewResponse.KeysEntry
-	nil,                                // 260: cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	(*fsmpb.Command)(nil),              // 261: cadastre.fsm.v1.Command
-	(*fsmpb.Result)(nil),               // 262: cadastre.fsm.v1.Result
-	(*fsmpb.Node)(nil),                 // 263: cadastre.fsm.v1.Node
-	(*fsmpb.Actor)(nil),                // 264: cadastre.fsm.v1.Actor
-	(*fsmpb.ContactErase)(nil),         // 265: cadastre.fsm.v1.ContactErase
-	(*fsmpb.Erasure)(nil),              // 266: cadastre.fsm.v1.Erasure
-	(*fsmpb.RetentionSet)(nil),         // 267: cadastre.fsm.v1.RetentionSet
-	(*fsmpb.TLDPolicy)(nil),            // 268: cadastre.fsm.v1.TLDPolicy
-	(*fsmpb.PremiumName)(nil),          // 269: cadastre.fsm.v1.PremiumName
-	(*fsmpb.RegistrarPublic)(nil),      // 270: cadastre.fsm.v1.RegistrarPublic
-	(*fsmpb.DisclosureGrant)(nil),      // 271: cadastre.fsm.v1.DisclosureGrant
-	(*fsmpb.ActivityBatch)(nil),        // 272: cadastre.fsm.v1.ActivityBatch
-	(*fsmpb.MaintenanceItem)(nil),      // 273: cadastre.fsm.v1.MaintenanceItem
-	(*fsmpb.ApprovalRules)(nil),        // 274: cadastre.fsm.v1.ApprovalRules
-	(*fsmpb.HostAttribute)(nil),        // 275: cadastre.fsm.v1.HostAttribute
-	(*fsmpb.DelegationSigner)(nil),     // 276: cadastre.fsm.v1.DelegationSigner
-	(*fsmpb.DelegationFinding)(nil),    // 277: cadastre.fsm.v1.DelegationFinding
+	(*Location)(nil),                   // 35: cadastre.cluster.v1.Location
+	(*NodeHealth)(nil),                 // 36: cadastre.cluster.v1.NodeHealth
+	(*NodeFinding)(nil),                // 37: cadastre.cluster.v1.NodeFinding
+	(*ClientCertificate)(nil),          // 38: cadastre.cluster.v1.ClientCertificate
+	(*RefusedClone)(nil),               // 39: cadastre.cluster.v1.RefusedClone
+	(*SeenClient)(nil),                 // 40: cadastre.cluster.v1.SeenClient
+	(*ServiceCertificate)(nil),         // 41: cadastre.cluster.v1.ServiceCertificate
+	(*ErasurePlanRequest)(nil),         // 42: cadastre.cluster.v1.ErasurePlanRequest
+	(*ErasurePlanResponse)(nil),        // 43: cadastre.cluster.v1.ErasurePlanResponse
+	(*PlannedErasure)(nil),             // 44: cadastre.cluster.v1.PlannedErasure
+	(*ErasuresRequest)(nil),            // 45: cadastre.cluster.v1.ErasuresRequest
+	(*ErasuresResponse)(nil),           // 46: cadastre.cluster.v1.ErasuresResponse
+	(*ErasureRecord)(nil),              // 47: cadastre.cluster.v1.ErasureRecord
+	(*RetentionRequest)(nil),           // 48: cadastre.cluster.v1.RetentionRequest
+	(*RetentionResponse)(nil),          // 49: cadastre.cluster.v1.RetentionResponse
+	(*BackupState)(nil),                // 50: cadastre.cluster.v1.BackupState
+	(*SeedSourcesRequest)(nil),         // 51: cadastre.cluster.v1.SeedSourcesRequest
+	(*SeedSourcesResponse)(nil),        // 52: cadastre.cluster.v1.SeedSourcesResponse
+	(*SeedSource)(nil),                 // 53: cadastre.cluster.v1.SeedSource
+	(*SeedManifestRequest)(nil),        // 54: cadastre.cluster.v1.SeedManifestRequest
+	(*SeedManifestPart)(nil),           // 55: cadastre.cluster.v1.SeedManifestPart
+	(*SeedFile)(nil),                   // 56: cadastre.cluster.v1.SeedFile
+	(*SeedReadRequest)(nil),            // 57: cadastre.cluster.v1.SeedReadRequest
+	(*SeedChunk)(nil),                  // 58: cadastre.cluster.v1.SeedChunk
+	(*SeedReleaseRequest)(nil),         // 59: cadastre.cluster.v1.SeedReleaseRequest
+	(*SeedReleaseResponse)(nil),        // 60: cadastre.cluster.v1.SeedReleaseResponse
+	(*SeedHoldRequest)(nil),            // 61: cadastre.cluster.v1.SeedHoldRequest
+	(*SeedHoldResponse)(nil),           // 62: cadastre.cluster.v1.SeedHoldResponse
+	(*SeedHashRequest)(nil),            // 63: cadastre.cluster.v1.SeedHashRequest
+	(*SeedHashResponse)(nil),           // 64: cadastre.cluster.v1.SeedHashResponse
+	(*ReadConsistency)(nil),            // 65: cadastre.cluster.v1.ReadConsistency
+	(*ReadObjectRequest)(nil),          // 66: cadastre.cluster.v1.ReadObjectRequest
+	(*ReadObjectResponse)(nil),         // 67: cadastre.cluster.v1.ReadObjectResponse
+	(*ZoneKey)(nil),                    // 68: cadastre.cluster.v1.ZoneKey
+	(*KeyGenerateRequest)(nil),         // 69: cadastre.cluster.v1.KeyGenerateRequest
+	(*KeyGenerateResponse)(nil),        // 70: cadastre.cluster.v1.KeyGenerateResponse
+	(*KeyListRequest)(nil),             // 71: cadastre.cluster.v1.KeyListRequest
+	(*KeyListResponse)(nil),            // 72: cadastre.cluster.v1.KeyListResponse
+	(*KeyImportRequest)(nil),           // 73: cadastre.cluster.v1.KeyImportRequest
+	(*KeyPair)(nil),                    // 74: cadastre.cluster.v1.KeyPair
+	(*KeyImportResponse)(nil),          // 75: cadastre.cluster.v1.KeyImportResponse
+	(*KeyRollRequest)(nil),             // 76: cadastre.cluster.v1.KeyRollRequest
+	(*KeyRollResponse)(nil),            // 77: cadastre.cluster.v1.KeyRollResponse
+	(*KeyEvent)(nil),                   // 78: cadastre.cluster.v1.KeyEvent
+	(*ExecuteRequest)(nil),             // 79: cadastre.cluster.v1.ExecuteRequest
+	(*KeptOfPerson)(nil),               // 80: cadastre.cluster.v1.KeptOfPerson
+	(*ExecuteResponse)(nil),            // 81: cadastre.cluster.v1.ExecuteResponse
+	(*ConsoleTicketRequest)(nil),       // 82: cadastre.cluster.v1.ConsoleTicketRequest
+	(*ConsoleTicketResponse)(nil),      // 83: cadastre.cluster.v1.ConsoleTicketResponse
+	(*MembersRequest)(nil),             // 84: cadastre.cluster.v1.MembersRequest
+	(*Member)(nil),                     // 85: cadastre.cluster.v1.Member
+	(*MembersResponse)(nil),            // 86: cadastre.cluster.v1.MembersResponse
+	(*TLD)(nil),                        // 87: cadastre.cluster.v1.TLD
+	(*GetTLDRequest)(nil),              // 88: cadastre.cluster.v1.GetTLDRequest
+	(*ListTLDsRequest)(nil),            // 89: cadastre.cluster.v1.ListTLDsRequest
+	(*ListLabelsRequest)(nil),          // 90: cadastre.cluster.v1.ListLabelsRequest
+	(*ListLabelsResponse)(nil),         // 91: cadastre.cluster.v1.ListLabelsResponse
+	(*CountMisfitsRequest)(nil),        // 92: cadastre.cluster.v1.CountMisfitsRequest
+	(*CountMisfitsResponse)(nil),       // 93: cadastre.cluster.v1.CountMisfitsResponse
+	(*Misfit)(nil),                     // 94: cadastre.cluster.v1.Misfit
+	(*HostUsersRequest)(nil),           // 95: cadastre.cluster.v1.HostUsersRequest
+	(*HostUsersResponse)(nil),          // 96: cadastre.cluster.v1.HostUsersResponse
+	(*HostUser)(nil),                   // 97: cadastre.cluster.v1.HostUser
+	(*ListTLDsResponse)(nil),           // 98: cadastre.cluster.v1.ListTLDsResponse
+	(*Registrar)(nil),                  // 99: cadastre.cluster.v1.Registrar
+	(*DisclosureGrantsRequest)(nil),    // 100: cadastre.cluster.v1.DisclosureGrantsRequest
+	(*DisclosureGrantsResponse)(nil),   // 101: cadastre.cluster.v1.DisclosureGrantsResponse
+	(*DisclosureGrantRecord)(nil),      // 102: cadastre.cluster.v1.DisclosureGrantRecord
+	(*DisclosuresRequest)(nil),         // 103: cadastre.cluster.v1.DisclosuresRequest
+	(*DisclosuresResponse)(nil),        // 104: cadastre.cluster.v1.DisclosuresResponse
+	(*DisclosureEntry)(nil),            // 105: cadastre.cluster.v1.DisclosureEntry
+	(*DataRequestsRequest)(nil),        // 106: cadastre.cluster.v1.DataRequestsRequest
+	(*DataRequestsResponse)(nil),       // 107: cadastre.cluster.v1.DataRequestsResponse
+	(*DataRequest)(nil),                // 108: cadastre.cluster.v1.DataRequest
+	(*ExportContactRequest)(nil),       // 109: cadastre.cluster.v1.ExportContactRequest
+	(*ExportContactResponse)(nil),      // 110: cadastre.cluster.v1.ExportContactResponse
+	(*GetRegistrarRequest)(nil),        // 111: cadastre.cluster.v1.GetRegistrarRequest
+	(*ListRegistrarsRequest)(nil),      // 112: cadastre.cluster.v1.ListRegistrarsRequest
+	(*ListRegistrarsResponse)(nil),     // 113: cadastre.cluster.v1.ListRegistrarsResponse
+	(*CreateTokenRequest)(nil),         // 114: cadastre.cluster.v1.CreateTokenRequest
+	(*CreateTokenResponse)(nil),        // 115: cadastre.cluster.v1.CreateTokenResponse
+	(*TransferLeaderRequest)(nil),      // 116: cadastre.cluster.v1.TransferLeaderRequest
+	(*TransferLeaderResponse)(nil),     // 117: cadastre.cluster.v1.TransferLeaderResponse
+	(*RemoveRequest)(nil),              // 118: cadastre.cluster.v1.RemoveRequest
+	(*RemoveResponse)(nil),             // 119: cadastre.cluster.v1.RemoveResponse
+	(*ClockGetRequest)(nil),            // 120: cadastre.cluster.v1.ClockGetRequest
+	(*ClockGetResponse)(nil),           // 121: cadastre.cluster.v1.ClockGetResponse
+	(*WaitSettledRequest)(nil),         // 122: cadastre.cluster.v1.WaitSettledRequest
+	(*WaitSettledResponse)(nil),        // 123: cadastre.cluster.v1.WaitSettledResponse
+	(*StateHashRequest)(nil),           // 124: cadastre.cluster.v1.StateHashRequest
+	(*StateHashResponse)(nil),          // 125: cadastre.cluster.v1.StateHashResponse
+	(*BackupRequest)(nil),              // 126: cadastre.cluster.v1.BackupRequest
+	(*ReportRequest)(nil),              // 127: cadastre.cluster.v1.ReportRequest
+	(*ReportChunk)(nil),                // 128: cadastre.cluster.v1.ReportChunk
+	(*ReportSummary)(nil),              // 129: cadastre.cluster.v1.ReportSummary
+	(*ReportSendResponse)(nil),         // 130: cadastre.cluster.v1.ReportSendResponse
+	(*ActivityRequest)(nil),            // 131: cadastre.cluster.v1.ActivityRequest
+	(*ActivityResponse)(nil),           // 132: cadastre.cluster.v1.ActivityResponse
+	(*GatherActivityRequest)(nil),      // 133: cadastre.cluster.v1.GatherActivityRequest
+	(*GatherActivityResponse)(nil),     // 134: cadastre.cluster.v1.GatherActivityResponse
+	(*LedgerRequest)(nil),              // 135: cadastre.cluster.v1.LedgerRequest
+	(*LedgerChunk)(nil),                // 136: cadastre.cluster.v1.LedgerChunk
+	(*LedgerEntry)(nil),                // 137: cadastre.cluster.v1.LedgerEntry
+	(*HistoryRequest)(nil),             // 138: cadastre.cluster.v1.HistoryRequest
+	(*HistoryChunk)(nil),               // 139: cadastre.cluster.v1.HistoryChunk
+	(*ObjectVersion)(nil),              // 140: cadastre.cluster.v1.ObjectVersion
+	(*RegistrarActivityRequest)(nil),   // 141: cadastre.cluster.v1.RegistrarActivityRequest
+	(*RegistrarActivityResponse)(nil),  // 142: cadastre.cluster.v1.RegistrarActivityResponse
+	(*RefusedCommand)(nil),             // 143: cadastre.cluster.v1.RefusedCommand
+	(*RefusedCount)(nil),               // 144: cadastre.cluster.v1.RefusedCount
+	(*UsedCertificate)(nil),            // 145: cadastre.cluster.v1.UsedCertificate
+	(*ObjectFact)(nil),                 // 146: cadastre.cluster.v1.ObjectFact
+	(*AllocationTokensRequest)(nil),    // 147: cadastre.cluster.v1.AllocationTokensRequest
+	(*AllocationTokensChunk)(nil),      // 148: cadastre.cluster.v1.AllocationTokensChunk
+	(*AllocationToken)(nil),            // 149: cadastre.cluster.v1.AllocationToken
+	(*ApplicationsRequest)(nil),        // 150: cadastre.cluster.v1.ApplicationsRequest
+	(*ApplicationsChunk)(nil),          // 151: cadastre.cluster.v1.ApplicationsChunk
+	(*Application)(nil),                // 152: cadastre.cluster.v1.Application
+	(*FeaturesRequest)(nil),            // 153: cadastre.cluster.v1.FeaturesRequest
+	(*MemberFeatures)(nil),             // 154: cadastre.cluster.v1.MemberFeatures
+	(*FeaturesResponse)(nil),           // 155: cadastre.cluster.v1.FeaturesResponse
+	(*RaiseLevelRequest)(nil),          // 156: cadastre.cluster.v1.RaiseLevelRequest
+	(*RaiseLevelResponse)(nil),         // 157: cadastre.cluster.v1.RaiseLevelResponse
+	(*MaintenanceListRequest)(nil),     // 158: cadastre.cluster.v1.MaintenanceListRequest
+	(*MaintenanceListResponse)(nil),    // 159: cadastre.cluster.v1.MaintenanceListResponse
+	(*MaintenanceShowRequest)(nil),     // 160: cadastre.cluster.v1.MaintenanceShowRequest
+	(*MaintenanceShowResponse)(nil),    // 161: cadastre.cluster.v1.MaintenanceShowResponse
+	(*MaintenanceRecord)(nil),          // 162: cadastre.cluster.v1.MaintenanceRecord
+	(*MaintenanceVersion)(nil),         // 163: cadastre.cluster.v1.MaintenanceVersion
+	(*ChangeRoleRequest)(nil),          // 164: cadastre.cluster.v1.ChangeRoleRequest
+	(*ChangeRoleResponse)(nil),         // 165: cadastre.cluster.v1.ChangeRoleResponse
+	(*SetRoleRequest)(nil),             // 166: cadastre.cluster.v1.SetRoleRequest
+	(*AnnounceRequest)(nil),            // 167: cadastre.cluster.v1.AnnounceRequest
+	(*AnnounceResponse)(nil),           // 168: cadastre.cluster.v1.AnnounceResponse
+	(*RevokeOperatorRequest)(nil),      // 169: cadastre.cluster.v1.RevokeOperatorRequest
+	(*RevokeOperatorResponse)(nil),     // 170: cadastre.cluster.v1.RevokeOperatorResponse
+	(*ListRevokedRequest)(nil),         // 171: cadastre.cluster.v1.ListRevokedRequest
+	(*ListPeopleRequest)(nil),          // 172: cadastre.cluster.v1.ListPeopleRequest
+	(*ListCasesRequest)(nil),           // 173: cadastre.cluster.v1.ListCasesRequest
+	(*ListCasesResponse)(nil),          // 174: cadastre.cluster.v1.ListCasesResponse
+	(*CaseFile)(nil),                   // 175: cadastre.cluster.v1.CaseFile
+	(*CaseNamesRequest)(nil),           // 176: cadastre.cluster.v1.CaseNamesRequest
+	(*CaseNamesResponse)(nil),          // 177: cadastre.cluster.v1.CaseNamesResponse
+	(*CaseName)(nil),                   // 178: cadastre.cluster.v1.CaseName
+	(*ListProposalsRequest)(nil),       // 179: cadastre.cluster.v1.ListProposalsRequest
+	(*ListProposalsResponse)(nil),      // 180: cadastre.cluster.v1.ListProposalsResponse
+	(*Proposal)(nil),                   // 181: cadastre.cluster.v1.Proposal
+	(*DecideProposalRequest)(nil),      // 182: cadastre.cluster.v1.DecideProposalRequest
+	(*DecideProposalResponse)(nil),     // 183: cadastre.cluster.v1.DecideProposalResponse
+	(*Person)(nil),                     // 184: cadastre.cluster.v1.Person
+	(*ListPeopleResponse)(nil),         // 185: cadastre.cluster.v1.ListPeopleResponse
+	(*RevokedCertificate)(nil),         // 186: cadastre.cluster.v1.RevokedCertificate
+	(*ListRevokedResponse)(nil),        // 187: cadastre.cluster.v1.ListRevokedResponse
+	(*TrustRequest)(nil),               // 188: cadastre.cluster.v1.TrustRequest
+	(*MemberTrust)(nil),                // 189: cadastre.cluster.v1.MemberTrust
+	(*TrustResponse)(nil),              // 190: cadastre.cluster.v1.TrustResponse
+	(*PutTrustRequest)(nil),            // 191: cadastre.cluster.v1.PutTrustRequest
+	(*PutTrustResponse)(nil),           // 192: cadastre.cluster.v1.PutTrustResponse
+	(*RequestCertificateRequest)(nil),  // 193: cadastre.cluster.v1.RequestCertificateRequest
+	(*RequestCertificateResponse)(nil), // 194: cadastre.cluster.v1.RequestCertificateResponse
+	(*InstallCertificateRequest)(nil),  // 195: cadastre.cluster.v1.InstallCertificateRequest
+	(*InstallCertificateResponse)(nil), // 196: cadastre.cluster.v1.InstallCertificateResponse
+	(*RenewCertificateRequest)(nil),    // 197: cadastre.cluster.v1.RenewCertificateRequest
+	(*RenewCertificateResponse)(nil),   // 198: cadastre.cluster.v1.RenewCertificateResponse
+	(*OverviewRequest)(nil),            // 199: cadastre.cluster.v1.OverviewRequest
+	(*OverviewResponse)(nil),           // 200: cadastre.cluster.v1.OverviewResponse
+	(*LastHourRequest)(nil),            // 201: cadastre.cluster.v1.LastHourRequest
+	(*NodeHour)(nil),                   // 202: cadastre.cluster.v1.NodeHour
+	(*Figures)(nil),                    // 203: cadastre.cluster.v1.Figures
+	(*Event)(nil),                      // 204: cadastre.cluster.v1.Event
+	(*ChangeGossipKeyRequest)(nil),     // 205: cadastre.cluster.v1.ChangeGossipKeyRequest
+	(*ChangeGossipKeyResponse)(nil),    // 206: cadastre.cluster.v1.ChangeGossipKeyResponse
+	(*GossipKeysRequest)(nil),          // 207: cadastre.cluster.v1.GossipKeysRequest
+	(*GossipKeysResponse)(nil),         // 208: cadastre.cluster.v1.GossipKeysResponse
+	(*RotateGossipRequest)(nil),        // 209: cadastre.cluster.v1.RotateGossipRequest
+	(*RotateGossipResponse)(nil),       // 210: cadastre.cluster.v1.RotateGossipResponse
+	(*ZoneSecondariesRequest)(nil),     // 211: cadastre.cluster.v1.ZoneSecondariesRequest
+	(*ZoneSecondariesResponse)(nil),    // 212: cadastre.cluster.v1.ZoneSecondariesResponse
+	(*ZoneSecondary)(nil),              // 213: cadastre.cluster.v1.ZoneSecondary
+	(*ZoneStatusRequest)(nil),          // 214: cadastre.cluster.v1.ZoneStatusRequest
+	(*ZoneStatusResponse)(nil),         // 215: cadastre.cluster.v1.ZoneStatusResponse
+	(*ZoneStatus)(nil),                 // 216: cadastre.cluster.v1.ZoneStatus
+	(*ZoneExportRequest)(nil),          // 217: cadastre.cluster.v1.ZoneExportRequest
+	(*ZoneExportChunk)(nil),            // 218: cadastre.cluster.v1.ZoneExportChunk
+	(*ZoneImportRequest)(nil),          // 219: cadastre.cluster.v1.ZoneImportRequest
+	(*ZoneImportResponse)(nil),         // 220: cadastre.cluster.v1.ZoneImportResponse
+	(*ClockConfirmRequest)(nil),        // 221: cadastre.cluster.v1.ClockConfirmRequest
+	(*ClockConfirmResponse)(nil),       // 222: cadastre.cluster.v1.ClockConfirmResponse
+	(*ExplainNameRequest)(nil),         // 223: cadastre.cluster.v1.ExplainNameRequest
+	(*ExplainNameResponse)(nil),        // 224: cadastre.cluster.v1.ExplainNameResponse
+	(*DomainDeletion)(nil),             // 225: cadastre.cluster.v1.DomainDeletion
+	(*DelegatedServer)(nil),            // 226: cadastre.cluster.v1.DelegatedServer
+	(*Delegation)(nil),                 // 227: cadastre.cluster.v1.Delegation
+	(*DelegationTest)(nil),             // 228: cadastre.cluster.v1.DelegationTest
+	(*ServerAnswer)(nil),               // 229: cadastre.cluster.v1.ServerAnswer
+	(*ProbeRequest)(nil),               // 230: cadastre.cluster.v1.ProbeRequest
+	(*ProbeResponse)(nil),              // 231: cadastre.cluster.v1.ProbeResponse
+	(*TestDelegationRequest)(nil),      // 232: cadastre.cluster.v1.TestDelegationRequest
+	(*TestDelegationResponse)(nil),     // 233: cadastre.cluster.v1.TestDelegationResponse
+	(*ZoneHealthRequest)(nil),          // 234: cadastre.cluster.v1.ZoneHealthRequest
+	(*ZoneHealthResponse)(nil),         // 235: cadastre.cluster.v1.ZoneHealthResponse
+	(*FailingDelegation)(nil),          // 236: cadastre.cluster.v1.FailingDelegation
+	(*AuditRequest)(nil),               // 237: cadastre.cluster.v1.AuditRequest
+	(*AuditResponse)(nil),              // 238: cadastre.cluster.v1.AuditResponse
+	(*AuditedChange)(nil),              // 239: cadastre.cluster.v1.AuditedChange
+	(*ListParameter)(nil),              // 240: cadastre.cluster.v1.ListParameter
+	(*ListObjectsRequest)(nil),         // 241: cadastre.cluster.v1.ListObjectsRequest
+	(*ListObjectsChunk)(nil),           // 242: cadastre.cluster.v1.ListObjectsChunk
+	(*ListedObject)(nil),               // 243: cadastre.cluster.v1.ListedObject
+	(*CountDomainsRequest)(nil),        // 244: cadastre.cluster.v1.CountDomainsRequest
+	(*CountDomainsResponse)(nil),       // 245: cadastre.cluster.v1.CountDomainsResponse
+	(*DomainCount)(nil),                // 246: cadastre.cluster.v1.DomainCount
+	(*EscrowWriteRequest)(nil),         // 247: cadastre.cluster.v1.EscrowWriteRequest
+	(*EscrowStatusRequest)(nil),        // 248: cadastre.cluster.v1.EscrowStatusRequest
+	(*EscrowStatusResponse)(nil),       // 249: cadastre.cluster.v1.EscrowStatusResponse
+	(*EscrowStanding)(nil),             // 250: cadastre.cluster.v1.EscrowStanding
+	(*EscrowDeposit)(nil),              // 251: cadastre.cluster.v1.EscrowDeposit
+	(*EscrowWriteChunk)(nil),           // 252: cadastre.cluster.v1.EscrowWriteChunk
+	(*EscrowSummary)(nil),              // 253: cadastre.cluster.v1.EscrowSummary
+	(*EscrowCount)(nil),                // 254: cadastre.cluster.v1.EscrowCount
+	(*CheckRequest)(nil),               // 255: cadastre.cluster.v1.CheckRequest
+	(*CheckChunk)(nil),                 // 256: cadastre.cluster.v1.CheckChunk
+	(*CheckProblem)(nil),               // 257: cadastre.cluster.v1.CheckProblem
+	(*InPartsRequest)(nil),             // 258: cadastre.cluster.v1.InPartsRequest
+	(*AnswerPart)(nil),                 // 259: cadastre.cluster.v1.AnswerPart
+	nil,                                // 260: cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
+	nil,                                // 261: cadastre.cluster.v1.OverviewResponse.KeysEntry
+	nil,                                // 262: cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	(*fsmpb.Command)(nil),              // 263: cadastre.fsm.v1.Command
+	(*fsmpb.Result)(nil),               // 264: cadastre.fsm.v1.Result
+	(*fsmpb.Node)(nil),                 // 265: cadastre.fsm.v1.Node
+	(*fsmpb.Actor)(nil),                // 266: cadastre.fsm.v1.Actor
+	(*fsmpb.ContactErase)(nil),         // 267: cadastre.fsm.v1.ContactErase
+	(*fsmpb.Erasure)(nil),              // 268: cadastre.fsm.v1.Erasure
+	(*fsmpb.RetentionSet)(nil),         // 269: cadastre.fsm.v1.RetentionSet
+	(*fsmpb.TLDPolicy)(nil),            // 270: cadastre.fsm.v1.TLDPolicy
+	(*fsmpb.PremiumName)(nil),          // 271: cadastre.fsm.v1.PremiumName
+	(*fsmpb.RegistrarPublic)(nil),      // 272: cadastre.fsm.v1.RegistrarPublic
+	(*fsmpb.DisclosureGrant)(nil),      // 273: cadastre.fsm.v1.DisclosureGrant
+	(*fsmpb.ActivityBatch)(nil),        // 274: cadastre.fsm.v1.ActivityBatch
+	(*fsmpb.MaintenanceItem)(nil),      // 275: cadastre.fsm.v1.MaintenanceItem
+	(*fsmpb.ApprovalRules)(nil),        // 276: cadastre.fsm.v1.ApprovalRules
+	(*fsmpb.HostAttribute)(nil),        // 277: cadastre.fsm.v1.HostAttribute
+	(*fsmpb.DelegationSigner)(nil),     // 278: cadastre.fsm.v1.DelegationSigner
+	(*fsmpb.DelegationFinding)(nil),    // 279: cadastre.fsm.v1.DelegationFinding
 }
 var file_cluster_clusterpb_cluster_proto_depIdxs = []int32{
 	8,   // 0: cadastre.cluster.v1.MeetRequest.nodes:type_name -> cadastre.cluster.v1.NodeAddress
 	8,   // 1: cadastre.cluster.v1.FindPeersRequest.peers:type_name -> cadastre.cluster.v1.NodeAddress
 	8,   // 2: cadastre.cluster.v1.FindPeersResponse.found:type_name -> cadastre.cluster.v1.NodeAddress
-	261, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
+	263, // 3: cadastre.cluster.v1.ProposeRequest.commands:type_name -> cadastre.fsm.v1.Command
 	19,  // 4: cadastre.cluster.v1.ProposeResponse.outcomes:type_name -> cadastre.cluster.v1.ProposeOutcome
-	262, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
+	264, // 5: cadastre.cluster.v1.ProposeOutcome.result:type_name -> cadastre.fsm.v1.Result
 	2,   // 6: cadastre.cluster.v1.ProposeOutcome.error:type_name -> cadastre.cluster.v1.ErrorDetail
 	3,   // 7: cadastre.cluster.v1.ProposeOutcome.not_leader:type_name -> cadastre.cluster.v1.NotLeader
-	263, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
-	264, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	40,  // 10: cadastre.cluster.v1.StatusResponse.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
-	49,  // 11: cadastre.cluster.v1.StatusResponse.backup:type_name -> cadastre.cluster.v1.BackupState
-	39,  // 12: cadastre.cluster.v1.StatusResponse.old_clients:type_name -> cadastre.cluster.v1.SeenClient
-	38,  // 13: cadastre.cluster.v1.StatusResponse.refused_clones:type_name -> cadastre.cluster.v1.RefusedClone
-	35,  // 14: cadastre.cluster.v1.StatusResponse.health:type_name -> cadastre.cluster.v1.NodeHealth
-	36,  // 15: cadastre.cluster.v1.NodeHealth.findings:type_name -> cadastre.cluster.v1.NodeFinding
-	37,  // 16: cadastre.cluster.v1.NodeHealth.clients:type_name -> cadastre.cluster.v1.ClientCertificate
-	265, // 17: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
-	43,  // 18: cadastre.cluster.v1.ErasurePlanResponse.contacts:type_name -> cadastre.cluster.v1.PlannedErasure
-	46,  // 19: cadastre.cluster.v1.ErasuresResponse.erasures:type_name -> cadastre.cluster.v1.ErasureRecord
-	266, // 20: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
-	267, // 21: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
-	267, // 22: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
-	52,  // 23: cadastre.cluster.v1.SeedSourcesResponse.sources:type_name -> cadastre.cluster.v1.SeedSource
-	55,  // 24: cadastre.cluster.v1.SeedManifestPart.files:type_name -> cadastre.cluster.v1.SeedFile
-	64,  // 25: cadastre.cluster.v1.ReadObjectRequest.consistency:type_name -> cadastre.cluster.v1.ReadConsistency
-	145, // 26: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
-	67,  // 27: cadastre.cluster.v1.KeyGenerateResponse.key:type_name -> cadastre.cluster.v1.ZoneKey
-	67,  // 28: cadastre.cluster.v1.KeyListResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	73,  // 29: cadastre.cluster.v1.KeyImportRequest.keys:type_name -> cadastre.cluster.v1.KeyPair
-	67,  // 30: cadastre.cluster.v1.KeyImportResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	67,  // 31: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
-	77,  // 32: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
-	261, // 33: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
-	79,  // 34: cadastre.cluster.v1.ExecuteRequest.keep:type_name -> cadastre.cluster.v1.KeptOfPerson
-	262, // 35: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
-	183, // 36: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
-	40,  // 37: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
-	49,  // 38: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
-	39,  // 39: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
-	35,  // 40: cadastre.cluster.v1.Member.health:type_name -> cadastre.cluster.v1.NodeHealth
-	84,  // 41: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
-	268, // 42: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	269, // 43: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
-	268, // 44: cadastre.cluster.v1.CountMisfitsRequest.policy:type_name -> cadastre.fsm.v1.TLDPolicy
-	93,  // 45: cadastre.cluster.v1.CountMisfitsResponse.misfits:type_name -> cadastre.cluster.v1.Misfit
-	96,  // 46: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
-	86,  // 47: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
-	270, // 48: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
-	101, // 49: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
-	271, // 50: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
-	104, // 51: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
-	107, // 52: cadastre.cluster.v1.DataRequestsResponse.requests:type_name -> cadastre.cluster.v1.DataRequest
-	98,  // 53: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
-	262, // 54: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
-	128, // 55: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	128, // 56: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
-	272, // 57: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
-	136, // 58: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
-	139, // 59: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
-	145, // 60: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
-	142, // 61: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
-	143, // 62: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
-	144, // 63: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
-	148, // 64: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
-	151, // 65: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
-	153, // 66: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
-	161, // 67: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	161, // 68: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	162, // 69: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
-	273, // 70: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
-	161, // 71: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
-	264, // 72: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	174, // 73: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
-	177, // 74: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
-	180, // 75: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
-	274, // 76: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
-	183, // 77: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
-	185, // 78: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
-	188, // 79: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
-	85,  // 80: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
-	201, // 81: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
-	215, // 82: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	259, // 83: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
-	212, // 84: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	202, // 85: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
-	203, // 86: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
-	260, // 87: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
-	84,  // 88: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
-	1,   // 89: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
-	0,   // 90: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
-	264, // 91: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
-	212, // 92: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
-	215, // 93: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
-	261, // 94: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
-	262, // 95: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
-	225, // 96: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
-	224, // 97: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
-	235, // 98: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	275, // 99: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	276, // 100: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	228, // 101: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
-	277, // 102: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	226, // 103: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
-	227, // 104: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	275, // 105: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
-	276, // 106: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
-	226, // 107: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
-	227, // 108: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
-	235, // 109: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
-	277, // 110: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
-	238, // 111: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
-	239, // 112: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	242, // 113: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
-	239, // 114: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
-	245, // 115: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
-	249, // 116: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
-	250, // 117: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
-	252, // 118: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
-	253, // 119: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
-	253, // 120: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
-	256, // 121: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
-	71,  // 122: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
-	17,  // 123: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
-	20,  // 124: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
-	22,  // 125: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
-	24,  // 126: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
-	27,  // 127: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
-	29,  // 128: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
-	115, // 129: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	31,  // 130: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
-	33,  // 131: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
-	140, // 132: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
-	200, // 133: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
-	196, // 134: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	163, // 135: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
-	166, // 136: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
-	204, // 137: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
-	206, // 138: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
-	50,  // 139: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
-	53,  // 140: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
-	56,  // 141: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
-	58,  // 142: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
-	60,  // 143: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
-	62,  // 144: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
-	13,  // 145: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
-	15,  // 146: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
-	130, // 147: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
-	132, // 148: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
-	9,   // 149: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
-	6,   // 150: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
-	4,   // 151: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
-	229, // 152: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
-	78,  // 153: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
-	83,  // 154: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
-	198, // 155: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
-	196, // 156: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
-	87,  // 157: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
-	88,  // 158: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
-	89,  // 159: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
-	91,  // 160: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
-	94,  // 161: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
-	110, // 162: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
-	111, // 163: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
-	113, // 164: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
-	115, // 165: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
-	117, // 166: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
-	119, // 167: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
-	121, // 168: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
-	123, // 169: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
-	125, // 170: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
-	134, // 171: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
-	126, // 172: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
-	126, // 173: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
-	72,  // 174: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
-	137, // 175: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
-	146, // 176: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
-	149, // 177: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
-	152, // 178: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
-	155, // 179: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
-	99,  // 180: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
-	102, // 181: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
-	105, // 182: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
-	108, // 183: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
-	157, // 184: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
-	159, // 185: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
-	165, // 186: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
-	168, // 187: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
-	170, // 188: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
-	171, // 189: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
-	81,  // 190: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
-	172, // 191: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
-	175, // 192: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
-	178, // 193: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
-	181, // 194: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
-	187, // 195: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
-	190, // 196: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
-	208, // 197: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
-	192, // 198: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
-	194, // 199: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
-	65,  // 200: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
-	68,  // 201: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
-	70,  // 202: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
-	75,  // 203: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
-	210, // 204: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
-	213, // 205: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
-	216, // 206: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
-	218, // 207: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
-	220, // 208: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
-	222, // 209: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
-	236, // 210: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
-	11,  // 211: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
-	240, // 212: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
-	243, // 213: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
-	231, // 214: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
-	233, // 215: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
-	247, // 216: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
-	246, // 217: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
-	254, // 218: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
-	41,  // 219: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
-	44,  // 220: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
-	47,  // 221: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
-	257, // 222: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
-	18,  // 223: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
-	21,  // 224: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
-	23,  // 225: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
-	25,  // 226: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
-	28,  // 227: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
-	30,  // 228: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
-	116, // 229: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	32,  // 230: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
-	34,  // 231: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
-	141, // 232: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
-	201, // 233: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
-	197, // 234: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	164, // 235: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	167, // 236: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
-	205, // 237: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
-	207, // 238: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
-	51,  // 239: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
-	54,  // 240: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
-	57,  // 241: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
-	59,  // 242: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
-	61,  // 243: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
-	63,  // 244: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
-	14,  // 245: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
-	16,  // 246: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
-	131, // 247: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
-	133, // 248: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
-	10,  // 249: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
-	7,   // 250: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
-	5,   // 251: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
-	230, // 252: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
-	80,  // 253: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
-	85,  // 254: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
-	199, // 255: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
-	197, // 256: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
-	86,  // 257: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
-	97,  // 258: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
-	90,  // 259: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
-	92,  // 260: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
-	95,  // 261: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
-	98,  // 262: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
-	112, // 263: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
-	114, // 264: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
-	116, // 265: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
-	118, // 266: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
-	120, // 267: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
-	122, // 268: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
-	124, // 269: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
-	26,  // 270: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
-	135, // 271: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
-	127, // 272: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
-	129, // 273: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
-	74,  // 274: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
-	138, // 275: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
-	147, // 276: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
-	150, // 277: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
-	154, // 278: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
-	156, // 279: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
-	100, // 280: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
-	103, // 281: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
-	106, // 282: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
-	109, // 283: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
-	158, // 284: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
-	160, // 285: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
-	164, // 286: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
-	169, // 287: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
-	186, // 288: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
-	184, // 289: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
-	82,  // 290: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
-	173, // 291: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
-	176, // 292: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
-	179, // 293: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
-	182, // 294: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
-	189, // 295: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
-	191, // 296: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
-	209, // 297: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
-	193, // 298: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
-	195, // 299: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
-	66,  // 300: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
-	69,  // 301: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
-	71,  // 302: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
-	76,  // 303: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
-	211, // 304: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
-	214, // 305: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
-	217, // 306: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
-	219, // 307: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
-	221, // 308: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
-	223, // 309: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
-	237, // 310: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
-	12,  // 311: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
-	241, // 312: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
-	244, // 313: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
-	232, // 314: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
-	234, // 315: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
-	248, // 316: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
-	251, // 317: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
-	255, // 318: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
-	42,  // 319: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
-	45,  // 320: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
-	48,  // 321: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
-	258, // 322: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
-	223, // [223:323] is the sub-list for method output_type
-	123, // [123:223] is the sub-list for method input_type
-	123, // [123:123] is the sub-list for extension type_name
-	123, // [123:123] is the sub-list for extension extendee
-	0,   // [0:123] is the sub-list for field type_name
+	265, // 8: cadastre.cluster.v1.JoinRequest.node:type_name -> cadastre.fsm.v1.Node
+	266, // 9: cadastre.cluster.v1.RemoveMemberRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	41,  // 10: cadastre.cluster.v1.StatusResponse.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
+	50,  // 11: cadastre.cluster.v1.StatusResponse.backup:type_name -> cadastre.cluster.v1.BackupState
+	40,  // 12: cadastre.cluster.v1.StatusResponse.old_clients:type_name -> cadastre.cluster.v1.SeenClient
+	39,  // 13: cadastre.cluster.v1.StatusResponse.refused_clones:type_name -> cadastre.cluster.v1.RefusedClone
+	36,  // 14: cadastre.cluster.v1.StatusResponse.health:type_name -> cadastre.cluster.v1.NodeHealth
+	35,  // 15: cadastre.cluster.v1.StatusResponse.location:type_name -> cadastre.cluster.v1.Location
+	260, // 16: cadastre.cluster.v1.Location.round_trip_microseconds:type_name -> cadastre.cluster.v1.Location.RoundTripMicrosecondsEntry
+	37,  // 17: cadastre.cluster.v1.NodeHealth.findings:type_name -> cadastre.cluster.v1.NodeFinding
+	38,  // 18: cadastre.cluster.v1.NodeHealth.clients:type_name -> cadastre.cluster.v1.ClientCertificate
+	267, // 19: cadastre.cluster.v1.ErasurePlanRequest.erase:type_name -> cadastre.fsm.v1.ContactErase
+	44,  // 20: cadastre.cluster.v1.ErasurePlanResponse.contacts:type_name -> cadastre.cluster.v1.PlannedErasure
+	47,  // 21: cadastre.cluster.v1.ErasuresResponse.erasures:type_name -> cadastre.cluster.v1.ErasureRecord
+	268, // 22: cadastre.cluster.v1.ErasureRecord.erasure:type_name -> cadastre.fsm.v1.Erasure
+	269, // 23: cadastre.cluster.v1.RetentionRequest.dry_run:type_name -> cadastre.fsm.v1.RetentionSet
+	269, // 24: cadastre.cluster.v1.RetentionResponse.periods:type_name -> cadastre.fsm.v1.RetentionSet
+	53,  // 25: cadastre.cluster.v1.SeedSourcesResponse.sources:type_name -> cadastre.cluster.v1.SeedSource
+	56,  // 26: cadastre.cluster.v1.SeedManifestPart.files:type_name -> cadastre.cluster.v1.SeedFile
+	65,  // 27: cadastre.cluster.v1.ReadObjectRequest.consistency:type_name -> cadastre.cluster.v1.ReadConsistency
+	146, // 28: cadastre.cluster.v1.ReadObjectResponse.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	68,  // 29: cadastre.cluster.v1.KeyGenerateResponse.key:type_name -> cadastre.cluster.v1.ZoneKey
+	68,  // 30: cadastre.cluster.v1.KeyListResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	74,  // 31: cadastre.cluster.v1.KeyImportRequest.keys:type_name -> cadastre.cluster.v1.KeyPair
+	68,  // 32: cadastre.cluster.v1.KeyImportResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	68,  // 33: cadastre.cluster.v1.KeyRollResponse.keys:type_name -> cadastre.cluster.v1.ZoneKey
+	78,  // 34: cadastre.cluster.v1.KeyRollResponse.timeline:type_name -> cadastre.cluster.v1.KeyEvent
+	263, // 35: cadastre.cluster.v1.ExecuteRequest.command:type_name -> cadastre.fsm.v1.Command
+	80,  // 36: cadastre.cluster.v1.ExecuteRequest.keep:type_name -> cadastre.cluster.v1.KeptOfPerson
+	264, // 37: cadastre.cluster.v1.ExecuteResponse.result:type_name -> cadastre.fsm.v1.Result
+	184, // 38: cadastre.cluster.v1.ExecuteResponse.person:type_name -> cadastre.cluster.v1.Person
+	41,  // 39: cadastre.cluster.v1.Member.certificates:type_name -> cadastre.cluster.v1.ServiceCertificate
+	50,  // 40: cadastre.cluster.v1.Member.backup:type_name -> cadastre.cluster.v1.BackupState
+	40,  // 41: cadastre.cluster.v1.Member.old_clients:type_name -> cadastre.cluster.v1.SeenClient
+	36,  // 42: cadastre.cluster.v1.Member.health:type_name -> cadastre.cluster.v1.NodeHealth
+	35,  // 43: cadastre.cluster.v1.Member.location:type_name -> cadastre.cluster.v1.Location
+	85,  // 44: cadastre.cluster.v1.MembersResponse.members:type_name -> cadastre.cluster.v1.Member
+	270, // 45: cadastre.cluster.v1.TLD.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	271, // 46: cadastre.cluster.v1.ListLabelsResponse.names:type_name -> cadastre.fsm.v1.PremiumName
+	270, // 47: cadastre.cluster.v1.CountMisfitsRequest.policy:type_name -> cadastre.fsm.v1.TLDPolicy
+	94,  // 48: cadastre.cluster.v1.CountMisfitsResponse.misfits:type_name -> cadastre.cluster.v1.Misfit
+	97,  // 49: cadastre.cluster.v1.HostUsersResponse.users:type_name -> cadastre.cluster.v1.HostUser
+	87,  // 50: cadastre.cluster.v1.ListTLDsResponse.tlds:type_name -> cadastre.cluster.v1.TLD
+	272, // 51: cadastre.cluster.v1.Registrar.public:type_name -> cadastre.fsm.v1.RegistrarPublic
+	102, // 52: cadastre.cluster.v1.DisclosureGrantsResponse.grants:type_name -> cadastre.cluster.v1.DisclosureGrantRecord
+	273, // 53: cadastre.cluster.v1.DisclosureGrantRecord.grant:type_name -> cadastre.fsm.v1.DisclosureGrant
+	105, // 54: cadastre.cluster.v1.DisclosuresResponse.entries:type_name -> cadastre.cluster.v1.DisclosureEntry
+	108, // 55: cadastre.cluster.v1.DataRequestsResponse.requests:type_name -> cadastre.cluster.v1.DataRequest
+	99,  // 56: cadastre.cluster.v1.ListRegistrarsResponse.registrars:type_name -> cadastre.cluster.v1.Registrar
+	264, // 57: cadastre.cluster.v1.CreateTokenResponse.result:type_name -> cadastre.fsm.v1.Result
+	129, // 58: cadastre.cluster.v1.ReportChunk.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	129, // 59: cadastre.cluster.v1.ReportSendResponse.summary:type_name -> cadastre.cluster.v1.ReportSummary
+	274, // 60: cadastre.cluster.v1.ActivityResponse.batch:type_name -> cadastre.fsm.v1.ActivityBatch
+	137, // 61: cadastre.cluster.v1.LedgerChunk.entries:type_name -> cadastre.cluster.v1.LedgerEntry
+	140, // 62: cadastre.cluster.v1.HistoryChunk.versions:type_name -> cadastre.cluster.v1.ObjectVersion
+	146, // 63: cadastre.cluster.v1.ObjectVersion.facts:type_name -> cadastre.cluster.v1.ObjectFact
+	143, // 64: cadastre.cluster.v1.RegistrarActivityResponse.refused:type_name -> cadastre.cluster.v1.RefusedCommand
+	144, // 65: cadastre.cluster.v1.RegistrarActivityResponse.refused_today:type_name -> cadastre.cluster.v1.RefusedCount
+	145, // 66: cadastre.cluster.v1.RegistrarActivityResponse.certificates:type_name -> cadastre.cluster.v1.UsedCertificate
+	149, // 67: cadastre.cluster.v1.AllocationTokensChunk.tokens:type_name -> cadastre.cluster.v1.AllocationToken
+	152, // 68: cadastre.cluster.v1.ApplicationsChunk.applications:type_name -> cadastre.cluster.v1.Application
+	154, // 69: cadastre.cluster.v1.FeaturesResponse.members:type_name -> cadastre.cluster.v1.MemberFeatures
+	162, // 70: cadastre.cluster.v1.MaintenanceListResponse.maintenances:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	162, // 71: cadastre.cluster.v1.MaintenanceShowResponse.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	163, // 72: cadastre.cluster.v1.MaintenanceShowResponse.versions:type_name -> cadastre.cluster.v1.MaintenanceVersion
+	275, // 73: cadastre.cluster.v1.MaintenanceRecord.item:type_name -> cadastre.fsm.v1.MaintenanceItem
+	162, // 74: cadastre.cluster.v1.MaintenanceVersion.maintenance:type_name -> cadastre.cluster.v1.MaintenanceRecord
+	266, // 75: cadastre.cluster.v1.ChangeRoleRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	175, // 76: cadastre.cluster.v1.ListCasesResponse.cases:type_name -> cadastre.cluster.v1.CaseFile
+	178, // 77: cadastre.cluster.v1.CaseNamesResponse.names:type_name -> cadastre.cluster.v1.CaseName
+	181, // 78: cadastre.cluster.v1.ListProposalsResponse.proposals:type_name -> cadastre.cluster.v1.Proposal
+	276, // 79: cadastre.cluster.v1.ListProposalsResponse.rules:type_name -> cadastre.fsm.v1.ApprovalRules
+	184, // 80: cadastre.cluster.v1.ListPeopleResponse.people:type_name -> cadastre.cluster.v1.Person
+	186, // 81: cadastre.cluster.v1.ListRevokedResponse.revoked:type_name -> cadastre.cluster.v1.RevokedCertificate
+	189, // 82: cadastre.cluster.v1.TrustResponse.members:type_name -> cadastre.cluster.v1.MemberTrust
+	86,  // 83: cadastre.cluster.v1.OverviewResponse.members:type_name -> cadastre.cluster.v1.MembersResponse
+	202, // 84: cadastre.cluster.v1.OverviewResponse.hours:type_name -> cadastre.cluster.v1.NodeHour
+	216, // 85: cadastre.cluster.v1.OverviewResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	261, // 86: cadastre.cluster.v1.OverviewResponse.keys:type_name -> cadastre.cluster.v1.OverviewResponse.KeysEntry
+	213, // 87: cadastre.cluster.v1.OverviewResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	203, // 88: cadastre.cluster.v1.NodeHour.figures:type_name -> cadastre.cluster.v1.Figures
+	204, // 89: cadastre.cluster.v1.NodeHour.events:type_name -> cadastre.cluster.v1.Event
+	262, // 90: cadastre.cluster.v1.NodeHour.published_at_ms:type_name -> cadastre.cluster.v1.NodeHour.PublishedAtMsEntry
+	85,  // 91: cadastre.cluster.v1.NodeHour.heard:type_name -> cadastre.cluster.v1.Member
+	1,   // 92: cadastre.cluster.v1.Event.kind:type_name -> cadastre.cluster.v1.Event.Kind
+	0,   // 93: cadastre.cluster.v1.ChangeGossipKeyRequest.change:type_name -> cadastre.cluster.v1.GossipKeyChange
+	266, // 94: cadastre.cluster.v1.ChangeGossipKeyRequest.actor:type_name -> cadastre.fsm.v1.Actor
+	213, // 95: cadastre.cluster.v1.ZoneSecondariesResponse.secondaries:type_name -> cadastre.cluster.v1.ZoneSecondary
+	216, // 96: cadastre.cluster.v1.ZoneStatusResponse.zones:type_name -> cadastre.cluster.v1.ZoneStatus
+	263, // 97: cadastre.cluster.v1.ZoneImportRequest.commands:type_name -> cadastre.fsm.v1.Command
+	264, // 98: cadastre.cluster.v1.ZoneImportResponse.results:type_name -> cadastre.fsm.v1.Result
+	226, // 99: cadastre.cluster.v1.ExplainNameResponse.servers:type_name -> cadastre.cluster.v1.DelegatedServer
+	225, // 100: cadastre.cluster.v1.ExplainNameResponse.deletion:type_name -> cadastre.cluster.v1.DomainDeletion
+	236, // 101: cadastre.cluster.v1.ExplainNameResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	277, // 102: cadastre.cluster.v1.Delegation.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	278, // 103: cadastre.cluster.v1.Delegation.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	229, // 104: cadastre.cluster.v1.DelegationTest.answers:type_name -> cadastre.cluster.v1.ServerAnswer
+	279, // 105: cadastre.cluster.v1.DelegationTest.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	227, // 106: cadastre.cluster.v1.ProbeRequest.delegation:type_name -> cadastre.cluster.v1.Delegation
+	228, // 107: cadastre.cluster.v1.ProbeResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	277, // 108: cadastre.cluster.v1.TestDelegationRequest.servers:type_name -> cadastre.fsm.v1.HostAttribute
+	278, // 109: cadastre.cluster.v1.TestDelegationRequest.ds:type_name -> cadastre.fsm.v1.DelegationSigner
+	227, // 110: cadastre.cluster.v1.TestDelegationResponse.delegation:type_name -> cadastre.cluster.v1.Delegation
+	228, // 111: cadastre.cluster.v1.TestDelegationResponse.test:type_name -> cadastre.cluster.v1.DelegationTest
+	236, // 112: cadastre.cluster.v1.ZoneHealthResponse.failing:type_name -> cadastre.cluster.v1.FailingDelegation
+	279, // 113: cadastre.cluster.v1.FailingDelegation.findings:type_name -> cadastre.fsm.v1.DelegationFinding
+	239, // 114: cadastre.cluster.v1.AuditResponse.changes:type_name -> cadastre.cluster.v1.AuditedChange
+	240, // 115: cadastre.cluster.v1.ListObjectsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	243, // 116: cadastre.cluster.v1.ListObjectsChunk.objects:type_name -> cadastre.cluster.v1.ListedObject
+	240, // 117: cadastre.cluster.v1.CountDomainsRequest.parameters:type_name -> cadastre.cluster.v1.ListParameter
+	246, // 118: cadastre.cluster.v1.CountDomainsResponse.counts:type_name -> cadastre.cluster.v1.DomainCount
+	250, // 119: cadastre.cluster.v1.EscrowStatusResponse.recipients:type_name -> cadastre.cluster.v1.EscrowStanding
+	251, // 120: cadastre.cluster.v1.EscrowStanding.deposits:type_name -> cadastre.cluster.v1.EscrowDeposit
+	253, // 121: cadastre.cluster.v1.EscrowWriteChunk.summary:type_name -> cadastre.cluster.v1.EscrowSummary
+	254, // 122: cadastre.cluster.v1.EscrowSummary.counts:type_name -> cadastre.cluster.v1.EscrowCount
+	254, // 123: cadastre.cluster.v1.EscrowSummary.not_held:type_name -> cadastre.cluster.v1.EscrowCount
+	257, // 124: cadastre.cluster.v1.CheckChunk.problems:type_name -> cadastre.cluster.v1.CheckProblem
+	72,  // 125: cadastre.cluster.v1.OverviewResponse.KeysEntry.value:type_name -> cadastre.cluster.v1.KeyListResponse
+	17,  // 126: cadastre.cluster.v1.Peer.Propose:input_type -> cadastre.cluster.v1.ProposeRequest
+	20,  // 127: cadastre.cluster.v1.Peer.ReadIndex:input_type -> cadastre.cluster.v1.ReadIndexRequest
+	22,  // 128: cadastre.cluster.v1.Peer.ConfirmTerm:input_type -> cadastre.cluster.v1.ConfirmTermRequest
+	24,  // 129: cadastre.cluster.v1.Peer.Join:input_type -> cadastre.cluster.v1.JoinRequest
+	27,  // 130: cadastre.cluster.v1.Peer.AddMember:input_type -> cadastre.cluster.v1.AddMemberRequest
+	29,  // 131: cadastre.cluster.v1.Peer.RemoveMember:input_type -> cadastre.cluster.v1.RemoveMemberRequest
+	116, // 132: cadastre.cluster.v1.Peer.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	31,  // 133: cadastre.cluster.v1.Peer.Removed:input_type -> cadastre.cluster.v1.RemovedRequest
+	33,  // 134: cadastre.cluster.v1.Peer.Status:input_type -> cadastre.cluster.v1.StatusRequest
+	141, // 135: cadastre.cluster.v1.Peer.RegistrarActivity:input_type -> cadastre.cluster.v1.RegistrarActivityRequest
+	201, // 136: cadastre.cluster.v1.Peer.LastHour:input_type -> cadastre.cluster.v1.LastHourRequest
+	197, // 137: cadastre.cluster.v1.Peer.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	164, // 138: cadastre.cluster.v1.Peer.ChangeRole:input_type -> cadastre.cluster.v1.ChangeRoleRequest
+	167, // 139: cadastre.cluster.v1.Peer.Announce:input_type -> cadastre.cluster.v1.AnnounceRequest
+	205, // 140: cadastre.cluster.v1.Peer.ChangeGossipKey:input_type -> cadastre.cluster.v1.ChangeGossipKeyRequest
+	207, // 141: cadastre.cluster.v1.Peer.GossipKeys:input_type -> cadastre.cluster.v1.GossipKeysRequest
+	51,  // 142: cadastre.cluster.v1.Peer.SeedSources:input_type -> cadastre.cluster.v1.SeedSourcesRequest
+	54,  // 143: cadastre.cluster.v1.Peer.SeedManifest:input_type -> cadastre.cluster.v1.SeedManifestRequest
+	57,  // 144: cadastre.cluster.v1.Peer.SeedRead:input_type -> cadastre.cluster.v1.SeedReadRequest
+	59,  // 145: cadastre.cluster.v1.Peer.SeedRelease:input_type -> cadastre.cluster.v1.SeedReleaseRequest
+	61,  // 146: cadastre.cluster.v1.Peer.SeedHold:input_type -> cadastre.cluster.v1.SeedHoldRequest
+	63,  // 147: cadastre.cluster.v1.Peer.SeedHash:input_type -> cadastre.cluster.v1.SeedHashRequest
+	13,  // 148: cadastre.cluster.v1.Peer.KeyFetch:input_type -> cadastre.cluster.v1.KeyFetchRequest
+	15,  // 149: cadastre.cluster.v1.Peer.KeyHeld:input_type -> cadastre.cluster.v1.KeyHeldRequest
+	131, // 150: cadastre.cluster.v1.Peer.Activity:input_type -> cadastre.cluster.v1.ActivityRequest
+	133, // 151: cadastre.cluster.v1.Peer.GatherActivity:input_type -> cadastre.cluster.v1.GatherActivityRequest
+	9,   // 152: cadastre.cluster.v1.Peer.Meet:input_type -> cadastre.cluster.v1.MeetRequest
+	6,   // 153: cadastre.cluster.v1.Peer.HasCopy:input_type -> cadastre.cluster.v1.HasCopyRequest
+	4,   // 154: cadastre.cluster.v1.Peer.Reach:input_type -> cadastre.cluster.v1.ReachRequest
+	230, // 155: cadastre.cluster.v1.Peer.Probe:input_type -> cadastre.cluster.v1.ProbeRequest
+	79,  // 156: cadastre.cluster.v1.Admin.Execute:input_type -> cadastre.cluster.v1.ExecuteRequest
+	84,  // 157: cadastre.cluster.v1.Admin.Members:input_type -> cadastre.cluster.v1.MembersRequest
+	199, // 158: cadastre.cluster.v1.Admin.Overview:input_type -> cadastre.cluster.v1.OverviewRequest
+	197, // 159: cadastre.cluster.v1.Admin.RenewCertificate:input_type -> cadastre.cluster.v1.RenewCertificateRequest
+	88,  // 160: cadastre.cluster.v1.Admin.GetTLD:input_type -> cadastre.cluster.v1.GetTLDRequest
+	89,  // 161: cadastre.cluster.v1.Admin.ListTLDs:input_type -> cadastre.cluster.v1.ListTLDsRequest
+	90,  // 162: cadastre.cluster.v1.Admin.ListLabels:input_type -> cadastre.cluster.v1.ListLabelsRequest
+	92,  // 163: cadastre.cluster.v1.Admin.CountMisfits:input_type -> cadastre.cluster.v1.CountMisfitsRequest
+	95,  // 164: cadastre.cluster.v1.Admin.HostUsers:input_type -> cadastre.cluster.v1.HostUsersRequest
+	111, // 165: cadastre.cluster.v1.Admin.GetRegistrar:input_type -> cadastre.cluster.v1.GetRegistrarRequest
+	112, // 166: cadastre.cluster.v1.Admin.ListRegistrars:input_type -> cadastre.cluster.v1.ListRegistrarsRequest
+	114, // 167: cadastre.cluster.v1.Admin.CreateToken:input_type -> cadastre.cluster.v1.CreateTokenRequest
+	116, // 168: cadastre.cluster.v1.Admin.TransferLeader:input_type -> cadastre.cluster.v1.TransferLeaderRequest
+	118, // 169: cadastre.cluster.v1.Admin.Remove:input_type -> cadastre.cluster.v1.RemoveRequest
+	120, // 170: cadastre.cluster.v1.Admin.ClockGet:input_type -> cadastre.cluster.v1.ClockGetRequest
+	122, // 171: cadastre.cluster.v1.Admin.WaitSettled:input_type -> cadastre.cluster.v1.WaitSettledRequest
+	124, // 172: cadastre.cluster.v1.Admin.StateHash:input_type -> cadastre.cluster.v1.StateHashRequest
+	126, // 173: cadastre.cluster.v1.Admin.Backup:input_type -> cadastre.cluster.v1.BackupRequest
+	135, // 174: cadastre.cluster.v1.Admin.Ledger:input_type -> cadastre.cluster.v1.LedgerRequest
+	127, // 175: cadastre.cluster.v1.Admin.ReportShow:input_type -> cadastre.cluster.v1.ReportRequest
+	127, // 176: cadastre.cluster.v1.Admin.ReportSend:input_type -> cadastre.cluster.v1.ReportRequest
+	73,  // 177: cadastre.cluster.v1.Admin.KeyImport:input_type -> cadastre.cluster.v1.KeyImportRequest
+	138, // 178: cadastre.cluster.v1.Admin.History:input_type -> cadastre.cluster.v1.HistoryRequest
+	147, // 179: cadastre.cluster.v1.Admin.AllocationTokens:input_type -> cadastre.cluster.v1.AllocationTokensRequest
+	150, // 180: cadastre.cluster.v1.Admin.Applications:input_type -> cadastre.cluster.v1.ApplicationsRequest
+	153, // 181: cadastre.cluster.v1.Admin.Features:input_type -> cadastre.cluster.v1.FeaturesRequest
+	156, // 182: cadastre.cluster.v1.Admin.RaiseLevel:input_type -> cadastre.cluster.v1.RaiseLevelRequest
+	100, // 183: cadastre.cluster.v1.Admin.DisclosureGrants:input_type -> cadastre.cluster.v1.DisclosureGrantsRequest
+	103, // 184: cadastre.cluster.v1.Admin.Disclosures:input_type -> cadastre.cluster.v1.DisclosuresRequest
+	106, // 185: cadastre.cluster.v1.Admin.DataRequests:input_type -> cadastre.cluster.v1.DataRequestsRequest
+	109, // 186: cadastre.cluster.v1.Admin.ExportContact:input_type -> cadastre.cluster.v1.ExportContactRequest
+	158, // 187: cadastre.cluster.v1.Admin.MaintenanceList:input_type -> cadastre.cluster.v1.MaintenanceListRequest
+	160, // 188: cadastre.cluster.v1.Admin.MaintenanceShow:input_type -> cadastre.cluster.v1.MaintenanceShowRequest
+	166, // 189: cadastre.cluster.v1.Admin.SetRole:input_type -> cadastre.cluster.v1.SetRoleRequest
+	169, // 190: cadastre.cluster.v1.Admin.RevokeOperator:input_type -> cadastre.cluster.v1.RevokeOperatorRequest
+	171, // 191: cadastre.cluster.v1.Admin.ListRevoked:input_type -> cadastre.cluster.v1.ListRevokedRequest
+	172, // 192: cadastre.cluster.v1.Admin.ListPeople:input_type -> cadastre.cluster.v1.ListPeopleRequest
+	82,  // 193: cadastre.cluster.v1.Admin.ConsoleTicket:input_type -> cadastre.cluster.v1.ConsoleTicketRequest
+	173, // 194: cadastre.cluster.v1.Admin.ListCases:input_type -> cadastre.cluster.v1.ListCasesRequest
+	176, // 195: cadastre.cluster.v1.Admin.CaseNames:input_type -> cadastre.cluster.v1.CaseNamesRequest
+	179, // 196: cadastre.cluster.v1.Admin.ListProposals:input_type -> cadastre.cluster.v1.ListProposalsRequest
+	182, // 197: cadastre.cluster.v1.Admin.DecideProposal:input_type -> cadastre.cluster.v1.DecideProposalRequest
+	188, // 198: cadastre.cluster.v1.Admin.Trust:input_type -> cadastre.cluster.v1.TrustRequest
+	191, // 199: cadastre.cluster.v1.Admin.PutTrust:input_type -> cadastre.cluster.v1.PutTrustRequest
+	209, // 200: cadastre.cluster.v1.Admin.RotateGossip:input_type -> cadastre.cluster.v1.RotateGossipRequest
+	193, // 201: cadastre.cluster.v1.Admin.RequestCertificate:input_type -> cadastre.cluster.v1.RequestCertificateRequest
+	195, // 202: cadastre.cluster.v1.Admin.InstallCertificate:input_type -> cadastre.cluster.v1.InstallCertificateRequest
+	66,  // 203: cadastre.cluster.v1.Admin.ReadObject:input_type -> cadastre.cluster.v1.ReadObjectRequest
+	69,  // 204: cadastre.cluster.v1.Admin.KeyGenerate:input_type -> cadastre.cluster.v1.KeyGenerateRequest
+	71,  // 205: cadastre.cluster.v1.Admin.KeyList:input_type -> cadastre.cluster.v1.KeyListRequest
+	76,  // 206: cadastre.cluster.v1.Admin.KeyRoll:input_type -> cadastre.cluster.v1.KeyRollRequest
+	211, // 207: cadastre.cluster.v1.Admin.ZoneSecondaries:input_type -> cadastre.cluster.v1.ZoneSecondariesRequest
+	214, // 208: cadastre.cluster.v1.Admin.ZoneStatus:input_type -> cadastre.cluster.v1.ZoneStatusRequest
+	217, // 209: cadastre.cluster.v1.Admin.ZoneExport:input_type -> cadastre.cluster.v1.ZoneExportRequest
+	219, // 210: cadastre.cluster.v1.Admin.ZoneImport:input_type -> cadastre.cluster.v1.ZoneImportRequest
+	221, // 211: cadastre.cluster.v1.Admin.ClockConfirm:input_type -> cadastre.cluster.v1.ClockConfirmRequest
+	223, // 212: cadastre.cluster.v1.Admin.ExplainName:input_type -> cadastre.cluster.v1.ExplainNameRequest
+	237, // 213: cadastre.cluster.v1.Admin.Audit:input_type -> cadastre.cluster.v1.AuditRequest
+	11,  // 214: cadastre.cluster.v1.Admin.FindPeers:input_type -> cadastre.cluster.v1.FindPeersRequest
+	241, // 215: cadastre.cluster.v1.Admin.ListObjects:input_type -> cadastre.cluster.v1.ListObjectsRequest
+	244, // 216: cadastre.cluster.v1.Admin.CountDomains:input_type -> cadastre.cluster.v1.CountDomainsRequest
+	232, // 217: cadastre.cluster.v1.Admin.TestDelegation:input_type -> cadastre.cluster.v1.TestDelegationRequest
+	234, // 218: cadastre.cluster.v1.Admin.ZoneHealth:input_type -> cadastre.cluster.v1.ZoneHealthRequest
+	248, // 219: cadastre.cluster.v1.Admin.EscrowStatus:input_type -> cadastre.cluster.v1.EscrowStatusRequest
+	247, // 220: cadastre.cluster.v1.Admin.EscrowWrite:input_type -> cadastre.cluster.v1.EscrowWriteRequest
+	255, // 221: cadastre.cluster.v1.Admin.Check:input_type -> cadastre.cluster.v1.CheckRequest
+	42,  // 222: cadastre.cluster.v1.Admin.ErasurePlan:input_type -> cadastre.cluster.v1.ErasurePlanRequest
+	45,  // 223: cadastre.cluster.v1.Admin.Erasures:input_type -> cadastre.cluster.v1.ErasuresRequest
+	48,  // 224: cadastre.cluster.v1.Admin.Retention:input_type -> cadastre.cluster.v1.RetentionRequest
+	258, // 225: cadastre.cluster.v1.Admin.InParts:input_type -> cadastre.cluster.v1.InPartsRequest
+	18,  // 226: cadastre.cluster.v1.Peer.Propose:output_type -> cadastre.cluster.v1.ProposeResponse
+	21,  // 227: cadastre.cluster.v1.Peer.ReadIndex:output_type -> cadastre.cluster.v1.ReadIndexResponse
+	23,  // 228: cadastre.cluster.v1.Peer.ConfirmTerm:output_type -> cadastre.cluster.v1.ConfirmTermResponse
+	25,  // 229: cadastre.cluster.v1.Peer.Join:output_type -> cadastre.cluster.v1.JoinResponse
+	28,  // 230: cadastre.cluster.v1.Peer.AddMember:output_type -> cadastre.cluster.v1.AddMemberResponse
+	30,  // 231: cadastre.cluster.v1.Peer.RemoveMember:output_type -> cadastre.cluster.v1.RemoveMemberResponse
+	117, // 232: cadastre.cluster.v1.Peer.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	32,  // 233: cadastre.cluster.v1.Peer.Removed:output_type -> cadastre.cluster.v1.RemovedResponse
+	34,  // 234: cadastre.cluster.v1.Peer.Status:output_type -> cadastre.cluster.v1.StatusResponse
+	142, // 235: cadastre.cluster.v1.Peer.RegistrarActivity:output_type -> cadastre.cluster.v1.RegistrarActivityResponse
+	202, // 236: cadastre.cluster.v1.Peer.LastHour:output_type -> cadastre.cluster.v1.NodeHour
+	198, // 237: cadastre.cluster.v1.Peer.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	165, // 238: cadastre.cluster.v1.Peer.ChangeRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	168, // 239: cadastre.cluster.v1.Peer.Announce:output_type -> cadastre.cluster.v1.AnnounceResponse
+	206, // 240: cadastre.cluster.v1.Peer.ChangeGossipKey:output_type -> cadastre.cluster.v1.ChangeGossipKeyResponse
+	208, // 241: cadastre.cluster.v1.Peer.GossipKeys:output_type -> cadastre.cluster.v1.GossipKeysResponse
+	52,  // 242: cadastre.cluster.v1.Peer.SeedSources:output_type -> cadastre.cluster.v1.SeedSourcesResponse
+	55,  // 243: cadastre.cluster.v1.Peer.SeedManifest:output_type -> cadastre.cluster.v1.SeedManifestPart
+	58,  // 244: cadastre.cluster.v1.Peer.SeedRead:output_type -> cadastre.cluster.v1.SeedChunk
+	60,  // 245: cadastre.cluster.v1.Peer.SeedRelease:output_type -> cadastre.cluster.v1.SeedReleaseResponse
+	62,  // 246: cadastre.cluster.v1.Peer.SeedHold:output_type -> cadastre.cluster.v1.SeedHoldResponse
+	64,  // 247: cadastre.cluster.v1.Peer.SeedHash:output_type -> cadastre.cluster.v1.SeedHashResponse
+	14,  // 248: cadastre.cluster.v1.Peer.KeyFetch:output_type -> cadastre.cluster.v1.KeyFetchResponse
+	16,  // 249: cadastre.cluster.v1.Peer.KeyHeld:output_type -> cadastre.cluster.v1.KeyHeldResponse
+	132, // 250: cadastre.cluster.v1.Peer.Activity:output_type -> cadastre.cluster.v1.ActivityResponse
+	134, // 251: cadastre.cluster.v1.Peer.GatherActivity:output_type -> cadastre.cluster.v1.GatherActivityResponse
+	10,  // 252: cadastre.cluster.v1.Peer.Meet:output_type -> cadastre.cluster.v1.MeetResponse
+	7,   // 253: cadastre.cluster.v1.Peer.HasCopy:output_type -> cadastre.cluster.v1.HasCopyResponse
+	5,   // 254: cadastre.cluster.v1.Peer.Reach:output_type -> cadastre.cluster.v1.ReachResponse
+	231, // 255: cadastre.cluster.v1.Peer.Probe:output_type -> cadastre.cluster.v1.ProbeResponse
+	81,  // 256: cadastre.cluster.v1.Admin.Execute:output_type -> cadastre.cluster.v1.ExecuteResponse
+	86,  // 257: cadastre.cluster.v1.Admin.Members:output_type -> cadastre.cluster.v1.MembersResponse
+	200, // 258: cadastre.cluster.v1.Admin.Overview:output_type -> cadastre.cluster.v1.OverviewResponse
+	198, // 259: cadastre.cluster.v1.Admin.RenewCertificate:output_type -> cadastre.cluster.v1.RenewCertificateResponse
+	87,  // 260: cadastre.cluster.v1.Admin.GetTLD:output_type -> cadastre.cluster.v1.TLD
+	98,  // 261: cadastre.cluster.v1.Admin.ListTLDs:output_type -> cadastre.cluster.v1.ListTLDsResponse
+	91,  // 262: cadastre.cluster.v1.Admin.ListLabels:output_type -> cadastre.cluster.v1.ListLabelsResponse
+	93,  // 263: cadastre.cluster.v1.Admin.CountMisfits:output_type -> cadastre.cluster.v1.CountMisfitsResponse
+	96,  // 264: cadastre.cluster.v1.Admin.HostUsers:output_type -> cadastre.cluster.v1.HostUsersResponse
+	99,  // 265: cadastre.cluster.v1.Admin.GetRegistrar:output_type -> cadastre.cluster.v1.Registrar
+	113, // 266: cadastre.cluster.v1.Admin.ListRegistrars:output_type -> cadastre.cluster.v1.ListRegistrarsResponse
+	115, // 267: cadastre.cluster.v1.Admin.CreateToken:output_type -> cadastre.cluster.v1.CreateTokenResponse
+	117, // 268: cadastre.cluster.v1.Admin.TransferLeader:output_type -> cadastre.cluster.v1.TransferLeaderResponse
+	119, // 269: cadastre.cluster.v1.Admin.Remove:output_type -> cadastre.cluster.v1.RemoveResponse
+	121, // 270: cadastre.cluster.v1.Admin.ClockGet:output_type -> cadastre.cluster.v1.ClockGetResponse
+	123, // 271: cadastre.cluster.v1.Admin.WaitSettled:output_type -> cadastre.cluster.v1.WaitSettledResponse
+	125, // 272: cadastre.cluster.v1.Admin.StateHash:output_type -> cadastre.cluster.v1.StateHashResponse
+	26,  // 273: cadastre.cluster.v1.Admin.Backup:output_type -> cadastre.cluster.v1.CheckpointChunk
+	136, // 274: cadastre.cluster.v1.Admin.Ledger:output_type -> cadastre.cluster.v1.LedgerChunk
+	128, // 275: cadastre.cluster.v1.Admin.ReportShow:output_type -> cadastre.cluster.v1.ReportChunk
+	130, // 276: cadastre.cluster.v1.Admin.ReportSend:output_type -> cadastre.cluster.v1.ReportSendResponse
+	75,  // 277: cadastre.cluster.v1.Admin.KeyImport:output_type -> cadastre.cluster.v1.KeyImportResponse
+	139, // 278: cadastre.cluster.v1.Admin.History:output_type -> cadastre.cluster.v1.HistoryChunk
+	148, // 279: cadastre.cluster.v1.Admin.AllocationTokens:output_type -> cadastre.cluster.v1.AllocationTokensChunk
+	151, // 280: cadastre.cluster.v1.Admin.Applications:output_type -> cadastre.cluster.v1.ApplicationsChunk
+	155, // 281: cadastre.cluster.v1.Admin.Features:output_type -> cadastre.cluster.v1.FeaturesResponse
+	157, // 282: cadastre.cluster.v1.Admin.RaiseLevel:output_type -> cadastre.cluster.v1.RaiseLevelResponse
+	101, // 283: cadastre.cluster.v1.Admin.DisclosureGrants:output_type -> cadastre.cluster.v1.DisclosureGrantsResponse
+	104, // 284: cadastre.cluster.v1.Admin.Disclosures:output_type -> cadastre.cluster.v1.DisclosuresResponse
+	107, // 285: cadastre.cluster.v1.Admin.DataRequests:output_type -> cadastre.cluster.v1.DataRequestsResponse
+	110, // 286: cadastre.cluster.v1.Admin.ExportContact:output_type -> cadastre.cluster.v1.ExportContactResponse
+	159, // 287: cadastre.cluster.v1.Admin.MaintenanceList:output_type -> cadastre.cluster.v1.MaintenanceListResponse
+	161, // 288: cadastre.cluster.v1.Admin.MaintenanceShow:output_type -> cadastre.cluster.v1.MaintenanceShowResponse
+	165, // 289: cadastre.cluster.v1.Admin.SetRole:output_type -> cadastre.cluster.v1.ChangeRoleResponse
+	170, // 290: cadastre.cluster.v1.Admin.RevokeOperator:output_type -> cadastre.cluster.v1.RevokeOperatorResponse
+	187, // 291: cadastre.cluster.v1.Admin.ListRevoked:output_type -> cadastre.cluster.v1.ListRevokedResponse
+	185, // 292: cadastre.cluster.v1.Admin.ListPeople:output_type -> cadastre.cluster.v1.ListPeopleResponse
+	83,  // 293: cadastre.cluster.v1.Admin.ConsoleTicket:output_type -> cadastre.cluster.v1.ConsoleTicketResponse
+	174, // 294: cadastre.cluster.v1.Admin.ListCases:output_type -> cadastre.cluster.v1.ListCasesResponse
+	177, // 295: cadastre.cluster.v1.Admin.CaseNames:output_type -> cadastre.cluster.v1.CaseNamesResponse
+	180, // 296: cadastre.cluster.v1.Admin.ListProposals:output_type -> cadastre.cluster.v1.ListProposalsResponse
+	183, // 297: cadastre.cluster.v1.Admin.DecideProposal:output_type -> cadastre.cluster.v1.DecideProposalResponse
+	190, // 298: cadastre.cluster.v1.Admin.Trust:output_type -> cadastre.cluster.v1.TrustResponse
+	192, // 299: cadastre.cluster.v1.Admin.PutTrust:output_type -> cadastre.cluster.v1.PutTrustResponse
+	210, // 300: cadastre.cluster.v1.Admin.RotateGossip:output_type -> cadastre.cluster.v1.RotateGossipResponse
+	194, // 301: cadastre.cluster.v1.Admin.RequestCertificate:output_type -> cadastre.cluster.v1.RequestCertificateResponse
+	196, // 302: cadastre.cluster.v1.Admin.InstallCertificate:output_type -> cadastre.cluster.v1.InstallCertificateResponse
+	67,  // 303: cadastre.cluster.v1.Admin.ReadObject:output_type -> cadastre.cluster.v1.ReadObjectResponse
+	70,  // 304: cadastre.cluster.v1.Admin.KeyGenerate:output_type -> cadastre.cluster.v1.KeyGenerateResponse
+	72,  // 305: cadastre.cluster.v1.Admin.KeyList:output_type -> cadastre.cluster.v1.KeyListResponse
+	77,  // 306: cadastre.cluster.v1.Admin.KeyRoll:output_type -> cadastre.cluster.v1.KeyRollResponse
+	212, // 307: cadastre.cluster.v1.Admin.ZoneSecondaries:output_type -> cadastre.cluster.v1.ZoneSecondariesResponse
+	215, // 308: cadastre.cluster.v1.Admin.ZoneStatus:output_type -> cadastre.cluster.v1.ZoneStatusResponse
+	218, // 309: cadastre.cluster.v1.Admin.ZoneExport:output_type -> cadastre.cluster.v1.ZoneExportChunk
+	220, // 310: cadastre.cluster.v1.Admin.ZoneImport:output_type -> cadastre.cluster.v1.ZoneImportResponse
+	222, // 311: cadastre.cluster.v1.Admin.ClockConfirm:output_type -> cadastre.cluster.v1.ClockConfirmResponse
+	224, // 312: cadastre.cluster.v1.Admin.ExplainName:output_type -> cadastre.cluster.v1.ExplainNameResponse
+	238, // 313: cadastre.cluster.v1.Admin.Audit:output_type -> cadastre.cluster.v1.AuditResponse
+	12,  // 314: cadastre.cluster.v1.Admin.FindPeers:output_type -> cadastre.cluster.v1.FindPeersResponse
+	242, // 315: cadastre.cluster.v1.Admin.ListObjects:output_type -> cadastre.cluster.v1.ListObjectsChunk
+	245, // 316: cadastre.cluster.v1.Admin.CountDomains:output_type -> cadastre.cluster.v1.CountDomainsResponse
+	233, // 317: cadastre.cluster.v1.Admin.TestDelegation:output_type -> cadastre.cluster.v1.TestDelegationResponse
+	235, // 318: cadastre.cluster.v1.Admin.ZoneHealth:output_type -> cadastre.cluster.v1.ZoneHealthResponse
+	249, // 319: cadastre.cluster.v1.Admin.EscrowStatus:output_type -> cadastre.cluster.v1.EscrowStatusResponse
+	252, // 320: cadastre.cluster.v1.Admin.EscrowWrite:output_type -> cadastre.cluster.v1.EscrowWriteChunk
+	256, // 321: cadastre.cluster.v1.Admin.Check:output_type -> cadastre.cluster.v1.CheckChunk
+	43,  // 322: cadastre.cluster.v1.Admin.ErasurePlan:output_type -> cadastre.cluster.v1.ErasurePlanResponse
+	46,  // 323: cadastre.cluster.v1.Admin.Erasures:output_type -> cadastre.cluster.v1.ErasuresResponse
+	49,  // 324: cadastre.cluster.v1.Admin.Retention:output_type -> cadastre.cluster.v1.RetentionResponse
+	259, // 325: cadastre.cluster.v1.Admin.InParts:output_type -> cadastre.cluster.v1.AnswerPart
+	226, // [226:326] is the sub-list for method output_type
+	126, // [126:226] is the sub-list for method input_type
+	126, // [126:126] is the sub-list for extension type_name
+	126, // [126:126] is the sub-list for extension extendee
+	0,   // [0:126] is the sub-list for field type_name
 }
 
 func init() { file_cluster_clusterpb_cluster_proto_init() }
@@ -18557,15 +18674,15 @@ func file_cluster_clusterpb_cluster_proto_init() {
 		(*ProposeOutcome_NotLeader)(nil),
 	}
 	file_cluster_clusterpb_cluster_proto_msgTypes[32].OneofWrappers = []any{}
-	file_cluster_clusterpb_cluster_proto_msgTypes[84].OneofWrappers = []any{}
-	file_cluster_clusterpb_cluster_proto_msgTypes[146].OneofWrappers = []any{}
+	file_cluster_clusterpb_cluster_proto_msgTypes[85].OneofWrappers = []any{}
+	file_cluster_clusterpb_cluster_proto_msgTypes[147].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_clusterpb_cluster_proto_rawDesc), len(file_cluster_clusterpb_cluster_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   259,
+			NumMessages:   261,
 			NumExtensions: 0,
 			NumServices:   2,
 		},
