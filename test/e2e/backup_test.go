@@ -17,10 +17,10 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cluster/seed"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/nodecmd"
-	"cadastre/cmd/cadastre/objectcmd"
 	"cadastre/epp/eppxml"
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
@@ -187,7 +187,7 @@ func (o *offlineCluster) requireFreshROID(id string, lostAt time.Time) {
 		o.t.Fatalf("create: %v, %v", response, err)
 	}
 	_ = client.Close() // nothing depends on it
-	var versions []objectcmd.VersionDocument
+	var versions []jsondoc.Version
 	if err := json.Unmarshal([]byte(o.operate(id, "history", "fresh.example", "--json")), &versions); err != nil || len(versions) == 0 {
 		o.t.Fatalf("history: %v, %v", versions, err)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/tldcmd"
 	"cadastre/test/devtest"
@@ -58,7 +59,7 @@ func launchTokens(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("epp", "info", "domain", "closed.example"); strings.Contains(out, "keyTag") {
 		t.Errorf("info after the DS record was removed: %s", out)
 	}
-	var tokens []tldcmd.TokenDocument
+	var tokens []jsondoc.AllocationToken
 	decodeJSON(t, c.MustCLI("token", "list", "--json"), &tokens)
 	if len(tokens) != 1 || tokens[0].ID != made.ID || tokens[0].State != "used" || tokens[0].LastUsedFor != "closed.example" || tokens[0].Price != "1.00" {
 		t.Errorf("token list: %+v", tokens)

@@ -10,9 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/cmd/cadastre/objectcmd"
-	"cadastre/cmd/cadastre/registrarcmd"
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
 	"cadastre/test/clitest"
@@ -192,7 +191,7 @@ func TestStoryReadyzWithoutLeader(t *testing.T) {
 // operateHistory looks at what was done to a name that is gone, and at the account that paid.
 func operateHistory(t *testing.T, c *devtest.Cluster) {
 	c.MustCLI("epp", "create", "domain", "past.example")
-	var made []objectcmd.VersionDocument
+	var made []jsondoc.Version
 	decode := func(out string, into any) {
 		t.Helper()
 		if err := json.Unmarshal([]byte(out), into); err != nil {
@@ -205,7 +204,7 @@ func operateHistory(t *testing.T, c *devtest.Cluster) {
 	}
 	c.MustCLI("epp", "delete", "domain", "past.example")
 	c.MustCLI("epp", "create", "domain", "past.example")
-	var versions []objectcmd.VersionDocument
+	var versions []jsondoc.Version
 	decode(c.MustCLI("history", "past.example", "--json"), &versions)
 	if len(versions) != 3 || !versions[1].Deleted || versions[0].ROID != versions[1].ROID || versions[2].ROID == versions[0].ROID {
 		t.Errorf("history of a name that was registered twice: %+v", versions)
@@ -243,10 +242,10 @@ func operateHistory(t *testing.T, c *devtest.Cluster) {
 	if out := c.MustCLI("history", "registrar-a"); strings.Count(out, "+ deposit: 12.34\n") != 1 || strings.Count(out, "+ deposit: -2.34\n") != 1 || strings.Contains(out, "- deposit") {
 		t.Errorf("history of an account's deposits:\n%s", out)
 	}
-	var registrars []registrarcmd.RegistrarDocument
+	var registrars []jsondoc.Registrar
 	decode(c.MustCLI("registrar", "list", "--json"), &registrars)
 	for _, r := range registrars {
-		var statement registrarcmd.StatementDocument
+		var statement jsondoc.Statement
 		decode(c.MustCLI("registrar", "ledger", r.ID, "--json"), &statement)
 		var sum int64
 		for _, e := range statement.Entries {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/clustercmd"
 	"cadastre/cmd/cadastre/objectcmd"
@@ -68,23 +69,23 @@ func TestReleasedKeys(t *testing.T) {
 	released.Require(t, releasedDir+"tld-policy.txt", documentKeys(document.Type(), "toml", ""))
 	var printed []string
 	for verb, document := range map[string]reflect.Type{
-		"approval list [].":          reflect.TypeFor[staffcmd.ProposalDocument](),
+		"approval list [].":          reflect.TypeFor[jsondoc.Proposal](),
 		"approval rules ":            reflect.TypeFor[staffcmd.ApprovalRulesDocument](),
 		"audit changes[].":           reflect.TypeFor[staffcmd.AuditEntryDocument](),
-		"case show ":                 reflect.TypeFor[staffcmd.CaseDocument](),
+		"case show ":                 reflect.TypeFor[jsondoc.Case](),
 		"person list [].":            reflect.TypeFor[staffcmd.PersonDocument](),
 		"cluster members members[].": reflect.TypeFor[clustercmd.MemberDocument](),
 		"disclosure list [].":        reflect.TypeFor[objectcmd.GrantDocument](),
 		"disclosure log [].":         reflect.TypeFor[objectcmd.DisclosureDocument](),
-		"history [].":                reflect.TypeFor[objectcmd.VersionDocument](),
+		"history [].":                reflect.TypeFor[jsondoc.Version](),
 		"host users ":                reflect.TypeFor[objectcmd.HostUsersDocument](),
 		"key list keys[].":           reflect.TypeFor[zonecmd.KeyDocument](),
 		"launch applications [].":    reflect.TypeFor[tldcmd.ApplicationDocument](),
 		"maintenance show ":          reflect.TypeFor[registrarcmd.MaintenanceDocument](),
-		"registrar ledger ":          reflect.TypeFor[registrarcmd.StatementDocument](),
-		"registrar list [].":         reflect.TypeFor[registrarcmd.RegistrarDocument](),
+		"registrar ledger ":          reflect.TypeFor[jsondoc.Statement](),
+		"registrar list [].":         reflect.TypeFor[jsondoc.Registrar](),
 		"tld show ":                  document.Type(),
-		"token list [].":             reflect.TypeFor[tldcmd.TokenDocument](),
+		"token list [].":             reflect.TypeFor[jsondoc.AllocationToken](),
 		"zone secondaries [].":       reflect.TypeFor[zonecmd.SecondaryDocument](),
 		"zone status [].":            reflect.TypeFor[zonecmd.ZoneStatusDocument](),
 	} {

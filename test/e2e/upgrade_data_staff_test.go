@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/cmd/cadastre/staffcmd"
 	"cadastre/internal/devcluster"
 	"cadastre/registry"
 	"cadastre/store"
@@ -121,7 +121,7 @@ func withSecondPerson(t *testing.T, first, second operateFunc, args ...string) d
 // waitingProposals returns the numbers of those that wait.
 func waitingProposals(t *testing.T, operate operateFunc) (numbers []uint64) {
 	t.Helper()
-	var proposals []staffcmd.ProposalDocument
+	var proposals []jsondoc.Proposal
 	r := operate("approval", "list", "--json")
 	if err := json.Unmarshal([]byte(r.Stdout), &proposals); err != nil {
 		t.Fatalf("approval list: %v: %s%s", err, r.Stdout, r.Stderr)

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"text/tabwriter"
-	"time"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/registry"
 )
 
@@ -47,12 +47,7 @@ func FormatTable(rows [][]string) string {
 }
 
 // FormatTime writes a time of the API, Unix milliseconds with 0 for never.
-func FormatTime(ms int64) string {
-	if ms == 0 {
-		return ""
-	}
-	return time.UnixMilli(ms).UTC().Format("2006-01-02T15:04:05.000Z")
-}
+func FormatTime(ms int64) string { return jsondoc.Time(ms) }
 
 // NonNil copies a list, so that an empty one is [] in JSON and not null.
 func NonNil(list []string) []string { return append([]string{}, list...) }

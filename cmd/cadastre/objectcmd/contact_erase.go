@@ -1,6 +1,7 @@
 package objectcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/pause"
 )
@@ -125,16 +126,6 @@ func printErasure(a *cli.App, plan *clusterpb.ErasurePlanResponse, index uint64,
 	return a.PrintResult(map[string]any{"contacts": contacts, "unrelated_quotes": plan.GetUnrelatedQuotes(), "done": isDone, "raft_index": index}, erasurePlanText(plan)+"\n"+text)
 }
 
-// erasureRow is a row of "contact erasures".
-type erasureRow struct {
-	Number uint64   `json:"number"`
-	ROID   string   `json:"roid"`
-	Fields []string `json:"fields"`
-	By     string   `json:"by"`
-	At     string   `json:"at"`
-	DoneAt string   `json:"done_at,omitempty"`
-}
-
 func newContactErasuresCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
@@ -170,23 +161,15 @@ repeats the erasures that a backup does not have. Nodes that save backups do thi
 	return cmd
 }
 
-func erasureRows(records []*clusterpb.ErasureRecord) (rows []erasureRow, text string) {
+func erasureRows(records []*clusterpb.ErasureRecord) (rows []jsondoc.Erasure, text string) {
 	if len(records) == 0 {
-		return []erasureRow{}, "Staff has not ordered any erasure."
+		return []jsondoc.Erasure{}, "Staff has not ordered any erasure."
 	}
 	table := [][]string{{"NUMBER", "ROID", "FIELDS", "BY", "ORDERED", "DONE"}}
 	for _, r := range records {
-		row := erasureRow{Number: r.GetNumber(), ROID: r.GetErasure().GetRoid(), By: r.GetBy(), At: cli.FormatTime(r.GetErasure().GetAtMs())}
-		for _, f := range fsm.ErasureFromProto(r.GetErasure()).Fields {
-			row.Fields = append(row.Fields, string(f.Field))
-		}
-		done := "under way"
-		if r.GetDoneAtMs() != 0 {
-			row.DoneAt = cli.FormatTime(r.GetDoneAtMs())
-			done = row.DoneAt
-		}
+		row := jsondoc.ErasureOf(r)
 		rows = append(rows, row)
-		table = append(table, []string{strconv.FormatUint(row.Number, 10), row.ROID, strings.Join(row.Fields, ","), row.By, row.At, done})
+		table = append(table, []string{strconv.FormatUint(row.Number, 10), row.ROID, strings.Join(row.Fields, ","), row.By, row.At, cmp.Or(row.DoneAt, "under way")})
 	}
 	return rows, cli.FormatTable(table)
 }

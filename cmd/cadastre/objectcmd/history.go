@@ -8,39 +8,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm/fsmpb"
 	"cadastre/internal/timetext"
 	"cadastre/query/history"
-	"cadastre/registry"
 )
 
-// VersionDocument is an object after one change.
-type VersionDocument struct {
-	Kind      string         `json:"kind"`
-	Name      string         `json:"name"`
-	ROID      string         `json:"roid"`
-	At        string         `json:"at"`
-	Verb      string         `json:"verb"`
-	ActorKind string         `json:"actor_kind"`
-	Actor     string         `json:"actor"`
-	Person    string         `json:"person,omitempty"`
-	SvTRID    string         `json:"svtrid"`
-	ClTRID    string         `json:"cltrid"`
-	Reason    string         `json:"reason"`
-	Approver  string         `json:"approver"`
-	Deleted   bool           `json:"deleted"`
-	Facts     []factDocument `json:"facts"`
-}
-
-type factDocument struct {
-	Name  string `json:"name"`
-	Value string `json:"value"`
-}
-
-// text shows amounts of money as people write them.
-func (f factDocument) text() string {
+// factText shows amounts of money as people write them.
+func factText(f jsondoc.Fact) string {
 	shown := history.Fact(f).Readable()
 	return shown.Name + ": " + cli.Printable(shown.Value)
 }
@@ -108,7 +84,7 @@ func NewShowCommand(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-func readHistory(ctx context.Context, client *cli.Client, request *clusterpb.HistoryRequest) ([]VersionDocument, error) {
+func readHistory(ctx context.Context, client *cli.Client, request *clusterpb.HistoryRequest) ([]jsondoc.Version, error) {
 	var err error
 	if request.Name, err = cli.ParseKey(request.GetName()); err != nil {
 		return nil, err
@@ -117,14 +93,14 @@ func readHistory(ctx context.Context, client *cli.Client, request *clusterpb.His
 	if err != nil {
 		return nil, cli.UserError(err)
 	}
-	versions := []VersionDocument{}
+	versions := []jsondoc.Version{}
 	for {
 		chunk, err := cli.NextChunk(stream)
 		if err != nil {
 			return nil, err
 		}
 		for _, v := range chunk.GetVersions() {
-			versions = append(versions, versionDocumentOf(v))
+			versions = append(versions, jsondoc.VersionOf(v))
 		}
 		if chunk.GetDone() {
 			return versions, nil
@@ -132,23 +108,10 @@ func readHistory(ctx context.Context, client *cli.Client, request *clusterpb.His
 	}
 }
 
-func versionDocumentOf(v *clusterpb.ObjectVersion) VersionDocument {
-	d := VersionDocument{
-		Kind: registry.ObjectKind(v.GetKind()).String(), Name: v.GetName(), ROID: v.GetRoid(), At: cli.FormatTime(v.GetAtMs()), Verb: v.GetVerb(),
-		Actor: v.GetActor(), Person: v.GetPerson(), SvTRID: fmt.Sprintf("%d-%d-%d", v.GetTerm(), v.GetIndex(), v.GetInEntry()), ClTRID: v.GetCltrid(),
-		Reason: v.GetReason(), Approver: v.GetApprover(), Deleted: v.GetDeleted(), Facts: []factDocument{},
-	}
-	d.ActorKind = strings.ToLower(strings.TrimPrefix(fsmpb.ActorKind(v.GetActorKind()).String(), "ACTOR_KIND_"))
-	for _, f := range v.GetFacts() {
-		d.Facts = append(d.Facts, factDocument{Name: f.GetName(), Value: f.GetValue()})
-	}
-	return d
-}
-
 // historyText lists the versions of each object with the facts that became different.
-func historyText(versions []VersionDocument) string {
+func historyText(versions []jsondoc.Version) string {
 	var b strings.Builder
-	var before []factDocument
+	var before []jsondoc.Fact
 	roid := ""
 	for i := range versions {
 		v := &versions[i]
@@ -180,14 +143,14 @@ func historyText(versions []VersionDocument) string {
 			writeChanges(&b, before, v.Facts)
 		}
 		// What was paid in belongs to its change, and does not last.
-		before = slices.DeleteFunc(slices.Clone(v.Facts), func(f factDocument) bool { return f.Name == "deposit_minor" })
+		before = slices.DeleteFunc(slices.Clone(v.Facts), func(f jsondoc.Fact) bool { return f.Name == "deposit_minor" })
 	}
 	return b.String()
 }
 
 // writeChanges writes the facts that left and those that came.
-func writeChanges(b *strings.Builder, before, after []factDocument) {
-	has := func(list []factDocument, f factDocument) bool {
+func writeChanges(b *strings.Builder, before, after []jsondoc.Fact) {
+	has := func(list []jsondoc.Fact, f jsondoc.Fact) bool {
 		for _, other := range list {
 			if other == f {
 				return true
@@ -197,23 +160,23 @@ func writeChanges(b *strings.Builder, before, after []factDocument) {
 	}
 	for _, f := range before {
 		if !has(after, f) {
-			fmt.Fprintf(b, "    - %s\n", f.text())
+			fmt.Fprintf(b, "    - %s\n", factText(f))
 		}
 	}
 	for _, f := range after {
 		if !has(before, f) {
-			fmt.Fprintf(b, "    + %s\n", f.text())
+			fmt.Fprintf(b, "    + %s\n", factText(f))
 		}
 	}
 }
 
-func shownText(versions []VersionDocument) string {
+func shownText(versions []jsondoc.Version) string {
 	var b strings.Builder
 	for i := range versions {
 		v := &versions[i]
 		fmt.Fprintf(&b, "%s %s (%s), since %s by %s of %s %s\n", v.Kind, v.Name, v.ROID, v.At, v.Verb, v.ActorKind, v.Actor)
 		for _, f := range v.Facts {
-			fmt.Fprintf(&b, "  %s\n", f.text())
+			fmt.Fprintf(&b, "  %s\n", factText(f))
 		}
 	}
 	return b.String()

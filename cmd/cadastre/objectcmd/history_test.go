@@ -1,6 +1,10 @@
 package objectcmd
 
-import "testing"
+import (
+	"testing"
+
+	"cadastre/admin/jsondoc"
+)
 
 func TestHistoryShowsAmounts(t *testing.T) {
 	for _, test := range []struct{ name, value, want string }{
@@ -8,7 +12,7 @@ func TestHistoryShowsAmounts(t *testing.T) {
 		{"premium_names", "label=gold renew_price_minor=50000", "premium_names: label=gold renew_price=500.00"},
 		{"key", "257 3 13 AbC==", "key: 257 3 13 AbC=="},
 	} {
-		if got := (factDocument{test.name, test.value}).text(); got != test.want {
+		if got := factText(jsondoc.Fact{Name: test.name, Value: test.value}); got != test.want {
 			t.Errorf("%q, want %q", got, test.want)
 		}
 	}

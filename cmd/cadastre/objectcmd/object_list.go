@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/query/listing"
@@ -115,15 +116,6 @@ func printObjects(ctx context.Context, client *cli.Client, request *clusterpb.Li
 	return printer.End()
 }
 
-// domainCountDocument is the output of "cadastre domain count --json" for each TLD, registrar and
-// status.
-type domainCountDocument struct {
-	TLD     string `json:"tld"`
-	Sponsor string `json:"sponsor"`
-	Status  string `json:"status"`
-	Domains uint64 `json:"domains"`
-}
-
 func newDomainCountCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var (
 		asCSV      bool
@@ -150,10 +142,10 @@ func newDomainCountCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 			if err != nil {
 				return cli.UserError(err)
 			}
-			documents, total := []domainCountDocument{}, uint64(0)
+			documents, total := []jsondoc.DomainCount{}, uint64(0)
 			rows := [][]string{{"tld", "sponsor", "status", "domains"}}
 			for _, c := range counted.GetCounts() {
-				documents = append(documents, domainCountDocument{TLD: c.GetTld(), Sponsor: c.GetSponsor(), Status: c.GetStatus(), Domains: c.GetDomains()})
+				documents = append(documents, jsondoc.DomainCountOf(c))
 				rows = append(rows, []string{c.GetTld(), c.GetSponsor(), c.GetStatus(), fmt.Sprint(c.GetDomains())})
 				if c.GetStatus() == listing.AnyStatus {
 					total += c.GetDomains()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cluster"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
@@ -30,9 +31,9 @@ func showObject(a *cli.App, cmd *cobra.Command, flags *cli.ConnFlags, kind regis
 }
 
 func objectDocument(o *clusterpb.ReadObjectResponse) any {
-	facts := []factDocument{}
+	facts := []jsondoc.Fact{}
 	for _, f := range o.GetFacts() {
-		facts = append(facts, factDocument{Name: f.GetName(), Value: f.GetValue()})
+		facts = append(facts, jsondoc.Fact{Name: f.GetName(), Value: f.GetValue()})
 	}
 	return map[string]any{
 		"kind": registry.ObjectKind(o.GetKind()).String(), "name": o.GetName(), "roid": o.GetRoid(),

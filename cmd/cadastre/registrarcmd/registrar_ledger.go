@@ -7,35 +7,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/internal/timetext"
 	"cadastre/registry"
-	"cadastre/store"
 )
-
-// StatementDocument is a statement of a registrar's account. Amounts are decimal.
-type StatementDocument struct {
-	Registrar string          `json:"registrar"`
-	Currency  string          `json:"currency"`
-	Opening   string          `json:"opening_balance"`
-	Entries   []entryDocument `json:"entries"`
-	Closing   string          `json:"closing_balance"`
-	Balance   string          `json:"balance_now"`
-}
-
-type entryDocument struct {
-	Number       uint64 `json:"number"`
-	At           string `json:"at"`
-	Kind         string `json:"kind"`
-	Object       string `json:"object"`
-	Years        uint32 `json:"years"`
-	Amount       string `json:"amount"`
-	Balance      string `json:"balance"`
-	Counterparty string `json:"counterparty"`
-	Undoes       uint64 `json:"undoes"`
-	RaftIndex    uint64 `json:"raft_index"`
-}
 
 func newRegistrarLedgerCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	var from, to string
@@ -66,7 +43,7 @@ transfer is reserved first; its end releases and, if it was approved, charges it
 				if err != nil {
 					return err
 				}
-				return a.PrintResult(document, document.text())
+				return a.PrintResult(document, statementText(document))
 			})
 		},
 	}
@@ -75,23 +52,19 @@ transfer is reserved first; its end releases and, if it was approved, charges it
 	return cmd
 }
 
-func readStatement(ctx context.Context, client *cli.Client, request *clusterpb.LedgerRequest) (*StatementDocument, error) {
+func readStatement(ctx context.Context, client *cli.Client, request *clusterpb.LedgerRequest) (*jsondoc.Statement, error) {
 	stream, err := client.Ledger(ctx, request)
 	if err != nil {
 		return nil, cli.UserError(err)
 	}
-	d := &StatementDocument{Registrar: request.GetRegistrarId(), Entries: []entryDocument{}}
+	d := &jsondoc.Statement{Registrar: request.GetRegistrarId(), Entries: []jsondoc.LedgerEntry{}}
 	for {
 		chunk, err := cli.NextChunk(stream)
 		if err != nil {
 			return nil, err
 		}
 		for _, e := range chunk.GetEntries() {
-			d.Entries = append(d.Entries, entryDocument{
-				Number: e.GetNumber(), At: cli.FormatTime(e.GetAtMs()), Kind: store.LedgerKind(e.GetKind()).String(), Object: e.GetObject(), Years: e.GetYears(),
-				Amount: registry.FormatMinorUnits(e.GetAmountMinor()), Balance: registry.FormatMinorUnits(e.GetBalanceMinor()),
-				Counterparty: e.GetCounterparty(), Undoes: e.GetUndoes(), RaftIndex: e.GetIndex(),
-			})
+			d.Entries = append(d.Entries, jsondoc.LedgerEntryOf(e))
 		}
 		if chunk.GetDone() {
 			d.Currency = chunk.GetCurrency()
@@ -102,7 +75,7 @@ func readStatement(ctx context.Context, client *cli.Client, request *clusterpb.L
 	}
 }
 
-func (d *StatementDocument) text() string {
+func statementText(d *jsondoc.Statement) string {
 	rows := [][]string{{"ROW", "TIME", "KIND", "OBJECT", "YEARS", "AMOUNT", "BALANCE", "UNDOES"}}
 	rows = append(rows, []string{"", "", "opening balance", "", "", "", d.Opening, ""})
 	for _, e := range d.Entries {

@@ -52,29 +52,3 @@ func (p *registrarPublicFlags) message(given func(flag string) bool) *fsmpb.Regi
 	}
 	return m
 }
-
-// registrarPublicDocument is the same for machines.
-type registrarPublicDocument struct {
-	Street        []string `json:"street"`
-	City          string   `json:"city"`
-	StateProvince string   `json:"state_province"`
-	PostalCode    string   `json:"postal_code"`
-	Country       string   `json:"country"`
-	Phone         string   `json:"phone"`
-	Fax           string   `json:"fax"`
-	AbuseEmail    string   `json:"abuse_email"`
-	AbusePhone    string   `json:"abuse_phone"`
-	RDAPURL       string   `json:"rdap_url"`
-	WHOISServer   string   `json:"whois_server"`
-}
-
-func registrarPublicDocumentOf(p *fsmpb.RegistrarPublic) registrarPublicDocument {
-	d := registrarPublicDocument{
-		Street: []string{}, City: p.GetCity(), StateProvince: p.GetStateProvince(), PostalCode: p.GetPostalCode(), Country: p.GetCountryCode(),
-		Phone: p.GetPhone(), Fax: p.GetFax(), AbuseEmail: p.GetAbuseEmail(), AbusePhone: p.GetAbusePhone(), RDAPURL: p.GetRdapBaseUrl(), WHOISServer: p.GetWhoisServer(),
-	}
-	if p.GetStreet() != "" {
-		d.Street = strings.Split(p.GetStreet(), "\n")
-	}
-	return d
-}

@@ -10,46 +10,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/query/history"
 	"cadastre/registry"
 )
 
 // maxListedValues is how many values of a list inside a proposal a row of a table shows.
 const maxListedValues = 13
-
-// ProposalDocument is a proposal as JSON has it.
-type ProposalDocument struct {
-	Number    uint64 `json:"number"`
-	State     string `json:"state"`
-	Rule      string `json:"rule"`
-	Author    string `json:"author"`
-	At        string `json:"at"`
-	Reason    string `json:"reason"`
-	Verb      string `json:"verb"`
-	Details   string `json:"details"`
-	DecidedBy string `json:"decided_by"`
-	DecidedAt string `json:"decided_at"`
-	// Cause says why it failed or is void.
-	Cause string `json:"cause,omitempty"`
-}
-
-func newProposalDocument(p *clusterpb.Proposal) ProposalDocument {
-	state := registry.ProposalState(p.GetState())
-	d := ProposalDocument{
-		Number: p.GetNumber(), State: state.String(), Rule: registry.ApprovalGroup(p.GetGroup()).String(), Author: p.GetAuthor(),
-		At: cli.FormatTime(p.GetAtMs()), Reason: p.GetReason(), Verb: p.GetVerb(), Details: p.GetDetails(), DecidedBy: p.GetDecidedBy(), DecidedAt: cli.FormatTime(p.GetDecidedAtMs()),
-		Cause: history.WhyEnded(state, registry.Code(p.GetCode())),
-	}
-	switch state {
-	case registry.ProposalUrgent:
-		d.State = "done, to be confirmed"
-	case registry.ProposalDisputed:
-		d.State = "done, refused, to be undone"
-	}
-	return d
-}
 
 // proposalText describes a proposal: its command, its subject, then the rest.
 func proposalText(verb, details string) string {
@@ -99,8 +67,8 @@ func valueText(value any) string {
 }
 
 // readProposals returns the open proposals, or all, page by page. Each page has its own time limit.
-func readProposals(ctx context.Context, client *cli.Client, all bool) ([]ProposalDocument, error) {
-	documents := []ProposalDocument{}
+func readProposals(ctx context.Context, client *cli.Client, all bool) ([]jsondoc.Proposal, error) {
+	documents := []jsondoc.Proposal{}
 	for request := (&clusterpb.ListProposalsRequest{Paged: true, OpenOnly: !all}); ; {
 		pageCtx, cancel := context.WithTimeout(ctx, cli.AdminTimeout)
 		page, err := client.ListProposals(pageCtx, request)
@@ -111,7 +79,7 @@ func readProposals(ctx context.Context, client *cli.Client, all bool) ([]Proposa
 		for _, p := range page.GetProposals() {
 			// A node of an earlier release does not filter.
 			if state := registry.ProposalState(p.GetState()); all || state != registry.ProposalApproved && state != registry.ProposalRefused {
-				documents = append(documents, newProposalDocument(p))
+				documents = append(documents, jsondoc.ProposalOf(p))
 			}
 		}
 		if request.After = page.GetNextAfter(); request.GetAfter() == 0 {
@@ -172,14 +140,14 @@ func newApprovalShowCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 				if at < 0 {
 					return fmt.Errorf("there is no proposal %d; see: cadastre approval list --all", number)
 				}
-				d := newProposalDocument(response.GetProposals()[at])
-				return a.PrintResult(d, d.text())
+				d := jsondoc.ProposalOf(response.GetProposals()[at])
+				return a.PrintResult(d, shownProposalText(&d))
 			})
 		},
 	}
 }
 
-func (d *ProposalDocument) text() string {
+func shownProposalText(d *jsondoc.Proposal) string {
 	text := fmt.Sprintf("proposal %d: %s", d.Number, d.State)
 	if d.Cause != "" {
 		text += " (" + d.Cause + ")"

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/cmd/cadastre/objectcmd"
@@ -36,12 +37,6 @@ closes.`,
 	flags.AddFlags(cmd)
 	cmd.AddCommand(newCaseOpenCommand(a, flags), newCaseListCommand(a, flags), newCaseShowCommand(a, flags), newCaseActCommand(a, flags), newCaseReleaseCommand(a, flags), newCaseCloseCommand(a, flags))
 	return cmd
-}
-
-// caseResult is the result for one name of a file.
-type caseResult struct {
-	Name    string `json:"name"`
-	Message string `json:"message"`
 }
 
 func newCaseOpenCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -127,12 +122,12 @@ func readCaseNames(a *cli.App, file string) (names []string, err error) {
 }
 
 func openCase(ctx context.Context, a *cli.App, client *cli.Client, open *fsmpb.CaseOpen, names []string, reason string, dryRun bool) error {
-	var results []caseResult
+	var results []jsondoc.LeftOut
 	var fit []string
 	for _, text := range names {
 		name, err := cli.ParseName(text)
 		if err != nil {
-			results = append(results, caseResult{text, err.Error()})
+			results = append(results, jsondoc.LeftOut{Name: text, Message: err.Error()})
 			continue
 		}
 		if !slices.Contains(fit, name) {
@@ -151,7 +146,7 @@ func openCase(ctx context.Context, a *cli.App, client *cli.Client, open *fsmpb.C
 			return err
 		}
 		for _, e := range result.GetErrors() {
-			results, added = append(results, caseResult{e.GetValue(), e.GetReason()}), added-1
+			results, added = append(results, jsondoc.LeftOut{Name: e.GetValue(), Message: e.GetReason()}), added-1
 		}
 	}
 	if err := waiting.Err(); err != nil {
@@ -164,41 +159,11 @@ func openCase(ctx context.Context, a *cli.App, client *cli.Client, open *fsmpb.C
 	for _, r := range results {
 		lines = append(lines, fmt.Sprintf("Left out %s: %s", r.Name, r.Message))
 	}
-	err := a.PrintResult(map[string]any{"case": open.GetId(), "added": added, "left_out": append([]caseResult{}, results...)}, strings.Join(lines, "\n"))
+	err := a.PrintResult(map[string]any{"case": open.GetId(), "added": added, "left_out": append([]jsondoc.LeftOut{}, results...)}, strings.Join(lines, "\n"))
 	if err == nil && added == 0 && len(results) > 0 {
 		err = fmt.Errorf("none of the names can go into the case %s", open.GetId())
 	}
 	return err
-}
-
-// CaseDocument is a case as JSON has it.
-type CaseDocument struct {
-	ID       string   `json:"id"`
-	Type     string   `json:"type"`
-	Secret   bool     `json:"secret"`
-	Reason   string   `json:"reason"`
-	OpenedBy string   `json:"opened_by"`
-	OpenedAt string   `json:"opened_at"`
-	ReviewAt string   `json:"review_at"`
-	ClosedAt string   `json:"closed_at"`
-	Acts     []string `json:"acts"`
-	Names    uint64   `json:"names"`
-}
-
-func newCaseDocument(c *clusterpb.CaseFile) CaseDocument {
-	d := CaseDocument{
-		ID: c.GetId(), Type: c.GetType(), Secret: c.GetSecret(), Reason: c.GetReason(), OpenedBy: c.GetOpenedBy(), OpenedAt: cli.FormatTime(c.GetOpenedAtMs()),
-		ReviewAt: cli.FormatTime(c.GetReviewAtMs()), ClosedAt: cli.FormatTime(c.GetClosedAtMs()), Acts: []string{}, Names: c.GetNames(),
-	}
-	for _, act := range []struct {
-		done bool
-		name string
-	}{{c.GetLocks(), "lock"}, {c.GetHolds(), "hold"}, {len(c.GetRedirect()) > 0, "redirect to " + strings.Join(c.GetRedirect(), ",")}, {c.GetRenews(), "renew"}} {
-		if act.done {
-			d.Acts = append(d.Acts, act.name)
-		}
-	}
-	return d
 }
 
 func newCaseListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -220,9 +185,9 @@ func newCaseListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 					never := func(ms int64) int64 { return cmp.Or(ms, int64(1)<<62) }
 					return cmp.Or(cmp.Compare(x.GetClosedAtMs(), y.GetClosedAtMs()), cmp.Compare(never(x.GetReviewAtMs()), never(y.GetReviewAtMs())))
 				})
-				rows, documents := [][]string{{"CASE", "TYPE", "REVIEW", "CLOSED", "NAMES", "DONE", "REASON"}}, []CaseDocument{}
+				rows, documents := [][]string{{"CASE", "TYPE", "REVIEW", "CLOSED", "NAMES", "DONE", "REASON"}}, []jsondoc.Case{}
 				for _, c := range cases {
-					d := newCaseDocument(c)
+					d := jsondoc.CaseOf(c)
 					documents = append(documents, d)
 					rows = append(rows, []string{d.ID, d.Type, strings.TrimSuffix(d.ReviewAt, "T00:00:00Z"), d.ClosedAt, fmt.Sprint(d.Names), strings.Join(d.Acts, ", "), d.Reason})
 				}

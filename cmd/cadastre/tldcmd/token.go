@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/timetext"
-	"cadastre/registry"
 	"cadastre/registry/policy"
 	"cadastre/registry/policy/document"
 )
@@ -98,60 +98,6 @@ always does; "cadastre token list" shows it for each token.`,
 	return cmd
 }
 
-// TokenDocument is an allocation token without the token.
-type TokenDocument struct {
-	ID              string `json:"id"`
-	SHA256          string `json:"sha256"`
-	Name            string `json:"name"`
-	TLD             string `json:"tld"`
-	Registrar       string `json:"registrar"`
-	State           string `json:"state"`
-	Unlimited       bool   `json:"unlimited"`
-	ValidFrom       string `json:"valid_from"`
-	ValidUntil      string `json:"valid_until"`
-	Price           string `json:"price"`
-	DiscountPercent uint32 `json:"discount_percent"`
-	UnlocksReserved bool   `json:"unlocks_reserved"`
-	// Premium says that the price or the discount applies to premium names too.
-	Premium     bool   `json:"premium"`
-	CreatedAt   string `json:"created_at"`
-	CreatedBy   string `json:"created_by"`
-	RevokedAt   string `json:"revoked_at"`
-	Uses        uint64 `json:"uses"`
-	LastUsedAt  string `json:"last_used_at"`
-	LastUsedBy  string `json:"last_used_by"`
-	LastUsedFor string `json:"last_used_for"`
-}
-
-func tokenDocumentOf(t *clusterpb.AllocationToken) TokenDocument {
-	d := TokenDocument{
-		ID: policy.TokenID(t.GetTokenSha256()), SHA256: hex.EncodeToString(t.GetTokenSha256()), Name: t.GetName(), TLD: t.GetTld(), Registrar: t.GetRegistrar(),
-		State: "usable", Unlimited: t.GetUnlimited(), ValidFrom: optionalInstant(t.GetValidFromMs()), ValidUntil: optionalInstant(t.GetValidUntilMs()),
-		DiscountPercent: t.GetDiscountPercent(), UnlocksReserved: t.GetUnlocksReserved(), CreatedAt: cli.FormatTime(t.GetCreatedAtMs()), CreatedBy: t.GetCreatedBy(),
-		RevokedAt: optionalInstant(t.GetRevokedAtMs()), Uses: t.GetUses(),
-		LastUsedAt: optionalInstant(t.GetLastUsedAtMs()), LastUsedBy: t.GetLastUsedBy(), LastUsedFor: t.GetLastUsedFor(),
-	}
-	d.Premium = !t.GetSparesPremium() && (t.PriceMinor != nil || t.GetDiscountPercent() > 0)
-	if t.PriceMinor != nil {
-		d.Price = registry.FormatMinorUnits(t.GetPriceMinor())
-	}
-	switch {
-	case t.GetRevokedAtMs() != 0:
-		d.State = "revoked"
-	case !t.GetUnlimited() && t.GetUses() > 0:
-		d.State = "used"
-	}
-	return d
-}
-
-// optionalInstant is instant, with "" for none.
-func optionalInstant(ms int64) string {
-	if ms == 0 {
-		return ""
-	}
-	return cli.FormatTime(ms)
-}
-
 func newTokenListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
@@ -176,19 +122,19 @@ func newTokenListCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
 	}
 }
 
-func readTokens(ctx context.Context, client *cli.Client) ([]TokenDocument, error) {
+func readTokens(ctx context.Context, client *cli.Client) ([]jsondoc.AllocationToken, error) {
 	stream, err := client.AllocationTokens(ctx, &clusterpb.AllocationTokensRequest{})
 	if err != nil {
 		return nil, cli.UserError(err)
 	}
-	documents := []TokenDocument{}
+	documents := []jsondoc.AllocationToken{}
 	for {
 		chunk, err := cli.NextChunk(stream)
 		if err != nil {
 			return nil, err
 		}
 		for _, t := range chunk.GetTokens() {
-			documents = append(documents, tokenDocumentOf(t))
+			documents = append(documents, jsondoc.AllocationTokenOf(t))
 		}
 		if chunk.GetDone() {
 			return documents, nil

@@ -7,30 +7,18 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cadastre/admin/diagnose"
+	"cadastre/admin/jsondoc"
 	"cadastre/cluster/clusterpb"
 	"cadastre/cmd/cadastre/cli"
-	"cadastre/fsm"
-	"cadastre/registry"
 	"cadastre/registry/policy/document"
 )
 
 // healthDocument is the output of "cadastre zone health --json".
 type healthDocument struct {
-	TLD     string            `json:"tld"`
-	Checks  bool              `json:"checks"`
-	Probers []string          `json:"probers"`
-	Failing []failingDocument `json:"failing"`
-}
-
-type failingDocument struct {
-	Name      string             `json:"name"`
-	Registrar string             `json:"registrar"`
-	Since     string             `json:"since"`
-	TestedAt  string             `json:"tested_at"`
-	Nodes     []string           `json:"nodes"`
-	Findings  []diagnose.Finding `json:"findings"`
-	codes     string
+	TLD     string                      `json:"tld"`
+	Checks  bool                        `json:"checks"`
+	Probers []string                    `json:"probers"`
+	Failing []jsondoc.FailingDelegation `json:"failing"`
 }
 
 func newZoneHealthCommand(a *cli.App, flags *cli.ConnFlags) *cobra.Command {
@@ -69,7 +57,7 @@ Exits with status 3 if the policy asks for tests and no running node has a probe
 }
 
 func readHealth(ctx context.Context, client *cli.Client, req *clusterpb.ZoneHealthRequest) (*healthDocument, error) {
-	out := &healthDocument{TLD: req.GetTld(), Probers: []string{}, Failing: []failingDocument{}}
+	out := &healthDocument{TLD: req.GetTld(), Probers: []string{}, Failing: []jsondoc.FailingDelegation{}}
 	for {
 		page, err := client.ZoneHealth(ctx, req)
 		if err != nil {
@@ -77,10 +65,7 @@ func readHealth(ctx context.Context, client *cli.Client, req *clusterpb.ZoneHeal
 		}
 		out.Checks, out.Probers = page.GetChecks(), append(out.Probers, page.GetProbers()...)
 		for _, f := range page.GetFailing() {
-			out.Failing = append(out.Failing, failingDocument{
-				Name: f.GetName(), Registrar: f.GetRegistrarId(), Since: cli.FormatTime(f.GetSinceMs()), TestedAt: cli.FormatTime(f.GetTestedAtMs()),
-				Nodes: f.GetNodes(), Findings: diagnose.Findings(f.GetFindings()), codes: registry.FaultCodes(fsm.FindingsFromProto(f.GetFindings())),
-			})
+			out.Failing = append(out.Failing, jsondoc.FailingDelegationOf(f))
 			req.AfterRegistrarId, req.AfterName = f.GetRegistrarId(), f.GetName()
 		}
 		if !page.GetMore() {
@@ -103,7 +88,7 @@ func (d *healthDocument) text() string {
 	}
 	rows := [][]string{{"NAME", "REGISTRAR", "FAILING SINCE", "SEEN FROM", "FAULTS"}}
 	for _, f := range d.Failing {
-		rows = append(rows, []string{f.Name, f.Registrar, f.Since, strings.Join(f.Nodes, ", "), f.codes})
+		rows = append(rows, []string{f.Name, f.Registrar, f.Since, strings.Join(f.Nodes, ", "), f.Codes})
 	}
 	return cli.FormatTable(rows) + "\n" + summary
 }

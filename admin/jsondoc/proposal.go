@@ -1,0 +1,40 @@
+package jsondoc
+
+import (
+	"cadastre/cluster/clusterpb"
+	"cadastre/query/history"
+	"cadastre/registry"
+)
+
+// Proposal is a proposal as JSON has it.
+type Proposal struct {
+	Number    uint64 `json:"number"`
+	State     string `json:"state"`
+	Rule      string `json:"rule"`
+	Author    string `json:"author"`
+	At        string `json:"at"`
+	Reason    string `json:"reason"`
+	Verb      string `json:"verb"`
+	Details   string `json:"details"`
+	DecidedBy string `json:"decided_by"`
+	DecidedAt string `json:"decided_at"`
+	// Cause says why it failed or is void.
+	Cause string `json:"cause,omitempty"`
+}
+
+// ProposalOf converts a proposal.
+func ProposalOf(p *clusterpb.Proposal) Proposal {
+	state := registry.ProposalState(p.GetState())
+	d := Proposal{
+		Number: p.GetNumber(), State: state.String(), Rule: registry.ApprovalGroup(p.GetGroup()).String(), Author: p.GetAuthor(),
+		At: Time(p.GetAtMs()), Reason: p.GetReason(), Verb: p.GetVerb(), Details: p.GetDetails(), DecidedBy: p.GetDecidedBy(), DecidedAt: Time(p.GetDecidedAtMs()),
+		Cause: history.WhyEnded(state, registry.Code(p.GetCode())),
+	}
+	switch state {
+	case registry.ProposalUrgent:
+		d.State = "done, to be confirmed"
+	case registry.ProposalDisputed:
+		d.State = "done, refused, to be undone"
+	}
+	return d
+}

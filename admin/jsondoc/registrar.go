@@ -1,0 +1,80 @@
+package jsondoc
+
+import (
+	"encoding/hex"
+	"strings"
+
+	"cadastre/cluster/clusterpb"
+	"cadastre/fsm/fsmpb"
+	"cadastre/registry"
+)
+
+// Registrar is a registrar as --json prints it.
+type Registrar struct {
+	ID           string   `json:"id"`
+	ROID         string   `json:"roid"`
+	Name         string   `json:"name"`
+	Email        string   `json:"email"`
+	URL          string   `json:"url"`
+	IANAID       uint32   `json:"iana_id"`
+	State        string   `json:"state"`
+	TLDs         []string `json:"tlds"`
+	Currency     string   `json:"currency"`
+	Balance      string   `json:"balance"`
+	CreditLimit  string   `json:"credit_limit"`
+	LowBalance   string   `json:"low_balance"`
+	Certificates []string `json:"certificate_sha256"`
+	// PinsCertificates says that no other certificates admit it, none if there are none.
+	PinsCertificates bool     `json:"pins_certificates"`
+	Sources          []string `json:"sources"`
+	ThinTLDs         []string `json:"thin_tlds"`
+	QueryRate        uint32   `json:"query_rate"`
+	TransformRate    uint32   `json:"transform_rate"`
+	ChangeLimit      uint32   `json:"change_limit"`
+	NoAutomation     bool     `json:"no_automation"`
+	CreatedAt        string   `json:"created_at"`
+
+	Public    RegistrarPublic `json:"public"`
+	UpdatedAt string          `json:"updated_at"`
+}
+
+// RegistrarOf converts a registrar.
+func RegistrarOf(r *clusterpb.Registrar) Registrar {
+	d := Registrar{
+		ID: r.GetId(), ROID: r.GetRoid(), Name: r.GetName(), Email: r.GetEmail(), URL: r.GetUrl(), IANAID: r.GetIanaId(),
+		State: registry.RegistrarState(r.GetState()).String(), TLDs: append([]string{}, r.GetTlds()...), Currency: r.GetCurrency(),
+		Balance: registry.FormatMinorUnits(r.GetBalanceMinor()), CreditLimit: registry.FormatMinorUnits(r.GetCreditLimitMinor()), LowBalance: registry.FormatMinorUnits(r.GetLowBalanceMinor()),
+		Sources: append([]string{}, r.GetSources()...), ThinTLDs: append([]string{}, r.GetThinTlds()...), QueryRate: r.GetQueryRate(), TransformRate: r.GetTransformRate(), ChangeLimit: r.GetChangeLimit(), NoAutomation: r.GetNoAutomation(),
+		Public: registrarPublicOf(r.GetPublic()), Certificates: []string{}, PinsCertificates: r.GetPinsCertificates() || len(r.GetCertificateSha256()) > 0, CreatedAt: Time(r.GetCreatedAtMs()), UpdatedAt: Time(r.GetUpdatedAtMs()),
+	}
+	for _, fingerprint := range r.GetCertificateSha256() {
+		d.Certificates = append(d.Certificates, hex.EncodeToString(fingerprint))
+	}
+	return d
+}
+
+// RegistrarPublic is what RDAP and WHOIS show of a registrar.
+type RegistrarPublic struct {
+	Street        []string `json:"street"`
+	City          string   `json:"city"`
+	StateProvince string   `json:"state_province"`
+	PostalCode    string   `json:"postal_code"`
+	Country       string   `json:"country"`
+	Phone         string   `json:"phone"`
+	Fax           string   `json:"fax"`
+	AbuseEmail    string   `json:"abuse_email"`
+	AbusePhone    string   `json:"abuse_phone"`
+	RDAPURL       string   `json:"rdap_url"`
+	WHOISServer   string   `json:"whois_server"`
+}
+
+func registrarPublicOf(p *fsmpb.RegistrarPublic) RegistrarPublic {
+	d := RegistrarPublic{
+		Street: []string{}, City: p.GetCity(), StateProvince: p.GetStateProvince(), PostalCode: p.GetPostalCode(), Country: p.GetCountryCode(),
+		Phone: p.GetPhone(), Fax: p.GetFax(), AbuseEmail: p.GetAbuseEmail(), AbusePhone: p.GetAbusePhone(), RDAPURL: p.GetRdapBaseUrl(), WHOISServer: p.GetWhoisServer(),
+	}
+	if p.GetStreet() != "" {
+		d.Street = strings.Split(p.GetStreet(), "\n")
+	}
+	return d
+}
