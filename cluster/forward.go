@@ -72,7 +72,7 @@ func NewForwarder(cfg ForwarderConfig) *Forwarder {
 	return &Forwarder{
 		nodeID: cfg.NodeID, bootEpoch: cfg.BootEpoch, raft: cfg.Raft, peers: cfg.Peers, store: cfg.Store, hold: hold,
 		watch:  newLeaderWatch(cfg.Raft.Leader),
-		rounds: rounds{wake: make(chan struct{}, readRoundWorkers)}, queue: leaderQueue{wake: make(chan struct{}, leaderCalls)},
+		rounds: rounds{wake: make(chan struct{}, readRoundWorkers)}, queue: leaderQueue{wake: make(chan struct{}, 1)},
 		fresh: knownFresh{start: time.Now()}, panics: cfg.Panics,
 	}
 }
@@ -85,9 +85,7 @@ func (f *Forwarder) Run(ctx context.Context) error {
 	for range readRoundWorkers {
 		wg.Go(func() { f.rounds.work(ctx, f.sharedReadIndex) })
 	}
-	for range leaderCalls {
-		wg.Go(func() { f.queue.work(ctx, f.send) })
-	}
+	wg.Go(func() { f.queue.work(ctx, f.send) })
 	wg.Wait()
 	f.rounds.close()
 	f.queue.close()

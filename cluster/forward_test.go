@@ -243,7 +243,7 @@ func TestPanicInASharedCall(t *testing.T) {
 	guard := panics.New(clustertest.Logger(t))
 	f := NewForwarder(ForwarderConfig{NodeID: "n2", Raft: &fakeRaft{id: "n2", group: group}, Hold: 50 * time.Millisecond, Panics: guard})
 	clustertest.Background(t, "forwarder", f.Run)
-	for range 2 * max(leaderCalls, readRoundWorkers) {
+	for range 2 * readRoundWorkers {
 		if _, err := f.Propose(clustertest.Context(t), &fsmpb.Command{}); !errors.Is(err, registry.CodeOutcomeUnknown) {
 			t.Errorf("a command: %v", err)
 		}

@@ -5,17 +5,18 @@ import (
 	"slices"
 	"sync"
 
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
 
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/pace"
 	"cadastre/registry"
 )
 
 const (
-	// leaderCalls is how many calls to the leader are under way at once: more than one,
-	// so that a command seldom waits for the answer to those before it; few, so that under
-	// load each call carries many commands, for a call costs more than a command.
-	leaderCalls = 4
+	// maxLeaderCalls bounds the calls to the leader that are under way at once: as many as the
+	// pacer lets go in a round trip of 600 ms.
+	maxLeaderCalls = 256
 	// maxForwardedCommands and maxForwardedBytes bound one call well below what a message
 	// may hold.
 	maxForwardedCommands = 512
@@ -42,7 +43,8 @@ type forwarded struct {
 
 // leaderQueue gathers the commands that go to the leader together.
 type leaderQueue struct {
-	wake chan struct{} // something waits; capacity leaderCalls
+	wake  chan struct{} // something waits; capacity 1
+	pacer pace.Pacer
 
 	mu      sync.Mutex
 	waiting []*forwarded
@@ -84,7 +86,7 @@ func (ps *leaderQueue) add(p *forwarded) error {
 func (ps *leaderQueue) signal() {
 	select {
 	case ps.wake <- struct{}{}:
-	default: // as many signals wait as there are workers: each of them will look
+	default: // one signal stands for all
 	}
 }
 
@@ -121,14 +123,19 @@ func (ps *leaderQueue) take() []*forwarded {
 	return batch
 }
 
-// work makes calls until ctx ends. send returns an outcome for each command.
+// work makes calls until ctx ends and returns when all have ended. A call does not wait for the
+// answers to those before it longer than the pacer says. send returns an outcome for each command.
 func (ps *leaderQueue) work(ctx context.Context, send func(ctx context.Context, leaderID string, commands []*fsmpb.Command) []outcomeOf) {
+	var calls errgroup.Group
+	calls.SetLimit(maxLeaderCalls)
+	defer func() { _ = calls.Wait() }() // errors go to the callers
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-ps.wake:
 		}
+		ps.pacer.Wait(ctx.Done())
 		batch := ps.take()
 		if len(batch) == 0 {
 			continue
@@ -137,14 +144,19 @@ func (ps *leaderQueue) work(ctx context.Context, send func(ctx context.Context, 
 		for i, p := range batch {
 			commands[i] = p.command
 		}
-		for i, outcome := range send(ctx, batch[0].leaderID, commands) {
-			batch[i].outcomeOf = outcome
-			close(batch[i].done)
-		}
+		ps.pacer.Begin(len(batch))
+		calls.Go(func() error {
+			defer ps.pacer.End()
+			for i, outcome := range send(ctx, batch[0].leaderID, commands) {
+				batch[i].outcomeOf = outcome
+				close(batch[i].done)
+			}
+			return nil
+		})
 	}
 }
 
-// close fails what waits and all that comes later. It runs when no worker is left.
+// close fails what waits and all that comes later. It runs when work has returned.
 func (ps *leaderQueue) close() {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()

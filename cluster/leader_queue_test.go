@@ -7,22 +7,25 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"cadastre/fsm/fsmpb"
 	"cadastre/registry"
 	"cadastre/test/clustertest"
 )
 
-func TestProposalsShareCalls(t *testing.T) {
-	ps := &leaderQueue{wake: make(chan struct{}, leaderCalls)}
-	gate := make(chan struct{})
+// forwardTo runs a queue whose leader answers after the round trip. It returns a function that
+// has a command carried, and one that ends the queue and returns the sizes of its calls.
+func forwardTo(t *testing.T, roundTrip time.Duration) (carry func(number int), end func() []int) {
+	ps := &leaderQueue{wake: make(chan struct{}, 1)}
 	var mu sync.Mutex
 	var sizes []int
 	send := func(_ context.Context, leaderID string, commands []*fsmpb.Command) []outcomeOf {
 		mu.Lock()
 		sizes = append(sizes, len(commands))
 		mu.Unlock()
-		<-gate
+		<-time.After(roundTrip)
 		outcomes := make([]outcomeOf, len(commands))
 		for i, c := range commands {
 			outcomes[i] = outcomeOf{result: &fsmpb.Result{Index: c.GetRequestId().GetCounter()}}
@@ -32,49 +35,55 @@ func TestProposalsShareCalls(t *testing.T) {
 		}
 		return outcomes
 	}
-	var workers sync.WaitGroup
-	ctx, cancel := context.WithCancel(clustertest.Context(t))
-	for range leaderCalls {
-		workers.Go(func() { ps.work(ctx, send) })
-	}
-	const count = 100
-	var callers sync.WaitGroup
-	propose := func(from, to int) {
-		for i := from; i < to; i++ {
-			callers.Go(func() {
-				result, err := ps.carry(ctx, "n1", &fsmpb.Command{RequestId: &fsmpb.RequestID{Counter: uint64(i)}})
-				if err != nil || result.GetIndex() != uint64(i) {
-					t.Errorf("command %d: %v, %v", i, result, err)
-				}
-			})
+	var worker sync.WaitGroup
+	ctx, cancel := context.WithCancel(t.Context())
+	worker.Go(func() { ps.work(ctx, send) })
+	carry = func(number int) {
+		result, err := ps.carry(ctx, "n1", &fsmpb.Command{RequestId: &fsmpb.RequestID{Counter: uint64(number)}})
+		if err != nil || result.GetIndex() != uint64(number) {
+			t.Errorf("command %d: %v, %v", number, result, err)
 		}
 	}
-	calls := func() int {
-		mu.Lock()
-		defer mu.Unlock()
-		return len(sizes)
-	}
-	for i := range leaderCalls { // one at a time, so that each worker has one
-		propose(i, i+1)
-		clustertest.Eventually(t, "the call is under way", func() bool { return calls() == i+1 })
-	}
-	propose(leaderCalls, count)
-	clustertest.Eventually(t, "the others wait", func() bool {
-		ps.mu.Lock()
-		defer ps.mu.Unlock()
-		return len(ps.waiting) == count-leaderCalls
+	return carry, func() []int { cancel(); worker.Wait(); return sizes }
+}
+
+func TestProposalsShareCalls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		carry, end := forwardTo(t, 2*time.Millisecond)
+		var callers sync.WaitGroup
+		for i := range 100 {
+			callers.Go(func() { carry(i) })
+			synctest.Wait()
+		}
+		callers.Wait()
+		if sizes, want := end(), []int{1, 99}; !slices.Equal(sizes, want) {
+			t.Errorf("commands per call %v, want %v", sizes, want)
+		}
 	})
-	close(gate)
-	callers.Wait()
-	cancel()
-	workers.Wait()
-	if want := append(slices.Repeat([]int{1}, leaderCalls), count-leaderCalls); !slices.Equal(sizes, want) {
-		t.Errorf("commands per call %v, want %v", sizes, want)
-	}
+}
+
+// With 200 commands a second and a leader 400 ms away, 80 calls are under way at once.
+func TestProposalsDoNotWaitForADistantAnswer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const roundTrip = 400 * time.Millisecond
+		carry, end := forwardTo(t, roundTrip)
+		defer end()
+		var callers sync.WaitGroup
+		for i := range 200 {
+			callers.Go(func() {
+				began := time.Now()
+				if carry(i); time.Since(began) != roundTrip {
+					t.Errorf("command %d took %v", i, time.Since(began))
+				}
+			})
+			<-time.After(5 * time.Millisecond)
+		}
+		callers.Wait()
+	})
 }
 
 func TestProposalsTakeWhatFitsAndHasOneLeader(t *testing.T) {
-	ps := &leaderQueue{wake: make(chan struct{}, leaderCalls)}
+	ps := &leaderQueue{wake: make(chan struct{}, 1)}
 	for _, p := range []*forwarded{
 		{leaderID: "n1", bytes: maxForwardedBytes - 1}, {leaderID: "n1", bytes: 1}, {leaderID: "n1", bytes: 1},
 		{leaderID: "n2", bytes: 2 * maxForwardedBytes}, {leaderID: "n2", bytes: 1},
@@ -98,7 +107,7 @@ func TestProposalsTakeWhatFitsAndHasOneLeader(t *testing.T) {
 }
 
 func TestProposalsTellUnsentFromSent(t *testing.T) {
-	ps := &leaderQueue{wake: make(chan struct{}, leaderCalls)}
+	ps := &leaderQueue{wake: make(chan struct{}, 1)}
 	ended, cancel := context.WithCancel(clustertest.Context(t))
 	cancel()
 	if _, err := ps.carry(ended, "n1", &fsmpb.Command{}); !errors.Is(err, registry.CodeUnavailable) {

@@ -12,6 +12,7 @@ import (
 
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
+	"cadastre/internal/pace"
 	"cadastre/registry"
 	"cadastre/store"
 )
@@ -28,11 +29,9 @@ const (
 	// maxHeldBytes bounds the commands that wait or are in entries in flight, and with them
 	// memory: most have less than a kilobyte, a publication of a zone has megabytes.
 	maxHeldBytes = 64 << 20
-	// maxEntriesInFlight bounds entries handed to raft and not yet applied; it is also what raft
-	// can take into one append.
-	maxEntriesInFlight = 64
-	// batchWindow is how long commands are gathered while earlier entries are in flight.
-	batchWindow = 2 * time.Millisecond
+	// maxEntriesInFlight bounds entries handed to raft and not yet applied: as many as the pacer
+	// lets go in a round trip of 600 ms.
+	maxEntriesInFlight = 256
 	// enqueueTimeout bounds handing an entry to raft's main thread.
 	enqueueTimeout = 2 * time.Second
 	// proposeTimeout applies to callers who bring no deadline.
@@ -75,7 +74,7 @@ type batcher struct {
 	classify func(error) error
 	queue    chan *proposal
 	slots    chan struct{} // one token for each entry in flight
-	landed   chan struct{} // a signal that an entry is no longer in flight
+	pacer    pace.Pacer
 	stopping <-chan struct{}
 
 	carry *proposal // did not fit into the last entry; owned by run
@@ -94,7 +93,6 @@ func newBatcher(now func() time.Time, classify func(error) error, stopping <-cha
 		classify: classify,
 		queue:    make(chan *proposal, maxQueuedCommands),
 		slots:    make(chan struct{}, maxEntriesInFlight),
-		landed:   make(chan struct{}, 1),
 		stats:    newNodeStats(),
 		stopping: stopping,
 	}
@@ -239,53 +237,26 @@ func (b *batcher) run(target applier) {
 				return
 			}
 		}
-		batch := b.gather(first)
+		b.pacer.Wait(b.stopping)
 		select {
 		case b.slots <- struct{}{}:
 		case <-b.stopping:
 			return // not taken: their callers hear that nothing was done
 		}
-		b.send(target, batch)
+		b.send(target, b.gather(first))
 	}
 }
 
-// gather collects what else goes into the entry that begins with first.
+// gather returns first and as many of the waiting commands as fit into its entry.
 func (b *batcher) gather(first *proposal) []*proposal {
 	batch, size := []*proposal{first}, first.bytes
-	select {
-	case <-b.landed: // of before
-	default:
-	}
-	var window <-chan time.Time
-	for size < maxEnvelopeBytes {
-		var next *proposal
-		select {
-		case next = <-b.queue:
-		default:
-			if len(b.slots) == 0 {
-				return batch
-			}
-			if window == nil {
-				timer := time.NewTimer(batchWindow)
-				defer timer.Stop()
-				window = timer.C
-			}
-			select {
-			case next = <-b.queue:
-			case <-b.landed:
-				return batch
-			case <-window:
-				return batch
-			case <-b.stopping:
-				return batch
-			}
-		}
-		if size+next.bytes > maxEnvelopeBytes {
+	for len(b.queue) > 0 { // nobody else takes from it
+		next := <-b.queue
+		if size += next.bytes; size > maxEnvelopeBytes {
 			b.carry = next
-			return batch
+			break
 		}
 		batch = append(batch, next)
-		size += next.bytes
 	}
 	return batch
 }
@@ -313,14 +284,15 @@ func (b *batcher) send(target applier, batch []*proposal) {
 		return
 	}
 	b.stats.CommandsPerEntry.Observe(float64(len(taken)))
+	b.pacer.Begin(len(taken))
 	began := time.Now()
 	future := target.Apply(data, enqueueTimeout)
 	go func() { // joined by drain, which takes the slots back
 		if b.land(future, taken) {
 			b.stats.CommitSeconds.Observe(time.Since(began).Seconds())
 		}
+		b.pacer.End()
 		<-b.slots
-		signal(b.landed)
 	}()
 }
 
