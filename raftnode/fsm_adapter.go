@@ -101,11 +101,14 @@ func (a *stateAdapter) applyFirst(batch []*raft.Log) ([][]*fsmpb.Result, error) 
 		}
 		entries = append(entries, entry)
 	}
+	last := batch[len(entries)-1]
+	if err := a.log.queue.await(last.Index); err != nil { // rule 1 in logqueue.go
+		return nil, err
+	}
 	results, effects, err := a.apply(entries)
 	if err != nil {
 		return nil, err
 	}
-	last := batch[len(entries)-1]
 	if last.Type == raft.LogCommand {
 		a.stamped(last.Term)
 	}

@@ -36,6 +36,10 @@ type logStore struct {
 	// installed is answered to raft only.
 	installed installedEntry
 	stats     *nodeStats
+	// queue holds a leader's entries until they are on the disk; leads reports whether this node
+	// leads, and is nil where no raft runs.
+	queue logQueue
+	leads func() bool
 }
 
 func boltOptions(path string, readOnly bool) raftboltdb.Options {
@@ -73,6 +77,7 @@ func openLogStore(path string, dog *watchdog) (*logStore, error) {
 		return nil, fmt.Errorf("open the log %s: %w", path, err)
 	}
 	l := &logStore{path: path, bolt: bolt, dog: dog, skips: skips, cache: newEntryCache(), stats: newNodeStats()}
+	l.queue.write = l.write
 	if err = l.loadStable(); err == nil {
 		err = l.openEntries(false)
 	}
@@ -171,9 +176,9 @@ func HasState(dir string, st *store.Store) (bool, error) {
 	return last > 0, errors.Join(err, l.Close())
 }
 
-// Close closes the files.
+// Close writes what is queued and closes the files.
 func (l *logStore) Close() error {
-	return errors.Join(l.entries.Close(), l.bolt.Close())
+	return errors.Join(l.queue.flush(), l.entries.Close(), l.bolt.Close())
 }
 
 // FirstIndex returns the first index in the log, 0 if it is empty.
@@ -184,6 +189,9 @@ func (l *logStore) FirstIndex() (uint64, error) {
 
 // LastIndex returns the last index in the log, 0 if it is empty.
 func (l *logStore) LastIndex() (uint64, error) {
+	if _, last := l.queue.bounds(); last > 0 {
+		return last, nil
+	}
 	_, last, err := l.entries.Bounds()
 	return last, err
 }
@@ -207,23 +215,47 @@ func (l *logStore) GetLog(index uint64, out *raft.Log) error {
 // StoreLog appends one entry.
 func (l *logStore) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.Log{entry}) }
 
-// StoreLogs appends entries and returns when they are durable.
+// StoreLogs appends entries and returns when they are durable, except for the commands of a leader:
+// see logqueue.go.
 func (l *logStore) StoreLogs(entries []*raft.Log) error {
-	began := time.Now()
-	err := l.dog.guard("append to the log", logWriteBound, func() error { return l.entries.Append(entries) })
-	if err != nil {
+	if l.mayQueue(entries) {
+		l.remember(entries)
+		l.queue.add(entries)
+		return nil
+	}
+	if err := l.queue.flush(); err != nil {
 		return err
 	}
-	l.stats.AppendSeconds.Observe(time.Since(began).Seconds())
+	if err := l.write(entries); err != nil {
+		return err
+	}
+	l.remember(entries)
+	return nil
+}
+
+// write makes entries durable.
+func (l *logStore) write(entries []*raft.Log) error {
+	began := time.Now()
+	err := l.dog.guard("append to the log", logWriteBound, func() error { return l.entries.Append(entries) })
+	if err == nil {
+		l.stats.AppendSeconds.Observe(time.Since(began).Seconds())
+	}
+	return err
+}
+
+// remember puts entries into the cache and records their sizes.
+func (l *logStore) remember(entries []*raft.Log) {
 	l.cache.put(entries)
 	for _, entry := range entries {
 		l.sizes.put(entry.Index, len(entry.Data)+len(entry.Extensions))
 	}
-	return nil
 }
 
 // DeleteRange removes the entries from first to last, both included.
 func (l *logStore) DeleteRange(first, last uint64) error {
+	if err := l.queue.flush(); err != nil {
+		return err
+	}
 	l.cache.drop(first, last)
 	if err := l.dog.guard("truncate the log", logWriteBound, func() error { return l.entries.DeleteRange(first, last) }); err != nil {
 		return err

@@ -103,7 +103,7 @@ func TestNodeFarBehindCatchesUpOverABrittleLine(t *testing.T) {
 
 // What raft has the peer take for committed ends with what the message proves.
 func TestMessageCommitsNoFurtherThanItsEntries(t *testing.T) {
-	tr := &peerTransport{complete: func(l *raft.Log) (*raft.Log, error) { return l, nil }}
+	tr := &peerTransport{complete: func(l *raft.Log) (*raft.Log, error) { return l, nil }, onDisk: new(logStore).onDisk}
 	args := &raft.AppendEntriesRequest{PrevLogEntry: 100, LeaderCommitIndex: 200}
 	for index := uint64(101); index <= 110; index++ {
 		args.Entries = append(args.Entries, &raft.Log{Index: index, Data: make([]byte, maxMessageBytes/3)})

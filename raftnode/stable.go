@@ -112,6 +112,9 @@ func guardPages(fn func() error) (err error) {
 
 // writeVariable stores a variable, its copy first.
 func (l *logStore) writeVariable(key, value []byte) error {
+	if err := l.queue.flush(); err != nil { // rule 3 in logqueue.go
+		return err
+	}
 	if _, err := l.readVariable(key); err != nil && !errors.Is(err, raftboltdb.ErrKeyNotFound) {
 		return err
 	}

@@ -49,6 +49,8 @@ type peerTransport struct {
 	complete func(*raft.Log) (*raft.Log, error)
 	// holds reads an entry of this node's log, and says whether it is there.
 	holds func(index uint64, out *raft.Log) bool
+	// onDisk lowers an index to the last one on this node's disk.
+	onDisk func(index uint64) uint64
 
 	contactMu sync.Mutex
 	contacts  map[raft.ServerID]PeerContact
@@ -71,6 +73,7 @@ func newPeerTransport(stream *tlsStream, bridge *logBridge, log *logStore, stopp
 	return &peerTransport{
 		stopping: stopping,
 		complete: log.complete,
+		onDisk:   log.onDisk,
 		holds:    func(index uint64, out *raft.Log) bool { return raftLog{log}.GetLog(index, out) == nil },
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 			Stream:                  stream,
@@ -131,6 +134,7 @@ func (t *peerTransport) fit(args *raft.AppendEntriesRequest) error {
 	// A follower of hashicorp/raft applies all that its log holds up to the commit index. What
 	// comes behind this message may be the rest of another term there, and is not yet replaced.
 	args.LeaderCommitIndex = min(args.LeaderCommitIndex, args.PrevLogEntry+uint64(len(args.Entries)))
+	args.LeaderCommitIndex = t.onDisk(args.LeaderCommitIndex) // rule 2 in logqueue.go
 	return nil
 }
 
