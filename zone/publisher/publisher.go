@@ -15,20 +15,13 @@ import (
 	"cadastre/fsm"
 	"cadastre/fsm/fsmpb"
 	"cadastre/internal/panics"
-	"cadastre/internal/pause"
 	"cadastre/registry"
 	"cadastre/store"
 	"cadastre/zone/dnssec"
 )
 
-const (
-	// minInterval spaces publications under load; an idle publisher publishes at once.
-	minInterval = 50 * time.Millisecond
-	// recheckInterval is how often dirty names are looked for without a signal.
-	recheckInterval = time.Second
-	// proposeTimeout bounds the wait for a publication to be applied.
-	proposeTimeout = 10 * time.Second
-)
+// proposeTimeout bounds the wait for a publication to be applied.
+const proposeTimeout = 10 * time.Second
 
 // proposer puts a command into the log and waits for its result. Only the leader's can.
 type proposer interface {
@@ -49,8 +42,6 @@ type Publisher struct {
 	sweeps   *sweeps
 	alarms   *Alarms
 	panics   *panics.Guard
-	// only is the one zone to publish, "" for all.
-	only registry.DomainName
 }
 
 // New returns a publisher over this node's proposer, state and keys.
@@ -64,96 +55,73 @@ func (p *Publisher) ReportTo(alarms *Alarms) { p.alarms = alarms }
 // GuardWith has panics logged and counted there.
 func (p *Publisher) GuardWith(guard *panics.Guard) { p.panics = guard }
 
-// Run publishes until ctx is done; dirty signals that names became dirty.
-func (p *Publisher) Run(ctx context.Context, dirty <-chan struct{}) error {
-	recheck := time.NewTicker(recheckInterval)
-	defer recheck.Stop()
-	defer p.alarms.reset()
-	for {
-		started := time.Now()
-		published, more, err := p.publishAll(ctx)
-		if ctx.Err() != nil {
-			return nil
-		}
-		if err != nil {
-			p.logger.Warn("publication failed, trying again", "error", err)
-		}
-		if published || err != nil {
-			if pause.For(ctx, minInterval-time.Since(started)) != nil {
-				return nil
-			}
-		}
-		if published || more && err == nil {
-			continue // more may have become dirty meanwhile, or a sweep goes on
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-dirty:
-		case <-recheck.C:
-		}
-	}
+// Settle publishes until nothing is left to publish, one zone after the other. It is for a caller
+// that has the node to itself.
+func (p *Publisher) Settle(ctx context.Context) error {
+	return p.settle(ctx, func(registry.DomainName) bool { return true })
 }
 
-// Settle publishes until nothing is left to publish. It is for a caller that has the node to itself.
-func (p *Publisher) Settle(ctx context.Context) error {
+// SettleZone is Settle for one zone.
+func (p *Publisher) SettleZone(ctx context.Context, tld registry.DomainName) error {
+	return p.settle(ctx, func(name registry.DomainName) bool { return name == tld })
+}
+
+func (p *Publisher) settle(ctx context.Context, picks func(registry.DomainName) bool) error {
 	for {
-		published, more, err := p.publishAll(ctx)
-		if err != nil || !published && !more {
+		var steps []*step
+		err := p.prepare(ctx, picks, func(s *step) { steps = append(steps, s) })
+		again := false
+		for _, s := range steps {
+			p.propose(ctx, s)
+			err = errors.Join(err, p.conclude(s))
+			again = again || s.more || s.publication != nil
+		}
+		if err != nil || !again {
 			return err
 		}
 	}
 }
 
-// SettleZone is Settle for one zone.
-func (p *Publisher) SettleZone(ctx context.Context, tld registry.DomainName) error {
-	one := *p
-	one.only = tld
-	return one.Settle(ctx)
+// step is what is done for one zone at a time.
+type step struct {
+	tld         registry.DomainName
+	hold        *fsmpb.ZoneHold    // nil: none
+	publication *fsmpb.ZonePublish // nil: none; beside a hold or an error, it keeps the last good content signed
+	more        bool               // another step may be needed at once
+
+	// Set by propose.
+	isLost bool // the publication is not known to be in force
+	err    error
 }
 
-// publishAll makes one publication for every zone that has something to publish and says whether it did and
-// whether more may follow at once.
-func (p *Publisher) publishAll(ctx context.Context) (published, more bool, err error) {
-	var commands []*fsmpb.ZonePublish
-	var holds []*fsmpb.ZoneHold
-	var errs []error // of one zone; the others go on
-	err = p.viewer.View(func(tx *store.ReadTx) error {
+// prepare computes a step for each zone that is picked and has something to do. An error of one
+// zone does not stop the others.
+func (p *Publisher) prepare(ctx context.Context, picks func(registry.DomainName) bool, each func(*step)) error {
+	var errs []error
+	err := p.viewer.View(func(tx *store.ReadTx) error {
 		for _, tld := range tx.TLDs() {
-			if p.only != "" && tld.Name != p.only {
+			if !picks(tld.Name) {
 				continue
 			}
-			c, again, err := p.publicationOf(ctx, tx, tld)
-			more = more || again
+			publication, more, err := p.publicationOf(ctx, tx, tld)
 			p.report(tld.Name, err)
-			if c != nil { // beside an error, it keeps the last good content signed
-				commands = append(commands, c)
-			}
+			s := &step{tld: tld.Name, publication: publication, more: more}
 			if held, is := errors.AsType[*heldError](err); is {
-				if held.hold != nil {
-					holds = append(holds, held.hold)
-				}
-				continue // an operator has the word
-			}
-			if errors.Is(err, errNoKeyYet) {
-				continue // it is on its way
-			}
-			if err != nil {
+				s.hold = held.hold // an operator decides
+			} else if err != nil && !errors.Is(err, errNoKeyYet) { // a key is on its way
 				errs = append(errs, fmt.Errorf("compute the publication of %s: %w", tld.Name, err))
+				s.more = false
+			}
+			if s.hold != nil || s.publication != nil || s.more {
+				each(s)
 			}
 		}
 		return nil
 	})
 	if err != nil {
-		return false, false, fmt.Errorf("compute publications: %w", err)
+		errs = append(errs, fmt.Errorf("compute publications: %w", err))
 	}
-	for _, hold := range holds {
-		errs = append(errs, p.hold(ctx, hold))
-	}
-	for _, c := range commands {
-		errs = append(errs, p.proposePublication(ctx, c))
-	}
-	return len(commands) > 0, more, errors.Join(errs...)
+	return errors.Join(errs...)
 }
 
 // publicationOf makes the publication of a zone, nil if there is nothing to publish. Where its new content is held or cannot be
@@ -234,18 +202,31 @@ func (p *Publisher) send(ctx context.Context, command *fsmpb.Command) (*fsmpb.Re
 	return p.proposer.Propose(ctx, command)
 }
 
-func (p *Publisher) proposePublication(ctx context.Context, c *fsmpb.ZonePublish) error {
-	result, err := p.send(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZonePublish{ZonePublish: c}})
-	if err != nil {
-		delete(p.sweeps.of, registry.DomainName(c.GetTld())) // its steps may be lost: begin anew
-		return fmt.Errorf("propose serial %d of %s: %w", c.GetSerial(), c.GetTld(), err)
+// propose has the commands of a step applied and records the outcome in it. Steps of different
+// zones may be proposed at the same time.
+func (p *Publisher) propose(ctx context.Context, s *step) {
+	defer p.panics.Catch(&s.err, "tld", s.tld)
+	s.isLost = s.publication != nil
+	if s.hold != nil {
+		s.err = p.hold(ctx, s.hold)
 	}
-	err = fsm.ResultError(result)
-	if err != nil {
-		delete(p.sweeps.of, registry.DomainName(c.GetTld()))
+	if s.publication == nil {
+		return
 	}
-	if err != nil && !errors.Is(err, registry.CodeConflict) {
-		return fmt.Errorf("publish serial %d of %s: %w", c.GetSerial(), c.GetTld(), err)
+	result, err := p.send(ctx, &fsmpb.Command{Body: &fsmpb.Command_ZonePublish{ZonePublish: s.publication}})
+	if err == nil {
+		err = fsm.ResultError(result)
 	}
-	return nil // after a conflict the next round builds on the newer serial
+	s.isLost = err != nil
+	if err != nil && !errors.Is(err, registry.CodeConflict) { // after a conflict the next step builds on the newer serial
+		s.err = errors.Join(s.err, fmt.Errorf("publish serial %d of %s: %w", s.publication.GetSerial(), s.tld, err))
+	}
+}
+
+// conclude takes in the outcome of a step that was proposed.
+func (p *Publisher) conclude(s *step) error {
+	if s.isLost {
+		delete(p.sweeps.of, s.tld) // the sweep has passed names that may not be signed: begin anew
+	}
+	return s.err
 }
